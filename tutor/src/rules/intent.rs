@@ -116,7 +116,27 @@ pub(crate) fn refers_to_work(text: &str) -> bool {
 
 /// Returns true if a message, in a chat about an assignment, is about that assignment rather than about a concept.
 pub(crate) fn points_at_task(text: &str) -> bool {
-    !is_general_question(text) && (refers_to_work(text) || has_phrase(text, "the"))
+    !is_general_question(text) && (refers_to_work(text) || names_part_of_work(text))
+}
+
+/// Returns true if a message asks what is required or allowed.
+pub(crate) fn asks_for_rules(text: &str) -> bool {
+    const PHRASES: &str = "should,i need,we need,have to,has to,must,supposed,allowed,required,may i,may we,\
+                           can i use,can we use,ok to,okay to,for this";
+    has_phrase(text, PHRASES) && !has_phrase(text, "when,why,how can,how do")
+}
+
+/// Returns true for "the output" or "the input", but not for "the input function".
+fn names_part_of_work(text: &str) -> bool {
+    const PARTS: &str = "case example expected file format function input output result test";
+    const KINDS: &str = "function keyword method operator statement";
+
+    let parts = stemmed(PARTS);
+    let kinds = stemmed(KINDS);
+    let stems = stemmed(text);
+    stems.split(|stem| stem == "the").skip(1).any(|after| {
+        after.first().is_some_and(|noun| parts.contains(noun)) && after.get(1).is_none_or(|next| !kinds.contains(next))
+    })
 }
 
 /// Returns true if the student says that they are changing the subject.

@@ -1,7 +1,7 @@
 //! Finds the part of an assignment's task that a question is about.
 
 use lectern_client::v1;
-use lectern_search::{Page, stemmed, subject_stems};
+use lectern_search::{Page, Subject, stemmed, subject_stems};
 
 use super::context::{QuestionContext, is_open};
 use super::intent::has_phrase;
@@ -16,6 +16,7 @@ use crate::passages::sections::split_markdown;
 const MIN_COVERAGE: f32 = 0.5;
 /// The most that a student is shown of one part.
 const SHOWN_BYTES: usize = 900;
+const LINE_BYTES: usize = 240;
 const BYTES_PER_WORD: usize = 6;
 
 /// Returns the part of a task that a question is about: of the assignment that it means, or else of the only open one
@@ -32,6 +33,11 @@ pub(crate) fn find<'a>(asked: &'a QuestionContext, question: &str) -> Option<(&'
 
     let mut found = asked.assignments.iter().filter(|it| is_open(it)).filter_map(matching);
     found.next().filter(|_| found.next().is_none())
+}
+
+/// Returns the sentence of a part of a task that has the most of a question's subject.
+pub(crate) fn best_line(part: &str, subject: &Subject) -> String {
+    Outline::of_text(part, TextFormat::Markdown).best_line(LINE_BYTES, |text| subject.coverage(text))
 }
 
 /// Returns a task's title and text. Of a text that exceeds `max_bytes`, returns the part that is closest to `about`.

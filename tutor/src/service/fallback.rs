@@ -13,12 +13,24 @@ use crate::model::fences::strip_invisible;
 use crate::passages::quotation::escape;
 use crate::rules::context::QuestionContext;
 use crate::rules::explanation_style::Adaptation;
-use crate::rules::{failed_test, intent, named_work, offer, own_work, situation, task_text, usage};
+use crate::rules::{dates, failed_test, intent, named_work, offer, own_work, situation, task_text, usage};
 
 const NOT_FOUND: &str = "The tutor found no answer to this in the course's pages.";
 const NOTHING_MORE: &str = "That is all the tutor can find on this. Ask about something else, or ask a person.";
 const NO_MORE_HINTS: &str =
     "The tutor has no more hints for this assignment. Ask about a term in its task, or ask a person.";
+
+/// What the task's score gains if the question's wording points at it. A score is the share of the question's subject
+/// that a text has, so passages that have one more of two keywords still win.
+const POINTER_BONUS: f32 = 0.3;
+
+/// What a task has to say about a question, compared with the course's passages.
+enum TaskAnswer {
+    /// This part of the task is the answer.
+    Best(String),
+    /// The passages answer, but this sentence of the task fits as well.
+    Equal(String),
+}
 
 /// Everything that an answer without a model is made from.
 pub(super) struct Fallback<'a> {
@@ -83,25 +95,55 @@ impl Fallback<'_> {
         let question = asked.latest_question();
         let error = explain_error(&question).map(|error| compose::error_help(&error)).filter(is_wanted);
         let quotations = quoting::answers(&self.grounding.found, self.adaptation, wants_more);
-        let prefers_task = quotations.is_empty()
-            || (named_work::meant(asked, &question).is_some() && !intent::is_general_question(&question));
-        if error.is_none()
-            && prefers_task
-            && let Some((assignment, part)) = task_text::find(asked, &question)
-            && let Some(text) = Some(situation::quote_task(assignment, &part)).filter(is_wanted)
-        {
-            return by_rules(text);
-        }
+        let from_task = if error.is_none() { self.task_answer(&question) } else { None };
+        let aside = match from_task {
+            Some(TaskAnswer::Best(text)) if is_wanted(&text) => return by_rules(text),
+            Some(TaskAnswer::Equal(text)) if self.is_new(&text) => Some(text),
+            _ => None,
+        };
 
         // The passage may be the one that was just shown, but a student who asks for it "in full" should get it.
         let is_restyled = Style::from_reply(&asked.text) == Some(Style::Hints);
         match (error, quotations.iter().find(|it| is_restyled || is_wanted(&it.text))) {
-            (error, Some(quotation)) => self.quote(error.as_deref().unwrap_or_default(), quotation),
+            (error, Some(quotation)) => {
+                let (mut text, answer) = self.quote(error.as_deref().unwrap_or_default(), quotation);
+                if let Some(aside) = aside.filter(|_| !intent::is_general_question(&question)) {
+                    text = format!("{text}\n\n{aside}");
+                }
+                (text, answer)
+            }
             (Some(error), None) => by_rules(error),
             (None, None) if wants_more => by_rules(NOTHING_MORE.into()),
             (None, None) if intent::lacks_subject(&question) => by_rules(usage::ABOUT.into()),
-            (None, None) => self.not_found(&question),
+            (None, None) => self.not_found(&question, aside),
         }
+    }
+
+    /// Lets the part of a task that a question is about compete with the search's passages.
+    fn task_answer(&self, question: &str) -> Option<TaskAnswer> {
+        let (assignment, part) = task_text::find(self.asked, question)?;
+        let found = &self.grounding.found;
+        let is_meant = named_work::meant(self.asked, question).is_some();
+        if !is_meant && found.ranking.is_sure {
+            return None;
+        }
+
+        let is_named =
+            !is_meant || (named_work::find(self.asked, question).is_some() && !intent::is_general_question(question));
+        let is_pointed_at = is_named || intent::points_at_task(question) || intent::asks_for_rules(question);
+        let bonus = if is_pointed_at { POINTER_BONUS } else { 0.0 };
+        let task_score = found.ranking.subject.coverage(&part) + bonus;
+        let passage_score = quoting::coverage(found);
+        if passage_score.is_none_or(|score| task_score > score) {
+            return Some(TaskAnswer::Best(situation::quote_task(assignment, &part)));
+        }
+
+        let line = task_text::best_line(&part, &found.ranking.subject);
+        if line.is_empty() || passage_score.is_some_and(|score| score <= 0.0 || task_score < score) {
+            return None;
+        }
+        let title = escape(dates::title(assignment));
+        Some(TaskAnswer::Equal(strip_invisible(&format!("The task of **{title}** also mentions this: {line}"))))
     }
 
     /// Quotes the section that the student has chosen from an offer.
@@ -143,8 +185,8 @@ impl Fallback<'_> {
         (text, TutorAnswer { citations, end: TutorEnd::Quoted.into(), ..TutorAnswer::default() })
     }
 
-    /// Offers the sections that come closest, or admits that there are none.
-    fn not_found(&self, question: &str) -> (String, TutorAnswer) {
+    /// Offers the sections that come closest, or admits that there are none. `aside` is a sentence of the task.
+    fn not_found(&self, question: &str, aside: Option<String>) -> (String, TutorAnswer) {
         let found = &self.grounding.found;
         let closest = quoting::closest(found);
         let lead =
@@ -154,6 +196,8 @@ impl Fallback<'_> {
         let meant = named_work::meant(self.asked, question);
         if let Some(assignment) = meant.filter(|_| closest.is_empty() || intent::points_at_task(question)) {
             paragraphs.extend(Some(situation::task(self.asked, assignment)).filter(|it| self.is_new(it)));
+        } else if let Some(aside) = aside {
+            paragraphs.push(aside);
         } else if let Some(row) = self.scheduled() {
             paragraphs.push(format!("The syllabus lists this topic:\n\n{row}"));
         }

@@ -82,6 +82,12 @@ pub(super) fn closest(found: &SearchResults) -> Vec<Quotation> {
     sections.take(MAX_CLOSEST).map(item).collect()
 }
 
+/// Returns the most of the question's subject that a passage has, among those that the tutor would quote or offer.
+pub(super) fn coverage(found: &SearchResults) -> Option<f32> {
+    let shown = if found.ranking.is_sure { 1 } else { MAX_CLOSEST };
+    hits(found).take(shown).map(|hit| hit.coverage()).reduce(f32::max)
+}
+
 /// Returns every search result that teaches something, however well it fits. The syllabus and announcements don't.
 pub(super) fn hints(found: &SearchResults) -> Vec<Quotation> {
     let teaches = |it: &Passage| it.explains() && (is_material(&it.material) || is_staff_answer(&it.material));

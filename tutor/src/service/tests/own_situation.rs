@@ -2,9 +2,12 @@
 
 use lectern_client::v1;
 use lectern_proto::POINT;
+use lectern_search::Subject;
 
 use crate::fixture::passage;
 use crate::model::request::Turn;
+use crate::passages::material_index::SearchResults;
+use crate::passages::semantic_ranker::Ranking;
 use crate::rules::context::QuestionContext;
 use crate::rules::context::tests::empty_question;
 use crate::rules::dates::tests::work;
@@ -99,6 +102,40 @@ fn own_questions_get_own_answers() {
     ] {
         let answer = answer(&student(question));
         assert!(answer.contains(expected), "{question}: {answer}");
+    }
+}
+
+#[test]
+fn task_competes_with_notes_in_its_chat() {
+    const TASK: &str = "The task of **Sheet 2: Stamps** says";
+    const ASIDE: &str = "also mentions this: Use no arrays.";
+    let notes = "An array holds values. The index of an array starts at 0. The input function reads a line.";
+
+    for (question, is_sure, expected, unexpected) in [
+        ("what does the array index do?", true, "holds values", "The task"),
+        ("why would I use an array?", true, "holds values", TASK),
+        ("why would I use an array?", true, ASIDE, TASK),
+        ("what is an array", true, "holds values", "The task"),
+        ("what is an array", false, "These sections come closest", TASK),
+        ("what does the input function do?", false, "These sections come closest", "The task"),
+        ("what is the input?", false, TASK, ASIDE),
+        ("can I use arrays?", true, TASK, "holds values"),
+        ("what weighs a parcel", false, TASK, "These sections"),
+    ] {
+        let mut asked = student(question);
+        asked.assignment = Some(asked.assignments[1].clone());
+        let ranking = Ranking {
+            passages: vec![passage(1, notes)],
+            is_sure,
+            subject: Subject::of(question),
+            ..Ranking::default()
+        };
+        let grounding =
+            Grounding { found: SearchResults { ranking, ..SearchResults::default() }, ..Grounding::default() };
+
+        let adaptation = Adaptation::choose(&asked, None);
+        let (text, _) = Fallback { asked: &asked, grounding: &grounding, adaptation: &adaptation }.answer();
+        assert!(text.contains(expected) && !text.contains(unexpected), "{question}: {text}");
     }
 }
 
