@@ -15,6 +15,7 @@ pub(crate) mod named_work;
 pub(crate) mod offer;
 pub(crate) mod open_work;
 pub(crate) mod own_work;
+pub(crate) mod practice_topic;
 pub(crate) mod published;
 pub(crate) mod situation;
 pub(crate) mod task_text;

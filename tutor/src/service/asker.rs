@@ -191,6 +191,14 @@ async fn fetch_mastery(
     Ok(all)
 }
 
+/// Returns the topics that the asker can practise now. Below feature level 15, the cluster lists none.
+pub(super) async fn fetch_practice_topics(client: &Client, course: &str) -> Result<Vec<String>, Status> {
+    let request =
+        v1::ListMasteryRequest { course: course.into(), page_size: 1, with_practice: true, ..Default::default() };
+    let listed = client.call(request).await.map_err(|error| from_cluster_error(&error))?;
+    Ok(listed.practice_topics.into_iter().filter_map(|it| it.mastery).map(|it| it.topic).collect())
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

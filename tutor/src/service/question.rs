@@ -15,7 +15,7 @@ use super::grounding::Grounding;
 use super::guarded::{GuardedAnswers, wait_for_exam_start};
 use super::refusal::{denied, from_indexing_error, from_tutor_account_error, off, refuse, status};
 use super::reply::Replier;
-use super::{fallback, metrics};
+use super::{asker, fallback, metrics};
 use crate::answer::policy::Rules;
 use crate::answer::{Denied, Event, Requester, Tutor};
 use crate::model::queue::{Refused, Ticket};
@@ -24,7 +24,9 @@ use crate::rules::context::QuestionContext;
 use crate::rules::explanation_style::{self, Adaptation};
 use crate::rules::offer::Pick;
 use crate::rules::open_work::OpenWork;
-use crate::rules::{agenda, dates, failed_test, grades, intent, own_work, published, usage, work_facts};
+use crate::rules::{
+    agenda, dates, failed_test, grades, intent, own_work, practice_topic, published, usage, work_facts,
+};
 
 /// The state that all requests share.
 pub(super) struct Shared {
@@ -132,7 +134,8 @@ async fn answer(
         let is_last_cited = |it: &&Passage| asked.cited.first().is_some_and(|cited| cited.hash == it.hash);
         let context =
             grounding.cited.iter().find(is_last_cited).or(grounding.source().filter(|_| request.reading.is_some()));
-        let done = invite_to_practice(&asked, explanation_style::topic(&asked, context));
+        let released = asker::fetch_practice_topics(&client, &asked.course).await?;
+        let done = invite_to_practice(&asked, explanation_style::topic(&asked, context), &released);
         return Ok(Some(FinishedAnswer { asked, done, ticket: None }));
     }
     let (level, stricter) = asked.level(mentioned, rules, shared.config.ceiling).map_err(off)?;
@@ -230,15 +233,10 @@ fn done((body, answer): (String, v1::TutorAnswer)) -> v1::AnswerDone {
 }
 
 /// Answers "quiz me" by telling the student's program to fetch a practice question.
-fn invite_to_practice(asked: &QuestionContext, topic: Option<v1::TopicMastery>) -> v1::AnswerDone {
-    // The question bank can have topics that no assignment has, and that the student hasn't practised yet.
-    let typed = asked.in_english(&asked.text).to_lowercase();
-    let typed = typed.split_once(" on ").map(|(_, name)| name.trim_end_matches(['.', '?', '!']).trim());
-    let typed = typed.filter(|name| {
-        !intent::lacks_subject(name) && topic.as_ref().is_none_or(|it| !name.contains(it.topic.trim_end_matches('s')))
-    });
-    let name = typed.or(topic.as_ref().map(|it| it.topic.as_str())).unwrap_or_default();
-    let practice = Some(v1::PractiseRequest { course: asked.course.clone(), topic: name.into() });
+fn invite_to_practice(asked: &QuestionContext, topic: Option<v1::TopicMastery>, released: &[String]) -> v1::AnswerDone {
+    let guessed = topic.as_ref().map(|it| it.topic.as_str());
+    let name = practice_topic::choose(asked.in_english(&asked.text), guessed, released);
+    let practice = Some(v1::PractiseRequest { course: asked.course.clone(), topic: name });
     let answer = v1::TutorAnswer { end: v1::TutorEnd::Quoted.into(), ..v1::TutorAnswer::default() };
     v1::AnswerDone { topic, practice, ..done(("Try one of the course's practice questions.".into(), answer)) }
 }
