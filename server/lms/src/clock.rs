@@ -4,7 +4,7 @@
 use lectern_proto::internal::v1::{Advance, ClusterRecord, RaiseFeatureLevel};
 
 use crate::access::context::Tx;
-use crate::rules::{deletion, grade_review, idempotency, outage};
+use crate::rules::{deletion, full_disks, grade_review, idempotency, outage};
 use crate::store::overlay::Overlay;
 use crate::store::refusal::Result;
 use crate::store::{StoreResult, encode, levels, lookup, tables};
@@ -17,10 +17,13 @@ pub(crate) fn record_time(store: &mut Overlay<'_>, now_ms: i64) -> StoreResult<(
 }
 
 /// Handles `Advance` by expiring old idempotency keys and running due jobs. At the start of a Raft term, also records
-/// an outage for the period in which the cluster had no leader.
+/// an outage for the period in which the cluster had no leader. The leader also reports full disks with it.
 pub(crate) fn advance(tx: &mut Tx<'_, '_>, command: &Advance) -> Result<()> {
     let now_ms = tx.now_ms();
     outage::record(tx, command.leaderless_since_ms)?;
+    if let Some(is_full) = command.disks_full {
+        full_disks::record(tx, is_full)?;
+    }
     idempotency::delete_expired(tx.store, now_ms)?;
     crate::jobs::run_due(tx)
 }

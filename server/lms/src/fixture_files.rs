@@ -125,6 +125,11 @@ impl Class {
         self.send("", Advance { leaderless_since_ms, disks_full: None }).unwrap();
     }
 
+    /// Simulates the leader's report that the disks have filled up, or have space again.
+    pub(crate) fn set_disks_full(&mut self, is_full: bool) {
+        self.send("", Advance { disks_full: Some(is_full), ..Advance::default() }).unwrap();
+    }
+
     pub(crate) fn change_course(&mut self, change: impl FnOnce(&mut CourseRecord)) {
         let key = CourseId::new(&self.course_id);
         let mut course: CourseRecord = self.world.store.get(tables::Courses, key).unwrap().unwrap();

@@ -12,7 +12,7 @@ use lectern_proto::internal::v1::{AssignmentRecord, ScheduleRecord, ScheduledRel
 use lectern_proto::v1::EventKind;
 
 use crate::access::context::{Audience, Tx};
-use crate::records::{assignment, dates};
+use crate::records::{assignment, upload};
 use crate::requests::admin::{auth, time_correction};
 use crate::requests::coursework::{submissions, uploads};
 use crate::requests::quizzes::regrade;
@@ -95,7 +95,7 @@ fn expire_upload(tx: &mut Tx<'_, '_>, upload_id: &str) -> Result<usize> {
     let Some(session) = tx.store.get(tables::Uploads, upload_id)? else {
         return Ok(0);
     };
-    let end_ms = dates::after_outages(tx.store, session.expires_at_ms)?;
+    let end_ms = upload::expiry_ms(tx.store, session.expires_at_ms, tx.now_ms())?;
     if end_ms >= tx.now_ms() {
         let what = What::UploadId(upload_id.into());
         schedule::at(tx, end_ms + 1, upload_id.as_bytes(), ScheduleRecord { what: Some(what) });

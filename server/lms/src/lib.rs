@@ -74,7 +74,7 @@ pub use access::actor::Actor;
 pub use access::context::{Audience, Context, Event, Tx, View};
 pub use access::{actor, delegation, read_recorder, watch};
 pub use apply::{Applied, ApplyError, apply, apply_buffer};
-pub use records::{mastery, receipt_key};
+pub use records::{full_disks, mastery, receipt_key};
 pub use requests::admin::{
     accounts, auth, codes, gates, identities, links, own_records, retention, ssh_keys, terms, tutors, workers,
 };

@@ -4,7 +4,7 @@
 use std::sync::atomic::Ordering;
 use std::time::Duration;
 
-use lectern_lms::{levels, lookup, receipt_key};
+use lectern_lms::{full_disks, levels, lookup, receipt_key};
 use lectern_proto::internal::v1::{
     Advance, ClusterChange, ClusterRecord, Command, Describe, FoundCluster, MemberCard, RaiseFeatureLevel,
     ReceiptKeyRecord, SetReceiptKey, cluster_change, command::Body,
@@ -104,22 +104,26 @@ async fn bootstrap(node: &Node, genesis: &Genesis) -> Result<(), NodeError> {
     propose(node, Body::Advance(Advance::default())).await
 }
 
-/// Runs one round of the leader's tasks. Advances cluster time if a job is due, raises the feature level once all
-/// members support it, rotates the receipt key if needed, and replicates the members' addresses.
+/// Runs one round of the leader's tasks. Records full disks, advances cluster time if a job is due, raises the feature
+/// level once all members support it, rotates the receipt key if needed, and replicates the members' addresses.
 ///
 /// If a job was due, brings the next tick forward, since the job may have scheduled another batch.
 async fn run_due_tasks(node: &Node, genesis: Option<&Genesis>, ticks: &mut Interval) -> Result<(), NodeError> {
     let now_ms = node.now_ms();
-    let (due, cluster, receipt_key) = node
+    let (due, cluster, receipt_key, were_disks_full) = node
         .read_stale(move |store, _| {
             let due = lectern_lms::jobs::next_due(store)?;
-            Ok((due, lookup::cluster(store)?, receipt_key::current_key(store)?))
+            Ok((due, lookup::cluster(store)?, receipt_key::current_key(store)?, full_disks::is_ongoing(store)?))
         })
         .await?
         .unwrap_or_else(|problem: lectern_lms::StoreError| fatal::stop(&problem.to_string()));
     // An earlier bootstrap raised the feature level but may not have finished. Retry the bootstrap.
     if let Some(genesis) = genesis.filter(|_| cluster.cluster_id.is_empty()) {
         return bootstrap(node, genesis).await;
+    }
+    let are_disks_full = !node.accepts_files();
+    if are_disks_full != were_disks_full && cluster.feature_level >= levels::FULL_DISKS {
+        propose(node, Body::Advance(Advance { disks_full: Some(are_disks_full), ..Advance::default() })).await?;
     }
     let idle_ms = now_ms.saturating_sub(cluster.now_ms);
     let is_job_due = due.is_some_and(|due_ms| due_ms <= now_ms);

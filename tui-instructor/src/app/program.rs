@@ -165,6 +165,10 @@ impl SharedScreens for Instructor {
         cx.push(crate::deadlines::extensions::requests::list(course));
     }
 
+    fn open_outage(cx: &mut Cx<'_>, course: &str, outage: v1::Outage) {
+        cx.push(crate::deadlines::outages::extending::ExtendScreen::new(course, outage));
+    }
+
     fn regrade_opened(cx: &mut Cx<'_>, thread: &v1::Thread) {
         cx.replace(RegradePage::new(thread.clone(), VecDeque::new()));
     }

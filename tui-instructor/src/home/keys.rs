@@ -14,6 +14,9 @@ pub const REQUESTS: Action =
 /// Lists the work to grade in all of the user's courses.
 pub const WAITING: Action =
     Action::new("waiting", &["w"], "to grade", "Show work to grade in all your courses.").in_bar();
+/// Takes the selected outage off the list of tasks.
+pub const DISMISS: Action =
+    Action::new("dismiss", &["m"], "dismiss", "Dismiss the selected outage without extending dates.").in_bar();
 /// Lists all accounts. For administrators only.
 pub const ACCOUNTS: Action = Action::new("accounts", &["A"], "accounts", "Show all accounts (administrators).");
 /// Opens the audit log of the server. For administrators only.
@@ -38,6 +41,7 @@ const HOME: Group = Group {
     name: "home",
     title: "Home",
     actions: &[
+        DISMISS,
         WAITING,
         THREADS,
         REQUESTS,

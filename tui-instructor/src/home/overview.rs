@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use lectern_features::coursework::assignment::class_due_at_ms;
 use lectern_proto::v1;
 use lectern_tui_kit::operation::{Live, LiveData, Ticket};
 use lectern_tui_kit::remote::Failure;
@@ -14,7 +15,6 @@ use crate::app::effects::Effect;
 use crate::app::model::AssignmentRef;
 use crate::app::{Cx, Instructor};
 use crate::assignments::assignment;
-use crate::assignments::assignment::due_at_ms;
 
 /// The maximum number of courses whose assignments are loaded.
 const MAX_COURSES: usize = 10;
@@ -48,11 +48,11 @@ impl Default for Overview {
         let columns = vec![
             Column::new("title", Width::Fill(1), assignment::screen::title).min_width(24),
             Column::new("due", Width::Fixed(14), |it: &v1::Assignment, ctx| {
-                let due = due_at_ms(it).map(|due| assignment::screen::short_distance(due, ctx));
+                let due = class_due_at_ms(it).map(|due| assignment::screen::short_distance(due, ctx));
                 Line::styled(due.unwrap_or_default(), ctx.theme.dim)
             })
             .right()
-            .sorted_by(|a, b| due_at_ms(a).cmp(&due_at_ms(b))),
+            .sorted_by(|a, b| class_due_at_ms(a).cmp(&class_due_at_ms(b))),
             Column::new("", Width::Fixed(10), assignment::screen::submitted_bar).drop_order(2),
             Column::new("submitted", Width::Fixed(9), assignment::screen::submitted).right().drop_order(1),
         ];
@@ -194,9 +194,9 @@ impl Overview {
 fn current(assignments: &[v1::Assignment], now_ms: i64) -> Option<String> {
     let rank = |it: &&v1::Assignment| {
         let counts = it.counts.unwrap_or_default();
-        let distance = due_at_ms(it).map_or(u64::MAX, |due| due.abs_diff(now_ms));
+        let distance = class_due_at_ms(it).map_or(u64::MAX, |due| due.abs_diff(now_ms));
         let has_scores = counts.graded * 3 > counts.submitted;
-        let is_being_tested = it.has_checker && has_scores && due_at_ms(it).is_some_and(|due| due > now_ms);
+        let is_being_tested = it.has_checker && has_scores && class_due_at_ms(it).is_some_and(|due| due > now_ms);
         (!assignment::is_published(it), counts.submitted + counts.graded == 0, !is_being_tested, distance)
     };
     assignments.iter().min_by_key(rank).map(|it| it.slug.clone())

@@ -5,6 +5,8 @@ use std::rc::Rc;
 
 use crossterm::event::{MouseEvent, MouseEventKind};
 use lectern_client::WatchItem;
+use lectern_features::coursework::assignment::class_due_at_ms;
+use lectern_features::messages::notification;
 use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, OPEN, REFRESH, Scope, panel_index};
 use lectern_tui_kit::list_screen::ListScreen;
@@ -27,11 +29,11 @@ use super::overview::Overview;
 use super::{Home, Me, waiting};
 use crate::app::effects::{Effect, Message};
 use crate::app::model::{Cache, Model};
-use crate::app::open;
 use crate::app::program::{Cx, Instructor};
+use crate::app::{Job, open};
 use crate::grading::marking::queue::QueueScreen;
 use crate::grading::regrades::screen::Regrades;
-use crate::home::keys::{COPY_COURSE, HOME_SCOPE, REQUESTS, SIGN_OUT, THREADS, WAITING};
+use crate::home::keys::{COPY_COURSE, DISMISS, HOME_SCOPE, REQUESTS, SIGN_OUT, THREADS, WAITING};
 use crate::ui::keys::{DELETE_COURSE, NEXT_PANEL, REGRADES};
 use crate::ui::labels;
 
@@ -174,6 +176,18 @@ impl HomeScreen {
         }
     }
 
+    /// Returns the request that dismisses the selected task, if it is about an outage.
+    fn dismissal(&self) -> Option<v1::MarkReadRequest> {
+        let task = self.overview.tasks.selected().filter(|_| self.focus == Panel::Tasks)?;
+        Some(notification::mark_read(&task.course, vec![task.notification_id()?.to_owned()]))
+    }
+
+    fn dismiss(&self, cx: &mut Cx<'_>) {
+        let Some(request) = self.dismissal() else { return };
+        let job = Job::change(request, |_, cx| cx.toast(Tone::Plain, "Dismissed. It stays in your notifications."));
+        cx.start(job.failing("Not dismissed"));
+    }
+
     fn selected_course(&self) -> Option<&v1::HomeCourse> {
         self.list.selected().and_then(CourseRow::course)
     }
@@ -307,6 +321,7 @@ impl Screen<Instructor> for HomeScreen {
                 let comments = text::count(model.grading.pending_comments.unsaved_count() as u64, "comment");
                 Some(format!("{comments} on lines not saved. Try again in a moment, or delete them."))
             }
+            DISMISS if self.dismissal().is_none() => Some("No outage is selected.".into()),
             OPEN if !self.has_selection() => Some("Nothing is selected.".into()),
             _ if panel_index(action).is_some_and(|index| index >= Panel::ALL.len()) => {
                 Some("There is no such panel.".into())
@@ -367,6 +382,7 @@ impl Screen<Instructor> for HomeScreen {
                     cx.push(ListScreen::new(Regrades::new(&course.slug)));
                 }
             }
+            DISMISS => self.dismiss(cx),
             WAITING => self.open_work_to_grade(cx),
             account::DECLINE => {
                 if let Some(invitation) = self.selected_invitation().cloned() {
@@ -476,7 +492,7 @@ impl Screen<Instructor> for HomeScreen {
     }
 
     fn wakes_at(&self, _model: &Model, now_ms: i64) -> Option<i64> {
-        let dues = self.overview.assignments.shown().filter_map(crate::assignments::assignment::due_at_ms);
+        let dues = self.overview.assignments.shown().filter_map(class_due_at_ms);
         dues.map(|due| text::relative_time_changes_at(due, now_ms)).min()
     }
 

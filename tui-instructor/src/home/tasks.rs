@@ -10,6 +10,7 @@ use ratatui::text::{Line, Span};
 
 use crate::app::Model;
 use crate::app::{Cx, open};
+use crate::deadlines::outages::extending::ExtendScreen;
 use crate::grading::marking::queue::QueueScreen;
 use crate::grading::regrades::screen::Regrades;
 use crate::ui::roles;
@@ -28,11 +29,14 @@ pub struct Task {
     pub assignment: Option<v1::Assignment>,
     kind: Kind,
     count: u32,
+    /// The notification behind a task about an outage.
+    notice: Option<v1::Notification>,
 }
 
-/// The kinds of tasks, in display order. Students' requests and questions come first, because someone awaits a reply.
+/// The kinds of tasks, in display order. Outages, requests and questions come first, because students are waiting.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 enum Kind {
+    Outage,
     Extensions,
     LateWork,
     Threads,
@@ -46,6 +50,7 @@ impl Task {
     /// Returns true if the user's role lets them finish the task.
     pub fn is_allowed(&self, model: &Model) -> bool {
         let role = match self.kind {
+            Kind::Outage => roles::senders_of::<v1::ExtendForOutageRequest>,
             Kind::Extensions => roles::senders_of::<v1::DecideTimeRequestRequest>,
             Kind::LateWork => roles::senders_of::<v1::DecideExtensionRequestRequest>,
             Kind::Post => roles::senders_of::<v1::PostGradesRequest>,
@@ -56,8 +61,19 @@ impl Task {
         role(&Selection::of_course(&self.course).with_assignment(assignment), model).is_none()
     }
 
+    /// Returns the id of the notification that must be marked as read to dismiss the task, if it can be dismissed.
+    pub fn notification_id(&self) -> Option<&str> {
+        self.notice.as_ref().map(|notice| &*notice.id)
+    }
+
+    fn outage(&self) -> Option<v1::Outage> {
+        self.notice.as_ref()?.outage
+    }
+
     fn label(&self) -> String {
         match self.kind {
+            Kind::Outage if self.outage().is_some_and(|outage| outage.disks_full) => "full disks".into(),
+            Kind::Outage => "outage".into(),
             Kind::Extensions => text::count(self.count, "extension request"),
             Kind::LateWork => text::count(self.count, "late-work request"),
             Kind::Threads => text::count(self.count, "open thread"),
@@ -70,12 +86,16 @@ impl Task {
 
     /// Returns the key that identifies the task in its table.
     pub fn key(&self) -> String {
-        format!("{}/{}/{:?}", self.course, self.assignment.as_ref().map_or("", |it| &it.slug), self.kind)
+        let subject = self.notification_id().or(self.assignment.as_ref().map(|it| &*it.slug));
+        format!("{}/{}/{:?}", self.course, subject.unwrap_or_default(), self.kind)
     }
 
     /// Opens the screen where the user can do the task, such as the grading queue.
     pub fn open(&self, cx: &mut Cx<'_>) {
         let course = &self.course;
+        if let Some(outage) = self.outage() {
+            return cx.push(ExtendScreen::new(course, outage));
+        }
         match (self.kind, self.assignment.clone()) {
             (Kind::Extensions, _) => cx.push(crate::deadlines::extensions::requests::list(course)),
             (Kind::LateWork, _) => open::late_work_requests(course, cx),
@@ -96,10 +116,16 @@ pub fn of_course(
     time_requests: u32,
     now_ms: i64,
 ) -> Vec<Task> {
-    let mut tasks = Vec::new();
+    let mut tasks: Vec<Task> = course.outages.iter().map(|notice| of_outage(notice, assignments)).collect();
     let mut add = |kind: Kind, count: u32, assignment: Option<&v1::Assignment>| {
         if count > 0 {
-            tasks.push(Task { course: course.slug.clone(), assignment: assignment.cloned(), kind, count });
+            tasks.push(Task {
+                course: course.slug.clone(),
+                assignment: assignment.cloned(),
+                kind,
+                count,
+                notice: None,
+            });
         }
     };
     add(Kind::Extensions, time_requests, None);
@@ -124,6 +150,16 @@ pub fn of_course(
     tasks
 }
 
+fn of_outage(notice: &v1::Notification, assignments: Option<&[v1::Assignment]>) -> Task {
+    Task {
+        course: notice.course_slug.clone(),
+        assignment: assignments.unwrap_or_default().iter().find(|it| it.slug == notice.assignment_slug).cloned(),
+        kind: Kind::Outage,
+        count: notice.count,
+        notice: Some(notice.clone()),
+    }
+}
+
 /// Creates the empty table of tasks.
 pub fn table() -> Table<Task> {
     let line = |task: &Task, ctx: &RenderContext| {
@@ -135,6 +171,9 @@ pub fn table() -> Table<Task> {
             ],
             None => vec![Span::styled(task.label(), style)],
         };
+        if task.kind == Kind::Outage && task.assignment.is_some() && task.count > 1 {
+            spans.push(Span::raw(format!(" and {} more", task.count - 1)));
+        }
         spans.push(Span::styled(format!(" in {}", task.course), ctx.theme.dim));
         Line::from(spans)
     };

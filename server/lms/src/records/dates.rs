@@ -10,7 +10,7 @@
 //!   moves to the end of the outage plus [`OUTAGE_CREDIT_MS`]. Opening dates never move.
 
 use lectern_proto::internal::v1::{AssignmentRecord, CourseRecord, OutageRecord};
-use lectern_proto::v1::{AssignmentSettings, OverriddenDate, OverrideSettings, SubmissionType};
+use lectern_proto::v1::{AssignmentSettings, DatesAfterOutage, OverriddenDate, OverrideSettings, SubmissionType};
 
 use crate::records::{extension, late_rules, retention, timed};
 use crate::store::phrases::{Value, because};
@@ -117,11 +117,7 @@ pub(crate) fn with_override(
         }
         _ => lock,
     };
-    let skip_outages = |date: Option<i64>| date.map(|date| after_outages(store, date)).transpose();
-    let due_at_ms = skip_outages(due)?;
-    // An outage can move the due date past the closing date. If so, move the closing date too.
-    let lock_at_ms = skip_outages(lock)?;
-    let lock_at_ms = lock_at_ms.map(|lock| due_at_ms.map_or(lock, |due| lock.max(due)));
+    let (due_at_ms, lock_at_ms) = skip_outages(store, due, lock)?;
     Ok(EffectiveDates {
         unlock_at_ms: unlock_at_ms(assignment, overrides),
         due_at_ms,
@@ -132,6 +128,33 @@ pub(crate) fn with_override(
         work_is_deleted: retention::is_deleted(course),
         awaits_start: timed::is_timed(assignment),
     })
+}
+
+/// Moves a due and a closing date past the outages in which they fell.
+fn skip_outages(store: &dyn Store, due: Option<i64>, lock: Option<i64>) -> StoreResult<(Option<i64>, Option<i64>)> {
+    let due = due.map(|due| after_outages(store, due)).transpose()?;
+    let lock = lock.map(|lock| after_outages(store, lock)).transpose()?;
+
+    // An outage can move the due date past the closing date. If so, move the closing date too.
+    Ok((due, lock.map(|lock| due.map_or(lock, |due| lock.max(due)))))
+}
+
+/// Returns the new values of the configured dates that outages have moved, or `None` if they moved neither.
+pub(crate) fn moved_by_outages(
+    store: &dyn Store,
+    assignment: &AssignmentRecord,
+    overrides: &OverrideSettings,
+) -> StoreResult<Option<DatesAfterOutage>> {
+    let (due, lock) = configured_due_and_lock(assignment, overrides);
+    let (new_due, new_lock) = skip_outages(store, due, lock)?;
+
+    // An extension's due date may lie after the closing date that it inherits, which then follows it without an outage.
+    let lock = lock.map(|lock| due.map_or(lock, |due| lock.max(due)));
+    let moved = DatesAfterOutage {
+        due_at_ms: new_due.filter(|new| Some(*new) != due),
+        lock_at_ms: new_lock.filter(|new| Some(*new) != lock),
+    };
+    Ok((moved != DatesAfterOutage::default()).then_some(moved))
 }
 
 /// Returns the due and closing dates with the given extension applied, without adjusting them for outages.

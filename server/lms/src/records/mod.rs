@@ -25,6 +25,7 @@ pub(crate) mod file_tree;
 pub(crate) mod final_grade;
 pub(crate) mod forecast;
 pub(crate) mod former_students;
+pub mod full_disks;
 pub(crate) mod git_history;
 pub(crate) mod grade;
 pub(crate) mod gradebook_rows;

@@ -46,7 +46,7 @@ pub fn open_pledges(view: &View<'_>, assignment_id: &AssignmentId, user_id: &Use
     let rows = view.store.scan(tables::Pledges, prefix, limits::OPEN_UPLOADS)?;
     let mut open = Vec::new();
     for pledge in rows {
-        if dates::after_outages(view.store, pledge.expires_at_ms)? >= view.now_ms {
+        if upload::expiry_ms(view.store, pledge.expires_at_ms, view.now_ms)? >= view.now_ms {
             open.push(pledge);
         }
     }
@@ -69,7 +69,7 @@ pub(crate) fn users_in_progress(view: &View<'_>, assignment_id: &AssignmentId) -
     let mut users = BTreeSet::new();
     let limit = limits::STUDENTS_COUNTED;
     paging::each(view.store, tables::Pledges, assignment_id, limit, |pledge| {
-        if dates::after_outages(view.store, pledge.expires_at_ms)? >= view.now_ms {
+        if upload::expiry_ms(view.store, pledge.expires_at_ms, view.now_ms)? >= view.now_ms {
             users.extend(team::member_ids(view.store, assignment_id, user_of(pledge.submitter.as_ref()))?);
         }
         Ok(())

@@ -3,8 +3,29 @@
 use lectern_proto::internal::v1::{UploadChunkRecord, UploadRecord};
 use lectern_proto::v1;
 
-use crate::records::file_tree;
-use crate::store::{Order, Store, StoreExt, StoreResult, levels, tables};
+use crate::records::{dates, file_tree, full_disks};
+use crate::store::{Order, Store, StoreExt, StoreResult, levels, limits, tables};
+
+/// The maximum number of recent periods with full disks that can keep a session open.
+const MAX_PERIODS: usize = 100;
+
+/// Returns when a session or its pledge expires, as far as is known at `now_ms`.
+///
+/// Neither expires while no chunk can arrive. After full disks, the sender gets a whole upload window again.
+pub(crate) fn expiry_ms(store: &dyn Store, expires_at_ms: i64, now_ms: i64) -> StoreResult<i64> {
+    let mut expiry_ms = dates::after_outages(store, expires_at_ms)?;
+    if expiry_ms >= now_ms {
+        return Ok(expiry_ms);
+    }
+
+    for period in full_disks::latest(store, MAX_PERIODS)?.into_iter().rev() {
+        let window_end_ms = period.ended_at_ms.unwrap_or(now_ms) + limits::UPLOAD_WINDOW_MS;
+        if (period.started_at_ms..window_end_ms).contains(&expiry_ms) {
+            expiry_ms = dates::after_outages(store, window_end_ms)?;
+        }
+    }
+    Ok(expiry_ms)
+}
 
 /// Returns the chunks stored for an upload session, ordered by file and chunk index.
 pub(crate) fn chunks(store: &dyn Store, session: &UploadRecord) -> StoreResult<Vec<(Vec<u8>, UploadChunkRecord)>> {

@@ -12,6 +12,7 @@ pub(crate) mod deletion;
 pub mod disk_purge;
 pub(crate) mod feedback;
 pub(crate) mod formulas;
+pub(crate) mod full_disks;
 pub(crate) mod grade_review;
 pub(crate) mod gradebook_cells;
 pub(crate) mod grading;

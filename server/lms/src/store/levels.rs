@@ -160,6 +160,8 @@ const V0_8: u32 = Release::V0_8.feature_level();
 pub const QUESTION_VARIANTS: u32 = V0_8;
 /// From this level, periods with full disks are recorded, and pledges outlast them.
 pub const FULL_DISKS: u32 = V0_8;
+/// From this level, students and staff are told which dates an outage touched.
+pub const OUTAGE_NOTICES: u32 = V0_8;
 /// The highest level that this release supports.
 pub const NEWEST: u32 = V0_8;
 

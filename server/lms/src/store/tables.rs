@@ -309,6 +309,8 @@ tables! {
     OutcomeRounds = 178: [Text("key")] => OutcomeRoundRecord,
     /// An extension for all students uses `NO_ID` as the user or section id.
     OutageExtensions = 120: [COURSE, Time("outage"), ASSIGNMENT, Id("user_or_section_id")] => OutageExtensionRecord,
+    /// Kept apart from `Outages`, whose rows move dates and stop clocks.
+    FullDisks = 122: [Time("started_at_ms")] => FullDisksRecord,
     /// When the user read the notification.
     NotificationReads = 121: [USER, Text("notification_id")] => Raw(Time),
     Rubrics = 144: [ASSIGNMENT] => RubricRecord,

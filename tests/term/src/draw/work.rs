@@ -16,7 +16,9 @@ impl Author {
         // A real outage starts no earlier than the last command, so it can't cover a wait that is already planned.
         let planned_ms: i64 = self.planned.iter().map(|step| i64::from(step.wait_hours) * HOUR_MS).sum();
         let leaderless_since_ms = self.dice.chance(6).then_some(self.now_ms + planned_ms);
-        self.plan(ADMIN, Body::Advance(Advance { leaderless_since_ms, disks_full: None }));
+        // The disks are full after about every fourth wait.
+        let disks_full = Some((self.now_ms + planned_ms) / HOUR_MS % 4 == 0);
+        self.plan(ADMIN, Body::Advance(Advance { leaderless_since_ms, disks_full }));
         self.planned.back_mut()?.wait_hours = self.dice.pick(&[1, 6, 13, 24, 24, 49]);
         leaderless_since_ms?;
         let extension =

@@ -1,7 +1,7 @@
 use lectern_proto::v1;
 use lectern_walk::class;
 
-use super::{fill, staff};
+use super::{fill, select, staff};
 
 #[test]
 fn stated_period_is_previewed_and_audited() {
@@ -25,4 +25,40 @@ fn stated_period_is_previewed_and_audited() {
     ines.press("ctrl-s y");
     assert_eq!(entries()[0].before, "stated outage from 2026-09-06T22:00:00Z to 2026-09-07T01:00:00Z");
     assert_eq!(entries()[0].reason, "campus network");
+}
+
+/// The class's outage held the essay's due date. Bob and Dan submitted two days later.
+#[test]
+fn needs_you_opens_the_extension_for_the_outage() {
+    let server = class();
+    let is_late = |username: &str| {
+        let request = v1::GetAssignmentRequest { course: "cs1".into(), assignment: "essay".into() };
+        server.call(username, &request).unwrap().assignment.unwrap().mine.unwrap().late
+    };
+
+    let mut ines = staff(&server, "ines", "2 home enter");
+    ines.assert_shows("4 submitted late (2 even once extended), 2 not at all");
+    ines.press(&["+"; 70].join(" "));
+    ines.press("tab");
+    ines.assert_shows("late; on time once extended");
+    assert!(is_late("bob"));
+
+    ines.press("ctrl-s y");
+    assert!(!is_late("bob"));
+    assert!(!ines.screen().contains("outage  "), "{}", ines.screen());
+}
+
+#[test]
+fn outage_stays_until_it_is_dismissed() {
+    let server = class();
+    let outages = || server.call("ines", &v1::GetHomeRequest::default()).unwrap().courses.remove(0).outages;
+
+    let mut ines = staff(&server, "ines", "!");
+    select(&mut ines, "Outage");
+    ines.press("enter");
+    ines.assert_shows("More time after an outage");
+    assert_eq!(outages().len(), 1, "looking at it decides nothing");
+
+    staff(&server, "ines", "2 home m").assert_shows("Dismissed.");
+    assert_eq!(outages(), []);
 }

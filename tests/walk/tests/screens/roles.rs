@@ -131,6 +131,8 @@ fn task_of_posting_selects_the_unposted_grade() {
     let mut ines = Staff::open(&server, "ines");
     ines.press("2");
     select(&mut ines, "Essay");
+    // The outage at the essay's due date comes first.
+    ines.press("down");
     ines.press("enter");
 
     ines.assert_shows("▸ Name of dan");

@@ -1,6 +1,6 @@
 //! The preview of an assignment: its points and dates, its task, and a histogram of its scores.
 
-use lectern_features::coursework::assignment::accepted;
+use lectern_features::coursework::assignment::{accepted, class_due_at_ms, class_lock_at_ms, outage_note};
 use lectern_proto::v1;
 use lectern_tui_kit::text;
 use lectern_tui_kit::widgets::preview::Preview;
@@ -32,12 +32,13 @@ fn facts(assignment: &v1::Assignment, settings: &v1::AssignmentSettings, pane: &
     let mut facts = vec![
         Some(lectern_text::with_points(settings.points_possible)),
         date("opens", settings.unlock_at_ms.filter(|at| *at > ctx.now_ms)),
-        date("due", settings.due_at_ms),
+        date("due", class_due_at_ms(assignment)),
+        outage_note(assignment, |at_ms| ctx.time(at_ms)),
     ];
     // A short preview keeps its rows for the task.
     if pane.height > 6 {
         facts.extend([
-            date("closes", settings.lock_at_ms),
+            date("closes", class_lock_at_ms(assignment)),
             (!is_on_paper(assignment)).then(|| format!("accepts {}", accepted(settings))),
             assignment.has_checker.then(|| "has tests".into()),
             settings.anonymous_grading.then(|| "graded anonymously".into()),

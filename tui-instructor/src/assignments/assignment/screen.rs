@@ -1,5 +1,6 @@
 //! The course tab that lists assignments.
 
+use lectern_features::coursework::assignment::{class_due_at_ms, is_due_date_moved};
 use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, OPEN, Scope};
 use lectern_tui_kit::list_screen::Listing;
@@ -10,10 +11,11 @@ use lectern_tui_kit::text;
 use lectern_tui_kit::widgets::form::Form;
 use lectern_tui_kit::widgets::live_table::LiveTable;
 use lectern_tui_kit::widgets::table::{Column, Table, Timing, Width};
+use ratatui::style::Style;
 use ratatui::text::{Line, Span};
 
 use super::keys::{ADMISSIONS, ASSIGNMENTS_SCOPE, ATTENDANCE, DUPLICATE, MEETING, MOVE_DATES, OVERRIDES, QUIZ};
-use super::{batch, delete, due_at_ms, form, is_on_paper, is_published, reference, update};
+use super::{batch, delete, form, is_on_paper, is_published, reference, update};
 use crate::app::model::Model;
 use crate::app::{Cx, Instructor, Job, Rows, open};
 use crate::grading::marking::queue::QueueScreen;
@@ -167,7 +169,7 @@ impl Listing<Instructor> for Assignments {
     }
 
     fn wakes_at(&self, rows: &Rows<Self>, now_ms: i64) -> Option<i64> {
-        let dues = rows.table().shown().filter_map(|it| it.settings.as_ref()?.due_at_ms);
+        let dues = rows.table().shown().filter_map(class_due_at_ms);
         dues.map(|due| text::relative_time_changes_at(due, now_ms)).min()
     }
 }
@@ -178,7 +180,7 @@ pub fn timing(assignment: &v1::Assignment, now_ms: i64) -> Timing {
     let awaits_scores = is_on_paper(assignment) && counts.graded == 0;
     let has_work = awaits_scores || counts.needs_grading > 0 || counts.posted < counts.graded;
 
-    let date_ms = due_at_ms(assignment).filter(|_| is_published(assignment));
+    let date_ms = class_due_at_ms(assignment).filter(|_| is_published(assignment));
     Timing { is_finished: !has_work && date_ms.is_some_and(|due| due < now_ms), date_ms }
 }
 
@@ -187,9 +189,11 @@ fn columns() -> Vec<Column<v1::Assignment>> {
         Column::new("title", Width::Fill(2), title).min_width(22),
         Column::new("name", Width::Fixed(8), |it: &v1::Assignment, ctx| Line::styled(it.slug.clone(), ctx.theme.dim))
             .sorted_by(|a, b| a.slug.cmp(&b.slug)),
-        Column::new("due", Width::Fixed(17), due).drop_order(2).sorted_by(|a, b| due_at_ms(a).cmp(&due_at_ms(b))),
+        Column::new("due", Width::Fixed(17), due)
+            .drop_order(2)
+            .sorted_by(|a, b| class_due_at_ms(a).cmp(&class_due_at_ms(b))),
         Column::new("", Width::Fixed(14), |it: &v1::Assignment, ctx| {
-            due_at_ms(it).map_or_else(Line::default, |due| Line::styled(short_distance(due, ctx), ctx.theme.dim))
+            class_due_at_ms(it).map_or_else(Line::default, |due| Line::styled(short_distance(due, ctx), ctx.theme.dim))
         })
         .right()
         .drop_order(5),
@@ -251,7 +255,8 @@ pub fn short_distance(ms: i64, ctx: &RenderContext) -> String {
     if ms >= ctx.now_ms { format!("in {largest}") } else { format!("{largest} ago") }
 }
 
-/// Renders an assignment's due date.
+/// Renders an assignment's due date. It stands out if an outage moved it, which the preview explains.
 pub fn due(assignment: &v1::Assignment, ctx: &RenderContext) -> Line<'static> {
-    Line::raw(ctx.optional_time(due_at_ms(assignment)))
+    let style = if is_due_date_moved(assignment) { ctx.theme.warn } else { Style::default() };
+    Line::styled(ctx.optional_time(class_due_at_ms(assignment)), style)
 }

@@ -11,7 +11,8 @@ use crate::app::cli::ReasonArg;
 #[derive(Args, Clone, Debug, Default)]
 pub struct TimeArgs {
     /// When the outage began, as `outage list` shows it; by default the latest outage. A brief restart or election is
-    /// skipped if it was within --reach of an outage in which one of the course's dates fell.
+    /// skipped if it was within --reach of an outage in which one of the course's dates fell. A period with full
+    /// disks is never the default.
     #[arg(long, value_name = "TIME")]
     pub began: Option<String>,
     /// The start of an outage that the servers couldn't see, such as a failure of the campus network.
@@ -32,11 +33,11 @@ pub struct TimeArgs {
 /// The `outage` subcommands.
 #[derive(Subcommand, Debug)]
 pub enum OutageCommand {
-    /// List outages, latest first.
+    /// List outages and periods with full disks, latest first.
     List,
     /// Extend the course dates that an outage affected, for all students.
     ///
-    /// Running the command twice doesn't move the dates again.
+    /// It also shows who submitted late or not at all. Running the command twice doesn't move the dates again.
     Extend {
         /// The course, such as `cs101`.
         course: CourseArg,

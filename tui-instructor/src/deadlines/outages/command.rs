@@ -14,7 +14,10 @@ use lectern_text::table::{cut, keep};
 use serde_json::{Value, json};
 
 use super::args::{OutageCommand, TimeArgs};
-use super::{NOTHING_MOVES, Outages, Plan, default_extension_seconds, default_outage, length_seconds, whose};
+use super::{
+    NOTHING_MOVES, Outages, Plan, PlannedMoves, cause, default_extension_seconds, default_outage, describe_length,
+    full_disks, length_seconds, merged, missed, whose,
+};
 use crate::rule_change;
 use crate::ui::dates;
 
@@ -33,10 +36,13 @@ pub async fn run(command: OutageCommand, session: &Session) -> Result<()> {
 
 async fn list(session: &Session) -> Result<()> {
     let outages = Outages.run(session).await?;
-    let value = json::list("outages", outages.iter().map(outage_json).collect());
+    let periods = full_disks(session).await?;
+
+    let mut value = json::list("outages", outages.iter().map(outage_json).collect());
+    value["full_disks"] = periods.iter().map(outage_json).collect();
     session.show(value, || {
-        let rows = outages.iter().map(|outage| {
-            vec![rfc3339(outage.started_at_ms), text::time(outage.started_at_ms), text::span(length_seconds(outage))]
+        let rows = merged(&outages, &periods).into_iter().map(|outage| {
+            vec![rfc3339(outage.started_at_ms), text::time(outage.started_at_ms), describe_length(&outage)]
         });
         text::table(&[keep("began"), cut("local time"), keep("took")], rows, "No outages.")
     })
@@ -59,7 +65,7 @@ async fn extend(
     let extension = v1::OutageExtension {
         course: course.to_string(),
         started_at_ms: outage.started_at_ms,
-        ended_at_ms: choice.is_stated.then_some(outage.ended_at_ms),
+        ended_at_ms: (choice.is_stated || outage.disks_full).then_some(outage.ended_at_ms),
         reach_seconds: seconds(time.reach),
         extra_seconds: time.extra.map_or_else(|| default_extension_seconds(&outage), seconds),
     };
@@ -72,18 +78,18 @@ async fn extend(
         rule_change::command::show_impact(&request, session).await?;
     }
     if dry_run || plan.moved.is_empty() {
-        return show(&choice, &plan.moved, false, session);
+        return show(&choice, &plan, false, session);
     }
     if !yes {
         output::note(&choice.describe());
-        output::note(&table(&plan.moved));
+        output::note(&describe_plan(&plan));
         let extra_time = text::span(extension.extra_seconds.into());
         if !input::confirm(&format!("Extend these dates of {course} by {extra_time} for everyone?"))? {
             return Err(Error::usage("nothing was changed"));
         }
     }
     let moved = rule_change::send_as_is(request, session).await?.moved;
-    show(&choice, &moved, true, session)
+    show(&choice, &PlannedMoves { moved, ..plan }, true, session)
 }
 
 /// The outage to extend for.
@@ -96,7 +102,7 @@ struct Choice {
 
 impl Choice {
     fn describe(&self) -> String {
-        let kind = if self.is_stated { "Stated outage" } else { "Outage" };
+        let kind = if self.is_stated { "Stated outage" } else { cause(&self.outage) };
         let from = text::time(self.outage.started_at_ms);
         let until = text::time(self.outage.ended_at_ms);
         let length = text::span(length_seconds(&self.outage));
@@ -118,7 +124,7 @@ async fn choose(course: &CourseArg, time: &TimeArgs, session: &Session) -> Resul
     }
 
     if let Some(began) = &time.began {
-        let outages = Outages.run(session).await?;
+        let outages = merged(&Outages.run(session).await?, &full_disks(session).await?);
         let outage = outages.into_iter().find(|outage| rfc3339(outage.started_at_ms) == *began).ok_or_else(|| {
             Error::usage(format!(
                 "no outage began at `{began}`; `outage list` shows when each began, such as 2026-10-01T12:00:00Z. {STATE_A_PERIOD}"
@@ -128,6 +134,9 @@ async fn choose(course: &CourseArg, time: &TimeArgs, session: &Session) -> Resul
     }
 
     let recent = session.call(v1::ListOutagesRequest::default()).await?.outages;
+    if let Some(warning) = full_disks_warning(&full_disks(session).await?, &recent, time.reach) {
+        output::note(&warning);
+    }
     let latest =
         *recent.first().ok_or_else(|| Error::usage(format!("the servers recorded no outage. {STATE_A_PERIOD}")))?;
     let course = course.to_string();
@@ -158,21 +167,52 @@ pub(super) fn longer_outage_warning(chosen: &v1::Outage, recent: &[v1::Outage], 
     Some(format!("warning: an earlier outage lasted {length}. To choose it, use --began {began}"))
 }
 
+/// Names the latest period with full disks, unless it ended more than `reach` before the latest outage.
+pub(super) fn full_disks_warning(periods: &[v1::Outage], outages: &[v1::Outage], reach: Duration) -> Option<String> {
+    let period = periods.first()?;
+    let reached_ms = period.ended_at_ms + i64::from(seconds(reach)) * 1000;
+    if outages.first().is_some_and(|latest| latest.started_at_ms > reached_ms) {
+        return None;
+    }
+
+    let length = text::span(length_seconds(period));
+    let began = rfc3339(period.started_at_ms);
+    Some(format!("warning: the disks were full for {length}. To choose that period, use --began {began}"))
+}
+
 fn seconds(duration: Duration) -> u32 {
     u32::try_from(duration.as_secs()).unwrap_or(u32::MAX)
 }
 
-fn show(choice: &Choice, moved: &[v1::MovedDates], applied: bool, session: &Session) -> Result<()> {
+fn show(choice: &Choice, plan: &PlannedMoves, applied: bool, session: &Session) -> Result<()> {
+    let moved = &plan.moved;
     let value = json!({
         "outage": outage_json(&choice.outage), "stated": choice.is_stated, "skipped_later": choice.skips_later,
         "changed": applied, "moved": moved.iter().map(moved_json).collect::<Vec<_>>(),
+        "disks_full": choice.outage.disks_full, "missed": plan.missed.iter().map(missed_json).collect::<Vec<_>>(),
     });
     let heading = choice.describe();
     session.show(value, || match (moved.is_empty(), applied) {
         (true, _) => format!("{heading}\n{NOTHING_MOVES}"),
-        (false, true) => format!("{heading}\n{}\nThese dates were moved.", table(moved)),
-        (false, false) => format!("{heading}\n{}\nThese dates would move; nothing was changed.", table(moved)),
+        (false, true) => format!("{heading}\n{}\nThese dates were moved.", describe_plan(plan)),
+        (false, false) => format!("{heading}\n{}\nThese dates would move; nothing was changed.", describe_plan(plan)),
     })
+}
+
+/// Lists the dates that move, after the students who missed them.
+fn describe_plan(plan: &PlannedMoves) -> String {
+    let Some(summary) = missed::summary(&plan.missed) else { return table(&plan.moved) };
+
+    let rows = plan.missed.iter().map(|it| {
+        vec![
+            it.assignment_slug.clone(),
+            it.student.as_ref().map_or(missed::NAME_HIDDEN, |student| &student.username).to_owned(),
+            it.submitted_at_ms.map(text::time).unwrap_or_default(),
+            missed::label(it.kind()).to_owned(),
+        ]
+    });
+    let students = text::table(&["assignment", "student", "submitted", "state"], rows, "");
+    format!("{summary}:\n{students}\n\n{}", table(&plan.moved))
 }
 
 fn table(moved: &[v1::MovedDates]) -> String {
@@ -202,5 +242,13 @@ fn moved_json(dates: &v1::MovedDates) -> Value {
         "section": if dates.section.is_empty() { Value::Null } else { dates.section.clone().into() },
         "due_at": json::time(dates.due_at_ms), "new_due_at": json::time(dates.new_due_at_ms),
         "lock_at": json::time(dates.lock_at_ms), "new_lock_at": json::time(dates.new_lock_at_ms),
+    })
+}
+
+fn missed_json(missed: &v1::MissedDate) -> Value {
+    json!({
+        "assignment": missed.assignment_slug, "student": json::person(missed.student.as_ref()),
+        "submitted_at": json::time(missed.submitted_at_ms),
+        "state": json::enum_name(missed.kind().as_str_name(), "MISSED_DATE_KIND"),
     })
 }

@@ -21,10 +21,14 @@ pub const MORE_DATES: Action =
 pub const FEWER_DATES: Action = Action::new("nearer", &["<"], "fewer dates", "Exclude the last half day of dates.");
 /// Extends the listed dates to make up for an outage.
 pub const EXTEND: Action = Action::new("extend", &["ctrl-s"], "extend …", "Extend the dates that are shown.").in_bar();
+/// Moves between the dates and the students who missed them.
+pub const OTHER_LIST: Action =
+    Action::new("other-list", &["tab"], "who missed it", "Go to the students who missed a date, or back to the dates.")
+        .in_bar();
 const EXTENDING: Group = Group {
     name: "extending",
     title: "More time after an outage",
-    actions: &[EXTEND, MORE_TIME, LESS_TIME, MORE_DATES, FEWER_DATES],
+    actions: &[EXTEND, OTHER_LIST, MORE_TIME, LESS_TIME, MORE_DATES, FEWER_DATES],
 };
 /// Key bindings for extending dates after an outage.
 pub const EXTENDING_SCOPE: Scope =

@@ -2,11 +2,15 @@
 
 pub mod args;
 pub mod command;
+pub mod extending;
 pub mod keys;
 mod later_exams;
+mod missed;
 pub mod screen;
 #[cfg(test)]
 pub mod tests;
+
+use std::cmp::Reverse;
 
 use lectern_client::Reason;
 use lectern_course_folder::settings::Requirement;
@@ -39,7 +43,22 @@ impl Query for Outages {
     }
 }
 
-/// The cluster's outages, with the one that a course's instructor most likely means.
+/// Returns the past periods in which the cluster refused files, newest first.
+async fn full_disks(session: &Session) -> Result<Vec<v1::Outage>> {
+    let mut periods = session.list(v1::ListOutagesRequest { disks_full: true, ..Default::default() }).await?;
+    // A server before release 0.8 answers with its outages.
+    periods.retain(|period| period.disks_full);
+    Ok(periods)
+}
+
+/// Merges outages and periods with full disks, newest first.
+fn merged(outages: &[v1::Outage], full_disks: &[v1::Outage]) -> Vec<v1::Outage> {
+    let mut all = [outages, full_disks].concat();
+    all.sort_by_key(|period| Reverse(period.started_at_ms));
+    all
+}
+
+/// The cluster's outages and periods with full disks, and the outage that a course's instructor most likely means.
 #[derive(Clone, Debug, PartialEq)]
 pub struct CourseOutages(pub String);
 
@@ -56,13 +75,14 @@ impl Query for CourseOutages {
 
     async fn run(&self, session: &Session) -> Result<Self::Output> {
         let outages = Outages.run(session).await?;
-        let Some(latest) = outages.first() else { return Ok(OutageList::default()) };
+        let all = merged(&outages, &full_disks(session).await?);
+        let Some(latest) = outages.first() else { return Ok(OutageList { outages: all, suggested: None }) };
         let suggested = match default_outage(&self.0, *latest, DEFAULT_REACH_SECONDS, session).await {
             // The preview reports this, and lets the user include fewer dates.
             Err(error) if error.is_refused_for(Reason::TooMany) => None,
             chosen => Some(chosen?),
         };
-        Ok(OutageList { outages, suggested })
+        Ok(OutageList { outages: all, suggested })
     }
 }
 
@@ -74,12 +94,12 @@ async fn default_outage(course: &str, latest: v1::Outage, reach_seconds: u32, se
     Ok(plan.outage.unwrap_or(latest))
 }
 
-/// Returns the default extension for a recorded outage.
+/// Returns the default extension for a recorded period. Full disks are no outage, so their period is stated.
 fn default_extension(course: &str, outage: &v1::Outage) -> v1::OutageExtension {
     v1::OutageExtension {
         course: course.to_owned(),
         started_at_ms: outage.started_at_ms,
-        ended_at_ms: None,
+        ended_at_ms: outage.disks_full.then_some(outage.ended_at_ms),
         reach_seconds: DEFAULT_REACH_SECONDS,
         extra_seconds: default_extension_seconds(outage),
     }
@@ -93,6 +113,7 @@ pub struct Plan(pub v1::OutageExtension);
 #[derive(Clone, Debug, PartialEq)]
 pub struct PlannedMoves {
     moved: Vec<v1::MovedDates>,
+    missed: Vec<v1::MissedDate>,
     digest: String,
     /// Names the exams that would move although they hadn't opened.
     exam_warning: Option<String>,
@@ -100,7 +121,8 @@ pub struct PlannedMoves {
 
 impl Query for Plan {
     type Output = PlannedMoves;
-    const EVENTS: &[EventKind] = &[EventKind::Assignment, EventKind::Grading];
+    const EVENTS: &[EventKind] =
+        &[EventKind::Assignment, EventKind::ExtensionRequest, EventKind::Grading, EventKind::Submission];
 
     fn course(&self) -> Option<&str> {
         Some(&self.0.course)
@@ -114,7 +136,7 @@ impl Query for Plan {
         let request = v1::PlanOutageExtensionRequest { extension: Some(self.0.clone()), skip_brief: false };
         let plan = session.call(request).await?;
         let exam_warning = later_exams::warning(&self.0.course, &plan, session).await?;
-        Ok(PlannedMoves { moved: plan.moved, digest: plan.digest, exam_warning })
+        Ok(PlannedMoves { moved: plan.moved, missed: plan.missed, digest: plan.digest, exam_warning })
     }
 }
 
@@ -128,6 +150,17 @@ fn extend(extension: &v1::OutageExtension, plan: &PlannedMoves, reason: String) 
 fn default_extension_seconds(outage: &v1::Outage) -> u32 {
     let seconds = outage.ended_at_ms.abs_diff(outage.started_at_ms).div_ceil(1000);
     u32::try_from(seconds).unwrap_or(u32::MAX).div_ceil(HOUR).max(1).saturating_mul(HOUR).min(MAX_EXTRA_SECONDS)
+}
+
+/// Names the kind of a period, as a heading.
+fn cause(outage: &v1::Outage) -> &'static str {
+    if outage.disks_full { "Full disks" } else { "Outage" }
+}
+
+/// Says how long a period lasted, and marks one with full disks.
+fn describe_length(outage: &v1::Outage) -> String {
+    let note = if outage.disks_full { " with full disks" } else { "" };
+    format!("{}{note}", lectern_text::span(length_seconds(outage)))
 }
 
 fn length_seconds(outage: &v1::Outage) -> u64 {

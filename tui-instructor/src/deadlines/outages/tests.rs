@@ -3,7 +3,7 @@ use lectern_proto::v1;
 use lectern_tui_kit::remote::Failure;
 use lectern_tui_kit::testkit::Harness;
 
-use super::command::{longer_outage_warning, stated_period};
+use super::command::{full_disks_warning, longer_outage_warning, stated_period};
 use super::keys::{EXTEND, MORE_TIME};
 use super::{CourseOutages, HOUR, OutageList, Plan, PlannedMoves, default_extension_seconds};
 use crate::tests::fake::{Call, Fake, NOW, Scenario, dates};
@@ -13,7 +13,7 @@ pub fn answer(call: &mut Call<'_>, fake: &mut Fake) {
     call.query(|_: &CourseOutages| OutageList { outages: fake.if_busy(dates::outages), suggested: None });
     call.query(|_: &Plan| {
         let plan = fake.if_busy(dates::outage_plan);
-        PlannedMoves { moved: plan.moved, digest: plan.digest, exam_warning: None }
+        PlannedMoves { moved: plan.moved, missed: plan.missed, digest: plan.digest, exam_warning: None }
     });
 }
 
@@ -65,6 +65,16 @@ fn brief_default_points_to_a_longer_outage() {
     assert!(warning(&election, 30).unwrap().ends_with("--began 1970-01-01T00:00:00Z"));
     assert_eq!(warning(&election, 5), None);
     assert_eq!(warning(&failure, 30), None);
+}
+
+#[test]
+fn default_points_to_recent_full_disks() {
+    let full = v1::Outage { started_at_ms: 0, ended_at_ms: 300_000, disks_full: true };
+    let election = v1::Outage { started_at_ms: 900_000, ended_at_ms: 900_050, disks_full: false };
+    let warning = |minutes| full_disks_warning(&[full], &[election], std::time::Duration::from_mins(minutes));
+
+    assert!(warning(30).unwrap().ends_with("--began 1970-01-01T00:00:00Z"));
+    assert_eq!(warning(5), None);
 }
 
 #[test]

@@ -6,6 +6,7 @@ use std::rc::Rc;
 
 use lectern_client::WatchItem;
 use lectern_features::courses::section::InSection as _;
+use lectern_features::coursework::assignment::{class_due_at_ms, outage_note};
 use lectern_features::coursework::submission::attempts_label;
 use lectern_features::coursework::timed;
 use lectern_features::quizzes::quiz::has_clock;
@@ -188,7 +189,7 @@ impl QueueScreen {
         let theme = ctx.theme;
         let settings = self.settings();
         let mut facts = vec![lectern_text::with_points(settings.points_possible)];
-        match settings.due_at_ms {
+        match self.assignment.value().and_then(class_due_at_ms) {
             Some(due) => {
                 facts.extend([format!("due {}", ctx.relative_time(due)), ctx.time_and_zone(due)]);
                 // Forms take dates in the course's zone, so show the time that was typed, too.
@@ -200,6 +201,7 @@ impl QueueScreen {
             }
             None => facts.push("no due date".into()),
         }
+        facts.extend(self.assignment.value().and_then(|it| outage_note(it, |at_ms| ctx.time(at_ms))));
         if let Some(limit) = self.assignment.value().and_then(timed::describe_limit) {
             facts.push(format!("{limit} (Z proctor)"));
         }
@@ -425,7 +427,7 @@ impl Screen<Instructor> for QueueScreen {
         if self.preview.is_unrequested(self.selected_work().as_ref(), model) {
             return Some(now_ms);
         }
-        self.settings().due_at_ms.map(|due| text::relative_time_changes_at(due, now_ms))
+        self.assignment.value().and_then(class_due_at_ms).map(|due| text::relative_time_changes_at(due, now_ms))
     }
 
     fn woke(&mut self, cx: &mut Cx<'_>) {

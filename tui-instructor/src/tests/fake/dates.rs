@@ -37,6 +37,12 @@ pub fn outage_plan() -> v1::PlanOutageExtensionResponse {
         new_due_at_ms: Some(NOW + (hours + 4) * HOUR),
         ..Default::default()
     };
+    let missed = |student, submitted_at_ms, kind: v1::MissedDateKind| v1::MissedDate {
+        assignment_slug: "hw2".into(),
+        student: Some(person(student)),
+        submitted_at_ms,
+        kind: kind.into(),
+    };
     v1::PlanOutageExtensionResponse {
         outage: outages().into_iter().next(),
         moved: vec![
@@ -49,7 +55,10 @@ pub fn outage_plan() -> v1::PlanOutageExtensionResponse {
             v1::MovedDates { section: "Evening".into(), ..moved("hw2", 9) },
         ],
         digest: "d".into(),
-        missed: Vec::new(),
+        missed: vec![
+            missed(2, Some(NOW - HOUR), v1::MissedDateKind::LateUntilExtended),
+            missed(3, None, v1::MissedDateKind::NotSubmitted),
+        ],
     }
 }
 

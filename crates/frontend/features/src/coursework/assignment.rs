@@ -71,17 +71,44 @@ async fn list(course: &CourseArg, section: &SectionArg, session: &Session) -> Re
     session.show(value, || {
         let rows = assignments.iter().map(|assignment| {
             let settings = assignment.settings.clone().unwrap_or_default();
-            let due_at_ms = assignment.mine.as_ref().map_or(settings.due_at_ms, |mine| mine.due_at_ms);
+            let due_at_ms = assignment.mine.as_ref().map_or(class_due_at_ms(assignment), |mine| mine.due_at_ms);
+            let reason = if is_due_date_moved(assignment) { " (outage)" } else { "" };
             vec![
                 assignment.slug.clone(),
                 settings.title.clone(),
                 text::points(settings.points_possible),
-                text::optional_time(due_at_ms),
+                format!("{}{reason}", text::optional_time(due_at_ms)),
                 status_text(assignment, text::now_ms()),
             ]
         });
         let columns = [keep("assignment"), cut("title"), spare("points"), keep("due"), cut("state")];
         text::table(&columns, rows, "This course has no assignments yet.")
+    })
+}
+
+/// Returns the due date that applies to the class. For staff, this includes a move by an outage.
+pub fn class_due_at_ms(assignment: &v1::Assignment) -> Option<i64> {
+    assignment.after_outage.and_then(|moved| moved.due_at_ms).or(assignment.settings.as_ref()?.due_at_ms)
+}
+
+/// Returns the closing date that applies to the class. For staff, this includes a move by an outage.
+pub fn class_lock_at_ms(assignment: &v1::Assignment) -> Option<i64> {
+    assignment.after_outage.and_then(|moved| moved.lock_at_ms).or(assignment.settings.as_ref()?.lock_at_ms)
+}
+
+/// Returns true if an outage moved the class's due date. It is false unless the caller is on the staff.
+pub fn is_due_date_moved(assignment: &v1::Assignment) -> bool {
+    assignment.after_outage.is_some_and(|moved| moved.due_at_ms.is_some())
+}
+
+/// Tells staff which configured dates an outage has moved, if any. `time` formats a date.
+pub fn outage_note(assignment: &v1::Assignment, time: impl Fn(i64) -> String) -> Option<String> {
+    let moved = assignment.after_outage?;
+    let settings = assignment.settings.as_ref()?;
+    Some(match (moved.due_at_ms, moved.lock_at_ms) {
+        (Some(_), Some(_)) => format!("an outage moved both dates; it was due {}", time(settings.due_at_ms?)),
+        (Some(_), None) => format!("an outage moved the due date from {}", time(settings.due_at_ms?)),
+        (None, _) => format!("an outage moved the closing date from {}", time(settings.lock_at_ms?)),
     })
 }
 
@@ -220,7 +247,7 @@ fn summary_lines(assignment: &v1::Assignment, group: &str, now_ms: i64) -> Vec<S
     let settings = assignment.settings.clone().unwrap_or_default();
     let (unlock, due, lock) = match assignment.mine {
         Some(mine) => (mine.unlock_at_ms, mine.due_at_ms, mine.lock_at_ms),
-        None => (settings.unlock_at_ms, settings.due_at_ms, settings.lock_at_ms),
+        None => (settings.unlock_at_ms, class_due_at_ms(assignment), class_lock_at_ms(assignment)),
     };
     let date = |date: Option<i64>| date.map(|at| format!("{} ({})", text::time(at), text::relative_time(at, now_ms)));
     let late = late_rule::describe_for_student(assignment);
@@ -233,6 +260,7 @@ fn summary_lines(assignment: &v1::Assignment, group: &str, now_ms: i64) -> Vec<S
         ("Opens", date(unlock)),
         ("Due", date(due)),
         ("Closes", date(lock)),
+        ("Moved", outage_note(assignment, text::time)),
         ("Time", timed::describe_limit(assignment)),
         ("Code", non_empty(text::clean(&settings.access_code))),
         ("Regrade", date(settings.regrades_until_ms)),

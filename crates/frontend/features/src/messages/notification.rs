@@ -104,6 +104,7 @@ impl Query for Notifications {
     const EVENTS: &[EventKind] = &[
         EventKind::Announcement,
         EventKind::Assignment,
+        EventKind::Course,
         EventKind::ExtensionRequest,
         EventKind::Grade,
         EventKind::Grading,
@@ -162,6 +163,10 @@ pub fn summarize(notification: &Notification) -> String {
             format!("{} for an extension", text::count(notification.count, "request", "requests"))
         }
         NotificationKind::TimeDeclined => "extension declined".into(),
+        NotificationKind::Dates if notification.moved_by_outage => match notification.due_at_ms {
+            Some(due) => format!("outage: now due {}", text::time(due)),
+            None => "outage: closes later".into(),
+        },
         NotificationKind::Dates => match notification.due_at_ms {
             Some(due) => format!("now due {}", text::time(due)),
             None => "dates changed".into(),
@@ -185,9 +190,19 @@ pub fn summarize(notification: &Notification) -> String {
             )
         }
         NotificationKind::CheckerTotal => "the tests exceed their total".into(),
-        NotificationKind::Outage => "students may need more time; see `outage extend`".into(),
+        NotificationKind::Outage => {
+            let outage = notification.outage.unwrap_or_default();
+            let began = rfc3339(outage.started_at_ms);
+            format!("{}; see `outage extend {} --began {began}`", describe_outage(&outage), notification.course_slug)
+        }
         NotificationKind::Unspecified => String::new(),
     }
+}
+
+/// Says what kept work from getting in, and for how long.
+pub fn describe_outage(outage: &v1::Outage) -> String {
+    let cause = if outage.disks_full { "files refused" } else { "server down" };
+    format!("{cause} for {}", text::span((outage.ended_at_ms.abs_diff(outage.started_at_ms) / 1000).max(1)))
 }
 
 fn notification_json(notification: &Notification) -> Value {
@@ -199,6 +214,10 @@ fn notification_json(notification: &Notification) -> Value {
         "assignment": or_null(&notification.assignment_slug), "material": or_null(&notification.material_slug),
         "score": json::score(notification.score), "due_at": json::time(notification.due_at_ms),
         "accepted": (notification.kind() == NotificationKind::Extension).then_some(notification.accepted),
+        "moved_by_outage": notification.moved_by_outage,
+        "outage": notification.outage.map(|outage| json!({
+            "began_at": rfc3339(outage.started_at_ms), "ended_at": rfc3339(outage.ended_at_ms), "disks_full": outage.disks_full,
+        })),
     })
 }
 

@@ -59,6 +59,8 @@ pub trait SharedScreens: Program {
     fn open_time_requests(cx: &mut Cx<'_, Self>, course: &str, assignment: &str) {
         Self::open_assignment(cx, course, assignment);
     }
+    /// Opens the extension of a course's dates after an outage. Only instructors are notified of outages.
+    fn open_outage(_cx: &mut Cx<'_, Self>, _course: &str, _outage: v1::Outage) {}
     /// Opens an assignment. `course` and `assignment` are slugs.
     fn open_assignment(cx: &mut Cx<'_, Self>, course: &str, assignment: &str);
 

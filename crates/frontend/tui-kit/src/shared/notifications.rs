@@ -63,6 +63,8 @@ impl NotificationList {
             NotificationKind::Announcement => {
                 return discussion::open_announcement(&course, &notification.announcement_id, cx);
             }
+            // It stays unread, and so in "Needs you", until the dates are extended or the user dismisses it.
+            NotificationKind::Outage => return P::open_outage(cx, &course, notification.outage.unwrap_or_default()),
             NotificationKind::Material => material::open(&course, &notification.material_slug, 1, cx),
             // A deletion notice has nothing to open.
             NotificationKind::Deletion => {}
@@ -162,7 +164,11 @@ fn columns() -> Vec<Column<Notification>> {
 
 /// Describes a notification, with times in the reader's time zone.
 fn describe(notification: &Notification, ctx: &RenderContext) -> String {
+    if let Some(outage) = &notification.outage {
+        return format!("{}; extend dates?", notification::describe_outage(outage));
+    }
     match notification.due_at_ms {
+        Some(due) if notification.moved_by_outage => format!("outage: now due {}", ctx.time(due)),
         Some(due) if notification.kind() == NotificationKind::Dates => format!("due {}", ctx.time(due)),
         Some(at) if notification.kind() == NotificationKind::Deletion => {
             format!("students' work is deleted {}", ctx.time(at))

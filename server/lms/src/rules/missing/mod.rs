@@ -15,7 +15,7 @@ use crate::access::context::{Tx, View};
 use crate::access::enrollment;
 use crate::records::dates::{self, EffectiveDates};
 use crate::records::quizzes::attempt;
-use crate::records::{absence, anonymous, assignment, grade, missed_work, policy, submission, team};
+use crate::records::{absence, anonymous, assignment, grade, missed_work, policy, submission, team, upload};
 use crate::rules::{audit, deadline_sweep};
 use crate::store::phrases::audit_messages;
 use crate::store::prelude::*;
@@ -126,7 +126,7 @@ fn last_upload_expiry_ms(view: &View<'_>, assignment: &AssignmentRecord, user_id
     let mut latest_ms = None;
     for member in team::member_ids(view.store, assignment.id(), user_id)? {
         for pledge in submission::open_pledges(view, assignment.id(), &member)? {
-            let expires_at_ms = dates::after_outages(view.store, pledge.expires_at_ms)?;
+            let expires_at_ms = upload::expiry_ms(view.store, pledge.expires_at_ms, view.now_ms)?;
             latest_ms = latest_ms.max(Some(expires_at_ms));
         }
     }

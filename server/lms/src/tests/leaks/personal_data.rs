@@ -91,7 +91,7 @@ const POLICY: &[(Fate, Fate, Export, &[Table])] = &[
     (Kept, Kept, Unneeded, &[Recalculations]),
     // Cluster-wide settings and state.
     (Kept, Kept, Unneeded, &[Cluster, Outages, ReceiptKeys, Tutors, OutcomeRounds, CheckRunners, Retention]),
-    (Kept, Kept, Unneeded, &[Mailing, Gates, DiskPurge]),
+    (Kept, Kept, Unneeded, &[Mailing, Gates, DiskPurge, FullDisks]),
 ];
 
 /// Returns the texts that bob wrote, and the texts that the staff wrote about his work.

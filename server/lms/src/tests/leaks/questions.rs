@@ -4,6 +4,7 @@ use lectern_proto::v1;
 use prost::Message;
 
 use crate::access::context::View;
+use crate::fixture::HOUR_MS;
 use crate::requests::admin::{accounts, auth, codes, gates, links, own_records, retention, ssh_keys, terms, tutors};
 use crate::requests::course::{calendar, course_base, courses, home, materials, search};
 use crate::requests::coursework::{assignments, attempts, attendance, drafts, files, receipts, uploads};
@@ -28,7 +29,7 @@ pub(crate) const ASSIGNMENTS: [&str; 9] =
 pub(crate) type Question<'a> = (&'static str, Box<dyn Fn(&View<'_>) -> refusal::Result<Vec<u8>> + 'a>);
 
 /// Read methods that the leak tests don't have to cover, because they aren't about a course.
-const EXEMPT_METHODS: [&str; 11] = [
+const EXEMPT_METHODS: [&str; 10] = [
     "CheckGate",
     "GetStatus",
     "ListJoinTokens",
@@ -38,9 +39,8 @@ const EXEMPT_METHODS: [&str; 11] = [
     "ListWorkers",
     "CheckItems",
     "CheckCourse",
-    // Outages are cluster-wide and look the same to everyone. Only instructors can plan an outage extension.
+    // Outages are cluster-wide and look the same to everyone.
     "ListOutages",
-    "PlanOutageExtension",
 ];
 
 impl Scene {
@@ -74,7 +74,14 @@ impl Scene {
         ask!(calendar::list_dates, ListDatesRequest { from_ms: Some(0), all_kinds: true, cancelled: true });
         ask!(auth::list_tokens, ListTokensRequest {});
         ask!(outages::list_outages, ListOutagesRequest {});
-        let outage = Some(v1::OutageExtension { course: course(), ..v1::OutageExtension::default() });
+        let now_ms = self.class.world.now_ms;
+        let outage = Some(v1::OutageExtension {
+            course: course(),
+            started_at_ms: now_ms - 7 * 24 * HOUR_MS,
+            ended_at_ms: Some(now_ms),
+            reach_seconds: 0,
+            extra_seconds: 3_600,
+        });
         ask!(outages::plan_outage_extension, PlanOutageExtensionRequest { extension: outage });
         ask!(notifications::list_notifications, ListNotificationsRequest {});
         ask!(accounts::list_users, ListUsersRequest {});

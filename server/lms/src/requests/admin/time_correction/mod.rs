@@ -15,7 +15,7 @@ use crate::access::context::Tx;
 use crate::records::{assignment, dates, submission};
 use crate::rules::checks::leases;
 use crate::rules::level9::{lateness_recalc, what_counts};
-use crate::rules::{audit, deadline_sweep, missing, outage, schedule, settle};
+use crate::rules::{audit, deadline_sweep, full_disks, missing, outage, schedule, settle};
 use crate::store::keys::Parts as _;
 use crate::store::phrases::audit_messages;
 use crate::store::prelude::*;
@@ -32,6 +32,7 @@ const COURSES_PER_BATCH: usize = 10;
 pub(crate) fn correct_time(tx: &mut Tx<'_, '_>, command: &CorrectTime) -> Result<()> {
     let (before_ms, now_ms) = (lookup::cluster(tx.store)?.now_ms, tx.now_ms());
     outage::truncate_to_now(tx)?;
+    full_disks::truncate_to_now(tx)?;
     outage::record(tx, command.leaderless_since_ms)?;
     leases::adjust_to_corrected_time(tx)?;
     if before_ms > now_ms || command.false_since_ms.is_some() {

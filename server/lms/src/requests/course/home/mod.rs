@@ -113,7 +113,9 @@ fn course_summary(
     } else {
         let announcements = Unread::of(announcements::unread(view, access)?);
         course.unread_announcements = announcements.count;
-        course.unread_notifications = Unread::of(notifications::unread(view, access, &[])?).count;
+        let notifications = notifications::unread_of_staff(view, access)?;
+        course.unread_notifications = u32::try_from(notifications.len()).unwrap_or(u32::MAX);
+        course.outages = notifications.into_iter().filter(|it| it.outage.is_some()).collect();
         unread.extend(announcements.newest);
         unread.extend(counts.unread);
     }

@@ -554,6 +554,11 @@ fn to_proto_with(
     let admission = if mine.is_some() { admission::of(view.store, &assignment, view.actor.user_id())? } else { None };
     let content_hidden = dates.is_some_and(|dates| !dates.shows_content(view.now_ms));
     let names_hidden = access.is_staff() && anonymous::is_active(&assignment);
+    let after_outage = if access.is_staff() && view.store.is_at_least(levels::OUTAGE_NOTICES)? {
+        dates::moved_by_outages(view.store, &assignment, &v1::OverrideSettings::default())?
+    } else {
+        None
+    };
     let mut settings = assignment.settings.take();
     let mut attachments = std::mem::take(&mut assignment.attachment_file_ids);
     if let Some(settings) = &mut settings {
@@ -599,7 +604,7 @@ fn to_proto_with(
         has_checker: assignment.checker,
         rubric: None,
         late_terms: None,
-        after_outage: None,
+        after_outage,
         admission,
     })
 }

@@ -2,7 +2,7 @@
 //! command, such as a submission.
 //!
 //! * A session belongs to the user who opened it. The session expires after [`limits::UPLOAD_WINDOW_MS`], but is
-//!   extended while chunks keep arriving.
+//!   extended while chunks keep arriving, and while the cluster can't take them.
 //! * Every chunk must be uploaded in full *to this session*. Knowing a digest is not enough, so a student can't use the
 //!   digest on someone else's receipt to claim that person's work. Identical chunks are stored once, but clients can't
 //!   observe this. The one exception is a student's own previous attempt (`rules/reused_files/`).
@@ -170,7 +170,7 @@ pub fn get_upload(view: &View<'_>, request: &v1::GetUploadRequest) -> Result<v1:
 /// Returns one of the caller's sessions. Refuses if it has expired.
 pub(crate) fn own_session(tx: &Tx<'_, '_>, upload_id: &str) -> Result<UploadRecord> {
     let session = find_own(&*tx.store, tx.actor.user()?.id(), upload_id)?;
-    if dates::after_outages(&*tx.store, session.expires_at_ms)? < tx.now_ms() {
+    if upload::expiry_ms(&*tx.store, session.expires_at_ms, tx.now_ms())? < tx.now_ms() {
         return refuse(because::upload_expired());
     }
     Ok(session)

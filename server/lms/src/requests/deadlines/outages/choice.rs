@@ -14,7 +14,7 @@ use crate::store::refusal::Result;
 use crate::store::{Order, Store, StoreExt, paging, tables};
 
 /// A restart or an election is shorter than this. On an idle server, an outage is dated up to a minute too early.
-const BRIEF_MS: i64 = 120_000;
+pub(super) const BRIEF_MS: i64 = 120_000;
 /// The maximum number of recent outages to examine.
 const MAX_OUTAGES: usize = 5_000;
 
@@ -44,6 +44,28 @@ fn is_brief(outage: &OutageRecord) -> bool {
     outage.ended_at_ms - outage.started_at_ms < BRIEF_MS
 }
 
+/// Returns an assignment's due and closing dates, including those of students and sections. Reads at most
+/// `override_budget` extensions, and subtracts them from it.
+pub(super) fn deadlines(
+    store: &dyn Store,
+    assignment: &AssignmentRecord,
+    override_budget: &mut usize,
+) -> Result<BTreeSet<i64>> {
+    let own = Dates::of_assignment(assignment);
+    let mut dates: BTreeSet<i64> = own.due.into_iter().chain(own.lock).collect();
+
+    let count = (*override_budget).min(assignment.overrides as usize);
+    *override_budget -= count;
+    paging::each(store, tables::Overrides, assignment.id(), count, |extension: OverrideRecord| {
+        let settings = extension.settings.unwrap_or_default();
+        if !settings.excused && is_still_applicable(store, &extension)? {
+            dates.extend(settings.due.into_iter().chain(settings.lock).filter_map(|date| date.at_ms));
+        }
+        Ok(())
+    })?;
+    Ok(dates)
+}
+
 /// A course's due and closing dates, including those of students and sections.
 #[derive(Default)]
 struct CourseDates {
@@ -67,18 +89,8 @@ impl CourseDates {
             if it.deleted {
                 return Ok(());
             }
-            let own = Dates::of_assignment(&it);
-            dates.all.extend(own.due.into_iter().chain(own.lock));
-
-            let count = override_budget.min(it.overrides as usize);
-            override_budget -= count;
-            paging::each(store, tables::Overrides, it.id(), count, |extension: OverrideRecord| {
-                let settings = extension.settings.unwrap_or_default();
-                if !settings.excused && is_still_applicable(store, &extension)? {
-                    dates.all.extend(settings.due.into_iter().chain(settings.lock).filter_map(|date| date.at_ms));
-                }
-                Ok(())
-            })
+            dates.all.extend(deadlines(store, &it, &mut override_budget)?);
+            Ok(())
         })?;
         Ok(dates)
     }

@@ -9,11 +9,15 @@
 //! extension counts from the original date, and a date that was edited in the meantime is left alone.
 
 mod choice;
+mod missed;
 mod period;
+pub(crate) mod touched;
 
 use std::ops::RangeInclusive;
 
-use lectern_proto::internal::v1::{AssignmentRecord, OutageExtensionRecord, OutageRecord, OverrideRecord};
+use lectern_proto::internal::v1::{
+    AssignmentRecord, FullDisksRecord, OutageExtensionRecord, OutageRecord, OverrideRecord,
+};
 use lectern_proto::v1::{self, MovedDates, OutageExtension, OverriddenDate};
 use prost::Message as _;
 
@@ -44,13 +48,17 @@ const MAX_OVERRIDES: usize = 20_000;
 /// The maximum number of a course's earlier moves to scan.
 const MAX_HISTORY: usize = 20_000;
 
-/// Returns the outages of the cluster, latest first.
+/// Returns the outages of the cluster or its past periods with full disks, latest first.
 pub fn list_outages(view: &View<'_>, request: &v1::ListOutagesRequest) -> Result<v1::ListOutagesResponse> {
     view.actor.user()?;
     let page = PageRequest::new(request.page_size, &request.page_token)?;
-    let rows = (tables::Outages, (), Order::Descending);
-    let (outages, next_page_token) =
-        paging::scan(view.store, rows, &page, |outage: OutageRecord| Ok(Some(to_proto(&outage))))?;
+    let (outages, next_page_token) = if request.disks_full {
+        let rows = (tables::FullDisks, (), Order::Descending);
+        paging::scan(view.store, rows, &page, |period: FullDisksRecord| Ok(full_disks_to_proto(&period)))?
+    } else {
+        let rows = (tables::Outages, (), Order::Descending);
+        paging::scan(view.store, rows, &page, |outage: OutageRecord| Ok(Some(to_proto(&outage))))?
+    };
     Ok(v1::ListOutagesResponse { outages, next_page_token })
 }
 
@@ -71,7 +79,7 @@ pub fn plan_outage_extension(
     Ok(v1::PlanOutageExtensionResponse {
         outage: Some(to_proto(&plan.period.outage)),
         digest: plan.digest(),
-        missed: Vec::new(),
+        missed: missed::find(view, &access, &plan.moves)?,
         moved: plan.moves.into_iter().map(|it| it.summary).collect(),
     })
 }
@@ -408,6 +416,11 @@ fn with_target(store: &dyn Store, summary: MovedDates, it: &OverrideRecord) -> S
 
 fn to_proto(outage: &OutageRecord) -> v1::Outage {
     v1::Outage { started_at_ms: outage.started_at_ms, ended_at_ms: outage.ended_at_ms, disks_full: false }
+}
+
+/// Returns `None` while the disks are still full.
+fn full_disks_to_proto(period: &FullDisksRecord) -> Option<v1::Outage> {
+    Some(v1::Outage { started_at_ms: period.started_at_ms, ended_at_ms: period.ended_at_ms?, disks_full: true })
 }
 
 #[cfg(test)]

@@ -18,7 +18,7 @@ use crate::store::refusal::Result;
 use crate::store::{StoreExt, StoreResult, tables};
 
 /// Returns the time after which content counts as new for the caller, or `None` if the course has ended for them.
-fn since_ms(view: &View<'_>, access: &CourseAccess) -> Option<i64> {
+pub(super) fn since_ms(view: &View<'_>, access: &CourseAccess) -> Option<i64> {
     if access.has_completed() || access.course.state() == CourseState::Completed {
         return None;
     }

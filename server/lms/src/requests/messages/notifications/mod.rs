@@ -8,6 +8,7 @@
 mod checkers;
 mod extensions;
 pub(crate) mod fresh;
+mod outages;
 
 use std::collections::BTreeMap;
 
@@ -60,19 +61,21 @@ pub fn list_notifications(
     Ok(v1::ListNotificationsResponse { notifications, next_page_token: last.unwrap_or_default() })
 }
 
-/// Returns a course's unread notifications for the home screen. Students get notifications about their coursework.
-/// Staff get notifications about the grading assigned to them.
+/// Returns a staff member's unread notifications about a course, newest first. Threads and announcements are left out.
+pub(crate) fn unread_of_staff(view: &View<'_>, access: &CourseAccess) -> Result<Vec<Notification>> {
+    let mut unread = staff_notifications(view, access)?;
+    unread.retain(|it| it.unread);
+    unread.sort_by_key(|it| std::cmp::Reverse(it.at_ms));
+    Ok(unread)
+}
+
+/// Returns a student's unread notifications about their coursework, for the home screen.
 pub(crate) fn unread(
     view: &View<'_>,
     access: &CourseAccess,
     assignments: &[AssignmentRecord],
 ) -> Result<Vec<v1::UnreadItem>> {
-    let notifications = if access.is_student() {
-        student_notifications(view, access, assignments)?
-    } else {
-        staff_notifications(view, access)?
-    };
-    let unread = notifications.into_iter().filter(|it| it.unread);
+    let unread = student_notifications(view, access, assignments)?.into_iter().filter(|it| it.unread);
     let item = |it: Notification| v1::UnreadItem {
         course_slug: it.course_slug,
         title: it.title,
@@ -202,7 +205,10 @@ fn student_notifications(
             });
         }
         let moved = extension::moved_at_ms(view.store, assignment, user_id)?.max(assignment.dates_moved_at_ms);
-        if let Some(at_ms) = moved.filter(|at_ms| *at_ms >= since_ms) {
+        let by_outage = outages::for_student(view, access, assignment)?;
+        if let Some(by_outage) = by_outage.filter(|it| Some(it.at_ms) > moved) {
+            found.push(by_outage);
+        } else if let Some(at_ms) = moved.filter(|at_ms| *at_ms >= since_ms) {
             let dates = dates::effective(view.store, &access.course, assignment, user_id)?;
             found.push(Notification { due_at_ms: dates.due_at_ms, ..notification(NotificationKind::Dates, at_ms) });
         }
@@ -222,8 +228,8 @@ fn student_notifications(
     Ok(found)
 }
 
-/// Returns a staff member's notifications: grading assigned to them, problems with checkers, and the upcoming deletion
-/// of the course's work.
+/// Returns a staff member's notifications: grading assigned to them, problems with checkers, outages, and the upcoming
+/// deletion of the course's work.
 fn staff_notifications(view: &View<'_>, access: &CourseAccess) -> Result<Vec<Notification>> {
     let (course_id, mut found) = (access.course.id(), Vec::new());
     for share in graders::assigned_students(view.store, course_id, view.actor.user_id())? {
@@ -240,6 +246,7 @@ fn staff_notifications(view: &View<'_>, access: &CourseAccess) -> Result<Vec<Not
     found.extend(corrected_grades(view, access)?);
     found.extend(checkers::problems(view, access)?);
     found.extend(extensions::requested(view, access)?);
+    found.extend(outages::for_instructor(view, access)?);
     recent_with_read_state(view, found)
 }
 

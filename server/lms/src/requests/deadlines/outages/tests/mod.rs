@@ -1,3 +1,6 @@
+mod full_disks;
+mod notices;
+
 use super::*;
 use crate::fixture::{Class, HOUR_MS, RunResult, cs101, on};
 use crate::store::tables::Table;

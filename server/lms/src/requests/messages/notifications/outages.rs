@@ -1,0 +1,72 @@
+//! Notifications about the dates that an outage touched.
+
+use lectern_proto::internal::v1::AssignmentRecord;
+use lectern_proto::v1::{Notification, NotificationKind};
+
+use super::{MAX_AGE_MS, assignment_notification, fresh, id_prefix};
+use crate::access::actor::CourseAccess;
+use crate::access::context::View;
+use crate::records::dates::{self, OUTAGE_CREDIT_MS};
+use crate::records::{assignment, extension, timed};
+use crate::requests::deadlines::outages::touched::{self, TouchedDates};
+use crate::store::levels;
+use crate::store::prelude::*;
+use crate::store::refusal::Result;
+
+/// Returns a notification for each period after which the caller, as an instructor, could extend dates.
+pub(super) fn for_instructor(view: &View<'_>, access: &CourseAccess) -> Result<Vec<Notification>> {
+    if view.store.is_below(levels::OUTAGE_NOTICES)? || !access.is_instructor() || access.require_open().is_err() {
+        return Ok(Vec::new());
+    }
+
+    let found = touched::find(view.store, access.course.id(), view.now_ms - MAX_AGE_MS)?;
+    Ok(found.iter().map(|touched| notification(access, touched)).collect())
+}
+
+fn notification(access: &CourseAccess, touched: &TouchedDates) -> Notification {
+    let outage = touched.outage;
+    let cause = if outage.disks_full { "Full disks" } else { "Outage" };
+    Notification {
+        id: format!("{}-{}-{}", id_prefix(NotificationKind::Outage), access.course.course_id, outage.started_at_ms),
+        kind: NotificationKind::Outage.into(),
+        // Apps before release 0.8 don't know this kind. They show only the title, and open the assignment.
+        title: format!("{cause}: {}", assignment::title(&touched.first)),
+        at_ms: outage.ended_at_ms,
+        count: touched.count,
+        outage: Some(outage),
+        ..assignment_notification(access, &touched.first)
+    }
+}
+
+/// Tells a student that an outage moved their dates. It has the id of any other change to those dates.
+pub(super) fn for_student(
+    view: &View<'_>,
+    access: &CourseAccess,
+    assignment: &AssignmentRecord,
+) -> Result<Option<Notification>> {
+    if view.store.is_below(levels::OUTAGE_NOTICES)? {
+        return Ok(None);
+    }
+    let Some(since_ms) = fresh::since_ms(view, access) else { return Ok(None) };
+
+    let user_id = view.actor.user_id();
+    let overrides = extension::in_effect(view.store, assignment, user_id)?;
+    let Some(moved) = dates::moved_by_outages(view.store, assignment, &overrides)? else { return Ok(None) };
+    // A student who has started a timed assignment has their own end, which their timer shows.
+    if overrides.excused || timed::clock(view.store, assignment, user_id)?.is_some() {
+        return Ok(None);
+    }
+
+    let ended_at_ms = moved.due_at_ms.max(moved.lock_at_ms).unwrap_or_default() - OUTAGE_CREDIT_MS;
+    if ended_at_ms <= since_ms.max(assignment.published_at_ms.unwrap_or(assignment.created_at_ms)) {
+        return Ok(None);
+    }
+    Ok(Some(Notification {
+        id: format!("{}-{}", id_prefix(NotificationKind::Dates), assignment.assignment_id),
+        kind: NotificationKind::Dates.into(),
+        at_ms: ended_at_ms,
+        due_at_ms: moved.due_at_ms,
+        moved_by_outage: true,
+        ..assignment_notification(access, assignment)
+    }))
+}
