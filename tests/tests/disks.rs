@@ -159,18 +159,30 @@ fn only_files_are_refused_when_disk_space_is_low() {
         Some(submit_file(&class, seed)).filter(|result| result.code != 0)
     });
     let refused = refused.refused(1, "DISKS_FULL");
-    assert!(refused["error"]["message"].as_str().is_some_and(|message| message.contains("deletions still work")));
+    assert!(refused["error"]["message"].as_str().is_some_and(|message| message.contains("queued on this machine")));
+    let pledged = class.student.run(&["submission", "list", "cs101/hw1"]).json()["pledges"][0]["pledged_at"].clone();
+    assert!(pledged.is_string(), "the refused work has its submission time");
     wait::until("the status to report low disk space", TIMEOUT, || {
         class.cluster.status().to_string().contains("MiB free, less than its reserve of 512 MiB").then_some(())
     });
-    submit(&class, "a text is small");
-    class.instructor.run(&["grade", "set", "cs101/hw1", "ada", "9", "--attempt", "3"]).ok();
+    // Newer work for the same assignment would hold back the queued file.
+    class.assignment("hw2", &[]);
+    class.student.run_with_input(&["submit", "cs101/hw2", "--text", "-"], "a text is small").ok();
+    class.instructor.run(&["grade", "set", "cs101/hw1", "ada", "9", "--attempt", "2"]).ok();
     class.instructor.run(&["material", "remove", "cs101/notes"]).ok();
 
     for disk in &disks {
         disk.resize(LARGE_DISK_MIB);
     }
-    wait::until("files to be accepted again", TIMEOUT, || (submit_file(&class, seed).code == 0).then_some(()));
+    let sent = wait::until("files to be accepted again", TIMEOUT, || {
+        Some(class.student.run(&["outbox", "send"])).filter(|result| result.code == 0)
+    });
+    let attempts = class.student.run(&["submission", "list", "cs101/hw1"]).json();
+    let latest = attempts["attempts"].as_array().and_then(|all| all.last()).expect("attempts");
+    assert_eq!(latest["submitted_at"], pledged, "{}", sent.stdout);
+    wait::until("the period to be recorded", TIMEOUT, || {
+        (!class.instructor.run_line("outage list").column("full_disks", "began_at").is_empty()).then_some(())
+    });
     class.cluster.assert_none_stopped();
 }
 

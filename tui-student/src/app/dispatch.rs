@@ -1,5 +1,6 @@
 //! Implements the subcommands. `run` dispatches each one to its module.
 
+use lectern_client::{Link, Reason};
 use lectern_features::account;
 use lectern_features::account::ssh;
 use lectern_features::courses::section::SectionArg;
@@ -25,10 +26,20 @@ use crate::{
 /// The work is sent even if the subcommand failed.
 pub async fn run(command: Command, session: &Session) -> Result<()> {
     let result = Box::pin(dispatch(command, session)).await;
-    if !matches!(result, Err(Error::NotSignedIn { .. })) {
-        outbox::command::send_if_connected(session).await;
+    if !result.as_ref().is_err_and(blocks_queued_work) && is_connected(session) {
+        outbox::command::send_waiting(session).await;
     }
     result
+}
+
+/// Returns true if queued work would meet the same error.
+fn blocks_queued_work(error: &Error) -> bool {
+    matches!(error, Error::NotSignedIn { .. }) || error.is_refused_for(Reason::DisksFull)
+}
+
+/// Returns true if the user is signed in, and the subcommand reached the cluster.
+fn is_connected(session: &Session) -> bool {
+    session.client().has_token() && matches!(*session.client().link().borrow(), Link::Up { .. })
 }
 
 async fn dispatch(mut command: Command, session: &Session) -> Result<()> {
@@ -60,7 +71,7 @@ async fn dispatch(mut command: Command, session: &Session) -> Result<()> {
         }
         Command::Draft(command) => drafts::command::run(command, session).await,
         Command::Start(args) => workbench::command::run(args, session).await,
-        Command::Submit(args) => submit::command::run(args, session).await,
+        Command::Submit(args) => Box::pin(submit::command::run(args, session)).await,
         Command::Submission(command) => submissions::command::run(command, session).await,
         Command::Check(command) => checks::command::run(command, session).await,
         Command::Outbox(command) => outbox::command::run(command, session).await,

@@ -47,6 +47,7 @@ impl Program for Student {
     const NAME: &'static str = "lectern-student";
     const SCOPES: &'static [Scope] = SCOPES;
     const GATHERS_CHANGES: bool = true;
+    const QUEUES_WORK: bool = true;
     const CATALOGUE: &'static [&'static [Entry<Self>]] = super::catalogue::CATALOGUE;
     const DISABLED_FOR_GUESTS: &'static [(Action, &'static str)] = NOT_FOR_GUESTS;
     const SIGNPOSTS: &'static [Signpost] = super::catalogue::SIGNPOSTS;

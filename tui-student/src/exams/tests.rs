@@ -374,9 +374,11 @@ fn submitting_returns_to_the_workbench() {
 fn queueing_returns_to_the_workbench_and_says_to_stay() {
     let mut sitting = Sitting::in_workbench();
     let queued = Message::Queued(Ok([sample_assignment()].into()));
-    sitting.submit(|_| vec![queued, Message::Progress(Progress::Waiting { failure: unreachable(), queued: true })]);
+    sitting.submit(|_| {
+        vec![queued, Message::Progress(Progress::Waiting { failure: unreachable(), queued: true, pledged_at_ms: None })]
+    });
 
     sitting.app.assert_shows("queued here, NOT submitted");
     sitting.app.assert_shows("keep this app open");
-    sitting.app.assert_hides("You can quit");
+    sitting.app.assert_hides("If you quit");
 }

@@ -5,11 +5,11 @@ use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
-use lectern_client::outbox::is_cluster_unavailable;
+use lectern_client::outbox::{is_cluster_unavailable, should_queue};
 use lectern_client::receipt::SignedReceipt;
-use lectern_client::{Code, Destination, LocalFile, NewSubmission, Reason, SubmitOutcome, declare, submit_work_once};
+use lectern_client::{Destination, LocalFile, NewSubmission, Reason, SubmitOutcome, declare, submit_work_once};
 use lectern_features::coursework::starter::WorkFolder;
-use lectern_features::coursework::{assignment, folder, offline, receipt, starter, submission, transfer};
+use lectern_features::coursework::{assignment, folder, offline, starter, submission, transfer};
 use lectern_features::deadlines::{late_rule, lateness};
 use lectern_features::json;
 use lectern_files::scratch::Scratch;
@@ -22,6 +22,7 @@ use lectern_text as text;
 use serde_json::json;
 
 use super::args::SubmitArgs;
+use super::delivered::{Attempt, Delivered};
 use crate::submit::outbox;
 use crate::ui::labels;
 use crate::ui::piped::{Content, Piped, content_root};
@@ -87,7 +88,9 @@ pub async fn run(args: SubmitArgs, session: &Session) -> Result<()> {
     };
     let response = match submitting.await {
         Err(error) if is_cluster_unavailable(&error) && guest::is_on() => return Err(not_queued(error)),
-        Err(error) if is_cluster_unavailable(&error) => return Err(outbox::command::queue(&work, error, session).await),
+        Err(error) if should_queue(&error) && !guest::is_on() => {
+            return Err(outbox::command::queue(&work, error, session).await);
+        }
         Err(error) => {
             if let Some(hint) =
                 folder::largest_folder_hint(&work.files).filter(|_| error.is_refused_for(Reason::TooMany))
@@ -168,16 +171,20 @@ async fn report(
     receipt_destination: Option<&Destination>,
     session: &Session,
 ) -> Result<()> {
-    match (response.submission, response.extension_request) {
-        (Some(submission), _) => {
-            let signed = save_receipt(&submission, receipt_destination, session).await;
+    match Delivered::record(response, session).await? {
+        Delivered::Attempt(mut attempt) => {
+            if let (Ok((signed, _)), Some(destination)) = (&attempt.receipt, receipt_destination)
+                && let Err(error) = destination.write(signed.text.as_bytes(), false)
+            {
+                attempt.receipt = Err(error);
+            }
             let value = json!({
-                "submission": json::submission(&submission), "counted": json::counted(response.counted.as_ref()),
-                "receipt": signed.as_ref().ok().map(|(signed, path)| {
-                    json!({ "text": signed.text, "key_id": signed.receipt.key_id(), "path": saved_as(path) })
-                }),
+                "submission": json::submission(&attempt.submission), "counted": json::counted(attempt.counted.as_ref()),
+                "receipt": attempt.receipt_json(),
             });
-            let counted = response.counted.unwrap_or_default();
+
+            let Attempt { submission, counted, receipt: signed } = *attempt;
+            let counted = counted.unwrap_or_default();
             session.show(value, || confirmation_text(&submission, &counted, signed.as_ref().ok()))?;
             if let Err(error) = signed {
                 output::note(&format!(
@@ -190,7 +197,7 @@ async fn report(
             checks::waiting::wait_for_result(&submission, session).await;
             Ok(())
         }
-        (None, Some(request)) => {
+        Delivered::LateWork(request) => {
             if session.is_json() {
                 session.show(json!({ "extension_request": json::extension_request(&request) }), String::new)?;
             }
@@ -198,11 +205,6 @@ async fn report(
             let found = details.and_then(|details| details.assignment);
             Err(late_work_error(assignment, found.as_ref(), &request))
         }
-        (None, None) => Err(Error::refused(
-            Code::Internal,
-            Reason::Internal,
-            "the server answered with neither a submission nor a request",
-        )),
     }
 }
 
@@ -234,11 +236,6 @@ async fn submit_once(work: &NewSubmission, assignment: &AssignmentRef, session: 
     let name = format!("{assignment} {after} {:?} {:?} {files:?}", work.text, work.comment);
     let (client, dirs) = (session.client(), session.profiles().dirs());
     submit_work_once(client, dirs, &session.owner(), work, &blake3::hash(name.as_bytes()).to_hex(), &|_| {}).await
-}
-
-/// Returns the receipt path to show, or `None` for a guest, whose files are deleted when the connection closes.
-fn saved_as(path: &Path) -> Option<String> {
-    (!guest::is_on()).then(|| path.display().to_string())
 }
 
 /// Returns true if the work should be read from standard input.
@@ -379,19 +376,6 @@ fn nearby_folder(assignment: &AssignmentRef) -> Result<WorkFolder> {
         "there is no folder for {assignment} here; name the files or the directory to submit, or give a text with \
          --text FILE or --draft"
     )))
-}
-
-/// Fetches the receipt and saves it in the default location, and also in `destination` if given.
-async fn save_receipt(
-    submission: &v1::Submission,
-    destination: Option<&Destination>,
-    session: &Session,
-) -> Result<(SignedReceipt, PathBuf)> {
-    let (signed, path) = receipt::save_for_submission(submission, session).await?;
-    if let Some(destination) = destination {
-        destination.write(signed.text.as_bytes(), false)?;
-    }
-    Ok((signed, path))
 }
 
 /// Formats the confirmation message: the attempt, its submission time and its digests. If this attempt isn't the one

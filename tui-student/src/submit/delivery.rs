@@ -1,10 +1,10 @@
 //! Gets a student's work to the cluster: directly if possible, and otherwise through the outbox.
 
 use std::pin::pin;
-use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::atomic::{AtomicBool, AtomicI64, Ordering};
 use std::time::Duration;
 
-use lectern_client::outbox::{Outbox, Queued, SafetyCopy, Sent, is_cluster_unavailable};
+use lectern_client::outbox::{Outbox, Queued, SafetyCopy, Sent, should_queue};
 use lectern_client::{Client, Link, NewSubmission, OnStage, Reason, Stage, SubmitOutcome};
 use lectern_session::{Error, Session, guest};
 use lectern_tui_kit::program::{RETRY_DELAY, Reply};
@@ -26,6 +26,8 @@ pub(super) struct Delivery<'a> {
     pub(super) outbox: Outbox,
     pub(super) work: NewSubmission,
     pub(super) on_stage: OnStage<'a>,
+    /// The time of the latest pledge that `on_stage` has seen, or 0.
+    pub(super) pledged_at_ms: &'a AtomicI64,
 }
 
 /// How a try to send the work from its own files has ended.
@@ -66,6 +68,10 @@ impl Delivery<'_> {
                 }
                 Ok(None) => {}
                 Err(failure) if failure.transient => self.report_waiting(failure, item.is_some()),
+                Err(failure) if failure.has_reason(Reason::DisksFull) => {
+                    self.report_waiting(failure, item.is_some());
+                    tokio::time::sleep(outbox::FULL_DISKS_DELAY).await;
+                }
                 // The work stays in the outbox and is sent once its owner signs in again.
                 Err(failure) if item.is_some() && failure.has_reason(Reason::NotSignedIn) => {
                     return Err(Failure { reason: Reason::Queued.as_str().into(), ..failure });
@@ -88,7 +94,7 @@ impl Delivery<'_> {
                 Ok(Some(outcome))
             }
             FirstTry::Failed(error) => {
-                if is_cluster_unavailable(&error) {
+                if should_queue(&error) {
                     *item = self.queue(self.outbox.queue(&self.work, &error)).await;
                 }
                 Err(error)
@@ -165,7 +171,8 @@ impl Delivery<'_> {
     }
 
     fn report_waiting(&self, failure: Failure, queued: bool) {
-        self.reply.send_lossy(Message::Progress(Progress::Waiting { failure, queued }));
+        let pledged_at_ms = Some(self.pledged_at_ms.load(Ordering::Relaxed)).filter(|at_ms| *at_ms > 0);
+        self.reply.send_lossy(Message::Progress(Progress::Waiting { failure, queued, pledged_at_ms }));
     }
 }
 

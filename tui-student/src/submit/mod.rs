@@ -2,6 +2,7 @@
 
 pub mod args;
 pub mod command;
+mod delivered;
 mod delivery;
 pub mod files;
 pub mod keys;

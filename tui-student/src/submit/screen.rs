@@ -259,6 +259,14 @@ impl SubmitScreen {
         if let Progress::Uploading { done, total } = update {
             upload.get_or_insert_with(|| transfer::Progress::new(total)).sample(done, cx.now_ms);
         }
+        // While the disks are full, each try gets as far as the upload. That is no progress until a byte has arrived.
+        let awaits_space =
+            matches!(progress, Some(Progress::Waiting { failure, .. }) if failure.has_reason(Reason::DisksFull));
+        if awaits_space
+            && matches!(update, Progress::Reading(_) | Progress::Pledged { .. } | Progress::Uploading { done: 0, .. })
+        {
+            return;
+        }
         if is_in_exam && matches!(update, Progress::Waiting { queued: true, .. }) {
             cx.toast(Tone::Bad, QUEUED_IN_EXAM);
             cx.pop();
@@ -425,7 +433,7 @@ impl SubmitScreen {
         let used = u16::try_from(lines.len()).unwrap_or(u16::MAX).min(area.height);
         canvas.lines(area, lines);
         let mut below = Rect { y: area.y + used, height: area.height - used, ..area };
-        if let Some(upload) = upload {
+        if let Some(upload) = upload.filter(|_| !matches!(progress, Some(Progress::Waiting { .. }))) {
             upload.view(Rect { height: below.height.min(2), ..below }, canvas);
             below = Rect { y: below.y + below.height.min(2), height: below.height.saturating_sub(2), ..below };
         }
@@ -438,7 +446,7 @@ impl SubmitScreen {
                 (message, theme.warn)
             }
             None if !is_any_exam_running && matches!(progress, Some(Progress::Waiting { queued: true, .. })) => {
-                ("You can quit. It is then sent when you start again, which may be late.".into(), theme.dim)
+                ("If you quit, it is sent only when you open the app again, which may be late.".into(), theme.dim)
             }
             None => ("You can leave this screen. It continues in the background.".into(), theme.dim),
         };
@@ -549,19 +557,25 @@ fn progress_lines(progress: &Progress, width: u16, canvas: &Canvas<'_>) -> Vec<L
         }
         Progress::Uploading { .. } => ("Uploading. Your submission time is already set.".into(), theme.info),
         Progress::Submitting => ("Waiting for the servers to store it …".into(), theme.info),
-        Progress::Waiting { failure, queued: false } => {
-            (format!("The server is unavailable. Trying again: {}", placeholders::failure_message(failure)), theme.warn)
-        }
-        Progress::Waiting { failure, queued: true } => {
-            let why = placeholders::failure_message(failure);
-            (
-                format!("NOT submitted. It is queued on this machine, and sent as soon as the server is back ({why})."),
-                theme.warn,
-            )
+        Progress::Waiting { failure, queued, pledged_at_ms } => {
+            let pledged_at = pledged_at_ms.map(|at_ms| canvas.ctx.time(at_ms));
+            (waiting_message(failure, *queued, pledged_at), theme.warn)
         }
         Progress::LocalSaveFailed(why) => (placeholders::failure_message(why), theme.warn),
     };
     text::wrapped(&text::clean_body(&message), width, style).collect()
+}
+
+/// Says what to do while the app keeps trying, and which time will count. The error's own advice is left out, because
+/// it tells the user to try again.
+fn waiting_message(failure: &Failure, is_queued: bool, pledged_at: Option<String>) -> String {
+    let state = if is_queued { "It is queued on this machine, because" } else { "It has to wait, because" };
+    let obstacle = labels::obstacle(&failure.reason);
+    let time = match pledged_at {
+        Some(time) => format!("The time that counts is already set: {time}. It is kept for at least an hour."),
+        None => labels::TIME_THAT_COUNTS.to_owned(),
+    };
+    format!("NOT submitted. {state} {obstacle}. Keep this app open: it sends your work as soon as it can. {time}")
 }
 
 impl Screen<Student> for SubmitScreen {

@@ -1,17 +1,19 @@
 //! Effects for submitting work. They scan the files, then retry the submission until the cluster accepts or refuses it.
 
 use std::path::PathBuf;
+use std::sync::atomic::{AtomicI64, Ordering};
 
 use lectern_client::outbox::Outbox;
 use lectern_client::{LocalFile, NewSubmission, STARTER_FILE, Skipped, Stage, Walk, walk_directory};
 use lectern_features::coursework::assignment::accepts_file;
 use lectern_features::coursework::folder::Junk;
-use lectern_features::coursework::{folder, receipt, starter};
+use lectern_features::coursework::{folder, starter};
 use lectern_proto::v1;
 use lectern_session::{Error, Session};
 use lectern_tui_kit::program::Reply;
 use lectern_tui_kit::remote::Failure;
 
+use super::delivered::{Attempt, Delivered};
 use super::delivery::Delivery;
 use crate::app::effects::Message;
 use crate::app::model::AssignmentRef;
@@ -109,6 +111,8 @@ pub enum Progress {
         failure: Failure,
         /// Whether the work is in the outbox, so that the user can safely quit.
         queued: bool,
+        /// The submission time, if the cluster has already set it.
+        pledged_at_ms: Option<i64>,
     },
     /// The submission's progress could not be saved on this machine, so the submission can't resume after an
     /// interruption.
@@ -198,6 +202,7 @@ pub async fn send(session: &Session, request: SubmitRequest, reply: &Reply<Stude
         directory,
         push: None,
     };
+    let pledged_at_ms = AtomicI64::new(0);
     let on_stage = |stage: Stage<'_>| {
         let progress = match stage {
             // Don't use `send_lossy`. With that method, a later update could replace this warning before the user sees
@@ -208,7 +213,10 @@ pub async fn send(session: &Session, request: SubmitRequest, reply: &Reply<Stude
                 return;
             }
             Stage::Digesting { bytes } => Progress::Reading(bytes),
-            Stage::Pledged(pledge) => Progress::Pledged { at_ms: pledge.pledged_at_ms, after_lock: pledge.after_lock },
+            Stage::Pledged(pledge) => {
+                pledged_at_ms.store(pledge.pledged_at_ms, Ordering::Relaxed);
+                Progress::Pledged { at_ms: pledge.pledged_at_ms, after_lock: pledge.after_lock }
+            }
             Stage::Uploading(progress) => {
                 Progress::Uploading { done: progress.bytes_done, total: progress.bytes_total }
             }
@@ -217,7 +225,7 @@ pub async fn send(session: &Session, request: SubmitRequest, reply: &Reply<Stude
         reply.send_lossy(Message::Progress(progress));
     };
     let outbox = Outbox::new(session.profiles().dirs(), &session.owner_of(&username));
-    Delivery { session, reply, outbox, work, on_stage: &on_stage }.run().await
+    Delivery { session, reply, outbox, work, on_stage: &on_stage, pledged_at_ms: &pledged_at_ms }.run().await
 }
 
 /// Converts the cluster's response into a `SubmitResult`. For an accepted attempt, also fetches and saves the receipt.
@@ -225,14 +233,15 @@ pub async fn finish_submission(
     response: lectern_client::SubmitOutcome,
     session: &Session,
 ) -> Result<SubmitResult, Failure> {
-    match (response.submission, response.extension_request) {
-        (Some(submission), _) => {
-            let receipt = receipt::save_for_submission(&submission, session).await;
-            let receipt = receipt.map(|(_, path)| path).map_err(Failure::from);
-            let counted = response.counted.unwrap_or_default();
-            Ok(SubmitResult::Submission(Box::new(AcceptedAttempt { submission, counted, receipt })))
-        }
-        (None, Some(_)) => Ok(SubmitResult::LateWorkRequest),
-        (None, None) => Err(Failure::local("the server answered with neither a submission nor a request")),
-    }
+    let Delivered::Attempt(attempt) = Delivered::record(response, session).await? else {
+        return Ok(SubmitResult::LateWorkRequest);
+    };
+
+    let Attempt { submission, counted, receipt } = *attempt;
+    let receipt = receipt.map(|(_, path)| path).map_err(Failure::from);
+    Ok(SubmitResult::Submission(Box::new(AcceptedAttempt {
+        submission,
+        counted: counted.unwrap_or_default(),
+        receipt,
+    })))
 }

@@ -2,6 +2,7 @@
 
 use std::path::Path;
 
+use lectern_client::Reason;
 use lectern_features::checks::check;
 use lectern_features::coursework::timed;
 use lectern_features::deadlines::lateness;
@@ -19,7 +20,10 @@ pub const KEPT_AS_REQUEST: &str =
 
 /// Explains that work stays in the outbox until the cluster is reachable. This text is shown after the assignment's
 /// name.
-pub const QUEUED: &str = "is queued here, NOT submitted. It is sent when the server is back.";
+pub const QUEUED: &str = "is queued here, NOT submitted. Keep this app open, and it is sent.";
+/// Says which time counts for queued work that the server hasn't seen.
+pub const TIME_THAT_COUNTS: &str = "The time that counts is when the server gets it. If the server itself is down at \
+                                    your due date, that date moves until a minute after it is back.";
 
 /// The status label of a late-work request that the staff haven't decided yet.
 const LATE_WORK_PENDING: &str = "pending";
@@ -278,6 +282,15 @@ pub fn effective_due_date(assignment: &v1::Assignment) -> Option<i64> {
 /// Returns the student's due date, or the closing date if there is no due date.
 pub fn due_or_closing_date(assignment: &v1::Assignment) -> Option<i64> {
     effective_due_date(assignment).or(assignment.mine.and_then(|mine| mine.lock_at_ms))
+}
+
+/// Says why work has to wait, given an error's machine-readable reason.
+pub fn obstacle(reason: &str) -> &'static str {
+    match Reason::named(reason) {
+        Some(Reason::DisksFull) => "the server's disks are full",
+        Some(Reason::Busy) => "the server is busy",
+        _ => "the server is unavailable",
+    }
 }
 
 #[cfg(test)]

@@ -54,6 +54,8 @@ pub trait Program: Debug + Sized + 'static {
     const REPORTS_CONNECTION: bool = true;
     /// Whether course-wide changes are gathered for a few seconds. Set it in a program that a whole class has open.
     const GATHERS_CHANGES: bool = false;
+    /// Whether the program's users submit work, which it queues during an outage. They are then told to carry on.
+    const QUEUES_WORK: bool = false;
     /// The actions that are disabled for guests (users connected over ssh), each with the reason to show.
     const DISABLED_FOR_GUESTS: &'static [(Action, &'static str)] = &[];
     /// The home screen's actions that the demo suggests, each with a few words that say why.

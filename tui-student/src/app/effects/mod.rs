@@ -228,7 +228,9 @@ pub async fn perform(env: &Env, effect: Effect, reply: &Reply<Student>) {
         Effect::SendQueued { username } => return outbox::send_all(session, &username, reply).await,
         Effect::SendFromOutbox { username, assignment_ref, id } => {
             let outcome = outbox::send_one(session, &username, &id, reply).await;
-            let should_retry = outcome.as_ref().is_err_and(|failure| failure.transient);
+            let should_retry = outcome
+                .as_ref()
+                .is_err_and(|failure| failure.transient || failure.has_reason(lectern_client::Reason::DisksFull));
             outbox::notify_queued(session, reply).await;
             reply.send(Message::HandedIn { place: assignment_ref, outcome }).await;
             if should_retry {

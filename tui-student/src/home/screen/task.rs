@@ -101,7 +101,7 @@ impl Task {
     /// Returns a longer explanation of the task's status, if it needs one.
     pub fn explanation(&self) -> Option<String> {
         if self.queued {
-            return Some("Queued on this machine, NOT submitted. It is sent as soon as the server is back.".into());
+            return Some("Queued on this machine, NOT submitted. Keep this app open, and it is sent.".into());
         }
         if self.item.late_work_waits {
             return Some("You missed the closing date. Your instructor decides whether to accept it.".into());

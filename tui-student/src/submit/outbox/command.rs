@@ -1,9 +1,10 @@
 //! The `outbox list`, `send` and `discard` subcommands, and automatic sending of queued work once the cluster is
 //! reachable.
 
-use lectern_client::outbox::{Outbox, Queued, is_cluster_unavailable};
-use lectern_client::{Link, NewSubmission, Reason, SubmitOutcome};
+use lectern_client::outbox::{Outbox, Queued, is_cluster_unavailable, should_queue};
+use lectern_client::{Code, NewSubmission, Reason, SubmitOutcome};
 use lectern_features::coursework::{submission, transfer};
+use lectern_features::deadlines::lateness;
 use lectern_features::json;
 use lectern_session::progress::Bar;
 use lectern_session::{Error, Result, Session, output};
@@ -13,6 +14,11 @@ use serde_json::{Value, json};
 
 use super::args::OutboxCommand;
 use super::open;
+use crate::submit::delivered::{Attempt, Delivered};
+use crate::ui::labels;
+
+const HOW_IT_IS_SENT: &str = "To have it sent as soon as possible, open `lectern-student` and leave it open. Your next \
+                              command also tries.";
 
 pub async fn run(command: OutboxCommand, session: &Session) -> Result<()> {
     let outbox = open(session);
@@ -37,6 +43,10 @@ pub async fn run(command: OutboxCommand, session: &Session) -> Result<()> {
 /// Queues work that couldn't be submitted, and returns the error to show the user.
 pub async fn queue(work: &NewSubmission, cause: Error, session: &Session) -> Error {
     match open(session).queue(work, &cause).await {
+        // Scripts know this refusal by its reason and its exit code.
+        Ok(item) if cause.is_refused_for(Reason::DisksFull) => {
+            Error::refused(Code::ResourceExhausted, Reason::DisksFull, queued_message(&cause, &item.id))
+        }
         Ok(item) => Error::Queued { message: queued_message(&cause, &item.id) },
         // Queueing failed too. Warn about that, but return the original error, which matters more.
         Err(queue_error) => {
@@ -47,17 +57,31 @@ pub async fn queue(work: &NewSubmission, cause: Error, session: &Session) -> Err
 }
 
 fn queued_message(cause: &Error, id: &str) -> String {
-    let reason = match cause {
+    let time = if cause.is_refused_for(Reason::DisksFull) {
+        "The time that counts is already set. It is kept for at least an hour."
+    } else {
+        labels::TIME_THAT_COUNTS
+    };
+    format!("NOT submitted: {}\nYour work is queued on this machine as {id}. {HOW_IT_IS_SENT}\n{time}", describe(cause))
+}
+
+/// Says why work isn't submitted. If it is sent again by itself, this leaves out the server's advice to try again.
+fn describe(cause: &Error) -> String {
+    match cause {
         Error::OutcomeUnknown { .. } => {
-            "no receipt came in time. If the server has this work after all, sending it again adds no attempt."
-                .to_owned()
+            "no receipt came in time. If the server has this work after all, sending it again adds no attempt.".into()
+        }
+        _ if should_queue(cause) && !cause.has_reason(Reason::Unreachable) => {
+            format!("{}.", labels::obstacle(cause.reason()))
         }
         _ => cause.to_string(),
-    };
-    format!(
-        "NOT submitted: {reason}\nYour work is queued on this machine as {id}. Your next command submits it if the \
-         server answers. The submission time is when the server gets it, not now."
-    )
+    }
+}
+
+/// Saves the receipt of an item that was sent. Like `sent`, it returns `None` if another program has the item.
+async fn record(sent: Result<Option<SubmitOutcome>>, session: &Session) -> Result<Option<Delivered>> {
+    let Some(outcome) = sent? else { return Ok(None) };
+    Delivered::record(outcome, session).await.map(Some)
 }
 
 /// Sends any older queued work for the same assignment as `work`. Call this before submitting `work`, so that the older
@@ -73,7 +97,7 @@ pub async fn send_earlier(work: &NewSubmission, session: &Session) -> Result<Opt
     for item in outbox.ahead_of(work, already_queued.as_ref()) {
         match outbox.send_when_unlocked(session.client(), &item, &|_| {}).await {
             Err(error) if is_cluster_unavailable(&error) => return Err(error),
-            sent => report_outcome(&item, &sent, session),
+            sent => report_outcome(&item, &record(sent, session).await, session),
         }
     }
     Ok(already_queued)
@@ -94,16 +118,13 @@ pub async fn submit(item: &Queued, session: &Session) -> Result<SubmitOutcome> {
     })
 }
 
-/// Sends queued work after a command has run, if the user is signed in and the command reached the cluster.
-pub async fn send_if_connected(session: &Session) {
-    if !session.client().has_token() || !matches!(*session.client().link().borrow(), Link::Up { .. }) {
-        return;
-    }
+/// Sends queued work after a command has reached the cluster.
+pub async fn send_waiting(session: &Session) {
     let outbox = open(session);
     // Ignore a corrupt outbox, since the user's command has already finished. `outbox list` reports the error.
     for item in outbox.list().unwrap_or_default() {
         if outbox.can_auto_send(&item) {
-            let sent = outbox.send(session.client(), &item, &|_| {}).await;
+            let sent = record(outbox.send(session.client(), &item, &|_| {}).await, session).await;
             report_outcome(&item, &sent, session);
             if sent.is_err_and(|error| is_cluster_unavailable(&error)) {
                 return;
@@ -113,15 +134,19 @@ pub async fn send_if_connected(session: &Session) {
 }
 
 /// Prints the outcome of sending an item as a note, separate from the command's output. Prints nothing in JSON mode.
-fn report_outcome(item: &Queued, sent: &Result<Option<SubmitOutcome>>, session: &Session) {
+fn report_outcome(item: &Queued, sent: &Result<Option<Delivered>>, session: &Session) {
     if session.is_json() {
         return;
     }
     match sent {
         Ok(None) => {}
         Ok(Some(outcome)) => output::note(&sent_message(item, outcome)),
-        Err(error) => output::note(&format!("{} is still queued and NOT submitted: {error}", assignment_label(item))),
+        Err(error) => output::note(&still_queued_message(item, error)),
     }
+}
+
+fn still_queued_message(item: &Queued, error: &Error) -> String {
+    format!("{} is still queued and NOT submitted: {}", assignment_label(item), describe(error))
 }
 
 /// The results of `outbox send`.
@@ -136,20 +161,20 @@ struct SendReport {
 impl SendReport {
     /// Adds the result of sending an item to the report. A failure gets its own line in the report only if several
     /// items are being sent.
-    fn add(&mut self, item: &Queued, result: Result<Option<SubmitOutcome>>, is_one_of_several: bool) {
+    fn add(&mut self, item: &Queued, result: Result<Option<Delivered>>, is_one_of_several: bool) {
         let label = assignment_label(item);
         match result {
             Ok(Some(outcome)) => {
                 self.lines.push(sent_message(item, &outcome));
                 self.sent.push(sent_json(item, &outcome));
-                if outcome.submission.is_none() {
+                if matches!(outcome, Delivered::LateWork(_)) {
                     self.failed = Some(Error::PastLockDate { message: format!("{label} is NOT submitted") });
                 }
             }
             Ok(None) => self.lines.push(format!("Another program is submitting {label}.")),
             Err(error) => {
                 if is_one_of_several {
-                    self.lines.push(format!("{label} is still queued and NOT submitted: {error}"));
+                    self.lines.push(still_queued_message(item, &error));
                 }
                 self.failed = Some(error);
             }
@@ -161,7 +186,7 @@ async fn send(outbox: &Outbox, items: &[Queued], session: &Session) -> Result<()
     session.require_token()?;
     let mut report = SendReport::default();
     for item in items {
-        let result = outbox.send(session.client(), item, &|_| {}).await;
+        let result = record(outbox.send(session.client(), item, &|_| {}).await, session).await;
         let unreachable = result.as_ref().is_err_and(is_cluster_unavailable);
         report.add(item, result, items.len() > 1);
         if unreachable {
@@ -212,34 +237,47 @@ fn assignment_label(item: &Queued) -> String {
     format!("{}/{}", item.course, item.assignment)
 }
 
-fn sent_message(item: &Queued, outcome: &SubmitOutcome) -> String {
+fn sent_message(item: &Queued, delivered: &Delivered) -> String {
     let label = assignment_label(item);
-    match (&outcome.submission, &outcome.extension_request) {
-        (Some(submission), _) => {
-            let (attempt, at) = (submission.attempt, text::time(submission.submitted_at_ms));
-            let submitted = format!(
-                "Submitted {label} from the queue: attempt {attempt}, at {at}. To get its receipt: receipt download \
-                 {label} --attempt {attempt}"
-            );
-            match outcome.counted.filter(|counted| counted.attempt != attempt) {
-                Some(counted) => {
-                    format!("{submitted}\n{}", submission::explain_still_counts_with_hint(submission, &counted))
-                }
-                None => submitted,
-            }
-        }
-        (None, request) => format!(
+    match delivered {
+        Delivered::Attempt(attempt) => attempt_message(&label, attempt),
+        Delivered::LateWork(request) => format!(
             "{label} from the queue arrived too late. It is NOT submitted. It is kept as late-work request {}.",
-            request.as_ref().map(|request| text::clean(&request.request_id)).unwrap_or_default()
+            text::clean(&request.request_id)
         ),
     }
 }
 
-fn sent_json(item: &Queued, outcome: &SubmitOutcome) -> Value {
+fn attempt_message(label: &str, attempt: &Attempt) -> String {
+    let submission = &attempt.submission;
+    let number = submission.attempt;
+    let at = text::time(submission.submitted_at_ms);
+    let mut lines = vec![format!(
+        "Submitted {label} from the queue: attempt {number}, at {at}, {}.",
+        lateness::timeliness(submission)
+    )];
+
+    if let Some(counted) = attempt.counted.filter(|counted| counted.attempt != number) {
+        lines.push(submission::explain_still_counts_with_hint(submission, &counted));
+    }
+    lines.push(match &attempt.receipt {
+        Ok((_, path)) => format!("The receipt is saved as {}.", path.display()),
+        Err(error) => {
+            format!("Its receipt did not arrive: {error}\nTo get it: receipt download {label} --attempt {number}")
+        }
+    });
+    lines.join("\n")
+}
+
+fn sent_json(item: &Queued, delivered: &Delivered) -> Value {
+    let (attempt, request) = match delivered {
+        Delivered::Attempt(attempt) => (Some(&**attempt), None),
+        Delivered::LateWork(request) => (None, Some(&**request)),
+    };
     json!({
-        "id": item.id, "submission": outcome.submission.as_ref().map(json::submission),
-        "counted": json::counted(outcome.counted.as_ref()),
-        "extension_request": outcome.extension_request.as_ref().map(json::extension_request),
+        "id": item.id, "submission": attempt.map(|it| json::submission(&it.submission)),
+        "counted": json::counted(attempt.and_then(|it| it.counted.as_ref())),
+        "extension_request": request.map(json::extension_request), "receipt": attempt.map(Attempt::receipt_json),
     })
 }
 
@@ -260,6 +298,16 @@ mod tests {
         let lost = Error::OutcomeUnknown { key: None, message: "it is busy".into(), advice: None };
         let message = queued_message(&lost, "9649");
         assert!(message.starts_with("NOT submitted: no receipt came") && !message.contains("may not"), "{message}");
+    }
+
+    #[test]
+    fn queued_work_gets_no_advice_to_try_again() {
+        let down = Error::unavailable(Reason::NoQuorum, "no majority, so nothing was changed; try again later");
+        let full = Error::refused(Code::ResourceExhausted, Reason::DisksFull, "nearly full; try again later");
+        let [down, full] = [down, full].map(|cause| queued_message(&cause, "9649"));
+
+        assert!(!down.contains("try again") && down.contains("when the server gets it"), "{down}");
+        assert!(!full.contains("try again") && full.contains("already set"), "{full}");
     }
 
     #[test]

@@ -4,8 +4,10 @@ pub mod args;
 pub mod command;
 pub mod screen;
 
-use lectern_client::NewSubmission;
+use std::time::Duration;
+
 use lectern_client::outbox::{self as work, Outbox, is_cluster_unavailable};
+use lectern_client::{NewSubmission, Reason};
 use lectern_proto::v1::EventKind;
 use lectern_session::{Change, Error, Query, Session};
 use lectern_tui_kit::program::{RETRY_DELAY, Reply};
@@ -16,6 +18,9 @@ use super::sending::{SubmitResult, finish_submission};
 use crate::app::effects::Message;
 use crate::app::model::AssignmentRef;
 use crate::app::program::Student;
+
+/// The extra pause between tries while the server's disks are full. Each try sends a part of the files in vain.
+pub const FULL_DISKS_DELAY: Duration = Duration::from_secs(5);
 
 /// An outbox item, as shown on the outbox screen.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -160,30 +165,50 @@ pub async fn send_earlier(
 pub async fn send_all(session: &Session, username: &str, reply: &Reply<Student>) {
     let outbox = outbox_of(session, username);
     notify_queued(session, reply).await;
-    let items = outbox.list().unwrap_or_default();
-    for item in items.iter().filter(|item| outbox.can_auto_send(item)) {
-        loop {
-            // If the user resubmitted this item in the meantime, it has moved to the end of the queue. First send the
-            // items that are now ahead of it.
-            let sent = match send_earlier(session, &outbox, &item.to_submission(), Some(item)).await {
-                Ok(()) => outbox.send(session.client(), item, &|_| {}).await,
-                Err(error) => Err(error),
-            };
-            match check_auth(sent, reply).await {
-                Err(failure) if failure.transient => tokio::time::sleep(RETRY_DELAY).await,
-                // The item was removed, or another process is sending it.
-                Ok(None) => break,
-                Ok(Some(response)) => {
-                    let outcome = finish_submission(response, session).await;
-                    reply.send(Message::HandedIn { place: assignment_of(item), outcome }).await;
-                    break;
+    let mut items = outbox.list().unwrap_or_default();
+    items.retain(|item| outbox.can_auto_send(item));
+
+    // Full disks must not hold up the later items, because trying an item is what sets its submission time.
+    loop {
+        let mut waiting = Vec::new();
+        for item in items {
+            match send_until_answered(session, &outbox, &item, reply).await {
+                Some(Err(failure)) if failure.has_reason(Reason::DisksFull) => {
+                    waiting.push(item);
+                    continue;
                 }
-                Err(failure) => {
-                    reply.send(Message::HandedIn { place: assignment_of(item), outcome: Err(failure) }).await;
-                    break;
-                }
+                Some(outcome) => reply.send(Message::HandedIn { place: assignment_of(&item), outcome }).await,
+                None => {}
             }
+            notify_queued(session, reply).await;
         }
-        notify_queued(session, reply).await;
+
+        if waiting.is_empty() {
+            return;
+        }
+        items = waiting;
+        tokio::time::sleep(FULL_DISKS_DELAY).await;
+    }
+}
+
+/// Returns the cluster's answer to an item, or `None` if the item was removed or another process is sending it.
+async fn send_until_answered(
+    session: &Session,
+    outbox: &Outbox,
+    item: &work::Queued,
+    reply: &Reply<Student>,
+) -> Option<Result<SubmitResult, Failure>> {
+    loop {
+        // If the user resubmitted this item in the meantime, it has moved to the end of the queue. First send the items
+        // that are now ahead of it.
+        let sent = match send_earlier(session, outbox, &item.to_submission(), Some(item)).await {
+            Ok(()) => outbox.send(session.client(), item, &|_| {}).await,
+            Err(error) => Err(error),
+        };
+        match check_auth(sent, reply).await {
+            Ok(response) => return Some(finish_submission(response?, session).await),
+            Err(failure) if failure.transient => tokio::time::sleep(RETRY_DELAY).await,
+            Err(failure) => return Some(Err(failure)),
+        }
     }
 }

@@ -148,7 +148,7 @@ fn state_label(state: &QueuedState) -> String {
 /// Explains the state of queued work, and what the student should do next.
 fn state_explanation(state: &QueuedState) -> String {
     match state {
-        QueuedState::Pending => "It is sent as soon as the server is back.".into(),
+        QueuedState::Pending => "Keep this app open. It sends the work as soon as the server takes it.".into(),
         QueuedState::Refused(why) => {
             format!("The server refused it: {}. Send it again, or withdraw it.", text::clean(why))
         }

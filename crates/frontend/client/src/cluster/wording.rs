@@ -38,16 +38,24 @@ impl NodeState {
 impl Health {
     /// Says how the cluster is, and whether students can submit. `noun` is "node" for operators, and otherwise "server".
     pub fn summary(&self, noun: &str) -> String {
-        let cause = match self.condition {
-            Condition::Offline => return format!("No {noun} is responding. Check your network connection."),
-            Condition::Working => return format!("{} {}", self.count(noun), self.outlook()),
-            Condition::Electing => return format!("{} Submissions wait until a leader is elected.", self.count(noun)),
+        match (self.problem(noun), self.condition) {
+            (Some(problem), _) => format!("{problem}. Nobody can submit."),
+            (None, Condition::Offline) => format!("No {noun} is responding. Check your network connection."),
+            (None, Condition::Electing) => format!("{} Submissions wait until a leader is elected.", self.count(noun)),
+            (None, _) => format!("{} {}", self.count(noun), self.outlook()),
+        }
+    }
+
+    /// Says what keeps the cluster from taking work, without a full stop. An election is no problem, and nothing is
+    /// known about a cluster that doesn't answer.
+    pub fn problem(&self, noun: &str) -> Option<String> {
+        Some(match self.condition {
+            Condition::Offline | Condition::Working | Condition::Electing => return None,
             Condition::Blocked => format!("No leader: no {noun} is ready to lead"),
             Condition::Stalled => format!("Stalled: {} can't save changes", self.stalled(noun)),
             Condition::NoMajority => format!("No majority: {}", self.shortage(noun)),
             Condition::Partitioned => format!("No majority: the {noun}s can't reach each other"),
-        };
-        format!("{cause}. Nobody can submit.")
+        })
     }
 
     /// Names the broken links, if there are any.

@@ -154,6 +154,13 @@ pub fn is_cluster_unavailable(error: &ClientError) -> bool {
     }
 }
 
+/// Returns true if work that met this error should be queued, because the cluster will take it later.
+///
+/// Full disks refuse only the files. Their pledge stays in the journal, so the queued work keeps its submission time.
+pub fn should_queue(error: &ClientError) -> bool {
+    is_cluster_unavailable(error) || error.is_refused_for(Reason::DisksFull)
+}
+
 impl Outbox {
     /// Opens this machine's outbox for `owner`.
     pub fn new(dirs: &Dirs, owner: &str) -> Self {

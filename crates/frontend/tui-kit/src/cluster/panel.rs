@@ -31,6 +31,9 @@ const TITLE_WIDTH: u16 = 11;
 /// The width of the text before a timeline, such as `● 2 catching up `.
 const LABEL_WIDTH: u16 = 16;
 
+const ADVICE_FOR_STUDENTS: &str = "Submit as usual, and keep this app open: it sends your work as soon as it can.";
+const ADVICE_FOR_STAFF: &str = "Students should submit as usual: their apps send the work later.";
+
 /// Divides `body` between the current screen and the cluster panel, and returns their areas in that order. The panel's
 /// area may be empty.
 pub(crate) fn split(body: Rect, plain: bool) -> (Rect, Rect) {
@@ -51,6 +54,8 @@ pub(crate) struct Panel<'a> {
     pub(crate) history: &'a History,
     /// The current time on this machine's clock, which the history's timestamps also use.
     pub(crate) local_ms: i64,
+    /// Whether the reader is a student, whose app queues work.
+    pub(crate) queues_work: bool,
 }
 
 impl Panel<'_> {
@@ -71,7 +76,7 @@ impl Panel<'_> {
     fn view_at_side(&self, health: &Health, area: Rect, canvas: &mut Canvas<'_>) {
         let ctx = canvas.ctx;
         let width = area.width - 2;
-        let mut intro = summary_lines(health, width, ctx);
+        let mut intro = self.summary_lines(health, width, ctx);
         let is_tall = area.height >= 30;
         if is_tall && health.voters() > 1 {
             let (majority, voters) = (health.majority(), health.voters());
@@ -100,7 +105,7 @@ impl Panel<'_> {
 
     fn view_at_bottom(&self, health: &Health, area: Rect, canvas: &mut Canvas<'_>) {
         let ctx = canvas.ctx;
-        let summary = summary_lines(health, area.width, ctx);
+        let summary = self.summary_lines(health, area.width, ctx);
         let [summary_area, rest] = split_top(area, rows(summary.len()));
         canvas.lines(summary_area, summary);
 
@@ -143,7 +148,7 @@ impl Panel<'_> {
             self.commit_latency().map(|latency| format!("Time to save: {latency}.")),
             history.round_trips.last().map(|us| format!("Response time: {}.", graph::latency(us))),
         ];
-        let mut lines = summary_lines(health, area.width, ctx);
+        let mut lines = self.summary_lines(health, area.width, ctx);
         for sentences in [servers.collect::<Vec<_>>(), metrics.into_iter().flatten().collect()] {
             lines.extend(text::wrapped(&sentences.join(" "), area.width, ctx.theme.text));
         }
@@ -217,10 +222,16 @@ impl Panel<'_> {
     fn commit_latency(&self) -> Option<String> {
         self.history.commits.last().map(graph::latency)
     }
-}
 
-fn summary_lines(health: &Health, width: u16, ctx: &RenderContext) -> Vec<Line<'static>> {
-    text::wrapped(&health.summary("server"), width, health_style(health, ctx)).collect()
+    /// Says how the servers are. If they take no work, says what to do, because the student app sends it later.
+    fn summary_lines(&self, health: &Health, width: u16, ctx: &RenderContext) -> Vec<Line<'static>> {
+        let summary = match health.problem("server") {
+            Some(problem) if self.queues_work => format!("{problem}. {ADVICE_FOR_STUDENTS}"),
+            Some(problem) => format!("{problem}. {ADVICE_FOR_STAFF}"),
+            None => health.summary("server"),
+        };
+        text::wrapped(&summary, width, health_style(health, ctx)).collect()
+    }
 }
 
 /// Draws the links if one is broken, and returns the rest of `area`.
