@@ -233,6 +233,8 @@ fn restores_lost_cluster_from_latest_backup() {
     assert!(backups.len() == 2 && backups.iter().all(good), "{verified}");
     assert_encrypted(&repository, &essay);
     class.student.run_with_input(&["submit", "cs101/hw1", "--text", "-"], "after the last backup").ok();
+    class.assignment("hw2", &[]);
+    class.student.run_with_input(&["submit", "cs101/hw2", "--text", "-"], "for an assignment after the backup").ok();
     let receipts = ["1", "3"].map(|attempt| {
         let path = class.cluster.path(&format!("{attempt}.receipt"));
         let shown = class.student.run(&["receipt", "show", "cs101/hw1", "--attempt", attempt]).json();
@@ -254,6 +256,7 @@ fn restores_lost_cluster_from_latest_backup() {
     assert_ne!(restored["cluster_id"], second["cluster_id"], "{restored}");
     let _node = RestoredNode::start(&class, &data);
     assert_data_restored(&class, &essay, acknowledged);
+    assert_student_learns_of_loss(&class.student.via(&class.cluster.address(4)));
 
     let instructor = class.instructor.via(&class.cluster.address(4));
     let [kept, lost] = receipts.map(|path| instructor.run(&["receipt", "verify", path_str(&path)]));
@@ -301,6 +304,18 @@ fn assert_bad_restores_refused(class: &Class, repository: &Repository) {
     let run =
         ["run", "--data", path_str(&partial_dir), "--client-listen", "127.0.0.1:0", "--peer-listen", "127.0.0.1:0"];
     refused(server(&run), "found the node first");
+}
+
+/// Checks that the student is told once about `hw2`. The lost attempt at `hw1` no longer matters, because she has
+/// submitted newer work in time.
+fn assert_student_learns_of_loss(student: &Person) {
+    let [first, second] = [(); 2].map(|()| student.run_without_json(&["course", "list"]).ok().stderr);
+    assert!(first.contains("lost 1 submission") && first.contains("hw2-1.receipt"), "{first}");
+    assert!(!second.contains("lost"), "{second}");
+
+    let checked = student.run(&["receipt", "check"]).json();
+    let [lost] = &checked["lost"].as_array().expect("a list")[..] else { panic!("{checked}") };
+    assert_eq!((&lost["assignment"], &lost["attempt"]), (&"hw2".into(), &1.into()));
 }
 
 /// Checks that users can sign in to the restored cluster and continue working, and that all data from before the backup

@@ -23,11 +23,12 @@ use crate::{
 };
 
 /// Runs one subcommand. If the subcommand reached the cluster, this then sends any work that is queued in the outbox.
-/// The work is sent even if the subcommand failed.
+/// The work is sent even if the subcommand failed. After a restore, it also says once which work was lost.
 pub async fn run(command: Command, session: &Session) -> Result<()> {
     let result = Box::pin(dispatch(command, session)).await;
     if !result.as_ref().is_err_and(blocks_queued_work) && is_connected(session) {
         outbox::command::send_waiting(session).await;
+        Box::pin(submissions::lost::command::tell_once(session)).await;
     }
     result
 }

@@ -12,11 +12,11 @@ use crate::drafts::keys::{DRAFT_SCOPE, HISTORY_SCOPE, VERSION_SCOPE};
 use crate::exam_questions::keys::EXAM_QUESTIONS_SCOPE;
 use crate::extensions::keys::MORE_TIME_SCOPE;
 use crate::grades::keys::{COURSE_GRADE_SCOPE, GRADE_SCOPE, GRADES_SCOPE};
-use crate::home::keys::{HOME_SCOPE, OUTBOX};
+use crate::home::keys::{HOME_SCOPE, LOST_WORK, OUTBOX};
 use crate::practice::keys::{MASTERY_SCOPE, PRACTICE_SCOPE};
 use crate::quizzes::keys::{QUIZ_ANNOUNCEMENTS_SCOPE, QUIZ_SCOPE, TAKE_QUIZ_SCOPE};
 use crate::ssh_keys::keys::{ADD_KEY_SCOPE, KEYS_SCOPE};
-use crate::submissions::keys::{ATTEMPT_SCOPE, SAVE_RECEIPT};
+use crate::submissions::keys::{ATTEMPT_SCOPE, LOST_SCOPE, SAVE_RECEIPT};
 use crate::submit::keys::{ADD_FILES, FILES_SCOPE, OUTBOX_SCOPE, RECEIPT_SCOPE, SUBMISSION_SCOPE};
 use crate::teams::keys::TEAM_SCOPE;
 use crate::ui::keys::{ATTEMPT_TEXT_SCOPE, NO_FILES_OVER_SSH, START};
@@ -29,6 +29,7 @@ pub const NOT_FOR_GUESTS: &[(Action, &str)] = &[
     (ADD_FILES, NO_FILES_OVER_SSH),
     (START, "Folders can't be created over ssh. Get the files with: git clone me@HOST:COURSE/ASSIGNMENT"),
     (OUTBOX, "There is no outbox over ssh. Work is submitted at once, or not at all."),
+    (LOST_WORK, "No receipts are kept over ssh, so lost work can't be found."),
     (SAVE_RECEIPT, "Files can't be saved over ssh. To print the receipt: ssh me@HOST receipt show ASSIGNMENT"),
 ];
 
@@ -44,6 +45,7 @@ pub const SCOPES: &[Scope] = &[
     account::JOIN_SCOPE,
     HOME_SCOPE,
     OUTBOX_SCOPE,
+    LOST_SCOPE,
     KEYS_SCOPE,
     ADD_KEY_SCOPE,
     ASSIGNMENTS_SCOPE,

@@ -12,6 +12,13 @@ pub const PREVIOUS_SECTION: Action =
     Action::new("previous-section", &["shift-tab"], "previous panel", "Go to the previous panel.");
 /// Opens the outbox, which lists the submissions queued on this machine.
 pub const OUTBOX: Action = Action::new("outbox", &["Q"], "outbox", "Show unsent work that is queued on this machine.");
+/// Opens the list of the work that was lost in a restore.
+pub const LOST_WORK: Action = Action::new(
+    "lost-work",
+    &["L"],
+    "lost work",
+    "Show work that was lost when the server was restored from a backup.",
+);
 /// Opens the list of the user's ssh keys.
 pub const SSH_KEYS: Action =
     Action::new("ssh-keys", &["K"], "ssh keys", "Show your public keys for ssh, to add or remove one.");
@@ -29,6 +36,7 @@ pub const HOME: Group = Group {
         search::SEARCH,
         calendar::CALENDAR,
         OUTBOX,
+        LOST_WORK,
         ATTEND,
         account::JOIN,
         account::DECLINE,

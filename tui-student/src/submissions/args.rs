@@ -70,6 +70,10 @@ pub enum SubmissionCommand {
 pub enum ReceiptCommand {
     /// List the receipts on this machine.
     List,
+    /// List the work that was lost when the server was restored from a backup.
+    ///
+    /// It compares the receipts on this machine with the server, and submits nothing.
+    Check,
     /// Show a receipt or the signing keys.
     #[command(flatten)]
     Shared(receipt::ReceiptCommand),

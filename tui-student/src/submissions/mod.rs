@@ -3,6 +3,7 @@
 pub mod args;
 pub mod command;
 pub mod keys;
+pub mod lost;
 pub mod receipt;
 pub mod receipt_command;
 pub mod screen;

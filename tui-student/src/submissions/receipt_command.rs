@@ -1,4 +1,4 @@
-//! The `receipt` subcommands: `list`, `show`, `save`, `verify` and `keys`.
+//! The `receipt` subcommands: `list`, `check`, `show`, `save`, `verify` and `keys`.
 
 use lectern_features::coursework::{receipt, transfer};
 use lectern_session::{Result, Session};
@@ -9,6 +9,7 @@ pub async fn run(command: ReceiptCommand, session: &Session) -> Result<()> {
     let (dirs, profile) = (session.profiles().dirs(), &session.identity().profile);
     match command {
         ReceiptCommand::List => receipt::list(&lectern_client::receipt::list_saved(dirs, profile)?, session),
+        ReceiptCommand::Check => super::lost::command::check(session).await,
         ReceiptCommand::Shared(command) => receipt::run(command, session).await,
         ReceiptCommand::Save { assignment, attempt, output, force } => {
             let destination = transfer::output_destination(output.as_deref(), force)?;

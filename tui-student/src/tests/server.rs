@@ -35,6 +35,7 @@ use crate::home::HomeData;
 use crate::practice::{ChosenStyle, HasPractice, NextQuestion, Passage, Topics};
 use crate::quizzes::{QuizAttempt, QuizOverview};
 use crate::ssh_keys::SshKeys;
+use crate::submissions::lost::LostWork;
 use crate::submissions::{MyAttempts, SaveReceipt};
 use crate::submit::outbox::{Discard, OutboxItems, Queued, QueuedState};
 use crate::submit::sending::{AcceptedAttempt, SubmitResult};
@@ -141,6 +142,7 @@ fn student_answers(mode: ServerMode, call: &mut Call<'_>) {
     call.change(|it: &v1::ChooseAttemptRequest| v1::ChooseAttemptResponse { counted: Some(chosen(it.attempt)) });
     call.accept::<v1::WithdrawPledgeRequest>();
     call.query(|_: &SaveReceipt| "/state/receipts/hw2-3.receipt".into());
+    call.query(|_: &LostWork| Vec::new());
     call.query(|_: &OutboxItems| sample(mode, queued));
     call.change(|_: &Discard| AssignmentRef::new("cs101", "hw2"));
     call.query(|_: &DraftRevisions| sample(mode, revisions));

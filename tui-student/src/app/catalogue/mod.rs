@@ -33,13 +33,14 @@ use crate::grades::course_grade::CourseGradeScreen;
 use crate::grades::keys::{EXPLAIN_GRADE, GRADE_SCOPE, GRADES_SCOPE, REGRADE};
 use crate::grades::screen::GradeScreen;
 use crate::grades::{self, Regrades};
-use crate::home::keys::{ATTEND, OUTBOX, SIGN_OUT, SSH_KEYS};
+use crate::home::keys::{ATTEND, LOST_WORK, OUTBOX, SIGN_OUT, SSH_KEYS};
 use crate::practice::keys::{MASTERY_SCOPE, PRACTICE_SCOPE};
 use crate::practice::screen::Mastery;
 use crate::quizzes::keys::{QUIZ_SCOPE, TAKE_QUIZ_SCOPE};
 use crate::ssh_keys::keys::KEYS_SCOPE;
 use crate::ssh_keys::screen::Keys;
-use crate::submissions::keys::ATTEMPT_SCOPE;
+use crate::submissions::keys::{ATTEMPT_SCOPE, LOST_SCOPE};
+use crate::submissions::lost::screen::LostListing;
 use crate::submit::files::{AfterPick, FilesScreen};
 use crate::submit::keys::{FILES_SCOPE, OUTBOX_SCOPE, RECEIPT_SCOPE, SUBMISSION_SCOPE};
 use crate::submit::outbox::screen::OutboxListing;
@@ -294,6 +295,11 @@ const FOR_THE_ACCOUNT: &[Entry] = &[
     .keys(&[OUTBOX])
     .shows(&[&OUTBOX_SCOPE])
     .page("outbox", "Outbox of queued work"),
+    Entry::new("Check for work lost in a restore", Needs::NOTHING, |_, cx| cx.push(ListScreen::new(LostListing)))
+        .words("my submission disappeared, the server was restored from a backup")
+        .command("receipt check")
+        .keys(&[LOST_WORK])
+        .shows(&[&LOST_SCOPE]),
     Entry::new("Join a course", Needs::NOTHING, |_, cx| cx.push(account::Join::default()))
         .words("add a course, enter a join code, enrolment code, invite code")
         .covers(&["course join"])

@@ -43,12 +43,16 @@ use crate::home::keys::{HOME_SCOPE, NEXT_SECTION, PREVIOUS_SECTION, SIGN_OUT};
 use crate::quizzes::QuizOverview;
 use crate::quizzes::screen::sheet;
 use crate::quizzes::screen::view::timer_changes_at;
+use crate::submissions::lost::LostWork;
 use crate::ui::keys::TESTS;
 use tables::{CourseEntry, courses_table, grades_table, unread_table};
 use task::Task;
 
 /// Moving the focus forward by this many sections is the same as moving it back by one, because the focus wraps around.
 const STEP_BACK: usize = Section::ALL.len() - 1;
+
+/// The home warns of lost work for this long after a restore (four weeks), as long as a notification lasts.
+const LOSS_WARNING_MS: i64 = 28 * 24 * 60 * 60 * 1000;
 
 /// A section of the home screen.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -76,6 +80,7 @@ impl Section {
 #[expect(clippy::struct_field_names, reason = "`home` holds the GetHome response")]
 pub struct Home {
     home: Live<HomeData>,
+    lost_work: Live<LostWork>,
     /// The timestamp of the displayed data, if that data came from the local cache.
     cached_at_ms: Option<i64>,
     /// The posts that arrived while the home was loading. The answer may be older than they are.
@@ -105,6 +110,7 @@ impl Default for Home {
     fn default() -> Self {
         Self {
             home: Live::default(),
+            lost_work: Live::default(),
             cached_at_ms: None,
             early_posts: Vec::new(),
             due: task::table(),
@@ -122,6 +128,13 @@ impl Default for Home {
             sign_out_prompt: RequestId::default(),
         }
     }
+}
+
+/// Draws a warning on the bottom row, and returns the area above it.
+fn view_warning(message: String, area: Rect, canvas: &mut Canvas<'_>) -> Rect {
+    let last = Rect { y: area.bottom().saturating_sub(1), height: area.height.min(1), ..area };
+    canvas.line(last, Line::styled(message, canvas.ctx.theme.bad));
+    Rect { height: area.height.saturating_sub(1), ..area }
 }
 
 /// Replaces the rows of a list that grows at the top. Without the focus, a selection at the top stays there.
@@ -429,9 +442,19 @@ impl Home {
             1 => "Work for 1 assignment is queued here, NOT submitted. Press Q for the outbox.".to_owned(),
             count => format!("Work for {count} assignments is queued here, NOT submitted. Press Q for the outbox."),
         };
-        let last = Rect { y: area.bottom().saturating_sub(1), height: area.height.min(1), ..area };
-        canvas.line(last, Line::styled(message, canvas.ctx.theme.bad));
-        Rect { height: area.height.saturating_sub(1), ..area }
+        view_warning(message, area, canvas)
+    }
+
+    /// Draws a warning on the bottom row if a recent restore lost work, and returns the remaining area.
+    fn view_loss_warning(&self, area: Rect, canvas: &mut Canvas<'_>) -> Rect {
+        let since_ms = canvas.ctx.now_ms - LOSS_WARNING_MS;
+        let count = self.lost_work.value().into_iter().flatten().filter(|work| work.restored_at_ms >= since_ms).count();
+        if count == 0 {
+            return area;
+        }
+
+        let count = text::count(count as u64, "submission");
+        view_warning(format!("A restore of the server lost {count} of yours. Press L for what to do."), area, canvas)
     }
 
     fn view_all(&self, model: &Model, area: Rect, canvas: &mut Canvas<'_>) {
@@ -565,12 +588,15 @@ impl Screen<Student> for Home {
     }
 
     fn queries(&mut self) -> Vec<&mut dyn LiveData<Student>> {
-        vec![&mut self.home]
+        vec![&mut self.home, &mut self.lost_work]
     }
 
     fn answered(&mut self, cx: &mut Cx<'_, Student>) {
         if let Some(home) = self.home.arrived().cloned() {
             self.show_loaded(home, cx);
+            if self.lost_work.query().is_none() {
+                self.lost_work.set(LostWork);
+            }
             for post in std::mem::take(&mut self.early_posts) {
                 self.show_post(&post, cx);
             }
@@ -661,6 +687,7 @@ impl Screen<Student> for Home {
     fn view(&self, model: &Model, area: Rect, canvas: &mut Canvas<'_>) {
         self.is_roomy.set(layout::is_wide(area, canvas.ctx) || area.height >= layout::TALL);
         let area = Self::view_outbox_warning(model, area, canvas);
+        let area = self.view_loss_warning(area, canvas);
         let content_area = match self.cached_at_ms {
             Some(cached_at_ms) => Some(self.view_cache_notice(cached_at_ms, area, canvas)),
             None => placeholders::draw_load_state(self.home.remote(), "your courses", area, canvas),
