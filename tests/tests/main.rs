@@ -37,6 +37,7 @@ mod membership;
 mod networks;
 mod older_disks;
 mod operations;
+mod outage_story;
 mod packages;
 mod panics;
 mod peers;

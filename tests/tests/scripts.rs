@@ -218,7 +218,9 @@ fn tour_loses_nothing_and_cleans_up() {
     let dir = tempfile::tempdir().expect("a temporary folder");
     let path = dir.path().to_str().expect("UTF-8");
     let tour = script("demo", &["--tour", "--dir", path]).ok().stdout;
-    for text in ["no leader", "installs a snapshot", "the voters are", "4 / 5", " 0 lost, 0 doubled"] {
+    for text in
+        ["no leader", "installs a snapshot", "the voters are", "4 / 5", " 0 lost, 0 doubled", "Both are on time"]
+    {
         assert!(tour.contains(text), "{text}: {tour}");
     }
     let last_difficulties: Vec<_> =

@@ -29,8 +29,13 @@ impl<'a> Account<'a> {
     pub fn command(&self, arguments: &[&str]) -> Result<Command> {
         let mut command = self.demo.cluster.installation.command(self.program)?;
         command.args(arguments).env("LECTERN_ENDPOINTS", self.demo.endpoints.join(","));
-        command.env("LECTERN_CONFIG_DIR", self.dir.join("config")).env("LECTERN_STATE_DIR", self.dir.join("state"));
+        command.env("LECTERN_CONFIG_DIR", self.dir.join("config")).env("LECTERN_STATE_DIR", self.state_dir());
         Ok(command)
+    }
+
+    /// Returns the folder of the account's receipts, drafts and queued work.
+    pub fn state_dir(&self) -> PathBuf {
+        self.dir.join("state")
     }
 
     pub fn password(&self) -> Result<String> {

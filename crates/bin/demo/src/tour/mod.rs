@@ -2,6 +2,7 @@
 //!
 //! Each chapter waits until the cluster shows what it describes, and prints figures that it read from the nodes.
 
+mod outage;
 mod replication;
 mod teaching;
 
@@ -99,7 +100,8 @@ impl<'a> Tour<'a> {
         )?;
         let outcome = self.load.finish()?;
         event(&outcome);
-        outcome.check()
+        outcome.check()?;
+        outage::play(self.cluster, &self.demo, &self.sample)
     }
 }
 
