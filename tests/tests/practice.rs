@@ -51,7 +51,8 @@ fn mastery_level_is_determined_by_practice_answers() {
     let bob = class.another_student("bob");
     let killed = class.cluster.kill_leader();
     assert_eq!(practise(&class.student, true)["topics"][0]["level"], "secure");
-    (0..5).for_each(|_| drop(practise(&bob, false)));
+    // Three of these repeat a miss, so they don't count.
+    (0..8).for_each(|_| drop(practise(&bob, false)));
     let map = class.instructor.run(&["mastery", "map", "cs101"]).json();
     let topic = &map["topics"][0];
     assert_eq!((&topic["students"], &topic["struggling"], &topic["secure"]), (&json!(2), &json!(1), &json!(1)));

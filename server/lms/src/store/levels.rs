@@ -162,6 +162,9 @@ pub const QUESTION_VARIANTS: u32 = V0_8;
 pub const FULL_DISKS: u32 = V0_8;
 /// From this level, students and staff are told which dates an outage touched.
 pub const OUTAGE_NOTICES: u32 = V0_8;
+/// From this level, practice comes in rounds, brings misses back, schedules reviews, finds a topic by its words, and
+/// counts a question again on a later day.
+pub const PRACTICE_ROUNDS: u32 = V0_8;
 /// The highest level that this release supports.
 pub const NEWEST: u32 = V0_8;
 

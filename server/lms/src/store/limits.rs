@@ -100,8 +100,10 @@ pub const TERMS: usize = 500;
 pub const ASSIGNMENTS_PER_COURSE: usize = 1_000;
 /// Maximum number of questions in a course's question bank.
 pub const ITEMS_PER_COURSE: usize = 10_000;
-/// Maximum number of questions that a course can release for practice.
+/// Maximum number of questions that a course can release for practice, without their variants.
 pub const PRACTICE_ITEMS: usize = 2_000;
+/// Maximum number of variants of one question, including archived ones.
+pub const VARIANTS_PER_ITEM: usize = 10;
 /// Maximum number of attempts per student at a quiz.
 pub const QUIZ_ATTEMPTS: usize = 200;
 /// How many of a student's latest attempts are examined when an assignment other than a quiz is re-evaluated.

@@ -330,9 +330,10 @@ tables! {
     /// When the student last answered the question or was shown its answer.
     ItemsSeen = 164: [USER, Id("item_id")] => Raw(Time),
     Lessons = 165: [USER, ASSIGNMENT, U32("attempt")] => LessonRecord,
-    /// Questions that are released for practice.
+    /// Questions that are released for practice, without their variants.
     PracticeItems = 166: [COURSE, U32("number")] => Raw(Nothing),
     Practice = 167: [COURSE, USER] => PracticeRecord,
+    TopicPractice = 168: [COURSE, USER, Text("topic")] => TopicPracticeRecord,
     Checkers = 180: [ASSIGNMENT] => CheckerRecord,
     CheckerVersions = 181: [ASSIGNMENT, U32("version")] => CheckerVersionRecord,
     Checks = 182: [Id("check_id")] => CheckRecord,

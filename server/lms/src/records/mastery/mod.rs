@@ -19,7 +19,7 @@
 //! topics). The state is a few integers ([`Fixed`]) per student, topic and item. The same answers in the same order
 //! produce the same state on every node.
 //!
-//! The caller must pass only a student's first unaided answer to a checked item (see [`Answer`]). With fewer than
+//! The caller must pass only a student's unaided answers to checked items (see [`Answer`]). With fewer than
 //! [`MIN_ANSWERS`] answers in a topic, the result is [`Mastery::NotEnoughData`].
 //!
 //! See `tutor/README.md` for the model's accuracy and how it was measured.
@@ -40,4 +40,4 @@ pub use gaussian::Belief;
 pub use model::{Answer, Practised, UpdateScope, observe, predict};
 pub use parameters::MIN_ANSWERS;
 pub use state::{Item, Learner, Mastery, Skill, Topic, mastery};
-pub use style::{Style, style};
+pub use style::{Style, is_secure, style};

@@ -5,9 +5,9 @@ use super::gaussian::Evidence;
 use super::parameters as p;
 use super::state::{Item, Learner, Skill, Topic};
 
-/// A student's first unaided answer to a graded or checked question.
+/// A student's unaided answer to a graded or checked question.
 ///
-/// Don't use this for second attempts, answers after the tutor's explanation, self-assessments or a language model's
+/// Don't use this for repeats on the same day, answers after the tutor's explanation, self-assessments or a language model's
 /// opinion.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Answer {

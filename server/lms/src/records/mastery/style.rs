@@ -20,6 +20,11 @@ pub enum Style {
     Questions,
 }
 
+/// Returns true if a student with this mastery, in millionths, is secure in a topic.
+pub fn is_secure(millionths: i64) -> bool {
+    millionths > QUESTIONS_ABOVE
+}
+
 /// Returns the style of explanation for a mastery level. Defaults to hints if there isn't enough data.
 pub fn style(mastery: Mastery) -> Style {
     match mastery {

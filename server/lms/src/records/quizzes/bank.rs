@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use lectern_grading::quiz::may_draw;
 use lectern_proto::internal::v1::{ItemRecord, ItemVersionRecord};
-use lectern_proto::v1::{ItemContent, ItemPool};
+use lectern_proto::v1::{ItemContent, ItemKind, ItemPool};
 
 use crate::access::actor::CourseAccess;
 use crate::store::phrases::because;
@@ -38,6 +38,35 @@ pub(crate) fn mastery_topics(store: &dyn Store, topics: &[String]) -> StoreResul
 /// Returns the question with the given number in the course's question bank.
 pub(crate) fn read(store: &dyn Store, course_id: &CourseId, number: u32) -> StoreResult<Option<ItemRecord>> {
     store.get(tables::Items, (course_id, number))
+}
+
+/// Returns the original of a variant, or `None` if the question isn't a variant.
+pub(crate) fn original(store: &dyn Store, item: &ItemRecord) -> StoreResult<Option<ItemRecord>> {
+    if item.variant_of == 0 {
+        return Ok(None);
+    }
+    read(store, item.course_id(), item.variant_of)
+}
+
+/// Returns the variants of a question, including archived ones.
+pub(crate) fn variants(store: &dyn Store, original: &ItemRecord) -> StoreResult<Vec<ItemRecord>> {
+    let mut variants = Vec::new();
+    for number in &original.variants {
+        variants.extend(read(store, original.course_id(), *number)?);
+    }
+    Ok(variants)
+}
+
+/// Returns true if the staff offer the question for practice. An essay can't be released, but a released question can
+/// be changed into one.
+pub(crate) fn is_released(item: &ItemRecord) -> bool {
+    item.practice && !item.archived && item.kind() != ItemKind::Essay
+}
+
+/// Returns when the student last answered the question or was shown its correct answer.
+pub(crate) fn last_seen_ms(store: &dyn Store, user_id: &UserId, item_id: &str) -> StoreResult<Option<i64>> {
+    let at = store.get_raw(tables::ItemsSeen, (user_id, item_id))?;
+    Ok(at.and_then(|bytes| bytes.try_into().ok()).map(i64::from_be_bytes))
 }
 
 /// Returns the content of the given version of a question.

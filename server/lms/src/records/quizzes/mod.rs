@@ -4,6 +4,7 @@ pub(crate) mod attempt;
 pub(crate) mod bank;
 pub(crate) mod beliefs;
 pub(crate) mod draw;
+pub(crate) mod practice;
 pub(crate) mod quiz;
 pub(crate) mod regrade;
 pub(crate) mod reserved_items;

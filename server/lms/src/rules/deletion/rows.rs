@@ -44,6 +44,7 @@ pub(super) fn is_keyed_by_user(table: Table) -> bool {
         Table::Learners
             | Table::Skills
             | Table::Practice
+            | Table::TopicPractice
             | Table::TimeRequests
             | Table::PendingTimeRequests
             | Table::RunQuotas

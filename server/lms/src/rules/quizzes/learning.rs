@@ -1,4 +1,4 @@
-//! Updates the mastery model from a student's first answer to each question.
+//! Updates the mastery model from the answers that count.
 //!
 //! The student's records and the topics' records are read once, updated in memory and written once.
 
@@ -14,8 +14,8 @@ use crate::records::quizzes::{bank, beliefs};
 use crate::store::prelude::*;
 use crate::store::{Store, StoreExt, StoreResult, levels, tables};
 
-/// A student's first answer to a question.
-pub(crate) struct FirstAnswer {
+/// An answer that counts towards a student's mastery.
+pub(crate) struct CountedAnswer {
     pub item_id: String,
     pub topics: Vec<String>,
     /// The difficulty that the question's author assigned.
@@ -23,9 +23,12 @@ pub(crate) struct FirstAnswer {
     /// The number of options to choose from, or `None` if the answer can't be guessed.
     pub options: Option<u32>,
     pub right: bool,
+    /// An answer to a question that the student has seen says nothing about how hard that question is.
+    pub scope: UpdateScope,
 }
 
-impl FirstAnswer {
+impl CountedAnswer {
+    /// Describes a student's first answer to a question.
     pub(crate) fn new(item_id: &str, content: &ItemContent, right: bool) -> Self {
         let options = u32::try_from(content.options.len()).ok();
         Self {
@@ -34,6 +37,7 @@ impl FirstAnswer {
             difficulty: content.difficulty,
             options: options.filter(|_| content.kind() == ItemKind::Choice),
             right,
+            scope: UpdateScope::All,
         }
     }
 }
@@ -50,7 +54,7 @@ pub(crate) fn learn(
     tx: &mut Tx<'_, '_>,
     course_id: &CourseId,
     user_id: &UserId,
-    answers: &[FirstAnswer],
+    answers: &[CountedAnswer],
 ) -> StoreResult<()> {
     if answers.is_empty() {
         return Ok(());
@@ -62,7 +66,7 @@ pub(crate) fn learn(
     let keeps_results = tx.is_at_least(levels::TUTOR_CHAT);
     for answer in answers {
         let topics = bank::mastery_topics(&*tx.store, &answer.topics)?;
-        let answer = &FirstAnswer { item_id: answer.item_id.clone(), topics, ..*answer };
+        let answer = &CountedAnswer { item_id: answer.item_id.clone(), topics, ..*answer };
 
         for topic in &answer.topics {
             if !topic_states.contains_key(topic) {
@@ -103,7 +107,7 @@ fn observe(
     learner: &mut Learner,
     topic_states: &mut BTreeMap<String, TopicState>,
     item: &mut mastery::Item,
-    answer: &FirstAnswer,
+    answer: &CountedAnswer,
     now_ms: i64,
 ) {
     let item_topics = |topic_states: &BTreeMap<String, TopicState>| -> Vec<(mastery::Skill, mastery::Topic)> {
@@ -114,7 +118,7 @@ fn observe(
     let mut practised: Vec<Practised<'_>> =
         estimates.iter_mut().map(|(skill, topic)| Practised { skill, topic }).collect();
     let observed = Answer { right: answer.right, options: answer.options };
-    mastery::observe(learner, &mut practised, item, observed, UpdateScope::All);
+    mastery::observe(learner, &mut practised, item, observed, answer.scope);
     for (name, (skill, topic)) in answer.topics.iter().zip(&estimates) {
         let Some(state) = topic_states.get_mut(name) else { continue };
         beliefs::update_skill_record(skill, &mut state.skill);

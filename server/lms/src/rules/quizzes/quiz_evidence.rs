@@ -9,7 +9,7 @@ use lectern_proto::v1::ItemKind;
 
 use crate::access::context::Tx;
 use crate::records::quizzes::{bank, results, score};
-use crate::rules::quizzes::learning::{self, FirstAnswer};
+use crate::rules::quizzes::learning::{self, CountedAnswer};
 use crate::store::prelude::*;
 use crate::store::refusal::Result;
 use crate::store::{Order, StoreExt, StoreResult, levels, lookup, tables};
@@ -54,15 +54,9 @@ pub(crate) fn record_attempt(
 /// Records that the student has seen a question's correct answer. Returns the previous time they saw it, if any.
 pub(crate) fn mark_seen(tx: &mut Tx<'_, '_>, user_id: &UserId, item_id: &str) -> StoreResult<Option<i64>> {
     let key = (user_id, item_id);
-    let before = last_seen_ms(tx, user_id, item_id)?;
+    let before = bank::last_seen_ms(&*tx.store, user_id, item_id)?;
     tx.put_raw(tables::ItemsSeen, key, tx.now_ms().to_be_bytes().to_vec());
     Ok(before)
-}
-
-/// Returns when the student last answered the question or was shown its correct answer.
-pub(crate) fn last_seen_ms(tx: &Tx<'_, '_>, user_id: &UserId, item_id: &str) -> StoreResult<Option<i64>> {
-    let at = tx.store.get_raw(tables::ItemsSeen, (user_id, item_id))?;
-    Ok(at.and_then(|bytes| bytes.try_into().ok()).map(i64::from_be_bytes))
 }
 
 /// Applies the student's pending mastery updates for quizzes whose scores are now visible.
@@ -108,7 +102,7 @@ fn apply_lesson(tx: &mut Tx<'_, '_>, attempt: &QuizAttemptRecord, lesson: &Lesso
             // Mastery learns only from right or wrong answers, and an essay is neither.
             continue;
         }
-        answers.push(FirstAnswer::new(&question.item_id, &content, question.right));
+        answers.push(CountedAnswer::new(&question.item_id, &content, question.right));
     }
     learning::learn(tx, attempt.course_id(), attempt.user_id(), &answers)
 }

@@ -320,7 +320,7 @@ fn rules_in(table: Table, row: Option<&[u8]>) -> StoreResult<Vec<u8>> {
         }
         Table::Quizzes => QuizRecord { asked: Vec::new(), ..decode(table, row)? }.encode_to_vec(),
         Table::Items => {
-            let mut item = ItemRecord { practice: false, ..decode(table, row)? };
+            let mut item = ItemRecord { practice: false, variants: Vec::new(), ..decode(table, row)? };
             // Approving a practice draft changes no quiz.
             if item.drafted && item.pools() == ItemPools::None {
                 item.drafted = false;

@@ -51,7 +51,7 @@ enum Export {
 const POLICY: &[(Fate, Fate, Export, &[Table])] = &[
     // Students' work and activity.
     (Deleted, Deleted, Listed, &[Submissions, Pledges, DraftRevisions, QuizAttempts, ExtensionRequests, Threads]),
-    (Deleted, Deleted, Listed, &[Learners, Skills, Practice, ItemsSeen, MaterialsOpened, Counted]),
+    (Deleted, Deleted, Listed, &[Learners, Skills, Practice, TopicPractice, ItemsSeen, MaterialsOpened, Counted]),
     (Deleted, Deleted, Listed, &[ThreadReads, AnnouncementReads, NotificationReads, MailSent]),
     (Deleted, Deleted, Separately, &[Files, Chunks, Markings, LineComments, CheckedAttempts, Checks, CheckReports]),
     (Deleted, Deleted, Derived, &[Drafts, Uploads, UploadChunks, ChunkHolds, PledgesById, NeedsGrading]),

@@ -128,6 +128,8 @@ impl Scene {
         ask!(quizzes::get_topic_map, GetTopicMapRequest { course: course() });
         ask!(quizzes::list_mastery, ListMasteryRequest { course: course() });
         ask!(quizzes::list_mastery, ListMasteryRequest { course: course(), user: "bob".into() });
+        ask!(quizzes::list_mastery, ListMasteryRequest { course: course(), with_practice: true });
+        ask!(quizzes::list_mastery, ListMasteryRequest { course: course(), user: "bob".into(), with_practice: true });
         for number in 1..=2 {
             ask!(quizzes::get_item, GetItemRequest { course: course(), number: number });
         }

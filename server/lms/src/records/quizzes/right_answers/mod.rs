@@ -22,7 +22,7 @@ pub(crate) struct GuardedAnswers {
     pub quoted: BTreeSet<String>,
 }
 
-/// Returns digests of the right answers to questions that a quiz may still ask. Includes the questions that are quoted
+/// Returns digests of the right answers to questions that a quiz may still ask, and to their variants. Includes the questions that are quoted
 /// in `quotes`, and all questions of the quiz `quiz_slug`.
 pub(crate) fn guard(
     view: &View<'_>,
@@ -35,7 +35,7 @@ pub(crate) fn guard(
     let mut guarded = GuardedAnswers { fingerprint: Fingerprint::new(key), ..GuardedAnswers::default() };
     let limit = limits::ITEMS_PER_COURSE;
     paging::each(view.store, tables::Items, course.id(), limit, |item| {
-        let quizzes: Vec<&str> = reserved.quizzes(&item).collect();
+        let quizzes = reserved.family_quizzes(view.store, &item)?;
         if quizzes.is_empty() {
             return Ok(());
         }

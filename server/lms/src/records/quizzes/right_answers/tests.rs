@@ -4,7 +4,7 @@ use super::*;
 use crate::fixture::{HOUR_MS, RunResult, cs101, on};
 use crate::requests::admin::tutors;
 use crate::requests::messages::threads;
-use crate::requests::quizzes::fixture::{Exam, settings, single};
+use crate::requests::quizzes::fixture::{Exam, add_items, item, settings, single};
 
 const KEY: [u8; 32] = [5; 32];
 
@@ -126,4 +126,23 @@ fn rejects_wrong_caller_thread_or_key() {
     assert_eq!(guarded(&exam, "owl", with_staff).unwrap_err(), "NOT_FOUND");
     let request = v1::GuardAnswerRequest { number, key: vec![1; 16], ..cs101() };
     assert_eq!(exam.class.ask("owl", &request).unwrap_err(), "INVALID_ARGUMENT");
+}
+
+#[test]
+fn variant_of_a_quiz_question_is_guarded() {
+    let mut exam = exam();
+    let variant = ItemContent {
+        prompt: "How many moons has Mars?".into(),
+        numbers: vec![v1::NumericAnswer { value: "271".into(), tolerance: String::new() }],
+        variant_of: 3,
+        pools: v1::ItemPools::None.into(),
+        ..item(ItemKind::Numeric)
+    };
+    add_items(&mut exam.class, vec![variant]).unwrap();
+
+    let number = ask(&mut exam, "", "How many moons has Mars?", AskedOf::Tutor);
+
+    let (quoted, fingerprint) = guarded(&exam, "owl", number).unwrap();
+    assert_eq!(quoted, ["q1"]);
+    assert!(fingerprint.has_number("271"));
 }

@@ -48,6 +48,7 @@ pub(crate) const BY_COURSE_AND_PERSON: &[Table] = &[
     Table::Learners,
     Table::Skills,
     Table::Practice,
+    Table::TopicPractice,
     Table::SavedComments,
 ];
 /// Tables whose keys begin with a course id. All of the course's rows are scanned to find the caller's rows.

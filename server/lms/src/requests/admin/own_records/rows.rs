@@ -4,7 +4,7 @@ use lectern_proto::internal::v1::{
     AccessRecord, AnnouncementRecord, AssignmentRecord, DraftRevisionRecord, EnrollmentRecord, ExtensionRequestRecord,
     FinalGradeRecord, GradeRecord, LearnerRecord, MailPersonRecord, OverrideRecord, PledgeRecord, PracticeRecord,
     QuizAttemptRecord, SavedCommentRecord, SkillRecord, SubmissionRecord, TeamSetRecord, ThreadMessageRecord,
-    ThreadRecord, UsageRecord, UserRecord,
+    ThreadRecord, TopicPracticeRecord, UsageRecord, UserRecord,
 };
 use lectern_proto::v1::{self, ChosenBy, CourseState};
 
@@ -106,6 +106,16 @@ fn of_account(table: Table, key: &[u8], value: &[u8]) -> Result<Vec<Record>> {
     })
 }
 
+fn topic_practice(practice: TopicPracticeRecord) -> Record {
+    let misses = u32::try_from(practice.misses.len()).unwrap_or(u32::MAX);
+    let record = Record::new("topic_practice").text("topic", practice.topic).number("open_misses", misses);
+    let record = record.number("reviews_passed", practice.reviews_passed);
+    match practice.review_at_ms {
+        Some(at_ms) => record.time("review_at", at_ms),
+        None => record,
+    }
+}
+
 fn of_course(view: &View<'_>, scope: &Scope, table: Table, key: &[u8], value: &[u8]) -> Result<Option<Record>> {
     let user_id = view.actor.user_id();
     let is_caller_at = |offset: usize| key[offset..].starts_with(user_id.as_bytes());
@@ -150,6 +160,7 @@ fn of_course(view: &View<'_>, scope: &Scope, table: Table, key: &[u8], value: &[
             let practice: PracticeRecord = decode(table, value)?;
             Some(Record::new("practice").number("questions_asked", practice.number).flag("last_done", practice.done))
         }
+        Table::TopicPractice => Some(topic_practice(decode(table, value)?)),
         Table::SavedComments => {
             let comment: SavedCommentRecord = decode(table, value)?;
             Some(Record::new("saved_comment").text("text", comment.text).time("saved_at", comment.saved_at_ms))

@@ -13,7 +13,7 @@ use crate::store::{Order, levels};
 
 const DAY_MS: i64 = 24 * 60 * 60 * 1000;
 /// The tables that hold only students' work and activity.
-const WORK_TABLES: [Table; 17] = [
+const WORK_TABLES: [Table; 18] = [
     Table::Submissions,
     Table::Counted,
     Table::NeedsGrading,
@@ -28,6 +28,7 @@ const WORK_TABLES: [Table; 17] = [
     Table::Skills,
     Table::Topics,
     Table::Practice,
+    Table::TopicPractice,
     Table::ItemsSeen,
     Table::Files,
     Table::Chunks,

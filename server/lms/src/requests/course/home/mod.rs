@@ -13,6 +13,7 @@ use crate::access::actor::CourseAccess;
 use crate::access::context::{Event, View};
 use crate::access::enrollment;
 use crate::records::course_totals::Ledger;
+use crate::records::quizzes::practice;
 use crate::records::section_view::SectionView;
 use crate::records::{assignment, term};
 use crate::requests::deadlines::late_work;
@@ -107,6 +108,9 @@ fn course_summary(
         course.current_score = standing.current_score;
         course.current_possible = standing.current_possible;
         course.current_percent = standing.current_percent;
+        if access.course.state() == v1::CourseState::Available && !course.done {
+            course.reviews_due = practice::reviews_due(view, &access.course)?;
+        }
         unread.extend_from_slice(&standing.announcements.newest);
         unread.extend(counts.unread);
         unread.extend_from_slice(&standing.notifications.newest);

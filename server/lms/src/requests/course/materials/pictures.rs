@@ -110,7 +110,7 @@ impl PictureUses {
         })?;
         let reserved = ReservedItems::read(view, &access.course)?;
         paging::each(store, tables::Items, course, limits::ITEMS_PER_COURSE, |item: ItemRecord| {
-            let is_practice = item.practice && !item.archived && reserved.reserved_by(&item).is_none();
+            let is_practice = reserved.is_open(store, &item)?;
             // An earlier version's picture stays hidden, because it may differ only in a detail.
             for version in 1..=item.version {
                 let content = bank::version(store, &item.item_id, version)?;

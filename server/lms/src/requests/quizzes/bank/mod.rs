@@ -1,6 +1,8 @@
 //! A course's question bank. Questions are numbered from 1, and all their versions are kept. Every request here is for
 //! staff only.
 
+mod variants;
+
 use lectern_proto::internal::v1::{CourseRecord, ItemRecord, ItemVersionRecord};
 use lectern_proto::v1::{self, EventKind, ItemContent, ItemKind};
 use prost::Message;
@@ -20,7 +22,7 @@ use crate::store::{Order, Store, StoreExt, StoreResult, levels, limits, tables};
 /// Adds questions to the question bank. If any question is invalid, none is added.
 pub(crate) fn create_items(tx: &mut Tx<'_, '_>, request: &v1::CreateItemsRequest) -> Result<v1::CreateItemsResponse> {
     let access = tx.course(&request.course, Role::Staff)?;
-    let contents = validate_items(&access.course, &request.items, tx.context.feature_level)?;
+    let contents = validate_items(&*tx.store, &access.course, &request.items, tx.context.feature_level)?;
     let first_number = access.course.last_item_number + 1;
     let bytes = contents.iter().map(Message::encoded_len).sum();
     usage::charge_text(tx, &access.course, None, bytes)?;
@@ -36,8 +38,10 @@ pub(crate) fn create_items(tx: &mut Tx<'_, '_>, request: &v1::CreateItemsRequest
             // A question drafted by a language model stays archived until a staff member approves it.
             archived: request.drafted,
             drafted: request.drafted,
+            variant_of: content.variant_of,
             ..ItemRecord::default()
         };
+        variants::add_to_original(tx, &item)?;
         put_version(tx, item, content);
     }
     let course = CourseRecord { last_item_number: number, ..access.course };
@@ -50,7 +54,7 @@ pub(crate) fn create_items(tx: &mut Tx<'_, '_>, request: &v1::CreateItemsRequest
 pub fn check_items(view: &View<'_>, request: &v1::CheckItemsRequest) -> Result<v1::CheckItemsResponse> {
     let access = CourseAccess::open(view.store, view.actor, &request.course)?;
     access.require_staff()?;
-    let mut items = validate_items(&access.course, &request.items, view.store.feature_level()?)?;
+    let mut items = validate_items(view.store, &access.course, &request.items, view.store.feature_level()?)?;
     if view.store.is_below(levels::OPTION_WEIGHTS)? {
         // Drop the weights as an older node would, so that the questions can still be imported.
         items.iter_mut().flat_map(|item| &mut item.options).for_each(|option| option.weight = 0);
@@ -73,7 +77,8 @@ pub(crate) fn update_item(tx: &mut Tx<'_, '_>, request: &v1::UpdateItemRequest) 
     }
     let stored = bank::version(&*tx.store, &item.item_id, item.version)?;
     let content = unknown_fields::keep(tx, &request.content.clone().unwrap_or_default(), Some(&stored))?;
-    let content = content::check(&content, tx.context.feature_level)?;
+    let mut content = content::check(&content, tx.context.feature_level)?;
+    variants::keep_original(&item, &mut content)?;
     usage::charge_text(tx, &access.course, None, content.encoded_len())?;
     let entry = audit::Entry {
         course_id: access.course.id(),
@@ -105,7 +110,7 @@ fn quizzes_that_asked(store: &dyn Store, item: &ItemRecord) -> Result<Vec<String
 }
 
 /// Archives or restores a question. If a language model drafted the question, archiving declines the draft and
-/// restoring approves it.
+/// restoring approves it. The same goes for its drafted variants.
 pub(crate) fn archive_item(tx: &mut Tx<'_, '_>, request: &v1::ArchiveItemRequest) -> Result<v1::ArchiveItemResponse> {
     let access = tx.course(&request.course, Role::Staff)?;
     let mut item = bank::open(&*tx.store, &access, request.number)?;
@@ -113,6 +118,7 @@ pub(crate) fn archive_item(tx: &mut Tx<'_, '_>, request: &v1::ArchiveItemRequest
         item.archived = request.archived;
         if item.drafted {
             end_draft(tx, &access.course, &mut item);
+            variants::decide_like_original(tx, &access.course, &item)?;
         }
         tx.put(tables::Items, (item.course_id(), item.number), &item);
         tx.event(EventKind::Quiz, item.course_id(), &item.item_id, Audience::Staff);
@@ -175,7 +181,12 @@ pub fn list_items(view: &View<'_>, request: &v1::ListItemsRequest) -> Result<v1:
 }
 
 /// Validates and normalizes new questions. On failure, the refusal lists every invalid question.
-fn validate_items(course: &CourseRecord, items: &[ItemContent], feature_level: u32) -> Result<Vec<ItemContent>> {
+fn validate_items(
+    store: &dyn Store,
+    course: &CourseRecord,
+    items: &[ItemContent],
+    feature_level: u32,
+) -> Result<Vec<ItemContent>> {
     if items.is_empty() {
         return refuse(because::no_questions_given());
     }
@@ -184,8 +195,9 @@ fn validate_items(course: &CourseRecord, items: &[ItemContent], feature_level: u
         return refuse(because::question_bank_full(&course.slug, &existing, &limit));
     }
     let (mut contents, mut problems) = (Vec::new(), Vec::new());
+    let mut families = variants::Families::new(store, course);
     for (content, position) in items.iter().zip(1..) {
-        match content::check(content, feature_level) {
+        match families.add(content).and_then(|()| content::check(content, feature_level)) {
             Ok(content) => contents.push(content),
             Err(Failure::Refused(refusal)) => {
                 let subject: String = content.prompt.chars().take(60).collect();

@@ -1,67 +1,66 @@
-//! Picks a student's next practice question and scores their answer.
+//! Asks a student's next practice question and scores their answer.
 
-use std::collections::BTreeMap;
-
-use lectern_proto::internal::v1::{AttemptQuestionRecord, ItemRecord, LearnerRecord, PracticeRecord};
-use lectern_proto::v1::{self, ItemContent};
+use lectern_proto::internal::v1::{
+    AttemptQuestionRecord, CourseRecord, ItemRecord, LearnerRecord, PracticeRecord, RoundRecord,
+};
+use lectern_proto::v1::{self, ItemContent, PracticeRetry};
 
 use crate::access::actor::{CourseAccess, Role};
-use crate::access::context::Tx;
-use crate::records::coursework::Coursework;
-use crate::records::mastery::{self, Candidate, Fixed, SelectionParams, Skill, Topic};
+use crate::access::context::{Tx, View};
+use crate::records::mastery::UpdateScope;
 use crate::records::quizzes::draw::Draw;
+use crate::records::quizzes::practice::{Day, Family, Progress};
 use crate::records::quizzes::reserved_items::ReservedItems;
-use crate::records::quizzes::{attempt, bank, beliefs, results, score};
-use crate::requests::quizzes::content::{self, MAX_DIFFICULTY};
-use crate::requests::quizzes::practice::{mistakes, views};
-use crate::rules::quizzes::learning::{self, FirstAnswer};
+use crate::records::quizzes::{attempt, bank, results, score};
+use crate::requests::quizzes::content;
+use crate::requests::quizzes::practice::{before_rounds, mistakes, rounds, views};
+use crate::rules::quizzes::learning::{self, CountedAnswer};
 use crate::rules::quizzes::{exams, quiz_evidence};
 use crate::store::phrases::because;
 use crate::store::prelude::*;
 use crate::store::refusal::{Result, refuse};
-use crate::store::{Order, Store, StoreExt, StoreResult, levels, tables};
+use crate::store::{Store, StoreExt, StoreResult, levels, tables};
 
-/// The maximum number of candidates to choose the next question from.
-const MAX_CANDIDATES: usize = 60;
-/// The number of rows to read at a time when scanning a course's released questions.
-const SCAN_BATCH_SIZE: usize = 100;
+/// What a student who asks for a question gets.
+pub(super) enum Next {
+    /// The question that they haven't answered yet.
+    Pending,
+    Question(Box<Pick>),
+    Nothing,
+}
 
-/// Returns the student's pending practice question if it is still eligible. Otherwise picks the most suitable new
-/// question.
+/// A newly picked question.
+pub(super) struct Pick {
+    pub(super) item: ItemRecord,
+    pub(super) round: Option<RoundRecord>,
+    pub(super) retry: PracticeRetry,
+}
+
+/// Returns the student's pending practice question if it is still eligible. Otherwise picks a new one.
 pub(crate) fn practise(tx: &mut Tx<'_, '_>, request: &v1::PractiseRequest) -> Result<v1::PractiseResponse> {
-    let access = open_for_practice(tx, &request.course)?;
+    let course = open_for_practice(tx, &request.course)?.course;
     let user_id = tx.actor.user_id().to_owned();
     let topic = if request.topic.trim().is_empty() { String::new() } else { content::normalize_topic(&request.topic)? };
     quiz_evidence::apply_pending_lessons(tx, &user_id)?;
-    let key = (access.course.id(), &*user_id);
-    let before = tx.store.get(tables::Practice, key)?;
-    let held = ReservedItems::read(&tx.view(), &access.course)?;
-    if let Some(pending) = before.as_ref().filter(|before| !before.done) {
-        let item = bank::read(&*tx.store, access.course.id(), pending.item)?;
-        if item.is_some_and(|item| held.allows_practice(&item) && bank::matches_filter(&item, &topic, 0)) {
-            return Ok(v1::PractiseResponse { question: Some(to_proto(&*tx.store, pending)?) });
-        }
-    }
-    let (number, missed_difficulty) = before.map_or((1, 0), |before| (before.number + 1, before.missed_difficulty));
-    let mut draw = Draw::new(&*tx.store, &tx.context, access.course.id(), &user_id, number)?;
-    let mut items = Vec::new();
-    // After a wrong answer, only pick a harder question if none of the same or lower difficulty is available.
-    let ceilings = if missed_difficulty == 0 { u32::MAX..=u32::MAX } else { missed_difficulty..=MAX_DIFFICULTY };
-    for ceiling in ceilings {
-        items = candidates(&*tx.store, access.course.id(), &mut draw, |item| {
-            item.difficulty <= ceiling && held.allows_practice(item) && bank::matches_filter(item, &topic, 0)
-        })?;
-        if !items.is_empty() {
-            break;
-        }
-    }
-    let Some(item) = best_item(tx, access.course.id(), &user_id, items, missed_difficulty > 0)? else {
-        let course = &access.course.slug;
-        return refuse(match &*topic {
-            "" => because::nothing_to_practise(&course),
-            topic => because::nothing_to_practise_on(&course, &topic),
-        });
+
+    let key = (course.id(), &*user_id);
+    let before: Option<PracticeRecord> = tx.store.get(tables::Practice, key)?;
+    let number = before.as_ref().map_or(1, |before| before.number + 1);
+    let mut draw = Draw::new(&*tx.store, &tx.context, course.id(), &user_id, number)?;
+    let next = if tx.is_at_least(levels::PRACTICE_ROUNDS) {
+        rounds::next(&tx.view(), &course, &topic, before.as_ref(), &mut draw)?
+    } else {
+        before_rounds::next(&tx.view(), &course, &topic, before.as_ref(), &mut draw)?
     };
+
+    let before = before.unwrap_or_default();
+    let Pick { item, round, retry } = match next {
+        Next::Question(pick) => *pick,
+        Next::Pending => return Ok(v1::PractiseResponse { question: Some(to_proto(&tx.view(), &course, &before)?) }),
+        Next::Nothing if topic.is_empty() => return refuse(because::nothing_to_practise(&course.slug)),
+        Next::Nothing => return refuse(because::nothing_to_practise_on(&course.slug, &topic)),
+    };
+
     let content = bank::version(&*tx.store, &item.item_id, item.version)?;
     let mut order: Vec<u32> = (1..).take(content.options.len()).collect();
     draw.shuffle(&mut order);
@@ -71,56 +70,91 @@ pub(crate) fn practise(tx: &mut Tx<'_, '_>, request: &v1::PractiseRequest) -> Re
         version: item.version,
         order,
         done: false,
-        seen_before: quiz_evidence::last_seen_ms(tx, &user_id, &item.item_id)?.is_some(),
+        seen_before: bank::last_seen_ms(&*tx.store, &user_id, &item.item_id)?.is_some(),
         item_id: item.item_id,
-        missed_difficulty,
-        ..PracticeRecord::default()
+        missed_difficulty: before.missed_difficulty,
+        round,
+        retry: retry.into(),
     };
     tx.put(tables::Practice, key, &record);
-    Ok(v1::PractiseResponse { question: Some(to_proto(&*tx.store, &record)?) })
+    Ok(v1::PractiseResponse { question: Some(to_proto(&tx.view(), &course, &record)?) })
 }
 
 /// Scores the answer to the pending practice question and returns the correct answer. Updates the student's mastery if
-/// this is their first answer to the question.
+/// the answer counts.
 pub(crate) fn answer_practice(
     tx: &mut Tx<'_, '_>,
     request: &v1::AnswerPracticeRequest,
 ) -> Result<v1::AnswerPracticeResponse> {
-    let access = open_for_practice(tx, &request.course)?;
-    let (course_id, user_id) = (access.course.id().to_owned(), tx.actor.user_id().to_owned());
-    let key = (&*course_id, &*user_id);
-    let asked = tx.store.get(tables::Practice, key)?;
-    let Some(asked) = asked.filter(|asked| asked.number == request.number && !asked.done) else {
+    let course = open_for_practice(tx, &request.course)?.course;
+    let user_id = tx.actor.user_id().to_owned();
+    let key = (course.id(), &*user_id);
+    let asked: Option<PracticeRecord> = tx.store.get(tables::Practice, key)?;
+    let Some(mut asked) = asked.filter(|asked| asked.number == request.number && !asked.done) else {
         return refuse(because::practice_not_waiting(&request.number));
     };
-    let item = bank::read(&*tx.store, &course_id, asked.item)?;
-    let held = ReservedItems::read(&tx.view(), &access.course)?;
-    if item.is_none_or(|item| item.archived || !item.practice || held.reserved_by(&item).is_some()) {
+    let Some(item) = bank::read(&*tx.store, course.id(), asked.item)? else {
+        return refuse(because::practice_withdrawn());
+    };
+    let reserved = ReservedItems::read(&tx.view(), &course)?;
+    if !reserved.is_open(&*tx.store, &item)? {
         return refuse(because::practice_withdrawn());
     }
-    let content = bank::version(&*tx.store, &asked.item_id, asked.version)?;
-    let answer = request.answer.clone().unwrap_or_default();
-    let mut question = to_attempt_question(&asked);
-    attempt::check_answer(content.kind(), &question, &answer)?;
-    let is_answered = score::is_answered(Some(&answer));
-    question.answer = Some(answer.clone());
-    let typed = score::TypedAnswer { text: &answer.text, with_lookalikes: tx.is_at_least(levels::TYPED_ANSWERS) };
-    let mark = score::mark(&content, &score::chosen_positions(&question), typed, 0, &[]);
-    question.right = mark.right;
-    let seen = quiz_evidence::mark_seen(tx, &user_id, &asked.item_id)?;
-    let counted = is_answered && seen.is_none();
+
+    let family = read_family(&tx.view(), &course, item)?;
+    let content = asked_content(&*tx.store, &asked, &family)?;
+    let question = mark(tx, &asked, &content, request.answer.clone().unwrap_or_default())?;
+    let is_answered = score::is_answered(question.answer.as_ref());
+
+    let is_first = quiz_evidence::mark_seen(tx, &user_id, &asked.item_id)?.is_none();
+    let counts = if tx.is_at_least(levels::PRACTICE_ROUNDS) { family.counts(asked.item) } else { is_first };
+    let counted = is_answered && counts;
     if counted {
-        learning::learn(tx, &course_id, &user_id, &[FirstAnswer::new(&asked.item_id, &content, mark.right)])?;
+        let scope = if is_first { UpdateScope::All } else { UpdateScope::StudentOnly };
+        let answer = CountedAnswer { scope, ..CountedAnswer::new(&asked.item_id, &content, question.right) };
+        learning::learn(tx, course.id(), &user_id, &[answer])?;
     }
     if is_answered {
-        mistakes::record(tx, &course_id, &asked, &content, &question)?;
+        mistakes::record(tx, &family, &asked, &content, &question)?;
     }
-    let missed_difficulty = if !mark.right && tx.is_at_least(levels::ADAPTIVE_TUTOR) { content.difficulty } else { 0 };
-    tx.put(tables::Practice, key, &PracticeRecord { done: true, missed_difficulty, ..asked });
-    let topics = bank::mastery_topics(&*tx.store, &content.topics)?;
-    let topics = views::topic_mastery(&tx.view(), &course_id, &user_id, &topics)?;
-    let result = Some(results::result(&content, &question, true));
-    Ok(v1::AnswerPracticeResponse { result, counted, topics, ..Default::default() })
+
+    rounds::record_answer(tx, &course, &family, &mut asked, question.right)?;
+    asked.done = true;
+    asked.missed_difficulty =
+        if !question.right && tx.is_at_least(levels::ADAPTIVE_TUTOR) { content.difficulty } else { 0 };
+    tx.put(tables::Practice, key, &asked);
+
+    let view = tx.view();
+    let progress = Progress::read(&view, &course, &user_id)?;
+    let topics = bank::mastery_topics(view.store, &content.topics)?;
+    let mut response = v1::AnswerPracticeResponse {
+        result: Some(results::result(&content, &question, true)),
+        counted,
+        topics: topics.iter().map(|topic| views::topic_mastery(&progress, topic)).collect::<StoreResult<_>>()?,
+        ..Default::default()
+    };
+    if let Some(round) = &asked.round {
+        response.round = Some(Box::new(rounds::to_proto(&progress, round)?));
+        response.summary = rounds::summary(&view, &course, &reserved, &progress, round)?.map(Box::new);
+    }
+    Ok(response)
+}
+
+/// Validates and scores an answer.
+fn mark(
+    tx: &Tx<'_, '_>,
+    asked: &PracticeRecord,
+    content: &ItemContent,
+    answer: v1::Answer,
+) -> Result<AttemptQuestionRecord> {
+    let mut question = AttemptQuestionRecord { order: asked.order.clone(), ..AttemptQuestionRecord::default() };
+    attempt::check_answer(content.kind(), &question, &answer)?;
+
+    let text = answer.text.clone();
+    question.answer = Some(answer);
+    let typed = score::TypedAnswer { text: &text, with_lookalikes: tx.is_at_least(levels::TYPED_ANSWERS) };
+    question.right = score::mark(content, &score::chosen_positions(&question), typed, 0, &[]).right;
+    Ok(question)
 }
 
 /// Saves the style that the student wants for the tutor's answers.
@@ -143,105 +177,31 @@ fn open_for_practice(tx: &Tx<'_, '_>, course: &str) -> Result<CourseAccess> {
     Ok(access)
 }
 
-/// Returns up to `MAX_CANDIDATES` released questions that match `is_eligible`. The scan starts at a random position, so
-/// that a large question bank doesn't always yield the same candidates.
-fn candidates(
-    store: &dyn Store,
-    course_id: &CourseId,
-    draw: &mut Draw,
-    is_eligible: impl Fn(&ItemRecord) -> bool,
-) -> StoreResult<Vec<ItemRecord>> {
-    let mut numbers = Vec::new();
-    let mut after: Option<Vec<u8>> = None;
-    loop {
-        let rows =
-            store.prefix(tables::PracticeItems, course_id, after.as_deref(), Order::Ascending, SCAN_BATCH_SIZE)?;
-        numbers.extend(rows.iter().map(|(key, _)| tables::PracticeItems.parts(key).1));
-        match rows.last() {
-            Some((last, _)) if rows.len() == SCAN_BATCH_SIZE => after = Some(last.clone()),
-            _ => break,
-        }
-    }
-    if numbers.is_empty() {
-        return Ok(Vec::new());
-    }
-    let first = draw.below(numbers.len());
-    numbers.rotate_left(first);
-    let mut items = Vec::new();
-    for number in numbers {
-        items.extend(bank::read(store, course_id, number)?.filter(&is_eligible));
-        if items.len() == MAX_CANDIDATES {
-            break;
-        }
-    }
-    Ok(items)
+fn read_family(view: &View<'_>, course: &CourseRecord, item: ItemRecord) -> StoreResult<Family> {
+    let original = bank::original(view.store, &item)?.unwrap_or(item);
+    Family::read(view.store, view.actor.user_id(), &original, &Day::at(view.now_ms, &course.time_zone))
 }
 
-/// The data about a student and a topic that is needed to choose a question.
-struct TopicState {
-    skill: Skill,
-    topic: Topic,
-    answered_at_ms: Option<i64>,
-    /// The adjustment to the student's level in this topic, based on their assignment results. In millionths.
-    shift: i64,
-}
-
-/// Returns the question that the mastery model rates as most suitable for the student.
-fn best_item(
-    tx: &Tx<'_, '_>,
-    course_id: &CourseId,
-    user_id: &UserId,
-    mut items: Vec<ItemRecord>,
-    after_miss: bool,
-) -> Result<Option<ItemRecord>> {
-    for item in &mut items {
-        item.topics = bank::mastery_topics(&*tx.store, &item.topics)?;
+/// Returns the version of the question that was asked. A variant gets its original's topics.
+fn asked_content(store: &dyn Store, asked: &PracticeRecord, family: &Family) -> StoreResult<ItemContent> {
+    let mut content = bank::version(store, &asked.item_id, asked.version)?;
+    if content.variant_of != 0 {
+        content.topics.clone_from(&family.original().topics);
     }
-
-    let coursework = Coursework::read(&tx.view(), course_id, user_id)?;
-    let learner: LearnerRecord = tx.store.get(tables::Learners, (course_id, user_id))?.unwrap_or_default();
-    let learner = beliefs::learner(&learner);
-    let mut topic_states: BTreeMap<String, TopicState> = BTreeMap::new();
-    for topic in items.iter().flat_map(|item| &item.topics) {
-        if !topic_states.contains_key(topic) {
-            let skill = tx.store.get(tables::Skills, (course_id, user_id, topic))?;
-            let topic_record = tx.store.get(tables::Topics, (course_id, topic))?;
-            let answered_at_ms = skill.as_ref().map(|skill| skill.answered_at_ms);
-            let record = skill.unwrap_or_else(|| views::empty_skill(topic));
-            let (skill, shift) = (beliefs::skill(&record), coursework.shift(&record));
-            let topic_beliefs = beliefs::topic(&topic_record.unwrap_or_default());
-            topic_states.insert(topic.clone(), TopicState { skill, topic: topic_beliefs, answered_at_ms, shift });
-        }
-    }
-    let mut rated = Vec::new();
-    for item in &items {
-        let belief = tx.store.get(tables::ItemBeliefs, &item.item_id)?;
-        let states: Vec<&TopicState> = item.topics.iter().filter_map(|topic| topic_states.get(topic)).collect();
-        let topics: Vec<(&Skill, &Topic)> = states.iter().map(|state| (&state.skill, &state.topic)).collect();
-        // Leave out the chance of a lucky guess: only the probability that the student knows the answer matters.
-        let p = mastery::predict(&learner, &topics, &beliefs::item(belief.as_ref(), item.difficulty), None);
-        let shift = states.iter().map(|state| state.shift).min().unwrap_or(0);
-        rated.push(Candidate {
-            id: &item.item_id,
-            p: Fixed::from_millionths(p.millionths() + shift),
-            variance: topics.iter().map(|(skill, _)| skill.proficiency.variance).max().unwrap_or(Fixed::ZERO),
-            item_seen_ms: quiz_evidence::last_seen_ms(tx, user_id, &item.item_id)?,
-            topic_seen_ms: states.iter().filter_map(|state| state.answered_at_ms).min(),
-        });
-    }
-    let params = if after_miss { SelectionParams::after_miss(tx.now_ms()) } else { SelectionParams::new(tx.now_ms()) };
-    let best = mastery::next_item(&params, rated).map(str::to_owned);
-    Ok(items.into_iter().find(|item| Some(&item.item_id) == best.as_ref()))
-}
-
-fn to_attempt_question(asked: &PracticeRecord) -> AttemptQuestionRecord {
-    AttemptQuestionRecord { order: asked.order.clone(), ..AttemptQuestionRecord::default() }
+    Ok(content)
 }
 
 /// Returns the question as shown to the student, without the correct answer.
-fn to_proto(store: &dyn Store, asked: &PracticeRecord) -> StoreResult<v1::PracticeQuestion> {
+fn to_proto(view: &View<'_>, course: &CourseRecord, asked: &PracticeRecord) -> Result<v1::PracticeQuestion> {
+    let store = view.store;
+    let family = read_family(view, course, bank::read(store, course.id(), asked.item)?.unwrap_or_default())?;
     let ItemContent { kind, prompt, options, topics, difficulty, case_sensitive, .. } =
-        bank::version(store, &asked.item_id, asked.version)?;
+        asked_content(store, asked, &family)?;
+    let round = match &asked.round {
+        Some(round) => Some(Box::new(rounds::to_proto(&Progress::read(view, course, view.actor.user_id())?, round)?)),
+        None => None,
+    };
+
     let option = |position: &u32| options.get((*position as usize).checked_sub(1)?).map(|option| option.text.clone());
     Ok(v1::PracticeQuestion {
         number: asked.number,
@@ -254,9 +214,14 @@ fn to_proto(store: &dyn Store, asked: &PracticeRecord) -> StoreResult<v1::Practi
             ..v1::Question::default()
         }),
         topics: bank::mastery_topics(store, &topics)?,
-        seen_before: asked.seen_before,
+        seen_before: if store.is_at_least(levels::PRACTICE_ROUNDS)? {
+            !family.counts(asked.item)
+        } else {
+            asked.seen_before
+        },
         difficulty: if store.is_at_least(levels::ADAPTIVE_TUTOR)? { difficulty } else { 0 },
         no_harder: (1..=asked.missed_difficulty).contains(&difficulty),
-        ..v1::PracticeQuestion::default()
+        round,
+        retry: asked.retry,
     })
 }

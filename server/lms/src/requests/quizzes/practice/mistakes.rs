@@ -7,6 +7,7 @@ use lectern_proto::v1::{self, ItemContent};
 
 use crate::access::actor::CourseAccess;
 use crate::access::context::{Tx, View};
+use crate::records::quizzes::practice::Family;
 use crate::records::quizzes::reserved_items::ReservedItems;
 use crate::records::quizzes::{bank, score};
 use crate::store::prelude::*;
@@ -18,10 +19,10 @@ const MAX_ANSWER_BYTES: usize = 100;
 const MAX_QUESTION_BYTES: usize = 400;
 const MAX_TOPICS: usize = 200;
 
-/// Records the caller's wrong answer, or forgets an earlier mistake if the answer is now right.
+/// Records the caller's wrong answer, or forgets an earlier mistake in the question's family if the answer is now right.
 pub(super) fn record(
     tx: &mut Tx<'_, '_>,
-    course_id: &CourseId,
+    family: &Family,
     asked: &PracticeRecord,
     content: &ItemContent,
     answered: &AttemptQuestionRecord,
@@ -31,9 +32,9 @@ pub(super) fn record(
     }
     let user_id = tx.actor.user_id().to_owned();
     for topic in &content.topics {
-        let key = (course_id, &*user_id, &**topic);
+        let key = (family.original().course_id(), &*user_id, &**topic);
         let Some(mut skill) = tx.store.get(tables::Skills, key)? else { continue };
-        skill.mistakes.retain(|mistake| mistake.item != asked.item);
+        skill.mistakes.retain(|mistake| !family.contains(mistake.item));
         if !answered.right {
             let answer = answer_text(content, answered);
             skill.mistakes.push(MistakeRecord { item: asked.item, version: asked.version, answer });
@@ -65,7 +66,7 @@ pub(crate) fn for_tutor(view: &View<'_>, access: &CourseAccess) -> Result<Vec<v1
     for (_, skill) in skills {
         for mistake in skill.mistakes {
             let Some(item) = bank::read(view.store, course_id, mistake.item)? else { continue };
-            if item.practice && !item.archived && reserved.reserved_by(&item).is_none() {
+            if reserved.is_open(view.store, &item)? {
                 let mut question = bank::version(view.store, &item.item_id, mistake.version)?.prompt;
                 question.truncate(question.floor_char_boundary(MAX_QUESTION_BYTES));
                 found.push(v1::Mistake { topic: skill.topic.clone(), question, answer: mistake.answer });

@@ -1,5 +1,6 @@
 //! Lets staff choose which questions are available for practice.
 
+use lectern_proto::internal::v1::{CourseRecord, ItemRecord};
 use lectern_proto::v1::{self, EventKind, HeldBackItem, ItemKind};
 
 use crate::access::actor::Role;
@@ -12,7 +13,7 @@ use crate::store::prelude::*;
 use crate::store::refusal::{Result, refuse};
 use crate::store::{Order, StoreExt as _, levels, limits, tables};
 
-/// Releases questions for practice, or withdraws them.
+/// Releases questions for practice, or withdraws them. An original takes its variants along.
 pub(crate) fn release_items(
     tx: &mut Tx<'_, '_>,
     request: &v1::ReleaseItemsRequest,
@@ -21,39 +22,37 @@ pub(crate) fn release_items(
     if request.items.is_empty() {
         return refuse(because::no_questions_to_release());
     }
-    if request.items.len() > limits::PRACTICE_ITEMS {
-        return refuse(because::too_many_to_release(&limits::PRACTICE_ITEMS));
+    let most =
+        if tx.is_at_least(levels::QUESTION_VARIANTS) { limits::ITEMS_PER_COURSE } else { limits::PRACTICE_ITEMS };
+    if request.items.len() > most {
+        return refuse(because::too_many_to_release(&most));
     }
     let held = ReservedItems::read(&tx.view(), &access.course)?;
     let mut held_back = Vec::new();
     for number in &request.items {
         let mut item = bank::open(&*tx.store, &access, *number)?;
-        // Approving any other draft could change a quiz, which this request must not do.
-        if request.approve && !request.withdraw && item.drafted && item.pools() == v1::ItemPools::None {
-            item.archived = false;
-            end_draft(tx, &access.course, &mut item);
-        }
+        approve_if_asked(tx, &access.course, request, &mut item);
         if !request.withdraw && item.archived {
             return refuse(because::question_archived(&number));
         }
         if !request.withdraw && item.kind() == ItemKind::Essay {
             return refuse(because::essay_in_practice(number));
         }
-        if let Some(quiz) = held.reserved_by(&item).filter(|_| !request.withdraw) {
+        if !request.withdraw
+            && let Some(quiz) = held.reserved_by(&*tx.store, &item)?
+        {
             held_back.push(HeldBackItem { item: *number, assignment_slug: quiz.into() });
         }
-        if item.practice == request.withdraw {
-            item.practice = !request.withdraw;
-            let key = (item.course_id(), item.number);
-            tx.put(tables::Items, key, &item);
-            if request.withdraw {
-                tx.delete(tables::PracticeItems, key);
-            } else {
-                tx.put_raw(tables::PracticeItems, key, Vec::new());
+        set_released(tx, &mut item, !request.withdraw);
+
+        for mut variant in bank::variants(&*tx.store, &item)? {
+            approve_if_asked(tx, &access.course, request, &mut variant);
+            if request.withdraw || !variant.archived {
+                set_released(tx, &mut variant, !request.withdraw);
             }
-            tx.event(EventKind::Quiz, item.course_id(), &item.item_id, Audience::Staff);
         }
     }
+
     let (course_id, limit) = (access.course.id(), limits::PRACTICE_ITEMS);
     let released = tx.store.prefix(tables::PracticeItems, course_id, None, Order::Ascending, limit + 1)?;
     if released.len() > limit {
@@ -64,10 +63,45 @@ pub(crate) fn release_items(
     if tx.is_at_least(levels::V0_6) {
         let mut count = 0;
         for (key, _) in &released {
-            let item = bank::read(&*tx.store, course_id, tables::PracticeItems.parts(key).1)?;
-            count += u32::from(item.is_some_and(|item| held.allows_practice(&item)));
+            if let Some(item) = bank::read(&*tx.store, course_id, tables::PracticeItems.parts(key).1)? {
+                count += u32::from(held.allows_practice(&*tx.store, &item)?);
+            }
         }
         available = Some(count);
     }
     Ok(v1::ReleaseItemsResponse { released: u32::try_from(released.len()).unwrap_or(u32::MAX), held_back, available })
+}
+
+/// Approves a practice draft if the request says so. Approving any other draft could change a quiz.
+fn approve_if_asked(
+    tx: &mut Tx<'_, '_>,
+    course: &CourseRecord,
+    request: &v1::ReleaseItemsRequest,
+    item: &mut ItemRecord,
+) {
+    if request.approve && !request.withdraw && item.drafted && item.pools() == v1::ItemPools::None {
+        item.archived = false;
+        end_draft(tx, course, item);
+    }
+}
+
+/// Stores the question if this changes whether it is released.
+fn set_released(tx: &mut Tx<'_, '_>, item: &mut ItemRecord, is_released: bool) {
+    if item.practice == is_released {
+        return;
+    }
+    item.practice = is_released;
+    let key = (item.course_id(), item.number);
+    tx.put(tables::Items, key, &*item);
+    tx.event(EventKind::Quiz, item.course_id(), &item.item_id, Audience::Staff);
+
+    // Practice finds a variant through its original.
+    if item.variant_of != 0 {
+        return;
+    }
+    if is_released {
+        tx.put_raw(tables::PracticeItems, key, Vec::new());
+    } else {
+        tx.delete(tables::PracticeItems, key);
+    }
 }

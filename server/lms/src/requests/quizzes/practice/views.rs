@@ -11,14 +11,16 @@ use crate::records::coursework::Coursework;
 use crate::records::former_students::FormerStudents;
 use crate::records::mastery::Style;
 use crate::records::quizzes::bank;
+use crate::records::quizzes::practice::{PracticeTopic, PracticeTopics, Progress};
 use crate::records::quizzes::reserved_items::ReservedItems;
 use crate::records::section_view::SectionView;
 use crate::records::submission::resolve_user;
+use crate::requests::quizzes::practice::rounds;
 use crate::rules::quizzes::learning::{adjust_topic_stats, percent, style};
 use crate::store::paging::{self, PageRequest};
 use crate::store::prelude::*;
 use crate::store::refusal::Result;
-use crate::store::{Order, Store, StoreExt, limits, tables};
+use crate::store::{Order, Store, StoreExt, StoreResult, levels, limits, tables};
 
 /// The maximum number of a course's topics to scan.
 const MAX_TOPICS_SCANNED: usize = 5_000;
@@ -30,7 +32,8 @@ pub fn list_mastery(view: &View<'_>, request: &v1::ListMasteryRequest) -> Result
     let access = CourseAccess::open_own(view.store, view.actor, &request.course)?;
     let (course_id, user_id) = (access.course.id(), &*resolve_user(view, &access, &request.user)?);
     let page = PageRequest::new(request.page_size, &request.page_token)?;
-    let coursework = Coursework::read(view, course_id, user_id)?;
+    let progress = Progress::read(view, &access.course, user_id)?;
+    let coursework = &progress.coursework;
     // Start with an empty skill for each coursework topic. A skill is only stored once the student has answered a
     // question on the topic.
     let key = |topic: &str| tables::Skills.key((course_id, user_id, topic));
@@ -41,14 +44,14 @@ pub fn list_mastery(view: &View<'_>, request: &v1::ListMasteryRequest) -> Result
         Ok(())
     })?;
     let mut rows = skills.iter().filter(|(key, _)| page.after.as_ref().is_none_or(|after| *key > after));
-    let topics: Vec<_> = rows.by_ref().take(page.rows).map(|(_, skill)| to_proto(skill, &coursework)).collect();
+    let topics: Vec<_> = rows.by_ref().take(page.rows).map(|(_, skill)| to_proto(skill, coursework)).collect();
     let last_key = rows.next().and(topics.last()).map(|last| key(&last.topic));
     let learner: LearnerRecord = view.store.get(tables::Learners, (course_id, user_id))?.unwrap_or_default();
     let overall = coursework.overall_level(skills.values());
 
     let mut topics_without_practice: Vec<String> = topics.iter().map(|it| it.topic.clone()).collect();
     let has_practice = find_practice(view, &access.course, &mut topics_without_practice)?;
-    Ok(v1::ListMasteryResponse {
+    let mut response = v1::ListMasteryResponse {
         no_practice: !has_practice,
         topics_without_practice,
         next_page_token: page.next_token(topics.len(), last_key.as_deref()),
@@ -56,7 +59,17 @@ pub fn list_mastery(view: &View<'_>, request: &v1::ListMasteryRequest) -> Result
         overall_style: overall.map_or(ExplanationStyle::Unspecified, |level| style_to_proto(Some(level))).into(),
         chosen_style: learner.chosen_style,
         ..Default::default()
-    })
+    };
+
+    if request.with_practice && view.store.is_at_least(levels::PRACTICE_ROUNDS)? {
+        let topics = PracticeTopics::read(view, &access.course, &ReservedItems::read(view, &access.course)?)?;
+        for topic in topics.all() {
+            response.practice_topics.push(practice_topic(&progress, topic)?);
+        }
+        let latest = view.store.get(tables::Practice, (course_id, user_id))?;
+        response.next_topic = rounds::default_topic(&progress, &topics, latest.as_ref())?.map(|it| it.name.clone());
+    }
+    Ok(response)
 }
 
 /// Returns true if students can practise any question now, and removes the `topics` that they can practise.
@@ -71,7 +84,10 @@ fn find_practice(view: &View<'_>, course: &CourseRecord, topics: &mut Vec<String
     let mut has_practice = false;
     for (key, _) in &released {
         let item = bank::read(view.store, course.id(), tables::PracticeItems.parts(key).1)?;
-        let Some(item) = item.filter(|item| held.allows_practice(item)) else { continue };
+        let Some(item) = item else { continue };
+        if !held.allows_practice(view.store, &item)? {
+            continue;
+        }
         has_practice = true;
         topics.retain(|topic| !item.topics.contains(topic));
         if topics.is_empty() {
@@ -81,19 +97,25 @@ fn find_practice(view: &View<'_>, course: &CourseRecord, topics: &mut Vec<String
     Ok(has_practice)
 }
 
-/// Returns a student's mastery of the given topics.
-pub(crate) fn topic_mastery(
-    view: &View<'_>,
-    course_id: &CourseId,
-    user_id: &UserId,
-    topics: &[String],
-) -> Result<Vec<TopicMastery>> {
-    let coursework = Coursework::read(view, course_id, user_id)?;
-    let mastery = |topic: &String| -> Result<TopicMastery> {
-        let skill = view.store.get(tables::Skills, (course_id, user_id, topic))?;
-        Ok(to_proto(&skill.unwrap_or_else(|| empty_skill(topic)), &coursework))
-    };
-    topics.iter().map(mastery).collect()
+pub(super) fn topic_mastery(progress: &Progress<'_>, topic: &str) -> StoreResult<TopicMastery> {
+    Ok(to_proto(&progress.skill(topic)?, &progress.coursework))
+}
+
+/// Returns a mastery that has only its level, which is given in millionths.
+pub(super) fn bare_level(topic: &str, level: Option<i64>) -> TopicMastery {
+    let style = style_to_proto(level).into();
+    TopicMastery { topic: topic.into(), percent: level.map(percent), style, ..TopicMastery::default() }
+}
+
+pub(super) fn practice_topic(progress: &Progress<'_>, topic: &PracticeTopic) -> StoreResult<v1::PracticeTopic> {
+    let record = progress.record(&topic.name)?;
+    Ok(v1::PracticeTopic {
+        mastery: Some(topic_mastery(progress, &topic.name)?),
+        questions: u32::try_from(topic.originals.len()).unwrap_or(u32::MAX),
+        review_at_ms: record.review_at_ms,
+        review_due: progress.is_review_due(&record),
+        done_for_today: progress.is_done_for_today(topic)?,
+    })
 }
 
 /// Returns the skill of a student who has answered no question on the topic.

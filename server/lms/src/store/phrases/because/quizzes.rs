@@ -128,5 +128,12 @@ refusals! {
     quiz_changed(slug, revision) StaleRevision:
         "somebody else has changed `{slug}`, which is at revision {revision} now",
         "read it again and repeat your change";
+    no_original(number) InvalidArgument: "there is no earlier question {number} that this could be a variant of",
+        "add the original first";
+    variant_of_variant(number) InvalidArgument: "question {number} is a variant itself", "name its original";
+    variant_in_pools() InvalidArgument: "a variant can't be in a quiz's pools", "set its pools to `none`";
+    too_many_variants(number, most) TooMany: "question {number} can have at most {most} variants";
+    original_is_fixed(number) InvalidArgument: "question {number} can't become a variant of another question",
+        "add a new question instead";
     too_much_practice(most) TooMany: "a course can have at most {most} questions for practice", "withdraw some first";
 }

@@ -1,3 +1,6 @@
+mod rounds;
+mod variants;
+
 use crate::fixture::{Class, HOUR_MS, RunResult, cs101, on};
 use crate::requests::checks::fixture::{CheckFixture, report_of, test};
 use crate::requests::quizzes::fixture::{Exam, add_items, chosen, item, settings, single, typed};
@@ -67,7 +70,8 @@ fn mastery_is_shown_after_five_answers() {
         assert_eq!((response.topics[0].answers, response.topics[0].percent), (count, None));
     }
     practise(&mut class, "ada", true);
-    for _ in 0..5 {
+    // Three of these repeat a miss, so they don't count.
+    for _ in 0..8 {
         practise(&mut class, "bob", false);
     }
     let (ada, bob) = (mastery(&class, "ada", "").unwrap(), mastery(&class, "tom", "bob").unwrap());
@@ -347,8 +351,9 @@ fn release_all_difficulties(class: &mut Class) {
 }
 
 #[test]
-fn practice_gets_no_harder_after_wrong_answer() {
+fn practice_before_rounds_gets_no_harder_after_wrong_answer() {
     let mut class = Class::new();
+    class.world.set_feature_level(levels::PRACTICE_ROUNDS - 1);
     release_all_difficulties(&mut class);
     let mut before = next(&mut class, "ada", "").unwrap();
     assert!(!before.no_harder);

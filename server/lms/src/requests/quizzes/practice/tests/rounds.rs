@@ -1,0 +1,181 @@
+use lectern_proto::v1::PracticeRetry;
+
+use super::*;
+
+const DAY_MS: i64 = 24 * HOUR_MS;
+
+/// Returns a class that has released the given number of questions in each topic.
+fn class_with(topics: &[(&str, usize)]) -> Class {
+    let mut class = Class::new();
+    let all = topics.iter().flat_map(|(topic, count)| items(*count, topic)).collect();
+    let added = add_items(&mut class, all).unwrap();
+    release(&mut class, "tom", &(1..=added.count).collect::<Vec<_>>()).unwrap();
+    class
+}
+
+pub(super) struct Turn {
+    pub prompt: String,
+    pub asked: v1::PracticeQuestion,
+    pub answered: v1::AnswerPracticeResponse,
+}
+
+/// Lets Ada answer one question for each of `results`.
+pub(super) fn play(class: &mut Class, topic: &str, results: &[bool]) -> Vec<Turn> {
+    let mut turns = Vec::new();
+    for right in results {
+        class.world.now_ms += 1_000;
+        let asked = next(class, "ada", topic).unwrap();
+        let answered = answer(class, "ada", asked.number, Some(pick(&asked, *right))).unwrap();
+        turns.push(Turn { prompt: asked.question.clone().unwrap().prompt, asked, answered });
+    }
+    turns
+}
+
+fn summary(turns: &[Turn]) -> &v1::RoundSummary {
+    turns.last().unwrap().answered.summary.as_ref().expect("the round has ended")
+}
+
+fn name(topic: Option<&v1::PracticeTopic>) -> &str {
+    &topic.unwrap().mastery.as_ref().unwrap().topic
+}
+
+fn plan(class: &Class) -> v1::ListMasteryResponse {
+    class.ask("ada", &v1::ListMasteryRequest { with_practice: true, ..cs101() }).unwrap()
+}
+
+fn reviews_due(class: &Class) -> u32 {
+    class.view_of("ada").home().unwrap().courses[0].reviews_due
+}
+
+#[test]
+fn round_stays_in_the_first_topic_and_ends_with_a_level() {
+    let mut class = class_with(&[("values", 8), ("loops", 8)]);
+    let listed = plan(&class);
+    assert_eq!(listed.practice_topics.iter().map(|it| name(Some(it))).collect::<Vec<_>>(), ["values", "loops"]);
+    assert_eq!(listed.next_topic(), "values");
+
+    let turns = play(&mut class, "", &[true; 5]);
+
+    assert!(turns.iter().all(|turn| turn.asked.topics == ["values"]));
+    assert!(turns[..4].iter().all(|turn| turn.answered.summary.is_none()));
+    let summary = summary(&turns);
+    assert_eq!(summary.before.as_ref().unwrap().percent, None);
+    assert!(summary.topic.as_ref().unwrap().mastery.as_ref().unwrap().percent > Some(75));
+    assert_eq!(name(summary.next.as_ref()), "loops");
+}
+
+#[test]
+fn miss_returns_after_two_other_questions() {
+    let mut class = class();
+
+    let turns = play(&mut class, "", &[false, true, true, true, false]);
+
+    assert_eq!((&turns[3].prompt, turns[3].asked.retry()), (&turns[0].prompt, PracticeRetry::Same));
+    assert!(turns[3].asked.seen_before && !turns[3].answered.counted);
+    let missed: Vec<_> = summary(&turns).missed.iter().map(|it| (&it.prompt, it.corrected)).collect();
+    assert_eq!(missed, [(&turns[0].prompt, true), (&turns[4].prompt, false)]);
+    assert_eq!(play(&mut class, "loops", &[true; 3])[2].prompt, turns[4].prompt);
+}
+
+#[test]
+fn missed_retry_waits_for_the_next_day() {
+    let mut class = class_with(&[("loops", 20)]);
+    let missed = play(&mut class, "", &[false, true, true, false, true]).remove(0).prompt;
+    assert!(play(&mut class, "loops", &[true; 10]).iter().all(|turn| turn.prompt != missed));
+
+    class.world.now_ms += DAY_MS;
+    let turn = play(&mut class, "loops", &[true]).remove(0);
+
+    assert_eq!((turn.prompt, turn.answered.counted), (missed, true));
+}
+
+#[test]
+fn small_topic_is_done_for_today_but_can_go_on() {
+    let mut class = class_with(&[("loops", 3), ("lists", 3)]);
+
+    let first = play(&mut class, "", &[true; 3]);
+    assert!(summary(&first).topic.as_ref().unwrap().done_for_today);
+    assert_eq!(name(summary(&first).next.as_ref()), "lists");
+
+    let again = play(&mut class, "loops", &[true; 3]);
+    assert!(again.iter().all(|turn| turn.asked.round.as_ref().unwrap().extra && !turn.answered.counted));
+    assert!(again.iter().map(|turn| &turn.prompt).eq(first.iter().map(|turn| &turn.prompt)));
+
+    class.world.now_ms += DAY_MS;
+    assert!(play(&mut class, "", &[true; 3]).iter().all(|turn| turn.answered.counted));
+    assert_eq!(mastery(&class, "ada", "").unwrap()[0].answers, 6);
+}
+
+#[test]
+fn secure_topic_returns_after_growing_gaps() {
+    let mut class = class_with(&[("loops", 10), ("lists", 10)]);
+    play(&mut class, "loops", &[true; 5]);
+
+    for gap in [2, 7, 21] {
+        class.world.now_ms += (gap - 1) * DAY_MS;
+        assert_eq!((reviews_due(&class), plan(&class).next_topic()), (0, "lists"), "gap {gap}");
+        class.world.now_ms += DAY_MS;
+        assert_eq!(reviews_due(&class), 1, "gap {gap}");
+
+        let turns = play(&mut class, "", &[true; 5]);
+        assert!(turns[0].asked.round.as_ref().unwrap().review);
+    }
+
+    class.world.now_ms += 60 * DAY_MS;
+    assert_eq!(reviews_due(&class), 1);
+    class.send("tom", v1::ReleaseItemsRequest { items: (1..=10).collect(), withdraw: true, ..cs101() }).unwrap();
+    assert_eq!(reviews_due(&class), 0, "there is nothing to review with");
+}
+
+#[test]
+fn poor_grade_moves_its_topic_ahead() {
+    let mut class = graded_class();
+    add_items(&mut class, [items(1, "values"), items(1, "loops")].concat()).unwrap();
+    release(&mut class, "tom", &[1, 2]).unwrap();
+
+    assert_eq!(next(&mut class, "ada", "").unwrap().topics, ["loops"]);
+    assert_eq!(next(&mut class, "bob", "").unwrap().topics, ["values"]);
+}
+
+#[test]
+fn new_question_after_a_miss_is_no_harder() {
+    let mut class = Class::new();
+    release_all_difficulties(&mut class);
+
+    let turns = play(&mut class, "", &[true, true, false, true]);
+
+    assert!(turns[3].asked.no_harder && turns[3].asked.difficulty <= turns[2].asked.difficulty);
+}
+
+#[test]
+fn topic_is_found_by_a_word() {
+    let mut class = class_with(&[("loops", 1), ("conditionals and recursion", 1)]);
+    let asked = next(&mut class, "ada", "Recursion").unwrap();
+    assert_eq!(asked.topics, ["conditionals and recursion"]);
+    assert_eq!(next(&mut class, "ada", "recursion").unwrap(), asked);
+}
+
+#[test]
+fn questions_without_a_topic_come_last() {
+    let mut class = Class::new();
+    let plain = ItemContent { topics: Vec::new(), ..item(ItemKind::Choice) };
+    add_items(&mut class, vec![plain, item(ItemKind::Choice)]).unwrap();
+    release(&mut class, "tom", &[1, 2]).unwrap();
+
+    let topics: Vec<_> = play(&mut class, "", &[true; 3]).into_iter().map(|turn| turn.asked.topics.concat()).collect();
+
+    assert_eq!(topics, ["loops", "", "loops"]);
+}
+
+#[test]
+fn question_asked_before_the_upgrade_can_be_answered() {
+    let mut class = class();
+    class.world.set_feature_level(levels::PRACTICE_ROUNDS - 1);
+    let asked = next(&mut class, "ada", "").unwrap();
+    class.world.set_feature_level(levels::PRACTICE_ROUNDS);
+
+    let turns = play(&mut class, "", &[true, true]);
+
+    assert_eq!((&turns[0].asked, turns[0].answered.counted), (&asked, true));
+    assert!(turns[1].asked.round.is_some());
+}
