@@ -2,5 +2,6 @@
 
 mod determinism;
 mod field_levels;
+mod learners;
 mod replay;
 mod source_rules;
