@@ -15,7 +15,7 @@ use lectern_tests::tutored::TutoredClass;
 use lectern_tests::wait;
 
 /// The number of questions in the bank. It must be enough to determine a mastery level.
-const QUESTION_COUNT: usize = 6;
+const QUESTION_COUNT: usize = 5;
 
 /// Writes captioned screenshots to the file named by `LECTERN_TEST_SCREENS`, if it is set.
 struct Screenshots(Option<File>);
@@ -87,7 +87,7 @@ fn ask(student: &mut Terminal, screenshots: &mut Screenshots) {
 
 fn practise(student: &mut Terminal, screenshots: &mut Screenshots) {
     student.keys("esc p");
-    student.wait_for("No answers yet");
+    student.wait_for("up next");
     student.keys("p");
     for count in 1..=QUESTION_COUNT {
         student.wait_for(&format!("Question {count}"));
@@ -98,11 +98,11 @@ fn practise(student: &mut Terminal, screenshots: &mut Screenshots) {
         student.wait_for("The condition is tested first.");
         match count {
             1 => {
-                student.wait_for("not enough data (1 of 5 answers)");
+                student.wait_for("1 of 5 answers");
                 screenshots.capture("The first question of practice, answered", student);
             }
             5 => {
-                student.wait_for("loops: secure");
+                student.wait_for("secure");
                 screenshots.capture("The fifth: the level is known", student);
             }
             _ => {}
@@ -112,7 +112,7 @@ fn practise(student: &mut Terminal, screenshots: &mut Screenshots) {
         }
     }
     student.keys("esc");
-    student.wait_for("you solve");
+    student.wait_for("Your levels come from");
     student.wait_for("secure");
     screenshots.capture("What the student can do", student);
     student.keys("esc");

@@ -1,11 +1,13 @@
 //! Opens the screens of later features for earlier ones, which can't import them without a cycle.
 
+use lectern_tui_kit::list_screen::ListScreen;
 use lectern_tui_kit::screen::Cx;
 
 use super::course_screen::Course;
 use super::model::AssignmentRef;
 use super::program::Student;
 use crate::assignments::screen::AssignmentScreen;
+use crate::practice::screen::Mastery;
 use crate::submit::screen::SubmitScreen;
 
 /// Opens a course's announcements.
@@ -26,6 +28,11 @@ pub fn course(course: &str, cx: &mut Cx<'_, Student>) {
 /// Opens a course's materials.
 pub fn materials(course: &str, cx: &mut Cx<'_, Student>) {
     cx.push(Course::materials(course));
+}
+
+/// Opens a course's practice topics.
+pub fn practice(course: &str, cx: &mut Cx<'_, Student>) {
+    cx.push(ListScreen::new(Mastery::new(course)));
 }
 
 /// Opens the review of a text before it is submitted.

@@ -24,13 +24,18 @@ pub enum MasteryCommand {
 /// Subcommands for practice.
 #[derive(Subcommand, Debug)]
 pub enum PracticeCommand {
-    /// Show the best question for you to practise now.
+    /// List the topics in the course's order, with your level and what is due.
+    Topics {
+        /// The course, such as `cs101`.
+        course: CourseArg,
+    },
+    /// Show the next question of your round, or start a round.
     ///
     /// If you have not answered the previous question, that question is shown again.
     Next {
         /// The course, such as `cs101`.
         course: CourseArg,
-        /// Only questions on this topic.
+        /// Only questions on this topic. Some of its words are enough.
         #[arg(long, default_value = "")]
         topic: String,
     },

@@ -1,7 +1,7 @@
 //! The `practice` subcommands, which fetch and answer practice questions.
 
 use lectern_client::{Code, Reason};
-use lectern_features::quizzes::{practice, quiz};
+use lectern_features::quizzes::{practice, quiz, rounds};
 use lectern_session::{Error, Query as _, Result, Session};
 
 use super::args::PracticeCommand;
@@ -9,6 +9,7 @@ use crate::practice::{NextQuestion, Passage};
 
 pub async fn run(command: PracticeCommand, session: &Session) -> Result<()> {
     match command {
+        PracticeCommand::Topics { course } => rounds::show_topics(&course.to_string(), session).await,
         PracticeCommand::Next { course, topic } => {
             let asked = NextQuestion { course: course.to_string(), topic }.run(session).await?;
             session.show(practice::question_json(&asked), || practice::describe_question(&course.to_string(), &asked))
@@ -36,6 +37,7 @@ async fn submit_answer(course: &str, number: u32, typed: &str, session: &Session
     session.show(practice::answer_json(&answered, passage.as_ref()), || {
         let mut lines = practice::describe_answer(&answered, &question.options);
         lines.extend(passage.iter().flat_map(practice::describe_passage));
+        lines.extend(rounds::describe_end(&answered));
         lines.join("\n")
     })
 }

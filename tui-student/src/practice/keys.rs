@@ -4,7 +4,8 @@ use lectern_tui_kit::action::{Action, BOTTOM, DOWN, Group, LIST, Scope, TOP, UP}
 use lectern_tui_kit::quiz::actions::{OPTIONS_BY_NUMBER, SCROLL_DOWN, SCROLL_UP};
 
 /// Starts practising the topic that the student needs most.
-pub const PRACTISE_ANY: Action = Action::new("any", &["p"], "any topic", "Practise the topic you need most.").in_bar();
+pub const PRACTISE_ANY: Action =
+    Action::new("any", &["p"], "next topic", "Practise what is due, or else the next topic.").in_bar();
 /// Switches to the next style for the tutor's answers.
 pub const TUTOR_STYLE: Action = Action::new(
     "tutor-style",
@@ -17,7 +18,7 @@ pub const TUTOR_STYLE: Action = Action::new(
 pub const MASTERY: Group = Group { name: "mastery", title: "What you can do", actions: &[PRACTISE_ANY, TUTOR_STYLE] };
 /// Submits the answer to a practice question.
 pub const SUBMIT_ANSWER: Action =
-    Action::new("give", &["ctrl-s", "enter"], "answer", "Answer, and see the right answer.").in_bar().in_text();
+    Action::new("give", &["enter", "ctrl-s"], "answer", "Answer, and see the right answer.").in_bar().in_text();
 /// Selects an option in a practice question without submitting the answer.
 pub const SELECT_OPTION: Action =
     Action::new("mark", &["space"], "pick or type", "Select the option under the cursor, or type.").in_bar();
@@ -25,7 +26,11 @@ pub const SELECT_OPTION: Action =
 pub const REVEAL_ANSWER: Action =
     Action::new("show-me", &["s"], "show me", "See the right answer without answering. It does not count.").in_bar();
 /// Moves to the next practice question.
-pub const NEXT_PRACTICE: Action = Action::new("next", &["n"], "next", "Go to the next question.").in_bar();
+pub const NEXT_PRACTICE: Action =
+    Action::new("next", &["n"], "next", "Go to the next question, or start the next round.");
+/// Starts another round in the topic of the round that has ended.
+pub const SAME_TOPIC: Action =
+    Action::new("same-topic", &["m"], "more of this topic", "After a round, practise the same topic again.").in_bar();
 /// Opens the page that explains a missed practice question.
 pub const OPEN_PASSAGE: Action =
     Action::new("open-page", &["o"], "open page", "Open the page that explains a question you missed.").in_bar();
@@ -37,6 +42,7 @@ pub const PRACTISING: Group = Group {
         SUBMIT_ANSWER,
         SELECT_OPTION,
         NEXT_PRACTICE,
+        SAME_TOPIC,
         REVEAL_ANSWER,
         OPEN_PASSAGE,
         SCROLL_DOWN,

@@ -7,7 +7,7 @@ pub mod screen;
 #[cfg(test)]
 pub mod tests;
 
-use lectern_features::quizzes::practice;
+use lectern_features::quizzes::{practice, rounds};
 use lectern_proto::v1;
 use lectern_proto::v1::EventKind;
 use lectern_session::args::CourseArg;
@@ -27,6 +27,23 @@ impl Query for Topics {
 
     async fn run(&self, session: &Session) -> Result<Self::Output> {
         practice::mastery(&CourseArg::new(&self.0), "", session).await
+    }
+}
+
+/// The topics of the course with this slug, in the order in which they are practised.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Plan(pub String);
+
+impl Query for Plan {
+    type Output = Vec<rounds::Topic>;
+    const EVENTS: &[EventKind] = &[EventKind::Grade, EventKind::Quiz];
+
+    fn course(&self) -> Option<&str> {
+        Some(&self.0)
+    }
+
+    async fn run(&self, session: &Session) -> Result<Self::Output> {
+        rounds::topics(&self.0, session).await
     }
 }
 

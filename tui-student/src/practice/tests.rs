@@ -11,6 +11,7 @@ use crate::practice::NextQuestion;
 use crate::practice::screen::{Mastery, PracticeScreen};
 use crate::tests::server::ServerMode;
 use crate::tests::{NOW_MS, open, pending};
+use lectern_features::quizzes::rounds::Topic;
 
 /// Returns the student's mastery of each topic, weakest first.
 pub fn topics() -> Vec<TopicMastery> {
@@ -37,6 +38,35 @@ pub fn topics() -> Vec<TopicMastery> {
     ]
 }
 
+/// Returns the topics in the course's order. A review of numbers is due.
+pub fn plan() -> Vec<Topic> {
+    let all = topics();
+    let topic = |at: usize, review_at_ms: Option<i64>, done_for_today| {
+        let mastery = all[at].clone();
+        let review_due = review_at_ms.is_some();
+        let practice = v1::PracticeTopic {
+            mastery: Some(mastery.clone()),
+            questions: 9,
+            review_at_ms,
+            review_due,
+            done_for_today,
+        };
+        Topic { mastery, practice: Some(practice), is_next: review_due }
+    };
+    vec![topic(2, Some(NOW_MS), false), topic(1, None, false), topic(3, None, true), topic(0, None, false)]
+}
+
+fn round(results: &[bool]) -> Box<v1::PracticeRound> {
+    let mastery = Some(topics().remove(1));
+    Box::new(v1::PracticeRound {
+        topic: "loops".into(),
+        size: 5,
+        results: results.into(),
+        mastery,
+        ..Default::default()
+    })
+}
+
 /// Returns a multiple-choice question about loops.
 pub fn question() -> v1::PracticeQuestion {
     let question = v1::Question {
@@ -51,6 +81,7 @@ pub fn question() -> v1::PracticeQuestion {
         question: Some(question),
         topics: vec!["loops".into()],
         difficulty: 2,
+        round: Some(round(&[true, false])),
         ..Default::default()
     }
 }
@@ -71,7 +102,8 @@ pub fn answer_response(answer: &Answer) -> v1::AnswerPracticeResponse {
         result: Some(result),
         counted: !answer.chosen.is_empty(),
         topics: vec![topics().remove(1)],
-        ..Default::default()
+        round: Some(round(&[true, false, right])),
+        summary: None,
     }
 }
 
@@ -89,7 +121,7 @@ fn submitting_answer_shows_result_immediately() {
     harness.keys("enter");
     harness.serve(&mut ServerMode::Ready);
     let screen = harness.screen();
-    assert!(screen.contains("right answer: three times (option 2)") && screen.contains("1 of 1 right"), "{screen}");
+    assert!(screen.contains("The answer is option 2: three times") && screen.contains("✓ ✗ ✓ ○ ○"), "{screen}");
     harness.keys("enter");
     assert_eq!(pending::<NextQuestion>(&harness).len(), 1, "the next question is requested");
 }
@@ -140,4 +172,70 @@ fn style_key_changes_tutor_style() {
     harness.keys("Y");
     harness.serve(&mut ServerMode::Ready);
     harness.assert_shows("The tutor answers with an example.");
+}
+
+/// Returns the screen after the last answer of a round on loops, for which the server suggests numbers.
+fn finished_round(loops_is_done: bool) -> Harness<Student> {
+    let mut harness = open_practice();
+    let mut topics = plan().into_iter().map(|topic| topic.practice);
+    let next = topics.next().flatten();
+    let topic = topics.next().flatten().map(|it| v1::PracticeTopic { done_for_today: loops_is_done, ..it });
+    let missed = vec![v1::MissedQuestion { prompt: "What is `n`?".into(), corrected: true }];
+    let answered = v1::AnswerPracticeResponse {
+        round: Some(round(&[true, false, true, true, true])),
+        summary: Some(Box::new(v1::RoundSummary { before: Some(self::topics().remove(0)), topic, missed, next })),
+        ..answer_response(&Answer { chosen: vec![2], ..Default::default() })
+    };
+
+    harness.keys("2 enter");
+    harness.answer_change::<v1::AnswerPracticeRequest>(Ok(answered));
+    harness.keys("enter");
+    harness
+}
+
+#[test]
+fn round_ends_with_the_level_and_the_next_step() {
+    let mut harness = finished_round(true);
+    for text in ["4 of 5 right", "beginning 31%", "developing 68%", "What is n?", "done for today", "review numbers"] {
+        harness.assert_shows(text);
+    }
+    harness.keys("enter");
+    assert_eq!(harness.last::<NextQuestion>().topic, "");
+
+    let mut harness = finished_round(true);
+    harness.keys("m");
+    assert_eq!(pending::<NextQuestion>(&harness)[0].topic, "loops");
+}
+
+#[test]
+fn chosen_topic_stays_while_there_is_more_to_gain() {
+    let mut harness = finished_round(false);
+    harness.assert_shows("another round of loops");
+    harness.keys("enter");
+    assert_eq!(pending::<NextQuestion>(&harness)[0].topic, "loops");
+}
+
+#[test]
+fn older_server_asks_without_rounds() {
+    let mut harness = open(PracticeScreen::new("cs101", ""));
+    harness.answer_query::<NextQuestion>(Ok(v1::PracticeQuestion { round: None, ..question() }));
+    harness.assert_shows("Question 7");
+
+    harness.keys("2 enter");
+    let answer = Answer { chosen: vec![2], ..Default::default() };
+    let answered = v1::AnswerPracticeResponse { round: None, ..answer_response(&answer) };
+    harness.answer_change::<v1::AnswerPracticeRequest>(Ok(answered));
+    harness.assert_shows("1 of 1 right");
+    harness.assert_shows("loops: developing 68%");
+}
+
+#[test]
+fn backticks_stay_if_they_tell_options_apart() {
+    for (other, expected) in [("pwd", "( ) ls"), ("ls", "( ) `ls`")] {
+        let mut asked = question();
+        asked.question.as_mut().unwrap().options = vec![other.into(), "`ls`".into()];
+        let mut harness = open(PracticeScreen::new("cs101", ""));
+        harness.answer_query::<NextQuestion>(Ok(asked));
+        harness.assert_shows(&format!("2 {expected}"));
+    }
 }

@@ -579,6 +579,7 @@ pub fn home(home: &v1::GetHomeResponse) -> Value {
                 "current": percent(course.current_percent),
                 "my_role": role(kind.unwrap_or_default()), "unread_announcements": course.unread_announcements,
                 "unread_messages": course.unread_messages, "unread_notifications": course.unread_notifications,
+                "reviews_due": course.reviews_due,
                 "needs_grading": course.needs_grading,
                 "open_threads": course.open_threads, "pending_extension_requests": course.pending_extension_requests,
                 "term": course.term.as_ref().map(term), "done": course.done,

@@ -113,3 +113,38 @@ fn chat_suggests_a_quiz_only_with_questions() {
     server.call("ines", &withdraw).unwrap();
     assert!(!suggests());
 }
+
+#[test]
+fn secure_topic_is_reviewed_from_the_home_screen() {
+    let mut server = class();
+    let sums = (1..=5).map(|number| v1::ItemContent {
+        kind: v1::ItemKind::ShortText.into(),
+        prompt: format!("What is {number} - {number}?"),
+        accepted: vec!["0".into()],
+        topics: vec!["sums".into()],
+        difficulty: 3,
+        ..Default::default()
+    });
+    let create = v1::CreateItemsRequest { course: "cs1".into(), items: sums.collect(), drafted: false };
+    let first = server.call("ines", &create).unwrap().first_number;
+    for (items, withdraw) in [((first..first + 5).collect(), false), (vec![4, 5], true)] {
+        server
+            .call("ines", &v1::ReleaseItemsRequest { course: "cs1".into(), items, withdraw, approve: false })
+            .unwrap();
+    }
+
+    let mut ada = User::<Student>::open(&server, "ada");
+    ada.press("p enter");
+    for _ in 0..5 {
+        ada.press("0 enter enter");
+    }
+    ada.assert_shows("Round over: 5 of 5 right");
+    ada.assert_shows("Your next review");
+
+    drop(ada);
+    server.pass_time(49 * 3_600_000);
+    let mut ada = User::<Student>::open(&server, "ada");
+    ada.assert_shows("Due for review: 1 topic in cs1");
+    ada.press("p enter");
+    ada.assert_shows("Review of sums");
+}

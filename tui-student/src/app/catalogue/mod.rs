@@ -242,8 +242,8 @@ const FOR_A_COURSE: &[Entry] = &[
              myself, my weak topics, mastery, flashcards, drill, review for an exam, sample questions, mock exam",
         )
         .command("practice next {}")
-        .covers(&["practice answer", "mastery show"])
-        .keys(&[PRACTISE])
+        .covers(&["practice answer", "practice topics", "mastery show"])
+        .keys(&[PRACTISE, crate::home::keys::REVIEW])
         .shows(&[&MASTERY_SCOPE, &PRACTICE_SCOPE])
         .page("practice", "Practice"),
     Entry::new("Read the syllabus", Needs::COURSE, |it, cx| cx.push(SyllabusScreen::new(&it.course)))

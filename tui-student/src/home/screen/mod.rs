@@ -3,6 +3,7 @@
 
 mod layout;
 mod preview;
+mod reviews;
 mod tables;
 pub mod task;
 mod week;
@@ -39,7 +40,7 @@ use crate::assignments::screen::AssignmentScreen;
 use crate::courses;
 use crate::grades::screen::GradeScreen;
 use crate::home::HomeData;
-use crate::home::keys::{HOME_SCOPE, NEXT_SECTION, PREVIOUS_SECTION, SIGN_OUT};
+use crate::home::keys::{HOME_SCOPE, NEXT_SECTION, PREVIOUS_SECTION, REVIEW, SIGN_OUT};
 use crate::quizzes::QuizOverview;
 use crate::quizzes::screen::sheet;
 use crate::quizzes::screen::view::timer_changes_at;
@@ -547,6 +548,7 @@ impl Screen<Student> for Home {
                     self.invitation_reply.ask(&invitation, false, cx);
                 }
             }
+            REVIEW => return reviews::open(self.home.value(), cx),
             SIGN_OUT => self.ask_to_sign_out(cx),
             _ => match panel_index(action).and_then(|at| Section::ALL.get(at).copied()) {
                 Some(section) => self.focus = section,
@@ -688,6 +690,7 @@ impl Screen<Student> for Home {
         self.is_roomy.set(layout::is_wide(area, canvas.ctx) || area.height >= layout::TALL);
         let area = Self::view_outbox_warning(model, area, canvas);
         let area = self.view_loss_warning(area, canvas);
+        let area = reviews::view(self.home.value(), area, canvas);
         let content_area = match self.cached_at_ms {
             Some(cached_at_ms) => Some(self.view_cache_notice(cached_at_ms, area, canvas)),
             None => placeholders::draw_load_state(self.home.remote(), "your courses", area, canvas),

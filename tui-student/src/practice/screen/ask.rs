@@ -1,78 +1,127 @@
-//! A practice session. It asks one question at a time, and shows the correct answer as soon as the student has
-//! answered.
+//! A practice session. It asks one question at a time, shows the correct answer as soon as the student has answered,
+//! and sums up each round. An older server has no rounds, so its questions just go on.
 
 use crossterm::event::MouseEvent;
-use lectern_features::quizzes::practice::{describe_answer, describe_difficulty, passage_location};
+use lectern_features::quizzes::rounds::{self, Topic, topic_name};
 use lectern_proto::v1;
 use lectern_proto::v1::Answer;
-use lectern_tui_kit::action::{Action, BACK, BOTTOM, DOWN, Scope, TOP, UP};
+use lectern_tui_kit::action::{Action, BACK, BOTTOM, DOWN, PAGE_DOWN, PAGE_UP, Scope, TOP, UP};
 use lectern_tui_kit::operation::Ticket;
 use lectern_tui_kit::quiz::actions::{OPTIONS, SCROLL_DOWN, SCROLL_UP};
-use lectern_tui_kit::quiz::question_view::{QuestionView, instruction_for};
+use lectern_tui_kit::quiz::question_view::instruction_for;
 use lectern_tui_kit::quiz::scroll::QuestionScroll;
 use lectern_tui_kit::remote::{Failure, RequestId};
-use lectern_tui_kit::render_context::{Canvas, RenderContext, is_short};
+use lectern_tui_kit::render_context::Canvas;
 use lectern_tui_kit::screen::{Cx, Screen, Tone, Unsaved};
 use lectern_tui_kit::shared::material;
 use lectern_tui_kit::subject::Subject;
 use lectern_tui_kit::widgets::line::LineInput;
-use lectern_tui_kit::widgets::{Outcome, Part, markdown};
+use lectern_tui_kit::widgets::scroll::Scroll;
+use lectern_tui_kit::widgets::{Outcome, Part};
 use lectern_tui_kit::{placeholders, quiz, text};
 use ratatui::layout::Rect;
-use ratatui::text::{Line, Span};
 
 use crate::app::model::Model;
 use crate::app::program::Student;
 use crate::practice;
-use crate::practice::keys::{NEXT_PRACTICE, OPEN_PASSAGE, PRACTICE_SCOPE, REVEAL_ANSWER, SELECT_OPTION, SUBMIT_ANSWER};
-use crate::practice::{NextQuestion, Passage};
+use crate::practice::keys::{
+    NEXT_PRACTICE, OPEN_PASSAGE, PRACTICE_SCOPE, REVEAL_ANSWER, SAME_TOPIC, SELECT_OPTION, SUBMIT_ANSWER,
+};
+use crate::practice::{NextQuestion, Passage, Plan};
 use crate::quizzes::screen::sheet::{is_answered, is_complete, is_typed, pick_option};
-use crate::ui::header;
 
-/// The columns and rows that a pane's frame takes.
-const PANE_COLUMNS: u16 = 4;
-const PANE_ROWS: u16 = 2;
-
-/// The screen for practising one topic of a course, or all of its topics.
+/// The screen for practising one topic of a course, or whichever is next.
+#[derive(Default)]
 pub struct PracticeScreen {
     course: String,
+    /// The topic that the student chose, or empty if the server chooses.
     topic: String,
-    current: Option<v1::PracticeQuestion>,
+    pub(super) current: Option<v1::PracticeQuestion>,
     question_request: Ticket<v1::PracticeQuestion>,
     /// Why the first question couldn't be loaded.
-    failure: Option<Failure>,
+    pub(super) failure: Option<Failure>,
     /// The student's answer to the current question.
-    answer: Answer,
-    cursor: usize,
-    scroll: QuestionScroll,
-    input: Option<LineInput>,
+    pub(super) answer: Answer,
+    pub(super) cursor: usize,
+    pub(super) scroll: QuestionScroll,
+    /// The positions in the two cards. They scroll together with the question.
+    pub(super) card_scrolls: [Scroll; 2],
+    pub(super) input: Option<LineInput>,
     answer_request: Ticket<v1::AnswerPracticeResponse>,
-    feedback: Option<v1::AnswerPracticeResponse>,
+    pub(super) feedback: Option<v1::AnswerPracticeResponse>,
+    /// True if the student has gone on from a round's last result to its summary.
+    shows_summary: bool,
     /// The passage that explains the current question if the student missed it, and the request that finds it.
-    passage: Option<v1::Excerpt>,
+    pub(super) passage: Option<v1::Excerpt>,
     passage_request: Ticket<Option<v1::Excerpt>>,
+    /// The topics that can be practised, as of the start of the round.
+    pub(super) topics: Vec<Topic>,
+    topics_request: Ticket<Vec<Topic>>,
     /// The number of correct answers and the total number of answers in this session.
-    tally: (u32, u32),
+    pub(super) tally: (u32, u32),
 }
 
 impl PracticeScreen {
     /// Creates a practice session on a topic of a course. If `topic` is empty, questions can come from any topic.
     pub fn new(course: &str, topic: &str) -> Self {
-        Self {
-            course: course.into(),
-            topic: topic.into(),
-            current: None,
-            question_request: Ticket::default(),
-            answer: Answer::default(),
-            cursor: 0,
-            scroll: QuestionScroll::default(),
-            input: None,
-            answer_request: Ticket::default(),
-            feedback: None,
-            passage: None,
-            passage_request: Ticket::default(),
-            failure: None,
-            tally: (0, 0),
+        Self { course: course.into(), topic: topic.into(), ..Self::default() }
+    }
+
+    /// Returns the round, including the latest answer.
+    pub(super) fn round(&self) -> Option<&v1::PracticeRound> {
+        match &self.feedback {
+            Some(answered) => answered.round.as_deref(),
+            None => self.current.as_ref()?.round.as_deref(),
+        }
+    }
+
+    fn summary(&self) -> Option<&v1::RoundSummary> {
+        self.feedback.as_ref()?.summary.as_deref()
+    }
+
+    pub(super) fn shown_summary(&self) -> Option<&v1::RoundSummary> {
+        self.summary().filter(|_| self.shows_summary)
+    }
+
+    /// Returns the topic of the next round. A topic that the student chose stays while there is something to gain.
+    pub(super) fn next_step(&self) -> Option<&v1::PracticeTopic> {
+        let summary = self.summary()?;
+        let topic = summary.topic.as_ref()?;
+        let is_finished = topic.done_for_today || rounds::is_secure(&rounds::mastery_of(Some(topic)));
+        if self.topic.is_empty() || is_finished { summary.next.as_ref() } else { Some(topic) }
+    }
+
+    /// Goes from a result to the next question or the summary, and from the summary to the next round.
+    fn go_on(&mut self, cx: &mut Cx<'_, Student>) {
+        if self.summary().is_some() && !self.shows_summary {
+            self.shows_summary = true;
+            self.scroll = QuestionScroll::default();
+            self.card_scrolls = Default::default();
+            return;
+        }
+
+        if self.shows_summary && rounds::mastery_of(self.next_step()).topic != self.topic {
+            self.topic.clear();
+        }
+        self.request_next_question(cx);
+    }
+
+    fn repeat_topic(&mut self, cx: &mut Cx<'_, Student>) {
+        self.topic = self.round().map(|round| round.topic.clone()).unwrap_or_default();
+        self.request_next_question(cx);
+    }
+
+    fn scroll_all(&mut self, action: &Action) {
+        let options = if self.feedback.is_some() { 0 } else { self.question().map_or(0, |it| it.options.len()) };
+        self.scroll.act(action, &mut self.cursor, options);
+
+        let action = match *action {
+            SCROLL_DOWN => PAGE_DOWN,
+            SCROLL_UP => PAGE_UP,
+            other => other,
+        };
+        for scroll in &mut self.card_scrolls {
+            scroll.act(&action);
         }
     }
 
@@ -119,59 +168,41 @@ impl PracticeScreen {
     }
 
     /// Shows a new question and resets the answer.
-    fn show_question(&mut self, show_question: v1::PracticeQuestion) {
-        let typed = show_question.question.as_ref().is_some_and(is_typed);
-        (self.answer, self.cursor, self.feedback) = (Answer::default(), 0, None);
-        (self.passage, self.passage_request) = (None, Ticket::default());
-        self.input = typed.then(LineInput::default);
+    fn show_question(&mut self, asked: v1::PracticeQuestion, cx: &mut Cx<'_, Student>) {
+        if asked.round.is_some() && (self.current.is_none() || self.shows_summary) {
+            self.topics_request = cx.fetch(Plan(self.course.clone()));
+        }
+
+        self.answer = Answer::default();
+        self.cursor = 0;
+        self.feedback = None;
+        self.shows_summary = false;
+        self.passage = None;
+        self.passage_request = Ticket::default();
+        self.input = asked.question.as_ref().is_some_and(is_typed).then(LineInput::default);
         self.scroll = QuestionScroll::default();
-        self.current = Some(show_question);
+        self.card_scrolls = Default::default();
+        self.current = Some(asked);
     }
 
-    fn show_feedback(&mut self, show_feedback: v1::AnswerPracticeResponse, cx: &mut Cx<'_, Student>) {
-        if let Some(query) = self.current.as_ref().and_then(|asked| Passage::after(&self.course, asked, &show_feedback))
-        {
+    fn show_feedback(&mut self, answered: v1::AnswerPracticeResponse, cx: &mut Cx<'_, Student>) {
+        if let Some(query) = self.current.as_ref().and_then(|asked| Passage::after(&self.course, asked, &answered)) {
             self.passage_request = cx.fetch(query);
         }
         if is_answered(Some(&self.answer)) {
-            let right = show_feedback.result.as_ref().is_some_and(|result| result.right);
+            let right = answered.result.as_ref().is_some_and(|result| result.right);
             self.tally = (self.tally.0 + u32::from(right), self.tally.1 + 1);
         }
+
         self.input = None;
-        // Move the cursor past the last option, so that the result scrolls into view.
-        self.cursor = self.question().map_or(0, |question| question.options.len());
-        self.feedback = Some(show_feedback);
+        self.cursor = 0;
+        self.card_scrolls = Default::default();
+        self.feedback = Some(answered);
     }
 
     fn open_passage(&self, cx: &mut Cx<'_, Student>) {
         let Some(citation) = self.passage.as_ref().and_then(|passage| passage.citation.clone()) else { return };
         material::open_citation(&self.course, &citation, cx);
-    }
-
-    /// Draws the passage in at most the lower half of `area`, and returns the area above it. A short screen
-    /// only names the page.
-    fn view_passage(&self, area: Rect, canvas: &mut Canvas<'_>) -> Rect {
-        let Some(passage) = &self.passage else { return area };
-        let lines = markdown::generated(&passage.text, area.width.saturating_sub(PANE_COLUMNS), canvas.ctx);
-        let max_height = if is_short(area) { area.height.min(1) } else { area.height / 2 };
-        let height = u16::try_from(lines.len()).unwrap_or(u16::MAX).saturating_add(PANE_ROWS).min(max_height);
-        let above = Rect { height: area.height - height, ..area };
-        let title = format!("Read again: {}", passage_location(passage));
-        let inner = canvas.pane(Rect { y: above.bottom(), height, ..area }, &title, false);
-        canvas.scroll_markers(inner, false, lines.len() > inner.height.into());
-        canvas.lines(inner, lines);
-        above
-    }
-
-    fn header_lines(&self, width: u16, ctx: &RenderContext) -> Vec<Line<'static>> {
-        let topic = if self.topic.is_empty() { "any topic".into() } else { text::clean(&self.topic) };
-        let (right, all) = self.tally;
-        let tally = (all > 0).then(|| format!("{right} of {all} right"));
-        let facts = [format!("Practising {topic}")]
-            .into_iter()
-            .chain(tally)
-            .chain(self.current.as_ref().and_then(describe_difficulty));
-        ctx.facts(facts.map(|fact| Span::styled(fact, ctx.theme.title)), width)
     }
 }
 
@@ -189,20 +220,37 @@ impl Screen<Student> for PracticeScreen {
     }
 
     fn title(&self, _model: &Model) -> String {
-        if self.topic.is_empty() { "question".into() } else { text::clean(&self.topic) }
+        match self.round() {
+            Some(round) => topic_name(&round.topic),
+            None if self.topic.is_empty() => "question".into(),
+            None => text::clean(&self.topic),
+        }
+    }
+
+    fn bar_label(&self, action: &Action) -> &'static str {
+        match *action {
+            SUBMIT_ANSWER if self.shows_summary => "next round",
+            SUBMIT_ANSWER if self.summary().is_some() => "finish the round",
+            SUBMIT_ANSWER if self.feedback.is_some() => "next",
+            _ => action.label,
+        }
     }
 
     fn disabled(&self, action: &Action, _model: &Model) -> Option<String> {
         let reason = || match (&self.current, self.answer_request.is_running()) {
             (None, _) => "No question is loaded yet.",
             (_, true) => "Your answer is being sent.",
-            (Some(_), false) => "This question is answered. Press n for the next one.",
+            (Some(_), false) => "This question is answered. Press enter to go on.",
         };
         match *action {
             NEXT_PRACTICE if self.question_request.is_running() => Some("Loading the next question.".into()),
             NEXT_PRACTICE if self.current.is_some() && self.feedback.is_none() => {
                 Some("Answer this one first, or press s to see the answer.".into())
             }
+            SAME_TOPIC if !self.shows_summary || self.question_request.is_running() => {
+                Some("Finish the round first.".into())
+            }
+            SCROLL_DOWN | SCROLL_UP if self.card_scrolls.iter().any(Scroll::is_cut) => None,
             SCROLL_DOWN | SCROLL_UP => self.scroll.disabled_reason(),
             OPEN_PASSAGE if self.passage.is_none() => Some("A page is suggested after you miss a question.".into()),
             SUBMIT_ANSWER if self.feedback.is_some() => None,
@@ -228,10 +276,8 @@ impl Screen<Student> for PracticeScreen {
                 self.commit_input();
                 let Some(question) = self.question() else { return true };
                 if !is_answered(Some(&self.answer)) || !is_complete(question, &self.answer) {
-                    let typed = is_typed(question);
-                    self.input = typed.then(LineInput::default);
-                    let question = v1::Question { kind: self.question_kind().into(), ..Default::default() };
-                    cx.toast(Tone::Bad, format!("No answer yet: {}.", instruction_for(&question)));
+                    cx.toast(Tone::Bad, format!("No answer yet: {}.", instruction_for(question)));
+                    self.input = is_typed(question).then(LineInput::default);
                     return true;
                 }
                 self.send_answer(self.answer.clone(), cx);
@@ -248,11 +294,10 @@ impl Screen<Student> for PracticeScreen {
                 }
             }
             OPEN_PASSAGE => self.open_passage(cx),
-            NEXT_PRACTICE => self.request_next_question(cx),
-            DOWN | UP | SCROLL_DOWN | SCROLL_UP => {
-                let options = self.question().map_or(0, |question| question.options.len());
-                self.scroll.act(action, &mut self.cursor, options);
-            }
+            NEXT_PRACTICE => self.go_on(cx),
+            SAME_TOPIC => self.repeat_topic(cx),
+            DOWN | UP | SCROLL_DOWN | SCROLL_UP => self.scroll_all(action),
+            TOP | BOTTOM if self.feedback.is_some() => self.scroll_all(action),
             TOP => self.move_cursor_to(0),
             BOTTOM => self.move_cursor_to(usize::MAX),
             _ => return false,
@@ -270,6 +315,9 @@ impl Screen<Student> for PracticeScreen {
 
     fn mouse(&mut self, event: MouseEvent, _cx: &mut Cx<'_, Student>) {
         self.scroll.mouse(event);
+        for scroll in &mut self.card_scrolls {
+            scroll.mouse(event);
+        }
     }
 
     fn on_outcome(&mut self, outcome: Outcome, cx: &mut Cx<'_, Student>) {
@@ -282,7 +330,7 @@ impl Screen<Student> for PracticeScreen {
 
     fn answered(&mut self, cx: &mut Cx<'_, Student>) {
         match self.question_request.take() {
-            Some(Ok(asked)) => self.show_question(asked),
+            Some(Ok(asked)) => self.show_question(asked, cx),
             Some(Err(failure)) if self.current.is_none() => self.failure = Some(failure),
             Some(Err(failure)) => show_failure(&failure, "No question", cx),
             None => {}
@@ -295,6 +343,9 @@ impl Screen<Student> for PracticeScreen {
         if let Some(Ok(passage)) = self.passage_request.take() {
             self.passage = passage;
         }
+        if let Some(Ok(topics)) = self.topics_request.take() {
+            self.topics = topics.into_iter().filter(|topic| topic.practice.is_some()).collect();
+        }
     }
 
     fn confirmed(&mut self, _request: RequestId, cx: &mut Cx<'_, Student>) {
@@ -306,35 +357,6 @@ impl Screen<Student> for PracticeScreen {
     }
 
     fn view(&self, _model: &Model, area: Rect, canvas: &mut Canvas<'_>) {
-        let below = header::draw(self.header_lines(area.width, canvas.ctx), area, canvas);
-        let (Some(asked), Some(question)) = (&self.current, self.question()) else {
-            let message = match &self.failure {
-                Some(failure) => format!("Could not load a question: {}", placeholders::failure_message(failure)),
-                None => "Loading a question …".into(),
-            };
-            return canvas.lines(below, text::wrapped(&message, below.width, canvas.ctx.theme.dim));
-        };
-        let repeat_note = if asked.seen_before { " (seen before, so it does not change your level)" } else { "" };
-        let is_right = |answered: &v1::AnswerPracticeResponse| answered.result.as_ref().is_some_and(|it| it.right);
-        let question_view = QuestionView {
-            title: format!("Question {}", asked.number),
-            question,
-            answer: Some(&self.answer),
-            cursor: self.cursor,
-            instruction: format!("{}{repeat_note}", instruction_for(question)),
-            input: self.input.as_ref(),
-            result: self
-                .feedback
-                .as_ref()
-                .map(|answered| (describe_answer(answered, &question.options), is_right(answered))),
-        };
-        let above = self.view_passage(below, canvas);
-        question_view.view(&self.scroll, above, canvas);
-    }
-}
-
-impl PracticeScreen {
-    fn question_kind(&self) -> v1::ItemKind {
-        self.question().map_or(v1::ItemKind::Unspecified, v1::Question::kind)
+        super::view::view(self, area, canvas);
     }
 }

@@ -1,32 +1,31 @@
-//! The practice screen, which shows the student's mastery of each topic in a course and starts practice sessions.
+//! The list of a course's topics, with the student's level and what is due. Practice starts here.
 
 mod ask;
+mod cards;
+mod progress;
+mod view;
 
-use lectern_features::quizzes::practice::{describe_coursework, describe_style, level};
+use lectern_features::quizzes::practice::{describe_coursework, describe_style};
+use lectern_features::quizzes::rounds::{Topic, topic_name};
 use lectern_proto::v1;
-use lectern_proto::v1::{ExplanationStyle, TopicMastery};
+use lectern_proto::v1::ExplanationStyle;
 use lectern_tui_kit::action::{Action, OPEN, Scope};
 use lectern_tui_kit::list_screen::Listing;
 use lectern_tui_kit::operation::Ticket;
-use lectern_tui_kit::render_context::{Canvas, RenderContext};
+use lectern_tui_kit::render_context::{Canvas, is_short};
 use lectern_tui_kit::screen::{Cx, Tone};
 use lectern_tui_kit::text;
 use lectern_tui_kit::widgets::live_table::LiveTable;
 use lectern_tui_kit::widgets::table::{Column, Table, Width};
 use ratatui::layout::Rect;
-use ratatui::text::{Line, Span};
+use ratatui::text::Line;
 
 use crate::app::Rows;
 use crate::app::program::Student;
 use crate::practice::keys::{MASTERY_SCOPE, PRACTISE_ANY, TUTOR_STYLE};
-use crate::practice::{ChosenStyle, Topics};
+use crate::practice::{ChosenStyle, Plan};
 
 pub use ask::PracticeScreen;
-
-/// The width of the mastery bar, in columns.
-const BAR_WIDTH: u32 = 10;
-/// The number of answers needed before a topic's mastery is shown.
-const MIN_ANSWERS: u32 = 5;
 
 /// Lists a course's topics with the student's mastery level in each.
 pub struct Mastery {
@@ -35,12 +34,20 @@ pub struct Mastery {
     style: Option<ExplanationStyle>,
     chosen_style: Ticket<ExplanationStyle>,
     style_change: Ticket<v1::SetExplanationStyleResponse>,
+    /// True once the first list has arrived, and the next topic has been selected.
+    has_selected: bool,
 }
 
 impl Mastery {
     /// Creates the list for the course with the given slug.
     pub fn new(course: &str) -> Self {
-        Self { course: course.into(), style: None, chosen_style: Ticket::default(), style_change: Ticket::default() }
+        Self {
+            course: course.into(),
+            style: None,
+            chosen_style: Ticket::default(),
+            style_change: Ticket::default(),
+            has_selected: false,
+        }
     }
 
     fn choose_next_style(&mut self, cx: &mut Cx<'_, Student>) {
@@ -56,8 +63,8 @@ impl Mastery {
 }
 
 impl Listing<Student> for Mastery {
-    type Row = TopicMastery;
-    type Query = Topics;
+    type Row = Topic;
+    type Query = Plan;
 
     const NO_SELECTION_MESSAGE: &'static str = "No topics yet. Press p to practise.";
 
@@ -66,7 +73,7 @@ impl Listing<Student> for Mastery {
     }
 
     fn list(&self) -> Rows<Self> {
-        LiveTable::new(Topics(self.course.clone()), table(), "your progress")
+        LiveTable::new(Plan(self.course.clone()), table(), "your progress")
     }
 
     fn title(&self) -> String {
@@ -77,7 +84,13 @@ impl Listing<Student> for Mastery {
         self.chosen_style = cx.fetch(ChosenStyle(self.course.clone()));
     }
 
-    fn answered(&mut self, _rows: &mut Rows<Self>, cx: &mut Cx<'_, Student>) {
+    fn answered(&mut self, rows: &mut Rows<Self>, cx: &mut Cx<'_, Student>) {
+        if !self.has_selected && rows.value().is_some() {
+            self.has_selected = true;
+            let next = rows.table().rows().iter().find(|topic| topic.is_next).map(|topic| topic.mastery.topic.clone());
+            rows.table_mut().select_key(&next.unwrap_or_default());
+        }
+
         self.style = self.style.or(self.chosen_style.take().and_then(Result::ok));
         match self.style_change.take() {
             Some(Ok(set)) => self.style = Some(set.style()),
@@ -86,9 +99,16 @@ impl Listing<Student> for Mastery {
         }
     }
 
+    fn disabled(&self, action: &Action, rows: &Rows<Self>) -> Option<String> {
+        // An older server doesn't say which topics have questions.
+        let is_known = rows.table().rows().iter().any(|topic| topic.practice.is_some());
+        let lacks_questions = is_known && rows.selected().is_some_and(|topic| topic.practice.is_none());
+        (*action == OPEN && lacks_questions).then(|| "This topic has no practice questions.".into())
+    }
+
     fn act(&mut self, action: &Action, rows: &mut Rows<Self>, cx: &mut Cx<'_, Student>) -> bool {
         match (*action, rows.selected()) {
-            (OPEN, Some(topic)) => cx.push(PracticeScreen::new(&self.course, &topic.topic)),
+            (OPEN, Some(topic)) => cx.push(PracticeScreen::new(&self.course, &topic.mastery.topic)),
             (PRACTISE_ANY, _) => cx.push(PracticeScreen::new(&self.course, "")),
             (TUTOR_STYLE, _) => self.choose_next_style(cx),
             _ => return false,
@@ -98,7 +118,7 @@ impl Listing<Student> for Mastery {
 
     fn view(&self, rows: &Rows<Self>, area: Rect, canvas: &mut Canvas<'_>) {
         let hint = "Your levels come from quizzes, practice, test results and posted grades.";
-        let lines = [Some(hint), self.style.map(describe_style)].into_iter().flatten();
+        let lines = [(!is_short(area)).then_some(hint), self.style.map(describe_style)].into_iter().flatten();
         let dim = canvas.ctx.theme.dim;
         let lines: Vec<Line<'static>> = lines.flat_map(|line| text::wrapped(line, area.width, dim)).collect();
         let below = canvas.header(area, lines);
@@ -106,46 +126,24 @@ impl Listing<Student> for Mastery {
     }
 }
 
-/// Returns a bar that is filled in proportion to `percent`.
-fn bar(percent: u32, ctx: &RenderContext) -> String {
-    let filled = ((percent * BAR_WIDTH + 50) / 100).min(BAR_WIDTH) as usize;
-    let (full, empty) = if ctx.plain { ("#", ".") } else { ("█", "░") };
-    full.repeat(filled) + &empty.repeat(BAR_WIDTH as usize - filled)
-}
-
-fn table() -> Table<TopicMastery> {
-    let success_rate = |topic: &TopicMastery, ctx: &RenderContext| match topic.percent {
-        Some(percent) => {
-            let style = match level(topic) {
-                "beginning" => ctx.theme.warn,
-                "secure" => ctx.theme.good,
-                _ => ctx.theme.info,
-            };
-            Line::from(vec![Span::styled(bar(percent, ctx), style), Span::raw(format!(" {percent:>3}%"))])
-        }
-        None => Line::styled(
-            format!("{} needed", text::count(MIN_ANSWERS.saturating_sub(topic.answers), "more answer")),
-            ctx.theme.dim,
-        ),
-    };
+fn table() -> Table<Topic> {
     let columns = vec![
-        Column::new("topic", Width::Fill(1), |topic: &TopicMastery, _| Line::raw(text::clean(&topic.topic)))
+        Column::new("topic", Width::Fill(1), |topic: &Topic, _| Line::raw(topic_name(&topic.mastery.topic)))
             .min_width(12),
-        Column::new("level", Width::Fixed(15), |topic: &TopicMastery, ctx| {
-            let style = if topic.percent.is_some() { ctx.theme.text } else { ctx.theme.dim };
-            Line::styled(level(topic), style)
+        Column::new("level", Width::Fixed(progress::LEVEL_WIDTH), |topic: &Topic, ctx| {
+            progress::level(&topic.mastery, ctx)
         }),
-        Column::new("you solve", Width::Fixed(21), success_rate).drop_order(2),
-        Column::new("right", Width::Fixed(9), |topic: &TopicMastery, ctx| {
-            Line::styled(format!("{} of {}", topic.right, topic.answers), ctx.theme.dim)
+        Column::new("practice", Width::Fixed(17), progress::state).drop_order(3),
+        Column::new("right", Width::Fixed(9), |topic: &Topic, ctx| {
+            Line::styled(format!("{} of {}", topic.mastery.right, topic.mastery.answers), ctx.theme.dim)
         })
-        .drop_order(3),
-        Column::new("assignments", Width::Fill(1), |topic: &TopicMastery, ctx| {
-            Line::styled(describe_coursework(topic), ctx.theme.dim)
+        .drop_order(1),
+        Column::new("assignments", Width::Fill(1), |topic: &Topic, ctx| {
+            Line::styled(describe_coursework(&topic.mastery), ctx.theme.dim)
         })
         .min_width(14)
-        .drop_order(1),
+        .drop_order(2),
     ];
-    let empty = "No answers yet. Press p for the first question.";
-    Table::new(columns, |topic: &TopicMastery| topic.topic.clone(), empty)
+    let empty = "No topics yet. Press p for the first question.";
+    Table::new(columns, |topic: &Topic| topic.mastery.topic.clone(), empty)
 }

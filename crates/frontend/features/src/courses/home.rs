@@ -82,6 +82,7 @@ fn courses_table(home: &v1::GetHomeResponse) -> String {
         let counts = [
             (course.unread_announcements, "unread announcement", "unread announcements"),
             (course.unread_messages, "unread message", "unread messages"),
+            (course.reviews_due, "topic to review", "topics to review"),
             (course.unread_notifications, "unread notification", "unread notifications"),
             (course.needs_grading, "to grade", "to grade"),
             (course.open_threads, "open question", "open questions"),

@@ -3,3 +3,4 @@
 pub mod practice;
 pub mod quiz;
 pub mod quiz_json;
+pub mod rounds;

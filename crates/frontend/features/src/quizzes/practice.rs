@@ -16,7 +16,7 @@ use serde_json::{Value, json};
 use crate::json;
 use crate::json::time;
 use crate::quizzes::quiz::{describe_options, describe_result};
-use crate::quizzes::quiz_json;
+use crate::quizzes::{quiz_json, rounds};
 
 /// How long to wait for the tutor to find a passage.
 const PASSAGE_TIMEOUT: Duration = Duration::from_secs(5);
@@ -158,6 +158,7 @@ pub fn question_json(asked: &v1::PracticeQuestion) -> Value {
         "options": question.options, "topics": asked.topics, "seen_before": asked.seen_before,
         "difficulty": (asked.difficulty > 0).then_some(asked.difficulty), "no_harder": asked.no_harder,
         "case_sensitive": question.case_sensitive,
+        "round": asked.round.as_deref().map(rounds::round_json), "retry": rounds::retry_json(asked.retry()),
     })
 }
 
@@ -172,15 +173,14 @@ pub fn describe_question(course: &str, asked: &v1::PracticeQuestion) -> String {
     let question = asked.question.clone().unwrap_or_default();
     let topics = (!asked.topics.is_empty()).then(|| text::clean(&asked.topics.join(", ")));
     let case = question.case_sensitive.then(|| "case-sensitive".to_owned());
-    let facts: Vec<String> = topics.into_iter().chain(describe_difficulty(asked)).chain(case).collect();
+    let place = asked.round.as_deref().map(rounds::describe_place);
+    let facts: Vec<String> = topics.into_iter().chain(place).chain(describe_difficulty(asked)).chain(case).collect();
     let mut lines = vec![text::clean_body(&question.prompt)];
     lines.extend((!facts.is_empty()).then(|| format!("({})", facts.join("; "))));
     if !question.options.is_empty() {
         lines.extend(describe_options(&question, &v1::Answer::default()));
     }
-    if asked.seen_before {
-        lines.push("You have seen this one before: it does not change your level.".into());
-    }
+    lines.extend(rounds::question_notes(asked).into_iter().map(str::to_owned));
     lines.push(format!("Answer it with `practice answer {course} {} …`.", asked.number));
     lines.join("\n")
 }
@@ -253,6 +253,8 @@ pub fn answer_json(answered: &v1::AnswerPracticeResponse, passage: Option<&v1::E
         "passage": passage.map(|it| json!({"citation": it.citation.as_ref().map(json::citation), "text": it.text})),
         "result": answered.result.as_ref().map(quiz_json::result), "counted": answered.counted,
         "topics": answered.topics.iter().map(topic_json).collect::<Value>(),
+        "round": answered.round.as_deref().map(rounds::round_json),
+        "summary": answered.summary.as_deref().map(rounds::summary_json),
     })
 }
 

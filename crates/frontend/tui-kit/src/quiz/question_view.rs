@@ -12,7 +12,7 @@ use super::scroll::{Focus, QuestionScroll};
 use crate::render_context::{Canvas, RenderContext};
 use crate::text;
 use crate::widgets::line::LineInput;
-use crate::widgets::markdown;
+use crate::widgets::markdown::{self, Backticks};
 use crate::widgets::scroll::MARKER_WIDTH;
 
 /// The minimum height for drawing a question with a frame and blank separator rows.
@@ -37,6 +37,8 @@ pub struct QuestionView<'a> {
     pub input: Option<&'a LineInput>,
     /// The lines that describe the answer's result, and whether the answer is correct.
     pub result: Option<(Vec<String>, bool)>,
+    /// Whether the backticks around code in the prompt and the options are drawn.
+    pub backticks: Backticks,
 }
 
 impl<'a> QuestionView<'a> {
@@ -54,6 +56,7 @@ impl<'a> QuestionView<'a> {
                 .result
                 .as_ref()
                 .map(|result| (describe_result(result, &question.options, true), result.right)),
+            backticks: Backticks::Shown,
         }
     }
 
@@ -64,9 +67,26 @@ impl<'a> QuestionView<'a> {
 
     /// Draws the question. Its text scrolls, and the input stays in view below it.
     pub fn view(&self, scroll: &QuestionScroll, area: Rect, canvas: &mut Canvas<'_>) {
+        let (inner, width) = self.view_frame(area, canvas);
+        self.view_content(scroll, inner, width, area.height >= MIN_FRAMED_HEIGHT, canvas);
+    }
+
+    /// Returns the number of rows that [`Self::view_content`] needs to show everything.
+    pub fn content_height(&self, width: u16, has_gaps: bool, ctx: &RenderContext) -> usize {
+        let input = if self.input.is_some() { self.notice_lines(width, has_gaps, ctx).len() + 1 } else { 0 };
+        self.lines(width, has_gaps, ctx).0.len() + input
+    }
+
+    /// Draws the question without a frame. Its text is `width` columns wide.
+    pub fn view_content(
+        &self,
+        scroll: &QuestionScroll,
+        area: Rect,
+        width: u16,
+        has_gaps: bool,
+        canvas: &mut Canvas<'_>,
+    ) {
         let ctx = canvas.ctx;
-        let has_gaps = area.height >= MIN_FRAMED_HEIGHT;
-        let (area, width) = self.view_frame(area, canvas);
         let (lines, focused_lines) = self.lines(width, has_gaps, ctx);
 
         let notice = if self.input.is_some() { self.notice_lines(width, has_gaps, ctx) } else { Vec::new() };
@@ -101,8 +121,10 @@ impl<'a> QuestionView<'a> {
     /// includes the result.
     fn lines(&self, width: u16, has_gaps: bool, ctx: &RenderContext) -> (Vec<Line<'static>>, Range<usize>) {
         let theme = ctx.theme;
-        let mut lines = markdown::question(&self.question.prompt, width.into(), theme.text, ctx);
-        lines.extend(text::wrapped(&self.instruction, width, theme.dim));
+        let mut lines = markdown::question_with(self.backticks, &self.question.prompt, width.into(), theme.text, ctx);
+        if !self.instruction.is_empty() {
+            lines.extend(text::wrapped(&self.instruction, width, theme.dim));
+        }
         if self.input.is_none() {
             lines.extend(self.notice_lines(width, has_gaps, ctx));
         }
@@ -162,7 +184,8 @@ impl<'a> QuestionView<'a> {
         let prefix = format!("{pointer} {number:>2} {checkbox} ");
         let text_width = usize::from(width).saturating_sub(text::width(&prefix));
         let style = if position.is_some() { theme.accent } else { theme.text };
-        let mut lines = markdown::question(&self.question.options[option], text_width.max(1), style, ctx);
+        let mut lines =
+            markdown::question_with(self.backticks, &self.question.options[option], text_width.max(1), style, ctx);
         let indent = " ".repeat(text::width(&prefix));
         for (at, line) in lines.iter_mut().enumerate() {
             line.spans.insert(0, Span::raw(if at == 0 { prefix.clone() } else { indent.clone() }));
@@ -204,6 +227,7 @@ mod tests {
                 instruction: "type a number".into(),
                 input: Some(&line),
                 result: None,
+                backticks: Backticks::Shown,
             };
             render(60, height, &RenderContext::new(ThemeName::Mono, false), |area, canvas| {
                 question_view.view(&QuestionScroll::default(), area, canvas);
@@ -227,6 +251,7 @@ mod tests {
             instruction: "choose one".into(),
             input: None,
             result: None,
+            backticks: Backticks::Shown,
         };
         let ctx = RenderContext::new(ThemeName::Mono, false);
         let shown = render(40, 12, &ctx, |area, canvas| question_view.view(&QuestionScroll::default(), area, canvas));
@@ -249,6 +274,7 @@ mod tests {
                 instruction: "choose one".into(),
                 input: None,
                 result,
+                backticks: Backticks::Shown,
             };
             render(40, 3, &RenderContext::new(ThemeName::Mono, false), |area, canvas| {
                 question_view.view(&QuestionScroll::default(), area, canvas);

@@ -1,7 +1,8 @@
 //! Renders the text of a quiz question.
 //!
 //! A question isn't parsed as Markdown, because asterisks, underscores and backticks may be part of its content. Only
-//! formulas and fenced code blocks are recognised. Code between backticks is coloured, and the backticks stay visible.
+//! formulas and fenced code blocks are recognised. Code between backticks is coloured. In a quiz, the backticks stay
+//! visible, because a grade may depend on them.
 
 use std::ops::Range;
 
@@ -14,9 +15,30 @@ use crate::widgets::reading::ink::{Piece, Row, Run, TextStyle, Tone};
 use crate::widgets::reading::wrap;
 use crate::{code, text};
 
+/// What happens to the backticks around code in prose.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Backticks {
+    /// They stay as they were typed.
+    Shown,
+    /// Colour replaces them. Code that contains a backtick is written between two, as in Markdown.
+    Hidden,
+}
+
 /// Renders a quiz question, an answer option or feedback as lines of at most `width` columns. `style` applies to the
 /// prose.
 pub fn question(source: &str, width: usize, style: Style, ctx: &RenderContext) -> Vec<Line<'static>> {
+    question_with(Backticks::Shown, source, width, style, ctx)
+}
+
+/// Like [`question`], with a choice about backticks. They always stay if code has no colour of its own.
+pub fn question_with(
+    backticks: Backticks,
+    source: &str,
+    width: usize,
+    style: Style,
+    ctx: &RenderContext,
+) -> Vec<Line<'static>> {
+    let hides_backticks = backticks == Backticks::Hidden && !ctx.plain && ctx.theme.info != ctx.theme.text;
     let source = text::clean_body(source).replace('\t', "    ");
     let mut ctx = ctx.clone();
     ctx.theme.text = style;
@@ -29,7 +51,10 @@ pub fn question(source: &str, width: usize, style: Style, ctx: &RenderContext) -
         let block = next_block(rest);
         let prose = &rest[..block.as_ref().map_or(rest.len(), |block| block.start)];
         if !prose.is_empty() {
-            let (text, runs) = with_formulas(&prose.join("\n"));
+            let (mut text, mut runs) = with_formulas(&prose.join("\n"));
+            if hides_backticks {
+                (text, runs) = without_backticks(&text);
+            }
             render(&text, &runs, wrap::ranges(&text, width));
         }
         let Some(block) = block else { break };
@@ -69,6 +94,30 @@ fn with_formulas(prose: &str) -> (String, Vec<Run>) {
     (text, runs)
 }
 
+/// Removes the backticks around code. Returns the new text, and the styles for that code.
+fn without_backticks(prose: &str) -> (String, Vec<Run>) {
+    let mut text = String::new();
+    let mut runs = Vec::new();
+    let mut rest = prose;
+    while let Some(start) = rest.find('`') {
+        let fence = if rest[start..].starts_with("``") { "``" } else { "`" };
+        let (before, after) = rest.split_at(start + fence.len());
+        let end = after.find(fence).filter(|end| !after[..*end].contains('\n') && !after[..*end].trim().is_empty());
+        let Some(end) = end else {
+            text.push_str(before);
+            rest = after;
+            continue;
+        };
+
+        let code = if fence == "``" { after[..end].trim() } else { &after[..end] };
+        text.push_str(&rest[..start]);
+        runs.push(Run { range: text.len()..text.len() + code.len(), style: TextStyle::of(Tone::Code) });
+        text.push_str(code);
+        rest = &after[end + fence.len()..];
+    }
+    (text + rest, runs)
+}
+
 /// Returns the ranges between pairs of backticks on one line.
 fn code_spans(text: &str) -> Vec<Range<usize>> {
     let (mut spans, mut open) = (Vec::new(), None);
@@ -98,6 +147,18 @@ mod tests {
         assert_eq!(shown("Run:\n```js\nlog(`a ${b}$`)\n```\nWhy?"), "Run:\nlog(`a ${b}$`)\nWhy?");
         assert_eq!(shown("````\n```\n````"), "```");
         assert_eq!(shown("```\nnever closed"), "```\nnever closed");
+    }
+
+    #[test]
+    fn hiding_keeps_backticks_that_are_content() {
+        for (source, expected) in [
+            ("Is `a` like `b * 2`?", "Is a like b * 2?"),
+            ("Try `` 7 `div` 2 ``.", "Try 7 `div` 2."),
+            ("Press ` once,\nor ` twice", "Press ` once,\nor ` twice"),
+            ("` ` and ``", "` ` and ``"),
+        ] {
+            assert_eq!(without_backticks(source).0, expected);
+        }
     }
 
     #[test]
