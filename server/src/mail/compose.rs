@@ -5,7 +5,7 @@ use jiff::Timestamp;
 use jiff::tz::TimeZone;
 use lectern_lms::mail::{Email, Request, Topic};
 use lettre::Message;
-use lettre::message::header::{ContentType, HeaderName, HeaderValue};
+use lettre::message::header::{ContentType, HeaderName, HeaderValue, MIME_VERSION_1_0};
 use lettre::message::{Mailbox, MessageBuilder};
 
 use super::MailSettings;
@@ -20,38 +20,40 @@ pub(super) fn message(email: &Email, settings: &MailSettings) -> Result<Message,
     let is_for_staff = matches!(email.topic, Topic::Question | Topic::Requested(_));
     let program = if is_for_staff { "lectern-instructor" } else { "lectern-student" };
     let text = format!("{text}\n\nTo stop these emails, run:\n\n  {program} mail off {kind}\n");
-    let mut builder = message_builder(&email.user.email, &email.user.name, settings)?;
+    let mut builder = message_builder(&email.user.email, &email.user.name, &fingerprint(email), settings)?;
     if let Some(address) = &settings.unsubscribe {
         let link = format!("<mailto:{address}?subject=unsubscribe>");
         builder = builder.raw_header(HeaderValue::new(HeaderName::new_from_ascii_str("List-Unsubscribe"), link));
     }
-    builder
-        .subject(subject)
-        .message_id(Some(message_id(email, settings)))
-        .body(with_signature(text, settings))
-        .map_err(|error| error.to_string())
+    builder.subject(subject).body(with_signature(text, settings)).map_err(|error| error.to_string())
 }
 
 /// Builds the test email for `lectern-server mail check`.
 pub(super) fn test_message(address: &str, settings: &MailSettings) -> Result<Message, String> {
     let text = "This is a test. Lectern can send email through this server.\n".to_owned();
-    message_builder(address, "", settings)?
+    message_builder(address, "", &ulid::Ulid::generate().to_string(), settings)?
         .subject("Test email from Lectern")
         .body(with_signature(text, settings))
         .map_err(|error| error.to_string())
 }
 
-fn message_builder(address: &str, name: &str, settings: &MailSettings) -> Result<MessageBuilder, String> {
+/// Sets the headers of every email. `id` is the unique part of its `Message-ID` (RFC 5322, 3.6.4). lettre adds the
+/// `MIME-Version` (RFC 2045, 4) only to a body with parts.
+fn message_builder(address: &str, name: &str, id: &str, settings: &MailSettings) -> Result<MessageBuilder, String> {
     let address =
         address.parse().map_err(|error| format!("`{}` is not an email address: {error}", sanitize_line(address)))?;
     let name = Some(sanitize_line(name)).filter(|name| !name.is_empty());
     let sender = settings.sender().ok_or("the sender in server.toml is not an address")?;
     let automatic = HeaderValue::new(HeaderName::new_from_ascii_str("Auto-Submitted"), "auto-generated".into());
+    let message_id = format!("<{id}@{}>", sender.email.domain());
+
     Ok(Message::builder()
         .from(sender)
         .to(Mailbox::new(name, address))
         .date_now()
+        .message_id(Some(message_id))
         .raw_header(automatic)
+        .header(MIME_VERSION_1_0)
         .header(ContentType::TEXT_PLAIN))
 }
 
@@ -169,14 +171,13 @@ fn sanitize_line(text: &str) -> String {
     short
 }
 
-/// Returns the Message-ID, which stays the same if the email is sent again.
-fn message_id(email: &Email, settings: &MailSettings) -> String {
+/// Returns the unique part of the `Message-ID`, which stays the same if the email is sent again.
+fn fingerprint(email: &Email) -> String {
     let mut hasher = blake3::Hasher::new();
     for part in [email.user.user_id.as_bytes(), email.mail_id.as_bytes(), &email.at_ms.to_be_bytes()] {
         hasher.update(&(part.len() as u64).to_be_bytes()).update(part);
     }
-    let domain = settings.sender().map_or_else(|| "localhost".into(), |sender| sender.email.domain().to_owned());
-    format!("<{}@{domain}>", &hasher.finalize().to_hex()[..32])
+    hasher.finalize().to_hex()[..32].to_owned()
 }
 
 #[cfg(test)]
@@ -211,6 +212,19 @@ mod tests {
         String::from_utf8(message(email, &local()).unwrap().formatted()).unwrap()
     }
 
+    fn header(message: &Message, name: &str) -> String {
+        message.headers().get_raw(name).unwrap().to_owned()
+    }
+
+    #[test]
+    fn test_email_has_mime_version_and_its_own_id() {
+        let first = test_message("zoe@example.org", &local()).unwrap();
+        let second = test_message("zoe@example.org", &local()).unwrap();
+
+        assert_eq!(header(&first, "MIME-Version"), "1.0");
+        assert_ne!(header(&first, "Message-ID"), header(&second, "Message-ID"));
+    }
+
     #[test]
     fn names_and_titles_cannot_inject_headers() {
         let mail = formatted(&sample_email(Topic::Grade));
@@ -228,6 +242,7 @@ mod tests {
             "Content-Type",
             "Subject",
             "Message-ID",
+            "MIME-Version",
             "Content-Transfer-Encoding",
         ];
         assert_eq!(headers.len(), wanted.len(), "{head}");
@@ -247,7 +262,7 @@ mod tests {
 
     #[test]
     fn message_id_is_stable_and_unique() {
-        let id = |email: &Email| message_id(email, &local());
+        let id = |email: &Email| header(&message(email, &local()).unwrap(), "Message-ID");
         let first = sample_email(Topic::Grade);
         assert_eq!(id(&first), id(&first.clone()));
         assert!(id(&first).ends_with("@example.org>"));
