@@ -3,7 +3,11 @@
 //! Sign-in takes two steps, so that the caller can count password guesses in between. [`Directory::find`] resolves the
 //! username to a bind name, and [`Candidate::verify`] binds with the password. An empty password is rejected up front,
 //! because the directory would accept it as an anonymous bind.
+//!
+//! If a server is unavailable, the step is repeated on the next one. A password that a server may have checked and
+//! rejected is never sent again, because each wrong one counts towards the directory's lockout.
 
+mod failover;
 mod rejection;
 
 use std::fs;
@@ -14,14 +18,16 @@ use ldap3::{
     ldap_escape,
 };
 use rustls::ClientConfig;
-use tokio::time::{Instant, timeout, timeout_at};
 
 use crate::settings::{LdapSettings, USERNAME_PLACEHOLDER};
 use crate::{Claims, GroupList, ProviderError, trust};
+use failover::{Failover, Failures};
 
 /// LDAP result codes that mean the user was rejected. They stand for "no such entry", "no password to compare", "wrong
 /// password", "account locked" and "unwilling to perform".
 const REJECTION_CODES: [u32; 5] = [32, 48, 49, 19, 53];
+/// The result codes "busy" and "unavailable" (RFC 4511, A.2), with which a server declines to look at a request.
+const UNAVAILABLE_CODES: [u32; 2] = [51, 52];
 /// The result code of a referral to another server.
 const REFERRAL_CODE: u32 = 10;
 /// Active Directory's matching rule that follows nested groups (`LDAP_MATCHING_RULE_IN_CHAIN`). Other directories don't
@@ -35,6 +41,7 @@ const MATCH_ALL_FILTER: &str = "(objectClass=*)";
 pub struct Directory {
     settings: LdapSettings,
     tls: Option<Arc<ClientConfig>>,
+    failures: Failures,
 }
 
 /// A user whose bind name is known, but whose password hasn't been verified yet.
@@ -42,9 +49,11 @@ pub struct Candidate<'a> {
     directory: &'a Directory,
     username: String,
     bind_name: String,
-    /// The open connection and the user's entry, if the user was found by a search.
-    found: Option<(Ldap, SearchEntry)>,
-    deadline: Instant,
+    /// The user's entry, if the user was found by a search.
+    entry: Option<SearchEntry>,
+    /// The connection of that search, until the password is sent on it.
+    connection: Option<Ldap>,
+    failover: Failover<'a>,
 }
 
 impl Directory {
@@ -52,7 +61,11 @@ impl Directory {
     pub fn new(settings: LdapSettings) -> Result<Self, ProviderError> {
         let is_plain = settings.url.iter().all(|url| url.starts_with("ldap://")) && !settings.start_tls;
         let tls = if is_plain { None } else { Some(trust::client_config(settings.ca.as_deref())) };
-        Ok(Self { tls: tls.transpose().map_err(ProviderError::Misconfigured)?, settings })
+        Ok(Self {
+            tls: tls.transpose().map_err(ProviderError::Misconfigured)?,
+            settings,
+            failures: Failures::default(),
+        })
     }
 
     /// Returns the directory's settings.
@@ -70,31 +83,37 @@ impl Directory {
     /// Normalize the username before calling this. The directory may accept several spellings of a username, and
     /// password guesses are counted per returned bind name.
     pub async fn find(&self, username: &str) -> Result<Candidate<'_>, ProviderError> {
-        let deadline = Instant::now() + self.settings.timeout();
-        let candidate =
-            |bind_name, found| Candidate { directory: self, username: username.to_owned(), bind_name, found, deadline };
+        let mut candidate = Candidate {
+            directory: self,
+            username: username.to_owned(),
+            bind_name: String::new(),
+            entry: None,
+            connection: None,
+            failover: Failover::new(self),
+        };
         if !self.settings.bind_dn.is_empty() {
             // Active Directory also accepts names like ada@example.edu, which aren't DNs and mustn't be escaped.
             let is_dn = self.settings.bind_dn.contains('=');
             let username = if is_dn { dn_escape(username) } else { username.into() };
-            return Ok(candidate(self.settings.bind_dn.replace(USERNAME_PLACEHOLDER, &username), None));
+            candidate.bind_name = self.settings.bind_dn.replace(USERNAME_PLACEHOLDER, &username);
+            return Ok(candidate);
         }
-        self.with_deadline(deadline, async {
-            let mut ldap = self.connect().await?;
-            self.bind_service(&mut ldap).await?;
-            let entry = self.find_entry(&mut ldap, username, "").await?;
-            Ok(candidate(entry.dn.clone(), Some((ldap, entry))))
-        })
-        .await
+
+        let failover = &mut candidate.failover;
+        let (ldap, entry) = loop {
+            match failover.within_share(self.find_at(failover.url(), username)).await {
+                Ok(found) => break found,
+                Err(error) => failover.move_on(error)?,
+            }
+        };
+        Ok(Candidate { bind_name: entry.dn.clone(), entry: Some(entry), connection: Some(ldap), ..candidate })
     }
 
-    async fn with_deadline<T>(
-        &self,
-        deadline: Instant,
-        future: impl Future<Output = Result<T, ProviderError>>,
-    ) -> Result<T, ProviderError> {
-        let timed_out = || self.unreachable(&format!("no answer within {} s", self.settings.timeout_seconds));
-        timeout_at(deadline, future).await.unwrap_or_else(|_| Err(timed_out()))
+    async fn find_at(&self, url: &str, username: &str) -> Result<(Ldap, SearchEntry), ProviderError> {
+        let mut ldap = self.connect(url).await?;
+        self.bind_service(&mut ldap).await?;
+        let entry = self.find_entry(&mut ldap, username, "").await?;
+        Ok((ldap, entry))
     }
 
     fn unreachable(&self, problem: &dyn std::fmt::Display) -> ProviderError {
@@ -105,6 +124,9 @@ impl Directory {
     /// request.
     fn classify_error(&self, operation: &str, error: LdapError) -> ProviderError {
         match error {
+            LdapError::LdapResult { result } if UNAVAILABLE_CODES.contains(&result.rc) => {
+                self.unreachable(&format_result(&result))
+            }
             LdapError::LdapResult { result } => ProviderError::Misconfigured(format!(
                 "{} refuses {operation}: {}",
                 self.address(),
@@ -117,31 +139,13 @@ impl Directory {
         }
     }
 
-    /// Connects to the first server that responds. Each server gets an equal share of the timeout.
-    async fn connect(&self) -> Result<Ldap, ProviderError> {
-        let servers = u32::try_from(self.settings.url.len()).unwrap_or(u32::MAX).max(1);
-        let mut problems = Vec::new();
-        for url in &self.settings.url {
-            match timeout(self.settings.timeout() / servers, self.connect_to(url)).await {
-                Ok(Ok(ldap)) => {
-                    if !problems.is_empty() {
-                        tracing::warn!(url, problems = problems.join("; "), "using another directory server");
-                    }
-                    return Ok(ldap);
-                }
-                Ok(Err(error)) => problems.push(error.to_string()),
-                Err(_) => problems.push("no answer in time".into()),
-            }
-        }
-        Err(self.unreachable(&problems.join("; ")))
-    }
-
-    async fn connect_to(&self, url: &str) -> Result<Ldap, LdapError> {
+    async fn connect(&self, url: &str) -> Result<Ldap, ProviderError> {
         let mut connection = LdapConnSettings::new().set_starttls(self.settings.start_tls);
         if let Some(tls) = &self.tls {
             connection = connection.set_config(Arc::clone(tls));
         }
-        let (connection, ldap) = LdapConnAsync::with_settings(connection, url).await?;
+        let connected = LdapConnAsync::with_settings(connection, url).await;
+        let (connection, ldap) = connected.map_err(|error| self.unreachable(&error))?;
         // The connection task ends when the last `Ldap` handle is dropped.
         tokio::spawn(async move {
             if let Err(problem) = connection.drive().await {
@@ -283,37 +287,62 @@ impl Candidate<'_> {
     }
 
     /// Binds with the given password and returns the user's claims.
-    pub async fn verify(self, password: &str) -> Result<Claims, ProviderError> {
+    pub async fn verify(mut self, password: &str) -> Result<Claims, ProviderError> {
         if password.is_empty() {
             return Err(ProviderError::NotAccepted("the password is empty".into()));
         }
-        let Self { directory, username, bind_name, found, deadline } = self;
-        directory
-            .with_deadline(deadline, async {
-                let (mut ldap, entry) = match found {
-                    Some((ldap, entry)) => (ldap, Some(entry)),
-                    None => (directory.connect().await?, None),
-                };
-                let operation = format!("{bind_name} with this password");
-                let bound =
-                    ldap.with_controls(rejection::password_policy_request()).simple_bind(&bind_name, password).await;
-                let bound = bound.map_err(|error| directory.classify_error(&operation, error))?;
-                if REJECTION_CODES.contains(&bound.rc) {
-                    return Err(rejection::to_error(&bound, &operation));
-                }
-                bound.success().map_err(|error| directory.classify_error(&operation, error))?;
-                let entry = match entry {
-                    Some(entry) => {
-                        // Switch back to the service account, which may see groups that the user can't.
-                        directory.bind_service(&mut ldap).await?;
-                        entry
-                    }
-                    None => directory.find_entry(&mut ldap, &username, &bind_name).await?,
-                };
-                let groups = directory.groups(&mut ldap, &username, &entry).await?;
-                directory.claims(&username, &entry, groups)
-            })
-            .await
+
+        loop {
+            let mut ldap = self.connect().await?;
+            let answer = self.failover.within_deadline(self.bind(&mut ldap, password)).await;
+            // Without an answer, the server may have counted a wrong password. The user's next try goes elsewhere.
+            let bound = answer.inspect_err(|_| self.failover.avoid_current())?;
+
+            match self.failover.within_share(self.read_claims(&mut ldap, bound)).await {
+                Ok(claims) => return Ok(claims),
+                Err(error) => self.failover.move_on(error)?,
+            }
+        }
+    }
+
+    /// Returns the connection of the search, or a new one to the first server that accepts it.
+    async fn connect(&mut self) -> Result<Ldap, ProviderError> {
+        if let Some(ldap) = self.connection.take() {
+            return Ok(ldap);
+        }
+
+        loop {
+            match self.failover.within_share(self.directory.connect(self.failover.url())).await {
+                Ok(ldap) => return Ok(ldap),
+                Err(error) => self.failover.move_on(error)?,
+            }
+        }
+    }
+
+    async fn bind(&self, ldap: &mut Ldap, password: &str) -> Result<LdapResult, ProviderError> {
+        let bound = ldap.with_controls(rejection::password_policy_request()).simple_bind(&self.bind_name, password);
+        bound.await.map_err(|error| self.directory.unreachable(&error))
+    }
+
+    /// Returns the user's claims if the server's answer `bound` accepts the password.
+    async fn read_claims(&self, ldap: &mut Ldap, bound: LdapResult) -> Result<Claims, ProviderError> {
+        let Self { directory, username, bind_name, .. } = self;
+        let operation = format!("{bind_name} with this password");
+        if REJECTION_CODES.contains(&bound.rc) {
+            return Err(rejection::to_error(&bound, &operation));
+        }
+        bound.success().map_err(|error| directory.classify_error(&operation, error))?;
+
+        let entry = match &self.entry {
+            Some(entry) => {
+                // Switch back to the service account, which may see groups that the user can't.
+                directory.bind_service(ldap).await?;
+                entry.clone()
+            }
+            None => directory.find_entry(ldap, username, bind_name).await?,
+        };
+        let groups = directory.groups(ldap, username, &entry).await?;
+        directory.claims(username, &entry, groups)
     }
 }
 

@@ -114,7 +114,7 @@ impl Api {
         token_name: String,
     ) -> Result<SignInResponse, Status> {
         let address = caller.address.unwrap_or(IpAddr::V4(Ipv4Addr::UNSPECIFIED));
-        let result = directory.authenticate(username, password, address, self.node.clock_ms()).await;
+        let result = Box::pin(directory.authenticate(username, password, address, self.node.clock_ms())).await;
         if let Err(status) = &result
             && self.has_password(username).await
         {
