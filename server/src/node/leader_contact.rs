@@ -10,6 +10,9 @@
 //!
 //! A leader also closes its term while it is *stalled*: its disk hangs, or its entries reach no majority. If it still
 //! leads afterwards, the command that reopens the term records the stall as an outage.
+//!
+//! A restarted follower missed the command that opened the current term, and a quiet cluster has no other for a minute.
+//! It therefore takes the open term from its stored state, provided that the state is recent.
 
 use std::sync::atomic::{AtomicI64, Ordering};
 use std::sync::{Mutex, MutexGuard, PoisonError};
@@ -17,8 +20,12 @@ use std::time::Duration;
 
 use tokio::sync::watch;
 
+use super::leader_tasks::HEARTBEAT_MS;
+
 /// An activity gap of at least this length counts as a sleep.
 const SLEEP_THRESHOLD_MS: i64 = 3_000;
+/// Under a working leader, cluster time is never older than this.
+const MAX_STATE_AGE_MS: i64 = HEARTBEAT_MS + SLEEP_THRESHOLD_MS;
 
 /// Records leader activity, so that this node can report the start of an outage if it becomes leader.
 pub(super) struct LeaderContact {
@@ -41,6 +48,9 @@ struct Sleep {
     /// True while the clock is unconfirmed. Commands are then stamped with the last confirmed time, so this period
     /// counts as an outage.
     is_time_unconfirmed: bool,
+    /// The term of the last applied command, and the cluster time since then.
+    applied_term: u64,
+    applied_ms: i64,
 }
 
 impl LeaderContact {
@@ -82,7 +92,10 @@ impl LeaderContact {
     /// Records that a command from `term` was applied. `state_ms` is the resulting cluster time. A term is opened by
     /// its first command. After a sleep, only a command proposed since the sleep reopens the term.
     pub(super) fn command_applied(&self, term: u64, state_ms: i64) {
-        let sleep = self.sleep();
+        let mut sleep = self.sleep();
+        sleep.applied_term = sleep.applied_term.max(term);
+        sleep.applied_ms = state_ms;
+
         if term <= sleep.closed_term && state_ms < sleep.ended_at_ms {
             return;
         }
@@ -91,6 +104,19 @@ impl LeaderContact {
             *open = term.max(*open);
             newer
         });
+    }
+
+    /// Opens `term` on a follower that hears its first leader since it started, if a recent command shows that this
+    /// leader has already opened it. Any start closes the term, because the clock is unconfirmed at first.
+    pub(super) fn rejoin(&self, term: u64, now_ms: i64) {
+        if self.seen_at_ms.load(Ordering::Acquire) > 0 {
+            return;
+        }
+
+        let sleep = self.sleep();
+        if sleep.applied_term == term && now_ms.saturating_sub(sleep.applied_ms) <= MAX_STATE_AGE_MS {
+            self.open_term.send_replace(term);
+        }
     }
 
     /// Records that this node is the leader of `term`, or has heard from the leader of `term`.
@@ -172,6 +198,36 @@ mod tests {
         contact.command_applied(4, MORNING_MS + 50);
         contact.leader_seen(4, MORNING_MS + 60);
         assert_eq!(contact.leaderless_since_ms(0), MORNING_MS + 60);
+    }
+
+    /// Returns a follower that restarted at `now_ms` with a command of term 4, and then heard the leader of `term`.
+    fn restarted_follower(term: u64, now_ms: i64) -> LeaderContact {
+        let contact = LeaderContact::new();
+        contact.command_applied(4, 1_000);
+        contact.mark_awake(now_ms, false);
+        contact.mark_awake(now_ms, true);
+        contact.rejoin(term, now_ms);
+        contact.leader_seen(term, now_ms);
+        contact
+    }
+
+    #[test]
+    fn restarted_follower_dates_outage_from_its_last_contact() {
+        assert_eq!(restarted_follower(4, 50_000).leaderless_since_ms(1_000), 50_000);
+    }
+
+    #[test]
+    fn restarted_follower_keeps_an_unreported_outage() {
+        assert_eq!(restarted_follower(5, 50_000).leaderless_since_ms(1_000), 1_000, "term 5 isn't open");
+        assert_eq!(restarted_follower(4, 3_600_000).leaderless_since_ms(1_000), 1_000, "cluster time stands still");
+    }
+
+    #[test]
+    fn rejoining_does_not_undo_a_later_sleep() {
+        let contact = restarted_follower(4, 5_000);
+        contact.mark_awake(20_000, true);
+        contact.rejoin(4, 20_000);
+        assert!(!contact.is_open(4));
     }
 
     #[test]

@@ -29,7 +29,7 @@ const PAUSE_FACTOR: u32 = 3;
 
 /// The leader advances cluster time at least this often. On an idle cluster, this interval limits the error in an
 /// outage's recorded start time.
-const HEARTBEAT_MS: i64 = 60_000;
+pub(super) const HEARTBEAT_MS: i64 = 60_000;
 
 /// How often a node checks whether its client address is reachable.
 const REACHABILITY_INTERVAL: Duration = Duration::from_secs(1);

@@ -116,6 +116,9 @@ impl RaftThread {
         // Handshakes begin as soon as the first status is published, and they need the histories.
         self.publish_histories();
 
+        let state_ms = self.shared.applied_now_ms.load(Ordering::Acquire);
+        self.shared.leader_contact.command_applied(self.replica.last_command_term(), state_ms);
+
         let clock = self.read_clock();
         effects.extend(self.replica.step([clock], self.elapsed_ms(Instant::now())));
         self.dispatch_effects(effects);
@@ -174,7 +177,11 @@ impl RaftThread {
         let leader = self.role.leader;
         let leads = self.role.role == Role::Leader;
         let heard = |input: &Input| matches!(input, Input::Message { from, .. } if *from == leader);
-        if leads || (leader != 0 && inputs.iter().any(heard)) {
+        let follows = !leads && leader != 0 && inputs.iter().any(heard);
+        if follows {
+            contact.rejoin(self.role.term, now_ms);
+        }
+        if leads || follows {
             contact.leader_seen(self.role.term, now_ms.saturating_sub_unsigned(self.replica.leader_stalled_ms()));
         }
         if leads && self.replica.stall().is_some() {

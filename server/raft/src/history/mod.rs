@@ -148,6 +148,13 @@ impl<D: Disk> Replica<D> {
         }
     }
 
+    /// Returns the term of the latest command that this node knows to be committed, or 0 if it knows of none.
+    #[must_use]
+    pub fn last_command_term(&self) -> u64 {
+        let Samples { opening, latest } = self.witness.samples;
+        opening.into_iter().chain(latest).map(|sample| sample.term).max().unwrap_or(0)
+    }
+
     fn conflicts(&self) -> impl Iterator<Item = (NodeId, Conflict)> + '_ {
         let all = self.witness.conflicts.iter().map(|(node, conflict)| (*node, *conflict));
         all.filter(|(node, _)| !self.peers.is_removed(*node))
