@@ -2,7 +2,7 @@
 
 use raft::eraftpb::Entry;
 
-use crate::{Greeting, Hello, LinkReport, NodeId, Sighting, Trust, membership::Roster};
+use crate::{Greeting, Hello, LinkReport, NodeId, PacketProbe, Sighting, Trust, membership::Roster};
 
 /// The caller's ID for a proposal or a read. The ID must be unique while the request is pending. The replica includes
 /// the ID in its replies.
@@ -203,6 +203,8 @@ pub enum Input {
     /// The peers whose bulk connection to this node has delivered bytes within [`crate::LINK_SILENCE_MS`]. Any byte
     /// counts, also part of a message or a keep-alive ping.
     Receiving(Vec<NodeId>),
+    /// This node has probed its link to a peer. When the leader's link is lossy, the driver must probe the others again.
+    Probed(PacketProbe),
     /// A peer sent its [`crate::Replica::link_report`].
     Links {
         /// The reporting peer.

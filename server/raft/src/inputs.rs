@@ -34,6 +34,7 @@ impl<D: Disk> Replica<D> {
         self.leave_joint_configuration();
         self.reconcile();
         self.give_way_if_stalled();
+        self.hand_over_if_packets_are_lost();
         self.stretch_election_timeout();
         if self.must_skip_election() {
             if let Some(missing) = self.peers.unmet().first() {

@@ -33,7 +33,7 @@
 //! | `snapshots.rs`, `compaction.rs` | log compaction, and snapshots for followers that are too far behind |
 //! | `peers.rs`, `clock.rs`, `state_hash.rs` | checking peers' identities, clocks and state hashes |
 //! | `leader_disk.rs`, `disk_space.rs` | detecting slow or nearly full disks |
-//! | `stall.rs` | stepping down when nothing can commit |
+//! | `stall.rs`, `packet_loss.rs` | giving way when nothing can commit, or large packets don't arrive |
 //! | `membership/`, `recovery.rs` | membership changes, and recovery after losing a majority |
 //! | `sim/` | the simulator |
 //! | `failpoints.rs` | points at which tests can crash the simulator's or the server's driver |
@@ -127,6 +127,7 @@ pub mod membership;
 mod mutation;
 #[cfg(feature = "mutations")]
 pub mod mutation;
+mod packet_loss;
 mod peers;
 mod proposals;
 mod reads;
@@ -161,6 +162,7 @@ pub use log::{
     Applied, Identity, bootstrap_log, bootstrap_restored_log, bootstrap_state, load_identity, read_entries,
     require_applied, state_directory,
 };
+pub use packet_loss::PacketProbe;
 pub use raft::eraftpb;
 pub use recovery::{Recovery, RecoveryPreview, finish_recovery, preview_recovery, recover};
 pub use replica::Replica;

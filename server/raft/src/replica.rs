@@ -14,6 +14,7 @@ use crate::{
     leader_disk::LeaderDisk,
     log::{Log, load_peers},
     membership::{HealthTracker, Roster},
+    packet_loss::OwnProbes,
     peers::{Membership, Peers},
     proposals::Proposals,
     reads::Reads,
@@ -53,6 +54,7 @@ pub struct Replica<D: Disk> {
     /// Tracks whether this node's disk keeps up while it is the leader.
     pub(crate) leader_disk: LeaderDisk,
     pub(crate) stalls: Stalls,
+    pub(crate) probes: OwnProbes,
     /// Nodes that last reported less free disk space than their reserve.
     pub(crate) low_on_disk: BTreeSet<NodeId>,
     /// Nodes that last reported that clients can't reach them.
@@ -143,6 +145,7 @@ impl<D: Disk> Replica<D> {
             leads_with_wrong_clock: false,
             leader_disk: LeaderDisk::default(),
             stalls: Stalls::default(),
+            probes: OwnProbes::default(),
             low_on_disk: BTreeSet::new(),
             unreachable_by_clients: BTreeSet::new(),
             disk_hand_overs: 0,
@@ -271,6 +274,7 @@ impl<D: Disk> Replica<D> {
             Input::DiskSpace { node, enough } => self.set_disk_space(node, enough),
             Input::Callable { node, callable } => self.client_reachable(node, callable),
             Input::Receiving(peers) => self.stalls.receives_from = peers,
+            Input::Probed(probe) => self.probes.record(probe, self.now),
             Input::Links { peer, report } => self.stalls.record_report(peer, report, self.now),
         }
     }

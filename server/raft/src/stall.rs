@@ -15,7 +15,7 @@ use std::collections::BTreeMap;
 use raft::ProgressState;
 
 use crate::{
-    Disk, NodeId, Replica,
+    Disk, NodeId, PacketProbe, Replica,
     conf_state::voters,
     mutation::{Mutation, mutated},
 };
@@ -40,10 +40,12 @@ pub struct LinkReport {
     pub receives_from: Vec<NodeId>,
     /// True if the node's disk completes no writes.
     pub disk_hung: bool,
-    /// True if the node recently stepped down because it was stalled.
+    /// True if the node recently gave up leadership because of its disk or its links.
     pub gave_way: bool,
     /// If the node leads, how long blocked links or its disk have held up all entries. Otherwise 0.
     pub stalled_ms: u64,
+    /// Whether the node's full-size packets reach each peer, as far as it has recently probed them.
+    pub probes: Vec<PacketProbe>,
 }
 
 impl LinkReport {
@@ -117,11 +119,21 @@ impl Stalls {
         self.gave_way_within(CANDIDACY_DELAY_MS, now)
     }
 
+    /// Returns true if this node has given way too recently to do so again.
+    pub(crate) fn is_cooling_down(&self, now: u64) -> bool {
+        self.gave_way_within(COOLDOWN_MS, now)
+    }
+
+    pub(crate) fn start_cooldown(&mut self, now: u64) {
+        self.gave_way_at = Some(now);
+    }
+
     fn gave_way_within(&self, period_ms: u64, now: u64) -> bool {
         self.gave_way_at.is_some_and(|at| now - at < period_ms)
     }
 
-    fn report(&self, peer: NodeId) -> Option<&LinkReport> {
+    /// Returns a peer's report, if it is fresh.
+    pub(crate) fn report(&self, peer: NodeId) -> Option<&LinkReport> {
         self.reports.get(&peer).map(|(report, _)| report)
     }
 
@@ -138,8 +150,9 @@ impl<D: Disk> Replica<D> {
         LinkReport {
             receives_from: self.stalls.receives_from.clone(),
             disk_hung: !self.writes.is_making_progress(),
-            gave_way: self.stalls.gave_way_within(COOLDOWN_MS, self.now),
+            gave_way: self.stalls.is_cooling_down(self.now),
             stalled_ms: if self.is_leader() { self.leader_stalled_ms() } else { 0 },
+            probes: self.probes.current(self.now).collect(),
         }
     }
 
@@ -206,12 +219,12 @@ impl<D: Disk> Replica<D> {
         if !self.others_can_work() {
             return self.notice(format!("{reason}, and the other nodes report no majority without it"));
         }
-        if self.stalls.gave_way_within(COOLDOWN_MS, now) || mutated(Mutation::StalledLeaderStays) {
+        if self.stalls.is_cooling_down(now) || mutated(Mutation::StalledLeaderStays) {
             return;
         }
 
         self.notice(format!("{reason}: it steps down"));
-        self.stalls.gave_way_at = Some(now);
+        self.stalls.start_cooldown(now);
         let term = self.raw.raft.term;
         self.raw.raft.become_follower(term, raft::INVALID_ID);
     }
@@ -244,7 +257,7 @@ impl<D: Disk> Replica<D> {
     }
 
     /// Returns true unless something is known to keep a voter from acknowledging new entries.
-    fn can_acknowledge(&self, voter: NodeId) -> bool {
+    pub(crate) fn can_acknowledge(&self, voter: NodeId) -> bool {
         if voter == self.config.node {
             return true;
         }
@@ -264,7 +277,7 @@ impl<D: Disk> Replica<D> {
     }
 
     /// Returns true if the selected voters are a majority, of both halves if the configuration is joint.
-    fn is_quorum(&self, is_selected: impl Fn(NodeId) -> bool) -> bool {
+    pub(crate) fn is_quorum(&self, is_selected: impl Fn(NodeId) -> bool) -> bool {
         [&self.conf_state.voters, &self.conf_state.voters_outgoing]
             .into_iter()
             .all(|half| half.is_empty() || 2 * half.iter().filter(|voter| is_selected(**voter)).count() > half.len())

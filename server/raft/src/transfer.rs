@@ -22,14 +22,23 @@ impl<D: Disk> Replica<D> {
     ///
     /// Prefers a voter that isn't drained or leaving. Ties are broken first by whether clients can reach the voter,
     /// then by whether it hasn't just given way, then by the longest log, then by the lowest ID.
-    fn successor(&self, fit: impl Fn(NodeId) -> bool) -> Option<NodeId> {
+    pub(crate) fn successor(&self, fit: impl Fn(NodeId) -> bool) -> Option<NodeId> {
         let others = self.conf_state.voters.iter().copied().filter(|voter| *voter != self.config.node);
         let candidates = others.filter(|voter| self.is_responsive(*voter) && fit(*voter));
-        let reachable = |voter: NodeId| !self.unreachable_by_clients.contains(&voter);
         candidates.max_by_key(|voter| {
             let can_commit = !self.stalls.has_given_way(*voter);
-            (self.is_staying(*voter), reachable(*voter), can_commit, self.matched_index(*voter), Reverse(*voter))
+            (
+                self.is_staying(*voter),
+                self.can_receive_work(*voter),
+                can_commit,
+                self.matched_index(*voter),
+                Reverse(*voter),
+            )
         })
+    }
+
+    fn can_receive_work(&self, node: NodeId) -> bool {
+        !self.unreachable_by_clients.contains(&node) && !self.misses_large_packets(node)
     }
 
     /// Returns the reason why a peer couldn't take over leadership, or would give it back immediately. Returns `None`
@@ -41,6 +50,9 @@ impl<D: Disk> Replica<D> {
         }
         if self.unreachable_by_clients.contains(&node) {
             return Some("nobody gets through to its client address; open that port".into());
+        }
+        if self.misses_large_packets(node) {
+            return Some("large packets don't reach it; check the network's MTU".into());
         }
         let has_less_space = self.low_on_disk.contains(&node) && !self.low_on_disk.contains(&self.config.node);
         has_less_space.then(|| "its disk has less room than its reserve; make room".into())
@@ -128,9 +140,8 @@ impl<D: Disk> Replica<D> {
         }
         // A leader that is low on disk space can still accept small writes, so it is better than a leader that is
         // unreachable by clients.
-        let better_off = |voter: NodeId| {
-            !self.unreachable_by_clients.contains(&voter) && (is_unreachable || !self.low_on_disk.contains(&voter))
-        };
+        let better_off =
+            |voter: NodeId| self.can_receive_work(voter) && (is_unreachable || !self.low_on_disk.contains(&voter));
         let fit = |voter| self.is_staying(voter) && better_off(voter) && self.matched_index(voter) >= committed;
         let Some(to) = self.successor(fit) else { return };
         self.notice(format!("{reason}: it hands leadership over to node {to}"));

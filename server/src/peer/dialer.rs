@@ -21,6 +21,8 @@ use crate::fatal;
 use crate::node::REFUSED_PREFIX;
 
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(1);
+/// A probe waits longer, to tell a stuck handshake from a slow one.
+const PROBE_CONNECT_TIMEOUT: Duration = Duration::from_secs(8);
 const WELCOME_TIMEOUT: Duration = Duration::from_secs(5);
 const KEEP_ALIVE_INTERVAL: Duration = Duration::from_secs(1);
 const KEEP_ALIVE_TIMEOUT: Duration = Duration::from_secs(2);
@@ -48,10 +50,12 @@ const ELECTION_GRACE: Duration = Duration::from_secs(15);
 /// What a connection to a peer carries.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Traffic {
-    /// Heartbeats, votes and probes.
+    /// Heartbeats, votes and clock probes.
     Control,
     /// Entries or a snapshot.
     Bulk,
+    /// A test of whether full-size packets arrive.
+    Probe,
 }
 
 /// An outbound stream whose handshake both sides have accepted.
@@ -210,9 +214,9 @@ pub(super) async fn connect(
 ) -> Result<Channel, tonic::transport::Error> {
     connector.resolve(address).await;
     Endpoint::from_shared(format!("http://{address}"))?
-        .connect_timeout(CONNECT_TIMEOUT)
+        .connect_timeout(if traffic == Traffic::Probe { PROBE_CONNECT_TIMEOUT } else { CONNECT_TIMEOUT })
         .http2_keep_alive_interval(KEEP_ALIVE_INTERVAL)
-        .keep_alive_timeout(if traffic == Traffic::Bulk { BULK_KEEP_ALIVE_TIMEOUT } else { KEEP_ALIVE_TIMEOUT })
+        .keep_alive_timeout(if traffic == Traffic::Control { KEEP_ALIVE_TIMEOUT } else { BULK_KEEP_ALIVE_TIMEOUT })
         .keep_alive_while_idle(true)
         .initial_stream_window_size(4 << 20)
         .initial_connection_window_size(8 << 20)

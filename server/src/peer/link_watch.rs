@@ -5,7 +5,8 @@ use std::sync::{Mutex, PoisonError};
 use std::time::Duration;
 
 use lectern_proto::internal::v1 as wire;
-use lectern_raft::{LINK_SILENCE_MS, LinkReport, NodeId};
+use lectern_raft::{LINK_SILENCE_MS, LinkReport, NodeId, PacketProbe};
+use tokio::sync::watch;
 
 use crate::listener::LastRead;
 
@@ -15,6 +16,8 @@ pub(crate) struct LinkWatch {
     /// Each peer's newest inbound bulk connection.
     inbound: Mutex<BTreeMap<NodeId, LastRead>>,
     report: Mutex<LinkReport>,
+    /// Changes each time that a probe finds the link to the leader lossy.
+    pub(super) leader_link_lossy: watch::Sender<()>,
 }
 
 impl LinkWatch {
@@ -36,12 +39,19 @@ impl LinkWatch {
 
     pub(super) fn report(&self) -> wire::LinkReport {
         let report = self.report.lock().unwrap_or_else(PoisonError::into_inner).clone();
-        let LinkReport { receives_from, disk_hung, gave_way, stalled_ms } = report;
-        wire::LinkReport { receives_from, disk_hung, gave_way, stalled_ms, probes: Vec::new() }
+        let LinkReport { receives_from, disk_hung, gave_way, stalled_ms, probes } = report;
+        let probes = probes.into_iter().map(|PacketProbe { peer, is_lossy, age_ms }| wire::PacketProbe {
+            peer,
+            is_lossy,
+            age_ms,
+        });
+        wire::LinkReport { receives_from, disk_hung, gave_way, stalled_ms, probes: probes.collect() }
     }
 }
 
 pub(super) fn from_wire(report: wire::LinkReport) -> LinkReport {
-    let wire::LinkReport { receives_from, disk_hung, gave_way, stalled_ms, .. } = report;
-    LinkReport { receives_from, disk_hung, gave_way, stalled_ms }
+    let wire::LinkReport { receives_from, disk_hung, gave_way, stalled_ms, probes } = report;
+    let probes =
+        probes.into_iter().map(|wire::PacketProbe { peer, is_lossy, age_ms }| PacketProbe { peer, is_lossy, age_ms });
+    LinkReport { receives_from, disk_hung, gave_way, stalled_ms, probes: probes.collect() }
 }

@@ -537,7 +537,7 @@ mod tests {
         let mut facts = healthy();
         let nodes = [1, 2].map(|node_id| NodeStatus { node_id, large_packets_lost: true, ..Default::default() }).into();
         facts.cluster.views.insert(3, v1::GetStatusResponse { leader_id: 1, nodes, ..Default::default() });
-        assert_eq!(complaints(&facts), ["Full-size packets from node 3 don't reach node 1 or node 2."]);
+        assert_eq!(complaints(&facts), ["Node 3 loses full-size packets on its link to node 1 and to node 2."]);
     }
 
     #[test]

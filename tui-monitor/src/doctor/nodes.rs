@@ -119,13 +119,13 @@ fn replication(facts: &Facts, health: &Health, node: &NodeStatus, report: &mut R
     report.add(level, sentences.join(" "), remedy);
 }
 
-/// Reports the peers that a node's full-size packets don't reach.
+/// Reports a node's lossy links. A stuck handshake doesn't show in which direction the packets are lost.
 fn lost_packets(facts: &Facts, node: u64, report: &mut Report) {
     let Some(view) = facts.cluster.views.get(&node) else { return };
     let peers = view.nodes.iter().filter(|peer| peer.large_packets_lost);
     let peers: Vec<String> = peers.map(|peer| format!("node {}", peer.node_id)).collect();
     if !peers.is_empty() {
-        let message = format!("Full-size packets from node {node} don't reach {}.", peers.join(" or "));
+        let message = format!("Node {node} loses full-size packets on its link to {}.", peers.join(" and to "));
         report.add(Level::Problem, message, "Check the MTU of the interfaces, switches and tunnels between them.");
     }
 }

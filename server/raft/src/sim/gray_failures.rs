@@ -5,7 +5,7 @@
 //! elections is bounded, and a stall is reported only if there is one.
 
 use crate::{
-    Input, NodeId, Replica,
+    Input, NodeId, PacketProbe, Replica,
     sim::{
         SimDisk,
         checks::{Outcome, ensure},
@@ -28,12 +28,16 @@ const RECOVERY_MS: u64 = 60_000;
 const SAMPLE_MS: u64 = 250;
 /// How long a slow link or disk takes. That is longer than a leader endures blocked links.
 const SLOW_MS: u64 = 4_500;
+/// How long a probe takes to find that a link is lossy.
+const PROBE_MS: u64 = 4_000;
 
 /// A fault that heartbeats don't reveal.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum GrayFailure {
     /// The leader's link drops large messages.
     LeaderLink,
+    /// Only the large messages to the leader are dropped.
+    ToLeader,
     /// The leader's disk hangs.
     LeaderDisk,
     /// A follower's link drops large messages.
@@ -56,6 +60,7 @@ impl GrayFailure {
     /// All gray failures.
     pub const ALL: &[Self] = &[
         Self::LeaderLink,
+        Self::ToLeader,
         Self::LeaderDisk,
         Self::FollowerLink,
         Self::FollowerDisk,
@@ -71,13 +76,14 @@ impl GrayFailure {
     }
 
     fn needs_progress(self) -> bool {
-        matches!(self, Self::LeaderLink | Self::LeaderDisk | Self::FollowerLink | Self::FollowerDisk)
+        matches!(self, Self::LeaderLink | Self::ToLeader | Self::LeaderDisk | Self::FollowerLink | Self::FollowerDisk)
     }
 
     fn max_elections(self, voters: u64) -> u64 {
         match self {
             // A second candidate may overtake the first winner.
             Self::LeaderLink | Self::LeaderDisk | Self::MixedVersions => 2,
+            Self::ToLeader => 1,
             Self::AllLinks => 2 * voters,
             _ => 0,
         }
@@ -122,8 +128,20 @@ impl<M: Machine> World<M> {
             if leads {
                 self.network.blocks(id, peer, usize::MAX, self.now);
             }
+            self.probe_link(id, peer);
             self.queue_link_input(peer, Input::Links { peer: id, report: report.clone() });
         }
+    }
+
+    /// Reports a probe's result, once a gray failure has lasted long enough to be found.
+    fn probe_link(&mut self, id: NodeId, peer: NodeId) {
+        if self.network.faulty_since.is_none_or(|since| self.now - since < PROBE_MS) {
+            return;
+        }
+
+        let is_lossy = self.network.drops_large(id, peer);
+        let age_ms = if is_lossy { PROBE_MS } else { 0 };
+        self.queue_link_input(id, Input::Probed(PacketProbe { peer, is_lossy, age_ms }));
     }
 
     fn is_connected(&self, from: NodeId, to: NodeId) -> bool {
@@ -164,6 +182,9 @@ impl<M: Machine> World<M> {
         self.log_event(|| format!("gray failure {failure:?} while node {leader} leads"));
         self.inject_gray_failure(failure, leader);
         self.watch_gray_failure(failure)?;
+        ensure(failure != GrayFailure::ToLeader || !self.nodes[&leader].role.ready, || {
+            format!("large messages don't reach node {leader}, but it still leads")
+        })?;
 
         self.log_event(|| "the gray failure ends".to_owned());
         self.network.repair_bulk_streams();
@@ -179,7 +200,9 @@ impl<M: Machine> World<M> {
         let ids = self.ids();
         let followers: Vec<NodeId> = ids.iter().copied().filter(|id| *id != leader).collect();
         let both_ways = self.rng.chance(500);
+        self.network.faulty_since = Some(self.now);
         match failure {
+            GrayFailure::ToLeader => self.network.drop_large_to(leader, &ids),
             GrayFailure::LeaderLink => self.network.drop_large(&[leader], &ids, both_ways),
             GrayFailure::FollowerLink => self.network.drop_large(&followers[..1], &ids, true),
             GrayFailure::AllLinks => self.network.drop_large(&ids, &ids, true),

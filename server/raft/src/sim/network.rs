@@ -28,6 +28,8 @@ pub(crate) struct Network {
     cut: BTreeSet<(NodeId, NodeId)>,
     /// The links that drop large messages, as (from, to) pairs.
     black_holes: BTreeSet<(NodeId, NodeId)>,
+    /// When the current gray failure began.
+    pub(crate) faulty_since: Option<u64>,
     /// When each bulk stream lost a large message. As in TCP, nothing that follows it arrives.
     blocked_since: BTreeMap<(NodeId, NodeId), u64>,
     /// The extra time that messages on bulk streams take.
@@ -94,6 +96,11 @@ impl Network {
         }
     }
 
+    /// Drops only the large messages that are sent to `node`.
+    pub(crate) fn drop_large_to(&mut self, node: NodeId, all: &[NodeId]) {
+        self.black_holes.extend(all.iter().map(|peer| (*peer, node)));
+    }
+
     /// Drops the large messages that the `faulty` nodes send. If `both_ways` is true, also drops those sent to them.
     pub(crate) fn drop_large(&mut self, faulty: &[NodeId], all: &[NodeId], both_ways: bool) {
         for &node in faulty {
@@ -130,6 +137,7 @@ impl Network {
 
     pub(crate) fn repair_bulk_streams(&mut self) {
         self.black_holes.clear();
+        self.faulty_since = None;
         self.blocked_since.clear();
         self.bulk_delay_ms = 0;
     }

@@ -4,7 +4,7 @@ use std::{error::Error, fmt::Write as _};
 
 use goldenscript::{Argument, Command, Context, Runner};
 use lectern_raft::{
-    Batch, Disk, Greeting, Input, NodeId, Replica, Role, Sighting, Trust, bootstrap_log, bootstrap_state,
+    Batch, Disk, Greeting, Input, NodeId, PacketProbe, Replica, Role, Sighting, Trust, bootstrap_log, bootstrap_state,
     eraftpb::{ConfChangeSingle, ConfChangeTransition, ConfChangeType, ConfChangeV2},
     membership::Request,
 };
@@ -124,6 +124,10 @@ impl Runner for Script {
                     cluster.feed(id, vec![Input::Callable { node: to, callable: *state == "arrive" }]);
                 }
             }
+            // Tells a node the result of its probes, as in `probe 2 1=lossy 3=sound`. Each began a tick after the last.
+            ("probe", [id]) => probe(cluster, parse_node_id(id)?, command)?,
+            // Ticks all nodes, which meanwhile exchange their link reports.
+            ("tick-linked", []) => tick_linked(cluster, named_arg(command, "count").unwrap_or("1").parse()?)?,
             ("files", [id]) => {
                 let status = cluster.nodes[&parse_node_id(id)?].replica.as_ref().ok_or("it is down")?.status();
                 cluster.print(format!("n{id} takes {}files", if status.accepts_files { "" } else { "no " }));
@@ -280,6 +284,31 @@ fn tick(cluster: &mut Cluster, ids: &[&str], count: u64) -> Outcome {
         if ids.is_empty() {
             cluster.deliver(|_, _, _| true);
         }
+    }
+    Ok(())
+}
+
+fn tick_linked(cluster: &mut Cluster, count: u64) -> Outcome {
+    let ids: Vec<NodeId> = cluster.nodes.keys().copied().collect();
+    for _ in 0..count {
+        for &peer in &ids {
+            cluster.feed(peer, vec![Input::Receiving(ids.clone())]);
+            let Some(report) = cluster.nodes[&peer].replica.as_ref().map(Replica::link_report) else { continue };
+            for &id in ids.iter().filter(|id| **id != peer) {
+                cluster.feed(id, vec![Input::Links { peer, report: report.clone() }]);
+            }
+        }
+        tick(cluster, &[], 1)?;
+    }
+    Ok(())
+}
+
+fn probe(cluster: &mut Cluster, id: NodeId, command: &Command) -> Outcome {
+    for argument in &command.args {
+        let Argument::KeyValue(peer, result) = argument else { continue };
+        let probe = PacketProbe { peer: parse_node_id(peer)?, is_lossy: result == "lossy", age_ms: 0 };
+        cluster.now += 20;
+        cluster.feed(id, vec![Input::Probed(probe)]);
     }
     Ok(())
 }

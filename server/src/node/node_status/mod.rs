@@ -322,7 +322,7 @@ impl StatusBoard {
         }
 
         if are_lost {
-            tracing::warn!(peer, "full-size packets don't reach a peer; check the network's MTU");
+            tracing::warn!(peer, "the link to a peer loses full-size packets; check the network's MTU");
         }
         self.update_peer(peer, |known| known.large_packets_lost = are_lost);
     }
