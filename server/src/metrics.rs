@@ -43,6 +43,7 @@ pub const METRICS: &[Metric] = &[
     Metric::histogram("lectern_apply_batch_entries", "Entries in one batch of apply"),
     Metric::counter("lectern_applied_entries_total", "Entries applied"),
     Metric::gauge("lectern_raft_stalled", "1 while the disk hangs, or this leader's entries reach no majority"),
+    Metric::gauge("lectern_files_blocked", "1 while writes commit but files don't get in, by cause"),
     Metric::gauge("lectern_peer_reachable", "1 while the stream to the peer is open").labelled(),
     Metric::counter(
         "lectern_peer_messages_dropped_total",

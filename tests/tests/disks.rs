@@ -165,6 +165,10 @@ fn only_files_are_refused_when_disk_space_is_low() {
     wait::until("the status to report low disk space", TIMEOUT, || {
         class.cluster.status().to_string().contains("MiB free, less than its reserve of 512 MiB").then_some(())
     });
+    let health = class.cluster.status()["health"].clone();
+    assert!(health["condition"] == "disks_full" && health["can_submit"] == false, "{health}");
+    let leader = class.cluster.await_leader();
+    assert_eq!(class.cluster.metric_sum(leader, "lectern_files_blocked"), 1);
     // Newer work for the same assignment would hold back the queued file.
     class.assignment("hw2", &[]);
     class.student.run_with_input(&["submit", "cs101/hw2", "--text", "-"], "a text is small").ok();

@@ -2,7 +2,7 @@
 
 use std::time::{Duration, Instant};
 
-use lectern_client::cluster::{Health, NodeHealth, NodeState};
+use lectern_client::cluster::{Condition, Health, NodeHealth, NodeState};
 use lectern_features::cluster::{Cluster, Member, json};
 use lectern_session::{Result, Session, output};
 use lectern_text as text;
@@ -118,7 +118,7 @@ fn describe(cluster: &Cluster) -> String {
 /// Says who leads, whether students can submit, and what is wrong.
 fn headline(cluster: &Cluster, health: &Health) -> String {
     let mut lines = Vec::new();
-    if let (Some(leader), true) = (health.leader, health.can_submit()) {
+    if let (Some(leader), true) = (health.leader, health.commits()) {
         lines.push(format!("Node {leader} leads in term {}.", cluster.term));
     }
     lines.push(health.summary("node"));
@@ -150,7 +150,12 @@ fn summary(cluster: &Cluster) -> String {
     }
     let health = cluster.health();
     let nodes: Vec<String> = health.nodes.iter().map(|node| role_and_lag(*node, cluster)).collect();
-    let outage = if health.can_submit() { "" } else { "; nobody can submit" };
+    let outage = match health.condition {
+        Condition::Working => "",
+        Condition::DisksFull => "; the disks are full",
+        Condition::PacketsLost => "; large packets don't reach the leader",
+        _ => "; nobody can submit",
+    };
     let links = health.broken_links_sentence().map(|sentence| format!(". {sentence}")).unwrap_or_default();
     format!("term {}: {}{outage}{links}", cluster.term, nodes.join(", "))
 }

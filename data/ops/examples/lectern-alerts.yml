@@ -27,6 +27,15 @@ groups:
           summary: "{{ $labels.instance }} completes no writes"
           description: "Its disk hangs, or its entries reach no majority. If it leads, nobody can submit. See `lectern-monitor doctor`."
 
+      - alert: LecternFilesBlocked
+        # Only the leader's view counts. Without its instance, the alert lasts through a change of leader.
+        expr: max by (job, cause) (lectern_files_blocked and on (job, instance) lectern_raft_is_leader == 1) == 1
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "Students' files don't get in: {{ $labels.cause }}"
+          description: "Most disks are below their reserve, or large packets don't reach the leader. See `lectern-monitor doctor`."
+
       - alert: LecternNotReplicating
         expr: lectern_membership_not_replicating > 0
         for: 2m

@@ -61,6 +61,23 @@ tests:
               summary: "n1 completes no writes"
               description: "Its disk hangs, or its entries reach no majority. If it leads, nobody can submit. See `lectern-monitor doctor`."
 
+  - name: Blocked files are reported if the leader says so.
+    interval: 1m
+    input_series:
+      - {series: 'lectern_raft_is_leader{job="lectern",instance="n1"}', values: '1+0x15'}
+      - {series: 'lectern_raft_is_leader{job="lectern",instance="n2"}', values: '0+0x15'}
+      - {series: 'lectern_files_blocked{job="lectern",instance="n1",cause="disks_full"}', values: '0+0x7 1+0x7'}
+      - {series: 'lectern_files_blocked{job="lectern",instance="n2",cause="disks_full"}', values: '1+0x15'}
+    alert_rule_test:
+      - {eval_time: 5m, alertname: LecternFilesBlocked, exp_alerts: []}
+      - eval_time: 15m
+        alertname: LecternFilesBlocked
+        exp_alerts:
+          - exp_labels: {job: lectern, cause: disks_full, severity: critical}
+            exp_annotations:
+              summary: "Students' files don't get in: disks_full"
+              description: "Most disks are below their reserve, or large packets don't reach the leader. See `lectern-monitor doctor`."
+
   - name: A member that stops replicating is reported, unless it only restarts.
     interval: 1m
     input_series:

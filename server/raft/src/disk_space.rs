@@ -23,7 +23,11 @@ impl<D: Disk> Replica<D> {
         let voters = voters(&self.conf_state);
         let majority = voters.len() / 2 + 1;
         let (low, others): (Vec<_>, Vec<_>) = voters.into_iter().partition(|node| self.low_on_disk.contains(node));
-        let is_connected = |node: &NodeId| *node == self.config.node || self.peers.last_heard(*node).is_some();
-        low.is_empty() || others.iter().filter(|node| is_connected(node)).count() >= majority
+        low.is_empty() || others.iter().filter(|node| self.is_in_contact(**node)).count() >= majority
+    }
+
+    /// Followers send each other no Raft messages, only link reports.
+    fn is_in_contact(&self, node: NodeId) -> bool {
+        node == self.config.node || self.peers.last_heard(node).is_some() || self.stalls.report(node).is_some()
     }
 }

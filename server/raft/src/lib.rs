@@ -167,7 +167,7 @@ pub use raft::eraftpb;
 pub use recovery::{Recovery, RecoveryPreview, finish_recovery, preview_recovery, recover};
 pub use replica::Replica;
 pub use stall::{LINK_SILENCE_MS, LinkReport, Stall, StallCause};
-pub use status::{PeerProgress, PeerStatus, ReplicationMode, Status, StepStatus};
+pub use status::{FileObstacle, PeerProgress, PeerStatus, ReplicationMode, Status, StepStatus};
 
 /// A node's ID in the cluster. IDs are never 0 and never reused.
 pub type NodeId = u64;

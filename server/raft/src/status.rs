@@ -67,6 +67,15 @@ pub struct Status {
     pub notice_count: u64,
 }
 
+/// Why a file can't get into a cluster that commits small writes.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum FileObstacle {
+    /// Too few voters have more free space than their reserve.
+    DisksFull,
+    /// A majority of the voters report that their large packets don't reach the leader.
+    LargePacketsLost,
+}
+
 impl Status {
     /// Returns true if this node is a voter or learner in its own current configuration.
     #[must_use]
@@ -102,8 +111,8 @@ pub struct StepStatus {
     pub in_flight_reads: usize,
     /// The result of checking this node's clock against the other voters.
     pub clock: ClockVerdict,
-    /// True if a leader may accept files. See [`Status::accepts_files`].
-    pub accepts_files: bool,
+    /// What keeps files out although writes commit, if this node knows of anything.
+    pub file_obstacle: Option<FileObstacle>,
     /// The total number of notices since startup.
     pub notice_count: u64,
 }
@@ -204,9 +213,16 @@ impl<D: Disk> Replica<D> {
             pending_proposals: self.proposals.count(),
             in_flight_reads: self.reads.in_flight(),
             clock: self.clock_verdict(),
-            accepts_files: self.accepts_files(),
+            file_obstacle: self.file_obstacle(),
             notice_count: self.notice_count,
         }
+    }
+
+    fn file_obstacle(&self) -> Option<FileObstacle> {
+        if !self.accepts_files() {
+            return Some(FileObstacle::DisksFull);
+        }
+        self.misses_large_packets(self.raw.raft.leader_id).then_some(FileObstacle::LargePacketsLost)
     }
 
     /// Returns the notices recorded after the first `seen_count` notices, except those that have already been

@@ -7,7 +7,7 @@ use std::time::{Duration, Instant};
 
 use lectern_proto::v1::{LeadershipChange, Membership};
 use lectern_raft::membership::MemberState;
-use lectern_raft::{Effect, Failpoint, Input, Replica, Reply, Role, RoleChange};
+use lectern_raft::{Effect, Failpoint, FileObstacle, Input, Replica, Reply, Role, RoleChange};
 
 use super::apply_thread::ApplyWork;
 use super::fetcher::Fetch;
@@ -305,6 +305,12 @@ impl RaftThread {
         metrics::gauge!("lectern_clock_offset_seconds").set(node_status::ahead_seconds(status.clock));
         gauge("lectern_time_confirmed", u64::from(self.shared.is_time_confirmed()));
         metrics::gauge!("lectern_time_ahead_seconds").set(node_status::seconds(self.shared.time_ahead_ms()));
+
+        let obstacle = self.shared.board.file_obstacle();
+        let blocked_by = |cause| f64::from(u8::from(obstacle == Some(cause)));
+        metrics::gauge!("lectern_files_blocked", "cause" => "disks_full").set(blocked_by(FileObstacle::DisksFull));
+        metrics::gauge!("lectern_files_blocked", "cause" => "packets_lost")
+            .set(blocked_by(FileObstacle::LargePacketsLost));
     }
 
     /// Publishes the replica's status to the status board, logs new notices, and decides which inputs to batch.
@@ -333,7 +339,7 @@ impl RaftThread {
             durable_index: Some(status.durable_index),
             matched: status.matched,
             clock: status.clock,
-            accepts_files: status.accepts_files,
+            file_obstacle: status.file_obstacle,
             configured_at: status.configured_at,
             member: status.member,
             unmet: status.unmet,

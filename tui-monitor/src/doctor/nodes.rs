@@ -15,6 +15,10 @@ pub(super) fn check(facts: &Facts, report: &mut Report) -> String {
         let remedy = match health.condition {
             _ if !histories::forks(facts).is_empty() => "See the finding about different changes.",
             _ if !explained.is_empty() => "See the findings above.",
+            Condition::DisksFull => "Make room on most nodes; see the findings about disks.",
+            Condition::PacketsLost => {
+                "Repair the links below. Meanwhile, let another node lead: `lectern-monitor transfer-leader NODE`."
+            }
             Condition::Electing => "An election takes a second, so check again. If it lasts, see the other findings.",
             Condition::NoMajority | Condition::Offline => {
                 "Start the other nodes. If they are gone for good, see `lectern-server recover --help`."

@@ -36,7 +36,7 @@ pub fn headline(live: &Live, ctx: &RenderContext) -> (String, Style) {
 
     let summary = health.summary("node");
     let headline = match health.leader {
-        Some(leader) if health.can_submit() => format!("{summary} Leader: node {leader}."),
+        Some(leader) if health.commits() => format!("{summary} Leader: node {leader}."),
         _ => summary,
     };
     (headline, health_style(health, ctx))

@@ -45,7 +45,7 @@ fn diagnose_cluster(cluster: &Cluster, reason: &str) -> Option<ClientError> {
         _ if answered * 2 <= voters => {
             Some(ClientError::unavailable(Reason::NoQuorum, format!("no majority: {count}")))
         }
-        Condition::Working | Condition::NoMajority => None,
+        Condition::Working | Condition::DisksFull | Condition::PacketsLost | Condition::NoMajority => None,
         Condition::Stalled => {
             // With this reason, the message follows `cannot reach the server:`.
             let subject = if reason == Reason::Unreachable.as_str() { "it" } else { "the server" };

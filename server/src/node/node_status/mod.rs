@@ -5,7 +5,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
 
 use lectern_proto::v1::{Membership, NodeRole, OtherHistory, Stall, StallCause};
-use lectern_raft::{ClockVerdict, Histories, History, NodeId, Role};
+use lectern_raft::{ClockVerdict, FileObstacle, Histories, History, NodeId, Role};
 use tokio::sync::watch;
 
 use super::stats::Stats;
@@ -42,8 +42,7 @@ pub(crate) struct ReplicaView {
     pub(crate) matched: Vec<(NodeId, u64)>,
     /// The result of comparing this node's clock with its peers'.
     pub(crate) clock: ClockVerdict,
-    /// True if, as far as this node knows, enough nodes have the disk space to accept files.
-    pub(crate) accepts_files: bool,
+    pub(crate) file_obstacle: Option<FileObstacle>,
     /// The log index up to which this node knows the configuration.
     pub(crate) configured_at: u64,
     /// True if this node is a member as of `configured_at`.
@@ -114,7 +113,7 @@ impl StatusBoard {
             durable_index: None,
             matched: Vec::new(),
             clock: ClockVerdict { offset_ms: 0, compared: true, agreed: true, good: true, confirmed: false },
-            accepts_files: true,
+            file_obstacle: None,
             configured_at: 0,
             member: false,
             unmet: Vec::new(),
@@ -393,9 +392,14 @@ impl StatusBoard {
         self.clock().confirmed
     }
 
+    /// Returns what keeps files out although writes commit. The status and the metrics both report this.
+    pub(crate) fn file_obstacle(&self) -> Option<FileObstacle> {
+        self.lock().replica.file_obstacle
+    }
+
     /// Returns true if the cluster has enough disk space to accept files.
     pub(crate) fn accepts_files(&self) -> bool {
-        self.lock().replica.accepts_files
+        self.file_obstacle() != Some(FileObstacle::DisksFull)
     }
 
     fn update_peer(&self, peer: NodeId, change: impl FnOnce(&mut Peer)) {

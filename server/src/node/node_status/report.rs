@@ -47,7 +47,11 @@ impl StatusBoard {
             state.peers.iter().map(|(id, peer)| peer_status(*id, peer, &state.replica)).collect();
         nodes.push(own.clone());
         nodes.sort_by_key(|node| node.node_id);
-        let obstacle = if state.replica.accepts_files { FileObstacle::Unspecified } else { FileObstacle::DisksFull };
+        let obstacle = match state.replica.file_obstacle {
+            None => FileObstacle::Unspecified,
+            Some(lectern_raft::FileObstacle::DisksFull) => FileObstacle::DisksFull,
+            Some(lectern_raft::FileObstacle::LargePacketsLost) => FileObstacle::LargePacketsLost,
+        };
         GetStatusResponse {
             // The service fills in the calling operator.
             operator: String::new(),

@@ -1,10 +1,14 @@
 //! The cluster's health, which every dashboard, `status` and `doctor` read.
 
-/// Whether the cluster commits writes, or why it doesn't.
+/// Whether a student's file gets into the cluster, or why it doesn't.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Condition {
-    /// A leader replicates to a majority.
+    /// A leader replicates to a majority, and files get in.
     Working,
+    /// Writes commit, but too few disks have room for files.
+    DisksFull,
+    /// Writes commit, but large packets don't reach the leader.
+    PacketsLost,
     /// There is no leader, but a majority can elect one.
     Electing,
     /// A majority is connected, but each voter gives a reason why it can't lead.
@@ -80,7 +84,7 @@ pub struct PeerLink {
 /// The state of the cluster at one moment. It holds no address or error text, so students may see all of it.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Health {
-    /// Whether writes commit.
+    /// Whether files get in.
     pub condition: Condition,
     /// The leader, if it is connected to a majority.
     pub leader: Option<u64>,
@@ -98,7 +102,12 @@ impl Health {
         self.condition == Condition::Working
     }
 
-    /// Returns true if writes commit, and all nodes and links are up.
+    /// Returns true if small writes commit, even if files don't get in.
+    pub fn commits(&self) -> bool {
+        matches!(self.condition, Condition::Working | Condition::DisksFull | Condition::PacketsLost)
+    }
+
+    /// Returns true if students can submit, and all nodes and links are up.
     pub fn is_whole(&self) -> bool {
         self.can_submit() && self.up() == self.nodes.len() && !self.has_broken_link()
     }

@@ -7,6 +7,8 @@ impl Condition {
     pub fn name(self) -> &'static str {
         match self {
             Self::Working => "working",
+            Self::DisksFull => "disks_full",
+            Self::PacketsLost => "packets_lost",
             Self::Electing => "electing",
             Self::Blocked => "blocked",
             Self::Stalled => "stalled",
@@ -39,6 +41,8 @@ impl Health {
     /// Says how the cluster is, and whether students can submit. `noun` is "node" for operators, and otherwise "server".
     pub fn summary(&self, noun: &str) -> String {
         match (self.problem(noun), self.condition) {
+            (Some(problem), Condition::DisksFull) => format!("{problem}. Nobody can submit files."),
+            (Some(problem), Condition::PacketsLost) => format!("{problem}. Submissions may fail."),
             (Some(problem), _) => format!("{problem}. Nobody can submit."),
             (None, Condition::Offline) => format!("No {noun} is responding. Check your network connection."),
             (None, Condition::Electing) => format!("{} Submissions wait until a leader is elected.", self.count(noun)),
@@ -46,11 +50,14 @@ impl Health {
         }
     }
 
-    /// Says what keeps the cluster from taking work, without a full stop. An election is no problem, and nothing is
-    /// known about a cluster that doesn't answer.
+    /// Says why files don't get in, without a full stop. An election is no problem, and nothing is known about a
+    /// cluster that doesn't answer.
     pub fn problem(&self, noun: &str) -> Option<String> {
         Some(match self.condition {
             Condition::Offline | Condition::Working | Condition::Electing => return None,
+            Condition::DisksFull if self.nodes.len() == 1 => format!("The {noun}'s disk is full"),
+            Condition::DisksFull => format!("The {noun}s' disks are full"),
+            Condition::PacketsLost => "Large packets don't reach the leader".into(),
             Condition::Blocked => format!("No leader: no {noun} is ready to lead"),
             Condition::Stalled => format!("Stalled: {} can't save changes", self.stalled(noun)),
             Condition::NoMajority => format!("No majority: {}", self.shortage(noun)),

@@ -58,6 +58,8 @@ pub(crate) fn title_indicators(health: &Health, ctx: &RenderContext) -> [Line<'s
     let label = match health.condition {
         Condition::Working if up == all => format!("{} up", text::count(all as u64, "server")),
         Condition::Working => format!("{up} of {all} servers"),
+        Condition::DisksFull => "disks full".into(),
+        Condition::PacketsLost => "uploads blocked".into(),
         Condition::Electing => "electing a leader".into(),
         Condition::Blocked => "no leader".into(),
         Condition::Stalled => "stalled".into(),
@@ -68,7 +70,11 @@ pub(crate) fn title_indicators(health: &Health, ctx: &RenderContext) -> [Line<'s
 
     let style = if health.is_whole() { ctx.theme.dim } else { health_style(health, ctx) };
     if ctx.plain || !(1..=MAX_DOTS).contains(&all) {
-        let keeps_label = up == 0 || matches!(health.condition, Condition::Stalled | Condition::Blocked);
+        let keeps_label = up == 0
+            || matches!(
+                health.condition,
+                Condition::Stalled | Condition::Blocked | Condition::DisksFull | Condition::PacketsLost
+            );
         let short = if keeps_label { label.clone() } else { format!("{up}/{all} up") };
         return [Span::styled(label, style).into(), Span::styled(short, style).into()];
     }

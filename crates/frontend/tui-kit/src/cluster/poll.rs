@@ -99,7 +99,7 @@ fn is_down(link: &Link) -> bool {
 
 /// Returns the pause before the next poll.
 pub(super) fn pause_after(sample: Option<&StatusSample>, is_open: bool) -> Duration {
-    let is_working = sample.is_some_and(|sample| sample.health().can_submit());
+    let is_working = sample.is_some_and(|sample| sample.health().commits());
     let under_load = sample.and_then(|sample| sample.round_trip).unwrap_or_default() * ROUND_TRIPS_PER_PAUSE;
     match (is_open, is_working) {
         (true, true) => under_load.clamp(PANEL_INTERVAL, OUTAGE_INTERVAL),

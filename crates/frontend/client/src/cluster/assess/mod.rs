@@ -1,11 +1,11 @@
 //! Calculates the cluster's health from the responses of one, some or all nodes.
 //!
 //! Having a leader is not enough. Writes commit only if that leader is connected to a majority whose disks work, and
-//! which acknowledges its entries.
+//! which acknowledges its entries. Files also need room on the disks, and a link that carries large packets.
 
 use std::collections::BTreeSet;
 
-use lectern_proto::v1::{Member, MemberStanding, NodeStatus, Stall, StallCause};
+use lectern_proto::v1::{FileObstacle, GetStatusResponse, Member, MemberStanding, NodeStatus, Stall, StallCause};
 
 use super::{CONNECTING_SECONDS, Cluster, Condition, Health, NodeHealth, NodeState, PeerLink};
 
@@ -48,7 +48,9 @@ pub(super) fn health(cluster: &Cluster, witness: Witness) -> Health {
     let condition = facts.condition(leader);
     let links = facts.links();
     let spare = usable_voters(&nodes, &links).saturating_sub(facts.voters.len() / 2 + 1);
-    let failure_tolerance = if matches!(condition, Condition::Working | Condition::Electing) { spare } else { 0 };
+    let has_quorum =
+        matches!(condition, Condition::Working | Condition::DisksFull | Condition::PacketsLost | Condition::Electing);
+    let failure_tolerance = if has_quorum { spare } else { 0 };
     Health { condition, leader, nodes, links, failure_tolerance }
 }
 
@@ -82,7 +84,12 @@ impl Facts<'_> {
             return Condition::Offline;
         }
         if let Some(leader) = leader {
-            return if self.commits(leader) { Condition::Working } else { Condition::Stalled };
+            return match self.file_obstacle(leader) {
+                _ if !self.commits(leader) => Condition::Stalled,
+                FileObstacle::Unspecified => Condition::Working,
+                FileObstacle::DisksFull => Condition::DisksFull,
+                FileObstacle::LargePacketsLost => Condition::PacketsLost,
+            };
         }
 
         if !self.is_majority(|voter| self.running.contains(&voter)) {
@@ -244,6 +251,13 @@ impl Facts<'_> {
             Some(own) => own.stall,
             None => self.cluster.views.keys().find_map(|observer| self.seen(*observer, node)?.stall),
         }
+    }
+
+    /// Returns what keeps files out, according to the leader, or else to one of its followers.
+    fn file_obstacle(&self, leader: u64) -> FileObstacle {
+        let views = &self.cluster.views;
+        let view = views.get(&leader).or_else(|| views.values().find(|view| view.leader_id == leader));
+        view.map(GetStatusResponse::file_obstacle).unwrap_or_default()
     }
 
     fn has_hung_disk(&self, node: u64) -> bool {

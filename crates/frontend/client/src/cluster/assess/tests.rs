@@ -1,4 +1,4 @@
-use lectern_proto::v1::{GetStatusResponse, LeadershipChange, Membership};
+use lectern_proto::v1::{LeadershipChange, Membership};
 
 use super::*;
 
@@ -107,6 +107,25 @@ fn hung_disk_gets_the_blame() {
     stall(&mut two[0], StallCause::Replication);
     stall(&mut two[1], StallCause::Disk);
     assert_eq!(story(&two), "stalled: leader, stalled, down");
+}
+
+#[test]
+fn cluster_works_only_if_files_get_in() {
+    let mut views = views(3, 1, &[], &[]);
+    views[1].set_file_obstacle(FileObstacle::DisksFull);
+    assert_eq!(story(&views), "working: leader, follower, follower", "the leader knows best");
+    assert_eq!(Cluster::from_views(&views[1..2]).health_for_users().condition, Condition::DisksFull);
+
+    views[0].set_file_obstacle(FileObstacle::DisksFull);
+    let health = Cluster::from_views(&views).health();
+    assert!(health.commits() && !health.can_submit());
+    assert_eq!(health.summary("node"), "The nodes' disks are full. Nobody can submit files.");
+
+    views[0].set_file_obstacle(FileObstacle::LargePacketsLost);
+    assert_eq!(story(&views), "packets_lost: leader, follower, follower");
+
+    stall(&mut views[0], StallCause::Replication);
+    assert_eq!(story(&views), "stalled: stalled, follower, follower");
 }
 
 #[test]
