@@ -8,6 +8,10 @@ use lectern_tests::cluster::{STEADY_LEADER, TIMEOUT};
 use lectern_tests::disk::SmallDisk;
 use lectern_tests::load::{client, save_drafts};
 use lectern_tests::{Class, Cluster, RunResult, wait};
+use tonic::transport::Endpoint;
+use tonic_health::pb::HealthCheckRequest;
+use tonic_health::pb::health_check_response::ServingStatus;
+use tonic_health::pb::health_client::HealthClient;
 
 /// The size of the disk that the tests fill up.
 const DISK_MIB: u32 = 48;
@@ -100,6 +104,16 @@ fn leader_with_slow_disk_transfers_leadership() {
     class.cluster.assert_none_stopped();
 }
 
+/// Asks a node's gRPC health service.
+fn is_serving(cluster: &Cluster, node: u32) -> bool {
+    let endpoint = Endpoint::from_shared(format!("http://{}", cluster.address(node))).expect("an address");
+    let response = tokio::runtime::Runtime::new().expect("a runtime").block_on(async {
+        let channel = endpoint.connect().await.expect("the node listens");
+        HealthClient::new(channel).check(HealthCheckRequest::default()).await.expect("an answer")
+    });
+    response.get_ref().status() == ServingStatus::Serving
+}
+
 #[test]
 #[ignore = "slow"]
 fn hung_disk_of_a_single_server_is_an_outage() {
@@ -114,10 +128,12 @@ fn hung_disk_of_a_single_server_is_an_outage() {
     class.file("sync1", "hang");
     let waiting = class.instructor.start_line("course edit cs101 --title Waiting");
     wait::until("the stall", TIMEOUT, || class.cluster.log(1).contains("this node's disk hangs").then_some(()));
+    wait::until("the health check to fail", TIMEOUT, || (!is_serving(&class.cluster, 1)).then_some(()));
     class.file("sync1", "");
     waiting.finish().ok();
 
     submit(&class, "the disk is back");
+    assert!(is_serving(&class.cluster, 1));
     assert!(outages() > earlier);
 }
 
@@ -169,6 +185,7 @@ fn only_files_are_refused_when_disk_space_is_low() {
     assert!(health["condition"] == "disks_full" && health["can_submit"] == false, "{health}");
     let leader = class.cluster.await_leader();
     assert_eq!(class.cluster.metric_sum(leader, "lectern_files_blocked"), 1);
+    assert!(is_serving(&class.cluster, leader));
     // Newer work for the same assignment would hold back the queued file.
     class.assignment("hw2", &[]);
     class.student.run_with_input(&["submit", "cs101/hw2", "--text", "-"], "a text is small").ok();

@@ -568,6 +568,11 @@ impl Node {
         self.shared.board.watch_leadership()
     }
 
+    /// Returns a receiver that is true while this node has a leader and isn't stalled.
+    pub(crate) fn watch_serving(&self) -> watch::Receiver<bool> {
+        self.shared.board.watch_serving()
+    }
+
     /// Returns the members, the leader and the elections. This costs much less than [`Node::status`].
     pub(crate) fn status_summary(&self) -> GetStatusResponse {
         self.shared.board.summary(self.now_ms())

@@ -85,7 +85,7 @@ pub async fn serve(
         tokio::spawn(search::run_indexer(api.clone(), finder, index));
     }
     tokio::spawn(reachability::run(api.clone()));
-    let (health, reporting) = health::service(api.node.watch_leadership(), stopping);
+    let (health, reporting) = health::service(api.node.watch_serving(), stopping);
     let routes = dispatch::services(&api).with(reflection::v1()).with(reflection::v1alpha()).with(health).routes();
     let serving = Server::builder()
         .http2_keepalive_interval(Some(KEEPALIVE_INTERVAL))

@@ -98,6 +98,7 @@ pub(crate) struct StatusBoard {
     stats: Arc<Stats>,
     changed: watch::Sender<()>,
     leadership: watch::Sender<Leadership>,
+    serving: watch::Sender<bool>,
 }
 
 impl StatusBoard {
@@ -141,6 +142,7 @@ impl StatusBoard {
             stats: Arc::default(),
             changed: watch::Sender::new(()),
             leadership: watch::Sender::default(),
+            serving: watch::Sender::new(false),
         }
     }
 
@@ -178,9 +180,15 @@ impl StatusBoard {
         self.leadership.subscribe()
     }
 
+    /// Subscribes to whether this node has a leader and isn't stalled.
+    pub(crate) fn watch_serving(&self) -> watch::Receiver<bool> {
+        self.serving.subscribe()
+    }
+
     /// Records the replica's status after a step.
     pub(crate) fn set_replica(&self, view: ReplicaView) {
         let leadership = Leadership { term: view.term, leader: view.leader };
+        let is_serving = leadership.has_leader() && view.stall.is_none();
         {
             let mut state = self.lock();
             if state.replica == view {
@@ -192,6 +200,7 @@ impl StatusBoard {
             state.replica = view;
         }
         self.leadership.send_if_modified(|current| std::mem::replace(current, leadership) != leadership);
+        self.serving.send_if_modified(|current| std::mem::replace(current, is_serving) != is_serving);
         self.changed.send_replace(());
     }
 
@@ -529,6 +538,21 @@ pub(super) fn stall(stall: lectern_raft::Stall) -> Stall {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    /// A balancer must avoid a stalled node. With full disks it would have no node left, although most calls work.
+    #[test]
+    fn stall_ends_serving_but_full_disks_do_not() {
+        let board = StatusBoard::new("c".into(), 1, Member::default());
+        let serving = board.watch_serving();
+        let view = ReplicaView { leader: 1, ..board.lock().replica.clone() };
+        assert!(!*serving.borrow());
+
+        board.set_replica(ReplicaView { file_obstacle: Some(FileObstacle::DisksFull), ..view.clone() });
+        assert!(*serving.borrow());
+
+        board.set_replica(ReplicaView { stall: Some(Stall::default()), ..view });
+        assert!(!*serving.borrow());
+    }
 
     /// Recent contact with the leader doesn't make the state fresh while entries are missing.
     #[test]
