@@ -1,5 +1,17 @@
 //! Describes connection errors for operators.
 
+use lectern_proto::v1::ConnectFailure;
+
+/// Says what is known about a node that doesn't answer, to follow "Node 3".
+pub fn describe_silence(failure: ConnectFailure) -> &'static str {
+    match failure {
+        ConnectFailure::Refused => "is down",
+        ConnectFailure::NoAnswer => "is down or cut off",
+        ConnectFailure::HandshakeStuck => "accepts connections, but finishes no handshake",
+        ConnectFailure::Unspecified => "does not answer",
+    }
+}
+
 /// Says why a connection failed, without the names of libraries and their error numbers.
 pub fn describe_failure(reason: &str) -> String {
     const LOST: [&str; 6] = ["http2", "h2 protocol", "transport error", "connection reset", "broken pipe", "canceled"];

@@ -1,6 +1,8 @@
 //! When the monitor runs on a node's machine, takes the cluster's addresses and the operator's credentials from that
 //! node's data directory.
 
+use std::path::Path;
+
 use lectern_session::{Error, Result};
 use lectern_setup::local_operator::{CERTIFICATE, DATA_DIR, FOLDER, KEY, NODES, STOP_REASON};
 
@@ -39,7 +41,29 @@ pub fn apply(cli: &mut Cli) -> Result<()> {
     Ok(())
 }
 
-/// Returns why the node that [`apply`] chose has stopped for good, if it has.
-pub fn stop_reason(cli: &Cli) -> Option<String> {
-    std::fs::read_to_string(cli.operator.node_dir.as_ref()?.join(STOP_REASON)).ok()
+/// What a node's data directory shows, even while the node is stopped.
+#[derive(Debug, Default)]
+pub struct LocalNode {
+    /// Why the node has stopped for good, if it has.
+    pub stop_reason: Option<String>,
+    /// The free space on the directory's disk.
+    pub free_bytes: Option<u64>,
+}
+
+/// Inspects the node that [`apply`] chose. Finds nothing if this machine has none.
+pub fn inspect(cli: &Cli) -> LocalNode {
+    let Some(dir) = &cli.operator.node_dir else { return LocalNode::default() };
+    LocalNode { stop_reason: std::fs::read_to_string(dir.join(STOP_REASON)).ok(), free_bytes: free_bytes(dir) }
+}
+
+#[cfg(unix)]
+fn free_bytes(dir: &Path) -> Option<u64> {
+    let disk = rustix::fs::statvfs(dir).ok()?;
+    Some(disk.f_bavail.saturating_mul(disk.f_frsize))
+}
+
+/// Nodes run only on Unix.
+#[cfg(not(unix))]
+fn free_bytes(_dir: &Path) -> Option<u64> {
+    None
 }

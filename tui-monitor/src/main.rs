@@ -57,8 +57,8 @@ fn main() -> ExitCode {
     match cli.command.take() {
         None if cli.global.json => lectern_session::no_subcommand(),
         Some(command) => {
-            let stop_reason = local_node::stop_reason(&cli);
-            lectern_session::run(cli, |cli| cli.global.clone(), |_, session| status::run(command, session, stop_reason))
+            let local_node = local_node::inspect(&cli);
+            lectern_session::run(cli, |cli| cli.global.clone(), |_, session| status::run(command, session, local_node))
         }
         None => full_screen(&cli),
     }

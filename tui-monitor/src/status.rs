@@ -10,6 +10,8 @@ use lectern_text::table::{cut, keep, spare};
 use lectern_tui_kit::guide;
 
 use crate::cli::{Cli, Command, MembersCommand, WaitArg};
+use crate::connection::describe_silence;
+use crate::local_node::LocalNode;
 use crate::model::role_label;
 use crate::node_command::NodeCommand;
 use crate::{add, address, admin_code, doctor, members, orders, purge, screens, time, tokens};
@@ -17,11 +19,11 @@ use crate::{add, address, admin_code, doctor, members, orders, purge, screens, t
 /// The polling interval while waiting for a leader.
 const POLL_INTERVAL: Duration = Duration::from_millis(50);
 
-/// Runs one subcommand. `stop_reason` says why this machine's node has stopped for good, if it has.
-pub async fn run(command: Command, session: Session, stop_reason: Option<String>) -> Result<()> {
+/// Runs one subcommand.
+pub async fn run(command: Command, session: Session, local_node: LocalNode) -> Result<()> {
     match command {
         Command::Status { wait_leader } => status(wait_leader, &session).await,
-        Command::Doctor => doctor::run(&session, stop_reason).await,
+        Command::Doctor => doctor::run(&session, local_node).await,
         Command::Address => address::run(&session).await,
         Command::Add(args) => add::run(args, &session).await,
         Command::Watch { every } => watch(every, &session).await,
@@ -125,7 +127,10 @@ fn headline(cluster: &Cluster, health: &Health) -> String {
 
     for NodeHealth { number, state, .. } in &health.nodes {
         match state {
-            NodeState::Down | NodeState::Behind => lines.push(format!("Node {number} is {}.", state.label())),
+            NodeState::Down => {
+                lines.push(format!("Node {number} {}.", describe_silence(cluster.connect_failure(*number))));
+            }
+            NodeState::Behind => lines.push(format!("Node {number} is {}.", state.label())),
             NodeState::NoAnswer => lines.push(format!("Node {number} answers its peers, but not this machine.")),
             _ => {}
         }
@@ -154,6 +159,7 @@ fn summary(cluster: &Cluster) -> String {
         Condition::Working => "",
         Condition::DisksFull => "; the disks are full",
         Condition::PacketsLost => "; large packets don't reach the leader",
+        _ if health.may_be_cut_off => "; this machine may be cut off",
         _ => "; nobody can submit",
     };
     let links = health.broken_links_sentence().map(|sentence| format!(". {sentence}")).unwrap_or_default();

@@ -6,6 +6,7 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use lectern_proto::internal::v1::{ClockProbe, Hello, Introduction, PeerReply, Proof, Welcome, peer_frame, peer_reply};
+use lectern_proto::v1::ConnectFailure;
 use lectern_raft::{Input, NodeId, Trust};
 use lectern_rpc::internal::v1::peer_service_client::PeerServiceClient;
 use lectern_tls::{Connector, Problem};
@@ -70,7 +71,11 @@ struct OpenStream {
 enum DialError {
     /// The connection was refused.
     Refused,
-    /// The peer was unreachable or didn't respond.
+    /// The peer's machine didn't accept the connection.
+    NoAnswer(String),
+    /// The peer's machine accepted the connection, but the handshake timed out.
+    Stuck,
+    /// The connection failed during the handshake.
     Unreachable(String),
     /// One side rejected the handshake.
     Rejected(String),
@@ -78,6 +83,17 @@ enum DialError {
     Duplicate(String),
     /// The stream failed after it was established.
     Broken(String),
+}
+
+impl DialError {
+    fn connect_failure(&self) -> ConnectFailure {
+        match self {
+            Self::Refused => ConnectFailure::Refused,
+            Self::NoAnswer(_) => ConnectFailure::NoAnswer,
+            Self::Stuck => ConnectFailure::HandshakeStuck,
+            _ => ConnectFailure::Unspecified,
+        }
+    }
 }
 
 /// Keeps a stream open to a peer, following address changes, until the peer is no longer a member.
@@ -113,6 +129,7 @@ async fn dial(hub: &Hub, peer: NodeId, queue: &SendQueue, address: &str) {
         let started = Instant::now();
         let end = run_stream(hub, peer, queue, address).await;
         hub.shared.inbox.push(Input::PeerLost { peer, refused: matches!(end, DialError::Refused) });
+        hub.shared.board.set_connect_failure(peer, end.connect_failure());
         let since = matches!(end, DialError::Duplicate(_)).then(|| duplicate_since.unwrap_or_else(Instant::now));
         duplicate_since = since;
         let (problem, pause) = match end {
@@ -134,7 +151,8 @@ async fn dial(hub: &Hub, peer: NodeId, queue: &SendQueue, address: &str) {
                 (format!("{REFUSED_PREFIX}{problem}"), REJECTED_BACKOFF)
             }
             DialError::Refused => ("connection refused".into(), backoff),
-            DialError::Unreachable(problem) => (problem, backoff),
+            DialError::Stuck => ("it accepted the connection but did not answer".into(), backoff),
+            DialError::NoAnswer(problem) | DialError::Unreachable(problem) => (problem, backoff),
         };
         if problem != last_problem {
             tracing::warn!(peer, address, problem, "cannot connect to a peer");
@@ -180,7 +198,23 @@ async fn run_stream(hub: &Hub, peer: NodeId, queue: &SendQueue, address: &str) -
 
 /// Opens a stream on a connection of its own, and performs the handshake.
 async fn open_stream(hub: &Hub, peer: NodeId, address: &str, traffic: Traffic) -> Result<OpenStream, DialError> {
-    let channel = connect(address, hub.connector(peer), traffic).await.map_err(|error| classify(&error))?;
+    let connector = hub.connector(peer);
+    connector.resolve(address).await;
+    let began = Instant::now();
+
+    let opened = match connect(address, connector.clone(), traffic).await {
+        Ok(channel) => introduce(hub, peer, channel, traffic).await,
+        Err(error) => Err(classify(&error)),
+    };
+    opened.map_err(|error| match error {
+        DialError::Unreachable(problem) if !connector.has_found_listener() => DialError::NoAnswer(problem),
+        // The timeouts of TLS and HTTP/2 are at least this long, but their errors have no common type.
+        DialError::Unreachable(_) if began.elapsed() >= CONNECT_TIMEOUT => DialError::Stuck,
+        error => error,
+    })
+}
+
+async fn introduce(hub: &Hub, peer: NodeId, channel: Channel, traffic: Traffic) -> Result<OpenStream, DialError> {
     let (queues, outgoing) = send_queue::queues();
     let hello = hub.introduction(peer).await.map_err(DialError::Unreachable)?;
     let hello = Hello { bulk_stream: traffic == Traffic::Bulk, ..hello };
@@ -188,7 +222,7 @@ async fn open_stream(hub: &Hub, peer: NodeId, address: &str, traffic: Traffic) -
     queues.send(peer_frame::Kind::Introduction(own.clone()), true);
     let mut client = PeerServiceClient::new(channel).max_decoding_message_size(MAX_FRAME_BYTES);
     let Ok(response) = tokio::time::timeout(WELCOME_TIMEOUT, client.messages(outgoing)).await else {
-        return Err(DialError::Unreachable("it accepted the connection but did not answer".into()));
+        return Err(DialError::Stuck);
     };
     let mut replies = response.map_err(|status| classify(&status))?.into_inner();
     let (session, welcome) = perform_handshake(hub, peer, &own, &mut replies, &queues).await?;
@@ -294,7 +328,7 @@ async fn next_reply(replies: &mut Streaming<PeerReply>) -> Result<Option<peer_re
     match tokio::time::timeout(WELCOME_TIMEOUT, replies.message()).await {
         Ok(Ok(reply)) => Ok(reply.and_then(|reply| reply.kind)),
         Ok(Err(status)) => Err(DialError::Unreachable(status.message().into())),
-        Err(_) => Err(DialError::Unreachable("it accepted the connection but did not answer".into())),
+        Err(_) => Err(DialError::Stuck),
     }
 }
 

@@ -23,6 +23,8 @@ const MAX_CLOCK_OFFSET_SECONDS: f64 = 1.0;
 /// How far the cluster's shared time may be ahead of the leader's system clock. A larger gap is reported, because the
 /// system clock would take too long to catch up.
 const MAX_TIME_AHEAD_MS: i64 = 60_000;
+/// A node needs this much free space to start.
+const MIN_FREE_BYTES: u64 = 128 << 20;
 
 /// Runs all checks.
 pub(super) fn all(facts: &Facts) -> Vec<Finding> {
@@ -30,8 +32,8 @@ pub(super) fn all(facts: &Facts) -> Vec<Finding> {
     let checks: [(&str, Check); 8] = [
         ("nodes", nodes::check),
         ("clocks", clocks),
-        ("certificates", certificates),
-        ("disks", disks),
+        ("certificates", |facts, report| facts.with_unchecked(&certificates(facts, report))),
+        ("disks", |facts, report| facts.with_unchecked(&disks(facts, report))),
         ("backups", backups),
         ("versions", versions),
         ("runners", |facts, report| workers(facts, WorkerKind::Runner, report)),
@@ -74,6 +76,13 @@ impl Facts {
     /// Returns the statuses of the nodes that answered.
     pub(super) fn answers(&self) -> impl Iterator<Item = &NodeStatus> {
         self.cluster.nodes.values().filter(|node| node.reachable).map(|node| &node.status)
+    }
+
+    /// Names the nodes that didn't answer after the summary of a check that asks each node.
+    fn with_unchecked(&self, summary: &str) -> String {
+        let silent = self.cluster.nodes.iter().filter(|(_, node)| !node.reachable);
+        let silent: Vec<String> = silent.map(|(number, _)| format!("node {number}")).collect();
+        if silent.is_empty() { summary.into() } else { format!("{summary} Not checked: {}.", silent.join(", ")) }
     }
 
     /// Returns each node's id with the status of its certificates and backups. Skips nodes that don't report this.
@@ -152,7 +161,20 @@ fn not_reported(report: &mut Report) -> String {
     String::new()
 }
 
+/// Reports this machine's disk if it is too full for a node. A stopped node can't say so itself.
+pub(super) fn full_local_disk(free_bytes: u64) -> Option<Finding> {
+    (free_bytes < MIN_FREE_BYTES).then(|| Finding {
+        check: "disks",
+        level: Level::Problem,
+        message: format!("This machine has only {} free for its node's data.", text::size(free_bytes)),
+        remedy: "A node stops when its disk is full. Free some space, then `systemctl start lectern`.".into(),
+    })
+}
+
 fn disks(facts: &Facts, report: &mut Report) -> String {
+    if facts.cluster.reachable() < facts.cluster.nodes.len() {
+        report.findings.extend(facts.local_free_bytes.and_then(full_local_disk));
+    }
     for node in facts.answers() {
         let Some(stall) = node.stall.filter(|stall| stall.cause() == StallCause::Disk) else { continue };
         let span = text::span(stall.duration_ms / 1_000);
@@ -383,6 +405,7 @@ mod tests {
                 oldest_wait_ms: None,
             }),
             unreachable_tutors: BTreeMap::new(),
+            local_free_bytes: None,
             now_ms: NOW,
         }
     }
@@ -538,6 +561,50 @@ mod tests {
         let nodes = [1, 2].map(|node_id| NodeStatus { node_id, large_packets_lost: true, ..Default::default() }).into();
         facts.cluster.views.insert(3, v1::GetStatusResponse { leader_id: 1, nodes, ..Default::default() });
         assert_eq!(complaints(&facts), ["Node 3 loses full-size packets on its link to node 1 and to node 2."]);
+    }
+
+    /// Returns a cluster in which node 1 fails to connect to the `silent` nodes.
+    fn with_silent(silent: &[u64], failure: v1::ConnectFailure) -> Facts {
+        let mut facts = healthy();
+        let mut view = v1::GetStatusResponse { leader_id: 1, ..Default::default() };
+        for &node_id in silent {
+            facts.cluster.nodes.get_mut(&node_id).unwrap().reachable = false;
+            view.nodes.push(NodeStatus { node_id, connect_failure: failure.into(), ..Default::default() });
+        }
+        facts.cluster.views.insert(1, view);
+        facts
+    }
+
+    #[test]
+    fn silent_node_is_called_down_only_if_it_refuses_connections() {
+        let cases = [
+            (v1::ConnectFailure::Refused, "is down.", "Start it"),
+            (v1::ConnectFailure::NoAnswer, "is down or cut off.", "network"),
+            (v1::ConnectFailure::HandshakeStuck, "finishes no handshake.", "MTU"),
+        ];
+        for (failure, message, remedy) in cases {
+            let finding = all(&with_silent(&[3], failure)).remove(0);
+            assert!(finding.message.ends_with(message) && finding.remedy.contains(remedy), "{finding:?}");
+        }
+    }
+
+    /// The others may be taking submissions, which `recover` or `remove` would put at risk.
+    #[test]
+    fn node_that_may_be_cut_off_is_not_told_to_recover() {
+        let findings = all(&with_silent(&[2, 3], v1::ConnectFailure::NoAnswer));
+
+        assert!(findings[0].message.contains("may be cut off"), "{findings:?}");
+        assert!(findings.iter().all(|it| !it.remedy.contains("recover --help") && !it.remedy.contains("remove")));
+    }
+
+    #[test]
+    fn disk_of_a_stopped_node_is_not_called_ok() {
+        let disks = |facts: &Facts| all(facts).into_iter().find(|it| it.check == "disks").unwrap();
+        let mut facts = with_silent(&[3], v1::ConnectFailure::Refused);
+        assert!(disks(&facts).message.ends_with("free. Not checked: node 3."));
+
+        facts.local_free_bytes = Some(4_096);
+        assert_eq!(disks(&facts).level, Level::Problem);
     }
 
     #[test]

@@ -20,6 +20,7 @@ use lectern_text as text;
 use lectern_tls::{Connector, ProgramTls};
 use serde_json::{Value, json};
 
+use crate::local_node::LocalNode;
 pub use queue::Queue;
 
 /// How long a tutor may take to accept a connection.
@@ -35,6 +36,8 @@ struct Facts {
     workers: std::result::Result<ListWorkersResponse, String>,
     /// The connection error of each unreachable tutor, keyed by the username of the tutor's account.
     unreachable_tutors: BTreeMap<String, String>,
+    /// The free space of this machine's node, if it has one.
+    local_free_bytes: Option<u64>,
     now_ms: i64,
 }
 
@@ -75,6 +78,10 @@ pub struct Checkup {
 
 /// Checks the cluster.
 pub async fn check(session: &Session) -> Result<Checkup> {
+    check_with(session, None).await
+}
+
+async fn check_with(session: &Session, local_free_bytes: Option<u64>) -> Result<Checkup> {
     let cluster = Cluster::fetch(session.client()).await.map_err(|error| {
         let advice = "on a node, `systemctl status lectern` shows whether it runs, and `journalctl -u lectern` why not";
         if error.has_reason(Reason::Unreachable) { error.with_advice(advice) } else { error }
@@ -100,17 +107,20 @@ pub async fn check(session: &Session) -> Result<Checkup> {
         }
     }
 
-    let mut findings = checks::all(&Facts { cluster, workers, unreachable_tutors, now_ms: text::now_ms() });
+    let mut findings =
+        checks::all(&Facts { cluster, workers, unreachable_tutors, local_free_bytes, now_ms: text::now_ms() });
     queue.check_wait(&mut findings);
     Ok(Checkup { findings, queue })
 }
 
 /// Checks the cluster and prints the findings. Fails if any finding has `Level::Problem`; warnings alone don't fail.
-///
-/// `stop_reason` says why this machine's node has stopped for good, if it has.
-pub async fn run(session: &Session, stop_reason: Option<String>) -> Result<()> {
-    let Checkup { mut findings, queue } = match check(session).await {
-        Err(_) if stop_reason.is_some() => Checkup::default(),
+pub async fn run(session: &Session, local_node: LocalNode) -> Result<()> {
+    let LocalNode { stop_reason, free_bytes } = local_node;
+    let full_disk = free_bytes.and_then(checks::full_local_disk);
+    let Checkup { mut findings, queue } = match check_with(session, free_bytes).await {
+        Err(_) if stop_reason.is_some() || full_disk.is_some() => {
+            Checkup { findings: full_disk.into_iter().collect(), ..Checkup::default() }
+        }
         result => result?,
     };
     if let Some(reason) = stop_reason {

@@ -1,11 +1,11 @@
 //! The check of the nodes, which adds causes and remedies to the cluster's health.
 
 use lectern_client::cluster::{Condition, Health, NodeState};
-use lectern_proto::v1::{MemberStanding, NodeStatus, StallCause};
+use lectern_proto::v1::{ConnectFailure, MemberStanding, NodeStatus, StallCause};
 
 use super::checks::Report;
 use super::{Facts, Level, histories};
-use crate::connection::describe_failure;
+use crate::connection::{describe_failure, describe_silence};
 
 pub(super) fn check(facts: &Facts, report: &mut Report) -> String {
     let cluster = &facts.cluster;
@@ -15,6 +15,10 @@ pub(super) fn check(facts: &Facts, report: &mut Report) -> String {
         let remedy = match health.condition {
             _ if !histories::forks(facts).is_empty() => "See the finding about different changes.",
             _ if !explained.is_empty() => "See the findings above.",
+            _ if health.may_be_cut_off => {
+                "Run `doctor` on another node. If the others work, repair this machine's network. Don't `recover` \
+                 unless you know that they are gone."
+            }
             Condition::DisksFull => "Make room on most nodes; see the findings about disks.",
             Condition::PacketsLost => {
                 "Repair the links below. Meanwhile, let another node lead: `lectern-monitor transfer-leader NODE`."
@@ -35,24 +39,15 @@ pub(super) fn check(facts: &Facts, report: &mut Report) -> String {
         let NodeStatus { client_address, notice, damage, .. } = &node.status;
         if health.state(*number) == Some(NodeState::NoAnswer) {
             let message = format!("Node {number} ({client_address}) does not answer here, but its peers reach it.");
-            report.add(Level::Problem, message, "Check again. If it lasts, open that port to everybody.");
+            report.add(
+                Level::Problem,
+                message,
+                "Check again. If it lasts, open that port to everybody, and check the MTU.",
+            );
             continue;
         }
         if !node.reachable {
-            let is_joining = cluster.member_status(*number) == Some(MemberStanding::Joining);
-            let (level, state) = if is_joining {
-                (Level::Warning, "has not finished joining")
-            } else {
-                (Level::Problem, "is down: it does not answer")
-            };
-            let remedy = format!(
-                "Start it and open its ports; `journalctl -u lectern` shows errors. If it is gone for good: \
-                 `lectern-monitor remove {number}`."
-            );
-            // A node that was restored as a new cluster runs, but has other certificates.
-            let refusal = notice.strip_prefix("refused: ").map(|why| format!(" Its peers report: {why}."));
-            let refusal = refusal.unwrap_or_default();
-            report.add(level, format!("Node {number} ({client_address}) {state}.{refusal}"), remedy);
+            silence(facts, &health, &node.status, report);
             continue;
         }
         replication(facts, &health, &node.status, report);
@@ -86,6 +81,33 @@ pub(super) fn check(facts: &Facts, report: &mut Report) -> String {
 
 fn has_hung_disk(node: &NodeStatus) -> bool {
     node.stall.is_some_and(|stall| stall.cause() == StallCause::Disk)
+}
+
+/// Reports a node that answers neither `doctor` nor its peers.
+fn silence(facts: &Facts, health: &Health, node: &NodeStatus, report: &mut Report) {
+    let NodeStatus { node_id, client_address, notice, .. } = node;
+    let failure = facts.cluster.connect_failure(*node_id);
+    let (level, state) = match facts.cluster.member_status(*node_id) {
+        Some(MemberStanding::Joining) => (Level::Warning, "has not finished joining"),
+        _ => (Level::Problem, describe_silence(failure)),
+    };
+    // A node that was restored as a new cluster runs, but has other certificates.
+    let refusal = notice.strip_prefix("refused: ").map(|why| format!(" Its peers report: {why}."));
+    let message = format!("Node {node_id} ({client_address}) {state}.{}", refusal.unwrap_or_default());
+
+    let first_step = match failure {
+        ConnectFailure::HandshakeStuck => {
+            "Check that the link carries full-size packets (MTU), and that its process isn't frozen."
+        }
+        ConnectFailure::NoAnswer => "Check that its machine is on, and the network and firewalls in between.",
+        ConnectFailure::Refused | ConnectFailure::Unspecified => {
+            "Start it and open its ports; `journalctl -u lectern` shows errors."
+        }
+    };
+    if health.may_be_cut_off || failure == ConnectFailure::HandshakeStuck {
+        return report.add(level, message, first_step);
+    }
+    report.add(level, message, format!("{first_step} If it is gone for good: `lectern-monitor remove {node_id}`."));
 }
 
 /// Reports a node that answers `doctor`, but that the leader or another node can't work with.

@@ -32,6 +32,7 @@ fn health_json(health: &Health) -> Value {
     json!({
         "condition": health.condition.name(), "can_submit": health.can_submit(),
         "failure_tolerance": health.failure_tolerance, "broken_links": broken,
+        "may_be_cut_off": health.may_be_cut_off,
     })
 }
 
@@ -151,7 +152,10 @@ mod tests {
         assert_eq!(json(&cluster)["nodes"][0]["commit"], 0, "a reachable node's commit index is reported");
         assert_eq!(json(&cluster)["nodes"][2]["state"], "down");
 
-        let health = json!({"condition": "offline", "can_submit": false, "failure_tolerance": 0, "broken_links": []});
+        let health = json!({
+            "condition": "offline", "can_submit": false, "failure_tolerance": 0, "broken_links": [],
+            "may_be_cut_off": false,
+        });
         let expected = json!({"leader": null, "term": 0, "feature_level": null, "nodes": [], "health": health});
         assert_eq!(json(&Cluster::default()), expected);
     }

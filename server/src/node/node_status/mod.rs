@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
 
-use lectern_proto::v1::{Membership, NodeRole, OtherHistory, Stall, StallCause};
+use lectern_proto::v1::{ConnectFailure, Membership, NodeRole, OtherHistory, Stall, StallCause};
 use lectern_raft::{ClockVerdict, FileObstacle, Histories, History, NodeId, Role};
 use tokio::sync::watch;
 
@@ -69,6 +69,7 @@ struct Peer {
     client_unreachable: bool,
     /// True if only this node's small packets reach the peer.
     large_packets_lost: bool,
+    connect_failure: ConnectFailure,
     notice: String,
     /// Where the peer's history ended in its last handshake. Only reported if it differs from this node's.
     history: Option<OtherHistory>,
@@ -313,6 +314,7 @@ impl StatusBoard {
             known.connected = connected;
             if connected {
                 known.notice.clear();
+                known.connect_failure = ConnectFailure::Unspecified;
                 known.last_contact = Some(Instant::now());
             }
         });
@@ -333,6 +335,13 @@ impl StatusBoard {
             tracing::warn!(peer, "the link to a peer loses full-size packets; check the network's MTU");
         }
         self.update_peer(peer, |known| known.large_packets_lost = are_lost);
+    }
+
+    /// Records how far the last attempt to connect to a peer got.
+    pub(crate) fn set_connect_failure(&self, peer: NodeId, failure: ConnectFailure) {
+        if self.lock().peers.get(&peer).is_some_and(|known| known.connect_failure != failure) {
+            self.update_peer(peer, |known| known.connect_failure = failure);
+        }
     }
 
     /// Records a notice about a peer for operators.

@@ -129,6 +129,7 @@ fn peer_status(id: NodeId, peer: &Peer, replica: &ReplicaView) -> NodeStatus {
         reachable: peer.connected,
         client_unreachable: peer.connected && peer.client_unreachable,
         large_packets_lost: peer.connected && peer.large_packets_lost,
+        connect_failure: peer.connect_failure.into(),
         match_index: replica.matched.iter().find(|(node, _)| *node == id).map_or(0, |(_, matched)| *matched),
         clock_offset_seconds: peer.clock_offset_ms.map(seconds),
         version: peer.member.version.clone(),

@@ -94,6 +94,8 @@ pub struct Health {
     pub links: Vec<PeerLink>,
     /// How many more voters can fail before the majority is lost.
     pub failure_tolerance: usize,
+    /// True if a majority is silent here, but may be working elsewhere. Only set for operators.
+    pub may_be_cut_off: bool,
 }
 
 impl Health {

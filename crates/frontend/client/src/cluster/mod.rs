@@ -6,7 +6,9 @@ mod wording;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use lectern_proto::v1::{self, ClusterTime, GetStatusResponse, MemberStanding, Membership, NodeRole, NodeStatus};
+use lectern_proto::v1::{
+    self, ClusterTime, ConnectFailure, GetStatusResponse, MemberStanding, Membership, NodeRole, NodeStatus,
+};
 
 use crate::{Client, ClientError};
 
@@ -170,6 +172,15 @@ impl Cluster {
     /// Calculates the health for a student or teacher, for whom a node is up if its peers work with it.
     pub fn health_for_users(&self) -> Health {
         assess::health(self, assess::Witness::Peers)
+    }
+
+    /// Returns how far the peers' attempts to connect to a node get. If they differ, returns the one that got furthest.
+    pub fn connect_failure(&self, number: u64) -> ConnectFailure {
+        let seen = self.views.values().flat_map(|view| &view.nodes).filter(|node| node.node_id == number);
+        let failures: Vec<ConnectFailure> = seen.map(NodeStatus::connect_failure).collect();
+
+        let by_progress = [ConnectFailure::HandshakeStuck, ConnectFailure::Refused, ConnectFailure::NoAnswer];
+        by_progress.into_iter().find(|failure| failures.contains(failure)).unwrap_or_default()
     }
 
     /// Returns a node's membership record, if it is known.

@@ -41,6 +41,9 @@ impl Health {
     /// Says how the cluster is, and whether students can submit. `noun` is "node" for operators, and otherwise "server".
     pub fn summary(&self, noun: &str) -> String {
         match (self.problem(noun), self.condition) {
+            (Some(problem), _) if self.may_be_cut_off => {
+                format!("{problem}. This machine may be cut off from the others.")
+            }
             (Some(problem), Condition::DisksFull) => format!("{problem}. Nobody can submit files."),
             (Some(problem), Condition::PacketsLost) => format!("{problem}. Submissions may fail."),
             (Some(problem), _) => format!("{problem}. Nobody can submit."),
@@ -53,6 +56,16 @@ impl Health {
     /// Says why files don't get in, without a full stop. An election is no problem, and nothing is known about a
     /// cluster that doesn't answer.
     pub fn problem(&self, noun: &str) -> Option<String> {
+        if self.may_be_cut_off {
+            let answering =
+                self.nodes.iter().filter(|node| !matches!(node.state, NodeState::Down | NodeState::NoAnswer));
+            return Some(format!(
+                "No majority answers here: only {} of {} {noun}s",
+                answering.count(),
+                self.nodes.len()
+            ));
+        }
+
         Some(match self.condition {
             Condition::Offline | Condition::Working | Condition::Electing => return None,
             Condition::DisksFull if self.nodes.len() == 1 => format!("The {noun}'s disk is full"),

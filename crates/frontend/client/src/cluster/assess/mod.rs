@@ -5,7 +5,9 @@
 
 use std::collections::BTreeSet;
 
-use lectern_proto::v1::{FileObstacle, GetStatusResponse, Member, MemberStanding, NodeStatus, Stall, StallCause};
+use lectern_proto::v1::{
+    ConnectFailure, FileObstacle, GetStatusResponse, Member, MemberStanding, NodeStatus, Stall, StallCause,
+};
 
 use super::{CONNECTING_SECONDS, Cluster, Condition, Health, NodeHealth, NodeState, PeerLink};
 
@@ -51,7 +53,9 @@ pub(super) fn health(cluster: &Cluster, witness: Witness) -> Health {
     let has_quorum =
         matches!(condition, Condition::Working | Condition::DisksFull | Condition::PacketsLost | Condition::Electing);
     let failure_tolerance = if has_quorum { spare } else { 0 };
-    Health { condition, leader, nodes, links, failure_tolerance }
+    let sees_no_leader = witness == Witness::Itself && leader.is_none() && condition != Condition::Offline;
+    let may_be_cut_off = sees_no_leader && facts.is_majority(|voter| facts.may_run_unseen(voter));
+    Health { condition, leader, nodes, links, failure_tolerance, may_be_cut_off }
 }
 
 /// Counts the voters that could carry on after a failure. One that is behind can't store new entries yet.
@@ -209,6 +213,13 @@ impl Facts<'_> {
 
         let views = &self.cluster.views;
         self.own(node).is_some() || (views.keys().any(hears_it) && !views.keys().any(misses_it))
+    }
+
+    /// Returns true if a node doesn't answer this machine, but may run. Only a refused connection shows that it doesn't.
+    fn may_run_unseen(&self, node: u64) -> bool {
+        let failure = self.cluster.connect_failure(node);
+        let times_out = matches!(failure, ConnectFailure::NoAnswer | ConnectFailure::HandshakeStuck);
+        self.own(node).is_none() && (times_out || self.running.contains(&node))
     }
 
     fn are_linked(&self, one: u64, other: u64) -> bool {

@@ -129,6 +129,25 @@ fn cluster_works_only_if_files_get_in() {
 }
 
 #[test]
+fn silent_majority_may_work_elsewhere() {
+    let summary = |failures: [ConnectFailure; 2]| {
+        let mut views = views(3, 0, &[2, 3], &[]);
+        views[0].nodes[1].set_connect_failure(failures[0]);
+        views[0].nodes[2].set_connect_failure(failures[1]);
+        Cluster::from_views(&views).health().summary("node")
+    };
+
+    assert_eq!(
+        summary([ConnectFailure::NoAnswer, ConnectFailure::HandshakeStuck]),
+        "No majority answers here: only 1 of 3 nodes. This machine may be cut off from the others."
+    );
+    assert!(summary([ConnectFailure::NoAnswer, ConnectFailure::Refused]).ends_with("Nobody can submit."));
+
+    // Old connections can outlast a fault that stops new ones, and keep this node from hearing of the leader.
+    assert!(Cluster::from_views(&views(3, 0, &[], &[])[..1]).health().may_be_cut_off);
+}
+
+#[test]
 fn returning_node_is_not_a_fault() {
     let mut restarted = views(3, 1, &[], &[[1, 3], [2, 3]]);
     own(&mut restarted[2]).uptime_seconds = 0;
