@@ -146,3 +146,29 @@ fn frozen_leader_is_hidden() {
 fn partitioned_leader_is_hidden() {
     assert_failover_is_hidden(Silence::Partitioned);
 }
+
+/// Follows the upgrade guide on a quiet cluster, whose last write is several seconds older than the leader's stop.
+#[test]
+#[ignore = "slow"]
+fn rolling_restart_records_only_the_real_pause() {
+    let mut class = Class::with_nodes(3);
+    let leader = class.cluster.await_leader();
+    let monitor = class.cluster.monitor();
+
+    for node in (1..=3).filter(|node| *node != leader) {
+        class.cluster.terminate(node);
+        monitor.run_line("status --wait-healthy 1s").refused(1, "UNHEALTHY");
+        class.cluster.start_node(node);
+        monitor.run_line("status --wait-healthy 2m").ok();
+    }
+
+    let stopped_at = jiff::Timestamp::now();
+    class.cluster.terminate(leader);
+    // A write waits until the new leader has recorded the outage.
+    class.assignment("hw1", &[]);
+
+    let outages = class.instructor.run_line("outage list").column("outages", "began_at");
+    let began_at = outages.iter().map(|time| time.parse::<jiff::Timestamp>().expect("a time")).max();
+    let early = stopped_at.duration_since(began_at.expect("the handover is recorded"));
+    assert!(early < jiff::SignedDuration::from_secs(4), "the outage begins {early:?} before the leader stopped");
+}

@@ -203,6 +203,9 @@ pub enum Command {
         /// Wait up to this long for a majority to agree on a leader, and fail on timeout.
         #[arg(long, value_name = "TIME", value_parser = duration)]
         wait_leader: Option<Duration>,
+        /// Wait up to this long until the next node may be stopped: all voters are connected and have caught up.
+        #[arg(long, value_name = "TIME", value_parser = duration, conflicts_with = "wait_leader")]
+        wait_healthy: Option<Duration>,
     },
     /// Check nodes, clocks, certificates, disks, backups, versions, runners and tutors.
     ///

@@ -27,6 +27,7 @@ mod status;
 mod testing;
 mod time;
 mod tokens;
+mod wait_healthy;
 
 use std::process::ExitCode;
 use std::sync::Arc;

@@ -14,7 +14,7 @@ use crate::connection::describe_silence;
 use crate::local_node::LocalNode;
 use crate::model::role_label;
 use crate::node_command::NodeCommand;
-use crate::{add, address, admin_code, doctor, members, orders, purge, screens, time, tokens};
+use crate::{add, address, admin_code, doctor, members, orders, purge, screens, time, tokens, wait_healthy};
 
 /// The polling interval while waiting for a leader.
 const POLL_INTERVAL: Duration = Duration::from_millis(50);
@@ -22,7 +22,11 @@ const POLL_INTERVAL: Duration = Duration::from_millis(50);
 /// Runs one subcommand.
 pub async fn run(command: Command, session: Session, local_node: LocalNode) -> Result<()> {
     match command {
-        Command::Status { wait_leader } => status(wait_leader, &session).await,
+        Command::Status { wait_healthy: Some(timeout), .. } => {
+            let cluster = wait_healthy::wait(timeout, &session).await?;
+            session.show(json(&cluster), || describe(&cluster))
+        }
+        Command::Status { wait_leader, wait_healthy: None } => status(wait_leader, &session).await,
         Command::Doctor => doctor::run(&session, local_node).await,
         Command::Address => address::run(&session).await,
         Command::Add(args) => add::run(args, &session).await,

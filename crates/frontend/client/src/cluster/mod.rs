@@ -16,7 +16,7 @@ pub use assess::is_replicating;
 pub use health::{Condition, Health, NodeHealth, NodeState, PeerLink};
 
 /// How long after its start a node may still be unconnected to its peers.
-const CONNECTING_SECONDS: u64 = 3;
+pub const CONNECTING_SECONDS: u64 = 3;
 
 /// The cluster's status, merged from its nodes' responses.
 #[derive(Clone, Debug, Default, PartialEq)]
