@@ -18,6 +18,8 @@ const DISK_BYTES: u64 = 8 * 1024 * 1024 * 1024;
 const OPERATOR: &str = "chaos";
 /// The free space that is left when a disk is filled. It lets a few writes succeed before a write fails.
 const SLACK_BYTES: u64 = 64 * 1024;
+/// The free space that is left to refuse files. It is half of the default reserve, and lasts for all small writes.
+const BELOW_RESERVE_BYTES: u64 = 512 * 1024 * 1024;
 /// The number of log lines shown when a node exits unexpectedly.
 const TAIL_LINES: usize = 12;
 /// Configuration shared by all nodes. It keeps memory use low, and keeps the log so short that a node needs a snapshot
@@ -381,6 +383,12 @@ impl Cluster {
             .map_err(|error| format!("{}: {error}", data.display()))
     }
 
+    /// Counts the lines of all nodes' logs that contain `text`.
+    pub fn count_in_logs(&self, text: &str) -> usize {
+        let logs = (1..=self.addresses.slot_count()).map(|slot| fs::read(self.log_path(slot)).unwrap_or_default());
+        logs.map(|log| String::from_utf8_lossy(&log).matches(text).count()).sum()
+    }
+
     /// Returns the end of a node's log.
     pub fn log_tail(&self, node: u32) -> String {
         self.tail(self.addresses.slot(node))
@@ -388,23 +396,32 @@ impl Cluster {
 
     /// Simulates a full disk by shrinking the node's tmpfs to just above its current usage.
     pub fn fill_disk(&mut self, node: u32) -> Result<(), String> {
-        if !self.isolated {
-            return Err("a disk is filled only where the run may mount one".into());
-        }
-        let slot = self.addresses.slot(node);
-        let disk = self.disk(slot);
-        self.node(node).may_exit = true;
-
         // A tmpfs can't shrink below its content, and a busy node may use up the slack before `mount` runs.
         let mut slack = SLACK_BYTES;
+        self.node(node).may_exit |= self.isolated;
         loop {
-            let stat = rustix::fs::statvfs(&disk).map_err(|error| format!("{}: {error}", disk.display()))?;
-            let shrunk = self.mount(slot, (stat.f_blocks - stat.f_bfree) * stat.f_frsize + slack, true);
+            let shrunk = self.leave_free(node, slack);
             if shrunk.is_ok() || slack >= 8 * SLACK_BYTES {
                 return shrunk;
             }
             slack += SLACK_BYTES;
         }
+    }
+
+    /// Shrinks the node's tmpfs until less than its reserve is free. The node must keep running.
+    pub fn fill_disk_to_reserve(&self, node: u32) -> Result<(), String> {
+        self.leave_free(node, BELOW_RESERVE_BYTES)
+    }
+
+    fn leave_free(&self, node: u32, bytes: u64) -> Result<(), String> {
+        if !self.isolated {
+            return Err("a disk is filled only where the run may mount one".into());
+        }
+        let slot = self.addresses.slot(node);
+        let disk = self.disk(slot);
+
+        let stat = rustix::fs::statvfs(&disk).map_err(|error| format!("{}: {error}", disk.display()))?;
+        self.mount(slot, (stat.f_blocks - stat.f_bfree) * stat.f_frsize + bytes, true)
     }
 
     /// Restores the normal size of a node's disk. The node doesn't have to be running.

@@ -9,6 +9,9 @@ use std::time::Duration;
 
 use crate::dice::Dice;
 
+/// The family of the faults that overlap with no other.
+const EXCLUSIVE_FAMILY: u8 = 6;
+
 /// A kind of fault. Every fault is healed again, and the recovery is part of the test.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Kind {
@@ -38,10 +41,16 @@ pub enum Kind {
     Delay,
     /// Drops only the large packets on the leader's link, as a wrong MTU does.
     LargePackets,
+    /// Drops only the large packets that are sent to the leader.
+    LargePacketsToLeader,
+    /// Drops a percentage of the packets for long enough that several probes meet the loss.
+    SteadyLoss,
     /// Makes the syncs of the leader's log hang.
     DiskHang,
     /// Fills a node's disk.
     DiskFull,
+    /// Fills all disks until less than the reserve is free.
+    DisksBelowReserve,
     /// Shifts the clock of one node or all nodes, and later resets it.
     ClockJump,
     /// Restarts the nodes one at a time, stopping each with SIGTERM.
@@ -54,7 +63,7 @@ pub enum Kind {
 
 impl Kind {
     /// Every kind of fault.
-    pub const ALL: [Self; 19] = [
+    pub const ALL: [Self; 22] = [
         Self::KillLeader,
         Self::KillOne,
         Self::KillMajority,
@@ -68,8 +77,11 @@ impl Kind {
         Self::Loss,
         Self::Delay,
         Self::LargePackets,
+        Self::LargePacketsToLeader,
+        Self::SteadyLoss,
         Self::DiskHang,
         Self::DiskFull,
+        Self::DisksBelowReserve,
         Self::ClockJump,
         Self::RollingRestart,
         Self::RollingReplacement,
@@ -92,8 +104,11 @@ impl Kind {
             Self::Loss => "packet_loss",
             Self::Delay => "delay",
             Self::LargePackets => "large_packets",
+            Self::LargePacketsToLeader => "large_packets_to_leader",
+            Self::SteadyLoss => "steady_loss",
             Self::DiskHang => "disk_hang",
             Self::DiskFull => "disk_full",
+            Self::DisksBelowReserve => "disks_below_reserve",
             Self::ClockJump => "clock_jump",
             Self::RollingRestart => "rolling_restart",
             Self::RollingReplacement => "rolling_replacement",
@@ -116,7 +131,13 @@ impl Kind {
             Self::Loss => 3,
             Self::Delay => 4,
             Self::ClockJump => 5,
-            Self::RollingReplacement | Self::OlderDisks | Self::LargePackets | Self::DiskHang => 6,
+            Self::RollingReplacement
+            | Self::OlderDisks
+            | Self::LargePackets
+            | Self::LargePacketsToLeader
+            | Self::SteadyLoss
+            | Self::DiskHang
+            | Self::DisksBelowReserve => EXCLUSIVE_FAMILY,
         }
     }
 
@@ -124,7 +145,7 @@ impl Kind {
     /// fault would be healed on the wrong node. Older disks are only noticed while another node can be reached. The
     /// faults that check progress need the other nodes to be healthy.
     fn is_exclusive(self) -> bool {
-        matches!(self, Self::RollingReplacement | Self::OlderDisks | Self::LargePackets | Self::DiskHang)
+        self.family() == EXCLUSIVE_FAMILY
     }
 
     fn can_overlap(self, other: Self) -> bool {

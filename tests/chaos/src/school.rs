@@ -409,6 +409,18 @@ impl Service for School {
         let _ = self.nodes.call(node, self.student(0), Some(&key), request).await;
     }
 
+    async fn begin_upload(&self, node: u32) -> Answer<()> {
+        let key = ulid::Ulid::generate().to_string();
+        let file = v1::FileDeclaration {
+            name: "notes.txt".into(),
+            size: key.len() as u64,
+            digest: digest(&key),
+            ..Default::default()
+        };
+        let request = v1::BeginUploadRequest { course: COURSE.into(), files: vec![file], directory: false };
+        map(self.nodes.call(node, &self.admin_token, Some(&key), request).await, |_| Ok(()))
+    }
+
     async fn read(&self, node: u32, query: Query) -> Answer<ReadResult> {
         let course = COURSE.to_owned();
         match query {

@@ -172,6 +172,9 @@ pub trait Service: Send + Sync + 'static {
     /// Sends a large write to one node, to fill up disks. The write isn't retried or recorded in any history.
     fn write_ballast(&self, node: u32) -> impl Future<Output = ()> + Send;
 
+    /// Begins the upload of a file at one node. The upload is never finished, retried or recorded in any history.
+    fn begin_upload(&self, node: u32) -> impl Future<Output = Answer<()>> + Send;
+
     /// Sends a read to one node. Doesn't retry.
     fn read(&self, node: u32, query: Query) -> impl Future<Output = Answer<ReadResult>> + Send;
 }

@@ -209,6 +209,10 @@ impl Service for Store {
 
     async fn write_ballast(&self, _node: u32) {}
 
+    async fn begin_upload(&self, _node: u32) -> Answer<()> {
+        Answer::Done(())
+    }
+
     async fn read(&self, node: u32, query: Query) -> Answer<ReadResult> {
         self.network_delay().await;
         let seen = {

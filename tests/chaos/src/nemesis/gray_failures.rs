@@ -35,14 +35,14 @@ impl<S: Service> Nemesis<S> {
     }
 
     /// Waits until all nodes have recovered from earlier faults, and returns the leader.
-    async fn leader_of_healthy_cluster(&self) -> Result<u32, String> {
+    pub(super) async fn leader_of_healthy_cluster(&self) -> Result<u32, String> {
         let nodes: Vec<u32> = (1..=self.nodes.count()).collect();
         self.await_new_entry(&nodes).await?;
         self.leader().await
     }
 
     /// Watches the clients' writes, and reports a violation if they pause for too long. Returns a line for the log.
-    async fn require_progress(&self, fault: String) -> String {
+    pub(super) async fn require_progress(&self, fault: String) -> String {
         let begun = Instant::now();
         let mut acknowledged = self.world.pulse.acknowledged();
         let mut progressed_at = begun;

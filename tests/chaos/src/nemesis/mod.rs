@@ -3,6 +3,7 @@
 //! To add a fault, add a variant to [`Kind`] and a match arm to `inject`. If the fault needs a new way of healing, also
 //! add a variant to `Undo`. Node replacement is in the `replacement` module.
 
+mod blocked_files;
 mod gray_failures;
 mod older_disks;
 mod promise;
@@ -58,6 +59,7 @@ enum Undo {
     PassLarge,
     ResumeDisk(u32),
     FreeDisk(u32),
+    FreeDisks,
     ResetClocks(Vec<u32>),
     Nothing,
 }
@@ -194,6 +196,9 @@ impl<S: Service> Nemesis<S> {
                 self.fill_disk(node).await
             }
             Kind::LargePackets => self.drop_large_packets(dice.chance(50)).await,
+            Kind::DisksBelowReserve => self.fill_disks_to_reserve().await,
+            Kind::LargePacketsToLeader => self.drop_large_packets_to_leader().await,
+            Kind::SteadyLoss => self.drop_packets_steadily(&mut dice).await,
             Kind::DiskHang => self.hang_disk().await,
             Kind::ClockJump => self.jump_clock(&mut dice).await,
             Kind::RollingRestart => self.restart_all(&mut dice).await,
@@ -406,6 +411,7 @@ impl<S: Service> Nemesis<S> {
             }
             Undo::ResumeDisk(node) => lock(&self.cluster).hang_disk(node, false),
             Undo::FreeDisk(node) => self.free_disk(node).await,
+            Undo::FreeDisks => self.free_disks().await,
             Undo::ResetClocks(nodes) => nodes.into_iter().try_for_each(|node| lock(&self.cluster).set_clock(node, 0)),
             Undo::Nothing => Ok(()),
         }

@@ -19,7 +19,15 @@ const DETECTION_TIME: Duration = Duration::from_secs(4);
 /// Returns false for faults that `doctor` reports under another heading, or that strike at random. A link that drops
 /// only large outgoing packets does no harm until its node leads.
 pub(super) fn holds_under(kind: Kind) -> bool {
-    !matches!(kind, Kind::Loss | Kind::LargePackets | Kind::DiskFull | Kind::ClockJump)
+    !matches!(
+        kind,
+        Kind::Loss
+            | Kind::SteadyLoss
+            | Kind::LargePackets
+            | Kind::LargePacketsToLeader
+            | Kind::DiskFull
+            | Kind::ClockJump
+    )
 }
 
 impl<S: Service> Nemesis<S> {

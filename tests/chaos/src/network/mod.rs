@@ -169,6 +169,12 @@ impl Network {
         self.proxies.drop_large(|from, to| from == slot || (both_ways && to == slot));
     }
 
+    /// Drops only the large packets that are sent to `node`.
+    pub fn drop_large_to(&self, node: u32) {
+        let slot = self.addresses.slot(node);
+        self.proxies.drop_large(|_, to| to == slot);
+    }
+
     /// Lets packets of all sizes through.
     pub fn pass_large(&self) {
         self.proxies.drop_large(|_, _| false);
