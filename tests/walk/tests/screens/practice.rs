@@ -116,7 +116,7 @@ fn chat_suggests_a_quiz_only_with_questions() {
 
 #[test]
 fn secure_topic_is_reviewed_from_the_home_screen() {
-    let mut server = class();
+    let server = class();
     let sums = (1..=5).map(|number| v1::ItemContent {
         kind: v1::ItemKind::ShortText.into(),
         prompt: format!("What is {number} - {number}?"),
@@ -142,7 +142,7 @@ fn secure_topic_is_reviewed_from_the_home_screen() {
     ada.assert_shows("Your next review");
 
     drop(ada);
-    server.pass_time(49 * 3_600_000);
+    server.run("hours 49");
     let mut ada = User::<Student>::open(&server, "ada");
     ada.assert_shows("Due for review: 1 topic in cs1");
     ada.press("p enter");
