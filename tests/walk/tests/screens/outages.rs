@@ -37,7 +37,7 @@ fn needs_you_opens_the_extension_for_the_outage() {
     };
 
     let mut ines = staff(&server, "ines", "2 home enter");
-    ines.assert_shows("4 submitted late (2 even once extended), 2 not at all");
+    ines.assert_shows("4 submitted late (2 even once extended), 4 not at all");
     ines.press(&["+"; 70].join(" "));
     ines.press("tab");
     ines.assert_shows("late; on time once extended");
