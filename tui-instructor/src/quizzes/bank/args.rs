@@ -95,7 +95,7 @@ pub struct GenerateArgs {
     pub course: CourseArg,
     /// The materials' short names; by default all that students can read.
     pub materials: Vec<String>,
-    /// Use only the Python examples, even if the tutor has a model.
+    /// Use only the code examples, even if the tutor has a model.
     #[arg(long)]
     pub no_model: bool,
     /// How many questions the model drafts for each material, at each of three difficulties.
