@@ -102,7 +102,7 @@ fn without_backticks(prose: &str) -> (String, Vec<Run>) {
     while let Some(start) = rest.find('`') {
         let fence = if rest[start..].starts_with("``") { "``" } else { "`" };
         let (before, after) = rest.split_at(start + fence.len());
-        let end = after.find(fence).filter(|end| !after[..*end].contains('\n') && !after[..*end].trim().is_empty());
+        let end = after.find(fence).filter(|end| !after[..*end].contains('\n'));
         let Some(end) = end else {
             text.push_str(before);
             rest = after;
@@ -110,6 +110,8 @@ fn without_backticks(prose: &str) -> (String, Vec<Run>) {
         };
 
         let code = if fence == "``" { after[..end].trim() } else { &after[..end] };
+        // Blank code would be invisible without its backticks.
+        let code = if code.trim().is_empty() { &rest[start..start + end + 2 * fence.len()] } else { code };
         text.push_str(&rest[..start]);
         runs.push(Run { range: text.len()..text.len() + code.len(), style: TextStyle::of(Tone::Code) });
         text.push_str(code);
