@@ -24,7 +24,8 @@ pub const SELECT_OPTION: Action =
     Action::new("mark", &["space"], "pick or type", "Select the option under the cursor, or type.").in_bar();
 /// Reveals the right answer to a practice question without answering it.
 pub const REVEAL_ANSWER: Action =
-    Action::new("show-me", &["s"], "show me", "See the right answer without answering. It does not count.").in_bar();
+    Action::new("show-me", &["s"], "show me", "See the right answer. Your level stays, and the question returns.")
+        .in_bar();
 /// Moves to the next practice question.
 pub const NEXT_PRACTICE: Action =
     Action::new("next", &["n"], "next", "Go to the next question, or start the next round.");

@@ -6,6 +6,7 @@ pub mod keys;
 pub mod screen;
 #[cfg(test)]
 pub mod tests;
+mod unknown_topic;
 
 use lectern_features::quizzes::{practice, rounds};
 use lectern_proto::v1;
@@ -90,7 +91,11 @@ impl Query for NextQuestion {
 
     async fn run(&self, session: &Session) -> Result<Self::Output> {
         let Self { course, topic } = self.clone();
-        Ok(session.call(v1::PractiseRequest { course, topic }).await?.question.unwrap_or_default())
+        let response = match session.call(v1::PractiseRequest { course, topic }).await {
+            Err(error) if !self.topic.is_empty() => unknown_topic::recover(self, error, session).await?,
+            response => response?,
+        };
+        Ok(response.question.unwrap_or_default())
     }
 }
 

@@ -271,6 +271,7 @@ impl Screen<Student> for PracticeScreen {
         }
         match *action {
             BACK if self.input.is_some() => self.commit_input(),
+            SUBMIT_ANSWER if self.question_request.is_running() => {}
             SUBMIT_ANSWER if self.feedback.is_some() => self.try_act(&NEXT_PRACTICE, cx),
             SUBMIT_ANSWER => {
                 self.commit_input();

@@ -12,6 +12,10 @@ use ratatui::text::{Line, Span};
 
 use super::progress;
 
+/// The highest level that the server reports while a student struggles.
+const STRUGGLE_PERCENT: u32 = 33;
+const STRUGGLE_NOTE: &str = "Three misses in four answers hold a level at 33%. Two right answers lift that.";
+
 /// A titled text.
 pub(super) struct Card {
     pub title: String,
@@ -64,7 +68,9 @@ impl Cards<'_> {
         for note in rounds::question_notes(asked) {
             self.add(&mut card, note, theme.accent);
         }
-        if let Some(difficulty) = describe_difficulty(asked) {
+        // A round's first question may follow a miss in another topic.
+        let no_harder = asked.no_harder && asked.round.as_ref().is_none_or(|round| !round.results.is_empty());
+        if let Some(difficulty) = describe_difficulty(&v1::PracticeQuestion { no_harder, ..asked.clone() }) {
             self.add(&mut card, &format!("It has {difficulty}."), theme.text);
         }
 
@@ -72,6 +78,7 @@ impl Cards<'_> {
         if let Some(mastery) = mastery.filter(|it| !it.topic.is_empty() && !asked.seen_before) {
             let missing = text::count(ANSWERS_FOR_LEVEL.saturating_sub(mastery.answers), "more answer");
             let effect = match mastery.percent {
+                Some(STRUGGLE_PERCENT) => STRUGGLE_NOTE.into(),
                 Some(_) => "It counts towards your level.".into(),
                 None => format!("You get a level after {missing}."),
             };
@@ -171,8 +178,12 @@ impl Cards<'_> {
                 line.spans.insert(0, Span::raw(label));
                 card.lines.push(line);
             }
-            if rounds::mastery_of(summary.topic.as_ref()).percent.is_none() {
-                self.add(&mut card, &format!("A level takes {ANSWERS_FOR_LEVEL} answers that count."), theme.dim);
+            match rounds::mastery_of(summary.topic.as_ref()).percent {
+                None => {
+                    self.add(&mut card, &format!("A level takes {ANSWERS_FOR_LEVEL} answers that count."), theme.dim);
+                }
+                Some(STRUGGLE_PERCENT) => self.add(&mut card, STRUGGLE_NOTE, theme.dim),
+                Some(_) => {}
             }
         }
         if let Some(outlook) = rounds::describe_outlook(summary, |ms| progress::day(ms, self.ctx)) {

@@ -133,11 +133,11 @@ fn table() -> Table<Topic> {
         Column::new("level", Width::Fixed(progress::LEVEL_WIDTH), |topic: &Topic, ctx| {
             progress::level(&topic.mastery, ctx)
         }),
-        Column::new("practice", Width::Fixed(17), progress::state).drop_order(3),
+        Column::new("practice", Width::Fixed(17), progress::state).drop_order(1),
         Column::new("right", Width::Fixed(9), |topic: &Topic, ctx| {
             Line::styled(format!("{} of {}", topic.mastery.right, topic.mastery.answers), ctx.theme.dim)
         })
-        .drop_order(1),
+        .drop_order(3),
         Column::new("assignments", Width::Fill(1), |topic: &Topic, ctx| {
             Line::styled(describe_coursework(&topic.mastery), ctx.theme.dim)
         })
