@@ -14,6 +14,8 @@ use crate::practice::NextQuestion;
 const HELP: &str = "im lost,am lost,still lost,so lost,totally lost,completely lost,bit lost,im confused,am confused,\
     im stuck,am stuck,dont get,dont understand,do not understand,dont know,do not know,no idea,too hard,help me,a hint,\
     please explain,explain it,explain this,ich verstehe,keine ahnung,no entiendo,estoy perdido,comprends pas";
+/// Whole messages that ask for the right answer.
+const GIVING_UP: [&str; 7] = ["idk", "i dunno", "dunno", "no clue", "i give up", "show me", "show me the answer"];
 /// Other phrases that are meant for the tutor.
 const REQUESTS: &str = "quiz me,test me,ask me,show me,another example,another question,thank you,\
     how do i,how can i,why do,why does,can you";
@@ -51,6 +53,11 @@ fn has_question_order(plain: &str) -> bool {
     is_in(QUESTION_WORDS, first) && before_subject.any(|word| is_in(AUXILIARIES, word))
 }
 
+fn gives_up(typed: &str) -> bool {
+    let plain = typed.trim_end_matches(['.', '!', '?']);
+    GIVING_UP.iter().any(|phrase| phrase.eq_ignore_ascii_case(plain))
+}
+
 /// Returns true if `typed` has one of the comma-separated phrases.
 fn has_phrase(typed: &str, phrases: &str) -> bool {
     let plain = typed.to_lowercase().replace(['\'', '’'], "").replace(|c: char| !c.is_alphanumeric(), " ");
@@ -68,8 +75,8 @@ pub(super) struct Quiz {
     after_message: u32,
     fetching: Ticket<v1::PracticeQuestion>,
     answering: Ticket<v1::AnswerPracticeResponse>,
-    /// The last answer, as it was typed.
-    typed: String,
+    /// The last answer, as it was typed. `None` if the student gave up.
+    typed: Option<String>,
 }
 
 impl Quiz {
@@ -95,12 +102,14 @@ impl Quiz {
             };
             let options: Vec<String> = (1..).zip(&question.options).map(option).collect();
             self.notes.push((self.after_message, format!("{}\n\n{}", question.prompt, options.join("\n"))));
-        } else if !self.request.topic.is_empty() {
-            self.notes
-                .push((self.after_message, "That topic has no practice questions, so the tutor tries another.".into()));
-            self.start(v1::PractiseRequest { topic: String::new(), ..self.request.clone() }, self.after_message, cx);
         } else if let Err(failure) = result {
-            self.notes.push((self.after_message, format!("No practice question: {}", failure.sentence())));
+            if self.request.topic.is_empty() {
+                self.notes.push((self.after_message, format!("No practice question: {}", failure.sentence())));
+                return;
+            }
+
+            self.notes.push((self.after_message, format!("{}\n\nThe tutor tries another topic.", failure.sentence())));
+            self.start(v1::PractiseRequest { topic: String::new(), ..self.request.clone() }, self.after_message, cx);
         }
     }
 
@@ -120,6 +129,12 @@ impl Quiz {
                 .find(|(_, option)| is_typed(option))
                 .map(|(at, _)| v1::Answer { chosen: vec![at], text: String::new() })
         };
+        if gives_up(typed) && by_text().is_none() {
+            self.answering = cx.apply(practice::answer(&self.request.course, *number, v1::Answer::default()));
+            self.typed = None;
+            return true;
+        }
+
         let is_message = is_question(typed)
             || has_phrase(typed, HELP)
             || has_phrase(typed, REQUESTS)
@@ -130,18 +145,22 @@ impl Quiz {
             return false;
         };
         self.answering = cx.apply(practice::answer(&self.request.course, *number, answer));
-        self.typed = typed.into();
+        self.typed = Some(typed.into());
         true
     }
 
     /// Shows an answer's result if it has arrived, and returns the student's new levels.
     pub fn take_result(&mut self, cx: &mut Cx<'_, Student>) -> Option<Vec<v1::TopicMastery>> {
         let answered = self.answering.take()?.map_err(|failure| cx.toast(Tone::Bad, failure.sentence())).ok()?;
-        let typed = &self.typed;
         let options = self.open.take()?.question?.options;
         let lines = describe_result(&answered.result.unwrap_or_default(), &options, false);
         let lines: Vec<&str> = lines.iter().map(|line| line.trim()).collect();
-        self.notes.push((self.after_message, format!("`{typed}` is {}", lines.join("\n"))));
+        let note = match &self.typed {
+            Some(typed) => format!("`{typed}` is {}", lines.join("\n")),
+            // The first line is the verdict.
+            None => format!("You skipped this question.\n{}", lines[1..].join("\n")),
+        };
+        self.notes.push((self.after_message, note));
         Some(answered.topics)
     }
 }

@@ -118,6 +118,28 @@ fn practice_question_is_answered_in_chat() {
 }
 
 #[test]
+fn giving_up_shows_the_right_answer() {
+    let mut harness = answered(dark(), Some(v1::PractiseRequest { course: "cs101".into(), topic: "loops".into() }));
+    serve(&mut harness);
+    harness.type_text("idk\n");
+    assert_eq!(harness.last::<v1::AnswerPracticeRequest>().answer, Some(v1::Answer::default()));
+
+    serve(&mut harness);
+    harness.assert_shows("right answer");
+    harness.assert_hides("is wrong");
+}
+
+#[test]
+fn unknown_topic_is_explained_before_another_is_tried() {
+    let mut harness = answered(dark(), Some(v1::PractiseRequest { course: "cs101".into(), topic: "lops".into() }));
+    harness.answer_query::<NextQuestion>(Err(Failure::local("try strings")));
+    harness.assert_shows("strings");
+
+    harness.answer_query::<NextQuestion>(Ok(practice::tests::question()));
+    harness.assert_shows("three times");
+}
+
+#[test]
 fn message_to_tutor_is_not_graded_as_answer() {
     let cases = [
         ("I'm lost", Some("I'm lost\n\nName a loop.")),
