@@ -1,7 +1,7 @@
 use lectern_proto::v1;
 use lectern_walk::class;
 
-use super::{fill, select, staff};
+use super::{class_file, fill, select, staff};
 
 #[test]
 fn stated_period_is_previewed_and_audited() {
@@ -37,13 +37,14 @@ fn needs_you_opens_the_extension_for_the_outage() {
     };
 
     let mut ines = staff(&server, "ines", "2 home enter");
-    ines.assert_shows("4 submitted late (2 even once extended), 4 not at all");
+    ines.assert_shows("3 submitted late (2 even once extended), 3 not at all");
     ines.press(&["+"; 70].join(" "));
     ines.press("tab");
     ines.assert_shows("late; on time once extended");
     assert!(is_late("bob"));
 
     ines.press("ctrl-s y");
+    ines.assert_shows("You still need to grant or decline 2 late-work requests.");
     assert!(!is_late("bob"));
     assert!(!ines.screen().contains("outage  "), "{}", ines.screen());
 }
@@ -61,4 +62,14 @@ fn outage_stays_until_it_is_dismissed() {
 
     staff(&server, "ines", "2 home m").assert_shows("Dismissed.");
     assert_eq!(outages(), []);
+}
+
+#[test]
+fn reopening_a_quiz_with_released_answers_is_warned_of() {
+    let server = class();
+    let file = class_file("closing-quiz.toml");
+    server.run(&format!("ines quiz create cs1/early {file} --title Early --closes 2026-09-06 --published true"));
+
+    let ines = staff(&server, "ines", "2 home enter");
+    ines.assert_shows("This reopens quizzes whose right answers students may have seen: early.");
 }

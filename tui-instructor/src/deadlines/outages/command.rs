@@ -70,7 +70,7 @@ async fn extend(
         extra_seconds: time.extra.map_or_else(|| default_extension_seconds(&outage), seconds),
     };
     let plan = Plan(extension.clone()).run(session).await?;
-    if let Some(warning) = &plan.exam_warning {
+    if let Some(warning) = &plan.warning {
         output::note(&format!("warning: {warning}"));
     }
     let request = super::extend(&extension, &plan, reason);
@@ -212,7 +212,8 @@ fn describe_plan(plan: &PlannedMoves) -> String {
         ]
     });
     let students = text::table(&["assignment", "student", "submitted", "state"], rows, "");
-    format!("{summary}:\n{students}\n\n{}", table(&plan.moved))
+    let requests = missed::requests_note(&plan.missed).map(|note| format!("\n{note}")).unwrap_or_default();
+    format!("{summary}:\n{students}{requests}\n\n{}", table(&plan.moved))
 }
 
 fn table(moved: &[v1::MovedDates]) -> String {

@@ -75,7 +75,7 @@ impl ExtendScreen {
 
         let mut lines: Vec<_> = text::wrapped(&more, width, theme.title).collect();
         lines.extend(text::wrapped(&times, width, theme.dim));
-        if let Some(note) = self.list.value().and_then(|plan| plan.exam_warning.as_deref()) {
+        if let Some(note) = self.list.value().and_then(|plan| plan.warning.as_deref()) {
             lines.extend(text::wrapped(note, width, theme.warn));
         }
         if let Some(summary) = missed::summary(self.students.rows()) {
@@ -103,17 +103,24 @@ impl ExtendScreen {
 
     fn confirm_extension(&mut self, cx: &mut Cx<'_>) {
         let Some(plan) = self.list.value() else { return };
+        let requests = missed::requests_note(&plan.missed);
+        let mut sentences =
+            vec![format!("{} as shown. Students see it immediately.", describe_moved(plan.moved.len()))];
+        sentences.extend(plan.warning.iter().chain(&requests).cloned());
+
         let question = Confirm {
             question: format!(
                 "Extend dates in {} by {}?",
                 self.extension.course,
                 text::span(self.extension.extra_seconds.into())
             ),
-            consequence: format!("{} as shown. Students see it immediately.", describe_moved(plan.moved.len())),
+            consequence: sentences.join(" "),
             yes: "extend".into(),
         };
-        let job = Job::change(extend(&self.extension, plan, self.reason.clone()), |done, cx| {
-            cx.toast(Tone::Good, format!("{}; the audit log says which.", describe_moved(done.moved.len())));
+        let job = Job::change(extend(&self.extension, plan, self.reason.clone()), move |done, cx| {
+            let moved = format!("{}; the audit log says which.", describe_moved(done.moved.len()));
+            let sentences: Vec<String> = std::iter::once(moved).chain(requests).collect();
+            cx.toast(Tone::Good, sentences.join(" "));
         });
         self.change = cx.start(job.confirm(question).closing());
     }

@@ -4,11 +4,11 @@ pub mod args;
 pub mod command;
 pub mod extending;
 pub mod keys;
-mod later_exams;
 mod missed;
 pub mod screen;
 #[cfg(test)]
 pub mod tests;
+mod warnings;
 
 use std::cmp::Reverse;
 
@@ -115,8 +115,8 @@ pub struct PlannedMoves {
     moved: Vec<v1::MovedDates>,
     missed: Vec<v1::MissedDate>,
     digest: String,
-    /// Names the exams that would move although they hadn't opened.
-    exam_warning: Option<String>,
+    /// Names the exams that would move although they hadn't opened, and the quizzes that would reopen.
+    warning: Option<String>,
 }
 
 impl Query for Plan {
@@ -134,9 +134,11 @@ impl Query for Plan {
         }
 
         let request = v1::PlanOutageExtensionRequest { extension: Some(self.0.clone()), skip_brief: false };
-        let plan = session.call(request).await?;
-        let exam_warning = later_exams::warning(&self.0.course, &plan, session).await?;
-        Ok(PlannedMoves { moved: plan.moved, missed: plan.missed, digest: plan.digest, exam_warning })
+        let mut plan = session.call(request).await?;
+        // In a large class, the work that needs attention would be lost among the students who submitted nothing.
+        plan.missed.sort_by_key(|it| it.kind() == v1::MissedDateKind::NotSubmitted);
+        let warning = warnings::about(&self.0.course, &plan, session).await?;
+        Ok(PlannedMoves { moved: plan.moved, missed: plan.missed, digest: plan.digest, warning })
     }
 }
 

@@ -13,7 +13,7 @@ pub fn answer(call: &mut Call<'_>, fake: &mut Fake) {
     call.query(|_: &CourseOutages| OutageList { outages: fake.if_busy(dates::outages), suggested: None });
     call.query(|_: &Plan| {
         let plan = fake.if_busy(dates::outage_plan);
-        PlannedMoves { moved: plan.moved, missed: plan.missed, digest: plan.digest, exam_warning: None }
+        PlannedMoves { moved: plan.moved, missed: plan.missed, digest: plan.digest, warning: None }
     });
 }
 
