@@ -163,12 +163,10 @@ pub fn summarize(notification: &Notification) -> String {
             format!("{} for an extension", text::count(notification.count, "request", "requests"))
         }
         NotificationKind::TimeDeclined => "extension declined".into(),
-        NotificationKind::Dates if notification.moved_by_outage => match notification.due_at_ms {
-            Some(due) => format!("outage: now due {}", text::time(due)),
-            None => "outage: closes later".into(),
-        },
-        NotificationKind::Dates => match notification.due_at_ms {
+        NotificationKind::Dates => match upcoming_due_at_ms(notification) {
+            Some(due) if notification.moved_by_outage => format!("now due {}, after an outage", text::time(due)),
             Some(due) => format!("now due {}", text::time(due)),
+            None if notification.moved_by_outage => "closes later, after an outage".into(),
             None => "dates changed".into(),
         },
         NotificationKind::Grading => format!("you grade {}", text::count(notification.count, "student", "students")),
@@ -197,6 +195,11 @@ pub fn summarize(notification: &Notification) -> String {
         }
         NotificationKind::Unspecified => String::new(),
     }
+}
+
+/// Returns the due date of a notification about dates, unless it had already passed. The news is then usually another date.
+pub fn upcoming_due_at_ms(notification: &Notification) -> Option<i64> {
+    notification.due_at_ms.filter(|due_at_ms| *due_at_ms >= notification.at_ms)
 }
 
 /// Says what kept work from getting in, and for how long.
@@ -257,6 +260,8 @@ mod tests {
             "late work granted"
         );
         assert_eq!(summarize(&notification(NotificationKind::Dates)), "dates changed");
+        let past_due = Notification { at_ms: 2, due_at_ms: Some(1), ..notification(NotificationKind::Dates) };
+        assert_eq!(summarize(&past_due), "dates changed");
         assert_eq!(
             summarize(&Notification { count: 12, ..notification(NotificationKind::Grading) }),
             "you grade 12 students"

@@ -167,8 +167,8 @@ fn describe(notification: &Notification, ctx: &RenderContext) -> String {
     if let Some(outage) = &notification.outage {
         return format!("{}; extend dates?", notification::describe_outage(outage));
     }
-    match notification.due_at_ms {
-        Some(due) if notification.moved_by_outage => format!("outage: now due {}", ctx.time(due)),
+    match notification::upcoming_due_at_ms(notification) {
+        Some(due) if notification.moved_by_outage => format!("due {}, after an outage", ctx.time(due)),
         Some(due) if notification.kind() == NotificationKind::Dates => format!("due {}", ctx.time(due)),
         Some(at) if notification.kind() == NotificationKind::Deletion => {
             format!("students' work is deleted {}", ctx.time(at))
