@@ -148,3 +148,28 @@ fn secure_topic_is_reviewed_from_the_home_screen() {
     ada.press("p enter");
     ada.assert_shows("Review of sums");
 }
+
+#[test]
+fn summary_marks_a_long_question_as_cut() {
+    let server = class();
+    let long = v1::ItemContent {
+        kind: v1::ItemKind::ShortText.into(),
+        prompt: format!("Read this.\n\n{}", "It goes on. ".repeat(50)),
+        accepted: vec!["yes".into()],
+        topics: vec!["reading".into()],
+        difficulty: 1,
+        ..Default::default()
+    };
+    let create = v1::CreateItemsRequest { course: "cs1".into(), items: vec![long], drafted: false };
+    let number = server.call("ines", &create).unwrap().first_number;
+    for (items, withdraw) in [(vec![number], false), (vec![4, 5], true)] {
+        let release = v1::ReleaseItemsRequest { course: "cs1".into(), items, withdraw, approve: false };
+        server.call("ines", &release).unwrap();
+    }
+
+    let mut ada = User::<Student>::open(&server, "ada");
+    ada.press("p enter 0 enter enter");
+
+    ada.assert_shows("Round over: 0 of 1 right");
+    ada.assert_shows("Read this. …");
+}

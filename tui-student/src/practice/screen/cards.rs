@@ -16,6 +16,9 @@ use super::progress;
 const STRUGGLE_PERCENT: u32 = 33;
 const STRUGGLE_NOTE: &str = "Three misses in four answers hold a level at 33%. Two right answers lift that.";
 
+/// A longer missed question is recalled by its first line. The server sends only the start of a long one.
+const MAX_RECALLED_BYTES: usize = 300;
+
 /// A titled text.
 pub(super) struct Card {
     pub title: String,
@@ -210,8 +213,13 @@ impl Cards<'_> {
             });
 
             let question = v1::Question { prompt: missed.prompt.clone(), ..Default::default() };
-            let prompt =
-                if self.has_gaps { missed.prompt.replace("\n\n", "\n") } else { rounds::one_line(&missed.prompt) };
+            let prompt = if missed.prompt.len() > MAX_RECALLED_BYTES {
+                format!("{} {}", missed.prompt.lines().next().unwrap_or_default(), glyphs.ellipsis)
+            } else if self.has_gaps {
+                missed.prompt.replace("\n\n", "\n")
+            } else {
+                rounds::one_line(&missed.prompt)
+            };
             card.lines.extend(self.prose(&question, &prompt, theme.text));
         }
         if summary.missed.is_empty() {
