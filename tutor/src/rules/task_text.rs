@@ -27,12 +27,17 @@ pub(crate) fn find<'a>(asked: &'a QuestionContext, question: &str) -> Option<(&'
     if let Some(meant) = named_work::meant(asked, question) {
         return matching(meant);
     }
-    if !has_phrase(question, &WORK_WORDS.replace(' ', ",")) {
+    if !mentions_work(question) {
         return None;
     }
 
     let mut found = asked.assignments.iter().filter(|it| is_open(it)).filter_map(matching);
     found.next().filter(|_| found.next().is_none())
+}
+
+/// Returns true if a question has a word like "task" or "exercise".
+pub(crate) fn mentions_work(question: &str) -> bool {
+    has_phrase(question, &WORK_WORDS.replace(' ', ","))
 }
 
 /// Returns the sentence of a part of a task that has the most of a question's subject.

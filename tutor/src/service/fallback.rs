@@ -123,14 +123,15 @@ impl Fallback<'_> {
     fn task_answer(&self, question: &str) -> Option<TaskAnswer> {
         let (assignment, part) = task_text::find(self.asked, question)?;
         let found = &self.grounding.found;
-        let is_meant = named_work::meant(self.asked, question).is_some();
-        if !is_meant && found.ranking.is_sure {
+        let is_sure = found.ranking.is_sure;
+        if is_sure && named_work::meant(self.asked, question).is_none() {
             return None;
         }
 
-        let is_named =
-            !is_meant || (named_work::find(self.asked, question).is_some() && !intent::is_general_question(question));
-        let is_pointed_at = is_named || intent::points_at_task(question) || intent::asks_for_rules(question);
+        let is_named = task_text::mentions_work(question) || named_work::find(self.asked, question).is_some();
+        let has_general_answer = is_sure && intent::is_general_question(question);
+        let is_pointed_at =
+            (is_named && !has_general_answer) || intent::points_at_task(question) || intent::asks_for_rules(question);
         let bonus = if is_pointed_at { POINTER_BONUS } else { 0.0 };
         let task_score = found.ranking.subject.coverage(&part) + bonus;
         let passage_score = quoting::coverage(found);

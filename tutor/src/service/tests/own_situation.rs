@@ -119,6 +119,8 @@ fn task_competes_with_notes_in_its_chat() {
         ("what is an array", false, "These sections come closest", TASK),
         ("what does the input function do?", false, "These sections come closest", "The task"),
         ("what is the input?", false, TASK, ASIDE),
+        ("what about arrays in sheet 2", false, TASK, "These sections"),
+        ("which arrays are in this exercise", false, TASK, "These sections"),
         ("can I use arrays?", true, TASK, "holds values"),
         ("what weighs a parcel", false, TASK, "These sections"),
     ] {
