@@ -57,12 +57,18 @@ pub fn form(hw: &AssignmentRef) -> FormScreen {
                 message: format!("{name} is not a course and an assignment, such as cs101/hw1."),
             })
         };
+        let export = chosen(form, "step", &STEPS);
+        if !export && !form.paths("jar").is_empty() {
+            let message = "Showing the last result doesn't run JPlag. Clear this, or compare the current work.".into();
+            return Err(FieldError { field: "jar", message });
+        }
+
         Ok(SimilarScreen::new(CompareOptions {
             assignment: assignment.clone(),
             dir: one_path(form, "dir")?,
             with: form.picked("with").iter().map(earlier).collect::<Result<_, _>>()?,
             jar: if form.paths("jar").is_empty() { None } else { Some(one_path(form, "jar")?) },
-            export: chosen(form, "step", &STEPS),
+            export,
         }))
     })
     .file_fields(&["jar", "dir"])
