@@ -5,9 +5,9 @@
 
 use prost::encoding::{DecodeContext, WireType, decode_key, decode_varint, skip_field};
 
-/// The maximum ratio of decoded to encoded size. The highest ratio found for a legitimate request is 13, for a bank of
-/// arithmetic questions with one-digit answers.
-const MAX_GROWTH_FACTOR: usize = 16;
+/// The maximum ratio of decoded to encoded size. The highest ratio found for a legitimate request is just over 16, for
+/// a bank of arithmetic questions with one-digit answers. A new field of `ItemContent` raises that ratio.
+const MAX_GROWTH_FACTOR: usize = 17;
 /// Extra bytes allowed for every request, because short requests can have a higher ratio.
 const SLACK_BYTES: usize = 16 << 10;
 
