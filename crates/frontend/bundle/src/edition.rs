@@ -18,18 +18,21 @@ pub enum Edition {
     V0_6,
     /// A command keeps its recipe with any arguments, and a test program can have any extension.
     V0_7,
+    /// A project's own scores count first, and hand-written tests are graded by the lines of the solution's run.
+    V0_8,
 }
 
 impl Edition {
     /// The rules of new tests.
-    pub const NEWEST: Self = Self::V0_7;
-    pub(crate) const ALL: [Self; 2] = [Self::V0_6, Self::V0_7];
+    pub const NEWEST: Self = Self::V0_8;
+    pub(crate) const ALL: [Self; 3] = [Self::V0_6, Self::V0_7, Self::V0_8];
 
     /// Returns the name in a plan.
     pub fn name(self) -> &'static str {
         match self {
             Self::V0_6 => "0.6",
             Self::V0_7 => "0.7",
+            Self::V0_8 => "0.8",
         }
     }
 
@@ -39,6 +42,7 @@ impl Edition {
         match self {
             Self::V0_6 => "./These tests need lectern-runner 0.6 or later",
             Self::V0_7 => "./These tests need lectern-runner 0.7 or later",
+            Self::V0_8 => "./These tests need lectern-runner 0.8 or later",
         }
     }
 
@@ -53,7 +57,7 @@ impl Edition {
     pub fn is_code(self, path: &str) -> bool {
         match self {
             Self::V0_6 => path.rsplit_once('.').is_some_and(|(_, end)| SOURCES_OF_0_6.split(' ').any(|it| it == end)),
-            Self::V0_7 => lectern_text::languages::is_code(path),
+            Self::V0_7 | Self::V0_8 => lectern_text::languages::is_code(path),
         }
     }
 }

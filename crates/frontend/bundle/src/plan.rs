@@ -63,7 +63,8 @@ impl TestPlan {
             match field.as_str() {
                 "rules" => {
                     let known = Edition::ALL.into_iter().find(|edition| value == edition.name());
-                    plan.edition = known.ok_or_else(|| wrong("\"0.6\", \"0.7\" or a newer version of Lectern"))?;
+                    plan.edition =
+                        known.ok_or_else(|| wrong("\"0.6\", \"0.7\", \"0.8\" or a newer version of Lectern"))?;
                 }
                 "build" => plan.build = command()?,
                 "run" => plan.run = command()?,
@@ -154,7 +155,7 @@ mod tests {
     fn unusable_plan_is_refused() {
         for (text, reason) in [
             ("{", "is not JSON"),
-            (r#"{"rules": "0.8"}"#, "a newer version of Lectern for `rules`"),
+            (r#"{"rules": "0.9"}"#, "a newer version of Lectern for `rules`"),
             ("[]", "must be an object"),
             (r#"{"tests": []}"#, "lists no tests"),
             (r#"{"tests": [{"name": "a"}], "weights": 1}"#, "the field `weights`"),

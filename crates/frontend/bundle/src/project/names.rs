@@ -157,7 +157,7 @@ pub(crate) fn stem(path: &str) -> &str {
 fn may_be_program(path: &str, edition: Edition) -> bool {
     match edition {
         Edition::V0_6 => edition.is_code(path),
-        Edition::V0_7 => !is_documentation(path),
+        Edition::V0_7 | Edition::V0_8 => !is_documentation(path),
     }
 }
 
