@@ -8,7 +8,7 @@ use lectern_tui_kit::action::{Action, PALETTE, Scope};
 use lectern_tui_kit::catalogue::Entry;
 use lectern_tui_kit::place::Place;
 use lectern_tui_kit::previews::PreviewCx;
-use lectern_tui_kit::program::{Banner, Dockable, Program, Reply};
+use lectern_tui_kit::program::{Banner, Dockable, Outbox, Program, Reply};
 use lectern_tui_kit::remote::RequestId;
 use lectern_tui_kit::screen::{Cx, Tone};
 use lectern_tui_kit::shared::discussion::Role;
@@ -47,7 +47,6 @@ impl Program for Student {
     const NAME: &'static str = "lectern-student";
     const SCOPES: &'static [Scope] = SCOPES;
     const GATHERS_CHANGES: bool = true;
-    const QUEUES_WORK: bool = true;
     const CATALOGUE: &'static [&'static [Entry<Self>]] = super::catalogue::CATALOGUE;
     const DISABLED_FOR_GUESTS: &'static [(Action, &'static str)] = NOT_FOR_GUESTS;
     const SIGNPOSTS: &'static [Signpost] = super::catalogue::SIGNPOSTS;
@@ -61,6 +60,10 @@ impl Program for Student {
             toggle: &CHAT,
             create: || Box::new(Chat::new(std::env::var_os("LECTERN_DEMO_TUTOR"))),
         })
+    }
+
+    fn outbox(model: &Model) -> Outbox {
+        if model.queued.is_empty() && model.sending.is_empty() { Outbox::Empty } else { Outbox::Waiting }
     }
 
     fn banner() -> Option<Banner<Self>> {

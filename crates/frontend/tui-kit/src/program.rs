@@ -23,6 +23,17 @@ use crate::remote::{Failure, RequestId};
 use crate::screen::{Cx, Screen, ScreenId, Unsaved};
 use crate::signpost::Signpost;
 
+/// The work that a program keeps until the server is back.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Outbox {
+    /// The program's users submit no work.
+    Absent,
+    /// Nothing waits, and new work would be queued.
+    Empty,
+    /// The user has submitted work that the server doesn't have yet.
+    Waiting,
+}
+
 /// A full-screen terminal program. Defines the program's shared state and how its effects are performed.
 pub trait Program: Debug + Sized + 'static {
     /// The state that all screens share, such as the signed-in user and cached data.
@@ -54,12 +65,15 @@ pub trait Program: Debug + Sized + 'static {
     const REPORTS_CONNECTION: bool = true;
     /// Whether course-wide changes are gathered for a few seconds. Set it in a program that a whole class has open.
     const GATHERS_CHANGES: bool = false;
-    /// Whether the program's users submit work, which it queues during an outage. They are then told to carry on.
-    const QUEUES_WORK: bool = false;
     /// The actions that are disabled for guests (users connected over ssh), each with the reason to show.
     const DISABLED_FOR_GUESTS: &'static [(Action, &'static str)] = &[];
     /// The home screen's actions that the demo suggests, each with a few words that say why.
     const DEMO_TIPS: &'static [(Action, &'static str)] = &[];
+
+    /// Says whether submitted work waits in the program. The advice during an outage depends on it.
+    fn outbox(_model: &Self::Model) -> Outbox {
+        Outbox::Absent
+    }
 
     /// Returns the screen that can be docked beside any other, if one is available now.
     fn dock(_model: &Self::Model) -> Option<Dockable<Self>> {

@@ -49,7 +49,7 @@ impl<P: Program> App<P> {
             // If the terminal is too small for the cluster panel, draw the panel in the message line.
             let dock = if dock.is_empty() { message } else { dock };
             canvas.clear(dock);
-            Panel { history: &self.cluster, local_ms: self.local_ms, queues_work: P::QUEUES_WORK }
+            Panel { history: &self.cluster, local_ms: self.local_ms, outbox: P::outbox(&self.model) }
                 .view(dock, &mut canvas);
         }
         self.view_message(message, &mut canvas);
@@ -184,7 +184,8 @@ impl<P: Program> App<P> {
     fn view_message(&self, area: Rect, canvas: &mut Canvas<'_>) {
         let theme = canvas.ctx.theme;
         // Leave two columns for the failure glyph in front of the warning.
-        let link_warning = self.link.warning(self.local_ms, usize::from(area.width).saturating_sub(2), P::QUEUES_WORK);
+        let link_warning =
+            self.link.warning(self.local_ms, usize::from(area.width).saturating_sub(2), P::outbox(&self.model));
         if let Some(warning) = &link_warning {
             canvas.clear(area);
             canvas

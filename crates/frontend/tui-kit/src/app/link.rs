@@ -2,6 +2,7 @@
 
 use lectern_client::Link;
 
+use crate::program::Outbox;
 use crate::text;
 
 /// A reconnection message is only shown after an outage that lasted at least this long. Shorter outages end before the
@@ -53,8 +54,8 @@ impl LinkStatus {
     }
 
     /// Returns the warning to show during an outage. The cause is appended only if the whole text fits into `width`
-    /// columns. If the program `queues_work`, the warning tells the user to submit nevertheless.
-    pub(super) fn warning(&self, now_ms: i64, width: usize, queues_work: bool) -> Option<String> {
+    /// columns. A student is told to submit nevertheless, or to wait if they have.
+    pub(super) fn warning(&self, now_ms: i64, width: usize, outbox: Outbox) -> Option<String> {
         let waited = format_duration(now_ms - self.outage_since_ms.unwrap_or(now_ms));
         let (sentence, reason) = match self.link.as_ref()? {
             // The initial connection attempt is not an outage. Screens show their own loading messages.
@@ -70,7 +71,10 @@ impl LinkStatus {
             Link::Retrying { reason, .. } if !self.is_in_outage(now_ms) => {
                 ("Reconnecting. Your work is safe.".into(), reason)
             }
-            Link::Retrying { reason, .. } | Link::Down { reason } if queues_work => {
+            Link::Retrying { reason, .. } | Link::Down { reason } if outbox == Outbox::Waiting => {
+                (format!("Reconnecting for {waited}. Keep this app open: it sends your work."), reason)
+            }
+            Link::Retrying { reason, .. } | Link::Down { reason } if outbox == Outbox::Empty => {
                 (format!("Reconnecting for {waited}. Your work is safe. Submit as usual."), reason)
             }
             Link::Retrying { reason, .. } => (format!("Reconnecting for {waited}. Your work is safe."), reason),
@@ -111,31 +115,37 @@ mod tests {
         let mut status = LinkStatus::default();
         status.update(Link::Busy { since: Instant::now() }, 0);
 
-        assert_eq!(status.warning(500, 80, false), None);
+        assert_eq!(status.warning(500, 80, Outbox::Absent), None);
         assert_eq!(status.wakes_at(500), Some(1_000));
-        assert!(status.warning(1_000, 80, false).unwrap().starts_with("The server is busy"));
+        assert!(status.warning(1_000, 80, Outbox::Absent).unwrap().starts_with("The server is busy"));
         assert_eq!(status.update(up(), 9_000), None, "a reload would add to the load");
     }
 
     #[test]
     fn reports_outage_duration_and_reconnection() {
         let mut status = LinkStatus::default();
-        assert_eq!(status.warning(0, 80, false), None);
+        assert_eq!(status.warning(0, 80, Outbox::Absent), None);
         assert_eq!(status.update(up(), 0), None);
         assert_eq!(status.update(retrying(), 1_000), None);
         assert_eq!(status.wakes_at(1_300), Some(2_000));
-        assert!(status.warning(1_300, 80, false).unwrap().starts_with("Reconnecting. Your"));
+        assert!(status.warning(1_300, 80, Outbox::Absent).unwrap().starts_with("Reconnecting. Your"));
         assert_eq!([status.is_in_outage(1_300), status.is_in_outage(2_000)], [false, true]);
-        assert!(status.warning(4_000, 80, false).unwrap().ends_with("for 3 seconds. Your work is safe. (no leader)"));
         assert!(
-            status.warning(4_000, 50, false).unwrap().ends_with("Your work is safe."),
+            status
+                .warning(4_000, 80, Outbox::Absent)
+                .unwrap()
+                .ends_with("for 3 seconds. Your work is safe. (no leader)")
+        );
+        assert!(
+            status.warning(4_000, 50, Outbox::Absent).unwrap().ends_with("Your work is safe."),
             "a reason that doesn't fit is omitted"
         );
-        assert!(status.warning(4_000, 70, true).unwrap().ends_with("Submit as usual."));
+        assert!(status.warning(4_000, 70, Outbox::Empty).unwrap().ends_with("Submit as usual."));
+        assert!(status.warning(4_000, 70, Outbox::Waiting).unwrap().ends_with("it sends your work."));
         status.update(Link::Down { reason: "gone".into() }, 5_000);
-        assert!(status.warning(6_000, 80, false).unwrap().contains("for 5 seconds."));
+        assert!(status.warning(6_000, 80, Outbox::Absent).unwrap().contains("for 5 seconds."));
         assert_eq!(status.update(up(), 7_500).unwrap(), "Connected again, after 6 seconds.");
-        assert_eq!((status.warning(8_000, 80, false), status.wakes_at(8_000)), (None, None));
+        assert_eq!((status.warning(8_000, 80, Outbox::Absent), status.wakes_at(8_000)), (None, None));
     }
 
     #[test]

@@ -6,6 +6,7 @@ use ratatui::text::{Line, Span};
 
 use super::history::{Event, History};
 use super::indicators::{dot, health_style, link_lines};
+use crate::program::Outbox;
 use crate::render_context::{Canvas, RenderContext};
 use crate::screen::Tone;
 use crate::text;
@@ -32,6 +33,7 @@ const TITLE_WIDTH: u16 = 11;
 const LABEL_WIDTH: u16 = 16;
 
 const ADVICE_FOR_STUDENTS: &str = "Submit as usual, and keep this app open: it sends your work as soon as it can.";
+const ADVICE_AFTER_SUBMITTING: &str = "Keep this app open: it sends your work as soon as it can.";
 const ADVICE_FOR_STAFF: &str = "Students should submit as usual: their apps send the work later.";
 
 /// Divides `body` between the current screen and the cluster panel, and returns their areas in that order. The panel's
@@ -54,8 +56,8 @@ pub(crate) struct Panel<'a> {
     pub(crate) history: &'a History,
     /// The current time on this machine's clock, which the history's timestamps also use.
     pub(crate) local_ms: i64,
-    /// Whether the reader is a student, whose app queues work.
-    pub(crate) queues_work: bool,
+    /// The reader's queued work. Only students have an outbox.
+    pub(crate) outbox: Outbox,
 }
 
 impl Panel<'_> {
@@ -226,7 +228,8 @@ impl Panel<'_> {
     /// Says how the servers are. If they take no work, says what to do, because the student app sends it later.
     fn summary_lines(&self, health: &Health, width: u16, ctx: &RenderContext) -> Vec<Line<'static>> {
         let summary = match health.problem("server") {
-            Some(problem) if self.queues_work => format!("{problem}. {ADVICE_FOR_STUDENTS}"),
+            Some(problem) if self.outbox == Outbox::Waiting => format!("{problem}. {ADVICE_AFTER_SUBMITTING}"),
+            Some(problem) if self.outbox == Outbox::Empty => format!("{problem}. {ADVICE_FOR_STUDENTS}"),
             Some(problem) => format!("{problem}. {ADVICE_FOR_STAFF}"),
             None => health.summary("server"),
         };

@@ -47,7 +47,7 @@ fn history_until(second: i64) -> History {
 
 fn drawn(history: &History, (width, height): (u16, u16), plain: bool) -> String {
     let ctx = RenderContext { now_ms: 60_000, ..RenderContext::new(ThemeName::Dark, plain) };
-    let panel = Panel { history, local_ms: 60_000, queues_work: true };
+    let panel = Panel { history, local_ms: 60_000, outbox: crate::program::Outbox::Empty };
     buffer_text(&draw(width, height, &ctx, |body, canvas| panel.view(panel::split(body, plain).1, canvas)).0)
 }
 
