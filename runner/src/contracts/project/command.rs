@@ -9,6 +9,7 @@ use lectern_bundle::project::Project;
 use lectern_session::{Error, Result};
 use ulid::Ulid;
 
+use super::vitest;
 use crate::contracts::reports::{Damage, Format, Reading, Run, other_words, prove, unittest};
 use crate::contracts::unit_tests::DIRECTORY;
 use crate::contracts::workspace::{Step, Workspace, describe_failure};
@@ -28,6 +29,8 @@ const OFFLINE: &str = "export GOPROXY=off GOSUMDB=off CARGO_NET_OFFLINE=true npm
 /// Has C programs flush each line, so that a crash doesn't lose the results before it.
 const LINE_BUFFERING: &str = "export $(stdbuf -oL env 2>/dev/null | grep -E '^(LD_PRELOAD|_STDBUF_O)=') \
                               ASAN_OPTIONS=verify_asan_link_order=0";
+/// Does the same for Python, which has its own buffer. Stored tests keep their scores, so only newer ones get it.
+const UNBUFFERED_PYTHON: &str = "export PYTHONUNBUFFERED=1";
 /// The maximum size of all reports together, in bytes.
 const MAX_REPORT_BYTES: u64 = 16 << 20;
 
@@ -65,7 +68,8 @@ impl Commands<'_> {
     ) -> Result<(Ended, Reading)> {
         let reports = Ulid::generate().to_string();
         let began = SystemTime::now();
-        let mut ended = self.start(&format!("{LINE_BUFFERING}\n{script}"), &reports, only, limits)?;
+        let python = if self.project.edition >= Edition::V0_8 { UNBUFFERED_PYTHON } else { "" };
+        let mut ended = self.start(&format!("{LINE_BUFFERING}\n{python}\n{script}"), &reports, only, limits)?;
         if self.project.edition >= Edition::V0_7 {
             ended.output = prove::without_file_verdicts(&ended.output);
             ended.output = unittest::with_short_names(&ended.output);
@@ -84,6 +88,7 @@ impl Commands<'_> {
             };
             reading = other.unwrap_or(reading);
         }
+        vitest::add_values(&mut reading.tests, &files);
         if ended.is_cut && (reading.format != Format::Report || files.is_empty()) {
             reading.damage = Some(Damage::Truncated);
         }

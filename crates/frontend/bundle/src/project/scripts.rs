@@ -137,7 +137,7 @@ fn for_tool(line: &CommandLine, project: &Project) -> Option<Scripts> {
         "make" if line.after.is_empty() && line.launcher().is_empty() => make(line),
         "jest" | "jest.js" => jest(line),
         "react-scripts" if is_test => jest(line),
-        "vitest" => vitest(line),
+        "vitest" => vitest(line, project.edition),
         "mocha" | "_mocha" | "mocha.js" | "ts-mocha" => mocha(line),
         "node" | "tsx" if line.has("--test") => node(line),
         "pytest" | "pytest-3" | "py.test" => pytest(line),
@@ -223,10 +223,16 @@ fn jest(line: &CommandLine) -> Scripts {
     Scripts::new(&test, &unfiltered.with(r#"-t "^${PATTERN//::/ }\$" --runTestsByPath "$SUITE""#))
 }
 
-fn vitest(line: &CommandLine) -> Scripts {
-    let test = line
-        .without("--bail --run --watch -w --ui --coverage", "--reporter --outputFile")
-        .with(r#"--run --reporter=json --outputFile="$REPORTS/tests.json""#);
+fn vitest(line: &CommandLine, edition: Edition) -> Scripts {
+    let line = line.without("--bail --run --watch -w --ui --coverage", "--reporter --outputFile");
+    let test = if edition >= Edition::V0_8 {
+        // Only the JUnit report has the values that a failed test compared.
+        line.without("", "--outputFile.json --outputFile.junit")
+            .with(r#"--run --reporter=json --outputFile.json="$REPORTS/tests.json""#)
+            .with(r#"--reporter=junit --outputFile.junit="$REPORTS/vitest.junit""#)
+    } else {
+        line.with(r#"--run --reporter=json --outputFile="$REPORTS/tests.json""#)
+    };
     Scripts::new(&test, &test.without("", "-t --testNamePattern").with(r#""$SUITE" -t "${PATTERN//::/ }\$""#))
 }
 
