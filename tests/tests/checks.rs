@@ -295,7 +295,11 @@ fn check_is_marked_failed_if_autograder_keeps_crashing() {
     wait::until("the third try to fail", TIMEOUT, || (fixture.count("failed") == 1).then_some(()));
     assert!(fixture.class.student.text_output(&["check", "show", "cs101/hw1"]).contains("autograder error"));
     assert!(
-        fixture.class.instructor.text_output(&["notification", "list"]).contains("1 submission could not be tested")
+        fixture
+            .class
+            .instructor
+            .text_output(&["notification", "list"])
+            .contains("1 submission got no score from the tests")
     );
 }
 

@@ -12,7 +12,8 @@ use lectern_proto::v1::change_grades_request::What;
 use prost_reflect::{DescriptorPool, DynamicMessage, FieldDescriptor, Kind, MapKey, MessageDescriptor, Value};
 
 /// The fields that need no level, because apply itself ignores them at lower levels. Each needs a test that shows this.
-const IGNORED_BY_APPLY: &[&str] = &["ReportCheckRequest.compiler_errors", "ReportCheckRequest.unreadable"];
+const IGNORED_BY_APPLY: &[&str] =
+    &["ReportCheckRequest.compiler_errors", "ReportCheckRequest.unreadable", "Trial.student_files"];
 
 /// The released contracts, oldest first. The fields of the first one aren't checked.
 const CONTRACTS: &[(u32, &str)] = &[

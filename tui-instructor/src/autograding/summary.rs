@@ -58,7 +58,7 @@ pub fn describe(checker: &v1::Checker, found: &v1::GetCheckerResponse) -> Vec<St
     lines.extend(settings.limits.as_ref().and_then(limits));
     lines.extend(trial::describe(checker, found));
     let counts = found.counts.unwrap_or_default();
-    let failed = if counts.failed > 0 { format!(", {} could not be tested", counts.failed) } else { String::new() };
+    let failed = if counts.failed > 0 { format!(", {} without a score", counts.failed) } else { String::new() };
     lines.push(format!(
         "Queue    {} waiting, {} running, {} tested{failed}",
         counts.waiting, counts.running, counts.checked

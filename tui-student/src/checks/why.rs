@@ -44,8 +44,9 @@ impl FailedResult {
     ) -> Result<Option<Self>> {
         let (found, files_of_run) = find_result(assignment, attempt, session).await?;
         let Some(report) = &found.report else {
-            let errors = text::clean_body(&found.compiler_errors);
-            let message = format!("attempt {} has no result: {}\n{errors}", found.attempt, check::status_text(&found));
+            let origin = if files_of_run.is_some() { LAST_RUN.into() } else { format!("attempt {}", found.attempt) };
+            let message =
+                format!("{origin} has no result: {}\n{}", check::status_text(&found), check::describe(&found, false));
             return Err(Error::usage(message.trim_end()));
         };
 

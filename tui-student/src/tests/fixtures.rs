@@ -138,7 +138,7 @@ pub fn home() -> v1::GetHomeResponse {
         due_at_ms,
         ..Default::default()
     };
-    let tests = v1::TestSummary { passed: 2, failed: 3, score: 4 * POINT, max_score: 10 * POINT, pending: false };
+    let tests = v1::TestSummary { passed: 2, failed: 3, score: 4 * POINT, max_score: 10 * POINT, ..Default::default() };
     v1::GetHomeResponse {
         now_ms: NOW_MS,
         courses: vec![

@@ -52,9 +52,8 @@ pub fn dates(assignment: &v1::Assignment, ctx: &RenderContext) -> Vec<Span<'stat
     }
     match due {
         Some(at) => {
-            let label = if at < ctx.now_ms { "was due " } else { "due " };
             let style = due_style(due, done, ctx);
-            facts.push(Span::styled(format!("{label}{}", ctx.relative_time(at)), style));
+            facts.push(Span::styled(due_text(at, ctx), style));
             facts.push(Span::styled(ctx.time_and_zone(at), theme.dim));
         }
         None => facts.push(Span::styled("no due date", theme.dim)),
@@ -66,6 +65,16 @@ pub fn dates(assignment: &v1::Assignment, ctx: &RenderContext) -> Vec<Span<'stat
         facts.push(Span::styled(format!("{label} {}", ctx.time(lock)), theme.dim));
     }
     facts
+}
+
+/// Says when work is due, such as `due in 2 hours` or `was due just now`.
+fn due_text(due_at_ms: i64, ctx: &RenderContext) -> String {
+    let when = ctx.relative_time(due_at_ms);
+    match when.as_str() {
+        _ if due_at_ms >= ctx.now_ms => format!("due {when}"),
+        "now" => "was due just now".into(),
+        _ => format!("was due {when}"),
+    }
 }
 
 /// Formats the time until a due date compactly, such as `19 h`, `2 d 5 h` or `3 d ago`.
@@ -87,6 +96,9 @@ fn tests_status(tests: Option<v1::TestSummary>, ctx: &RenderContext) -> Option<S
     let tests = tests?;
     if tests.pending {
         return Some(Span::styled("being tested", ctx.theme.info));
+    }
+    if tests.unscored {
+        return Some(Span::styled("no test score", ctx.theme.warn));
     }
     let (part, whole) = check::fraction(&tests);
     let style = if check::is_failing(&tests) { ctx.theme.warn } else { ctx.theme.good };

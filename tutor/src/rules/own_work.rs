@@ -121,6 +121,7 @@ pub(crate) fn test_summary(asked: &QuestionContext, assignment: &v1::Assignment)
             return format!("The tests of {attempt} are still running.");
         }
         _ if !check.compiler_errors.is_empty() => return format!("Your {attempt} doesn't compile."),
+        _ if check.unreadable => return format!("Your {attempt} has no score. {}", escape(&check.failure)),
         _ => return format!("You can't see individual test results for {attempt}."),
     };
     let hidden = if check.hidden_tests > 0 { " There are hidden tests too." } else { "" };

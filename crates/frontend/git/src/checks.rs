@@ -2,7 +2,7 @@
 
 use std::time::{Duration, Instant};
 
-use lectern_features::checks::check::UNREADABLE_ADVICE;
+use lectern_features::checks::check::advice;
 use lectern_proto::v1::{self, CheckState, TestResult};
 use lectern_session::{OptionalRead as _, Session, output};
 use lectern_text as text;
@@ -54,7 +54,8 @@ fn describe(check: &v1::Check) -> String {
             format!("Your work doesn't compile, so it has no score.\n{}", text::clean_body(&check.compiler_errors))
         }
         CheckState::Failed if check.unreadable => {
-            format!("The tests' results can't be read, so your work has no score. {UNREADABLE_ADVICE}")
+            let reason = if check.failure.is_empty() { "The tests' results can't be read." } else { &check.failure };
+            format!("Your work has no score. {}\n{}", text::clean(reason), advice(check).unwrap_or_default())
         }
         CheckState::Failed => {
             "The tests could not be run. This doesn't mean that your work is wrong. Your instructor was notified."

@@ -10,7 +10,7 @@ use lectern_proto::v1::{self, WorkflowState};
 use crate::access::actor::CourseAccess;
 use crate::access::context::View;
 use crate::access::enrollment;
-use crate::records::checks::pending;
+use crate::records::checks::{pending, unscored};
 use crate::records::effective_attempt::{self, EffectiveAttempt};
 use crate::records::gradebook_rows::Row;
 use crate::records::quizzes::{attempt, quiz};
@@ -258,6 +258,7 @@ pub(crate) fn summary(
         team: anonymous::team(view, access, assignment, user_id, submission.as_ref())?,
         excused: grade::is_excused(view.store, assignment, user_id)?,
         awaits_tests: pending::awaits_tests(view.store, assignment, user_id, counted)?,
+        unscored: unscored::awaits_staff(view.store, assignment, user_id, counted, attempts)?,
     }))
 }
 

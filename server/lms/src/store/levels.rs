@@ -165,6 +165,8 @@ pub const OUTAGE_NOTICES: u32 = V0_8;
 /// From this level, practice comes in rounds, brings misses back, schedules reviews, finds a topic by its words, and
 /// counts a question again on a later day.
 pub const PRACTICE_ROUNDS: u32 = V0_8;
+/// A withheld test score takes back the points for submitting, and a trial run lists the files that students write.
+pub const WITHHELD_SCORES: u32 = V0_8;
 /// The highest level that this release supports.
 pub const NEWEST: u32 = V0_8;
 

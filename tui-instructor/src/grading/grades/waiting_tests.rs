@@ -17,13 +17,15 @@ const MAX_NAMED: usize = 3;
 pub fn warning(slug: &str, rows: &[v1::SubmissionSummary], users: &[String]) -> Option<String> {
     let waiting = describe(slug, rows, users, is_waiting);
     let outdated = describe(slug, rows, users, is_outdated);
-    sentences(waiting.as_slice(), outdated.as_slice())
+    let unscored = describe(slug, rows, users, is_unscored);
+    sentences(waiting.as_slice(), outdated.as_slice(), unscored.as_slice())
 }
 
 /// Reads the warning about an assignment, or about the whole course if the assignment's slug is empty.
 pub async fn read(scope: &AssignmentRef, users: &[String], session: &Session) -> Result<Option<String>> {
     let mut waiting = Vec::new();
     let mut outdated = Vec::new();
+    let mut unscored = Vec::new();
     for slug in slugs(scope, session).await? {
         let request = v1::GetCheckerRequest { course: scope.course.clone(), assignment: slug.clone() };
         let counts = match session.call(request).await {
@@ -37,9 +39,10 @@ pub async fn read(scope: &AssignmentRef, users: &[String], session: &Session) ->
             let rows = summaries(&AssignmentRef::new(&scope.course, &slug), false, session).await?;
             waiting.extend(describe(&slug, &rows, users, is_waiting));
             outdated.extend(describe(&slug, &rows, users, is_outdated));
+            unscored.extend(describe(&slug, &rows, users, is_unscored));
         }
     }
-    Ok(sentences(&waiting, &outdated))
+    Ok(sentences(&waiting, &outdated, &unscored))
 }
 
 /// Warns a subcommand's user. It doesn't ask, because that would stop a released script that runs at a terminal.
@@ -69,6 +72,11 @@ fn is_outdated(row: &v1::SubmissionSummary) -> bool {
     !row.awaits_tests && row.grade.as_ref().is_some_and(|grade| grade.by_checker && grade.attempt < counted)
 }
 
+/// Returns true if the tests have ended without a score, and no other sentence names the work.
+fn is_unscored(row: &v1::SubmissionSummary) -> bool {
+    row.unscored && !is_waiting(row) && !is_outdated(row)
+}
+
 /// Says whose work is affected, such as `hw1 (ada, bob)`.
 fn describe(
     slug: &str,
@@ -91,13 +99,16 @@ fn describe(
     }
 }
 
-fn sentences(waiting: &[String], outdated: &[String]) -> Option<String> {
+fn sentences(waiting: &[String], outdated: &[String], unscored: &[String]) -> Option<String> {
     let mut sentences = Vec::new();
     if !waiting.is_empty() {
         sentences.push(format!("Tests haven't finished, so these grades may change: {}.", waiting.join(", ")));
     }
     if !outdated.is_empty() {
         sentences.push(format!("These grades are for an earlier attempt: {}.", outdated.join(", ")));
+    }
+    if !unscored.is_empty() {
+        sentences.push(format!("The tests gave no score, so this work needs your grade: {}.", unscored.join(", ")));
     }
     (!sentences.is_empty()).then(|| sentences.join(" "))
 }
@@ -116,6 +127,14 @@ mod tests {
         assert_eq!(describe("hw1", &rows, &[], is_waiting).unwrap(), "hw1 (4 students)");
         assert_eq!(describe("hw1", &rows, &["BOB".into(), "tested".into()], is_waiting).unwrap(), "hw1 (bob)");
         assert_eq!(warning("hw1", &rows, &["tested".into()]), None);
+    }
+
+    #[test]
+    fn names_work_without_a_score() {
+        let unscored = v1::SubmissionSummary { unscored: true, grade: None, ..row("ada", |_| {}) };
+        let found = warning("hw1", &[unscored, row("bob", |_| {})], &[]);
+
+        assert_eq!(found.unwrap(), "The tests gave no score, so this work needs your grade: hw1 (ada).");
     }
 
     #[test]

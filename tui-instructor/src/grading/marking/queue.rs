@@ -487,6 +487,8 @@ fn columns(is_on_paper: bool, extensions: Extensions) -> Vec<Column<v1::Submissi
                 Line::styled("excused", ctx.theme.info)
             } else if row.awaits_tests {
                 Line::styled("testing", ctx.theme.dim)
+            } else if row.unscored && row.marked.is_empty() {
+                Line::styled("no score", ctx.theme.warn)
             } else if labels::needs_grading(row) {
                 // Grading has begun if some rubric criteria already have a score.
                 let is_begun = !row.marked.is_empty();

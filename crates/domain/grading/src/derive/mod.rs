@@ -60,6 +60,7 @@ pub struct Work {
 
 /// One submission.
 #[derive(Clone, Copy, Debug, Default)]
+#[allow(clippy::struct_excessive_bools, reason = "the facts are independent of each other")]
 pub struct Attempt {
     /// The attempt's number, starting at 1.
     pub number: u32,
@@ -75,6 +76,8 @@ pub struct Attempt {
     pub result: Option<Raw>,
     /// Whether `result` only helps to select the best attempt, and never becomes the score.
     pub is_ungraded: bool,
+    /// Whether the tests withheld their score. The attempt then earns no points for submitting.
+    pub is_withheld: bool,
     /// Whether the late deduction from `result` is waived.
     pub waived: bool,
     /// The maximum number of allowance units, such as late days, that may be spent on this attempt.
@@ -504,7 +507,8 @@ impl Work {
         let result = if self.is_averaged() { self.mean(|_, entered| entered).map(Raw::Points) } else { counted.result };
         let result =
             self.results.zip(result).filter(|_| !counted.is_ungraded).map(|(source, raw)| of_counted(source, raw));
-        let submitted = self.points_for_submitting.then(|| of_counted(Source::Submitting, Raw::Points(self.possible)));
+        let earns_points = self.points_for_submitting && !counted.is_withheld;
+        let submitted = earns_points.then(|| of_counted(Source::Submitting, Raw::Points(self.possible)));
         by_person.or(result).or(self.given).or(submitted)
     }
 

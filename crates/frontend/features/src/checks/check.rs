@@ -23,8 +23,10 @@ pub enum Part {
     Output(String),
 }
 
-/// Tells a student what to do about a submission whose results can't be read.
-pub const UNREADABLE_ADVICE: &str =
+/// Tells a student what to do about an attempt whose score is withheld.
+const WITHHELD_ADVICE: &str = "Fix that and submit again, if you can. Otherwise the staff will grade this attempt.";
+/// Stands in for the reason, which servers before 0.8 keep from students.
+const UNREADABLE_ADVICE: &str =
     "Your instructor was notified. If your code prints debugging output or exits early, fix that and submit again.";
 
 /// Fetches the check for one of a user's attempts. An empty `user` means the caller, and an `attempt` of 0 means the
@@ -57,7 +59,10 @@ pub fn status_text(check: &v1::Check) -> String {
         (CheckState::Waiting, ..) => format!("queued, {} ahead", check.before),
         (CheckState::Running, ..) => "being tested".into(),
         (CheckState::Failed, ..) if !check.compiler_errors.is_empty() => "doesn't compile, so it has no score".into(),
-        (CheckState::Failed, ..) if check.unreadable => "no score, because the results can't be read".into(),
+        (CheckState::Failed, ..) if check.unreadable && check.failure.is_empty() => {
+            "no score, because the results can't be read".into()
+        }
+        (CheckState::Failed, ..) if check.unreadable => "no score".into(),
         (CheckState::Failed, ..) => "could not be tested because of an autograder error".into(),
         (_, Some(report), _) if has_score(check) => score(report),
         (_, _, Some(at_ms)) => format!("tested; results are hidden until {}", text::time(at_ms)),
@@ -83,6 +88,14 @@ pub fn score(report: &v1::CheckReport) -> String {
     }
 }
 
+/// Tells a student what happens to an attempt whose score is withheld. A run of the public tests is no attempt.
+pub fn advice(check: &v1::Check) -> Option<&'static str> {
+    if !check.unreadable {
+        return None;
+    }
+    if check.failure.is_empty() { Some(UNREADABLE_ADVICE) } else { (check.attempt > 0).then_some(WITHHELD_ADVICE) }
+}
+
 /// Splits a check's result into parts, in display order. If several failed tests have the same output, such as a
 /// compiler error, that output appears only once, before the tests.
 pub fn parts(check: &v1::Check, is_staff: bool) -> Vec<Part> {
@@ -90,8 +103,8 @@ pub fn parts(check: &v1::Check, is_staff: bool) -> Vec<Part> {
     for output in [&check.compiler_errors, &check.failure].into_iter().filter(|output| !output.is_empty()) {
         parts.push(Part::Output(output.clone()));
     }
-    if check.unreadable && check.failure.is_empty() {
-        parts.push(Part::Remark(UNREADABLE_ADVICE.into()));
+    if !is_staff {
+        parts.extend(advice(check).map(|advice| Part::Remark(advice.into())));
     }
     let Some(report) = &check.report else { return parts };
     let mut shown: Vec<&str> = Vec::new();
@@ -244,13 +257,13 @@ pub fn from_json(value: &Value) -> v1::Check {
 pub fn summarise(report: &v1::CheckReport) -> v1::TestSummary {
     let count = |passed: bool| report.tests.iter().filter(|test| test.passed == passed).count();
     let [passed, failed] = [true, false].map(|passed| u32::try_from(count(passed)).unwrap_or(u32::MAX));
-    v1::TestSummary { pending: false, passed, failed, score: report.score, max_score: report.max_score }
+    v1::TestSummary { passed, failed, score: report.score, max_score: report.max_score, ..Default::default() }
 }
 
-/// Returns true if a test failed. If the checker doesn't report individual tests, a score below the maximum counts as
-/// failing.
+/// Returns true if a test failed, or the tests gave no score. If the checker doesn't report individual tests, a score
+/// below the maximum counts as failing.
 pub fn is_failing(tests: &v1::TestSummary) -> bool {
-    tests.failed > 0 || (tests.passed == 0 && tests.score < tests.max_score)
+    tests.unscored || tests.failed > 0 || (tests.passed == 0 && tests.score < tests.max_score)
 }
 
 /// Returns the points earned and the points possible. If the tests have no points, returns the numbers of passed and
@@ -270,6 +283,9 @@ pub fn fraction_text(tests: &v1::TestSummary) -> Option<String> {
 
 /// Appends the test result to a status, as in `submitted, tests 1/10`.
 pub fn with_summary(status: &str, tests: Option<v1::TestSummary>) -> String {
+    if tests.is_some_and(|tests| tests.unscored) {
+        return format!("{status}, no test score");
+    }
     match tests.map(|tests| (tests.pending, fraction_text(&tests))) {
         Some((true, _)) => format!("{status}, being tested"),
         Some((false, Some(fraction))) => format!("{status}, tests {fraction}"),
@@ -277,9 +293,9 @@ pub fn with_summary(status: &str, tests: Option<v1::TestSummary>) -> String {
     }
 }
 
-/// Converts a test summary to JSON, or `None` to `null`.
+/// Converts a test summary to JSON, or to `null` if there is none or it has no score.
 pub fn summary_json(tests: Option<v1::TestSummary>) -> Value {
-    tests.map_or(Value::Null, |tests| {
+    tests.filter(|tests| !tests.unscored).map_or(Value::Null, |tests| {
         json!({
             "pending": tests.pending, "passed": tests.passed, "failed": tests.failed,
             "score": text::points(tests.score), "max_score": text::points(tests.max_score),
@@ -363,7 +379,7 @@ mod tests {
 
     #[test]
     fn summary_counts_points_or_tests() {
-        let tests = v1::TestSummary { passed: 1, failed: 4, score: POINT, max_score: 10 * POINT, pending: false };
+        let tests = v1::TestSummary { passed: 1, failed: 4, score: POINT, max_score: 10 * POINT, ..Default::default() };
         assert_eq!(with_summary("submitted", Some(tests)), "submitted, tests 1/10");
         assert_eq!(fraction_text(&v1::TestSummary { score: 0, max_score: 0, ..tests }).unwrap(), "1/5");
         assert!(is_failing(&tests) && !is_failing(&v1::TestSummary { failed: 0, ..tests }));

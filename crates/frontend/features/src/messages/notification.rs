@@ -179,7 +179,7 @@ pub fn summarize(notification: &Notification) -> String {
             None => "students' work is deleted soon".into(),
         },
         NotificationKind::CheckFailed => {
-            format!("{} could not be tested", text::count(notification.count, "submission", "submissions"))
+            format!("{} got no score from the tests", text::count(notification.count, "submission", "submissions"))
         }
         NotificationKind::GradesCorrected => {
             format!(

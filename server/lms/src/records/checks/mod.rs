@@ -9,6 +9,7 @@ pub(crate) mod queue;
 pub(crate) mod share;
 pub(crate) mod shown;
 pub(crate) mod total;
+pub(crate) mod unscored;
 pub(crate) mod work;
 
 use lectern_proto::internal::v1::{CheckRecord, CheckedAttemptRecord};

@@ -6,7 +6,7 @@ use lectern_proto::v1::{self, CheckReport, CheckState};
 use crate::access::actor::CourseAccess;
 use crate::access::context::View;
 use crate::records::checks::shown::{self, Reader};
-use crate::records::checks::{check, checker, of_attempt, parse_attempt_key, queue, total};
+use crate::records::checks::{check, checker, of_attempt, parse_attempt_key, queue, total, unscored};
 use crate::records::{anonymous, assignment, submission};
 use crate::store::paging::{self, PageRequest};
 use crate::store::prelude::*;
@@ -59,7 +59,7 @@ pub fn get_check(view: &View<'_>, request: &v1::GetCheckRequest) -> Result<v1::G
     Ok(v1::GetCheckResponse { check: Some(shown) })
 }
 
-/// Returns a check without its tests and output. The score and the failure message are included only for graders.
+/// Returns a check without its tests and output. Only graders get the score, and the whole failure message.
 fn summary(
     view: &View<'_>,
     access: &CourseAccess,
@@ -70,10 +70,8 @@ fn summary(
 ) -> Result<v1::Check> {
     let (score, max_score) = (check.score, total::of_check(check));
     let is_scored = access.is_staff() && check.state() == CheckState::Checked;
-    let last_try = check.tries.last().filter(|_| access.is_staff() && check.state() == CheckState::Failed);
     let is_failed = check.state() == CheckState::Failed;
     let compiler_errors = if is_failed { check.tries.last().map(|last| &last.compiler_errors) } else { None };
-    let reason = |reason: &str| if reason.is_empty() { TIMEOUT_REASON.to_owned() } else { reason.to_owned() };
     Ok(v1::Check {
         check_id: check.check_id.clone(),
         state: check.state,
@@ -85,11 +83,22 @@ fn summary(
         // earlier end time would tell the student that an identical submission exists.
         ended_at_ms: check.ended_at_ms.map(|ended_at_ms| ended_at_ms.max(row.queued_at_ms)),
         report: is_scored.then(|| CheckReport { score, max_score, ..CheckReport::default() }),
-        failure: last_try.map(|last| reason(&last.reason)).unwrap_or_default(),
+        failure: failure(check, access.is_staff()).into(),
         compiler_errors: compiler_errors.cloned().unwrap_or_default(),
-        unreadable: is_failed && check.tries.last().is_some_and(|last| last.unreadable),
+        unreadable: unscored::is_withheld(check),
         ..v1::Check::default()
     })
+}
+
+/// Returns why a check has no result. After the first line of a withheld score's reason, it may quote hidden tests.
+fn failure(check: &CheckRecord, is_staff: bool) -> &str {
+    let Some(last) = check.tries.last().filter(|_| check.state() == CheckState::Failed) else { return "" };
+    match (is_staff, last.reason.as_str()) {
+        (true, "") => TIMEOUT_REASON,
+        (true, reason) => reason,
+        (false, reason) if last.unreadable => reason.lines().next().unwrap_or_default(),
+        (false, _) => "",
+    }
 }
 
 /// Lists an assignment's checks, ordered by student. During anonymous grading, they are ordered by anonymous number.

@@ -28,17 +28,44 @@ pub(crate) fn of_caller(
     if matches!(check.state(), CheckState::Waiting | CheckState::Running) {
         return Ok(Some(v1::TestSummary { pending: true, ..Default::default() }));
     }
+    if check.state() == CheckState::Failed {
+        return Ok(Some(v1::TestSummary { unscored: true, ..Default::default() }));
+    }
     let report = check.report.filter(|report| !report.tests.is_empty() || check.hidden_tests == 0);
     Ok(report.map(|report| {
         let count = |passed: bool| report.tests.iter().filter(|test| test.passed == passed).count();
         let [passed, failed] = [true, false].map(|passed| u32::try_from(count(passed)).unwrap_or(u32::MAX));
-        v1::TestSummary { pending: false, passed, failed, score: report.score, max_score: report.max_score }
+        v1::TestSummary { passed, failed, score: report.score, max_score: report.max_score, ..Default::default() }
     }))
 }
 
-/// Adds a summary of the test results to a student's view of an assignment, unless the work is graded and past its due
-/// date.
+/// Returns the files that the tests need from a student, as far as their view of the assignment names them anyway.
+fn expected_files(view: &View<'_>, assignment: &AssignmentRecord, found: &v1::Assignment) -> Result<Vec<String>> {
+    let record = checker::of(view.store, assignment)?.filter(|record| !record.removed);
+    let paths = record.and_then(|record| record.trial).unwrap_or_default().student_files;
+
+    let description = found.settings.as_ref().map_or("", |settings| &settings.description);
+    let words = description.split(|letter: char| !letter.is_alphanumeric() && !"._-".contains(letter));
+    let visible_name = |path: &String| {
+        let name = file_name(path);
+        let attached = found.attachments.iter().map(|file| &file.name).filter(|other| file_name(other) == name);
+        let is_described = || words.clone().any(|word| word.trim_end_matches('.') == name);
+        attached.max_by_key(|other| *other == path).cloned().or_else(|| is_described().then(|| name.to_owned()))
+    };
+    Ok(paths.iter().filter_map(visible_name).collect())
+}
+
+fn file_name(path: &str) -> &str {
+    path.rsplit('/').next().unwrap_or(path)
+}
+
+/// Adds the expected files to a student's view of an assignment. Also adds a summary of the test results, unless the
+/// work is graded and past its due date.
 pub(crate) fn add_to(view: &View<'_>, assignment: &AssignmentRecord, found: &mut v1::Assignment) -> Result<()> {
+    if found.mine.is_some() {
+        found.expected_files = expected_files(view, assignment, found)?;
+    }
+
     let Some(mine) = found.mine.as_mut().filter(|mine| mine.attempts_used > 0) else { return Ok(()) };
     if mine.score.is_none() || mine.due_at_ms.is_none_or(|due_at_ms| due_at_ms >= view.now_ms) {
         mine.tests = of_caller(view, &found.course_slug, assignment)?;
@@ -70,7 +97,7 @@ mod tests {
         let lease = checked.lease("robin", 1).remove(0);
         checked.report("robin", &lease, report_of(tests));
         let expected =
-            v1::TestSummary { pending: false, passed: 1, failed: 1, score: 10 * POINT, max_score: 20 * POINT };
+            v1::TestSummary { passed: 1, failed: 1, score: 10 * POINT, max_score: 20 * POINT, ..Default::default() };
         assert_eq!(summary(&checked), Some(expected));
         checked.set_stopped(true);
         assert_eq!(summary(&checked), None);

@@ -8,9 +8,11 @@ use lectern_proto::v1::{CheckReport, CheckState, EventKind};
 use prost::Message as _;
 
 use crate::access::context::{Audience, Tx};
-use crate::records::checks::{check, of_attempt, parse_attempt_key};
+use crate::records::checks::{check, of_attempt, parse_attempt_key, unscored};
+use crate::records::effective_attempt;
 use crate::rules::checks::{bundle, leases, rerun, scores, storage, totals};
-use crate::rules::{schedule, usage};
+use crate::rules::settle::Cause;
+use crate::rules::{schedule, settle, usage};
 use crate::store::prelude::*;
 use crate::store::refusal::Result;
 use crate::store::{Order, Store as _, StoreExt, StoreResult, levels, lookup, tables};
@@ -126,6 +128,12 @@ fn deliver_to_attempt(
     }
 
     if is_shown {
+        // This comes first, because a later recalculation may not lower a posted score.
+        if unscored::forfeits_points_for_submitting(&*tx.store, assignment, user_id, attempt)?
+            && effective_attempt::attempt(&*tx.store, assignment_id, user_id)? == attempt
+        {
+            settle::work_changed(tx, assignment, user_id, Cause::Attempt)?;
+        }
         scores::update_grade(tx, course, assignment, user_id, scores::Occasion::Result(attempt))?;
         tx.event(EventKind::Submission, course.id(), assignment_id, Audience::UserAndStaff(user_id.into()));
     }

@@ -25,6 +25,8 @@ const LEASE_MS: i64 = 3 * 60 * 60 * 1000;
 const MAX_FINDINGS: usize = 20;
 /// The maximum length of one problem or note in a trial's report.
 const MAX_FINDING_BYTES: usize = 5_000;
+/// The maximum number of students' files that a trial lists.
+const MAX_STUDENT_FILES: usize = 50;
 
 /// Queues a trial run of the checker's newest version, unless the checker was removed or still needs approval. The
 /// caller must store the updated `record`.
@@ -158,8 +160,10 @@ fn finish(tx: &mut Tx<'_, '_>, mut record: CheckerRecord, result: &Trial) -> Sto
         tx.put(tables::CheckerVersions, (&assignment_id, version.version), &version);
     }
     let state = if result.problems.is_empty() { CheckState::Checked } else { CheckState::Failed };
+    let kept_files = if tx.is_at_least(levels::WITHHELD_SCORES) { MAX_STUDENT_FILES } else { 0 };
     record.trial_lease = None;
     record.trial = Some(Trial {
+        student_files: result.student_files.iter().take(kept_files).map(limit).collect(),
         state: state.into(),
         problems: result.problems.iter().take(MAX_FINDINGS).map(limit).collect(),
         notes: result.notes.iter().take(MAX_FINDINGS).map(limit).collect(),

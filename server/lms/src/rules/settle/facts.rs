@@ -16,7 +16,7 @@ use lectern_proto::v1::{ChosenBy, GradingPolicy, KeepScore};
 use crate::access::context::View;
 use crate::records::allowances::Book;
 use crate::records::assignment::{self, points_possible};
-use crate::records::checks::{checker, of_attempt, share};
+use crate::records::checks::{checker, of_attempt, share, unscored};
 use crate::records::gradebook_rows::Cell;
 use crate::records::origin::Origin;
 use crate::records::quizzes::{attempt, quiz, time, written};
@@ -446,6 +446,12 @@ impl<'a> Facts<'a> {
                 receipt_due_ms: submission.due_at_ms,
                 receipt_late: submission.late,
                 due_ms,
+                is_withheld: unscored::forfeits_points_for_submitting(
+                    store,
+                    self.assignment,
+                    user_id,
+                    submission.attempt,
+                )?,
                 ..Attempt::default()
             });
         }

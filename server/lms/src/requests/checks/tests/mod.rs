@@ -6,6 +6,7 @@ mod public_run;
 mod retry;
 mod total;
 mod waiting;
+mod withheld;
 
 use std::collections::BTreeMap;
 

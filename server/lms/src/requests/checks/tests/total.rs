@@ -301,12 +301,13 @@ fn unreadable_result_goes_to_staff_at_once() {
         checked.submit("ada", "7");
 
         let v1::CheckLease { check_id, lease, .. } = checked.lease("robin", 1).remove(0);
-        let failed = v1::ReportCheckRequest { check_id, lease, failure: "secret".into(), ..Default::default() };
+        let failed =
+            v1::ReportCheckRequest { check_id, lease, failure: "Cut off.\nsecret".into(), ..Default::default() };
         checked.class.send("robin", v1::ReportCheckRequest { unreadable: true, ..failed }).unwrap();
         checked.class.advance(0);
 
         let seen = checked.check("ada", "").unwrap();
-        assert_eq!((seen.unreadable, &*seen.failure), (is_final, ""));
+        assert_eq!((seen.unreadable, &*seen.failure), (is_final, if is_final { "Cut off." } else { "" }));
         assert_eq!(checked.is_notified("ines", NotificationKind::CheckFailed), is_final);
         assert_eq!(checked.lease("robin", 1).is_empty(), is_final);
         assert_eq!(checked.score(&checked.class.ada), None);

@@ -602,6 +602,7 @@ fn to_proto_with(
         names_hidden,
         has_rubric: assignment.rubric,
         has_checker: assignment.checker,
+        expected_files: Vec::new(),
         rubric: None,
         late_terms: None,
         after_outage,

@@ -1,0 +1,119 @@
+//! Tests what becomes of work whose score a runner withholds, and which files students are told to submit.
+
+use lectern_proto::v1::{self, CheckLease, CheckerSettings, RerunAction, Trial};
+
+use crate::fixture::on;
+use crate::requests::checks::fixture::{CheckFixture, graded};
+use crate::store::levels;
+
+fn submit_untestable(checked: &mut CheckFixture, who: &str) {
+    checked.submit(who, "renamed");
+    for CheckLease { check_id, lease, .. } in checked.lease("robin", 1) {
+        let failure = "The tests use a.py.\nsecret".into();
+        let request = v1::ReportCheckRequest { check_id, lease, failure, unreadable: true, ..Default::default() };
+        checked.class.send("robin", request).unwrap();
+    }
+    checked.class.advance(0);
+}
+
+/// Returns the students whose work is marked as unscored, and the length of the grading queue.
+fn waiting(checked: &CheckFixture) -> (Vec<String>, usize) {
+    let list = |needs_grading| {
+        checked.class.ask("ines", &v1::ListSubmissionsRequest { needs_grading, ..on("hw1") }).unwrap().submissions
+    };
+    let unscored = list(false).into_iter().filter(|row| row.unscored);
+    (unscored.map(|row| row.submitter.unwrap().username).collect(), list(true).len())
+}
+
+fn with_points_for_submitting() -> CheckFixture {
+    let mut checked = CheckFixture::new(graded());
+    checked.class.by("ines").update_assignment("hw1", |it| it.points_for_submitting = true).unwrap();
+    checked.class.advance(0);
+    checked
+}
+
+#[test]
+fn work_waits_until_a_person_grades_it() {
+    let mut checked = CheckFixture::new(graded());
+    submit_untestable(&mut checked, "ada");
+
+    let mine = checked.class.view_of("ada").assignment("hw1").unwrap().mine.unwrap();
+    assert!(mine.tests.unwrap().unscored && mine.score.is_none());
+    assert_eq!(checked.check("ada", "").unwrap().failure, "The tests use a.py.");
+    assert_eq!(waiting(&checked), (vec!["ada".into()], 1));
+
+    let grade = v1::SetGradeRequest { user: "ada".into(), attempt: 1, ..on("hw1") };
+    checked.class.send("ines", grade).unwrap();
+    assert_eq!(waiting(&checked), (vec![], 0));
+}
+
+#[test]
+fn earlier_score_stays_until_a_later_attempt_has_one() {
+    for best_counts in [false, true] {
+        let mut checked = CheckFixture::new(CheckerSettings { best_counts, ..graded() });
+        checked.submit("ada", "4");
+        checked.check_all();
+
+        submit_untestable(&mut checked, "ada");
+        assert_eq!(checked.score(&checked.class.ada), Some((4, 1)));
+        assert_eq!(waiting(&checked).0, ["ada"]);
+
+        checked.submit("ada", "9");
+        checked.check_all();
+        assert_eq!(checked.score(&checked.class.ada), Some((9, 3)));
+        assert_eq!(waiting(&checked), (vec![], 0));
+    }
+}
+
+/// Bob's files equal Ada's, so his attempt shares a check that has already ended.
+#[test]
+fn points_for_submitting_are_taken_back() {
+    for (level, score, queued) in [(levels::WITHHELD_SCORES, None, 2), (levels::V0_7, Some((10, 1)), 0)] {
+        let mut checked = with_points_for_submitting();
+        checked.class.world.set_feature_level(level);
+        submit_untestable(&mut checked, "ada");
+        submit_untestable(&mut checked, "bob");
+
+        assert_eq!([checked.score(&checked.class.ada), checked.score(&checked.class.bob)], [score; 2]);
+        assert_eq!(waiting(&checked), (vec!["ada".into(), "bob".into()], queued));
+
+        checked.submit("ada", "7");
+        assert_eq!(checked.score(&checked.class.ada), Some((10, 2)));
+    }
+}
+
+#[test]
+fn rerun_scores_withheld_work() {
+    let mut checked = with_points_for_submitting();
+    submit_untestable(&mut checked, "ada");
+
+    checked.set(graded()).unwrap();
+    checked.rerun(RerunAction::Start).unwrap();
+    let lease = checked.lease("robin", 1).remove(0);
+    checked.report("robin", &lease, crate::requests::checks::fixture::report(8));
+    checked.rerun(RerunAction::Apply).unwrap();
+    assert_eq!(checked.score(&checked.class.ada), Some((8, 1)));
+    assert_eq!(waiting(&checked), (vec![], 0));
+
+    checked.rerun(RerunAction::Undo).unwrap();
+    assert_eq!(checked.score(&checked.class.ada), None);
+    assert_eq!(waiting(&checked), (vec!["ada".into()], 1));
+}
+
+#[test]
+fn student_learns_only_file_names_that_the_task_has() {
+    for (level, expected) in [(levels::WITHHELD_SCORES, &["hours.py"][..]), (levels::V0_7, &[])] {
+        let mut checked = CheckFixture::new(graded());
+        checked.class.world.set_feature_level(level);
+        let task = "Write hours.py. Don't use my_secret.py.<!-- secret.py -->";
+        checked.class.by("ines").update_assignment("hw1", |it| it.description = task.into()).unwrap();
+
+        let ask = v1::LeaseChecksRequest { process: "new".into(), most: 1, prepares: true, ..Default::default() };
+        let CheckLease { check_id, lease, .. } = checked.class.send("robin", ask).unwrap().leases.remove(0);
+        let trial = Trial { student_files: vec!["src/hours.py".into(), "secret.py".into()], ..Trial::default() };
+        let request = v1::ReportCheckRequest { check_id, lease, trial: Some(trial), ..Default::default() };
+        checked.class.send("robin", request).unwrap();
+
+        assert_eq!(checked.class.view_of("ada").assignment("hw1").unwrap().expected_files, expected);
+    }
+}
