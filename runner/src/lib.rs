@@ -35,6 +35,7 @@ pub use authoring::unsolved::Unsolved;
 pub use contracts::bundle::{Bundle, INSTALL_REQUIREMENTS, unpack};
 pub use contracts::compiler_errors::compiler_errors;
 pub use contracts::history::History;
+pub use contracts::student_files::StudentFiles;
 pub use contracts::workspace::Work;
 pub use environment::image::{DEFAULT_IMAGE, Image, ImageRef, Images, Mirrors};
 pub use environment::layers::Environment;

@@ -221,9 +221,13 @@ fn misnamed_python_file_is_pointed_out() {
         .bundle("test_box.py", "import cash_box\ndef test_total(): assert cash_box.total == 1")
         .submission("CashBox.py", "total = 1");
     let run = fixture.check(&["--as-student"]);
-    assert!(run.last_line.contains("The tests use cash_box.py, but you submitted CashBox.py"), "{}", run.last_line);
+    assert!(
+        run.last_line.contains("The tests use cash_box.py, but the work seems to be in CashBox.py"),
+        "{}",
+        run.last_line
+    );
 
     let run = fixture.submission("cash_box.py", "total = 1").check(&[]);
     assert_eq!(run.score(), "1", "{}", run.last_line);
-    assert!(!run.last_line.contains("Rename"), "{}", run.last_line);
+    assert!(!run.last_line.contains("CashBox"), "{}", run.last_line);
 }

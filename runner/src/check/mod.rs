@@ -2,8 +2,9 @@
 //! outcome.
 //!
 //! Start reading at [`Runner::check`]. [`tools`] tells the runner's faults from the student's, and [`trace`] records
-//! what the code does in failed tests.
+//! what the code does in failed tests. `evidence.rs` withholds a score that isn't about the student's work.
 
+mod evidence;
 mod solution;
 pub(crate) mod tools;
 pub(crate) mod trace;
@@ -20,7 +21,7 @@ use crate::contracts::{Contract, ignored_edits, java};
 use crate::environment::layers::Environment;
 use crate::environment::runner::Runner;
 use crate::outcome::results::{Outcome, Status};
-use crate::outcome::stack_trace;
+use crate::outcome::{input_advice, stack_trace};
 use crate::sandbox::limits::Limits;
 use crate::sandbox::safe_folder::Folder;
 
@@ -73,8 +74,9 @@ impl Runner {
                 report.was_starved = stage.was_starved.get();
                 report.remove_escapes();
                 for test in report.tests.iter_mut().filter(|test| test.status == Status::Failed) {
-                    test.output = stack_trace::shorten(&test.output);
+                    test.output = stack_trace::shorten(&input_advice::add_to(&test.output));
                 }
+                report.output = input_advice::add_to(&report.output);
                 bundle.hidden_tests.apply(&mut report);
                 bundle.hints.add_to(&mut report.tests);
                 Outcome::Checked(report.truncate_outputs())

@@ -3,6 +3,7 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
+use std::time::Instant;
 
 use clap::CommandFactory as _;
 use lectern_bundle::plan::TestPlan;
@@ -164,8 +165,12 @@ fn try_bundle(cli: &Cli, args: &TryArgs, state: &Path) -> Result<ExitCode> {
 
     let work = Work { metadata: metadata.as_deref(), ..Work::of(&args.submission) };
     let check = || runner.check(&bundle, &environment, &work, &args.limits.limits());
-    let mut outcome = check()?;
+    let outcome = check()?;
     let disagreement = if args.twice { describe_difference(&outcome, &check()?) } else { None };
+
+    let solved = Work { solution: args.prepare_with.first().map(PathBuf::as_path), ..work.clone() };
+    let mut outcome =
+        runner.require_evidence(outcome, &bundle, &environment, &solved, &args.limits.limits(), Instant::now())?;
     if args.as_student {
         if args.trace {
             runner.add_traces(&mut outcome, &bundle, &environment, &work, &args.limits.limits());

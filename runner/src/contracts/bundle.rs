@@ -4,6 +4,7 @@ use std::ffi::OsString;
 use std::fs::{self, File};
 use std::io::{self, Read as _};
 use std::path::{Path, PathBuf};
+use std::sync::OnceLock;
 
 use lectern_bundle::discovery::UnitTests;
 use lectern_bundle::edition::Edition;
@@ -23,9 +24,11 @@ use zip::ZipArchive;
 
 use crate::contracts::expected::TestList;
 use crate::contracts::needs::Needs;
+use crate::contracts::student_files::StudentFiles;
 use crate::contracts::{Contract, java, pytest, read_text};
 use crate::environment::layers::Environment;
 use crate::environment::state::{ScratchDir, StateDir, remove};
+use crate::outcome::fingerprint::Fingerprint;
 use crate::outcome::hints::{HINTS_FILE, Hints};
 use crate::outcome::visibility::HiddenTests;
 use crate::sandbox::limits::MAX_DEPTH;
@@ -84,6 +87,10 @@ pub struct Bundle {
     pub(crate) is_legacy: bool,
     /// How the bundle's files are treated. Only GitHub Classroom's tests can have the original rules.
     pub(crate) rules: Rules,
+    /// See [`StudentFiles::of`].
+    pub(crate) student_files: OnceLock<StudentFiles>,
+    /// The result of an empty submission, once a check has needed it.
+    pub(crate) starter_fingerprint: OnceLock<Fingerprint>,
 }
 
 impl Bundle {
@@ -185,6 +192,8 @@ impl Bundle {
             needs,
             is_legacy,
             rules,
+            student_files: OnceLock::new(),
+            starter_fingerprint: OnceLock::new(),
             contract,
             folder,
             scratch,

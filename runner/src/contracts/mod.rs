@@ -27,6 +27,7 @@ pub(crate) mod pytest;
 mod pytest_batch;
 mod reports;
 mod size;
+pub(crate) mod student_files;
 pub(crate) mod unit_tests;
 pub(crate) mod wanted;
 pub(crate) mod workspace;

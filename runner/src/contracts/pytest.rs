@@ -12,12 +12,12 @@ use serde::Deserialize;
 
 use super::classroom::shares;
 use super::size::check_tests;
-use super::unit_tests::{self, DIRECTORY, Language};
+use super::unit_tests::{self, Language};
 use super::{doctests, pytest_batch};
 use crate::contracts::bundle::Bundle;
 use crate::contracts::workspace::Workspace;
 use crate::environment::state::remove;
-use crate::outcome::results::{MAX_TEST_OUTPUT, Outcome, Report, Status, Test};
+use crate::outcome::results::{Outcome, Report, Status, Test};
 use crate::sandbox::capture::truncate_middle;
 
 /// Signs that tests expect to be in the project's subfolder `tests`.
@@ -109,7 +109,6 @@ pub fn check(workspace: &Workspace) -> Result<Outcome> {
     let folder = subfolder(workspace.bundle);
     let settings = SETTINGS.into_iter().find(|name| files.paths().any(|path| path == *name));
     let settings = settings.map_or_else(|| "/dev/null".into(), |name| format!("{folder}{name}"));
-    let misnamed = describe_misnamed(workspace)?;
 
     let paths: Vec<String> = test_files(workspace.bundle).map(|file| format!("{folder}{}", file.path)).collect();
     let runs = pytest_batch::run_all(workspace, &paths, &settings)?;
@@ -121,38 +120,7 @@ pub fn check(workspace: &Workspace) -> Result<Outcome> {
         tests.extend(scored.into_iter().map(|test| test.with_tag(file_name(source))));
     }
 
-    let mut report = Report { log: runs.log, ..Report::from_tests(tests) };
-    if report.score < report.max_score {
-        report.output = misnamed;
-    }
-    Ok(Outcome::Checked(report))
-}
-
-/// Tells the student about files whose names differ from a starter file's only in case or punctuation. The tests import
-/// the starter file instead, so their failures don't show the cause.
-fn describe_misnamed(workspace: &Workspace) -> Result<String> {
-    let files = &workspace.bundle.files;
-    let tests = files.replacing(Layout::UnitTests);
-    let starter: BTreeMap<String, &str> = files
-        .paths()
-        .filter(|path| Language::Python.is_source(file_name(path)) && !tests.contains(path))
-        .map(|path| (loose_name(path), file_name(path)))
-        .collect();
-
-    let given: BTreeSet<&str> = files.paths().map(file_name).collect();
-    let present = workspace.mounted_submission()?.file_paths().map_err(|error| Error::io(DIRECTORY, error))?;
-    let mut lines = Vec::new();
-    for path in present.iter().filter(|path| !given.contains(file_name(path))) {
-        if let Some(expected) = starter.get(&loose_name(path)) {
-            lines.push(format!("The tests use {expected}, but you submitted {path}. Rename it, and submit again."));
-        }
-    }
-    Ok(truncate_middle(&lines.join("\n"), MAX_TEST_OUTPUT))
-}
-
-/// Returns a file's name in lower case, without its punctuation and spaces.
-fn loose_name(path: &str) -> String {
-    file_name(path).to_lowercase().replace(|letter: char| !letter.is_alphanumeric(), "")
+    Ok(Outcome::Checked(Report { log: runs.log, ..Report::from_tests(tests) }))
 }
 
 /// Splits a file's points among its functions, and a function's points among its parameters.

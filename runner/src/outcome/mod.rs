@@ -3,8 +3,10 @@
 //! Start reading at `Outcome` in [`results`].
 
 pub(crate) mod failures;
+pub(crate) mod fingerprint;
 pub(crate) mod formats;
 pub(crate) mod hints;
+pub(crate) mod input_advice;
 pub(crate) mod results;
 pub(crate) mod stack_trace;
 pub(crate) mod visibility;

@@ -25,7 +25,8 @@ pub enum Outcome {
         /// The checker's output.
         output: String,
     },
-    /// The tests ran, but some results are garbled or truncated. Any score would be a guess, so the staff decide.
+    /// The run says too little about the work, for example because results are garbled or its files have other names.
+    /// Any score would be a guess, so the staff decide.
     Unreadable {
         /// What happened, in one line that students may see.
         reason: String,

@@ -6,7 +6,9 @@ use std::path::{Path, PathBuf};
 use lectern_bundle::REQUIREMENTS_FILE;
 use lectern_bundle::test_files::name_some;
 use lectern_client::v1;
-use lectern_runner::{Bundle, Correction, Environment, ImageRef, Limits, Runner, Sample, ScratchDir, unpack};
+use lectern_runner::{
+    Bundle, Correction, Environment, ImageRef, Limits, Runner, Sample, ScratchDir, StudentFiles, unpack,
+};
 use lectern_session::Error;
 
 use super::worker::{Verdict, limits};
@@ -183,6 +185,7 @@ impl PreparedBundle {
             notes: findings.notes,
             needs_approval,
             pinned_image: system.pinned().unwrap_or_default().into(),
+            student_files: StudentFiles::of(&self.bundle, solution.as_deref()).required(),
             ..v1::Trial::default()
         })
     }

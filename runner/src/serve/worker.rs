@@ -3,7 +3,7 @@
 use std::collections::VecDeque;
 use std::path::{Component, Path, PathBuf};
 use std::sync::{Arc, Mutex, PoisonError};
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use lectern_client::{Client, SmallFiles, now_ms, v1};
 use lectern_files::zip_file;
@@ -39,7 +39,7 @@ pub enum Verdict {
     TestsFailed(String),
     /// A script wrote no result, and its compiler found `errors` in the submitted files.
     NotCompiled { reason: String, errors: String },
-    /// The tests ran, but their results are garbled or truncated. Students may see the first line.
+    /// The run says too little about the work for a score. Students may see the first line.
     Unreadable(String),
     /// The tests can't run until an administrator approves them.
     NeedsApproval(String),
@@ -79,7 +79,7 @@ impl Verdict {
                 format!("the tests failed: {}", first_line(reason))
             }
             Self::NotCompiled { .. } => "the submission doesn't compile".into(),
-            Self::Unreadable(_) => "the results can't be read".into(),
+            Self::Unreadable(_) => "the score is withheld".into(),
             Self::RunnerFailed(reason) => format!("this runner failed: {}", first_line(reason)),
             Self::GivenBack(reason) => format!("given back: {}", first_line(reason)),
         }
@@ -185,6 +185,7 @@ impl Worker {
                 solution: solution.as_deref(),
             };
             let check = || runner.check(&prepared.bundle, &prepared.environment, &work, &limits);
+            let began = Instant::now();
             let began_ms = now_ms();
             let first = check()?;
             // Retry once if a busy machine may have caused a timeout. Assume that the retry takes as long as the first
@@ -195,7 +196,9 @@ impl Worker {
             if was_starved {
                 tracing::warn!("a test run timed out while it was starved of CPU; lower `jobs`, or free this machine");
             }
-            let mut outcome = if was_starved && is_time_left { check()? } else { first };
+            let outcome = if was_starved && is_time_left { check()? } else { first };
+            let mut outcome =
+                runner.require_evidence(outcome, &prepared.bundle, &prepared.environment, &work, &limits, began)?;
             if wants_traces {
                 runner.add_traces(&mut outcome, &prepared.bundle, &prepared.environment, &work, &limits);
             }

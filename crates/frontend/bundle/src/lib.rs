@@ -12,6 +12,7 @@ pub mod plan;
 pub mod preparation;
 pub mod project;
 pub mod protection;
+pub mod renamed_files;
 pub mod route;
 mod solution;
 pub mod test_files;

@@ -154,8 +154,12 @@ impl Tests {
 
     /// Copies the bundle's files into the submission folder.
     pub fn prepare(&self, workspace: &Workspace) -> Result<()> {
-        let layout = if self.is_repository { Layout::Repository } else { Layout::OnlyTests };
-        workspace.add_bundle_files("", layout, if self.mentions_setup_script() { &[] } else { &["setup.sh"] })
+        workspace.add_bundle_files("", self.layout(), if self.mentions_setup_script() { &[] } else { &["setup.sh"] })
+    }
+
+    /// Says whether the bundle has starter code too.
+    pub(crate) fn layout(&self) -> Layout {
+        if self.is_repository { Layout::Repository } else { Layout::OnlyTests }
     }
 
     /// Returns the points of each test. If no test has points, `total` is split evenly among the tests. If `total` is

@@ -5,6 +5,7 @@ mod doubts;
 pub(crate) mod pass_marks;
 mod placement;
 mod reruns;
+mod vitest;
 
 use std::collections::BTreeSet;
 use std::time::Duration;
@@ -28,7 +29,7 @@ use crate::sandbox::capture::truncate_middle;
 use crate::sandbox::limits::Limits;
 pub(crate) use command::Commands;
 use command::Ended;
-pub(crate) use placement::{ignored_files, prepare};
+pub(crate) use placement::{ignored_files, prepare, replaces_starter};
 
 /// The time for building a submission, unless the instructor set a limit.
 const BUILD_TIME: Duration = Duration::from_mins(5);

@@ -41,6 +41,12 @@ pub(crate) fn ignored_files(submission: &Folder, bundle: &Bundle, project: &Proj
     paths
 }
 
+/// Returns true if the submission's own sources take the place of the starter's, whatever their names are.
+pub(crate) fn replaces_starter(submission: &Folder, bundle: &Bundle, project: &Project) -> bool {
+    let ignored = ignored_files(submission, bundle, project).into_iter().collect();
+    !moved_sources(&submission.file_paths().unwrap_or_default(), &ignored, bundle, project).is_empty()
+}
+
 /// Leaves the student's own files in the submission, and takes all others from the project.
 pub(crate) fn prepare(workspace: &Workspace, project: &Project) -> Result<()> {
     let bundle = workspace.bundle;

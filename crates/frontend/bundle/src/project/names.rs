@@ -114,12 +114,13 @@ pub fn is_lock_file(path: &str) -> bool {
 }
 
 /// Returns true for a file that a run, a build or an editor leaves behind.
-pub(crate) fn is_leftover(path: &str) -> bool {
+pub fn is_leftover(path: &str) -> bool {
     let is_output = matches_any(&["*.log", "*.out", "*.gc*", "build/", "coverage/", "dist/"], path);
     is_output || is_lock_file(path) || matches_any(&[".*", "*~", "*.bak", "*.orig", "*.tmp"], path)
 }
 
-pub(crate) fn is_documentation(path: &str) -> bool {
+/// Returns true for a README, a licence or other notes.
+pub fn is_documentation(path: &str) -> bool {
     matches_any(&DOCUMENTATION, path)
 }
 
@@ -134,7 +135,7 @@ pub(super) fn is_test_script(path: &str) -> bool {
 }
 
 /// Returns true if a file is in a folder where courses keep their solutions.
-pub(crate) fn is_in_solutions(path: &str) -> bool {
+pub fn is_in_solutions(path: &str) -> bool {
     matches_any(&["solution/", "solutions/", ".meta/"], path)
 }
 
