@@ -23,6 +23,7 @@ use serde_json::json;
 
 use super::args::SubmitArgs;
 use super::delivered::{Attempt, Delivered};
+use super::file_warning;
 use crate::submit::outbox;
 use crate::ui::labels;
 use crate::ui::piped::{Content, Piped, content_root};
@@ -66,6 +67,13 @@ pub async fn run(args: SubmitArgs, session: &Session) -> Result<()> {
     {
         folder::leave_out_unaccepted(&mut files, &settings, &args.folder, may_prompt)?;
     }
+    let names: Vec<String> = files.iter().map(|file| file.name.clone()).collect();
+    let known = details.as_ref().and_then(|details| details.assignment.as_ref());
+    if let Some(known) = known {
+        file_warning::print(known, &names, session);
+    }
+    let is_warned = known.is_some() || names.is_empty() || session.is_json();
+
     let details = details.filter(|_| may_prompt);
     if let Some(question) = details.as_ref().and_then(|details| cost_warning(&assignment, details))
         && !input::confirm(&question)?
@@ -86,7 +94,13 @@ pub async fn run(args: SubmitArgs, session: &Session) -> Result<()> {
             None => transfer::submit(&work, session).await,
         }
     };
-    let response = match submitting.await {
+    let submitting = Box::pin(submitting);
+    let submitted = if is_warned {
+        submitting.await
+    } else {
+        file_warning::print_during(submitting, &assignment, &names, session).await
+    };
+    let response = match submitted {
         Err(error) if is_cluster_unavailable(&error) && guest::is_on() => return Err(not_queued(error)),
         Err(error) if should_queue(&error) && !guest::is_on() => {
             return Err(outbox::command::queue(&work, error, session).await);

@@ -4,6 +4,7 @@ pub mod args;
 pub mod command;
 mod delivered;
 mod delivery;
+mod file_warning;
 pub mod files;
 pub mod keys;
 pub mod outbox;

@@ -13,6 +13,7 @@ use lectern_tui_kit::testkit::Harness;
 use crate::app::effects::{Effect, Message};
 use crate::app::program::Student;
 use crate::assignments::screen::AssignmentScreen;
+use crate::courses::AssignmentDetails;
 use crate::drafts::LocalDraft;
 use crate::home::screen::Home;
 use crate::submissions::screen::Attempt;
@@ -21,10 +22,10 @@ use crate::submit::files::{AfterPick, FilesScreen};
 use crate::submit::outbox::Discard;
 use crate::submit::sending::{AcceptedAttempt, PickedFile, PickedFiles, Progress, SubmitResult};
 use crate::tests::accounts::sign_in_again;
-use crate::tests::fixtures::{draft, submission};
+use crate::tests::fixtures::{assignments, draft, submission};
 use crate::tests::flows::settle;
 use crate::tests::server::{ServerMode, stored, unreachable};
-use crate::tests::{open, sample_assignment};
+use crate::tests::{NOW_MS, open, sample_assignment};
 
 /// Returns two attempts. The first is on time and counts, and the second is late.
 pub fn on_time_and_late_attempts() -> Attempts {
@@ -293,6 +294,10 @@ fn late_work_awaiting_approval_is_shown_as_not_submitted() {
 fn open_picker_with(name: &str, is_dir: bool) -> Harness<Student> {
     let mut harness = open(AssignmentScreen::new(sample_assignment()));
     settle(&mut harness);
+    list_in_picker(harness, name, is_dir)
+}
+
+fn list_in_picker(mut harness: Harness<Student>, name: &str, is_dir: bool) -> Harness<Student> {
     harness.keys("f");
     let asked = harness.take_kit().expect("the directory is listed");
     let Work::Kit(KitWork::List(dir)) = &asked.work else { panic!("{asked:?}") };
@@ -369,6 +374,24 @@ fn disallowed_file_type_is_rejected_before_upload() {
     harness.assert_shows("This assignment accepts only py, txt files, not photo.jpg.");
     harness.keys("ctrl-s");
     harness.assert_hides("Submit cs101/hw2?");
+}
+
+#[test]
+fn renamed_file_is_named_but_can_be_submitted() {
+    let known = assignments().into_iter().find(|it| it.slug == sample_assignment().assignment).unwrap();
+    let tested = v1::Assignment { has_checker: true, expected_files: vec!["main.py".into()], ..known };
+    let mut harness = open(AssignmentScreen::new(sample_assignment()));
+    harness.serve_with(&mut ServerMode::Ready, |call| call.query(|_: &AssignmentDetails| (tested.clone(), NOW_MS)));
+
+    let mut harness = list_in_picker(harness, "main (1).py", false);
+    harness.keys("ctrl-s");
+    let scan = harness.take(|effect| matches!(effect, Effect::ScanFiles(_))).expect("the file is scanned");
+    let picked = PickedFiles { files: vec![PickedFile { name: "main (1).py".into(), size: 9 }], ..Default::default() };
+    harness.finish(&scan, vec![Message::LookedAt(Ok(picked))]);
+    harness.assert_shows("main.py is missing. Rename main (1).py if it is that file.");
+
+    harness.keys("ctrl-s y");
+    assert!(harness.effects().any(|effect| matches!(effect, Effect::Submit(_))));
 }
 
 #[test]

@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use lectern_client::{LocalFile, NewPush, NewSubmission, Reason, STARTER_FILE, Stage, submit_work_once};
 use lectern_features::coursework::assignment::{accepted, accepts, accepts_file};
-use lectern_features::coursework::{receipt, starter, submission};
+use lectern_features::coursework::{missing_files, receipt, starter, submission};
 use lectern_features::deadlines::lateness;
 use lectern_proto::MAX_FILE_BYTES;
 use lectern_proto::v1::{self, SubmissionType};
@@ -47,6 +47,9 @@ pub async fn submit(push: &Push<'_>, connection: &Connection, session: &Session)
         return Err(Error::rejected(Reason::WrongState, format!("{warning} To submit it late: git push -o late")));
     }
     let (files, directory) = export_files(push, &found, &connection.earlier_starters)?;
+    if let Some(warning) = missing_files::warning(&found, files.iter().map(|file| file.name.as_str())) {
+        output::note(&format!("warning: {warning}"));
+    }
     let new_submission = NewSubmission {
         course,
         assignment: slug,

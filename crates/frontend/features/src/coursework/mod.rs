@@ -4,6 +4,7 @@ pub mod assignment;
 pub mod attendance;
 pub mod folder;
 pub mod local_drafts;
+pub mod missing_files;
 pub mod offline;
 pub mod receipt;
 pub mod sitting;

@@ -1,11 +1,15 @@
 //! The submit screen. The student reviews and confirms the submission, watches its progress, and gets a receipt.
 
+mod consequence;
+mod view;
+
 use std::path::PathBuf;
 
 use crossterm::event::KeyEvent;
 use lectern_client::Reason;
 use lectern_features::coursework::assignment::accepts_directory;
-use lectern_features::coursework::folder::{Junk, describe_junk, is_junk, join_names};
+use lectern_features::coursework::folder::{is_junk, join_names};
+use lectern_features::coursework::missing_files;
 use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, BACK, Scope};
 use lectern_tui_kit::remote::{Failure, Remote, RemoteState, RequestId};
@@ -13,25 +17,20 @@ use lectern_tui_kit::render_context::Canvas;
 use lectern_tui_kit::screen::{Confirm, Cx, KitWork, Screen, Tone, Unsaved};
 use lectern_tui_kit::widgets::line::LineInput;
 use lectern_tui_kit::widgets::{Outcome, Part as _, progress as transfer};
-use lectern_tui_kit::{files, placeholders, text};
+use lectern_tui_kit::{placeholders, text};
 use ratatui::layout::Rect;
-use ratatui::text::{Line, Span};
 
+use self::consequence::consequence;
 use super::keys::{ADD_DRAFT, ADD_FILES, DONE, NOTE, RECEIPT_SCOPE, SUBMISSION_SCOPE, SUBMIT, TOGGLE_JUNK};
 use crate::app::effects::{Effect, Message};
 use crate::app::model::{AssignmentRef, Model, ScreenResult};
 use crate::app::program::Student;
 use crate::submissions;
-use crate::submissions::receipt;
 use crate::submit::files::{AfterPick, FilesScreen};
-use crate::submit::sending::{AcceptedAttempt, PickedFile, PickedFiles, Progress, SubmitRequest, SubmitResult};
+use crate::submit::sending::{PickedFile, PickedFiles, Progress, SubmitRequest, SubmitResult};
 use crate::ui::keys::COPY;
 use crate::ui::labels;
 
-/// Shown when the student resubmits before the due date.
-const RESUBMIT_NOTICE: &str = "This one will count. Earlier attempts are kept.";
-/// Shown when the student submits after the closing date.
-const CLOSED_NOTICE: &str = "The assignment is closed. Your instructor decides whether to accept your work.";
 /// Shown when work is queued while the student's time runs.
 const QUEUED_IN_EXAM: &str =
     "Queued, NOT submitted. Keep working, and keep this app open: it sends your work when the server is back.";
@@ -193,6 +192,11 @@ impl SubmitScreen {
         self.files().find_map(|file| file_validation_error(file, settings))
     }
 
+    /// Names a file that the tests need, and that the work lacks. It uses only what the app has already read.
+    fn file_warning(&self, model: &Model) -> Option<String> {
+        missing_files::warning(model.assignment(&self.assignment_ref)?, self.files().map(|file| file.name.as_str()))
+    }
+
     fn confirm_submit(&mut self, cx: &mut Cx<'_, Student>) {
         let known = cx.model.assignment(&self.assignment_ref);
         if let Some(why) = known.and_then(|assignment| labels::cannot_submit_message(assignment, cx.now_ms)) {
@@ -207,7 +211,9 @@ impl SubmitScreen {
         let has_team = known.is_some_and(|assignment| assignment.team.is_some());
         let whose = if has_team { "Your team's" } else { "Your" };
         let left_out = self.unaccepted.describe().map(|names| format!(" Left out: {names}.")).unwrap_or_default();
-        let consequence = format!("{whose} work: {}.{left_out} {notice}{}", self.summary(), retake.unwrap_or_default());
+        let missing = self.file_warning(cx.model).map(|warning| format!("{warning} ")).unwrap_or_default();
+        let consequence =
+            format!("{missing}{whose} work: {}.{left_out} {notice}{}", self.summary(), retake.unwrap_or_default());
         self.submit_prompt = cx.confirm(Confirm {
             question: format!("Submit {}?", self.assignment_ref),
             consequence,
@@ -320,156 +326,6 @@ impl SubmitScreen {
         }
         parts.join(" and ")
     }
-
-    fn review_lines(&self, model: &Model, canvas: &Canvas<'_>) -> Vec<Line<'static>> {
-        let (ctx, theme) = (canvas.ctx, canvas.ctx.theme);
-        let label = |name: &str| Span::styled(text::pad(name, 8, ""), theme.dim);
-        let mut lines = vec![Line::styled(format!("Your submission to {}", self.assignment_ref), theme.title)];
-        if let Some(due) = model.assignment(&self.assignment_ref).and_then(labels::effective_due_date) {
-            let style = labels::due_style(Some(due), false, ctx);
-            lines.push(Line::from(vec![label("due"), Span::styled(ctx.relative_time(due), style)]));
-        }
-        if let Some(warning) = &self.test_warning {
-            lines.push(Line::from(vec![label("tests"), Span::styled(warning.clone(), theme.warn)]));
-        }
-        if !self.text.is_empty() {
-            let first = text::first_line(&self.text);
-            let size = text::pad_left(&text::size(self.text.len() as u64), 10, "");
-            lines.push(Line::from(vec![label("text"), Span::raw(size), Span::styled(format!("  {first}"), theme.dim)]));
-        }
-        if let Source::WorkingFolder { left_out } = &self.source
-            && !left_out.is_empty()
-        {
-            let names = text::clean(&join_names(left_out.iter().cloned()));
-            lines.push(Line::styled(format!("left out: {names}"), theme.warn));
-        }
-        if let Some(found) = self.scan.value() {
-            if let Some(folder) = self.paths.first().filter(|_| found.directory) {
-                lines.push(Line::from(vec![label("folder"), Span::raw(text::clean(&files::display(folder)))]));
-            }
-            lines
-                .extend(self.unaccepted.describe().map(|names| Line::styled(format!("left out: {names}"), theme.warn)));
-            lines.extend(self.junk_line(&found.junk, canvas));
-            for skipped in &found.skipped {
-                lines.push(Line::styled(format!("left out: {}", text::clean(skipped)), theme.warn));
-            }
-            for file in self.files() {
-                let size = text::pad_left(&text::size(file.size), 10, "");
-                lines.push(Line::from(vec![
-                    label("file"),
-                    Span::raw(size),
-                    Span::raw(format!("  {}", text::clean(&file.name))),
-                ]));
-            }
-        }
-        lines
-    }
-
-    /// Returns a line that lists the junk files and says whether they will be submitted. Returns `None` if there are no
-    /// junk files.
-    fn junk_line(&self, junk: &[Junk], canvas: &Canvas<'_>) -> Option<Line<'static>> {
-        let names = text::clean(&describe_junk(junk));
-        let message = if self.with_junk {
-            format!("included: {names}. Press the . key to leave it out.")
-        } else {
-            format!("left out: {names}. Press the . key to include it.")
-        };
-        (!junk.is_empty()).then(|| Line::styled(message, canvas.ctx.theme.warn))
-    }
-
-    fn view_review(&self, model: &Model, area: Rect, canvas: &mut Canvas<'_>) {
-        let theme = canvas.ctx.theme;
-        let mut lines = self.review_lines(model, canvas);
-        let mut footer = Vec::new();
-        if let Some(failure) = &self.failure {
-            let message = format!(
-                "{} Not submitted: {}",
-                canvas.ctx.glyphs.failed,
-                text::clean_body(&placeholders::failure_message(failure))
-            );
-            footer.extend(text::wrapped(&message, area.width, theme.bad));
-            let advice = self.scan.value().and_then(|scan| scan.largest_folder_hint.as_ref());
-            if let Some(advice) = advice.filter(|_| failure.has_reason(Reason::TooMany)) {
-                footer.extend(text::wrapped(&text::clean(advice), area.width, theme.text));
-            }
-        } else if let Some(why) = self.validation_error(model) {
-            footer.extend(text::wrapped(&why, area.width, theme.warn));
-        }
-        let footer_height = u16::try_from(footer.len() + 2).unwrap_or(u16::MAX).min(area.height);
-        let top = Rect { height: area.height - footer_height, ..area };
-        let max_lines = usize::from(top.height);
-        if lines.len() > max_lines && max_lines > 0 {
-            let hidden = lines.len() - max_lines + 1;
-            lines.truncate(max_lines - 1);
-            lines.push(Line::styled(format!("… and {}", text::count(hidden as u64, "more line")), theme.dim));
-        }
-        let used = u16::try_from(lines.len()).unwrap_or(u16::MAX).min(top.height);
-        canvas.lines(top, lines);
-        let row = Rect { y: top.y + used, height: 1.min(footer_height), ..area };
-        if self.editing_note || !self.note.text().is_empty() {
-            self.note.view("note    ", row, canvas, self.editing_note);
-        } else {
-            canvas.line(row, Line::styled("note    none. Press e to write one to the grader.", theme.dim));
-        }
-        canvas.lines(Rect { y: row.y + 2.min(footer_height), height: footer_height.saturating_sub(2), ..area }, footer);
-    }
-
-    fn view_sending(
-        &self,
-        model: &Model,
-        progress: Option<&Progress>,
-        upload: Option<&transfer::Progress>,
-        area: Rect,
-        canvas: &mut Canvas<'_>,
-    ) {
-        let theme = canvas.ctx.theme;
-        let heading = format!("Submitting {} to {}", self.summary(), self.assignment_ref);
-        let mut lines: Vec<Line<'_>> = text::wrapped(&heading, area.width, theme.title).collect();
-        lines.push(Line::default());
-        match progress {
-            Some(progress) => lines.extend(progress_lines(progress, area.width, canvas)),
-            None => lines.push(Line::styled("Starting …", theme.info)),
-        }
-        let used = u16::try_from(lines.len()).unwrap_or(u16::MAX).min(area.height);
-        canvas.lines(area, lines);
-        let mut below = Rect { y: area.y + used, height: area.height - used, ..area };
-        if let Some(upload) = upload.filter(|_| !matches!(progress, Some(Progress::Waiting { .. }))) {
-            upload.view(Rect { height: below.height.min(2), ..below }, canvas);
-            below = Rect { y: below.y + below.height.min(2), height: below.height.saturating_sub(2), ..below };
-        }
-        let last = Rect { y: below.y + below.height.min(1), height: below.height.saturating_sub(1), ..below };
-        let is_any_exam_running = model.sittings.running.values().any(|sitting| sitting.is_pressing);
-        let (message, style) = match &self.progress_save_error {
-            Some(why) => {
-                let why = placeholders::failure_message(why);
-                let message = format!("Don't quit until this is submitted. Its progress can't be saved: {why}");
-                (message, theme.warn)
-            }
-            None if !is_any_exam_running && matches!(progress, Some(Progress::Waiting { queued: true, .. })) => {
-                ("If you quit, it is sent only when you open the app again, which may be late.".into(), theme.dim)
-            }
-            None => ("You can leave this screen. It continues in the background.".into(), theme.dim),
-        };
-        let message = text::clean_body(&message);
-        // If there is only one row, don't wrap the text. Unwrapped text is visibly truncated, so the student can tell
-        // that there is more.
-        let lines = if last.height > 1 { text::wrap(&message, last.width.into()) } else { vec![message] };
-        canvas.lines(last, lines.into_iter().map(|line| Line::styled(line, style)));
-    }
-
-    fn view_done(submitted: &SubmitResult, area: Rect, canvas: &mut Canvas<'_>) {
-        let (area, lines) = match submitted {
-            SubmitResult::Submission(stored) => {
-                let below = receipt::view(&stored.submission, stored.receipt.is_ok(), area, canvas);
-                (below, receipt_notes(stored, below.width, canvas))
-            }
-            SubmitResult::LateWorkRequest => {
-                let message = format!("NOT submitted: {}", labels::KEPT_AS_REQUEST);
-                (area, text::wrapped(&message, area.width, canvas.ctx.theme.warn).collect())
-            }
-        };
-        canvas.lines(area, lines);
-    }
 }
 
 /// Returns an error message if the assignment won't accept `file`, because of its extension or its size.
@@ -480,102 +336,6 @@ fn file_validation_error(file: &PickedFile, settings: &v1::AssignmentSettings) -
     }
     (settings.max_file_bytes > 0 && file.size > settings.max_file_bytes)
         .then(|| format!("{} is larger than {}.", file.name, text::size(settings.max_file_bytes)))
-}
-
-/// Explains the consequences of submitting at `now_ms`, for the confirmation prompt.
-fn consequence(assignment: &v1::Assignment, now_ms: i64) -> String {
-    let mine = assignment.mine.unwrap_or_default();
-    if mine.lock_at_ms.is_some_and(|lock| lock < now_ms) {
-        return CLOSED_NOTICE.into();
-    }
-    if mine.resubmission_needs_staff {
-        return "Your grade is posted. This attempt will count only if the staff choose it.".into();
-    }
-    if labels::effective_due_date(assignment).is_none_or(|due| due >= now_ms) {
-        let (used, allowed) = (mine.attempts_used, mine.allowed_attempts);
-        let counted = || (allowed > 0).then(|| format!("This is attempt {} of {allowed}.", used + 1));
-        let last = labels::last_attempt_warning(used, allowed).or_else(counted);
-        return match mine.attempts_used {
-            0 if mine.clock.is_some() => last.unwrap_or_else(|| "You can submit again until your time ends.".into()),
-            0 => last.unwrap_or_else(|| "You can submit again until it closes.".into()),
-            _ => last.map_or_else(|| RESUBMIT_NOTICE.into(), |last| format!("{last} {RESUBMIT_NOTICE}")),
-        };
-    }
-    if lectern_features::deadlines::late_rule::keeps_on_time_attempt(assignment) {
-        let unless = if mine.score.is_some() { "the staff choose" } else { "you choose" };
-        return format!(
-            "The due date has passed. Your earlier attempt was on time and still counts, unless {unless} this one."
-        );
-    }
-    if assignment.late_terms.is_some() {
-        let cost = lectern_features::deadlines::late_rule::cost_at(assignment, now_ms, "Submitting now");
-        return format!("The due date has passed. {}", cost.unwrap_or_else(|| "Submitting now costs nothing.".into()));
-    }
-    let cost = labels::late_penalty(assignment).map_or_else(String::new, |cost| format!(": {cost}"));
-    format!("The due date has passed, so it will be late{cost}.")
-}
-
-/// Returns the notes below the receipt. The notes say where to find the signed receipt. They also warn if the attempt
-/// that counts is not this one.
-fn receipt_notes(stored: &AcceptedAttempt, width: u16, canvas: &Canvas<'_>) -> Vec<Line<'static>> {
-    let theme = canvas.ctx.theme;
-    let AcceptedAttempt { submission, counted, receipt } = stored;
-    let mut lines = Vec::new();
-    if counted.attempt != submission.attempt {
-        lines.push((lectern_features::coursework::submission::explain_still_counts(submission, counted), theme.warn));
-        lines.push(("To make another one count, select it on the assignment's screen and press *.".into(), theme.dim));
-    }
-    lines.push(match receipt {
-        _ if lectern_session::guest::is_on() => {
-            let assignment_ref = AssignmentRef::new(&submission.course_slug, &submission.assignment_slug);
-            (format!("To print the signed receipt: ssh me@HOST receipt show {assignment_ref}"), theme.text)
-        }
-        Ok(path) => (format!("The signed receipt is saved as {}", files::display(path)), theme.text),
-        Err(failure) => {
-            let why = placeholders::failure_message(failure);
-            (
-                format!("There is no signed receipt yet. To get it later, open the attempt and press R. {why}"),
-                theme.warn,
-            )
-        }
-    });
-    lines.into_iter().flat_map(|(message, style)| text::wrapped(&text::clean_body(&message), width, style)).collect()
-}
-
-/// Describes the submission's progress, wrapped to `width`.
-fn progress_lines(progress: &Progress, width: u16, canvas: &Canvas<'_>) -> Vec<Line<'static>> {
-    let theme = canvas.ctx.theme;
-    let (message, style) = match progress {
-        Progress::Reading(bytes) => {
-            (format!("Reading your files ({}) and calling the server …", text::size(*bytes)), theme.info)
-        }
-        Progress::Pledged { at_ms, after_lock: false } => {
-            (format!("Your submission time is {}.", canvas.ctx.time(*at_ms)), theme.info)
-        }
-        Progress::Pledged { after_lock: true, .. } => {
-            ("It is too late. Your instructor decides whether to accept your work.".into(), theme.warn)
-        }
-        Progress::Uploading { .. } => ("Uploading. Your submission time is already set.".into(), theme.info),
-        Progress::Submitting => ("Waiting for the servers to store it …".into(), theme.info),
-        Progress::Waiting { failure, queued, pledged_at_ms } => {
-            let pledged_at = pledged_at_ms.map(|at_ms| canvas.ctx.time(at_ms));
-            (waiting_message(failure, *queued, pledged_at), theme.warn)
-        }
-        Progress::LocalSaveFailed(why) => (placeholders::failure_message(why), theme.warn),
-    };
-    text::wrapped(&text::clean_body(&message), width, style).collect()
-}
-
-/// Says what to do while the app keeps trying, and which time will count. The error's own advice is left out, because
-/// it tells the user to try again.
-fn waiting_message(failure: &Failure, is_queued: bool, pledged_at: Option<String>) -> String {
-    let state = if is_queued { "It is queued on this machine, because" } else { "It has to wait, because" };
-    let obstacle = labels::obstacle(&failure.reason);
-    let time = match pledged_at {
-        Some(time) => format!("The time that counts is already set: {time}. It is kept for at least an hour."),
-        None => labels::TIME_THAT_COUNTS.to_owned(),
-    };
-    format!("NOT submitted. {state} {obstacle}. Keep this app open: it sends your work as soon as it can. {time}")
 }
 
 impl Screen<Student> for SubmitScreen {
