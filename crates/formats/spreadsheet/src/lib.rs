@@ -17,6 +17,8 @@ mod workbook;
 mod write;
 mod write_xlsx;
 
+use std::collections::BTreeSet;
+
 pub use cells::{clean, fold, is_truncated_id, normalize_width, strip_float_suffix, unescape_formula};
 pub use lectern_encoding::EncodingWarning;
 use lectern_encoding::decode_names;
@@ -65,6 +67,7 @@ pub struct Table {
     source: Source,
     lines: Lines,
     encoding_warning: Option<EncodingWarning>,
+    text_numbers: BTreeSet<String>,
 }
 
 /// The kind of file that a table was read from.
@@ -108,7 +111,7 @@ impl Table {
         let delimiter = declared.unwrap_or_else(|| dialect::detect_delimiter(&text));
         let text = dialect::trim_before_quotes(&text, delimiter)?;
         let lines = split(&text, delimiter).flatten().filter(|line| !line.is_empty()).collect();
-        Ok(vec![Self { source: Source::Csv { delimiter }, lines, encoding_warning }])
+        Ok(vec![Self { source: Source::Csv { delimiter }, lines, encoding_warning, text_numbers: BTreeSet::new() }])
     }
 
     /// Returns the kind of file that the table was read from.
@@ -122,6 +125,16 @@ impl Table {
             Source::Csv { delimiter } => Some(delimiter),
             Source::Sheet { .. } => None,
         }
+    }
+
+    /// Returns the numbers such as `1.500` that a workbook holds as text, and never in a numeric cell.
+    pub fn text_numbers(&self) -> &BTreeSet<String> {
+        &self.text_numbers
+    }
+
+    /// Infers the format of the table's numbers from some of its `cells`.
+    pub fn number_format<'a>(&self, cells: impl IntoIterator<Item = &'a str>) -> NumberFormat {
+        NumberFormat::detect(cells, self.delimiter()).with_text_numbers(&self.text_numbers)
     }
 
     /// Returns a warning if some characters may have been decoded incorrectly.

@@ -3,6 +3,7 @@
 //! `8,5` is unambiguous, but `1,234` could be 1.234 or 1234. The other numbers in the file determine what a separator
 //! means. If those numbers don't settle the meaning, the ambiguous number is rejected.
 
+use std::collections::BTreeSet;
 use std::fmt;
 
 use unicode_normalization::UnicodeNormalization as _;
@@ -12,7 +13,7 @@ const DECIMALS: i64 = 4;
 /// The maximum number of digits before the decimal separator.
 const MAX_INTEGER_DIGITS: i64 = 12;
 
-/// A non-negative number with four decimal places.
+/// A number with four decimal places. Negative ones are only written, never read.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Number {
     /// The value in ten-thousandths, rounded half up.
@@ -23,8 +24,9 @@ pub struct Number {
 
 impl fmt::Display for Number {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let (whole, decimals) = (self.value / 10_000, self.value % 10_000);
-        let text = format!("{whole}.{decimals:04}");
+        let sign = if self.value < 0 { "-" } else { "" };
+        let size = self.value.unsigned_abs();
+        let text = format!("{sign}{}.{:04}", size / 10_000, size % 10_000);
         f.write_str(text.trim_end_matches('0').trim_end_matches('.'))
     }
 }
@@ -56,14 +58,17 @@ pub enum NumberError {
 }
 
 /// The number format of a file: which character is the decimal separator.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct NumberFormat {
     decimal: Option<char>,
     /// True if the file is comma-delimited and contains no decimal commas. Such a file probably uses decimal points,
     /// because spreadsheets that use decimal commas choose another delimiter.
     comma_delimited: bool,
-    /// True for a workbook, whose numbers are always read with a decimal point.
+    /// True for a workbook, whose numeric cells are always read with a decimal point.
     is_workbook: bool,
+    has_decimal_commas: bool,
+    /// A workbook's text cells in which a point may separate thousands.
+    text_numbers: BTreeSet<String>,
 }
 
 impl NumberFormat {
@@ -82,7 +87,20 @@ impl NumberFormat {
             (false, true) => Some(','),
             _ => None,
         };
-        Self { decimal, comma_delimited: delimiter == Some(b',') && !commas, is_workbook: delimiter.is_none() }
+        Self {
+            decimal,
+            comma_delimited: delimiter == Some(b',') && !commas,
+            is_workbook: delimiter.is_none(),
+            has_decimal_commas: commas,
+            text_numbers: BTreeSet::new(),
+        }
+    }
+
+    /// Names the [cells of a workbook that are text](crate::Table::text_numbers). Beside decimal commas, they are read as
+    /// in a CSV file.
+    #[must_use]
+    pub fn with_text_numbers(self, cells: &BTreeSet<String>) -> Self {
+        if self.has_decimal_commas { Self { text_numbers: cells.clone(), ..self } } else { self }
     }
 
     /// Formats a number with this format's decimal separator.
@@ -116,7 +134,7 @@ impl NumberFormat {
         };
         let (decimal, thousands) = if point.value < comma.value { (point, comma) } else { (comma, point) };
         match self.decimal {
-            _ if self.is_workbook && decimal == point => Ok(point),
+            _ if self.is_workbook && decimal == point && !self.text_numbers.contains(cell) => Ok(point),
             Some('.') => Ok(point),
             Some(_) => Ok(comma),
             None if max.is_some_and(|max| thousands.value > max) => Ok(decimal),
@@ -127,6 +145,14 @@ impl NumberFormat {
             }),
         }
     }
+}
+
+/// Returns true for a number such as `1.500`, whose point may separate either decimals or thousands.
+pub(crate) fn has_ambiguous_point(cell: &str) -> bool {
+    let is_digits = |text: &str| text.bytes().all(|byte| byte.is_ascii_digit());
+    cell.split_once('.').is_some_and(|(before, after)| {
+        (1..=3).contains(&before.len()) && after.len() == 3 && is_digits(before) && is_digits(after)
+    })
 }
 
 /// A number split into its digits, separators and exponent.
@@ -251,6 +277,11 @@ mod tests {
         ] {
             assert_eq!(read(&[cell], b','), [number], "{cell}");
         }
+    }
+
+    #[test]
+    fn writes_negative_numbers() {
+        assert_eq!([-5_000, -100_000].map(|value| Number { value, rounded: false }.to_string()), ["-0.5", "-10"]);
     }
 
     proptest! {

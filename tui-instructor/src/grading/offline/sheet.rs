@@ -4,7 +4,7 @@
 //! Columns may be in any order, and extra columns are preserved. If a spreadsheet would treat some text as a formula,
 //! the text is written with a leading apostrophe. The apostrophe is removed when the file is read.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
 use lectern_features::courses::mirror_dir::MirrorDir;
@@ -41,6 +41,8 @@ pub struct Sheet {
     rows: Vec<Line>,
     /// A warning that the file's text encoding may have been misread.
     encoding_warning: Option<EncodingWarning>,
+    /// The numbers that a workbook holds as text.
+    text_numbers: BTreeSet<String>,
 }
 
 /// The score and comment that Lectern wrote to a student's row. The grader's edits are detected by comparing the row
@@ -64,7 +66,7 @@ pub type Mistake = (String, String);
 impl Default for Sheet {
     fn default() -> Self {
         let header = ["username", "name", "score", "feedback"].map(str::to_owned).into();
-        Self { delimiter: Some(b','), header, rows: Vec::new(), encoding_warning: None }
+        Self { delimiter: Some(b','), header, rows: Vec::new(), encoding_warning: None, text_numbers: BTreeSet::new() }
     }
 }
 
@@ -127,6 +129,7 @@ impl Sheet {
         let rows = lines.split_off(at + 1);
         Ok(Self {
             delimiter: csv.delimiter(),
+            text_numbers: csv.text_numbers().clone(),
             header: lines.pop().unwrap_or_default().cells,
             rows,
             encoding_warning: csv.encoding_warning().cloned(),
@@ -201,13 +204,14 @@ impl Sheet {
         let (mut marks, mut problems) = (BTreeMap::new(), Vec::new());
         let (assignment, score) = (self.column(&[ASSIGNMENT]), self.column(&[RAW_SCORE]).or(self.column(SCORE)));
         let cells: Vec<String> = self.rows.iter().map(|row| Self::cell(row, score)).collect();
-        let numbers = NumberFormat::detect(cells.iter().map(String::as_str), self.delimiter);
+        let numbers = NumberFormat::detect(cells.iter().map(String::as_str), self.delimiter)
+            .with_text_numbers(&self.text_numbers);
         for row in &self.rows {
             if assignment.is_some() && Self::cell(row, assignment) != assignment_name {
                 continue;
             }
             let (line, username) = (row.line, Self::cell(row, self.column(USERNAME)).to_lowercase());
-            match self.parse_row(row, possible, score, numbers) {
+            match self.parse_row(row, possible, score, &numbers) {
                 _ if username.is_empty() => problems.push((username, format!("line {line} has no username"))),
                 Ok(_) if marks.contains_key(&username) => {
                     problems.push((username.clone(), format!("line {line}: {username} occurs twice")));
@@ -224,7 +228,7 @@ impl Sheet {
         row: &Line,
         possible: i64,
         score: Option<usize>,
-        numbers: NumberFormat,
+        numbers: &NumberFormat,
     ) -> std::result::Result<Marks, String> {
         let number = |column: Option<usize>| -> std::result::Result<Option<i64>, String> {
             let cell = Self::cell(row, column);

@@ -8,12 +8,14 @@ mod excel;
 mod ods;
 mod xls_formats;
 
+use std::collections::BTreeSet;
 use std::fmt::Display;
 use std::io::{self, Cursor, Read as _};
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
 use zip::ZipArchive;
 
+use crate::numbers::has_ambiguous_point;
 use crate::size::{MAX_CELLS, MAX_ROWS, MAX_UNPACKED_BYTES, check_area};
 use crate::{Line, Lines, Source, Table, TableError};
 
@@ -106,6 +108,10 @@ struct Sheets {
     row_count: usize,
     cell_count: usize,
     text_bytes: usize,
+    /// The current sheet's text cells such as `1.500`.
+    text_numbers: BTreeSet<String>,
+    /// Its numeric cells that look the same.
+    real_numbers: BTreeSet<String>,
 }
 
 impl Sheets {
@@ -133,6 +139,14 @@ impl Sheets {
         Ok(())
     }
 
+    /// Records whether a cell is text, if that decides what its point means.
+    fn note_type(&mut self, cell: &str, is_text: bool) {
+        if has_ambiguous_point(cell.trim()) {
+            let numbers = if is_text { &mut self.text_numbers } else { &mut self.real_numbers };
+            numbers.insert(cell.trim().to_owned());
+        }
+    }
+
     /// Ends the current sheet. Pads its rows to equal length, as a spreadsheet does when it saves CSV.
     fn finish(&mut self, name: &str) -> Result<(), TableError> {
         self.row_count += self.rows.len();
@@ -147,9 +161,10 @@ impl Sheets {
         for line in &mut lines {
             line.cells.resize_with(width, String::new);
         }
+        let text_numbers = &std::mem::take(&mut self.text_numbers) - &std::mem::take(&mut self.real_numbers);
         if !lines.is_empty() {
             let source = Source::Sheet { name: name.to_owned() };
-            self.finished.push(Table { source, lines, encoding_warning: None });
+            self.finished.push(Table { source, lines, encoding_warning: None, text_numbers });
         }
         Ok(())
     }

@@ -69,6 +69,7 @@ fn read_sheet(xml: &mut Xml<'_>, sheets: &mut Sheets) -> Result<(), TableError> 
                     let columns = column..column.saturating_add(count(&tag, "table:number-columns-repeated"));
                     column = columns.end;
                     let text = cell_text(&tag, read_paragraphs(xml)?);
+                    sheets.note_type(&text, attribute(&tag, "office:value").is_empty());
                     // Skip blank cells here. Repeat counts can be huge, and `set` only enforces its size limits for
                     // cells with text.
                     if !text.trim().is_empty() && !columns.is_empty() {

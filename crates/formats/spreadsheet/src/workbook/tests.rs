@@ -119,3 +119,36 @@ fn numeric_cells_always_use_decimal_point() {
     assert!(is_truncated_id(&number_text(1.234_567_890_123_456_7e17)));
     assert_eq!(number_text(123_456_789_012.0), "123456789012");
 }
+
+/// Reads the cells of a workbook with one row. Those that start with `'` are text.
+fn read_numbers(cells: &[&str]) -> Vec<String> {
+    let mut workbook = Workbook::new();
+    let sheet = workbook.add_worksheet();
+    for (column, cell) in (0..).zip(cells) {
+        match cell.strip_prefix('\'') {
+            Some(text) => sheet.write_string(0, column, text).unwrap(),
+            None => sheet.write_number(0, column, cell.parse::<f64>().unwrap()).unwrap(),
+        };
+    }
+    let table = Table::open(&workbook.save_to_buffer().unwrap()).unwrap();
+    let cells = table.lines().remove(0).cells;
+    let numbers = table.number_format(cells.iter().map(String::as_str));
+    cells.iter().map(|cell| numbers.read(cell, None).map_or_else(|why| why.to_string(), |it| it.to_string())).collect()
+}
+
+#[test]
+fn point_in_text_separates_thousands_beside_decimal_commas() {
+    assert_eq!(read_numbers(&["'8,5", "'1.500", "1.125"]), ["8.5", "1500", "1.125"]);
+    assert_eq!(read_numbers(&["'8.5", "'1.500"]), ["8.5", "1.5"]);
+    assert_eq!(read_numbers(&["7", "'1.500"]), ["7", "1.5"]);
+    assert_eq!(read_numbers(&["'8,5", "7.5", "'1.500"])[2], "can be 1.5000 or 1500; write one of these");
+}
+
+#[test]
+fn ods_tells_text_from_numbers() {
+    let table = Table::open(&ods(r#"<table:table><table:table-row>
+        <table:table-cell office:value-type="string"><text:p>1.500</text:p></table:table-cell>
+        <table:table-cell office:value-type="float" office:value="1.125"><text:p>1,125</text:p></table:table-cell>
+        </table:table-row></table:table>"#));
+    assert_eq!(table.unwrap().text_numbers().iter().collect::<Vec<_>>(), ["1.500"]);
+}
