@@ -167,6 +167,8 @@ pub const OUTAGE_NOTICES: u32 = V0_8;
 pub const PRACTICE_ROUNDS: u32 = V0_8;
 /// A withheld test score takes back the points for submitting, and a trial run lists the files that students write.
 pub const WITHHELD_SCORES: u32 = V0_8;
+/// From this level, imports of rosters and teams don't take one person's username for another's SIS id, or the reverse.
+pub const IDS_AND_USERNAMES: u32 = V0_8;
 /// The highest level that this release supports.
 pub const NEWEST: u32 = V0_8;
 

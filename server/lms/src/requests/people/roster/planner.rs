@@ -14,7 +14,7 @@ use crate::requests::people::sis_users::{self, AccountMatch, PlannedUsers, ok_or
 use crate::store::phrases::rows;
 use crate::store::prelude::*;
 use crate::store::refusal::Result;
-use crate::store::{Store, phrases, validate};
+use crate::store::{Store, levels, phrases, validate};
 
 /// Validates the rows of `enrollments.csv` and decides what each one changes. Only reads from the store.
 pub(crate) struct Planner<'a> {
@@ -159,7 +159,7 @@ impl<'a> Planner<'a> {
             }
             return Ok(Some(Account::Known(Box::new(record))));
         }
-        if let Some(index) = self.people.find(name) {
+        if let Some(index) = self.find_described(user_id, login)? {
             return Ok(match &self.people.users[index].account_match {
                 AccountMatch::Existing(record) => Some(Account::Known(record.clone())),
                 AccountMatch::New(_) => Some(Account::New(index)),
@@ -175,7 +175,9 @@ impl<'a> Planner<'a> {
                 }
             });
         }
-        if let Some(record) = account::by_username(self.store, name)? {
+        if let Some(record) = account::by_username(self.store, name)?
+            && !self.is_somebody_else(&record, login)?
+        {
             return Ok(Some(Account::Known(Box::new(record))));
         }
         if has_left {
@@ -183,6 +185,35 @@ impl<'a> Planner<'a> {
         }
         problems.push(rows::unknown_person(&name, &sis_users::FILE));
         Ok(None)
+    }
+
+    /// Returns the index of the person in `users.csv`. A row with one name may have it in the wrong column, but an id that
+    /// comes with a login is an id.
+    fn find_described(&self, user_id: &str, login: &str) -> Result<Option<usize>> {
+        let name = if user_id.is_empty() { login } else { user_id };
+        if login.is_empty() || self.store.is_below(levels::IDS_AND_USERNAMES)? {
+            return Ok(self.people.find(name));
+        }
+
+        let by_login = self.people.by_login.get(&login.to_lowercase()).copied();
+        if user_id.is_empty() {
+            let has_account = account::by_username(self.store, login)?.is_some();
+            return Ok(by_login.or(if has_account { None } else { self.people.find(login) }));
+        }
+        let by_sis_id = self.people.by_sis_id.get(user_id).copied();
+        Ok(by_sis_id.or(self.people.find(user_id).filter(|index| by_login == Some(*index))))
+    }
+
+    /// Returns true if a row's id equals this account's username, but the row's login is neither its username nor its
+    /// email address.
+    fn is_somebody_else(&self, record: &UserRecord, login: &str) -> Result<bool> {
+        let user = record.user.clone().unwrap_or_default();
+        let is_theirs = [&user.username, &user.email].iter().any(|own| own.eq_ignore_ascii_case(login));
+        let is_unknown_address = user.email.is_empty() && login.contains('@');
+        Ok(!login.is_empty()
+            && !is_theirs
+            && !is_unknown_address
+            && self.store.is_at_least(levels::IDS_AND_USERNAMES)?)
     }
 
     fn note_duplicate(&mut self, account: &Account, line: u64, problems: &mut Vec<Words>) {

@@ -489,3 +489,17 @@ fn file_of_one_row_may_repeat_a_known_email() {
 
     assert_eq!(import_second_account(levels::SAME_PERSON, false).action(), ImportAction::Create);
 }
+
+#[test]
+fn id_can_be_a_classmates_username() {
+    let mut world = world();
+    // Jon's id is Ida's username, and Kim's id is Ada's.
+    let users = "user_id,login_id,full_name\n,21,Ida Sample\n21,31,Jon Other\n";
+    let enrollments = "user_id,user_login_id,role\n,21,student\n21,31,student\nada,kim,ta\n";
+
+    let response = import(&mut world, &ImportRosterRequest { partial: true, ..roster(enrollments, users) }).unwrap();
+
+    let created = response.rows.iter().filter(|row| row.action() == ImportAction::Create);
+    assert_eq!(created.map(|row| &*row.subject).collect::<Vec<_>>(), ["21", "31", "21 cs101", "31 cs101"]);
+    assert!(response.rows.iter().any(|row| row.line == 4 && row.action() == ImportAction::Refused), "{response:?}");
+}

@@ -71,7 +71,8 @@ fn plan(store: &dyn Store, actor: &Actor, request: &v1::ImportTeamsRequest) -> R
     for row in &sheet.rows {
         let [team, user_id, login] = row.cells.as_slice() else { unreachable!("a row has a cell for each column") };
         let name = if user_id.is_empty() { login } else { user_id };
-        let found = find_student(store, &access, name).and_then(|student| Ok((student, validate::line("team", team)?)));
+        let found = find_student(store, &access, user_id, login)
+            .and_then(|student| Ok((student, validate::line("team", team)?)));
         let problem = match (row.problem.clone(), found) {
             (Some(problem), _) => problem,
             (None, Err(Failure::Refused(refusal))) => refusal.words,
@@ -117,8 +118,16 @@ fn plan(store: &dyn Store, actor: &Actor, request: &v1::ImportTeamsRequest) -> R
     Ok(Plan { access, set, moves, rows: imported, response })
 }
 
-/// Looks up a student of the course by SIS id or login.
-fn find_student(store: &dyn Store, access: &CourseAccess, name: &str) -> Result<v1::PersonRef> {
+/// Looks up a student of the course by SIS id, or by login if the row has no id. Either column may hold the other kind.
+fn find_student(store: &dyn Store, access: &CourseAccess, user_id: &str, login: &str) -> Result<v1::PersonRef> {
+    if user_id.is_empty()
+        && store.is_at_least(levels::IDS_AND_USERNAMES)?
+        && let Some(student) = enrollment::find_student(store, access, login)?
+    {
+        return Ok(student);
+    }
+
+    let name = if user_id.is_empty() { login } else { user_id };
     let by_sis_id = account::by_sis_id(store, name)?.and_then(|record| record.user);
     enrollment::require_student(store, access, by_sis_id.as_ref().map_or(name, |user| &user.user_id))
 }

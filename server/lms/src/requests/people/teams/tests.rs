@@ -620,6 +620,18 @@ fn import_matches_preview() {
     assert_eq!(refused.unwrap_err(), "BAD_ROWS");
 }
 
+#[test]
+fn imported_username_can_be_a_classmates_id() {
+    let mut class = class();
+    class.add_student("sis-ada");
+    let csv = b"team,user_id,login_id\nBeta,,sis-ada\nGamma,sis-ada,\nGamma,,sis-carl\n".to_vec();
+    let request = v1::ImportTeamsRequest { team_set: "labs".into(), csv, ..cs101() };
+
+    let rows = class.send("ines", request).unwrap().rows;
+
+    assert_eq!(rows.iter().map(|row| &*row.subject).collect::<Vec<_>>(), ["sis-ada", "ada", "carl"]);
+}
+
 /// A TA who is limited to some sections can only grade the members in those sections, and can't edit teams.
 #[test]
 fn limited_ta_grades_whole_team_but_sees_only_own_members() {
