@@ -48,6 +48,28 @@ fn imported_rubric_scores_are_exported_to_canvas() {
 }
 
 #[test]
+fn export_for_moodle_names_and_caps_a_bonus() {
+    let class = Class::shared();
+    let run = |arguments: &[&str]| class.instructor.run(arguments).json();
+    class.assignment("with-bonus", &["--points", "10", "--post-manually", "true"]);
+    run(&["grade", "set", "cs101/with-bonus", "ada", "11"]);
+    let like = class.file("with-bonus/moodle.csv", "Vorname,Anmeldename,with-bonus (Punkte)\nAda,ada,-\n");
+    let upload = class.file("with-bonus/upload.csv", "");
+    let export = |options: &[&str]| {
+        let command = ["gradebook", "export", "cs101", "--like", &like, "--assignment", "with-bonus"];
+        let report = run(&[&command[..], &["--output", &upload, "--force"], options].concat());
+        let file = fs::read_to_string(&upload).expect("the output file is readable");
+        (file.trim_end().rsplit(',').next().unwrap_or_default().to_owned(), report["unacceptable"].as_u64())
+    };
+
+    assert_eq!(export(&[]), ("11".to_owned(), Some(1)));
+    assert_eq!(export(&["--cap"]), ("10".to_owned(), Some(0)));
+    assert_eq!(export(&["--posted-only"]), ("-".to_owned(), Some(0)));
+    run(&["grade", "post", "cs101/with-bonus"]);
+    assert_eq!(export(&["--posted-only", "--cap"]), ("10".to_owned(), Some(0)));
+}
+
+#[test]
 fn word_document_is_readable_and_searchable() {
     let class = Class::shared();
     let mut zip = ZipWriter::new(Cursor::new(Vec::new()));

@@ -13,7 +13,8 @@ use lectern_proto::v1::{
     SubmissionType,
 };
 use lectern_sis::{
-    Assignment, Course, EmptyTeam, File, Roster, Student, read_grades, read_people, read_roster, read_teams,
+    Assignment, Course, EmptyTeam, File, FillOptions, Roster, Score, Student, fill_grades, read_grades, read_people,
+    read_roster, read_teams,
 };
 use prost::Message as _;
 
@@ -116,6 +117,7 @@ pub(crate) fn grades(bytes: &[u8]) {
     let file = File { name: "grades.csv".into(), bytes: bytes.to_vec() };
     for (assignment, named) in [("", None), ("hw1", Some(&hw1))] {
         assert_grades_match_preview(assignment, bytes);
+        assert_capping_changes_only_scores(&file, &course, named);
         let read = read_grades(&file, &course, named).ok().filter(|read| !read.csv.is_empty());
         if let Some(read) = read {
             assert!(
@@ -123,6 +125,21 @@ pub(crate) fn grades(bytes: &[u8]) {
                 "refused: {}",
                 String::from_utf8_lossy(&read.csv)
             );
+        }
+    }
+}
+
+/// Fills a score above the maximum into the file. Capping must write the same cells, and leave no more to be refused.
+fn assert_capping_changes_only_scores(file: &File, course: &Course, named: Option<&Assignment>) {
+    let scores = [(("hw1".to_owned(), "ada".to_owned()), Score::Points(11 * POINT))].into();
+    for add_columns in [false, true] {
+        let fill = |cap| fill_grades(file, course, named, &scores, FillOptions { cap, add_columns });
+        match (fill(false), fill(true)) {
+            (Ok(plain), Ok(capped)) => {
+                assert_eq!(plain.written, capped.written);
+                assert!(capped.unacceptable <= plain.unacceptable);
+            }
+            (plain, capped) => assert_eq!(plain.err(), capped.err()),
         }
     }
 }
@@ -174,8 +191,8 @@ pub(crate) fn teams(bytes: &[u8]) {
     let file = File { name: "teams.csv".into(), bytes: bytes.to_vec() };
     let ada = Student { username: "ada".into(), name: "Ada Lovelace".into(), ..Student::default() };
     let course = Course { slug: "cs101".into(), students: vec![ada], ..Course::default() };
-    for empty in [EmptyTeam::NoTeam, EmptyTeam::SameAsAbove] {
-        if let Ok(read) = read_teams(&file, &course, empty) {
+    for (empty, prefix) in [(EmptyTeam::NoTeam, ""), (EmptyTeam::SameAsAbove, ""), (EmptyTeam::NoTeam, "t")] {
+        if let Ok(read) = read_teams(&file, &course, empty, prefix) {
             assert_teams_match_preview(&read.csv, true);
         }
     }

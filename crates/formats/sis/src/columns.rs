@@ -1,10 +1,13 @@
-//! Recognizes the columns of roster, account and team files by the names that other systems use.
+//! Recognizes the columns of roster, account and team files by the names that other systems use. A column of
+//! email addresses is also recognized by its cells.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use lectern_spreadsheet::{Line, fold, is_truncated_id, strip_float_suffix};
 
+use crate::by_cells::{self, is_address};
 use crate::files::{FileError, Notes};
+use crate::translations;
 use crate::unread::{describe_unread, unread_columns};
 
 /// The number of leading rows that are searched for the header, since title rows may precede it.
@@ -95,10 +98,17 @@ const IDS: [Column; 4] = [Course, User, Login, Section];
 pub(crate) const IDENTITY: [Column; 9] =
     [User, Login, Email, FullName, Name, FirstName, LastName, SortableName, ShortName];
 
+/// The columns that hold a name, or a part of it.
+pub(crate) const NAME_COLUMNS: [Column; 5] = [FullName, Name, FirstName, LastName, SortableName];
+
 /// The recognized columns of a table and their positions.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Columns {
     positions: BTreeMap<Column, usize>,
+    /// The columns that were found by a [translated](translations) header.
+    translated: BTreeSet<Column>,
+    /// True if the column of email addresses was found by its cells alone.
+    is_email_guessed: bool,
     /// The folded names of all columns, including unrecognized ones.
     pub header: Vec<String>,
     /// The names of all columns, as the file writes them.
@@ -109,14 +119,28 @@ impl Columns {
     /// Finds and parses the header row. Removes the header and any title rows above it from `lines`, and strips the
     /// `.0` that spreadsheets add to numeric ids.
     pub(crate) fn take_header(file: &str, lines: &mut Vec<Line>) -> Result<Self, FileError> {
-        let count = |line: &Line| Self::from_header(line).positions.len();
-        let rows = lines.iter().take(HEADER_SEARCH_ROWS).map(count).enumerate();
-        let header = rows.reduce(|best, row| if row.1 > best.1 { row } else { best }).map_or(0, |(at, _)| at);
+        let mut columns = Self::take_header_with_repeats(file, lines, &[])?;
+        if !columns.has(Login) && !columns.has(Email) {
+            columns.find_addresses(lines).map_err(|problem| FileError { file: file.into(), problem })?;
+        }
+        Ok(columns)
+    }
+
+    /// Like [`Self::take_header`], but goes by headers alone, and allows those of `repeatable` to occur several times.
+    pub(crate) fn take_header_with_repeats(
+        file: &str,
+        lines: &mut Vec<Line>,
+        repeatable: &[Column],
+    ) -> Result<Self, FileError> {
+        let rows = lines.iter().take(HEADER_SEARCH_ROWS).map(Self::header_rank).enumerate();
+        let best = rows.reduce(|best, row| if row.1 > best.1 { row } else { best });
+        let header =
+            best.filter(|(_, (known, _))| *known > 0).map_or_else(|| by_cells::first_full_row(lines), |(at, _)| at);
         let columns = lines.get(header).map(Self::from_header).unwrap_or_default();
-        for (column, names) in NAMES {
-            let Some(position) = columns.positions.get(&column) else { continue };
+        for (column, _) in NAMES.iter().filter(|(column, _)| !repeatable.contains(column)) {
+            let Some(position) = columns.positions.get(column) else { continue };
             let name = &columns.header[*position];
-            if columns.header.iter().filter(|other| *other == name).count() > 1 && names.contains(&&**name) {
+            if columns.header.iter().filter(|other| *other == name).count() > 1 {
                 let problem = format!("has the column `{name}` twice; remove one");
                 return Err(FileError { file: file.into(), problem });
             }
@@ -134,11 +158,77 @@ impl Columns {
         Ok(columns)
     }
 
+    /// Returns how many columns a row names in any language, and how many in English. A row with an address is a person,
+    /// even if their role is `student`.
+    fn header_rank(line: &Line) -> (usize, usize) {
+        let columns = Self::from_header(line);
+        if !columns.identify_people() && line.cells.iter().any(|cell| is_address(cell)) {
+            return (0, 0);
+        }
+        (columns.positions.len(), columns.positions.len() - columns.translated.len())
+    }
+
     fn from_header(line: &Line) -> Self {
         let header: Vec<String> = line.cells.iter().map(|cell| fold(cell)).collect();
         let find_position = |names: &[&str]| names.iter().find_map(|name| header.iter().position(|head| head == name));
         let positions = NAMES.iter().filter_map(|(column, names)| Some((*column, find_position(names)?))).collect();
-        Self { positions, header, titles: line.cells.clone() }
+        let mut columns = Self { positions, header, titles: line.cells.clone(), ..Self::default() };
+
+        let has_whole_name = [FullName, Name, SortableName].into_iter().any(|column| columns.has(column));
+        for (column, at) in translations::find(&columns.header) {
+            if columns.has(column) || (has_whole_name && NAME_COLUMNS.contains(&column)) {
+                continue;
+            }
+            columns.positions.insert(column, at);
+            columns.translated.insert(column);
+        }
+        columns
+    }
+
+    /// Looks for the column of email addresses among those with an unknown header.
+    fn find_addresses(&mut self, lines: &[Line]) -> Result<(), String> {
+        let is_unknown = |at: &usize| !self.positions.values().any(|known| known == at);
+        let at = match by_cells::address_column(&self.titles, lines, (0..self.titles.len()).filter(is_unknown)) {
+            Ok(Some(at)) => at,
+            Err(contradiction) if !self.has(User) => {
+                return Err(format!("{contradiction}; name the one with the people's own addresses `email`"));
+            }
+            Ok(None) | Err(_) => return Ok(()),
+        };
+        if is_address(&self.titles[at]) {
+            return Err("has no header; add a first line that names the columns, such as `name,email`".into());
+        }
+
+        if !self.is_shared(lines, at) {
+            self.positions.insert(Email, at);
+            self.is_email_guessed = true;
+        }
+        Ok(())
+    }
+
+    /// Returns true if people with different ids have the same cell in a column, such as their adviser's address.
+    fn is_shared(&self, lines: &[Line], at: usize) -> bool {
+        let mut holders = BTreeMap::new();
+        let mut ids = lines.iter().map(|line| (line.cell(at), self.cell(line, User)));
+        ids.any(|(cell, id)| !cell.is_empty() && *holders.entry(cell).or_insert(id) != id)
+    }
+
+    /// Reads the sections from the column with this title. Returns its position, or `None` if there is no such column.
+    pub(crate) fn use_as_sections(&mut self, title: &str) -> Option<usize> {
+        let name = fold(title);
+        let at = self.header.iter().position(|head| *head == name)?;
+        self.positions.remove(&SectionName);
+        self.positions.insert(Section, at);
+        Some(at)
+    }
+
+    /// Returns the position of the column that lists all groups of a person, as Moodle's does.
+    pub(crate) fn group_lists(&self) -> Option<usize> {
+        self.position(Team).filter(|at| translations::GROUPS.contains(&&*self.header[*at]))
+    }
+
+    pub(crate) fn is_translated(&self, column: Column) -> bool {
+        self.translated.contains(&column)
     }
 
     pub(crate) fn has(&self, column: Column) -> bool {
@@ -162,9 +252,26 @@ impl Columns {
         self.positions.get(&column).map_or("", |position| line.cell(*position))
     }
 
+    /// Adds a note if the email addresses were found by their cells alone.
+    pub(crate) fn note_guess(&self, notes: &mut Notes<'_>) {
+        let Some(at) = self.position(Email).filter(|_| self.is_email_guessed) else { return };
+        notes.add_once(0, &format!("the column `{}` was read as `email`", self.titles[at]));
+        if !NAME_COLUMNS.into_iter().any(|column| self.has(column)) {
+            notes.add_once(
+                0,
+                "has no column `name`, or `first name` and `last name`: new people are named by their address",
+            );
+        }
+    }
+
+    /// Returns true if the column at this position is among `read` or [`IDENTITY`].
+    pub(crate) fn is_read(&self, read: &[Column], at: usize) -> bool {
+        IDENTITY.iter().chain(read).any(|column| self.position(*column) == Some(at))
+    }
+
     /// Adds a note that names the filled columns other than those in `read` and [`IDENTITY`].
     pub(crate) fn note_unread(&self, read: &[Column], lines: &[Line], notes: &mut Notes<'_>) {
-        let is_read = |at: usize| IDENTITY.iter().chain(read).any(|column| self.positions.get(column) == Some(&at));
+        let is_read = |at| self.is_read(read, at);
         if let Some(message) = describe_unread(&unread_columns(&self.titles, lines, is_read)) {
             notes.add_once(0, &message);
         }

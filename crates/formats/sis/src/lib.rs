@@ -9,22 +9,25 @@
 //! converts its input to the CSV columns that the server expects. Rows keep their original line numbers.
 //! Each unusable row is reported as a [`Note`], and the remaining rows are still imported.
 
+mod by_cells;
 mod columns;
 mod dates;
 mod files;
 mod grades;
+mod groups;
 mod people;
 mod roster;
 mod shared_ids;
 mod teams;
+mod translations;
 mod unread;
 
 pub use files::{File, FileError, Note};
 pub use grades::{
-    Assignment, Course, Criterion, CriterionScores, DEDUCTION_COLUMN, Eligibility, Excuse, Filled, Grades, Score,
-    Student, fill_grades, read_grades,
+    Assignment, Course, Criterion, CriterionScores, DEDUCTION_COLUMN, Eligibility, Excuse, FillOptions, Filled, Grades,
+    Score, Student, fill_grades, read_grades,
 };
 pub use people::{People, Person, read_people};
-pub use roster::{Enrollment, Role, Roster, read_roster};
+pub use roster::{Enrollment, Role, Roster, SectionColumn, read_roster, read_roster_with_sections};
 pub use teams::{EmptyTeam, Teams, read_teams};
 pub use unread::{describe_unread, unread_columns};

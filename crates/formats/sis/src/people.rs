@@ -120,6 +120,7 @@ impl People {
             let status = columns.cell(line, Column::Status).to_lowercase();
             self.people.push(Person { line: line_offset + line.line, status, ..person });
         }
+        columns.note_guess(&mut notes);
         columns.note_unread(&[Column::Status, Column::Password], &lines, &mut notes);
         note_line_offset(&mut notes, line_offset);
         self.notes.extend(notes.notes);

@@ -80,6 +80,12 @@ pub enum RosterCommand {
         /// `courses.csv`, if the course ids in the files differ from Lectern's.
         #[arg(long)]
         courses: Option<PathBuf>,
+        /// Make sections of this column, such as Moodle's `Groups`.
+        #[arg(long, value_name = "HEADER")]
+        section_column: Option<String>,
+        /// If that column lists several groups, use the one whose name starts with this, such as `Lab`.
+        #[arg(long, value_name = "TEXT", requires = "section_column")]
+        group_prefix: Option<String>,
         /// Import nothing if a row has an error.
         #[arg(long)]
         all_or_nothing: bool,

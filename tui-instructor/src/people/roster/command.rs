@@ -5,6 +5,7 @@ use lectern_features::json;
 use lectern_proto::v1;
 use lectern_session::args::CourseArg;
 use lectern_session::{Change as _, Error, Result, Session, output};
+use lectern_sis::SectionColumn;
 use lectern_text as text;
 
 use super::args::RosterCommand;
@@ -26,6 +27,8 @@ pub async fn run(command: RosterCommand, session: &Session) -> Result<()> {
             users,
             sections,
             courses,
+            section_column,
+            group_prefix,
             all_or_nothing,
             remove_missing,
             consent,
@@ -37,6 +40,10 @@ pub async fn run(command: RosterCommand, session: &Session) -> Result<()> {
                 extra_files: [users, sections, courses].into_iter().flatten().collect(),
                 all_or_nothing,
                 remove_missing,
+                sections: SectionColumn {
+                    title: section_column.unwrap_or_default(),
+                    group_prefix: group_prefix.unwrap_or_default(),
+                },
             };
             import(&options, consent, session).await
         }

@@ -1,6 +1,7 @@
 //! The forms that enrol and import people, change an enrolment and create one-time codes.
 
 use lectern_proto::v1;
+use lectern_sis::SectionColumn;
 use lectern_tui_kit::screen::Tone;
 use lectern_tui_kit::widgets::form::{Field, Form, Kind};
 
@@ -205,12 +206,18 @@ pub fn import(course: &str) -> FormScreen {
         fields.push(Field::text("term", "Term").hint("the term of the courses that the files name by code"));
     }
     fields.push(Field::toggle("remove", "Remove missing").hint("removes students who are not in the files"));
+    fields.push(Field::text("sections", "Section column").hint("only if it has another header, such as Groups"));
+    fields.push(Field::text("prefix", "Group prefix").hint("picks one of a person's groups, such as Lab"));
     let title = format!("Import people into {}", if course.is_empty() { "many courses" } else { course });
     let course = course.to_owned();
     FormScreen::new(title, "this", Form::new(fields), move |form| {
         let term = if course.is_empty() { form.text("term") } else { String::new() };
         let enrollments = one_path(form, "enrollments")?;
         let users = if form.text("users").is_empty() { None } else { Some(one_path(form, "users")?) };
+        let sections = SectionColumn { title: form.text("sections"), group_prefix: form.text("prefix") };
+        if sections.title.is_empty() && !sections.group_prefix.is_empty() {
+            return Err(FieldError { field: "sections", message: "Name the column that lists the groups.".into() });
+        }
         Ok(preview(PreviewImport(RosterImportOptions {
             course: course.clone(),
             term,
@@ -218,6 +225,7 @@ pub fn import(course: &str) -> FormScreen {
             extra_files: users.into_iter().collect(),
             all_or_nothing: false,
             remove_missing: form.toggle("remove"),
+            sections,
         })))
     })
     .file_fields(&["enrollments", "users"])

@@ -6,6 +6,7 @@ pub mod form;
 mod import;
 pub mod keys;
 pub mod latecomers;
+mod members;
 mod new_person;
 pub mod registrar;
 pub mod screen;

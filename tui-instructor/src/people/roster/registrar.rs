@@ -7,14 +7,16 @@ use std::path::PathBuf;
 use jiff::Timestamp;
 use lectern_client::BadRow;
 use lectern_features::courses::course;
-use lectern_proto::v1::{
-    self, EnrollmentState, EnrollmentType, ImportAction, ImportRosterRequest, ImportRosterResponse,
-};
+use lectern_proto::v1::{self, ImportAction, ImportRosterRequest, ImportRosterResponse};
 use lectern_session::args::CourseArg;
 use lectern_session::{Error, Query as _, Result, Session};
-use lectern_sis::{Enrollment, File, FileError, Note, Person, Role, Roster, read_people, read_roster};
+use lectern_sis::{
+    Enrollment, File, FileError, Note, Person, Role, Roster, SectionColumn, read_people, read_roster,
+    read_roster_with_sections,
+};
 use lectern_text as text;
 
+use super::members::{fill_missing_roles, match_by_email, missing_students, renamed_notes};
 use super::{Roster as Members, latecomers};
 use crate::rule_change::{self, ImportArgs};
 use crate::ui::import_rows::{
@@ -25,8 +27,6 @@ use crate::ui::import_rows::{
 const RESUME_ADVICE: &str = "import again to continue: what was imported is kept";
 /// The maximum number of courses to name in the note about skipped rows.
 const MAX_COURSES_SHOWN: usize = 5;
-/// The maximum number of notes about people whose name differs in the files.
-const MAX_RENAMED_SHOWN: usize = 20;
 
 /// The files and options of a roster import.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -43,6 +43,8 @@ pub struct RosterImportOptions {
     pub all_or_nothing: bool,
     /// Whether to remove students from the course if they aren't in the files.
     pub remove_missing: bool,
+    /// The column that holds the sections, if its header doesn't say so.
+    pub sections: SectionColumn,
 }
 
 /// A planned import: the requests to send, and a preview of their result.
@@ -93,11 +95,21 @@ pub async fn review(rosters: &mut [ImportRosterRequest], consent: ImportArgs, se
 /// Previews an import without changing anything. The result includes notes about effects that the user may not expect.
 pub async fn plan(options: &RosterImportOptions, session: &Session) -> Result<RosterImportPlan> {
     let others = options.extra_files.iter().map(|path| read_file(path)).collect::<Result<Vec<_>>>()?;
-    let mut roster = read_roster(&[read_file(&options.enrollments)?], &others, Timestamp::now()).map_err(bad_file)?;
+    let main = [read_file(&options.enrollments)?];
+    let roster = read_roster_with_sections(&main, &others, &options.sections, Timestamp::now()).map_err(bad_file)?;
     if roster.enrollments.is_empty() && !roster.notes.iter().any(|note| note.left_out) {
         let problem = "contains no people, only the names of columns".into();
         return Err(bad_file(FileError { file: display_name(&options.enrollments), problem }));
     }
+    plan_roster(roster, options, session).await
+}
+
+/// Previews the import of a roster that has been read. The files in `options` only name it in messages.
+pub async fn plan_roster(
+    mut roster: Roster,
+    options: &RosterImportOptions,
+    session: &Session,
+) -> Result<RosterImportPlan> {
     let courses = if options.course.is_empty() {
         session.list(v1::ListCoursesRequest { all: true, ..Default::default() }).await?
     } else {
@@ -413,7 +425,7 @@ async fn build_request(
     notes.extend(renamed_notes(&roster.people.people, &members, slug));
     let named: BTreeSet<String> =
         rows.iter().flat_map(|row| [&row.user_id, &row.login]).map(|it| it.to_lowercase()).collect();
-    let missing = missing_students(&members, &named, &rows);
+    let missing = missing_students(&members, &rows);
     let has_skipped_rows = roster.notes.iter().any(|note| note.left_out);
     if options.remove_missing && has_skipped_rows && !missing.is_empty() {
         // Don't remove anyone: the skipped rows may belong to the missing students.
@@ -453,95 +465,6 @@ async fn build_request(
     Ok((request, students))
 }
 
-/// Finds the people who joined from a list without usernames, so that their e-mail address is their username. Points
-/// their rows at that account, since the file's username would enrol them a second time.
-fn match_by_email<'a>(rows: &mut [Enrollment], people: &'a [Person], members: &[v1::Enrollment]) -> Vec<&'a Person> {
-    let usernames: BTreeSet<String> = members.iter().map(username).collect();
-    let (with_id, without_id): (Vec<_>, Vec<_>) = members.iter().partition(|it| !it.sis_user_id.is_empty());
-    let ids: BTreeSet<&str> = with_id.into_iter().map(|it| &*it.sis_user_id).collect();
-    let without_id: BTreeSet<String> = without_id.into_iter().map(username).collect();
-    let is_new = |it: &&Person| !usernames.contains(&it.login.to_lowercase()) && !ids.contains(&*it.user_id);
-    let known: Vec<&Person> =
-        people.iter().filter(is_new).filter(|it| without_id.contains(&it.email.to_lowercase())).collect();
-    for row in rows {
-        let is_theirs = |it: &&&Person| match &*row.user_id {
-            "" => it.login.eq_ignore_ascii_case(&row.login),
-            id => it.user_id == id,
-        };
-        if let Some(person) = known.iter().find(is_theirs) {
-            (row.user_id, row.login) = (String::new(), person.email.to_lowercase());
-        }
-    }
-    known
-}
-
-/// Returns notes about members whose name or username differs in the files. An import never changes accounts, since
-/// other courses share them.
-fn renamed_notes(people: &[Person], members: &[v1::Enrollment], slug: &str) -> Vec<Note> {
-    let with_id = members.iter().filter(|member| !member.sis_user_id.is_empty());
-    let known: BTreeMap<&str, &v1::PersonRef> =
-        with_id.filter_map(|member| Some((&*member.sis_user_id, member.person.as_ref()?))).collect();
-    let quote = |text: &str| format!("'{}'", text.replace('\'', "'\\''"));
-    let describe = |person: &Person| {
-        let account = known.get(&*person.user_id)?;
-        // A missing login defaults to the email address, and a missing name to the login.
-        let has_new_login = person.login != person.email && !person.login.eq_ignore_ascii_case(&account.username);
-        let has_new_name = person.name != person.login && person.name != account.name;
-        let login = has_new_login.then(|| format!(" --username {}", quote(&person.login)));
-        let options: String =
-            login.into_iter().chain(has_new_name.then(|| format!(" --name {}", quote(&person.name)))).collect();
-        let v1::PersonRef { name, username, .. } = account;
-        (!options.is_empty()).then(|| {
-            format!("{name} ({username}) has another name in the file. An administrator can change it: account edit {username}{options}")
-        })
-    };
-    let mut messages: Vec<String> = people.iter().filter_map(describe).collect();
-    if messages.len() > MAX_RENAMED_SHOWN {
-        let more = messages.split_off(MAX_RENAMED_SHOWN).len();
-        messages.push(format!("{more} more have another name in the file"));
-    }
-    messages.into_iter().map(|message| Note { file: slug.into(), message, ..Note::default() }).collect()
-}
-
-/// Fills in the role of each row that has none. Existing members keep their current role, and new people become
-/// students.
-fn fill_missing_roles(rows: &mut [Enrollment], members: &[v1::Enrollment]) {
-    let role = |member: &v1::Enrollment| match member.r#type() {
-        EnrollmentType::Instructor => Role::Teacher,
-        EnrollmentType::Ta => Role::Ta,
-        _ => Role::Student,
-    };
-    let names = |member: &v1::Enrollment| [member.sis_user_id.to_lowercase(), username(member)];
-    let roles: BTreeMap<String, Role> =
-        members.iter().flat_map(|member| names(member).map(|name| (name, role(member)))).collect();
-    for row in rows.iter_mut().filter(|row| row.role.is_none()) {
-        let names = [&row.user_id, &row.login].map(|name| name.to_lowercase());
-        let known = names.iter().filter(|name| !name.is_empty()).find_map(|name| roles.get(name));
-        row.role = Some(known.copied().unwrap_or(Role::Student));
-    }
-}
-
-fn username(member: &v1::Enrollment) -> String {
-    member.person.as_ref().map(|person| person.username.to_lowercase()).unwrap_or_default()
-}
-
-/// Returns the usernames of active or invited students who aren't in the file. Returns an empty list if the file has no
-/// student rows.
-fn missing_students(members: &[v1::Enrollment], named: &BTreeSet<String>, rows: &[Enrollment]) -> Vec<String> {
-    if !rows.iter().any(|row| row.role == Some(Role::Student)) {
-        return Vec::new();
-    }
-    let is_enrolled_student = |member: &&v1::Enrollment| {
-        let is_current = matches!(member.state(), EnrollmentState::Active | EnrollmentState::Invited);
-        is_current && member.r#type() == EnrollmentType::Student
-    };
-    let is_named = |member: &v1::Enrollment| {
-        let sis_id = member.sis_user_id.to_lowercase();
-        named.contains(&username(member)) || (!sis_id.is_empty() && named.contains(&sis_id))
-    };
-    members.iter().filter(is_enrolled_student).filter(|member| !is_named(member)).map(username).collect()
-}
-
 /// Builds a row that removes a student from the course.
 fn removal_row(line: u64, username: &str) -> Enrollment {
     Enrollment {
@@ -566,6 +489,8 @@ fn newcomers(slug: &str, students: &BTreeSet<u64>, response: &ImportRosterRespon
 
 #[cfg(test)]
 mod tests {
+    use lectern_proto::v1::{EnrollmentState, EnrollmentType};
+
     use super::*;
 
     #[test]
@@ -658,8 +583,7 @@ mod tests {
             rows.iter().map(|row| row.role).collect::<Vec<_>>(),
             [Role::Teacher, Role::Student, Role::Student].map(Some)
         );
-        let named = ["i1", "s1", "s9"].map(str::to_owned).into();
-        assert_eq!(missing_students(&members, &named, &rows), ["bob"]);
+        assert_eq!(missing_students(&members, &rows), ["bob"]);
     }
 
     /// Account rows, rejected rows and generated removals don't count as enrolments.

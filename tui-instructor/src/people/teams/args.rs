@@ -70,7 +70,7 @@ pub enum TeamCommand {
     },
     /// Import teams from a table or a sign-up sheet.
     ///
-    /// The table needs a column `team` or `group`. Each row names one student by `login_id`, `user_id`, `email` or
+    /// The table needs a column `team`, `group` or Moodle's `groups`. Each row names one student by `login_id`, `user_id`, `email` or
     /// `name`, or a whole team in columns such as `member 1` and `member 2`, or in one column `members`.
     Import {
         /// The course, such as `cs101`.
@@ -82,6 +82,9 @@ pub enum TeamCommand {
         /// Put a row without a team into the team above it, as for merged cells.
         #[arg(long)]
         fill_down: bool,
+        /// If a cell lists several groups, use the one whose name starts with this, such as `Team`.
+        #[arg(long, value_name = "TEXT")]
+        group_prefix: Option<String>,
         /// Import nothing if a row has an error.
         #[arg(long)]
         all_or_nothing: bool,

@@ -40,9 +40,10 @@ pub async fn run(command: TeamCommand, session: &Session) -> Result<()> {
             latecomers::warn_after_team_change(&teams, None, session).await;
             Ok(())
         }
-        TeamCommand::Import { course, team_set, file, fill_down, all_or_nothing, consent } => {
+        TeamCommand::Import { course, team_set, file, fill_down, group_prefix, all_or_nothing, consent } => {
             let teams = Teams::of(&course, &team_set);
-            let mut file = import::TeamFile::read(&teams, &file, fill_down, all_or_nothing, session).await?;
+            let prefix = group_prefix.unwrap_or_default();
+            let mut file = import::TeamFile::read(&teams, &file, fill_down, &prefix, all_or_nothing, session).await?;
             let preview = consent.preview;
             if !rule_change::confirm_import(&mut file.request, consent, session).await? {
                 return Ok(());

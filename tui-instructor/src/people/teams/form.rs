@@ -142,6 +142,7 @@ pub(super) fn import(teams: &Teams) -> FormScreen {
     let form = Form::new([
         Field::paths("teams", "Teams").required().hint(hint),
         Field::toggle("fill", "Fill down").hint("a row without a team continues the team above it"),
+        Field::text("prefix", "Group prefix").hint("picks one of a student's groups, such as Team"),
     ]);
     let teams = teams.clone();
     FormScreen::new(format!("Import teams into {}", teams.team_set), "this", form, move |form| {
@@ -149,6 +150,7 @@ pub(super) fn import(teams: &Teams) -> FormScreen {
             teams: teams.clone(),
             file: one_path(form, "teams")?,
             fill_down: form.toggle("fill"),
+            group_prefix: form.text("prefix"),
         }))
     })
     .file_fields(&["teams"])

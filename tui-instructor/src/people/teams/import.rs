@@ -26,6 +26,7 @@ impl TeamFile {
         teams: &Teams,
         file: &Path,
         fill_down: bool,
+        group_prefix: &str,
         all_or_nothing: bool,
         session: &Session,
     ) -> Result<Self> {
@@ -40,7 +41,7 @@ impl TeamFile {
 
         let class = Course { slug: course.clone(), students, assignments: Vec::new() };
         let empty = if fill_down { EmptyTeam::SameAsAbove } else { EmptyTeam::NoTeam };
-        let contents = read_teams(&file, &class, empty).map_err(bad_file)?;
+        let contents = read_teams(&file, &class, empty, group_prefix).map_err(bad_file)?;
         let partial = require_all(&contents.notes, all_or_nothing)?;
 
         let request =
@@ -86,6 +87,8 @@ pub struct PreviewImport {
     pub file: PathBuf,
     /// Whether a row without a team continues the team above it.
     pub fill_down: bool,
+    /// The start of the teams' names, if a cell lists several groups.
+    pub group_prefix: String,
 }
 
 impl Query for PreviewImport {
@@ -93,7 +96,7 @@ impl Query for PreviewImport {
     const EVENTS: &[EventKind] = &[];
 
     async fn run(&self, session: &Session) -> Result<Self::Output> {
-        let file = TeamFile::read(&self.teams, &self.file, self.fill_down, false, session).await?;
+        let file = TeamFile::read(&self.teams, &self.file, self.fill_down, &self.group_prefix, false, session).await?;
         let response = file.send(true, session).await?;
         let counts = counts(&response);
         let rows = with_notes(response.rows, file.notes());

@@ -2,9 +2,23 @@
 
 use std::path::PathBuf;
 
-use clap::Subcommand;
+use clap::{Args, Subcommand};
 use lectern_features::courses::section::SectionArg;
 use lectern_session::args::{CourseArg, ForceArg, ScopeArg};
+
+/// The options for filling in an export of Canvas or Moodle.
+#[derive(Args, Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct FillArgs {
+    /// Keep each score between 0 and the maximum, as Moodle requires.
+    #[arg(long, requires = "like")]
+    pub cap: bool,
+    /// Leave out the scores that are not posted.
+    #[arg(long, requires = "like")]
+    pub posted_only: bool,
+    /// Append a column for each graded assignment that Canvas's file lacks.
+    #[arg(long, requires = "like")]
+    pub add_columns: bool,
+}
 
 /// The `gradebook` subcommands.
 #[derive(Subcommand, Debug)]
@@ -31,7 +45,8 @@ pub enum GradebookCommand {
     /// `Current Score` counts graded work only. `Final Score` and `Final Grade` are the same as in `gradebook
     /// registrar`. `Override Score` is a final grade that was set by hand.
     ///
-    /// To take grades back to Canvas or Moodle, export its gradebook and give that file as --like.
+    /// To take grades back to Canvas or Moodle, export its gradebook and give that file as --like. The command names
+    /// each score that the other system would refuse or skip.
     Export {
         /// The course, such as `cs101`.
         course: CourseArg,
@@ -47,6 +62,9 @@ pub enum GradebookCommand {
         /// Fill in only this assignment, such as `hw1`, for a file with one column of scores.
         #[arg(long, requires = "like")]
         assignment: Option<String>,
+        /// How to fill in the file.
+        #[command(flatten)]
+        fill: FillArgs,
         /// Whether to replace an existing file.
         #[command(flatten)]
         force: ForceArg,

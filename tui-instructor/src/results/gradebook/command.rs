@@ -1,6 +1,6 @@
 //! Runs the `gradebook` subcommands.
 
-use std::path::{Path, PathBuf};
+use std::path::Path;
 
 use lectern_features::courses::section::{Section, SectionArg};
 use lectern_features::grading::course_grade;
@@ -8,7 +8,7 @@ use lectern_features::grading::course_grade::{current_grade, final_grade};
 use lectern_features::json;
 use lectern_grading::Percent;
 use lectern_proto::v1;
-use lectern_session::args::{AssignmentRef, CourseArg, ForceArg, ScopeArg};
+use lectern_session::args::{AssignmentRef, ForceArg, ScopeArg};
 use lectern_session::{Error, Query as _, Result, Session, output};
 use lectern_text::table::{cut, keep};
 use lectern_text::{self as text, format};
@@ -28,8 +28,15 @@ pub async fn run(command: GradebookCommand, session: &Session) -> Result<()> {
         GradebookCommand::Show { course, section } => show(&course, &section, session).await,
         GradebookCommand::Final { course, section } => final_grades::command::show(&course, &section, session).await,
         GradebookCommand::Statistics { scope } => statistics(&scope, session).await,
-        GradebookCommand::Export { course, output, like: Some(like), assignment, force, .. } => {
-            export_like(&course, like, assignment.unwrap_or_default(), output.as_deref(), force, session).await
+        GradebookCommand::Export { course, output, like: Some(like), assignment, fill, force, .. } => {
+            let fill = Fill {
+                course: course.to_string(),
+                assignment: assignment.unwrap_or_default(),
+                like,
+                path: output.clone().unwrap_or_else(|| "-".into()),
+                options: fill,
+            };
+            export_like(&fill, output.as_deref(), force, session).await
         }
         GradebookCommand::Export { course, output, force, section, .. } => {
             session.require_token()?;
@@ -65,17 +72,9 @@ fn suggest_id_options(error: Error) -> Error {
     }
 }
 
-async fn export_like(
-    course: &CourseArg,
-    like: PathBuf,
-    assignment: String,
-    path: Option<&Path>,
-    force: ForceArg,
-    session: &Session,
-) -> Result<()> {
+async fn export_like(fill: &Fill, path: Option<&Path>, force: ForceArg, session: &Session) -> Result<()> {
     let destination = table_file::destination(path, force)?;
-    let fill = Fill { course: course.to_string(), assignment, like, path: path.unwrap_or(Path::new("-")).into() };
-    let FilledExport { bytes, scores, notes } = fill.file(session).await?;
+    let FilledExport { bytes, scores, unacceptable, notes } = fill.file(session).await?;
     let Some((destination, path)) = destination.zip(path) else {
         output::bytes(&bytes);
         if !notes.is_empty() {
@@ -85,10 +84,14 @@ async fn export_like(
     };
     destination.write(&bytes, force.force)?;
     let value = json!({
-        "path": path.display().to_string(), "bytes": bytes.len(), "scores": scores, "notes": notes_to_json(&notes),
+        "path": path.display().to_string(), "bytes": bytes.len(), "scores": scores, "unacceptable": unacceptable,
+        "notes": notes_to_json(&notes),
     });
     session.show(value, || {
-        format!("{}Exported {} to {}.", format_notes(&notes), text::count(scores, "score", "scores"), path.display())
+        let scores = text::count(scores, "score", "scores");
+        let but =
+            if unacceptable > 0 { format!(", but {unacceptable} can't be imported there") } else { String::new() };
+        format!("{}Exported {scores} to {}{but}.", format_notes(&notes), path.display())
     })
 }
 

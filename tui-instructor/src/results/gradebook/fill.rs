@@ -6,10 +6,11 @@ use std::path::PathBuf;
 use lectern_proto::v1::{self, EventKind};
 use lectern_session::args::AssignmentRef;
 use lectern_session::{Error, Query, Result, Session};
-use lectern_sis::{Filled, Note, Score, fill_grades};
+use lectern_sis::{FillOptions, Filled, Note, Score, fill_grades};
 use lectern_spreadsheet::to_csv;
 use lectern_text as text;
 
+use super::args::FillArgs;
 use crate::grading::bulk::grade_file::CourseInfo;
 use crate::grading::grades::waiting_tests;
 use crate::ui::import::Preview;
@@ -26,6 +27,8 @@ pub struct FilledExport {
     pub bytes: Vec<u8>,
     /// The number of cells that were written.
     pub scores: usize,
+    /// How many of them the other system will refuse or skip.
+    pub unacceptable: usize,
     /// Warnings, including scores that could not be written.
     pub notes: Vec<Note>,
 }
@@ -41,6 +44,8 @@ pub struct Fill {
     pub like: PathBuf,
     /// The file to create. Its extension selects the format.
     pub path: PathBuf,
+    /// How to fill in the file.
+    pub options: FillArgs,
 }
 
 impl Query for Fill {
@@ -48,10 +53,13 @@ impl Query for Fill {
     const EVENTS: &[EventKind] = &[];
 
     async fn run(&self, session: &Session) -> Result<Self::Output> {
-        let FilledExport { bytes, scores, notes } = self.file(session).await?;
+        let FilledExport { bytes, scores, unacceptable, notes } = self.file(session).await?;
         let (subject, message) = (self.path.display().to_string(), "is the file to import there".into());
         let row = v1::ImportRow { action: v1::ImportAction::Create.into(), subject, message, line: 0 };
-        let counts = vec![(u32::try_from(scores).unwrap_or(u32::MAX), "scores")];
+        let mut counts = vec![(u32::try_from(scores).unwrap_or(u32::MAX), "scores")];
+        if unacceptable > 0 {
+            counts.push((u32::try_from(unacceptable).unwrap_or(u32::MAX), "of which can't be imported there"));
+        }
         Ok(Preview {
             change: SaveFile { path: self.path.clone(), bytes },
             rows: import_rows::with_notes(vec![row], &notes),
@@ -63,29 +71,52 @@ impl Query for Fill {
 impl Fill {
     /// Builds the new file.
     pub async fn file(&self, session: &Session) -> Result<FilledExport> {
-        let Self { course, assignment, like, path } = self;
+        let Self { course, assignment, like, path, options } = self;
         let file = import_rows::read_file(like)?;
         records::wait_for_recalculation(course, session).await?;
         let waiting = waiting_tests::read(&AssignmentRef::new(course, assignment), &[], session).await?;
         let info = CourseInfo::fetch(course, assignment, session).await?;
-        let (scores, unposted) = scores(&info.book);
-        let filled = fill_grades(&file, &info.course, info.named.as_ref(), &scores)
+
+        let (mut scores, mut unposted) = scores(&info.book);
+        unposted.retain(|(slug, _)| info.named.as_ref().is_none_or(|named| named.slug == *slug));
+        if options.posted_only {
+            scores.retain(|key, _| !unposted.contains(key));
+        }
+        let how = FillOptions { cap: options.cap, add_columns: options.add_columns };
+        let filled = fill_grades(&file, &info.course, info.named.as_ref(), &scores, how)
             .map_err(|error| Error::local_file(error.to_string()))?;
-        let bytes = if table_file::is_xlsx(path)? {
+
+        let is_workbook = table_file::is_xlsx(path)?;
+        let bytes = if is_workbook {
             table_file::workbook(&filled.rows, |column| filled.score_columns.contains(&column), path)?
         } else {
             encode_csv(&filled, file.bytes.starts_with(UTF8_BOM))
         };
-        let Filled { written, mut notes, .. } = filled;
-        notes.extend(waiting.map(|message| Note { file: file.name.clone(), message, ..Note::default() }));
-        let unposted = written.intersection(&unposted).count();
-        if unposted > 0 {
-            let count = text::count(unposted, "score is", "scores are");
-            let message = format!("{count} not posted here, but students may see the upload");
-            notes.push(Note { file: file.name, message, ..Note::default() });
-        }
-        Ok(FilledExport { bytes, scores: written.len(), notes })
+
+        let Filled { written, unacceptable, mut notes, .. } = filled;
+        let about_workbook =
+            is_workbook.then(|| "Canvas and Moodle import only CSV; for them, name the new file .csv".into());
+        let remarks = [waiting, describe_unposted(&unposted, &written, options.posted_only), about_workbook];
+        notes.extend(remarks.into_iter().flatten().map(|message| Note {
+            file: file.name.clone(),
+            message,
+            ..Note::default()
+        }));
+        Ok(FilledExport { bytes, scores: written.len(), unacceptable, notes })
     }
+}
+
+/// Says how many unposted scores were left out, or else how many were written.
+fn describe_unposted(unposted: &BTreeSet<CellKey>, written: &BTreeSet<CellKey>, posted_only: bool) -> Option<String> {
+    let (count, fate) = if posted_only {
+        (unposted.len(), "and left out")
+    } else {
+        (
+            written.intersection(unposted).count(),
+            "but students may see the upload. --posted-only leaves such scores out",
+        )
+    };
+    (count > 0).then(|| format!("{} not posted here, {fate}", text::count(count, "score is", "scores are")))
 }
 
 /// An assignment's short name and a student's user id.

@@ -2,6 +2,7 @@
 
 use lectern_tui_kit::widgets::form::{Field, Form, Kind};
 
+use super::args::FillArgs;
 use super::fill::Fill;
 use crate::ui::form::FormScreen;
 use crate::ui::import::{one_path, preview};
@@ -13,12 +14,20 @@ pub fn export_like(course: &str) -> FormScreen {
         Field::paths("path", "Save as").required().value(&format!("upload-{course}.csv")),
         Field::picker("assignment", "Assignment", Kind::Assignments.of(course))
             .hint("only if the file has one column of scores"),
+        Field::toggle("cap", "Cap scores").hint("Moodle accepts no score above the maximum"),
+        Field::toggle("posted", "Posted only").hint("leaves out the scores that students can't see here"),
+        Field::toggle("columns", "Add columns").hint("for the assignments that Canvas's file lacks"),
     ]);
     let course = course.to_owned();
     FormScreen::new(format!("Export the grades of {course} to Canvas or Moodle"), "this", form, move |form| {
         let (like, path) = (one_path(form, "like")?, one_path(form, "path")?);
         let (course, assignment) = (course.clone(), form.text("assignment"));
-        Ok(preview(Fill { course, assignment, like, path }))
+        let options = FillArgs {
+            cap: form.toggle("cap"),
+            posted_only: form.toggle("posted"),
+            add_columns: form.toggle("columns"),
+        };
+        Ok(preview(Fill { course, assignment, like, path, options }))
     })
     .file_fields(&["like"])
     .note("Columns are matched by title. Cells without a score here stay as they are.")

@@ -207,6 +207,15 @@ fn export_using_template_file_is_previewed() {
     assert_eq!((like, path), ("canvas.csv".into(), "upload-cs101.csv".into()));
 }
 
+#[test]
+fn export_form_offers_the_options_of_the_command() {
+    let (mut program, _) = start_and_press("enter 6 B");
+    program.type_text("canvas.csv");
+    program.keys("tab tab tab space tab space tab space ctrl-s");
+    let Fill { options, .. } = program.last();
+    assert!(options.cap && options.posted_only && options.add_columns, "{options:?}");
+}
+
 /// Each page is shown as it arrives. A grade change reloads only the visible page, and an enrolment change reloads all
 /// pages.
 #[test]

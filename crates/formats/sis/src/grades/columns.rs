@@ -1,17 +1,18 @@
 //! Works out which columns of a grades file identify students, and which hold each assignment's scores.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use lectern_spreadsheet::{Line, Lines, fold, normalize_width, unescape_formula};
 
 use super::Reader;
+use crate::by_cells::{self, IdColumns, IdKind};
 use crate::files::FileError;
+use crate::translations;
 use crate::unread::{describe_unread, unread_columns};
 
 /// The number of leading rows that are searched for the header, since title rows may precede it.
 const HEADER_SEARCH_ROWS: usize = 30;
-/// Headers of id columns, [folded](fold). The kind of id doesn't matter, because each cell is looked up among all of
-/// the students' ids.
+/// Headers of id columns, [folded](fold). Each cell is looked up among all of the students' ids.
 const IDS: [&str; 22] = [
     "sis user id",
     "user id",
@@ -104,7 +105,14 @@ const COMMENT_WORDS: [&str; 4] = ["feedback", "comment", "note", "remark"];
 #[derive(Debug, Default)]
 pub(super) struct Columns {
     pub width: usize,
+    /// The columns whose header says that they hold ids.
     pub ids: Vec<usize>,
+    /// The kind of id that such a header names. It decides if one student's id is another's username.
+    pub id_kinds: BTreeMap<usize, IdKind>,
+    /// The other columns whose cells identify the students.
+    pub recognized: IdColumns,
+    /// The names that several people in the file have, as sorted words.
+    pub namesakes: BTreeSet<Vec<String>>,
     /// The column with Canvas's internal ids. These ids mean nothing to Lectern, but could be mistaken for student ids.
     pub canvas_id: Option<usize>,
     pub full_name: Option<usize>,
@@ -125,14 +133,30 @@ pub(super) struct Columns {
 }
 
 impl Columns {
+    /// Returns all columns with ids, however they were found.
+    pub(super) fn all_ids(&self) -> impl DoubleEndedIterator<Item = &usize> {
+        self.ids.iter().chain(self.recognized.keys())
+    }
+
+    pub(super) fn has_students(&self) -> bool {
+        self.all_ids().next().is_some() || self.full_name.is_some() || self.last_name.is_some()
+    }
+
+    /// Returns true if a column says who a row is about.
+    pub(super) fn identifies(&self, at: usize) -> bool {
+        [self.full_name, self.first_name, self.last_name].contains(&Some(at))
+            || self.ids.binary_search(&at).is_ok()
+            || self.recognized.contains_key(&at)
+    }
+
     fn contains(&self, at: usize) -> bool {
-        let single = [self.canvas_id, self.first_name, self.last_name, self.assignment_name];
+        let single = [self.canvas_id, self.assignment_name];
         let mut numbers = self.scores.iter().chain(&self.criteria).chain(&self.possible);
         // The submission time only tells nbgrader's missing work from its zeros.
         let is_nbgrader_time = self.assignment_name.is_some() && self.timestamp == Some(at);
 
         single.contains(&Some(at))
-            || self.ids.contains(&at)
+            || self.identifies(at)
             || self.full_names.contains(&at)
             || numbers.any(|(column, _)| *column == at)
             || is_nbgrader_time
@@ -151,15 +175,16 @@ impl Reader<'_> {
                     || matches(&self.titles)
                     || matches(&self.criterion_titles))
         };
-        let count = |line: &Line| line.cells.iter().filter(is_known).count();
-        let rows = lines.iter().take(HEADER_SEARCH_ROWS).map(count).enumerate();
-        let (at, known) = rows.reduce(|best, row| if row.1 > best.1 { row } else { best }).unwrap_or((0, 0));
-        // If no header name is recognized (for example, in an unsupported language), use the first row in which more
-        // than half of the cells are filled.
-        let widest = lines.iter().map(|line| line.cells.len()).max().unwrap_or(0);
-        let first_full_row =
-            lines.iter().position(|line| line.cells.iter().filter(|cell| !cell.is_empty()).count() * 2 > widest);
-        let at = if known == 0 { first_full_row.unwrap_or(0) } else { at };
+        // Among rows that name equally many columns, the one with more English names wins.
+        let rank = |line: &Line| {
+            let english = line.cells.iter().filter(is_known).count();
+            let names: Vec<String> = line.cells.iter().map(|cell| fold(cell)).collect();
+            (english + translations::find(&names).len(), english)
+        };
+        let rows = lines.iter().take(HEADER_SEARCH_ROWS).map(rank).enumerate();
+        let best = rows.reduce(|best, row| if row.1 > best.1 { row } else { best });
+        let at =
+            best.filter(|(_, (known, _))| *known > 0).map_or_else(|| by_cells::first_full_row(&lines), |(at, _)| at);
         let rows = lines.split_off((at + 1).min(lines.len()));
         let mut header = lines.pop().unwrap_or_default();
         header.cells.iter_mut().for_each(|name| *name = normalize_width(name));
@@ -171,7 +196,8 @@ impl Reader<'_> {
         matching(head, &self.titles)
     }
 
-    pub(super) fn detect_columns(&mut self, header: &Line, rows: &[Line]) -> Result<Columns, FileError> {
+    /// Finds the columns, of which there may be none. Only fails if it is unclear which of them identify the students.
+    pub(super) fn find_columns(&mut self, header: &Line, rows: &[Line]) -> Result<Columns, FileError> {
         let names: Vec<String> = header.cells.iter().map(|cell| fold(cell)).collect();
         let find = |wanted: &[&str]| wanted.iter().find_map(|name| names.iter().position(|head| head == name));
         let is_canvas_export = find(&["sis login id", "sis user id"]).is_some();
@@ -183,22 +209,27 @@ impl Reader<'_> {
             first_name: find(&FIRST_NAMES),
             last_name: find(&LAST_NAMES),
             ids: (0..names.len()).filter(|at| IDS.contains(&&*names[*at])).collect(),
+            id_kinds: names.iter().enumerate().filter_map(|(at, name)| Some((at, id_kind(name)?))).collect(),
             assignment_name: find(&["assignment"]).filter(|_| find(&POSSIBLE).is_some() && find(&SCORES).is_some()),
             timestamp: find(&["timestamp"]),
             ..Columns::default()
         };
-        if columns.ids.is_empty() && columns.full_name.is_none() && columns.last_name.is_none() {
-            columns.ids = self.guess_id_columns(rows, names.len());
-        }
+        self.identify_students(header, &names, rows, &mut columns)?;
         if columns.assignment_name.is_none() {
             self.find_scores(header, &names, &mut columns, rows);
         } else if let Some(at) = find(&SCORES) {
             columns.scores = vec![(at, 0)];
             columns.possible = find(&POSSIBLE).map(|at| (at, 0)).into_iter().collect();
         }
+        Ok(columns)
+    }
+
+    /// Finds the columns. Fails unless there are both students and scores.
+    pub(super) fn detect_columns(&mut self, header: &Line, rows: &[Line]) -> Result<Columns, FileError> {
+        let columns = self.find_columns(header, rows)?;
+        let has_generic_scores = header.cells.iter().any(|head| SCORES.contains(&&*fold(head)));
         let refused = |problem: &str| FileError { file: self.notes.file.into(), problem: problem.into() };
-        let has_people = !columns.ids.is_empty() || columns.full_name.is_some() || columns.last_name.is_some();
-        match (has_people, columns.scores.is_empty() && columns.criteria.is_empty()) {
+        match (columns.has_students(), columns.scores.is_empty() && columns.criteria.is_empty()) {
             (true, false) => Ok(columns),
             (false, false) => Err(refused("has no column with students; name one `student`")),
             (true, true) if !self.criteria.is_empty() => {
@@ -206,7 +237,7 @@ impl Reader<'_> {
                 let keys = keys.join(", ");
                 Err(refused(&format!("has no column with scores; name one `score`, or use the rubric's keys: {keys}")))
             }
-            (true, true) if !self.single_assignment && find(&SCORES).is_some() => Err(refused(&format!(
+            (true, true) if !self.single_assignment && has_generic_scores => Err(refused(&format!(
                 "doesn't say which assignment its scores are for; name it in the command, such as {}/hw1",
                 self.course.slug
             ))),
@@ -217,10 +248,13 @@ impl Reader<'_> {
         }
     }
 
-    /// Returns the columns in which most cells are ids of course members. Column headers are ignored.
-    fn guess_id_columns(&self, rows: &[Line], width: usize) -> Vec<usize> {
-        let people = |at: usize| rows.iter().filter(|row| self.people.has(row.cell(at))).count();
-        (0..width).filter(|at| people(*at) * 2 > rows.len()).collect()
+    /// Returns true if a header names a column of scores or of their maximum.
+    pub(super) fn names_scores(&self, head: &str) -> bool {
+        let name = fold(head);
+        SCORES.contains(&&*name)
+            || POSSIBLE.contains(&&*name)
+            || !self.matching_assignments(head).is_empty()
+            || !matching(head, &self.criterion_titles).is_empty()
     }
 
     fn find_scores(&mut self, header: &Line, names: &[String], columns: &mut Columns, rows: &[Line]) {
@@ -240,15 +274,22 @@ impl Reader<'_> {
                 .position(|head| !self.matching_assignments(head).is_empty() && !self.names_criterion(header, head));
             columns.scores.extend(assignment_column.or_else(|| find(&SCORES)).map(|at| (at, 0)));
             columns.possible.extend(find(&POSSIBLE).map(|at| (at, 0)));
+            if columns.scores.is_empty()
+                && let Some(maximum) = find(&translations::MAXIMUM_GRADE).filter(|at| *at > 0)
+            {
+                columns.scores.push((maximum - 1, 0));
+                columns.possible.push((maximum, 0));
+            }
             self.find_criteria(header, columns, rows);
             return;
         }
+        let labelled = by_cells::labelled_columns(&header.cells);
         for (at, head) in header.cells.iter().enumerate() {
-            let is_name_column = [columns.full_name, columns.first_name, columns.last_name].contains(&Some(at));
-            if is_name_column || columns.ids.contains(&at) || names[at].is_empty() {
+            if columns.identifies(at) || names[at].is_empty() {
                 continue;
             }
             match &self.matching_assignments(head)[..] {
+                [] if labelled.contains(&at) => {}
                 [] => self.report_unmatched_column(header.line, head, at, rows),
                 [assignment] if columns.scores.iter().all(|(_, other)| other != assignment) => {
                     columns.scores.push((at, *assignment));
@@ -280,9 +321,8 @@ impl Reader<'_> {
     fn find_criteria(&mut self, header: &Line, columns: &mut Columns, rows: &[Line]) {
         let mut unmatched = Vec::new();
         for (at, head) in header.cells.iter().enumerate() {
-            let is_name = [columns.full_name, columns.first_name, columns.last_name].contains(&Some(at));
             let is_total = columns.scores.iter().any(|(column, _)| *column == at);
-            if is_name || is_total || columns.ids.contains(&at) || head.ends_with("(read only)") {
+            if columns.identifies(at) || is_total || head.ends_with("(read only)") {
                 continue;
             }
             match matching(head, &self.criterion_titles)[..] {
@@ -342,6 +382,24 @@ impl Reader<'_> {
             );
             self.notes.add_skipped(line, head, message);
         }
+    }
+}
+
+/// Returns the kind of id that a folded header names, if it is specific.
+fn id_kind(name: &str) -> Option<IdKind> {
+    match name {
+        "sis login id" | "login id" | "login" | "username" | "user name" | "netid" => Some(IdKind::Username),
+        "sis user id"
+        | "user id"
+        | "student id"
+        | "sid"
+        | "id number"
+        | "student number"
+        | "matriculation number"
+        | "matrikelnummer"
+        | "mtknr"
+        | "banner id" => Some(IdKind::SisId),
+        _ => None,
     }
 }
 

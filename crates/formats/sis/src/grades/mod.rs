@@ -1,19 +1,20 @@
 //! Imports grades from Canvas, Moodle, Gradescope and nbgrader gradebooks, and from teachers' own spreadsheets.
 //!
-//! Columns are recognized by their headers. Students are matched by any id or email address, or by name if the file has
-//! no ids or email addresses. Students and assignments that don't exist in the course are reported as notes.
+//! Columns are recognized by their headers, and those with ids or email addresses also by their cells. Students are
+//! matched by any id or email address, or by name if a row has neither. Students and assignments that don't exist in the course are reported as notes.
 
 mod columns;
 mod criteria;
 mod fill;
+mod identity;
 mod people;
 mod rows;
 
-use lectern_spreadsheet::{NumberFormat, fold, to_csv_preserving_lines};
+use lectern_spreadsheet::{NumberFormat, Table, fold, to_csv_preserving_lines};
 
 use crate::files::{File, FileError, Note, Notes, Sheet};
 pub use criteria::{Criterion, CriterionScores};
-pub use fill::{Filled, Score, fill_grades};
+pub use fill::{FillOptions, Filled, Score, fill_grades};
 pub(crate) use people::StudentIndex;
 use rows::StudentScores;
 
@@ -142,7 +143,7 @@ struct Reader<'a> {
     criterion_titles: Vec<(&'a str, String)>,
     by_criterion: Vec<CriterionScores>,
     single_assignment: bool,
-    delimiter: Option<u8>,
+    table: &'a Table,
     numbers: NumberFormat,
     notes: Notes<'a>,
     excuses: Vec<Excuse>,
@@ -163,7 +164,7 @@ impl<'a> Reader<'a> {
             by_criterion: Vec::new(),
             assignments,
             single_assignment: only.is_some(),
-            delimiter: sheet.table.delimiter(),
+            table: &sheet.table,
             numbers: NumberFormat::default(),
             notes: sheet.notes(),
             excuses: Vec::new(),

@@ -6,6 +6,7 @@ use lectern_spreadsheet::{Line, fold, strip_float_suffix, unescape_formula};
 
 use super::columns::Columns;
 use super::{Course, Student};
+use crate::by_cells::IdKind;
 use crate::people::given_name_first;
 
 /// Looks up course members by id or by name.
@@ -38,12 +39,40 @@ impl<'a> StudentIndex<'a> {
         self.ids.contains_key(&id.to_lowercase())
     }
 
+    /// Returns the members whom `cell` identifies. If there are several, those whose id of this `kind` it is come alone.
+    pub(crate) fn with_id(&self, cell: &str, kind: Option<IdKind>) -> Vec<&'a Student> {
+        self.indexes_with_id(cell, kind).into_iter().map(|at| &self.course.students[at]).collect()
+    }
+
+    fn indexes_with_id(&self, cell: &str, kind: Option<IdKind>) -> Vec<usize> {
+        let cell = unescape_formula(cell).to_lowercase();
+        let id = strip_float_suffix(&cell).filter(|_| !self.ids.contains_key(&cell)).unwrap_or(&cell);
+        let all = self.ids.get(id).cloned().unwrap_or_default();
+
+        let is_of_kind = |at: &usize| kind.is_some_and(|kind| kind.of(&self.course.students[*at]).to_lowercase() == id);
+        let of_kind: Vec<usize> = all.iter().copied().filter(is_of_kind).collect();
+        if of_kind.is_empty() { all } else { of_kind }
+    }
+
+    /// Returns the members whom a row may mean, going by its columns with known headers.
+    pub(super) fn candidates(&self, columns: &Columns, row: &Line) -> Vec<&'a Student> {
+        let ids = columns.ids.iter().filter(|at| Some(**at) != columns.canvas_id);
+        let by_id: Vec<&Student> = ids.flat_map(|at| self.with_id(row.cell(*at), None)).collect();
+        let name = name(columns, row);
+        if !by_id.is_empty() || name.is_empty() {
+            return by_id;
+        }
+        self.names.get(&sorted_words(&name)).into_iter().flatten().map(|at| &self.course.students[*at]).collect()
+    }
+
     /// Returns the member whose id, username, email address or name is `text`, or a message that says why there is none.
     pub(crate) fn with_id_or_name(&self, text: &str) -> Result<&'a Student, String> {
-        match self.ids.get(&text.to_lowercase()).map(Vec::as_slice) {
-            Some([person]) => Ok(&self.course.students[*person]),
-            Some(_) => Err(format!("belongs to several people in {}; write the username", self.course.slug)),
-            None => self.with_name(text),
+        let slug = &self.course.slug;
+        match self.with_id(text, None)[..] {
+            [] => self.with_name(text),
+            [student] => Ok(student),
+            _ if text.contains('@') => Err(format!("belongs to several people in {slug}; write the username")),
+            _ => Err(format!("belongs to several people in {slug}; give an email address")),
         }
     }
 
@@ -69,25 +98,8 @@ impl<'a> StudentIndex<'a> {
     }
 
     fn find_index(&self, columns: &Columns, row: &Line) -> Result<usize, String> {
-        let (mut found, mut has_unknown_id): (Option<(usize, &str)>, bool) = (None, false);
-        for at in columns.ids.iter().filter(|at| Some(**at) != columns.canvas_id) {
-            let cell = unescape_formula(row.cell(*at));
-            if cell.is_empty() {
-                continue;
-            }
-            let is_name = Some(*at) == columns.full_name;
-            let people = self.ids.get(&cell.to_lowercase()).or_else(|| self.ids.get(strip_float_suffix(cell)?));
-            match people.map(|people| &people[..]) {
-                Some([person]) => match found {
-                    Some((other, id)) if other != *person => {
-                        return Err(format!("`{id}` and `{cell}` are two different people"));
-                    }
-                    _ => found = Some((*person, cell)),
-                },
-                Some(_) => return Err(format!("`{cell}` is an id of two people; use their usernames")),
-                None => has_unknown_id |= !is_name,
-            }
-        }
+        let ids = columns.ids.iter().filter(|at| Some(**at) != columns.canvas_id);
+        let found = self.by_ids(ids.map(|at| (row.cell(*at), columns.id_kinds.get(at).copied())))?;
         // Canvas's `ID` column normally holds Canvas's internal ids, but Lectern's own export puts account ids there.
         let by_account_id = columns.canvas_id.and_then(|at| self.ids.get(&row.cell(at).to_lowercase()));
         let matches_account_id = |person: &&usize| {
@@ -100,8 +112,38 @@ impl<'a> StudentIndex<'a> {
             }
             (Some((person, _)), _) => self.check_name(columns, row, person),
             (None, Some(by_account_id)) => self.check_name(columns, row, *by_account_id),
-            (None, None) => self.by_name(columns, row, has_unknown_id),
+            (None, None) => {
+                let cells = columns.recognized.iter().map(|(at, column)| (row.cell(*at), Some(column.kind)));
+                match self.by_ids(cells)? {
+                    Some((person, _)) => self.check_name(columns, row, person),
+                    None => self.by_name(columns, row),
+                }
+            }
         }
+    }
+
+    /// Returns the member whom the cells identify, with one of those cells. Fails if they identify several.
+    fn by_ids<'c>(
+        &self,
+        cells: impl Iterator<Item = (&'c str, Option<IdKind>)>,
+    ) -> Result<Option<(usize, &'c str)>, String> {
+        let mut found: Option<(usize, &str)> = None;
+        for (cell, kind) in cells {
+            let cell = unescape_formula(cell);
+            match (&self.indexes_with_id(cell, kind)[..], found) {
+                ([], _) => {}
+                ([person], Some((other, id))) if other != *person => {
+                    return Err(format!("`{id}` and `{cell}` are two different people"));
+                }
+                ([person], _) => found = Some((*person, cell)),
+                _ => {
+                    return Err(format!(
+                        "`{cell}` is an id of two people; put their usernames into a column `username`"
+                    ));
+                }
+            }
+        }
+        Ok(found)
     }
 
     /// Returns `person`, unless the row has a classmate's name beside their id. An unknown name is accepted, because
@@ -123,23 +165,44 @@ impl<'a> StudentIndex<'a> {
 
     /// Matches a row by name, if exactly one course member has that name. A row with an unknown id never matches,
     /// because the id shows that the row refers to someone outside the course.
-    fn by_name(&self, columns: &Columns, row: &Line, has_unknown_id: bool) -> Result<usize, String> {
+    fn by_name(&self, columns: &Columns, row: &Line) -> Result<usize, String> {
+        let mut ids =
+            columns.ids.iter().filter(|at| Some(**at) != columns.canvas_id && Some(**at) != columns.full_name);
+        let has_unknown_id = ids.any(|at| !row.cell(*at).is_empty());
         let name = name(columns, row);
         if fold(&name) == "test student" {
             return Err("is Canvas's test student".into());
         }
         match self.names.get(&sorted_words(&name)).map(|people| &people[..]) {
-            Some([person]) if !has_unknown_id && !name.is_empty() => Ok(*person),
+            Some([person]) if !has_unknown_id && !name.is_empty() => self.check_namesake(columns, row, *person),
             Some([_, _, ..]) if !has_unknown_id => {
                 Err(format!("is the name of several people in {}; add their usernames", self.course.slug))
             }
             _ => Err(format!("is not a student of {}", self.course.slug)),
         }
     }
+
+    /// Returns `person`, who has the row's name, unless the row may be about somebody else with that name. An unknown
+    /// cell in a recognized column only suggests this if the account has another id of that kind.
+    fn check_namesake(&self, columns: &Columns, row: &Line, person: usize) -> Result<usize, String> {
+        let student = &self.course.students[person];
+        for (at, column) in &columns.recognized {
+            let own = column.kind.of(student);
+            if !own.is_empty() && !row.cell(*at).is_empty() {
+                return Err(format!(
+                    "may be a namesake of the student with `{own}`; if it is that student, write this id"
+                ));
+            }
+        }
+        if columns.namesakes.contains(&sorted_words(&student.name)) {
+            return Err("is the name of several people in the file; add a column `username`".into());
+        }
+        Ok(person)
+    }
 }
 
 /// Returns the folded words of a name, sorted so that their order doesn't matter.
-fn sorted_words(name: &str) -> Vec<String> {
+pub(super) fn sorted_words(name: &str) -> Vec<String> {
     let mut words: Vec<String> = fold(name).split(' ').map(str::to_owned).collect();
     words.sort();
     words
@@ -159,7 +222,7 @@ pub(super) fn name(columns: &Columns, row: &Line) -> String {
 /// Describes a row's student for messages, such as `Ada Lovelace (ada)`.
 pub(super) fn label(columns: &Columns, row: &Line) -> String {
     let name = name(columns, row);
-    let ids = columns.ids.iter().filter(|at| Some(**at) != columns.full_name && Some(**at) != columns.canvas_id);
+    let ids = columns.all_ids().filter(|at| Some(**at) != columns.full_name && Some(**at) != columns.canvas_id);
     let mut ids = ids.map(|at| unescape_formula(row.cell(*at))).filter(|id| !id.is_empty());
     // If there are several id columns, the last one is the login.
     match (ids.next_back(), name.is_empty()) {

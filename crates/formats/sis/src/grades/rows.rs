@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use lectern_spreadsheet::{Line, Lines, Number, NumberFormat, fold, unescape_formula};
+use lectern_spreadsheet::{Line, Lines, Number, fold, unescape_formula};
 
 use super::columns::Columns;
 use super::people::{label, name};
@@ -25,7 +25,7 @@ impl Reader<'_> {
     pub(super) fn read_student_rows(&mut self, columns: &Columns, rows: Lines) -> Vec<StudentScores> {
         let score_columns = || columns.scores.iter().chain(&columns.criteria);
         let cells = rows.iter().flat_map(|row| score_columns().map(move |(at, _)| row.cell(*at)));
-        self.numbers = NumberFormat::detect(cells, self.delimiter);
+        self.numbers = self.table.number_format(cells);
         let mut found: Vec<StudentScores> = Vec::new();
         let mut seen: BTreeMap<String, u64> = BTreeMap::new();
         for row in rows {
@@ -69,7 +69,7 @@ impl Reader<'_> {
     ) -> Vec<StudentScores> {
         let score_at = columns.scores.first().map_or(0, |(at, _)| *at);
         let possible_at = columns.possible.first().map(|(at, _)| *at);
-        self.numbers = NumberFormat::detect(rows.iter().map(|row| row.cell(score_at)), self.delimiter);
+        self.numbers = self.table.number_format(rows.iter().map(|row| row.cell(score_at)));
         let mut names: Vec<&str> =
             rows.iter().map(|row| row.cell(assignment_column)).filter(|name| !name.is_empty()).collect();
         names.sort_unstable();
@@ -271,7 +271,7 @@ impl Reader<'_> {
 
 /// Returns true if a row has an id or a name. Canvas's row with the points possible has neither.
 pub(super) fn has_student(columns: &Columns, row: &Line) -> bool {
-    let mut ids = columns.ids.iter().filter(|at| Some(**at) != columns.full_name).map(|at| row.cell(*at));
+    let mut ids = columns.all_ids().filter(|at| Some(**at) != columns.full_name).map(|at| row.cell(*at));
     ids.any(|id| !id.is_empty()) || !matches!(&*fold(&name(columns, row)), "" | "points possible")
 }
 

@@ -3,9 +3,9 @@ use proptest::prelude::*;
 
 use super::*;
 
-const POINT: i64 = 10_000;
+pub(super) const POINT: i64 = 10_000;
 
-fn course() -> Course {
+pub(super) fn course() -> Course {
     let student = |username: &str, name: &str, sis_id: &str, eligibility| Student {
         user_id: format!("id-{username}"),
         username: username.into(),
@@ -235,62 +235,6 @@ fn total_wins_if_criteria_sum_differs() {
     assert_eq!(grades.csv, b"student,hw2\n\nid-zoe,12\n");
 }
 
-/// Fills in 8.5 for Ada and an excuse for Zoë in hw1, and 15 for Ada in hw2.
-fn fill(text: &str, only: Option<usize>) -> (Vec<String>, Vec<String>) {
-    let scores = [
-        ("hw1", "id-ada", Score::Points(85_000)),
-        ("hw1", "id-zoe", Score::Excused),
-        ("hw2", "id-ada", Score::Points(15 * POINT)),
-    ];
-    let scores = scores.map(|(slug, user, score)| ((slug.to_owned(), user.to_owned()), score)).into();
-    let (course, file) = (course(), File { name: "like.csv".into(), bytes: text.into() });
-    let filled = fill_grades(&file, &course, only.map(|at| &course.assignments[at]), &scores).unwrap();
-    (filled.rows.iter().map(|row| row.join("|")).collect(), filled.notes.into_iter().map(|note| note.message).collect())
-}
-
-#[test]
-fn fills_canvas_export() {
-    let (rows, notes) = fill(
-        "Student;ID;SIS User ID;SIS Login ID;Section;Minutes (731);Loops: a proof (732);Lab (9);Final Score\n\
-         ;;;;;Manual Posting;;;\n    Points Possible;;;;;10,00;100,00;5,00;(read only)\n\
-         Lovelace, Ada;9001;s1;ada;A;;1,00;4,00;5,00\nAdelwart, Zoë;9002;s2;zoe;A;3,00;2,00;;\nStudent, Test;9;;x;A;1,00;;;\n",
-        None,
-    );
-    assert_eq!(
-        rows[1..],
-        [
-            "|||||Manual Posting|||",
-            "    Points Possible|||||10,00|100,00|5,00|(read only)",
-            "Lovelace, Ada|9001|s1|ada|A|8,5|75|4,00|5,00",
-            "Adelwart, Zoë|9002|s2|zoe|A|EX|2,00||",
-            "Student, Test|9||x|A|1,00|||",
-        ]
-    );
-    assert!(notes.iter().any(|note| note.contains("scaled")), "{notes:?}");
-    assert_eq!(notes.last().unwrap(), "has no row for ada2, ada3, dan");
-}
-
-/// Moodle would reject `EX`, and would read a percentage as points.
-#[test]
-fn fills_moodle_export() {
-    let (rows, notes) = fill(
-        "Vorname,Nachname,Email address,Aufgabe: Minutes (Punkte),Aufgabe: Loops: a proof (Prozentsatz)\n\
-         Ada,Lovelace,ada@example.org,-,50.00 %\nZoë,Adelwart,zoe@example.org,-,-\n",
-        None,
-    );
-    assert_eq!(rows[1..], ["Ada|Lovelace|ada@example.org|8.5|50.00 %", "Zoë|Adelwart|zoe@example.org|-|-"]);
-    assert!(notes[0].contains("percentages") && notes[1].contains("excused"), "{notes:?}");
-}
-
-#[test]
-fn fills_moodle_worksheet() {
-    let (rows, _) = fill(
-        "Identifier,Full name,Email address,Grade,Maximum Grade\nParticipant 7,Ada L,ada@example.org,,100.00\n",
-        Some(0),
-    );
-    assert_eq!(rows[1], "Participant 7|Ada L|ada@example.org|85|100.00");
-}
-
 #[test]
 fn leaves_out_row_with_classmates_name() {
     for text in [
@@ -338,4 +282,77 @@ fn reads_named_excuse_from_anonymous_assignment() {
         let grades = try_read(text, None).unwrap();
         assert!(grades.notes.is_empty() && grades.excuses.len() == 1, "{grades:?}");
     }
+}
+
+#[test]
+fn addresses_and_ids_come_before_names_in_any_language() {
+    for text in [
+        "Vorname,Nachname,ID-Nummer,E-Mail-Adresse,hw1\nAda,Second,,ada2@example.org,1\nZoë M.,Adelwart,x,zoe@example.org,2\n",
+        "Prénom,Nom,Adresse de courriel,hw1\nAda,Second,ada2@example.org,1\nZoë M.,Adelwart,zoe@example.org,2\n",
+        "Name,Posta,hw1\nAda Second,ada2@example.org,1\nZoë M. Adelwart,zoe@example.org,2\n",
+        "Name,Kennung,hw1\nAda Second,s4,1\nZoë M. Adelwart,S2,2\n",
+        "Eesnimi,Perenimi,Meiliaadress,hw1\nAda,Second,ada2@example.org,1\nZoë M.,Adelwart,zoe@example.org,2\n",
+        "Matrikelnummer,E-Mail-Adresse,hw1\n77,ada2@example.org,1\n,zoe@example.org,2\n",
+    ] {
+        let (rows, grades) = read(text, None);
+        assert_eq!(rows[1..], [(2, "id-ada2,1".into()), (3, "id-zoe,2".into())], "{text}");
+        assert_eq!(skipped(&grades), [], "{text}");
+    }
+}
+
+#[test]
+fn columns_about_other_people_identify_nobody() {
+    for (header, ada, zoe) in [
+        ("Partner", "zoe", "ada"),
+        ("Grader", "dan@example.org", "dan@example.org"),
+        ("Submitted by", "ada", "ada"),
+        ("Private address", "a@example.com", "z@example.com"),
+    ] {
+        for (who, first, second) in [("Name", "Ada Lovelace", "Zoë Adelwart"), ("Username", "ada", "zoe")] {
+            let text = format!("{who},{header},hw1\n{first},{ada},1\n{second},{zoe},2\n");
+            assert_eq!(rows(&text, None), ["student,hw1", "id-ada,1", "id-zoe,2"], "{text}");
+        }
+    }
+}
+
+#[test]
+fn score_that_equals_an_id_is_a_score() {
+    assert_eq!(rows("Kennung,essay\nada,1004\n", None), ["student,essay", "id-ada,1004"]);
+}
+
+#[test]
+fn refuses_columns_that_name_different_students() {
+    let refusal = try_read("Kennung,Partnerin,hw1\nada,zoe,1\nzoe,ada,2\n", None).unwrap_err();
+    assert!(
+        refusal.problem.starts_with("names different people in the columns `Kennung` and `Partnerin`"),
+        "{refusal}"
+    );
+}
+
+#[test]
+fn name_counts_if_the_account_has_no_address() {
+    let mut course = course();
+    course.students[0].email.clear();
+    let read = |rows: &str| {
+        let text = format!("Vorname,Nachname,E-Mail-Adresse,hw1\nZoë,Adelwart,zoe@example.org,2\n{rows}");
+        read_grades(&File { name: "grades.csv".into(), bytes: text.into() }, &course, None).unwrap()
+    };
+
+    assert_eq!(read("Ada,Lovelace,a@example.org,1\n").csv, b"student,hw1\nid-zoe,2\nid-ada,1\n");
+    let twice = read("Ada,Lovelace,a@example.org,1\nAda,Lovelace,b@example.org,3\n");
+    assert_eq!((&*twice.csv, skipped(&twice).len()), (&b"student,hw1\nid-zoe,2\n"[..], 2));
+}
+
+#[test]
+fn header_decides_between_an_id_and_a_username() {
+    let mut course = course();
+    course.students[1].sis_id = "ada".into();
+    let read = |header: &str| {
+        let file = File { name: "grades.csv".into(), bytes: format!("{header},hw1\nada,1\n").into() };
+        String::from_utf8(read_grades(&file, &course, None).unwrap().csv).unwrap()
+    };
+    assert_eq!(
+        ["Username", "Student ID", "student"].map(read),
+        ["student,hw1\nid-ada,1\n", "student,hw1\nid-zoe,1\n", ""]
+    );
 }

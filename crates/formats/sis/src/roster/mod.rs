@@ -3,12 +3,15 @@
 //! A Canvas enrollment covers one section, so a person has one row per section. Rows refer to courses and sections by
 //! id. The names of the courses and sections are in `courses.csv` and `sections.csv`.
 
+mod section_column;
+
 use std::collections::{BTreeMap, BTreeSet};
 
 use jiff::Timestamp;
 use lectern_spreadsheet::{Line, fold, to_csv_preserving_lines};
 
-use crate::columns::{Column, Columns};
+pub use self::section_column::SectionColumn;
+use crate::columns::{Column, Columns, NAME_COLUMNS};
 use crate::dates::has_passed;
 use crate::files::{File, FileError, Note, Notes, Sheet, expand_zips, is_zip};
 use crate::people::{People, Person, note_line_offset};
@@ -155,6 +158,16 @@ impl FileKind {
 /// `enrollments` holds class lists, or zip files with a full SIS export. `others` holds accompanying files, such as
 /// `users.csv`. `now` determines which enrollments have ended.
 pub fn read_roster(enrollments: &[File], others: &[File], now: Timestamp) -> Result<Roster, FileError> {
+    read_roster_with_sections(enrollments, others, &SectionColumn::default(), now)
+}
+
+/// Like [`read_roster`], but the user names the column that holds the sections.
+pub fn read_roster_with_sections(
+    enrollments: &[File],
+    others: &[File],
+    sections: &SectionColumn,
+    now: Timestamp,
+) -> Result<Roster, FileError> {
     let (mut roster, mut sheets) = (Roster::default(), Vec::new());
     for (files, is_main) in [(enrollments, true), (others, false)] {
         for input in files {
@@ -180,7 +193,7 @@ pub fn read_roster(enrollments: &[File], others: &[File], now: Timestamp) -> Res
         match kind {
             FileKind::Courses | FileKind::Sections => roster.add_names(kind, sheet)?,
             FileKind::People => roster.people.add(&sheet)?,
-            FileKind::Enrollments => roster.add_enrollments(&sheet, now, &mut holders)?,
+            FileKind::Enrollments => roster.add_enrollments(&sheet, sections, now, &mut holders)?,
             FileKind::Other => {
                 let mut notes = Notes::new(&sheet.name);
                 notes.add_once(0, "contains neither people nor courses, and was not read");
@@ -227,9 +240,15 @@ impl Roster {
         Ok(())
     }
 
-    fn add_enrollments(&mut self, sheet: &Sheet, now: Timestamp, holders: &mut IdHolders) -> Result<(), FileError> {
+    fn add_enrollments(
+        &mut self,
+        sheet: &Sheet,
+        sections: &SectionColumn,
+        now: Timestamp,
+        holders: &mut IdHolders,
+    ) -> Result<(), FileError> {
         let mut lines = sheet.lines.clone();
-        let columns = Columns::take_header(&sheet.name, &mut lines)?;
+        let mut columns = Columns::take_header(&sheet.name, &mut lines)?;
         if !columns.identify_people() {
             let problem = "has no column that identifies people: add `user_id`, `login_id` or `email`. Canvas's \
                            columns are course_id, user_id, role, section_id and status, such as \
@@ -237,18 +256,20 @@ impl Roster {
             return Err(FileError { file: sheet.name.clone(), problem: problem.into() });
         }
         let mut notes = sheet.notes();
+        columns.note_guess(&mut notes);
+        sections.apply(&mut columns, &mut lines, &mut notes)?;
         let has_roles = columns.has(Column::Role) || columns.has(Column::BaseRole);
         if !has_roles {
             notes.add_once(0, "has no column `role`: new people become students, and the others keep their role");
         }
         // A class list with names or email addresses can introduce people who have no account yet. A list with only ids
         // refers to existing accounts.
-        let names =
-            [Column::FullName, Column::Name, Column::FirstName, Column::LastName, Column::SortableName, Column::Email];
-        let describes_people = names.iter().any(|column| columns.has(*column));
+        let describes_people = columns.has(Column::Email) || NAME_COLUMNS.into_iter().any(|column| columns.has(column));
         let line_offset = self.enrollments.last().map_or(0, |row| row.line);
-        let names_of = |person: &Person| [person.user_id.clone(), person.login.to_lowercase()];
-        let mut described: BTreeSet<String> = self.people.people.iter().flat_map(names_of).collect();
+        // One person's id can be another's username, so the two are kept apart.
+        let mut ids: BTreeSet<String> = self.people.people.iter().map(|person| person.user_id.clone()).collect();
+        let mut logins: BTreeSet<String> =
+            self.people.people.iter().map(|person| person.login.to_lowercase()).collect();
         for line in &lines {
             if let Some(problem) = columns.row_error(line) {
                 notes.add_skipped(line.line, line.cell(0), problem);
@@ -261,9 +282,11 @@ impl Roster {
                 notes.add_skipped(line.line, &person.name, problem);
                 continue;
             }
-            let is_new = |names: &[String; 2]| names.iter().all(|name| name.is_empty() || !described.contains(name));
-            if describes_people && !person.login.is_empty() && is_new(&names_of(&person)) {
-                described.extend(names_of(&person));
+            let login = person.login.to_lowercase();
+            let is_described = logins.contains(&login) || (!person.user_id.is_empty() && ids.contains(&person.user_id));
+            if describes_people && !login.is_empty() && !is_described {
+                ids.insert(person.user_id.clone());
+                logins.insert(login);
                 self.people.people.push(person);
             }
             self.enrollments.push(row);

@@ -252,3 +252,75 @@ fn names_everybody_on_the_waiting_list() {
     let notes: Vec<_> = roster.notes.iter().map(|note| (&*note.subject, note.left_out)).collect();
     assert_eq!(notes, [("1", false), ("2", false)]);
 }
+
+fn people(roster: &Roster) -> Vec<[&str; 3]> {
+    roster.people.people.iter().map(|it| [&*it.user_id, &*it.login, &*it.name]).collect()
+}
+
+#[test]
+fn reads_class_list_in_another_language() {
+    for header in [
+        "Vorname,Nachname,ID-Nummer,E-Mail-Adresse",
+        "Prénom,Nom de famille,Numéro d’identification,Adresse de courriel",
+        "Nombre,Apellido(s),Número de ID,Dirección de correo",
+        "Etunimi,Sukunimi,Student ID,Posti",
+    ] {
+        let roster = read(&format!("{header}\nAda,Lovelace,7,ada@example.org\n"));
+        assert_eq!(people(&roster), [["7", "ada@example.org", "Ada Lovelace"]], "{header}");
+    }
+}
+
+#[test]
+fn finds_addresses_below_unknown_headers() {
+    let roster = read("Nimekiri,,\nNimi,Meiliaadress,Roll\nAda Lovelace,ada@example.org,Student\n");
+
+    assert_eq!(people(&roster), [["", "ada@example.org", "ada@example.org"]]);
+    assert_eq!(roster.notes[0].message, "the column `Meiliaadress` was read as `email`");
+    assert!(roster.notes[1].message.contains("named by their address"));
+}
+
+#[test]
+fn other_peoples_addresses_are_not_read() {
+    for header in ["user_id", "login_id"] {
+        let roster = read(&format!("{header},name,Adviser\na,Ada,x@example.org\nb,Bob,x@example.org\n"));
+        assert!(roster.people.people.iter().all(|person| person.email.is_empty()), "{header}");
+        assert_eq!((roster.enrollments.len(), skipped(&roster)), (2, vec![]));
+    }
+}
+
+#[test]
+fn refuses_unclear_addresses() {
+    for (text, problem) in [
+        ("Name,Privat,Uni\nAda,a@example.com,a@example.org\n", "columns `Privat` and `Uni`"),
+        ("Ada,ada@example.org\nBob,bob@example.org\n", "has no header"),
+    ] {
+        let refusal = read_roster(&[file("list.csv", text)], &[], NOW.parse().unwrap()).unwrap_err();
+        assert!(refusal.problem.contains(problem), "{refusal}");
+    }
+}
+
+#[test]
+fn id_can_be_a_classmates_username() {
+    let roster = read("user_id,login_id,name\n1,2,Ida Sample\n2,3,Jon Other\n");
+    assert_eq!(people(&roster), [["1", "2", "Ida Sample"], ["2", "3", "Jon Other"]]);
+}
+
+#[test]
+fn groups_become_sections_on_request() {
+    let list = "Username,Groups\nada,\"Lab A, Team 1\"\nbob,Lab B\ncy,\n";
+    let with = |title: &str, prefix: &str| {
+        let sections = SectionColumn { title: title.into(), group_prefix: prefix.into() };
+        read_roster_with_sections(&[file("list.csv", list)], &[], &sections, NOW.parse().unwrap())
+    };
+    let sections = |roster: &Roster| roster.enrollments.iter().map(|row| row.section_id.clone()).collect::<Vec<_>>();
+
+    assert_eq!(sections(&read(list)), ["", "", ""]);
+    assert!(read(list).notes[0].message.contains("--section-column Groups"));
+
+    let all = with("groups", "").unwrap();
+    assert_eq!(sections(&all), ["", "Lab B", ""]);
+    assert_eq!(skipped(&all), [(2, "ada")]);
+
+    assert_eq!(sections(&with("Groups", "Lab").unwrap()), ["Lab A", "Lab B", ""]);
+    assert_eq!(with("Lab", "").unwrap_err().problem, "has no column `Lab`; its columns are `Username`, `Groups`");
+}

@@ -2,7 +2,7 @@
 //!
 //! Only the header says so, because a column such as `Reviewer` also has students in it.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 use lectern_spreadsheet::fold;
 
@@ -43,25 +43,27 @@ pub(super) type Member = Vec<(usize, Content)>;
 /// Returns the members that a row can have, from left to right. The columns in `ids` are known to identify a student.
 pub(super) fn find(columns: &Columns, ids: &[usize]) -> Vec<Member> {
     let mut members: Vec<Member> = Vec::new();
-    let mut by_position: BTreeMap<Vec<String>, usize> = BTreeMap::new();
-    let mut seen = BTreeSet::new();
+    let mut by_position: BTreeMap<(Vec<String>, usize), usize> = BTreeMap::new();
+    let mut occurrences: BTreeMap<&str, usize> = BTreeMap::new();
     for (at, head) in columns.header.iter().enumerate() {
         let is_about_team =
             columns.position(Column::Team) == Some(at) || ["team name", "group name"].contains(&&**head);
         let parsed = if is_about_team {
             None
-        } else if ids.contains(&at) {
+        } else if ids.iter().any(|id| columns.header[*id] == *head) {
             Some((Vec::new(), Content::Person))
         } else {
             parse(head).or_else(|| parse_without_remark(&columns.titles[at]))
         };
         let Some((position, content)) = parsed else { continue };
 
-        let is_repeated = !seen.insert(head);
-        let member = if is_repeated || content == Content::List {
+        // In `Name, ID, Name, ID`, the second `Name` and the second `ID` are about the same member.
+        let occurrence = occurrences.entry(head).or_default();
+        *occurrence += 1;
+        let member = if content == Content::List {
             members.len()
         } else {
-            *by_position.entry(position).or_insert(members.len())
+            *by_position.entry((position, *occurrence)).or_insert(members.len())
         };
         members.resize_with(members.len().max(member + 1), Vec::new);
         members[member].push((at, content));

@@ -6,6 +6,7 @@ use std::collections::BTreeSet;
 
 use lectern_spreadsheet::Line;
 
+use super::MAX_TEAM_BYTES;
 use crate::columns::{Column, Columns};
 use crate::files::Notes;
 
@@ -24,7 +25,8 @@ pub enum EmptyTeam {
 /// Fills the empty team cells if they continue a team. Otherwise, adds a note if they seem to.
 pub(super) fn resolve(columns: &Columns, lines: &mut [Line], empty: EmptyTeam, notes: &mut Notes<'_>) {
     let Some(at) = columns.position(Column::Team) else { return };
-    let is_export = columns.has_named("canvas user id") || columns.has_named("timestamp");
+    let is_export =
+        columns.has_named("canvas user id") || columns.has_named("timestamp") || columns.group_lists().is_some();
 
     if empty == EmptyTeam::SameAsAbove {
         fill_down(lines, at);
@@ -40,7 +42,8 @@ fn fill_down(lines: &mut [Line], at: usize) {
             line.cells.resize(line.cells.len().max(at + 1), String::new());
             line.cells[at].clone_from(&team);
         } else {
-            line.cell(at).clone_into(&mut team);
+            // A name that is too long is cut, so that its copies can't fill the memory. It stays too long.
+            team = line.cell(at).chars().take(MAX_TEAM_BYTES + 1).collect();
         }
     }
 }

@@ -1,5 +1,6 @@
 //! Imports teams from Canvas's group files, from similar lists, and from sign-up sheets.
 
+mod layout;
 mod member_columns;
 mod merged_cells;
 mod sign_up;
@@ -8,13 +9,18 @@ mod tests;
 
 use lectern_spreadsheet::{Line, to_csv_preserving_lines};
 
+use self::layout::Layout;
 use self::member_columns::Member;
 pub use self::merged_cells::EmptyTeam;
-use crate::columns::{Column, Columns};
+use crate::columns::Column;
 use crate::files::{File, FileError, Note, Notes, Sheet};
 use crate::grades::{Course, Student, StudentIndex};
+use crate::groups;
+use crate::unread::{describe_unread, unread_columns};
 
 const HEADER: [&str; 3] = ["team", "user_id", "login_id"];
+/// The longest name of a team that the server accepts.
+const MAX_TEAM_BYTES: usize = 200;
 
 /// The result of reading a team list.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -44,30 +50,32 @@ struct Membership {
 }
 
 /// Reads a table of people and their teams. A sign-up sheet is matched against the members of `course`.
-pub fn read_teams(file: &File, course: &Course, empty: EmptyTeam) -> Result<Teams, FileError> {
-    let sheet = Sheet::open_where(file, |sheet| {
-        Columns::take_header(&sheet.name, &mut sheet.lines.clone()).is_ok_and(|columns| lists_teams(&columns))
-    })?;
+///
+/// With a `group_prefix`, a cell may list several groups, and only those whose name starts with the prefix are teams.
+pub fn read_teams(file: &File, course: &Course, empty: EmptyTeam, group_prefix: &str) -> Result<Teams, FileError> {
+    let students = StudentIndex::new(course);
+    let sheet = Sheet::open_where(file, |sheet| Layout::take(sheet, &mut sheet.lines.clone(), &students).is_ok())?;
     let mut lines = sheet.lines.clone();
-    let columns = Columns::take_header(&sheet.name, &mut lines)?;
-    if !lists_teams(&columns) {
-        let problem = "needs a column `team`, and columns for its members, such as `email`, `login_id` or `member 1`";
-        return Err(FileError { file: sheet.name.clone(), problem: problem.into() });
-    }
+    let layout = Layout::take(&sheet, &mut lines, &students)?;
+    let Layout { columns, ids, members, .. } = &layout;
 
     let mut notes = sheet.notes();
-    let students = StudentIndex::new(course);
-    let ids = id_columns(&columns, &lines, &students);
-    let members = member_columns::find(&columns, &ids);
-    merged_cells::resolve(&columns, &mut lines, empty, &mut notes);
+    layout.note_guess(&mut notes);
+    merged_cells::resolve(columns, &mut lines, empty, &mut notes);
 
-    lines.retain(|line| is_usable(&columns, line, &mut notes));
-    if !ids.is_empty() && !lines.iter().any(|line| is_sign_up(line, &ids, &members, &students)) {
-        let memberships = read_by_id(&columns, &lines, &mut notes);
+    lines.retain_mut(|line| match settle_team(&layout, line, group_prefix) {
+        Ok(()) => true,
+        Err(problem) => {
+            notes.add_skipped(line.line, layout.subject(line), problem);
+            false
+        }
+    });
+    if !ids.is_empty() && !lines.iter().any(|line| is_sign_up(line, ids, members, &students)) {
+        let memberships = read_by_id(&layout, &lines, &students, &mut notes);
         return Ok(to_teams(memberships, notes.notes));
     }
 
-    let memberships = sign_up::read(&columns, &members, &ids, &lines, &students, &mut notes);
+    let memberships = sign_up::read(columns, members, ids, &lines, &students, &mut notes);
     if memberships.is_empty()
         && let Some(first) = notes.notes.iter().find(|note| note.left_out)
     {
@@ -76,17 +84,6 @@ pub fn read_teams(file: &File, course: &Course, empty: EmptyTeam) -> Result<Team
         return Err(FileError { file: sheet.name.clone(), problem });
     }
     Ok(to_teams(memberships, notes.notes))
-}
-
-/// Returns the positions of the columns with students' ids or usernames. Microsoft Forms numbers its responses in a
-/// column `ID`, which is not one of them.
-fn id_columns(columns: &Columns, lines: &[Line], students: &StudentIndex<'_>) -> Vec<usize> {
-    let is_plain_id = columns.position(Column::User).is_some_and(|at| columns.header[at] == "id");
-    let is_anybodys = |line: &Line| students.has(columns.cell(line, Column::User));
-    if is_plain_id && !columns.has(Column::Login) && has_members(columns) && !lines.iter().any(is_anybodys) {
-        return Vec::new();
-    }
-    [Column::User, Column::Login].into_iter().filter_map(|column| columns.position(column)).collect()
 }
 
 /// Returns true if looking up a row's ids is not enough, because it names a partner or has only an email address in them.
@@ -101,49 +98,58 @@ fn is_sign_up(line: &Line, ids: &[usize], members: &[Member], students: &Student
         || partners.any(|member| sign_up::names_student(member, line, students))
 }
 
-fn has_members(columns: &Columns) -> bool {
-    !member_columns::find(columns, &[]).is_empty()
-}
-
-fn has_ids(columns: &Columns) -> bool {
-    columns.has(Column::User) || columns.has(Column::Login)
-}
-
-fn lists_teams(columns: &Columns) -> bool {
-    columns.has(Column::Team) && (has_ids(columns) || has_members(columns))
-}
-
-/// Returns true if a row is well-formed and names a team. Otherwise adds a note.
-fn is_usable(columns: &Columns, line: &Line, notes: &mut Notes<'_>) -> bool {
-    if let Some(problem) = columns.row_error(line) {
-        notes.add_skipped(line.line, line.cell(0), problem);
-        return false;
+/// Leaves the name of one team in a row's team cell. Fails if the row is malformed, or names no single team.
+fn settle_team(layout: &Layout, line: &mut Line, group_prefix: &str) -> Result<(), String> {
+    if let Some(problem) = layout.columns.row_error(line) {
+        return Err(problem);
     }
 
-    // Canvas also lists people who have no group.
-    if columns.cell(line, Column::Team).is_empty() {
-        notes.add_skipped(line.line, first_entry(line), "has no team");
-        return false;
+    let cell = line.cell(layout.team);
+    let is_list = layout.columns.group_lists().is_some() || !group_prefix.is_empty();
+    let team = if is_list { groups::choose(cell, group_prefix).map_err(|several| several.to_string())? } else { cell };
+    match team {
+        // Canvas also lists people who have no group.
+        _ if cell.is_empty() => Err("has no team".into()),
+        _ if groups::is_nothing(cell) => Err(format!("has no team, but `{cell}`")),
+        "" => Err(format!("has no group that starts with `{group_prefix}`")),
+        _ if team.len() > MAX_TEAM_BYTES => Err(format!("has a team whose name is longer than {MAX_TEAM_BYTES} bytes")),
+        _ => {
+            line.cells[layout.team] = team.to_owned();
+            Ok(())
+        }
     }
-    true
-}
-
-/// Returns a row's first cell that isn't empty.
-fn first_entry(line: &Line) -> &str {
-    line.cells.iter().find(|cell| !cell.is_empty()).map_or("", String::as_str)
 }
 
 /// Reads one member from each row. The server looks them up.
-fn read_by_id(columns: &Columns, lines: &[Line], notes: &mut Notes<'_>) -> Vec<Membership> {
-    columns.note_unread(&[Column::Team], lines, notes);
+fn read_by_id(layout: &Layout, lines: &[Line], students: &StudentIndex<'_>, notes: &mut Notes<'_>) -> Vec<Membership> {
+    let Layout { columns, ids, recognized, .. } = layout;
+    let is_read = |at| columns.is_read(&[Column::Team], at) || recognized.contains_key(&at);
+    if let Some(message) = describe_unread(&unread_columns(&columns.titles, lines, is_read)) {
+        notes.add_once(0, &message);
+    }
 
-    let membership = |line: &Line| Membership {
-        line: line.line,
-        team: columns.cell(line, Column::Team).to_owned(),
-        user_id: columns.cell(line, Column::User).to_owned(),
-        login: columns.cell(line, Column::Login).to_owned(),
-    };
-    lines.iter().map(membership).collect()
+    let others: Vec<usize> = columns.position(Column::Email).into_iter().chain(recognized.keys().copied()).collect();
+    let mut memberships = Vec::new();
+    for line in lines {
+        let id = |column| columns.position(column).filter(|at| ids.contains(at)).map_or("", |at| line.cell(at));
+        // An account that was made from a list of addresses has no id.
+        let is_known = ids.iter().any(|at| students.has(line.cell(*at)));
+        let (user_id, login) = match only_student(line, &others, students) {
+            Some(student) if !is_known => ("", &*student.username),
+            _ => (id(Column::User), id(Column::Login)),
+        };
+        let team = line.cell(layout.team).to_owned();
+        memberships.push(Membership { line: line.line, team, user_id: user_id.into(), login: login.into() });
+    }
+    memberships
+}
+
+/// Returns the student whom the first of these cells identifies that fits exactly one.
+fn only_student<'a>(line: &Line, columns: &[usize], students: &StudentIndex<'a>) -> Option<&'a Student> {
+    columns.iter().find_map(|at| match students.with_id(line.cell(*at), None)[..] {
+        [student] => Some(student),
+        _ => None,
+    })
 }
 
 fn to_teams(memberships: Vec<Membership>, notes: Vec<Note>) -> Teams {

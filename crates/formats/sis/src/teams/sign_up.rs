@@ -1,7 +1,7 @@
 //! Reads the sheets on which students sign up: a row for each student or for each team, with whatever they typed to name
 //! themselves.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use lectern_spreadsheet::{Line, unescape_formula};
 
@@ -10,12 +10,11 @@ use super::member_columns::{Content, Member};
 use crate::columns::{Column, Columns};
 use crate::files::Notes;
 use crate::grades::{Student, StudentIndex};
+use crate::groups::is_nothing;
 use crate::unread::{describe_unread, unread_columns};
 
 /// What separates the people in one cell.
 const SEPARATORS: [char; 5] = [',', ';', '\n', '&', '/'];
-/// What students type if they have no partner.
-const NOBODY: [&str; 4] = ["", "-", "none", "n/a"];
 
 /// Reads the members that each row lists. Adds a note for each entry that names no student, or one who has a team already.
 ///
@@ -28,24 +27,27 @@ pub(super) fn read(
     students: &StudentIndex<'_>,
     notes: &mut Notes<'_>,
 ) -> Vec<Membership> {
-    let own_rows = own_rows(members, ids, lines, students);
+    let own_rows = own_rows(columns, members, ids, lines, students);
+    let addressed = addressed_students(members, lines, students);
     let mut memberships: Vec<Membership> = Vec::new();
     let mut by_username: BTreeMap<&str, usize> = BTreeMap::new();
     for line in lines {
         let team = columns.cell(line, Column::Team);
-        let found: Vec<_> = members.iter().flat_map(|member| match_or_note(member, line, students, notes)).collect();
+        let team_key = team.to_lowercase();
+        let found: Vec<_> =
+            members.iter().flat_map(|member| match_or_note(member, line, students, &addressed, notes)).collect();
         for (entry, student) in found {
             if let Some(rows) = own_rows.get(&*student.username)
-                && rows.iter().all(|row| columns.cell(row, Column::Team).to_lowercase() != team.to_lowercase())
+                && !rows.teams.contains(&team_key)
             {
-                let remark = format!("has their own row, on line {}, and joins that team", rows[0].line);
+                let remark = format!("has their own row, on line {}, and joins that team", rows.first_line);
                 notes.add_remark(line.line, &entry, remark);
                 continue;
             }
 
             // Each member of a team may have filled in the form.
             if let Some(earlier) = by_username.get(&*student.username).map(|at| &memberships[*at]) {
-                if earlier.team.to_lowercase() != team.to_lowercase() {
+                if earlier.team.to_lowercase() != team_key {
                     let problem = format!("is also in {}, on line {}, and stays there", earlier.team, earlier.line);
                     notes.add_skipped(line.line, &entry, problem);
                 }
@@ -58,26 +60,36 @@ pub(super) fn read(
         }
     }
 
-    let is_about_member = |at| members.iter().flatten().any(|(column, _)| *column == at);
-    let is_read = |at| columns.position(Column::Team) == Some(at) || is_about_member(at);
+    let about_members: BTreeSet<usize> = members.iter().flatten().map(|(at, _)| *at).collect();
+    let is_read = |at| columns.position(Column::Team) == Some(at) || about_members.contains(&at);
     if let Some(message) = describe_unread(&unread_columns(&columns.titles, lines, is_read)) {
         notes.add_once(0, &message);
     }
     memberships
 }
 
+/// The rows that name a student in the columns with ids.
+struct OwnRows {
+    first_line: u64,
+    /// Their teams, in lower case.
+    teams: BTreeSet<String>,
+}
+
 /// Returns, by username, the rows that name a student in the columns `ids`.
-fn own_rows<'a, 'b>(
+fn own_rows<'a>(
+    columns: &Columns,
     members: &[Member],
     ids: &[usize],
-    lines: &'b [Line],
+    lines: &[Line],
     students: &StudentIndex<'a>,
-) -> BTreeMap<&'a str, Vec<&'b Line>> {
-    let mut rows: BTreeMap<&str, Vec<&Line>> = BTreeMap::new();
+) -> BTreeMap<&'a str, OwnRows> {
+    let mut rows: BTreeMap<&str, OwnRows> = BTreeMap::new();
     for member in members.iter().filter(|member| member.iter().any(|(at, _)| ids.contains(at))) {
         for line in lines {
-            for student in identify(member, line, students).into_iter().filter_map(|(_, found)| found.ok()) {
-                rows.entry(student.username.as_str()).or_default().push(line);
+            for student in named_students(member, line, students) {
+                let own =
+                    rows.entry(&student.username).or_insert(OwnRows { first_line: line.line, teams: BTreeSet::new() });
+                own.teams.insert(columns.cell(line, Column::Team).to_lowercase());
             }
         }
     }
@@ -92,22 +104,48 @@ pub(super) fn names_student(member: &Member, line: &Line, students: &StudentInde
     identify(member, line, students).iter().any(|(_, found)| found.is_ok())
 }
 
+/// Returns the students that a row names in this member's columns.
+pub(super) fn named_students<'a>(member: &Member, line: &Line, students: &StudentIndex<'a>) -> Vec<&'a Student> {
+    identify(member, line, students).into_iter().filter_map(|(_, found)| found.ok()).collect()
+}
+
+/// Returns the usernames of the students whom the sheet names by their email address.
+fn addressed_students<'a>(members: &[Member], lines: &[Line], students: &StudentIndex<'a>) -> BTreeSet<&'a str> {
+    let entries = lines.iter().flat_map(|line| members.iter().flat_map(move |member| identify(member, line, students)));
+    let addresses = entries.filter(|(entry, _)| entry.contains('@'));
+    addresses.filter_map(|(_, found)| found.ok()).map(|student| &*student.username).collect()
+}
+
 /// Returns the students in one member's columns, and adds a note for every entry that matches nobody.
 fn match_or_note<'a>(
     member: &Member,
     line: &Line,
     students: &StudentIndex<'a>,
+    addressed: &BTreeSet<&str>,
     notes: &mut Notes<'_>,
 ) -> Vec<(String, &'a Student)> {
     let entries = identify(member, line, students);
     let first_match = entries.iter().find_map(|(_, found)| found.as_ref().ok().copied());
+    let is_one_person = member.iter().all(|(_, content)| *content != Content::List);
+
+    // An address comes before a name. This one is unknown, and the student with the name has a row with their own.
+    let mut addresses = entries.iter().filter(|(entry, _)| entry.contains('@'));
+    if let (Some(student), Some((address, Err(_)))) = (first_match, addresses.next())
+        && is_one_person
+        && addresses.all(|(_, found)| found.is_err())
+        && addressed.contains(&*student.username)
+    {
+        let problem = format!("may be a namesake of {}, who is listed with another address", student.username);
+        notes.add_skipped(line.line, address, problem);
+        return Vec::new();
+    }
 
     let mut matched = Vec::new();
     for (entry, found) in entries {
         match (found, first_match) {
             (Ok(student), _) => matched.push((entry, student)),
             // Students spell their names in many ways, so one match among the member's cells is enough.
-            (Err(_), Some(student)) if member.iter().all(|(_, content)| *content != Content::List) => {
+            (Err(_), Some(student)) if is_one_person => {
                 notes.add_remark(
                     line.line,
                     &entry,
@@ -127,7 +165,7 @@ fn identify<'a>(member: &Member, line: &Line, students: &StudentIndex<'a>) -> Ve
     let mut name_parts = Vec::new();
     for (at, content) in member {
         match (cell(*at), content) {
-            (text, _) if NOBODY.iter().any(|word| text.eq_ignore_ascii_case(word)) => {}
+            (text, _) if is_nothing(text) => {}
             (text, Content::List) => return read_list(text, students),
             (text, Content::NamePart) => name_parts.push(text),
             (text, Content::Name) if !text.contains('@') => entries.push((text.to_owned(), students.with_name(text))),

@@ -14,7 +14,7 @@ fn course() -> Course {
 }
 
 fn read(text: &str) -> Teams {
-    read_teams(&File { name: "teams.csv".into(), bytes: text.into() }, &course(), EmptyTeam::NoTeam).unwrap()
+    read_teams(&File { name: "teams.csv".into(), bytes: text.into() }, &course(), EmptyTeam::NoTeam, "").unwrap()
 }
 
 fn rows(teams: &Teams) -> Vec<&str> {
@@ -42,6 +42,14 @@ fn ordinary_sheets_give_the_same_teams() {
         "Username,Team name,Member 1,Member 2\nada@example.org,Owls,Ada Lovelace,Bob Floyd\ncy@example.org,Foxes,,\n",
         "Team,Member 1 [required],Member 2 (if you have one)\nOwls,ada,bob\nFoxes,cy,\n",
         "Team,First member's name,2nd member\nOwls,Ada Lovelace,bob\nFoxes,Cy Kay,\n",
+        "Team,Name,Student ID,Name,Student ID\nOwls,Ada Lovelace,id-ada,Bob Floyd,id-bob\nFoxes,Cy Kay,id-cy,,\n",
+        "Team,First name,Last name,First name,Last name\nOwls,Ada,Lovelace,Bob,Floyd\nFoxes,Cy,Kay,N/A,N/A\n",
+        "Team,Member 1,Email,Member 2,Email\nOwls,Ada Lovelace,ada@example.org,,bob@example.org\nFoxes,Cy Kay,,,\n",
+        "Email address,Groups\nada@example.org,Owls\nbob@example.org,Owls\ncy@example.org,Foxes\n",
+        "ID number,Email address,Groups\n7,ada@example.org,Owls\n,bob@example.org,Owls\n9,cy@example.org,Foxes\n",
+        "Vorname,Nachname,E-Mail-Adresse,Gruppen\n\
+         Ada,Lovelace,ada@example.org,Owls\nBob,Floyd,bob@example.org,Owls\nCy,Kay,cy@example.org,Foxes\n",
+        "Team,Name,Kennung\nOwls,Ada Lovelace,ada\nOwls,,bob\nFoxes,Cy Kay,cy\n",
         "Team,Member,Member\nOwls,ada,bob\nFoxes,cy,\n",
         "Team;Student1;Student2\nOwls;Ada Lovelace;Bob Floyd\nFoxes;;Cy Kay\n",
         "Team,Members\nOwls,\"Ada Lovelace, Bob Floyd\"\nFoxes,Cy Kay\n",
@@ -94,7 +102,7 @@ fn given_name_is_not_taken_for_a_username() {
 #[test]
 fn sheet_of_another_course_is_refused() {
     let file = File { name: "teams.csv".into(), bytes: "Group,Email\nOwls,eve@example.org\n".into() };
-    let error = read_teams(&file, &course(), EmptyTeam::NoTeam).unwrap_err();
+    let error = read_teams(&file, &course(), EmptyTeam::NoTeam, "").unwrap_err();
     assert_eq!(
         error.problem,
         "has nobody to put into a team; on line 2, eve@example.org matches no student of cs101; check the spelling"
@@ -110,7 +118,7 @@ fn rows_lead_back_to_their_lines() {
 #[test]
 fn sheet_without_members_is_refused() {
     let file = File { name: "teams.csv".into(), bytes: "Team,Topic\nOwls,Sorting\n".into() };
-    let error = read_teams(&file, &course(), EmptyTeam::NoTeam).unwrap_err();
+    let error = read_teams(&file, &course(), EmptyTeam::NoTeam, "").unwrap_err();
     assert!(error.problem.contains("columns for its members"), "{error}");
 }
 
@@ -141,7 +149,7 @@ fn empty_team_is_filled_only_on_request() {
     assert!(notes(&teams)[0].contains("--fill-down"));
 
     let file = File { name: "teams.csv".into(), bytes: list.into() };
-    let filled = read_teams(&file, &course(), EmptyTeam::SameAsAbove).unwrap();
+    let filled = read_teams(&file, &course(), EmptyTeam::SameAsAbove, "").unwrap();
     assert_eq!(rows(&filled), ["Owls,,ada", "Owls,,bob", "Foxes,,cy"]);
 }
 
@@ -169,4 +177,56 @@ fn no_partner_is_not_an_error() {
 
     assert_eq!(rows(&teams), ["Owls,,ada", "Owls,,bob", "Foxes,,cy", "Cats,,jo1"]);
     assert!(teams.notes.is_empty(), "{:?}", teams.notes);
+}
+
+#[test]
+fn no_team_is_not_a_team() {
+    for word in ["N/A", "n/a", "-", "None"] {
+        let teams = read(&format!("Team,Username\nOwls,ada\n{word},bob\n{word},cy\n"));
+        assert_eq!(rows(&teams), ["Owls,,ada"]);
+        assert_eq!(notes(&teams)[0], format!("3 bob: has no team, but `{word}`"));
+    }
+}
+
+#[test]
+fn student_in_several_groups_needs_a_prefix() {
+    let list = "Username,Groups\nada,\"Lab A, Team 1\"\nbob,Team 1\ncy,Lab A\n";
+    let teams = read(list);
+    assert_eq!(rows(&teams), ["Team 1,,bob", "Lab A,,cy"]);
+    assert!(notes(&teams)[0].starts_with("2 ada: is in several groups (Lab A, Team 1)"));
+
+    let file = File { name: "participants.csv".into(), bytes: list.into() };
+    let teams = read_teams(&file, &course(), EmptyTeam::NoTeam, "team").unwrap();
+    assert_eq!(rows(&teams), ["Team 1,,ada", "Team 1,,bob"]);
+    assert_eq!(notes(&teams), ["4 cy: has no group that starts with `team`"]);
+}
+
+#[test]
+fn name_of_a_team_can_have_a_comma() {
+    assert_eq!(rows(&read("Username,Team\nada,\"Ready, Set\"\n")), ["\"Ready, Set\",,ada"]);
+}
+
+#[test]
+fn namesake_takes_nobodys_place() {
+    let teams = read(
+        "Vorname,Nachname,E-Mail-Adresse,Gruppen\nAda,Lovelace,other@example.org,Foxes\nAda,Lovelace,ada@example.org,Owls\n",
+    );
+    assert_eq!(rows(&teams), ["Owls,,ada"]);
+    assert!(notes(&teams)[0].starts_with("2 other@example.org: may be a namesake of ada"));
+}
+
+#[test]
+fn unknown_headers_of_several_people_are_refused() {
+    let file = File { name: "teams.csv".into(), bytes: "Gruppe,Mitglied,Gutachter\nOwls,ada,bob\n".into() };
+    let error = read_teams(&file, &course(), EmptyTeam::NoTeam, "").unwrap_err();
+    assert!(error.problem.contains("`Mitglied` and `Gutachter`"), "{error}");
+}
+
+#[test]
+fn long_name_is_not_filled_down() {
+    let list = format!("Team,Username\n{},ada\n,bob\nOwls,cy\n", "x".repeat(100_000));
+    let file = File { name: "teams.csv".into(), bytes: list.into() };
+    let teams = read_teams(&file, &course(), EmptyTeam::SameAsAbove, "").unwrap();
+    assert_eq!(rows(&teams), ["Owls,,cy"]);
+    assert_eq!(notes(&teams)[1], "3 bob: has a team whose name is longer than 200 bytes");
 }
