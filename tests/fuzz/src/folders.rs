@@ -20,8 +20,11 @@ pub(crate) fn folder(bytes: &[u8]) {
     // An unreadable draft is refused, but must not panic.
     let _ = read.clone().hide_drafts(&mut source, &Today::default());
 
-    let written = folder::write(&read.course).expect("a valid course can be written");
-    assert_holds(store(Memory::new(), written, &read, &source), &read.course);
+    // A source's tests become files only when they are uploaded.
+    if read.sources().is_empty() {
+        let written = folder::write(&read.course).expect("a valid course can be written");
+        assert_holds(store(Memory::new(), written, &read, &source), &read.course);
+    }
     if read.is_legacy {
         return;
     }
@@ -77,7 +80,11 @@ mod tests {
     /// Mutations of an invalid folder would never reach the writer.
     #[test]
     fn seeds_are_valid() {
-        for seed in [include_str!("../seeds/folder/rules.txt"), include_str!("../seeds/folder/content.txt")] {
+        for seed in [
+            include_str!("../seeds/folder/rules.txt"),
+            include_str!("../seeds/folder/content.txt"),
+            include_str!("../seeds/folder/source.txt"),
+        ] {
             let mut source: Memory = split_files(seed).into_iter().map(|(name, it)| (name.into(), it.into())).collect();
             folder::read(&mut source, &Today::default()).unwrap();
         }

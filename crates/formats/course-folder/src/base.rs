@@ -148,6 +148,14 @@ impl Base {
         self.entries.insert(name.clone(), BaseEntry { name, id: id.into(), ..BaseEntry::default() });
     }
 
+    /// Records `new` for a field whose recorded value is `old`. The two must be forms of the same value.
+    pub fn replace_value(&mut self, id: &PartId, field: &str, old: &Value, new: &Value) {
+        let fields = self.entries.get_mut(&id.name()).into_iter().flat_map(|entry| &mut entry.fields);
+        for recorded in fields.filter(|it| it.name == field && Some(&it.digest) == digest(old).as_ref()) {
+            recorded.digest = digest(new).unwrap_or_default();
+        }
+    }
+
     /// Removes the entries whose recorded server id differs from the current one in `ids`. The id changes when somebody
     /// deletes a part and creates a new one with the same key.
     pub fn forget_replaced(&mut self, ids: &Ids) {

@@ -12,15 +12,22 @@ const MAX_NAMES: usize = 10;
 
 /// Returns true if students get the file at `path` with HTML comments that a preview of it wouldn't show.
 pub(super) fn hands_out_comments(path: &str, bytes: &[u8], is_material: bool) -> bool {
-    let is_starter = !is_material && path.split_inclusive('/').nth(2) == Some(STARTER);
+    if !is_material {
+        return path.split_inclusive('/').nth(2) == Some(STARTER) && starter_has_comments(path, bytes);
+    }
+
     let text = || String::from_utf8_lossy(bytes);
     match Format::of(path) {
         None => false,
-        Some(Format::Page) if is_material && bytes.len() as u64 <= MAX_DOCUMENT_BYTES => false,
-        // In starter code, a web page's comments are written for students.
-        Some(Format::Html) => is_material && text().contains("<!--"),
-        Some(_) => (is_material || is_starter) && has_comments(&text()),
+        Some(Format::Page) if bytes.len() as u64 <= MAX_DOCUMENT_BYTES => false,
+        Some(Format::Html) => text().contains("<!--"),
+        Some(_) => has_comments(&text()),
     }
+}
+
+/// Returns true if a starter file is a document with HTML comments. Those of a web page are written for students.
+pub(super) fn starter_has_comments(name: &str, bytes: &[u8]) -> bool {
+    Format::of(name).is_some_and(|format| format != Format::Html) && has_comments(&String::from_utf8_lossy(bytes))
 }
 
 fn has_comments(text: &str) -> bool {

@@ -22,6 +22,7 @@ mod read;
 mod save;
 pub(crate) mod schema;
 mod selection;
+mod sources;
 mod titles;
 mod write;
 
@@ -41,7 +42,8 @@ pub(crate) use read::load_zone;
 pub use read::read;
 pub use save::save;
 pub use schema::{NO_VALUE, describe_value, setting_name};
-pub use selection::{Suggestion, suggest, suggests_answers};
+pub use selection::{Suggestion, suggest, suggest_without, suggests_answers};
+pub use sources::{AssignmentSource, is_leftover, names_solution, parse_stamp, would_change_source};
 pub use write::{update, write};
 
 /// The file that makes a directory a course folder.
@@ -71,6 +73,16 @@ pub trait Source {
 
     /// Returns true if a file is executable.
     fn is_executable(&self, path: &str) -> bool;
+
+    /// Returns the path that remains once links are followed, unless it leads out of the folder.
+    fn real_path(&self, path: &str) -> Option<String> {
+        Some(path.into())
+    }
+
+    /// Returns the files at or below a path that git ignores, or that is beside the folder. They can then be read.
+    fn unlisted_files(&self, _path: &str) -> Vec<String> {
+        Vec::new()
+    }
 }
 
 /// An in-memory folder. None of its files are executable.
@@ -133,6 +145,11 @@ impl Folder {
 
     /// Returns true if a file at `path` would be read as part of the course.
     pub fn holds(&self, path: &str) -> bool {
+        let places = &self.layout.places;
+        if places.contains(path) {
+            return !places.is_private(path) && !is_junk(path) && places.role(path) != Some(sources::Role::LeftOut);
+        }
+
         let is_solution =
             path.starts_with(ASSIGNMENTS) && path.split('/').nth(2).is_some_and(|it| it.starts_with("solution"));
         let is_own = is_course_path(path) && !path.starts_with(MATERIALS) && !is_solution && !is_junk(path);
@@ -185,6 +202,9 @@ struct Layout {
     local_keys: BTreeMap<PartId, String>,
     /// The digests of the files that have solution markers.
     marked: BTreeSet<String>,
+    /// The sources, by their assignments' keys.
+    sources: BTreeMap<String, AssignmentSource>,
+    places: sources::Places,
     /// The time at which the drafts were hidden.
     now_ms: i64,
 }

@@ -150,6 +150,13 @@ pub(super) fn defaults(kind: Kind, variant: bool) -> Fields {
     defaults.as_object().cloned().unwrap_or_default()
 }
 
+/// Returns the default field values of an assignment that has a `source`.
+pub(super) fn source_defaults() -> Fields {
+    let mut fields = defaults(Kind::Assignment, false);
+    fields.insert("submission_types".into(), json!(["files", "directory"]));
+    fields
+}
+
 /// Returns the (setting name, field name) of each date that can also be given relative to today. For example, `due` can
 /// be given as `due_in_days`.
 pub(super) fn dates(kind: Kind) -> impl Iterator<Item = (&'static str, &'static str)> {

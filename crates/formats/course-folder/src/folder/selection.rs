@@ -216,6 +216,19 @@ pub fn suggest(paths: &[String]) -> Suggestion {
     suggestion
 }
 
+/// Chooses like [`suggest`], but leaves out the files and directories that are `taken` by assignments.
+pub fn suggest_without(paths: &[String], taken: &BTreeSet<String>) -> Suggestion {
+    let owner = |path: &str| prefixes(path).find_map(|prefix| taken.get(prefix));
+    let free: Vec<String> = paths.iter().filter(|path| owner(path).is_none()).cloned().collect();
+    let mut suggestion = suggest(&free);
+
+    let mut selection = Selection::default();
+    suggestion.content.retain(|entry| selection.add(entry).is_ok());
+    let selected: BTreeSet<&String> = paths.iter().filter(|it| selection.has(it)).filter_map(|it| owner(it)).collect();
+    suggestion.content.extend(selected.into_iter().map(|path| format!("!/{}", globset::escape(path))));
+    suggestion
+}
+
 /// Returns the entries that leave out the `private` paths, and the solutions that later weeks will add.
 fn exclusions(mut selection: Selection, private: &BTreeSet<String>) -> Vec<String> {
     let mut entries = Vec::from(NO_SOLUTIONS.map(String::from));

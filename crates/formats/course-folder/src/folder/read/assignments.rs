@@ -7,6 +7,7 @@ use serde_json::{Value, json};
 
 use super::{Reader, Table, assignment_rank, sort_parts, store};
 use crate::course::Course;
+use crate::folder::sources::{self, Declaration};
 use crate::folder::{ASSIGNMENTS, PUBLIC_TESTS, QUIZ, RUBRIC, STARTER, TASK, TESTS, file_name, schema};
 use crate::keys::key_of_name;
 use crate::kinds::{Rubric, StoredFile};
@@ -23,7 +24,7 @@ impl Reader<'_> {
             let directory = format!("{ASSIGNMENTS}{name}");
             if self.paths.contains(&format!("{directory}{TASK}")) && name.ends_with('/') {
                 self.attempt(|reader| reader.assignment(&directory));
-            } else {
+            } else if !self.has_source_files(&directory) {
                 self.folder
                     .warnings
                     .push(format!("{directory} is left out; an assignment is a directory with a {TASK}"));
@@ -45,10 +46,18 @@ impl Reader<'_> {
         self.paths_in(directory).iter().filter_map(name).filter(|name| !name.starts_with('.')).collect()
     }
 
+    /// Returns true if a path is a file of a source, or a directory with such files.
+    fn has_source_files(&self, path: &str) -> bool {
+        let places = &self.folder.layout.places;
+        places.contains(path) || (path.ends_with('/') && self.paths_in(path).iter().any(|it| places.contains(it)))
+    }
+
     fn assignment(&mut self, directory: &str) -> Result<()> {
-        let names = self.names_in(directory);
+        let mut names = self.names_in(directory);
+        let is_own = |name: &str| [TASK, RUBRIC, QUIZ].contains(&name);
+        names.retain(|name| is_own(name) || !self.has_source_files(&format!("{directory}{name}")));
         for name in &names {
-            let is_known = [TASK, RUBRIC, QUIZ, STARTER, TESTS, PUBLIC_TESTS].contains(&name.as_str());
+            let is_known = is_own(name) || [STARTER, TESTS, PUBLIC_TESTS].contains(&name.as_str());
             if !is_known && !name.starts_with("solution") {
                 self.folder.warnings.push(format!("{directory}{name} is left out; students get only {STARTER}"));
             }
@@ -58,18 +67,36 @@ impl Reader<'_> {
             .string(&task, "key")?
             .unwrap_or_else(|| key_of_name(file_name(directory.trim_end_matches('/')), Kind::Assignment));
         let (has_quiz, has_rubric) = (names.contains(QUIZ), names.contains(RUBRIC));
-        let defaults = schema::defaults(Kind::Assignment, has_quiz);
-        let mut part =
-            self.part(PartId::new(Kind::Assignment, &key), &task, &["key", "checker", "section"], defaults)?;
-        self.required(&task, "title")?;
+        let declaration = self.declaration(&task)?;
+
+        let defaults = if declaration.is_some() {
+            schema::source_defaults()
+        } else {
+            schema::defaults(Kind::Assignment, has_quiz)
+        };
+        let others = [&["key", "checker", "section"][..], &sources::SETTINGS].concat();
+        let mut part = self.part(PartId::new(Kind::Assignment, &key), &task, &others, defaults)?;
+        if declaration.is_none() {
+            self.required(&task, "title")?;
+        }
         if !part.fields.contains_key("points") {
             if !has_quiz && !has_rubric {
                 return Err(self.problem(&task, "points", "`points` is missing"));
             }
             part.set("points", NO_POINTS.into());
         }
+
         part.set("description", body.into());
-        part.set("attachments", self.files(&format!("{directory}{STARTER}"))?);
+        if let Some(declaration) = &declaration {
+            if let Some(name) = [QUIZ, STARTER, TESTS, PUBLIC_TESTS].into_iter().find(|name| names.contains(*name)) {
+                let message =
+                    format!("an assignment with a `source` doesn't use {directory}{name}; remove one of the two");
+                return Err(self.problem(&task, "source", message));
+            }
+            self.fill_from_source(&mut part, declaration, &task)?;
+        } else {
+            part.set("attachments", self.files(&format!("{directory}{STARTER}"))?);
+        }
         self.folder.layout.paths.insert(part.id.clone(), directory.into());
         self.add(part, &task)?;
 
@@ -79,7 +106,9 @@ impl Reader<'_> {
         if has_quiz {
             self.quiz(&key, &format!("{directory}{QUIZ}"))?;
         }
-        if task.fields.contains_key("checker") || names.contains(TESTS) || names.contains(PUBLIC_TESTS) {
+        if declaration.is_some() {
+            self.source_checker(&key, &task)?;
+        } else if task.fields.contains_key("checker") || names.contains(TESTS) || names.contains(PUBLIC_TESTS) {
             self.checker(&key, &task, directory)?;
         }
         let sections = self.table(&task, "section")?;
@@ -89,6 +118,48 @@ impl Reader<'_> {
             self.add(part, &table)?;
         }
         Ok(())
+    }
+
+    /// Gives an assignment the starter files of its source. The README gives the title and the text, unless the
+    /// `task.md` has its own.
+    fn fill_from_source(&mut self, part: &mut Part, declaration: &Declaration, table: &Table) -> Result<()> {
+        let mut source = self.assignment_source(declaration, table)?;
+        let is_task = part.text("description").trim().is_empty();
+        let task = self.task(declaration, &source, is_task, table)?;
+
+        part.fields.entry("title").or_insert(task.title.into());
+        part.set("attachments", json!([&source.starter[..], &task.pictures].concat()));
+        if is_task {
+            part.set("description", task.text.into());
+            source.readme.clone_from(&declaration.readme);
+        }
+        self.folder.layout.sources.insert(part.id.key.clone(), source);
+        Ok(())
+    }
+
+    /// Adds the tests of a source, unless its `task.md` has `checker = false`.
+    fn source_checker(&mut self, key: &str, task: &Table) -> Result<()> {
+        if task.fields.get("checker") == Some(&Value::Bool(false)) {
+            return match ["run", "build"].into_iter().find(|name| task.fields.contains_key(*name)) {
+                Some(name) => Err(self.problem(task, name, format!("`{name}` is for tests; remove `checker = false`"))),
+                None => Ok(()),
+            };
+        }
+
+        let table = self.table(task, "checker")?;
+        let defaults = schema::defaults(Kind::Checker, table.fields.contains_key("criteria"));
+        let mut part = self.part(PartId::new(Kind::Checker, key), &table, &["public"], defaults)?;
+        let is_public = table.fields.get("public").map_or(Some(false), Value::as_bool);
+        let is_public = is_public.ok_or_else(|| self.problem(&table, "public", "`public`: write true or false"))?;
+
+        let source = self.folder.layout.sources.entry(key.into()).or_default();
+        source.is_public = is_public;
+        let stamp = json!([source.stamp()]);
+        if is_public {
+            part.set("public", stamp.clone());
+        }
+        part.set("tests", stamp);
+        self.add(part, &table)
     }
 
     /// Returns the files below a directory, named by their paths within it.

@@ -39,6 +39,9 @@ impl Reader<'_> {
         let mut files = Vec::new();
         for table in self.tables(root, "material")? {
             let path = self.required(&table, "file")?;
+            if self.is_in_source(&path) {
+                return Err(self.problem(&table, "file", format!("`{path}` belongs to an assignment's `source`")));
+            }
             if !(selected.contains(&path) || (path.starts_with(MATERIALS) && self.paths.contains(&path))) {
                 return Err(self.problem(
                     &table,
@@ -93,6 +96,7 @@ impl Reader<'_> {
             let directory: String = path.split_inclusive('/').take(2).collect();
             (path.starts_with(ASSIGNMENTS) && self.paths.contains(&format!("{directory}{TASK}")))
                 || people.iter().any(|file| file.as_ref() == Some(path))
+                || self.is_in_source(path)
         };
         Ok(self.paths.iter().filter(|path| selection.has(path) && !is_private(path)).cloned().collect())
     }

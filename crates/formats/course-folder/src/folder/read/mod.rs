@@ -3,6 +3,7 @@
 mod assignments;
 mod content;
 mod materials;
+mod sources;
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -66,6 +67,7 @@ pub fn read(source: &mut dyn Source, today: &Today) -> std::result::Result<Folde
     reader.folder.layout.taken = reader.paths.iter().map(|path| path.to_lowercase()).collect();
     reader.about(&root).map_err(|problem| vec![problem])?;
     reader.attempt(|reader| reader.rules(&root));
+    reader.find_sources();
     reader.attempt(|reader| reader.materials(&root));
     reader.questions();
     reader.attempt(|reader| reader.assignments(&root));
@@ -343,6 +345,8 @@ impl Reader<'_> {
         let unselected = self.paths.iter().filter(|_| self.folder.has_content_setting());
         let left_out = unselected.map(|path| lectern_markdown::path_key(path)).collect();
         self.folder.warnings.extend(links::warnings(&self.links, &course, &left_out));
+        let copied_solutions = self.copied_solution_warnings(&course);
+        self.folder.warnings.extend(copied_solutions);
         self.folder.warnings.extend(exposure::warnings(&course, self.commented));
         self.folder.warnings.extend(exams::warning(&course));
         Ok(Folder { course, ..self.folder })

@@ -67,7 +67,8 @@ impl<'a> Renderer<'a> {
 
     /// Chooses the file for a material that is new or has moved. `name` is its path in the course.
     fn new_path(&mut self, key: &str, name: &str) -> String {
-        let top = if self.layout.selection.has(name) && !is_course_path(name) { "" } else { MATERIALS };
+        let is_selected = self.layout.selection.has(name) && !self.layout.places.contains(name);
+        let top = if is_selected && !is_course_path(name) { "" } else { MATERIALS };
         // The reader would skip a file that looks like junk, such as an editor's backup.
         let name = if is_junk(name) { key } else { name };
         self.free_path(|number| match number {

@@ -62,6 +62,9 @@ fn changes(layout: &Layout, old: &Entries, new: &Parts) -> Result<Files> {
         if !(is_course_path(path) || (is_safe_path(path) && layout.selection.has(path))) {
             return Err(Problem::new(path.escape_debug().to_string(), "no file can have this name"));
         }
+        if layout.places.contains(path) && ![TASK, RUBRIC].contains(&file_name(path)) {
+            return Err(Problem::new(path, "this file would be in an assignment's `source`; rename it in the course"));
+        }
         let original = layout.originals.get(path).unwrap_or(&no_original);
         let old_settings = match (before, &original.settings) {
             (Some(Entry::Toml(old) | Entry::Markdown(old, _) | Entry::Page(old, _)), Some(_)) => old,
@@ -146,12 +149,10 @@ impl<'a> Renderer<'a> {
         if part.id.key != implied_key {
             settings.insert("key".into(), part.id.key.clone().into());
         }
-        settings.extend(schema::write(
-            part.id.kind,
-            &part.fields,
-            &schema::defaults(part.id.kind, variant),
-            &self.zone,
-        ));
+
+        let has_source = part.id.kind == Kind::Assignment && self.layout.sources.contains_key(&part.id.key);
+        let defaults = if has_source { schema::source_defaults() } else { schema::defaults(part.id.kind, variant) };
+        settings.extend(schema::write(part.id.kind, &part.fields, &defaults, &self.zone));
         settings
     }
 
@@ -244,8 +245,13 @@ impl<'a> Renderer<'a> {
         settings.insert("section".into(), Value::Object(sections));
         // Drop empty settings, except for `late`: an empty late rule is not the same as having no rule.
         settings.retain(|name, value| name == "late" || !is_empty(value));
-        self.entries.insert(task, Entry::Markdown(settings, part.text("description").into()));
-        self.files(&format!("{directory}{STARTER}"), part.get("attachments"));
+
+        let source = self.layout.sources.get(key);
+        let text = if source.is_some_and(|it| it.readme.is_some()) { "" } else { part.text("description") };
+        self.entries.insert(task, Entry::Markdown(settings, text.into()));
+        if source.is_none() {
+            self.files(&format!("{directory}{STARTER}"), part.get("attachments"));
+        }
         if let Some(rubric) = rubric {
             self.entries.insert(format!("{directory}{RUBRIC}"), Entry::Toml(tidy(&rubric.fields)));
         }
@@ -258,6 +264,10 @@ impl<'a> Renderer<'a> {
     /// Adds an assignment's test files to `self.entries`, and returns the `[checker]` table for its `task.md`.
     fn checker(&mut self, part: &Part, directory: &str) -> Fields {
         let mut settings = self.settings(part, &part.id.key, part.fields.contains_key("criteria"));
+        if self.layout.sources.contains_key(&part.id.key) {
+            return settings;
+        }
+
         let public_directory = format!("{directory}{PUBLIC_TESTS}");
         let lower = public_directory.to_lowercase();
         let has_directory = self.taken.range(lower.clone()..).next().is_some_and(|path| path.starts_with(&lower));

@@ -1,0 +1,171 @@
+//! The settings of a `task.md` that describe its source.
+
+use globset::{GlobBuilder, GlobMatcher};
+use serde_json::Value;
+use unicode_normalization::UnicodeNormalization as _;
+
+use super::places::is_within;
+use crate::check::is_safe_path;
+use crate::folder::selection::prefixes;
+use crate::folder::{ANNOUNCEMENTS, QUESTIONS};
+use crate::parts::Fields;
+
+/// The names of the settings. The others need the first.
+pub(in crate::folder) const SETTINGS: [&str; 7] = ["source", "solution", "run", "build", "readme", "tests", "withhold"];
+
+/// A wrong setting.
+#[derive(Debug)]
+pub(in crate::folder) struct Mistake {
+    pub setting: &'static str,
+    pub message: String,
+}
+
+impl Mistake {
+    fn new(setting: &'static str, advice: &str) -> Self {
+        Self { setting, message: format!("`{setting}`: {advice}") }
+    }
+}
+
+/// A file or directory of the solution.
+#[derive(Clone, Debug)]
+pub(in crate::folder) struct SolutionPath {
+    pub path: String,
+    /// The name under which students submit this file, if the settings give one.
+    pub name: Option<String>,
+}
+
+/// An entry of `withhold`.
+#[derive(Clone, Debug)]
+struct Pattern {
+    entry: String,
+    glob: GlobMatcher,
+}
+
+impl Pattern {
+    fn parse(entry: &str) -> Result<Self, Mistake> {
+        let pattern: String = entry.trim_start_matches('!').trim_end_matches('/').nfc().collect();
+        let depth = if pattern.contains('/') { "" } else { "**/" };
+        let pattern = format!("{depth}{}", pattern.trim_start_matches("./").trim_start_matches('/'));
+
+        let glob =
+            GlobBuilder::new(&pattern).literal_separator(true).backslash_escape(true).case_insensitive(true).build();
+        let glob = glob.map_err(|error| Mistake::new("withhold", &format!("`{entry}`: {}", error.kind())))?;
+        Ok(Self { entry: entry.into(), glob: glob.compile_matcher() })
+    }
+
+    fn matches(&self, name: &str) -> bool {
+        prefixes(name).any(|prefix| self.glob.is_match(prefix))
+    }
+}
+
+/// What a `task.md` says about its source. Paths start at the course folder.
+#[derive(Clone, Debug)]
+pub(in crate::folder) struct Declaration {
+    pub path: String,
+    pub solution: Vec<SolutionPath>,
+    pub run: Option<String>,
+    pub build: Option<String>,
+    pub readme: Option<String>,
+    /// A directory with more files for the tests.
+    pub tests: Option<String>,
+    withhold: Vec<Pattern>,
+}
+
+impl Declaration {
+    /// Returns `None` for an assignment without a source.
+    pub fn parse(settings: &Fields) -> Result<Option<Self>, Mistake> {
+        let Some(path) = text(settings, "source")? else {
+            return match SETTINGS.into_iter().find(|name| settings.contains_key(*name)) {
+                Some(name) => {
+                    Err(Mistake::new(name, "this needs a `source`, the directory with the assignment's files"))
+                }
+                None => Ok(None),
+            };
+        };
+
+        let declaration = Self {
+            path: inside("source", &path)?,
+            solution: solution(settings.get("solution"))?,
+            run: text(settings, "run")?,
+            build: text(settings, "build")?,
+            readme: text(settings, "readme")?.map(|path| inside("readme", &path)).transpose()?,
+            tests: text(settings, "tests")?.map(|path| nearby("tests", &path)).transpose()?,
+            withhold: patterns(settings.get("withhold"))?,
+        };
+        if [QUESTIONS, ANNOUNCEMENTS].iter().any(|own| is_within(&declaration.path, own.trim_end_matches('/'))) {
+            return Err(Mistake::new("source", "Lectern uses that directory itself; choose another"));
+        }
+        Ok(Some(declaration))
+    }
+
+    /// Returns whether `withhold` keeps a file from students, or `None` if it doesn't name it. The last match decides.
+    pub fn withholds(&self, name: &str) -> Option<bool> {
+        self.withhold.iter().rev().find(|pattern| pattern.matches(name)).map(|pattern| !pattern.entry.starts_with('!'))
+    }
+
+    /// Returns an entry of `withhold` that matches none of the source's files.
+    pub fn unused_entry(&self, names: &[&str]) -> Option<&str> {
+        let unused = self.withhold.iter().find(|pattern| !names.iter().any(|name| pattern.matches(name)));
+        unused.map(|pattern| pattern.entry.as_str())
+    }
+}
+
+fn text(settings: &Fields, name: &'static str) -> Result<Option<String>, Mistake> {
+    match settings.get(name) {
+        None => Ok(None),
+        Some(Value::String(text)) if !text.trim().is_empty() => Ok(Some(text.trim().into())),
+        Some(_) => Err(Mistake::new(name, "write a string in quotes that isn't empty")),
+    }
+}
+
+fn tidy(path: &str) -> String {
+    path.trim_start_matches("./").trim_end_matches('/').nfc().collect()
+}
+
+/// Validates a path below the course folder.
+fn inside(setting: &'static str, path: &str) -> Result<String, Mistake> {
+    let path = tidy(path);
+    if !is_safe_path(&path) {
+        return Err(Mistake::new(setting, "write a path inside the course's folder, such as \"labs/lab1\""));
+    }
+    Ok(path)
+}
+
+/// Validates a path that may also be in a repository beside the course folder. It can't go further, because a course
+/// from somebody else could then upload any file of this machine.
+fn nearby(setting: &'static str, path: &str) -> Result<String, Mistake> {
+    let path = tidy(path);
+    let is_valid = match path.strip_prefix("../") {
+        Some(beside) => is_safe_path(beside) && !beside.starts_with('.'),
+        None => is_safe_path(&path),
+    };
+    if !is_valid {
+        let advice = "write a path inside the course's folder or beside it, such as \"../private/lab1\"";
+        return Err(Mistake::new(setting, advice));
+    }
+    Ok(path)
+}
+
+fn solution(value: Option<&Value>) -> Result<Vec<SolutionPath>, Mistake> {
+    let wrong = || Mistake::new("solution", "write a path, or a table such as { \"list.py\" = \"lab1/solved.py\" }");
+    match value {
+        None => Ok(Vec::new()),
+        Some(Value::String(path)) => Ok(vec![SolutionPath { path: nearby("solution", path)?, name: None }]),
+        Some(Value::Object(files)) if !files.is_empty() => {
+            let mut paths = Vec::new();
+            for (name, path) in files {
+                let path = nearby("solution", path.as_str().ok_or_else(wrong)?)?;
+                paths.push(SolutionPath { path, name: Some(inside("solution", name)?) });
+            }
+            Ok(paths)
+        }
+        Some(_) => Err(wrong()),
+    }
+}
+
+fn patterns(value: Option<&Value>) -> Result<Vec<Pattern>, Mistake> {
+    let Some(value) = value else { return Ok(Vec::new()) };
+    let entries: Vec<String> = serde_json::from_value(value.clone())
+        .map_err(|_| Mistake::new("withhold", "write a list of strings, such as [\"tests/extra\"]"))?;
+    entries.iter().map(|entry| Pattern::parse(entry)).collect()
+}
