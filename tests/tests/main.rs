@@ -12,6 +12,7 @@ mod command_line;
 mod container;
 mod course_folder;
 mod course_life;
+mod course_sources;
 mod crowds;
 mod disks;
 mod documents;

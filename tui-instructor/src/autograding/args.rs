@@ -46,6 +46,9 @@ pub struct TestsArgs {
     /// the runners if you are an administrator.
     #[arg(long)]
     pub allow_setup: bool,
+    /// What to call the tests in messages, if their path is a temporary one.
+    #[arg(skip)]
+    pub label: Option<String>,
 }
 
 /// The `checker` subcommands.

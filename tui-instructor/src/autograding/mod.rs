@@ -14,7 +14,7 @@ mod summary;
 #[cfg(test)]
 pub mod tests;
 pub mod trial;
-mod verify;
+pub mod verify;
 
 use std::path::PathBuf;
 use std::sync::Arc;

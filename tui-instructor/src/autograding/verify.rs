@@ -15,7 +15,7 @@ use super::args::TestsArgs;
 /// solution was given. If the solution's run defines the tests that count, they are added to the `opened` bundle.
 ///
 /// Returns the maximum score that the tests report for the solution, or `None` if the tests have no points.
-pub(super) async fn verify(
+pub async fn verify(
     tests: &TestsArgs,
     opened: Vec<&mut Bundle>,
     settings: &v1::CheckerSettings,
@@ -24,7 +24,8 @@ pub(super) async fn verify(
     let scratch = Scratch::new()?;
     let max_score_file = scratch.path().join("max-score");
     for (index, (bundle, opened)) in tests.bundle.iter().chain(&tests.public).zip(opened).enumerate() {
-        output::note(&format!("Trying {} on this machine:", bundle.display()));
+        let label = tests.label.clone().unwrap_or_else(|| bundle.display().to_string());
+        output::note(&format!("Trying {label} on this machine:"));
         let mut command = runner::command("verify", settings.limits);
         let list_file = scratch.path().join(format!("tests-{index}"));
         command.env(runner::RECORD_TESTS_VARIABLE, &list_file);

@@ -84,6 +84,9 @@ pub enum CourseCommand {
     Init {
         /// The repository, or a new folder. Its name becomes the course's short name.
         dir: PathBuf,
+        /// Also propose an unpublished assignment for each project's directory. This works in an existing course folder too.
+        #[arg(long)]
+        assignments: bool,
     },
     /// Check a course folder for errors, without a server.
     Check {

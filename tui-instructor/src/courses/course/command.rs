@@ -42,7 +42,7 @@ pub async fn run(command: CourseCommand, session: &Session) -> Result<()> {
         CourseCommand::Accept { course } => course::answer_invitation(&course, true, session).await,
         CourseCommand::Decline { course } => course::answer_invitation(&course, false, session).await,
         CourseCommand::Show { course } => course::show(&course, session).await,
-        CourseCommand::Init { dir } => folder::init(&dir, session),
+        CourseCommand::Init { dir, assignments } => folder::init(&dir, assignments, session),
         CourseCommand::Check { dir } => Box::pin(folder::check(&dir, session)).await,
         CourseCommand::Plan(args) => Box::pin(folder::plan(&args, session)).await,
         CourseCommand::Apply(args) => Box::pin(folder::apply(&args, session)).await,

@@ -1,11 +1,12 @@
 //! The subcommands `course check`, `course plan` and `course apply`.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
 use lectern_client::{Code, Reason};
+use lectern_course_folder::folder::{AssignmentSource, would_change_source};
 use lectern_course_folder::merge::{Detail, Difference, Side};
-use lectern_course_folder::{Base, Course, Kind, Parts, Rename, Uncommitted};
+use lectern_course_folder::{Assignment, Base, Course, Kind, Parts, Rename, Uncommitted};
 use lectern_proto::v1::rule_change::Request;
 use lectern_session::{Error, Result, Session, input, output};
 use lectern_text as text;
@@ -19,7 +20,7 @@ use super::git::{AppliedCommit, Checkout, Missing};
 use super::live::{self, Live};
 use super::report::{self, Direction, Reporter};
 use super::steps::{Options, Step};
-use super::{create, invalid};
+use super::{create, invalid, sources};
 use crate::courses::folder::args::{ApplyCourseArgs, FolderArgs, PlanCourseArgs};
 use crate::rule_change::{self, Impact};
 
@@ -99,6 +100,8 @@ pub async fn apply(args: &ApplyCourseArgs, session: &Session) -> Result<()> {
     {
         session.note(&format!("{}\nTo undo this, apply the folder's earlier version.", impact.report()));
     }
+
+    Box::pin(sources::record(&review.plan.steps, &mut files, args.allow_setup, session)).await?;
 
     let is_new = review.is_new;
     if is_new {
@@ -273,6 +276,8 @@ struct Review {
     lowered: Option<Impact>,
     /// The warnings about drafts and solutions.
     warnings: Vec<String>,
+    /// The folder's sources, by their assignments' keys.
+    sources: BTreeMap<String, AssignmentSource>,
 }
 
 impl Review {
@@ -348,6 +353,7 @@ impl Review {
             impact,
             lowered,
             warnings,
+            sources: directory.folder.sources().clone(),
         })
     }
 
@@ -366,7 +372,10 @@ impl Review {
     fn to_json(&self, args: &PlanCourseArgs, applied: bool) -> Value {
         let (about, sorted) = (&self.wanted.course.about, self.sorted(&args.folder));
         let reporter = Reporter::new(&about.time_zone);
+        let files: Vec<Value> =
+            self.with_sources().map(|(it, source)| sources::to_json(&it.slug, source, &it.attachments)).collect();
         json!({
+            "sources": files,
             "course": about.slug, "new_course": self.is_new, "applied": applied, "warnings": self.warnings,
             "changes": reporter.to_json(&sorted.changes, Direction::FromFolder),
             "not_deleted": reporter.to_json(&sorted.undeleted, Direction::FromFolder),
@@ -394,6 +403,7 @@ impl Review {
         };
         let sections = [
             changes.or(nothing),
+            self.describe_sources(&sorted, extent),
             reporter.section(undeleted, &sorted.undeleted, Direction::FromFolder),
             reporter.section(&kept, &sorted.kept, Direction::FromServer),
             reporter.section("Conflicts. Decide each with --overwrite KEY:", &sorted.conflicts, Direction::Undecided),
@@ -401,6 +411,23 @@ impl Review {
             self.describe_grades(args),
         ];
         sections.into_iter().flatten().collect::<Vec<_>>().join("\n\n")
+    }
+
+    fn with_sources(&self) -> impl Iterator<Item = (&Assignment, &AssignmentSource)> {
+        self.wanted.course.assignments.iter().filter_map(|it| Some((it, self.sources.get(&it.slug)?)))
+    }
+
+    /// Lists the files of each source that is new, gets other starter files, or is published.
+    fn describe_sources(&self, sorted: &Sorted<'_>, extent: Extent) -> Option<String> {
+        let changes = sorted.changes.iter().filter(|it| it.part.kind == Kind::Assignment);
+        let handed_out = changes.filter(|it| matches!(it.field(), None | Some("attachments" | "published")));
+        let keys: BTreeSet<&String> = handed_out.map(|it| &it.part.key).collect();
+
+        let is_short = matches!(extent, Extent::Summary);
+        let changed = self.with_sources().filter(|(it, _)| keys.contains(&it.slug));
+        let lists: Vec<String> =
+            changed.map(|(it, source)| sources::describe(&it.slug, source, &it.attachments, is_short)).collect();
+        (!lists.is_empty()).then(|| lists.join("\n"))
     }
 
     fn renames(&self, sorted: &Sorted<'_>) -> Vec<Rename> {
@@ -413,6 +440,12 @@ impl Review {
         let mut hints: Vec<String> = self.renames(sorted).iter().map(report::rename_hint).collect();
         if sorted.changes.iter().any(|it| it.part.kind == Kind::Announcement && it.detail == Detail::OnlyInFolder) {
             hints.push("New announcements are posted at once.".into());
+        }
+        if let Some(kept) = sorted.kept.iter().find(|it| would_change_source(&self.sources, it, &live.parts)) {
+            let key = &kept.part.key;
+            hints.push(format!(
+                "A pull never changes a source. Edit that of {key}, or restore it with --overwrite {key}."
+            ));
         }
         if !sorted.conflicts.is_empty() && live.base.is_none() {
             hints.push("Before version 0.3, the server can't tell which side has changed.".into());

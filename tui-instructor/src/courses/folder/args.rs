@@ -51,6 +51,9 @@ pub struct ApplyCourseArgs {
     /// Create this part although it looks like a renamed one. `all` covers every part.
     #[arg(long, value_name = "KEY")]
     pub new: Vec<String>,
+    /// Approve the image and one run with network access for the tests of each changed `source`, as in `test set`.
+    #[arg(long)]
+    pub allow_setup: bool,
 }
 
 /// The arguments of `course pull`.

@@ -4,12 +4,12 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::io;
 use std::path::{Path, PathBuf};
 
-use lectern_client::{private_file, read_regular};
+use lectern_client::{private_file, read_regular, walk_directory};
 use lectern_course_folder::folder::{self, COURSE_FILE, Folder, Source, Today};
 use lectern_course_folder::{Course, PartId};
 use lectern_files::line_ends::{converted_files, to_lf};
 use lectern_platform::System;
-use lectern_platform::fs::is_executable;
+use lectern_platform::fs::{canonicalize, is_executable};
 use lectern_proto::MAX_FILE_BYTES;
 use lectern_session::{Error, Result, Session, output};
 use lectern_text::{self as text, zone};
@@ -19,6 +19,7 @@ use super::files::{Files, Place};
 use super::line_ends::Stored;
 use super::listing::Listing;
 use super::live::{self, Live};
+use super::sources;
 
 /// The maximum number of problems to list in the error for an invalid folder.
 const MAX_PROBLEMS: usize = 50;
@@ -80,6 +81,25 @@ impl Source for Paths {
 
     fn is_executable(&self, path: &str) -> bool {
         self.executables.as_ref().map_or_else(|| is_executable(&self.get(path)), |all| all.contains(path))
+    }
+
+    fn real_path(&self, path: &str) -> Option<String> {
+        let real = canonicalize(&self.get(path)).ok()?;
+        Some(real.strip_prefix(&self.root).ok()?.to_string_lossy().replace(std::path::MAIN_SEPARATOR, "/"))
+    }
+
+    fn unlisted_files(&self, path: &str) -> Vec<String> {
+        // A link could lead anywhere on this machine.
+        let surroundings = self.root.parent().unwrap_or(&self.root);
+        let real = canonicalize(&self.root.join(path)).ok().filter(|real| real.starts_with(surroundings));
+        match real {
+            Some(real) if real.is_file() => vec![path.into()],
+            Some(real) => {
+                let files = walk_directory(&real).unwrap_or_default().files;
+                files.into_iter().map(|file| format!("{path}/{}", file.name)).collect()
+            }
+            None => Vec::new(),
+        }
     }
 }
 
@@ -151,6 +171,12 @@ impl Directory {
                  them, apply a clone made with `git clone -c core.autocrlf=false`"
             ));
         }
+        let shown_results = folder.course.checkers.iter().filter_map(|checker| {
+            let source = folder.sources().get(&checker.assignment)?;
+            sources::visibility_warning(&checker.assignment, source)
+        });
+        let shown_results: Vec<String> = shown_results.collect();
+        folder.warnings.extend(shown_results);
         if !folder.is_legacy {
             check_left_out(&listing, &mut folder)?;
         }
@@ -193,7 +219,10 @@ impl Directory {
             let place = if is_converted { Place::Converted } else { Place::Local };
             places.insert(digest.clone(), place(path, location.offset));
         }
-        Files::new(places)
+
+        let mut files = Files::new(places)?;
+        files.sources.clone_from(self.folder.sources());
+        Ok(files)
     }
 
     /// Returns the course that this folder describes. If `slug` is given, it replaces the course's own slug.
@@ -218,6 +247,10 @@ pub fn warn(warnings: &[String], session: &Session) {
 /// Warns about the files that the course would have if they weren't ignored. Fails if it needs a file that can't be read.
 fn check_left_out(listing: &Listing, folder: &mut Folder) -> Result<()> {
     let matters = |name: &str| {
+        // Only the slash shows that `target/` is a build's directory.
+        if folder.is_in_source(name) {
+            return folder.holds(name);
+        }
         let name = name.trim_end_matches('/');
         folder.holds(name) || folder.holds(&format!("{name}/x"))
     };

@@ -14,6 +14,7 @@ use lectern_session::{Error, Result, Session};
 
 use super::files::Files;
 use super::live::{Live, save_base};
+use super::sources::{self, SourceTests};
 use super::steps::{self, Options, Step};
 use super::{Listener, invalid, send};
 
@@ -118,6 +119,7 @@ impl Comparison {
         session: &Session,
     ) -> Result<()> {
         files.add(&self.live.places);
+        Box::pin(sources::record(&plan.steps, files, false, session)).await?;
         let Some(stored) = &self.live.base else {
             return send::run(&plan.steps, &self.live, files, listener, session).await;
         };
@@ -171,8 +173,17 @@ pub async fn check_tests(
     let scratch = Scratch::new()?;
     let path = scratch.path().join("tests.zip");
     for checker in &course.checkers {
+        if !slugs.contains(&checker.assignment) {
+            continue;
+        }
+        if let Some(source) = files.source_of(&checker.assignment, &checker.tests).cloned() {
+            let tests = Box::pin(SourceTests::open(&source, files, session)).await;
+            tests.map_err(|error| Error::local_file(format!("the tests of {}: {error}", checker.assignment)))?;
+            continue;
+        }
+
         for (name, tests) in [("tests", &checker.tests), ("public tests", &checker.public)] {
-            if slugs.contains(&checker.assignment) && !tests.is_empty() {
+            if !tests.is_empty() {
                 let bundle = files.bundle(tests, &path, session).await;
                 bundle.map_err(|error| Error::local_file(format!("the {name} of {}: {error}", checker.assignment)))?;
             }

@@ -7,6 +7,7 @@ use std::path::{Path, PathBuf};
 
 use lectern_bundle::edition::Edition;
 use lectern_bundle::{Bundle, Choices};
+use lectern_course_folder::folder::AssignmentSource;
 use lectern_course_folder::{Archive, StoredFile};
 use lectern_features::coursework::transfer;
 use lectern_files::line_ends::to_lf;
@@ -15,6 +16,7 @@ use lectern_proto::v1;
 use lectern_session::{Error, Result, Session};
 
 use super::invalid;
+use super::sources::SourceTests;
 use crate::autograding::bundles;
 
 /// The location from which a file's content can be read.
@@ -38,12 +40,22 @@ pub struct Files {
     places: Places,
     /// The archive to read from if a file isn't listed in `places`.
     archive: Option<Box<Archive<BufReader<File>>>>,
+    /// The folder's sources, by their assignments' keys.
+    pub sources: BTreeMap<String, AssignmentSource>,
+    /// The sources' tests that are ready for uploading, by their assignments' keys.
+    pub recorded: BTreeMap<String, SourceTests>,
     scratch: Scratch,
 }
 
 impl Files {
     pub fn new(places: Places) -> Result<Self> {
-        Ok(Self { places, archive: None, scratch: Scratch::new()? })
+        Ok(Self {
+            places,
+            archive: None,
+            sources: BTreeMap::new(),
+            recorded: BTreeMap::new(),
+            scratch: Scratch::new()?,
+        })
     }
 
     pub fn of_archive(archive: Archive<BufReader<File>>) -> Result<Self> {
@@ -55,6 +67,11 @@ impl Files {
         for (digest, place) in places {
             self.places.entry(digest.clone()).or_insert_with(|| place.clone());
         }
+    }
+
+    /// Returns the source of the assignment `key`, if `tests` is that source's stamp.
+    pub fn source_of(&self, key: &str, tests: &[StoredFile]) -> Option<&AssignmentSource> {
+        self.sources.get(key).filter(|source| tests == [source.stamp()])
     }
 
     /// Returns a file's content. Fails if it doesn't match the file's digest.

@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use futures_util::future::try_join_all;
 use lectern_client::Reason;
+use lectern_course_folder::folder::parse_stamp;
 use lectern_course_folder::{
     About, Announcement, Assignment, Base, Checker, Comment, Course, Group, Ids, Item, Kind, Material, Module,
     Override, PartId, Parts, Policy, Quiz, Rubric, Section, ServerIds, StoredFile, TeamSet, match_keys, normalize,
@@ -16,6 +17,7 @@ use lectern_files::zip_file::is_zip;
 use lectern_proto::{DEFAULT_SECTION, PUBLIC_TESTS, Release, v1};
 use lectern_session::args::CourseArg;
 use lectern_session::{Error, Result, Session};
+use serde_json::json;
 
 use super::files::{Files, Place, Places};
 use super::invalid;
@@ -45,6 +47,8 @@ pub struct Live {
     pub checkers: BTreeMap<String, v1::CheckerSettings>,
     /// Where each checker's total comes from, by the assignment's slug.
     pub total_sources: BTreeMap<String, v1::TotalSource>,
+    /// The stamps of the tests that were made from a source, by the assignment's slug.
+    pub stamps: BTreeMap<String, StoredFile>,
     pub places: Places,
     /// True if students can see the course.
     pub is_published: bool,
@@ -128,6 +132,7 @@ impl Live {
             Box::pin(live.keep_measured_totals(session)).await?;
         }
         live.omit_default_totals(wanted);
+        live.match_sources(wanted);
         let ids = ServerIds::from([
             (Kind::Module, modules.iter().map(|it| it.module_id.clone()).collect()),
             (Kind::Question, items.iter().map(|it| it.item_id.clone()).collect()),
@@ -190,6 +195,27 @@ impl Live {
             };
             if is_default {
                 checker.total = 0;
+            }
+        }
+    }
+
+    /// Gives tests from a source the form that they have in `wanted`: their stamp, or else their files. The base
+    /// follows, because a folder with the other form may have been applied last.
+    fn match_sources(&mut self, wanted: &Course) {
+        for checker in &mut self.course.checkers {
+            let slug = &checker.assignment;
+            let Some(stamp) = self.stamps.get(slug) else { continue };
+            let has_source = wanted.checkers.iter().any(|it| it.assignment == *slug && it.is_from_source());
+            let part = PartId::new(Kind::Checker, slug);
+
+            for (field, files) in [("tests", &mut checker.tests), ("public", &mut checker.public)] {
+                let mut other_form = vec![stamp.clone()];
+                if has_source && !files.is_empty() {
+                    std::mem::swap(files, &mut other_form);
+                }
+                if let Some(base) = self.base.as_mut().filter(|_| !files.is_empty()) {
+                    base.replace_value(&part, field, &json!(other_form), &json!(files));
+                }
             }
         }
     }
@@ -283,6 +309,7 @@ impl Live {
         let Some(found) = details.checker else { return Ok(()) };
         let mut checker = Checker::new(&found);
         for file in &found.files {
+            self.stamps.extend(parse_stamp(&file.name).map(|stamp| (slug.clone(), stamp)));
             let files = if file.name == PUBLIC_TESTS { &mut checker.public } else { &mut checker.tests };
             let Some(inside) = details.zipped.remove(&file.name) else {
                 files.push(self.add_file(file));

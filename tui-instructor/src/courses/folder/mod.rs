@@ -34,6 +34,7 @@ mod order;
 mod pull;
 mod report;
 mod send;
+mod sources;
 mod steps;
 
 use lectern_client::OnProgress;

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::fs;
 use std::path::Path;
 
-use lectern_course_folder::folder::{self, COURSE_FILE, Content};
+use lectern_course_folder::folder::{self, COURSE_FILE, Content, Folder, would_change_source};
 use lectern_course_folder::merge::{self, Detail, Difference, Side};
 use lectern_course_folder::{Base, Course, Kind, PartId, Parts};
 use lectern_files::scratch::Scratch;
@@ -74,15 +74,19 @@ struct Sorted<'a> {
     undeleted: Vec<&'a Difference>,
     /// Changes that were made in the folder, which `pull` leaves alone.
     kept: Vec<&'a Difference>,
+    /// Changes on the server to what comes from a source, which `pull` never writes to.
+    in_sources: Vec<&'a Difference>,
     conflicts: Vec<&'a Difference>,
 }
 
-fn sort<'a>(differences: &'a [Difference], args: &FolderArgs) -> Sorted<'a> {
+fn sort<'a>(comparison: &'a Comparison, folder: &Folder, args: &FolderArgs) -> Sorted<'a> {
     let mut sorted = Sorted::default();
-    for difference in differences {
+    for difference in &comparison.differences {
         let side = if is_overwritten(difference, args) { Side::Server } else { difference.side };
+        let is_in_source = would_change_source(folder.sources(), difference, &comparison.live.parts);
         let list = match (&difference.detail, side) {
             (_, Side::Folder) => &mut sorted.kept,
+            _ if is_in_source => &mut sorted.in_sources,
             (Detail::OnlyInFolder, _) if !args.delete => &mut sorted.undeleted,
             (_, Side::Server) => &mut sorted.changes,
             (_, Side::Both) => &mut sorted.conflicts,
@@ -114,8 +118,8 @@ async fn update(args: &PullCourseArgs, session: &Session) -> Result<()> {
         file.attribute(&mut comparison, Side::Server)?;
     }
     check_overwrite(&comparison, &args.folder)?;
-    let (sorted, reporter) =
-        (sort(&comparison.differences, &args.folder), Reporter::new(&wanted.course.about.time_zone));
+    let sorted = sort(&comparison, &directory.folder, &args.folder);
+    let reporter = Reporter::new(&wanted.course.about.time_zone);
     if let Some(conflicts) =
         reporter.section("Conflicts:", &sorted.conflicts, Direction::Undecided).filter(|_| !session.is_json())
     {
@@ -123,7 +127,7 @@ async fn update(args: &PullCourseArgs, session: &Session) -> Result<()> {
     }
     require_no_conflicts(&sorted.conflicts)?;
 
-    let (_, target) = comparison.merge(&[sorted.kept.as_slice(), sorted.undeleted.as_slice()].concat())?;
+    let (_, target) = comparison.merge(&[&sorted.kept[..], &sorted.undeleted, &sorted.in_sources].concat())?;
     let mut old = comparison.parts.clone();
     if let Some(course) = old.0.iter_mut().find(|part| part.id.kind == Kind::Course && slug != old_slug) {
         course.set("slug", old_slug.as_str().into());
@@ -140,7 +144,8 @@ async fn update(args: &PullCourseArgs, session: &Session) -> Result<()> {
     save(dir, &changes, &mut files, session).await?;
     let is_deleted = |id: &PartId| sorted.undeleted.iter().any(|it| it.part == *id && it.side == Side::Server);
     let deleted = Parts(comparison.parts.0.iter().filter(|part| is_deleted(&part.id)).cloned().collect());
-    record(dir, &target, &deleted, &comparison.live, comparison.base.clone(), wanted.pulled, session).await?;
+    let taken = without_values(&comparison.live, &sorted.in_sources);
+    record(dir, &target, &deleted, &taken, comparison.base.clone(), wanted.pulled, session).await?;
     if let Some(file) = &sync_file {
         file.record(&comparison.live, &target, &comparison.live.parts)?;
     }
@@ -150,14 +155,30 @@ async fn update(args: &PullCourseArgs, session: &Session) -> Result<()> {
         "course": slug, "files": changes.keys().collect::<Vec<_>>(),
         "changes": reporter.to_json(&sorted.changes, Direction::FromServer),
         "not_deleted": reporter.to_json(&sorted.undeleted, Direction::FromServer),
+        "not_pulled": reporter.to_json(&sorted.in_sources, Direction::FromServer),
     });
     session.show(value, || {
-        let nothing = format!("The folder has everything that {slug} has.");
+        let nothing = sorted.in_sources.is_empty().then(|| format!("The folder has everything that {slug} has."));
         let pulled = reporter.section(&format!("Pulled from {slug}:"), &sorted.changes, Direction::FromServer);
         let heading = "Deleted on the server, and kept. To remove these, add --delete:";
         let undeleted = reporter.section(heading, &sorted.undeleted, Direction::FromServer);
-        [pulled.or(Some(nothing)), undeleted].into_iter().flatten().collect::<Vec<_>>().join("\n\n")
+        let heading = "Changed on the server, and not pulled, because a pull never changes a source:";
+        let in_sources = reporter.section(heading, &sorted.in_sources, Direction::FromServer);
+        [pulled.or(nothing), undeleted, in_sources].into_iter().flatten().collect::<Vec<_>>().join("\n\n")
     })
+}
+
+/// Returns the server's course with a placeholder for each value that wasn't pulled. If those values counted as pulled,
+/// the next edit of a source would replace them without a conflict.
+fn without_values(live: &Live, not_pulled: &[&Difference]) -> Live {
+    let mut live = live.clone();
+    for difference in not_pulled {
+        let part = live.parts.0.iter_mut().find(|part| part.id == difference.part);
+        if let (Some(part), Some(field)) = (part, difference.field()) {
+            part.set(field, Value::Bool(false));
+        }
+    }
+    live
 }
 
 /// Fails if `changes` would overwrite a file that git couldn't restore, because it is uncommitted or ignored.

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use jiff::tz::TimeZone;
-use lectern_course_folder::folder::{NO_VALUE, describe_value, setting_name};
+use lectern_course_folder::folder::{NO_VALUE, describe_value, parse_stamp, setting_name};
 use lectern_course_folder::merge::{Detail, Difference};
 use lectern_course_folder::{Kind, PartId, Parts, Rename};
 use lectern_text as text;
@@ -147,6 +147,9 @@ fn changed_files(a: &Value, b: &Value) -> String {
     let [a, b] = [a, b].map(|files| files.as_array().map_or(&[][..], Vec::as_slice));
     let changed = a.iter().filter(|file| !b.contains(file)).chain(b.iter().filter(|file| !a.contains(file)));
     let mut names: Vec<&str> = changed.filter_map(|file| file["name"].as_str()).collect();
+    if names.iter().any(|name| parse_stamp(name).is_some()) {
+        return "of its source".into();
+    }
     names.sort_unstable();
     names.dedup();
     if names.len() > MAX_FILE_NAMES { text::count(names.len(), "file", "files") } else { names.join(", ") }

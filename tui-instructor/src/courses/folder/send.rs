@@ -117,7 +117,14 @@ impl Sender<'_> {
         }
         // The total that comes with the tests can depend on the earlier steps.
         if let (Write::SetChecker(request), Some(tests)) = (&mut write, &step.files) {
-            self.upload_tests(request, tests, &step.public).await?;
+            let recorded = self.files.lock().await.recorded.remove(&step.part.key);
+            match recorded {
+                Some(recorded) => {
+                    let warnings = Box::pin(recorded.upload(request, self.session)).await?;
+                    self.warn(&request.assignment, warnings);
+                }
+                None => self.upload_tests(request, tests, &step.public).await?,
+            }
         }
         let module_id = match &step.module {
             Some(key) => self.module_ids.lock().await.get(key).cloned().unwrap_or_default(),
@@ -196,7 +203,6 @@ impl Sender<'_> {
         public: &[StoredFile],
     ) -> Result<()> {
         let (scratch, mut local, mut zips) = (Scratch::new()?, Vec::new(), Vec::new());
-        let target = format!("{}/{}", self.course, request.assignment);
         let get = v1::GetCheckerRequest { course: request.course.clone(), assignment: request.assignment.clone() };
         let before = if request.base_version == 0 { None } else { self.session.call(get).await?.checker };
         // Unchanged graded tests keep their rules, and the public tests follow them.
@@ -221,9 +227,8 @@ impl Sender<'_> {
                 settings.has_setup = bundle.has_setup;
                 request.setup_digest.clone_from(&bundle.setup_digest);
                 settings.reads_metadata = bundle.reads_metadata;
-                for warning in about_total.into_iter().chain(bundle.warnings(settings)) {
-                    (self.listener.note)(&format!("{target}: {}", warning.replace("COURSE/ASSIGNMENT", &target)));
-                }
+                let warnings = bundle.warnings(settings);
+                self.warn(&request.assignment, about_total.into_iter().chain(warnings));
             }
             let zip = describe(name, &path)?;
             bundles::remember(&zip.digest, files, self.session);
@@ -232,6 +237,14 @@ impl Sender<'_> {
         }
         request.settings.get_or_insert_default().upload_id = self.upload(&local, &zips).await?;
         Ok(())
+    }
+
+    /// Passes on the warnings about an assignment's tests.
+    fn warn(&self, assignment: &str, warnings: impl IntoIterator<Item = String>) {
+        let target = format!("{}/{assignment}", self.course);
+        for warning in warnings {
+            (self.listener.note)(&format!("{target}: {}", warning.replace("COURSE/ASSIGNMENT", &target)));
+        }
     }
 
     async fn upload(&self, local: &[LocalFile], files: &[StoredFile]) -> Result<String> {

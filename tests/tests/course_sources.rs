@@ -1,0 +1,170 @@
+//! Tests assignments whose files stay in a directory of the course's repository, from `course init` to a grade.
+
+use std::fs;
+use std::path::{Path, PathBuf};
+
+use lectern_tests::cluster::TIMEOUT;
+use lectern_tests::runners::Runners;
+use lectern_tests::{Class, RunResult, wait};
+use serde_json::{Value, json};
+
+const TASK: &str = "assignments/lab1/task.md";
+/// Every file that students must not get has this word.
+const SECRET: &str = "zanzibar";
+const CHECK: &str = "for n in 1 2; do [ \"$(sh double.sh $n)\" = $((n * 2)) ] && echo \"PASS: case$n\" || echo \"FAIL: case$n\"; done\n";
+
+/// A repository with notes and one project, whose `content` selects everything.
+struct Repository {
+    class: Class,
+    dir: PathBuf,
+}
+
+impl Repository {
+    fn new() -> Self {
+        let class = Class::with_nodes(1);
+        wait::until("the feature level", TIMEOUT, || {
+            let level = class.cluster.status()["feature_level"].as_u64()?;
+            (level >= u64::from(lectern_lms::levels::HIDDEN_MATERIAL)).then_some(())
+        });
+        let repository = Self { dir: class.cluster.path("labs"), class };
+
+        repository.write("notes.md", "# Notes\nQuokkas double numbers.\n");
+        repository.write("lab1/README.md", "# Doubling\nDouble a number.\n");
+        repository.write("lab1/double.sh", "echo 0\n");
+        repository.write("lab1/check.sh", CHECK);
+        repository.write("lab1/tests/hidden/input.txt", SECRET);
+        repository.write("lab1/SOLUTION.md", SECRET);
+        repository.write("lab1/build/double.txt", SECRET);
+        repository.course("init", &["--assignments"]).ok();
+
+        repository
+            .write("course.toml", "format = 2\nslug = 'labs'\ntitle = 'Labs'\ntime_zone = 'UTC'\ncontent = ['**']\n");
+        repository.edit(TASK, "published = false", "post_manually = false");
+        repository
+    }
+
+    fn course(&self, subcommand: &str, options: &[&str]) -> RunResult {
+        let args = [&["course", subcommand, self.dir.to_str().expect("UTF-8")][..], options].concat();
+        let mut command = self.class.admin.command(&args);
+        let output = command.env("LECTERN_RUNNER_STATE", self.class.cluster.path("local")).output().expect("it starts");
+        RunResult::new(format!("{command:?}"), output)
+    }
+
+    fn run(&self, line: &str) -> Value {
+        self.class.admin.run_line(line).json()
+    }
+
+    fn write(&self, name: &str, content: &str) {
+        self.class.file(&format!("labs/{name}"), content);
+    }
+
+    fn read(&self, name: &str) -> String {
+        fs::read_to_string(self.dir.join(name)).expect("it exists")
+    }
+
+    fn edit(&self, name: &str, old: &str, new: &str) {
+        let text = self.read(name);
+        assert!(text.contains(old), "{text}");
+        self.write(name, &text.replace(old, new));
+    }
+
+    fn publish(&self) {
+        self.run("course publish labs");
+        self.run("roster add labs ada");
+    }
+
+    fn tests_version(&self) -> Value {
+        self.run("test show labs/lab1")["checker"]["version"].clone()
+    }
+
+    #[track_caller]
+    fn assert_in_step(&self) {
+        let plan = self.course("plan", &[]).json();
+        for list in ["changes", "changed_on_server", "not_deleted", "conflicts"] {
+            assert_eq!(plan[list], json!([]), "{plan}");
+        }
+    }
+}
+
+fn file_names(folder: &Path) -> Vec<String> {
+    let files = lectern_client::walk_directory(folder).expect("a directory").files;
+    files.into_iter().map(|file| file.name).collect()
+}
+
+#[test]
+fn students_get_only_the_starter_code() {
+    let repository = Repository::new();
+    let plan = repository.course("plan", &[]).json();
+    assert_eq!(plan["sources"][0]["starter"], json!(["check.sh", "double.sh"]), "{plan}");
+    repository.course("apply", &["--yes"]).ok();
+    repository.assert_in_step();
+    repository.publish();
+
+    let student = &repository.class.student;
+    let work = repository.class.cluster.path("work");
+    student.run(&["start", "labs/lab1", "--dir", work.to_str().expect("UTF-8")]).ok();
+    assert_eq!(file_names(&work), ["check.sh", "double.sh"]);
+    assert_eq!(student.run(&["material", "list", "labs"]).column("materials", "slug"), ["notes"]);
+
+    let search = |word: &str| student.run(&["search", word]).json().to_string();
+    wait::until("the search index", TIMEOUT, || search("quokkas").contains("notes").then_some(()));
+    assert!(!search(SECRET).contains("lab1"));
+}
+
+#[test]
+fn pull_leaves_the_source_alone() {
+    let repository = Repository::new();
+    repository.course("apply", &["--yes"]).ok();
+    let files = file_names(&repository.dir);
+
+    repository.run("assignment edit labs/lab1 --title Twice --description Other");
+    let pulled = repository.course("pull", &[]).json();
+    assert_eq!(pulled["not_pulled"][0]["settings"][0]["name"], "text", "{pulled}");
+    assert!(repository.read(TASK).contains("title = \"Twice\""));
+    assert_eq!(repository.read("lab1/README.md"), "# Doubling\nDouble a number.\n");
+    assert_eq!(file_names(&repository.dir), files);
+
+    // The server's text was never in the folder, so a new README must not replace it silently.
+    repository.edit("lab1/README.md", "a number", "any number");
+    repository.course("apply", &["--yes"]).refused(1, "CONFLICT");
+    repository.course("apply", &["--yes", "--overwrite", "lab1"]).ok();
+    repository.assert_in_step();
+    assert_eq!(repository.tests_version(), 1);
+
+    fs::remove_dir_all(repository.dir.join("assignments")).expect("it exists");
+    repository.edit("course.toml", "'**'", "'notes.md'");
+    repository.course("apply", &["--yes", "--delete"]).ok();
+    repository.assert_in_step();
+}
+
+#[test]
+#[ignore = "needs bubblewrap"]
+fn apply_records_the_solution_when_files_change() {
+    let repository = Repository::new();
+    let runners = Runners::connect(&repository.class);
+    repository.edit(TASK, "points =", "solution = '../private'\npoints =");
+
+    repository.class.file("private/double.sh", "echo 2\n");
+    assert!(repository.course("apply", &["--yes"]).stderr.contains("the tests of lab1 are not ready"));
+    assert_eq!(repository.course("plan", &[]).json()["new_course"], true);
+
+    repository.class.file("private/double.sh", "echo $(($1 * 2))\n");
+    assert!(repository.course("apply", &["--yes"]).ok().stderr.contains("Trying lab1"));
+    repository.assert_in_step();
+    repository.edit(TASK, "points = 100", "points = 10");
+    assert!(!repository.course("apply", &["--yes"]).ok().stderr.contains("Trying lab1"));
+
+    repository.edit("lab1/check.sh", "in 1 2", "in 1 2 3 4");
+    repository.course("apply", &["--yes"]).ok();
+    assert_eq!(repository.tests_version(), 2);
+
+    repository.publish();
+    let runner = runners.start(&repository.class, "first");
+    let work = repository.class.file("work/double.sh", "echo 2\n");
+    repository.class.student.run(&["submit", "labs/lab1", &work]).ok();
+    let score = wait::until("a grade", TIMEOUT, || {
+        Some(repository.run("submission show labs/lab1 ada")["grade"]["score"].clone()).filter(|it| !it.is_null())
+    });
+    assert_eq!(score, "2.5");
+    runner.terminate();
+}

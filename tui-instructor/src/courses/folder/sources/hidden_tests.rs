@@ -1,0 +1,172 @@
+//! Finds the tests that are meant to be hidden, but are in a file that students get.
+
+use std::collections::BTreeSet;
+
+use lectern_bundle::discovery::test_name;
+use lectern_bundle::test_files::{TestFiles, file_name};
+use lectern_bundle::{Bundle, VISIBILITY_FILE};
+use lectern_course_folder::StoredFile;
+use lectern_features::checks::visibility::{self, Visibility};
+use lectern_grading::test_names::{matches, matches_wildcards, selects};
+use lectern_session::{Error, Result};
+use lectern_text::{self as text, languages};
+
+/// The values of Gradescope's `@visibility` that hide a test.
+const HIDING_VALUES: [&str; 3] = ["hidden", "after_due_date", "after_published"];
+const COMMENT_STARTS: [&str; 7] = ["# ", "//", "/*", "* ", "(*", "-- ", ";"];
+
+/// A starter file with code.
+pub struct GivenFile {
+    name: String,
+    text: String,
+}
+
+impl GivenFile {
+    fn code_lines(&self) -> impl Iterator<Item = &str> {
+        self.text.lines().map(str::trim).filter(|line| !COMMENT_STARTS.iter().any(|start| line.starts_with(start)))
+    }
+
+    /// Returns the words and the quoted texts, which is how all frameworks name their tests.
+    fn possible_names(&self) -> BTreeSet<&str> {
+        let mut names = BTreeSet::new();
+        for line in self.code_lines() {
+            names.extend(line.split(|letter: char| !letter.is_alphanumeric() && letter != '_'));
+            names.extend(line.split(['"', '\'', '`']).skip(1).step_by(2));
+        }
+        names
+    }
+
+    /// Rust keeps its tests beside the code.
+    fn has_tests(&self) -> bool {
+        is_test_code(&self.name) || self.text.contains("#[test]")
+    }
+
+    fn has_hiding_decorator(&self) -> bool {
+        let hides = |line: &str| line.contains("visibility(") && HIDING_VALUES.iter().any(|value| line.contains(value));
+        self.code_lines().any(|line| line.starts_with('@') && hides(line))
+    }
+}
+
+/// Returns true for source code whose path says that it has tests.
+pub fn is_test_code(name: &str) -> bool {
+    let lower = name.to_lowercase();
+    languages::is_code(name) && ["test", "spec", "check", "grade"].iter().any(|word| lower.contains(word))
+}
+
+/// Returns the starter files that can have tests.
+pub fn given_files(starter: &[(StoredFile, Vec<u8>)]) -> Vec<GivenFile> {
+    let code = starter.iter().filter(|(file, _)| languages::is_code(&file.name));
+    code.map(|(file, bytes)| GivenFile { name: file.name.clone(), text: String::from_utf8_lossy(bytes).into() })
+        .collect()
+}
+
+/// The lines of a `visibility.toml`.
+struct Rules(Vec<(String, Visibility)>);
+
+impl Rules {
+    /// Decides as a runner does: a test's own name wins, and then the longest pattern.
+    fn hides(&self, test: &str, file: &str) -> bool {
+        let matching = self.0.iter().filter(|(pattern, _)| selects(pattern, test, [file_name(file)]));
+        let decisive = matching.max_by_key(|(it, _)| (!it.contains('*') && matches(it, test), it.len()));
+        decisive.is_some_and(|(_, visibility)| *visibility != Visibility::Visible)
+    }
+
+    /// Returns a pattern that seems to hide a test in this file. Without a run, the tests' names are only a guess.
+    fn guess(&self, file: &GivenFile) -> Option<&str> {
+        let names = file.possible_names();
+        let has_exceptions = self.0.iter().any(|(_, visibility)| *visibility == Visibility::Visible);
+        let is_in_file = |pattern: &str| {
+            let Some(part) = pattern.rsplit([':', '/']).find(|part| part.contains(char::is_alphanumeric)) else {
+                return !has_exceptions;
+            };
+            let is_hidden =
+                |name: &&str| matches_wildcards(part, name, '*') && (part != pattern || self.hides(name, ""));
+            selects(pattern, "", [file_name(&file.name)]) || names.iter().any(is_hidden)
+        };
+
+        let hiding = self.0.iter().filter(|(_, visibility)| *visibility != Visibility::Visible);
+        hiding.map(|(pattern, _)| pattern.as_str()).find(|pattern| is_in_file(pattern))
+    }
+}
+
+/// Fails if one of the `given` files has a test that `bundle` hides.
+pub fn require_withheld(bundle: &Bundle, given: &[GivenFile]) -> Result<()> {
+    let rules = Rules(visibility::parse(&bundle.visibility)?);
+    let recorded = bundle.plan().tests.iter().flat_map(|tests| &tests.0);
+    let recorded: Vec<&str> = recorded.map(|test| test.name.as_str()).collect();
+
+    let Some((file, reason)) = find_exposed(&rules, &recorded, given) else { return Ok(()) };
+    Err(Error::local_file(text::clean(&format!(
+        "students would get {file}, but {reason}. Add that file to `withhold`, or move its hidden tests into a file that \
+         is withheld"
+    ))))
+}
+
+/// Returns a file with a hidden test, and what hides it. `recorded` has the names from the solution's run.
+fn find_exposed<'a>(rules: &Rules, recorded: &[&str], given: &'a [GivenFile]) -> Option<(&'a str, String)> {
+    let mut files = TestFiles::default();
+    for file in given {
+        files.add(&file.name, &file.text);
+    }
+    let unit_tests = files.discovery.tests().map(|(_, tests)| tests).unwrap_or_default();
+
+    for file in given {
+        if file.has_hiding_decorator() {
+            return Some((&file.name, "a `@visibility` in it hides a test".into()));
+        }
+
+        let hidden = match unit_tests.get(&file.name) {
+            Some(ids) => ids.iter().map(|id| test_name(id)).find(|test| rules.hides(test, &file.name)),
+            None if file.has_tests() => {
+                let names = file.possible_names();
+                let is_here = |test: &str| names.contains(test.rsplit([':', '/']).next().unwrap_or(test));
+                let known = recorded.iter().copied().find(|test| is_here(test) && rules.hides(test, ""));
+                known.or_else(|| rules.guess(file)).map(str::to_owned)
+            }
+            None => None,
+        };
+        if let Some(test) = hidden {
+            return Some((&file.name, format!("{VISIBILITY_FILE} hides its `{test}`")));
+        }
+    }
+    None
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const PYTHON: (&str, &str) = ("test_a.py", "def test_small(): assert 1\ndef test_big(): assert 2\n");
+    const RUST: (&str, &str) = ("src/lib.rs", "// The secret tests come later.\n#[test]\nfn big_input() {}\n");
+    const JEST: (&str, &str) = ("a.test.js", "it('adds big numbers', () => {})\n");
+
+    fn is_exposed(rules: &str, recorded: &[&str], (name, text): (&str, &str)) -> bool {
+        let given = [GivenFile { name: name.into(), text: text.into() }];
+        find_exposed(&Rules(visibility::parse(rules).unwrap()), recorded, &given).is_some()
+    }
+
+    #[test]
+    fn finds_hidden_tests_in_starter_files() {
+        for (rules, file, expected) in [
+            ("test_big = 'hidden'", PYTHON, true),
+            ("'test_a.py' = 'after_due_date'", PYTHON, true),
+            ("'*' = 'hidden'\n'test_a.py' = 'visible'", PYTHON, false),
+            ("test_other = 'hidden'", PYTHON, false),
+            ("'tests::big*' = 'hidden'", RUST, true),
+            ("'secret*' = 'hidden'", RUST, false),
+            ("'*' = 'hidden'", JEST, true),
+            ("'sum::adds big *' = 'hidden'", JEST, true),
+            ("", ("test_a.py", "@visibility('hidden')\ndef test_a(): pass"), true),
+            ("", ("test_a.py", "@visibility('visible')\ndef test_a(): pass"), false),
+        ] {
+            assert_eq!(is_exposed(rules, &[], file), expected, "{rules}");
+        }
+    }
+
+    #[test]
+    fn recorded_names_settle_a_wildcard() {
+        let rules = "'*' = 'hidden'\n'small*' = 'visible'";
+        assert!(!is_exposed(rules, &[], RUST));
+        assert!(is_exposed(rules, &["tests::big_input"], RUST));
+    }
+}

@@ -1,0 +1,244 @@
+//! Turns an assignment's `source` into the tests that are uploaded, and tells the instructor who gets which file.
+//!
+//! The tests are made as `test set --solution` makes them. `proposal/` finds the sources for `course init`.
+
+mod hidden_tests;
+pub mod proposal;
+
+use std::collections::BTreeSet;
+use std::fs;
+use std::path::Path;
+
+use lectern_bundle::preparation::Samples;
+use lectern_bundle::test_files::name_some;
+use lectern_bundle::{Bundle, Choices, VISIBILITY_FILE};
+use lectern_client::TestObstacle;
+use lectern_course_folder::StoredFile;
+use lectern_course_folder::folder::AssignmentSource;
+use lectern_features::checks::runner::ProjectArgs;
+use lectern_files::scratch::Scratch;
+use lectern_platform::fs::change_mode;
+use lectern_proto::v1;
+use lectern_session::args::AssignmentRef;
+use lectern_session::{Error, Result, Session, output};
+use lectern_text as text;
+use serde_json::{Value, json};
+
+use super::files::Files;
+use super::steps::{Step, Write};
+use crate::autograding::args::TestsArgs;
+use crate::autograding::verify::verify;
+use crate::autograding::{self, bundles};
+
+/// A source's tests in a temporary folder.
+pub struct SourceTests {
+    graded: Bundle,
+    public: Option<Bundle>,
+    /// What `test set` would be given for these tests.
+    args: TestsArgs,
+    /// The code that students get.
+    given: Vec<hidden_tests::GivenFile>,
+    /// What the solution's run showed the tests to be worth.
+    max_score: Option<i64>,
+    _scratch: Scratch,
+}
+
+impl SourceTests {
+    /// Packs a source's tests without running them. Fails if runners can't run them, or students would get a hidden one.
+    pub async fn open(source: &AssignmentSource, files: &mut Files, session: &Session) -> Result<Self> {
+        let scratch = Scratch::new()?;
+        let graded_zip = scratch.path().join(source.stamp().name);
+        let public_zip = source.is_public.then(|| scratch.path().join("public.zip"));
+        let solution = (!source.solution.is_empty()).then(|| scratch.path().join("solution"));
+
+        let starter = read_all(&source.starter, files, session).await?;
+        let given = hidden_tests::given_files(&starter);
+        pack(read_all(&source.tests(), files, session).await?, &graded_zip)?;
+        if let Some(zip) = &public_zip {
+            pack(starter, zip)?;
+        }
+        if let Some(folder) = &solution {
+            write_folder(&read_all(&source.solved_work(), files, session).await?, folder)?;
+        }
+
+        let project = ProjectArgs { run: source.run.clone(), build: source.build.clone(), ..ProjectArgs::default() };
+        let choices = Choices { solution: solution.clone(), ..project.choices() };
+        let graded = open_bundle(&graded_zip, &choices, source)?;
+        let public = public_zip.as_deref().map(|zip| open_bundle(zip, &choices, source)).transpose()?;
+        hidden_tests::require_withheld(&graded, &given)?;
+
+        let args = TestsArgs {
+            bundle: Some(graded_zip),
+            public: public_zip,
+            solution,
+            starter: None,
+            project,
+            allow_setup: false,
+            label: Some(source.path.clone()),
+        };
+        Ok(Self { graded, public, args, given, max_score: None, _scratch: scratch })
+    }
+
+    /// Runs the solution on this machine, which defines the tests that count.
+    async fn record(&mut self, settings: &v1::CheckerSettings) -> Result<()> {
+        let bundles = std::iter::once(&mut self.graded).chain(&mut self.public).collect();
+        self.max_score = match verify(&self.args, bundles, settings).await {
+            Err(error) if error.test_obstacle() == Some(TestObstacle::NoRunner) => {
+                output::note("lectern-runner isn't installed here, so a runner tries your solution after the upload.");
+                None
+            }
+            result => result?,
+        };
+        Ok(())
+    }
+
+    /// Uploads the tests, and makes `request` set them. Returns warnings.
+    pub async fn upload(&self, request: &mut v1::SetCheckerRequest, session: &Session) -> Result<Vec<String>> {
+        let found = autograding::get(&AssignmentRef::new(&request.course, &request.assignment), session).await?;
+        let samples = Samples::pack(self.args.solution.as_deref(), None)?.filter(|_| found.has_trials);
+        request.solution_max_score = self.max_score;
+        request.settings.get_or_insert_default().setup_approved = self.args.allow_setup;
+
+        let about_total =
+            autograding::upload(request, &self.graded, self.public.as_ref(), samples.as_ref(), session).await?;
+        let warnings = self.graded.warnings(request.settings.get_or_insert_default());
+        Ok(about_total.into_iter().chain(warnings).map(|warning| in_terms_of_sources(&warning)).collect())
+    }
+}
+
+/// Replaces advice that is meant for `test set`.
+fn in_terms_of_sources(text: &str) -> String {
+    text.replace("After you add or rename a test, use `test set --solution` again.", "")
+        .replace("give it with --run", "give it as `run` in task.md")
+        .replace("add --run '", "add to task.md: run = '")
+        .replace("with --run", "as `run` in task.md")
+        .replace("--build needs --run", "`build` needs `run`")
+        .trim_end()
+        .to_owned()
+}
+
+async fn read_all(list: &[StoredFile], files: &mut Files, session: &Session) -> Result<Vec<(StoredFile, Vec<u8>)>> {
+    let mut contents = Vec::new();
+    for file in list {
+        contents.push((file.clone(), files.read(file, session).await?));
+    }
+    Ok(contents)
+}
+
+fn pack(mut contents: Vec<(StoredFile, Vec<u8>)>, zip: &Path) -> Result<()> {
+    // Runners unwrap a zip file that has everything in one folder, but students' files stay in that folder.
+    if contents.iter().all(|(file, _)| file.name.contains('/')) {
+        contents.push((StoredFile::of("README.md", b""), Vec::new()));
+    }
+    bundles::pack(&contents, zip).map_err(|error| Error::io(zip, error))
+}
+
+fn write_folder(contents: &[(StoredFile, Vec<u8>)], folder: &Path) -> Result<()> {
+    for (file, content) in contents {
+        let path = folder.join(&file.name);
+        write_file(&path, content, file.executable).map_err(|error| Error::io(&file.name, error))?;
+    }
+    Ok(())
+}
+
+fn write_file(path: &Path, content: &[u8], is_executable: bool) -> std::io::Result<()> {
+    fs::create_dir_all(path.parent().unwrap_or(path))?;
+    fs::write(path, content)?;
+    if is_executable { change_mode(path, |mode| mode | 0o111) } else { Ok(()) }
+}
+
+fn open_bundle(zip: &Path, choices: &Choices, source: &AssignmentSource) -> Result<Bundle> {
+    bundles::open(zip, choices).map_err(|error| {
+        // The temporary path would mean nothing to the user.
+        let message = error.to_string().replace(&zip.display().to_string(), &source.path);
+        let advice = if message.contains("--run") { ". If it has no tests, write `checker = false`" } else { "" };
+        Error::local_file(format!("{}{advice}", in_terms_of_sources(&message)))
+    })
+}
+
+/// Runs the solution of each source whose tests the `steps` upload, unless that is done already. All are tried, so that
+/// one run shows every problem.
+pub async fn record(steps: &[Step], files: &mut Files, allow_setup: bool, session: &Session) -> Result<()> {
+    let mut failed = Vec::new();
+    for step in steps {
+        let key = &step.part.key;
+        let Write::SetChecker(request) = &step.write else { continue };
+        let Some(source) = step.files.as_deref().and_then(|tests| files.source_of(key, tests)).cloned() else {
+            continue;
+        };
+        if files.recorded.contains_key(key) {
+            continue;
+        }
+
+        let mut tests = SourceTests::open(&source, files, session).await?;
+        tests.args.allow_setup = allow_setup;
+        if Box::pin(tests.record(&request.settings.clone().unwrap_or_default())).await.is_err() {
+            failed.push(key.as_str());
+            continue;
+        }
+
+        // Only the run shows the names of a project's tests.
+        let checked = hidden_tests::require_withheld(&tests.graded, &tests.given);
+        checked.map_err(|error| Error::local_file(format!("the tests of {key}: {error}")))?;
+        files.recorded.insert(key.clone(), tests);
+    }
+
+    if failed.is_empty() {
+        return Ok(());
+    }
+    Err(Error::autograder(format!(
+        "the tests of {} are not ready, so nothing was changed. The messages above say why. To go on without them, \
+         write `checker = false` in their task.md",
+        failed.join(", ")
+    )))
+}
+
+fn names(files: &[StoredFile]) -> Vec<&str> {
+    files.iter().map(|file| file.name.as_str()).collect()
+}
+
+/// Says who gets which file of a source. `starter` has the assignment's starter files. A short list names large folders
+/// as a whole.
+pub fn describe(key: &str, source: &AssignmentSource, starter: &[StoredFile], is_short: bool) -> String {
+    let lists = [
+        ("students get", names(starter)),
+        ("only the tests get", names(&source.withheld)),
+        ("left out", source.left_out.iter().map(String::as_str).collect()),
+        ("the solution changes", names(&source.solution)),
+    ];
+
+    let mut lines = vec![text::clean(&format!("{key}, from {}:", source.path))];
+    for (label, names) in lists.iter().filter(|(_, names)| !names.is_empty()) {
+        let is_whole = !is_short && *label == "students get";
+        let list = if is_whole { text::clean(&names.join(", ")) } else { name_some(names) };
+        lines.push(format!("  {label}: {list}"));
+    }
+    lines.join("\n")
+}
+
+/// Returns the lists of [`describe`] as JSON.
+pub fn to_json(key: &str, source: &AssignmentSource, starter: &[StoredFile]) -> Value {
+    json!({
+        "assignment": key, "source": source.path, "starter": names(starter), "withheld": names(&source.withheld),
+        "left_out": source.left_out, "solution": names(&source.solution),
+    })
+}
+
+/// Warns if the results of withheld tests are shown, because a failed test's output can quote it.
+pub fn visibility_warning(key: &str, source: &AssignmentSource) -> Option<String> {
+    let withheld: BTreeSet<&str> = names(&source.withheld).into_iter().collect();
+    // A script says itself which of its results are shown.
+    if withheld.contains(VISIBILITY_FILE) || withheld.contains("run_autograder") {
+        return None;
+    }
+
+    let tests: Vec<&str> = withheld.into_iter().filter(|name| hidden_tests::is_test_code(name)).collect();
+    (!tests.is_empty()).then(|| {
+        format!(
+            "students don't get {} of {key}, but they see the results, which can quote those tests. To hide them, list \
+             them in {}/{VISIBILITY_FILE}",
+            name_some(&tests),
+            source.path
+        )
+    })
+}
