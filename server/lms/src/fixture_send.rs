@@ -130,7 +130,7 @@ lectern_proto::unary_methods!(methods, {});
 services! {
     AccountService, AnnouncementService, AssignmentService, AttendanceService, AuditService, AuthService,
     BulkGradeService, CalendarService, CheckService, ClusterService, CommentService, CourseService, FeedbackService,
-    FileService, GradeService, GraderService, GradingService, HomeService, LatenessService, MailService,
+    FileService, GradeService, GraderService, GradingService, HelpQueueService, HomeService, LatenessService, MailService,
     MaterialService, MembershipService, PracticeService, ProctoringService, QuizService, ReceiptService, RegradeService,
     RetentionService, RubricService, SearchService, SingleSignOnService, SshService, SubmissionService, TeamService,
     ThreadService, TutorDirectoryService

@@ -30,7 +30,7 @@ pub use crate::requests::{
         accesses::*, audit::*, bulk::*, comments::*, feedback::*, graders::*, grades::*, recalculation::*, regrades::*,
         rubrics::*,
     },
-    messages::{announcements::*, mail::*, notifications::*, reminders::*, threads::*},
+    messages::{announcements::*, help_queue::*, mail::*, notifications::*, reminders::*, threads::*},
     people::{enrollments::*, invitations::*, join_codes::*, roster::*, sections::*, teams::*},
     quizzes::{proctoring::*, *},
     results::{

@@ -82,6 +82,7 @@ fn run(tx: &mut Tx<'_, '_>, time_ms: i64, entry: ScheduleRecord) -> Result<usize
         Some(What::CheckWalk(entry)) => walk::run_batch(tx, &entry),
         Some(What::PublicRunId(id)) => Ok(public_runs::watch(tx, &id).map(|()| 1)?),
         Some(What::RunQuotaKey(key)) => Ok(public_runs::expire_quota(tx, key).map(|()| 0)?),
+        Some(What::HelpQueue(entry)) => Ok(crate::rules::help_queue::run(tx, time_ms, &entry)?),
         Some(What::Retention(entry)) => Ok(crate::rules::retention::run(tx, &entry)?),
         Some(What::Deletion(entry)) => crate::rules::deletion::run_batch(tx, &entry),
         Some(What::Redaction(entry)) => Ok(crate::rules::deletion::answers::run(tx, entry)?),

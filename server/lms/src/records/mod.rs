@@ -30,6 +30,7 @@ pub(crate) mod git_history;
 pub(crate) mod grade;
 pub(crate) mod gradebook_rows;
 pub(crate) mod group;
+pub(crate) mod help_queue;
 pub(crate) mod late_rules;
 pub(crate) mod late_settings;
 pub(crate) mod late_terms;

@@ -16,6 +16,7 @@ pub(crate) mod full_disks;
 pub(crate) mod grade_review;
 pub(crate) mod gradebook_cells;
 pub(crate) mod grading;
+pub(crate) mod help_queue;
 pub(crate) mod idempotency;
 pub(crate) mod late_cost;
 pub(crate) mod level9;

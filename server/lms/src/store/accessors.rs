@@ -65,8 +65,8 @@ accessors! {
         ExtensionPaymentRecord, ExtensionRequestRecord, GradeRecord, LessonRecord, MarkingRecord, OverrideRecord,
         PledgeRecord, PublicRunRecord, QuizAttemptRecord, QuizRecord, RoomCodeRecord, RubricRecord, ScheduledCheckWalk,
         ScheduledDeletion, ScheduledNumbering, ScheduledQuizEnd, ScheduledQuizWatch, ScheduledRecheck, ScheduledRegrade,
-        ScheduledRescore, SubmissionRecord, ThreadRecord, TimeRequestRecord, UploadRecord] [MovedDates, Submission,
-        SubmissionSummary];
+        ScheduledRescore, SubmissionRecord, ThreadRecord, TicketRecord, TimeRequestRecord, UploadRecord] [MovedDates,
+        Submission, SubmissionSummary];
     HasCourseId::course_id -> CourseId for [AnnouncementRecord, AssignmentGroupRecord, AssignmentRecord, AuditRecord,
         CheckRecord, CheckerRecord, CourseRecord, DoneMailMark, EnrollmentRecord, ExtensionRequestRecord, FileRecord,
         GradeRecord, IdempotencyRecord, ItemRecord, JoinCodeRecord, LessonRecord, MarkingRecord, MaterialRecord,
@@ -74,16 +74,16 @@ accessors! {
         ScheduledCheckWalk, ScheduledDeletion, ScheduledGradeReview, ScheduledNumbering, ScheduledPurge,
         ScheduledQuizEnd, ScheduledQuizWatch, ScheduledRecalculation, ScheduledRecheck, ScheduledRegrade,
         ScheduledRelease, ScheduledRescore, ScheduledRetention, SectionRecord, SubmissionRecord, TeamSetRecord,
-        ThreadRecord, UploadRecord];
+        ThreadRecord, UploadRecord, HelpQueueRecord, ScheduledHelp, TicketRecord];
     HasUserId::user_id -> UserId for [CheckRecord, EnrollmentRecord, GradeRecord, GradingHoldRecord, MarkingRecord,
         OverrideRecord, PublicRunRecord, QuizAttemptRecord, RegradedMember, ScheduledDeletion, ScheduledErasure,
         ScheduledOutcome, ScheduledQuizEnd, SentMail, SshKeyRecord, StaffSubmissionRecord, TimeRequestRecord,
-        TokenRecord, TutorRecord, UploadRecord] [PersonRef, User];
+        TicketRecord, TokenRecord, TutorRecord, UploadRecord] [PersonRef, User];
     HasActorUserId::actor_user_id -> UserId for [AuditRecord, BulkChangeRecord, ScheduledRegrade, ScheduledRescore];
     HasAfterUserId::after_user_id -> UserId for [ScheduledGradeReview, ScheduledQuizWatch, ScheduledRecalculation,
         ScheduledRecheck];
     HasAuthorUserId::author_user_id -> UserId for [AnnouncementRecord, LineCommentRecord, SavedCommentRecord,
-        ThreadMessageRecord, ThreadRecord];
+        TestAnswerRecord, ThreadMessageRecord, ThreadRecord];
     HasCorrectedByUserId::corrected_by_user_id -> UserId for [ThreadMessageRecord];
     HasCreatedByUserId::created_by_user_id -> UserId for [JoinCodeRecord];
     HasDecidedByUserId::decided_by_user_id -> UserId for [ExtensionRequestRecord, RegradeRecord, TimeRequestRecord];

@@ -169,6 +169,8 @@ pub const PRACTICE_ROUNDS: u32 = V0_8;
 pub const WITHHELD_SCORES: u32 = V0_8;
 /// From this level, imports of rosters and teams don't take one person's username for another's SIS id, or the reverse.
 pub const IDS_AND_USERNAMES: u32 = V0_8;
+/// From this level, a course can have help queues, and answers to tests.
+pub const HELP_QUEUE: u32 = V0_8;
 /// The highest level that this release supports.
 pub const NEWEST: u32 = V0_8;
 

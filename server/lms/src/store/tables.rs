@@ -272,6 +272,11 @@ tables! {
     /// A code for the whole course uses `NO_ID` as the section id. A course's expired codes are deleted when it gets a
     /// new code.
     RoomCodes = 112: [COURSE, ASSIGNMENT, Id("section_id")] => RoomCodeRecord,
+    HelpQueues = 113: [COURSE, U64("number")] => HelpQueueRecord,
+    /// Tickets that wait, are paused or are taken. The number is that of the ticket's thread.
+    LiveTickets = 114: [COURSE, U64("number")] => TicketRecord,
+    EndedTickets = 115: [COURSE, U64("number")] => TicketRecord,
+    TestAnswers = 116: [COURSE, ASSIGNMENT, Text("test")] => TestAnswerRecord,
     StudentAllowances = 70: [COURSE, USER] => StudentAllowancesRecord,
     /// Requests for an extension.
     TimeRequests = 71: [COURSE, USER, ASSIGNMENT] => TimeRequestRecord,

@@ -2,7 +2,9 @@
 //! students and runners.
 
 use lectern_proto::PUBLIC_TESTS;
-use lectern_proto::internal::v1::{CheckerRecord, FileRecord, FileUse, PublicRunRecord, UploadPurpose};
+use lectern_proto::internal::v1::{
+    AssignmentRecord, CheckerRecord, FileRecord, FileUse, PublicRunRecord, UploadPurpose,
+};
 use lectern_proto::v1::{self, CheckLease, CheckState};
 
 use crate::access::actor::CourseAccess;
@@ -13,6 +15,7 @@ use crate::records::checks::{check, checker};
 use crate::records::{assignment, file, upload};
 use crate::requests::checks::{report, runners};
 use crate::requests::coursework::uploads::{self, NewSession};
+use crate::requests::messages::help_queue::answers;
 use crate::rules::checks::public_runs;
 use crate::rules::stored_files;
 use crate::store::phrases::because;
@@ -34,31 +37,12 @@ pub(crate) fn begin_public_run(
     let access = CourseAccess::open(&*tx.store, &tx.actor, &request.course)?;
     access.require_open()?;
     let assignment = assignment::open(&*tx.store, &access, &request.assignment)?;
-    let (course_id, assignment_id, slug) = (assignment.course_id(), assignment.id(), &assignment.slug);
-    let is_open = assignment::is_open_to(&tx.view(), &access, &assignment)?;
-    let Some(tests) = public_run::tests(&*tx.store, course_id, assignment_id)?.filter(|_| is_open) else {
-        let is_stopped = is_open && checker::of(&*tx.store, &assignment)?.is_some_and(|it| it.stopped);
-        return refuse(if is_stopped { because::public_runs_off(&slug) } else { because::no_public_tests(&slug) });
-    };
-    let per_day = public_run::per_day(&tests.settings.unwrap_or_default());
-    if per_day == 0 {
-        return refuse(because::public_runs_off(&slug));
-    }
-    let (user_id, now_ms) = (tx.actor.user_id().to_owned(), tx.now_ms());
-    let used = public_run::quota(&*tx.store, (course_id, &user_id, assignment_id), now_ms)?.begun_at_ms;
-    if let Some(oldest) = used.len().checked_sub(per_day as usize) {
-        let until_ms = used[oldest] + QUOTA_WINDOW_MS;
-        let minutes = (until_ms - now_ms + 59_999) / 60_000;
-        let refusal = because::no_runs_left(&per_day, &slug, &(minutes / 60), &(minutes % 60));
-        return Err(refusal.with("limit", per_day).with("until_ms", until_ms).into());
-    }
+    runs_left(&tx.view(), &access, &assignment)?;
     let bytes = request.files.iter().map(|file| file.size).fold(0, u64::saturating_add);
     if bytes > MAX_BYTES {
         return refuse(because::run_too_large(&bytes.div_ceil(1024), &(MAX_BYTES / 1024)));
     }
-    if runners::active_process_count(&tx.view())? == 0 {
-        return refuse(because::no_runner_is_working());
-    }
+    require_runner(&tx.view())?;
     let session = uploads::open_session(
         tx,
         &NewSession {
@@ -72,11 +56,11 @@ pub(crate) fn begin_public_run(
     )?;
     let run = PublicRunRecord {
         run_id: session.upload_id.clone(),
-        course_id: course_id.into(),
-        assignment_id: assignment_id.into(),
-        user_id: user_id.into(),
-        begun_at_ms: now_ms,
-        since_ms: now_ms,
+        course_id: assignment.course_id,
+        assignment_id: assignment.assignment_id,
+        user_id: tx.actor.user_id().into(),
+        begun_at_ms: tx.now_ms(),
+        since_ms: tx.now_ms(),
         ..PublicRunRecord::default()
     };
     public_runs::begin(tx, &run)?;
@@ -84,19 +68,55 @@ pub(crate) fn begin_public_run(
     Ok(v1::BeginPublicRunResponse { upload: Some(upload::to_proto(&*tx.store, &session)?), run })
 }
 
+/// Returns how many more runs the caller can begin now. Refuses if they can't begin any.
+pub(crate) fn runs_left(view: &View<'_>, access: &CourseAccess, assignment: &AssignmentRecord) -> Result<u32> {
+    let (course_id, assignment_id, slug) = (assignment.course_id(), assignment.id(), &assignment.slug);
+    let is_open = assignment::is_open_to(view, access, assignment)?;
+    let Some(tests) = public_run::tests(view.store, course_id, assignment_id)?.filter(|_| is_open) else {
+        let is_stopped = is_open && checker::of(view.store, assignment)?.is_some_and(|it| it.stopped);
+        return refuse(if is_stopped { because::public_runs_off(&slug) } else { because::no_public_tests(&slug) });
+    };
+    let per_day = public_run::per_day(&tests.settings.unwrap_or_default());
+    if per_day == 0 {
+        return refuse(because::public_runs_off(&slug));
+    }
+    let now_ms = view.now_ms;
+    let used = public_run::quota(view.store, (course_id, view.actor.user_id(), assignment_id), now_ms)?.begun_at_ms;
+    if let Some(oldest) = used.len().checked_sub(per_day as usize) {
+        let until_ms = used[oldest] + QUOTA_WINDOW_MS;
+        let minutes = (until_ms - now_ms + 59_999) / 60_000;
+        let refusal = because::no_runs_left(&per_day, &slug, &(minutes / 60), &(minutes % 60));
+        return Err(refusal.with("limit", per_day).with("until_ms", until_ms).into());
+    }
+    Ok(per_day.saturating_sub(u32::try_from(used.len()).unwrap_or(u32::MAX)))
+}
+
+/// Refuses if no runner would take a run.
+pub(crate) fn require_runner(view: &View<'_>) -> Result<()> {
+    if runners::active_process_count(view)? == 0 {
+        return refuse(because::no_runner_is_working());
+    }
+    Ok(())
+}
+
 /// Queues a run whose files are uploaded. Repeating the request changes nothing.
 pub(crate) fn queue_public_run(
     tx: &mut Tx<'_, '_>,
     request: &v1::QueuePublicRunRequest,
 ) -> Result<v1::QueuePublicRunResponse> {
-    let Some(mut run) = find_own(tx, &request.run_id)? else { return refuse(because::no_public_run()) };
+    let Some(run) = find_own(tx, &request.run_id)? else { return refuse(because::no_public_run()) };
     if run.state() == CheckState::Unspecified {
-        let session = uploads::own_session(tx, &run.run_id)?;
-        let files = stored_files::finish_upload(tx, &session, FileUse::PublicRun, &run.run_id)?;
-        run.file_ids = files.into_iter().map(|file| file.file_id).collect();
-        public_runs::set_state(tx, run, CheckState::Waiting)?;
+        finish_upload(tx, run)?;
     }
     Ok(v1::QueuePublicRunResponse {})
+}
+
+/// Stores the uploaded files of the caller's run, which then waits for a runner.
+pub(crate) fn finish_upload(tx: &mut Tx<'_, '_>, mut run: PublicRunRecord) -> Result<()> {
+    let session = uploads::own_session(tx, &run.run_id)?;
+    let files = stored_files::finish_upload(tx, &session, FileUse::PublicRun, &run.run_id)?;
+    run.file_ids = files.into_iter().map(|file| file.file_id).collect();
+    Ok(public_runs::set_state(tx, run, CheckState::Waiting)?)
 }
 
 /// Deletes one of the caller's runs, if it still exists.
@@ -124,7 +144,7 @@ pub fn get_public_run(view: &View<'_>, request: &v1::GetPublicRunRequest) -> Res
     Ok(v1::GetPublicRunResponse { run: run.map(|run| to_proto(view, &access, run)).transpose()? })
 }
 
-fn to_proto(view: &View<'_>, access: &CourseAccess, run: PublicRunRecord) -> StoreResult<v1::PublicRun> {
+fn to_proto(view: &View<'_>, access: &CourseAccess, mut run: PublicRunRecord) -> Result<v1::PublicRun> {
     let record = view.store.get(tables::Checkers, run.assignment_id())?.unwrap_or_default();
     let runs_per_day = public_run::per_day(&checker::settings(&checker::newest(view.store, &record)?));
     let used = public_run::quota(view.store, public_run::quota_key(&run), view.now_ms)?.begun_at_ms.len();
@@ -137,9 +157,10 @@ fn to_proto(view: &View<'_>, access: &CourseAccess, run: PublicRunRecord) -> Sto
             // Show only the always-visible tests, regardless of the caller's role or the date. This matches a run on
             // the student's own machine.
             let reader = Reader { is_grader: false, is_closed: false, is_graded: false };
-            let mut report = run.report.unwrap_or_default();
+            let mut report = run.report.take().unwrap_or_default();
             let max_score = report.max_score;
             check.hidden_tests = reader.redact(&mut report, max_score);
+            answers::add_to_report(view, run.course_id(), run.assignment_id(), &mut report)?;
             check.report = Some(report);
         }
         CheckState::Running | CheckState::Unspecified => {}

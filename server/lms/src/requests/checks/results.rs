@@ -8,6 +8,7 @@ use crate::access::context::View;
 use crate::records::checks::shown::{self, Reader};
 use crate::records::checks::{check, checker, of_attempt, parse_attempt_key, queue, total, unscored};
 use crate::records::{anonymous, assignment, submission};
+use crate::requests::messages::help_queue::answers;
 use crate::store::paging::{self, PageRequest};
 use crate::store::prelude::*;
 use crate::store::refusal::Result;
@@ -50,6 +51,9 @@ pub fn get_check(view: &View<'_>, request: &v1::GetCheckRequest) -> Result<v1::G
                 let report = view.store.get(tables::CheckReports, &record.check_id)?;
                 let mut report = report.and_then(|report| report.report).unwrap_or_default();
                 shown.hidden_tests = reader.redact(&mut report, total::of_check(&record));
+                if !reader.is_grader {
+                    answers::add_to_report(view, assignment.course_id(), assignment.id(), &mut report)?;
+                }
                 shown.report = Some(report);
             }
         }

@@ -5,6 +5,7 @@ use lectern_proto::{CHUNK_BYTES, PACKED_BYTES, PACKED_FILES, PUBLIC_TESTS, v1};
 
 use crate::access::actor::CourseAccess;
 use crate::access::context::View;
+use crate::records::help_queue::work;
 use crate::records::{anonymous, assignment, document, file, git_history};
 use crate::requests::checks;
 use crate::requests::course::materials;
@@ -85,6 +86,7 @@ pub fn read_redacted(view: &View<'_>, file_id: &str) -> Result<Vec<u8>> {
 /// * Attachments and public tests are readable once the assignment has opened for the caller.
 /// * A student's work is readable by that student and by the staff who can see the student. A team's work is also
 ///   readable by members who joined later. Staff can't read a git pack while grading is anonymous.
+/// * The files of a ticket in the help queue are readable by the staff who can open that ticket.
 pub fn open_file(view: &View<'_>, file_id: &str) -> Result<FileRecord> {
     view.actor.user()?;
     let not_found = || because::no_file(&file_id);
@@ -133,7 +135,7 @@ pub fn open_file(view: &View<'_>, file_id: &str) -> Result<FileRecord> {
             FileUse::Feedback => feedback::is_visible_to_student(view, &access, &file)?,
             FileUse::PublicRun | FileUse::Unspecified => false,
         };
-    if !readable && !is_own_feedback(view, &file)? {
+    if !readable && !is_own_feedback(view, &file)? && !work::shares_file(view, &access, &file)? {
         return Err(not_found().into());
     }
     let assignment = assignment_of_work(view.store, &file)?;

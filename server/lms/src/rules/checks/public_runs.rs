@@ -9,6 +9,8 @@
 //! To a runner, a public run looks just like the check of a submission, and is leased in the same way. Every state has
 //! a time limit, so a run is deleted even if the student and the runner both vanish. The student's row in `RunQuotas`
 //! holds the id of their latest run, and is kept after that run is deleted.
+//!
+//! A run that a ticket of the help queue shares keeps its files, and lives for as long as the ticket can be restored.
 
 use lectern_proto::internal::v1::schedule_record::What;
 use lectern_proto::internal::v1::{CheckLeaseRecord, PublicRunRecord, ScheduleRecord, UploadRecord};
@@ -16,8 +18,9 @@ use lectern_proto::v1::{CheckLease, CheckReport, CheckState};
 
 use crate::access::context::Tx;
 use crate::records::checks::public_run::{self, QUOTA_WINDOW_MS};
+use crate::records::help_queue::{self as tickets, UNDO_MS};
 use crate::rules::checks::leases;
-use crate::rules::{schedule, stored_files};
+use crate::rules::{help_queue, schedule, stored_files};
 use crate::store::keys::Parts as _;
 use crate::store::prelude::*;
 use crate::store::{StoreExt, StoreResult, levels, tables};
@@ -55,10 +58,18 @@ pub(crate) fn set_state(tx: &mut Tx<'_, '_>, mut run: PublicRunRecord, state: Ch
         (CheckState::Running, Some(lease)) => {
             leases::change_runner(tx, lease.runner_user_id(), |runner| runner.run_ids.push(run.run_id.clone()))?;
         }
+        _ if is_shared(&run) => {}
         _ => delete_files(tx, &mut run)?,
     }
     tx.put(tables::PublicRuns, &run.run_id, &run);
+    if is_shared(&run) && matches!(state, CheckState::Checked | CheckState::Failed) {
+        help_queue::note_result(tx, run.course_id(), run.ticket)?;
+    }
     Ok(())
+}
+
+fn is_shared(run: &PublicRunRecord) -> bool {
+    run.ticket != 0
 }
 
 fn leave_state(tx: &mut Tx<'_, '_>, run: &PublicRunRecord) -> StoreResult<()> {
@@ -134,8 +145,16 @@ fn abandon(tx: &mut Tx<'_, '_>, run: PublicRunRecord) -> StoreResult<()> {
     set_state(tx, run, CheckState::Failed)
 }
 
-/// Deletes a run with its files and its result. A runner's later report is ignored.
+/// Deletes a run with its files and its result, unless a ticket shares it. A runner's later report is ignored.
 pub(crate) fn delete(tx: &mut Tx<'_, '_>, run_id: &str) -> StoreResult<()> {
+    if public_run::find(&*tx.store, run_id)?.as_ref().is_some_and(is_shared) {
+        return Ok(());
+    }
+    delete_shared(tx, run_id)
+}
+
+/// Deletes a run even if a ticket shares it.
+pub(crate) fn delete_shared(tx: &mut Tx<'_, '_>, run_id: &str) -> StoreResult<()> {
     let Some(mut run) = public_run::find(&*tx.store, run_id)? else { return Ok(()) };
     leave_state(tx, &run)?;
     delete_files(tx, &mut run)?;
@@ -170,12 +189,24 @@ pub(crate) fn watch(tx: &mut Tx<'_, '_>, run_id: &str) -> StoreResult<()> {
             }
         }
         CheckState::Waiting if timeout_ms <= now_ms => abandon(tx, run)?,
+        CheckState::Checked | CheckState::Failed if is_shared(&run) => {
+            next_ms = shared_until_ms(tx, &run)?;
+            if next_ms <= now_ms {
+                return delete_shared(tx, run_id);
+            }
+        }
         _ if timeout_ms <= now_ms => return delete(tx, run_id),
         CheckState::Checked | CheckState::Failed => next_ms = timeout_ms,
         CheckState::Waiting | CheckState::Unspecified => {}
     }
     schedule_watch(tx, run_id, next_ms);
     Ok(())
+}
+
+/// Returns the earliest time at which a shared run's ticket may no longer need it.
+fn shared_until_ms(tx: &Tx<'_, '_>, run: &PublicRunRecord) -> StoreResult<i64> {
+    let ticket = tickets::find(&*tx.store, run.course_id(), run.ticket)?.filter(|it| it.run_id == run.run_id);
+    Ok(ticket.map_or(0, |ticket| tickets::ended_at_ms(&ticket).unwrap_or(tx.now_ms()) + UNDO_MS))
 }
 
 /// A scheduled job that deletes a student's `RunQuotas` row once none of their runs count towards the daily quota.

@@ -88,6 +88,8 @@ const MORE_OF_COURSE: &[Table] = &[
 const STUDENT_TABLES: &[Table] = &[Table::PendingTimeRequests, Table::TimeRequests, Table::RunQuotas];
 /// Tables from feature level [`levels::PRACTICE_ROUNDS`] whose keys start with a course id and a student id.
 const ROUND_TABLES: &[Table] = &[Table::TopicPractice];
+/// Tables from feature level [`levels::HELP_QUEUE`] whose keys start with a course id. Tickets go with their threads.
+const HELP_TABLES: &[Table] = &[Table::HelpQueues, Table::TestAnswers];
 /// Tables whose keys start with a user id.
 const USER_TABLES: &[Table] = &[
     Table::ItemsSeen,
@@ -172,7 +174,9 @@ fn step(tx: &mut Tx<'_, '_>, cursor: &mut ScheduledDeletion) -> Result<Option<us
     let more = if cursor.with_grades && tx.is_at_least(levels::COMPLETE_DELETION) { more } else { &[] };
     let newer = if cursor.in_course && tx.is_at_least(levels::COMPLETE_DELETION) { STUDENT_TABLES } else { &[] };
     let rounds = if cursor.in_course && tx.is_at_least(levels::PRACTICE_ROUNDS) { ROUND_TABLES } else { &[] };
-    let Some(&table) = tables.iter().chain(more).chain(newer).chain(rounds).nth(cursor.table as usize) else {
+    let help = if cursor.in_course && tx.is_at_least(levels::HELP_QUEUE) { HELP_TABLES } else { &[] };
+    let Some(&table) = tables.iter().chain(more).chain(newer).chain(rounds).chain(help).nth(cursor.table as usize)
+    else {
         return if is_at_assignment { next_assignment(tx, cursor).map(Some) } else { Ok(None) };
     };
     if cursor.in_course && !rows::includes_course_table(cursor, table) {

@@ -4,7 +4,7 @@ use lectern_proto::internal::v1::{ScheduledDeletion, ThreadMessageRecord, Thread
 
 use crate::access::context::Tx;
 use crate::rules::deletion::ROWS_PER_READ;
-use crate::rules::usage;
+use crate::rules::{help_queue, usage};
 use crate::store::prelude::*;
 use crate::store::refusal::Result;
 use crate::store::tables::Table;
@@ -51,6 +51,9 @@ pub(super) fn delete_thread(
         return Ok(count);
     }
     cursor.after_message = 0;
+    if thread.is_ticket {
+        help_queue::delete(tx, thread.course_id(), thread.number, cursor.user_id())?;
+    }
     if delete_all {
         tx.delete(Table::OpenRegrades, key);
         tx.delete(Table::Threads, key);

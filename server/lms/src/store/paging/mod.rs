@@ -6,7 +6,7 @@ use crate::store::hex::{self, to_hex};
 use crate::store::phrases::because;
 use crate::store::refusal::{Result, refuse};
 use crate::store::tables::{Holds, Keyed, Prefix, Table};
-use crate::store::{Order, Store, StoreExt, decode};
+use crate::store::{Order, Store, StoreExt, StoreResult, decode};
 
 /// The maximum number of rows scanned for one page. At this limit, a short page is returned with a token to continue.
 const MAX_SCANNED_ROWS: usize = 5_000;
@@ -89,6 +89,33 @@ pub(crate) fn each<M: Message + Default, K: Holds<M>>(
             after = Some(key);
         }
         if last_batch {
+            break;
+        }
+    }
+    Ok(())
+}
+
+/// Calls `visit` for up to `limit` records under `prefix`, in descending key order, until it returns false.
+pub(crate) fn each_newest<M: Message + Default, K: Holds<M>>(
+    store: &dyn Store,
+    table: K,
+    prefix: impl Prefix<K>,
+    limit: usize,
+    mut visit: impl FnMut(M) -> bool,
+) -> StoreResult<()> {
+    let table: Table = table.into();
+    let prefix = &*prefix.into_bytes();
+    let mut after: Option<Vec<u8>> = None;
+    for _ in 0..limit.div_ceil(BATCH) {
+        let rows = store.prefix(table, prefix, after.as_deref(), Order::Descending, BATCH)?;
+        let is_last_batch = rows.len() < BATCH;
+        for (key, bytes) in rows {
+            if !visit(decode(table, &bytes)?) {
+                return Ok(());
+            }
+            after = Some(key);
+        }
+        if is_last_batch {
             break;
         }
     }

@@ -187,6 +187,8 @@ mod exams;
 
 mod gate;
 
+mod help_queue;
+
 mod personal_data;
 
 mod questions;

@@ -63,7 +63,8 @@ const POLICY: &[(Fate, Fate, Export, &[Table])] = &[
     // Grades and related administrative records. Erasure deletes the feedback.
     (Kept, Deleted, Listed, &[Grades, FinalGrades, Overrides, Announcements, SavedComments]),
     (Kept, Deleted, Listed, &[StudentAllowances]),
-    (Deleted, Deleted, Listed, &[TimeRequests]),
+    (Deleted, Deleted, Listed, &[TimeRequests, LiveTickets, EndedTickets]),
+    (Kept, Deleted, Listed, &[TestAnswers]),
     (Deleted, Deleted, Derived, &[PendingTimeRequests, PublicRunQueue, RunQuotas]),
     (Deleted, Deleted, Separately, &[PublicRuns]),
     (Kept, Deleted, Separately, &[Teams]),
@@ -82,7 +83,7 @@ const POLICY: &[(Fate, Fate, Export, &[Table])] = &[
     (Deleted, Kept, Derived, &[Idempotency]),
     (Kept, Kept, Derived, &[IdempotencyByTime, Schedule]),
     // The structure of courses.
-    (Kept, Deleted, Unneeded, &[CoursesBySlug, StarterVersions, CourseBase, RoomCodes]),
+    (Kept, Deleted, Unneeded, &[CoursesBySlug, StarterVersions, CourseBase, RoomCodes, HelpQueues]),
     (Kept, Kept, Unneeded, &[Courses, Sections, Modules, Materials, MaterialsBySlug, Assignments, AssignmentsBySlug]),
     (Kept, Kept, Unneeded, &[AssignmentCounts, AssignmentGroups, GradingPolicies, Rubrics, TeamAssignments]),
     (Kept, Kept, Unneeded, &[Items, ItemVersions, ItemBeliefs, PracticeItems, Quizzes, Checkers, CheckerVersions]),

@@ -12,7 +12,7 @@ use crate::requests::deadlines::{allowances, extension_requests, extensions, lat
 use crate::requests::grading::{
     accesses, audit, bulk, comments, feedback, graders, grades, recalculation, regrades, rubrics,
 };
-use crate::requests::messages::{announcements, mail, notifications, threads};
+use crate::requests::messages::{announcements, help_queue, mail, notifications, threads};
 use crate::requests::people::{enrollments, join_codes, sections, teams};
 use crate::requests::quizzes::proctoring;
 use crate::requests::results::{course_grade, gradebook, grading_policy, registrar, statistics};
@@ -133,13 +133,16 @@ impl Scene {
         for number in 1..=2 {
             ask!(quizzes::get_item, GetItemRequest { course: course(), number: number });
         }
+        ask!(help_queue::get_help_queue, GetHelpQueueRequest { course: course() });
+        ask!(help_queue::get_help_statistics, GetHelpStatisticsRequest { course: course() });
         all.push(("SearchRequest", Box::new(|view| self.search_everything(view))));
         all.push(("csv", Box::new(|view| gradebook::csv_header(view, COURSE))));
         all.push((
             "csv",
             Box::new(|view| Ok(gradebook::csv_page(view, COURSE, &gradebook::csv_header(view, COURSE)?, None)?.0)),
         ));
-        for number in 1..=4 {
+        for number in 1..=6 {
+            ask!(help_queue::get_ticket, GetTicketRequest { course: course(), number: number });
             ask!(threads::get_thread, GetThreadRequest { course: course(), number: number });
             ask!(threads::guard_answer, GuardAnswerRequest { course: course(), number: number, key: vec![1; 32] });
             ask!(tutors::prepare_answer, PrepareAnswerRequest { course: course(), number: number });
@@ -188,6 +191,17 @@ impl Scene {
             ask!(checks::list_approvals, ListApprovalsRequest {});
             ask!(checks::get_public_run, GetPublicRunRequest { course: course(), assignment: named() });
             ask!(checks::list_checks, ListChecksRequest { course: course(), assignment: named() });
+            // A student can guess the name of a hidden test.
+            for test in ["open", "hidden-test-of-the-checker"].map(str::to_owned) {
+                ask!(
+                    help_queue::list_test_answers,
+                    ListTestAnswersRequest { course: course(), assignment: named(), failed_tests: vec![test.clone()] }
+                );
+                ask!(
+                    help_queue::preview_ticket,
+                    PreviewTicketRequest { course: course(), assignment: named(), test: test }
+                );
+            }
             let students = vec![v1::StudentFeedback { user: "bob".into(), ..Default::default() }];
             let given =
                 v1::GiveFeedbackRequest { course: course(), assignment: named(), students, ..Default::default() };

@@ -52,8 +52,16 @@ pub(crate) const BY_COURSE_AND_PERSON: &[Table] = &[
     Table::SavedComments,
 ];
 /// Tables whose keys begin with a course id. All of the course's rows are scanned to find the caller's rows.
-pub(crate) const BY_COURSE: &[Table] =
-    &[Table::MaterialsOpened, Table::Accesses, Table::ExtensionRequests, Table::Announcements, Table::TeamSets];
+pub(crate) const BY_COURSE: &[Table] = &[
+    Table::MaterialsOpened,
+    Table::Accesses,
+    Table::ExtensionRequests,
+    Table::Announcements,
+    Table::TeamSets,
+    Table::LiveTickets,
+    Table::EndedTickets,
+    Table::TestAnswers,
+];
 /// Tables whose keys begin with an assignment id and a user id.
 pub(crate) const BY_ASSIGNMENT_AND_PERSON: &[Table] = &[
     Table::Submissions,
@@ -182,9 +190,10 @@ impl Scope {
                         records.push(record);
                     }
                     scanned += 1;
-                    // Don't end a page in the `Accesses` or `MaterialsOpened` table. Their keys identify other people,
-                    // and the cursor would show such a key to the caller.
-                    let may_end = !matches!(source.table, Table::Accesses | Table::MaterialsOpened);
+                    // Don't end a page in these tables. Their keys name other people or hidden tests, and the cursor
+                    // would show such a key to the caller.
+                    let may_end =
+                        !matches!(source.table, Table::Accesses | Table::MaterialsOpened | Table::TestAnswers);
                     if may_end && (bytes >= PAGE_BYTES || scanned >= SCANNED_ROWS) {
                         return Ok((records, Some([&[source.table as u8], &*key].concat())));
                     }

@@ -3,8 +3,8 @@
 use lectern_proto::internal::v1::{
     AccessRecord, AnnouncementRecord, AssignmentRecord, DraftRevisionRecord, EnrollmentRecord, ExtensionRequestRecord,
     FinalGradeRecord, GradeRecord, LearnerRecord, MailPersonRecord, OverrideRecord, PledgeRecord, PracticeRecord,
-    QuizAttemptRecord, SavedCommentRecord, SkillRecord, SubmissionRecord, TeamSetRecord, ThreadMessageRecord,
-    ThreadRecord, TopicPracticeRecord, UsageRecord, UserRecord,
+    QuizAttemptRecord, SavedCommentRecord, SkillRecord, SubmissionRecord, TeamSetRecord, TestAnswerRecord,
+    ThreadMessageRecord, ThreadRecord, TicketRecord, TopicPracticeRecord, UsageRecord, UserRecord,
 };
 use lectern_proto::v1::{self, ChosenBy, CourseState};
 
@@ -13,7 +13,7 @@ use super::{Owner, Scope, Source, is_hidden_case};
 use crate::access::actor::CourseAccess;
 use crate::access::context::View;
 use crate::records::{
-    anonymous, assignment, effective_attempt, file, git_history, grade, line_comments, submission, team,
+    anonymous, assignment, effective_attempt, file, git_history, grade, help_queue, line_comments, submission, team,
 };
 use crate::store::keys::ID_BYTES;
 use crate::store::prelude::*;
@@ -191,6 +191,8 @@ fn of_course(view: &View<'_>, scope: &Scope, table: Table, key: &[u8], value: &[
             let team = team::team_in_set(view.store, &set.set_id, user_id)?;
             team.map(|team| Record::new("team").text("team_set", set.name).text("name", team.name))
         }
+        Table::LiveTickets | Table::EndedTickets => ticket(view, decode(table, value)?)?,
+        Table::TestAnswers => test_answer(view, decode(table, value)?),
         Table::Threads => {
             let it: ThreadRecord = decode(table, value)?;
             if is_hidden_case(view, &it)? {
@@ -201,6 +203,36 @@ fn of_course(view: &View<'_>, scope: &Scope, table: Table, key: &[u8], value: &[
             Some(record).filter(|_| it.author_user_id == user_id)
         }
         _ => None,
+    })
+}
+
+/// Exports a ticket of the help queue. Its question is exported as a message.
+fn ticket(view: &View<'_>, ticket: TicketRecord) -> Result<Option<Record>> {
+    if !help_queue::is_member(&ticket, view.actor.user_id()) {
+        return Ok(None);
+    }
+
+    let mut files = Vec::new();
+    if !ticket.run_id.is_empty() && ticket.user_id == view.actor.user_id() {
+        files = file::file_refs(view.store, &help_queue::work::file_ids(view.store, &ticket)?)?;
+    }
+    let status = ticket.status.unwrap_or_default();
+    let record = Record::new("help_ticket")
+        .number("thread", ticket.number)
+        .variant("state", status.state().as_str_name(), "TICKET_STATE_")
+        .text("seat", ticket.seat)
+        .text("test", ticket.test)
+        .flag("check_off", ticket.check_off)
+        .time("joined_at", ticket.joined_at_ms)
+        .time("taken_at", status.taken_at_ms)
+        .time("ended_at", status.ended_at_ms);
+    Ok(Some(record.files(files)))
+}
+
+fn test_answer(view: &View<'_>, answer: TestAnswerRecord) -> Option<Record> {
+    (answer.author_user_id == view.actor.user_id()).then(|| {
+        let record = Record::new("test_answer").text("test", answer.test).text("text", answer.text);
+        record.time("written_at", answer.written_at_ms)
     })
 }
 

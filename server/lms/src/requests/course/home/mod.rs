@@ -18,7 +18,7 @@ use crate::records::section_view::SectionView;
 use crate::records::{assignment, term};
 use crate::requests::deadlines::late_work;
 use crate::requests::grading::regrades;
-use crate::requests::messages::{announcements, notifications, threads};
+use crate::requests::messages::{announcements, help_queue, notifications, threads};
 use crate::requests::people::invitations;
 use crate::store::prelude::*;
 use crate::store::refusal::{Failure, Result};
@@ -123,6 +123,7 @@ fn course_summary(
         unread.extend(announcements.newest);
         unread.extend(counts.unread);
     }
+    help_queue::add_help_to_home(view, access, &mut course)?;
     if access.is_staff() {
         let published = Ledger::open(view.store, access.course.id())?.assignments;
         let assignments = assignment::only_visible(view.store, access, published)?;

@@ -61,6 +61,7 @@ pub(crate) fn request_regrade(
         held_answers: 0,
         hidden_messages: Vec::new(),
         published: false,
+        is_ticket: false,
         regrade: Some(regrade),
     };
 

@@ -9,7 +9,7 @@ use lectern_proto::internal::v1::ThreadRecord;
 use lectern_proto::v1;
 
 use super::exam_guard::ExamGuard;
-use super::{decode_mark, is_others_chat, may_see_with, moderation, waits_for_staff};
+use super::{decode_mark, is_others_chat, may_see_with, moderation, newest_threads, waits_for_staff};
 use crate::access::actor::CourseAccess;
 use crate::access::context::View;
 use crate::store::keys::Parts as _;
@@ -17,7 +17,7 @@ use crate::store::memo::{self, Memo};
 use crate::store::prelude::*;
 use crate::store::refusal::Result;
 use crate::store::tables::{self, Table};
-use crate::store::{Order, Store, StoreExt, prefix_end};
+use crate::store::{Order, Store, prefix_end};
 
 /// Only this many of a course's newest threads are counted.
 const MAX_COUNTED_THREADS: usize = 1_000;
@@ -89,10 +89,7 @@ pub(crate) fn counts_listing(
     is_listed: impl Fn(&ThreadRecord) -> bool,
 ) -> Result<Counts> {
     let (course_id, user_id) = (access.course.id(), view.actor.user_id());
-    let read_threads = |store: &dyn Store| {
-        let rows = store.records(tables::Threads, course_id, None, Order::Descending, MAX_COUNTED_THREADS)?;
-        Ok(NewestThreads(rows.into_iter().map(|(_, thread)| thread).collect()))
-    };
+    let read_threads = |store: &dyn Store| Ok(NewestThreads(newest_threads(store, course_id, MAX_COUNTED_THREADS)?));
     let threads = memo::remember(view.store, course_id.as_bytes(), |_| true, read_threads)?;
     let mut counts = Counts::default();
     let Some(oldest) = threads.0.last() else { return Ok(counts) };

@@ -75,7 +75,7 @@ fn topics(askers: BTreeMap<String, BTreeSet<String>>, practised: Vec<v1::TopicSt
 
 fn read_chats(view: &View<'_>, access: &CourseAccess, since_ms: i64) -> Result<Chats> {
     let mut chats = Chats::default();
-    for (_, thread) in view.store.records(tables::Threads, access.course.id(), None, Order::Descending, MAX_THREADS)? {
+    for thread in super::newest_threads(view.store, access.course.id(), MAX_THREADS)? {
         let may_be_chat = thread.updated_at_ms >= since_ms && thread.visibility() != ThreadVisibility::Course;
         if !may_be_chat || !may_see(view, access, &thread)? {
             continue;

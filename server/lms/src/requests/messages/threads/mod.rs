@@ -13,6 +13,7 @@
 //! * A question to the tutor is private (`threads/tutor/`). It isn't listed as waiting for the staff until a staff
 //!   member answers or the asker hands the question over.
 //! * A similarity case is visible only to staff who see both students (`access/cases/`).
+//! * A ticket of the help queue (`help_queue/`) stays resolved, and is listed only once somebody has replied.
 //! * Exams keep threads private, and close the forum to those who take them (`exam_guard.rs`).
 //! * Staff can hide messages and threads from the course (`messages/threads/moderation.rs`).
 //! * Staff can publish a question with its answer, so that the tutor can show the answer to students
@@ -35,7 +36,7 @@ use self::exam_guard::ExamGuard;
 use crate::access::actor::CourseAccess;
 use crate::access::cases;
 use crate::access::context::{Audience, Tx, View};
-use crate::records::assignment;
+use crate::records::{assignment, help_queue};
 use crate::requests::grading::regrades;
 use crate::rules::usage;
 use crate::store::paging::{self, PageRequest};
@@ -53,6 +54,8 @@ pub(crate) use tutor::{answer_as_tutor, ask_instructor, endorse_answer};
 
 /// The maximum number of messages in a thread.
 const MAX_MESSAGES: u32 = 5_000;
+/// How many tickets of the help queue are passed over in search of a course's newest threads.
+const MAX_SKIPPED_TICKETS: usize = 20_000;
 
 pub(crate) fn create_thread(
     tx: &mut Tx<'_, '_>,
@@ -102,6 +105,7 @@ pub(crate) fn create_thread(
         held_answers: 0,
         hidden_messages: Vec::new(),
         published: is_published,
+        is_ticket: false,
     };
     let mut thread = start_thread(tx, &access, thread, &request.body)?;
     if is_published {
@@ -137,7 +141,7 @@ pub(crate) fn reply_thread(tx: &mut Tx<'_, '_>, request: &v1::ReplyThreadRequest
     // Replies don't change the state of a regrade request that has been decided.
     let is_decided = thread.regrade.as_ref().is_some_and(|regrade| !regrades::is_active(regrade));
     match thread.state() {
-        _ if is_decided => {}
+        _ if is_decided || thread.is_ticket => {}
         ThreadState::Answered | ThreadState::Resolved if from_asker => thread.set_state(ThreadState::Open),
         ThreadState::Open if access.is_staff() && !from_asker => thread.set_state(ThreadState::Answered),
         _ => {}
@@ -165,6 +169,9 @@ pub(crate) fn set_thread_state(
     }
     if !matches!(request.state(), ThreadState::Open | ThreadState::Resolved) {
         return refuse(because::bad_thread_state());
+    }
+    if thread.is_ticket && request.state() == ThreadState::Open {
+        return refuse(because::ticket_has_no_thread_state(&thread.number));
     }
     if thread.regrade.is_some() {
         regrades::withdraw(tx, &mut thread, request.state())?;
@@ -204,11 +211,29 @@ pub fn list_threads(view: &View<'_>, request: &v1::ListThreadsRequest) -> Result
     let rows = (tables::Threads, access.course.id(), Order::Descending);
     let (threads, next_page_token) = paging::scan(view.store, rows, &page, |thread: ThreadRecord| {
         let wanted = (!request.open_only || waits_for_staff(&thread))
+            && !is_silent_ticket(&thread)
             && assignment_id.as_ref().is_none_or(|id| *id == thread.assignment_id);
         let is_listed = wanted && may_see_with(view, &access, &guard, &thread)?;
         is_listed.then(|| to_proto_with(view, &access, &guard, &thread)).transpose()
     })?;
     Ok(v1::ListThreadsResponse { threads, next_page_token, running_exam: guard.running_exam() })
+}
+
+/// Returns true for a ticket of the help queue that nobody has replied to.
+fn is_silent_ticket(thread: &ThreadRecord) -> bool {
+    thread.is_ticket && thread.message_count == 1
+}
+
+/// Returns a course's newest threads, newest first. Silent tickets are left out, so that they crowd out no question.
+fn newest_threads(store: &dyn Store, course_id: &CourseId, limit: usize) -> StoreResult<Vec<ThreadRecord>> {
+    let mut threads = Vec::new();
+    paging::each_newest(store, tables::Threads, course_id, limit + MAX_SKIPPED_TICKETS, |thread: ThreadRecord| {
+        if !is_silent_ticket(&thread) {
+            threads.push(thread);
+        }
+        threads.len() < limit
+    })?;
+    Ok(threads)
 }
 
 /// Returns true if the user started the thread. For a team's regrade request, every member counts as an asker.
@@ -357,9 +382,19 @@ fn may_see_with(view: &View<'_>, access: &CourseAccess, guard: &ExamGuard, threa
             (guard.is_public(thread) && !access.has_left())
                 || is_asker(thread, view.actor.user_id())
                 || access.oversees(view.store, thread.author_user_id())?
+                || is_taken_ticket(view, access, thread)?
         }
     };
     Ok(is_open && guard.allows(thread) && view.actor.delegation_allows_thread(thread.number))
+}
+
+/// Returns true if the thread is a ticket that the calling staff member has taken.
+fn is_taken_ticket(view: &View<'_>, access: &CourseAccess, thread: &ThreadRecord) -> StoreResult<bool> {
+    if !thread.is_ticket || !access.is_staff() {
+        return Ok(false);
+    }
+    let ticket = view.store.get(tables::LiveTickets, (thread.course_id(), thread.number))?;
+    Ok(ticket.is_some_and(|ticket| help_queue::is_taken_by(&ticket, view.actor.user_id())))
 }
 
 /// Returns true if the thread with this number exists and the caller can see it.
@@ -431,6 +466,7 @@ fn to_proto_with(
         regrade: regrades::to_proto(view, access, thread)?,
         held_answers: thread.held_answers,
         published: thread.published,
+        is_ticket: thread.is_ticket,
         awaits_exam_end: guard.awaits_exam_end(thread),
     })
 }

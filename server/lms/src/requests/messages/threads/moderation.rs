@@ -123,6 +123,8 @@ pub(crate) fn may_read(
 
 /// Returns the number of messages after `last_read`, excluding hidden ones.
 pub(crate) fn unread_count(thread: &ThreadRecord, last_read: u32) -> u32 {
+    // The staff read a ticket's question in the help queue.
+    let last_read = last_read.max(u32::from(thread.is_ticket));
     let hidden = thread.hidden_messages.iter().filter(|number| **number > last_read).count();
     thread.message_count.saturating_sub(last_read).saturating_sub(u32::try_from(hidden).unwrap_or(u32::MAX))
 }

@@ -10,7 +10,7 @@ use crate::access::actor::CourseAccess;
 use crate::access::context::View;
 use crate::store::prelude::*;
 use crate::store::refusal::Result;
-use crate::store::{Order, Store, StoreExt, StoreResult, tables};
+use crate::store::{Store, StoreExt, StoreResult, tables};
 
 /// The maximum number of threads to search for answers, starting with the course's newest.
 const MAX_THREADS: usize = 2_000;
@@ -35,9 +35,9 @@ pub(crate) fn for_tutor(
             && thread.message_count > 1
             && (thread.assignment_id.is_empty() || open.contains(thread.assignment_id.as_str()))
     };
-    let threads = view.store.records(tables::Threads, access.course.id(), None, Order::Descending, MAX_THREADS)?;
+    let threads = super::newest_threads(view.store, access.course.id(), MAX_THREADS)?;
     let (mut answers, mut remaining_bytes) = (Vec::new(), MAX_TOTAL_BYTES);
-    for thread in threads.into_iter().map(|(_, thread)| thread).filter(is_searchable) {
+    for thread in threads.into_iter().filter(is_searchable) {
         let Some(answer) = read(view.store, &thread)? else { continue };
         let Some(rest) = remaining_bytes.checked_sub(answer.answer.len()) else { continue };
         remaining_bytes = rest;

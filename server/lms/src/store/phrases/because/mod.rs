@@ -7,6 +7,7 @@ mod classroom;
 mod courses;
 mod general;
 mod grading;
+mod help_queue;
 mod imports;
 mod lateness;
 mod people;
@@ -21,6 +22,7 @@ pub(crate) use classroom::*;
 pub(crate) use courses::*;
 pub(crate) use general::*;
 pub(crate) use grading::*;
+pub(crate) use help_queue::*;
 pub(crate) use imports::*;
 pub(crate) use lateness::*;
 pub(crate) use people::*;
@@ -38,6 +40,7 @@ const SUBJECTS: &[&[Phrase]] = &[
     courses::PHRASES,
     general::PHRASES,
     grading::PHRASES,
+    help_queue::PHRASES,
     imports::PHRASES,
     lateness::PHRASES,
     people::PHRASES,
