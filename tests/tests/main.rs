@@ -27,6 +27,7 @@ mod git_history;
 mod grades;
 mod grading_recipes;
 mod hand_ins;
+mod help_queue;
 mod in_and_out;
 mod interrupted;
 mod layers;

@@ -55,9 +55,9 @@ macro_rules! services {
 
 services! {
     AccountService AnnouncementService AssignmentService AttendanceService AuditService BulkGradeService
-    CalendarService CheckService CommentService CourseService GradeService GraderService GradingService HomeService
-    LatenessService PracticeService ProctoringService QuizService RegradeService RetentionService RubricService
-    SubmissionService TeamService ThreadService
+    CalendarService CheckService CommentService CourseService GradeService GraderService GradingService
+    HelpQueueService HomeService LatenessService PracticeService ProctoringService QuizService RegradeService
+    RetentionService RubricService SubmissionService TeamService ThreadService
 }
 
 impl Method {

@@ -44,6 +44,7 @@ choices! {
         UpdateCourseBase SaveComment DeleteComment NoteAccesses Practise AnswerPractice ReleaseItems
         SetExplanationStyle TrustCheckers SetMailSettings ResetRefusedAddresses NoteMail AddSshKey RemoveSshKey
         AddGate RemoveGate SignInWithSshKey EndGateConnection SignInWithClaims RemindStudents
+        OpenHelpQueue CloseHelpQueue JoinHelpQueue UpdateTicket TakeTickets HandleTickets UndoTicketChange SetTestAnswer
     }
     Tried {
         RaiseFeatureLevel FoundCluster CorrectTime SignOut SetPassword RevokeToken UpdateUser SignOutAccounts

@@ -40,6 +40,9 @@ const NEEDS: &[(&str, &[&str])] = &[
     ("save_comment", &["delete_comment"]),
     ("release_items", &["practise"]),
     ("practise", &["answer_practice"]),
+    ("open_help_queue", &["close_help_queue", "join_help_queue"]),
+    ("join_help_queue", &["update_ticket", "take_tickets"]),
+    ("take_tickets", &["handle_tickets", "undo_ticket_change"]),
     ("add_ssh_key", &["remove_ssh_key", "sign_in_with_ssh_key"]),
     ("add_gate", &["remove_gate", "sign_in_with_ssh_key", "end_gate_connection"]),
 ];
@@ -106,6 +109,15 @@ impl Author {
             {
                 return None;
             }
+            ("number", _) if field.parent_message().name() == "TakeTicketsRequest" => return None,
+            ("assignment" | "test", _)
+                if field.parent_message().name() == "JoinHelpQueueRequest" && self.dice.chance(30) =>
+            {
+                return None;
+            }
+            ("closes_at_ms", _) if field.parent_message().name() == "OpenHelpQueueRequest" => {
+                json!(term.now_ms + DAY_MS)
+            }
             ("asked_of", _) => json!(AskedOf::Tutor as i32),
             ("answers", _) => json!(1),
             ("message", Kind::Uint32) => json!(2),
@@ -133,7 +145,7 @@ impl Author {
             ("number", Kind::Uint64) => json!(last_key(Table::Threads)?.last()?),
             (
                 "page_token" | "withdraw" | "citations" | "published_thread" | "style" | "sections" | "users"
-                | "criterion" | "topic" | "rights" | "from_provider" | "with_work",
+                | "criterion" | "topic" | "rights" | "from_provider" | "with_work" | "run_id" | "numbers",
                 _,
             )
             | ("answer", Kind::String)
