@@ -12,7 +12,8 @@
 //! sends bare submissions; they exit with 1 if a guarantee is violated. [`costs`] measures what must not grow with
 //! use, [`growth`] measures clusters with a lot of data, [`grades`] measures grading rules, [`grading`] the
 //! autograder, [`programs`] measures the full-screen programs, [`pushes`] measures `git push` with a long history,
-//! [`folder`] measures `course plan`, and [`sandbox`] measures the cost of a check in an image.
+//! [`folder`] measures `course plan`, [`help_queue`] measures a turn in office hours, and [`sandbox`] measures the
+//! cost of a check in an image.
 //!
 //! Start reading at `run`, which schedules the comparison. `system` defines the interface that `lectern` and `etcd`
 //! implement, `load` drives the clients, and `report` holds the targets and formats the results.
@@ -30,6 +31,7 @@ mod folder;
 mod grades;
 mod grading;
 mod growth;
+mod help_queue;
 mod history;
 mod lectern;
 mod load;
@@ -101,6 +103,7 @@ enum LecternBenchmark {
     Programs(programs::Programs),
     Pushes(pushes::Pushes),
     Folder(folder::Folder),
+    Queue(help_queue::Queue),
     Sandbox(sandbox::Sandbox),
     /// Run the busy loops of `deadline --squeeze`.
     #[command(hide = true)]
@@ -136,6 +139,9 @@ fn measure(args: &Args) -> BenchResult<ExitCode> {
         Some(LecternBenchmark::Programs(programs)) => programs.run().map(|()| ExitCode::SUCCESS),
         Some(LecternBenchmark::Pushes(pushes)) => pushes.run().map(|()| ExitCode::SUCCESS),
         Some(LecternBenchmark::Folder(folder)) => folder.run().map(|()| ExitCode::SUCCESS),
+        Some(LecternBenchmark::Queue(queue)) => {
+            Ok(if queue.run(&runtime)? { ExitCode::SUCCESS } else { ExitCode::FAILURE })
+        }
         Some(LecternBenchmark::Sandbox(sandbox)) => sandbox.run().map(|()| ExitCode::SUCCESS),
         Some(LecternBenchmark::BusyLoops) => busy_loops::run().map(|()| ExitCode::SUCCESS),
         None => Ok(if compare(&runtime, args)? { ExitCode::SUCCESS } else { ExitCode::from(2) }),
