@@ -48,11 +48,14 @@ fn summary(check: &v1::Check) -> Option<v1::TestSummary> {
     if matches!(check.state(), CheckState::Waiting | CheckState::Running) || check.shown_at_ms.is_some() {
         return Some(v1::TestSummary { pending: true, ..v1::TestSummary::default() });
     }
+    if check.state() == CheckState::Failed {
+        return Some(v1::TestSummary { unscored: true, ..v1::TestSummary::default() });
+    }
 
     let report = check.report.as_ref().filter(|report| !report.tests.is_empty())?;
     let count = |passed: bool| report.tests.iter().filter(|test| test.passed == passed).count();
     let [passed, failed] = [true, false].map(|passed| u32::try_from(count(passed)).unwrap_or(u32::MAX));
-    Some(v1::TestSummary { pending: false, passed, failed, score: report.score, max_score: report.max_score })
+    Some(v1::TestSummary { passed, failed, score: report.score, max_score: report.max_score, ..Default::default() })
 }
 
 /// Returns the names of a check's failed tests, in order.
@@ -88,8 +91,15 @@ fn submission_result(store: &dyn Store, ticket: &TicketRecord, now_ms: i64) -> S
     let Some(record) = checks::check(store, &row.check_id)? else { return Ok(None) };
 
     let mut check = v1::Check { state: record.state, attempt: ticket.attempt, ..v1::Check::default() };
-    if record.state() == CheckState::Failed {
-        check.compiler_errors = record.tries.last().map(|last| last.compiler_errors.clone()).unwrap_or_default();
+    if record.state() == CheckState::Failed
+        && let Some(last) = record.tries.last()
+    {
+        check.compiler_errors.clone_from(&last.compiler_errors);
+        check.unreadable = last.unreadable;
+        if last.unreadable {
+            // The rest may quote hidden tests.
+            check.failure = last.reason.lines().next().unwrap_or_default().into();
+        }
     }
     if record.state() != CheckState::Checked {
         return Ok(Some(check));
