@@ -43,7 +43,7 @@ pub use read::read;
 pub use save::save;
 pub use schema::{NO_VALUE, describe_value, setting_name};
 pub use selection::{Suggestion, suggest, suggest_without, suggests_answers};
-pub use sources::{AssignmentSource, is_leftover, names_solution, parse_stamp, would_change_source};
+pub use sources::{AssignmentSource, bare_name, is_leftover, names_solution, parse_stamp, would_change_source};
 pub use write::{update, write};
 
 /// The file that makes a directory a course folder.

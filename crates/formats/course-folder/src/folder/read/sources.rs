@@ -5,7 +5,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use lectern_markdown::{Format, is_picture, linked_path, path_key};
 
 use super::{Reader, Table, read_file, read_text, store};
-use crate::folder::sources::{Declaration, Role, SolutionPath, is_compiled, is_leftover, is_within};
+use crate::folder::sources::{
+    Declaration, Role, SolutionPath, bare_name, is_compiled, is_leftover, is_within, names_solution,
+};
 use crate::folder::{
     ASSIGNMENTS, AssignmentSource, QUIZ, RUBRIC, TASK, document, exposure, file_name, has_solution_markers, is_junk,
     links, pages,
@@ -79,10 +81,11 @@ impl Reader<'_> {
             ..AssignmentSource::default()
         };
 
-        let names: Vec<&str> = paths.iter().map(|path| &path[declaration.path.len() + 1..]).collect();
+        let names: Vec<&str> = paths.keys().map(String::as_str).collect();
         let solution = self.solution(declaration, &names, task)?;
-        for (path, name) in paths.iter().zip(names) {
-            self.source_file(path, name, &solution, &mut source)?;
+        for (name, path) in &paths {
+            let stated = self.folder.layout.places.stated_role(path).or(declaration.withholds(name).map(Role::stated));
+            self.source_file(path, name, stated, &solution, &mut source)?;
         }
         if let Some(directory) = &declaration.tests {
             source.withheld.extend(self.private_files(directory, "tests", task)?);
@@ -98,12 +101,12 @@ impl Reader<'_> {
         Ok(source)
     }
 
-    /// Returns the paths in a source's directory, without those that have another use.
-    fn source_paths(&self, declaration: &Declaration, task: &Table) -> Result<Vec<String>> {
+    /// Returns the path of each of a source's files by its name. Files that have another use are skipped.
+    fn source_paths(&self, declaration: &Declaration, task: &Table) -> Result<BTreeMap<String, String>> {
         let directory = &declaration.path;
         let places = &self.folder.layout.places;
-        let mut paths = self.paths_in(&format!("{directory}/"));
-        if paths.is_empty() {
+        let own = self.paths_in(&format!("{directory}/"));
+        if own.is_empty() {
             let message =
                 format!("there is no directory `{directory}` with files; it can't be a link or ignored by git");
             return Err(self.problem(task, "source", message));
@@ -114,8 +117,11 @@ impl Reader<'_> {
             return Err(self.problem(task, "source", message));
         }
 
+        let mut paths = self.included_paths(declaration, task)?;
+        paths.extend(own.into_iter().map(|path| (path[directory.len() + 1..].to_owned(), path)));
+
         // A misspelled entry would hand out the file that it was meant to keep back.
-        let names: Vec<&str> = paths.iter().map(|path| &path[directory.len() + 1..]).collect();
+        let names: Vec<&str> = paths.keys().map(String::as_str).collect();
         if let Some(entry) = declaration.unused_entry(&names) {
             return Err(self.problem(
                 task,
@@ -125,12 +131,33 @@ impl Reader<'_> {
         }
 
         let people = [&self.folder.people.users, &self.folder.people.enrollments];
-        paths.retain(|path| {
-            let is_own = places.owners(path).iter().any(|owner| owner.path == *directory);
+        paths.retain(|_, path| {
+            let path = &*path;
+            let is_nested = is_within(path, directory) && places.owners(path).iter().all(|it| it.path != *directory);
             let is_roster = people.iter().any(|file| file.as_ref() == Some(path));
             let has_other_use = places.is_private(path) || places.is_readme(path) || is_roster;
-            is_own && !has_other_use && !self.is_assignment_file(path, directory)
+            !is_nested && !has_other_use && !self.is_assignment_file(path, directory)
         });
+        Ok(paths)
+    }
+
+    /// Returns the path of each file that `include` names, by its name in the source.
+    fn included_paths(&self, declaration: &Declaration, task: &Table) -> Result<BTreeMap<String, String>> {
+        // The paths of materials are no longer in `self.paths`.
+        let materials = self.folder.layout.materials.values().map(|it| &it.path);
+        let mut paths = BTreeMap::new();
+        for included in &declaration.include {
+            let prefix = format!("{included}/");
+            let mut found = self.paths_in(&prefix);
+            found.extend(self.paths.get(included).cloned());
+            found.extend(materials.clone().filter(|path| *path == included || path.starts_with(&prefix)).cloned());
+            if found.is_empty() {
+                return Err(self.problem(task, "include", format!("there are no files at `{included}`")));
+            }
+
+            let start = included.len() - file_name(included).len();
+            paths.extend(found.into_iter().map(|path| (path[start..].to_owned(), path)));
+        }
         Ok(paths)
     }
 
@@ -144,16 +171,16 @@ impl Reader<'_> {
             && (!is_within(directory, &assignment) || [TASK, RUBRIC, QUIZ].contains(&name))
     }
 
-    /// Reads one file, and adds it to the list for its role.
+    /// Reads one file, and adds it to the list for its role. `stated` is the role that `withhold` gives it.
     fn source_file(
         &mut self,
         path: &str,
         name: &str,
+        stated: Option<Role>,
         solution: &BTreeMap<String, StoredFile>,
         source: &mut AssignmentSource,
     ) -> Result<()> {
-        let stated = self.folder.layout.places.stated_role(path);
-        let mut role = stated.unwrap_or_else(|| Role::of(name));
+        let mut role = stated.or_else(|| self.folder.layout.places.role(path)).unwrap_or_else(|| Role::of(name));
         // Students may have to write a file such as `Solution.java`. The solution then has another version of it.
         let solved = solution.get(name).filter(|_| role == Role::LeftOut && !is_leftover(name));
         if role == Role::LeftOut && solved.is_none() {
@@ -370,12 +397,17 @@ fn solved_digests(source: &AssignmentSource) -> BTreeSet<&String> {
     source.solution.iter().filter(|file| file.size >= MIN_SOLUTION_BYTES).map(|file| &file.digest).collect()
 }
 
-/// Returns the name of the only file in a source that ends with `name`. A solution often lacks directories such as `src`.
+/// Returns the name of the source's file that a solution's file replaces. A solution often lacks directories such as
+/// `src`, or calls its files like `list_sol.py`.
 fn place_in_source<'a>(name: &'a str, names: &[&'a str]) -> &'a str {
-    let tail = format!("/{name}");
-    let mut fitting = names.iter().filter(|it| **it == name || it.ends_with(&tail));
-    match (fitting.next(), fitting.next()) {
-        (Some(only), None) => only,
-        _ => name,
+    if names.contains(&name) {
+        return name;
     }
+
+    let tail = format!("/{name}");
+    let bare = names_solution(file_name(name)).then(|| bare_name(file_name(name)));
+    let is_stub =
+        |other: &str| bare.as_ref().is_some_and(|bare| !names_solution(other) && bare_name(file_name(other)) == *bare);
+    let fitting: Vec<&str> = names.iter().copied().filter(|other| other.ends_with(&tail) || is_stub(other)).collect();
+    if let [only] = fitting[..] { only } else { name }
 }

@@ -11,7 +11,8 @@ use crate::folder::{ANNOUNCEMENTS, QUESTIONS};
 use crate::parts::Fields;
 
 /// The names of the settings. The others need the first.
-pub(in crate::folder) const SETTINGS: [&str; 7] = ["source", "solution", "run", "build", "readme", "tests", "withhold"];
+pub(in crate::folder) const SETTINGS: [&str; 8] =
+    ["source", "solution", "run", "build", "readme", "include", "tests", "withhold"];
 
 /// A wrong setting.
 #[derive(Debug)]
@@ -66,6 +67,8 @@ pub(in crate::folder) struct Declaration {
     pub run: Option<String>,
     pub build: Option<String>,
     pub readme: Option<String>,
+    /// The files and directories that several projects share. Each goes to the top of the source.
+    pub include: Vec<String>,
     /// A directory with more files for the tests.
     pub tests: Option<String>,
     withhold: Vec<Pattern>,
@@ -83,19 +86,19 @@ impl Declaration {
             };
         };
 
-        let declaration = Self {
+        Ok(Some(Self {
             path: inside("source", &path)?,
             solution: solution(settings.get("solution"))?,
             run: text(settings, "run")?,
             build: text(settings, "build")?,
             readme: text(settings, "readme")?.map(|path| inside("readme", &path)).transpose()?,
             tests: text(settings, "tests")?.map(|path| nearby("tests", &path)).transpose()?,
-            withhold: patterns(settings.get("withhold"))?,
-        };
-        if [QUESTIONS, ANNOUNCEMENTS].iter().any(|own| is_within(&declaration.path, own.trim_end_matches('/'))) {
-            return Err(Mistake::new("source", "Lectern uses that directory itself; choose another"));
-        }
-        Ok(Some(declaration))
+            include: texts(settings, "include")?
+                .iter()
+                .map(|path| inside("include", path))
+                .collect::<Result<_, _>>()?,
+            withhold: texts(settings, "withhold")?.iter().map(|it| Pattern::parse(it)).collect::<Result<_, _>>()?,
+        }))
     }
 
     /// Returns whether `withhold` keeps a file from students, or `None` if it doesn't name it. The last match decides.
@@ -127,6 +130,10 @@ fn inside(setting: &'static str, path: &str) -> Result<String, Mistake> {
     let path = tidy(path);
     if !is_safe_path(&path) {
         return Err(Mistake::new(setting, "write a path inside the course's folder, such as \"labs/lab1\""));
+    }
+    if setting != "solution" && [QUESTIONS, ANNOUNCEMENTS].iter().any(|own| is_within(&path, own.trim_end_matches('/')))
+    {
+        return Err(Mistake::new(setting, "Lectern uses that directory itself; choose another"));
     }
     Ok(path)
 }
@@ -163,9 +170,8 @@ fn solution(value: Option<&Value>) -> Result<Vec<SolutionPath>, Mistake> {
     }
 }
 
-fn patterns(value: Option<&Value>) -> Result<Vec<Pattern>, Mistake> {
-    let Some(value) = value else { return Ok(Vec::new()) };
-    let entries: Vec<String> = serde_json::from_value(value.clone())
-        .map_err(|_| Mistake::new("withhold", "write a list of strings, such as [\"tests/extra\"]"))?;
-    entries.iter().map(|entry| Pattern::parse(entry)).collect()
+fn texts(settings: &Fields, name: &'static str) -> Result<Vec<String>, Mistake> {
+    let Some(value) = settings.get(name) else { return Ok(Vec::new()) };
+    serde_json::from_value(value.clone())
+        .map_err(|_| Mistake::new(name, "write a list of strings, such as [\"a\", \"b\"]"))
 }

@@ -10,7 +10,7 @@ mod roles;
 pub(super) use declaration::{Declaration, SETTINGS, SolutionPath};
 pub(super) use places::{Places, is_within};
 pub(super) use roles::{Role, is_compiled};
-pub use roles::{is_leftover, names_solution};
+pub use roles::{bare_name, is_leftover, names_solution};
 
 use std::collections::BTreeMap;
 

@@ -69,7 +69,7 @@ impl Places {
     /// Returns the role that `withhold` gives a file. If assignments share a source, each withholds it for all.
     pub fn stated_role(&self, path: &str) -> Option<Role> {
         let verdicts = self.owners(path).iter().filter_map(|owner| owner.withholds(name_in(owner, path)));
-        verdicts.max().map(|is_withheld| if is_withheld { Role::Withheld } else { Role::Starter })
+        verdicts.max().map(Role::stated)
     }
 
     /// Returns the role that a path in a source has by `withhold` or by its name.

@@ -54,6 +54,11 @@ pub(in crate::folder) enum Role {
 }
 
 impl Role {
+    /// Returns the role of a file that an entry of `withhold` names.
+    pub fn stated(is_withheld: bool) -> Self {
+        if is_withheld { Self::Withheld } else { Self::Starter }
+    }
+
     /// Guesses the role of the file at `name` in a source.
     pub fn of(name: &str) -> Self {
         if is_leftover(name) {
@@ -101,6 +106,12 @@ pub fn names_solution(path: &str) -> bool {
     };
     directories(lower).any(|directory| SOLUTION_DIRECTORIES.contains(&directory))
         || lower.split(|letter: char| !letter.is_alphabetic()).any(is_solution_word)
+}
+
+/// Returns a name without the words that mark a solution, and without separators: `hw1` for `HW_1-solution`.
+pub fn bare_name(name: &str) -> String {
+    let words = name.split(['_', '-', '.', ' ']).filter(|word| !names_solution(&format!("{word}/x")));
+    words.collect::<String>().to_lowercase()
 }
 
 /// Returns true for what a build, a package manager or an editor leaves in a project. It may hold the solution.

@@ -65,6 +65,7 @@ fn solution_reaches_neither_students_nor_tests() {
         ("'p1/mine'", "p1/mine/add.py"),
         ("'./mine/p1/'", "mine/p1/src/add.py"),
         ("'mine/add.py'", "mine/add.py"),
+        ("'p1/mine'", "p1/mine/add-solution.py"),
         ("{ 'src/add.py' = 'p1/mine.py' }", "p1/mine.py"),
     ] {
         let folder = open(&project(&format!("solution = {setting}"), &[(path, SOLVED)]));
@@ -83,6 +84,14 @@ fn withhold_corrects_the_guess() {
 
     assert_eq!(handed_out(&folder), "notes.md data/small.txt setup.sh src/add.py test_add.py");
     assert_eq!(names(&folder.sources()["p1"].withheld), "data/big.txt test_more.py");
+}
+
+#[test]
+fn included_files_follow_the_same_rules() {
+    let more = [("lib/kit/a.py", ""), ("lib/kit/a_sol.py", ""), ("lib/kit/b.py", ""), ("lib/kit/mine.py", SOLVED)];
+    let settings = "include = ['lib/kit', 'notes.md']\nwithhold = ['b.py']\nsolution = 'lib/kit/mine.py'";
+    let folder = open(&project(settings, &more));
+    assert_eq!(names(&folder.sources()["p1"].starter), "kit/a.py notes.md src/add.py test_add.py");
 }
 
 #[test]
@@ -151,7 +160,7 @@ fn leaks_and_mistakes_are_refused() {
             &[("mine/add.py", SOLVED), ("p1/old.py", SOLVED)],
             "p1/old.py: students would get this copy",
         ),
-        ("withhold = ['tset*']", &[], "`tset*` in `withhold` matches no file"),
+        ("withhold = ['best*']", &[], "`best*` in `withhold` matches no file"),
         ("readme = 'p1/TASK.md'", &[], "there is no file `p1/TASK.md`"),
         ("run = 'make'\nchecker = false", &[], "remove `checker = false`"),
         ("", &[("p1/b.py", marked)], "p1/b.py: students would get the solution"),

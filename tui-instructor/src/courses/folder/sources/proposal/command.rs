@@ -41,9 +41,9 @@ pub enum Tests {
     None,
 }
 
-/// Looks at the files of a source, with those of its directory of tests laid over them.
-pub fn find(tree: &Tree, source: &str, tests: Option<&str>, read: &dyn Fn(&str) -> String) -> Tests {
-    let mut paths: BTreeMap<&str, &str> = BTreeMap::new();
+/// Looks at the files of a source, with those that it includes and those of its directory of tests.
+pub fn find(tree: &Tree, source: &str, include: &[&str], tests: Option<&str>, read: &dyn Fn(&str) -> String) -> Tests {
+    let mut paths: BTreeMap<&str, &str> = include.iter().map(|path| (name_of(path), *path)).collect();
     for directory in [source].into_iter().chain(tests) {
         paths.extend(tree.files_below(directory).map(|path| (&path[directory.len() + 1..], path)));
     }

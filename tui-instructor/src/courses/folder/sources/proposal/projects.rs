@@ -32,7 +32,8 @@ pub fn parent_of(path: &str) -> &str {
     path.rsplit_once('/').map_or("", |(parent, _)| parent)
 }
 
-fn is_among(word: &str, list: &str) -> bool {
+/// Returns true if a word is in a list that spaces separate.
+pub fn is_among(word: &str, list: &str) -> bool {
     list.split(' ').any(|entry| entry.eq_ignore_ascii_case(word))
 }
 

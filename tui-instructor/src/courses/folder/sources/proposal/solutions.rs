@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use lectern_course_folder::folder::names_solution;
+use lectern_course_folder::folder::{bare_name, names_solution};
 use lectern_text::languages;
 
 use super::projects::{Tree, name_of, parent_of};
@@ -39,17 +39,11 @@ impl Solution {
     }
 }
 
-/// Returns a name without the words that mark a solution, and without separators: `hw1` for `HW_1-solution`.
-fn bare(name: &str) -> String {
-    let words = name.split(SEPARATORS).filter(|word| !names_solution(&format!("{word}/x")));
-    words.collect::<String>().to_lowercase()
-}
-
 /// The directories that have code, and whose paths suggest a solution.
 pub struct Candidates<'a> {
     /// Those inside a project, by the project's directory.
     inside: BTreeMap<&'a str, BTreeSet<&'a str>>,
-    /// The others, by their [`bare`] name.
+    /// The others, by their [`bare_name`].
     elsewhere: BTreeMap<String, BTreeSet<&'a str>>,
 }
 
@@ -67,7 +61,7 @@ impl<'a> Candidates<'a> {
                 candidates.inside.entry(project).or_default().extend(solved.next());
             } else {
                 for directory in solved {
-                    candidates.elsewhere.entry(bare(name_of(directory))).or_default().insert(directory);
+                    candidates.elsewhere.entry(bare_name(name_of(directory))).or_default().insert(directory);
                 }
             }
         }
@@ -84,10 +78,10 @@ impl<'a> Candidates<'a> {
 
     /// Returns the directory of the same name whose path has most in common with the project's.
     fn namesake(&self, directory: &str) -> Option<&'a str> {
-        let own: BTreeSet<String> = directory.split('/').map(bare).collect();
-        let likeness = |path: &str| path.split('/').filter(|name| own.contains(&bare(name))).count();
+        let own: BTreeSet<String> = directory.split('/').map(bare_name).collect();
+        let likeness = |path: &str| path.split('/').filter(|name| own.contains(&bare_name(name))).count();
 
-        let namesakes = self.elsewhere.get(&bare(name_of(directory)))?;
+        let namesakes = self.elsewhere.get(&bare_name(name_of(directory)))?;
         let best = namesakes.iter().map(|path| likeness(path)).max()?;
         only(namesakes.iter().copied().filter(|path| likeness(path) == best))
     }
@@ -104,7 +98,8 @@ fn solved_files(tree: &Tree, source: &str, readme: &str) -> Option<Solution> {
 
     let mut files = BTreeMap::new();
     for name in solved {
-        let is_stub = |other: &&str| parent_of(other) == parent_of(name) && bare(name_of(other)) == bare(name_of(name));
+        let is_stub =
+            |other: &&str| parent_of(other) == parent_of(name) && bare_name(name_of(other)) == bare_name(name_of(name));
         let stub = others.iter().copied().find(is_stub).map(str::to_owned);
         if let Some(stub) = stub.or_else(|| file_to_write(name, source, &others, readme)) {
             files.entry(stub).or_insert_with(|| format!("{source}/{name}"));

@@ -73,6 +73,12 @@ fn starter_directory_is_the_source() {
 }
 
 #[test]
+fn shared_manifest_is_included() {
+    let found = proposed("go.mod sum/README.md sum/sum.go sum/sum_test.go");
+    assert_eq!(found, ["sum: source = sum; include = [go.mod]"]);
+}
+
+#[test]
 fn namesakes_get_longer_keys() {
     let found = proposed("week1/lab/README.md week1/lab/test_a.py week2/lab/README.md week2/lab/test_a.py week2/a.md");
     assert_eq!(found, ["week1-lab: source = week1/lab", "week2-lab: source = week2/lab"]);
