@@ -95,6 +95,11 @@ impl<P: Simulated> User<P> {
         self.program.app()
     }
 
+    /// Returns true if the app has rung the terminal's bell since the last call.
+    pub fn heard_bell(&mut self) -> bool {
+        self.program.app_mut().take_terminal_request().bell
+    }
+
     /// Returns the titles of the open menu's rows.
     pub fn menu_titles(&self) -> Vec<String> {
         self.program.menu_titles()

@@ -53,6 +53,8 @@ impl Program for Student {
     const SHELL_ONLY: &'static [(&'static str, &'static str)] = super::catalogue::SHELL_ONLY;
     const DEMO_TIPS: &'static [(Action, &'static str)] =
         &[(TESTS, "trace your bug"), (CHAT, "ask the tutor"), (PALETTE, "find anything")];
+    const BANNERS: &'static [Banner<Self>] =
+        &[Banner { action: Some(&READ_ANNOUNCEMENTS), create: || Box::new(ExamBanner::default()) }];
 
     fn dock(model: &Model) -> Option<Dockable<Self>> {
         model.account.signed_in.then_some(Dockable {
@@ -64,10 +66,6 @@ impl Program for Student {
 
     fn outbox(model: &Model) -> Outbox {
         if model.queued.is_empty() && model.sending.is_empty() { Outbox::Empty } else { Outbox::Waiting }
-    }
-
-    fn banner() -> Option<Banner<Self>> {
-        Some(Banner { action: &READ_ANNOUNCEMENTS, create: || Box::new(ExamBanner::default()) })
     }
 
     async fn perform(env: Env, effect: Effect, reply: Reply<Self>) {

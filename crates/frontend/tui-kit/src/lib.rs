@@ -25,6 +25,7 @@
 
 pub mod action;
 pub mod app;
+pub mod attention;
 pub mod catalogue;
 pub mod chord;
 pub mod cluster;

@@ -69,6 +69,8 @@ pub trait Program: Debug + Sized + 'static {
     const DISABLED_FOR_GUESTS: &'static [(Action, &'static str)] = &[];
     /// The home screen's actions that the demo suggests, each with a few words that say why.
     const DEMO_TIPS: &'static [(Action, &'static str)] = &[];
+    /// The screens that are always open.
+    const BANNERS: &'static [Banner<Self>] = &[];
 
     /// Says whether submitted work waits in the program. The advice during an outage depends on it.
     fn outbox(_model: &Self::Model) -> Outbox {
@@ -80,8 +82,8 @@ pub trait Program: Debug + Sized + 'static {
         None
     }
 
-    /// Returns the program's banner, if it has one.
-    fn banner() -> Option<Banner<Self>> {
+    /// Returns a title for the terminal's window, while the user may be waiting for something in another window.
+    fn window_title(_model: &Self::Model) -> Option<String> {
         None
     }
 
@@ -160,8 +162,8 @@ pub struct Dockable<P: Program> {
 /// and wake-up, and starts afresh after [`Cx::reset`].
 #[derive(Debug)]
 pub struct Banner<P: Program> {
-    /// The banner's only action, which its scope must bind. Its keys work on every screen that has no other use for them.
-    pub action: &'static Action,
+    /// The banner's action, which its scope must bind. Its keys work on every screen that has no other use for them.
+    pub action: Option<&'static Action>,
     /// Creates the screen.
     pub create: fn() -> Box<dyn Screen<P>>,
 }

@@ -14,6 +14,7 @@ use lectern_text::zone;
 use tokio::sync::{mpsc, watch};
 
 use crate::app::{App, Input};
+use crate::attention::Attention;
 use crate::contrast::{Rgb, TerminalColours};
 use crate::demo::{DemoApp, Launcher};
 use crate::editor::Editor;
@@ -102,6 +103,7 @@ pub async fn run<P: Program>(
         client: setup.client,
         clock,
         terminal: Terminal::enter(setup.mouse, !matches!(setup.theme, Some(ThemeName::Mono | ThemeName::Console)))?,
+        attention: Attention::new(io::stdout()),
         input: Some(TerminalInput::new()),
         theme: setup.theme,
         text_colour: None,
@@ -122,6 +124,7 @@ struct EventLoop<P: Program> {
     client: Client,
     clock: Clock,
     terminal: Terminal,
+    attention: Attention<io::Stdout>,
     /// `None` while the external editor is using the terminal.
     input: Option<TerminalInput>,
     /// The theme that the user chose, if any.
@@ -259,6 +262,10 @@ impl<P: Program> EventLoop<P> {
         if terminal_request.redraw {
             self.terminal.painter.invalidate();
         }
+        self.attention.set_title(P::window_title(self.app.model()))?;
+        if terminal_request.bell {
+            self.attention.ring()?;
+        }
         if terminal_request.suspend { self.suspend() } else { Ok(()) }
     }
 
@@ -284,7 +291,9 @@ impl<P: Program> EventLoop<P> {
     /// Suspends the program. Returns when the shell resumes the job.
     fn suspend(&mut self) -> io::Result<()> {
         self.terminal.release()?;
+        self.attention.set_title(None)?;
         process::suspend()?;
+        self.attention.set_title(P::window_title(self.app.model()))?;
         self.terminal.resume()?;
         self.dirty = true;
         Ok(())

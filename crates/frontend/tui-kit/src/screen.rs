@@ -371,6 +371,7 @@ pub(crate) struct UpdateOutput<P: Program> {
     pub(crate) toasts: Vec<(Option<ScreenId>, Tone, String)>,
     pub(crate) confirm: Option<Prompt>,
     pub(crate) cluster_time: Option<i64>,
+    pub(crate) rings_bell: bool,
     pub(crate) next_request: u64,
     pub(crate) operations: Operations<P>,
     /// What was selected before the user's latest input.
@@ -385,6 +386,7 @@ impl<P: Program> Default for UpdateOutput<P> {
             toasts: Vec::new(),
             confirm: None,
             cluster_time: None,
+            rings_bell: false,
             next_request: 1,
             operations: Operations::default(),
             selection: Selection::default(),
@@ -469,6 +471,11 @@ impl<P: Program> Cx<'_, P> {
     /// until the user is active again.
     pub fn toast(&mut self, tone: Tone, message: impl Into<String>) {
         self.out.toasts.push((self.screen, tone, message.into()));
+    }
+
+    /// Rings the terminal's bell, also while the user's editor is open.
+    pub fn ring_bell(&mut self) {
+        self.out.rings_bell = true;
     }
 
     /// Asks the user to confirm an action that can't be undone. If they accept, [`Screen::confirmed`] is called.

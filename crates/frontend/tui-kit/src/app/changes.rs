@@ -98,10 +98,11 @@ impl<P: Program> App<P> {
 
     fn tell_screens_that(&mut self, change: &WatchItem, is_told: impl Fn(&dyn Screen<P>) -> bool) {
         let now_ms = self.now_ms();
-        let shown = [self.layers.last(), self.shown_dock(), self.banner.as_ref()].map(|layer| layer.map(|it| it.id));
-        let Self { layers, dock, banner, model, out, .. } = self;
-        for layer in layers.iter_mut().chain(dock).chain(banner).filter(|layer| is_told(&*layer.screen)) {
-            if shown.contains(&Some(layer.id)) || layer.screen.needs_while_hidden(change, model) {
+        let shown = self.layers.last().into_iter().chain(self.shown_dock()).chain(&self.banners);
+        let shown: Vec<_> = shown.map(|layer| layer.id).collect();
+        let Self { layers, dock, banners, model, out, .. } = self;
+        for layer in layers.iter_mut().chain(dock).chain(banners).filter(|layer| is_told(&*layer.screen)) {
+            if shown.contains(&layer.id) || layer.screen.needs_while_hidden(change, model) {
                 layer.screen.notify(change, &mut Cx { model, now_ms, screen: Some(layer.id), out });
             } else {
                 layer.missed.push(change.clone());

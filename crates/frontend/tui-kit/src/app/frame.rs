@@ -33,7 +33,7 @@ impl<P: Program> App<P> {
             return None;
         }
         let [title, body, message, bar] = split_frame(area);
-        let body = self.view_banner(body, &mut canvas);
+        let body = self.view_banners(body, &mut canvas);
         let with_panel = panel::split(body, ctx.plain);
         if let Some(demo) = &self.demo {
             demo.is_wide.set(with_panel.0.width < body.width);

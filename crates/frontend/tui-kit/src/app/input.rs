@@ -105,7 +105,7 @@ impl<P: Program> App<P> {
             return Some("Windows can't suspend a program.".into());
         }
         if let Some(banner) = self.banner_for(action) {
-            return banner.disabled(action, &self.model);
+            return banner.screen.disabled(action, &self.model);
         }
         let by_screen = || self.focused()?.screen.disabled(action, &self.model);
         let by_catalogue = || self.unavailable(self.entry_for(action)?, &self.selection());
@@ -142,7 +142,7 @@ impl<P: Program> App<P> {
                     self.back();
                 }
             }
-            _ if self.banner_for(action).is_some() => self.with_banner(|screen, cx| _ = screen.act(action, cx)),
+            _ if self.banner_for(action).is_some() => self.act_on_banner(action),
             _ if P::dock(&self.model).is_some_and(|dock| dock.toggle == action) => self.toggle_dock(),
             _ => self.act_on_screen(action),
         }

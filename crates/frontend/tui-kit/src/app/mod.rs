@@ -91,6 +91,8 @@ pub struct TerminalRequest {
     pub redraw: bool,
     /// Suspend the program and return to the shell.
     pub suspend: bool,
+    /// Ring the bell.
+    pub bell: bool,
 }
 
 struct Layer<P: Program> {
@@ -131,7 +133,8 @@ type ClickTarget = (Rect, &'static Action);
 pub struct App<P: Program> {
     model: P::Model,
     layers: Vec<Layer<P>>,
-    banner: Option<Layer<P>>,
+    /// One for each of [`Program::BANNERS`].
+    banners: Vec<Layer<P>>,
     dock: Option<Layer<P>>,
     dock_state: DockState,
     /// Where the dock was last drawn.
@@ -183,7 +186,7 @@ impl<P: Program> App<P> {
         let mut app = Self {
             model,
             layers: Vec::new(),
-            banner: None,
+            banners: Vec::new(),
             dock: None,
             dock_state: DockState::Hidden,
             dock_area: std::cell::Cell::default(),
@@ -302,7 +305,7 @@ impl<P: Program> App<P> {
             // Ignore pointer movement and button releases.
             Input::Mouse(_) => {}
             Input::Wake => {
-                self.with_banner(|screen, cx| screen.woke(cx));
+                self.each_banner(|screen, cx| screen.woke(cx));
                 self.with_top(|screen, cx| screen.woke(cx));
             }
             Input::Terminating => self.each_screen(|screen, cx| screen.on_terminate(cx)),
@@ -340,7 +343,7 @@ impl<P: Program> App<P> {
     pub fn wakes_at(&self) -> Option<i64> {
         let toast = self.toast.as_ref().and_then(|toast| toast.until_ms);
         let link = self.link.wakes_at(self.local_ms);
-        let shown = self.layers.last().into_iter().chain(&self.banner);
+        let shown = self.layers.last().into_iter().chain(&self.banners);
         let screen = shown.filter_map(|layer| layer.screen.wakes_at(&self.model, self.now_ms())).min();
         let soonest =
             [toast, link, self.gathering.due_ms, screen.map(|at| at - self.offset_ms)].into_iter().flatten().min()?;
@@ -367,8 +370,8 @@ impl<P: Program> App<P> {
 
     fn with_screen(&mut self, id: ScreenId, call: impl FnOnce(&mut dyn Screen<P>, &mut Cx<'_, P>)) {
         let now_ms = self.now_ms();
-        let Self { layers, dock, banner, model, out, .. } = self;
-        if let Some(layer) = layers.iter_mut().chain(dock).chain(banner).find(|layer| layer.id == id) {
+        let Self { layers, dock, banners, model, out, .. } = self;
+        if let Some(layer) = layers.iter_mut().chain(dock).chain(banners).find(|layer| layer.id == id) {
             let mut cx = Cx { model, now_ms, screen: Some(id), out };
             call(&mut *layer.screen, &mut cx);
         }
@@ -376,8 +379,8 @@ impl<P: Program> App<P> {
 
     fn each_screen(&mut self, mut call: impl FnMut(&mut dyn Screen<P>, &mut Cx<'_, P>)) {
         let now_ms = self.now_ms();
-        let Self { layers, dock, banner, model, out, .. } = self;
-        for layer in layers.iter_mut().chain(dock).chain(banner) {
+        let Self { layers, dock, banners, model, out, .. } = self;
+        for layer in layers.iter_mut().chain(dock).chain(banners) {
             let mut cx = Cx { model, now_ms, screen: Some(layer.id), out };
             call(&mut *layer.screen, &mut cx);
         }
@@ -454,7 +457,7 @@ impl<P: Program> App<P> {
     }
 
     fn is_open(&self, id: ScreenId) -> bool {
-        self.layers.iter().chain(&self.dock).chain(&self.banner).any(|layer| layer.id == id)
+        self.layers.iter().chain(&self.dock).chain(&self.banners).any(|layer| layer.id == id)
     }
 
     /// Applies the navigation, toasts and confirmations that screens have queued. Returns the work that the screens
@@ -464,13 +467,14 @@ impl<P: Program> App<P> {
         self.deliver_deferred();
         self.apply_moves();
         self.sync_dock();
-        self.sync_banner();
+        self.sync_banners();
         self.poll_queries();
         while !self.out.moves.is_empty() {
             self.apply_moves();
-            self.sync_banner();
+            self.sync_banners();
             self.poll_queries();
         }
+        self.terminal_request.bell |= std::mem::take(&mut self.out.rings_bell);
         if let Some(at) = self.out.cluster_time.take() {
             self.offset_ms = at - self.local_ms;
         }

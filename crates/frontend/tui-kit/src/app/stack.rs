@@ -48,7 +48,7 @@ impl<P: Program> App<P> {
             }
             (Navigation::Replace(screen), None) => self.open(self.layers.len(), screen, selection),
             (Navigation::Reset(screen), _) => {
-                for layer in self.layers.drain(..).chain(self.dock.take()).chain(self.banner.take()) {
+                for layer in self.layers.drain(..).chain(self.dock.take()).chain(self.banners.drain(..)) {
                     self.out.operations.close(layer.id);
                     self.closed.push(layer.id);
                 }
