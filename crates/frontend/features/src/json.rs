@@ -584,6 +584,7 @@ pub fn home(home: &v1::GetHomeResponse) -> Value {
                 "open_threads": course.open_threads, "pending_extension_requests": course.pending_extension_requests,
                 "term": course.term.as_ref().map(term), "done": course.done,
                 "open_regrades": course.open_regrades, "my_regrades": course.my_regrades,
+                "help_queues": course.help_queues.iter().map(crate::messages::help_queue::queue_json).collect::<Vec<_>>(),
             })
         })
         .collect();

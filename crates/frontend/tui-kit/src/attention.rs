@@ -45,6 +45,11 @@ impl<W: Write> Attention<W> {
         self.write(&sequence)
     }
 
+    /// Keeps the current title after the program has ended.
+    pub fn leave_title(mut self) {
+        self.title = None;
+    }
+
     /// Writes a sequence in one piece, because an editor may be using the terminal too.
     fn write(&mut self, sequence: &str) -> io::Result<()> {
         self.terminal.write_all(sequence.as_bytes())?;

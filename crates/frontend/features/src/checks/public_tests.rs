@@ -23,6 +23,10 @@ use crate::coursework::{assignment, offline, timed, transfer};
 
 /// How long to wait for the cluster before using the saved tests.
 const FETCH_TIMEOUT: Duration = Duration::from_secs(3);
+/// How long a result waits for the staff's answers.
+const ANSWER_TIMEOUT: Duration = Duration::from_secs(1);
+/// Answers are read for this many failed tests.
+const MAX_ANSWERED_TESTS: usize = 100;
 /// The `lectern-runner` flag that allows it to run the tests' `setup.sh` script.
 const ALLOW_SETUP: &str = "--allow-setup";
 
@@ -104,6 +108,30 @@ pub async fn find(assignment: &AssignmentRef, session: &Session) -> Result<(v1::
     Ok((checker, public))
 }
 
+/// Adds the staff's answers to the failed tests of a run on this machine. The server does that for its own results.
+///
+/// Tests also run without a connection, so the answers are left out if they can't be read quickly.
+pub async fn add_answers(found: &mut v1::Check, assignment: &AssignmentRef, session: &Session) {
+    let Some(report) = &mut found.report else { return };
+    let failed = report.tests.iter().filter(|test| !test.passed).take(MAX_ANSWERED_TESTS);
+    let failed_tests: Vec<String> = failed.map(|test| test.name.clone()).collect();
+    if failed_tests.is_empty() || is_down(session) {
+        return;
+    }
+
+    let AssignmentRef { course, assignment } = assignment.clone();
+    let read = session.call(v1::ListTestAnswersRequest { course, assignment, failed_tests });
+    let Ok(Ok(mut listed)) = tokio::time::timeout(ANSWER_TIMEOUT, read).await else { return };
+
+    // A saved run has the answers of its time.
+    listed.answers.retain(|it| !report.tests.iter().any(|test| test.name == it.test && test.output.contains(&it.text)));
+    lectern_proto::hint::add_answers(&mut report.tests, &listed.answers);
+}
+
+fn is_down(session: &Session) -> bool {
+    matches!(*session.client().link().borrow(), Link::Retrying { .. } | Link::Down { .. })
+}
+
 /// Returns true if tests may be able to run locally. Their sandbox needs Linux, and isn't available on an SSH gate.
 pub fn can_run_here() -> bool {
     System::CURRENT == System::Linux && !lectern_session::guest::is_on()
@@ -118,9 +146,7 @@ async fn checker(assignment: &AssignmentRef, session: &Session) -> Result<Option
     let fetched = match saved {
         None => fetch.await?,
         Some(saved) => {
-            let link = session.client().link();
-            let is_down = matches!(*link.borrow(), Link::Retrying { .. } | Link::Down { .. });
-            match tokio::time::timeout(if is_down { Duration::ZERO } else { FETCH_TIMEOUT }, fetch).await {
+            match tokio::time::timeout(if is_down(session) { Duration::ZERO } else { FETCH_TIMEOUT }, fetch).await {
                 Ok(Ok(fetched)) => fetched,
                 Ok(Err(error)) if !is_cluster_unavailable(&error) => return Err(error),
                 Ok(Err(_)) | Err(_) => {

@@ -17,6 +17,7 @@ const CANCEL_TIMEOUT: Duration = Duration::from_secs(2);
 pub const PRIVACY: &str = "Your work is deleted there after the run, and your instructor can't see it.";
 
 /// A test run whose files haven't been uploaded yet. It already counts towards the student's quota.
+#[derive(Clone)]
 pub struct RemoteRun {
     assignment: AssignmentRef,
     files: Vec<LocalFile>,
@@ -40,16 +41,21 @@ impl RemoteRun {
         Ok(Self { assignment: assignment.clone(), files, upload: begun.upload.unwrap_or_default() })
     }
 
+    /// Uploads the files, and returns the run's id. The run starts once it is queued, or attached to a ticket.
+    pub async fn upload(&self, session: &Session) -> Result<String> {
+        upload(session.client(), self.upload.clone(), &self.files, &|_| {}).await?;
+        Ok(self.upload.upload_id.clone())
+    }
+
     /// Uploads the files and waits for the result, calling `on_wait` with each intermediate state. The cluster stops a
     /// run that takes too long.
     pub async fn finish(&self, session: &Session, on_wait: impl Fn(&v1::Check)) -> Result<v1::PublicRun> {
-        let run_id = &self.upload.upload_id;
-        upload(session.client(), self.upload.clone(), &self.files, &|_| {}).await?;
+        let run_id = self.upload(session).await?;
         session.call(v1::QueuePublicRunRequest { run_id: run_id.clone() }).await?;
         loop {
             let AssignmentRef { course, assignment } = self.assignment.clone();
             let latest = session.call(v1::GetPublicRunRequest { course, assignment }).await?.run;
-            let Some(run) = latest.filter(|run| run.run_id == *run_id) else {
+            let Some(run) = latest.filter(|run| run.run_id == run_id) else {
                 return Err(Error::refused(Code::Aborted, Reason::WrongState, "a newer run has replaced this one"));
             };
             match run.check.as_ref().filter(|found| check::is_pending(found)) {

@@ -90,7 +90,10 @@ fn courses_table(home: &v1::GetHomeResponse) -> String {
             (course.my_regrades, "regrade request for you", "regrade requests for you"),
         ];
         let counts = counts.iter().filter(|(count, ..)| *count > 0);
-        let counts: Vec<String> = counts.map(|(count, one, many)| text::count(*count, one, many)).collect();
+        let mut counts: Vec<String> = counts.map(|(count, one, many)| text::count(*count, one, many)).collect();
+        if course.help_queues.iter().any(|queue| queue.open) {
+            counts.insert(0, "help queue open".into());
+        }
         vec![course.slug.clone(), course.title.clone(), if counts.is_empty() { "–".into() } else { counts.join(", ") }]
     });
     let closed = home.closed.iter().map(|course| {

@@ -1,5 +1,6 @@
-//! Threads, announcements, notifications and questions to the tutor.
+//! Threads, announcements, notifications, the help queue and questions to the tutor.
 
+pub mod help_queue;
 pub mod notification;
 pub mod published;
 mod queries;

@@ -19,12 +19,13 @@ const DELAY_MS: Range<i64> = 500..3_500;
 /// A longer backlog is replaced by one `Resync`.
 const MAX_BACKLOG: usize = 64;
 /// The kinds of events that one write can send to a whole class.
-const COURSE_WIDE: [EventKind; 10] = [
+const COURSE_WIDE: [EventKind; 11] = [
     EventKind::Announcement,
     EventKind::Assignment,
     EventKind::Course,
     EventKind::Grade,
     EventKind::Grading,
+    EventKind::HelpPosition,
     EventKind::Material,
     EventKind::Module,
     EventKind::Rubric,

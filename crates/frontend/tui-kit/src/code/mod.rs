@@ -9,6 +9,7 @@ mod languages;
 use std::ops::Range;
 
 use ratatui::style::Style;
+use ratatui::text::Span;
 
 use crate::theme::Theme;
 pub use languages::{Language, language, language_named};
@@ -45,6 +46,18 @@ pub type Token = (Range<usize>, Kind);
 pub fn tokenize(language: &Language, text: &str) -> Vec<Vec<Token>> {
     let mut open = None;
     text.split('\n').map(|line| tokenize_line(language, line, &mut open)).collect()
+}
+
+/// Splits a line of code into spans with the colours of its tokens.
+pub fn coloured<'t>(line: &'t str, tokens: &[Token], theme: &Theme) -> Vec<Span<'t>> {
+    let (mut spans, mut done) = (Vec::new(), 0);
+    for (range, kind) in tokens {
+        spans.push(Span::raw(&line[done..range.start]));
+        spans.push(Span::styled(&line[range.clone()], kind.style(theme)));
+        done = range.end;
+    }
+    spans.push(Span::raw(&line[done..]));
+    spans
 }
 
 /// A comment or string that continues on the next line: its closing delimiter and its kind.

@@ -11,6 +11,7 @@ pub mod check;
 pub mod courses;
 pub mod discussion;
 mod follow;
+pub mod help_queue;
 pub mod material;
 pub mod notifications;
 pub mod search;
