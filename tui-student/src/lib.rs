@@ -18,6 +18,7 @@ mod exam_questions;
 mod exams;
 mod extensions;
 mod grades;
+mod help_queue;
 mod home;
 mod mirror;
 mod own_data;

@@ -18,8 +18,8 @@ use crate::practice::args::MasteryCommand;
 use crate::submissions::receipt_command;
 use crate::submit::outbox;
 use crate::{
-    assignments, attendance, checks, courses, drafts, extensions, grades, mirror, own_data, practice, quizzes,
-    submissions, submit, teams, workbench,
+    assignments, attendance, checks, courses, drafts, extensions, grades, help_queue, mirror, own_data, practice,
+    quizzes, submissions, submit, teams, workbench,
 };
 
 /// Runs one subcommand. If the subcommand reached the cluster, this then sends any work that is queued in the outbox.
@@ -86,6 +86,7 @@ async fn dispatch(mut command: Command, session: &Session) -> Result<()> {
         }
         Command::Tutor(args) => tutor::ask(tutor::AskArgs { tutor: true, ..args }, session).await,
         Command::Ask(args) => tutor::ask(args, session).await,
+        Command::Queue(command) => Box::pin(help_queue::command::run(command, session)).await,
         Command::Thread(ThreadCommand::Talk(command)) => threads::thread(command, session).await,
         Command::Thread(ThreadCommand::HandOver(command)) => tutor::hand_over(command, session).await,
         Command::Announcement(command) => threads::announcement(command, session).await,

@@ -13,6 +13,7 @@ use crate::app::cli::{Cli, Command};
 use crate::assignments::args::AssignmentCommand;
 use crate::checks::args::CheckCommand;
 use crate::grades::args::GradeCommand;
+use crate::help_queue::args::QueueCommand;
 use crate::submissions::args::{ReceiptCommand, SubmissionCommand};
 use crate::workbench::command::NO_FOLDER_OVER_SSH;
 
@@ -42,6 +43,9 @@ fn require_allowed_command(command: &Command) -> Result<()> {
         }
         Command::Check(CheckCommand::Run(args)) if args.paths.iter().any(|path| path != Path::new("-")) => {
             refuse("the server can't read your files; send one as input: test run ASSIGNMENT --name FILE < FILE")
+        }
+        Command::Queue(QueueCommand::Join(args)) if !args.paths.is_empty() => {
+            refuse("the server can't read your files; submit them, and then join without files")
         }
         Command::Outbox(_) => refuse("there is no outbox over ssh: work is submitted at once, or refused"),
         Command::Shared(SharedCommand::WhoAmI | SharedCommand::TimeZone { .. } | SharedCommand::Password(_))
@@ -82,6 +86,7 @@ fn require_allowed_command(command: &Command) -> Result<()> {
         | Command::Extension(_)
         | Command::Ask(_)
         | Command::Tutor(_)
+        | Command::Queue(_)
         | Command::Thread(_)
         | Command::Announcement(_)
         | Command::Mail(_)
@@ -127,6 +132,7 @@ mod tests {
             "check run a/b --remote=false",
             "check run a/b work --allow-setup",
             "outbox list",
+            "queue join a/b why work.py --yes",
             "own-data here",
             "man --dir here",
         ] {

@@ -12,6 +12,7 @@ use crate::drafts::keys::{DRAFT_SCOPE, HISTORY_SCOPE, VERSION_SCOPE};
 use crate::exam_questions::keys::EXAM_QUESTIONS_SCOPE;
 use crate::extensions::keys::MORE_TIME_SCOPE;
 use crate::grades::keys::{COURSE_GRADE_SCOPE, GRADE_SCOPE, GRADES_SCOPE};
+use crate::help_queue::keys::{QUEUE_SCOPE, TICKET_FORM_SCOPE};
 use crate::home::keys::{HOME_SCOPE, LOST_WORK, OUTBOX};
 use crate::practice::keys::{MASTERY_SCOPE, PRACTICE_SCOPE};
 use crate::quizzes::keys::{QUIZ_ANNOUNCEMENTS_SCOPE, QUIZ_SCOPE, TAKE_QUIZ_SCOPE};
@@ -60,6 +61,8 @@ pub const SCOPES: &[Scope] = &[
     ASSIGNMENT_SCOPE,
     MORE_TIME_SCOPE,
     ATTEND_SCOPE,
+    QUEUE_SCOPE,
+    TICKET_FORM_SCOPE,
     TEAM_SCOPE,
     DRAFT_SCOPE,
     HISTORY_SCOPE,

@@ -2,11 +2,13 @@
 
 use lectern_tui_kit::list_screen::ListScreen;
 use lectern_tui_kit::screen::Cx;
+use lectern_tui_kit::subject::Subject;
 
 use super::course_screen::Course;
 use super::model::AssignmentRef;
 use super::program::Student;
 use crate::assignments::screen::AssignmentScreen;
+use crate::help_queue::{self, Topic};
 use crate::practice::screen::Mastery;
 use crate::submit::screen::SubmitScreen;
 
@@ -23,6 +25,13 @@ pub fn assignment(assignment_ref: AssignmentRef, cx: &mut Cx<'_, Student>) {
 /// Opens a course.
 pub fn course(course: &str, cx: &mut Cx<'_, Student>) {
     cx.push(Course::new(course));
+}
+
+/// Opens the help queue, to ask about `subject`.
+pub fn help_queue(subject: Subject, cx: &mut Cx<'_, Student>) {
+    let Subject { course, assignment, failed_test, .. } = subject;
+    let test = failed_test.map(|failed| failed.test.name).unwrap_or_default();
+    help_queue::screen::open(Topic { course, assignment, test }, cx);
 }
 
 /// Opens a course's materials.

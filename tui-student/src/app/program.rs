@@ -28,6 +28,7 @@ use crate::chat::keys::CHAT_SCOPE;
 use crate::drafts;
 use crate::exam_questions::answers;
 use crate::grades::screen::GradeScreen;
+use crate::help_queue::turn;
 use crate::home::screen::Home;
 use crate::quizzes::keys::READ_ANNOUNCEMENTS;
 use crate::submit::sending::{AcceptedAttempt, SubmitResult};
@@ -53,8 +54,10 @@ impl Program for Student {
     const SHELL_ONLY: &'static [(&'static str, &'static str)] = super::catalogue::SHELL_ONLY;
     const DEMO_TIPS: &'static [(Action, &'static str)] =
         &[(TESTS, "trace your bug"), (CHAT, "ask the tutor"), (PALETTE, "find anything")];
-    const BANNERS: &'static [Banner<Self>] =
-        &[Banner { action: Some(&READ_ANNOUNCEMENTS), create: || Box::new(ExamBanner::default()) }];
+    const BANNERS: &'static [Banner<Self>] = &[
+        Banner { action: Some(&READ_ANNOUNCEMENTS), create: || Box::new(ExamBanner::default()) },
+        shared::help_queue::banner(),
+    ];
 
     fn dock(model: &Model) -> Option<Dockable<Self>> {
         model.account.signed_in.then_some(Dockable {
@@ -199,9 +202,13 @@ impl Program for Student {
         places::visit(place, cx);
     }
 
+    fn window_title(model: &Model) -> Option<String> {
+        turn::window_title(model)
+    }
+
     fn headline(model: &Model) -> String {
         if model.account.signed_in {
-            format!("{}{}", answers::notice(model), model.account.username)
+            format!("{}{}{}", answers::notice(model), turn::notice(model), model.account.username)
         } else {
             String::new()
         }

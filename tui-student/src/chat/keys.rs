@@ -44,6 +44,9 @@ pub const CHAT_QUIZ: Action =
 pub const CHAT_CODE: Action =
     Action::new("code", &["alt-c", "f4"], "share code", "Show the tutor the code whose tests fail. You confirm first.")
         .in_text();
+/// Opens the help queue.
+pub const CHAT_QUEUE: Action =
+    Action::new("help-queue", &["alt-o", "f10"], "office hours", "Join the help queue, to talk to a person.").in_text();
 /// Runs `lectern-tutor setup` for the demo's tutor.
 pub const CHAT_SETUP: Action = Action::new(
     "setup",
@@ -66,6 +69,7 @@ const CHATTING: Group = Group {
         CHAT_HINT,
         CHAT_QUIZ,
         CHAT_CODE,
+        CHAT_QUEUE,
         CHAT_SETUP,
         CHAT_UP,
         CHAT_DOWN,

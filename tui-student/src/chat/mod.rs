@@ -34,10 +34,11 @@ use ratatui::layout::Rect;
 
 use crate::app::effects::{Effect, Message};
 use crate::app::model::{AssignmentRef, Model};
+use crate::app::open;
 use crate::app::program::Student;
 use crate::chat::keys::{
-    CHAT_CODE, CHAT_COURSE, CHAT_DEEPER, CHAT_DOWN, CHAT_HINT, CHAT_NEW, CHAT_PERSON, CHAT_QUIZ, CHAT_SCOPE, CHAT_SEND,
-    CHAT_SETUP, CHAT_SIMPLER, CHAT_SOURCE, CHAT_UP,
+    CHAT_CODE, CHAT_COURSE, CHAT_DEEPER, CHAT_DOWN, CHAT_HINT, CHAT_NEW, CHAT_PERSON, CHAT_QUEUE, CHAT_QUIZ,
+    CHAT_SCOPE, CHAT_SEND, CHAT_SETUP, CHAT_SIMPLER, CHAT_SOURCE, CHAT_UP,
 };
 use crate::checks::TestResults;
 use crate::checks::failed_test::{describe_sending, to_request, visible_output};
@@ -290,6 +291,7 @@ impl Screen<Student> for Chat {
             CHAT_QUIZ if self.has_practice == Some(false) => "This course has no practice questions yet.",
             CHAT_HINT if !dialogue.is_some_and(Dialogue::has_hints) => "Hints are for questions about an assignment.",
             CHAT_CODE if dialogue.is_none_or(|it| it.wants_code_of.is_empty()) => "Ask about your failed tests first.",
+            CHAT_QUEUE => return model.no_help_queue(&self.subject.course),
             CHAT_SETUP if self.demo_tutor.is_none() => "This only works in the demo.",
             CHAT_COURSE if self.is_subject_shown => "The chat is about the course beside it.",
             CHAT_COURSE if model.current_courses().count() < 2 => "You have no other course.",
@@ -338,6 +340,13 @@ impl Screen<Student> for Chat {
             (CHAT_CODE, Some(dialogue)) => {
                 let assignment = AssignmentRef::new(&dialogue.thread.course_slug, &dialogue.wants_code_of);
                 self.finding_test = Some((cx.fetch(TestResults(assignment.clone())), assignment));
+            }
+            (CHAT_QUEUE, _) => {
+                let mut subject = self.subject.clone();
+                if let Some(dialogue) = self.continued() {
+                    subject.assignment.clone_from(&dialogue.thread.assignment_slug);
+                }
+                open::help_queue(subject, cx);
             }
             (CHAT_SETUP, _) => {
                 let arguments =

@@ -14,7 +14,7 @@ use lectern_tui_kit::widgets::scroll::MARKER_WIDTH;
 use ratatui::layout::{Constraint, Layout, Rect};
 use ratatui::text::{Line, Span};
 
-use super::keys::{CHAT_CODE, CHAT_DEEPER, CHAT_HINT, CHAT_QUIZ, CHAT_SETUP, CHAT_SIMPLER};
+use super::keys::{CHAT_CODE, CHAT_DEEPER, CHAT_HINT, CHAT_QUEUE, CHAT_QUIZ, CHAT_SETUP, CHAT_SIMPLER};
 use super::{Chat, Dialogue};
 use crate::app::model::{AssignmentRef, Model};
 
@@ -76,7 +76,7 @@ fn key_hints(chat: &Chat, model: &Model, canvas: &Canvas<'_>) -> Vec<Line<'stati
     let ctx = canvas.ctx;
     let key = |action: &Action| canvas.key_in_text(chat.scope(), action);
 
-    let mut actions = vec![CHAT_SIMPLER, CHAT_DEEPER, CHAT_HINT, CHAT_QUIZ, CHAT_CODE];
+    let mut actions = vec![CHAT_SIMPLER, CHAT_DEEPER, CHAT_HINT, CHAT_QUIZ, CHAT_CODE, CHAT_QUEUE];
     let mut answers = chat.dialogue.iter().flat_map(Dialogue::messages).filter_map(|message| message.tutor.as_ref());
     if answers.all(|answer| answer.model.is_empty()) {
         actions.push(CHAT_SETUP);

@@ -19,9 +19,11 @@ use super::keys::{ASK_STAFF_ABOUT_TEST, ASK_TUTOR_ABOUT_TEST, DIAGNOSIS_SCOPE, T
 use super::trace::screen::TraceScreen;
 use super::trace::{Traced, TracedTest, of_run};
 use crate::app::model::Model;
+use crate::app::open;
 use crate::app::program::Student;
 use crate::checks::TestedFiles;
 use crate::checks::failed_test::{describe_sending, to_request, visible_output};
+use crate::ui::keys::HELP_QUEUE;
 
 /// Shows why a test failed. Nothing is sent to the tutor or the staff until the student confirms.
 pub struct DiagnosisScreen {
@@ -91,8 +93,9 @@ impl Screen<Student> for DiagnosisScreen {
         "why".into()
     }
 
-    fn disabled(&self, action: &Action, _model: &Model) -> Option<String> {
+    fn disabled(&self, action: &Action, model: &Model) -> Option<String> {
         match *action {
+            HELP_QUEUE => model.no_help_queue(&self.failed.assignment_ref.course),
             ASK_TUTOR_ABOUT_TEST | ASK_STAFF_ABOUT_TEST if self.files.value().is_none() => {
                 Some("Your files are not loaded yet.".into())
             }
@@ -111,6 +114,7 @@ impl Screen<Student> for DiagnosisScreen {
                 self.asking = None;
                 cx.push(TraceScreen::new(self.failed.clone()));
             }
+            HELP_QUEUE => open::help_queue(self.subject().unwrap_or_default(), cx),
             ASK_TUTOR_ABOUT_TEST => self.ask(AskedOf::Tutor, cx),
             ASK_STAFF_ABOUT_TEST => self.ask(AskedOf::Instructor, cx),
             _ => return self.scroll.act(action),

@@ -2,6 +2,8 @@
 
 use lectern_tui_kit::action::{Action, Group, READER_MOVES, Scope};
 
+use crate::ui::keys::HELP_QUEUE;
+
 /// Sends a failed test and the student's code to the tutor.
 pub const ASK_TUTOR_ABOUT_TEST: Action =
     Action::new("ask", &["a"], "ask the tutor", "Ask the tutor, with the test's result and your code.").in_bar();
@@ -12,8 +14,11 @@ pub const ASK_STAFF_ABOUT_TEST: Action =
 pub const TRACE: Action =
     Action::new("trace", &["v"], "trace", "Step through what your Python code did in the failed test.").in_bar();
 /// The actions on the explanation of a failed test.
-pub const DIAGNOSIS: Group =
-    Group { name: "why", title: "Why a test failed", actions: &[TRACE, ASK_TUTOR_ABOUT_TEST, ASK_STAFF_ABOUT_TEST] };
+pub const DIAGNOSIS: Group = Group {
+    name: "why",
+    title: "Why a test failed",
+    actions: &[TRACE, ASK_TUTOR_ABOUT_TEST, HELP_QUEUE, ASK_STAFF_ABOUT_TEST],
+};
 /// The screen that explains a failed test.
 pub const DIAGNOSIS_SCOPE: Scope =
     Scope { name: "why", title: "Why a test failed", groups: &[&DIAGNOSIS, &READER_MOVES] };

@@ -80,7 +80,11 @@ pub async fn run(args: RunArgs, session: &Session) -> Result<()> {
             note("Nothing was submitted.", session);
             Ok(())
         }
-        local => show(&local?, Value::Null, "Nothing was submitted.", &tested, session).await,
+        local => {
+            let mut found = local?;
+            public_tests::add_answers(&mut found, &assignment, session).await;
+            show(&found, Value::Null, "Nothing was submitted.", &tested, session).await
+        }
     }
 }
 
@@ -175,7 +179,7 @@ async fn read_work(args: &RunArgs, session: &Session) -> Result<(AssignmentRef, 
 }
 
 /// Finds the assignment, and the files that `submit` would send.
-fn find_work(
+pub fn find_work(
     named: Option<AssignmentRef>,
     paths: &[PathBuf],
     args: &FolderArgs,

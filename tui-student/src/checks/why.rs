@@ -4,8 +4,8 @@ use std::time::Duration;
 
 use lectern_client::outbox::is_cluster_unavailable;
 use lectern_diagnosis::trace::Trace;
-use lectern_diagnosis::{Diagnosis, SourceFile, TestQuestion, diagnose_run};
-use lectern_features::checks::check;
+use lectern_diagnosis::{Diagnosis, SourceFile, TestQuestion, diagnose_run, split_hint};
+use lectern_features::checks::{check, public_tests};
 use lectern_features::messages::tutor;
 use lectern_proto::v1;
 use lectern_session::args::AssignmentRef;
@@ -83,7 +83,9 @@ impl FailedResult {
             return None;
         }
         // A graded test can have a public test's name, but other values.
-        let is_same = |it: &v1::TestResult| it.name == self.test.name && it.output == self.test.output;
+        let is_same = |it: &v1::TestResult| {
+            it.name == self.test.name && split_hint(&it.output).1 == split_hint(&self.test.output).1
+        };
         Trace::parse(&run.report?.tests.into_iter().find(is_same)?.trace).ok()
     }
 
@@ -140,7 +142,10 @@ async fn find_result(
     };
     match (submitted, run) {
         (Some(submitted), Some((run, _))) if submitted.queued_at_ms >= run.queued_at_ms => Ok((submitted, None)),
-        (_, Some((run, files))) => Ok((run, Some(files))),
+        (_, Some((mut run, files))) => {
+            public_tests::add_answers(&mut run, assignment, session).await;
+            Ok((run, Some(files)))
+        }
         (Some(submitted), None) => Ok((submitted, None)),
         (None, None) if attempt > 0 => {
             Err(Error::usage(format!("you have no tested attempt {attempt} at {assignment}")))

@@ -3,7 +3,7 @@
 use lectern_tui_kit::action::{Action, Group, LIST, PANEL_KEYS, Scope};
 use lectern_tui_kit::shared::{account, calendar, notifications, search};
 
-use crate::ui::keys::{TESTS, TUTOR_KEY};
+use crate::ui::keys::{HELP_QUEUE, TESTS, TUTOR_KEY};
 
 /// Moves to the next section of the home screen.
 pub const NEXT_SECTION: Action = Action::new("next-section", &["tab"], "next panel", "Go to the next panel.");
@@ -33,6 +33,7 @@ pub const HOME: Group = Group {
     title: "Home",
     actions: &[
         TESTS,
+        HELP_QUEUE,
         NEXT_SECTION,
         PREVIOUS_SECTION,
         notifications::NOTIFICATIONS,

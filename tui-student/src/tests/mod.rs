@@ -59,6 +59,8 @@ fn every_form_obeys_the_rules() {
     let mut walk = FormWalk::default();
     walk.visit("attend", true, || open(crate::attendance::screen::AttendScreen::default()));
     walk.visit("extension", true, || open(crate::extensions::screen::MoreTimeScreen::new(&assignment)));
+    walk.visit("help queue", true, || crate::help_queue::tests::at_home(None, "o"));
+    walk.visit("seat", false, || open(crate::help_queue::form::TicketForm::moving("cs101", "window")));
     walk.finish(&Path::new(env!("CARGO_MANIFEST_DIR")).join("src"));
 }
 

@@ -86,6 +86,7 @@ impl FakeServer<Student> for ServerMode {
             return call.fail(unreachable());
         }
         student_answers(*self, call);
+        crate::help_queue::tests::answer(call);
         shared_answers(*self, call);
     }
 

@@ -49,6 +49,9 @@ pub const START: Action =
 /// Opens the workbench.
 pub const TESTS: Action =
     Action::new("tests", &["t"], "tests", "Show the test results, and run the public tests on your folder.").in_bar();
+/// Opens the help queue.
+pub const HELP_QUEUE: Action =
+    Action::new("help-queue", &["o"], "office hours", "Join the help queue, or see your position in it.").in_bar();
 /// Moves to the next panel.
 pub const NEXT_PANEL: Action = Action::new("next-panel", &["tab"], "next panel", "Go to the next panel.");
 /// Scrolls to the next line comment.

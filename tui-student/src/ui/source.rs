@@ -186,7 +186,7 @@ fn lay_out(source: &Source, name: &str, width: u16, ctx: &RenderContext) -> Rows
     let mut comments = source.comments.iter().peekable();
     for (index, line) in content.lines().enumerate() {
         let wrapped = match tokens.as_ref().and_then(|tokens| tokens.get(index)) {
-            Some(tokens) => wrap_code(&coloured(line, tokens, &theme), body_width),
+            Some(tokens) => wrap_code(&code::coloured(line, tokens, &theme), body_width),
             None => text::wrap(line, body_width).into_iter().map(|row| vec![Span::raw(row)]).collect(),
         };
         let is_commented = comments.peek().is_some_and(|(line, _)| *line <= index + 1);
@@ -205,18 +205,6 @@ fn lay_out(source: &Source, name: &str, width: u16, ctx: &RenderContext) -> Rows
         add_comment(&mut rows, comment, &format!("line {}: ", comment.line), 0, ctx);
     }
     rows
-}
-
-/// Splits a line of code into spans with the colours of its tokens.
-pub fn coloured<'t>(line: &'t str, tokens: &[code::Token], theme: &Theme) -> Vec<Span<'t>> {
-    let (mut spans, mut done) = (Vec::new(), 0);
-    for (range, kind) in tokens {
-        spans.push(Span::raw(&line[done..range.start]));
-        spans.push(Span::styled(&line[range.clone()], kind.style(theme)));
-        done = range.end;
-    }
-    spans.push(Span::raw(&line[done..]));
-    spans
 }
 
 fn add_comment(rows: &mut Rows, comment: &v1::LineComment, prefix: &str, indent: usize, ctx: &RenderContext) {

@@ -154,7 +154,10 @@ pub async fn test(
     let (files, _) = work_files(path, assignment_ref).await?;
     let run = Run::prepare(assignment_ref, files, allow_setup, session).await?;
     run.require_no_image()?;
-    run.result().await
+
+    let mut found = run.result().await?;
+    public_tests::add_answers(&mut found, assignment_ref, session).await;
+    Ok(found)
 }
 
 /// Sends a working folder's files to the cluster, which runs the public tests on them.

@@ -5,7 +5,7 @@ use lectern_tui_kit::action::{Action, Group, PANEL_KEYS, READER_MOVES, Scope};
 use crate::checks::keys::TRACE;
 use crate::exams::keys::TIMED;
 use crate::quizzes::keys::DURING_AN_ATTEMPT;
-use crate::ui::keys::{NEXT_PANEL, START};
+use crate::ui::keys::{HELP_QUEUE, NEXT_PANEL, START};
 
 /// Opens a file of the working folder in the user's editor.
 pub const EDIT_FILE: Action = Action::new(
@@ -37,7 +37,18 @@ pub const RUN_ON_SERVER: Action =
 const WORKBENCH: Group = Group {
     name: "workbench",
     title: "Tests",
-    actions: &[EDIT_FILE, WHY, TRACE, START, SUBMIT_FOLDER, NEW_FILE, SWITCH_RESULTS, RUN_ON_SERVER, NEXT_PANEL],
+    actions: &[
+        EDIT_FILE,
+        WHY,
+        TRACE,
+        START,
+        SUBMIT_FOLDER,
+        HELP_QUEUE,
+        NEW_FILE,
+        SWITCH_RESULTS,
+        RUN_ON_SERVER,
+        NEXT_PANEL,
+    ],
 };
 /// The screen that shows the results of the automatic tests.
 pub const WORKBENCH_SCOPE: Scope = Scope {

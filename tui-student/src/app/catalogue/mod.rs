@@ -33,6 +33,8 @@ use crate::grades::course_grade::CourseGradeScreen;
 use crate::grades::keys::{EXPLAIN_GRADE, GRADE_SCOPE, GRADES_SCOPE, REGRADE};
 use crate::grades::screen::GradeScreen;
 use crate::grades::{self, Regrades};
+use crate::help_queue::keys::{QUEUE_SCOPE, TICKET_FORM_SCOPE};
+use crate::help_queue::{self, Topic};
 use crate::home::keys::{ATTEND, LOST_WORK, OUTBOX, SIGN_OUT, SSH_KEYS};
 use crate::practice::keys::{MASTERY_SCOPE, PRACTICE_SCOPE};
 use crate::practice::screen::Mastery;
@@ -160,11 +162,19 @@ const FOR_A_COURSE: &[Entry] = &[
     Entry::new("Ask the staff", Needs::COURSE, |it, cx| cx.push(WriteScreen::private_question(&it.course)))
         .words(
             "ask a question, message the instructor, send a private message, write to the teacher, talk to a TA, \
-             help from staff, office hours, ask a question about an assignment, reach my instructor",
+             help from staff, ask a question about an assignment, reach my instructor",
         )
         .command("thread ask {} --title TEXT --body TEXT")
         .covers(&["ask"])
         .shows(&[&discussion::WRITE_SCOPE]),
+    Entry::new("Join the help queue", Needs::COURSE, |it, cx| {
+        help_queue::screen::open(Topic { course: it.course.clone(), ..Topic::default() }, cx);
+    })
+    .words("office hours, wait for a TA, raise my hand, my position in line, help in the lab, get my lab checked off")
+    .command("queue join {}")
+    .covers(&["queue"])
+    .shows(&[&QUEUE_SCOPE, &TICKET_FORM_SCOPE])
+    .page("help-queue", "Help queue"),
     Entry::new("Post in the forum", Needs::COURSE, |it, cx| {
         cx.push(WriteScreen::question(&it.course, "", Role::Student));
     })

@@ -5,7 +5,7 @@ use lectern_tui_kit::guide::Help;
 pub const HELP: Help = Help {
     groups: &[
         ("Weekly", &["next", "assignment", "start", "test", "submit", "grade", "quiz", "attend"]),
-        ("Study", &["material", "search", "tutor", "ask", "thread", "practice", "mastery"]),
+        ("Study", &["material", "search", "tutor", "ask", "queue", "thread", "practice", "mastery"]),
         ("Course", &["status", "announcement", "notification", "calendar", "course", "team", "mirror"]),
         ("Submission", &["submission", "draft", "receipt", "outbox", "extend", "late-work", "regrade"]),
         (
@@ -42,6 +42,7 @@ pub const HELP: Help = Help {
         ("thread", &["threads", "forum"]),
         ("practice", &["practise"]),
         ("attend", &["attendance"]),
+        ("queue", &["office-hours"]),
     ],
     examples: include_str!("examples.txt"),
 };

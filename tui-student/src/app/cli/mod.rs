@@ -20,6 +20,7 @@ use crate::courses::args::CourseCommand;
 use crate::drafts::args::DraftCommand;
 use crate::extensions::args::{ExtendCommand, ExtensionCommand};
 use crate::grades::args::{GradeCommand, RegradeCommand};
+use crate::help_queue::args::QueueCommand;
 use crate::mirror::args::MirrorArgs;
 use crate::own_data::args::OwnDataArgs;
 use crate::practice::args::{MasteryCommand, PracticeCommand};
@@ -147,6 +148,9 @@ pub enum Command {
     /// This is short for `ask --tutor`. The staff can read what you ask.
     #[command(mut_arg("tutor", |option| option.hide(true)))]
     Tutor(tutor::AskArgs),
+    /// Wait for a person in office hours.
+    #[command(subcommand)]
+    Queue(QueueCommand),
     /// Read and answer the questions in a course.
     #[command(subcommand)]
     Thread(ThreadCommand),

@@ -10,6 +10,7 @@ use std::path::PathBuf;
 use lectern_proto::v1;
 use lectern_tui_kit::remote::RequestId;
 use lectern_tui_kit::shared::account;
+use lectern_tui_kit::shared::help_queue::QueueStates;
 
 use crate::app::effects::Effect;
 use crate::app::model::sittings::Sittings;
@@ -46,6 +47,8 @@ pub struct Model {
     pub opened: BTreeMap<AssignmentRef, v1::Assignment>,
     /// The running attempts at quizzes and timed assignments.
     pub sittings: Sittings,
+    /// The help queues that the student is in, or has looked at.
+    pub help_queues: QueueStates,
     /// The materials and previews that the menu has loaded.
     pub menu: MenuCache,
     /// The quiz or exam in which the student last opened their questions to the staff.
@@ -83,6 +86,24 @@ impl Model {
         courses
             .filter(|course| !course.done && course.state() != v1::CourseState::Completed)
             .map(|course| &*course.slug)
+    }
+
+    /// Returns the student's ticket in a course's help queue.
+    pub fn ticket(&self, course: &str) -> Option<&v1::Ticket> {
+        self.help_queues.of(course)?.tickets.first()
+    }
+
+    /// Returns a course's help queues that take students.
+    pub fn open_queues(&self, course: &str) -> impl Iterator<Item = &v1::HelpQueue> + use<'_> {
+        let at_home = || Some(&self.home.as_ref()?.courses.iter().find(|it| it.slug == course)?.help_queues);
+        let queues = self.help_queues.of(course).map(|found| &found.queues).or_else(at_home);
+        queues.into_iter().flatten().filter(|queue| queue.open)
+    }
+
+    /// Returns the reason why a screen can't offer a course's help queue, if there is one.
+    pub fn no_help_queue(&self, course: &str) -> Option<String> {
+        let has_queue = self.ticket(course).is_some() || self.open_queues(course).next().is_some();
+        (!has_queue).then(|| "No help queue is open.".into())
     }
 
     /// Returns a course's id, if one of its assignments has been loaded. The home doesn't have ids.

@@ -12,6 +12,7 @@ use lectern_session::{Result, Session};
 use super::{assignment_of_folder, current_courses, exists};
 use crate::app::cli::{Command, ThreadCommand};
 use crate::extensions::args::{ExtendCommand, ExtensionCommand};
+use crate::help_queue::args::QueueCommand;
 
 /// Completes an argument that may be a course or an assignment. If it is neither, the command reports that.
 pub async fn complete_scope(command: &mut Command, session: &Session) -> Result<()> {
@@ -39,6 +40,7 @@ pub async fn complete_scope(command: &mut Command, session: &Session) -> Result<
 fn scope_of(command: &mut Command) -> Option<&mut ScopeArg> {
     match command {
         Command::Ask(args) | Command::Tutor(args) => Some(&mut args.scope),
+        Command::Queue(QueueCommand::Join(args)) => Some(&mut args.scope),
         Command::Thread(ThreadCommand::Talk(threads::ThreadCommand::Ask { scope, .. }))
         | Command::Extend(ExtendCommand::List { scope })
         | Command::Extension(ExtensionCommand::List { scope }) => Some(scope),

@@ -12,7 +12,6 @@ use ratatui::text::{Line, Span};
 use super::{describe_focus, file_text};
 use crate::ui::header;
 use crate::ui::layout::{hard_wrap, has_two_columns, split_at, stack, wrap_code};
-use crate::ui::source::coloured;
 
 /// The columns before the code: a pointer, a line number and spaces.
 const GUTTER_WIDTH: usize = 6;
@@ -139,7 +138,7 @@ impl Shown<'_> {
         let tokens = code::language(&self.trace.files[file]).map(|language| code::tokenize(language, &content));
         let wrap = |(index, line): (usize, &str)| {
             let tokens = tokens.as_ref().and_then(|tokens| tokens.get(index)).map_or(&[][..], |tokens| tokens);
-            wrap_code(&coloured(line, tokens, theme), width)
+            wrap_code(&code::coloured(line, tokens, theme), width)
         };
         content.lines().enumerate().map(wrap).collect()
     }

@@ -2,6 +2,7 @@
 //! row.
 
 mod layout;
+mod office_hours;
 mod preview;
 mod reviews;
 mod tables;
@@ -45,7 +46,7 @@ use crate::quizzes::QuizOverview;
 use crate::quizzes::screen::sheet;
 use crate::quizzes::screen::view::timer_changes_at;
 use crate::submissions::lost::LostWork;
-use crate::ui::keys::TESTS;
+use crate::ui::keys::{HELP_QUEUE, TESTS};
 use tables::{CourseEntry, courses_table, grades_table, unread_table};
 use task::Task;
 
@@ -495,8 +496,9 @@ impl Screen<Student> for Home {
         selection.unwrap_or_default()
     }
 
-    fn disabled(&self, action: &Action, _model: &Model) -> Option<String> {
+    fn disabled(&self, action: &Action, model: &Model) -> Option<String> {
         let reason = match *action {
+            HELP_QUEUE if office_hours::course(model, "").is_none() => "No help queue is open.",
             account::DECLINE if self.selected_invitation().is_none() => "No invitation is selected.",
             TESTS if self.tested_task().is_none() => "Select work that has test results.",
             _ if panel_index(action).is_some_and(|at| at >= Section::ALL.len()) => "There is no such panel.",
@@ -549,6 +551,7 @@ impl Screen<Student> for Home {
                 }
             }
             REVIEW => return reviews::open(self.home.value(), cx),
+            HELP_QUEUE => office_hours::open(&self.selection(cx.model, Selection::default()), cx),
             SIGN_OUT => self.ask_to_sign_out(cx),
             _ => match panel_index(action).and_then(|at| Section::ALL.get(at).copied()) {
                 Some(section) => self.focus = section,
@@ -650,7 +653,7 @@ impl Screen<Student> for Home {
         if kind.is_none_or(|kind| kind == v1::EventKind::Assignment) {
             self.requested_courses.clear();
         }
-        if kind != Some(v1::EventKind::Audit) {
+        if !matches!(kind, Some(v1::EventKind::Audit | v1::EventKind::HelpQueue | v1::EventKind::HelpPosition)) {
             self.load(cx);
         }
     }
@@ -690,6 +693,7 @@ impl Screen<Student> for Home {
         self.is_roomy.set(layout::is_wide(area, canvas.ctx) || area.height >= layout::TALL);
         let area = Self::view_outbox_warning(model, area, canvas);
         let area = self.view_loss_warning(area, canvas);
+        let area = office_hours::view(model, area, canvas);
         let area = reviews::view(self.home.value(), area, canvas);
         let content_area = match self.cached_at_ms {
             Some(cached_at_ms) => Some(self.view_cache_notice(cached_at_ms, area, canvas)),

@@ -35,6 +35,7 @@ use ratatui::layout::{Position, Rect};
 
 use crate::app::effects::Message;
 use crate::app::model::{AssignmentRef, Model};
+use crate::app::open;
 use crate::app::program::Student;
 use crate::checks::diagnosis::DiagnosisScreen;
 use crate::checks::keys::TRACE;
@@ -44,7 +45,7 @@ use crate::courses::ASSIGNMENT_EVENTS;
 use crate::exam_questions::{self, keys::ASK_STAFF};
 use crate::exams::keys::FINISH_EXAM;
 use crate::submit::screen::SubmitScreen;
-use crate::ui::keys::{NEXT_PANEL, START};
+use crate::ui::keys::{HELP_QUEUE, NEXT_PANEL, START};
 use crate::ui::labels;
 use crate::ui::source::{Document, SourceView};
 use crate::workbench::keys::{EDIT_FILE, NEW_FILE, RUN_ON_SERVER, SUBMIT_FOLDER, SWITCH_RESULTS, WHY, WORKBENCH_SCOPE};
@@ -441,6 +442,7 @@ impl Screen<Student> for Workbench {
     fn disabled(&self, action: &Action, model: &Model) -> Option<String> {
         let reason = match *action {
             START => return self.start_disabled_reason(model),
+            HELP_QUEUE => return model.no_help_queue(&self.assignment_ref.course),
             FINISH_EXAM => return self.exam.clock.finish_disabled_reason(),
             WHY | TRACE if !self.tests.selected().is_some_and(Row::has_failed) => "Select a failed test.",
             WHY | TRACE if self.is_outdated() && !self.is_running() => {
@@ -497,6 +499,7 @@ impl Screen<Student> for Workbench {
         match *action {
             BACK if self.new_name.is_some() => self.new_name = None,
             ASK_STAFF => exam_questions::screen::open(&self.assignment_ref, cx),
+            HELP_QUEUE => open::help_queue(self.subject().unwrap_or_default(), cx),
             NEW_FILE => self.new_name = Some(LineInput::default()),
             WHY | TRACE if self.is_outdated() => {
                 self.to_explain = self.tests.selected().map(|row| (row.key.clone(), *action));
