@@ -14,7 +14,7 @@ use crate::autograding;
 use crate::courses::{course, materials};
 use crate::deadlines::{extensions, late_rules, late_work, outages};
 use crate::grading::{comments, graders, offline, regrades, rubrics, similar, submissions};
-use crate::messages::{announcements, threads};
+use crate::messages::{announcements, help_queue, threads};
 use crate::people::roster::args::RosterCommand;
 use crate::people::{join_codes, roster, sections, student, teams};
 use crate::quizzes::{bank, mastery};
@@ -72,6 +72,7 @@ pub async fn run(command: Command, session: Session) -> Result<()> {
         Command::LateWork(command) => late_work::command::run(command, &session).await,
         Command::Regrade(command) => regrades::command::run(command, &session).await,
         Command::Thread(command) => threads::command::run(command, &session).await,
+        Command::Queue(command) => Box::pin(help_queue::command::run(command, &session)).await,
         Command::Announcement(command) => announcements::command::run(command, &session).await,
         Command::Audit(command) => audit::command::run(command, &session).await,
         Command::Watch(args) => watch::run(&args, &session).await,

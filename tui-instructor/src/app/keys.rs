@@ -26,6 +26,7 @@ use crate::grading::regrades::keys::{REGRADE_SCOPE, REGRADES_SCOPE};
 use crate::grading::rubrics::keys::RUBRIC_SCOPE;
 use crate::grading::similar::keys::{PASSAGES_SCOPE, SIMILAR_SCOPE};
 use crate::home::keys::{HOME_SCOPE, WAITING_SCOPE};
+use crate::messages::help_queue::keys::{ANSWERS_SCOPE, HELP_QUEUE_SCOPE, TICKET_SCOPE, VISITS_SCOPE};
 use crate::messages::tutor::keys::STUCK_SCOPE;
 use crate::people::join_codes::keys::JOIN_CODES_SCOPE;
 use crate::people::roster::keys::PEOPLE_SCOPE;
@@ -64,6 +65,10 @@ pub const SCOPES: &[Scope] = &[
     PRACTICE_DRAFTS_SCOPE,
     TOPICS_SCOPE,
     STUCK_SCOPE,
+    HELP_QUEUE_SCOPE,
+    TICKET_SCOPE,
+    ANSWERS_SCOPE,
+    VISITS_SCOPE,
     QUIZ_SCOPE,
     LIVE_QUIZ_SCOPE,
     ATTENDANCE_SCOPE,

@@ -7,7 +7,7 @@ use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, Scope};
 use lectern_tui_kit::catalogue::{Entry, Restriction};
 use lectern_tui_kit::place::Place;
-use lectern_tui_kit::program::{Program, Reply};
+use lectern_tui_kit::program::{Banner, Program, Reply};
 use lectern_tui_kit::remote::RequestId;
 use lectern_tui_kit::screen::{self, Unsaved};
 use lectern_tui_kit::shared::discussion::Role;
@@ -26,6 +26,7 @@ use crate::grading::marking::queue::QueueScreen;
 use crate::grading::regrades::page::RegradePage;
 use crate::home::keys::{THREADS, WAITING};
 use crate::home::screen::HomeScreen;
+use crate::messages::help_queue::alerts;
 use crate::rule_change::screen::ConsentScreen;
 
 /// The full-screen program for instructors, teaching assistants and administrators.
@@ -48,6 +49,7 @@ impl Program for Instructor {
     const SIGNPOSTS: &'static [Signpost] = super::catalogue::SIGNPOSTS;
     const SHELL_ONLY: &'static [(&'static str, &'static str)] = super::catalogue::SHELL_ONLY;
     const DEMO_TIPS: &'static [(Action, &'static str)] = &[(WAITING, "grade homework"), (THREADS, "answer students")];
+    const BANNERS: &'static [Banner<Self>] = &[shared::help_queue::banner()];
 
     async fn perform(env: Self::Env, effect: Effect, reply: Reply<Self>) {
         Box::pin(effects::perform(&env, effect, &reply)).await;
@@ -107,6 +109,10 @@ impl Program for Instructor {
 
     fn visit(place: &Place, cx: &mut Cx<'_>) {
         places::visit(place, cx);
+    }
+
+    fn window_title(model: &Model) -> Option<String> {
+        alerts::window_title(model)
     }
 
     fn headline(model: &Model) -> String {

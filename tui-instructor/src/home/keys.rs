@@ -14,6 +14,8 @@ pub const REQUESTS: Action =
 /// Lists the work to grade in all of the user's courses.
 pub const WAITING: Action =
     Action::new("waiting", &["w"], "to grade", "Show work to grade in all your courses.").in_bar();
+/// Opens a help queue that is running.
+pub const HELP_QUEUE: Action = Action::new("help-queue", &["o"], "help queue", "Go to the open help queue.").in_bar();
 /// Takes the selected outage off the list of tasks.
 pub const DISMISS: Action =
     Action::new("dismiss", &["m"], "dismiss", "Dismiss the selected outage without extending dates.").in_bar();
@@ -43,6 +45,7 @@ const HOME: Group = Group {
     actions: &[
         DISMISS,
         WAITING,
+        HELP_QUEUE,
         THREADS,
         REQUESTS,
         notifications::NOTIFICATIONS,

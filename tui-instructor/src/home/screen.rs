@@ -17,6 +17,7 @@ use lectern_tui_kit::render_context::{Canvas, RenderContext};
 use lectern_tui_kit::screen::{Confirm, Screen, Tone};
 use lectern_tui_kit::selection::Selection;
 use lectern_tui_kit::shared::courses::{self, CourseRow};
+use lectern_tui_kit::shared::help_queue::FollowsQueues as _;
 use lectern_tui_kit::shared::{self, account};
 use lectern_tui_kit::text;
 use lectern_tui_kit::widgets::live_table::LiveTable;
@@ -33,7 +34,8 @@ use crate::app::program::{Cx, Instructor};
 use crate::app::{Job, open};
 use crate::grading::marking::queue::QueueScreen;
 use crate::grading::regrades::screen::Regrades;
-use crate::home::keys::{COPY_COURSE, DISMISS, HOME_SCOPE, REQUESTS, SIGN_OUT, THREADS, WAITING};
+use crate::home::keys::{COPY_COURSE, DISMISS, HELP_QUEUE, HOME_SCOPE, REQUESTS, SIGN_OUT, THREADS, WAITING};
+use crate::messages::help_queue::screen::queue::HelpQueueScreen;
 use crate::ui::keys::{DELETE_COURSE, NEXT_PANEL, REGRADES};
 use crate::ui::labels;
 
@@ -200,6 +202,12 @@ impl HomeScreen {
         self.selected_course().filter(has_regrades).or_else(others).or_else(|| self.selected_course())
     }
 
+    /// Returns a course that has a help queue, if possible the selected one.
+    fn course_with_queue(&self) -> Option<&v1::HomeCourse> {
+        let mut courses = self.selected_course().into_iter().chain(&self.list.value()?.courses);
+        courses.find(|course| Instructor::takes_part(course))
+    }
+
     fn selected_invitation(&self) -> Option<&v1::ClosedCourse> {
         self.list.selected().and_then(CourseRow::invitation)
     }
@@ -322,6 +330,7 @@ impl Screen<Instructor> for HomeScreen {
                 Some(format!("{comments} on lines not saved. Try again in a moment, or delete them."))
             }
             DISMISS if self.dismissal().is_none() => Some("No outage is selected.".into()),
+            HELP_QUEUE if self.course_with_queue().is_none() => Some("No help queue is open.".into()),
             OPEN if !self.has_selection() => Some("Nothing is selected.".into()),
             _ if panel_index(action).is_some_and(|index| index >= Panel::ALL.len()) => {
                 Some("There is no such panel.".into())
@@ -380,6 +389,11 @@ impl Screen<Instructor> for HomeScreen {
             REGRADES => {
                 if let Some(course) = self.course_for_regrades() {
                     cx.push(ListScreen::new(Regrades::new(&course.slug)));
+                }
+            }
+            HELP_QUEUE => {
+                if let Some(course) = self.course_with_queue() {
+                    cx.push(HelpQueueScreen::new(&course.slug));
                 }
             }
             DISMISS => self.dismiss(cx),
@@ -482,10 +496,11 @@ impl Screen<Instructor> for HomeScreen {
     }
 
     fn changed(&mut self, change: &WatchItem, cx: &mut Cx<'_>) {
-        use v1::EventKind::{Assignment, Enrollment, ExtensionRequest, Grade, Grading, Submission};
+        use v1::EventKind::{Assignment, Enrollment, ExtensionRequest, Grade, Grading, HelpQueue, Submission};
         // The course list and the task list both show counts of pending work. Reload them together, on the overview's
         // cooldown, so that their numbers agree.
-        let is_work = concerns(change, None, &[Assignment, Enrollment, ExtensionRequest, Grade, Grading, Submission]);
+        let is_work =
+            concerns(change, None, &[Assignment, Enrollment, ExtensionRequest, Grade, Grading, HelpQueue, Submission]);
         if is_work && self.overview.reload_soon(cx) {
             self.list.live().reload();
         }

@@ -1,5 +1,6 @@
 //! The home screen's list of the user's pending tasks, across all courses.
 
+use lectern_features::messages::help_queue::waiting;
 use lectern_proto::v1;
 use lectern_tui_kit::list_screen::ListScreen;
 use lectern_tui_kit::render_context::RenderContext;
@@ -13,6 +14,7 @@ use crate::app::{Cx, open};
 use crate::deadlines::outages::extending::ExtendScreen;
 use crate::grading::marking::queue::QueueScreen;
 use crate::grading::regrades::screen::Regrades;
+use crate::messages::help_queue::screen::queue::HelpQueueScreen;
 use crate::ui::roles;
 
 /// The user is reminded to publish an assignment if it is due within this time.
@@ -37,6 +39,7 @@ pub struct Task {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 enum Kind {
     Outage,
+    HelpQueue,
     Extensions,
     LateWork,
     Threads,
@@ -55,7 +58,7 @@ impl Task {
             Kind::LateWork => roles::senders_of::<v1::DecideExtensionRequestRequest>,
             Kind::Post => roles::senders_of::<v1::PostGradesRequest>,
             Kind::Publish => roles::assignment_editors,
-            Kind::Threads | Kind::Regrades | Kind::Grade => return true,
+            Kind::HelpQueue | Kind::Threads | Kind::Regrades | Kind::Grade => return true,
         };
         let assignment = self.assignment.as_ref().map_or("", |it| &it.slug);
         role(&Selection::of_course(&self.course).with_assignment(assignment), model).is_none()
@@ -74,6 +77,7 @@ impl Task {
         match self.kind {
             Kind::Outage if self.outage().is_some_and(|outage| outage.disks_full) => "full disks".into(),
             Kind::Outage => "outage".into(),
+            Kind::HelpQueue => format!("{} waiting for help", self.count),
             Kind::Extensions => text::count(self.count, "extension request"),
             Kind::LateWork => text::count(self.count, "late-work request"),
             Kind::Threads => text::count(self.count, "open thread"),
@@ -97,6 +101,7 @@ impl Task {
             return cx.push(ExtendScreen::new(course, outage));
         }
         match (self.kind, self.assignment.clone()) {
+            (Kind::HelpQueue, _) => cx.push(HelpQueueScreen::new(course)),
             (Kind::Extensions, _) => cx.push(crate::deadlines::extensions::requests::list(course)),
             (Kind::LateWork, _) => open::late_work_requests(course, cx),
             (Kind::Threads, _) => open::unanswered_threads(course, cx),
@@ -128,6 +133,7 @@ pub fn of_course(
             });
         }
     };
+    add(Kind::HelpQueue, waiting(&course.help_queues), None);
     add(Kind::Extensions, time_requests, None);
     add(Kind::LateWork, course.pending_extension_requests, None);
     add(Kind::Threads, course.open_threads, None);

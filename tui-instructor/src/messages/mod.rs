@@ -1,6 +1,7 @@
-//! Threads, announcements, reminders and the tutor.
+//! Threads, announcements, reminders, the help queue and the tutor.
 
 pub mod announcements;
+pub mod help_queue;
 pub mod reminders;
 pub mod threads;
 pub mod tutor;

@@ -12,6 +12,7 @@ use super::{click_on, keys, signed_in, start_and_press};
 use crate::app::Instructor;
 use crate::assignments::attendance::screen::AttendanceScreen;
 use crate::assignments::{assignment, builder};
+use crate::messages::help_queue::screen::queue::HelpQueueScreen;
 use crate::quizzes::proctoring::screen::LiveQuizScreen;
 use crate::quizzes::quiz::screen::QuizScreen;
 
@@ -116,6 +117,9 @@ fn every_form_obeys_the_rules() {
     let lab = || AssignmentRef::new("cs101", "lab3");
     for key in ["+", "E", "R", "a"] {
         walk.visit(&format!("proctoring {key}"), true, || open(LiveQuizScreen::new(lab()), key));
+    }
+    for key in ["o", "a"] {
+        walk.visit(&format!("help queue {key}"), true, || open(HelpQueueScreen::new("cs101"), key));
     }
     walk.visit("guest", true, || open(AttendanceScreen::new(lab()), "a"));
     walk.visit("regrade", true, || open(QuizScreen::new(AssignmentRef::new("cs101", "quiz1")), "r"));

@@ -4,6 +4,7 @@
 mod account;
 mod assignment;
 mod course;
+mod office_hours;
 mod people;
 mod results;
 mod shell_only;
@@ -24,8 +25,15 @@ pub use signposts::SIGNPOSTS;
 type Entry = catalogue::Entry<Instructor>;
 
 /// The whole catalogue.
-pub const CATALOGUE: &[&[Entry]] =
-    &[assignment::ENTRIES, course::ENTRIES, results::ENTRIES, student::ENTRIES, people::ENTRIES, account::ENTRIES];
+pub const CATALOGUE: &[&[Entry]] = &[
+    assignment::ENTRIES,
+    course::ENTRIES,
+    results::ENTRIES,
+    student::ENTRIES,
+    people::ENTRIES,
+    office_hours::ENTRIES,
+    account::ENTRIES,
+];
 
 /// Runs `query`, and then `open` with its result.
 fn with<Q: Query>(query: Q, cx: &mut Cx<'_>, open: impl FnOnce(Q::Output, &mut Cx<'_>) + 'static) {

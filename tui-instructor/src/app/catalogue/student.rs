@@ -14,6 +14,7 @@ use crate::grading::marking::keys::{POST_ONE, SUBMIT_FOR_STUDENT, WAIVE};
 use crate::grading::marking::posting::Posting;
 use crate::grading::marking::screen::GradingScreen;
 use crate::grading::submissions::{self, Submissions};
+use crate::messages::help_queue::keys::{GRADE_LAB, TICKET_SCOPE};
 use crate::people::student::keys::{EXCUSE_LATE_JOINER, EXTRA_TIME, STUDENT_SCOPE};
 use crate::people::student::screen::StudentScreen;
 use crate::people::student::{LATE_JOINER_REASON, NOTHING_MISSED, Student, StudentReport};
@@ -51,6 +52,7 @@ pub const ENTRIES: &[Entry] = &[
              submission, leave feedback",
         )
         .command("grade set {} {user} 10")
+        .key_on(&TICKET_SCOPE, &GRADE_LAB)
         .unless(unless_anonymous),
     Entry::new("Waive a student's penalty", Needs::WORK, |it, cx| {
         grade(it, Some("Press w to waive the late penalty, and ctrl-s to save."), cx);

@@ -6,7 +6,18 @@ pub const HELP: Help = Help {
     groups: &[
         (
             "Weekly",
-            &["next", "submission", "grade", "thread", "announcement", "extend", "late-work", "regrade", "attendance"],
+            &[
+                "next",
+                "submission",
+                "grade",
+                "thread",
+                "announcement",
+                "extend",
+                "late-work",
+                "regrade",
+                "attendance",
+                "queue",
+            ],
         ),
         ("Content", &["course", "assignment", "rubric", "test", "quiz", "question", "material", "module"]),
         ("People", &["roster", "section", "team", "join-code", "grader"]),
@@ -30,6 +41,7 @@ pub const HELP: Help = Help {
         "late-work",
         "regrade",
         "attendance",
+        "queue",
         "course",
         "assignment",
         "rubric",
@@ -60,6 +72,7 @@ pub const HELP: Help = Help {
         ("roster", &["people", "students"]),
         ("question", &["questions"]),
         ("account", &["user"]),
+        ("queue", &["office-hours"]),
     ],
     examples: include_str!("examples.txt"),
 };

@@ -36,6 +36,7 @@ use crate::grading::rubrics::args::RubricCommand;
 use crate::grading::similar::args::SimilarCommand;
 use crate::grading::submissions::args::SubmissionCommand;
 use crate::messages::announcements::args::AnnouncementCommand;
+use crate::messages::help_queue::args::QueueCommand;
 use crate::messages::threads::args::ThreadCommand;
 use crate::people::join_codes::args::JoinCodeCommand;
 use crate::people::roster::args::RosterCommand;
@@ -201,6 +202,9 @@ pub enum Command {
     /// Answer students' questions, and review the tutor's answers.
     #[command(subcommand)]
     Thread(ThreadCommand),
+    /// Hold office hours with a help queue.
+    #[command(subcommand)]
+    Queue(QueueCommand),
     /// Post announcements to a course or a section.
     #[command(subcommand)]
     Announcement(AnnouncementCommand),

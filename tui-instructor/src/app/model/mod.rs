@@ -10,6 +10,7 @@ pub use lectern_session::args::AssignmentRef;
 use lectern_tui_kit::program::concerns;
 use lectern_tui_kit::selection::Selection;
 use lectern_tui_kit::shared::account;
+use lectern_tui_kit::shared::help_queue::QueueStates;
 
 use crate::grading::marking::grading_session::GradingSession;
 
@@ -33,6 +34,8 @@ pub struct Model {
     pub cache: Cache,
     /// The state of grading: loaded submissions, typed input and saves.
     pub grading: GradingSession,
+    /// The help queues of the user's courses.
+    pub help_queues: QueueStates,
 }
 
 /// A cache of previously loaded data, keyed by course slug or assignment.

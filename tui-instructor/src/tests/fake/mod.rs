@@ -107,6 +107,7 @@ const FEATURES: &[fn(&mut Call<'_>, &mut Fake)] = &[
     crate::people::student::tests::answer,
     crate::people::teams::tests::answer,
     crate::quizzes::bank::tests::answer,
+    crate::messages::help_queue::tests::answer,
     crate::messages::reminders::tests::answer,
     crate::messages::tutor::tests::answer,
     crate::quizzes::mastery::tests::answer,

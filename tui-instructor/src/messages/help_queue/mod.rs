@@ -1,0 +1,113 @@
+//! Office hours: the help queue, its tickets, and the answers that staff attach to tests.
+
+pub mod alerts;
+pub mod args;
+pub mod command;
+pub mod form;
+pub mod keys;
+pub mod screen;
+#[cfg(test)]
+pub mod tests;
+mod ticket;
+mod wording;
+
+use lectern_proto::v1::{self, EventKind, Presence, TicketAction};
+use lectern_session::args::AssignmentRef;
+use lectern_session::{Change, OptionalRead as _, Query, Result, Session};
+
+/// Gives a ticket's student and their teammates all points for its assignment, and finishes the ticket.
+#[derive(Clone, Debug, PartialEq)]
+pub struct CheckOff {
+    course: String,
+    ticket: v1::Ticket,
+}
+
+impl Change for CheckOff {
+    type Output = v1::HandleTicketsResponse;
+
+    async fn apply(self, session: &Session) -> Result<Self::Output> {
+        let Self { course, ticket } = self;
+        let mark = v1::MarkAttendanceRequest {
+            course: course.clone(),
+            assignment: ticket.assignment_slug,
+            users: ticket.student.into_iter().chain(ticket.teammates).map(|it| it.username).collect(),
+            presence: Presence::Present.into(),
+            ..Default::default()
+        };
+        session.call(mark).await?;
+        session.call(handle(&course, TicketAction::Finish, vec![ticket.number])).await
+    }
+}
+
+/// Builds the request that handles these tickets, or else all that the user has taken.
+fn handle(course: &str, action: TicketAction, numbers: Vec<u64>) -> v1::HandleTicketsRequest {
+    v1::HandleTicketsRequest { course: course.to_owned(), action: action.into(), numbers }
+}
+
+/// Builds the request that attaches an answer to a test. An empty text deletes the answer.
+fn set_answer(hw: &AssignmentRef, test: &str, text: String) -> v1::SetTestAnswerRequest {
+    let AssignmentRef { course, assignment } = hw.clone();
+    v1::SetTestAnswerRequest { course, assignment, test: test.to_owned(), text, always_visible: None }
+}
+
+/// An assignment's tests that have an answer, followed by the others that students fail most.
+#[derive(Clone, Debug, PartialEq)]
+pub struct AnswerableTests(pub AssignmentRef);
+
+/// A row of [`AnswerableTests`].
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct AnswerableTest {
+    name: String,
+    /// The number of students who fail it, if it is among the tests that fail most.
+    failing: Option<u32>,
+    answer: Option<v1::TestAnswer>,
+}
+
+impl Query for AnswerableTests {
+    type Output = Vec<AnswerableTest>;
+    const EVENTS: &[EventKind] = &[EventKind::HelpQueue];
+
+    fn course(&self) -> Option<&str> {
+        Some(&self.0.course)
+    }
+
+    async fn run(&self, session: &Session) -> Result<Self::Output> {
+        let AssignmentRef { course, assignment } = self.0.clone();
+        let request =
+            v1::ListTestAnswersRequest { course: course.clone(), assignment: assignment.clone(), ..Default::default() };
+        let answers = session.call(request).await?.answers;
+        let activity = session.call(v1::GetActivityRequest { course, assignment }).await.if_available()?;
+
+        let answered = |it: v1::TestAnswer| AnswerableTest { name: it.test.clone(), failing: None, answer: Some(it) };
+        let mut tests: Vec<AnswerableTest> = answers.into_iter().map(answered).collect();
+        for failed in activity.unwrap_or_default().failed_tests {
+            let failing = Some(failed.students);
+            match tests.iter_mut().find(|test| test.name == failed.name) {
+                Some(test) => test.failing = failing,
+                None => tests.push(AnswerableTest { name: failed.name, failing, answer: None }),
+            }
+        }
+        Ok(tests)
+    }
+}
+
+/// Who came to a course's office hours.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Visits {
+    course: String,
+    /// Only the queues of this many days count. 0 means all.
+    days: u32,
+}
+
+impl Query for Visits {
+    type Output = v1::GetHelpStatisticsResponse;
+    const EVENTS: &[EventKind] = &[EventKind::HelpQueue];
+
+    fn course(&self) -> Option<&str> {
+        Some(&self.course)
+    }
+
+    async fn run(&self, session: &Session) -> Result<Self::Output> {
+        session.call(v1::GetHelpStatisticsRequest { course: self.course.clone(), days: self.days }).await
+    }
+}

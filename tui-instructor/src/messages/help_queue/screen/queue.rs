@@ -1,0 +1,243 @@
+//! The list of the students who wait in a course's help queues.
+
+use lectern_client::WatchItem;
+use lectern_features::messages::help_queue::{self, HelpQueues, helper_name, minutes, minutes_change_at, wait_ms};
+use lectern_proto::v1::{self, EventKind, TicketState};
+use lectern_tui_kit::action::{Action, OPEN, Scope};
+use lectern_tui_kit::operation::{LiveData, Ticket};
+use lectern_tui_kit::program::concerns;
+use lectern_tui_kit::remote::RequestId;
+use lectern_tui_kit::render_context::{Canvas, RenderContext};
+use lectern_tui_kit::screen::{Choice, Confirm, Screen, Tone};
+use lectern_tui_kit::selection::Selection;
+use lectern_tui_kit::text;
+use lectern_tui_kit::widgets::Part;
+use lectern_tui_kit::widgets::live_table::LiveTable;
+use lectern_tui_kit::widgets::table::{Column, Table, Width};
+use ratatui::layout::Rect;
+use ratatui::text::Line;
+
+use super::helping::{Desk, others_with_test};
+use super::ticket::TicketScreen;
+use crate::app::{Cx, Instructor, Job, Model};
+use crate::messages::help_queue::keys::{CLOSE_QUEUE, HELP_QUEUE_SCOPE, OPEN_QUEUE, TAKE_GROUP, TAKE_NEXT};
+use crate::messages::help_queue::{form, wording};
+
+/// Lists the tickets in the order of their turns.
+pub struct HelpQueueScreen {
+    course: String,
+    rows: LiveTable<HelpQueues, v1::Ticket>,
+    sending: Ticket<()>,
+    /// The question whether closing also clears the queue, and that queue's place.
+    closing: Option<(Choice, String)>,
+}
+
+/// Returns true if `change` may bring the test result that one of these tickets waits for.
+pub fn brings_result(change: &WatchItem, found: Option<&v1::GetHelpQueueResponse>) -> bool {
+    let mut tickets = found.into_iter().flat_map(|found| &found.tickets);
+    concerns(change, None, &[EventKind::Submission]) && tickets.any(|it| it.tests.is_some_and(|tests| tests.pending))
+}
+
+impl HelpQueueScreen {
+    /// Creates the screen for the course with this slug.
+    pub fn new(course: &str) -> Self {
+        let table = Table::new(columns(), |ticket: &v1::Ticket| ticket.number.to_string(), "");
+        let tickets = |found: &v1::GetHelpQueueResponse| found.tickets.clone();
+        let rows = LiveTable::with_rows(HelpQueues(course.to_owned()), table, "the queue", tickets);
+        Self { course: course.to_owned(), rows, sending: Ticket::default(), closing: None }
+    }
+
+    fn desk(&self) -> Option<Desk<'_>> {
+        let found = self.rows.value()?;
+        Some(Desk { course: &self.course, found, ticket: self.rows.selected(), is_ticket_screen: false })
+    }
+
+    /// Returns an open queue, if possible that of the selected ticket.
+    fn open_queue(&self) -> Option<&v1::HelpQueue> {
+        let open = self.rows.value()?.queues.iter().filter(|queue| queue.open);
+        open.min_by_key(|queue| self.rows.selected().is_none_or(|ticket| ticket.queue != queue.number))
+    }
+
+    fn ask_to_close(&mut self, cx: &mut Cx<'_>) {
+        let Some(queue) = self.open_queue().cloned() else { return };
+        let mut question = Confirm {
+            question: format!("Close the queue in {}?", text::clean(&queue.place)),
+            consequence: "No more students can join.".into(),
+            yes: "close".into(),
+        };
+        if queue.waiting == 0 {
+            cx.start(self.close(queue.place, false).confirm(question));
+            return;
+        }
+
+        question.consequence.push_str(" Those who are waiting keep their places, unless you remove them.");
+        self.closing = Some((cx.choose(question, "close and remove them"), queue.place));
+    }
+
+    fn close(&self, place: String, clear: bool) -> Job {
+        let request = v1::CloseHelpQueueRequest { course: self.course.clone(), place, clear };
+        Job::change(request, |done, cx| cx.toast(Tone::Good, wording::closed(&done)))
+    }
+
+    /// Says what to do next.
+    fn advice(&self, desk: &Desk<'_>, model: &Model) -> String {
+        let is_allowed = |action| desk.disabled(action, model).is_none();
+        let mut sentences = Vec::new();
+        match &desk.mine(model)[..] {
+            [] => {}
+            [only] => sentences.push(format!("You are helping {}.", wording::student(only))),
+            group => sentences.push(format!("You are helping {} students.", group.len())),
+        }
+
+        if is_allowed(&TAKE_NEXT) {
+            sentences.push("Press n for the next student.".into());
+        } else if self.open_queue().is_some() {
+            sentences.push("The bell rings when a student joins.".into());
+        } else {
+            sentences.push("No help queue is open. Press o to open one.".into());
+        }
+        if let Some(ticket) = desk.ticket.filter(|_| is_allowed(&TAKE_GROUP)) {
+            sentences.push(format!("Press t for all {} with this failure.", others_with_test(ticket) + 1));
+        }
+        sentences.join(" ")
+    }
+}
+
+impl Screen<Instructor> for HelpQueueScreen {
+    fn scope(&self) -> &'static Scope {
+        &HELP_QUEUE_SCOPE
+    }
+
+    fn title(&self, _model: &Model) -> String {
+        format!("{}/help queue", self.course)
+    }
+
+    fn selection(&self, _model: &Model, _opened_for: Selection) -> Selection {
+        Selection::of_course(&self.course).with_assignment(self.rows.selected().map_or("", |it| &it.assignment_slug))
+    }
+
+    fn disabled(&self, action: &Action, model: &Model) -> Option<String> {
+        let is_shared = HELP_QUEUE_SCOPE.groups[0].actions.contains(action);
+        let reason = match (*action, self.desk()) {
+            (OPEN, _) if self.rows.selected().is_none() => "No student is selected.",
+            (CLOSE_QUEUE, _) if self.open_queue().is_none() => "No help queue is open.",
+            _ if !is_shared => return None,
+            _ if self.sending.is_running() => "Still saving.",
+            (_, Some(desk)) => return desk.disabled(action, model),
+            (_, None) => "The queue is not loaded yet.",
+        };
+        Some(reason.into())
+    }
+
+    fn bar_label(&self, action: &Action) -> &'static str {
+        match *action {
+            OPEN => "look",
+            OPEN_QUEUE if self.open_queue().is_some() => "extend",
+            _ => action.label,
+        }
+    }
+
+    fn queries(&mut self) -> Vec<&mut dyn LiveData<Instructor>> {
+        vec![&mut self.rows]
+    }
+
+    fn answered(&mut self, cx: &mut Cx<'_>) {
+        if let Some(found) = self.rows.live().arrived() {
+            cx.set_cluster_time(found.now_ms);
+        }
+    }
+
+    fn saved(&mut self) {
+        self.rows.live().reload();
+    }
+
+    fn resumed(&mut self, _cx: &mut Cx<'_>) {
+        self.rows.live().reload();
+    }
+
+    fn changed(&mut self, change: &WatchItem, _cx: &mut Cx<'_>) {
+        if brings_result(change, self.rows.value()) {
+            self.rows.live().reload();
+        }
+    }
+
+    fn act(&mut self, action: &Action, cx: &mut Cx<'_>) -> bool {
+        match (*action, self.rows.selected()) {
+            (OPEN, Some(ticket)) => cx.push(TicketScreen::of_ticket(&self.course, ticket.number)),
+            (OPEN_QUEUE, _) => {
+                let any = || self.rows.value()?.queues.first();
+                let place = self.open_queue().or_else(any).map_or("", |queue| &queue.place);
+                cx.push(form::open(&self.course, place, cx.now_ms));
+            }
+            (CLOSE_QUEUE, _) => self.ask_to_close(cx),
+            _ => match self.desk().and_then(|desk| desk.act(action, cx)) {
+                Some(sending) => self.sending = sending,
+                None => return self.rows.act(action),
+            },
+        }
+        true
+    }
+
+    fn confirmed(&mut self, request: RequestId, cx: &mut Cx<'_>) {
+        if let Some((question, place)) = self.closing.take()
+            && let Some(keeps_students) = question.answer(request)
+        {
+            cx.start(self.close(place, !keeps_students));
+        }
+    }
+
+    fn part(&self) -> Option<&dyn Part> {
+        Some(&self.rows)
+    }
+
+    fn part_mut(&mut self) -> Option<&mut dyn Part> {
+        Some(&mut self.rows)
+    }
+
+    fn wakes_at(&self, _model: &Model, now_ms: i64) -> Option<i64> {
+        // The other waits may lag by up to a minute.
+        let longest_since_ms = self.rows.table().rows().iter().map(|ticket| ticket.joined_at_ms).min()?;
+        Some(minutes_change_at(longest_since_ms, now_ms))
+    }
+
+    fn view(&self, model: &Model, area: Rect, canvas: &mut Canvas<'_>) {
+        let ctx = canvas.ctx;
+        let area = canvas.pane(area, &format!("Help queue of {}", self.course), true);
+        let Some(desk) = self.desk() else { return self.rows.view(area, canvas) };
+
+        let queues = desk.found.queues.iter().map(|queue| help_queue::describe(queue, ctx.now_ms));
+        let mut lines: Vec<_> = queues.flat_map(|queue| text::wrapped(&queue, area.width, ctx.theme.title)).collect();
+        lines.extend(text::wrapped(&self.advice(&desk, model), area.width, ctx.theme.info));
+
+        let below = canvas.header(area, lines);
+        self.rows.view(below, canvas);
+    }
+}
+
+fn columns() -> Vec<Column<v1::Ticket>> {
+    type Row = v1::Ticket;
+    let turn = |ticket: &Row, ctx: &RenderContext| match ticket.state() {
+        TicketState::Taken => Line::styled(wording::state(ticket), ctx.theme.good),
+        TicketState::Paused => Line::styled(if ticket.not_found { "missed" } else { "paused" }, ctx.theme.warn),
+        _ => Line::raw(wording::state(ticket)),
+    };
+    let helper = |ticket: &Row| (ticket.state() == TicketState::Taken).then(|| helper_name(ticket));
+    vec![
+        Column::new("turn", Width::Fixed(6), turn),
+        Column::new("student", Width::Fill(1), |ticket: &Row, _| Line::raw(wording::student(ticket))).min_width(16),
+        Column::new("queue", Width::Fixed(10), |ticket: &Row, _| Line::raw(ticket.place.clone()))
+            .shown_if(|rows| rows.iter().any(|ticket| ticket.queue != rows[0].queue))
+            .drop_order(1),
+        Column::new("seat", Width::Fixed(8), |ticket: &Row, _| Line::raw(ticket.seat.clone())),
+        Column::new("about", Width::Fill(2), |ticket: &Row, _| Line::raw(wording::about(ticket))).min_width(22),
+        Column::new("waited", Width::Fixed(10), |ticket: &Row, ctx| Line::raw(minutes(wait_ms(ticket, ctx.now_ms))))
+            .right()
+            .drop_order(2),
+        Column::new("visit", Width::Fixed(5), |it: &Row, _| Line::raw(if it.first_visit { "first" } else { "again" }))
+            .shown_if(|rows| rows.iter().any(|ticket| !ticket.first_visit))
+            .drop_order(4),
+        Column::new("helper", Width::Fixed(14), move |ticket: &Row, _| Line::raw(helper(ticket).unwrap_or_default()))
+            .shown_if(|rows| rows.iter().any(|ticket| ticket.state() == TicketState::Taken))
+            .drop_order(3),
+    ]
+}
