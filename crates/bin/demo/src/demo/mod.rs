@@ -6,6 +6,7 @@
 mod account;
 mod class;
 mod live;
+mod office_hours;
 pub mod sample;
 mod shell;
 mod steps;

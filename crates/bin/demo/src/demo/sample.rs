@@ -57,6 +57,19 @@ pub struct Thread {
     pub reply: String,
 }
 
+/// A row of `term/queue.tsv`.
+#[derive(Deserialize)]
+pub struct Visitor {
+    pub username: String,
+    pub seat: String,
+    pub test: String,
+    pub question: String,
+}
+
+pub fn visitors() -> Vec<Visitor> {
+    table("term/queue.tsv")
+}
+
 pub fn classmates() -> Vec<Classmate> {
     table("term/class.tsv")
 }

@@ -2,7 +2,7 @@
 
 use super::sample::{COURSE, INSTRUCTOR, STUDENT, Sample};
 use super::steps::together;
-use super::{Account, Demo, class};
+use super::{Account, Demo, class, office_hours};
 use crate::error::Result;
 use crate::output::say;
 
@@ -22,7 +22,9 @@ pub fn play(demo: &Demo<'_>, sample: &Sample) {
 
     // Only what happens after this step is unread on her first screen.
     let read = student.step("read", &["notification", "read", "--all"]);
-    let last = together(&[&|| announce(&staff), &|| answer(&staff), &|| take_quiz(&student, "", "1,2,2")]);
+    let last = together(&[&|| announce(&staff), &|| answer(&staff), &|| take_quiz(&student, "", "1,2,2"), &|| {
+        office_hours::hold(demo)
+    }]);
 
     if let Err(error) = first.and(class).and(read).and(last) {
         say(format!("note: the sample course is incomplete: {error}"));
