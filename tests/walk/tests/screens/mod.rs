@@ -4,6 +4,7 @@ mod accounts;
 mod courses;
 mod extensions;
 mod groups;
+mod help_queue;
 mod join_codes;
 mod late_rules;
 mod materials;

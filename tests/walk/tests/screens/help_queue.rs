@@ -1,0 +1,188 @@
+use std::time::Duration;
+
+use lectern_instructor::Instructor;
+use lectern_proto::v1::{self, SharedWork, TicketState};
+use lectern_student::Student;
+use lectern_tui_kit::program::Program as _;
+use lectern_walk::{Server, User, class};
+
+use super::{Staff, fill, staff};
+
+const MOMENT: Duration = Duration::from_secs(1);
+const ANSWER: &str = "Add n to itself.";
+
+fn student(server: &Server, username: &str, keys: &str) -> User<Student> {
+    let mut user = User::<Student>::open(server, username);
+    user.press(keys);
+    user
+}
+
+fn queues(server: &Server) -> v1::GetHelpQueueResponse {
+    server.call("ines", &v1::GetHelpQueueRequest { course: "cs1".into() }).unwrap()
+}
+
+fn ticket(server: &Server, username: &str) -> Option<v1::Ticket> {
+    queues(server).tickets.into_iter().find(|it| it.student.as_ref().is_some_and(|it| it.username == username))
+}
+
+fn state(server: &Server, username: &str) -> Option<TicketState> {
+    ticket(server, username).map(|ticket| ticket.state())
+}
+
+/// Opens the form for joining from the failing test of ada's working folder.
+fn at_failing_test(server: &Server) -> User<Student> {
+    let mut ada = student(server, "ada", "");
+    ada.choose("cs1/double");
+    for keys in ["b", "r y", "o"] {
+        ada.press(keys);
+        ada.wait(3 * MOMENT);
+    }
+    ada
+}
+
+#[test]
+fn student_joins_pauses_and_leaves() {
+    let server = class();
+    let mut ada = student(&server, "ada", "");
+    ada.assert_shows("Press o to join.");
+
+    ada.press("o");
+    ada.assert_shows("with the tutor");
+    ada.paste("seat 14");
+    ada.press("ctrl-s");
+    ada.assert_shows("You are 3rd");
+    assert_eq!(ticket(&server, "ada").unwrap().seat, "seat 14");
+
+    ada.press("p");
+    assert_eq!(state(&server, "ada"), Some(TicketState::Paused));
+    ada.press("e ctrl-u");
+    ada.paste("door");
+    ada.press("enter r");
+    assert_eq!(state(&server, "ada"), Some(TicketState::Waiting));
+    ada.assert_shows("Seat: door");
+
+    ada.press("x y");
+    assert_eq!(state(&server, "ada"), None);
+    assert!(!ada.heard_bell());
+}
+
+#[test]
+fn working_files_are_sent_only_with_consent() {
+    for (answer, shared) in [("n", SharedWork::Submission), ("y", SharedWork::WorkingFiles)] {
+        let server = class();
+        let mut ada = at_failing_test(&server);
+        ada.press("ctrl-s");
+        ada.assert_shows("Send your working files to the staff?");
+        assert_eq!(ticket(&server, "ada"), None);
+
+        ada.press(answer);
+        ada.wait(MOMENT);
+        let joined = ticket(&server, "ada").unwrap();
+        assert_eq!(joined.shared(), shared);
+        assert_eq!(joined.test, ticket(&server, "dan").unwrap().test);
+    }
+}
+
+#[test]
+fn turn_rings_on_any_screen() {
+    let server = class();
+    let mut dan = student(&server, "dan", "c");
+    assert!(!dan.heard_bell());
+
+    server.run("tom queue take cs1");
+    dan.wait(MOMENT);
+    dan.assert_shows("It's your turn.");
+    assert!(dan.heard_bell());
+    assert!(Student::window_title(dan.app().model()).unwrap().starts_with("Your turn"));
+
+    server.run("tom queue cant-find cs1");
+    dan.wait(MOMENT);
+    dan.assert_shows("couldn't find you");
+    assert!(dan.heard_bell());
+
+    server.run("dan queue leave cs1");
+    dan.wait(MOMENT);
+    assert_eq!(Student::window_title(dan.app().model()), None);
+}
+
+#[test]
+fn ticket_shows_code_and_the_tutors_hints() {
+    let server = class();
+    server.run("dan queue leave cs1");
+    server.run("eva queue leave cs1");
+    server.run("ada queue join cs1/double 'Why nine?'");
+
+    let mut tom = staff(&server, "tom", "o n");
+    for part in ["Why nine?", "double.py", "def double"] {
+        tom.assert_shows(part);
+    }
+    tom.resize(120, 400);
+    tom.assert_shows("The tutor, asked: What is a loop?");
+}
+
+#[test]
+fn group_is_answered_once_without_showing_code() {
+    let server = class();
+    server.run("ada queue join cs1/double");
+
+    let mut tom = staff(&server, "tom", "o t");
+    assert_eq!([state(&server, "ada"), state(&server, "dan")], [Some(TicketState::Taken); 2]);
+    tom.assert_hides("def double");
+    tom.press("tab");
+    tom.assert_shows("def double");
+
+    tom.press("a");
+    tom.paste(ANSWER);
+    tom.press("ctrl-s d");
+    assert_eq!([state(&server, "ada"), state(&server, "dan")], [None; 2]);
+    at_failing_test(&server).assert_shows(ANSWER);
+
+    tom.press("u");
+    assert_eq!(state(&server, "ada"), Some(TicketState::Taken));
+}
+
+#[test]
+fn answer_can_be_deleted() {
+    let server = class();
+    let test = ticket(&server, "dan").unwrap().test;
+    server.run(&format!("tom queue answer cs1/double '{test}' '{ANSWER}'"));
+
+    let mut tom = staff(&server, "tom", "o S enter");
+    tom.assert_shows(ANSWER);
+    tom.press("x y");
+    assert_eq!(ticket(&server, "dan").unwrap().answer, "");
+}
+
+#[test]
+fn check_off_gives_the_points_and_finishes() {
+    let server = class();
+    let mut lena = staff(&server, "lena", "o down enter enter y y");
+    lena.wait(MOMENT);
+
+    let request =
+        v1::GetMarkingRequest { course: "cs1".into(), assignment: "closed".into(), user: "eva".into(), attempt: 0 };
+    assert_eq!(server.call("ines", &request).unwrap().grade.map(|grade| grade.score), Some(10 * lectern_proto::POINT));
+    assert_eq!(state(&server, "eva"), None);
+}
+
+#[test]
+fn idle_queue_rings_once() {
+    let server = class();
+    server.run("tom queue close cs1 --clear");
+    let mut ines = Staff::open(&server, "ines");
+    ines.choose("office hours");
+    ines.press("o");
+    fill(&mut ines, "Place", "Room 4");
+    ines.press("ctrl-s esc");
+    assert!(!ines.heard_bell());
+
+    for (username, rings) in [("ada", true), ("dan", false)] {
+        server.run(&format!("{username} queue join cs1"));
+        ines.wait(MOMENT);
+        assert_eq!(ines.heard_bell(), rings);
+    }
+    assert_eq!(Instructor::window_title(ines.app().model()).unwrap(), "2 waiting - Lectern");
+
+    ines.press("o c y");
+    assert_eq!(queues(&server).queues.iter().map(|it| (it.open, it.waiting)).collect::<Vec<_>>(), [(false, 2)]);
+}
