@@ -28,7 +28,8 @@ pub const ANSWER: Action =
 pub const REMOVE_TICKET: Action = Action::new("remove", &["x"], "remove", "Remove the student from the queue.");
 /// Undoes the user's last change of tickets.
 pub const UNDO_CHANGE: Action = Action::new("undo", &["u"], "undo", "Undo your last change to the queue.");
-const HELPING: Group = Group {
+/// The actions that the list and a ticket share.
+pub const HELPING: Group = Group {
     name: "helping",
     title: "Helping students",
     actions: &[TAKE_NEXT, TAKE_GROUP, FINISH, ANSWER, CANT_FIND, PUT_BACK, REMOVE_TICKET, UNDO_CHANGE],

@@ -73,7 +73,6 @@ pub fn facts(ticket: &v1::Ticket, now_ms: i64) -> Vec<String> {
 /// Says which code a ticket carries, and how its tests went.
 pub fn shared_work(details: &Details) -> String {
     let work = match details.ticket.shared() {
-        SharedWork::Unspecified if details.ticket.restricted => return "Take this student to see their ticket.".into(),
         SharedWork::Unspecified => return "No code is shared.".into(),
         SharedWork::Submission => format!("Attempt {}", details.attempt),
         SharedWork::WorkingFiles => "Working files".into(),

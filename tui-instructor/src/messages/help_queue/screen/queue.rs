@@ -20,7 +20,9 @@ use ratatui::text::Line;
 use super::helping::{Desk, others_with_test};
 use super::ticket::TicketScreen;
 use crate::app::{Cx, Instructor, Job, Model};
-use crate::messages::help_queue::keys::{CLOSE_QUEUE, HELP_QUEUE_SCOPE, OPEN_QUEUE, TAKE_GROUP, TAKE_NEXT};
+use crate::messages::help_queue::keys::{
+    CLOSE_QUEUE, HELP_QUEUE_SCOPE, HELPING, OPEN_QUEUE, TAKE, TAKE_GROUP, TAKE_NEXT,
+};
 use crate::messages::help_queue::{form, wording};
 
 /// Lists the tickets in the order of their turns.
@@ -50,6 +52,11 @@ impl HelpQueueScreen {
     fn desk(&self) -> Option<Desk<'_>> {
         let found = self.rows.value()?;
         Some(Desk { course: &self.course, found, ticket: self.rows.selected(), is_ticket_screen: false })
+    }
+
+    /// A TA can read another section's ticket only after taking it.
+    fn meaning<'a>(&self, action: &'a Action) -> &'a Action {
+        if *action == OPEN && self.rows.selected().is_some_and(|ticket| ticket.restricted) { &TAKE } else { action }
     }
 
     /// Returns an open queue, if possible that of the selected ticket.
@@ -117,7 +124,8 @@ impl Screen<Instructor> for HelpQueueScreen {
     }
 
     fn disabled(&self, action: &Action, model: &Model) -> Option<String> {
-        let is_shared = HELP_QUEUE_SCOPE.groups[0].actions.contains(action);
+        let action = self.meaning(action);
+        let is_shared = *action == TAKE || HELPING.actions.contains(action);
         let reason = match (*action, self.desk()) {
             (OPEN, _) if self.rows.selected().is_none() => "No student is selected.",
             (CLOSE_QUEUE, _) if self.open_queue().is_none() => "No help queue is open.",
@@ -130,7 +138,8 @@ impl Screen<Instructor> for HelpQueueScreen {
     }
 
     fn bar_label(&self, action: &Action) -> &'static str {
-        match *action {
+        match *self.meaning(action) {
+            TAKE => TAKE.label,
             OPEN => "look",
             OPEN_QUEUE if self.open_queue().is_some() => "extend",
             _ => action.label,
@@ -162,6 +171,7 @@ impl Screen<Instructor> for HelpQueueScreen {
     }
 
     fn act(&mut self, action: &Action, cx: &mut Cx<'_>) -> bool {
+        let action = self.meaning(action);
         match (*action, self.rows.selected()) {
             (OPEN, Some(ticket)) => cx.push(TicketScreen::of_ticket(&self.course, ticket.number)),
             (OPEN_QUEUE, _) => {

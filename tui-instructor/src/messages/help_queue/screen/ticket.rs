@@ -87,13 +87,15 @@ impl TicketScreen {
         self.queues.value().iter().flat_map(|found| &found.tickets).filter(|it| is_mine(it, model)).collect()
     }
 
-    /// Finds the ticket in the queue. If it has ended or has another result, reads its details again.
+    /// Finds the ticket in the queue. If it has another result or answer, reads its details again.
     fn follow_ticket(&mut self, model: &Model) {
         let is_shown = |it: &&v1::Ticket| self.number.map_or_else(|| is_mine(it, model), |number| it.number == number);
         let now = self.queues.value().and_then(|found| found.tickets.iter().find(is_shown)).cloned();
 
-        let content = |ticket: &v1::Ticket| (ticket.state, ticket.tests, ticket.answer.clone());
-        if self.ticket.is_some() && self.ticket.as_ref().map(content) != now.as_ref().map(content) {
+        if let (Some(before), Some(now)) = (&self.ticket, &now)
+            && (before.tests, &before.answer) != (now.tests, &now.answer)
+            && !now.restricted
+        {
             self.details.reload();
         }
         self.ticket = now;
@@ -114,7 +116,10 @@ impl TicketScreen {
         width: u16,
         ctx: &RenderContext,
     ) -> Vec<Line<'static>> {
-        let mut lines = ctx.facts(wording::facts(ticket, ctx.now_ms).into_iter().map(Span::raw), width);
+        let mut lines = match (&self.ticket, self.queues.value()) {
+            (None, Some(_)) => vec![Line::styled("This student is no longer in the queue.", ctx.theme.warn)],
+            _ => ctx.facts(wording::facts(ticket, ctx.now_ms).into_iter().map(Span::raw), width),
+        };
         if !ticket.question.is_empty() {
             lines.extend(text::wrapped(&text::clean_body(&ticket.question), width, ctx.theme.accent));
         }
