@@ -28,11 +28,12 @@
 //! tunnel, or after the node has moved. Certificates still include host names for third-party clients.
 //!
 //! Invariants:
-//! * Connections use only TLS 1.3, the ring provider, and ALPN `h2` (`http/1.1` for metrics).
+//! * Connections to a cluster use only TLS 1.3, the ring provider, and ALPN `h2` (`http/1.1` for metrics).
 //! * Session resumption is disabled, so every connection is verified.
 //! * A certificate with two Lectern names is treated as having no name.
 //! * Private keys never appear in messages or `Debug` output.
 
+mod bundle;
 mod certificate;
 mod connector;
 mod fingerprint;
@@ -46,6 +47,7 @@ mod trust;
 mod untrusted;
 mod verify;
 
+pub use bundle::web_client_config;
 pub use certificate::{CertificateDer, Chain, Validity, lacks_host, read_certificates};
 pub use connector::Connector;
 pub use fingerprint::Fingerprint;
