@@ -36,6 +36,7 @@ mod mail;
 mod main_story;
 mod manual;
 mod membership;
+mod moodle;
 mod networks;
 mod older_disks;
 mod operations;

@@ -17,6 +17,7 @@ mod deadlines;
 mod grading;
 mod home;
 mod messages;
+mod moodle;
 mod people;
 mod quizzes;
 mod results;

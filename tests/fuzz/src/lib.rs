@@ -15,6 +15,7 @@ mod documents;
 mod domain;
 mod files;
 mod folders;
+mod lti;
 mod passages;
 mod projects;
 mod round_trip;
@@ -26,7 +27,7 @@ mod texts;
 pub type Target = fn(&[u8]);
 
 /// All fuzz targets, sorted by name.
-pub const TARGETS: [(&str, Target); 57] = [
+pub const TARGETS: [(&str, Target); 58] = [
     ("answer", texts::answer),
     ("apply", domain::apply),
     ("bundle", checkers::bundle),
@@ -52,6 +53,7 @@ pub const TARGETS: [(&str, Target); 57] = [
     ("late_rule", texts::late_rule),
     ("latex", texts::latex),
     ("listing", files::listing),
+    ("lti", lti::lti),
     ("markdown", texts::markdown),
     ("model_stream", texts::model_stream),
     ("moodle_xml", files::moodle_xml),

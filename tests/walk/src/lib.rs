@@ -7,6 +7,7 @@ mod class;
 mod coverage;
 mod long_text;
 mod machine;
+mod moodle;
 mod server;
 mod user;
 mod walk;

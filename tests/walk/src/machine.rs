@@ -2,9 +2,11 @@
 
 use std::fs;
 use std::path::{Path, PathBuf};
+use std::sync::Arc;
 use std::time::Duration;
 
 use lectern_client::{Client, ClientOptions, ClusterTrust, Dirs, Identity, Issuer, Profiles, Secret};
+use lectern_lti::Transport;
 use lectern_session::Session;
 use lectern_tui_kit::files;
 use lectern_tui_kit::program::KitAnswer;
@@ -74,7 +76,9 @@ impl Machine {
 
         let home = self.disk.path().join(username);
         let profiles = Profiles::new(Dirs { config: home.join("config"), state: home.join("state") });
+        let moodle: Arc<dyn Transport> = Arc::new(self.server.moodle());
         Session::new(Client::connect(options).expect("the address is valid"), profiles, identity, false)
+            .with_stand_in(moodle)
     }
 
     /// Stands in for editors, viewers and the clipboard. A file picker can't leave the user's folder.

@@ -38,6 +38,13 @@ impl<P: Simulated> User<P> {
         Self::on(Machine::new(server), username, (120, 40))
     }
 
+    /// Like [`Self::open`], on a computer where `cs1` is linked to Moodle.
+    pub fn open_with_moodle(server: &Server, username: &str) -> Self {
+        let machine = Machine::new(server);
+        machine.link_moodle(username);
+        Self::on(machine, username, (120, 40))
+    }
+
     pub(crate) fn on(machine: Machine, username: &str, (columns, rows): (u16, u16)) -> Self {
         let session = machine.session(username);
         let client = session.client().clone();

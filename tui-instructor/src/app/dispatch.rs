@@ -15,6 +15,8 @@ use crate::courses::{course, materials};
 use crate::deadlines::{extensions, late_rules, late_work, outages};
 use crate::grading::{comments, graders, offline, regrades, rubrics, similar, submissions};
 use crate::messages::{announcements, help_queue, threads};
+use crate::messages::{announcements, threads};
+use crate::moodle;
 use crate::people::roster::args::RosterCommand;
 use crate::people::{join_codes, roster, sections, student, teams};
 use crate::quizzes::{bank, mastery};
@@ -60,6 +62,7 @@ pub async fn run(command: Command, session: Session) -> Result<()> {
         Command::Comment(command) => comments::command::run(command, &session).await,
         Command::Feedback(command) => offline::command::run(command, &session).await,
         Command::Gradebook(command) => gradebook::command::run(command, &session).await,
+        Command::Sync(command) => Box::pin(moodle::command::run(command, &session)).await,
         Command::Group(command) => groups::command::run(command, &session).await,
         Command::Policy(command) => policy::command::run(command, &session).await,
         Command::Column(command) => formulas::command::column(command, &session).await,

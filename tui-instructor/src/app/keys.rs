@@ -28,6 +28,7 @@ use crate::grading::similar::keys::{PASSAGES_SCOPE, SIMILAR_SCOPE};
 use crate::home::keys::{HOME_SCOPE, WAITING_SCOPE};
 use crate::messages::help_queue::keys::{ANSWERS_SCOPE, HELP_QUEUE_SCOPE, TICKET_SCOPE, VISITS_SCOPE};
 use crate::messages::tutor::keys::STUCK_SCOPE;
+use crate::moodle::keys::{MOODLE_GRADES_SCOPE, MOODLE_SCOPE};
 use crate::people::join_codes::keys::JOIN_CODES_SCOPE;
 use crate::people::roster::keys::PEOPLE_SCOPE;
 use crate::people::student::keys::STUDENT_SCOPE;
@@ -83,6 +84,8 @@ pub const SCOPES: &[Scope] = &[
     ANNOUNCEMENTS_SCOPE,
     GRADEBOOK_SCOPE,
     FINAL_GRADES_SCOPE,
+    MOODLE_SCOPE,
+    MOODLE_GRADES_SCOPE,
     CHANGES_SCOPE,
     GROUPS_SCOPE,
     FORMULAS_SCOPE,

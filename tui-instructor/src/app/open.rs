@@ -53,6 +53,11 @@ pub fn late_work_requests(course: &str, cx: &mut Cx<'_>) {
     cx.push(CourseScreen::new(course, Section::Requests));
 }
 
+/// Offers to update the grades in Moodle, if the course is linked.
+pub fn moodle_offer(course: &str, cx: &mut Cx<'_>) {
+    crate::moodle::screen::offer_sync(course, cx);
+}
+
 /// Opens the form that gives several students more time.
 pub fn more_time_form(hw: &AssignmentRef, students: Vec<v1::PersonRef>, cx: &mut Cx<'_>) {
     cx.push(batch::more_time(&hw.course, vec![hw.assignment.clone()], students));

@@ -121,6 +121,7 @@ fn every_form_obeys_the_rules() {
     for key in ["o", "a"] {
         walk.visit(&format!("help queue {key}"), true, || open(HelpQueueScreen::new("cs101"), key));
     }
+    walk.visit("moodle", true, crate::moodle::tests::open_form);
     walk.visit("guest", true, || open(AttendanceScreen::new(lab()), "a"));
     walk.visit("regrade", true, || open(QuizScreen::new(AssignmentRef::new("cs101", "quiz1")), "r"));
     walk.visit("topic", true, || open(crate::quizzes::quiz::form::regrade_topic(&lab(), "loops".into()), ""));

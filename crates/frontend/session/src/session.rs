@@ -31,6 +31,7 @@ pub struct Session {
     /// Set while this session runs an operation for a screen.
     screen: Option<ScreenLink>,
     reviewer: Option<Reviewer>,
+    stand_in: Option<Arc<dyn Any + Send + Sync>>,
 }
 
 /// State collected during the current run, for resuming commands whose response was lost.
@@ -113,7 +114,17 @@ impl Session {
     /// Creates a session around an existing client.
     pub fn new(client: Client, profiles: Profiles, identity: Identity, as_json: bool) -> Self {
         let run_state = Mutex::default();
-        Self { client, profiles, identity, as_json, timeout: None, run_state, screen: None, reviewer: None }
+        Self {
+            client,
+            profiles,
+            identity,
+            as_json,
+            timeout: None,
+            run_state,
+            screen: None,
+            reviewer: None,
+            stand_in: None,
+        }
     }
 
     /// Offers the request of every [call](Self::call) to `reviewer` first, also in the sessions of screens.
@@ -122,13 +133,24 @@ impl Session {
         Self { reviewer: Some(reviewer), ..self }
     }
 
+    /// Replaces a service outside the cluster, such as Moodle, in a simulator that has no network.
+    #[must_use]
+    pub fn with_stand_in(self, service: impl Any + Send + Sync) -> Self {
+        Self { stand_in: Some(Arc::new(service)), ..self }
+    }
+
+    /// Returns the [stand-in](Self::with_stand_in), if it is a `T`.
+    pub fn stand_in<T: Any>(&self) -> Option<&T> {
+        self.stand_in.as_ref()?.downcast_ref()
+    }
+
     /// Returns a session for one try of an operation that a screen started. It shows no prompts or progress bars, and
     /// resumes lost writes from `memory` instead of the journal on disk.
     #[must_use]
     pub fn for_screen(&self, observer: Arc<dyn Observer>, memory: RetryMemory) -> Self {
         let copy = Self::new(self.client.clone(), self.profiles.clone(), self.identity.clone(), false);
         let screen = Some(ScreenLink::new(observer, memory));
-        Self { timeout: self.timeout, screen, reviewer: self.reviewer, ..copy }
+        Self { timeout: self.timeout, screen, reviewer: self.reviewer, stand_in: self.stand_in.clone(), ..copy }
     }
 
     /// Returns the screen that started this operation, or `None` in a subcommand.

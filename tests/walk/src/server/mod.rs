@@ -10,6 +10,7 @@ mod workers;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use bytes::Bytes;
+use lectern_fake_moodle::FakeMoodle;
 use lectern_lms::testing::World;
 use lectern_lms::{ALL_TABLES, Event, Failure, Order, Reason, Store as _, Table, View, home, jobs, phrases, watch};
 use lectern_proto::internal::v1::command::Body;
@@ -60,6 +61,8 @@ pub(crate) struct State {
     pub world: World,
     pub outage: Option<Outage>,
     pub calls: Vec<LoggedCall>,
+    /// Each server has its own, which starts without columns.
+    moodle: FakeMoodle,
     /// The open watches, each with its token.
     watchers: Vec<(String, Responses)>,
 }
@@ -92,11 +95,17 @@ impl Server {
     }
 
     fn with_world(world: World) -> Self {
-        Self(Arc::new(Mutex::new(State { world, outage: None, calls: Vec::new(), watchers: Vec::new() })))
+        let moodle = FakeMoodle::in_memory(crate::moodle::site());
+        Self(Arc::new(Mutex::new(State { world, outage: None, calls: Vec::new(), moodle, watchers: Vec::new() })))
     }
 
     pub(crate) fn state(&self) -> MutexGuard<'_, State> {
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// Returns the only Moodle that the apps can reach.
+    pub fn moodle(&self) -> FakeMoodle {
+        self.state().moodle.clone()
     }
 
     /// Starts or ends an outage.

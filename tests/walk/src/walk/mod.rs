@@ -106,6 +106,9 @@ impl<'a, P: Simulated> Walk<'a, P> {
         let machine = Machine::new(&class());
         class::copy_folder(&class::folder().join("files"), &machine.work_folder(), &mut str::to_owned);
         env::set_current_dir(machine.work_folder()).expect("the folder exists");
+        if username == "ines" {
+            machine.link_moodle(username);
+        }
 
         Self {
             user: User::on(machine, username, SIZES[seed as usize % SIZES.len()]),

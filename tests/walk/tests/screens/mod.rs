@@ -8,6 +8,7 @@ mod help_queue;
 mod join_codes;
 mod late_rules;
 mod materials;
+mod moodle;
 mod outages;
 mod policy;
 mod practice;

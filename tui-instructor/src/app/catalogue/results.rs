@@ -14,6 +14,9 @@ use crate::deadlines::late_rules;
 use crate::deadlines::late_rules::keys::{BALANCES, BALANCES_SCOPE, LATE_RULES_SCOPE};
 use crate::grading::bulk;
 use crate::grading::bulk::keys::CHANGES_SCOPE;
+use crate::moodle;
+use crate::moodle::keys::{MOODLE_GRADES_SCOPE, MOODLE_SCOPE};
+use crate::moodle::screen::LinkScreen;
 use crate::results::final_grades::keys::{EXPORT_FINAL_GRADES, FINAL_GRADES_SCOPE};
 use crate::results::final_grades::screen::FinalGradesScreen;
 use crate::results::formulas::keys::FORMULAS_SCOPE;
@@ -50,6 +53,21 @@ pub const ENTRIES: &[Entry] = &[
         .words("upload grades from a spreadsheet, bulk upload a file of grades")
         .command("grade import {} FILE --reason TEXT")
         .keys(&[IMPORT_GRADES]),
+    Entry::new("Send grades to Moodle", COURSE, |it, cx| moodle::screen::sync_grades(&it.course, cx))
+        .words("sync grades with moodle, grade passback, lti")
+        .command("sync grades {}")
+        .shows(&[&MOODLE_GRADES_SCOPE])
+        .only(roles::instructors),
+    Entry::new("Get the roster from Moodle", COURSE, |it, cx| moodle::screen::sync_roster(&it.course, cx))
+        .words("sync the roster with moodle, enrol students from moodle")
+        .command("sync roster {}")
+        .only(roles::instructors),
+    Entry::new("Link to Moodle", COURSE, |it, cx| cx.push(LinkScreen::new(&it.course)))
+        .words("connect to moodle, set up moodle, lti, external tool")
+        .command("sync link {}")
+        .covers(&["sync show", "sync unlink"])
+        .shows(&[&MOODLE_SCOPE])
+        .only(roles::instructors),
     Entry::new("Send scores back to Canvas or Moodle", COURSE, |it, cx| {
         cx.push(gradebook::form::export_like(&it.course));
     })

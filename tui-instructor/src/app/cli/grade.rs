@@ -10,6 +10,7 @@ use super::ReasonArg;
 use crate::grading::bulk::args::BulkCommand;
 use crate::grading::grades::args::{MarkArgs, SetGradeArgs};
 use crate::grading::{bulk, grades, submissions};
+use crate::moodle;
 use crate::results::{final_grades, gradebook};
 use crate::rule_change::{self, ConsentArgs};
 
@@ -132,10 +133,18 @@ pub async fn run(command: GradeCommand, session: &Session) -> Result<()> {
                 (true, false) => Err(Error::usage(format!(
                     "name an assignment, such as {course}/hw1, or add --all to post all grades of the course"
                 ))),
-                (false, _) => grades::command::post(&AssignmentRef { course, assignment }, users, yes, session).await,
-            }
+                (false, _) => {
+                    grades::command::post(&AssignmentRef::new(&course, &assignment), users, yes, session).await
+                }
+            }?;
+            moodle::command::remind(&course, session).await;
+            Ok(())
         }
-        GradeCommand::Hide { assignment, users } => grades::command::hide(&assignment, users, session).await,
+        GradeCommand::Hide { assignment, users } => {
+            grades::command::hide(&assignment, users, session).await?;
+            moodle::command::remind(&assignment.course, session).await;
+            Ok(())
+        }
     }
 }
 

@@ -21,7 +21,7 @@ pub const HELP: Help = Help {
         ),
         ("Content", &["course", "assignment", "rubric", "test", "quiz", "question", "material", "module"]),
         ("People", &["roster", "section", "team", "join-code", "grader"]),
-        ("Grading", &["gradebook", "comment", "feedback", "mastery", "similar", "receipt"]),
+        ("Grading", &["gradebook", "sync", "comment", "feedback", "mastery", "similar", "receipt"]),
         ("Rule", &["policy", "group", "late", "allowance", "column", "result", "admission", "outage"]),
         ("Overview", &["status", "notification", "calendar", "search", "audit"]),
         (
@@ -70,6 +70,7 @@ pub const HELP: Help = Help {
         ("next", &["todo"]),
         ("thread", &["threads", "forum", "tutor"]),
         ("roster", &["people", "students"]),
+        ("sync", &["moodle"]),
         ("question", &["questions"]),
         ("account", &["user"]),
         ("queue", &["office-hours"]),

@@ -38,6 +38,7 @@ use crate::grading::submissions::args::SubmissionCommand;
 use crate::messages::announcements::args::AnnouncementCommand;
 use crate::messages::help_queue::args::QueueCommand;
 use crate::messages::threads::args::ThreadCommand;
+use crate::moodle::args::SyncCommand;
 use crate::people::join_codes::args::JoinCodeCommand;
 use crate::people::roster::args::RosterCommand;
 use crate::people::sections::args::SectionCommand;
@@ -166,6 +167,9 @@ pub enum Command {
     /// Show all grades, and export them for the registrar.
     #[command(subcommand)]
     Gradebook(GradebookCommand),
+    /// Get the roster from Moodle, and send it posted grades.
+    #[command(subcommand)]
+    Sync(SyncCommand),
     /// Weight groups of assignments, and drop the lowest scores.
     #[command(subcommand)]
     Group(GroupCommand),

@@ -6,7 +6,7 @@ use lectern_tui_kit::screen::{Confirm, Tone};
 use lectern_tui_kit::text;
 
 use crate::app::model::{AssignmentRef, Model};
-use crate::app::{Cx, Job};
+use crate::app::{Cx, Job, open};
 use crate::grading::grades;
 use crate::grading::grades::running_exams::StillWorking;
 use crate::ui::labels;
@@ -98,9 +98,11 @@ impl Posting<'_> {
             question = grades::screen::with_warning(question, grades::waiting_tests::warning(slug, self.rows, &users));
         }
 
+        let course = self.hw.course.clone();
         let post = Job::change(grades::post(self.hw, users, hide), move |response, cx| {
             let done = if hide { "hidden" } else { "posted" };
             cx.toast(Tone::Good, format!("{} {done}.", text::count(response.changed, "grade")));
+            open::moodle_offer(&course, cx);
         });
 
         // An assignment that is still loading may have a time limit too.

@@ -161,8 +161,10 @@ impl Screen<Instructor> for FinalGradesScreen {
                     consequence: "Students see them at once.".into(),
                     yes: "post all".into(),
                 };
-                let post = Job::change(PostAll { course: self.course.clone() }, |posted, cx| {
+                let course = self.course.clone();
+                let post = Job::change(PostAll { course: course.clone() }, move |posted, cx| {
                     cx.toast(if posted.skipped.is_empty() { Tone::Good } else { Tone::Bad }, posted.describe());
+                    crate::app::open::moodle_offer(&course, cx);
                 });
 
                 let assignments = self.list.value().map(|report| report.exams_to_post.clone()).unwrap_or_default();

@@ -102,6 +102,7 @@ const FEATURES: &[fn(&mut Call<'_>, &mut Fake)] = &[
     crate::grading::similar::tests::answer,
     crate::grading::submissions::tests::answer,
     crate::home::tests::answer,
+    crate::moodle::tests::answer,
     crate::people::join_codes::tests::answer,
     crate::people::roster::tests::answer,
     crate::people::student::tests::answer,

@@ -1,0 +1,110 @@
+//! Sends posted grades to Moodle: `plan` compares, `wording` describes the differences, and `send` removes them.
+
+mod plan;
+mod send;
+pub mod wording;
+
+use lectern_client::Reason;
+use lectern_lti::Moodle;
+use lectern_proto::v1::EventKind;
+use lectern_session::args::AssignmentRef;
+use lectern_session::{Change, Error, Query, Result, Session};
+
+use super::matching::Matching;
+use super::{failed, link};
+use crate::ui::records::{self, Roster};
+pub use plan::{ColumnPlan, Plan, ScoreChange};
+pub use send::Report;
+
+/// The differences between the posted grades and Lectern's columns in Moodle.
+#[derive(Clone, Debug, PartialEq)]
+pub struct CompareGrades {
+    /// The course, and the only assignment to compare if there is one.
+    pub scope: AssignmentRef,
+}
+
+impl CompareGrades {
+    async fn plan(&self, moodle: &Moodle, session: &Session) -> Result<Plan> {
+        let AssignmentRef { course, assignment } = &self.scope;
+        let membership = moodle.membership().await.map_err(failed)?;
+        let columns = moodle.columns().await.map_err(failed)?;
+
+        records::wait_for_recalculation(course, session).await?;
+        let people = Roster::of(course).run(session).await?;
+        let book = records::gradebook(course, session).await?;
+        let matching = Matching::new(&membership.members, &people);
+        let mut plan = Plan::new(membership.title.clone(), &matching);
+
+        let is_wanted = |slug: &str, id: &str| ["", slug, id].contains(&assignment.as_str());
+        let mut wanted =
+            book.columns.iter().enumerate().filter(|(_, it)| is_wanted(&it.slug, &it.assignment_id)).peekable();
+        if assignment.is_empty() {
+            plan.note_leftovers(&columns, &book);
+        } else if wanted.peek().is_none() {
+            return Err(Error::rejected(
+                Reason::NotFound,
+                format!("{course} has no published assignment `{assignment}`"),
+            ));
+        }
+
+        for (position, work) in wanted {
+            let existing = plan.find_column(work, &columns);
+            let cells = match existing {
+                Some(column) => moodle.cells(column).await.map_err(failed)?,
+                None => lectern_lti::Cells::new(),
+            };
+            plan.add_column(&book, position, existing, cells);
+        }
+        Ok(plan)
+    }
+}
+
+impl Query for CompareGrades {
+    type Output = Plan;
+    const EVENTS: &[EventKind] = &[];
+
+    async fn run(&self, session: &Session) -> Result<Plan> {
+        self.plan(&link::connect(&self.scope.course, session).await?, session).await
+    }
+}
+
+/// Sends the differences that the user has seen, and reads them back.
+#[derive(Clone, Debug, PartialEq)]
+pub struct SendGrades {
+    pub scope: AssignmentRef,
+    pub approved: Plan,
+}
+
+impl SendGrades {
+    /// Calls `progress` with the number of cells that are done, and their total.
+    pub async fn send(&self, session: &Session, progress: &dyn Fn(usize, usize)) -> Result<Report> {
+        let moodle = link::connect(&self.scope.course, session).await?;
+
+        // A preview may stay open for hours, in which a colleague may hide a grade.
+        let plan = CompareGrades { scope: self.scope.clone() }.plan(&moodle, session).await?;
+        if !self.approved.covers(&plan) {
+            let message = "grades have changed since the preview, so nothing was sent; check the new preview";
+            return Err(Error::rejected(Reason::StaleRevision, message));
+        }
+
+        send::run(&plan, &moodle, progress).await.map_err(|error| match failed(error) {
+            Error::Rejected { reason, message } => {
+                Error::rejected(reason, format!("{message}. Some scores may have arrived; sync again to send the rest"))
+            }
+            other => other,
+        })
+    }
+}
+
+impl Change for SendGrades {
+    type Output = Report;
+
+    async fn apply(self, session: &Session) -> Result<Report> {
+        let tell_screen = |done: usize, total: usize| {
+            if let Some(screen) = session.screen() {
+                screen.progress(lectern_client::Progress { bytes_done: done as u64, bytes_total: total as u64 });
+            }
+        };
+        self.send(session, &tell_screen).await
+    }
+}

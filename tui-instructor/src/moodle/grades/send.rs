@@ -1,0 +1,120 @@
+//! Carries out a plan one column at a time, and checks each by reading it back.
+
+use std::collections::BTreeMap;
+
+use futures_util::{StreamExt as _, stream};
+use lectern_lti::{Cells, Column, Error, Moodle, Points, ScoreRefusal};
+
+use super::wording::score;
+use super::{ColumnPlan, Plan};
+
+/// Each cell is one request. This many at once hide the network's delay without burdening a campus's Moodle.
+const REQUESTS_AT_ONCE: usize = 4;
+
+/// The scores to send, by Moodle's user id.
+type Scores<'a> = BTreeMap<&'a str, Option<Points>>;
+
+/// What Moodle has taken, as read back.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Report {
+    /// How many columns were created or edited.
+    pub columns: usize,
+    /// How many of the plan's cells are now right.
+    pub scores: usize,
+    /// The cells that are still wrong.
+    pub failures: Vec<CellFailure>,
+}
+
+/// A cell that Moodle didn't take.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct CellFailure {
+    pub assignment: String,
+    pub student: String,
+    pub reason: String,
+}
+
+struct Sender<'a> {
+    moodle: &'a Moodle,
+    progress: &'a dyn Fn(usize, usize),
+    done: usize,
+    total: usize,
+    report: Report,
+}
+
+pub(super) async fn run(plan: &Plan, moodle: &Moodle, progress: &dyn Fn(usize, usize)) -> Result<Report, Error> {
+    let mut sender = Sender { moodle, progress, done: 0, total: plan.scores(), report: Report::default() };
+    for column in &plan.columns {
+        sender.sync_column(column).await?;
+    }
+    Ok(sender.report)
+}
+
+impl Sender<'_> {
+    async fn sync_column(&mut self, plan: &ColumnPlan) -> Result<(), Error> {
+        let column = match &plan.existing {
+            None => self.moodle.create_column(&plan.settings).await?,
+            Some(column) if plan.changes_settings() => self.moodle.edit_column(column, &plan.settings).await?,
+            Some(column) => column.clone(),
+        };
+        self.report.columns += usize::from(plan.changes_settings());
+
+        // The cells may be rescaled by now, or have new feedback.
+        let before = self.moodle.cells(&column).await?;
+        let mut wanted = if plan.changes_maximum() { cells_to_empty_again(plan, &before) } else { Scores::new() };
+        wanted.extend(plan.changes.iter().map(|change| (&*change.moodle_id, change.after)));
+
+        let due = wrong_cells(&wanted, &before, plan);
+        self.total = self.total + due.len() - plan.changes.len();
+        let refusals = self.send_scores(&column, &due, &before).await?;
+
+        let after = self.moodle.cells(&column).await?;
+        let wrong = wrong_cells(&wanted, &after, plan);
+        self.report.scores += plan.changes.iter().filter(|change| !wrong.contains_key(&*change.moodle_id)).count();
+        for id in wrong.into_keys() {
+            let stored = score(after.get(id).and_then(|cell| cell.score));
+            self.report.failures.push(CellFailure {
+                assignment: plan.slug.clone(),
+                student: plan.usernames.get(id).cloned().unwrap_or_else(|| format!("Moodle's user {id}")),
+                reason: refusals
+                    .get(id)
+                    .map_or_else(|| format!("Moodle accepted it, but shows {stored}"), ToString::to_string),
+            });
+        }
+        Ok(())
+    }
+
+    async fn send_scores<'a>(
+        &mut self,
+        column: &Column,
+        scores: &Scores<'a>,
+        cells: &Cells,
+    ) -> Result<BTreeMap<&'a str, ScoreRefusal>, Error> {
+        let moodle = self.moodle;
+        let requests = scores.iter().map(|(&id, &score)| async move {
+            let comment = cells.get(id).map(|cell| cell.comment.clone()).unwrap_or_default();
+            (id, moodle.set_score(column, id, score, comment).await)
+        });
+        let mut replies = stream::iter(requests).buffer_unordered(REQUESTS_AT_ONCE);
+
+        let mut refusals = BTreeMap::new();
+        while let Some((id, reply)) = replies.next().await {
+            refusals.extend(reply?.map(|refusal| (id, refusal)));
+            self.done += 1;
+            (self.progress)(self.done, self.total);
+        }
+        Ok(refusals)
+    }
+}
+
+/// Returns the cells that were empty before Moodle rescaled them to 0, also those of people who aren't students here.
+fn cells_to_empty_again<'a>(plan: &ColumnPlan, rescaled: &'a Cells) -> Scores<'a> {
+    let was_empty = |id: &str| plan.cells.get(id).is_none_or(|cell| cell.score.is_none());
+    let zeros = rescaled.iter().filter(|(id, cell)| cell.score == Some(Points(0)) && was_empty(id));
+    zeros.map(|(id, _)| (&**id, None)).collect()
+}
+
+fn wrong_cells<'a>(wanted: &Scores<'a>, cells: &Cells, plan: &ColumnPlan) -> Scores<'a> {
+    let mut wrong = wanted.clone();
+    wrong.retain(|id, score| cells.get(*id).map_or(score.is_some(), |cell| !cell.holds(*score, plan.settings.maximum)));
+    wrong
+}

@@ -1,0 +1,31 @@
+//! The flows against the real domain are in `tests/walk` and `tests/tests/moodle`.
+
+use lectern_tui_kit::testkit::Harness;
+
+use super::grades::{CompareGrades, Plan};
+use super::link::{CreateKey, IsLinked, LinkState, ReadLink};
+use crate::app::Instructor;
+use crate::tests::fake::{Call, Fake, NOW};
+use crate::tests::signed_in;
+
+pub fn answer(call: &mut Call<'_>, _fake: &mut Fake) {
+    call.query(|_: &IsLinked| false);
+    call.query(|_: &ReadLink| LinkState::default());
+    call.query(|_: &CompareGrades| Plan::default());
+    call.accept::<CreateKey>();
+}
+
+/// Opens the form for a new link.
+pub fn open_form() -> Harness<Instructor> {
+    Harness::new(signed_in(), super::form::link("cs101", None), NOW)
+}
+
+#[test]
+fn form_sends_canvas_users_to_the_file() {
+    let mut program = open_form();
+    crate::tests::fill(&mut program, &["https://canvas.example/courses/7", "abc"]);
+    program.keys("ctrl-s");
+
+    assert!(program.form().unwrap().error("address").unwrap().contains("gradebook export COURSE --like FILE"));
+    assert!(program.operations().is_empty());
+}
