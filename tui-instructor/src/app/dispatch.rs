@@ -15,7 +15,6 @@ use crate::courses::{course, materials};
 use crate::deadlines::{extensions, late_rules, late_work, outages};
 use crate::grading::{comments, graders, offline, regrades, rubrics, similar, submissions};
 use crate::messages::{announcements, help_queue, threads};
-use crate::messages::{announcements, threads};
 use crate::moodle;
 use crate::people::roster::args::RosterCommand;
 use crate::people::{join_codes, roster, sections, student, teams};

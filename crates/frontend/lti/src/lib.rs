@@ -5,8 +5,8 @@
 //! | specification | for | module |
 //! |---|---|---|
 //! | [Security Framework 1.0](https://www.imsglobal.org/spec/security/v1p0/) | access tokens | `token` |
-//! | [Names and Role Provisioning Services 2.0](https://www.imsglobal.org/spec/lti-nrps/v2p0/) (NRPS) | the roster | `members` |
-//! | [Assignment and Grade Services 2.0](https://www.imsglobal.org/spec/lti-ags/v2p0/) (AGS) | columns and scores | `gradebook` |
+//! | [Names and Role Provisioning Services 2.0](https://www.imsglobal.org/spec/lti-nrps/v2p0/) | the roster | `members` |
+//! | [Assignment and Grade Services 2.0](https://www.imsglobal.org/spec/lti-ags/v2p0/) | columns and scores | `gradebook` |
 //!
 //! A tool normally learns the services' addresses when a browser launches it. Lectern has no web server, so it derives
 //! them from the [`Address`] of the tool's edit page. That ties it to Moodle.
