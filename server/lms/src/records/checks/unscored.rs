@@ -42,8 +42,9 @@ pub(crate) fn awaits_staff(
         return Ok(false);
     }
 
-    let is_by_person = grade::grade(store, assignment.id(), user_id)?.is_some_and(|it| !grade::is_machine_graded(&it));
-    if is_by_person && !store.contains(tables::NeedsGrading, (assignment.id(), user_id))? {
+    let key = (assignment.id(), user_id);
+    let is_by_person = store.get(tables::Grades, key)?.is_some_and(|it| !grade::is_machine_graded(&it));
+    if is_by_person && !store.contains(tables::NeedsGrading, key)? {
         return Ok(false);
     }
 
