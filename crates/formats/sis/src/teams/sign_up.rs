@@ -28,14 +28,14 @@ pub(super) fn read(
     notes: &mut Notes<'_>,
 ) -> Vec<Membership> {
     let own_rows = own_rows(columns, members, ids, lines, students);
-    let addressed = addressed_students(members, lines, students);
+    let by_email = addressed_students(members, lines, students);
     let mut memberships: Vec<Membership> = Vec::new();
     let mut by_username: BTreeMap<&str, usize> = BTreeMap::new();
     for line in lines {
         let team = columns.cell(line, Column::Team);
         let team_key = team.to_lowercase();
         let found: Vec<_> =
-            members.iter().flat_map(|member| match_or_note(member, line, students, &addressed, notes)).collect();
+            members.iter().flat_map(|member| match_or_note(member, line, students, &by_email, notes)).collect();
         for (entry, student) in found {
             if let Some(rows) = own_rows.get(&*student.username)
                 && !rows.teams.contains(&team_key)
@@ -121,7 +121,7 @@ fn match_or_note<'a>(
     member: &Member,
     line: &Line,
     students: &StudentIndex<'a>,
-    addressed: &BTreeSet<&str>,
+    by_email: &BTreeSet<&str>,
     notes: &mut Notes<'_>,
 ) -> Vec<(String, &'a Student)> {
     let entries = identify(member, line, students);
@@ -133,7 +133,7 @@ fn match_or_note<'a>(
     if let (Some(student), Some((address, Err(_)))) = (first_match, addresses.next())
         && is_one_person
         && addresses.all(|(_, found)| found.is_err())
-        && addressed.contains(&*student.username)
+        && by_email.contains(&*student.username)
     {
         let problem = format!("may be a namesake of {}, who is listed with another address", student.username);
         notes.add_skipped(line.line, address, problem);
