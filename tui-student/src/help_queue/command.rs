@@ -110,7 +110,7 @@ async fn require_joinable(course: &str, session: &Session) -> Result<()> {
     let found = HelpQueues(course.to_owned()).run(session).await?;
     if let Some(ticket) = found.tickets.first() {
         let message = format!("you are already in the queue. {}", wording::standing(ticket).trim_end_matches('.'));
-        return Err(Error::refused(Code::AlreadyExists, Reason::AlreadyExists, message));
+        return Err(Error::refused(Code::AlreadyExists, Reason::DuplicateName, message));
     }
     if !found.queues.iter().any(|queue| queue.open) {
         return Err(refusal(wording::no_queue(course, &found)));

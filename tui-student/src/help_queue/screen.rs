@@ -53,22 +53,19 @@ impl QueueScreen {
         let theme = ctx.theme;
         let is_open = found.queues.iter().any(|queue| queue.open);
         let mut paragraphs = Vec::new();
-        match found.tickets.first() {
-            Some(ticket) => {
-                let (advice, style) = match ticket.state() {
-                    TicketState::Taken => ("", theme.good),
-                    TicketState::Paused => ("Press r when you are ready, or e if you have moved.", theme.warn),
-                    _ => ("The bell rings when it's your turn. Leave the app open, on any screen.", theme.accent),
-                };
-                paragraphs.push((wording::standing(ticket), theme.title.patch(style)));
-                paragraphs.push((advice.into(), theme.text));
-            }
-            None => {
-                paragraphs.extend(found.ended.iter().map(|ticket| (wording::standing(ticket), theme.title)));
-                let next =
-                    if is_open { "Press enter to join.".into() } else { wording::no_queue(&self.topic.course, found) };
-                paragraphs.push((next, theme.text));
-            }
+        if let Some(ticket) = found.tickets.first() {
+            let (advice, style) = match ticket.state() {
+                TicketState::Taken => ("", theme.good),
+                TicketState::Paused => ("Press r when you are ready, or e if you have moved.", theme.warn),
+                _ => ("The bell rings when it's your turn. Leave the app open, on any screen.", theme.accent),
+            };
+            paragraphs.push((wording::standing(ticket), theme.title.patch(style)));
+            paragraphs.push((advice.into(), theme.text));
+        } else {
+            paragraphs.extend(found.ended.iter().map(|ticket| (wording::standing(ticket), theme.title)));
+            let next =
+                if is_open { "Press enter to join.".into() } else { wording::no_queue(&self.topic.course, found) };
+            paragraphs.push((next, theme.text));
         }
         paragraphs.retain(|(paragraph, _)| !paragraph.is_empty());
 

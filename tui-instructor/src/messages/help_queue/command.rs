@@ -154,12 +154,12 @@ async fn check_off(course: &str, number: Option<u64>, session: &Session) -> Resu
     })
 }
 
-async fn answer(hw: &AssignmentRef, test: &str, text: Option<String>, session: &Session) -> Result<()> {
-    if text.as_ref().is_some_and(|text| text.trim().is_empty()) {
+async fn answer(hw: &AssignmentRef, test: &str, answer: Option<String>, session: &Session) -> Result<()> {
+    if answer.as_ref().is_some_and(|it| it.trim().is_empty()) {
         return Err(Error::usage("the answer is empty; to delete it, use --delete"));
     }
 
-    let answer = session.call(set_answer(hw, test, text.unwrap_or_default())).await?.answer;
+    let answer = session.call(set_answer(hw, test, answer.unwrap_or_default())).await?.answer;
     session.show(json!({ "answer": answer.as_ref().map(answer_json) }), || match answer {
         Some(_) => wording::answered(test),
         None => format!("Deleted the answer to \"{test}\"."),

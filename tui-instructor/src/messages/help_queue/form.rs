@@ -32,15 +32,15 @@ pub fn open(course: &str, place: &str, now_ms: i64) -> FormScreen {
 
 /// Returns the form for a test's answer, which is `current` so far.
 pub fn answer(hw: AssignmentRef, test: &str, current: &str) -> FormScreen {
-    let text = Field::body("text", "Answer").rows(4).value(current);
-    let text = if current.is_empty() { text.required() } else { text.hint("empty: delete the answer") };
+    let field = Field::body("text", "Answer").rows(4).value(current);
+    let field = if current.is_empty() { field.required() } else { field.hint("empty: delete the answer") };
 
     let test = test.to_owned();
     let title = format!("Answer \"{test}\"");
-    FormScreen::new(title, "the answer", Form::new([text]), move |form| {
-        let text = form.text("text");
-        let done = if text.trim().is_empty() { "Answer deleted.".into() } else { wording::answered(&test) };
-        Ok(Job::save(set_answer(&hw, &test, text.trim().to_owned())).saying(done))
+    FormScreen::new(title, "the answer", Form::new([field]), move |form| {
+        let answer = form.text("text").trim().to_owned();
+        let done = if answer.is_empty() { "Answer deleted.".into() } else { wording::answered(&test) };
+        Ok(Job::save(set_answer(&hw, &test, answer)).saying(done))
     })
     .note("Every student who fails this test sees your answer beside the failure, and before they join the queue.")
 }
