@@ -1,8 +1,8 @@
-//! A property of real test tools: renaming files, printing to either stream and adding a harmless argument leave a
-//! score unchanged. Set `PROPTEST_CASES` to try more than two variants for each tool.
+//! A property of real test tools: renaming files and tests, rewording verdicts, printing to either stream and adding a
+//! harmless argument leave a score unchanged. Set `PROPTEST_CASES` to try more than two variants for each tool.
 
 use proptest::prelude::*;
-use proptest::sample::select;
+use proptest::sample::{select, subsequence};
 use proptest::test_runner::{Config, TestRunner};
 
 use crate::common::Fixture;
@@ -13,21 +13,34 @@ struct Tool {
     program: &'static str,
     commands: &'static [&'static str],
     extensions: &'static [&'static str],
-    /// The instructor's files. `STEM` and `EXT` stand for the name of the file that students add.
+    /// The instructor's files. `STEM` and `EXT` stand for the name of the file that students add. `NAME1` to
+    /// `NAME3`, or `ID1` to `ID3`, stand for the tests' names,
+    /// and `GOOD` and `BAD` for hand-written verdicts.
     files: &'static [(&'static str, &'static str)],
     /// That file. It prints `NOISE` to `STREAM`, and is wrong or crashes if `n` is `WRONG`.
     work: &'static str,
     streams: [&'static str; 2],
 }
 
+const NAMES: [&str; 7] = ["f1", "Test 1", "Test 3.1", "2 * 3", "all small cases", "small", "handles error"];
+const VERDICTS: [[&str; 2]; 6] = [
+    ["PASSED", "FAILED"],
+    ["PASSED", "NOT PASSED"],
+    ["OK", "NOK"],
+    ["OK", "Not OK"],
+    ["✓", "✗"],
+    ["SUCCESS", "FAILURE"],
+];
+
 const C_WORK: &str = "#include <stdio.h>\nint f(int n) { fputs(\"NOISE\", STREAM); return n == WRONG ? 0 : n; }";
 const C_CHECK: &str = r#"#include <stdio.h>
 #include "STEM.EXT"
 int main(int count, char **words) {
     int n = words[1][0] - '0';
-    printf("Testing f%d... ", n);
+    const char *names[] = {"NAME1", "NAME2", "NAME3"};
+    printf("%s... ", names[n - 1]);
     int is_right = f(n) == n;
-    puts(is_right ? "PASSED" : "FAILED");
+    puts(is_right ? "GOOD" : "BAD");
     return !is_right;
 }"#;
 
@@ -39,10 +52,20 @@ fn assert_invariant(tool: &Tool) {
     let config = Config { cases, max_shrink_iters: 0, failure_persistence: None, ..Config::default() };
     let names = (select(vec!["task", "clock", "my_work2"]), select(tool.extensions));
     let printing = (r"((x=3|here|a < b|lookup failed)( |\\n)?){1,3}", select(tool.streams.to_vec()));
-    let variants = (names, printing, select(tool.commands), "[123]");
+    let wording = (subsequence(NAMES.to_vec(), 3).prop_shuffle(), select(VERDICTS.to_vec()));
+    let variants = (names, wording, printing, select(tool.commands), "[123]");
 
-    let result = TestRunner::new(config).run(&variants, |((stem, extension), (noise, stream), command, wrong)| {
-        let rename = |text: &str| text.replace("STEM", stem).replace("EXT", extension);
+    let result = TestRunner::new(config).run(&variants, |variant| {
+        let ((stem, extension), (tests, [good, bad]), (noise, stream), command, wrong) = variant;
+        let rename = |text: &str| {
+            let mut text = text.replace("STEM", stem).replace("EXT", extension);
+            for (name, number) in tests.iter().zip(1..) {
+                // A function's name has no spaces or signs.
+                let identifier = name.replace(|letter: char| !letter.is_alphanumeric(), "_");
+                text = text.replace(&format!("NAME{number}"), name).replace(&format!("ID{number}"), &identifier);
+            }
+            text.replace("GOOD", good).replace("BAD", bad)
+        };
         let work = |noise: &str, wrong: &str| {
             tool.work.replace("NOISE", noise).replace("STREAM", stream).replace("WRONG", wrong)
         };
@@ -77,12 +100,27 @@ fn make() {
 #[test]
 #[ignore = "needs bubblewrap"]
 fn own_command_with_tap() {
-    const TESTS: &str =
-        r#". ./STEM.EXT; echo 1..3; for n in 1 2 3; do f $n && echo "ok $n - f$n" || echo "not ok $n - f$n"; done"#;
+    const TESTS: &str = r#". ./STEM.EXT; echo 1..3; names=('' 'NAME1' 'NAME2' 'NAME3')
+for n in 1 2 3; do f $n && echo "ok $n - ${names[n]}" || echo "not ok $n - ${names[n]}"; done"#;
     assert_invariant(&Tool {
         program: "bash",
         commands: &["bash all", "bash -u all"],
         extensions: &["sh", "bash", "unheard"],
+        files: &[("all", TESTS)],
+        work: "f() { printf 'NOISE' >&STREAM; [ $1 != WRONG ]; }",
+        streams: ["1", "2"],
+    });
+}
+
+#[test]
+#[ignore = "needs bubblewrap"]
+fn own_command_with_verdict_first() {
+    const TESTS: &str = r#". ./STEM.EXT; names=('' 'NAME1' 'NAME2' 'NAME3')
+for n in 1 2 3; do f $n && echo "GOOD: ${names[n]}" || echo "BAD: ${names[n]}"; done"#;
+    assert_invariant(&Tool {
+        program: "bash",
+        commands: &["bash all", "bash all; echo Done"],
+        extensions: &["sh"],
         files: &[("all", TESTS)],
         work: "f() { printf 'NOISE' >&STREAM; [ $1 != WRONG ]; }",
         streams: ["1", "2"],
@@ -108,7 +146,7 @@ fn ctest() {
 #[ignore = "needs bubblewrap and Node.js"]
 fn node() {
     const TESTS: &str = "const test = require('node:test'), assert = require('node:assert'), f = require('./helper.EXT');\n\
-                         for (const n of [1, 2, 3]) test(`f${n}`, () => assert.equal(f(n), n));";
+                         for (const n of [1, 2, 3]) test(['NAME1', 'NAME2', 'NAME3'][n - 1], () => assert.equal(f(n), n));";
     assert_invariant(&Tool {
         program: "npm",
         commands: &["npm test", "npm test -- f.test.js", "npm run test --silent", "node --test --test-reporter=dot"],
@@ -126,8 +164,7 @@ fn node() {
 #[test]
 #[ignore = "needs bubblewrap and pytest"]
 fn pytest() {
-    const TESTS: &str =
-        "import pytest\nfrom STEM import f\n@pytest.mark.parametrize('n', [1, 2, 3])\ndef test_f(n): assert f(n) == n";
+    const TESTS: &str = "import pytest\nfrom STEM import f\n@pytest.mark.parametrize('n', [1, 2, 3], ids=['NAME1', 'NAME2', 'NAME3'])\ndef test_f(n): assert f(n) == n";
     assert_invariant(&Tool {
         program: "pytest-3",
         commands: &["python3 -m pytest", "python3 -m pytest -xsv", "PYTHONPATH=. pytest-3 -q test_f.py"],
@@ -141,8 +178,8 @@ fn pytest() {
 #[test]
 #[ignore = "needs bubblewrap and Go"]
 fn go() {
-    const TESTS: &str = "package hw\nimport \"testing\"\nfunc TestA(*testing.T) { f(1) }\nfunc TestB(*testing.T) { f(2) }\n\
-                         func TestC(*testing.T) { f(3) }";
+    const TESTS: &str = "package hw\nimport \"testing\"\nfunc Test_ID1(*testing.T) { f(1) }\nfunc Test_ID2(*testing.T) { f(2) }\n\
+                         func Test_ID3(*testing.T) { f(3) }";
     assert_invariant(&Tool {
         program: "go",
         commands: &["go test ./...", "go test -v .", "go test -failfast -run Test -json"],
@@ -162,7 +199,10 @@ fn cargo() {
         extensions: &["rs"],
         files: &[
             ("Cargo.toml", "[package]\nname = 'hw'\nversion = '0.1.0'\nedition = '2021'\n[lib]\npath = 'STEM.EXT'"),
-            ("tests/f.rs", "#[test] fn a() { hw::f(1) } #[test] fn b() { hw::f(2) } #[test] fn c() { hw::f(3) }"),
+            (
+                "tests/f.rs",
+                "#[test] fn t_ID1() { hw::f(1) } #[test] fn t_ID2() { hw::f(2) } #[test] fn t_ID3() { hw::f(3) }",
+            ),
         ],
         work: "pub fn f(n: u8) { STREAM!(\"NOISE\"); if n == WRONG { std::process::abort() } }",
         streams: ["print", "eprint"],

@@ -13,6 +13,7 @@ mod images;
 mod invariance;
 mod isolation;
 mod notebooks;
+mod own_scores;
 mod preparation;
 mod projects;
 mod pytest_batches;

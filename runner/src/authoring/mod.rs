@@ -6,6 +6,7 @@
 mod editable_tests;
 pub(crate) mod findings;
 pub(crate) mod generate;
+mod hand_written;
 mod own_score;
 mod silent_steps;
 mod test_list;

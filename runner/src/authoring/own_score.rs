@@ -3,47 +3,155 @@
 use std::sync::LazyLock;
 
 use fancy_regex::Regex;
+use lectern_bundle::scorer::MANUAL;
 
 use crate::contracts::bundle::Bundle;
 use crate::outcome::results::Report;
 
 const MAX_LINE_BYTES: usize = 200;
+/// A number without a maximum is a score only this close to the end.
+const LAST_LINES: usize = 5;
+const NUMBER: &str = r"[0-9]+(?:\.[0-9]+)?";
 
-/// A line such as `Total: 3/3` or `Your score is 40 out of 40`.
-static SCORE: LazyLock<Regex> = LazyLock::new(|| {
-    let form = r"(?i)(?:total|score|grade|points|marks)(?: is)?[ \t:=]+[\d.]+ ?(?:/|of|out of) ?(?<possible>\d+)";
-    Regex::new(form).expect("the regex is valid")
+/// `Total: 3/3` or `Your score is 40 out of 40`; `5/5 tests passed`; `Final score: 100`; and `4 passed, 0 failed`.
+static FORMS: LazyLock<[Regex; 4]> = LazyLock::new(|| {
+    let fraction = format!(r"(?<earned>{NUMBER}) *(?:/|of|out of) *(?<possible>{NUMBER})");
+    let gap = r"(?: is| earned)?[ \t:=]+";
+    [
+        format!(r"(?i)(?<label>total|score|grade|points|marks|passed|correct){gap}{fraction}"),
+        format!(r"(?i){fraction} (?<unit>tests|test cases|checks|points|passed|correct)"),
+        format!(r"(?i)(?<label>score|grade|total points|total marks){gap}(?<earned>{NUMBER})[ %.]*(?:points|pts)?$"),
+        r"(?i)(?:^|(?<=[:,=] ))(?<earned>[0-9]+) (?<unit>passed|tests passed)".to_owned(),
+    ]
+    .map(|form| Regex::new(&form).expect("the regex is valid"))
 });
+/// A test's own weight, as in `(5 points)`.
+static WEIGHT: LazyLock<Regex> =
+    LazyLock::new(|| Regex::new(r"(?i)([0-9.]+) ?(?:points?|pts?|marks?)\b").expect("the regex is valid"));
 
-/// Warns if the solution's run ends with a total that isn't the number of its tests.
+/// A score in a line of the solution's output.
+#[derive(Debug, PartialEq)]
+struct Printed<'a> {
+    text: &'a str,
+    /// The word before the score, or the words after it.
+    label: &'a str,
+    unit: &'a str,
+    /// The maximum, as it is printed, and whether it is.
+    possible: &'a str,
+    has_maximum: bool,
+}
+
+impl Printed<'_> {
+    fn points(&self) -> i64 {
+        lectern_grading::points::parse(self.possible).unwrap_or_default()
+    }
+
+    /// Returns true if the line speaks of points, and not only of passed tests.
+    fn is_weighted(&self) -> bool {
+        let words = format!("{} {}", self.label, self.unit).to_lowercase();
+        ["total", "score", "grade", "points", "marks"].iter().any(|word| words.contains(word))
+    }
+
+    /// Returns a `sed` command that turns this line into Gradescope's JSON.
+    fn filter(&self) -> String {
+        let start = if self.label.is_empty() { "(.*[^0-9./])?".into() } else { format!("(.*){}[^0-9-]*", self.label) };
+        let maximum = if self.has_maximum { format!("[^0-9.]+{}", self.possible) } else { String::new() };
+        let unit = if self.unit.is_empty() { String::new() } else { format!(" {}", self.unit) };
+        let total = lectern_grading::points::format(self.points());
+        format!(r#"sed -E "s|^{start}([0-9]+(\.[0-9]+)?){maximum}{unit}.*|{{\"score\": \2, \"max_score\": {total}}}|""#)
+    }
+}
+
+/// Warns if the solution's run has a total that isn't the number of its tests, or gives its tests different points.
 pub(crate) fn warning(bundle: &Bundle, solution: &Report) -> Option<String> {
     bundle.contract.project()?;
-    let tests = bundle.expected_tests()?.0.len();
-    let printed = other_total(&solution.log, tests)?;
+    if bundle.plan.results.scores().is_some() {
+        return None;
+    }
+    let tests = &bundle.expected_tests()?.0;
+    let advice = adapter_advice(bundle, &solution.log);
+    let advice = advice.unwrap_or_else(|| format!("To use your own points, see {MANUAL}."));
 
+    if let Some(printed) = other_total(&solution.log, tests.len()) {
+        return Some(format!(
+            "Warning: the command prints its own score (`{}`), but Lectern gives one point for each test. {advice}",
+            printed.text
+        ));
+    }
+
+    let mut weights =
+        tests.iter().filter_map(|test| Some((WEIGHT.captures(&test.passes).ok()??.get(1)?.as_str(), test)));
+    let (first, _) = weights.next()?;
+    let (_, other) = weights.find(|(weight, _)| *weight != first)?;
     Some(format!(
-        "Warning: the command prints its own score (`{printed}`), but Lectern gives one point for each test. \
-         To weight the tests, give the assignment a rubric, and use --criteria."
+        "Warning: the tests have their own points (`{}`), but Lectern gives one for each. {advice}",
+        other.passes
     ))
 }
 
-/// Returns the last score in `log`, unless it counts the tests, alone or with the other programs' scores.
-fn other_total(log: &str, tests: usize) -> Option<&str> {
-    let lines = log.lines().filter(|line| line.len() <= MAX_LINE_BYTES);
-    let scores: Vec<(&str, usize)> = lines.filter_map(parse).collect();
-    let sum = scores.iter().map(|(_, possible)| *possible).fold(0, usize::saturating_add);
+/// Returns the command that makes the last score in the solution's `log` count, if that is the total.
+pub(crate) fn adapter_advice(bundle: &Bundle, log: &str) -> Option<String> {
+    let project = bundle.contract.project()?;
+    let filter = total(&scores(log))?.filter();
 
-    let (printed, possible) = *scores.last()?;
-    (possible != tests && sum != tests).then_some(printed)
+    let mut command = project.short_command().to_owned();
+    if !project.folder.is_empty() {
+        command = format!("cd {} && {command}", project.folder);
+    }
+    if command.contains([';', '&', '|', '\n']) {
+        command = format!("({command})");
+    }
+    let adapted = shell_words::quote(&format!("{command} 2>&1 | {filter}")).into_owned();
+    Some(format!("To use that score, add --run {adapted}"))
 }
 
-fn parse(line: &str) -> Option<(&str, usize)> {
-    let score = SCORE.captures(line).ok()??;
-    Some((score.get(0)?.as_str(), score.name("possible")?.as_str().parse().ok()?))
+fn scores(log: &str) -> Vec<Printed<'_>> {
+    let lines: Vec<&str> = log.lines().map(str::trim).filter(|line| line.contains(char::is_alphanumeric)).collect();
+    let first_late = lines.len().saturating_sub(LAST_LINES);
+    let short = lines.into_iter().enumerate().filter(|(_, line)| line.len() <= MAX_LINE_BYTES);
+    let scores = short.filter_map(|(index, line)| parse(line).filter(|it| it.has_maximum || index >= first_late));
+
+    // Points say more than a number of passed tests.
+    let (weighted, counts): (Vec<_>, Vec<_>) = scores.partition(Printed::is_weighted);
+    if weighted.is_empty() { counts } else { weighted }
+}
+
+/// Returns the last score, unless it is only that of the last of several programs.
+fn total<'a, 'b>(scores: &'a [Printed<'b>]) -> Option<&'a Printed<'b>> {
+    let (last, earlier) = scores.split_last()?;
+    let is_alike = |other: &Printed| (other.label, other.unit) == (last.label, last.unit);
+    let sum = earlier.iter().filter(|other| is_alike(other)).map(Printed::points).fold(0, i64::saturating_add);
+    let is_largest = earlier.iter().all(|other| other.points() <= last.points());
+    let is_sum = sum == last.points() && earlier.len() > 1;
+    (last.points() > 0 && is_largest && (sum == 0 || is_sum)).then_some(last)
+}
+
+/// Returns the last score in `log`, unless it counts the tests, alone or with the other programs' scores.
+fn other_total(log: &str, tests: usize) -> Option<Printed<'_>> {
+    let mut scores = scores(log);
+    let sum = scores.iter().map(Printed::points).fold(0, i64::saturating_add);
+    let count = i64::try_from(tests).ok()?.saturating_mul(lectern_grading::points::POINT);
+
+    let last = scores.pop()?;
+    (last.points() != count && sum != count).then_some(last)
+}
+
+fn parse(line: &str) -> Option<Printed<'_>> {
+    let score = FORMS.iter().find_map(|form| form.captures(line).ok().flatten())?;
+    let part = |name: &str| score.name(name).map(|group| group.as_str());
+    Some(Printed {
+        text: score.get(0)?.as_str(),
+        label: part("label").unwrap_or_default(),
+        unit: part("unit").unwrap_or_default(),
+        possible: part("possible").or(part("earned"))?,
+        has_maximum: part("possible").is_some(),
+    })
 }
 
 #[cfg(test)]
 mod tests {
+    use std::process::Command;
+
     use proptest::prelude::*;
 
     use super::*;
@@ -54,18 +162,41 @@ mod tests {
             ("Question q1: 1/1\nTotal: 3/3\nDone.", Some("Total: 3/3")),
             ("Your score is 40.0 out of 40\r\n", Some("score is 40.0 out of 40")),
             ("---\tTOTAL\t\t100/100", Some("TOTAL\t\t100/100")),
+            ("9 of 9 tests passed\nFinal grade: 100%", Some("grade: 100%")),
+            ("12 passed, 0 failed", Some("12 passed")),
             ("Score: 4/4\nTotal: 9/9", None),
             ("Score: 4/4\nScore: 5/5", None),
             ("PASS: total of 1/2 and 1/3", None),
         ] {
-            assert_eq!(other_total(log, 9), expected, "{log}");
+            assert_eq!(other_total(log, 9).map(|printed| printed.text), expected, "{log}");
+        }
+    }
+
+    #[test]
+    fn score_of_one_program_is_no_total() {
+        assert!(total(&scores("Score: 4/4\nScore: 5/5")).is_none());
+        assert!(total(&scores("Score: 4/4\nScore: 5/5\nScore: 9/9")).is_some());
+    }
+
+    #[test]
+    fn suggested_filter_reads_wrong_work() {
+        for (solution, wrong, expected) in [
+            ("Total: 9/9", "Total: 6.5/9", r#"{"score": 6.5, "max_score": 9}"#),
+            ("  TOTAL = 100.00 / 100  ", "  TOTAL = 7.50   / 100 ", r#"{"score": 7.50, "max_score": 100}"#),
+            ("Done: 20/20 tests", "Done: 13/20 tests", r#"{"score": 13, "max_score": 20}"#),
+            ("14 passed, 0 failed", "11 passed, 3 failed", r#"{"score": 11, "max_score": 14}"#),
+            ("Your grade is 100.", "Your grade is 85.", r#"{"score": 85, "max_score": 100}"#),
+        ] {
+            let script = format!("echo '{wrong}' | {}", total(&scores(solution)).unwrap().filter());
+            let output = Command::new("sh").args(["-c", &script]).output().unwrap();
+            assert_eq!(String::from_utf8_lossy(&output.stdout).trim(), expected, "{script}");
         }
     }
 
     proptest! {
         #[test]
         fn quotes_no_escape_code(log in "(Total|of|[9٣]{1,25}|[é:/. \n\u{1b}]){0,12}") {
-            prop_assert!(other_total(&log, 9).is_none_or(|printed| !printed.contains('\x1b')));
+            prop_assert!(other_total(&log, 9).is_none_or(|printed| !printed.text.contains('\x1b')));
         }
     }
 }

@@ -3,11 +3,12 @@
 use std::path::Path;
 use std::sync::atomic::Ordering;
 
+use lectern_bundle::results::Results;
 use lectern_session::{Error, Result};
 
 use crate::contracts::bundle::Bundle;
 use crate::contracts::expected::{MAX_NAMES_BYTES, TestList, list};
-use crate::contracts::project::pass_marks;
+use crate::contracts::project::{own_scores, pass_marks};
 use crate::contracts::workspace::Work;
 use crate::environment::layers::Environment;
 use crate::environment::runner::Runner;
@@ -22,23 +23,37 @@ pub(crate) const NEEDS_NO_WORK: &str = "An empty submission gets full points. Ei
 
 impl Runner {
     /// Runs the tests on a solution, and returns the outcome. If they write a test tool's report, its tests become the
-    /// ones that count for `bundle`.
+    /// ones that count for `bundle`. The `starter` shows how hand-written tests fail.
     pub fn define_tests(
         &self,
         bundle: &mut Bundle,
         environment: &Environment,
-        solution: &Path,
+        (solution, starter): (&Path, Option<&Path>),
         limits: &Limits,
     ) -> Result<Outcome> {
         bundle.test_list = TestList::Recording;
-        let outcome = self.check(bundle, environment, &Work::of(solution), limits);
+        bundle.plan.results = Results::Tool;
+        bundle.has_own_list = true;
 
-        bundle.test_list = match &outcome {
-            Ok(Outcome::Checked(report)) if report.origin == Origin::TestTool => {
-                TestList::Only(pass_marks::record(list(&report.tests), &report.log, bundle))
+        let outcome = match self.check(bundle, environment, &Work::of(solution), limits) {
+            Ok(Outcome::Checked(report)) if report.origin == Origin::TestTool && report.results != Results::Tool => {
+                self.record_hand_written(bundle, environment, report, (solution, starter), limits)
             }
-            _ => TestList::Any,
+            Ok(Outcome::Checked(report)) if report.origin == Origin::TestTool => {
+                bundle.test_list = TestList::Only(pass_marks::record(list(&report.tests), &report.log, bundle));
+                Ok(Outcome::Checked(report))
+            }
+            Ok(Outcome::Checked(report)) if report.origin == Origin::Explicit && report.results != Results::Tool => {
+                bundle.test_list = TestList::Only(own_scores::list(&report.tests));
+                bundle.plan.results = report.results.clone();
+                Ok(Outcome::Checked(report))
+            }
+            other => other,
         };
+
+        if bundle.test_list == TestList::Recording {
+            bundle.test_list = TestList::Any;
+        }
         if bundle.expected_tests().is_some() {
             environment.verified.solution.store(true, Ordering::Relaxed);
         }
@@ -51,7 +66,7 @@ impl Runner {
         &self,
         bundle: &mut Bundle,
         environment: &Environment,
-        solution: Option<&Path>,
+        (solution, starter): (Option<&Path>, Option<&Path>),
         limits: &Limits,
     ) -> Result<()> {
         if bundle.contract.project().is_none() || bundle.expected_tests().is_some() {
@@ -60,19 +75,23 @@ impl Runner {
 
         // The project's own files stand in for those that a submission lacks.
         let empty = self.state().create_scratch()?;
-        let report = match self.define_tests(bundle, environment, solution.unwrap_or(empty.path()), limits)? {
+        let samples = (solution.unwrap_or(empty.path()), starter);
+        let report = match self.define_tests(bundle, environment, samples, limits)? {
             Outcome::Checked(report) => report,
             Outcome::Failed { reason, .. } | Outcome::Unreadable { reason, .. } => {
                 return Err(Error::autograder(reason));
             }
         };
 
-        let failed = report.tests.iter().find(|test| test.status == Status::Failed);
+        // With its own scores, a solution may leave out a test for extra credit.
+        let has_own_scores = bundle.plan.results.scores().is_some();
+        let failed = report.tests.iter().find(|test| test.status == Status::Failed && !has_own_scores);
         let quote = |test: &Test| format!("`{}`:\n{}", test.name, truncate_middle(test.output.trim(), MAX_NAMES_BYTES));
         let problem = match (solution, failed) {
             (Some(_), Some(test)) => Some(format!("The solution fails {}", quote(test))),
             (Some(_), None) => self.try_unsolved(bundle, environment, limits)?.problem(),
             (None, Some(_)) => bundle.expected_tests().is_none().then(|| NEEDS_SOLUTION.into()),
+            (None, None) if has_own_scores => Some(NEEDS_SOLUTION.into()),
             (None, None) => Some(NEEDS_NO_WORK.into()),
         };
         problem.map_or(Ok(()), |problem| Err(Error::autograder(problem)))

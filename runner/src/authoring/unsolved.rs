@@ -2,6 +2,7 @@
 //!
 //! Passing a solution doesn't show that tests can fail, and neither does work that doesn't build.
 
+use lectern_bundle::results::Results;
 use lectern_grading::points;
 use lectern_session::Result;
 use lectern_text as text;
@@ -11,6 +12,7 @@ use crate::authoring::{editable_tests, own_score, silent_steps};
 use crate::check::tools::is_full;
 use crate::contracts::bundle::Bundle;
 use crate::contracts::expected::lacks_result;
+use crate::contracts::recorded::resembles_test;
 use crate::contracts::workspace::Work;
 use crate::environment::layers::Environment;
 use crate::environment::runner::Runner;
@@ -20,6 +22,10 @@ use crate::sandbox::limits::Limits;
 const NO_FAILURE_SEEN: &str = "Warning: no test was seen to fail, because the unsolved code doesn't build or finish. \
                                Wrong work may get full points. To check, set the tests again with starter code \
                                (--starter) that builds, but is wrong.";
+const UNPROVEN_EXIT_CODE: &str = "Warning: no test was seen to fail, and the exit code is the only result. Check the \
+                                  end of the solution's output. Work gets 0 if the command fails. If it succeeds";
+const NO_SCORES: &str = "Warning: the command gave no scores for the starter code. Such work gets no grade until the \
+                         staff enter one.";
 const STOPS_EARLY: &str = "Warning: some tests had no result with the starter code. If the command stops at a failure, \
                            students lose the points of all tests after it.";
 
@@ -52,6 +58,7 @@ impl Unsolved {
     pub fn warnings(&self, bundle: &Bundle, solution: &Outcome, starter: Option<&Outcome>) -> Vec<String> {
         let all = [
             self.failure_warning(bundle, starter),
+            uncounted_warning(bundle),
             editable_tests::warning(bundle),
             silent_steps::warning(bundle),
             report(solution).and_then(|solution| own_score::warning(bundle, solution)),
@@ -61,6 +68,14 @@ impl Unsolved {
 
     fn failure_warning(&self, bundle: &Bundle, starter: Option<&Outcome>) -> Option<String> {
         let project = bundle.contract.project()?;
+        if let Some(warning) = unproven_warning(bundle) {
+            return Some(warning);
+        }
+        if bundle.plan.results.scores().is_some() && matches!(starter.unwrap_or(&self.0), Outcome::Unreadable { .. }) {
+            let advice = " If the grader runs after `&&`, write `;`, so that it also runs after a failed test.";
+            return Some(format!("{NO_SCORES}{}", if project.short_command().contains("&&") { advice } else { "" }));
+        }
+
         let mut reports = starter.into_iter().chain([&self.0]).filter_map(report);
         let Some(failing) = reports.find(|report| report.fails_after_build) else {
             return Some(NO_FAILURE_SEEN.into());
@@ -69,6 +84,27 @@ impl Unsolved {
         let lacks_results = failing.tests.len() > 1 && failing.tests.iter().any(|test| lacks_result(&test.output));
         (lacks_results && project.scripts.single.is_empty()).then(|| STOPS_EARLY.into())
     }
+}
+
+/// Says how work is graded by an exit code that was never seen to mean anything.
+fn unproven_warning(bundle: &Bundle) -> Option<String> {
+    if bundle.plan.results != (Results::ExitCode { is_proven: false }) {
+        return None;
+    }
+
+    let success = match text::clean(&bundle.expected_tests()?.0.first()?.prints).as_str() {
+        "" => "it gets full points".to_owned(),
+        line => format!("it must print `{line}`, or the work waits for the staff"),
+    };
+    Some(format!("{UNPROVEN_EXIT_CODE}, {success}. To check, add --starter with code that builds, but is wrong."))
+}
+
+/// Warns about a line that isn't counted, although it looks like a test's.
+fn uncounted_warning(bundle: &Bundle) -> Option<String> {
+    let Results::Lines { ignored } = &bundle.plan.results else { return None };
+    let verdict = &bundle.expected_tests()?.0.first()?.prints;
+    let line = text::clean(ignored.iter().find(|line| resembles_test(line, verdict))?);
+    Some(format!("Warning: `{line}` is not counted. If it is a test, print it like the others."))
 }
 
 fn report(outcome: &Outcome) -> Option<&Report> {

@@ -17,7 +17,7 @@ use serde_json::json;
 
 use crate::cli::args::{Cli, Command, ConfigArg, TryArgs, VerifyArgs};
 use crate::cli::local_tests::LocalTests;
-use crate::cli::{display, images, new_tests, verify};
+use crate::cli::{counting, display, images, new_tests, verify};
 use crate::serve;
 
 pub fn main() -> ExitCode {
@@ -96,7 +96,7 @@ fn verify_bundle(cli: &Cli, args: &VerifyArgs, state: &Path) -> Result<ExitCode>
     let first = if args.record_tests.is_none() && is_as_uploaded && bundle.contract.project().is_none() {
         runner.check(&bundle, &environment, &Work::of(&args.solution), &limits)?
     } else {
-        runner.define_tests(&mut bundle, &environment, &args.solution, &limits)?
+        runner.define_tests(&mut bundle, &environment, (&args.solution, args.starter.as_deref()), &limits)?
     };
 
     let solution = Some(args.solution.as_path());
@@ -107,11 +107,15 @@ fn verify_bundle(cli: &Cli, args: &VerifyArgs, state: &Path) -> Result<ExitCode>
         fs::write(path, lectern_grading::points::format(max_score)).map_err(|error| Error::io(path, error))?;
     }
     let mut steps = vec![verify::check_solution(&first)];
-    if let Some(tests) = bundle.expected_tests().filter(|_| steps[0].is_met && bundle.contract.project().is_some()) {
-        steps[0].detail = verify::name_tests(tests);
+    let plan = bundle.plan();
+    if let (Some(tests), Some(_), Outcome::Checked(report)) = (&plan.tests, bundle.contract.project(), &first)
+        && steps[0].is_met
+    {
+        steps[0].detail = counting::describe(tests, &plan.results, &report.log);
     }
+    let scorer_advice = bundle.scorer_advice().map(|advice| format!("Warning: {advice}"));
     if bundle.needs_work() && !steps[0].is_met {
-        verify::show(&steps, &[], cli.json);
+        verify::show(&steps, scorer_advice.as_slice(), cli.json);
         return Ok(ExitCode::FAILURE);
     }
 
@@ -136,11 +140,11 @@ fn verify_bundle(cli: &Cli, args: &VerifyArgs, state: &Path) -> Result<ExitCode>
         }
         notes.extend(unsolved.warnings(&bundle, &first, starter.as_ref()));
     }
+    notes.extend(scorer_advice);
     if !verify::show(&steps, &notes, cli.json) {
         return Ok(ExitCode::FAILURE);
     }
 
-    let plan = bundle.plan();
     if let Some(path) = args.record_tests.as_ref().filter(|_| plan != TestPlan::default()) {
         fs::write(path, plan.to_text()).map_err(|error| Error::io(path, error))?;
     }

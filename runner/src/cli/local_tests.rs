@@ -36,11 +36,11 @@ impl LocalTests<'_> {
     pub fn open_and_define(self, limits: &Limits) -> Result<(Bundle, Environment)> {
         let mut refusal = None;
         for solution in self.samples {
-            let starter = self.samples.iter().find(|other| *other != solution);
-            let Some(adapted) = self.adapt(Some(solution), starter.map(PathBuf::as_path))? else { continue };
+            let starter = self.samples.iter().find(|other| *other != solution).map(PathBuf::as_path);
+            let Some(adapted) = self.adapt(Some(solution), starter)? else { continue };
             let (mut bundle, environment) = self.open(Some(&adapted), Some(Sample::Starter(solution)))?;
 
-            match self.accept(&mut bundle, &environment, solution, limits) {
+            match self.accept(&mut bundle, &environment, (solution, starter), limits) {
                 Ok(()) => return Ok((bundle, environment)),
                 Err(error) if bundle.needs_work() => refusal = refusal.or(Some(error)),
                 Err(_) => {}
@@ -52,7 +52,7 @@ impl LocalTests<'_> {
 
         let (mut bundle, environment) =
             self.open(self.adapt(None, None)?.as_ref(), self.samples.first().map(|it| Sample::Starter(it)))?;
-        self.runner.define_project(&mut bundle, &environment, None, limits)?;
+        self.runner.define_project(&mut bundle, &environment, (None, None), limits)?;
         if bundle.contract == Contract::Gradescope {
             self.define_script(&mut bundle, &environment, limits)?;
         }
@@ -60,9 +60,15 @@ impl LocalTests<'_> {
     }
 
     /// Fails unless `solution` passes the tests, and an empty submission doesn't.
-    fn accept(self, bundle: &mut Bundle, environment: &Environment, solution: &Path, limits: &Limits) -> Result<()> {
+    fn accept(
+        self,
+        bundle: &mut Bundle,
+        environment: &Environment,
+        (solution, starter): (&Path, Option<&Path>),
+        limits: &Limits,
+    ) -> Result<()> {
         if bundle.contract.project().is_some() {
-            return self.runner.define_project(bundle, environment, Some(solution), limits);
+            return self.runner.define_project(bundle, environment, (Some(solution), starter), limits);
         }
 
         let step = verify::check_solution(&self.runner.check(bundle, environment, &Work::of(solution), limits)?);
@@ -77,7 +83,7 @@ impl LocalTests<'_> {
     fn define_script(self, bundle: &mut Bundle, environment: &Environment, limits: &Limits) -> Result<()> {
         let stored = bundle.expected_tests().cloned();
         for sample in self.samples {
-            let outcome = self.runner.define_tests(bundle, environment, sample, limits)?;
+            let outcome = self.runner.define_tests(bundle, environment, (sample, None), limits)?;
             if matches!(&outcome, Outcome::Checked(report) if verify::has_full_score(report)) {
                 break;
             }

@@ -4,6 +4,7 @@
 
 mod args;
 pub mod commands;
+mod counting;
 mod display;
 mod images;
 mod local_tests;

@@ -1,14 +1,11 @@
 //! `lectern-runner verify`: checks that an assignment's tests work before they are published to students.
 
-use lectern_bundle::expected_tests::ExpectedTests;
 use lectern_features::checks::check;
 use lectern_runner::{Outcome, Report, Status, describe_difference};
 use lectern_session::output;
 use serde_json::json;
 
 use crate::cli::display;
-
-const MAX_NAMED: usize = 4;
 
 /// The result of checking one condition.
 #[derive(Debug)]
@@ -99,17 +96,11 @@ pub fn check_starter(outcome: &Outcome) -> Step {
     let suffix = if is_done == Some(true) { ", so the tests ask for nothing" } else { "" };
     Step::new(
         "starter",
-        is_done == Some(false),
+        // Unsolved code may crash a grader. That earns no points, and gets a warning.
+        is_done == Some(false) || matches!(outcome, Outcome::Unreadable { .. }),
         format!("the starter code {}{suffix}", describe_outcome(outcome)),
         outcome,
     )
-}
-
-/// Names the first tests, so that the instructor sees if the wrong lines were taken for results.
-pub fn name_tests(tests: &ExpectedTests) -> String {
-    let names: Vec<&str> = tests.0.iter().take(MAX_NAMED).map(|test| test.name.as_str()).collect();
-    let more = if tests.0.len() > MAX_NAMED { ", …" } else { "" };
-    lectern_text::clean(&format!("{}{more}", names.join(", ")))
 }
 
 /// Checks that an empty submission doesn't get full points. `problem` says why it does.

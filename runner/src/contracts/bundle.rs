@@ -71,6 +71,8 @@ pub struct Bundle {
     pub(crate) may_need_requirements: bool,
     /// Which tests in a report count.
     pub(crate) test_list: TestList,
+    /// True if this runner has listed the tests itself.
+    pub(crate) has_own_list: bool,
     /// The tests that the instructor hides from students.
     pub(crate) hidden_tests: HiddenTests,
     /// True if a file has one of [`java::LOCATOR_SIGNS`].
@@ -179,6 +181,7 @@ impl Bundle {
             doctests,
             plan,
             test_list,
+            has_own_list: false,
             hidden_tests: HiddenTests::parse(&read_text(&open, VISIBILITY_FILE)?.unwrap_or_default())?,
             hints: Hints::parse(&String::from_utf8_lossy(&hints.unwrap_or_default())).map_err(Error::local_file)?,
             protection: Protection::of(contract.judge(), &paths),
@@ -270,6 +273,20 @@ impl Bundle {
     /// Returns the patterns in `visibility.toml`.
     pub fn visibility_patterns(&self) -> impl Iterator<Item = &str> {
         self.hidden_tests.patterns()
+    }
+
+    /// Returns true if `visibility.toml` or the project's own scores may hide a test.
+    pub(crate) fn hides_tests(&self) -> bool {
+        let is_any_hidden = |tests: &ExpectedTests| tests.0.iter().any(|test| !test.visibility.is_empty());
+        self.visibility_patterns().next().is_some()
+            || self.expected_tests().is_some_and(is_any_hidden)
+            || self.plan.results.scores().is_some_and(|scores| !scores.visibility.is_empty())
+    }
+
+    /// Says how to use the course's own grading program, if the tests seem to have one whose scores don't count.
+    pub fn scorer_advice(&self) -> Option<String> {
+        let is_own_route = !self.contract.is_script() && !matches!(self.contract, Contract::Classroom(_));
+        lectern_bundle::scorer::advice(&self.files, &self.plan(), self.contract.project()).filter(|_| is_own_route)
     }
 
     /// Returns the commands in the tests that may download packages.

@@ -89,8 +89,7 @@ pub(crate) fn build_errors(output: &str, bundle: &Bundle, submission: &Path) -> 
     let Ok(folder) = Folder::open(submission) else { return String::new() };
     let errors = select(output, &own_files(&folder, bundle), &test_files(bundle), |path| read(&folder, path));
 
-    let hides_tests = bundle.visibility_patterns().next().is_some();
-    if errors.is_empty() && !hides_tests { in_tests(output) } else { errors }
+    if errors.is_empty() && !bundle.hides_tests() { in_tests(output) } else { errors }
 }
 
 /// Returns the lines of `output` that name a place in the submission. They stand in for errors of an unknown format.

@@ -7,6 +7,7 @@ use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::path::Path;
 
 use lectern_bundle::expected_tests::{ExpectedTest, ExpectedTests};
+use lectern_bundle::results::Results;
 use lectern_text as text;
 
 use crate::contracts::bundle::Bundle;
@@ -44,7 +45,7 @@ pub(crate) fn list(tests: &[Test]) -> ExpectedTests {
         suite: test.suite.clone(),
         name: test.name.clone(),
         is_todo: test.max_score == 0,
-        prints: String::new(),
+        ..ExpectedTest::default()
     };
     ExpectedTests(tests.iter().map(expected).collect())
 }
@@ -56,7 +57,9 @@ pub(crate) fn score(mut report: Report, expected: &ExpectedTests, bundle: &Bundl
     if bundle.contract.project().is_none() {
         restore_names(expected, &mut report.tests);
     }
-    let (found, others) = pair(expected, std::mem::take(&mut report.tests));
+    // A recorded line has its own number, which no added test shifts.
+    let is_exact = matches!(bundle.plan.results, Results::Lines { .. });
+    let (found, others) = pair(expected, std::mem::take(&mut report.tests), is_exact);
     let has_run = found.iter().any(Option::is_some);
 
     let mut errors = String::new();
@@ -120,7 +123,9 @@ fn without_files(name: &str) -> impl Iterator<Item = &str> {
 }
 
 /// Returns the result of each expected test, if there is one, and the other results.
-fn pair(expected: &ExpectedTests, reported: Vec<Test>) -> (Vec<Option<Test>>, Vec<Test>) {
+fn pair(expected: &ExpectedTests, reported: Vec<Test>, is_exact: bool) -> (Vec<Option<Test>>, Vec<Test>) {
+    let identify =
+        |suite: &str, name: &str| if is_exact { (suite.to_owned(), name.to_owned()) } else { identify(suite, name) };
     let mut by_id: BTreeMap<(String, String), VecDeque<Test>> = BTreeMap::new();
     for test in reported {
         by_id.entry(identify(&test.suite, &test.name)).or_default().push_back(test);
@@ -253,7 +258,7 @@ mod tests {
             ("a+ a+", "a+", "+?", 0),
             ("Test_1+ Test_2+", "Test_1+ Test_2+ Test_3- Test_4+", "-+", 2),
         ] {
-            let (found, rest) = pair(&list(&tests(solution)), tests(submission));
+            let (found, rest) = pair(&list(&tests(solution)), tests(submission), false);
             let sign = |test: Option<Test>| test.map_or('?', |it| if it.status == Status::Passed { '+' } else { '-' });
 
             let signs: String = found.into_iter().map(sign).collect();

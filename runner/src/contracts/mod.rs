@@ -47,7 +47,7 @@ use crate::sandbox::safe_folder::Folder;
 pub use classroom::workflow_refusals;
 
 pub use gradescope_results::{ResultsError, parse as parse_results};
-pub use reports::{Damage, Format, Reading, Run, junit as parse_junit, tap as parse_tap};
+pub use reports::{Damage, Format, Reading, Run, junit as parse_junit, recorded, tap as parse_tap};
 
 /// The maximum size of a bundle's test definition file, in bytes.
 pub(crate) const MAX_TEXT_BYTES: u64 = 1 << 20;

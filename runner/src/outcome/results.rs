@@ -1,6 +1,7 @@
 //! The outcome of a check: test results with exact scores, and their visibility to students.
 
 pub use lectern_bundle::classroom::parse_points;
+use lectern_bundle::results::Results;
 pub use lectern_features::checks::visibility::Visibility;
 use lectern_grading::{points as decimal, test_names};
 use serde_json::{Map, Value, json};
@@ -62,6 +63,8 @@ pub struct Report {
     pub origin: Origin,
     /// True if a project was built, and one of its tests then failed.
     pub fails_after_build: bool,
+    /// Where a project's results were found. Only a run that is to define the tests sets it.
+    pub results: Results,
 }
 
 /// Where a report's scores come from.

@@ -121,7 +121,9 @@ pub fn prepare(
 
     let limits = limits(settings.limits.unwrap_or_default());
     let has_own_list = bundle.expected_tests().is_none();
-    runner.define_project(&mut bundle, &environment, solution.as_deref(), &limits).map_err(failed)?;
+    runner
+        .define_project(&mut bundle, &environment, (solution.as_deref(), starter.as_deref()), &limits)
+        .map_err(failed)?;
 
     let can_be_approved = !settings.setup_approved || approved.is_some();
     Ok(PreparedBundle { bundle, environment, samples, can_be_approved, has_own_list })

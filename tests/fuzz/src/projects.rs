@@ -4,6 +4,7 @@ use lectern_bundle::expected_tests::{ExpectedTest, ExpectedTests};
 use lectern_bundle::plan::TestPlan;
 use lectern_bundle::project::inline_tests::restore;
 use lectern_runner::Status;
+use lectern_runner::contracts::recorded::{self, Samples};
 use lectern_runner::contracts::{Reading, Run};
 
 /// Parses a plan. Writing it and parsing it again must give the same plan.
@@ -17,6 +18,7 @@ pub(crate) fn test_plan(bytes: &[u8]) {
 /// run prints what the solution's printed must get a result for each of its tests.
 pub(crate) fn test_output(bytes: &[u8]) {
     let output = String::from_utf8_lossy(bytes);
+    recorded_lines(&output);
     let files = [("report.json".to_owned(), output.to_string())];
     let run = Run { command: "make test", files: &files, output: &output, failure: None };
 
@@ -34,6 +36,19 @@ pub(crate) fn test_output(bytes: &[u8]) {
     }
     for test in solution.tests.iter().filter(|test| test.status == Status::Passed) {
         assert!(student.tests.iter().any(|found| found.name == test.name), "{solution:?} against {student:?}");
+    }
+}
+
+/// Records the text before a line of three dashes as the solution's output, and the rest as the starter's. A run that
+/// prints nothing must earn nothing, and no run may pass more tests than there are.
+fn recorded_lines(text: &str) {
+    let (solution, starter) = text.split_once("\n---\n").unwrap_or((text, ""));
+    let Ok(recording) = recorded::record(Samples { solution, again: starter, starter, code: starter }) else { return };
+    let expected = ExpectedTests(recording.tests);
+
+    for (output, most) in [("", 0), (solution, expected.0.len()), (starter, expected.0.len())] {
+        let reading = recorded::read(output, &expected, &recording.ignored, true);
+        assert!(reading.tests.iter().filter(|test| test.score > 0).count() <= most, "{reading:?}");
     }
 }
 

@@ -1,8 +1,10 @@
 //! The list of the tests that count, taken from the solution's run. It travels in the bundle's [plan](crate::plan).
 
-use lectern_grading::points::POINT;
+use lectern_grading::points::{self, POINT};
 use lectern_session::{Error, Result};
 use serde_json::{Value, json};
+
+use crate::results::{parse_maximum, parse_visibility};
 
 /// A test that the solution's run reported.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -16,12 +18,20 @@ pub struct ExpectedTest {
     /// What a hand-written test prints once it has passed: the word after its name, or the last line of a command that
     /// is one test. It may be empty.
     pub prints: String,
+    /// The whole line of a hand-written test that has passed. `…` stands for any text. It may be empty.
+    pub passes: String,
+    /// How that line starts if the test fails. It is empty unless the starter code has shown that.
+    pub fails: String,
+    /// What the project's own scores give for the test.
+    pub max_score: Option<i64>,
+    /// When those scores let students see the test. It is empty if they do at once.
+    pub visibility: String,
 }
 
 impl ExpectedTest {
     /// Returns what the test is worth.
     pub fn points(&self) -> i64 {
-        if self.is_todo { 0 } else { POINT }
+        if self.is_todo { 0 } else { self.max_score.unwrap_or(POINT) }
     }
 
     fn parse(value: &Value) -> Option<Self> {
@@ -32,6 +42,10 @@ impl ExpectedTest {
                 "name" => test.name = value.as_str()?.into(),
                 "todo" => test.is_todo = value.as_bool()?,
                 "prints" => test.prints = value.as_str()?.into(),
+                "passes" => test.passes = value.as_str()?.into(),
+                "fails" => test.fails = value.as_str()?.into(),
+                "max_score" => test.max_score = Some(parse_maximum(value)?),
+                "visibility" => test.visibility = parse_visibility(value)?,
                 _ => return None,
             }
         }
@@ -46,8 +60,18 @@ impl ExpectedTest {
         if self.is_todo {
             value["todo"] = true.into();
         }
-        if !self.prints.is_empty() {
-            value["prints"] = self.prints.clone().into();
+        if let Some(max_score) = self.max_score {
+            value["max_score"] = points::format(max_score).into();
+        }
+
+        let texts = [
+            ("prints", &self.prints),
+            ("passes", &self.passes),
+            ("fails", &self.fails),
+            ("visibility", &self.visibility),
+        ];
+        for (field, text) in texts.into_iter().filter(|(_, text)| !text.is_empty()) {
+            value[field] = text.clone().into();
         }
         value
     }
@@ -64,7 +88,7 @@ impl ExpectedTests {
         let listed = listed.ok_or_else(|| Error::local_file("lists no tests"))?;
 
         let parse = |value: &Value| {
-            let rule = "a test has a `name`, and maybe `suite`, `todo` and `prints`";
+            let rule = "a test has a `name`, and only the other fields that `verify --record-tests` writes";
             ExpectedTest::parse(value).ok_or_else(|| Error::local_file(format!("has {value}, but {rule}")))
         };
         listed.iter().map(parse).collect::<Result<_>>().map(Self)
@@ -76,6 +100,6 @@ impl ExpectedTests {
 
     /// Returns the score for passing every test.
     pub fn total(&self) -> i64 {
-        self.0.iter().map(ExpectedTest::points).sum()
+        self.0.iter().map(ExpectedTest::points).fold(0, i64::saturating_add)
     }
 }

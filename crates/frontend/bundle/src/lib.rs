@@ -13,7 +13,9 @@ pub mod preparation;
 pub mod project;
 pub mod protection;
 pub mod renamed_files;
+pub mod results;
 pub mod route;
+pub mod scorer;
 mod solution;
 pub mod test_files;
 pub mod test_rules;
@@ -36,10 +38,10 @@ use crate::archive::{Built, Edits, Zip};
 use crate::contents::{Contents, FIRST_COMMAND_LIST};
 use crate::discovery::Framework;
 use crate::edition::Edition;
-use crate::expected_tests::ExpectedTests;
 use crate::plan::{PLAN_FILE, TestPlan};
 use crate::project::Project;
 use crate::protection::{Judge, Protection};
+use crate::results::Results;
 use crate::route::{Route, explain_no_tests};
 use crate::solution::{Comparison, Folders};
 use crate::test_files::{LIST_FILE, Layout};
@@ -179,7 +181,7 @@ impl Bundle {
     fn new(zip: Zip, contents: Contents, comparison: Comparison, display_path: &Path) -> Result<Self> {
         let plan = &contents.plan;
         let route = contents.route(plan)?;
-        let listed_total = plan.tests.as_ref().map(ExpectedTests::total);
+        let listed_total = plan.total();
 
         let layout = contents.layout(route.as_ref());
         let (judge, declared_total) = match (&route, contents.entry_point()) {
@@ -362,13 +364,14 @@ fn choose_plan(contents: &Contents, choices: &Choices) -> Result<TestPlan> {
         plan.edition = choose_edition(&contents.plan, choices);
     }
     if choices.solution.is_some() && is_project {
-        return Ok(TestPlan { tests: None, helpers: [].into(), solved: Vec::new(), ..plan });
+        return Ok(TestPlan { tests: None, results: Results::Tool, helpers: [].into(), solved: Vec::new(), ..plan });
     }
     let is_script = route.is_none() && contents.script().is_some();
     let is_same_kind = if choices.was_script { is_script } else { is_project && plan.run == earlier.run };
     if choices.solution.is_none() && is_same_kind {
-        if plan.edition == earlier.edition {
-            plan.tests = plan.tests.or(earlier.tests);
+        if plan.edition == earlier.edition && plan.tests.is_none() {
+            plan.tests = earlier.tests;
+            plan.results = earlier.results;
         }
         plan.helpers.extend(earlier.helpers);
         plan.solved.extend(earlier.solved);

@@ -8,7 +8,8 @@ use lectern_session::{Error, Result};
 use serde_json::{Value, json};
 
 use crate::edition::Edition;
-use crate::expected_tests::ExpectedTests;
+use crate::expected_tests::{ExpectedTest, ExpectedTests};
+use crate::results::Results;
 
 /// The file with the plan, at the top of a bundle.
 pub const PLAN_FILE: &str = "lectern-tests.json";
@@ -42,6 +43,8 @@ pub struct TestPlan {
     pub solved: Vec<String>,
     /// The tests of the solution's run.
     pub tests: Option<ExpectedTests>,
+    /// Where those tests' results come from.
+    pub results: Results,
 }
 
 impl TestPlan {
@@ -73,6 +76,10 @@ impl TestPlan {
                 "helpers" => plan.helpers = paths()?.into_iter().collect(),
                 "solved" => plan.solved = paths()?,
                 "tests" => plan.tests = Some(ExpectedTests::from_json(value).map_err(|it| invalid(it.to_string()))?),
+                "results" => {
+                    plan.results =
+                        Results::from_json(value).ok_or_else(|| wrong("what `verify --record-tests` writes"))?;
+                }
                 _ => {
                     return Err(invalid(format!(
                         "has the field `{field}`, which this version of Lectern doesn't know"
@@ -80,7 +87,31 @@ impl TestPlan {
                 }
             }
         }
+        if !plan.has_matching_results() {
+            return Err(invalid("has `tests` that don't fit its `rules` and `results`. Record them again".into()));
+        }
         Ok(plan)
+    }
+
+    /// Returns true if each test has what its kind of results needs, and nothing that the rules would ignore.
+    fn has_matching_results(&self) -> bool {
+        let tests = self.tests.as_ref().map_or(&[][..], |tests| &tests.0);
+        let has_scores = self.results.scores().is_some();
+        let has_lines = matches!(self.results, Results::Lines { .. });
+        let fits = |test: &ExpectedTest| {
+            let has_line = !test.prints.is_empty() && test.passes.contains(&test.prints);
+            test.max_score.is_some() == has_scores
+                && has_line == has_lines
+                && (has_scores || test.visibility.is_empty())
+        };
+        let is_recorded = self.edition >= Edition::V0_8 && !tests.is_empty();
+        (is_recorded || self.results == Results::Tool) && tests.iter().all(fits)
+    }
+
+    /// Returns the score for passing every test, if the solution's run has listed them.
+    pub fn total(&self) -> Option<i64> {
+        let of_tests = self.tests.as_ref()?.total();
+        Some(self.results.scores().map_or(of_tests, |scores| scores.total))
     }
 
     /// Returns the text of [`PLAN_FILE`], with one file or test on each line.
@@ -97,6 +128,7 @@ impl TestPlan {
                 fields.push(format!("\"{name}\": true"));
             }
         }
+        fields.extend(self.results.to_json().map(|results| format!("\"results\": {results}")));
 
         let lists = [
             ("helpers", self.helpers.iter().map(|path| json!(path)).collect()),
@@ -126,14 +158,20 @@ mod tests {
     use lectern_grading::points::POINT;
 
     use super::*;
-    use crate::expected_tests::ExpectedTest;
+    use crate::results::Scores;
 
     #[test]
     fn plan_survives_its_file() {
         let quoted = ExpectedTest { name: "adds \"two\"".into(), ..ExpectedTest::default() };
         let tests = ExpectedTests(vec![
             quoted,
-            ExpectedTest { suite: "A".into(), name: "b".into(), is_todo: true, prints: "PASS".into() },
+            ExpectedTest {
+                suite: "A".into(),
+                name: "b".into(),
+                is_todo: true,
+                prints: "PASS".into(),
+                ..ExpectedTest::default()
+            },
         ]);
         assert_eq!(tests.total(), POINT);
 
@@ -152,6 +190,27 @@ mod tests {
     }
 
     #[test]
+    fn recorded_results_survive_their_file() {
+        let named = ExpectedTest { name: "a".into(), ..ExpectedTest::default() };
+        let scored = ExpectedTest { max_score: Some(POINT / 2), visibility: "hidden".into(), ..named.clone() };
+        let printed =
+            ExpectedTest { prints: "OK".into(), passes: "a OK".into(), fails: "a NOK".into(), ..named.clone() };
+        let scores = Scores { place: "results.json".into(), total: 100 * POINT, visibility: String::new() };
+
+        for (results, test, total) in [
+            (Results::Scores(scores), scored, 100),
+            (Results::Lines { ignored: vec!["All OK".into()] }, printed, 1),
+            (Results::ExitCode { is_proven: false }, named, 1),
+        ] {
+            let tests = Some(ExpectedTests(vec![test]));
+            let plan = TestPlan { edition: Edition::V0_8, tests, results, ..TestPlan::default() };
+            assert_eq!(TestPlan::parse(&plan.to_text()).unwrap(), plan);
+            assert_eq!(plan.total(), Some(total * POINT));
+            assert!(TestPlan::parse(&plan.to_text().replace("0.8", "0.7")).is_err());
+        }
+    }
+
+    #[test]
     fn unusable_plan_is_refused() {
         for (text, reason) in [
             ("{", "is not JSON"),
@@ -160,6 +219,8 @@ mod tests {
             (r#"{"tests": []}"#, "lists no tests"),
             (r#"{"tests": [{"name": "a"}], "weights": 1}"#, "the field `weights`"),
             (r#"{"tests": [{"name": "a", "points": 2}]}"#, "a test has a `name`"),
+            (r#"{"tests": [{"name": "a", "max_score": 2}]}"#, "Record them again"),
+            (r#"{"results": {"kind": "magic"}}"#, "for `results`"),
             (r#"{"tests": ["a"]}"#, "a test has a `name`"),
             (r#"{"run": ["make"]}"#, "a command in quotes for `run`"),
             (r#"{"solved": ["../a"]}"#, "paths inside the project"),

@@ -74,6 +74,10 @@ pub fn explain_no_tests(paths: &[String], files: &TestFiles) -> String {
         return format!("has only tests that are skipped, as in {path}. Remove their `skip` decorators in this copy");
     }
 
+    if let Some(advice) = crate::scorer::advice(files, &TestPlan::default(), None) {
+        return format!("has no tests that Lectern knows. {advice}");
+    }
+
     format!(
         "has no tests that Lectern knows. If a command runs them, give it with --run. Without that, the folder needs a \
          package.json with a test script, a Cargo.toml, a go.mod, a CMakeLists.txt, a Makefile with the target `test`, \

@@ -10,6 +10,7 @@ use crate::discovery::{Discovery, UnitTests};
 use crate::edition::Edition;
 use crate::project;
 use crate::protection::WITHHELD_FILES;
+use crate::scorer::Scorer;
 
 /// An optional list of a bundle's test files and folders, one on each line. It replaces the guess from their names.
 /// A line that starts with `!` names a file or folder of the students, and leaves the rest of the guess as it is.
@@ -38,6 +39,8 @@ pub struct TestFiles {
     students: Vec<String>,
     /// The text of the files that say which recipe a project needs.
     pub(crate) manifests: BTreeMap<String, String>,
+    /// The files that seem to calculate scores.
+    pub(crate) scorers: Vec<Scorer>,
     /// The unit tests in the files.
     pub discovery: Discovery,
 }
@@ -61,6 +64,7 @@ impl TestFiles {
         }
         if is_own {
             self.discovery.add(path, text);
+            self.scorers.extend(Scorer::find(path, text));
         }
         if is_own && project::is_read_by_recipes(path) {
             self.manifests.insert(path.into(), text.into());

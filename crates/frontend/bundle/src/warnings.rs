@@ -10,7 +10,9 @@ use crate::plan::{PLAN_FILE, TestPlan};
 use crate::project::{Project, inline_tests};
 use crate::route::Route;
 use crate::test_files::{LIST_FILE, Layout, file_name, name_some};
-use crate::{Bundle, SETUP};
+use crate::{Bundle, SETUP, scorer};
+
+const ONE_POINT: &str = "Each test is worth one point.";
 
 impl Bundle {
     /// Returns warnings for the instructor about unprotected tests, an unapproved setup script, or a missing git history.
@@ -35,6 +37,7 @@ impl Bundle {
         }
 
         warnings.extend(self.counting_note());
+        warnings.extend(self.scorer_note());
         warnings.extend(self.file_notes());
         warnings.extend(settings.criteria.iter().flat_map(|criterion| self.unmatched(criterion)));
         warnings
@@ -59,16 +62,25 @@ impl Bundle {
     /// Says which tests in a report count.
     pub(crate) fn counting_note(&self) -> Option<String> {
         let script = self.contents.script().filter(|_| self.route.is_none());
+        if let Some(scores) = self.plan().results.scores() {
+            return Some(format!(
+                "Scores come from {}. The tests' names, points and visibility are those of the solution's run, so use \
+                 `test set --solution` again after you change them.",
+                scores.describe_place()
+            ));
+        }
+
         match &self.plan().tests {
+            _ if matches!(self.route, Some(Route::UnitTests { .. })) => Some(ONE_POINT.into()),
             Some(_) if script.is_none() && self.project().is_none() => None,
             Some(expected) if expected.0.len() == 1 && self.project().is_some() => Some(
                 "The command reports only one test, so a submission gets all points or none. Code that exits early \
                  can pass it, unless your tests end by printing a fixed line. For partial credit, see \
-                 \"Which tests count\" in the manual."
+                 \"Scores of a project\" in the manual."
                     .into(),
             ),
             Some(expected) => Some(format!(
-                "Points come only from the {} of the solution's run. After you add or rename a test, use `test set \
+                "{ONE_POINT} Points come only from the {} of the solution's run. After you add or rename a test, use `test set \
                  --solution` again.",
                 text::count(expected.0.len(), "test", "tests")
             )),
@@ -79,6 +91,12 @@ impl Bundle {
             ),
             None => None,
         }
+    }
+
+    /// Says how to use the course's own grading program. Another system's entry point starts it already.
+    fn scorer_note(&self) -> Option<String> {
+        self.route.as_ref()?;
+        scorer::advice(&self.contents.files, self.plan(), self.project())
     }
 
     /// Says how the tests are run, and which files replace a student's copies.
@@ -130,11 +148,12 @@ impl Bundle {
     /// Warns about Gradescope's decorators, which only its own test runner reads.
     fn decorator_note(&self) -> Option<String> {
         let decorators: Vec<_> = self.contents.decorators.iter().collect();
-        if decorators.is_empty() || (self.route.is_none() && self.contents.script().is_some()) {
+        let is_script = self.route.is_none() && self.contents.script().is_some();
+        if decorators.is_empty() || is_script || self.plan().results.scores().is_some() {
             return None;
         }
         Some(format!(
-            "Gradescope's decorators have no effect unless a run_autograder runs the tests: {}. Hide tests in \
+            "Gradescope's decorators have no effect unless its JSONTestRunner runs the tests: {}. Hide tests in \
              visibility.toml, and weight them with --criteria.",
             name_some(&decorators)
         ))
@@ -145,7 +164,9 @@ impl Bundle {
         let project = self.project()?;
         let plan = TestPlan { edition: Edition::NEWEST, ..self.plan().clone() };
         let newest = Project::find(&self.contents.files, &plan).ok()??;
-        if newest.scripts == project.scripts && newest.restored == project.restored {
+        let is_hand_written = self.plan().tests.iter().flat_map(|tests| &tests.0).any(|test| !test.prints.is_empty());
+        let reads_better = project.edition < Edition::V0_8 && (is_hand_written || self.scorer_note().is_some());
+        if newest.scripts == project.scripts && newest.restored == project.restored && !reads_better {
             return None;
         }
         Some(format!(

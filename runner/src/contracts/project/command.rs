@@ -6,11 +6,13 @@ use std::time::SystemTime;
 use lectern_bundle::edition::Edition;
 use lectern_bundle::expected_tests::{ExpectedTest, ExpectedTests};
 use lectern_bundle::project::Project;
-use lectern_session::{Error, Result};
+use lectern_bundle::results::Results;
+use lectern_session::Result;
 use ulid::Ulid;
 
+use super::own_scores::search::{self, Found};
 use super::vitest;
-use crate::contracts::reports::{Damage, Format, Reading, Run, other_words, prove, unittest};
+use crate::contracts::reports::{Damage, Format, Reading, Run, other_words, prove, recorded, unittest};
 use crate::contracts::unit_tests::DIRECTORY;
 use crate::contracts::workspace::{Step, Workspace, describe_failure};
 use crate::outcome::formats::without_escapes;
@@ -50,6 +52,8 @@ pub(crate) struct Ended {
     pub limit_reached: Option<LimitReached>,
     /// True if it printed more than is kept.
     pub is_cut: bool,
+    /// The project's own scores, if it has left any.
+    pub scores: Option<Found>,
 }
 
 impl Commands<'_> {
@@ -76,18 +80,24 @@ impl Commands<'_> {
         }
 
         let files = self.reports(&reports, began)?;
-        let command = self.project.short_command();
-        let run = Run { command, files: &files, output: &ended.output, failure: ended.failure.as_deref() };
-        let mut reading = Reading::of(&run, expected);
-        if self.project.edition >= Edition::V0_7 {
-            let is_one_pass = reading.format == Format::ExitCode && reading.tests.iter().all(|test| test.score > 0);
-            let other = match expected {
-                Some(expected) => other_words::read(&ended.output, expected, ended.failure.is_none()),
-                None if is_one_pass && self.project.scripts.single.is_empty() => other_words::define(&ended.output),
-                None => None,
-            };
-            reading = other.unwrap_or(reading);
+        let results = &self.workspace.bundle.plan.results;
+        match (expected, results.scores()) {
+            (Some(_), Some(scores)) => {
+                ended.scores = search::at(&scores.place, &self.score_files(&reports, began)?, &ended.output);
+            }
+            (None, _) if self.project.edition >= Edition::V0_8 => {
+                ended.scores = search::anywhere(&self.score_files(&reports, began)?, &ended.output);
+            }
+            _ => {}
         }
+
+        let mut reading = match (expected, results) {
+            (Some(_), Results::Scores(_)) => Reading::new(Format::Report, Vec::new()),
+            (Some(expected), Results::Lines { ignored }) => {
+                recorded::read(&ended.output, expected, ignored, ended.failure.is_none())
+            }
+            _ => self.read(&files, &ended, expected),
+        };
         vitest::add_values(&mut reading.tests, &files);
         if ended.is_cut && (reading.format != Format::Report || files.is_empty()) {
             reading.damage = Some(Damage::Truncated);
@@ -95,11 +105,31 @@ impl Commands<'_> {
         Ok((ended, reading))
     }
 
+    /// Reads a test tool's results, or else the exit code. Before release 0.8, it also guesses at hand-written tests.
+    fn read(self, files: &[(String, String)], ended: &Ended, expected: Option<&ExpectedTests>) -> Reading {
+        let command = self.project.short_command();
+        let run = Run { command, files, output: &ended.output, failure: ended.failure.as_deref() };
+        let reading = Reading::of(&run, expected);
+
+        let other = match (self.project.edition, expected) {
+            (Edition::V0_6, _) => None,
+            (Edition::V0_8, None) => reading.is_hand_written().then(|| Reading::of_hand_written(&run)),
+            (_, Some(expected)) => other_words::read(&ended.output, expected, ended.failure.is_none()),
+            (Edition::V0_7, None) => {
+                let is_one_pass = reading.format == Format::ExitCode && reading.tests.iter().all(|test| test.score > 0);
+                other_words::define(&ended.output).filter(|_| is_one_pass && self.project.scripts.single.is_empty())
+            }
+        };
+        other.unwrap_or(reading)
+    }
+
     fn start(self, script: &str, reports: &str, only: Option<&ExpectedTest>, limits: Limits) -> Result<Ended> {
         let offline = if self.workspace.is_online { "" } else { OFFLINE };
         let environment = self.project.recipe.map(|recipe| recipe.environment).unwrap_or_default();
+        // A grader in any language can then read the variable.
+        let exports = if self.project.edition >= Edition::V0_8 { "; export REPORTS" } else { "" };
         // The shell stays, so that it names the signal that ends a program.
-        let script = format!("{SEARCH_PATH}\n{VARIABLES}\n{offline}\n{environment}\n(\n:\n{script}\n)\nexit");
+        let script = format!("{SEARCH_PATH}\n{VARIABLES}{exports}\n{offline}\n{environment}\n(\n:\n{script}\n)\nexit");
 
         let (name, suite) = only.map(|test| (test.name.as_str(), test.suite.as_str())).unwrap_or_default();
         let reports = format!("/autograder/results/{reports}");
@@ -113,6 +143,7 @@ impl Commands<'_> {
             failure: describe_failure(&ended),
             limit_reached: ended.limit_reached,
             is_cut: ended.output.bytes_cut() > 0,
+            scores: None,
         })
     }
 
@@ -125,29 +156,54 @@ impl Commands<'_> {
     fn reports(self, reports: &str, began: SystemTime) -> Result<Vec<(String, String)>> {
         let own = self.workspace.files()?.open_folder(format!("results/{reports}").as_ref()).ok();
         let project = self.workspace.mounted_submission()?;
-        let is_new = |path: &String| {
-            let modified = project.open_file(path).and_then(|file| file.metadata()?.modified());
-            modified.is_ok_and(|time| time > began)
-        };
 
-        let list = |folder: &Folder| folder.file_paths().map_err(|error| Error::io(DIRECTORY, error));
         let mut paths = Vec::new();
         if let Some(own) = &own {
-            paths.extend(list(own).unwrap_or_default().into_iter().map(|path| (own, path)));
+            paths.extend(own.file_paths().unwrap_or_default().into_iter().map(|path| (own, "", path)));
         }
-        let written = list(&project).unwrap_or_default().into_iter();
-        let written = written.filter(|path| matches!(path.rsplit_once('.'), Some((_, "xml")))).filter(is_new);
-        paths.extend(written.map(|path| (&project, path)));
+        paths.extend(written_files(&project, "xml", began).into_iter().map(|path| (&project, "", path)));
+        Ok(self.read_files(paths))
+    }
 
+    /// Returns the JSON files that may have the project's own scores, each with its path in the sandbox. A file from
+    /// before `began` came with the submission.
+    fn score_files(self, reports: &str, began: SystemTime) -> Result<Vec<(String, String)>> {
+        let results = self.workspace.files()?.open_folder("results".as_ref()).ok();
+        let own = results.as_ref().and_then(|results| results.open_folder(reports.as_ref()).ok());
+        let project = self.workspace.mounted_submission()?;
+
+        let mut paths = Vec::new();
+        if let Some(own) = &own {
+            let written = written_files(own, "json", SystemTime::UNIX_EPOCH);
+            paths.extend(written.into_iter().map(|path| (own, "$REPORTS/", path)));
+        }
+        paths.extend(results.iter().map(|results| (results, "/autograder/results/", "results.json".to_owned())));
+        paths.extend(written_files(&project, "json", began).into_iter().map(|path| (&project, "", path)));
+        Ok(self.read_files(paths))
+    }
+
+    /// Reads files from their folders, up to the limit for all reports. Each name gets its prefix.
+    fn read_files(self, paths: Vec<(&Folder, &str, String)>) -> Vec<(String, String)> {
         let mut files = Vec::new();
         let mut remaining_bytes = MAX_REPORT_BYTES;
-        for (folder, path) in paths {
+        for (folder, prefix, path) in paths {
             let Ok(Some(bytes)) = folder.read(&path, remaining_bytes) else { continue };
             remaining_bytes -= bytes.len() as u64;
-            files.push((path, self.clean(&String::from_utf8_lossy(&bytes))));
+            files.push((format!("{prefix}{path}"), self.clean(&String::from_utf8_lossy(&bytes))));
         }
-        Ok(files)
+        files
     }
+}
+
+/// Returns the paths of the files with an extension that were written since `began`.
+fn written_files(folder: &Folder, extension: &str, began: SystemTime) -> Vec<String> {
+    let is_new = |path: &String| {
+        let modified = folder.open_file(path).and_then(|file| file.metadata()?.modified());
+        modified.is_ok_and(|time| time > began)
+    };
+    let mut paths = folder.file_paths().unwrap_or_default();
+    paths.retain(|path| path.rsplit_once('.').is_some_and(|(_, end)| end == extension) && is_new(path));
+    paths
 }
 
 /// Escapes a name for the regular expressions of Go, JavaScript and `CMake`.

@@ -3,13 +3,14 @@
 use std::collections::BTreeSet;
 
 use lectern_bundle::expected_tests::ExpectedTests;
+use lectern_bundle::results::Results;
 use lectern_text::languages::is_code;
 
 use super::command::{Commands, Ended};
 use super::reruns;
 use crate::contracts::c::reports_failure;
 use crate::contracts::read_text;
-use crate::contracts::reports::{Damage, Format, Reading};
+use crate::contracts::reports::{Damage, Format, Reading, recorded};
 use crate::outcome::results::{Status, Test};
 use crate::sandbox::safe_folder::Folder;
 
@@ -19,6 +20,25 @@ pub(super) fn weigh(commands: Commands, ended: &Ended, reading: &mut Reading, ex
         Format::Verdicts => weigh_other_verdicts(ended, reading, expected),
         Format::ExitCode => weigh_exit_code(commands, ended, reading, expected),
         _ => {}
+    }
+}
+
+/// Marks the `reading` as damaged if the lines of stored tests were plainly misread.
+pub(super) fn weigh_guessed_lines(ended: &Ended, reading: &mut Reading, expected: &ExpectedTests) {
+    if reading.format != Format::Verdicts {
+        return;
+    }
+
+    let passed: Vec<Test> = reading.tests.iter().filter(|test| test.status == Status::Passed).cloned().collect();
+    let failed = reruns::missing(&passed, expected);
+    let is_flawless = ended.failure.is_none() && failed.is_empty();
+    let mut names: BTreeSet<&str> = expected.0.iter().map(|test| test.name.as_str()).collect();
+    for (test, _) in failed {
+        names.remove(test.name.as_str());
+    }
+
+    if recorded::contradicts(&ended.output, &names, is_flawless) {
+        reading.damage = Some(Damage::Garbled);
     }
 }
 
@@ -44,7 +64,10 @@ fn weigh_other_verdicts(ended: &Ended, reading: &mut Reading, expected: &Expecte
 fn weigh_exit_code(commands: Commands, ended: &Ended, reading: &mut Reading, expected: &ExpectedTests) {
     let ([result], [test], None) = (&reading.tests[..], &expected.0[..], &ended.failure) else { return };
 
-    let doubt = if result.status == Status::Passed {
+    let is_unproven = commands.workspace.bundle.plan.results == Results::ExitCode { is_proven: false };
+    let doubt = if result.status == Status::Passed && is_unproven {
+        (!recorded::has_line(&ended.output, &test.prints)).then_some(Damage::Unconfirmed)
+    } else if result.status == Status::Passed {
         (!ended.output.contains(&test.prints)).then_some(Damage::Unfinished)
     } else {
         may_print_failure(commands).then_some(Damage::Garbled)

@@ -2,6 +2,7 @@
 
 mod command;
 mod doubts;
+pub(crate) mod own_scores;
 pub(crate) mod pass_marks;
 mod placement;
 mod reruns;
@@ -13,6 +14,7 @@ use std::time::Duration;
 use lectern_bundle::edition::Edition;
 use lectern_bundle::expected_tests::ExpectedTests;
 use lectern_bundle::project::Project;
+use lectern_bundle::results::Results;
 use lectern_bundle::test_files::{file_name, name_some};
 use lectern_grading::points::POINT;
 use lectern_session::Result;
@@ -83,6 +85,15 @@ pub(crate) fn check(workspace: &Workspace, project: &Project) -> Result<Outcome>
         Some(ended) => (ended, Reading::new(Format::Named, Vec::new())),
         None => commands.test(&project.scripts.test, None, expected, *workspace.limits())?,
     };
+    if let Some((expected, scores)) = expected.zip(workspace.bundle.plan.results.scores()) {
+        if !is_built {
+            return Ok(own_scores::not_built(workspace, &ended, scores, expected));
+        }
+        return Ok(own_scores::score(workspace, ended, scores, expected));
+    }
+    if let Some(found) = ended.scores.take() {
+        return Ok(own_scores::record(found, &ended));
+    }
     if let Err(error) = check_tests(reading.tests.len()) {
         return Ok(Outcome::Failed { reason: format!("The report can't be used: {error}."), output: String::new() });
     }
@@ -94,6 +105,9 @@ pub(crate) fn check(workspace: &Workspace, project: &Project) -> Result<Outcome>
     }
     if project.edition >= Edition::V0_7 {
         doubts::weigh(commands, &ended, &mut reading, expected);
+    }
+    if !matches!(workspace.bundle.plan.results, Results::Lines { .. }) {
+        doubts::weigh_guessed_lines(&ended, &mut reading, expected);
     }
     // An endless loop that prints has reached a limit, and that is a result.
     if let Some(damage) = reading.damage.filter(|_| ended.limit_reached.is_none()) {
@@ -147,6 +161,7 @@ fn unreadable(damage: Damage, ended: &Ended, reading: &Reading, expected: &Expec
         Damage::Garbled => "Some results are garbled, probably by output of the code.",
         Damage::Truncated => "Some results are lost, because the code prints more than 1 MiB.",
         Damage::Unfinished => "The code seems to exit before the tests have finished.",
+        Damage::Unconfirmed => "The tests don't end as they do for the solution, so their result is unknown.",
     };
 
     let passed: Vec<Test> = reading.tests.iter().filter(|test| test.status == Status::Passed).cloned().collect();
@@ -157,15 +172,20 @@ fn unreadable(damage: Damage, ended: &Ended, reading: &Reading, expected: &Expec
         format!("Failed or unreadable: {}", name_some(&others))
     };
 
-    let log = ended.output.trim();
-    let end = &log[log.ceil_char_boundary(log.len().saturating_sub(MAX_QUOTED_BYTES))..];
-    let quote = if end.is_empty() { "It printed nothing.".into() } else { format!("The output ends with:\n{end}") };
+    let quote = quote_end(ended);
     let output = format!(
         "{} of {} passed. {rest}.\n{quote}",
         expected.0.len() - others.len(),
         lectern_text::count(expected.0.len(), "test", "tests")
     );
     Outcome::Unreadable { reason: reason.into(), output }
+}
+
+/// Quotes the end of a command's output for the staff.
+fn quote_end(ended: &Ended) -> String {
+    let log = ended.output.trim();
+    let end = &log[log.ceil_char_boundary(log.len().saturating_sub(MAX_QUOTED_BYTES))..];
+    if end.is_empty() { "It printed nothing.".into() } else { format!("The output ends with:\n{end}") }
 }
 
 /// Builds the submission. Returns how the build ended if it failed.
@@ -214,6 +234,7 @@ fn record(project: &Project, ended: &Ended, mut reading: Reading) -> Outcome {
         project.scripts.is_pytest && reading.tests.iter().any(|it| it.output.contains("collection failure"));
     let is_whole = !reading.is_interrupted && !reading.lacks_file && ended.limit_reached.is_none();
     let has_tests = !reading.tests.is_empty();
+    let is_hand_written = project.edition >= Edition::V0_8 && reading.is_hand_written();
 
     let mut tests = std::mem::take(&mut reading.tests);
     tests.append(&mut reading.unfinished);
@@ -231,6 +252,7 @@ fn record(project: &Project, ended: &Ended, mut reading: Reading) -> Outcome {
         log: ended.output.clone(),
         limit_reached: ended.limit_reached,
         origin: if is_complete { Origin::TestTool } else { Origin::NoTests },
+        results: if is_hand_written { Results::Lines { ignored: Vec::new() } } else { Results::Tool },
         ..Report::from_tests(tests.into_iter().map(with_file_tag).collect())
     })
 }

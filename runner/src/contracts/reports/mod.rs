@@ -14,6 +14,7 @@ mod noise;
 pub(crate) mod other_words;
 pub(crate) mod prove;
 mod reading;
+pub mod recorded;
 mod tap;
 pub(crate) mod unittest;
 mod verdicts;

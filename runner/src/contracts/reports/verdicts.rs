@@ -1,4 +1,6 @@
 //! Reads lines such as `PASS: push` and `pop ... FAILED`, which many small tools and hand-written test programs print.
+//!
+//! This reader is frozen, because stored tests depend on it. New tests are [recorded](super::recorded) instead.
 
 use std::sync::LazyLock;
 

@@ -33,7 +33,7 @@ pub(super) fn split(line: &str) -> Option<Vec<String>> {
 }
 
 /// Returns text as one word for the shell.
-pub(super) fn quote(text: &str) -> String {
+pub(crate) fn quote(text: &str) -> String {
     format!("'{}'", text.replace('\'', r"'\''"))
 }
 

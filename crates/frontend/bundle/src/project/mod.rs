@@ -1,6 +1,6 @@
 //! Recognises a project that has its own test command, and tells the instructor's files from the students'.
 
-mod command_line;
+pub(crate) mod command_line;
 pub mod inline_tests;
 mod make_rule;
 pub mod names;

@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use lectern_bundle::expected_tests::ExpectedTests;
 
 use super::noise::{self, Names};
+use super::recorded::{self, Samples};
 use super::{Counting, POINT, ctest, jest, junit, lines, status, tap, verdicts};
 use crate::contracts::c::reports_failure;
 use crate::outcome::results::{Status, Test};
@@ -38,6 +39,8 @@ pub enum Damage {
     Truncated,
     /// The command succeeded, but without the tests' last line.
     Unfinished,
+    /// The command succeeded without the solution's last line, and its exit code was never seen to mean anything.
+    Unconfirmed,
 }
 
 /// The results in one format.
@@ -122,6 +125,23 @@ impl Reading {
             test.output.clear();
         }
         reading
+    }
+
+    /// Returns true if no test tool has reported these results.
+    pub(crate) fn is_hand_written(&self) -> bool {
+        matches!(self.format, Format::Verdicts | Format::ExitCode)
+    }
+
+    /// Reads a run that is to define hand-written tests, to see whether it passes. Further runs settle their list.
+    pub(crate) fn of_hand_written(run: &Run) -> Self {
+        let recording = recorded::record(Samples { solution: run.output, ..Samples::default() }).unwrap_or_default();
+        if recording.tests.is_empty() {
+            return read_exit_code(run, &verdicts::read(run.output, &Names::new(), run.failure.is_none()));
+        }
+
+        let passed = recording.tests.into_iter().map(|test| Test::new(test.name, POINT, Status::Passed, ""));
+        let failed = recording.failed.into_iter().map(|(name, line)| Test::new(name, POINT, Status::Failed, line));
+        Self::new(Format::Verdicts, passed.chain(failed).collect())
     }
 
     /// Returns how many tests of each `expected` name haven't started.

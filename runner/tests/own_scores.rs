@@ -1,0 +1,135 @@
+//! Tests of projects that calculate their own scores, and of what `verify` says about the results that it has found.
+
+use std::process::Command;
+
+use crate::common::Fixture;
+
+/// Weights two tests 1 and 9, and leaves its JSON in `text`.
+const GRADER: &str = r#"import json, os, sys
+from square import square
+tests = [{"name": "easy", "max_score": 1, "score": 1 * (square(2) == 4)},
+         {"name": "hard", "max_score": 9, "score": 9 * (square(-3) == 9), "visibility": "hidden"}]
+print("PASS: loaded")
+text = json.dumps({"tests": tests}, indent=2)
+"#;
+const RUN: [&str; 2] = ["--run", "python3 grade.py"];
+
+fn square(result: &str) -> String {
+    format!("def square(n):\n    return {result}\n")
+}
+
+fn project(grader: &str) -> Fixture {
+    let fixture = Fixture::new().bundle("grade.py", grader).bundle("square.py", &square("0"));
+    fixture.solution("square.py", &square("n * n")).submission("square.py", &square("n + n"))
+}
+
+fn verify(fixture: &Fixture, options: &[&str]) -> String {
+    let mut command = Command::new(env!("CARGO_BIN_EXE_lectern-runner"));
+    command.args(["--state", "state", "verify", "bundle", "solution"]).args(options).current_dir(fixture.path(""));
+    String::from_utf8(command.output().unwrap().stdout).unwrap()
+}
+
+#[test]
+#[ignore = "needs bubblewrap"]
+fn scores_count_wherever_the_grader_leaves_them() {
+    for ending in [
+        "open(os.environ['REPORTS'] + '/results.json', 'w').write(text)",
+        "open('/autograder/results/results.json', 'w').write(text)",
+        "open('response.json', 'w').write(text); sys.exit(1)",
+        "print(text)",
+    ] {
+        let run = project(&format!("{GRADER}{ending}")).check_with_solution(&RUN);
+
+        assert!(run.score() == "1" && run.outcome["max_score"] == "10", "{ending}: {}", run.last_line);
+        assert_eq!(run.outcome["tests"][1]["visibility"], "hidden");
+    }
+}
+
+#[test]
+#[ignore = "needs bubblewrap"]
+fn crash_reveals_nothing() {
+    let fixture = project(&format!("{GRADER}open('results.json', 'w').write(text)"));
+    let mut fixture = fixture.submission("results.json", r#"{"score": 10}"#);
+
+    for (result, expected) in [("n * n if n > 0 else {}[n]", "ended without a score"), ("n *", "SyntaxError")] {
+        fixture = fixture.submission("square.py", &square(result));
+        let shown = fixture.check_with_solution(&[&RUN[..], &["--as-student"]].concat()).last_line;
+
+        assert!(shown.contains(expected) && !shown.contains("hard") && !shown.contains("-3"), "{shown}");
+    }
+}
+
+#[test]
+#[ignore = "needs bubblewrap"]
+fn suggested_command_gives_the_courses_score() {
+    let with_option = format!("{GRADER}if '--gradescope' in sys.argv: print(text)");
+    let with_total = format!("{GRADER}print('Total: %d/10' % sum(test['score'] for test in tests))");
+
+    for grader in [with_option, with_total.replace("max_score", "worth")] {
+        let fixture =
+            project(&grader.replace("print(\"PASS: loaded\")", "print('PASS' if square(2) else 'FAIL', 'a')"));
+        let shown = verify(&fixture, &RUN);
+        let advice = shown.lines().find_map(|line| line.split_once("add --run ")).unwrap_or_else(|| panic!("{shown}"));
+        let command = shell_words::split(advice.1).unwrap().remove(0);
+
+        let run = fixture.check_with_solution(&["--run", &command]);
+        assert!(run.score() == "1" && run.outcome["max_score"] == "10", "{command}: {}", run.last_line);
+    }
+}
+
+#[test]
+#[ignore = "needs bubblewrap"]
+fn manuals_adapter_works() {
+    let manual = include_str!("../../docs/reference/scores.md");
+    let (adapter, _) = manual.split_once("```python\n").unwrap().1.split_once("```").unwrap();
+    let grader = "from square import square\nprint('Part easy:', 1 * (square(2) == 4), 'of 1')\n\
+                  print('Part hard:', 9 * (square(-3) == 9), 'of 9')";
+    let run = project(grader).bundle("adapter.py", adapter).check_with_solution(&["--run", "python3 adapter.py"]);
+
+    assert!(adapter.lines().count() <= 10);
+    assert!(run.score() == "1" && run.outcome["tests"][1]["max_score"] == "9", "{}", run.last_line);
+}
+
+#[test]
+#[ignore = "needs bubblewrap"]
+fn verify_lists_the_counted_lines() {
+    let grader = "import random\nfrom square import square\nfor n in 2, 3:\n    \
+                  print(f'f{n} with seed {random.random()}:', 'good' if square(n) == n * n else 'FAILED')\n\
+                  print('All tests passed')";
+    let fixture = project(&grader.replace("good", "PASSED"));
+    let shown = verify(&fixture, &RUN);
+
+    assert!(shown.contains("f3 with seed … PASSED") && shown.contains("Not counted:\n      All tests"), "{shown}");
+    assert_eq!(fixture.check_with_solution(&RUN).score(), "1");
+}
+
+#[test]
+#[ignore = "needs bubblewrap"]
+fn unproven_exit_code_needs_the_last_line() {
+    let grader = "from square import square\ngood = sum(square(n) == n * n for n in (2, 3))\nprint('right:', good)";
+    let mut fixture = project(grader).bundle("square.py", &square("1 / 0"));
+    let shown = verify(&fixture, &RUN);
+    assert!(shown.contains("output ends with:\n      right: 2") && shown.contains("must print `right: 2`"), "{shown}");
+
+    for (result, score) in [("n + n", None), ("print(n, end=' ') or n * n", Some("1")), ("[][n]", Some("0"))] {
+        fixture = fixture.submission("square.py", &square(result));
+        let run = fixture.check_with_solution(&RUN);
+        assert_eq!(run.outcome["score"].as_str(), score, "{}", run.last_line);
+    }
+}
+
+#[test]
+#[ignore = "needs bubblewrap"]
+fn stored_tests_keep_their_scores() {
+    let plan = r#"{"rules": "0.7", "run": "python3 grade.py",
+        "tests": [{"name": "easy", "prints": "PASSED"}, {"name": "hard", "prints": "PASSED"}]}"#;
+    let check = |failure: &str| {
+        let lines = format!("for test in tests: print('PASSED:' if test['score'] else '{failure}:', test['name'])");
+        let grader = format!("{GRADER}{lines}\nopen('/autograder/results/results.json', 'w').write(text)");
+        project(&grader).bundle("lectern-tests.json", plan).check(&[])
+    };
+
+    let run = check("FAILED");
+    assert!(run.score() == "1" && run.outcome["max_score"] == "2", "{}", run.last_line);
+    assert_eq!(check("NOT PASSED").outcome["unreadable"], true);
+}
