@@ -77,7 +77,10 @@ impl Runner {
                     test.output = stack_trace::shorten(&input_advice::add_to(&test.output));
                 }
                 report.output = input_advice::add_to(&report.output);
-                bundle.hidden_tests.apply(&mut report);
+                // The list of a project's own scores must not keep what `visibility.toml` says today.
+                if report.results.scores().is_none() {
+                    bundle.hidden_tests.apply(&mut report);
+                }
                 bundle.hints.add_to(&mut report.tests);
                 Outcome::Checked(report.truncate_outputs())
             }
