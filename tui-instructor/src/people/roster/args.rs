@@ -2,10 +2,11 @@
 
 use std::path::PathBuf;
 
-use clap::{Subcommand, ValueEnum};
+use clap::{Args, Subcommand, ValueEnum};
 use lectern_features::courses::section::SectionArg;
 use lectern_proto::v1;
 use lectern_session::args::{CourseArg, ForceArg};
+use lectern_sis::SectionColumn;
 
 use crate::app::cli::ReasonArg;
 use crate::rule_change::args::{ConsentArgs, ImportArgs};
@@ -52,6 +53,23 @@ impl From<StateArg> for v1::EnrollmentState {
     }
 }
 
+/// The options that name the column with the sections.
+#[derive(Args, Clone, Debug)]
+pub struct SectionColumnArgs {
+    /// Make sections of this column, such as Moodle's `Groups`.
+    #[arg(long, value_name = "HEADER")]
+    section_column: Option<String>,
+    /// If that column lists several groups, use the one whose name starts with this, such as `Lab`.
+    #[arg(long, value_name = "TEXT", requires = "section_column")]
+    group_prefix: Option<String>,
+}
+
+impl From<SectionColumnArgs> for SectionColumn {
+    fn from(args: SectionColumnArgs) -> Self {
+        Self { title: args.section_column.unwrap_or_default(), group_prefix: args.group_prefix.unwrap_or_default() }
+    }
+}
+
 /// The `roster` subcommands.
 #[derive(Subcommand, Debug)]
 pub enum RosterCommand {
@@ -80,12 +98,9 @@ pub enum RosterCommand {
         /// `courses.csv`, if the course ids in the files differ from Lectern's.
         #[arg(long)]
         courses: Option<PathBuf>,
-        /// Make sections of this column, such as Moodle's `Groups`.
-        #[arg(long, value_name = "HEADER")]
-        section_column: Option<String>,
-        /// If that column lists several groups, use the one whose name starts with this, such as `Lab`.
-        #[arg(long, value_name = "TEXT", requires = "section_column")]
-        group_prefix: Option<String>,
+        /// The column that holds the sections.
+        #[command(flatten)]
+        column: SectionColumnArgs,
         /// Import nothing if a row has an error.
         #[arg(long)]
         all_or_nothing: bool,

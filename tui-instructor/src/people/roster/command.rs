@@ -5,7 +5,6 @@ use lectern_features::json;
 use lectern_proto::v1;
 use lectern_session::args::CourseArg;
 use lectern_session::{Change as _, Error, Result, Session, output};
-use lectern_sis::SectionColumn;
 use lectern_text as text;
 
 use super::args::RosterCommand;
@@ -27,8 +26,7 @@ pub async fn run(command: RosterCommand, session: &Session) -> Result<()> {
             users,
             sections,
             courses,
-            section_column,
-            group_prefix,
+            column,
             all_or_nothing,
             remove_missing,
             consent,
@@ -40,10 +38,7 @@ pub async fn run(command: RosterCommand, session: &Session) -> Result<()> {
                 extra_files: [users, sections, courses].into_iter().flatten().collect(),
                 all_or_nothing,
                 remove_missing,
-                sections: SectionColumn {
-                    title: section_column.unwrap_or_default(),
-                    group_prefix: group_prefix.unwrap_or_default(),
-                },
+                sections: column.into(),
             };
             import(&options, consent, session).await
         }
