@@ -424,9 +424,9 @@ impl Review {
         let keys: BTreeSet<&String> = handed_out.map(|it| &it.part.key).collect();
 
         let is_short = matches!(extent, Extent::Summary);
-        let changed = self.with_sources().filter(|(it, _)| keys.contains(&it.slug));
+        let listed = self.with_sources().filter(|(it, _)| keys.contains(&it.slug));
         let lists: Vec<String> =
-            changed.map(|(it, source)| sources::describe(&it.slug, source, &it.attachments, is_short)).collect();
+            listed.map(|(it, source)| sources::describe(&it.slug, source, &it.attachments, is_short)).collect();
         (!lists.is_empty()).then(|| lists.join("\n"))
     }
 

@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 
 use lectern_bundle::discovery::test_name;
+use lectern_bundle::expected_tests::ExpectedTest;
 use lectern_bundle::test_files::{TestFiles, file_name};
 use lectern_bundle::{Bundle, VISIBILITY_FILE};
 use lectern_course_folder::StoredFile;
@@ -92,18 +93,17 @@ impl Rules {
 /// Fails if one of the `given` files has a test that `bundle` hides.
 pub fn require_withheld(bundle: &Bundle, given: &[GivenFile]) -> Result<()> {
     let rules = Rules(visibility::parse(&bundle.visibility)?);
-    let recorded = bundle.plan().tests.iter().flat_map(|tests| &tests.0);
-    let recorded: Vec<&str> = recorded.map(|test| test.name.as_str()).collect();
+    let recorded = bundle.plan().tests.as_ref().map_or(&[][..], |tests| &tests.0);
 
-    let Some((file, reason)) = find_exposed(&rules, &recorded, given) else { return Ok(()) };
+    let Some((file, reason)) = find_exposed(&rules, recorded, given) else { return Ok(()) };
     Err(Error::local_file(text::clean(&format!(
         "students would get {file}, but {reason}. Add that file to `withhold`, or move its hidden tests into a file that \
          is withheld"
     ))))
 }
 
-/// Returns a file with a hidden test, and what hides it. `recorded` has the names from the solution's run.
-fn find_exposed<'a>(rules: &Rules, recorded: &[&str], given: &'a [GivenFile]) -> Option<(&'a str, String)> {
+/// Returns a file with a hidden test, and what hides it. `recorded` has the tests of the solution's run.
+fn find_exposed<'a>(rules: &Rules, recorded: &[ExpectedTest], given: &'a [GivenFile]) -> Option<(&'a str, String)> {
     let mut files = TestFiles::default();
     for file in given {
         files.add(&file.name, &file.text);
@@ -115,15 +115,23 @@ fn find_exposed<'a>(rules: &Rules, recorded: &[&str], given: &'a [GivenFile]) ->
             return Some((&file.name, "a `@visibility` in it hides a test".into()));
         }
 
-        let hidden = match unit_tests.get(&file.name) {
-            Some(ids) => ids.iter().map(|id| test_name(id)).find(|test| rules.hides(test, &file.name)),
-            None if file.has_tests() => {
-                let names = file.possible_names();
-                let is_here = |test: &str| names.contains(test.rsplit([':', '/']).next().unwrap_or(test));
-                let known = recorded.iter().copied().find(|test| is_here(test) && rules.hides(test, ""));
-                known.or_else(|| rules.guess(file)).map(str::to_owned)
-            }
-            None => None,
+        let ids = unit_tests.get(&file.name);
+        if ids.is_none() && !file.has_tests() {
+            continue;
+        }
+
+        let names = file.possible_names();
+        let is_here = |test: &&ExpectedTest| names.contains(test.name.rsplit([':', '/']).next().unwrap_or_default());
+        let here: Vec<&ExpectedTest> = recorded.iter().filter(is_here).collect();
+        if let Some(test) = here.iter().find(|test| HIDING_VALUES.contains(&test.visibility.as_str())) {
+            return Some((&file.name, format!("your own scores hide its `{}`", test.name)));
+        }
+
+        let hidden = if let Some(ids) = ids {
+            ids.iter().map(|id| test_name(id)).find(|test| rules.hides(test, &file.name))
+        } else {
+            let known = here.iter().map(|test| test.name.as_str()).find(|test| rules.hides(test, ""));
+            known.or_else(|| rules.guess(file)).map(str::to_owned)
         };
         if let Some(test) = hidden {
             return Some((&file.name, format!("{VISIBILITY_FILE} hides its `{test}`")));
@@ -140,9 +148,13 @@ mod tests {
     const RUST: (&str, &str) = ("src/lib.rs", "// The secret tests come later.\n#[test]\nfn big_input() {}\n");
     const JEST: (&str, &str) = ("a.test.js", "it('adds big numbers', () => {})\n");
 
-    fn is_exposed(rules: &str, recorded: &[&str], (name, text): (&str, &str)) -> bool {
+    fn is_exposed(rules: &str, recorded: &[ExpectedTest], (name, text): (&str, &str)) -> bool {
         let given = [GivenFile { name: name.into(), text: text.into() }];
         find_exposed(&Rules(visibility::parse(rules).unwrap()), recorded, &given).is_some()
+    }
+
+    fn recorded(visibility: &str) -> ExpectedTest {
+        ExpectedTest { name: "tests::big_input".into(), visibility: visibility.into(), ..ExpectedTest::default() }
     }
 
     #[test]
@@ -167,6 +179,12 @@ mod tests {
     fn recorded_names_settle_a_wildcard() {
         let rules = "'*' = 'hidden'\n'small*' = 'visible'";
         assert!(!is_exposed(rules, &[], RUST));
-        assert!(is_exposed(rules, &["tests::big_input"], RUST));
+        assert!(is_exposed(rules, &[recorded("")], RUST));
+    }
+
+    #[test]
+    fn own_scores_can_hide_a_test() {
+        assert!(!is_exposed("", &[recorded("")], RUST));
+        assert!(is_exposed("", &[recorded("after_due_date")], RUST));
     }
 }

@@ -172,9 +172,13 @@ pub async fn record(steps: &[Step], files: &mut Files, allow_setup: bool, sessio
 
         let mut tests = SourceTests::open(&source, files, session).await?;
         tests.args.allow_setup = allow_setup;
-        if Box::pin(tests.record(&request.settings.clone().unwrap_or_default())).await.is_err() {
-            failed.push(key.as_str());
-            continue;
+        match Box::pin(tests.record(&request.settings.clone().unwrap_or_default())).await {
+            // The runner has printed its reason.
+            Err(Error::Autograder { .. }) => {
+                failed.push(key.as_str());
+                continue;
+            }
+            result => result?,
         }
 
         // Only the run shows the names of a project's tests.

@@ -141,7 +141,9 @@ impl Reader<'_> {
     fn source_checker(&mut self, key: &str, task: &Table) -> Result<()> {
         if task.fields.get("checker") == Some(&Value::Bool(false)) {
             return match ["run", "build"].into_iter().find(|name| task.fields.contains_key(*name)) {
-                Some(name) => Err(self.problem(task, name, format!("`{name}` is for tests; remove `checker = false`"))),
+                Some(name) => {
+                    Err(self.problem(task, name, format!("`{name}` is for tests; remove it or `checker = false`")))
+                }
                 None => Ok(()),
             };
         }

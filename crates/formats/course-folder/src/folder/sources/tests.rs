@@ -162,7 +162,7 @@ fn leaks_and_mistakes_are_refused() {
         ),
         ("withhold = ['best*']", &[], "`best*` in `withhold` matches no file"),
         ("readme = 'p1/TASK.md'", &[], "there is no file `p1/TASK.md`"),
-        ("run = 'make'\nchecker = false", &[], "remove `checker = false`"),
+        ("run = 'make'\nchecker = false", &[], "remove it or `checker = false`"),
         ("", &[("p1/b.py", marked)], "p1/b.py: students would get the solution"),
         ("", &[("p1/README.md", marked)], "p1/README.md: this would be the task"),
         ("", &[("assignments/p1/starter/a.py", "")], "doesn't use assignments/p1/starter/"),
