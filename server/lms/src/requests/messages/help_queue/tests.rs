@@ -128,8 +128,8 @@ fn upload_working_files(class: &mut Class, who: &str) -> RunResult<String> {
     Ok(upload.upload_id)
 }
 
-fn answer(class: &mut Class, test: &str, text: &str) -> RunResult<v1::SetTestAnswerResponse> {
-    class.send("tom", v1::SetTestAnswerRequest { test: test.into(), text: text.into(), ..on("hw1") })
+fn answer(class: &mut Class, name: &str, text: &str) -> RunResult<v1::SetTestAnswerResponse> {
+    class.send("tom", v1::SetTestAnswerRequest { test: name.into(), text: text.into(), ..on("hw1") })
 }
 
 #[test]
