@@ -27,7 +27,7 @@ const TARGET_MS: f64 = 1_000.0;
 const HOUR_MS: i64 = 60 * 60 * 1000;
 /// The pause between turns. It is short, so that a turn competes with the reads that the previous one caused.
 const TURN_PAUSE: Duration = Duration::from_secs(2);
-const PATIENCE: Duration = Duration::from_secs(60);
+const PATIENCE: Duration = Duration::from_mins(1);
 
 /// Measure how soon a student in the help queue learns of their turn.
 #[derive(Args)]
@@ -166,7 +166,8 @@ async fn watch(client: &Client) -> BenchResult<EventStream> {
 
 async fn join_at_once(students: &[Client]) -> BenchResult<Stats> {
     let mut calls = JoinSet::new();
-    for student in students.iter().cloned() {
+    for student in students {
+        let student = student.clone();
         let request = v1::JoinHelpQueueRequest {
             course: COURSE.into(),
             assignment: ASSIGNMENT.into(),
