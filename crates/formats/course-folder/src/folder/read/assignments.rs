@@ -126,6 +126,7 @@ impl Reader<'_> {
         let mut source = self.assignment_source(declaration, table)?;
         let is_task = part.text("description").trim().is_empty();
         let task = self.task(declaration, &source, is_task, table)?;
+        sources::nest(&mut source, declaration);
 
         part.fields.entry("title").or_insert(task.title.into());
         part.set("attachments", json!([&source.starter[..], &task.pictures].concat()));

@@ -6,7 +6,8 @@ use lectern_markdown::{Format, is_picture, linked_path, path_key};
 
 use super::{Reader, Table, read_file, read_text, store};
 use crate::folder::sources::{
-    Declaration, Role, SolutionPath, bare_name, is_compiled, is_leftover, is_within, names_solution,
+    BESIDE, Declaration, Role, SolutionPath, bare_name, common_directory, is_compiled, is_leftover, is_within,
+    names_solution,
 };
 use crate::folder::{
     ASSIGNMENTS, AssignmentSource, QUIZ, RUBRIC, TASK, document, exposure, file_name, has_solution_markers, is_junk,
@@ -141,24 +142,46 @@ impl Reader<'_> {
         Ok(paths)
     }
 
-    /// Returns the path of each file that `include` names, by its name in the source.
+    /// Returns the path of each file that `include` or `beside` names, by its name in the source.
     fn included_paths(&self, declaration: &Declaration, task: &Table) -> Result<BTreeMap<String, String>> {
-        // The paths of materials are no longer in `self.paths`.
-        let materials = self.folder.layout.materials.values().map(|it| &it.path);
         let mut paths = BTreeMap::new();
         for included in &declaration.include {
-            let prefix = format!("{included}/");
-            let mut found = self.paths_in(&prefix);
-            found.extend(self.paths.get(included).cloned());
-            found.extend(materials.clone().filter(|path| *path == included || path.starts_with(&prefix)).cloned());
-            if found.is_empty() {
-                return Err(self.problem(task, "include", format!("there are no files at `{included}`")));
-            }
-
             let start = included.len() - file_name(included).len();
+            let found = self.shared_paths(included, "include", declaration, task)?;
             paths.extend(found.into_iter().map(|path| (path[start..].to_owned(), path)));
         }
+
+        let start = common_directory(declaration).len();
+        for beside in &declaration.beside {
+            let found = self.shared_paths(beside, "beside", declaration, task)?;
+            paths.extend(found.into_iter().map(|path| (format!("{BESIDE}{}", &path[start..]), path)));
+        }
         Ok(paths)
+    }
+
+    /// Returns the files at or below a path that a `setting` adds to a source.
+    fn shared_paths(
+        &self,
+        shared: &str,
+        setting: &str,
+        declaration: &Declaration,
+        task: &Table,
+    ) -> Result<Vec<String>> {
+        if is_within(shared, &declaration.path) || is_within(&declaration.path, shared) {
+            return Err(self.problem(task, setting, format!("`{shared}` overlaps the source; name only other files")));
+        }
+
+        let prefix = format!("{shared}/");
+        let mut found = self.paths_in(&prefix);
+        found.extend(self.paths.get(shared).cloned());
+        // The paths of materials are no longer in `self.paths`.
+        let materials = self.folder.layout.materials.values().map(|it| &it.path);
+        found.extend(materials.filter(|path| *path == shared || path.starts_with(&prefix)).cloned());
+
+        if found.is_empty() {
+            return Err(self.problem(task, setting, format!("there are no files at `{shared}`")));
+        }
+        Ok(found)
     }
 
     /// Returns true if a path in the source at `directory` is one of Lectern's own files for an assignment.

@@ -11,8 +11,8 @@ use crate::folder::{ANNOUNCEMENTS, QUESTIONS};
 use crate::parts::Fields;
 
 /// The names of the settings. The others need the first.
-pub(in crate::folder) const SETTINGS: [&str; 8] =
-    ["source", "solution", "run", "build", "readme", "include", "tests", "withhold"];
+pub(in crate::folder) const SETTINGS: [&str; 9] =
+    ["source", "solution", "run", "build", "readme", "include", "beside", "tests", "withhold"];
 
 /// A wrong setting.
 #[derive(Debug)]
@@ -69,6 +69,8 @@ pub(in crate::folder) struct Declaration {
     pub readme: Option<String>,
     /// The files and directories that several projects share. Each goes to the top of the source.
     pub include: Vec<String>,
+    /// The files and directories that the project reaches through `../`. They keep their places.
+    pub beside: Vec<String>,
     /// A directory with more files for the tests.
     pub tests: Option<String>,
     withhold: Vec<Pattern>,
@@ -93,10 +95,8 @@ impl Declaration {
             build: text(settings, "build")?,
             readme: text(settings, "readme")?.map(|path| inside("readme", &path)).transpose()?,
             tests: text(settings, "tests")?.map(|path| nearby("tests", &path)).transpose()?,
-            include: texts(settings, "include")?
-                .iter()
-                .map(|path| inside("include", path))
-                .collect::<Result<_, _>>()?,
+            include: paths(settings, "include")?,
+            beside: paths(settings, "beside")?,
             withhold: texts(settings, "withhold")?.iter().map(|it| Pattern::parse(it)).collect::<Result<_, _>>()?,
         }))
     }
@@ -168,6 +168,10 @@ fn solution(value: Option<&Value>) -> Result<Vec<SolutionPath>, Mistake> {
         }
         Some(_) => Err(wrong()),
     }
+}
+
+fn paths(settings: &Fields, name: &'static str) -> Result<Vec<String>, Mistake> {
+    texts(settings, name)?.iter().map(|path| inside(name, path)).collect()
 }
 
 fn texts(settings: &Fields, name: &'static str) -> Result<Vec<String>, Mistake> {

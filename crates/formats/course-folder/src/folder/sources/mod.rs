@@ -4,10 +4,12 @@
 //! who gets a file. `read/sources.rs` puts them together.
 
 mod declaration;
+mod nesting;
 mod places;
 mod roles;
 
 pub(super) use declaration::{Declaration, SETTINGS, SolutionPath};
+pub(super) use nesting::{BESIDE, common_directory, nest};
 pub(super) use places::{Places, is_within};
 pub(super) use roles::{Role, is_compiled};
 pub use roles::{bare_name, is_leftover, names_solution};
@@ -23,7 +25,7 @@ const STAMP_PREFIX: &str = "source-";
 const STAMP_SUFFIX: &str = ".zip";
 const STAMP_DIGITS: usize = 16;
 
-/// The files of an assignment that has a `source`. Their names are relative to that directory.
+/// The files of an assignment that has a `source`. Their names are those in a student's folder.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct AssignmentSource {
     /// The directory in the course folder.

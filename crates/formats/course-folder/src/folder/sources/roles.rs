@@ -3,7 +3,7 @@
 use crate::folder::{extension, file_name};
 
 /// The files at the top of a source that are for an autograder.
-const GRADER_FILES: [&str; 11] = [
+pub(super) const GRADER_FILES: [&str; 11] = [
     "autograde-Makefile",
     "autograde.tar",
     "autograder.zip",

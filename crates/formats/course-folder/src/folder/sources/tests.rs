@@ -95,6 +95,20 @@ fn included_files_follow_the_same_rules() {
 }
 
 #[test]
+fn project_keeps_its_place_beside_shared_files() {
+    let task = task("source = 'labs/a b'\nbeside = ['labs/data']\nrun = 'make'\nsolution = 'mine'");
+    let paths = ["labs/a b/add.py", "labs/a b/visibility.toml", "labs/data/in.txt", "labs/data/sol.txt", "mine/add.py"];
+    let mut files = memory(&[(TASK, &task)]);
+    files.extend(paths.map(|path| (path.into(), path.into())));
+
+    let folder = open(&files);
+    let source = &folder.sources()["p1"];
+    assert_eq!(handed_out(&folder), "a b/add.py data/in.txt");
+    assert_eq!([names(&source.withheld), names(&source.solution)], ["visibility.toml", "a b/add.py"]);
+    assert_eq!(source.run.as_deref(), Some("cd './a b' && make"));
+}
+
+#[test]
 fn stub_named_solution_is_starter_code() {
     let more = [("p1/Solution.java", "class Solution {}"), ("mine/Solution.java", SOLVED)];
     assert!(handed_out(&open(&project("solution = 'mine'", &more))).contains(" Solution.java"));

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use lectern_bundle::discovery::Framework;
 use lectern_bundle::edition::Edition;
 use lectern_bundle::plan::TestPlan;
 use lectern_bundle::route::Route;
@@ -41,8 +42,19 @@ pub enum Tests {
     None,
 }
 
-/// Looks at the files of a source, with those that it includes and those of its directory of tests.
-pub fn find(tree: &Tree, source: &str, include: &[&str], tests: Option<&str>, read: &dyn Fn(&str) -> String) -> Tests {
+/// Where a project's files are.
+#[derive(Clone, Copy)]
+pub struct Layout<'a> {
+    pub source: &'a str,
+    pub include: &'a [&'a str],
+    pub tests: Option<&'a str>,
+    /// True if the source isn't the top of a student's folder, because it has files beside it.
+    pub is_nested: bool,
+}
+
+/// Finds how the tests in a project's files are run.
+pub fn find(tree: &Tree, layout: Layout, read: &dyn Fn(&str) -> String) -> Tests {
+    let Layout { source, include, tests, is_nested } = layout;
     let mut paths: BTreeMap<&str, &str> = include.iter().map(|path| (name_of(path), *path)).collect();
     for directory in [source].into_iter().chain(tests) {
         paths.extend(tree.files_below(directory).map(|path| (&path[directory.len() + 1..], path)));
@@ -57,33 +69,44 @@ pub fn find(tree: &Tree, source: &str, include: &[&str], tests: Option<&str>, re
     let is_entry_point = |name: &&str| {
         ENTRY_POINTS.contains(name) || (name.starts_with(".github/") && ENTRY_POINTS.contains(&name_of(name)))
     };
-    if paths.keys().any(is_entry_point) || matches!(Route::find(&files, &plan, false), Ok(Some(_))) {
+    if paths.keys().any(is_entry_point) {
         return Tests::Known;
+    }
+    match Route::find(&files, &plan, false).ok().flatten() {
+        // Unit tests would start at the top, where their relative paths lead nowhere.
+        Some(Route::UnitTests { framework: Framework::Pytest, tests, .. }) if is_nested && !tests.is_empty() => {
+            let names: Vec<&str> = tests.keys().map(String::as_str).filter(|name| is_plain(name)).collect();
+            return Tests::Command(format!("pytest {}", names.join(" ")));
+        }
+        Some(route) if !is_nested || route.project().is_some() => return Tests::Known,
+        _ => {}
     }
 
     let has_tests = paths.keys().any(|name| is_test_code(name));
     let is_at_top = |ending: &str| paths.keys().any(|name| !name.contains('/') && name.ends_with(ending));
     let tool = TOOLS.iter().find(|(manifest, _)| has_tests && is_at_top(manifest)).map(|(_, run)| (*run).to_owned());
-    tool.or_else(|| script_command(&paths, read)).map_or(Tests::None, Tests::Command)
+    tool.or_else(|| script_command(paths.keys().copied())).map_or(Tests::None, Tests::Command)
+}
+
+/// Returns true if a name needs no quotes in a shell.
+fn is_plain(name: &str) -> bool {
+    name.chars().all(|letter| letter.is_ascii_alphanumeric() || "_-./".contains(letter))
 }
 
 /// Returns the command for the one script at the top that runs tests, or else for the only such script anywhere.
-fn script_command(paths: &BTreeMap<&str, &str>, read: &dyn Fn(&str) -> String) -> Option<String> {
-    let is_plain = |name: &str| name.chars().all(|letter| letter.is_ascii_alphanumeric() || "_-./".contains(letter));
+fn script_command<'a>(names: impl Iterator<Item = &'a str>) -> Option<String> {
     let mut scripts = Vec::new();
-    for (name, path) in paths.iter().filter(|(name, _)| is_test_code(name) && is_plain(name)) {
+    for name in names.filter(|name| is_test_code(name) && is_plain(name)) {
         let extension = name.rsplit_once('.').map_or("", |(_, extension)| extension);
-        scripts.extend(INTERPRETERS.iter().find(|it| it.0 == extension).map(|(_, program)| (*name, *path, *program)));
+        scripts.extend(INTERPRETERS.iter().find(|it| it.0 == extension).map(|(_, program)| (name, *program)));
     }
-    if scripts.iter().any(|(name, ..)| !name.contains('/')) {
-        scripts.retain(|(name, ..)| !name.contains('/'));
+    if scripts.iter().any(|(name, _)| !name.contains('/')) {
+        scripts.retain(|(name, _)| !name.contains('/'));
     }
-    if scripts.iter().any(|(name, ..)| name.contains("grade")) {
-        scripts.retain(|(name, ..)| name.contains("grade"));
+    if scripts.iter().any(|(name, _)| name.contains("grade")) {
+        scripts.retain(|(name, _)| name.contains("grade"));
     }
 
-    let [(name, path, program)] = scripts[..] else { return None };
-    // The tests have only the source's files, so a script can't start one from another directory.
-    let needs_other_directory = !name.contains('/') && read(path).lines().any(|line| line.starts_with("../"));
-    (!needs_other_directory).then(|| format!("{program} {name}"))
+    let [(name, program)] = scripts[..] else { return None };
+    Some(format!("{program} {name}"))
 }

@@ -2,6 +2,7 @@
 
 mod command;
 mod projects;
+mod shared;
 mod solutions;
 #[cfg(test)]
 mod tests;
@@ -12,8 +13,9 @@ use std::fmt::Write as _;
 use lectern_course_folder::slugify;
 use serde_json::json;
 
+use command::Layout;
 pub use command::Tests;
-use projects::{Tree, is_among, name_of, parent_of};
+use projects::{Tree, name_of, parent_of};
 pub use solutions::Solution;
 
 const ASSIGNMENTS: &str = "assignments";
@@ -22,11 +24,6 @@ const STARTERS: [&str; 9] =
     ["starter", "starter-code", "starter_code", "skeleton", "handout", "template", "stencil", "student", "start"];
 /// The names of a subdirectory with tests, beside one with starter code.
 const TESTS: [&str; 5] = ["autograder", "grader", "grading", "tests", "test"];
-/// The extensions of a language, and the files that a repository often has once for all its projects in that language.
-const SHARED_MANIFESTS: [(&str, &str); 2] = [
-    ("go", "go.mod go.sum"),
-    ("js mjs ts jsx tsx", "package.json package-lock.json babel.config.js .babelrc jest.config.js tsconfig.json"),
-];
 
 /// An assignment that `course init` has found.
 #[derive(Debug, PartialEq)]
@@ -39,6 +36,7 @@ pub struct Proposal {
     pub source: String,
     readme: Option<String>,
     include: Vec<String>,
+    beside: Vec<String>,
     tests_directory: Option<String>,
     pub solution: Option<Solution>,
     pub tests: Tests,
@@ -57,8 +55,9 @@ pub struct Repository<'a> {
 /// Proposes assignments. It skips the projects with a file that `is_used` by an assignment, and avoids `taken_keys`.
 pub fn propose(repository: &Repository, is_used: impl Fn(&str) -> bool, taken_keys: BTreeSet<String>) -> Vec<Proposal> {
     let tree = Tree::new(repository.paths);
-    let mut directories = tree.projects();
-    let candidates = solutions::Candidates::new(repository, &directories);
+    let projects = tree.projects();
+    let candidates = solutions::Candidates::new(repository, &projects);
+    let mut directories = projects.clone();
     directories.retain(|directory| !tree.files_below(directory).any(&is_used));
 
     let keys = choose_keys(&directories, &tree, taken_keys);
@@ -68,7 +67,9 @@ pub fn propose(repository: &Repository, is_used: impl Fn(&str) -> bool, taken_ke
         let source = starter.unwrap_or(directory);
         let tests_directory = starter.and_then(|_| tree.subdirectory(directory, &TESTS));
         let readme = tree.task_document(directory).or_else(|| tree.task_document(source));
-        let include = shared_manifests(&tree, source);
+        let include = shared::manifests(&tree, source);
+        let beside = shared::neighbours(&tree, source, &projects, repository.read);
+        let layout = Layout { source, include: &include, tests: tests_directory, is_nested: !beside.is_empty() };
         let place = if parent_of(directory) == ASSIGNMENTS { name_of(directory) } else { &key };
 
         proposals.push(Proposal {
@@ -78,32 +79,13 @@ pub fn propose(repository: &Repository, is_used: impl Fn(&str) -> bool, taken_ke
             readme: readme.filter(|path| *path != format!("{source}/README.md")).map(str::to_owned),
             tests_directory: tests_directory.map(str::to_owned),
             solution: candidates.find(&tree, directory, source, &(repository.read)(readme.unwrap_or_default())),
-            tests: command::find(&tree, source, &include, tests_directory, repository.read),
+            tests: command::find(&tree, layout, repository.read),
+            beside: beside.into_iter().collect(),
             include: include.into_iter().map(str::to_owned).collect(),
             key,
         });
     }
     proposals
-}
-
-/// Returns the manifests that a project without its own gets from a directory above it.
-fn shared_manifests<'a>(tree: &Tree<'a>, source: &str) -> Vec<&'a str> {
-    let has_language = |extensions: &str| {
-        tree.files_below(source).filter_map(|path| path.rsplit_once('.')).any(|(_, end)| is_among(end, extensions))
-    };
-    let Some((_, names)) = SHARED_MANIFESTS.iter().find(|(extensions, _)| has_language(extensions)) else {
-        return Vec::new();
-    };
-
-    let mut directory = source;
-    while !directory.is_empty() && !tree.has_manifest(source) {
-        directory = parent_of(directory);
-        let found: Vec<&str> = tree.files_in(directory).filter(|path| is_among(name_of(path), names)).collect();
-        if !found.is_empty() {
-            return found;
-        }
-    }
-    Vec::new()
 }
 
 /// Names each project after its directory. Namesakes also get the directory above.
@@ -147,7 +129,8 @@ impl Proposal {
             ("key", (!is_key_implied).then(|| quoted(&self.key))),
             ("source", Some(quoted(&self.source))),
             ("readme", self.readme.as_deref().map(quoted)),
-            ("include", (!self.include.is_empty()).then(|| json!(self.include).to_string().replace("\",\"", "\", \""))),
+            ("include", list(&self.include)),
+            ("beside", list(&self.beside)),
             ("tests", self.tests_directory.as_deref().map(quoted)),
             ("solution", self.solution.as_ref().map(Solution::to_toml)),
             ("run", run.map(|run| quoted(run))),
@@ -167,4 +150,10 @@ impl Proposal {
 /// A JSON string is also a TOML string.
 fn quoted(text: &str) -> String {
     json!(text).to_string()
+}
+
+/// Returns a TOML list, unless it would be empty.
+fn list(texts: &[String]) -> Option<String> {
+    let entries: Vec<String> = texts.iter().map(|text| quoted(text)).collect();
+    (!entries.is_empty()).then(|| format!("[{}]", entries.join(", ")))
 }

@@ -135,7 +135,8 @@ impl<'a> Tree<'a> {
         let is_numbered = name.contains(|it: char| it.is_ascii_digit());
 
         // One assignment can have several parts, but `lab/` or `week1/` only groups those inside.
-        let is_whole = has_starter || (is_named && is_numbered && has_task) || self.has_manifest(directory);
+        let is_built_as_one = self.has_manifest(directory) && (is_named || inner.len() < 2);
+        let is_whole = has_starter || is_built_as_one || (is_named && is_numbered && has_task);
         let is_group = is_collection(directory) || (!is_whole && (inner.len() > 1 || !has_task));
         if is_group && !inner.is_empty() {
             return inner;

@@ -5,6 +5,7 @@ use super::*;
 fn content(path: &str) -> String {
     match name_of(path) {
         "README.md" => "# Task\nWrite `wc.py`.".into(),
+        "test_read.py" => "def test_a(): assert open('../data/a.txt') and open('../solutions/a.txt')".into(),
         name if name.starts_with("test_") => "def test_a(): assert 1".into(),
         _ => format!("content of {path}"),
     }
@@ -76,6 +77,12 @@ fn starter_directory_is_the_source() {
 fn shared_manifest_is_included() {
     let found = proposed("go.mod sum/README.md sum/sum.go sum/sum_test.go");
     assert_eq!(found, ["sum: source = sum; include = [go.mod]"]);
+}
+
+#[test]
+fn files_that_tests_reach_stay_beside_them() {
+    let found = proposed("data/a.txt data/b.txt solutions/a.txt wc/README.md wc/test_read.py");
+    assert_eq!(found, ["wc: source = wc; beside = [data/a.txt]; run = pytest test_read.py"]);
 }
 
 #[test]
