@@ -26,6 +26,8 @@ fn form_sends_canvas_users_to_the_file() {
     crate::tests::fill(&mut program, &["https://canvas.example/courses/7", "abc"]);
     program.keys("ctrl-s");
 
-    assert!(program.form().unwrap().error("address").unwrap().contains("gradebook export COURSE --like FILE"));
+    program.size = (60, 40);
+    let text = program.screen().replace('┃', " ").split_whitespace().collect::<Vec<_>>().join(" ");
+    assert!(text.contains("gradebook export COURSE --like FILE"), "{text}");
     assert!(program.operations().is_empty());
 }
