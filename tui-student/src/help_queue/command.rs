@@ -33,7 +33,8 @@ pub async fn run(command: QueueCommand, session: &Session) -> Result<()> {
 }
 
 async fn update(request: v1::UpdateTicketRequest, session: &Session) -> Result<()> {
-    let ticket = session.call(request).await?.ticket.unwrap_or_default();
+    let advice = format!("see: queue status {}", request.course);
+    let ticket = session.call(request).await.map_err(|error| error.if_not_found(advice))?.ticket.unwrap_or_default();
     session.show(json!({ "ticket": ticket_json(&ticket) }), || wording::standing(&ticket))
 }
 
@@ -110,7 +111,8 @@ async fn require_joinable(course: &str, session: &Session) -> Result<()> {
     let found = HelpQueues(course.to_owned()).run(session).await?;
     if let Some(ticket) = found.tickets.first() {
         let message = format!("you are already in the queue. {}", wording::standing(ticket).trim_end_matches('.'));
-        return Err(Error::refused(Code::AlreadyExists, Reason::DuplicateName, message));
+        let advice = format!("to ask something else, first run: queue leave {course}");
+        return Err(Error::refused(Code::AlreadyExists, Reason::DuplicateName, message).with_advice(advice));
     }
     if !found.queues.iter().any(|queue| queue.open) {
         return Err(refusal(wording::no_queue(course, &found)));
@@ -142,6 +144,9 @@ fn files_to_send(
     }
     if !preview.files_refusal.is_empty() {
         return Err(refusal(preview.files_refusal.clone()).with_advice("join without files"));
+    }
+    for path in &args.paths {
+        path.metadata().map_err(|error| Error::io(path, error))?;
     }
     Ok(find_work(Some(topic.assignment_ref()), &args.paths, &args.folder, session)?.1)
 }

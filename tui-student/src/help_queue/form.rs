@@ -61,7 +61,7 @@ impl TicketForm {
         let has_submission = Rc::new(Cell::new(false));
         let shows_code = Rc::clone(&has_submission);
 
-        let form = Form::new([
+        let mut form = Form::new([
             Field::choice("place", "Queue", places).shown_if(move |_| has_choice),
             seat_field(),
             Field::text("question", "Question"),
@@ -72,6 +72,8 @@ impl TicketForm {
             Field::toggle("check-off", "Check off my lab")
                 .shown_if(move |form| !has_test && !form.picked("assignment").is_empty()),
         ]);
+        form.focus(if has_choice { "place" } else { "seat" });
+
         let purpose = if shows_queue { Purpose::JoinAndShow } else { Purpose::Join };
         Self { sharing: Live::new(topic.clone()), has_submission, ..Self::new(purpose, topic, form) }
     }

@@ -159,7 +159,9 @@ async fn answer(hw: &AssignmentRef, test: &str, answer: Option<String>, session:
         return Err(Error::usage("the answer is empty; to delete it, use --delete"));
     }
 
-    let answer = session.call(set_answer(hw, test, answer.unwrap_or_default())).await?.answer;
+    let saved = session.call(set_answer(hw, test, answer.unwrap_or_default())).await;
+    let answer =
+        saved.map_err(|error| error.if_not_found(format!("for the tests' names, run: queue answers {hw}")))?.answer;
     session.show(json!({ "answer": answer.as_ref().map(answer_json) }), || match answer {
         Some(_) => wording::answered(test),
         None => format!("Deleted the answer to \"{test}\"."),

@@ -40,7 +40,8 @@ pub const OPEN_QUEUE: Action =
     Action::new("open-queue", &["o"], "open queue", "Open a queue, or change when it closes.").in_bar();
 /// Closes a queue.
 pub const CLOSE_QUEUE: Action =
-    Action::new("close-queue", &["c"], "close queue", "Close the queue to new students.").in_bar();
+    Action::new("close-queue", &["c"], "close", "Close the queue. Press it again to remove those who still wait.")
+        .in_bar();
 /// Opens the statistics.
 pub const SHOW_VISITS: Action =
     Action::new("visits", &["S"], "statistics", "Show how many came, how long they waited, and for which tests.")

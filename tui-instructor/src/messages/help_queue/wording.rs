@@ -131,7 +131,12 @@ pub fn counts(counts: &v1::HelpCounts) -> String {
     let waits = counts.median_wait_ms.zip(counts.longest_wait_ms);
     let waits =
         waits.map(|(median, longest)| format!(" Median wait {}, longest {}.", minutes(median), minutes(longest)));
-    format!("{visits} by {students}: {} helped, {} not.{}", counts.helped, counts.unserved, waits.unwrap_or_default())
+    format!(
+        "{visits} by {students}: {} helped, {} left without help.{}",
+        counts.helped,
+        counts.unserved,
+        waits.unwrap_or_default()
+    )
 }
 
 /// Formats a wait, or a dash if nobody was helped.

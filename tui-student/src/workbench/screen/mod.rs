@@ -636,7 +636,8 @@ impl Screen<Student> for Workbench {
     }
 
     fn changed(&mut self, change: &WatchItem, _cx: &mut Cx<'_, Student>) {
-        if concerns(change, None, ASSIGNMENT_EVENTS) {
+        // The staff may have answered the test that the student waits with.
+        if concerns(change, None, ASSIGNMENT_EVENTS) || concerns(change, None, &[v1::EventKind::HelpQueue]) {
             self.submitted.load(&self.assignment_ref);
         }
     }

@@ -6,9 +6,8 @@ use lectern_proto::v1::{self, EventKind, TicketState};
 use lectern_tui_kit::action::{Action, OPEN, Scope};
 use lectern_tui_kit::operation::{LiveData, Ticket};
 use lectern_tui_kit::program::concerns;
-use lectern_tui_kit::remote::RequestId;
 use lectern_tui_kit::render_context::{Canvas, RenderContext};
-use lectern_tui_kit::screen::{Choice, Confirm, Screen, Tone};
+use lectern_tui_kit::screen::{Confirm, Screen, Tone};
 use lectern_tui_kit::selection::Selection;
 use lectern_tui_kit::text;
 use lectern_tui_kit::widgets::Part;
@@ -30,8 +29,6 @@ pub struct HelpQueueScreen {
     course: String,
     rows: LiveTable<HelpQueues, v1::Ticket>,
     sending: Ticket<()>,
-    /// The question whether closing also clears the queue, and that queue's place.
-    closing: Option<(Choice, String)>,
 }
 
 /// Returns true if `change` may bring the test result that one of these tickets waits for.
@@ -46,7 +43,7 @@ impl HelpQueueScreen {
         let table = Table::new(columns(), |ticket: &v1::Ticket| ticket.number.to_string(), "");
         let tickets = |found: &v1::GetHelpQueueResponse| found.tickets.clone();
         let rows = LiveTable::with_rows(HelpQueues(course.to_owned()), table, "the queue", tickets);
-        Self { course: course.to_owned(), rows, sending: Ticket::default(), closing: None }
+        Self { course: course.to_owned(), rows, sending: Ticket::default() }
     }
 
     fn desk(&self) -> Option<Desk<'_>> {
@@ -65,25 +62,37 @@ impl HelpQueueScreen {
         open.min_by_key(|queue| self.rows.selected().is_none_or(|ticket| ticket.queue != queue.number))
     }
 
-    fn ask_to_close(&mut self, cx: &mut Cx<'_>) {
-        let Some(queue) = self.open_queue().cloned() else { return };
-        let mut question = Confirm {
-            question: format!("Close the queue in {}?", text::clean(&queue.place)),
-            consequence: "No more students can join.".into(),
-            yes: "close".into(),
+    /// Returns an open queue, or else a closed one that can be cleared.
+    fn queue_to_close(&self) -> Option<&v1::HelpQueue> {
+        let found = self.rows.value()?;
+        let is_left = |ticket: &&v1::Ticket| ticket.state() != TicketState::Taken;
+        let closed = || {
+            let ticket = self.rows.selected().into_iter().chain(&found.tickets).find(is_left)?;
+            found.queues.iter().find(|queue| queue.number == ticket.queue)
         };
-        if queue.waiting == 0 {
-            cx.start(self.close(queue.place, false).confirm(question));
-            return;
-        }
-
-        question.consequence.push_str(" Those who are waiting keep their places, unless you remove them.");
-        self.closing = Some((cx.choose(question, "close and remove them"), queue.place));
+        self.open_queue().or_else(closed)
     }
 
-    fn close(&self, place: String, clear: bool) -> Job {
-        let request = v1::CloseHelpQueueRequest { course: self.course.clone(), place, clear };
-        Job::change(request, |done, cx| cx.toast(Tone::Good, wording::closed(&done)))
+    fn close(&self, cx: &mut Cx<'_>) {
+        let Some(queue) = self.queue_to_close() else { return };
+        let place = text::clean(&queue.place);
+        let question = if queue.open {
+            Confirm {
+                question: format!("Close the queue in {place}?"),
+                consequence: "No more students can join. Those who are waiting keep their places.".into(),
+                yes: "close".into(),
+            }
+        } else {
+            Confirm {
+                question: format!("Remove everybody who still waits in {place}?"),
+                consequence: "They are told that the queue has ended.".into(),
+                yes: "remove".into(),
+            }
+        };
+
+        let request =
+            v1::CloseHelpQueueRequest { course: self.course.clone(), place: queue.place.clone(), clear: !queue.open };
+        cx.start(Job::change(request, |done, cx| cx.toast(Tone::Good, wording::closed(&done))).confirm(question));
     }
 
     /// Says what to do next.
@@ -128,7 +137,7 @@ impl Screen<Instructor> for HelpQueueScreen {
         let is_shared = *action == TAKE || HELPING.actions.contains(action);
         let reason = match (*action, self.desk()) {
             (OPEN, _) if self.rows.selected().is_none() => "No student is selected.",
-            (CLOSE_QUEUE, _) if self.open_queue().is_none() => "No help queue is open.",
+            (CLOSE_QUEUE, _) if self.queue_to_close().is_none() => "No help queue is open.",
             _ if !is_shared => return None,
             _ if self.sending.is_running() => "Still saving.",
             (_, Some(desk)) => return desk.disabled(action, model),
@@ -141,6 +150,7 @@ impl Screen<Instructor> for HelpQueueScreen {
         match *self.meaning(action) {
             TAKE => TAKE.label,
             OPEN => "look",
+            CLOSE_QUEUE if self.open_queue().is_none() => "clear",
             OPEN_QUEUE if self.open_queue().is_some() => "extend",
             _ => action.label,
         }
@@ -179,21 +189,13 @@ impl Screen<Instructor> for HelpQueueScreen {
                 let place = self.open_queue().or_else(any).map_or("", |queue| &queue.place);
                 cx.push(form::open(&self.course, place, cx.now_ms));
             }
-            (CLOSE_QUEUE, _) => self.ask_to_close(cx),
+            (CLOSE_QUEUE, _) => self.close(cx),
             _ => match self.desk().and_then(|desk| desk.act(action, cx)) {
                 Some(sending) => self.sending = sending,
                 None => return self.rows.act(action),
             },
         }
         true
-    }
-
-    fn confirmed(&mut self, request: RequestId, cx: &mut Cx<'_>) {
-        if let Some((question, place)) = self.closing.take()
-            && let Some(keeps_students) = question.answer(request)
-        {
-            cx.start(self.close(place, !keeps_students));
-        }
     }
 
     fn part(&self) -> Option<&dyn Part> {
