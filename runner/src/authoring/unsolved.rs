@@ -61,9 +61,14 @@ impl Unsolved {
             uncounted_warning(bundle),
             editable_tests::warning(bundle),
             silent_steps::warning(bundle),
-            report(solution).and_then(|solution| own_score::warning(bundle, solution)),
+            Self::own_score_warning(bundle, solution),
         ];
         all.into_iter().flatten().collect()
+    }
+
+    /// Warns about a score in the solution's output that doesn't count. It may also explain why unsolved work passes.
+    pub fn own_score_warning(bundle: &Bundle, solution: &Outcome) -> Option<String> {
+        own_score::warning(bundle, report(solution)?)
     }
 
     fn failure_warning(&self, bundle: &Bundle, starter: Option<&Outcome>) -> Option<String> {

@@ -9,7 +9,7 @@ use clap::CommandFactory as _;
 use lectern_bundle::plan::TestPlan;
 use lectern_client::ClusterAddress;
 use lectern_runner::{
-    Bundle, Finding, LimitReached, Machine, Outcome, Runner, System, Visibility, Work, check_requirements,
+    Bundle, Finding, LimitReached, Machine, Outcome, Runner, System, Unsolved, Visibility, Work, check_requirements,
     describe_difference,
 };
 use lectern_session::{Error, Result, output};
@@ -139,8 +139,11 @@ fn verify_bundle(cli: &Cli, args: &VerifyArgs, state: &Path) -> Result<ExitCode>
             notes.extend(unsolved.score_note());
         }
         notes.extend(unsolved.warnings(&bundle, &first, starter.as_ref()));
+    } else {
+        notes.extend(Unsolved::own_score_warning(&bundle, &first));
     }
-    notes.extend(scorer_advice);
+    // The grader's own format says more than its last line, so this advice comes first.
+    notes.splice(0..0, scorer_advice);
     if !verify::show(&steps, &notes, cli.json) {
         return Ok(ExitCode::FAILURE);
     }

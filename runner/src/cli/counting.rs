@@ -34,7 +34,7 @@ pub fn describe(tests: &ExpectedTests, results: &Results, log: &str) -> String {
             lines
         }
     };
-    lines.iter().map(|line| text::clean(line)).collect::<Vec<_>>().join("\n")
+    lines.iter().map(|line| text::clean(&line.replace('\t', "  "))).collect::<Vec<_>>().join("\n")
 }
 
 fn names(tests: &ExpectedTests) -> String {

@@ -192,13 +192,13 @@ mod tests {
     #[test]
     fn recorded_results_survive_their_file() {
         let named = ExpectedTest { name: "a".into(), ..ExpectedTest::default() };
-        let scored = ExpectedTest { max_score: Some(POINT / 2), visibility: "hidden".into(), ..named.clone() };
+        let weighted = ExpectedTest { max_score: Some(POINT / 2), visibility: "hidden".into(), ..named.clone() };
         let printed =
             ExpectedTest { prints: "OK".into(), passes: "a OK".into(), fails: "a NOK".into(), ..named.clone() };
         let scores = Scores { place: "results.json".into(), total: 100 * POINT, visibility: String::new() };
 
         for (results, test, total) in [
-            (Results::Scores(scores), scored, 100),
+            (Results::Scores(scores), weighted, 100),
             (Results::Lines { ignored: vec!["All OK".into()] }, printed, 1),
             (Results::ExitCode { is_proven: false }, named, 1),
         ] {

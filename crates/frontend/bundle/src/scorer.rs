@@ -73,7 +73,8 @@ impl Scorer {
 
     /// Returns the command that calculates the scores, after `tests` has run the tests if it must.
     fn command(&self, tests: &str) -> Option<String> {
-        let path = command_line::quote(&self.path);
+        let is_plain = self.path.chars().all(|letter| letter.is_alphanumeric() || "_-./".contains(letter));
+        let path = if is_plain { self.path.clone() } else { command_line::quote(&self.path) };
         if self.sign == Sign::Weights {
             let folder = self.path.rsplit_once('/').map_or(".", |(folder, _)| folder);
             return Some(format!(

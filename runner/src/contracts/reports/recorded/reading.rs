@@ -59,7 +59,7 @@ struct Reader<'a> {
     running: Option<Running>,
     /// The group of the last result, as long as the next lines may belong to it.
     last: Option<usize>,
-    has_failure: bool,
+    failure_count: usize,
     /// The lines that report a failure, but name no test.
     other_failures: Vec<String>,
     /// True if a line has the tests' word for passing, but belongs to no test.
@@ -123,7 +123,7 @@ impl<'a> Reader<'a> {
             groups,
             running: None,
             last: None,
-            has_failure: false,
+            failure_count: 0,
             other_failures: Vec::new(),
             has_stray_pass: false,
             has_failed_summary: false,
@@ -250,8 +250,9 @@ impl<'a> Reader<'a> {
                 // The pass may have been the student's own `ok`. After any failure, a lone `FAILED` is a summary.
                 let first = words(line).next().filter(|word| word.says_failed() && word.is_loud());
                 let is_common = test.prints.eq_ignore_ascii_case("ok");
-                self.is_ambiguous |= first
-                    .is_some_and(|word| (is_common && word.text != "ERROR") || (is_lone(word) && !self.has_failure));
+                self.is_ambiguous |= first.is_some_and(|word| {
+                    (is_common && word.text != "ERROR") || (is_lone(word) && self.failure_count == 0)
+                });
             }
             _ => self.last = None,
         }
@@ -259,7 +260,7 @@ impl<'a> Reader<'a> {
 
     fn add(&mut self, group: usize, failure: Option<String>, is_sure: bool) {
         self.end_running(true);
-        self.has_failure |= failure.is_some();
+        self.failure_count += usize::from(failure.is_some());
         self.groups[group].has_failed |= failure.is_some() && is_sure;
         self.groups[group].results.push(failure);
         self.last = Some(group);

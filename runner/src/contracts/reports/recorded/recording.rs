@@ -84,7 +84,7 @@ pub fn record(samples: Samples) -> Result<Recording, ChangedLine> {
     let unsolved: Vec<&str> = starter.iter().map(String::as_str).filter(|line| !known.contains(line)).collect();
     let in_starter: HashSet<&str> = starter.iter().map(String::as_str).collect();
 
-    let mut all = candidates(&lines, |word| word.says_passed());
+    let mut all = candidates(&lines, Word::says_passed);
     let mut twins = Twins::find(&all, &unsolved, samples.code);
     let mut counted = choose(&all, &twins, &in_starter);
     if counted.is_empty()
@@ -121,7 +121,7 @@ fn has_verdict(line: &str) -> bool {
 }
 
 /// Returns the lines with a verdict. A name may have such a word too, so the form that most lines share wins.
-fn candidates<'a>(lines: &'a [String], is_verdict: impl Fn(Word) -> bool) -> Vec<Candidate<'a>> {
+fn candidates<'a>(lines: &'a [String], is_verdict: impl Fn(Word<'a>) -> bool) -> Vec<Candidate<'a>> {
     let mut counts: HashMap<Form, usize> = HashMap::new();
     for word in lines.iter().flat_map(|line| words(line)).filter(|word| is_verdict(*word)) {
         *counts.entry(form(word)).or_default() += 1;
@@ -248,8 +248,8 @@ fn is_own_text(text: &str, code: &str) -> bool {
 
 impl<'a> Twins<'a> {
     fn find(all: &[Candidate<'a>], unsolved: &[&'a str], code: &str) -> Self {
-        let named = || all.iter().filter(|it| it.verdict.side() != Side::Alone);
-        let names: Index<&Candidate> = named().map(|it| (it.verdict.name(), it)).collect();
+        let with_name = || all.iter().filter(|it| it.verdict.side() != Side::Alone);
+        let names: Index<&Candidate> = with_name().map(|it| (it.verdict.name(), it)).collect();
         let mut own_texts: HashMap<&str, bool> = HashMap::new();
         let mut twins = Self::default();
 
@@ -264,10 +264,10 @@ impl<'a> Twins<'a> {
             let keeps_word = words(other).any(|word| word.text == test.verdict.text);
             let is_noise = line.ends_with(test.line) || (keeps_word && line.starts_with(test.verdict.before));
             match failure {
-                Some((text, word))
-                    if (word.is_loud() && word.before.is_empty()) || word.is_negated() || is_own(text) =>
+                Some((wording, word))
+                    if (word.is_loud() && word.before.is_empty()) || word.is_negated() || is_own(wording) =>
                 {
-                    twins.failures.entry(test.line).or_insert(text);
+                    twins.failures.entry(test.line).or_insert(wording);
                 }
                 _ if other != test.verdict.text && is_own(other) => {
                     twins.failures.entry(test.line).or_insert(other);
@@ -280,7 +280,7 @@ impl<'a> Twins<'a> {
         }
 
         // In `add: 1/3 passed`, the name itself has changed.
-        let shapes: HashMap<String, &str> = named().map(|it| (without_numbers(it.line), it.line)).collect();
+        let shapes: HashMap<String, &str> = with_name().map(|it| (without_numbers(it.line), it.line)).collect();
         for line in unsolved {
             twins.changes.extend(shapes.get(&without_numbers(line)).map(|passing| (*passing, *line)));
         }

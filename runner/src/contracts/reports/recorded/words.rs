@@ -147,7 +147,7 @@ pub(super) fn trim_name(text: &str) -> &str {
     loop {
         let mut trimmed = name.trim_start_matches(|letter| is_decoration(letter) || "])".contains(letter));
         trimmed = trimmed.trim_end_matches(|letter| is_decoration(letter) || "[(-".contains(letter));
-        if trimmed.starts_with("- ") || trimmed.starts_with("--") {
+        if ["- ", "--", "->"].iter().any(|dash| trimmed.starts_with(dash)) {
             trimmed = trimmed.trim_start_matches('-');
         }
         if trimmed.find(']').is_none_or(|at| at + 1 == trimmed.len()) {
