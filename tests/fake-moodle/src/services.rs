@@ -42,7 +42,7 @@ impl Site {
         set_header(&mut response, DATE, &date);
         match effect {
             Some(Effect::LoseReply) => return None,
-            Some(Effect::Link(link)) => set_header(&mut response, LINK, &link),
+            Some(Effect::Link(header)) => set_header(&mut response, LINK, &header),
             _ => {}
         }
         Some(response)
@@ -65,7 +65,11 @@ impl Site {
 
         let parts: Vec<&str> = path.trim_start_matches("CourseSection/").split('/').collect();
         if parts[0] != COURSE.to_string() {
-            return refuse(403, "Not allowed in context");
+            return if media_type == MEMBERS {
+                refuse(404, "Not Found")
+            } else {
+                refuse(403, "Not allowed in context")
+            };
         }
         let column = parts.get(2).and_then(|id| id.parse().ok()).filter(|id| *id < self.columns.len());
         match (request.method().as_str(), &parts[1..], media_type, column) {

@@ -1,7 +1,7 @@
 use std::fs;
 use std::os::unix::fs::PermissionsExt as _;
 
-use lectern_fake_moodle::{Effect, Mistake};
+use lectern_fake_moodle::{CLIENT_ID, Effect, Mistake};
 use lectern_lti::PrivateKey;
 
 use super::{Campus, assert_says};
@@ -37,6 +37,12 @@ fn names_each_mistake_and_saves_no_link() {
     let address = campus.moodle.site().address();
     let wrong_id = campus.run(&format!("sync link cs101 --address '{address}' --client-id other"));
     assert_says(&wrong_id.refused(1, "MOODLE_REFUSED"), "no tool with this client ID");
+
+    for (part, wrong, problem) in [("course=2", "course=5", "not allowed in this"), ("/moodle", "/lms", "no Moodle at")]
+    {
+        let line = format!("sync link cs101 --address '{}' --client-id {CLIENT_ID}", address.replace(part, wrong));
+        assert_says(&campus.run(&line).refused(1, "MOODLE_REFUSED"), problem);
+    }
 
     assert_eq!(fs::read(&file).unwrap(), before);
     campus.sync().refused(1, "NOT_LINKED");

@@ -39,7 +39,7 @@ fn enrols_all_pages_or_nobody() {
     assert!(before.iter().all(|member| after.contains(member)), "a role or a section changed");
     assert!(campus.run("roster list cs101").column("enrollments", "person/name").contains(&"R&D, \"Jr\" Núñez".into()));
 
-    assert_says(&done["notes"], "1 student here is not in its course: ada");
+    assert_says(&done["notes"], "1 student here is not listed: ada");
     let again = campus.run("sync roster cs101 --yes --skip new1 --remove-missing").json();
     assert_eq!([&again["enrolled"], &again["removed"]], [0, 1]);
 }

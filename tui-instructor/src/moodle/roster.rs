@@ -110,7 +110,7 @@ impl CompareRoster {
         if !newcomers.is_empty() {
             let course = &self.course;
             notes.push(note(format!(
-                "it lists teaching assistants as learners. If one is among the new people, first run `roster add \
+                "teaching assistants are listed as learners. If one is among the new people, first run `roster add \
                  {course} USERNAME --role ta`"
             )));
             let logins: Vec<String> = newcomers.iter().map(|member| login(member)).collect();
@@ -172,7 +172,7 @@ impl CompareRoster {
             "Nobody is removed while people are left out, or no student matches".into()
         };
         let students = text::count(missing.len(), "student here is", "students here are");
-        notes.push(note(format!("{students} not in its course: {}. {advice}", list_names(&missing))));
+        notes.push(note(format!("{students} not listed: {}. {advice}", list_names(&missing))));
         Vec::new()
     }
 
@@ -213,9 +213,10 @@ fn notes_about_known_people(matching: &Matching<'_>) -> Vec<Note> {
     let conflicts = matching.conflicts.iter().map(|(member, reason)| left_out(member, reason));
 
     let others = matching.pairs.iter().filter(|(member, person)| member.is_learner() && !matching::is_graded(person));
-    let others = others.map(|(member, person)| {
-        let state = if is_student(person) { "inactive" } else { "no student" };
-        Note { subject: matching::describe(member), ..note(format!("is {state} here, and stays so")) }
+    let others: Vec<&str> = others.map(|(_, person)| username(person)).collect();
+    let others = (!others.is_empty()).then(|| {
+        let learners = text::count(others.len(), "learner keeps", "learners keep");
+        note(format!("{learners} another role or an inactive enrolment here: {}", list_names(&others)))
     });
     privacy.into_iter().chain(conflicts).chain(others).collect()
 }

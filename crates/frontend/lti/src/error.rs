@@ -58,6 +58,9 @@ pub enum Error {
     /// The tool belongs to another course.
     #[error("the tool is not allowed in this Moodle course; copy the address of its edit page again")]
     OtherCourse,
+    /// The site has no token service at the address.
+    #[error("the site has no Moodle at this address; copy the address of the tool's edit page again")]
+    NoMoodle,
     /// A reply names an address on another site.
     #[error(
         "Moodle refers to another site, {0}, which Lectern won't contact; link the course with Moodle's main address"

@@ -73,7 +73,11 @@ struct Context {
 impl Moodle {
     /// Reads the whole roster. Moodle leaves out suspended people.
     pub async fn membership(&self) -> Result<Membership, Error> {
-        let pages: Vec<Page> = self.pages(self.address.members(PAGE_SIZE), MEMBERSHIP_CONTAINER).await?;
+        let pages: Vec<Page> = match self.pages(self.address.members(PAGE_SIZE), MEMBERSHIP_CONTAINER).await {
+            // The grade services answer 403 instead.
+            Err(Error::Status { status: 404, reason }) if !reason.is_empty() => return Err(Error::OtherCourse),
+            other => other?,
+        };
         let title = pages.first().map(|page| page.context.title.clone()).unwrap_or_default();
 
         let mut members: Vec<Member> = pages.into_iter().flat_map(|page| page.members).collect();

@@ -111,6 +111,7 @@ fn require_scopes(granted: &str) -> Result<(), Error> {
 fn explain(response: &Response, seconds_ahead: i64) -> Error {
     let reason = json::reason(response, "error");
     match &*reason {
+        _ if response.status() == StatusCode::NOT_FOUND => Error::NoMoodle,
         _ if response.status() != StatusCode::BAD_REQUEST => refusal(response),
         "invalid_client" => Error::UnknownClient,
         "invalid_scope" => Error::ServicesOff { grades: true, members: true },

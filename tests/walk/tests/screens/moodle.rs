@@ -114,7 +114,7 @@ fn roster_is_previewed_before_anybody_is_enrolled() {
     let mut ines = Staff::open_with_moodle(&server, "ines");
     ines.choose("Get the roster from Moodle");
     ines.assert_shows("hana Sample");
-    ines.assert_shows("is no student here, and stays so");
+    ines.assert_shows("1 learner keeps another role");
     assert!(!server.stores("hana"));
 
     ines.press("ctrl-s");

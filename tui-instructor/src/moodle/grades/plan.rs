@@ -133,7 +133,9 @@ impl Plan {
         let grades =
             book.rows.iter().filter_map(|row| Some((&row.student.as_ref()?.username, row.cells.get(position)?)));
         if let Some(reason) = obstacle(work, grades.clone().map(|(_, grade)| grade)) {
-            self.notes.push(format!("{} is left out, because {reason}.", work.slug));
+            if existing.is_some() || grades.clone().any(|(_, grade)| grade.posted || grade.hidden) {
+                self.notes.push(format!("{} is left out, because {reason}.", work.slug));
+            }
             return;
         }
 
@@ -170,6 +172,7 @@ impl Plan {
             return;
         }
 
+        let remark = if remark.is_empty() && cell.score == after { "out of the new maximum" } else { remark };
         let username = username.to_owned();
         column.changes.push(ScoreChange { moodle_id: moodle_id.clone(), username, before: cell.score, after, remark });
     }
@@ -190,7 +193,7 @@ fn score_to_send(grade: &v1::GradebookCell, maximum: Points) -> (Option<Points>,
     }
 }
 
-/// Returns why an assignment's scores can't be sent, if it has any that could be.
+/// Returns why an assignment's scores can't be sent, if there is a reason.
 fn obstacle<'a>(
     work: &v1::GradebookColumn,
     mut grades: impl Iterator<Item = &'a v1::GradebookCell>,

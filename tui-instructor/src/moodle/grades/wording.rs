@@ -84,7 +84,7 @@ impl Plan {
             warnings.push("If Moodle has its own Assignment for the same work, a new column counts it twice.".into());
         }
 
-        let replaced = self.changes().filter(|change| change.before.is_some()).count();
+        let replaced = self.changes().filter(|change| change.before.is_some() && change.before != change.after).count();
         if replaced > 0 {
             warnings.push(format!("{} in Moodle will be replaced.", text::count(replaced, "score", "scores")));
         }

@@ -175,7 +175,7 @@ impl Screen<Instructor> for GradesScreen {
 fn columns() -> Vec<Column<Row>> {
     vec![
         Column::new("assignment", Width::Fill(1), |row: &Row, _| Line::raw(row.assignment.clone())).min_width(10),
-        Column::new("student", Width::Fill(1), |row: &Row, _| Line::raw(row.student.clone())).min_width(10),
+        Column::new("student", Width::Fill(2), |row: &Row, _| Line::raw(row.student.clone())).min_width(10),
         Column::new("in Moodle", Width::Fixed(11), |row: &Row, _| Line::raw(row.moodle.clone())).right(),
         Column::new("in Lectern", Width::Fixed(11), |row: &Row, _| Line::raw(row.lectern.clone())).right(),
         Column::new("remark", Width::Fill(2), |row: &Row, ctx| Line::styled(row.remark.clone(), ctx.theme.warn)),
