@@ -174,15 +174,34 @@ impl Columns {
         let positions = NAMES.iter().filter_map(|(column, names)| Some((*column, find_position(names)?))).collect();
         let mut columns = Self { positions, header, titles: line.cells.clone(), ..Self::default() };
 
-        let has_whole_name = [FullName, Name, SortableName].into_iter().any(|column| columns.has(column));
-        for (column, at) in translations::find(&columns.header) {
-            if columns.has(column) || (has_whole_name && NAME_COLUMNS.contains(&column)) {
-                continue;
-            }
-            columns.positions.insert(column, at);
-            columns.translated.insert(column);
-        }
+        columns.add_translations();
         columns
+    }
+
+    /// Adds the columns with translated headers, where the English ones leave a gap. A list whose English headers give
+    /// people their usernames keeps giving them the same accounts.
+    fn add_translations(&mut self) {
+        let has_whole_name = [FullName, Name, SortableName].into_iter().any(|column| self.has(column));
+        let has_usernames = self.has(Login) || self.has(Email);
+        for (column, at) in translations::find(&self.header) {
+            let is_needless = match column {
+                User | Login | Email => has_usernames,
+                FullName | FirstName | LastName => has_whole_name,
+                _ => false,
+            };
+            if !is_needless && !self.has(column) {
+                self.positions.insert(column, at);
+                self.translated.insert(column);
+            }
+        }
+
+        // Beside `Vorname`, the German `Name` is the family name.
+        if self.has_named("vorname")
+            && !self.has(LastName)
+            && let Some(at) = self.positions.remove(&Name)
+        {
+            self.positions.insert(LastName, at);
+        }
     }
 
     /// Looks for the column of email addresses among those with an unknown header.
@@ -252,15 +271,18 @@ impl Columns {
         self.positions.get(&column).map_or("", |position| line.cell(*position))
     }
 
-    /// Adds a note if the email addresses were found by their cells alone.
+    /// Adds notes if the email addresses were found by their cells alone, or the names beside them may have been missed.
     pub(crate) fn note_guess(&self, notes: &mut Notes<'_>) {
-        let Some(at) = self.position(Email).filter(|_| self.is_email_guessed) else { return };
-        notes.add_once(0, &format!("the column `{}` was read as `email`", self.titles[at]));
-        if !NAME_COLUMNS.into_iter().any(|column| self.has(column)) {
-            notes.add_once(
-                0,
-                "has no column `name`, or `first name` and `last name`: new people are named by their address",
-            );
+        let Some(at) = self.position(Email) else { return };
+        if self.is_email_guessed {
+            notes.add_once(0, &format!("the column `{}` was read as `email`", self.titles[at]));
+        }
+
+        let is_foreign = self.is_email_guessed || self.is_translated(Email);
+        if is_foreign && !NAME_COLUMNS.into_iter().any(|column| self.has(column)) {
+            let message =
+                "has no column `name`, or `first name` and `last name`: new people are named by their address";
+            notes.add_once(0, message);
         }
     }
 

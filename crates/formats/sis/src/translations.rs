@@ -1,4 +1,4 @@
-//! The headers that Moodle writes in other languages than English.
+//! The headers that Moodle and registrars write in other languages than English.
 //!
 //! Addresses and ids are [recognised by their cells](crate::by_cells) in any language. Names and groups can't be, and
 //! neither can the ids of people who have no account yet.
@@ -12,19 +12,22 @@ const HEADERS: [(Column, &[&str]); 7] = [
     (Column::LastName, &[
         "nom de famille", "apellido s", "apellidos", "apellido", "cognoms", "cognome", "sobrenome", "apelido",
         "achternaam", "efternamn", "etternavn", "efternavn", "sukunimi", "nazwisko", "příjmení", "priezvisko",
-        "vezetéknév", "soyadı", "фамилия", "прізвище", "επώνυμο", "επίθετο", "姓", "姓氏", "nom",
+        "vezetéknév", "soyadı", "фамилия", "прізвище", "επώνυμο", "επίθετο", "姓", "姓氏", "familienname",
+        "שם משפחה", "nom",
     ]),
     (Column::FirstName, &[
         "prénom", "prenom", "nombre", "nombre s", "nombres", "nome", "voornaam", "förnamn", "fornavn", "etunimi", "imię",
-        "křestní jméno", "krstné meno", "keresztnév", "adı", "ad", "имя", "ім я", "όνομα", "名", "名字", "nom",
+        "křestní jméno", "krstné meno", "keresztnév", "adı", "ad", "имя", "ім я", "όνομα", "名", "名字", "imie",
+        "שם פרטי", "nom",
     ]),
     (Column::FullName, &[
         "vollständiger name", "nom complet", "nombre completo", "nome completo", "volledige naam", "полное имя", "氏名",
-        "姓名",
+        "姓名", "이름", "성명", "họ và tên", "ad soyad",
     ]),
     (Column::User, &[
         "id nummer", "numéro d identification", "número de id", "número id", "codice identificativo",
         "número de identificação", "numer id", "tunnistenumero", "индивидуальный номер", "idナンバー", "学号",
+        "学籍番号", "학번", "מספר זיהוי",
     ]),
     (Column::Login, &[
         "anmeldename", "benutzername", "nom d utilisateur", "nombre de usuario", "gebruikersnaam", "användarnamn",
@@ -40,9 +43,9 @@ const HEADERS: [(Column, &[&str]); 7] = [
 
 /// The headers of the column in which Moodle's list of participants names all groups of a person.
 #[rustfmt::skip]
-pub(crate) const GROUPS: [&str; 16] = [
+pub(crate) const GROUPS: [&str; 17] = [
     "groups", "gruppen", "groupes", "grupos", "grups", "gruppi", "groepen", "grupper", "ryhmät", "grupy", "skupiny",
-    "csoportok", "gruplar", "группы", "групи", "グループ",
+    "csoportok", "gruplar", "группы", "групи", "グループ", "קבוצות",
 ];
 
 /// The headers of the maximum in Moodle's grading worksheet. The column before it holds the grade.

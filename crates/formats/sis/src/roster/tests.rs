@@ -263,11 +263,19 @@ fn reads_class_list_in_another_language() {
         "Vorname,Nachname,ID-Nummer,E-Mail-Adresse",
         "Prénom,Nom de famille,Numéro d’identification,Adresse de courriel",
         "Nombre,Apellido(s),Número de ID,Dirección de correo",
+        "Vorname,Name,Matrikelnummer,E-Mail",
         "Etunimi,Sukunimi,Student ID,Posti",
     ] {
         let roster = read(&format!("{header}\nAda,Lovelace,7,ada@example.org\n"));
         assert_eq!(people(&roster), [["7", "ada@example.org", "Ada Lovelace"]], "{header}");
     }
+}
+
+/// Release 0.7 made these accounts, and a second import must find them.
+#[test]
+fn translated_header_changes_no_username() {
+    let roster = read("Name,Anmeldename,ID-Nummer,Email\nAda Lovelace,ada,7,ada@example.org\n");
+    assert_eq!(people(&roster), [["", "ada@example.org", "Ada Lovelace"]]);
 }
 
 #[test]

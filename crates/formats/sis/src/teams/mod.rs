@@ -63,6 +63,7 @@ pub fn read_teams(file: &File, course: &Course, empty: EmptyTeam, group_prefix: 
     layout.note_guess(&mut notes);
     merged_cells::resolve(columns, &mut lines, empty, &mut notes);
 
+    let has_teams = lines.iter().any(|line| !line.cell(layout.team).is_empty());
     lines.retain_mut(|line| match settle_team(&layout, line, group_prefix) {
         Ok(()) => true,
         Err(problem) => {
@@ -70,13 +71,17 @@ pub fn read_teams(file: &File, course: &Course, empty: EmptyTeam, group_prefix: 
             false
         }
     });
-    if !ids.is_empty() && !lines.iter().any(|line| is_sign_up(line, ids, members, &students)) {
-        let memberships = read_by_id(&layout, &lines, &students, &mut notes);
-        return Ok(to_teams(memberships, notes.notes));
-    }
 
-    let memberships = sign_up::read(columns, members, ids, &lines, &students, &mut notes);
+    let is_by_id = !ids.is_empty() && !lines.iter().any(|line| is_sign_up(line, ids, members, &students));
+    let memberships = if is_by_id {
+        read_by_id(&layout, &lines, &students, &mut notes)
+    } else {
+        sign_up::read(columns, members, ids, &lines, &students, &mut notes)
+    };
+
+    // Canvas exports a list of ids even before there are any groups.
     if memberships.is_empty()
+        && (has_teams || !is_by_id)
         && let Some(first) = notes.notes.iter().find(|note| note.left_out)
     {
         let problem =

@@ -28,14 +28,14 @@ pub(super) fn read(
     notes: &mut Notes<'_>,
 ) -> Vec<Membership> {
     let own_rows = own_rows(columns, members, ids, lines, students);
-    let by_email = addressed_students(members, lines, students);
+    let identified = identified_students(members, lines, students);
     let mut memberships: Vec<Membership> = Vec::new();
     let mut by_username: BTreeMap<&str, usize> = BTreeMap::new();
     for line in lines {
         let team = columns.cell(line, Column::Team);
         let team_key = team.to_lowercase();
         let found: Vec<_> =
-            members.iter().flat_map(|member| match_or_note(member, line, students, &by_email, notes)).collect();
+            members.iter().flat_map(|member| match_or_note(member, line, students, &identified, notes)).collect();
         for (entry, student) in found {
             if let Some(rows) = own_rows.get(&*student.username)
                 && !rows.teams.contains(&team_key)
@@ -109,11 +109,19 @@ pub(super) fn named_students<'a>(member: &Member, line: &Line, students: &Studen
     identify(member, line, students).into_iter().filter_map(|(_, found)| found.ok()).collect()
 }
 
-/// Returns the usernames of the students whom the sheet names by their email address.
-fn addressed_students<'a>(members: &[Member], lines: &[Line], students: &StudentIndex<'a>) -> BTreeSet<&'a str> {
+/// Returns the usernames of the students whom the sheet names by an address, id or username.
+fn identified_students<'a>(members: &[Member], lines: &[Line], students: &StudentIndex<'a>) -> BTreeSet<&'a str> {
     let entries = lines.iter().flat_map(|line| members.iter().flat_map(move |member| identify(member, line, students)));
-    let addresses = entries.filter(|(entry, _)| entry.contains('@'));
-    addresses.filter_map(|(_, found)| found.ok()).map(|student| &*student.username).collect()
+    let ids = entries.filter(|(entry, _)| students.has(entry));
+    ids.filter_map(|(_, found)| found.ok()).map(|student| &*student.username).collect()
+}
+
+/// Returns an unknown address or id among one member's entries, unless another of them is a known one.
+fn unknown_id<'e>(entries: &'e [Entry<'_>], students: &StudentIndex<'_>) -> Option<&'e str> {
+    if entries.iter().any(|(entry, _)| students.has(entry)) {
+        return None;
+    }
+    entries.iter().find(|(entry, found)| found.is_err() && !entry.contains(' ')).map(|(entry, _)| &**entry)
 }
 
 /// Returns the students in one member's columns, and adds a note for every entry that matches nobody.
@@ -121,22 +129,21 @@ fn match_or_note<'a>(
     member: &Member,
     line: &Line,
     students: &StudentIndex<'a>,
-    by_email: &BTreeSet<&str>,
+    identified: &BTreeSet<&str>,
     notes: &mut Notes<'_>,
 ) -> Vec<(String, &'a Student)> {
     let entries = identify(member, line, students);
     let first_match = entries.iter().find_map(|(_, found)| found.as_ref().ok().copied());
     let is_one_person = member.iter().all(|(_, content)| *content != Content::List);
 
-    // An address comes before a name. This one is unknown, and the student with the name has a row with their own.
-    let mut addresses = entries.iter().filter(|(entry, _)| entry.contains('@'));
-    if let (Some(student), Some((address, Err(_)))) = (first_match, addresses.next())
-        && is_one_person
-        && addresses.all(|(_, found)| found.is_err())
-        && by_email.contains(&*student.username)
+    // An id comes before a name. This one is unknown, and the student with the name is listed elsewhere with their own.
+    if is_one_person
+        && let Some(student) = first_match
+        && identified.contains(&*student.username)
+        && let Some(id) = unknown_id(&entries, students)
     {
-        let problem = format!("may be a namesake of {}, who is listed with another address", student.username);
-        notes.add_skipped(line.line, address, problem);
+        let problem = format!("may be a namesake of {}, who is listed with another address or id", student.username);
+        notes.add_skipped(line.line, id, problem);
         return Vec::new();
     }
 

@@ -208,11 +208,14 @@ fn name_of_a_team_can_have_a_comma() {
 
 #[test]
 fn namesake_takes_nobodys_place() {
-    let teams = read(
-        "Vorname,Nachname,E-Mail-Adresse,Gruppen\nAda,Lovelace,other@example.org,Foxes\nAda,Lovelace,ada@example.org,Owls\n",
-    );
-    assert_eq!(rows(&teams), ["Owls,,ada"]);
-    assert!(notes(&teams)[0].starts_with("2 other@example.org: may be a namesake of ada"));
+    for (header, other, own) in
+        [("E-Mail-Adresse", "other@example.org", "ada@example.org"), ("ID-Nummer", "7", "id-ada")]
+    {
+        let teams =
+            read(&format!("Vorname,Nachname,{header},Gruppen\nAda,Lovelace,{other},Foxes\nAda,Lovelace,{own},Owls\n"));
+        assert_eq!(rows(&teams), ["Owls,,ada"]);
+        assert!(notes(&teams)[0].starts_with(&format!("2 {other}: may be a namesake of ada")));
+    }
 }
 
 #[test]
@@ -229,4 +232,12 @@ fn long_name_is_not_filled_down() {
     let teams = read_teams(&file, &course(), EmptyTeam::SameAsAbove, "").unwrap();
     assert_eq!(rows(&teams), ["Owls,,cy"]);
     assert_eq!(notes(&teams)[1], "3 bob: has a team whose name is longer than 200 bytes");
+}
+
+#[test]
+fn list_without_a_usable_team_is_refused() {
+    let file = File { name: "teams.csv".into(), bytes: "Username,Groups\nada,\"Lab A, Team 1\"\n".into() };
+    let error = read_teams(&file, &course(), EmptyTeam::NoTeam, "").unwrap_err();
+    assert!(error.problem.starts_with("has nobody to put into a team; on line 2, ada is in several groups"), "{error}");
+    assert!(rows(&read("Username,Group\nada,\n")).is_empty());
 }
