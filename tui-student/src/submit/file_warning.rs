@@ -1,11 +1,15 @@
 //! The warning of `submit` about a missing file. It never asks, and the submission never waits for it.
 
 use std::pin::pin;
+use std::time::Duration;
 
 use lectern_features::coursework::{missing_files, offline};
 use lectern_proto::v1;
 use lectern_session::args::AssignmentRef;
-use lectern_session::{Session, output};
+use lectern_session::{Result, Session, output};
+
+/// How long the confirmation of a stored submission waits for the warning.
+const PATIENCE: Duration = Duration::from_millis(500);
 
 /// Prints the warning about the files `names`. With `--json`, standard error is kept for an error's JSON.
 pub(super) fn print(assignment: &v1::Assignment, names: &[String], session: &Session) {
@@ -17,29 +21,34 @@ pub(super) fn print(assignment: &v1::Assignment, names: &[String], session: &Ses
     }
 }
 
-/// Reads the assignment while the work is being sent. If the server doesn't answer first, this machine's copy is used.
+/// Reads the assignment while the work is being sent. If the server doesn't answer, this machine's copy is used.
 pub(super) async fn print_during<T>(
-    submitting: impl Future<Output = T>,
+    submitting: impl Future<Output = Result<T>>,
     assignment: &AssignmentRef,
     names: &[String],
     session: &Session,
-) -> T {
+) -> Result<T> {
+    let warning = async {
+        let AssignmentRef { course, assignment: slug } = assignment.clone();
+        let found = match session.call(v1::GetAssignmentRequest { course, assignment: slug }).await {
+            Ok(details) => details.assignment,
+            // The submission itself reports what is wrong with the server.
+            Err(_) => offline::assignment(session, assignment).await,
+        };
+        print(&found.unwrap_or_default(), names, session);
+    };
+    let mut warning = Box::pin(warning);
     let mut submitting = pin!(submitting);
-    let request =
-        v1::GetAssignmentRequest { course: assignment.course.clone(), assignment: assignment.assignment.clone() };
-    let reading = Box::pin(session.call(request));
 
     let submitted = tokio::select! {
         biased;
         submitted = &mut submitting => submitted,
-        // The submission itself reports what is wrong with the server.
-        Ok(details) = reading => {
-            print(&details.assignment.unwrap_or_default(), names, session);
-            return submitting.await;
-        }
+        () = &mut warning => return submitting.await,
     };
 
-    if let Some(saved) = offline::assignment(session, assignment).await {
+    // Work that didn't arrive must be queued at once.
+    let is_printed = submitted.is_ok() && tokio::time::timeout(PATIENCE, warning).await.is_ok();
+    if !is_printed && let Some(saved) = offline::assignment(session, assignment).await {
         print(&saved, names, session);
     }
     submitted
