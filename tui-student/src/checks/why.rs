@@ -45,8 +45,9 @@ impl FailedResult {
         let (found, files_of_run) = find_result(assignment, attempt, session).await?;
         let Some(report) = &found.report else {
             let origin = if files_of_run.is_some() { LAST_RUN.into() } else { format!("attempt {}", found.attempt) };
-            let message =
-                format!("{origin} has no result: {}\n{}", check::status_text(&found), check::describe(&found, false));
+            let status = check::status_text(&found);
+            let state = if found.unreadable { status } else { format!("no result: {status}") };
+            let message = format!("{origin} has {state}\n{}", check::describe(&found, false));
             return Err(Error::usage(message.trim_end()));
         };
 

@@ -312,7 +312,7 @@ pub fn submission_summary(row: &v1::SubmissionSummary) -> Value {
         "attempts": row.attempts, "submitted_at": time(row.submitted_at_ms), "late": row.late, "missing": row.missing,
         "uploading": row.uploading, "grade": grade(row.grade.as_ref()), "counted": counted(row.counted.as_ref()),
         "graded_by": person(row.graded_by.as_ref()),
-        "marked": row.marked, "excused": row.excused,
+        "marked": row.marked, "excused": row.excused, "unscored": row.unscored,
     })
 }
 

@@ -110,6 +110,8 @@ pub async fn list(
             let remark = match (row.missing, row.late) {
                 _ if row.excused => "excused",
                 (true, _) => "missing",
+                (_, true) if row.unscored => "late, no test score",
+                _ if row.unscored => "no test score",
                 (_, true) => "late",
                 _ => "",
             };

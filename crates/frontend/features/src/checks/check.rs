@@ -24,7 +24,7 @@ pub enum Part {
 }
 
 /// Tells a student what to do about an attempt whose score is withheld.
-const WITHHELD_ADVICE: &str = "Fix that and submit again, if you can. Otherwise the staff will grade this attempt.";
+const WITHHELD_ADVICE: &str = "Fix that and submit again, if you can. Otherwise your grade comes from the staff.";
 /// Stands in for the reason, which servers before 0.8 keep from students.
 const UNREADABLE_ADVICE: &str =
     "Your instructor was notified. If your code prints debugging output or exits early, fix that and submit again.";
