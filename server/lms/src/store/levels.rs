@@ -171,6 +171,8 @@ pub const WITHHELD_SCORES: u32 = V0_8;
 pub const IDS_AND_USERNAMES: u32 = V0_8;
 /// From this level, a course can have help queues, and answers to tests.
 pub const HELP_QUEUE: u32 = V0_8;
+/// From this level, a student who rejoins a team's grade gets no rubric scores from a teammate with later work.
+pub const STALE_TEAM_MARKS: u32 = V0_8;
 /// The highest level that this release supports.
 pub const NEWEST: u32 = V0_8;
 

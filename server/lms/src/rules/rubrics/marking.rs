@@ -118,6 +118,10 @@ pub(crate) fn rejoin_team(
     let mut members = Vec::new();
     for teammate in team::co_submitters(&*tx.store, assignment.id(), user_id, attempt)? {
         let grade = grade::grade(&*tx.store, assignment.id(), &teammate)?;
+        // Once a former teammate is graded for later work, their scores for this attempt are no longer kept up to date.
+        if tx.is_at_least(levels::STALE_TEAM_MARKS) && grade.as_ref().is_some_and(|grade| grade.attempt > attempt) {
+            continue;
+        }
         if grade.is_none_or(|grade| !grade.own) {
             members.push(teammate);
         }
