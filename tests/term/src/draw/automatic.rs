@@ -140,6 +140,8 @@ impl Author {
             }
             (6, _) => command!(SetChecker { assignment, stopped: true }),
             (7 | 10, _) => {
+                // A run is refused unless a runner has asked for work recently.
+                self.plan(RUNNER, Body::LeaseChecks(message!(LeaseChecksRequest { process: "runner" })));
                 self.upload(user, &["work.txt"], |files| command!(BeginPublicRun { assignment, files }));
                 self.plan(user, Body::QueuePublicRun(v1::QueuePublicRunRequest::default()));
                 return self.send(user, Body::DeletePublicRun(v1::DeletePublicRunRequest::default()));
