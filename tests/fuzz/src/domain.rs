@@ -133,8 +133,8 @@ pub(crate) fn grades(bytes: &[u8]) {
 fn assert_capping_changes_only_scores(file: &File, course: &Course, named: Option<&Assignment>) {
     let scores = [(("hw1".to_owned(), "ada".to_owned()), Score::Points(11 * POINT))].into();
     for add_columns in [false, true] {
-        let fill = |cap| fill_grades(file, course, named, &scores, FillOptions { cap, add_columns });
-        match (fill(false), fill(true)) {
+        let export = |cap| fill_grades(file, course, named, &scores, FillOptions { cap, add_columns });
+        match (export(false), export(true)) {
             (Ok(plain), Ok(capped)) => {
                 assert_eq!(plain.written, capped.written);
                 assert!(capped.unacceptable <= plain.unacceptable);
