@@ -32,6 +32,7 @@ pub fn help_queue(subject: Subject, cx: &mut Cx<'_, Student>) {
     let Subject { course, assignment, failed_test, .. } = subject;
     let test = failed_test.map(|failed| failed.test.name).unwrap_or_default();
     help_queue::screen::open(Topic { course, assignment, test }, cx);
+    cx.leave_dock();
 }
 
 /// Opens a course's materials.

@@ -11,7 +11,7 @@ use crate::app::model::Model;
 use crate::app::program::Student;
 use crate::home::HomeData;
 use crate::home::screen::Home;
-use crate::tests::server::{Call, ServerMode, unreachable};
+use crate::tests::server::{Call, ServerMode};
 use crate::tests::{HOUR_MS, NOW_MS, docs, fixtures, pending};
 
 /// Answers for a course without a queue.
@@ -100,7 +100,7 @@ fn moving_up_reads_only_the_queue() {
 fn failed_read_does_not_miss_the_turn() {
     let mut harness = at_home(Some(&ticket(TicketState::Waiting)), "");
     harness.change(event(EventKind::HelpQueue));
-    harness.answer_query::<HelpQueues>(Err(unreachable()));
+    harness.serve(&mut ServerMode::Failing);
     assert!(pending::<HelpQueues>(&harness).is_empty());
 
     harness.advance_time(2_000);

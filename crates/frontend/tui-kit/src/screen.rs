@@ -359,6 +359,7 @@ pub(crate) enum Navigation<P: Program> {
     Replace(Box<dyn Screen<P>>),
     Reset(Box<dyn Screen<P>>),
     FocusDock,
+    LeaveDock,
     Quit,
 }
 
@@ -460,6 +461,11 @@ impl<P: Program> Cx<'_, P> {
     /// Shows the program's docked screen, and gives it the keyboard.
     pub fn focus_dock(&mut self) {
         self.navigate(Navigation::FocusDock);
+    }
+
+    /// Moves the keyboard from the docked screen to the top screen.
+    pub fn leave_dock(&mut self) {
+        self.navigate(Navigation::LeaveDock);
     }
 
     /// Quits the program once pending saves have finished.

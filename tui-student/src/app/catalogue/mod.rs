@@ -48,7 +48,7 @@ use crate::submit::keys::{FILES_SCOPE, OUTBOX_SCOPE, RECEIPT_SCOPE, SUBMISSION_S
 use crate::submit::outbox::screen::OutboxListing;
 use crate::teams::keys::TEAM_SCOPE;
 use crate::teams::screen::TeamSignUp;
-use crate::ui::keys::{ATTEMPT_TEXT_SCOPE, MORE_TIME, PRACTISE, START, SYLLABUS, TESTS};
+use crate::ui::keys::{ATTEMPT_TEXT_SCOPE, HELP_QUEUE, MORE_TIME, PRACTISE, START, SYLLABUS, TESTS};
 use crate::ui::labels;
 use crate::workbench::keys::WORKBENCH_SCOPE;
 use crate::workbench::screen::Workbench;
@@ -173,6 +173,7 @@ const FOR_A_COURSE: &[Entry] = &[
     .words("office hours, wait for a TA, raise my hand, my position in line, help in the lab, get my lab checked off")
     .command("queue join {}")
     .covers(&["queue"])
+    .keys(&[HELP_QUEUE, crate::chat::keys::CHAT_QUEUE])
     .shows(&[&QUEUE_SCOPE, &TICKET_FORM_SCOPE])
     .page("help-queue", "Help queue"),
     Entry::new("Post in the forum", Needs::COURSE, |it, cx| {

@@ -71,6 +71,12 @@ impl<P: Program> App<P> {
         }
     }
 
+    pub(super) fn leave_dock(&mut self) {
+        if self.is_dock_focused() {
+            self.dock_state = DockState::Shown;
+        }
+    }
+
     /// Tells the docked screen what is beside it. A page that was opened from an assignment is still about that
     /// assignment.
     pub(super) fn sync_dock(&mut self) {

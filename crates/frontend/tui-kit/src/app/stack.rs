@@ -55,6 +55,7 @@ impl<P: Program> App<P> {
                 self.open(0, screen, Selection::default());
             }
             (Navigation::FocusDock, _) => self.focus_dock(),
+            (Navigation::LeaveDock, _) => self.leave_dock(),
             (Navigation::Quit, _) => self.begin_quit(false),
         }
     }
