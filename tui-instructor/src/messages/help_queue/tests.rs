@@ -25,7 +25,7 @@ fn queues() -> v1::GetHelpQueueResponse {
             state: TicketState::Waiting.into(),
             joined_at_ms: NOW - minutes * MINUTE_MS,
             first_visit: true,
-            student: Some(v1::PersonRef { name: name.into(), ..Default::default() }),
+            student: Some(v1::PersonRef { name: name.into(), user_id: position.to_string(), ..Default::default() }),
             seat: seat.into(),
             check_off: test.is_empty(),
             assignment_slug: assignment.into(),

@@ -5,6 +5,7 @@ use lectern_session::args::AssignmentRef;
 use lectern_tui_kit::action::Action;
 use lectern_tui_kit::operation::Ticket;
 use lectern_tui_kit::screen::{Confirm, Tone};
+use lectern_tui_kit::selection::Selection;
 
 use super::ticket::TicketScreen;
 use crate::app::{Cx, Job, Model};
@@ -27,6 +28,14 @@ pub struct Desk<'a> {
 /// Returns the number of other students who wait with this ticket's failing test.
 pub fn others_with_test(ticket: &v1::Ticket) -> u32 {
     ticket.same_test.saturating_sub(u32::from(ticket.state() == TicketState::Waiting))
+}
+
+/// Selects a ticket's assignment and student. A student whom a TA has taken may be outside that TA's sections.
+pub fn selection(course: &str, ticket: Option<&v1::Ticket>, model: &Model) -> Selection {
+    let Some(ticket) = ticket else { return Selection::of_course(course) };
+    let is_limited = model.home_course(course).is_some_and(|it| it.limited);
+    let student = ticket.student.as_ref().filter(|_| !is_limited || !is_mine(ticket, model));
+    Selection::of_course(course).with_assignment(&ticket.assignment_slug).with_student(student)
 }
 
 impl Desk<'_> {

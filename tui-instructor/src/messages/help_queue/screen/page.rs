@@ -66,7 +66,8 @@ pub fn details(details: &Details, width: u16, ctx: &RenderContext) -> Vec<Line<'
     let ticket = &details.ticket;
     let mut page = Page { lines: Vec::new(), width, ctx };
 
-    page.section(&wording::shared_work(details), theme.dim);
+    let hints = if details.hints.is_empty() { "" } else { " (the tutor's hints are at the end)" };
+    page.section(&format!("{}{hints}", wording::shared_work(details)), theme.dim);
     if !ticket.test.is_empty() {
         page.text(&page.failing_test(ticket), theme.bad);
     }

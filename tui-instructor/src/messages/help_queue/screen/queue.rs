@@ -16,7 +16,7 @@ use lectern_tui_kit::widgets::table::{Column, Table, Width};
 use ratatui::layout::Rect;
 use ratatui::text::Line;
 
-use super::helping::{Desk, others_with_test};
+use super::helping::{Desk, others_with_test, selection};
 use super::ticket::TicketScreen;
 use crate::app::{Cx, Instructor, Job, Model};
 use crate::messages::help_queue::keys::{
@@ -128,8 +128,8 @@ impl Screen<Instructor> for HelpQueueScreen {
         format!("{}/help queue", self.course)
     }
 
-    fn selection(&self, _model: &Model, _opened_for: Selection) -> Selection {
-        Selection::of_course(&self.course).with_assignment(self.rows.selected().map_or("", |it| &it.assignment_slug))
+    fn selection(&self, model: &Model, _opened_for: Selection) -> Selection {
+        selection(&self.course, self.rows.selected(), model)
     }
 
     fn disabled(&self, action: &Action, model: &Model) -> Option<String> {

@@ -19,7 +19,7 @@ use lectern_tui_kit::{placeholders, text};
 use ratatui::layout::Rect;
 use ratatui::text::{Line, Span};
 
-use super::helping::{Desk, others_with_test};
+use super::helping::{Desk, others_with_test, selection};
 use super::page;
 use super::queue::brings_result;
 use crate::app::{Cx, Instructor, Model};
@@ -159,11 +159,13 @@ impl Screen<Instructor> for TicketScreen {
         self.number.map_or_else(|| "group".into(), |number| format!("ticket {number}"))
     }
 
-    fn selection(&self, _model: &Model, _opened_for: Selection) -> Selection {
-        let assignment = self.ticket.as_ref().map_or("", |ticket| &ticket.assignment_slug);
-        let gradable = self.details.value().filter(|details| details.can_grade);
-        let student = gradable.and_then(|details| details.ticket.student.as_ref());
-        Selection::of_course(&self.course).with_assignment(assignment).with_student(student)
+    fn selection(&self, model: &Model, _opened_for: Selection) -> Selection {
+        let selection = selection(&self.course, self.ticket.as_ref(), model);
+        match self.details.value() {
+            Some(details) if details.can_grade => selection.with_student(details.ticket.student.as_ref()),
+            Some(_) => selection,
+            None => selection.with_student(None),
+        }
     }
 
     fn disabled(&self, action: &Action, model: &Model) -> Option<String> {
