@@ -15,6 +15,7 @@ use lectern_tui_kit::program::Program as _;
 use crate::long_text::LongText;
 use crate::machine::Machine;
 use crate::server::Server;
+use crate::user::User;
 
 const HOUR_MS: i64 = 3_600_000;
 const WIDE_TEXT: &str = "with a title that goes on for longer than any column has room for, even on a wide screen";
@@ -96,6 +97,18 @@ impl Server {
     pub fn run(&self, line: &str) {
         let words = shell_words::split(line).expect("the quotes are balanced");
         Shell::new(self).run_line(&words).expect(line);
+    }
+}
+
+impl User<Student> {
+    /// Creates a working folder on the user's machine. The app would create it in the directory that all tests share.
+    pub fn start_folder(&self, username: &str, assignment: &str) {
+        let folder = self.machine.work_folder().display().to_string();
+        let parser = Student::command_line().expect("the app has subcommands");
+        let arguments = parser.get_matches_from([username, "start", assignment, "--dir", &folder]);
+
+        let session = self.machine.session(username).for_screen(Arc::new(NoProgress), RetryMemory::default());
+        self.machine.block_on(Student::run_subcommand(&arguments, session)).expect("the folder can be created");
     }
 }
 

@@ -32,8 +32,9 @@ fn state(server: &Server, username: &str) -> Option<TicketState> {
 /// Opens the form for joining from the failing test of ada's working folder.
 fn at_failing_test(server: &Server) -> User<Student> {
     let mut ada = student(server, "ada", "");
+    ada.start_folder("ada", "cs1/double");
     ada.choose("cs1/double");
-    for keys in ["b", "r y", "o"] {
+    for keys in ["t", "r y", "o"] {
         ada.press(keys);
         ada.wait(3 * MOMENT);
     }
@@ -113,11 +114,10 @@ fn ticket_shows_code_and_the_tutors_hints() {
     server.run("ada queue join cs1/double 'Why nine?'");
 
     let mut tom = staff(&server, "tom", "o n");
-    for part in ["Why nine?", "double.py", "def double"] {
+    tom.resize(120, 400);
+    for part in ["Why nine?", "✗ three", "def double", "The tutor, asked: What is a loop?"] {
         tom.assert_shows(part);
     }
-    tom.resize(120, 400);
-    tom.assert_shows("The tutor, asked: What is a loop?");
 }
 
 #[test]
@@ -127,6 +127,7 @@ fn group_is_answered_once_without_showing_code() {
 
     let mut tom = staff(&server, "tom", "o t");
     assert_eq!([state(&server, "ada"), state(&server, "dan")], [Some(TicketState::Taken); 2]);
+    tom.resize(120, 400);
     tom.assert_hides("def double");
     tom.press("tab");
     tom.assert_shows("def double");
@@ -163,6 +164,47 @@ fn check_off_gives_the_points_and_finishes() {
         v1::GetMarkingRequest { course: "cs1".into(), assignment: "closed".into(), user: "eva".into(), attempt: 0 };
     assert_eq!(server.call("ines", &request).unwrap().grade.map(|grade| grade.score), Some(10 * lectern_proto::POINT));
     assert_eq!(state(&server, "eva"), None);
+}
+
+#[test]
+fn team_shares_a_place_and_is_graded_with_the_rubric() {
+    let server = class();
+    server.run("tom queue close cs1 --clear");
+    server.run("tom queue open cs1 Hall");
+    server.run("ada queue join cs1/lab --check-off");
+
+    let mut tom = staff(&server, "tom", "o n y");
+    tom.assert_shows("in a team with Name of cleo");
+    tom.assert_shows("This lab has a rubric.");
+    tom.press("r");
+    assert_eq!(tom.app().scope().map(|scope| scope.name), Some("grading"));
+}
+
+#[test]
+fn ta_sees_another_sections_student_only_while_helping() {
+    let server = class();
+    let mut lena = staff(&server, "lena", "o");
+    lena.assert_shows("Another section");
+    lena.assert_hides("Name of dan");
+
+    lena.press("enter");
+    lena.assert_shows("Why is it wrong?");
+    lena.press("p");
+    lena.assert_hides("Name of dan");
+    assert!(ticket(&server, "dan").unwrap().not_found);
+}
+
+#[test]
+fn student_joins_from_the_chat() {
+    let server = class();
+    let mut ada = student(&server, "ada", "");
+    ada.choose("cs1/double");
+    ada.press("ctrl-g alt-o");
+    ada.paste("door");
+    ada.press("ctrl-s");
+
+    let joined = ticket(&server, "ada").unwrap();
+    assert_eq!((&*joined.assignment_slug, &*joined.seat), ("double", "door"));
 }
 
 #[test]
