@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use lectern_proto::v1::{self, EnrollmentState, EnrollmentType};
 use lectern_sis::{Enrollment, Note, Person, Role};
+use lectern_spreadsheet::fold;
 
 /// The maximum number of notes about people whose name differs in the files.
 const MAX_RENAMED_SHOWN: usize = 20;
@@ -35,6 +36,52 @@ impl<'a> MemberIndex<'a> {
         let by_misplaced_username = if may_be_username { self.by_username.get(&id).copied() } else { None };
         [by_id, by_login, by_misplaced_username].into_iter().flatten()
     }
+}
+
+/// Finds the members whom a list without usernames names by their email address. Points their rows at their accounts,
+/// since the address would become the username of a second account.
+pub(super) fn match_addresses<'a>(
+    rows: &mut [Enrollment],
+    people: &'a [Person],
+    members: &[v1::Enrollment],
+) -> Vec<&'a Person> {
+    let index = MemberIndex::new(members);
+    let mut by_address: BTreeMap<String, Vec<&v1::Enrollment>> = BTreeMap::new();
+    for member in members {
+        by_address.entry(member.email.to_lowercase()).or_default().push(member);
+    }
+
+    let mut matched = Vec::new();
+    let mut usernames = BTreeMap::new();
+    for person in people.iter().filter(|person| person.login == person.email) {
+        let address = person.email.to_lowercase();
+        let is_known =
+            index.by_username.contains_key(&address) || index.by_id.contains_key(&person.user_id.to_lowercase());
+        if !is_known
+            && let Some([member]) = by_address.get(&address).map(Vec::as_slice)
+            && may_be_same_person(person, member)
+        {
+            usernames.insert(address, username(member));
+            matched.push(person);
+        }
+    }
+
+    for row in rows {
+        if let Some(username) = usernames.get(&row.login.to_lowercase()) {
+            row.user_id.clear();
+            row.login.clone_from(username);
+        }
+    }
+    matched
+}
+
+/// Returns false if two people with one address have different ids, or names without a common word. A list may give a
+/// placeholder address to several people.
+fn may_be_same_person(person: &Person, member: &v1::Enrollment) -> bool {
+    let name = member.person.as_ref().map_or("", |it| &it.name);
+    let words = |name: &str| fold(name).split(' ').map(str::to_owned).collect::<BTreeSet<_>>();
+    let is_named_alike = person.name == person.login || !words(&person.name).is_disjoint(&words(name));
+    is_named_alike && (person.user_id.is_empty() || member.sis_user_id.is_empty())
 }
 
 /// Finds the people who joined from a list without usernames, so that their e-mail address is their username. Points
@@ -130,6 +177,25 @@ mod tests {
     use lectern_sis::{File, read_roster};
 
     use super::*;
+
+    /// Moodle's list of participants has neither ids nor usernames.
+    #[test]
+    fn address_finds_a_member_with_another_username() {
+        let member = |username: &str, name: &str, email: &str| v1::Enrollment {
+            person: Some(v1::PersonRef { username: username.into(), name: name.into(), ..Default::default() }),
+            email: email.into(),
+            ..Default::default()
+        };
+        let members = [member("ada", "Ada King", "ada@example.org"), member("bob", "Bob Byte", "none@example.org")];
+        let list = "name,email\nAda M. King,Ada@example.org\nCy Kay,none@example.org\n";
+        let file = File { name: "class.csv".into(), bytes: list.into() };
+        let mut roster = read_roster(&[file], &[], Timestamp::UNIX_EPOCH).unwrap();
+
+        let matched = match_addresses(&mut roster.enrollments, &roster.people.people, &members);
+
+        assert_eq!(matched, [&roster.people.people[0]]);
+        assert_eq!(roster.enrollments.iter().map(|row| &*row.login).collect::<Vec<_>>(), ["ada", "none@example.org"]);
+    }
 
     /// A new student would otherwise become a teaching assistant, and one who has left would stay.
     #[test]

@@ -16,7 +16,7 @@ use lectern_sis::{
 };
 use lectern_text as text;
 
-use super::members::{fill_missing_roles, match_by_email, missing_students, renamed_notes};
+use super::members::{fill_missing_roles, match_addresses, match_by_email, missing_students, renamed_notes};
 use super::{Roster as Members, latecomers};
 use crate::rule_change::{self, ImportArgs};
 use crate::ui::import_rows::{
@@ -413,8 +413,12 @@ async fn build_request(
     let members = Members::of(slug).run(session).await?;
     let covers_whole_file = rows.len() == roster.enrollments.len();
     let mut rows: Vec<Enrollment> = rows.into_iter().cloned().collect();
-    let known = match_by_email(&mut rows, &roster.people.people, &members);
-    notes.extend(known.iter().map(|person| {
+    let by_username = match_by_email(&mut rows, &roster.people.people, &members);
+    let by_address = match_addresses(&mut rows, &roster.people.people, &members);
+    let known: BTreeSet<String> =
+        by_username.iter().chain(&by_address).map(|person| person.login.to_lowercase()).collect();
+    let with_new_id = by_address.into_iter().filter(|person| !person.user_id.is_empty());
+    notes.extend(by_username.into_iter().chain(with_new_id).map(|person| {
         let message = format!(
             "is in {slug} already as {}, and is not added again. The id is not stored: name this list when you export the final grades",
             person.email
@@ -446,7 +450,7 @@ async fn build_request(
     }
     let students = rows.iter().filter(|row| row.role == Some(Role::Student)).map(|row| row.line).collect();
     let is_named = |person: &Person| {
-        if known.contains(&person) {
+        if known.contains(&person.login.to_lowercase()) {
             return false;
         }
         covers_whole_file
