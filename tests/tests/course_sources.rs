@@ -131,6 +131,12 @@ fn pull_leaves_the_source_alone() {
     repository.assert_in_step();
     assert_eq!(repository.tests_version(), 1);
 
+    let tests = repository.class.file("other/run_autograder", "true");
+    repository.class.admin.run(&["test", "set", "labs/lab1", tests.trim_end_matches("run_autograder")]).ok();
+    assert_eq!(repository.course("plan", &[]).json()["changed_on_server"][0]["kind"], "tests");
+    assert_eq!(repository.course("pull", &[]).json()["files"], json!([]));
+    repository.course("apply", &["--yes", "--overwrite", "lab1"]).ok();
+
     fs::remove_dir_all(repository.dir.join("assignments")).expect("it exists");
     repository.edit("course.toml", "'**'", "'notes.md'");
     repository.course("apply", &["--yes", "--delete"]).ok();

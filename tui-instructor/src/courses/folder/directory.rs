@@ -264,7 +264,8 @@ fn check_left_out(listing: &Listing, folder: &mut Folder) -> Result<()> {
     for skipped in &listing.skipped {
         let name = skipped.path.strip_prefix(&listing.root).unwrap_or(&skipped.path).to_string_lossy();
         let name = name.replace(std::path::MAIN_SEPARATOR, "/");
-        if matters(&name) && folder::is_course_path(&format!("{name}/x")) || name == "syllabus.md" {
+        let is_required = folder::is_course_path(&format!("{name}/x")) && !folder.is_in_source(&name);
+        if matters(&name) && is_required || name == "syllabus.md" {
             return Err(Error::local_file(format!("{name} is {}; replace it with a copy", skipped.reason)));
         }
         warnings.extend(matters(&name).then(|| format!("{name} is left out, because it is {}", skipped.reason)));

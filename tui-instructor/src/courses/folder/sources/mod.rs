@@ -9,6 +9,7 @@ use std::collections::BTreeSet;
 use std::fs;
 use std::path::Path;
 
+use lectern_bundle::plan::TestPlan;
 use lectern_bundle::preparation::Samples;
 use lectern_bundle::test_files::name_some;
 use lectern_bundle::{Bundle, Choices, VISIBILITY_FILE};
@@ -29,6 +30,18 @@ use super::steps::{Step, Write};
 use crate::autograding::args::TestsArgs;
 use crate::autograding::verify::verify;
 use crate::autograding::{self, bundles};
+
+/// The advice that a bundle gives for `test set`, and what it means for a source.
+const REWORDINGS: [(&str, &str); 8] = [
+    ("After you add or rename a test, use `test set --solution` again.", ""),
+    (", so use `test set --solution` again after you change them", ""),
+    ("add --starter, or list", "list"),
+    ("add --run '", "add to task.md: run = '"),
+    ("--build needs --run", "`build` needs `run`"),
+    ("the --run command", "the `run` command"),
+    ("with --run", "as `run` in task.md"),
+    ("--run '", "run = '"),
+];
 
 /// A source's tests in a temporary folder.
 pub struct SourceTests {
@@ -101,20 +114,21 @@ impl SourceTests {
 
         let about_total =
             autograding::upload(request, &self.graded, self.public.as_ref(), samples.as_ref(), session).await?;
-        let warnings = self.graded.warnings(request.settings.get_or_insert_default());
+        let mut warnings = self.graded.warnings(request.settings.get_or_insert_default());
+        if self.args.solution.is_none() {
+            warnings.push(
+                "The tests were not tried, because task.md has no `solution`. See `test show COURSE/ASSIGNMENT`."
+                    .into(),
+            );
+        }
         Ok(about_total.into_iter().chain(warnings).map(|warning| in_terms_of_sources(&warning)).collect())
     }
 }
 
 /// Replaces advice that is meant for `test set`.
 fn in_terms_of_sources(text: &str) -> String {
-    text.replace("After you add or rename a test, use `test set --solution` again.", "")
-        .replace("give it with --run", "give it as `run` in task.md")
-        .replace("add --run '", "add to task.md: run = '")
-        .replace("with --run", "as `run` in task.md")
-        .replace("--build needs --run", "`build` needs `run`")
-        .trim_end()
-        .to_owned()
+    let reworded = REWORDINGS.iter().fold(text.to_owned(), |text, (old, new)| text.replace(old, new));
+    reworded.trim_end().to_owned()
 }
 
 async fn read_all(list: &[StoredFile], files: &mut Files, session: &Session) -> Result<Vec<(StoredFile, Vec<u8>)>> {
@@ -148,18 +162,31 @@ fn write_file(path: &Path, content: &[u8], is_executable: bool) -> std::io::Resu
 }
 
 fn open_bundle(zip: &Path, choices: &Choices, source: &AssignmentSource) -> Result<Bundle> {
-    bundles::open(zip, choices).map_err(|error| {
+    let bundle = bundles::open(zip, choices).map_err(|error| {
         // The temporary path would mean nothing to the user.
         let message = error.to_string().replace(&zip.display().to_string(), &source.path);
         let advice = if message.contains("--run") { ". If it has no tests, write `checker = false`" } else { "" };
         Error::local_file(format!("{}{advice}", in_terms_of_sources(&message)))
-    })
+    })?;
+
+    // Students may submit their one file without its directory. No starter file shows a runner where it belongs.
+    match &source.solution[..] {
+        [file]
+            if bundle.project().is_some()
+                && file.name.contains('/')
+                && !names(&source.tests()).contains(&&*file.name) =>
+        {
+            bundle.with_plan(&TestPlan { solved: vec![file.name.clone()], ..bundle.plan().clone() })
+        }
+        _ => Ok(bundle),
+    }
 }
 
 /// Runs the solution of each source whose tests the `steps` upload, unless that is done already. All are tried, so that
 /// one run shows every problem.
 pub async fn record(steps: &[Step], files: &mut Files, allow_setup: bool, session: &Session) -> Result<()> {
     let mut failed = Vec::new();
+    let mut lacks_approval = false;
     for step in steps {
         let key = &step.part.key;
         let Write::SetChecker(request) = &step.write else { continue };
@@ -176,6 +203,7 @@ pub async fn record(steps: &[Step], files: &mut Files, allow_setup: bool, sessio
             // The runner has printed its reason.
             Err(Error::Autograder { .. }) => {
                 failed.push(key.as_str());
+                lacks_approval |= tests.graded.has_setup && !allow_setup;
                 continue;
             }
             result => result?,
@@ -190,9 +218,14 @@ pub async fn record(steps: &[Step], files: &mut Files, allow_setup: bool, sessio
     if failed.is_empty() {
         return Ok(());
     }
+
+    let advice = if lacks_approval {
+        "To let them download their packages, run `course apply` with --allow-setup"
+    } else {
+        "To go on without them, write `checker = false` in their task.md"
+    };
     Err(Error::autograder(format!(
-        "the tests of {} are not ready, so nothing was changed. The messages above say why. To go on without them, \
-         write `checker = false` in their task.md",
+        "the tests of {} are not ready, so nothing was changed. The messages above say why. {advice}",
         failed.join(", ")
     )))
 }

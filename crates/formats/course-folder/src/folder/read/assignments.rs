@@ -16,6 +16,8 @@ use crate::{Problem, Result};
 
 /// The placeholder for an assignment's points until they are calculated from its quiz or rubric.
 const NO_POINTS: &str = "0";
+/// The files that keep their meaning even if the assignment's directory is a source.
+const OWN_FILES: [&str; 3] = [TASK, RUBRIC, QUIZ];
 
 impl Reader<'_> {
     pub(super) fn assignments(&mut self, root: &Table) -> Result<()> {
@@ -54,14 +56,8 @@ impl Reader<'_> {
 
     fn assignment(&mut self, directory: &str) -> Result<()> {
         let mut names = self.names_in(directory);
-        let is_own = |name: &str| [TASK, RUBRIC, QUIZ].contains(&name);
-        names.retain(|name| is_own(name) || !self.has_source_files(&format!("{directory}{name}")));
-        for name in &names {
-            let is_known = is_own(name) || [STARTER, TESTS, PUBLIC_TESTS].contains(&name.as_str());
-            if !is_known && !name.starts_with("solution") {
-                self.folder.warnings.push(format!("{directory}{name} is left out; students get only {STARTER}"));
-            }
-        }
+        names
+            .retain(|name| OWN_FILES.contains(&name.as_str()) || !self.has_source_files(&format!("{directory}{name}")));
         let (task, body) = self.markdown_file(&format!("{directory}{TASK}"))?;
         let key = self
             .string(&task, "key")?
@@ -97,6 +93,7 @@ impl Reader<'_> {
         } else {
             part.set("attachments", self.files(&format!("{directory}{STARTER}"))?);
         }
+        self.warn_about_unused(directory, &names, &part);
         self.folder.layout.paths.insert(part.id.clone(), directory.into());
         self.add(part, &task)?;
 
@@ -118,6 +115,23 @@ impl Reader<'_> {
             self.add(part, &table)?;
         }
         Ok(())
+    }
+
+    /// Warns about the `names` in an assignment's directory that nothing reads.
+    fn warn_about_unused(&mut self, directory: &str, names: &BTreeSet<String>, part: &Part) {
+        let source = self.folder.layout.sources.get(&part.id.key);
+        let given = source.map_or(STARTER, |source| &source.path);
+        // A README in this directory brings its pictures along.
+        let attachments = part.get("attachments").as_array().into_iter().flatten().filter(|_| source.is_some());
+        let used: BTreeSet<&str> =
+            attachments.filter_map(|file| file["name"].as_str()?.split_inclusive('/').next()).collect();
+
+        for name in names.iter().map(String::as_str) {
+            let is_known = OWN_FILES.contains(&name) || [STARTER, TESTS, PUBLIC_TESTS].contains(&name);
+            if !is_known && !used.contains(name) && !name.starts_with("solution") {
+                self.folder.warnings.push(format!("{directory}{name} is left out; students get only {given}"));
+            }
+        }
     }
 
     /// Gives an assignment the starter files of its source. The README gives the title and the text, unless the
