@@ -77,7 +77,9 @@ pub fn read(output: &str, expected: &ExpectedTests, ignored: &[String], has_succ
     reader.end_running(has_succeeded);
 
     // Some tests print nothing if they fail. After a crash or a failed build, they may not have run at all.
-    let has_run_all = has_succeeded && !shows_failed_build(output) && !output.contains("Segmentation fault");
+    let fails_silently = reader.failure_count == 0 && expected.0.iter().all(|test| test.fails.is_empty());
+    let has_run_all =
+        fails_silently && has_succeeded && !shows_failed_build(output) && !output.contains("Segmentation fault");
     reader.finish(has_succeeded, has_run_all)
 }
 
@@ -243,6 +245,8 @@ impl<'a> Reader<'a> {
         let Some(group) = self.last.map(|group| &mut self.groups[group]) else { return };
         let test = group.tests[0];
         match group.results.last_mut() {
+            // The failure may have been the student's own `FAILED`.
+            Some(Some(_)) if announcement(test).is_some() && trim_name(line) == test.prints => self.is_ambiguous = true,
             Some(Some(message)) if printed.starts_with([' ', '\t']) => {
                 message.extend(["\n", tail(printed.trim(), MAX_LINE_BYTES)]);
             }

@@ -82,6 +82,7 @@ fn unclear_run_gets_no_score() {
         ("push... got a book\nFAILED\npop... ok\n1 passed, 1 failed", Some(1)),
         ("push... not ok\npop... ", Some(0)),
         ("push... ok\nFAILED\npop... ok", None),
+        ("push... FAILED\nok\npop... ok", None),
         ("push... ok\npop... ok\npop... FAILED", None),
         ("push... ok\npop... expected ok", None),
         ("push... ok\npop (3 items)... ok", None),
