@@ -48,7 +48,6 @@ fn sends_what_students_see() {
     let server = class();
     server.run("ines grade post cs1/lab --yes");
     server.run("ines grade post cs1/quiz --yes");
-    server.run("ines grade set cs1/report bob 9");
 
     let mut ines = at_preview(&server);
     ines.assert_shows("report is left out, because it is graded anonymously");
@@ -85,6 +84,7 @@ fn grade_hidden_after_the_preview_stays_here() {
     ines.assert_shows("changed since the preview");
     assert_eq!(server.moodle().site().writes(), 0);
 
+    // Sending less than the preview showed needs no new consent.
     server.run("ines grade hide cs1/essay bob");
     ines.press("ctrl-s");
     let essay = server.moodle().site().gradebook().into_iter().find(|line| line.starts_with("Essay"));
@@ -97,7 +97,8 @@ fn posting_offers_the_preview_only_in_a_linked_course() {
         let server = class();
         let mut ines = if is_linked { Staff::open_with_moodle(&server, "ines") } else { Staff::open(&server, "ines") };
         ines.choose("Post grades paper");
-        ines.press("y");
+        ines.press("enter y");
+        ines.assert_shows("3 grades posted.");
         assert_eq!(ines.screen().contains("Update the grades of cs1 in Moodle?"), is_linked, "{}", ines.screen());
 
         if is_linked {
