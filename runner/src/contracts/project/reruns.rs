@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
 
 use lectern_bundle::expected_tests::{ExpectedTest, ExpectedTests};
+use lectern_bundle::results::Results;
 use lectern_session::Result;
 
 use super::command::{Commands, Ended};
@@ -54,7 +55,9 @@ pub(super) fn complete(
         }
     }
 
-    if missing(&reading.tests, expected).is_empty() {
+    // Recorded lines are in doubt even if every test has a result.
+    let is_recorded = matches!(workspace.bundle.plan.results, Results::Lines { .. });
+    if !is_recorded && missing(&reading.tests, expected).is_empty() {
         reading.damage = None;
     }
     reading.tests.extend(unfinished.into_iter().map(|test| explain(test, ended)));
