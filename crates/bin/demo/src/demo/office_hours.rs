@@ -34,9 +34,10 @@ pub fn hold(demo: &Demo<'_>) -> Result {
         return Ok(());
     }
 
-    // Those who were left waiting have gone home.
+    // Those who were left over have gone home. These steps fail harmlessly if nobody is, or the server gets there first.
     for queue in queues {
-        staff.command(&["queue", "close", COURSE, "--clear", "--", &queue.place])?.run()?;
+        let _ = staff.command(&["queue", "finish", COURSE])?.run();
+        let _ = staff.command(&["queue", "close", COURSE, "--clear", "--", &queue.place])?.run();
     }
     staff.command(&["queue", "open", COURSE, PLACE, "--for", LENGTH])?.run()?;
 
