@@ -62,7 +62,10 @@ impl Scorer {
             Sign::Format
         } else if code.contains("gradescope_utils") && has_any(&["weight(", "partial_credit("]) {
             Sign::Weights
-        } else if has_graders_name(path) && has_any(&["test", "Test"]) && has_any(&["core", "oints"]) {
+        } else if has_graders_name(path)
+            && has_any(&["test", "Test"])
+            && has_any(&["score", "Score", "points", "Points"])
+        {
             Sign::Name
         } else {
             return None;
