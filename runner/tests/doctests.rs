@@ -42,7 +42,7 @@ fn helper_that_the_solution_leaves_alone_is_restored() {
     let fixture = fixture.solution("task.py", "x = 1").submission("same.py", "def f(a, b): return True");
     assert_eq!(fixture.check(&[]).score(), "1");
 
-    let run = fixture.check_with_solution(&[]);
+    let run = fixture.submission("task.py", "x = 2").check_with_solution(&[]);
     assert!(run.score() == "0" && run.feedback().contains("instead of your same.py"), "{}", run.last_line);
 }
 
