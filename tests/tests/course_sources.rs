@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 
 use lectern_tests::cluster::TIMEOUT;
 use lectern_tests::runners::Runners;
-use lectern_tests::{Class, RunResult, wait};
+use lectern_tests::{Class, RunResult, git, wait};
 use serde_json::{Value, json};
 
 const TASK: &str = "assignments/lab1/task.md";
@@ -104,6 +104,13 @@ fn students_get_only_the_starter_code() {
     let work = repository.class.cluster.path("work");
     student.run(&["start", "labs/lab1", "--dir", work.to_str().expect("UTF-8")]).ok();
     assert_eq!(file_names(&work), ["check.sh", "double.sh"]);
+
+    repository.class.await_git_history();
+    let clone = repository.class.cluster.path("clone");
+    let clone = git::Repository::at(student, clone).cloned(&["lectern::labs/lab1"]);
+    assert!(!clone.ok(&["log", "--all", "--patch"]).contains(SECRET));
+    assert_eq!(clone.read("double.sh").as_deref(), Some("echo 0\n"));
+
     assert_eq!(student.run(&["material", "list", "labs"]).column("materials", "slug"), ["notes"]);
 
     let search = |word: &str| student.run(&["search", word]).json().to_string();

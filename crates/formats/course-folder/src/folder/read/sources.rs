@@ -171,13 +171,8 @@ impl Reader<'_> {
             return Err(self.problem(task, setting, format!("`{shared}` overlaps the source; name only other files")));
         }
 
-        let prefix = format!("{shared}/");
-        let mut found = self.paths_in(&prefix);
+        let mut found = self.paths_in(&format!("{shared}/"));
         found.extend(self.paths.get(shared).cloned());
-        // The paths of materials are no longer in `self.paths`.
-        let materials = self.folder.layout.materials.values().map(|it| &it.path);
-        found.extend(materials.filter(|path| *path == shared || path.starts_with(&prefix)).cloned());
-
         if found.is_empty() {
             return Err(self.problem(task, setting, format!("there are no files at `{shared}`")));
         }

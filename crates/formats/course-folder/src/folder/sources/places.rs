@@ -28,6 +28,8 @@ pub(in crate::folder) struct Places {
     sources: BTreeMap<String, Vec<Declaration>>,
     /// The solutions and the directories of tests.
     private: BTreeSet<String>,
+    /// What `include` and `beside` name.
+    shared: BTreeSet<String>,
     readmes: BTreeSet<String>,
 }
 
@@ -37,6 +39,7 @@ impl Places {
             self.private.insert(path_key(path));
             self.private.extend(files.real_path(path).as_deref().map(path_key));
         }
+        self.shared.extend(declaration.include.iter().chain(&declaration.beside).map(|path| path_key(path)));
         self.readmes.extend(declaration.readme.as_deref().map(path_key));
         self.sources.entry(path_key(&declaration.path)).or_default().push(declaration);
     }
@@ -47,7 +50,13 @@ impl Places {
 
     /// Returns true if a path belongs to any assignment's source, solution, tests or task.
     pub fn contains(&self, path: &str) -> bool {
-        !self.is_empty() && (self.is_private(path) || self.is_readme(path) || !self.owners(path).is_empty())
+        if self.is_empty() {
+            return false;
+        }
+        self.is_private(path)
+            || self.is_readme(path)
+            || is_below_any(&self.shared, path)
+            || !self.owners(path).is_empty()
     }
 
     /// Returns true if a path is in a solution, or in a directory that `tests` names.

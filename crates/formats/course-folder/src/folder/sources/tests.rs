@@ -91,7 +91,7 @@ fn included_files_follow_the_same_rules() {
     let more = [("lib/kit/a.py", ""), ("lib/kit/a_sol.py", ""), ("lib/kit/b.py", ""), ("lib/kit/mine.py", SOLVED)];
     let settings = "include = ['lib/kit', 'notes.md']\nwithhold = ['b.py']\nsolution = 'lib/kit/mine.py'";
     let folder = open(&project(settings, &more));
-    assert_eq!(names(&folder.sources()["p1"].starter), "kit/a.py notes.md src/add.py test_add.py");
+    assert_eq!(handed_out(&folder), "kit/a.py notes.md src/add.py test_add.py");
 }
 
 #[test]
