@@ -56,6 +56,7 @@ fn added_files_neither_earn_points_nor_skip_the_tests() {
     let fixture =
         Fixture::new().bundle("Makefile", makefile).bundle("test_a.sh", "grep -q 9 answer").bundle("answer", "");
     let fixture = fixture.solution("answer", "9").submission("test/notes.txt", "").submission("test_mine.sh", "false");
+    let fixture = fixture.submission("answer", "8");
     assert_eq!(fixture.check_with_solution(&[]).score(), "0");
 
     assert_eq!(fixture.submission("answer", "9").check_with_solution(&[]).score(), "1");

@@ -106,6 +106,9 @@ impl Task {
         if self.item.late_work_waits {
             return Some("You missed the closing date. Your instructor decides whether to accept it.".into());
         }
+        if self.is_failing() && self.item.tests.is_some_and(|tests| tests.unscored) {
+            return Some("Your latest attempt is submitted, but has no score. Press t to see why.".into());
+        }
         if self.is_failing() {
             return Some("Your latest attempt is submitted, but fails tests. Press t to see them.".into());
         }
