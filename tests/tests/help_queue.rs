@@ -54,3 +54,26 @@ fn two_helpers_get_different_students_while_leader_dies() {
     assert_eq!(tickets.iter().map(|ticket| ticket.position).collect::<Vec<_>>(), [0, 0, 1, 2]);
     assert_ne!(tickets[0].helper, tickets[1].helper);
 }
+
+#[test]
+fn course_copy_keeps_answers_to_tests() {
+    let class = Class::with_nodes(1);
+    class.assignment("hw1", &[]);
+    let runtime = Runtime::new().expect("a runtime");
+    let admin = client(&class.admin, &class.cluster.endpoints());
+    let answer = v1::SetTestAnswerRequest {
+        course: "cs101".into(),
+        assignment: "hw1".into(),
+        test: "a day".into(),
+        text: "Days come first.".into(),
+        always_visible: Some(true),
+    };
+    runtime.block_on(admin.call(answer)).expect("the answer is stored");
+
+    class.admin.run_line("course copy cs101 cs102 --shift 26w --instructor noether").ok();
+
+    let list = v1::ListTestAnswersRequest { course: "cs102".into(), assignment: "hw1".into(), ..Default::default() };
+    let copied = runtime.block_on(admin.call(list)).expect("the copy exists").answers;
+    let copied: Vec<_> = copied.iter().map(|it| (&*it.test, &*it.text, it.always_visible)).collect();
+    assert_eq!(copied, [("a day", "Days come first.", true)]);
+}

@@ -167,7 +167,39 @@ async fn copy_with_listener(
         };
         session.call(request).await?;
     }
+    if session.supports(Release::V0_8).await? {
+        for assignment in &wanted.course.assignments {
+            copy_test_answers(options, &assignment.slug, session).await?;
+        }
+    }
     Ok((summary, made))
+}
+
+/// Copies the answers that the staff attached to an assignment's tests. Keeps those that the copy already has.
+async fn copy_test_answers(options: &CopyOptions, assignment: &str, session: &Session) -> Result<()> {
+    let list = |course: &str| v1::ListTestAnswersRequest {
+        course: course.into(),
+        assignment: assignment.into(),
+        ..Default::default()
+    };
+    let mut answers = session.call(list(&options.from)).await?.answers;
+    if answers.is_empty() {
+        return Ok(());
+    }
+
+    let existing = session.call(list(&options.to)).await?.answers;
+    answers.retain(|answer| existing.iter().all(|other| other.test != answer.test));
+    for answer in answers {
+        let request = v1::SetTestAnswerRequest {
+            course: options.to.clone(),
+            assignment: assignment.into(),
+            test: answer.test,
+            text: answer.text,
+            always_visible: Some(answer.always_visible),
+        };
+        session.call(request).await?;
+    }
+    Ok(())
 }
 
 /// Returns a string that identifies this copy, so that an interrupted run can be resumed. The string includes the start
