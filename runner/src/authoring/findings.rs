@@ -42,6 +42,7 @@ impl Findings {
         } else {
             // The server keeps only the first notes.
             self.notes.splice(0..0, unsolved.warnings(bundle, solution, starter));
+            self.notes.splice(0..0, bundle.scorer_advice().map(|advice| format!("Warning: {advice}")));
             self.notes.extend(unsolved.score_note());
         }
     }

@@ -3,7 +3,9 @@
 use std::sync::LazyLock;
 
 use fancy_regex::Regex;
+use lectern_bundle::results::Results;
 use lectern_bundle::scorer::MANUAL;
+use lectern_grading::points;
 
 use crate::contracts::bundle::Bundle;
 use crate::outcome::results::Report;
@@ -12,18 +14,27 @@ const MAX_LINE_BYTES: usize = 200;
 /// A number without a maximum is a score only this close to the end.
 const LAST_LINES: usize = 5;
 const NUMBER: &str = r"[0-9]+(?:\.[0-9]+)?";
+/// What separates a label from its number. It may be a row of dots.
+const GAP: &str = r"(?:[ \t:=]|\.{2,})+";
 
-/// `Total: 3/3` or `Your score is 40 out of 40`; `5/5 tests passed`; `Final score: 100`; and `4 passed, 0 failed`.
-static FORMS: LazyLock<[Regex; 4]> = LazyLock::new(|| {
+/// `Total: 3/3` or `Your score is 40 out of 40`; `5/5 tests passed`; `Final score: 100`; `Total ... 100pt`; and
+/// `4 passed, 0 failed`.
+static FORMS: LazyLock<[Regex; 5]> = LazyLock::new(|| {
     let fraction = format!(r"(?<earned>{NUMBER}) *(?:/|of|out of) *(?<possible>{NUMBER})");
-    let gap = r"(?: is| earned)?[ \t:=]+";
+    let gap = format!("(?: is| earned)?{GAP}");
     [
         format!(r"(?i)(?<label>total|score|grade|points|marks|passed|correct){gap}{fraction}"),
         format!(r"(?i){fraction} (?<unit>tests|test cases|checks|points|passed|correct)"),
-        format!(r"(?i)(?<label>score|grade|total points|total marks){gap}(?<earned>{NUMBER})[ %.]*(?:points|pts)?$"),
+        format!(r"(?i)(?<label>score|grade|total points|total marks){gap}(?<earned>{NUMBER})[ %.]*(?:points|pts?)?$"),
+        format!(r"(?i)(?<label>total){gap}(?<earned>{NUMBER}) ?(?:points|pts?|marks)\.?$"),
         r"(?i)(?:^|(?<=[:,=] ))(?<earned>[0-9]+) (?<unit>passed|tests passed)".to_owned(),
     ]
     .map(|form| Regex::new(&form).expect("the regex is valid"))
+});
+/// A line that ends with a fraction after any word, as in `Puntaje: 10/10`.
+static ANY_LABEL: LazyLock<Regex> = LazyLock::new(|| {
+    let form = format!(r"(?<label>\p{{L}}+){GAP}(?<earned>{NUMBER}) */ *(?<possible>{NUMBER})(?=\W*$)");
+    Regex::new(&form).expect("the regex is valid")
 });
 /// A test's own weight, as in `(5 points)`.
 static WEIGHT: LazyLock<Regex> =
@@ -36,6 +47,7 @@ struct Printed<'a> {
     /// The word before the score, or the words after it.
     label: &'a str,
     unit: &'a str,
+    earned: &'a str,
     /// The maximum, as it is printed, and whether it is.
     possible: &'a str,
     has_maximum: bool,
@@ -43,7 +55,12 @@ struct Printed<'a> {
 
 impl Printed<'_> {
     fn points(&self) -> i64 {
-        lectern_grading::points::parse(self.possible).unwrap_or_default()
+        points::parse(self.possible).unwrap_or_default()
+    }
+
+    /// Returns the most that the solution has shown to be reachable. The rest may be graded by hand.
+    fn reached(&self) -> i64 {
+        points::parse(self.earned).unwrap_or_default().min(self.points())
     }
 
     /// Returns true if the line speaks of points, and not only of passed tests.
@@ -57,7 +74,7 @@ impl Printed<'_> {
         let start = if self.label.is_empty() { "(.*[^0-9./])?".into() } else { format!("(.*){}[^0-9-]*", self.label) };
         let maximum = if self.has_maximum { format!("[^0-9.]+{}", self.possible) } else { String::new() };
         let unit = if self.unit.is_empty() { String::new() } else { format!(" {}", self.unit) };
-        let total = lectern_grading::points::format(self.points());
+        let total = points::format(self.reached());
         format!(r#"sed -E "s|^{start}([0-9]+(\.[0-9]+)?){maximum}{unit}.*|{{\"score\": \2, \"max_score\": {total}}}|""#)
     }
 }
@@ -73,8 +90,10 @@ pub(crate) fn warning(bundle: &Bundle, solution: &Report) -> Option<String> {
     let advice = advice.unwrap_or_else(|| format!("To use your own points, see {MANUAL}."));
 
     if let Some(printed) = other_total(&solution.log, tests.len()) {
+        let is_one_test = matches!(bundle.plan.results, Results::ExitCode { .. });
+        let given = if is_one_test { "all points or none" } else { "one point for each test" };
         return Some(format!(
-            "Warning: the command prints its own score (`{}`), but Lectern gives one point for each test. {advice}",
+            "Warning: the command prints its own score (`{}`), but Lectern gives {given}. {advice}",
             printed.text
         ));
     }
@@ -92,7 +111,9 @@ pub(crate) fn warning(bundle: &Bundle, solution: &Report) -> Option<String> {
 /// Returns the command that makes the last score in the solution's `log` count, if that is the total.
 pub(crate) fn adapter_advice(bundle: &Bundle, log: &str) -> Option<String> {
     let project = bundle.contract.project()?;
-    let filter = total(&scores(log))?.filter();
+    let scores = scores(log);
+    let total = total(&scores)?;
+    let filter = total.filter();
 
     let mut command = project.short_command().to_owned();
     if !project.folder.is_empty() {
@@ -102,18 +123,42 @@ pub(crate) fn adapter_advice(bundle: &Bundle, log: &str) -> Option<String> {
         command = format!("({command})");
     }
     let adapted = shell_words::quote(&format!("{command} 2>&1 | {filter}")).into_owned();
-    Some(format!("To use that score, add --run {adapted}"))
+    let maximum = if total.reached() < total.points() {
+        format!(", with your solution's {} as full points", points::format(total.reached()))
+    } else {
+        String::new()
+    };
+    Some(format!("To use that score{maximum}, add --run {adapted}"))
 }
 
 fn scores(log: &str) -> Vec<Printed<'_>> {
     let lines: Vec<&str> = log.lines().map(str::trim).filter(|line| line.contains(char::is_alphanumeric)).collect();
     let first_late = lines.len().saturating_sub(LAST_LINES);
     let short = lines.into_iter().enumerate().filter(|(_, line)| line.len() <= MAX_LINE_BYTES);
-    let scores = short.filter_map(|(index, line)| parse(line).filter(|it| it.has_maximum || index >= first_late));
+    let known = |(index, line)| parse(&*FORMS, line).filter(|it| it.has_maximum || index >= first_late);
+    let scores = short.clone().filter_map(known);
 
     // Points say more than a number of passed tests.
     let (weighted, counts): (Vec<_>, Vec<_>) = scores.partition(Printed::is_weighted);
-    if weighted.is_empty() { counts } else { weighted }
+    if !weighted.is_empty() {
+        return weighted;
+    }
+    if !counts.is_empty() {
+        return counts;
+    }
+    Vec::from_iter(total_with_any_label(short, first_late))
+}
+
+/// Returns a total in unknown words. Only its numbers can show that it is one: it is full, near the end, and the sum of
+/// all other fractions.
+fn total_with_any_label<'a>(lines: impl Iterator<Item = (usize, &'a str)>, first_late: usize) -> Option<Printed<'a>> {
+    let mut fractions: Vec<_> =
+        lines.filter_map(|(index, line)| Some((index, parse(std::slice::from_ref(&*ANY_LABEL), line)?))).collect();
+    let (index, last) = fractions.pop()?;
+
+    let sum = fractions.iter().map(|(_, part)| part.points()).fold(0, i64::saturating_add);
+    let is_sum = fractions.is_empty() || (fractions.len() > 1 && sum == last.points());
+    (index >= first_late && is_sum && last.reached() == last.points()).then_some(last)
 }
 
 /// Returns the last score, unless it is only that of the last of several programs.
@@ -123,26 +168,27 @@ fn total<'a, 'b>(scores: &'a [Printed<'b>]) -> Option<&'a Printed<'b>> {
     let sum = earlier.iter().filter(|other| is_alike(other)).map(Printed::points).fold(0, i64::saturating_add);
     let is_largest = earlier.iter().all(|other| other.points() <= last.points());
     let is_sum = sum == last.points() && earlier.len() > 1;
-    (last.points() > 0 && is_largest && (sum == 0 || is_sum)).then_some(last)
+    (last.reached() > 0 && is_largest && (sum == 0 || is_sum)).then_some(last)
 }
 
 /// Returns the last score in `log`, unless it counts the tests, alone or with the other programs' scores.
 fn other_total(log: &str, tests: usize) -> Option<Printed<'_>> {
     let mut scores = scores(log);
     let sum = scores.iter().map(Printed::points).fold(0, i64::saturating_add);
-    let count = i64::try_from(tests).ok()?.saturating_mul(lectern_grading::points::POINT);
+    let count = i64::try_from(tests).ok()?.saturating_mul(points::POINT);
 
     let last = scores.pop()?;
     (last.points() != count && sum != count).then_some(last)
 }
 
-fn parse(line: &str) -> Option<Printed<'_>> {
-    let score = FORMS.iter().find_map(|form| form.captures(line).ok().flatten())?;
+fn parse<'a>(forms: &[Regex], line: &'a str) -> Option<Printed<'a>> {
+    let score = forms.iter().find_map(|form| form.captures(line).ok().flatten())?;
     let part = |name: &str| score.name(name).map(|group| group.as_str());
     Some(Printed {
         text: score.get(0)?.as_str(),
         label: part("label").unwrap_or_default(),
         unit: part("unit").unwrap_or_default(),
+        earned: part("earned")?,
         possible: part("possible").or(part("earned"))?,
         has_maximum: part("possible").is_some(),
     })
@@ -164,6 +210,12 @@ mod tests {
             ("---\tTOTAL\t\t100/100", Some("TOTAL\t\t100/100")),
             ("9 of 9 tests passed\nFinal grade: 100%", Some("grade: 100%")),
             ("12 passed, 0 failed", Some("12 passed")),
+            ("TOTAL ...... 100pt\n[NOTA]", Some("TOTAL ...... 100pt")),
+            ("Overall Test Results: 102/100", Some("Results: 102/100")),
+            ("Puntaje: 10/10\nPuntaje: 10/10\n== Puntaje: 20.0/20 ==", Some("Puntaje: 20.0/20")),
+            ("push: 2/2\npop: 5/5", None),
+            ("half of a third: 1/6", None),
+            ("Total: 12", None),
             ("Score: 4/4\nTotal: 9/9", None),
             ("Score: 4/4\nScore: 5/5", None),
             ("PASS: total of 1/2 and 1/3", None),
@@ -185,6 +237,9 @@ mod tests {
             ("  TOTAL = 100.00 / 100  ", "  TOTAL = 7.50   / 100 ", r#"{"score": 7.50, "max_score": 100}"#),
             ("Done: 20/20 tests", "Done: 13/20 tests", r#"{"score": 13, "max_score": 20}"#),
             ("14 passed, 0 failed", "11 passed, 3 failed", r#"{"score": 11, "max_score": 14}"#),
+            ("TOTAL ...... 100pt", "TOTAL ......  85pt", r#"{"score": 85, "max_score": 100}"#),
+            ("Test Results: 102/100", "Test Results: 90/100", r#"{"score": 90, "max_score": 100}"#),
+            ("=> Total: 20.0/100 <=", "=> Total: 5.0/100 <=", r#"{"score": 5.0, "max_score": 20}"#),
             ("Your grade is 100.", "Your grade is 85.", r#"{"score": 85, "max_score": 100}"#),
         ] {
             let script = format!("echo '{wrong}' | {}", total(&scores(solution)).unwrap().filter());

@@ -18,6 +18,7 @@ const INTERPRETERS: [(&str, &str); 5] =
 /// Signs that a program reads a test tool's report, and that it starts the tests itself.
 const READS_REPORT: [&str; 3] = ["json.load(", "ElementTree", "junitparser"];
 const STARTS_TESTS: [&str; 7] = ["subprocess", "unittest", "pytest.main", "os.system", "importlib", "exec(", "timeout"];
+const JSON_FLAG: &str = "--json";
 
 /// Why a file seems to calculate scores. The clearest sign comes last.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -30,7 +31,7 @@ enum Sign {
     Format,
     /// It starts the test runner of `gradescope-utils`.
     Runner,
-    /// It has this option for Gradescope.
+    /// It has this option for Gradescope's format.
     Option(String),
 }
 
@@ -42,6 +43,8 @@ pub(crate) struct Scorer {
     /// True if the tests must have run before it.
     reads_report: bool,
     is_executable: bool,
+    /// True if running it does nothing, because another program must import it.
+    is_library: bool,
 }
 
 impl Scorer {
@@ -54,11 +57,14 @@ impl Scorer {
         }
 
         let has_any = |signs: &[&str]| signs.iter().any(|sign| code.contains(sign));
+        let has_format = code.contains("max_score") && has_any(&["results.json", "radescope", "\"tests\"", "'tests'"]);
         let sign = if let Some(option) = gradescope_option(code) {
             Sign::Option(option.into())
         } else if code.contains("JSONTestRunner(") {
             Sign::Runner
-        } else if code.contains("max_score") && has_any(&["results.json", "radescope", "\"tests\"", "'tests'"]) {
+        } else if has_format && has_json_flag(code) {
+            Sign::Option(JSON_FLAG.into())
+        } else if has_format {
             Sign::Format
         } else if code.contains("gradescope_utils") && has_any(&["weight(", "partial_credit("]) {
             Sign::Weights
@@ -71,7 +77,8 @@ impl Scorer {
             return None;
         };
         let reads_report = has_any(&READS_REPORT) && !has_any(&STARTS_TESTS);
-        Some(Self { path: path.into(), sign, reads_report, is_executable })
+        let is_library = sign != Sign::Weights && is_library(path, code);
+        Some(Self { path: path.into(), sign, reads_report, is_executable, is_library })
     }
 
     /// Returns the command that calculates the scores, after `tests` has run the tests if it must.
@@ -84,6 +91,10 @@ impl Scorer {
                 "python3 -c \"import sys, unittest; from gradescope_utils.autograder_utils.json_test_runner import \
                  JSONTestRunner; JSONTestRunner().run(unittest.TestLoader().discover(sys.argv[1]))\" {folder}"
             ));
+        }
+
+        if self.is_library {
+            return None;
         }
 
         let extension = self.path.rsplit_once('.').map_or("", |(_, extension)| extension);
@@ -104,6 +115,24 @@ fn has_graders_name(path: &str) -> bool {
     NAMES.contains(&stem.as_str()) || stem.starts_with("grade_")
 }
 
+/// Returns true for Python code that ends with a definition, and so never calls it.
+fn is_library(path: &str, code: &str) -> bool {
+    let last = code.lines().rfind(|line| line.starts_with(|first: char| first.is_alphabetic() || first == '_'));
+    let is_definition = |line: &str| ["def ", "async def ", "class "].iter().any(|start| line.starts_with(start));
+    path.rsplit('.').next() == Some("py") && last.is_some_and(is_definition)
+}
+
+/// Returns true if a program defines `--json` as an option without a value.
+fn has_json_flag(code: &str) -> bool {
+    code.lines().any(|line| line.contains("store_true") && line.split(['"', '\'']).any(|part| part == JSON_FLAG))
+}
+
+/// Returns true if a command is one Python script, which an added option would reach.
+fn is_python_script(command: &str) -> bool {
+    let is_script = command.split_whitespace().nth(1).is_some_and(|word| word.rsplit('.').next() == Some("py"));
+    command.starts_with("python") && is_script && !command.contains([';', '&', '|', '>', '\n'])
+}
+
 /// Returns the shortest option such as `--gradescope` that a program defines. Longer ones usually adjust it.
 fn gradescope_option(code: &str) -> Option<&str> {
     let starts = code.match_indices("--gradescope").map(|(start, _)| start);
@@ -119,7 +148,8 @@ pub fn advice(files: &TestFiles, plan: &TestPlan, project: Option<&Project>) -> 
     }
 
     let run = plan.run.as_deref().unwrap_or_default();
-    let is_started = |scorer: &Scorer| run.contains(file_name(&scorer.path));
+    let is_started =
+        |scorer: &Scorer| run.contains(file_name(&scorer.path)) || (scorer.is_library && is_python_script(run));
     let is_students = |scorer: &Scorer| files.is_students(&scorer.path) || plan.solved.contains(&scorer.path);
     // A name alone doesn't outweigh the instructor's own command.
     let scorers = files.scorers.iter().filter(|it| !is_students(it) && (it.sign != Sign::Name || run.is_empty()));
@@ -182,6 +212,22 @@ mod tests {
             (&[("Grader.java", "max_score results.json")], None, "in the manual."),
         ] {
             let advice = advise(files, run);
+            assert!(advice.ends_with(ending), "{advice}");
+        }
+    }
+
+    #[test]
+    fn library_is_never_run() {
+        let code = "def grade():\n    add('--json', action='store_true')\n    out['tests'] = [{'max_score': 1}]\n";
+        let program = format!("{code}grade()\n");
+
+        for (code, run, ending) in [
+            (code, Some("python3 grader.py"), "--run 'python3 grader.py --json'"),
+            (code, Some("make test"), "in the manual."),
+            (code, None, "in the manual."),
+            (&program, None, "--run 'python3 util.py --json'"),
+        ] {
+            let advice = advise(&[("util.py", code)], run);
             assert!(advice.ends_with(ending), "{advice}");
         }
     }
