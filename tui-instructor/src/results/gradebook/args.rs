@@ -2,23 +2,11 @@
 
 use std::path::PathBuf;
 
-use clap::{Args, Subcommand};
+use clap::Subcommand;
 use lectern_features::courses::section::SectionArg;
 use lectern_session::args::{CourseArg, ForceArg, ScopeArg};
 
-/// The options for filling in an export of Canvas or Moodle.
-#[derive(Args, Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct FillArgs {
-    /// Keep each score between 0 and the maximum, as Moodle requires.
-    #[arg(long, requires = "like")]
-    pub cap: bool,
-    /// Leave out the scores that are not posted.
-    #[arg(long, requires = "like")]
-    pub posted_only: bool,
-    /// Append a column for each graded assignment that Canvas's file lacks.
-    #[arg(long, requires = "like")]
-    pub add_columns: bool,
-}
+use super::fill::FillArgs;
 
 /// The `gradebook` subcommands.
 #[derive(Subcommand, Debug)]

@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
 
+use clap::Args;
 use lectern_proto::v1::{self, EventKind};
 use lectern_session::args::AssignmentRef;
 use lectern_session::{Error, Query, Result, Session};
@@ -10,7 +11,6 @@ use lectern_sis::{FillOptions, Filled, Note, Score, fill_grades};
 use lectern_spreadsheet::to_csv;
 use lectern_text as text;
 
-use super::args::FillArgs;
 use crate::grading::bulk::grade_file::CourseInfo;
 use crate::grading::grades::waiting_tests;
 use crate::ui::import::Preview;
@@ -46,6 +46,20 @@ pub struct Fill {
     pub path: PathBuf,
     /// How to fill in the file.
     pub options: FillArgs,
+}
+
+/// The options for filling in an export of Canvas or Moodle.
+#[derive(Args, Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct FillArgs {
+    /// Keep each score between 0 and the maximum, as Moodle requires.
+    #[arg(long, requires = "like")]
+    pub cap: bool,
+    /// Leave out the scores that are not posted.
+    #[arg(long, requires = "like")]
+    pub posted_only: bool,
+    /// Append a column for each graded assignment that Canvas's file lacks.
+    #[arg(long, requires = "like")]
+    pub add_columns: bool,
 }
 
 impl Query for Fill {

@@ -2,8 +2,7 @@
 
 use lectern_tui_kit::widgets::form::{Field, Form, Kind};
 
-use super::args::FillArgs;
-use super::fill::Fill;
+use super::fill::{Fill, FillArgs};
 use crate::ui::form::FormScreen;
 use crate::ui::import::{one_path, preview};
 
