@@ -227,6 +227,6 @@ fn idle_queue_rings_once() {
 
     ines.press("o c y");
     assert_eq!(queues(&server).queues.iter().map(|it| (it.open, it.waiting)).collect::<Vec<_>>(), [(false, 2)]);
-    ines.press("c y");
+    ines.press("C y");
     assert_eq!(queues(&server).tickets, []);
 }
