@@ -1,7 +1,10 @@
 //! Reads a cell that lists all groups of a person, such as `Lab A, Team 1` in Moodle's list of participants.
 
 /// What people and forms write for "nobody" or "no team".
-const NOTHING: [&str; 10] = ["", "-", "–", "—", "none", "n/a", "n.a.", "no team", "no group", "no groups"];
+#[rustfmt::skip]
+const NOTHING: [&str; 15] = [
+    "", "-", "–", "—", "none", "n/a", "n.a.", "tbd", "no team", "no group", "no groups", "k.a.", "keine", "aucun", "aucune",
+];
 
 /// A person is in several groups, of which only one can be used.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]

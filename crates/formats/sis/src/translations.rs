@@ -55,6 +55,14 @@ pub(crate) const MAXIMUM_GRADE: [&str; 8] = [
     "maximumcijfer", "максимальная оценка",
 ];
 
+/// The headers of the two columns that Moodle adds to the scores in its gradebook export: the course total, and the time
+/// of the export.
+#[rustfmt::skip]
+pub(crate) const MOODLE_EXTRAS: [&str; 6] = [
+    "course total", "kurs gesamt", "total du cours",
+    "last downloaded from this course", "zuletzt aus diesem kurs geladen", "dernier téléchargement depuis ce cours",
+];
+
 /// Returns the columns that a folded header names in another language, with their positions. A name that occurs twice
 /// is ignored.
 pub(crate) fn find(header: &[String]) -> Vec<(Column, usize)> {
@@ -82,7 +90,9 @@ mod tests {
     /// A header that isn't folded would never match.
     #[test]
     fn headers_are_folded() {
-        for name in HEADERS.iter().flat_map(|(_, names)| *names).chain(&GROUPS).chain(&MAXIMUM_GRADE) {
+        for name in
+            HEADERS.iter().flat_map(|(_, names)| *names).chain(&GROUPS).chain(&MAXIMUM_GRADE).chain(&MOODLE_EXTRAS)
+        {
             assert_eq!(fold(name), *name);
         }
     }

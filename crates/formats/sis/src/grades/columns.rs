@@ -101,6 +101,9 @@ const CALCULATED_SUFFIXES: [&str; 4] = ["(read only)", "(calculated)", "(percent
 /// Words in the headers of columns with comments.
 const COMMENT_WORDS: [&str; 4] = ["feedback", "comment", "note", "remark"];
 
+/// The note about a second column for one assignment.
+pub(super) const REPEATED_COLUMN: &str = "is for the same assignment as an earlier column";
+
 /// The positions of the recognized columns in a grades file.
 #[derive(Debug, Default)]
 pub(super) struct Columns {
@@ -294,7 +297,7 @@ impl Reader<'_> {
                 [assignment] if columns.scores.iter().all(|(_, other)| other != assignment) => {
                     columns.scores.push((at, *assignment));
                 }
-                [_] => self.notes.add_skipped(header.line, head, "is for the same assignment as an earlier column"),
+                [_] => self.notes.add_skipped(header.line, head, REPEATED_COLUMN),
                 _ => self.notes.add_skipped(
                     header.line,
                     head,
@@ -352,7 +355,10 @@ impl Reader<'_> {
         let noted: BTreeSet<&str> = on_header.map(|note| &*note.subject).collect();
         let is_covered = |at: usize| {
             let head = &header.cells[at];
-            columns.contains(at) || noted.contains(&**head) || is_calculated(head, columns.canvas_id.is_some())
+            columns.contains(at)
+                || noted.contains(&**head)
+                || is_moodle_extra(head)
+                || is_calculated(head, columns.canvas_id.is_some())
         };
 
         let unread = unread_columns(&header.cells, rows, is_covered);
@@ -368,7 +374,7 @@ impl Reader<'_> {
     /// Adds a note about a column that contains numbers but matches no assignment. Ignores known non-score columns,
     /// such as totals.
     fn report_unmatched_column(&mut self, line: u64, head: &str, at: usize, rows: &[Line]) {
-        let is_known = OTHERS.contains(&&*fold(head)) || is_total(head);
+        let is_known = OTHERS.contains(&&*fold(head)) || is_total(head) || is_moodle_extra(head);
         let is_read_only =
             rows.iter().take(3).any(|row| row.cell(at).starts_with('(')) || head.ends_with("(read only)");
         let lower = head.to_lowercase();
@@ -405,8 +411,18 @@ fn id_kind(name: &str) -> Option<IdKind> {
 
 /// Returns true for the header of one of Canvas's or Moodle's totals.
 fn is_total(head: &str) -> bool {
-    let name = fold(head.rsplit_once('(').map_or(head, |(before, _)| before));
+    let name = fold_without_suffix(head);
     TOTALS.iter().any(|total| name.ends_with(total))
+}
+
+/// Returns true for the header of Moodle's course total, or of the time of its export.
+fn is_moodle_extra(head: &str) -> bool {
+    translations::MOODLE_EXTRAS.contains(&&*fold_without_suffix(head))
+}
+
+/// Folds a header without a suffix such as `(Real)`.
+fn fold_without_suffix(head: &str) -> String {
+    fold(head.rsplit_once('(').map_or(head, |(before, _)| before))
 }
 
 /// Returns true for the header of a column that follows from the scores.

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use lectern_spreadsheet::{Line, fold, strip_float_suffix, unescape_formula};
+use unicode_normalization::UnicodeNormalization as _;
 
 use super::columns::Columns;
 use super::{Course, Student};
@@ -16,11 +17,14 @@ pub(crate) struct StudentIndex<'a> {
     ids: BTreeMap<String, Vec<usize>>,
     /// Student indexes by the sorted words of their names.
     names: BTreeMap<Vec<String>, Vec<usize>>,
+    /// The same, without accents.
+    plain_names: BTreeMap<Vec<String>, Vec<usize>>,
 }
 
 impl<'a> StudentIndex<'a> {
     pub(crate) fn new(course: &'a Course) -> Self {
         let (mut ids, mut names): (BTreeMap<String, Vec<usize>>, BTreeMap<_, Vec<usize>>) = Default::default();
+        let mut plain_names: BTreeMap<_, Vec<usize>> = BTreeMap::new();
         for (at, student) in course.students.iter().enumerate() {
             let student_ids = [&student.user_id, &student.username, &student.sis_id, &student.email];
             for id in student_ids.into_iter().filter(|id| !id.is_empty()) {
@@ -30,8 +34,9 @@ impl<'a> StudentIndex<'a> {
                 }
             }
             names.entry(sorted_words(&student.name)).or_default().push(at);
+            plain_names.entry(plain_words(&student.name)).or_default().push(at);
         }
-        Self { course, ids, names }
+        Self { course, ids, names, plain_names }
     }
 
     /// Returns true if `id` identifies a course member.
@@ -76,10 +81,12 @@ impl<'a> StudentIndex<'a> {
         }
     }
 
-    /// Returns the only member with this name, or a message that says why there is none.
+    /// Returns the only member with this name, or a message that says why there is none. Classmates often type a name
+    /// without its accents, so they only decide between members.
     pub(crate) fn with_name(&self, name: &str) -> Result<&'a Student, String> {
         let slug = &self.course.slug;
-        match self.names.get(&sorted_words(name)).map(Vec::as_slice) {
+        let people = self.names.get(&sorted_words(name)).or_else(|| self.plain_names.get(&plain_words(name)));
+        match people.map(Vec::as_slice) {
             Some([person]) => Ok(&self.course.students[*person]),
             Some(_) => Err(format!("is the name of several people in {slug}; give an email address")),
             None => Err(format!("matches no student of {slug}; check the spelling")),
@@ -206,6 +213,25 @@ pub(super) fn sorted_words(name: &str) -> Vec<String> {
     let mut words: Vec<String> = fold(name).split(' ').map(str::to_owned).collect();
     words.sort();
     words
+}
+
+/// Returns the [sorted words](sorted_words) of a name as an English keyboard types them.
+fn plain_words(name: &str) -> Vec<String> {
+    let mut plain = String::with_capacity(name.len());
+    for letter in name.nfd().flat_map(char::to_lowercase) {
+        match letter {
+            // Unicode's block of combining diacritical marks. Other marks, such as Devanagari's, are vowels.
+            '\u{300}'..='\u{36f}' => {}
+            'ı' => plain.push('i'),
+            'ł' => plain.push('l'),
+            'ø' => plain.push('o'),
+            'đ' => plain.push('d'),
+            'æ' => plain.push_str("ae"),
+            'ß' => plain.push_str("ss"),
+            other => plain.push(other),
+        }
+    }
+    sorted_words(&plain)
 }
 
 /// Returns the name in a row, with the given name first.

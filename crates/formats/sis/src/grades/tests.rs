@@ -83,6 +83,19 @@ fn names_the_filled_columns_that_it_does_not_read() {
 }
 
 #[test]
+fn moodles_total_and_export_time_need_no_note() {
+    for header in [
+        "Email address,Minutes (Real),Course total (Real),Last downloaded from this course",
+        "E-Mail-Adresse,Minutes (Punkte),Kurs gesamt (Punkte),Zuletzt aus diesem Kurs geladen",
+        "Adresse de courriel,Minutes (Brut),Total du cours (Brut),Dernier téléchargement depuis ce cours",
+    ] {
+        let (rows, grades) = read(&format!("{header}\nada@example.org,8,8,1799094472\n"), None);
+        assert_eq!(rows[1].1, "id-ada,8", "{header}");
+        assert_eq!(grades.notes, [], "{header}");
+    }
+}
+
+#[test]
 fn reads_canvas_gradebook() {
     let text = "Student,ID,SIS User ID,SIS Login ID,Section,Notes,Minutes (731),Loops: a proof (732),Homework Current Score,Override Score (Autumn)\n\
                 ,,,,,,Manual Posting (scores hidden from instructors),Manual Posting,,\n\

@@ -9,9 +9,17 @@ use lectern_spreadsheet::fold;
 use crate::columns::{Column, Columns};
 
 /// Words for one person, or for what identifies them.
-const PERSON_WORDS: &[&str] = &["member", "student", "person", "name", "email", "mail", "username", "netid", "login"];
+#[rustfmt::skip]
+const PERSON_WORDS: &[&str] = &[
+    "member", "student", "person", "name", "email", "mail", "username", "netid", "login", "mitglied", "teammitglied",
+    "gruppenmitglied", "membre", "étudiant",
+];
 /// Words for several people in one cell.
-const LIST_WORDS: &[&str] = &["members", "students", "partners", "teammates", "names", "emails", "usernames"];
+#[rustfmt::skip]
+const LIST_WORDS: &[&str] = &[
+    "members", "students", "partners", "teammates", "names", "emails", "usernames", "mitglieder", "teammitglieder",
+    "gruppenmitglieder", "membres", "étudiants",
+];
 /// Words that tell one member's columns from another's. So do numbers and single letters.
 const ROLE_WORDS: &[&str] = &[
     "leader", "partner", "teammate", "second", "third", "fourth", "fifth", "sixth", "1st", "2nd", "3rd", "4th", "5th",

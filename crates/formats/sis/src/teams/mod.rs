@@ -115,7 +115,7 @@ fn settle_team(layout: &Layout, line: &mut Line, group_prefix: &str) -> Result<(
     match team {
         // Canvas also lists people who have no group.
         _ if cell.is_empty() => Err("has no team".into()),
-        _ if groups::is_nothing(cell) => Err(format!("has no team, but `{cell}`")),
+        _ if groups::is_nothing(cell) => Err(format!("has no team (`{cell}`)")),
         "" => Err(format!("has no group that starts with `{group_prefix}`")),
         _ if team.len() > MAX_TEAM_BYTES => Err(format!("has a team whose name is longer than {MAX_TEAM_BYTES} bytes")),
         _ => {

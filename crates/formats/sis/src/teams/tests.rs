@@ -50,6 +50,9 @@ fn ordinary_sheets_give_the_same_teams() {
         "Vorname,Nachname,E-Mail-Adresse,Gruppen\n\
          Ada,Lovelace,ada@example.org,Owls\nBob,Floyd,bob@example.org,Owls\nCy,Kay,cy@example.org,Foxes\n",
         "Team,Name,Kennung\nOwls,Ada Lovelace,ada\nOwls,,bob\nFoxes,Cy Kay,cy\n",
+        "Gruppe;Mitglied 1;Mitglied 2\nOwls;ada;Bob Floyd\nFoxes;cy;k.A.\n",
+        "Équipe;Membre 1;Membre 2\nOwls;ada;Bob Floyd\nFoxes;cy;aucun\n",
+        "Groupe;Membres\nOwls;Ada Lovelace, Bob Floyd\nFoxes;cy\n",
         "Team,Member,Member\nOwls,ada,bob\nFoxes,cy,\n",
         "Team;Student1;Student2\nOwls;Ada Lovelace;Bob Floyd\nFoxes;;Cy Kay\n",
         "Team,Members\nOwls,\"Ada Lovelace, Bob Floyd\"\nFoxes,Cy Kay\n",
@@ -181,10 +184,10 @@ fn no_partner_is_not_an_error() {
 
 #[test]
 fn no_team_is_not_a_team() {
-    for word in ["N/A", "n/a", "-", "None"] {
+    for word in ["N/A", "n/a", "-", "None", "TBD", "keine"] {
         let teams = read(&format!("Team,Username\nOwls,ada\n{word},bob\n{word},cy\n"));
         assert_eq!(rows(&teams), ["Owls,,ada"]);
-        assert_eq!(notes(&teams)[0], format!("3 bob: has no team, but `{word}`"));
+        assert_eq!(notes(&teams)[0], format!("3 bob: has no team (`{word}`)"));
     }
 }
 
@@ -220,9 +223,9 @@ fn namesake_takes_nobodys_place() {
 
 #[test]
 fn unknown_headers_of_several_people_are_refused() {
-    let file = File { name: "teams.csv".into(), bytes: "Gruppe,Mitglied,Gutachter\nOwls,ada,bob\n".into() };
+    let file = File { name: "teams.csv".into(), bytes: "Gruppe,Kennung,Gutachter\nOwls,ada,bob\n".into() };
     let error = read_teams(&file, &course(), EmptyTeam::NoTeam, "").unwrap_err();
-    assert!(error.problem.contains("`Mitglied` and `Gutachter`"), "{error}");
+    assert!(error.problem.contains("`Kennung` and `Gutachter`"), "{error}");
 }
 
 #[test]
@@ -240,4 +243,21 @@ fn list_without_a_usable_team_is_refused() {
     let error = read_teams(&file, &course(), EmptyTeam::NoTeam, "").unwrap_err();
     assert!(error.problem.starts_with("has nobody to put into a team; on line 2, ada is in several groups"), "{error}");
     assert!(rows(&read("Username,Group\nada,\n")).is_empty());
+}
+
+#[test]
+fn accents_only_decide_between_students() {
+    let mut course = course();
+    let names = ["İpek Balcıoğlu", "Łucja Rævdal", "Zoë Kay", "René Roy", "Rene Roy"];
+    for (student, name) in course.students.iter_mut().zip(names) {
+        student.name = name.into();
+    }
+
+    let sheet =
+        "Team,Member 1,Member 2\nOwls,Ipek Balcioglu,\"Raevdal, Lucja\"\nFoxes,Zoé Kay,Rene Roy\nCats,Renè Roy,\n";
+    let file = File { name: "teams.csv".into(), bytes: sheet.into() };
+    let teams = read_teams(&file, &course, EmptyTeam::NoTeam, "").unwrap();
+
+    assert_eq!(rows(&teams), ["Owls,,ada", "Owls,,bob", "Foxes,,cy", "Foxes,,jo2"]);
+    assert_eq!(notes(&teams), ["4 Renè Roy: is the name of several people in cs101; give an email address"]);
 }

@@ -20,7 +20,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use lectern_spreadsheet::{Line, Number, fold};
 
 use self::receiver::{OutOfRange, Receiver, check_range, is_canvas_export, possible_row};
-use super::columns::Columns;
+use super::columns::{Columns, REPEATED_COLUMN};
 use super::people::label;
 use super::rows::has_student;
 use super::{Assignment, Course, Eligibility, Reader, Student};
@@ -263,7 +263,9 @@ impl<'a> Reader<'a> {
     fn columns_to_fill(&mut self, header: &Line, rows: &[Line]) -> Result<Columns, FileError> {
         let columns = self.find_columns(header, rows)?;
         for note in self.notes.notes.iter_mut().filter(|note| note.left_out) {
-            note.message = "matches no single assignment by title, and is left as it is".into();
+            let cause =
+                if note.message == REPEATED_COLUMN { REPEATED_COLUMN } else { "matches no single assignment by title" };
+            note.message = format!("{cause}, and is left as it is");
             note.left_out = false;
         }
         if columns.has_students() && columns.assignment_name.is_none() && !columns.scores.is_empty() {

@@ -196,3 +196,11 @@ fn namesake_gets_no_score() {
     assert_eq!(rows[1..], ["Ada|Lovelace|other@example.org|-", "Ada Augusta|Lovelace|ada@example.org|8.5"]);
     assert!(notes[0].contains("may be a namesake"), "{notes:?}");
 }
+
+#[test]
+fn second_column_of_an_assignment_is_named_as_such() {
+    let (rows, notes) = fill("Email address,Minutes (Real),Minutes (Real)\nada@example.org,-,3\n", None);
+
+    assert_eq!(rows[1], "ada@example.org|8.5|3");
+    assert_eq!(notes[0], "is for the same assignment as an earlier column, and is left as it is");
+}
