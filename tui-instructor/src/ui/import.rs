@@ -26,6 +26,9 @@ const REASON_ROWS: u16 = 4;
 /// The note on a form that leads to a preview.
 pub const PREVIEW_NOTE: &str = "You see the changes before they are saved.";
 
+/// The `action` of a preview's row that is a remark about the files. No server sends it.
+pub(super) const NOTE: i32 = -1;
+
 /// Numbers with their labels, such as `3 invited`.
 pub type Counts = Vec<(u32, &'static str)>;
 
@@ -216,6 +219,7 @@ fn columns() -> Vec<Column<v1::ImportRow>> {
         .sorted_by(|a, b| a.line.cmp(&b.line)),
         Column::new("what", Width::Fixed(9), |row: &Row, ctx| {
             let (word, style) = match row.action() {
+                _ if row.action == NOTE => ("note", ctx.theme.warn),
                 v1::ImportAction::Create => ("new", ctx.theme.good),
                 v1::ImportAction::Update => ("change", ctx.theme.info),
                 v1::ImportAction::Unchanged => ("unchanged", ctx.theme.dim),

@@ -11,7 +11,7 @@ use lectern_sis::{File, FileError, Note};
 use lectern_text as text;
 use serde_json::{Map, Value, json};
 
-use super::import::Counts;
+use super::import::{Counts, NOTE};
 
 /// The totals that a summary names only if they aren't 0.
 const RARE_TOTALS: [&str; 2] = ["removed", "deactivated"];
@@ -81,9 +81,9 @@ pub fn counts(totals: &[(&'static str, u32)]) -> Counts {
 /// Appends the notes about the files to a preview's rows.
 pub fn with_notes(mut rows: Vec<v1::ImportRow>, notes: &[Note]) -> Vec<v1::ImportRow> {
     rows.extend(notes.iter().map(|note| {
-        let action = if note.left_out { ImportAction::Refused } else { ImportAction::Unchanged };
+        let action = if note.left_out { ImportAction::Refused.into() } else { NOTE };
         let subject = if note.subject.is_empty() { note.file.clone() } else { note.subject.clone() };
-        v1::ImportRow { line: note.line, action: action.into(), subject, message: note.message.clone() }
+        v1::ImportRow { line: note.line, action, subject, message: note.message.clone() }
     }));
     rows
 }

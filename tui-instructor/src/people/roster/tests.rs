@@ -183,3 +183,12 @@ fn refused_form_does_not_suggest_a_retry() {
     program.assert_shows("NOT saved: there is no account jo");
     program.assert_hides("try again");
 }
+
+#[test]
+fn remarks_are_labelled_as_notes() {
+    let note = lectern_sis::Note { file: "class.csv".into(), message: "has no roles".into(), ..Default::default() };
+    let rows = crate::ui::import_rows::with_notes(Vec::new(), &[note]);
+    let program = Harness::new(signed_in(), PreviewScreen::new(Preview { rows, ..preview() }), NOW);
+
+    program.assert_shows("note       class.csv");
+}
