@@ -143,3 +143,21 @@ fn previews_both_values_and_sends_only_with_consent() {
     assert_eq!(campus.moodle.site().cell("hw1", "bob").comment, "See me.");
     campus.assert_up_to_date();
 }
+
+#[test]
+#[ignore = "slow"]
+fn preview_warns_about_unfinished_tests() {
+    let campus = Campus::linked(&["bob"]);
+    let preview = || campus.class.instructor.text_output(&["sync", "grades", "cs101", "--preview"]);
+    campus.class.assignment("hw1", &["--points", "10"]);
+    assert!(preview().contains("There are no scores to send."));
+
+    // The class has no runner, so the tests keep waiting.
+    campus.class.file("tests/run_autograder", "#!/bin/sh\n");
+    let tests = campus.class.cluster.path("tests");
+    campus.run(&format!("test set cs101/hw1 '{}' --total 10", tests.display())).ok();
+    campus.class.student.run(&["submit", "cs101/hw1", &campus.class.file("answer", "42")]).ok();
+
+    let shown = preview();
+    assert!(shown.contains("Tests haven't finished, so these grades may change: hw1 (ada)."), "{shown}");
+}

@@ -13,8 +13,8 @@ pub enum Error {
     },
     /// The site's certificate was rejected, so nothing was sent.
     #[error(
-        "the certificate of {host} is not trusted ({cause}); if your campus has its own certificate authority, name \
-         its certificate when you link the course (--moodle-ca FILE)"
+        "the certificate of {host} is not trusted ({cause}); if your campus has its own certificate authority, link \
+         the course with its CA certificate (--moodle-ca FILE)"
     )]
     Untrusted {
         /// The site's host.

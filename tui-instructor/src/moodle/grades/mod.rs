@@ -12,6 +12,7 @@ use lectern_session::{Change, Error, Query, Result, Session};
 
 use super::matching::Matching;
 use super::{failed, link};
+use crate::grading::grades::waiting_tests;
 use crate::ui::records::{self, Roster};
 pub use plan::{ColumnPlan, Plan, ScoreChange};
 pub use send::Report;
@@ -55,6 +56,8 @@ impl CompareGrades {
             };
             plan.add_column(&book, position, existing, cells);
         }
+
+        plan.notes.extend(waiting_tests::read(&self.scope, &[], session).await?);
         Ok(plan)
     }
 }

@@ -225,7 +225,7 @@ fn notes_about_people(matching: &Matching<'_>) -> Vec<String> {
     let absent = matching.only_here.iter().copied().chain(teachers_there).filter(|person| is_graded(person));
     let absent: Vec<&str> = absent.map(username).collect();
     if !absent.is_empty() {
-        let students = text::count(absent.len(), "student is no learner", "students are no learners");
+        let students = text::count(absent.len(), "student isn't enrolled", "students aren't enrolled");
         notes.push(format!("{students} in Moodle, so their scores stay here: {}.", list_names(&absent)));
     }
 
@@ -233,7 +233,7 @@ fn notes_about_people(matching: &Matching<'_>) -> Vec<String> {
     let others = matching.only_in_moodle.iter().copied().chain(withdrawn.map(|(member, _)| *member));
     let others: Vec<String> = others.map(matching::describe).collect();
     if !others.is_empty() {
-        let learners = text::count(others.len(), "learner is no current student", "learners are no current students");
+        let learners = text::count(others.len(), "learner isn't a current student", "learners aren't current students");
         let names: Vec<&str> = others.iter().map(String::as_str).collect();
         notes.push(format!("{learners} here, so their cells are left alone: {}.", list_names(&names)));
     }

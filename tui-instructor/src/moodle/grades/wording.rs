@@ -61,6 +61,9 @@ impl Plan {
 
     /// Says in a sentence or two what sending would do.
     pub fn summary(&self) -> String {
+        if self.is_empty() && self.up_to_date == 0 {
+            return "There are no scores to send.".into();
+        }
         if self.is_empty() {
             return format!("Moodle is up to date, with {}.", text::count(self.up_to_date, "score", "scores"));
         }
@@ -81,7 +84,7 @@ impl Plan {
     pub fn warnings(&self) -> Vec<String> {
         let mut warnings = Vec::new();
         if self.columns.iter().any(|column| column.existing.is_none()) {
-            warnings.push("If Moodle has its own Assignment for the same work, a new column counts it twice.".into());
+            warnings.push("Work that already has an Assignment or a column in Moodle will count twice.".into());
         }
 
         let replaced = self.changes().filter(|change| change.before.is_some() && change.before != change.after).count();
