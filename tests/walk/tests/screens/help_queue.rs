@@ -225,7 +225,7 @@ fn idle_queue_rings_once() {
     }
     assert_eq!(Instructor::window_title(ines.app().model()).unwrap(), "2 waiting - Lectern");
 
-    ines.press("o c y");
+    ines.press("o C y");
     assert_eq!(queues(&server).queues.iter().map(|it| (it.open, it.waiting)).collect::<Vec<_>>(), [(false, 2)]);
     ines.press("C y");
     assert_eq!(queues(&server).tickets, []);
