@@ -9,6 +9,7 @@ mod evidence;
 mod expected;
 mod first_tests;
 mod frameworks;
+mod hand_written;
 mod images;
 mod invariance;
 mod isolation;

@@ -12,11 +12,11 @@ use crate::authoring::{editable_tests, own_score, silent_steps};
 use crate::check::tools::is_full;
 use crate::contracts::bundle::Bundle;
 use crate::contracts::expected::lacks_result;
-use crate::contracts::recorded::resembles_test;
+use crate::contracts::recorded::{resembles_test, unchecked_change};
 use crate::contracts::workspace::Work;
 use crate::environment::layers::Environment;
 use crate::environment::runner::Runner;
-use crate::outcome::results::{Outcome, Report};
+use crate::outcome::results::{Outcome, Report, Status};
 use crate::sandbox::limits::Limits;
 
 const NO_FAILURE_SEEN: &str = "Warning: no test was seen to fail, because the unsolved code doesn't build or finish. \
@@ -28,6 +28,8 @@ const NO_SCORES: &str = "Warning: the command gave no scores for the starter cod
                          staff enter one.";
 const STOPS_EARLY: &str = "Warning: some tests had no result with the starter code. If the command stops at a failure, \
                            students lose the points of all tests after it.";
+const COMPARE_OUTPUT: &str = "To compare a program's output instead, use --run './PROGRAM | diff -b - EXPECTED && \
+                              echo PASS: NAME || echo FAIL: NAME', and join several with `;`.";
 
 /// The outcome of an empty submission. The bundle's own files stand in for those that it lacks.
 #[derive(Debug)]
@@ -57,6 +59,7 @@ impl Unsolved {
     /// Warns if a project's tests may misgrade wrong work. `starter` is the outcome of separate starter code.
     pub fn warnings(&self, bundle: &Bundle, solution: &Outcome, starter: Option<&Outcome>) -> Vec<String> {
         let all = [
+            progress_warning(bundle, solution, starter.unwrap_or(&self.0)),
             self.failure_warning(bundle, starter),
             uncounted_warning(bundle),
             editable_tests::warning(bundle),
@@ -102,6 +105,26 @@ fn unproven_warning(bundle: &Bundle) -> Option<String> {
         line => format!("it must print `{line}`, or the work waits for the staff"),
     };
     Some(format!("{UNPROVEN_EXIT_CODE}, {success}. To check, add --starter with code that builds, but is wrong."))
+}
+
+/// Warns if the counted lines may only show progress, and leave it to a reader to check the values.
+fn progress_warning(bundle: &Bundle, solution: &Outcome, unsolved: &Outcome) -> Option<String> {
+    let Results::Lines { .. } = &bundle.plan.results else { return None };
+    let unsolved = report(unsolved)?;
+
+    let passed = unsolved.tests.iter().filter(|test| test.status == Status::Passed).count();
+    let total = bundle.expected_tests()?.0.len();
+    if passed * 2 > total {
+        return Some(format!(
+            "Warning: the starter code passes {passed} of the {total} counted lines. If they are printed whatever \
+             the result is, wrong work gets full points. {COMPARE_OUTPUT}"
+        ));
+    }
+
+    let (right, wrong) = unchecked_change(&report(solution)?.log, &unsolved.log)?;
+    Some(text::clean(&format!(
+        "Warning: the starter code prints `{wrong}` instead of `{right}`, and that costs no point. {COMPARE_OUTPUT}"
+    )))
 }
 
 /// Warns about a line that isn't counted, although it looks like a test's.

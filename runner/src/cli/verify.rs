@@ -56,6 +56,11 @@ pub fn check_solution(outcome: &Outcome) -> Step {
     let mut shortfall = outcome.clone();
     if let Outcome::Checked(report) = &mut shortfall {
         report.tests.retain(|test| test.status != Status::Passed || test.score < test.max_score);
+
+        // A command that is one test has its whole log as that test's output.
+        if report.tests.iter().any(|test| test.output.contains(report.log.trim())) {
+            report.log.clear();
+        }
     }
 
     Step::new(

@@ -16,6 +16,8 @@ use crate::outcome::results::{BUILD_TEST, Origin, Report, Status, Test};
 use crate::sandbox::capture::truncate_middle;
 
 const NOT_RUN: &str = "This test did not run.";
+/// A hand-written test may word its failure in a way that doesn't name it.
+const NO_PASSING_LINE: &str = "This test was not reported as passed. Either it failed, or the tests stopped before it.";
 const CRASHED: &str = "This test has no result, because the program crashed";
 const NOTHING_RAN: &str = "The tests could not run with your code. Check that it compiles, and that your files and \
                            functions have the names that the task asks for.";
@@ -166,6 +168,7 @@ fn explain_missing(report: &Report, bundle: &Bundle, errors: &str, has_run: bool
 
     match crash(report) {
         Some(crash) => format!("{CRASHED} ({crash})."),
+        None if has_run && matches!(bundle.plan.results, Results::Lines { .. }) => NO_PASSING_LINE.into(),
         None if has_run => NOT_RUN.into(),
         None if has_stopped_at_failure(report, bundle) => STOPPED.into(),
         None => NOTHING_RAN.into(),
@@ -185,7 +188,7 @@ pub(crate) fn has_stopped_at_failure(report: &Report, bundle: &Bundle) -> bool {
 
 /// Returns true if a test's `output` says that the run ended without reporting it.
 pub(crate) fn lacks_result(output: &str) -> bool {
-    [NOT_RUN, CRASHED, STOPPED, NOTHING_RAN].iter().any(|reason| output.contains(reason))
+    [NOT_RUN, NO_PASSING_LINE, CRASHED, STOPPED, NOTHING_RAN].iter().any(|reason| output.contains(reason))
 }
 
 pub(crate) fn crash(report: &Report) -> Option<&'static str> {

@@ -11,6 +11,7 @@ mod stored;
 mod summaries;
 #[cfg(test)]
 mod tests;
+mod unchecked;
 mod words;
 
 pub(crate) use masks::{has_line, last_line};
@@ -18,3 +19,4 @@ pub use reading::read;
 pub use recording::{ChangedLine, Recording, Samples, record};
 pub(crate) use stored::contradicts;
 pub(crate) use summaries::resembles_test;
+pub(crate) use unchecked::unchecked_change;
