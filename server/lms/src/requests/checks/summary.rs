@@ -39,10 +39,15 @@ pub(crate) fn of_caller(
     }))
 }
 
-/// Returns the files that the tests need from a student, as far as their view of the assignment names them anyway.
+/// Returns the files that the tests need from a student.
+///
+/// Of several files, some may be the solution's own secret, so it returns only those that the student's view names.
 fn expected_files(view: &View<'_>, assignment: &AssignmentRecord, found: &v1::Assignment) -> Result<Vec<String>> {
     let record = checker::of(view.store, assignment)?.filter(|record| !record.removed);
     let paths = record.and_then(|record| record.trial).unwrap_or_default().student_files;
+    if paths.len() == 1 && !found.content_hidden {
+        return Ok(paths);
+    }
 
     let description = found.settings.as_ref().map_or("", |settings| &settings.description);
     let words = description.split(|letter: char| !letter.is_alphanumeric() && !"._-".contains(letter));

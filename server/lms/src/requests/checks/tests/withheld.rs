@@ -117,3 +117,23 @@ fn student_learns_only_file_names_that_the_task_has() {
         assert_eq!(checked.class.view_of("ada").assignment("hw1").unwrap().expected_files, expected);
     }
 }
+
+#[test]
+fn student_learns_the_only_file_once_the_task_opens() {
+    let mut checked = CheckFixture::new(graded());
+    let ask = v1::LeaseChecksRequest { process: "new".into(), most: 1, prepares: true, ..Default::default() };
+    let CheckLease { check_id, lease, .. } = checked.class.send("robin", ask).unwrap().leases.remove(0);
+    let trial = Trial { student_files: vec!["hours.py".into()], ..Trial::default() };
+    let request = v1::ReportCheckRequest { check_id, lease, trial: Some(trial), ..Default::default() };
+    checked.class.send("robin", request).unwrap();
+    assert_eq!(checked.class.view_of("ada").assignment("hw1").unwrap().expected_files, ["hours.py"]);
+
+    let next_year = checked.class.world.now_ms + 365 * 86_400_000;
+    let open_later = |settings: &mut v1::AssignmentSettings| {
+        settings.unlock_at_ms = Some(next_year);
+        settings.due_at_ms = None;
+        settings.lock_at_ms = None;
+    };
+    checked.class.by("ines").update_assignment("hw1", open_later).unwrap();
+    assert!(checked.class.view_of("ada").assignment("hw1").unwrap().expected_files.is_empty());
+}
