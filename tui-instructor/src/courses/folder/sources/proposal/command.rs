@@ -28,6 +28,8 @@ const TOOLS: [(&str, &str); 11] = [
     (".rspec", "rspec"),
     ("Rakefile", "rake test"),
 ];
+/// Go needs no manifest if modules are off. See <https://go.dev/ref/mod#mod-commands>.
+const GO_WITHOUT_MODULE: &str = "GO111MODULE=off go test -v ./...";
 /// The programs that run a script, by its extension.
 const INTERPRETERS: [(&str, &str); 6] =
     [("sh", "bash"), ("py", "python3"), ("rb", "ruby"), ("js", "node"), ("pl", "perl"), ("rkt", "raco test")];
@@ -80,6 +82,10 @@ pub fn find(tree: &Tree, layout: Layout, read: &dyn Fn(&str) -> String) -> Tests
         }
         Some(route) if !is_nested || route.project().is_some() => return Tests::Known,
         _ => {}
+    }
+
+    if paths.keys().any(|name| name.ends_with("_test.go")) && !paths.keys().any(|name| name_of(name) == "go.mod") {
+        return Tests::Command(GO_WITHOUT_MODULE.into());
     }
 
     let has_tests = paths.keys().any(|name| is_test_code(name));

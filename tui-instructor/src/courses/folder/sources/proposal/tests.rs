@@ -80,6 +80,12 @@ fn shared_manifest_is_included() {
 }
 
 #[test]
+fn go_tests_are_found_without_a_module() {
+    let found = proposed("hw1/main.go hw1/sum/sum.go hw1/sum/sum_test.go");
+    assert_eq!(found, ["hw1: source = hw1; run = GO111MODULE=off go test -v ./..."]);
+}
+
+#[test]
 fn files_that_tests_reach_stay_beside_them() {
     let found = proposed("data/a.txt data/b.txt solutions/a.txt wc/README.md wc/test_read.py");
     assert_eq!(found, ["wc: source = wc; beside = [data/a.txt]; run = pytest test_read.py"]);
