@@ -181,3 +181,18 @@ fn apply_records_the_solution_when_files_change() {
     assert_eq!(score, "2.5");
     runner.terminate();
 }
+
+/// `--allow-setup` lets an instructor's own machine download packages, but not the runners.
+#[test]
+fn apply_says_that_tests_need_approval() {
+    let repository = Repository::new();
+    repository.write("lab1/setup.sh", "true\n");
+    let by_admin = repository.course("apply", &["--yes", "--allow-setup"]);
+    assert!(by_admin.code == 0 && !by_admin.stderr.contains("test approve"), "{}", by_admin.stderr);
+
+    repository.run("roster add labs noether --role instructor");
+    repository.write("lab1/setup.sh", "echo new\n");
+    let dir = repository.dir.to_str().expect("UTF-8");
+    let applied = repository.class.instructor.run(&["course", "apply", dir, "--yes", "--allow-setup"]);
+    assert!(applied.code == 0 && applied.stderr.contains("`test review labs/lab1`"), "{}", applied.stderr);
+}

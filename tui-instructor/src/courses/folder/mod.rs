@@ -36,6 +36,7 @@ mod report;
 mod send;
 mod sources;
 mod steps;
+mod test_notes;
 
 use lectern_client::OnProgress;
 use lectern_session::progress::Bar;

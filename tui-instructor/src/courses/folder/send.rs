@@ -20,7 +20,11 @@ use super::live::Live;
 use super::old_keys::OldKeys;
 use super::order::{self, Waits};
 use super::steps::{Step, Write};
+use super::test_notes::TestNotes;
 use crate::autograding::{self, bundles};
+
+const NEEDS_APPROVAL: &str = "Nothing is tested until an administrator reads the tests with `test review \
+                              COURSE/ASSIGNMENT`, and approves them with `test approve`.";
 
 /// Runs the steps, and returns the error of the first that fails. All steps before that one are completed.
 ///
@@ -43,6 +47,7 @@ pub async fn run(
         module_ids: Mutex::new(module_ids),
         files: Mutex::new(files),
         old_keys: Mutex::default(),
+        test_notes: Mutex::default(),
         ended: std::iter::repeat_with(SetOnce::new).take(steps.len()).collect(),
         first_failed: AtomicUsize::new(usize::MAX),
         listener,
@@ -56,6 +61,9 @@ pub async fn run(
     }
     let results = join_all(running).await;
 
+    for note in sender.test_notes.lock().await.lines(&sender.course) {
+        (listener.note)(&note);
+    }
     for note in sender.old_keys.lock().await.notes(&sender.course) {
         (listener.note)(&note);
     }
@@ -69,12 +77,18 @@ fn with_part(mut error: Error, step: &Step) -> Error {
     error
 }
 
+fn asks_approval(write: &Write) -> bool {
+    let Write::SetChecker(request) = write else { return false };
+    request.settings.as_ref().is_some_and(|settings| settings.has_setup && settings.setup_approved)
+}
+
 struct Sender<'a> {
     course: String,
     /// Maps each module's key in the course files to the module's id on the server.
     module_ids: Mutex<BTreeMap<String, String>>,
     files: Mutex<&'a mut Files>,
     old_keys: Mutex<OldKeys>,
+    test_notes: Mutex<TestNotes>,
     /// Set for each step once it has succeeded, failed or been skipped.
     ended: Vec<SetOnce<()>>,
     /// The index of the first step that has failed. Later steps are skipped.
@@ -121,7 +135,7 @@ impl Sender<'_> {
             match recorded {
                 Some(recorded) => {
                     let warnings = Box::pin(recorded.upload(request, self.session)).await?;
-                    self.warn(&request.assignment, warnings);
+                    self.warn(&request.assignment, warnings).await;
                 }
                 None => self.upload_tests(request, tests, &step.public).await?,
             }
@@ -138,7 +152,11 @@ impl Sender<'_> {
             Write::UpdateModule(it) => it.module_id = module_id,
             _ => {}
         }
+        let asks_approval = step.files.is_some() && asks_approval(&write);
         self.send(step, write).await?;
+        if asks_approval {
+            Box::pin(self.check_approval(&step.part.key)).await?;
+        }
         if let Some(note) = &step.note {
             (self.listener.note)(note);
         }
@@ -228,7 +246,7 @@ impl Sender<'_> {
                 request.setup_digest.clone_from(&bundle.setup_digest);
                 settings.reads_metadata = bundle.reads_metadata;
                 let warnings = bundle.warnings(settings);
-                self.warn(&request.assignment, about_total.into_iter().chain(warnings));
+                self.warn(&request.assignment, about_total.into_iter().chain(warnings).collect()).await;
             }
             let zip = describe(name, &path)?;
             bundles::remember(&zip.digest, files, self.session);
@@ -239,12 +257,23 @@ impl Sender<'_> {
         Ok(())
     }
 
-    /// Passes on the warnings about an assignment's tests.
-    fn warn(&self, assignment: &str, warnings: impl IntoIterator<Item = String>) {
+    /// Keeps the warnings about an assignment's tests until all steps have ended.
+    async fn warn(&self, assignment: &str, warnings: Vec<String>) {
         let target = format!("{}/{assignment}", self.course);
+        let mut notes = self.test_notes.lock().await;
         for warning in warnings {
-            (self.listener.note)(&format!("{target}: {}", warning.replace("COURSE/ASSIGNMENT", &target)));
+            notes.add(assignment, warning.replace("COURSE/ASSIGNMENT", &target));
         }
+    }
+
+    /// Warns if the server didn't approve an assignment's new tests. Asking for that isn't enough for an instructor.
+    async fn check_approval(&self, assignment: &str) -> Result<()> {
+        let found = autograding::get(&AssignmentRef::new(&self.course, assignment), self.session).await?;
+        let settings = found.checker.and_then(|checker| checker.settings).unwrap_or_default();
+        if !settings.setup_approved {
+            self.warn(assignment, vec![NEEDS_APPROVAL.into()]).await;
+        }
+        Ok(())
     }
 
     async fn upload(&self, local: &[LocalFile], files: &[StoredFile]) -> Result<String> {
