@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::io;
-use std::path::{Path, PathBuf};
+use std::path::{Component, Path, PathBuf};
 
 use lectern_client::{private_file, read_regular, walk_directory};
 use lectern_course_folder::folder::{self, COURSE_FILE, Folder, Source, Today};
@@ -135,8 +135,7 @@ impl Directory {
     /// Reads a folder, and keeps the line ends of the files in `stored`.
     fn open_with(dir: &Path, stored: Stored) -> Result<Self> {
         if !dir.join(COURSE_FILE).exists() {
-            let dir = dir.display();
-            return Err(Error::local_file(format!("{dir} has no {COURSE_FILE}. To start a folder: course init {dir}")));
+            return Err(Error::local_file(not_a_course(dir)));
         }
         let mut listing = Listing::read(dir)?;
         let mut executables = super::git::executables(dir);
@@ -171,12 +170,13 @@ impl Directory {
                  them, apply a clone made with `git clone -c core.autocrlf=false`"
             ));
         }
-        let shown_results = folder.course.checkers.iter().filter_map(|checker| {
-            let source = folder.sources().get(&checker.assignment)?;
-            sources::visibility_warning(&checker.assignment, source)
-        });
-        let shown_results: Vec<String> = shown_results.collect();
-        folder.warnings.extend(shown_results);
+        let mut about_sources = Vec::new();
+        for key in folder.course.checkers.iter().map(|checker| &checker.assignment) {
+            let Some(source) = folder.sources().get(key) else { continue };
+            about_sources.extend(sources::missed_warning(key, source));
+            about_sources.extend(sources::visibility_warning(key, source));
+        }
+        folder.warnings.extend(about_sources);
         if !folder.is_legacy {
             check_left_out(&listing, &mut folder)?;
         }
@@ -241,6 +241,19 @@ pub fn warn(warnings: &[String], session: &Session) {
         for warning in warnings {
             output::note(&format!("warning: {warning}"));
         }
+    }
+}
+
+/// Explains that `dir` is not a course folder. If it is inside one, `course init` would be the wrong advice.
+fn not_a_course(dir: &Path) -> String {
+    let absolute = std::path::absolute(dir).unwrap_or_default();
+    let is_below = !dir.components().any(|part| part == Component::ParentDir);
+    let around = absolute.ancestors().find(|parent| is_below && parent.join(COURSE_FILE).exists());
+
+    let dir = dir.display();
+    match around {
+        Some(course) => format!("{dir} has no {COURSE_FILE}. Give the course's folder, which is {}", course.display()),
+        None => format!("{dir} has no {COURSE_FILE}. To start a folder: course init {dir}"),
     }
 }
 
@@ -331,6 +344,17 @@ impl Pulled {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn directory_inside_a_course_points_to_the_course() {
+        let scratch = lectern_files::scratch::Scratch::new().unwrap();
+        let project = scratch.path().join("labs/lab1");
+        assert!(not_a_course(&project).contains("course init"));
+
+        std::fs::write(scratch.path().join(COURSE_FILE), "").unwrap();
+        assert!(not_a_course(&project).ends_with(&format!("which is {}", scratch.path().display())));
+        assert!(not_a_course(&scratch.path().join("../other")).contains("course init"));
+    }
 
     #[test]
     fn scripts_with_crlf_line_endings_are_detected() {

@@ -31,6 +31,9 @@ use crate::autograding::args::TestsArgs;
 use crate::autograding::verify::verify;
 use crate::autograding::{self, bundles};
 
+const NOT_TRIED: &str = "The tests were not tried, because task.md has no `solution`. If they lack a package or a file, \
+                         correct work gets 0. Add a solution before you post grades.";
+const REQUIREMENTS: &str = "requirements.txt";
 /// The advice that a bundle gives for `test set`, and what it means for a source.
 const REWORDINGS: [(&str, &str); 8] = [
     ("After you add or rename a test, use `test set --solution` again.", ""),
@@ -116,10 +119,7 @@ impl SourceTests {
             autograding::upload(request, &self.graded, self.public.as_ref(), samples.as_ref(), session).await?;
         let mut warnings = self.graded.warnings(request.settings.get_or_insert_default());
         if self.args.solution.is_none() {
-            warnings.push(
-                "The tests were not tried, because task.md has no `solution`. See `test show COURSE/ASSIGNMENT`."
-                    .into(),
-            );
+            warnings.push(NOT_TRIED.into());
         }
         Ok(about_total.into_iter().chain(warnings).map(|warning| in_terms_of_sources(&warning)).collect())
     }
@@ -202,6 +202,9 @@ pub async fn record(steps: &[Step], files: &mut Files, allow_setup: bool, sessio
         match Box::pin(tests.record(&request.settings.clone().unwrap_or_default())).await {
             // The runner has printed its reason.
             Err(Error::Autograder { .. }) => {
+                for hint in failure_hints(key, &source) {
+                    output::note(&format!("note: {hint}"));
+                }
                 failed.push(key.as_str());
                 lacks_approval |= tests.graded.has_setup && !allow_setup;
                 continue;
@@ -261,6 +264,33 @@ pub fn to_json(key: &str, source: &AssignmentSource, starter: &[StoredFile]) -> 
     })
 }
 
+/// Warns if the tests seem to read a file that they don't get.
+pub fn missed_warning(key: &str, source: &AssignmentSource) -> Option<String> {
+    let first = text::clean(source.missed.first()?);
+    Some(format!(
+        "the tests of {key} mention {}, which is left out because the name suggests a solution. If they compare with \
+         it, correct work fails. Add \"{first}\" to `withhold` in task.md for the tests, or \"!{first}\" for students too",
+        name_some(&source.missed)
+    ))
+}
+
+/// Returns the likely causes of a solution's failure that the runner can't see.
+fn failure_hints(key: &str, source: &AssignmentSource) -> Vec<String> {
+    let tests = source.tests();
+    let has_python_tests = tests.iter().any(|file| is_python_test(&file.name));
+    let lacks_requirements = has_python_tests && source.run.is_none() && !names(&tests).contains(&REQUIREMENTS);
+
+    let mut hints = Vec::from_iter(missed_warning(key, source));
+    if lacks_requirements {
+        hints.push(format!("If a package is missing, list it in {}/{REQUIREMENTS}.", text::clean(&source.path)));
+    }
+    hints
+}
+
+fn is_python_test(name: &str) -> bool {
+    Path::new(name).extension().is_some_and(|extension| extension == "py") && hidden_tests::is_test_code(name)
+}
+
 /// Warns if the results of withheld tests are shown, because a failed test's output can quote it.
 pub fn visibility_warning(key: &str, source: &AssignmentSource) -> Option<String> {
     let withheld: BTreeSet<&str> = names(&source.withheld).into_iter().collect();
@@ -278,4 +308,25 @@ pub fn visibility_warning(key: &str, source: &AssignmentSource) -> Option<String
             source.path
         )
     })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn source(starter: &[&str]) -> AssignmentSource {
+        let starter = starter.iter().map(|name| StoredFile::of(name, b"")).collect();
+        AssignmentSource { path: "hw3".into(), starter, ..AssignmentSource::default() }
+    }
+
+    #[test]
+    fn failure_names_what_the_tests_may_lack() {
+        let hints = failure_hints("a", &source(&["test_a.py"]));
+        assert_eq!(hints, ["If a package is missing, list it in hw3/requirements.txt."]);
+        assert!(failure_hints("a", &source(&["test_a.py", REQUIREMENTS])).is_empty());
+
+        let missed = vec!["a_solution.txt".into()];
+        let hints = failure_hints("a", &AssignmentSource { missed, ..source(&["a_test.go"]) });
+        assert!(matches!(&hints[..], [only] if only.contains("Add \"a_solution.txt\" to `withhold`")), "{hints:?}");
+    }
 }

@@ -6,8 +6,8 @@ use lectern_markdown::{Format, is_picture, linked_path, path_key};
 
 use super::{Reader, Table, read_file, read_text, store};
 use crate::folder::sources::{
-    BESIDE, Declaration, Role, SolutionPath, bare_name, common_directory, is_compiled, is_leftover, is_within,
-    names_solution,
+    BESIDE, Declaration, Role, SolutionPath, bare_name, common_directory, has_test_word, is_compiled, is_data,
+    is_leftover, is_within, names_solution,
 };
 use crate::folder::{
     ASSIGNMENTS, AssignmentSource, QUIZ, RUBRIC, TASK, document, exposure, file_name, has_solution_markers, is_junk,
@@ -91,6 +91,7 @@ impl Reader<'_> {
         if let Some(directory) = &declaration.tests {
             source.withheld.extend(self.private_files(directory, "tests", task)?);
         }
+        source.missed = self.missed_files(declaration, &paths, &source);
 
         // A solution is often a copy of the whole project.
         let tests = source.tests();
@@ -100,6 +101,32 @@ impl Reader<'_> {
             self.require_unsolved(&source, task)?;
         }
         Ok(source)
+    }
+
+    /// Returns the data files that are left out for their names, although a test mentions them.
+    ///
+    /// Such a file is either an expected output or what students must write, and only its author knows which.
+    fn missed_files(
+        &mut self,
+        declaration: &Declaration,
+        paths: &BTreeMap<String, String>,
+        source: &AssignmentSource,
+    ) -> Vec<String> {
+        let mut candidates = source.left_out.clone();
+        candidates.retain(|name| is_data(name) && !is_leftover(name));
+        if candidates.is_empty() {
+            return candidates;
+        }
+
+        let mut texts = Vec::new();
+        for file in source.tests().iter().filter(|file| has_test_word(&file.name) || declaration.tests.is_some()) {
+            let in_tests = declaration.tests.as_ref().map(|directory| format!("{directory}/{}", file.name));
+            for path in in_tests.iter().chain(paths.get(&file.name)) {
+                texts.extend(self.source.read(path).ok().and_then(|bytes| String::from_utf8(bytes).ok()));
+            }
+        }
+        candidates.retain(|name| texts.iter().any(|text| text.contains(file_name(name))));
+        candidates
     }
 
     /// Returns the path of each of a source's files by its name. Files that have another use are skipped.

@@ -11,7 +11,7 @@ mod roles;
 pub(super) use declaration::{Declaration, SETTINGS, SolutionPath};
 pub(super) use nesting::{BESIDE, common_directory, nest};
 pub(super) use places::{Places, is_within};
-pub(super) use roles::{Role, is_compiled};
+pub(super) use roles::{Role, has_test_word, is_compiled, is_data};
 pub use roles::{bare_name, is_leftover, names_solution};
 
 use std::collections::BTreeMap;
@@ -44,6 +44,8 @@ pub struct AssignmentSource {
     pub solution: Vec<StoredFile>,
     /// The files that nobody gets.
     pub left_out: Vec<String>,
+    /// The data files among those that a test mentions. They are named as `withhold` would name them.
+    pub missed: Vec<String>,
     /// True if students can run the tests that are among their starter files.
     pub is_public: bool,
 }

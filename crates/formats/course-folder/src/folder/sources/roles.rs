@@ -75,15 +75,19 @@ fn directories(path: &str) -> impl Iterator<Item = &str> {
     path.rsplit('/').skip(1)
 }
 
-fn has_test_word(text: &str) -> bool {
+pub(in crate::folder) fn has_test_word(text: &str) -> bool {
     let lower = text.to_lowercase();
     TEST_WORDS.iter().any(|word| lower.contains(word))
 }
 
 /// Returns true for a file such as `test_cases/q1.solution`, which the tests compare with.
 fn is_expected_output(name: &str) -> bool {
-    let is_data = ["solution", "sol", "txt", "out", "json", "csv"].contains(&extension(name).as_str());
-    is_data && directories(name).any(has_test_word)
+    is_data(name) && directories(name).any(has_test_word)
+}
+
+/// Returns true if a file has the extension of an expected output.
+pub(in crate::folder) fn is_data(name: &str) -> bool {
+    ["solution", "sol", "txt", "out", "json", "csv"].contains(&extension(name).as_str())
 }
 
 fn is_for_staff(name: &str) -> bool {

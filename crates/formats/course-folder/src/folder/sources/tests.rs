@@ -86,6 +86,21 @@ fn withhold_corrects_the_guess() {
     assert_eq!(names(&folder.sources()["p1"].withheld), "data/big.txt test_more.py");
 }
 
+/// Without such a file, correct work fails the test.
+#[test]
+fn notices_left_out_data_that_a_test_mentions() {
+    let missed = |settings: &str, test: &str| {
+        let more = [(test, "open('a_solution.txt'); add_sol.py"), ("p1/a_solution.txt", "1"), ("p1/add_sol.py", "")];
+        let files = project(settings, &[&more[..], &[("p1/b_solution.txt", "2")]].concat());
+        open(&files).sources()["p1"].missed.join(" ")
+    };
+
+    assert_eq!(missed("", "p1/a_test.go"), "a_solution.txt");
+    assert_eq!(missed("tests = 'extra'", "extra/more.py"), "a_solution.txt");
+    assert_eq!(missed("", "p1/notes.txt"), "");
+    assert_eq!(missed("withhold = ['a_solution.txt']", "p1/a_test.go"), "");
+}
+
 #[test]
 fn included_files_follow_the_same_rules() {
     let more = [("lib/kit/a.py", ""), ("lib/kit/a_sol.py", ""), ("lib/kit/b.py", ""), ("lib/kit/mine.py", SOLVED)];
