@@ -29,7 +29,8 @@ const NO_SCORES: &str = "Warning: the command gave no scores for the starter cod
 const STOPS_EARLY: &str = "Warning: some tests had no result with the starter code. If the command stops at a failure, \
                            students lose the points of all tests after it.";
 const COMPARE_OUTPUT: &str = "To compare a program's output instead, use --run './PROGRAM | diff -b - EXPECTED && \
-                              echo PASS: NAME || echo FAIL: NAME', and join several with `;`.";
+                              echo PASS: NAME || echo FAIL: NAME', and join several with `;`. Debugging output then \
+                              fails a test.";
 
 /// The outcome of an empty submission. The bundle's own files stand in for those that it lacks.
 #[derive(Debug)]
