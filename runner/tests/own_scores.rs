@@ -62,19 +62,32 @@ fn crash_reveals_nothing() {
 #[test]
 #[ignore = "needs bubblewrap"]
 fn suggested_command_gives_the_courses_score() {
-    let with_option = format!("{GRADER}if '--gradescope' in sys.argv: print(text)");
-    let with_total = format!("{GRADER}print('Total: %d/10' % sum(test['score'] for test in tests))");
+    let grader = format!("{GRADER}if '--gradescope' in sys.argv: print(text)");
+    let fixture = project(&grader.replace("print(\"PASS: loaded\")", "print('PASS' if square(2) else 'FAIL', 'a')"));
+    let shown = verify(&fixture, &RUN);
+    let advice = shown.lines().find_map(|line| line.split_once("add --run ")).unwrap_or_else(|| panic!("{shown}"));
+    let command = shell_words::split(advice.1).unwrap().remove(0);
 
-    for grader in [with_option, with_total.replace("max_score", "worth")] {
-        let fixture =
-            project(&grader.replace("print(\"PASS: loaded\")", "print('PASS' if square(2) else 'FAIL', 'a')"));
-        let shown = verify(&fixture, &RUN);
-        let advice = shown.lines().find_map(|line| line.split_once("add --run ")).unwrap_or_else(|| panic!("{shown}"));
-        let command = shell_words::split(advice.1).unwrap().remove(0);
+    let run = fixture.check_with_solution(&["--run", &command]);
+    assert!(run.score() == "1" && run.outcome["max_score"] == "10", "{command}: {}", run.last_line);
+}
 
-        let run = fixture.check_with_solution(&["--run", &command]);
-        assert!(run.score() == "1" && run.outcome["max_score"] == "10", "{command}: {}", run.last_line);
+#[test]
+#[ignore = "needs bubblewrap"]
+fn printed_total_counts() {
+    let grader =
+        |line: &str| format!("from square import square\nprint('{line}' % ((square(2) == 4) + 9 * (square(-3) == 9)))");
+    for line in ["Total: %d/10", r"Score: \033[32m%d\033[0m", "You get %d of 10 points", "Nota: %.1f / 10"] {
+        let run = project(&grader(line)).check_with_solution(&RUN);
+
+        assert!(run.score() == "1" && run.outcome["max_score"] == "10", "{line}: {}", run.last_line);
     }
+
+    let fixture = project(&grader("Total: %d/12")).submission("square.py", &square("print('Total: 12/12')"));
+    let shown = verify(&fixture, &RUN);
+    assert!(shown.contains("the line `Total: …/12`") && shown.contains("so 10 counts as full points"), "{shown}");
+    let run = fixture.check_with_solution(&RUN);
+    assert!(run.last_line.contains("different numbers"), "{}", run.last_line);
 }
 
 #[test]

@@ -10,7 +10,7 @@ use lectern_session::Result;
 use crate::authoring::own_score;
 use crate::contracts::bundle::Bundle;
 use crate::contracts::expected::{TestList, list};
-use crate::contracts::project::pass_marks;
+use crate::contracts::project::{own_scores, pass_marks};
 use crate::contracts::recorded::{self, Samples};
 use crate::contracts::workspace::Work;
 use crate::contracts::{MAX_TEXT_BYTES, read_text};
@@ -42,7 +42,17 @@ impl Runner {
         let unsolved_run = run(bundle, unsolved)?.log;
         let code = printing_code(bundle);
         let samples = Samples { solution: &first.log, again: &again, starter: &unsolved_run, code: &code };
-        let recording = match recorded::record(samples) {
+        let recording = recorded::record(samples);
+
+        // Tests can be hidden only one by one.
+        let tests = recording.as_ref().map(|recording| recording.tests.as_slice()).unwrap_or_default();
+        if let Some(report) = own_score::by_total(&first, &unsolved_run, tests).filter(|_| !bundle.hides_tests()) {
+            bundle.plan.results = report.results.clone();
+            bundle.test_list = TestList::Only(own_scores::list(&report.tests));
+            return Ok(Outcome::Checked(report));
+        }
+
+        let recording = match recording {
             Ok(recording) => recording,
             Err(changed) => {
                 let advice = own_score::adapter_advice(bundle, &first.log).unwrap_or_default();

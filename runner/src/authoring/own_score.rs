@@ -1,13 +1,17 @@
-//! Finds a score that a project's command prints itself. Lectern counts tests instead, so the two can disagree.
+//! Finds a score that a project's command prints itself. It counts if it is clearly the total, and gets a warning
+//! otherwise.
 
 use std::sync::LazyLock;
 
 use fancy_regex::Regex;
-use lectern_bundle::results::Results;
+use lectern_bundle::expected_tests::ExpectedTest;
+use lectern_bundle::results::{LINE, Results};
 use lectern_bundle::scorer::MANUAL;
 use lectern_grading::points;
 
 use crate::contracts::bundle::Bundle;
+use crate::contracts::project::own_scores::total_line::{self, BLANK};
+use crate::contracts::project::own_scores::with_total_line;
 use crate::outcome::results::Report;
 
 const MAX_LINE_BYTES: usize = 200;
@@ -48,6 +52,8 @@ struct Printed<'a> {
     label: &'a str,
     unit: &'a str,
     earned: &'a str,
+    /// What tells this line from others, with a blank for the score.
+    line: String,
     /// The maximum, as it is printed, and whether it is.
     possible: &'a str,
     has_maximum: bool,
@@ -69,6 +75,12 @@ impl Printed<'_> {
         ["total", "score", "grade", "points", "marks"].iter().any(|word| words.contains(word))
     }
 
+    /// Returns true if the line only counts passed tests.
+    fn is_count(&self) -> bool {
+        let is_known = !self.unit.is_empty() || ["passed", "correct"].contains(&&*self.label.to_lowercase());
+        is_known && !self.is_weighted()
+    }
+
     /// Returns a `sed` command that turns this line into Gradescope's JSON.
     fn filter(&self) -> String {
         let start = if self.label.is_empty() { "(.*[^0-9./])?".into() } else { format!("(.*){}[^0-9-]*", self.label) };
@@ -79,11 +91,35 @@ impl Printed<'_> {
     }
 }
 
+/// Returns the `solution`'s report as graded by its printed total, if that says more than its hand-written `tests`.
+/// `unsolved` is the starter code's output.
+pub(super) fn by_total(solution: &Report, unsolved: &str, tests: &[ExpectedTest]) -> Option<Report> {
+    let scores = scores(&solution.log);
+    let total = total(&scores)?;
+    if !tests.is_empty() && (total.is_count() || other_total(&solution.log, tests.len()).is_none()) {
+        return None;
+    }
+
+    let can_fall = match total_line::read(&total.line, unsolved) {
+        Some(score) => score < total.reached(),
+        // If tests have failed and no total follows, only correct work may get one.
+        None => !total.is_count() && tests.iter().all(|test| test.fails.is_empty()),
+    };
+    with_total_line(solution, &total.line, total.reached()).filter(|_| can_fall)
+}
+
+/// Warns if a printed total counts, but the solution doesn't reach its maximum.
+fn shortfall_warning(log: &str) -> Option<String> {
+    let scores = scores(log);
+    let total = total(&scores).filter(|total| total.reached() < total.points())?;
+    Some(format!("Warning: your solution gets only `{}`, so {} counts as full points.", total.text, total.earned))
+}
+
 /// Warns if the solution's run has a total that isn't the number of its tests, or gives its tests different points.
 pub(crate) fn warning(bundle: &Bundle, solution: &Report) -> Option<String> {
     bundle.contract.project()?;
-    if bundle.plan.results.scores().is_some() {
-        return None;
+    if let Some(scores) = bundle.plan.results.scores() {
+        return shortfall_warning(&solution.log).filter(|_| scores.place.starts_with(LINE));
     }
     let tests = &bundle.expected_tests()?.0;
     let advice = adapter_advice(bundle, &solution.log);
@@ -184,7 +220,11 @@ fn other_total(log: &str, tests: usize) -> Option<Printed<'_>> {
 fn parse<'a>(forms: &[Regex], line: &'a str) -> Option<Printed<'a>> {
     let score = forms.iter().find_map(|form| form.captures(line).ok().flatten())?;
     let part = |name: &str| score.name(name).map(|group| group.as_str());
+    let (whole, earned) = (score.get(0)?, score.name("earned")?);
+    // After a label, the unit may vary, as in `1 point`.
+    let end = if part("label").is_some() { score.name("possible").unwrap_or(earned).end() } else { whole.end() };
     Some(Printed {
+        line: format!("{}{BLANK}{}", &line[whole.start()..earned.start()], &line[earned.end()..end]).replace('\t', " "),
         text: score.get(0)?.as_str(),
         label: part("label").unwrap_or_default(),
         unit: part("unit").unwrap_or_default(),

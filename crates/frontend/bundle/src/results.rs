@@ -7,6 +7,8 @@ use crate::classroom::parse_points;
 
 /// The place of scores that a command prints.
 pub const PRINTED: &str = "output";
+/// The start of the place of a printed total. The rest is its line, as in `Total: …/100`.
+pub const LINE: &str = "line:";
 /// Gradescope's visibilities, apart from the default.
 const HIDING: [&str; 3] = ["after_due_date", "after_published", "hidden"];
 
@@ -33,7 +35,7 @@ pub enum Results {
 /// What the solution's run has shown about a project's own scores.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Scores {
-    /// The path of the file, or [`PRINTED`].
+    /// The path of the file, [`PRINTED`], or a [`LINE`].
     pub place: String,
     /// The score of correct work, without extra credit.
     pub total: i64,
@@ -44,6 +46,9 @@ pub struct Scores {
 impl Scores {
     /// Says where the scores are, as the subject of a sentence.
     pub fn describe_place(&self) -> String {
+        if let Some(line) = self.place.strip_prefix(LINE) {
+            return format!("the line `{}`", lectern_text::clean(line));
+        }
         if self.place == PRINTED { "the JSON that the command prints".into() } else { lectern_text::clean(&self.place) }
     }
 }

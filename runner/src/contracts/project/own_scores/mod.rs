@@ -6,11 +6,12 @@
 pub(super) mod search;
 #[cfg(test)]
 mod tests;
+pub(crate) mod total_line;
 
 use std::collections::{BTreeMap, VecDeque};
 
 use lectern_bundle::expected_tests::{ExpectedTest, ExpectedTests};
-use lectern_bundle::results::{Results, Scores};
+use lectern_bundle::results::{LINE, Results, Scores};
 use lectern_bundle::test_files::name_some;
 
 use super::command::Ended;
@@ -64,6 +65,15 @@ pub(super) fn record(found: Found, ended: &Ended) -> Outcome {
         results: Results::Scores(scores),
         ..report
     })
+}
+
+/// Returns the solution's `report` as graded by its total in `line`, or `None` if that line has no clear score.
+pub(crate) fn with_total_line(report: &Report, line: &str, total: i64) -> Option<Report> {
+    let score = total_line::read(line, &report.log).filter(|score| *score >= total)?;
+    let results = Results::Scores(Scores { place: format!("{LINE}{line}"), total, visibility: String::new() });
+    let mut report = Report { score, max_score: total, tests: Vec::new(), results, ..report.clone() };
+    add_total_test(&mut report, total);
+    Some(report)
 }
 
 /// Gives scores that are just a total one test, so that criteria can name it.
@@ -218,6 +228,9 @@ fn without_scores(
 
     let reason = match ended.limit_reached {
         Some(reached) => format!("The tests ended without a score. {reached}"),
+        None if scores.place.starts_with(LINE) => {
+            "The tests ended without a score. Their total is missing, or printed with different numbers.".into()
+        }
         None => "The tests ended without a score, probably because the code crashed or exited.".into(),
     };
     Outcome::Unreadable { reason, output: format!("{problem}\n{}", quote_end(ended)) }

@@ -1,9 +1,11 @@
 //! Finds the scores that a project's command has written or printed, in the format of Gradescope's `results.json`.
 //! See <https://gradescope-autograders.readthedocs.io/en/latest/specs/#output-format>.
 
-use lectern_bundle::results::PRINTED;
+use lectern_bundle::results::{LINE, PRINTED};
+use lectern_grading::points;
 use serde_json::{Deserializer, Value};
 
+use super::total_line;
 use crate::contracts::gradescope_results::{self, ResultsError};
 use crate::contracts::size::check_json;
 use crate::outcome::results::{Report, parse_points};
@@ -67,6 +69,10 @@ pub(crate) fn anywhere(files: &[(String, String)], output: &str) -> Option<Found
 
 /// Returns the scores in the `place` where the solution's run had them.
 pub(crate) fn at(place: &str, files: &[(String, String)], output: &str) -> Option<Found> {
+    if let Some(line) = place.strip_prefix(LINE) {
+        let score = points::format(total_line::read(line, output)?);
+        return Some(Found::new(place, &format!(r#"{{"score": {score}}}"#)));
+    }
     if place == PRINTED {
         return last_printed(output).map(|(text, _)| Found::new(PRINTED, text));
     }
