@@ -66,31 +66,13 @@ impl Host {
         TAKEN.iter().any(|(hosts, keys)| hosts.contains(&self) && keys.split(' ').any(|taken| taken == key))
     }
 
-    /// Replaces the taken keys that a message names with their second keys.
-    pub(crate) fn with_second_keys(self, message: &str) -> String {
-        let mut hint = String::new();
-        let is_separator = |letter: char| !letter.is_alphanumeric() && letter != '-';
-        for piece in message.split_inclusive(is_separator) {
-            let word = piece.trim_end_matches(is_separator);
-            // Elsewhere, the word may be part of a title or a file's name.
-            let is_key = ["Press ", "press ", ", or ", ", and "].iter().any(|lead_in| hint.ends_with(lead_in));
-            let replacement = if is_key { self.replacement(word) } else { None };
-
-            hint.push_str(replacement.as_deref().unwrap_or(word));
-            hint.push_str(&piece[word.len()..]);
-        }
-        hint
-    }
-
-    fn replacement(self, key: &str) -> Option<String> {
-        if !self.takes(key) {
-            return None;
-        }
-        let second = second_key(key)?;
-
+    /// Returns how a sentence names `key`, which may stand in for its action's `default` key.
+    pub(crate) fn describe_key(self, key: &str, default: &str) -> String {
+        let is_second_key = self.takes(default) && second_key(default).is_some_and(|it| it.to_string() == key);
         // A Mac's browser uses Command for its own shortcuts, and Option may type a character.
-        let arrives_on_mac = self != Self::Zellij && Self::Browser.takes(key);
-        Some(if arrives_on_mac { format!("{second} ({key} on a Mac)") } else { second.to_string() })
+        let arrives_on_mac = self != Self::Zellij && Self::Browser.takes(default);
+
+        if is_second_key && arrives_on_mac { format!("{key} ({default} on a Mac)") } else { key.to_owned() }
     }
 }
 
@@ -115,14 +97,9 @@ mod tests {
     }
 
     #[test]
-    fn messages_name_keys_that_arrive() {
-        let hints = Host::ALL.map(|host| host.with_second_keys("Saved f1 on ctrl-t. Press f1, and ctrl-s, or ctrl-t."));
-        let expected = [
-            "Saved f1 on ctrl-t. Press f1, and ctrl-s, or ctrl-t.",
-            "Saved f1 on ctrl-t. Press f1, and alt-s, or alt-t.",
-            "Saved f1 on ctrl-t. Press alt-h, and ctrl-s, or alt-t (ctrl-t on a Mac).",
-            "Saved f1 on ctrl-t. Press f1, and ctrl-s, or alt-t (ctrl-t on a Mac).",
-        ];
-        assert_eq!(hints, expected);
+    fn browser_on_a_mac_keeps_the_default_key() {
+        let names = Host::ALL.map(|host| host.describe_key("alt-t", "ctrl-t"));
+        assert_eq!(names, ["alt-t", "alt-t", "alt-t (ctrl-t on a Mac)", "alt-t (ctrl-t on a Mac)"]);
+        assert_eq!(Host::Browser.describe_key("f9", "ctrl-t"), "f9");
     }
 }

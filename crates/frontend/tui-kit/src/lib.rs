@@ -20,6 +20,7 @@
 //! - A frame is drawn only after a change, at most 60 times a second. An idle program writes nothing to the terminal.
 //! - A response only updates the screen that requested it, and outdated responses are ignored ([`remote::Remote`]).
 //! - Each key binding is declared once ([`action`]), so the key bar, the menu and the guides always agree.
+//! - A sentence gets its key from the action, and names it only if the key bar would ([`hint`]).
 //! - Text from the server is sanitised before it is drawn ([`text::clean`]).
 //! - The terminal is restored however the program exits ([`terminal`]).
 
@@ -41,6 +42,7 @@ pub mod graphics;
 mod guest;
 pub mod guide;
 pub mod headless;
+pub mod hint;
 pub mod host;
 mod keyboard_layout;
 pub mod keymap;

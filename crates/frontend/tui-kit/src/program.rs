@@ -17,6 +17,7 @@ use crate::action::{Action, Scope};
 use crate::catalogue::{Entry, Restriction};
 use crate::demo::DemoEvent;
 use crate::files::Listing;
+use crate::hint::DistantKey;
 use crate::operation::Answer;
 use crate::place::Place;
 use crate::remote::{Failure, RequestId};
@@ -54,6 +55,8 @@ pub trait Program: Debug + Sized + 'static {
     const CATALOGUE: &'static [&'static [Entry<Self>]] = &[];
     /// The actions that only some roles may use, apart from those that run an entry.
     const RESTRICTIONS: &'static [Restriction<Self>] = &[];
+    /// The keys that sentences name although they work only on another screen, or after another step.
+    const DISTANT_KEYS: &'static [DistantKey] = &[];
     /// The jobs that are done on a screen's own rows.
     const SIGNPOSTS: &'static [Signpost] = &[];
     /// The subcommands, or groups of them, whose jobs the app can't do. Each has phrases that find it in the menu.

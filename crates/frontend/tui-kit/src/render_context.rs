@@ -13,6 +13,7 @@ use ratatui::widgets::{Block, BorderType, Widget};
 
 use crate::action::{Action, Scope};
 use crate::graphics::Graphics;
+use crate::hint::Hints;
 use crate::host::Host;
 use crate::keymap::Keymap;
 use crate::overflow::Overflow;
@@ -121,6 +122,8 @@ pub struct RenderContext {
     pub hyperlinks: bool,
     /// What surrounds the app, and may take some of its keys.
     pub host: Host,
+    /// The keys that sentences may name.
+    pub hints: Hints,
     /// The user's time zone.
     pub zone: TimeZone,
     /// The cluster time of this frame, in Unix milliseconds. Views use this instead of reading a clock.
@@ -143,6 +146,7 @@ impl RenderContext {
             graphics,
             hyperlinks: false,
             host: Host::Terminal,
+            hints: Hints::default(),
             zone: TimeZone::UTC,
             now_ms: 0,
             is_for_sorting: false,
@@ -150,9 +154,9 @@ impl RenderContext {
         }
     }
 
-    /// Returns a message such as `Press ctrl-s`, with keys that work in this terminal.
+    /// Fills in the keys that a message names, and leaves out the offers that aren't allowed. See [`crate::hint`].
     pub fn key_hint(&self, message: &str) -> String {
-        self.host.with_second_keys(message)
+        self.hints.fill(message, self.host)
     }
 
     /// Formats a time in the user's zone, such as `Tue 1 Dec 23:59`. Distant dates show their year.

@@ -20,7 +20,7 @@ impl<P: Program> App<P> {
     pub fn view(&self, buf: &mut Buffer) -> Option<Position> {
         let area = buf.area;
         let graphics = if self.overlay.is_some() { self.ctx.graphics.under_dialog() } else { self.ctx.graphics };
-        let ctx = RenderContext { now_ms: self.now_ms(), graphics, ..self.ctx.clone() };
+        let ctx = RenderContext { now_ms: self.now_ms(), graphics, hints: self.hints(), ..self.ctx.clone() };
         let mut canvas = Canvas::new(buf, &ctx);
         canvas.keymap = Some(&self.keymap);
         if let (Some(scope), Focus::Screen) = (self.scope(), self.focus()) {
@@ -115,7 +115,7 @@ impl<P: Program> App<P> {
 
     fn view_title(&self, area: Rect, canvas: &mut Canvas<'_>) {
         let ctx = canvas.ctx;
-        let headline = text::clean(&self.ctx.key_hint(&P::headline(&self.model)));
+        let headline = text::clean(&ctx.key_hint(&P::headline(&self.model)));
         let headline_width = u16::try_from(text::width(&headline)).unwrap_or(u16::MAX).min(area.width / 2);
         let title = |layer: &Layer<P>| text::clean(&layer.screen.title(&self.model));
         let mut titles: Vec<String> = self.layers.iter().map(title).collect();
@@ -215,14 +215,10 @@ impl<P: Program> App<P> {
         let Some(layer) = self.focused() else { return };
         let (scope, typing) = (layer.screen.scope(), layer.screen.text_focus());
         let entry = |action: &'static Action| {
-            let key = if typing {
-                self.keymap.display_key_in_text(scope, action)
-            } else {
-                self.keymap.display_key(scope, action)
-            };
+            let key = self.offered_key(scope, action)?.to_string();
             let label = layer.screen.bar_label(action).to_owned();
             let label = if self.ctx.plain { text::with_ascii_symbols(label.into()).to_string() } else { label };
-            (!key.is_empty() && self.disabled(action).is_none()).then_some(Entry { action, key, label })
+            Some(Entry { action, key, label })
         };
         let mut x = area.x;
         // There is nothing to go back to from the home.
@@ -324,7 +320,7 @@ const MAX_TOAST_ROWS: u16 = 3;
 
 fn toast_lines(toast: &Toast, width: u16, max_rows: usize, canvas: &Canvas<'_>) -> Vec<Line<'static>> {
     let (theme, glyphs) = (canvas.ctx.theme, canvas.ctx.glyphs);
-    let sentence = text::clean(&canvas.ctx.key_hint(&toast.message).replace('\n', "; "));
+    let sentence = text::clean(&toast.message.replace('\n', "; "));
     let (message, style) = match toast.tone {
         Tone::Plain => (sentence, theme.text),
         Tone::Good => (format!("{} {sentence}", glyphs.done), theme.good),

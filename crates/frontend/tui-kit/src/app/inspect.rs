@@ -62,16 +62,11 @@ impl<P: Program> App<P> {
 
         let mut offers = Vec::new();
         for group in scope.all_groups() {
-            for action in group.actions.iter().filter(|action| self.disabled(action).is_none()) {
-                offers.extend(self.working_key(scope, action).map(|key| Offer { group, action, key }));
+            for action in group.actions {
+                offers.extend(self.offered_key(scope, action).map(|key| Offer { group, action, key }));
             }
         }
         offers
-    }
-
-    fn working_key(&self, scope: &Scope, action: &Action) -> Option<Chord> {
-        let works = |key: &Chord| !self.text_focus() || (action.in_text && !key.edits_text());
-        self.keymap.keys(scope, action).iter().copied().find(works)
     }
 
     /// Returns true if the app holds text that it would ask about before it quits.

@@ -10,6 +10,7 @@ mod demo;
 mod dock;
 mod errand;
 mod frame;
+mod hints;
 mod input;
 mod inspect;
 mod leave;
@@ -116,6 +117,8 @@ impl<P: Program> Layer<P> {
 
 struct Toast {
     tone: Tone,
+    /// The message as it was raised, with placeholders for keys.
+    template: String,
     message: String,
     /// The time at which the toast expires. For a background error, this is `None` until the user's next input starts
     /// the timer.
@@ -218,6 +221,7 @@ impl<P: Program> App<P> {
         };
         app.out.moves.push((None, Navigation::Push(Box::new(first))));
         let issued = app.process_output();
+        app.fill_toast();
         (app, issued)
     }
 
@@ -324,6 +328,7 @@ impl<P: Program> App<P> {
         let new_top = self.top();
         let is_still_relevant = |toast: &Toast| toast.source.is_none() || toast.source == new_top || new_top == old_top;
         self.toast = self.toast.take().or(previous_toast.filter(is_still_relevant));
+        self.fill_toast();
         issued
     }
 
@@ -404,7 +409,7 @@ impl<P: Program> App<P> {
         let duration_ms = if tone == Tone::Bad { ERROR_TOAST_MS } else { TOAST_MS };
         let dismiss_on_input = self.is_user_input && tone != Tone::Good;
         let until_ms = (self.is_user_input || tone != Tone::Bad).then_some(self.local_ms + duration_ms);
-        self.toast = Some(Toast { tone, message, until_ms, source, dismiss_on_input });
+        self.toast = Some(Toast { tone, template: message.clone(), message, until_ms, source, dismiss_on_input });
     }
 
     fn incoming(&mut self, incoming: Incoming<P>) {

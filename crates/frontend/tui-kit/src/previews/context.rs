@@ -69,7 +69,7 @@ impl<P: SharedScreens> PreviewCx<'_, P> {
 
     /// Renders a remark, such as why there is nothing to show.
     pub fn note(&self, remark: &str) -> Vec<Line<'static>> {
-        text::wrapped(&text::clean(remark), self.width, self.ctx.theme.dim).collect()
+        text::wrapped(&text::clean(&self.ctx.key_hint(remark)), self.width, self.ctx.theme.dim).collect()
     }
 
     /// Renders values with their labels in front, and leaves out the empty ones.

@@ -292,6 +292,9 @@ impl<P: Program> Harness<P> {
     fn draw(&self) -> (Buffer, Option<Position>) {
         let mut buf = Buffer::empty(Rect::new(0, 0, self.size.0, self.size.1));
         let cursor = self.app.view(&mut buf);
+
+        let has_placeholder = buf.content.iter().any(|cell| crate::hint::has_placeholder(cell.symbol()));
+        assert!(!has_placeholder, "a view didn't call `key_hint`:\n{}", picture::buffer_text(&buf));
         (buf, cursor)
     }
 

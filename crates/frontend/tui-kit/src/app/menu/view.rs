@@ -107,7 +107,7 @@ impl<P: Program> App<P> {
 
         match &item.choice {
             Choice::Action(action) => {
-                say(&ctx.key_hint(action.help), ctx.theme.text);
+                say(action.help, ctx.theme.text);
                 let keys = self.scope().map(|scope| self.keymap.keys(scope, action)).unwrap_or_default();
                 let keys: Vec<String> = keys.iter().map(ToString::to_string).collect();
                 if keys.len() > 1 {
@@ -115,7 +115,7 @@ impl<P: Program> App<P> {
                 }
             }
             Choice::Elsewhere(scope, action) => {
-                say(&ctx.key_hint(action.help), ctx.theme.text);
+                say(action.help, ctx.theme.text);
                 let key = self.keymap.display_key(scope, action);
                 say(&format!("Its key is {key} on the screen \"{}\".", scope.title), ctx.theme.dim);
             }

@@ -368,6 +368,7 @@ impl Form {
             (None, None) if with_hint && preview.is_none() && !field.hint.is_empty() => (field.hint.clone(), dim),
             (None, None) => (String::new(), dim),
         };
+        let note = ctx.key_hint(&note);
         let lines = |note: String, style| {
             let wrapped = if note.is_empty() { Vec::new() } else { text::wrap(&note, width.into()) };
             wrapped.into_iter().map(move |line| Line::styled(line, style))

@@ -25,7 +25,7 @@ impl<R> Table<R> {
             self.cursor.hide();
             let message = if self.rows.is_empty() { self.empty.as_str() } else { "No matches." };
             let dim = canvas.ctx.theme.dim;
-            return canvas.lines(area, text::wrapped(message, area.width, dim));
+            return canvas.lines(area, text::wrapped(&canvas.ctx.key_hint(message), area.width, dim));
         }
         let heading_rows = u16::from(self.has_headings || self.sorting.is_some()).min(area.height);
         let body = Rect { y: area.y + heading_rows, height: area.height - heading_rows, ..area };
