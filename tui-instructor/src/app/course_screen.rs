@@ -334,14 +334,14 @@ impl Screen<Instructor> for CourseScreen {
 fn warnings(course: &v1::Course) -> [Option<String>; 2] {
     let state_warning = match course.state() {
         v1::CourseState::Unpublished => {
-            Some("Students cannot see this course yet. Press S to publish it in its settings.")
+            Some(format!("Students cannot see this course yet. Press {COURSE_SETTINGS} to publish it in its settings."))
         }
-        v1::CourseState::Completed => {
-            Some("This course is completed and read-only. Press S to reopen it in its settings.")
-        }
+        v1::CourseState::Completed => Some(format!(
+            "This course is completed and read-only. Press {COURSE_SETTINGS} to reopen it in its settings."
+        )),
         _ => None,
     };
-    [state_warning.map(Into::into), Some(course).filter(|course| is_nearly_full(course)).and_then(describe_storage)]
+    [state_warning, Some(course).filter(|course| is_nearly_full(course)).and_then(describe_storage)]
 }
 
 /// Splits an area into its first row and the rest.

@@ -6,6 +6,7 @@ use std::sync::Arc;
 use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, Scope};
 use lectern_tui_kit::catalogue::{Entry, Restriction};
+use lectern_tui_kit::hint::DistantKey;
 use lectern_tui_kit::place::Place;
 use lectern_tui_kit::program::{Banner, Program, Reply};
 use lectern_tui_kit::remote::RequestId;
@@ -45,6 +46,7 @@ impl Program for Instructor {
     const NAME: &'static str = "lectern-instructor";
     const SCOPES: &'static [Scope] = SCOPES;
     const CATALOGUE: &'static [&'static [Entry<Self>]] = super::catalogue::CATALOGUE;
+    const DISTANT_KEYS: &'static [DistantKey] = super::distant_keys::ALL;
     const RESTRICTIONS: &'static [Restriction<Self>] = super::restrictions::RESTRICTIONS;
     const SIGNPOSTS: &'static [Signpost] = super::catalogue::SIGNPOSTS;
     const SHELL_ONLY: &'static [(&'static str, &'static str)] = super::catalogue::SHELL_ONLY;

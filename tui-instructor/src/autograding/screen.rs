@@ -18,7 +18,7 @@ use super::{Checker, form, request, set_stopped, summary};
 use crate::app::model::AssignmentRef;
 use crate::app::{Cx, Instructor, Job, Model};
 use crate::grading::rubrics::Rubric;
-use crate::ui::keys::{DELETE, EDIT};
+use crate::ui::keys::{ADD, DELETE, EDIT};
 
 /// The width of the label that starts each line of the summary.
 const LABEL_WIDTH: usize = 9;
@@ -92,7 +92,7 @@ impl Screen<Instructor> for CheckerScreen {
             }
             STOP_TESTS | DELETE if self.saving.is_running() => Some("The last change is still being saved.".into()),
             STOP_TESTS | DELETE | RESULTS | RERUN if self.loaded_checker().is_none() => {
-                Some("No tests yet. Press e to set them.".into())
+                Some(format!("No tests yet. Press {EDIT} to set them."))
             }
             _ => None,
         }
@@ -155,9 +155,11 @@ impl Screen<Instructor> for CheckerScreen {
         let Some(response) = self.checker.value() else { return };
         let theme = canvas.ctx.theme;
         let Some(current) = &response.checker else {
-            let notice = "No tests yet. Press a to write input/output tests, or e to upload your \
-                          repository, or tests for Gradescope or GitHub Classroom.";
-            return canvas.lines(content_area, text::wrapped(notice, content_area.width, theme.dim));
+            let notice = canvas.ctx.key_hint(&format!(
+                "No tests yet. Press {ADD} to write input/output tests, or {EDIT} to upload your \
+                          repository, or tests for Gradescope or GitHub Classroom."
+            ));
+            return canvas.lines(content_area, text::wrapped(&notice, content_area.width, theme.dim));
         };
 
         let mut lines: Vec<Line<'static>> = Vec::new();

@@ -15,7 +15,8 @@ pub const REQUESTS: Action =
 pub const WAITING: Action =
     Action::new("waiting", &["w"], "to grade", "Show work to grade in all your courses.").in_bar();
 /// Opens a help queue that is running.
-pub const HELP_QUEUE: Action = Action::new("help-queue", &["o"], "queue", "Go to the students who are waiting for help.").in_bar();
+pub const HELP_QUEUE: Action =
+    Action::new("help-queue", &["o"], "queue", "Go to the students who are waiting for help.").in_bar();
 /// Takes the selected outage off the list of tasks.
 pub const DISMISS: Action =
     Action::new("dismiss", &["m"], "dismiss", "Dismiss the selected outage without extending dates.").in_bar();

@@ -11,6 +11,7 @@ use ratatui::text::Line;
 
 use super::tasks::{self, Task};
 use super::{Agenda, ChartData, Charts};
+use crate::app::distant_keys::ADD_IN_ASSIGNMENTS;
 use crate::app::effects::Effect;
 use crate::app::model::AssignmentRef;
 use crate::app::{Cx, Instructor};
@@ -126,11 +127,12 @@ impl Overview {
             self.tasks.select_key(&key);
         }
         let rows = cx.model.cache.assignments.get(selected);
-        self.assignments.set_empty_message(match rows {
-            Some(_) => "No assignments yet. Open the course, then press a to add one.",
+        let empty = match rows {
+            Some(_) => &format!("No assignments yet. Open the course, then press {ADD_IN_ASSIGNMENTS} to add one."),
             None if selected.is_empty() => "",
             None => "Loading …",
-        });
+        };
+        self.assignments.set_empty_message(empty);
         let is_new = self.course != selected || self.assignments.rows().is_empty();
         self.assignments.set_rows(rows.cloned().unwrap_or_default());
         selected.clone_into(&mut self.course);

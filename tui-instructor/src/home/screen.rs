@@ -28,13 +28,17 @@ use ratatui::text::Line;
 
 use super::overview::Overview;
 use super::{Home, Me, waiting};
+use crate::app::distant_keys::REVERT_IN_GRADING;
 use crate::app::effects::{Effect, Message};
 use crate::app::model::{Cache, Model};
 use crate::app::program::{Cx, Instructor};
 use crate::app::{Job, open};
 use crate::grading::marking::queue::QueueScreen;
 use crate::grading::regrades::screen::Regrades;
-use crate::home::keys::{COPY_COURSE, DISMISS, HELP_QUEUE, HOME_SCOPE, REQUESTS, SIGN_OUT, THREADS, WAITING};
+use crate::home::keys::{
+    ACCOUNTS, ALL_COURSES, COPY_COURSE, DISMISS, HELP_QUEUE, HOME_SCOPE, NEW_COURSE, REQUESTS, SIGN_OUT, THREADS,
+    WAITING,
+};
 use crate::messages::help_queue::screen::queue::HelpQueueScreen;
 use crate::ui::keys::{DELETE_COURSE, NEXT_PANEL, REGRADES};
 use crate::ui::labels;
@@ -282,12 +286,17 @@ impl HomeScreen {
         let Some(content) = self.list.view_status(area, canvas) else { return };
         let rights = model.rights();
         let empty_message = match (rights.admin, rights.course_creator) {
-            (true, _) => "You have no courses. Press a to create one, L for all courses, or A for accounts.",
-            (false, true) => "No courses yet. Press a to create one.",
-            (false, false) => "",
+            (true, _) => format!(
+                "You have no courses. Press {NEW_COURSE} to create one, {ALL_COURSES} for all courses, or {ACCOUNTS} for accounts."
+            ),
+            (false, true) => format!("No courses yet. Press {NEW_COURSE} to create one."),
+            (false, false) => String::new(),
         };
         if self.list.table().rows().is_empty() && !empty_message.is_empty() {
-            return canvas.lines(content, text::wrapped(empty_message, content.width, canvas.ctx.theme.dim));
+            return canvas.lines(
+                content,
+                text::wrapped(&canvas.ctx.key_hint(&empty_message), content.width, canvas.ctx.theme.dim),
+            );
         }
         self.list.table().view(content, canvas, self.focus == Panel::Courses);
     }
@@ -320,7 +329,7 @@ impl Screen<Instructor> for HomeScreen {
             // Don't sign out while the grading session has unsaved work.
             SIGN_OUT if model.grading.typed_count() > 0 => {
                 let grades = text::count(model.grading.typed_count() as u64, "grade");
-                Some(format!("{grades} not saved. Save them first, or undo them with u."))
+                Some(format!("{grades} not saved. Save them first, or undo them with {REVERT_IN_GRADING}."))
             }
             SIGN_OUT if model.grading.saving_count() > 0 => {
                 Some("Grades are still being saved. Try again in a moment.".into())

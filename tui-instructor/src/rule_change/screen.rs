@@ -1,6 +1,6 @@
 //! The screen that shows how a change to the grading rules affects grades, and asks the user to confirm the change.
 
-use lectern_tui_kit::action::{Action, Scope};
+use lectern_tui_kit::action::{Action, BACK, Scope};
 use lectern_tui_kit::remote::RequestId;
 use lectern_tui_kit::render_context::Canvas;
 use lectern_tui_kit::screen::Screen;
@@ -104,9 +104,12 @@ impl Screen<Instructor> for ConsentScreen {
             lines.extend(text::wrapped(&format!("Grades: {}.", impact.summary()), inner.width, theme.title));
         }
         lines.extend(text::wrapped(&text::clean(&question.text), inner.width, theme.warn));
-        let choices =
-            [Some(format!("y {}", question.yes)), question.no.map(|no| format!("n {no}")), Some("esc cancel".into())];
-        lines.extend(canvas.ctx.facts(choices.into_iter().flatten(), inner.width));
+        let choices = [
+            Some(format!("{ANSWER_YES} {}", question.yes)),
+            question.no.map(|no| format!("{ANSWER_NO} {no}")),
+            Some(format!("{BACK} cancel")),
+        ];
+        lines.extend(canvas.ctx.facts(choices.iter().flatten().map(|choice| canvas.ctx.key_hint(choice)), inner.width));
         if question.impact.as_ref().is_some_and(|impact| impact.letters > 0) {
             lines.extend(text::wrapped(FINAL_NOTE, inner.width, theme.dim));
         }

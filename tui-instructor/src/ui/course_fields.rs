@@ -5,6 +5,7 @@ use lectern_text::zone;
 use lectern_tui_kit::widgets::form::{Field, Kind};
 
 use crate::app::Model;
+use crate::app::distant_keys::GROUPS_IN_GRADEBOOK;
 
 /// Returns the default time zone for a new course. This is the account's last known zone, falling back to this
 /// computer's zone and then to UTC.
@@ -45,7 +46,7 @@ pub fn group_field(current: &str, model: &Model, course: &str) -> Field {
     let hint = if is_weighted(model, course) {
         "work without a group doesn't count; add groups in the gradebook"
     } else {
-        "add groups in the gradebook, with w"
+        &format!("add groups in the gradebook, with {GROUPS_IN_GRADEBOOK}")
     };
     Field::picker("group", "Group", Kind::Groups.of(course)).value(current).hint(hint)
 }

@@ -7,7 +7,7 @@ use std::rc::Rc;
 
 use jiff::tz::TimeZone;
 use lectern_client::Reason;
-use lectern_tui_kit::action::{Action, BACK, Scope};
+use lectern_tui_kit::action::{Action, BACK, SEND, Scope};
 use lectern_tui_kit::operation::{LiveData, Query, Ticket};
 use lectern_tui_kit::remote::{Failure, RequestId};
 use lectern_tui_kit::render_context::{Canvas, RenderContext};
@@ -255,9 +255,9 @@ impl FormScreen {
         let conflicts = self.form.merge_edits(&before).join(", ");
         self.form.move_linked_dates(&self.date_context(cx));
         let notice = if conflicts.is_empty() {
-            "Someone else changed this. The form has both changes. Press ctrl-s to save.".into()
+            format!("Someone else changed this. The form has both changes. Press {SEND} to save.")
         } else {
-            format!("Someone also changed {conflicts}. Press ctrl-s to replace their change with yours.")
+            format!("Someone also changed {conflicts}. Press {SEND} to replace their change with yours.")
         };
         cx.toast(Tone::Bad, &*notice);
         self.conflict_notice = Some(notice);
@@ -300,7 +300,7 @@ impl FormScreen {
         let theme = ctx.theme;
         let mut lines: Vec<Line<'static>> = Vec::new();
         for note in &self.notes {
-            lines.extend(text::wrapped(&text::clean_body(note), width, theme.dim));
+            lines.extend(text::wrapped(&text::clean_body(&ctx.key_hint(note)), width, theme.dim));
         }
         let [ours, theirs] = [&self.zone, &ctx.zone].map(|zone| text::zone_name(ctx.now_ms, zone));
         if self.has_dates && ours != theirs {
@@ -308,7 +308,7 @@ impl FormScreen {
             lines.extend(text::wrapped(&note, width, theme.dim));
         }
         if let Some(warning) = &self.warning {
-            lines.extend(text::wrapped(&text::clean_body(warning), width, theme.warn));
+            lines.extend(text::wrapped(&text::clean_body(&ctx.key_hint(warning)), width, theme.warn));
         }
         if self.sending.is_running() {
             let status = match self.sending.progress() {
@@ -324,7 +324,7 @@ impl FormScreen {
         } else if let Some(failure) = &self.failure {
             let status = match &self.conflict_notice {
                 Some(notice) => format!("Failed. {notice}"),
-                None if failure.transient => format!("NOT saved: {} (press ctrl-s to try again)", failure.sentence()),
+                None if failure.transient => format!("NOT saved: {} (press {SEND} to try again)", failure.sentence()),
                 // The same input would be refused again.
                 None => format!("NOT saved: {}", failure.sentence()),
             };

@@ -82,7 +82,8 @@ pub const ANNOUNCEMENTS_SCOPE: Scope = Scope {
 
 /// Selects or unselects a row, for an action on several rows.
 pub const SELECT_ROW: Action =
-    Action::new("select", &["space"], "select", "Select the row, or unselect it. Esc unselects all rows.").in_bar();
+    Action::new("select", &["space"], "select", "Select the row, or unselect it. Going back unselects all rows.")
+        .in_bar();
 /// Opens the selected student's page.
 pub const STUDENT_PAGE: Action =
     Action::new("student", &["I"], "student", "Show the student's grades, extensions, late days and questions.")

@@ -1,7 +1,7 @@
 //! Shows the findings of `doctor`: in brief on the overview, and with their remedies on a screen of their own.
 
 use crossterm::event::MouseEvent;
-use lectern_tui_kit::action::{Action, CLUSTER, REFRESH, Scope};
+use lectern_tui_kit::action::{Action, BACK, CLUSTER, REFRESH, Scope};
 use lectern_tui_kit::remote::RequestId;
 use lectern_tui_kit::render_context::{Canvas, RenderContext};
 use lectern_tui_kit::screen::{Cx, Screen};
@@ -131,7 +131,7 @@ impl Screen<Monitor> for FindingsScreen {
     }
 
     fn disabled(&self, action: &Action, _model: &Model) -> Option<String> {
-        (*action == CLUSTER).then(|| "Press esc to see the cluster.".into())
+        (*action == CLUSTER).then(|| format!("Press {BACK} to see the cluster."))
     }
 
     fn opened(&mut self, cx: &mut Cx<'_, Monitor>) {

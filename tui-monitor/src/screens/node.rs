@@ -3,7 +3,7 @@
 use crossterm::event::MouseEvent;
 use lectern_client::cluster::NodeState;
 use lectern_proto::v1::NodeStatus;
-use lectern_tui_kit::action::{Action, CLUSTER, Scope};
+use lectern_tui_kit::action::{Action, BACK, CLUSTER, Scope};
 use lectern_tui_kit::remote::RequestId;
 use lectern_tui_kit::render_context::{Canvas, RenderContext};
 use lectern_tui_kit::screen::{Cx, Screen};
@@ -77,7 +77,7 @@ impl Screen<Monitor> for NodeScreen {
 
     fn disabled(&self, action: &Action, model: &Model) -> Option<String> {
         match *action {
-            CLUSTER => Some("Press esc to see the cluster.".into()),
+            CLUSTER => Some(format!("Press {BACK} to see the cluster.")),
             NEXT_NODE | PREVIOUS_NODE if model.shown().rows().len() < 2 => Some("There is no other node.".into()),
             _ => orders::disabled(action, self.number(model), model),
         }

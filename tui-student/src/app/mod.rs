@@ -4,6 +4,7 @@ pub mod catalogue;
 pub mod cli;
 pub mod course_screen;
 pub mod dispatch;
+pub mod distant_keys;
 pub mod effects;
 pub mod guest;
 pub mod keys;

@@ -6,6 +6,7 @@ use lectern_proto::v1;
 use lectern_session::guest;
 use lectern_tui_kit::action::{Action, PALETTE, Scope};
 use lectern_tui_kit::catalogue::Entry;
+use lectern_tui_kit::hint::DistantKey;
 use lectern_tui_kit::place::Place;
 use lectern_tui_kit::previews::PreviewCx;
 use lectern_tui_kit::program::{Banner, Dockable, Outbox, Program, Reply};
@@ -49,6 +50,7 @@ impl Program for Student {
     const SCOPES: &'static [Scope] = SCOPES;
     const GATHERS_CHANGES: bool = true;
     const CATALOGUE: &'static [&'static [Entry<Self>]] = super::catalogue::CATALOGUE;
+    const DISTANT_KEYS: &'static [DistantKey] = super::distant_keys::ALL;
     const DISABLED_FOR_GUESTS: &'static [(Action, &'static str)] = NOT_FOR_GUESTS;
     const SIGNPOSTS: &'static [Signpost] = super::catalogue::SIGNPOSTS;
     const SHELL_ONLY: &'static [(&'static str, &'static str)] = super::catalogue::SHELL_ONLY;

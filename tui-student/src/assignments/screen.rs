@@ -25,7 +25,7 @@ use lectern_tui_kit::{placeholders, shared, text};
 use ratatui::layout::Rect;
 use ratatui::text::{Line, Span};
 
-use super::keys::{ASK, ASSIGNMENT_SCOPE, CHOOSE_ATTEMPT, FEEDBACK, SWITCH_FOCUS, TEAM, WITHDRAW};
+use super::keys::{ASK, ASSIGNMENT_SCOPE, CHOOSE_ATTEMPT, FEEDBACK, PICK_FILES, SWITCH_FOCUS, TEAM, WITHDRAW, WRITE};
 use crate::app::effects::Message;
 use crate::app::model::stale_home::mark_read;
 use crate::app::model::{AssignmentRef, Model};
@@ -172,11 +172,13 @@ impl AssignmentScreen {
             let takes_files = labels::accepts(&settings, &[v1::SubmissionType::Files, v1::SubmissionType::Directory]);
             let hint = match (labels::text_not_accepted_message(&settings), takes_files) {
                 _ if self.awaits_start() || self.assignment().is_some_and(|it| it.content_hidden) => "",
-                (None, true) if lectern_session::guest::is_on() => " Press e to write. Files: ssh me@HOST submit",
+                (None, true) if lectern_session::guest::is_on() => {
+                    &format!(" Press {WRITE} to write. Files: ssh me@HOST submit")
+                }
                 (Some(_), true) if lectern_session::guest::is_on() => " To send files: ssh me@HOST submit",
-                (None, true) => " Press e to write, or f to choose files.",
-                (None, false) => " Press e to write.",
-                (Some(_), true) => " Press f to choose files.",
+                (None, true) => &format!(" Press {WRITE} to write, or {PICK_FILES} to choose files."),
+                (None, false) => &format!(" Press {WRITE} to write."),
+                (Some(_), true) => &format!(" Press {PICK_FILES} to choose files."),
                 (Some(_), false) => "",
             };
             self.items.set_empty_message(&format!("No submissions yet.{hint}"));
@@ -269,7 +271,7 @@ impl AssignmentScreen {
             Some(end) => vec![end],
             None if !self.clock.is_running() => labels::dates(assignment, ctx),
             None if lectern_session::guest::is_on() => Vec::new(),
-            None => vec![Span::raw("press b to open the workbench")],
+            None => vec![Span::raw(ctx.key_hint(&format!("press {START} to open the workbench")))],
         };
         lines.extend(lay_out(time));
         if let Some(cost) = labels::late_penalty(assignment) {
@@ -298,7 +300,9 @@ impl AssignmentScreen {
         if !assignment.team_set.is_empty() {
             let team_line = match &assignment.team {
                 Some(team) => format!("{}: {}", team.name, lectern_features::courses::team::members(team)),
-                None => format!("This is team work ({}). Press M to join a team.", assignment.team_set),
+                None => {
+                    ctx.key_hint(&format!("This is team work ({}). Press {TEAM} to join a team.", assignment.team_set))
+                }
             };
             lines.push(Line::styled(text::clean(&team_line), theme.info));
         }
@@ -622,7 +626,7 @@ impl Screen<Student> for AssignmentScreen {
             let hint = if lectern_session::guest::is_on() {
                 ""
             } else {
-                "Press e to write your draft. It is saved on this machine."
+                &canvas.ctx.key_hint(&format!("Press {WRITE} to write your draft. It is saved on this machine."))
             };
             let below = Rect { y: area.bottom().saturating_sub(1), height: area.height.min(1), ..area };
             return canvas.line(below, Line::styled(hint, canvas.ctx.theme.dim));

@@ -83,12 +83,12 @@ impl ExamBanner {
         let mut lines = announcements::lines(&shown, width, ctx);
         let max_rows = usize::from(area.height / 4).max(1);
         if lines.len() > max_rows {
-            let takes_key = |action: &Action| *action != READ_ANNOUNCEMENTS && action.keys.contains(&"f4");
-            let is_key_taken = self.top.is_some_and(|top| top.actions().any(takes_key));
-            let press = if is_key_taken { "Go back and press" } else { "Press" };
+            let hint = ctx.key_hint(&format!("Press {READ_ANNOUNCEMENTS} to read all announcements."));
+            // The top screen may use the key for something else.
+            let hint = if hint.is_empty() { "Go back to read all announcements.".into() } else { hint };
             lines = announcements::compact_lines(&shown, width, ctx);
             lines.truncate(max_rows - 1);
-            lines.push(Line::styled(format!("{press} f4 to read all announcements."), ctx.theme.warn));
+            lines.push(Line::styled(hint, ctx.theme.warn));
         }
 
         for line in lines.iter_mut().filter(|_| !ctx.plain) {

@@ -14,7 +14,7 @@ use lectern_tui_kit::widgets::scroll::MARKER_WIDTH;
 use ratatui::layout::{Constraint, Layout, Rect};
 use ratatui::text::{Line, Span};
 
-use super::keys::{CHAT_CODE, CHAT_DEEPER, CHAT_HINT, CHAT_QUEUE, CHAT_QUIZ, CHAT_SETUP, CHAT_SIMPLER};
+use super::keys::{CHAT_CODE, CHAT_DEEPER, CHAT_HINT, CHAT_QUEUE, CHAT_QUIZ, CHAT_SEND, CHAT_SETUP, CHAT_SIMPLER};
 use super::{Chat, Dialogue};
 use crate::app::model::{AssignmentRef, Model};
 
@@ -178,7 +178,7 @@ fn transcript(chat: &Chat, dialogue: &Dialogue, area: Rect, ctx: &RenderContext)
         });
     }
     if dialogue.messages().last().is_some_and(|last| last.tutor.is_none()) && !dialogue.is_with_staff() {
-        lines.extend(dialogue.answer.lines("Press enter to ask again, or ask a person.", width, ctx));
+        lines.extend(dialogue.answer.lines(&format!("Press {CHAT_SEND} to ask again, or ask a person."), width, ctx));
     }
     if let Some(failure) = dialogue.conversation.remote().failure() {
         lines.extend(text::wrapped(&text::clean(&failure.sentence()), width, theme.bad));

@@ -10,6 +10,7 @@ use lectern_tui_kit::screen::{Cx, Tone};
 use super::{has_new_answer, query};
 use crate::app::model::{AssignmentRef, Model};
 use crate::app::program::Student;
+use crate::exam_questions::keys::ASK_STAFF;
 
 /// Looks for new answers if `change` may concern one of the student's questions.
 pub fn changed(change: &WatchItem, cx: &mut Cx<'_, Student>) {
@@ -50,6 +51,6 @@ fn note(exam: AssignmentRef, threads: &[v1::Thread], cx: &mut Cx<'_, Student>) {
 }
 
 /// Returns the notice for the title line. Unlike a toast, it outlasts the student's typing.
-pub fn notice(model: &Model) -> &'static str {
-    if model.answered_exams.is_empty() { "" } else { "NEW ANSWER (press f6)  " }
+pub fn notice(model: &Model) -> String {
+    if model.answered_exams.is_empty() { String::new() } else { format!("NEW ANSWER (press {ASK_STAFF})  ") }
 }

@@ -58,7 +58,7 @@ impl Listing<Student> for OwnQuestions {
 
     fn list(&self) -> Rows<Student, Self> {
         let key = |thread: &v1::Thread| thread.number.to_string();
-        let table = Table::new(columns(), key, "No questions yet. Press a to ask one.");
+        let table = Table::new(columns(), key, format!("No questions yet. Press {ASK_AGAIN} to ask one."));
         LiveTable::with_rows(query(&self.0), table, "your questions", |all| {
             all.iter().filter(|it| is_own_question(it)).cloned().collect()
         })

@@ -21,7 +21,7 @@ use lectern_tui_kit::widgets::{Outcome, Part};
 use ratatui::layout::Rect;
 use ratatui::text::{Line, Span};
 
-use super::keys::{CLEAR_WHAT_IF, GRADES_SCOPE, WHAT_IF};
+use super::keys::{CLEAR_WHAT_IF, EXPLAIN_GRADE, GRADES_SCOPE, WHAT_IF};
 use crate::app::model::{AssignmentRef, Model};
 use crate::app::previews;
 use crate::app::program::Student;
@@ -109,7 +109,11 @@ impl GradesTab {
                 format!("{slug} = {}", score.map_or_else(|| "no score".into(), text::points))
             };
             let scores = self.what_if_scores.iter().map(score).collect::<Vec<_>>().join(", ");
-            lines.extend(text::wrapped(&format!("What if {scores}? Press x to clear it."), width, theme.accent));
+            lines.extend(text::wrapped(
+                &ctx.key_hint(&format!("What if {scores}? Press {CLEAR_WHAT_IF} to clear it.")),
+                width,
+                theme.accent,
+            ));
         }
         let total = projection.and_then(|it| it.total.as_ref()).unwrap_or(&grades.total);
         let groups = grades.groups.iter().zip(projection.map_or(&grades.group_totals, |it| &it.group_totals));
@@ -277,13 +281,20 @@ fn total_facts(total: &v1::CourseTotal, is_what_if: bool, has_ended: bool, ctx: 
         return vec![Line::from(vec![Span::styled("Final grade ", theme.dim), Span::styled(grade, theme.title)])];
     }
     if !total.problem.is_empty() {
-        return vec![Line::styled("Your course grade cannot be calculated. Press E to see why.", theme.warn)];
+        return vec![Line::styled(
+            ctx.key_hint(&format!("Your course grade cannot be calculated. Press {EXPLAIN_GRADE} to see why.")),
+            theme.warn,
+        )];
     }
     let final_text = format!("Final grade {} with missing work as 0", course_grade::final_grade(total));
     let final_line = total.r#final.filter(|_| has_ended).map(|_| Line::styled(final_text, theme.dim));
     if total.current.is_none() {
         // The current grade can also be missing because its formula depends on work that has no score yet.
-        let none = if total.is_score { "No current grade yet. Press E to see why." } else { "No grades yet." };
+        let none = if total.is_score {
+            ctx.key_hint(&format!("No current grade yet. Press {EXPLAIN_GRADE} to see why."))
+        } else {
+            "No grades yet.".into()
+        };
         return vec![final_line.filter(|_| total.is_score).unwrap_or_else(|| Line::styled(none, theme.dim))];
     }
     let current_text = course_grade::current_grade(total);

@@ -416,8 +416,9 @@ impl Screen<Student> for GradeScreen {
         let requests = self.regrade_requests.value().map(Vec::as_slice).unwrap_or_default();
         let threads = requests.iter().filter(|thread| thread.assignment_slug == self.assignment_ref.assignment);
         lines.extend(threads.filter_map(|thread| Some((thread, thread.regrade.as_ref()?))).map(|(thread, regrade)| {
-            let new = if thread.unread_count > 0 { ". Press r to read the new answer." } else { "" };
-            Line::styled(format!("Regrade request: {}{new}", regrade_state(regrade)), canvas.ctx.theme.info)
+            let new = if thread.unread_count > 0 { &format!(". Press {REGRADE} to read the new answer.") } else { "" };
+            let status = format!("Regrade request: {}{new}", regrade_state(regrade));
+            Line::styled(canvas.ctx.key_hint(&status), canvas.ctx.theme.info)
         }));
         let below = header::draw(lines, area, canvas);
         let areas = self.panel_areas(below, canvas.ctx);

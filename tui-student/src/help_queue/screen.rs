@@ -55,16 +55,22 @@ impl QueueScreen {
         let mut paragraphs = Vec::new();
         if let Some(ticket) = found.tickets.first() {
             let (advice, style) = match ticket.state() {
-                TicketState::Taken => ("", theme.good),
-                TicketState::Paused => ("Press r when you are ready, or e if you have moved.", theme.warn),
-                _ => ("The bell rings when it's your turn. Leave the app open, on any screen.", theme.accent),
+                TicketState::Taken => (String::new(), theme.good),
+                TicketState::Paused => (
+                    ctx.key_hint(&format!("Press {RESUME} when you are ready, or {EDIT_SEAT} if you have moved.")),
+                    theme.warn,
+                ),
+                _ => ("The bell rings when it's your turn. Leave the app open, on any screen.".into(), theme.accent),
             };
             paragraphs.push((wording::standing(ticket), theme.title.patch(style)));
-            paragraphs.push((advice.into(), theme.text));
+            paragraphs.push((advice, theme.text));
         } else {
             paragraphs.extend(found.ended.iter().map(|ticket| (wording::standing(ticket), theme.title)));
-            let next =
-                if is_open { "Press enter to join.".into() } else { wording::no_queue(&self.topic.course, found) };
+            let next = if is_open {
+                ctx.key_hint(&format!("Press {JOIN_QUEUE} to join."))
+            } else {
+                wording::no_queue(&self.topic.course, found)
+            };
             paragraphs.push((next, theme.text));
         }
         paragraphs.retain(|(paragraph, _)| !paragraph.is_empty());

@@ -33,13 +33,14 @@ pub fn window_title(model: &Model) -> Option<String> {
 /// Returns the home screen's line about the student's ticket, or else about the open queues. A turn has the banner.
 pub fn home_line(model: &Model) -> Option<String> {
     if let Some((_, ticket)) = ticket(model) {
-        return (!needs_banner(ticket)).then(|| format!("{} Press o for the help queue.", wording::standing(ticket)));
+        return (!needs_banner(ticket))
+            .then(|| format!("{} Press {HELP_QUEUE} for the help queue.", wording::standing(ticket)));
     }
 
     let (course, queue) = model.current_courses().find_map(|it| Some((it, model.open_queues(it).next()?)))?;
     let until = lectern_features::messages::help_queue::closing_time(queue);
     let place = text::fit(&text::clean(&queue.place), 24, "...");
-    Some(format!("Office hours for {course} in {place} until {until}. Press o to join."))
+    Some(format!("Office hours for {course} in {place} until {until}. Press {HELP_QUEUE} to join."))
 }
 
 fn needs_banner(ticket: &v1::Ticket) -> bool {
@@ -82,10 +83,11 @@ impl FollowsQueues for Student {
             return Vec::new();
         }
 
-        let (advice, style) = match (ticket.not_found, top.actions().any(|action| *action == HELP_QUEUE)) {
+        let offer = ctx.key_hint(&format!(" Press {HELP_QUEUE}."));
+        let (advice, style) = match (ticket.not_found, offer.is_empty()) {
             (false, _) => ("", ctx.theme.good),
-            (true, true) => (" Press o.", ctx.theme.warn),
-            (true, false) => (" Resume from the home screen.", ctx.theme.warn),
+            (true, false) => (offer.as_str(), ctx.theme.warn),
+            (true, true) => (" Resume from the home screen.", ctx.theme.warn),
         };
         text::wrapped(&format!("{}{advice}", wording::standing(ticket)), width, ctx.theme.title.patch(style)).collect()
     }

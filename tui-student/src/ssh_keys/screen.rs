@@ -57,7 +57,7 @@ impl Listing<Student> for Keys {
             })
             .drop_order(1),
         ];
-        let empty = "No keys yet. Press a to add one.";
+        let empty = format!("No keys yet. Press {ADD_KEY} to add one.");
         LiveTable::new(SshKeys, Table::new(columns, |key: &v1::SshKey| key.fingerprint.clone(), empty), "your keys")
     }
 

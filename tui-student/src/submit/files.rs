@@ -85,7 +85,7 @@ impl Screen<Student> for FilesScreen {
     fn disabled(&self, action: &Action, model: &Model) -> Option<String> {
         match *action {
             CONFIRM_FILES if self.picker.chosen().is_empty() => {
-                Some("Select a file, or mark several with space.".into())
+                Some(format!("Select a file, or mark several with {MARK}."))
             }
             CONFIRM_DIRECTORY if self.picker.dir().as_os_str().is_empty() || self.picker.is_changing_dir() => {
                 Some("The directory is still being read.".into())
@@ -97,8 +97,8 @@ impl Screen<Student> for FilesScreen {
                 refuses.then(|| format!("This assignment accepts {}, not a directory.", labels::accepted(settings)))
             }
             MARK if self.picker.is_dir_selected() => Some(match self.disabled(&CONFIRM_DIRECTORY, model) {
-                None => "Only files can be selected. Press D to submit a directory.".into(),
-                Some(_) => "Only files can be selected. Press enter to open this directory.".into(),
+                None => format!("Only files can be selected. Press {CONFIRM_DIRECTORY} to submit a directory."),
+                Some(_) => format!("Only files can be selected. Press {OPEN} to open this directory."),
             }),
             _ => None,
         }

@@ -70,7 +70,11 @@ impl Listing<Student> for TeamSignUp {
             Column::new("team", Width::Fixed(18), |team: &v1::Team, _: &RenderContext| Line::raw(team.name.clone())),
             Column::new("members", Width::Fill(1), |team: &v1::Team, _: &RenderContext| Line::raw(members(team))),
         ];
-        let table = Table::new(columns, |team: &v1::Team| team.team_id.clone(), "No teams yet. Press a to create one.");
+        let table = Table::new(
+            columns,
+            |team: &v1::Team| team.team_id.clone(),
+            format!("No teams yet. Press {CREATE_TEAM} to create one."),
+        );
         let query = TeamsOfSet { course: self.course.clone(), set: self.set.clone() };
         LiveTable::with_rows(query, table, "the teams", |all: &Teams| all.teams.clone())
     }
@@ -112,9 +116,9 @@ impl Listing<Student> for TeamSignUp {
         let set = team_set(rows);
         let status = match set.mine {
             Some(team) => format!("You are in {}: {}.", team.name, members(&team)),
-            None if set.self_sign_up => {
-                "You aren't in a team. Press enter to join the selected one, or a to create one.".into()
-            }
+            None if set.self_sign_up => canvas.ctx.key_hint(&format!(
+                "You aren't in a team. Press {OPEN} to join the selected one, or {CREATE_TEAM} to create one."
+            )),
             None => "You aren't in a team. What you submit is yours alone.".into(),
         };
 

@@ -69,4 +69,4 @@ pub const ATTEMPT_TEXT_SCOPE: Scope =
     Scope { name: "attempt-text", title: "A submitted text or file", groups: &[&COMMENTS, &READER_MOVES] };
 
 pub const NO_FILES_OVER_SSH: &str =
-    "Files can't be chosen over ssh. Add a key (K on the home screen), then: ssh me@HOST submit ASSIGNMENT < FILE";
+    "Files can't be chosen over ssh. Add a key on the home screen, then: ssh me@HOST submit ASSIGNMENT < FILE";

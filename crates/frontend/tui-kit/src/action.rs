@@ -97,7 +97,7 @@ pub const HELP: Action = Action::new(
     "help",
     &["?", "f1"],
     "help",
-    "Show the menu of the selection and the screen. While you type, press f1.",
+    "Show the menu of the selection and the screen. The second key works while you type.",
 )
 .in_bar()
 .in_text();

@@ -230,7 +230,7 @@ impl<P: SharedScreens, L: Listing<P>> Screen<P> for ListScreen<P, L> {
             let row = self.rows.selected()?;
             previews::of_kind(row, pane).or_else(|| self.listing.preview(row, pane))
         });
-        let heading = self.listing.heading(&self.rows);
+        let heading = canvas.ctx.key_hint(&self.listing.heading(&self.rows));
         let inner = if heading.is_empty() { area } else { canvas.pane(area, &heading, true) };
         self.listing.view(&self.rows, inner, canvas);
     }

@@ -4,6 +4,7 @@ use lectern_client::Reason;
 use ratatui::layout::Rect;
 use ratatui::text::Line;
 
+use crate::action::REFRESH;
 use crate::remote::{Failure, Remote, RemoteState};
 use crate::render_context::Canvas;
 use crate::text;
@@ -26,8 +27,10 @@ pub fn draw_load_state<T>(remote: &Remote<T>, what: &str, area: Rect, canvas: &m
         RemoteState::Ready { failure: None, .. } => Some(area),
         RemoteState::Ready { failure: Some(failure), .. } => {
             let row = Rect { y: area.bottom().saturating_sub(1), height: area.height.min(1), ..area };
-            let warning =
-                format!("This may be out of date: {} (ctrl-r tries again)", text::clean(&failure_message(failure)));
+            let warning = canvas.ctx.key_hint(&format!(
+                "This may be out of date: {} ({REFRESH} tries again)",
+                text::clean(&failure_message(failure))
+            ));
             canvas.line(row, Line::styled(warning, canvas.ctx.theme.warn));
             Some(Rect { height: area.height.saturating_sub(1), ..area })
         }
@@ -40,7 +43,8 @@ pub fn draw_failure(failure: &Failure, what: &str, area: Rect, canvas: &mut Canv
     let why = text::clean_body(&failure_message(failure));
     let message = format!("{} Could not load {what}: {why}", canvas.ctx.glyphs.failed);
     let lines = text::wrapped(&message, area.width, theme.bad);
-    canvas.lines(area, lines.chain([Line::styled("Press ctrl-r to try again.", theme.dim)]));
+    let hint = canvas.ctx.key_hint(&format!("Press {REFRESH} to try again."));
+    canvas.lines(area, lines.chain([Line::styled(hint, theme.dim)]));
 }
 
 /// Formats a failure's message and advice as one sentence. Advice that only applies to the command line is omitted.

@@ -7,6 +7,7 @@ use lectern_tui_kit::widgets::form::{Field, Form};
 use super::import::PreviewImport;
 use super::{set_state, state_label};
 use crate::app::Job;
+use crate::app::distant_keys::CODE_IN_ACCOUNTS;
 use crate::ui::fields::{changed, name_confirmation, reason, toggle};
 use crate::ui::form::FormScreen;
 use crate::ui::import::{PREVIEW_NOTE, one_path, preview};
@@ -33,7 +34,7 @@ pub(super) fn create() -> FormScreen {
             cx.toast(Tone::Good, format!("{} invited.", created.user.unwrap_or_default().username));
         }))
     })
-    .note("The person needs a one-time code to sign in. Press K in the list to create it.")
+    .note(format!("The person needs a one-time code to sign in. Press {CODE_IN_ACCOUNTS} in the list to create it."))
 }
 
 pub(super) fn edit(user: &v1::User) -> FormScreen {

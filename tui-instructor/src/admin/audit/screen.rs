@@ -14,12 +14,11 @@ use ratatui::text::Line;
 
 use super::keys::{ALL_AUDIT_SCOPE, AUDIT_SCOPE, COURSE_LOGS};
 use super::{AuditTrail, MAX_SHOWN};
+use crate::app::distant_keys::AUDIT_IN_COURSES;
 use crate::app::previews::Pane;
 use crate::app::{Cx, Instructor, Rows, open};
 use crate::ui::detail::DetailScreen;
 use crate::ui::labels;
-
-const COURSES_NOTE: &str = "Grades are in each course's own log. Press L for the courses, then U on one.";
 
 /// Returns the screen that lists the audit log of a course, or the entries outside all courses if `course` is empty.
 pub fn list(course: &str) -> impl Screen<Instructor> + use<> {
@@ -67,7 +66,10 @@ impl Listing<Instructor> for List {
 
     fn view(&self, rows: &Rows<Self>, mut area: Rect, canvas: &mut Canvas<'_>) {
         if self.course.is_empty() {
-            let note: Vec<_> = text::wrapped(COURSES_NOTE, area.width, canvas.ctx.theme.dim).collect();
+            let note = format!(
+                "Grades are in each course's own log. Press {COURSE_LOGS} for the courses, then {AUDIT_IN_COURSES} on one."
+            );
+            let note: Vec<_> = text::wrapped(&canvas.ctx.key_hint(&note), area.width, canvas.ctx.theme.dim).collect();
             area = canvas.header(area, note);
         }
         rows.view(area, canvas);

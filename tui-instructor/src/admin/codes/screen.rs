@@ -17,10 +17,6 @@ use crate::ui::keys::COPY_CODE;
 use crate::ui::table_file::Export;
 use crate::ui::{labels, private_files};
 
-/// The warning displayed above the codes.
-const SHOWN_ONCE_WARNING: &str =
-    "The codes are shown only once. Press S to save them to a file that only you can read.";
-
 /// Returns the job that creates codes and shows them. The server returns them only once, so they are shown even if the
 /// screen that asked has closed.
 pub fn issue(request: v1::IssueCodesRequest) -> Job {
@@ -108,8 +104,10 @@ impl Screen<Instructor> for CodesScreen {
 
     fn view(&self, _model: &Model, area: Rect, canvas: &mut Canvas<'_>) {
         let inner = canvas.pane(area, &format!("One-time codes: {}", self.name), true);
-        let warning = (!self.codes.is_empty()).then_some(SHOWN_ONCE_WARNING);
-        let notice = warning.into_iter().chain(self.skipped_note.as_deref()).collect::<Vec<_>>().join(" ");
+        let warning =
+            format!("The codes are shown only once. Press {SAVE_CODES} to save them to a file that only you can read.");
+        let warning = (!self.codes.is_empty()).then(|| canvas.ctx.key_hint(&warning));
+        let notice = warning.into_iter().chain(self.skipped_note.clone()).collect::<Vec<_>>().join(" ");
         let below = canvas.header(inner, text::wrapped(&notice, inner.width, canvas.ctx.theme.warn));
         self.table.view(below, canvas, true);
     }

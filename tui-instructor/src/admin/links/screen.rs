@@ -36,7 +36,11 @@ impl Listing<Instructor> for List {
     fn list(&self) -> Rows<Self> {
         let key =
             |link: &v1::AccountLink| format!("{} {} {} {}", account(link), link.provider, link.subject, link.username);
-        LiveTable::new(Links, Table::new(columns(), key, "No accounts are linked. Press a to link one."), "the links")
+        LiveTable::new(
+            Links,
+            Table::new(columns(), key, format!("No accounts are linked. Press {LINK} to link one.")),
+            "the links",
+        )
     }
 
     fn title(&self) -> String {

@@ -35,7 +35,7 @@ impl Listing<Instructor> for List {
     }
 
     fn list(&self) -> Rows<Self> {
-        let empty = "No terms yet. Press a to add one.";
+        let empty = format!("No terms yet. Press {ADD} to add one.");
         let table = Table::new(columns(), |term: &v1::Term| term.term_id.clone(), empty).dated(timing);
         LiveTable::new(Terms, table, "the terms")
     }

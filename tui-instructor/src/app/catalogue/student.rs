@@ -10,7 +10,7 @@ use crate::app::{Cx, Model};
 use crate::assignments::assignment::batch;
 use crate::deadlines::late_rules::keys::GIVE_UNITS;
 use crate::deadlines::late_rules::{Allowances, balances};
-use crate::grading::marking::keys::{POST_ONE, SUBMIT_FOR_STUDENT, WAIVE};
+use crate::grading::marking::keys::{POST_ONE, SAVE, SUBMIT_FOR_STUDENT, WAIVE};
 use crate::grading::marking::posting::Posting;
 use crate::grading::marking::screen::GradingScreen;
 use crate::grading::submissions::{self, Submissions};
@@ -55,7 +55,7 @@ pub const ENTRIES: &[Entry] = &[
         .key_on(&TICKET_SCOPE, &GRADE_LAB)
         .unless(unless_anonymous),
     Entry::new("Waive a student's penalty", Needs::WORK, |it, cx| {
-        grade(it, Some("Press w to waive the late penalty, and ctrl-s to save."), cx);
+        grade(it, Some(format!("Press {WAIVE} to waive the late penalty, and {SAVE} to save.")), cx);
     })
     .words(
         "waive the late penalty, remove the late penalty, forgive a late submission, cancel a student's late \
@@ -131,7 +131,7 @@ fn with_report(selection: &Selection, cx: &mut Cx<'_>, open: fn(&Selection, &Stu
     with(query, cx, move |report, cx| open(&selection, &report, cx));
 }
 
-fn grade(selection: &Selection, advice: Option<&'static str>, cx: &mut Cx<'_>) {
+fn grade(selection: &Selection, advice: Option<String>, cx: &mut Cx<'_>) {
     let (hw, student) = (selection.hw(), selection.who());
     with_assignment(selection, cx, move |assignment, cx| {
         if assignment.names_hidden {

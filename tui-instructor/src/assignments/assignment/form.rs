@@ -7,6 +7,7 @@ use lectern_tui_kit::screen::{Confirm, Tone};
 use lectern_tui_kit::widgets::form::{Field, Form, Kind};
 
 use super::{Assignment, Attachments, Create, Update, default_settings, is_published, reference, update};
+use crate::app::distant_keys::{QUIZ_IN_ASSIGNMENTS, TEAM_SETS_IN_PEOPLE};
 use crate::app::model::AssignmentRef;
 use crate::app::{Job, Model, open};
 use crate::assignments::rehearsal::page;
@@ -15,6 +16,7 @@ use crate::ui::course_fields::{check_slug, group_field, zone_of};
 use crate::ui::fields::{earlier_date, reason, toggle};
 use crate::ui::form::{FieldError, FormScreen};
 use crate::ui::import::one_path;
+use crate::ui::keys::PUBLISH;
 use crate::ui::roles;
 use crate::ui::settings::fields;
 
@@ -42,7 +44,8 @@ const EXAM_SECONDS: u32 = 3600;
 /// Creates an assignment. It starts as a draft, because it has no rubric or tests yet.
 pub fn create(course: &str, model: &Model) -> FormScreen {
     let defaults = v1::AssignmentSettings { published: false, ..default_settings("") };
-    create_from(course, defaults, model).note("Rubric and tests come next. For a quiz, press Q in the list instead.")
+    create_from(course, defaults, model)
+        .note(format!("Rubric and tests come next. For a quiz, press {QUIZ_IN_ASSIGNMENTS} in the list instead."))
 }
 
 /// Creates a programming exam, which is an assignment with a time limit.
@@ -90,7 +93,11 @@ fn create_from(course: &str, defaults: v1::AssignmentSettings, model: &Model) ->
             attachments: attachments(form)?,
         };
         Ok(Job::change(create, |assignment, cx| {
-            let next = if is_published(&assignment) { "" } else { " as a draft. Press p when students should see it" };
+            let next = if is_published(&assignment) {
+                ""
+            } else {
+                &format!(" as a draft. Press {PUBLISH} when students should see it")
+            };
             cx.toast(Tone::Good, format!("Created {}{next}.", assignment.slug));
             open::builder_at_new_question(&reference(&assignment), cx);
         }))
@@ -240,7 +247,7 @@ fn settings_fields(settings: &v1::AssignmentSettings, model: &Model, course: &st
                 "types" => types_field(settings).shown_if(move |_| !is_quiz),
                 "teams" => Field::picker(name, "Teams", Kind::TeamSets.of(course))
                     .value(&settings.team_set)
-                    .hint("add team sets in People, with T; empty: individual work"),
+                    .hint(format!("add team sets in People, with {TEAM_SETS_IN_PEOPLE}; empty: individual work")),
                 "sections" => Field::picker(name, "Only for sections", Kind::Sections.of(course))
                     .several(&settings.sections)
                     .hint("empty: everyone"),

@@ -2,7 +2,7 @@
 
 use lectern_features::coursework::assignment::{class_due_at_ms, is_due_date_moved};
 use lectern_proto::v1;
-use lectern_tui_kit::action::{Action, OPEN, Scope};
+use lectern_tui_kit::action::{Action, BACK, OPEN, Scope};
 use lectern_tui_kit::list_screen::Listing;
 use lectern_tui_kit::render_context::RenderContext;
 use lectern_tui_kit::screen::Confirm;
@@ -14,7 +14,9 @@ use lectern_tui_kit::widgets::table::{Column, Table, Timing, Width};
 use ratatui::style::Style;
 use ratatui::text::{Line, Span};
 
-use super::keys::{ADMISSIONS, ASSIGNMENTS_SCOPE, ATTENDANCE, DUPLICATE, MEETING, MOVE_DATES, OVERRIDES, QUIZ};
+use super::keys::{
+    ADD_QUIZ, ADMISSIONS, ASSIGNMENTS_SCOPE, ATTENDANCE, DUPLICATE, MEETING, MOVE_DATES, OVERRIDES, QUIZ,
+};
 use super::{batch, delete, form, is_on_paper, is_published, reference, update};
 use crate::app::model::Model;
 use crate::app::{Cx, Instructor, Job, Rows, open};
@@ -22,7 +24,7 @@ use crate::grading::marking::queue::QueueScreen;
 use crate::results::policy;
 use crate::ui::fields::{name_confirmation, reason};
 use crate::ui::form::FormScreen;
-use crate::ui::keys::{BUILD, DELETE, EDIT, LIVE_QUIZ, PUBLISH, SELECT_ROW};
+use crate::ui::keys::{ADD, BUILD, DELETE, EDIT, LIVE_QUIZ, PUBLISH, SELECT_ROW};
 use crate::ui::section_filter::SectionFilter;
 use crate::ui::{charts, labels};
 
@@ -101,7 +103,7 @@ impl Listing<Instructor> for Assignments {
     }
 
     fn list(&self) -> Rows<Self> {
-        let empty = "No assignments yet. Press a to add one, or Q for a quiz.";
+        let empty = format!("No assignments yet. Press {ADD} to add one, or {ADD_QUIZ} for a quiz.");
         let table = Table::new(columns(), |it: &v1::Assignment| it.slug.clone(), empty).dated(timing);
         LiveTable::new(super::Assignments { course: self.course.clone() }, table, "the assignments")
     }
@@ -124,7 +126,7 @@ impl Listing<Instructor> for Assignments {
 
     fn disabled(&self, action: &Action, rows: &Rows<Self>) -> Option<String> {
         if [DUPLICATE, DELETE, OVERRIDES].contains(action) && !rows.table().marked().is_empty() {
-            return Some("This works on one assignment. Press esc to unselect the others.".into());
+            return Some(format!("This works on one assignment. Press {BACK} to unselect the others."));
         }
         if *action == LIVE_QUIZ && rows.selected().is_some_and(|it| !lectern_features::quizzes::quiz::has_clock(it)) {
             return Some("This assignment is not a quiz, and has no time limit.".into());

@@ -169,7 +169,9 @@ impl AttendanceScreen {
     fn code_lines(&self, ctx: &RenderContext) -> Vec<Line<'static>> {
         let Some(code) = self.code(ctx.now_ms) else {
             return vec![Line::styled(
-                "No room code is open. Press K for a new one, or tab for the list.",
+                ctx.key_hint(&format!(
+                    "No room code is open. Press {ROOM_CODE} for a new one, or {SHOW_CODE} for the list."
+                )),
                 ctx.theme.dim,
             )];
         };
@@ -225,7 +227,9 @@ impl Screen<Instructor> for AttendanceScreen {
 
     fn disabled(&self, action: &Action, _model: &Model) -> Option<String> {
         match *action {
-            PRESENT | ABSENT | UNMARK if self.showing_code => Some("Press tab to show the list first.".into()),
+            PRESENT | ABSENT | UNMARK if self.showing_code => {
+                Some(format!("Press {SHOW_CODE} to show the list first."))
+            }
             PRESENT | ABSENT | UNMARK if self.list.selected().is_none() => Some("No student is selected.".into()),
             ROOM_CODE | REST_ABSENT | REST_PRESENT if self.list.value().is_none() => {
                 Some("The list is not loaded yet.".into())

@@ -8,6 +8,7 @@ use lectern_tui_kit::screen::Tone;
 use lectern_tui_kit::widgets::form::{Field, Form};
 
 use super::quiz::{RESULTS_WHEN, question_numbers, unlimited_exam};
+use crate::app::distant_keys::{BUILD_IN_ASSIGNMENTS, PUBLISH_IN_ASSIGNMENTS};
 use crate::app::{Cx, Job, Model};
 use crate::assignments::assignment;
 use crate::assignments::assignment::form::dates;
@@ -64,7 +65,7 @@ fn form(course: &str, selected: &SelectedQuestions, model: &Model) -> FormScreen
     FormScreen::new("New quiz", "the new quiz", form, move |form| {
         let hw = AssignmentRef::new(&course, &form.text("slug"));
         let create = Create { hw, assignment: assignment_settings(form)?, quiz: quiz_settings(form)? };
-        let next = if create.assignment.published { "" } else { " Publish it with p in the list of assignments." };
+        let next = if create.assignment.published { String::new() } else { format!(" Publish it with {PUBLISH_IN_ASSIGNMENTS} in the list of assignments.") };
         let is_uncounted = is_weighted && create.assignment.group.is_empty();
         let selected = SelectedQuestions::clone(&selected);
         Ok(Job::change(create, move |set, cx| {
@@ -80,7 +81,7 @@ fn form(course: &str, selected: &SelectedQuestions, model: &Model) -> FormScreen
     .zone(zone)
     .confirm_if(|form| (form.toggle("exam") && number(form, "attempts") == 0).then(unlimited_exam))
     .note(
-        "During an exam nobody can post, practise or ask the tutor. Press B on the quiz to change its other settings.",
+        format!("During an exam nobody can post, practise or ask the tutor. Press {BUILD_IN_ASSIGNMENTS} on the quiz to change its other settings."),
     )
 }
 

@@ -60,7 +60,7 @@ impl Listing<Instructor> for List {
     }
 
     fn heading(&self, rows: &Rows<Self>) -> String {
-        labels::with_selected("Space selects, enter adds to the quiz", rows.table().marked().len())
+        labels::with_selected(&format!("{SELECT_ROW} selects, {OPEN} adds to the quiz"), rows.table().marked().len())
     }
 
     fn act(&mut self, action: &Action, rows: &mut Rows<Self>, cx: &mut Cx<'_>) -> bool {

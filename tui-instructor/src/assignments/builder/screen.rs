@@ -123,7 +123,7 @@ impl BuilderScreen {
         let state = if assignment::is_published(&blueprint.assignment) {
             Span::styled("Published: students see each change", ctx.theme.good)
         } else {
-            Span::styled("Not published: press p to publish", ctx.theme.warn)
+            Span::styled(ctx.key_hint(&format!("Not published: press {PUBLISH} to publish")), ctx.theme.warn)
         };
         let facts = [state].into_iter().chain(outline::effect_of_tests(blueprint).map(Span::raw));
         let list = canvas.header(area, ctx.facts(facts, area.width));

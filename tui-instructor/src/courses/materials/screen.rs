@@ -70,7 +70,7 @@ impl Listing<Instructor> for List {
             (None, Some(module)) => module.module_id.clone(),
             (None, None) => String::new(),
         };
-        let table = Table::new(columns(), key, "No materials yet. Press a to add one.");
+        let table = Table::new(columns(), key, format!("No materials yet. Press {ADD} to add one."));
         LiveTable::with_rows(
             Materials { course: self.course.clone() },
             table,
@@ -91,7 +91,7 @@ impl Listing<Instructor> for List {
         let row = rows.selected();
         match *action {
             EDIT | DELETE | WHO_OPENED if row.and_then(Row::directory).is_some() => {
-                Some("This is a folder. Press enter to list its files.".into())
+                Some(format!("This is a folder. Press {OPEN} to list its files."))
             }
             OPEN | EDIT | WHO_OPENED if row.is_some_and(|row| row.entry.is_none()) => {
                 Some(Self::NO_SELECTION_MESSAGE.into())
@@ -131,7 +131,7 @@ impl Listing<Instructor> for List {
 
     fn preview(&self, row: &Row, pane: &Pane<'_>) -> Option<Preview> {
         let Some(entry) = &row.entry else {
-            let lines = pane.note("This module has no materials yet. Press a to add one.");
+            let lines = pane.note(&format!("This module has no materials yet. Press {ADD} to add one."));
             return Some(Preview { title: row.module.as_ref()?.name.clone(), lines });
         };
         Some(material::preview(&self.course, entry, pane))

@@ -44,7 +44,7 @@ impl Listing<Instructor> for List {
 
     fn list(&self) -> Rows<Self> {
         let key = |it: &v1::Override| it.student.as_ref().map_or(&it.section, |student| &student.user_id).clone();
-        let table = Table::new(columns(), key, "No extensions yet. Press a to give one.");
+        let table = Table::new(columns(), key, format!("No extensions yet. Press {ADD} to give one."));
         LiveTable::new(Extensions::of(&self.hw), table, "the extensions")
     }
 

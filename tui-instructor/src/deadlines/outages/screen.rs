@@ -42,7 +42,7 @@ impl Listing<Instructor> for List {
 
     fn list(&self) -> Rows<Self> {
         let key = |outage: &v1::Outage| outage.started_at_ms.to_string();
-        let empty = "The servers recorded no outages. Press a to add a period.";
+        let empty = format!("The servers recorded no outages. Press {ADD_PERIOD} to add a period.");
         let table = Table::new(columns(), key, empty);
         LiveTable::with_rows(CourseOutages(self.course.clone()), table, "the outages", |list| list.outages.clone())
     }
@@ -75,8 +75,10 @@ impl Listing<Instructor> for List {
     }
 
     fn view(&self, rows: &Rows<Self>, area: Rect, canvas: &mut Canvas<'_>) {
-        let hint =
-            format!("Press enter to extend the dates in {} that fell during an outage or soon after it.", self.course);
+        let hint = canvas.ctx.key_hint(&format!(
+            "Press {OPEN} to extend the dates in {} that fell during an outage or soon after it.",
+            self.course
+        ));
         let below = canvas.header(area, text::wrapped(&hint, area.width, canvas.ctx.theme.dim));
         rows.view(below, canvas);
     }

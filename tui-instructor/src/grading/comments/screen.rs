@@ -72,7 +72,7 @@ impl Listing<Instructor> for Comments {
             })
             .drop_order(1),
         ];
-        let empty = "No saved comments yet. Write one while grading, then press a here.";
+        let empty = format!("No saved comments yet. Write one while grading, then press {ADD} here.");
         LiveTable::new(
             SavedComments { course: self.course.clone() },
             Table::new(columns, |it: &v1::SavedComment| it.comment_id.clone(), empty),

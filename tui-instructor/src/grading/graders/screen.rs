@@ -38,7 +38,7 @@ impl Listing<Instructor> for Graders {
     }
 
     fn list(&self) -> Rows<Self> {
-        let empty = "No graders are assigned. An instructor assigns them with e.";
+        let empty = format!("No graders are assigned. An instructor assigns them with {EDIT}.");
         let table = Table::new(columns(), |it: &v1::GraderProgress| labels::username(it.grader.as_ref()), empty);
         LiveTable::with_rows(
             Progress { hw: self.hw.clone() },

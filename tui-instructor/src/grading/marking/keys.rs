@@ -96,8 +96,7 @@ pub const NEXT_UNGRADED: Action =
 /// Saves the score and feedback.
 pub const SAVE: Action = Action::new("save", &["ctrl-s"], "save", "Save score and feedback.").in_bar().in_text();
 /// Starts editing the feedback.
-pub const FEEDBACK: Action =
-    Action::new("feedback", &["f", "tab"], "feedback", "Write feedback; Esc ends it.").in_bar();
+pub const FEEDBACK: Action = Action::new("feedback", &["f", "tab"], "feedback", "Write feedback.").in_bar();
 /// Selects the next rubric criterion.
 pub const NEXT_CRITERION: Action = Action::new(
     "next-criterion",
@@ -118,10 +117,9 @@ pub const SWITCH_PANEL: Action = Action::new(
 );
 /// Starts a comment on the selected criterion or line.
 pub const COMMENT: Action =
-    Action::new("comment", &["a", "m"], "comment", "Add a comment on the selected criterion or line; Esc ends it.");
+    Action::new("comment", &["a", "m"], "comment", "Add a comment on the selected criterion or line.");
 /// Starts selecting a line of the submission to comment on.
-pub const SELECT_LINE: Action =
-    Action::new("lines", &["i"], "lines", "Select a line to comment on with a; Esc ends it.");
+pub const SELECT_LINE: Action = Action::new("lines", &["i"], "lines", "Select a line to comment on.");
 /// Opens the list of saved comments, where the grader can insert a comment or save the one being written.
 pub const SAVED_COMMENTS: Action = Action::new(
     "library",

@@ -31,6 +31,7 @@ use super::keys::{
 };
 use super::posting::{Posting, count_students};
 use super::screen::{GradingScreen, Preview};
+use crate::app::distant_keys::OVERRIDE_IN_GRADEBOOK;
 use crate::app::effects::Message;
 use crate::app::model::{AssignmentRef, Cache, Model, WorkRef};
 use crate::app::open;
@@ -146,9 +147,11 @@ impl QueueScreen {
         let is_mine = move |row: &v1::SubmissionSummary| labels::username(row.graded_by.as_ref()) == me;
         let empty_message = match (ungraded, mine) {
             (false, false) => NO_STUDENTS,
-            (true, true) => "None of your students' work needs a grade. Press w or m to show more.",
-            (true, false) => "No work needs a grade. Press w to show all students.",
-            (false, true) => "No students are assigned to you. Press m to show all.",
+            (true, true) => &format!(
+                "None of your students' work needs a grade. Press {UNGRADED} or {MY_STUDENTS_ONLY} to show more."
+            ),
+            (true, false) => &format!("No work needs a grade. Press {UNGRADED} to show all students."),
+            (false, true) => &format!("No students are assigned to you. Press {MY_STUDENTS_ONLY} to show all."),
         };
         self.list
             .keep_only(move |row| (!ungraded || labels::needs_grading(row)) && (!mine || is_mine(row)), empty_message);
@@ -203,7 +206,7 @@ impl QueueScreen {
         }
         facts.extend(self.assignment.value().and_then(|it| outage_note(it, |at_ms| ctx.time(at_ms))));
         if let Some(limit) = self.assignment.value().and_then(timed::describe_limit) {
-            facts.push(format!("{limit} (Z proctor)"));
+            facts.push(ctx.key_hint(&format!("{limit} ({LIVE_QUIZ} proctor)")));
         }
         facts.push(if settings.published { "published" } else { "not published" }.into());
         if self.names_hidden() {
@@ -243,7 +246,11 @@ impl QueueScreen {
         let bar = ctx.glyphs.full.repeat(filled) + &ctx.glyphs.empty.repeat(PROGRESS_BAR_WIDTH - filled) + " ";
         let progress = if all == 0 { "nothing graded".to_owned() } else { format!("{graded} of {all} graded") };
         let bar = if ctx.plain || all == 0 { String::new() } else { bar };
-        let remind = if submitted < students && self.settings().published { " (r remind)" } else { "" };
+        let remind = if submitted < students && self.settings().published {
+            &ctx.key_hint(&format!(" ({REMIND} remind)"))
+        } else {
+            ""
+        };
         let submitted = if self.is_on_paper() {
             count_students(students)
         } else {
@@ -284,7 +291,7 @@ impl Screen<Instructor> for QueueScreen {
             REMIND if self.is_on_paper() => Some("Students don't submit this online.".into()),
             OPEN if self.list.selected().is_none() => Some("No submission is selected.".into()),
             OVERRIDE if self.names_hidden() => {
-                Some("This is graded anonymously. Press o in the gradebook instead.".into())
+                Some(format!("This is graded anonymously. Press {OVERRIDE_IN_GRADEBOOK} in the gradebook instead."))
             }
             STUDENT_PAGE | SECTION_FILTER if self.names_hidden() => Some("This is graded anonymously.".into()),
             FETCH_WORK if self.list.value().is_some() && self.rows().iter().all(|row| row.attempts == 0) => {
@@ -301,7 +308,7 @@ impl Screen<Instructor> for QueueScreen {
             }
             SUBMIT_FOR_STUDENT if self.list.selected().is_none() => Some("No student is selected.".into()),
             POST_ONE if self.names_hidden() => {
-                Some("This is graded anonymously. Press P to post all grades together.".into())
+                Some(format!("This is graded anonymously. Press {POST} to post all grades together."))
             }
             POST_ONE if self.list.table().targets().iter().all(|row| row.grade.is_none()) => {
                 Some("This student has no grade.".into())

@@ -199,7 +199,8 @@ async fn document_text(session: &Session, file: &v1::FileRef) -> Result<FileText
     Ok(match session.call(request).await {
         Ok(answer) => {
             let page = |page: &v1::Page| {
-                let text = if page.scanned { "(a scanned page; press o to open it)" } else { page.text.trim_end() };
+                let text =
+                    if page.scanned { "(a scanned page; open the file to see it)" } else { page.text.trim_end() };
                 format!("-- page {} of {} --\n{text}", page.number, answer.total_pages)
             };
             FileText::Pages(answer.pages.iter().map(page).collect::<Vec<_>>().join("\n\n"))

@@ -20,7 +20,7 @@ use ratatui::layout::Rect;
 use super::keys::RUBRIC_SCOPE;
 use super::{Rubric, describe_change, to_toml};
 use crate::app::{Cx, Instructor, Job, Model};
-use crate::ui::keys::{DELETE, EDIT_TOML};
+use crate::ui::keys::{DELETE, EDIT, EDIT_TOML};
 use crate::ui::writing::ExternalEdit;
 
 /// Shows a rubric. The user can remove the rubric, or edit it in an external editor.
@@ -93,7 +93,7 @@ impl Screen<Instructor> for RubricScreen {
             EDIT_TOML | DELETE if self.editor.is_saving() || self.removing.is_running() => {
                 Some("The last change is still being saved.".into())
             }
-            DELETE if self.criteria().is_empty() => Some("No rubric yet. Press e to write one.".into()),
+            DELETE if self.criteria().is_empty() => Some(format!("No rubric yet. Press {EDIT} to write one.")),
             _ => None,
         }
     }
@@ -152,8 +152,10 @@ impl Screen<Instructor> for RubricScreen {
             return;
         };
         if self.criteria().is_empty() {
-            let hint = "No rubric yet: each submission gets one score. Press e to write a rubric.";
-            return canvas.lines(content, text::wrapped(hint, content.width, canvas.ctx.theme.dim));
+            let hint = canvas
+                .ctx
+                .key_hint(&format!("No rubric yet: each submission gets one score. Press {EDIT} to write a rubric."));
+            return canvas.lines(content, text::wrapped(&hint, content.width, canvas.ctx.theme.dim));
         }
         self.markdown.view(content, canvas, true);
     }

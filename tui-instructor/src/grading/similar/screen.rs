@@ -202,7 +202,10 @@ impl Screen<Instructor> for SimilarScreen {
             (Some(false), None) => paragraph(&format!("{dir} has no result yet."), theme.dim).collect(),
             (Some(false), Some(command)) => paragraph(&format!("Saved the work in {dir}. Now run:"), theme.text)
                 .chain(paragraph(&text::clean(command), theme.accent))
-                .chain(paragraph("Then press ctrl-r to list the result.", theme.text))
+                .chain(paragraph(
+                    &canvas.ctx.key_hint(&format!("Then press {REFRESH} to list the result.")),
+                    theme.text,
+                ))
                 .collect(),
         };
         let below = canvas.header(inner, lines);

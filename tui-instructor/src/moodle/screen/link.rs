@@ -75,7 +75,7 @@ impl Screen<Instructor> for LinkScreen {
             CREATE_KEY if has_key => Some("This course has a key already.".into()),
             UNLINK if is_damaged => None,
             COPY_KEY | EDIT_LINK | UNLINK if !has_key => {
-                Some("This course has no key yet. Press a to create one.".into())
+                Some(format!("This course has no key yet. Press {CREATE_KEY} to create one."))
             }
             SYNC_ROSTER | SYNC_GRADES if !is_linked => Some("This course is not linked to Moodle yet.".into()),
             _ => None,
@@ -125,7 +125,7 @@ fn paragraphs(course: &str, state: &LinkState, ctx: &RenderContext) -> Vec<Parag
         (Some(tool), _) => describe_tool(tool, state, ctx),
         (None, Some(_)) => instructions(course, ctx),
         (None, None) => vec![
-            (ctx.key_hint("Not linked to Moodle yet. Press a to create a key."), ctx.theme.title),
+            (ctx.key_hint(&format!("Not linked to Moodle yet. Press {CREATE_KEY} to create a key.")), ctx.theme.title),
             plain("A link takes the roster from a Moodle course, and sends it the posted grades when you ask."),
             plain(""),
             (
@@ -146,7 +146,7 @@ fn describe_tool(tool: &Tool, state: &LinkState, ctx: &RenderContext) -> Vec<Par
     vec![
         (format!("Linked to {}.", tool.address.host()), ctx.theme.good),
         plain(
-            &ctx.key_hint("Press s to send the posted grades. Press r to get the roster. You see the changes first."),
+            &ctx.key_hint(&format!("Press {SYNC_GRADES} to send the posted grades. Press {SYNC_ROSTER} to get the roster. You see the changes first.")),
         ),
         plain(""),
         plain(&format!("Tool: {}", tool.address)),
@@ -159,11 +159,11 @@ fn instructions(course: &str, ctx: &RenderContext) -> Vec<Paragraph> {
     let step = |text: &str| (ctx.key_hint(text), ctx.theme.title);
 
     let mut paragraphs = vec![
-        step(&format!("1. Press Y to copy the key. `sync show {course}` prints it too.")),
+        step(&format!("1. Press {COPY_KEY} to copy the key. `sync show {course}` prints it too.")),
         step(&format!("2. {}", link::FIRST_STEP)),
     ];
     paragraphs.extend(link::TOOL_SETTINGS.map(|(field, value)| plain(&format!("{field}: {value}"))));
-    paragraphs.push(step(&format!("3. {} Press e to enter it.", link::LAST_STEP)));
+    paragraphs.push(step(&format!("3. {} Press {EDIT_LINK} to enter it.", link::LAST_STEP)));
     paragraphs
 }
 

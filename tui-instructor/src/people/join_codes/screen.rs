@@ -52,7 +52,7 @@ impl Listing<Instructor> for List {
     }
 
     fn list(&self) -> Rows<Self> {
-        let empty = "No join codes yet. Press a to add one.";
+        let empty = format!("No join codes yet. Press {ADD} to add one.");
         let table = Table::new(columns(), |code: &v1::JoinCode| code.number.to_string(), empty);
         LiveTable::new(JoinCodes::of(&self.course), table, "the join codes")
     }

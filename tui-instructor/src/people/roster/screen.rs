@@ -15,6 +15,7 @@ use super::keys::{CODES, PEOPLE_SCOPE, REMOVE, ROLE};
 use super::{Roster, form, has_page, section_of, state_label};
 use crate::app::previews::{self, Pane};
 use crate::app::{Cx, Instructor, Model, Rows, open};
+use crate::ui::keys::{ADD, IMPORT};
 use crate::ui::labels;
 use crate::ui::roles;
 use crate::ui::section_filter::SectionFilter;
@@ -42,7 +43,7 @@ impl Listing<Instructor> for List {
 
     fn list(&self) -> Rows<Self> {
         let key = |it: &v1::Enrollment| labels::username(it.person.as_ref());
-        let empty = "No people yet. Press a to add someone, or i to import a roster.";
+        let empty = format!("No people yet. Press {ADD} to add someone, or {IMPORT} to import a roster.");
         let table = Table::new(columns(), key, empty);
         LiveTable::new(
             Roster::of(&self.course),

@@ -40,7 +40,7 @@ impl Listing<Instructor> for SetList {
     }
 
     fn list(&self) -> Rows<Self> {
-        let empty = "No teams yet. Press a to add a team set, then choose it in an assignment.";
+        let empty = format!("No teams yet. Press {ADD} to add a team set, then choose it in an assignment.");
         let table = Table::new(set_columns(), |set: &v1::TeamSet| set.name.clone(), empty);
         LiveTable::new(TeamSets { course: self.course.clone() }, table, "the teams")
     }
@@ -115,7 +115,9 @@ impl Listing<Instructor> for TeamList {
     }
 
     fn list(&self) -> Rows<Self> {
-        let empty = "No teams yet. Press a to add one, D to assign students at random, or i to import them.";
+        let empty = format!(
+            "No teams yet. Press {ADD} to add one, {ASSIGN_RANDOM_TEAMS} to assign students at random, or {IMPORT_TEAMS} to import them."
+        );
         let columns = vec![
             Column::new("team", Width::Fixed(16), |team: &v1::Team, _| Line::raw(team.name.clone()))
                 .sorted_by(|a, b| a.name.cmp(&b.name)),

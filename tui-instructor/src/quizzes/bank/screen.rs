@@ -18,12 +18,14 @@ use lectern_tui_kit::widgets::table::{Column, Table, Width};
 use ratatui::layout::Rect;
 use ratatui::text::Line;
 
-use super::keys::{ADD_TOML, APPROVE, ARCHIVE, ARCHIVED, BANK_SCOPE, DRAFTS, NEW_QUIZ, RELEASE, SELECT_QUESTION};
+use super::keys::{
+    ADD_TOML, APPROVE, ARCHIVE, ARCHIVED, BANK_SCOPE, DRAFTS, NEW_QUIZ, PRACTICE_DRAFTS, RELEASE, SELECT_QUESTION,
+};
 use super::{Questions, SelectedQuestions, Shelf, form, kind_label, release};
 use crate::app::previews;
 use crate::app::{Cx, Instructor, Job, Model, open};
 use crate::results::policy;
-use crate::ui::keys::{EDIT, EDIT_TOML};
+use crate::ui::keys::{ADD, EDIT, EDIT_TOML};
 use crate::ui::labels::first_line;
 use crate::ui::writing::ExternalEdit;
 
@@ -67,7 +69,7 @@ impl BankScreen {
         let table = Table::new(
             columns,
             |it: &v1::Item| it.number.to_string(),
-            "No questions yet. Press a to add one, or v to generate practice.",
+            format!("No questions yet. Press {ADD} to add one, or {PRACTICE_DRAFTS} to generate practice."),
         );
         Self {
             course: course.to_owned(),
@@ -166,9 +168,11 @@ impl Screen<Instructor> for BankScreen {
             {
                 Some("No question is selected.".into())
             }
-            APPROVE if self.shelf != Shelf::Drafts => Some("Only drafts can be approved. Press D to show them.".into()),
+            APPROVE if self.shelf != Shelf::Drafts => {
+                Some(format!("Only drafts can be approved. Press {DRAFTS} to show them."))
+            }
             APPROVE if self.list.selected().is_some_and(super::generate::review::is_for_practice) => {
-                Some("This draft is for practice. Press v to review and release it.".into())
+                Some(format!("This draft is for practice. Press {PRACTICE_DRAFTS} to review and release it."))
             }
             RELEASE if self.shelf != Shelf::Active => Some("Archived questions and drafts cannot be practised.".into()),
             SELECT_QUESTION if self.shelf != Shelf::Active => {

@@ -12,6 +12,7 @@ use ratatui::text::Line;
 
 use super::has_asked;
 use crate::app::Cx;
+use crate::quizzes::proctoring::keys::ANSWER_QUESTION;
 use crate::ui::labels;
 
 /// The number of questions shown above the students.
@@ -45,7 +46,10 @@ impl Questions {
 
         if !waiting.is_empty() {
             let count = text::count(waiting.len() as u64, "unanswered question");
-            lines.push(Line::styled(format!("{count}. Press m to answer."), ctx.theme.title.patch(ctx.theme.warn)));
+            lines.push(Line::styled(
+                ctx.key_hint(&format!("{count}. Press {ANSWER_QUESTION} to answer.")),
+                ctx.theme.title.patch(ctx.theme.warn),
+            ));
         }
         for thread in waiting.iter().take(MAX_SHOWN) {
             let time = ctx.time_of_day(thread.updated_at_ms);

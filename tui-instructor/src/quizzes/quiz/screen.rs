@@ -178,8 +178,12 @@ impl Screen<Instructor> for QuizScreen {
             OPEN if !self.showing_attempts => {
                 roles::senders_of::<v1::RegradeItemRequest>(&Selection::of_assignment(&self.hw), model)
             }
-            SECTION_FILTER if !self.showing_attempts => Some("Press tab to show the attempts first.".into()),
-            REGRADE_ITEM if self.showing_attempts => Some("Press tab and select a question first.".into()),
+            SECTION_FILTER if !self.showing_attempts => {
+                Some(format!("Press {SWITCH_RESULTS} to show the attempts first."))
+            }
+            REGRADE_ITEM if self.showing_attempts => {
+                Some(format!("Press {SWITCH_RESULTS} and select a question first."))
+            }
             _ => None,
         }
     }

@@ -19,6 +19,7 @@ use super::keys::{EXPORT_FINAL_GRADES, FINAL_GRADES_SCOPE, POST_ALL, SET_FINAL_G
 use super::registrar_file::{Completed, Exported};
 use super::{FinalGrades, PostAll, form};
 use crate::app::Job;
+use crate::app::distant_keys::FINAL_GRADES_IN_GRADEBOOK;
 use crate::app::model::Model;
 use crate::app::previews;
 use crate::app::program::{Cx, Instructor};
@@ -33,7 +34,9 @@ use crate::ui::private_files::save_as;
 use crate::ui::section_filter::SectionFilter;
 use crate::ui::table_file::Export;
 
-const UNFINISHED: &str = "Some grades are not final yet. Press T in the gradebook to see why.";
+fn unfinished_warning() -> String {
+    format!("Some grades are not final yet. Press {FINAL_GRADES_IN_GRADEBOOK} in the gradebook to see why.")
+}
 
 /// Lists a course's final grades below the warnings about unfinished work.
 pub struct FinalGradesScreen {
@@ -80,7 +83,7 @@ pub fn export(course: &str, cx: &mut Cx<'_>) -> Ticket<()> {
     let course = course.to_owned();
     cx.fetch_then(Exported { course: course.clone() }, move |result, cx| match result {
         Ok((exported, warning)) if exported.others > 0 => {
-            cx.push(missing_ids_form(&course, exported.others).warning(warning.map(|_| UNFINISHED.into())));
+            cx.push(missing_ids_form(&course, exported.others).warning(warning.map(|_| unfinished_warning())));
         }
         Ok((exported, warning)) => {
             let name = format!("final-{course}.csv");

@@ -75,7 +75,7 @@ impl Listing<Instructor> for Formulas {
                 formula => Line::raw(one_line(formula)),
             }),
         ];
-        let empty = "No formulas yet. Press a to add a column, or r to write a result table.";
+        let empty = format!("No formulas yet. Press {ADD} to add a column, or {RESULT_TABLE} to write a result table.");
         let table = Table::new(columns, move |rule: &Rule| format!("{} {}", kind(rule), rule.name), empty);
         LiveTable::with_rows(Policy::of(&self.course), table, "the formulas", rules)
     }
@@ -94,7 +94,7 @@ impl Listing<Instructor> for Formulas {
                 Some("The formulas are not loaded yet.".into())
             }
             DELETE if rows.selected().is_some_and(|rule| rule.position.is_some()) => {
-                Some("Press r to edit the result table.".into())
+                Some(format!("Press {RESULT_TABLE} to edit the result table."))
             }
             DELETE if self.deleting.is_running() => Some("The last change is still being saved.".into()),
             _ => None,

@@ -15,7 +15,9 @@ use lectern_proto::v1::change_grades_request::What;
 use lectern_proto::v1::{self, EventKind};
 use lectern_session::args::AssignmentRef;
 use lectern_session::{Change, Error, Query, Result, Session};
+use lectern_tui_kit::action::BACK;
 
+use crate::app::distant_keys::CHANGES_IN_GRADEBOOK;
 use crate::app::model::WorkRef;
 use crate::deadlines::extensions;
 use crate::grading::bulk::{BulkChange, criteria};
@@ -162,7 +164,10 @@ async fn clear_score(work_ref: WorkRef, base_revision: u64, session: &Session) -
     let change = BulkChange { course, assignment, import: What::Clear(scores).into(), ..BulkChange::default() };
     let cleared = Box::pin(change.apply(session)).await?.changed;
 
-    let note = format!("Cleared {}. To undo this, press esc, then u.", lectern_text::count(cleared, "score", "scores"));
+    let note = format!(
+        "Cleared {}. To undo this, press {BACK}, then {CHANGES_IN_GRADEBOOK}.",
+        lectern_text::count(cleared, "score", "scores")
+    );
     let grade = grades::Marks { work_ref }.run(session).await?.grade;
     Ok(SavedCell { grade, note: Some(note), ..SavedCell::default() })
 }

@@ -15,7 +15,7 @@ use super::keys::{GROUPS_SCOPE, POLICY};
 use super::{delete, form, format_drop_rules};
 use crate::app::{Cx, Instructor, Job, Model, Rows};
 use crate::results::policy::{self, Policy, format_scheme, format_weight, weight_scaling_note};
-use crate::ui::keys::{DELETE, EDIT};
+use crate::ui::keys::{ADD, DELETE, EDIT};
 
 /// Lists the assignment groups of a course.
 pub struct Groups {
@@ -35,7 +35,8 @@ impl Listing<Instructor> for Groups {
     }
 
     fn list(&self) -> Rows<Self> {
-        let table = Table::new(columns(), |it: &v1::AssignmentGroup| it.slug.clone(), EMPTY);
+        let empty = format!("No groups yet. Press {ADD} to add one.");
+        let table = Table::new(columns(), |it: &v1::AssignmentGroup| it.slug.clone(), empty);
         LiveTable::with_rows(Policy::of(&self.course), table, "the groups", |response| response.groups.clone())
     }
 
@@ -95,7 +96,7 @@ impl Listing<Instructor> for Groups {
         let scheme = if levels.is_empty() && has_table {
             "The result table gives the course grade.".into()
         } else if levels.is_empty() {
-            "No grading scheme. Press S to add one.".into()
+            canvas.ctx.key_hint(&format!("No grading scheme. Press {POLICY} to add one."))
         } else {
             format!("Scheme: {}", crate::ui::pairs::to_words(&levels))
         };
@@ -108,8 +109,6 @@ impl Listing<Instructor> for Groups {
         canvas.lines(Rect { y: table.bottom(), height: footer_height, ..content_area }, lines);
     }
 }
-
-const EMPTY: &str = "No groups yet. Press a to add one.";
 
 fn columns() -> Vec<Column<v1::AssignmentGroup>> {
     let settings = |it: &v1::AssignmentGroup| it.settings.clone().unwrap_or_default();

@@ -22,7 +22,7 @@ pub fn edit(course: &str, current: &v1::GetGradingPolicyResponse) -> FormScreen 
     let is_simple = !has_late_steps(&before);
     let note = match before.late_rule.as_ref().filter(|_| !is_simple) {
         Some(rule) => {
-            format!("Late rule: {}. To change it, press : and type late rules.", late_rule::describe(rule, &before))
+            format!("Late rule: {}. To change it, search for the late rules.", late_rule::describe(rule, &before))
         }
         None => "You see the effect on existing grades first. For more, such as closing late work, search for the late rules.".into(),
     };

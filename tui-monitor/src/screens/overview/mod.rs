@@ -143,7 +143,7 @@ impl Screen<Monitor> for Overview {
             // Disable commands in the log pane. A command acts on the node that is selected in the table, but the
             // selected event may be about a different node.
             _ if self.pane == Pane::Log && orders::command_of(action).is_some() && model.operator().is_some() => {
-                Some("Press tab and select a node first.".into())
+                Some(format!("Press {NEXT_PANE} and select a node first."))
             }
             _ if demo::needs_node(action) && (self.pane == Pane::Log || self.selected().is_none()) => {
                 Some("Select a node first.".into())

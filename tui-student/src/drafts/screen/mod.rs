@@ -158,7 +158,7 @@ impl Draft {
         let local = (!lectern_session::guest::is_on()).then(|| Line::from(local));
         let mut lines = canvas.ctx.facts(local.into_iter().chain([Line::from(remote)]), width);
         if let Some(other) = self.remote.other {
-            let message = format!("{other} is kept, too. Press ctrl-t to see it.");
+            let message = canvas.ctx.key_hint(&format!("{other} is kept, too. Press {SHOW_VERSIONS} to see it."));
             lines.push(Line::styled(message, canvas.ctx.theme.warn));
         }
         lines

@@ -3,12 +3,14 @@
 
 use lectern_client::{WatchItem, new_key};
 use lectern_proto::v1;
+use lectern_tui_kit::action::UNDO;
 use lectern_tui_kit::remote::{Failure, RequestId};
 use lectern_tui_kit::screen::{Cx, Screen as _, Tone};
 
 use super::{BufferedInput, Draft};
 use crate::app::effects::Effect;
 use crate::app::program::Student;
+use crate::drafts::keys::SHOW_VERSIONS;
 use crate::drafts::{LOST_REVISION, LocalDraft, OtherVersion};
 use crate::ui::echoes::Echoes;
 
@@ -265,7 +267,7 @@ impl Draft {
             // Make the replacement undoable, because the editor has the only copy of the text that the student wrote
             // before joining the team.
             self.editor.replace(&draft.text);
-            cx.toast(Tone::Bad, "This is your team's draft. Press f2 to get back what you wrote.");
+            cx.toast(Tone::Bad, format!("This is your team's draft. Press {UNDO} to get back what you wrote."));
         } else {
             self.editor.set_text(&draft.text);
             if draft.base_revision < before || draft.apart_revisions.contains(&before) {
@@ -274,7 +276,7 @@ impl Draft {
             }
             if !first || had_text {
                 let who = crate::ui::labels::saved_by(draft);
-                let message = format!("{who} saved a newer version. Press ctrl-t for earlier ones.");
+                let message = format!("{who} saved a newer version. Press {SHOW_VERSIONS} for earlier ones.");
                 cx.toast(Tone::Plain, message);
             }
         }

@@ -26,6 +26,7 @@ use lectern_tui_kit::selection::Selection;
 use lectern_tui_kit::shared::account;
 use lectern_tui_kit::shared::courses::CourseRow;
 use lectern_tui_kit::shared::discussion::{Role, ThreadScreen, open_announcement};
+use lectern_tui_kit::shared::notifications::NOTIFICATIONS;
 use lectern_tui_kit::widgets::Part;
 use lectern_tui_kit::widgets::preview::content_width;
 use lectern_tui_kit::widgets::table::Table;
@@ -41,7 +42,7 @@ use crate::assignments::screen::AssignmentScreen;
 use crate::courses;
 use crate::grades::screen::GradeScreen;
 use crate::home::HomeData;
-use crate::home::keys::{HOME_SCOPE, NEXT_SECTION, PREVIOUS_SECTION, REVIEW, SIGN_OUT};
+use crate::home::keys::{HOME_SCOPE, LOST_WORK, NEXT_SECTION, OUTBOX, PREVIOUS_SECTION, REVIEW, SIGN_OUT};
 use crate::quizzes::QuizOverview;
 use crate::quizzes::screen::sheet;
 use crate::quizzes::screen::view::timer_changes_at;
@@ -133,9 +134,9 @@ impl Default for Home {
 }
 
 /// Draws a warning on the bottom row, and returns the area above it.
-fn view_warning(message: String, area: Rect, canvas: &mut Canvas<'_>) -> Rect {
+fn view_warning(message: &str, area: Rect, canvas: &mut Canvas<'_>) -> Rect {
     let last = Rect { y: area.bottom().saturating_sub(1), height: area.height.min(1), ..area };
-    canvas.line(last, Line::styled(message, canvas.ctx.theme.bad));
+    canvas.line(last, Line::styled(canvas.ctx.key_hint(message), canvas.ctx.theme.bad));
     Rect { height: area.height.saturating_sub(1), ..area }
 }
 
@@ -375,7 +376,7 @@ impl Home {
         let unread: u32 = self.courses.rows().iter().map(|entry| entry.unread).sum();
         let title = match section {
             Section::Unread if self.courses.rows().iter().any(|entry| entry.has_more) => {
-                format!("Unread: {unread} (! lists all)")
+                canvas.ctx.key_hint(&format!("Unread: {unread} ({NOTIFICATIONS} lists all)"))
             }
             Section::Unread => format!("Unread: {unread}"),
             _ => section.title().to_owned(),
@@ -441,10 +442,12 @@ impl Home {
     fn view_outbox_warning(model: &Model, area: Rect, canvas: &mut Canvas<'_>) -> Rect {
         let message = match model.queued.len() {
             0 => return area,
-            1 => "Work for 1 assignment is queued here, NOT submitted. Press Q for the outbox.".to_owned(),
-            count => format!("Work for {count} assignments is queued here, NOT submitted. Press Q for the outbox."),
+            1 => format!("Work for 1 assignment is queued here, NOT submitted. Press {OUTBOX} for the outbox."),
+            count => {
+                format!("Work for {count} assignments is queued here, NOT submitted. Press {OUTBOX} for the outbox.")
+            }
         };
-        view_warning(message, area, canvas)
+        view_warning(&message, area, canvas)
     }
 
     /// Draws a warning on the bottom row if a recent restore lost work, and returns the remaining area.
@@ -456,7 +459,11 @@ impl Home {
         }
 
         let count = text::count(count as u64, "submission");
-        view_warning(format!("A restore of the server lost {count} of yours. Press L for what to do."), area, canvas)
+        view_warning(
+            &format!("A restore of the server lost {count} of yours. Press {LOST_WORK} for what to do."),
+            area,
+            canvas,
+        )
     }
 
     fn view_all(&self, model: &Model, area: Rect, canvas: &mut Canvas<'_>) {

@@ -32,6 +32,7 @@ pub(super) fn open(selection: &Selection, cx: &mut Cx<'_, Student>) {
 pub(super) fn view(model: &Model, area: Rect, canvas: &mut Canvas<'_>) -> Rect {
     let Some(message) = turn::home_line(model).filter(|_| !area.is_empty()) else { return area };
 
+    let message = canvas.ctx.key_hint(&message);
     canvas.line(Rect { y: area.bottom() - 1, height: 1, ..area }, Line::styled(message, canvas.ctx.theme.info));
     Rect { height: area.height - 1, ..area }
 }

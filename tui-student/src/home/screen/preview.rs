@@ -4,6 +4,7 @@ use lectern_features::courses::home::deadline;
 use lectern_grading::Percent;
 use lectern_proto::v1;
 use lectern_text::format::percent;
+use lectern_tui_kit::action::OPEN;
 use lectern_tui_kit::render_context::RenderContext;
 use lectern_tui_kit::shared::courses::CourseRow;
 use lectern_tui_kit::text;
@@ -29,7 +30,7 @@ pub fn for_task(task: &Task, model: &Model, width: u16, ctx: &RenderContext) -> 
     let mut lines = ctx.facts([name, Span::raw(due), Span::raw(points), status], width);
     lines.extend(time_bar(item, ctx));
     if let Some(explanation) = task.explanation() {
-        lines.extend(text::wrapped(&explanation, width, ctx.theme.text));
+        lines.extend(text::wrapped(&ctx.key_hint(&explanation), width, ctx.theme.text));
     }
     let settings = model.assignment(&task.assignment_ref()).and_then(|known| known.settings.as_ref());
     if let Some(settings) = settings.filter(|settings| !settings.description.is_empty()) {
@@ -84,7 +85,7 @@ pub fn for_course<'a>(
 pub fn for_unread(item: &v1::UnreadItem, width: u16, ctx: &RenderContext) -> Preview {
     let facts = [format!("in {}", text::clean(&item.course_slug)), ctx.time(item.at_ms)];
     let mut lines = ctx.facts(facts.map(Line::from), width);
-    lines.push(Line::styled("Press enter to read it.", ctx.theme.dim));
+    lines.push(Line::styled(ctx.key_hint(&format!("Press {OPEN} to read it.")), ctx.theme.dim));
     Preview { title: item.title.clone(), lines }
 }
 
@@ -98,6 +99,6 @@ pub fn for_grade(grade: &v1::HomeGrade, width: u16, ctx: &RenderContext) -> Prev
     let facts = [assignment_ref, score, percent(share), format!("posted {}", ctx.time(grade.posted_at_ms))];
     let mut lines = ctx.facts(facts.map(Line::from), width);
     lines.extend(bar);
-    lines.push(Line::styled("Press enter to read the feedback.", ctx.theme.dim));
+    lines.push(Line::styled(ctx.key_hint(&format!("Press {OPEN} to read the feedback.")), ctx.theme.dim));
     Preview { title: grade.title.clone(), lines }
 }

@@ -9,6 +9,7 @@ use ratatui::text::Line;
 
 use crate::app::open;
 use crate::app::program::Student;
+use crate::home::keys::REVIEW;
 
 fn courses_with_reviews(home: Option<&v1::GetHomeResponse>) -> impl Iterator<Item = &v1::HomeCourse> {
     home.into_iter().flat_map(|home| &home.courses).filter(|course| course.reviews_due > 0)
@@ -30,7 +31,7 @@ pub(super) fn view(home: Option<&v1::GetHomeResponse>, area: Rect, canvas: &mut 
         return area;
     }
 
-    let message = format!("Due for review: {}. Press p to practise.", due.join(", "));
+    let message = canvas.ctx.key_hint(&format!("Due for review: {}. Press {REVIEW} to practise.", due.join(", ")));
     canvas.line(Rect { y: area.bottom() - 1, height: 1, ..area }, Line::styled(message, canvas.ctx.theme.info));
     Rect { height: area.height - 1, ..area }
 }

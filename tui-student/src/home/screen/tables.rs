@@ -2,6 +2,7 @@
 
 use lectern_proto::v1;
 use lectern_tui_kit::render_context::RenderContext;
+use lectern_tui_kit::shared::account::JOIN;
 use lectern_tui_kit::shared::courses::{self, CourseRow};
 use lectern_tui_kit::text;
 use lectern_tui_kit::widgets::table::{Column, Table, Width};
@@ -43,7 +44,7 @@ pub fn courses_table() -> Table<CourseEntry> {
         .drop_order(1),
         Column::new("new", Width::Fixed(12), unread_cell),
     ];
-    let empty = "You aren't enrolled in any course yet. Press J to join one with a code.";
+    let empty = format!("You aren't enrolled in any course yet. Press {JOIN} to join one with a code.");
     Table::new(columns, |entry| entry.row.slug().to_owned(), empty).without_headings()
 }
 

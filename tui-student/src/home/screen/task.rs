@@ -6,12 +6,14 @@ use std::collections::BTreeMap;
 use lectern_features::checks::check;
 use lectern_features::courses::home::deadline;
 use lectern_proto::v1::{self, NotificationKind};
+use lectern_tui_kit::action::OPEN;
 use lectern_tui_kit::render_context::RenderContext;
 use lectern_tui_kit::widgets::table::{Column, Table, Width};
 use ratatui::text::{Line, Span};
 
 use crate::app::model::{AssignmentRef, Model};
 use crate::quizzes::screen::view::time_left;
+use crate::ui::keys::TESTS;
 use crate::ui::labels;
 
 /// The quiz attempts in progress, by assignment.
@@ -107,17 +109,17 @@ impl Task {
             return Some("You missed the closing date. Your instructor decides whether to accept it.".into());
         }
         if self.is_failing() && self.item.tests.is_some_and(|tests| tests.unscored) {
-            return Some("Your latest attempt is submitted, but has no score. Press t to see why.".into());
+            return Some(format!("Your latest attempt is submitted, but has no score. Press {TESTS} to see why."));
         }
         if self.is_failing() {
-            return Some("Your latest attempt is submitted, but fails tests. Press t to see them.".into());
+            return Some(format!("Your latest attempt is submitted, but fails tests. Press {TESTS} to see them."));
         }
         if self.is_being_tested() {
             return Some("Your latest attempt is submitted. It is being tested.".into());
         }
         let attempt = self.attempt.as_ref()?;
         let (answered, all) = (attempt.questions_answered, attempt.questions_total);
-        Some(format!("Attempt {}: {answered} of {all} answered. Press enter to continue.", attempt.attempt))
+        Some(format!("Attempt {}: {answered} of {all} answered. Press {OPEN} to continue.", attempt.attempt))
     }
 }
 

@@ -238,14 +238,14 @@ impl Screen<Student> for PracticeScreen {
 
     fn disabled(&self, action: &Action, _model: &Model) -> Option<String> {
         let reason = || match (&self.current, self.answer_request.is_running()) {
-            (None, _) => "No question is loaded yet.",
-            (_, true) => "Your answer is being sent.",
-            (Some(_), false) => "This question is answered. Press enter to go on.",
+            (None, _) => "No question is loaded yet.".into(),
+            (_, true) => "Your answer is being sent.".into(),
+            (Some(_), false) => format!("This question is answered. Press {SUBMIT_ANSWER} to go on."),
         };
         match *action {
             NEXT_PRACTICE if self.question_request.is_running() => Some("Loading the next question.".into()),
             NEXT_PRACTICE if self.current.is_some() && self.feedback.is_none() => {
-                Some("Answer this one first, or press s to see the answer.".into())
+                Some(format!("Answer this one first, or press {REVEAL_ANSWER} to see the answer."))
             }
             SAME_TOPIC if !self.shows_summary || self.question_request.is_running() => {
                 Some("Finish the round first.".into())
@@ -254,8 +254,8 @@ impl Screen<Student> for PracticeScreen {
             SCROLL_DOWN | SCROLL_UP => self.scroll.disabled_reason(),
             OPEN_PASSAGE if self.passage.is_none() => Some("A page is suggested after you miss a question.".into()),
             SUBMIT_ANSWER if self.feedback.is_some() => None,
-            SUBMIT_ANSWER | SELECT_OPTION | REVEAL_ANSWER if !self.accepts_answer() => Some(reason().into()),
-            _ if OPTIONS.contains(action) && !self.accepts_answer() => Some(reason().into()),
+            SUBMIT_ANSWER | SELECT_OPTION | REVEAL_ANSWER if !self.accepts_answer() => Some(reason()),
+            _ if OPTIONS.contains(action) && !self.accepts_answer() => Some(reason()),
             _ => None,
         }
     }

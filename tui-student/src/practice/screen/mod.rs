@@ -66,7 +66,7 @@ impl Listing<Student> for Mastery {
     type Row = Topic;
     type Query = Plan;
 
-    const NO_SELECTION_MESSAGE: &'static str = "No topics yet. Press p to practise.";
+    const NO_SELECTION_MESSAGE: &'static str = "No topics yet.";
 
     fn scope(&self) -> &'static Scope {
         &MASTERY_SCOPE
@@ -144,6 +144,6 @@ fn table() -> Table<Topic> {
         .min_width(14)
         .drop_order(2),
     ];
-    let empty = "No topics yet. Press p for the first question.";
+    let empty = format!("No topics yet. Press {PRACTISE_ANY} for the first question.");
     Table::new(columns, |topic: &Topic| topic.mastery.topic.clone(), empty)
 }

@@ -136,7 +136,8 @@ impl QuizScreen {
         lines.extend(self.assignment().into_iter().flat_map(|it| ctx.facts(labels::dates(it, ctx), width)));
         if let Some(attempt) = self.running_attempt() {
             let left = attempt.ends_at_ms.map_or_else(|| "in progress".into(), |end| view::time_left(end, ctx.now_ms));
-            let message = format!("Attempt {}: {left}. Press b to continue.", attempt.attempt);
+            let message =
+                ctx.key_hint(&format!("Attempt {}: {left}. Press {START_ATTEMPT} to continue.", attempt.attempt));
             lines.extend(text::wrapped(&message, width, theme.warn));
         }
         if let Some(cost) = self.cost_warning(ctx.now_ms) {
@@ -323,5 +324,9 @@ fn table() -> Table<v1::QuizAttempt> {
         .min_width(17)
         .drop_order(2),
     ];
-    Table::new(columns, |attempt| attempt.attempt.to_string(), "No attempts yet. Press b to start one.")
+    Table::new(
+        columns,
+        |attempt| attempt.attempt.to_string(),
+        format!("No attempts yet. Press {START_ATTEMPT} to start one."),
+    )
 }

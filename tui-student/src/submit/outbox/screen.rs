@@ -127,7 +127,7 @@ impl Listing<Student> for OutboxListing {
         let PreviewCx { ctx, width, .. } = *pane;
         let theme = ctx.theme;
         let mut lines: Vec<Line<'static>> =
-            text::wrapped(&state_explanation(&row.state), width, style(row, ctx)).collect();
+            text::wrapped(&ctx.key_hint(&state_explanation(&row.state)), width, style(row, ctx)).collect();
         lines.push(Line::styled(format!("queued {}", ctx.time(row.added_at_ms)), theme.dim));
         lines.push(Line::default());
         lines.extend(row.contents.iter().flat_map(|part| pane.text(part)));
@@ -153,9 +153,10 @@ fn state_explanation(state: &QueuedState) -> String {
             format!("The server refused it: {}. Send it again, or withdraw it.", text::clean(why))
         }
         QueuedState::Uncertain => {
-            "The connection was lost, so it may be submitted. Press enter to see your attempts, then \
+            format!(
+                "The connection was lost, so it may be submitted. Press {OPEN} to see your attempts, then \
                                 send or withdraw it."
-                .into()
+            )
         }
         QueuedState::OtherAccount => {
             "Another account queued it on this machine. It is sent when that account signs in.".into()

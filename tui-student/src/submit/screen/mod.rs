@@ -22,6 +22,7 @@ use ratatui::layout::Rect;
 
 use self::consequence::consequence;
 use super::keys::{ADD_DRAFT, ADD_FILES, DONE, NOTE, RECEIPT_SCOPE, SUBMISSION_SCOPE, SUBMIT, TOGGLE_JUNK};
+use crate::app::distant_keys::RECEIPT_IN_ATTEMPT;
 use crate::app::effects::{Effect, Message};
 use crate::app::model::{AssignmentRef, Model, ScreenResult};
 use crate::app::program::Student;
@@ -288,7 +289,11 @@ impl SubmitScreen {
                 if self.is_in_exam(cx.model) && stored.counted.attempt == stored.submission.attempt =>
             {
                 let has_receipt = stored.receipt.is_ok() || lectern_session::guest::is_on();
-                let receipt = if has_receipt { "" } else { " To get its receipt, open the attempt and press R." };
+                let receipt = if has_receipt {
+                    ""
+                } else {
+                    &format!(" To get its receipt, open the attempt and press {RECEIPT_IN_ATTEMPT}.")
+                };
                 let attempt = stored.submission.attempt;
                 cx.toast(Tone::Good, format!("Submitted {}, attempt {attempt}.{receipt}", self.assignment_ref));
                 self.leave(cx);

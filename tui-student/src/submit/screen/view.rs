@@ -10,8 +10,10 @@ use ratatui::layout::Rect;
 use ratatui::text::{Line, Span};
 
 use super::{Source, SubmitScreen};
+use crate::app::distant_keys::{CHOOSE_IN_ASSIGNMENT, RECEIPT_IN_ATTEMPT};
 use crate::app::model::{AssignmentRef, Model};
 use crate::submissions::receipt;
+use crate::submit::keys::{NOTE, TOGGLE_JUNK};
 use crate::submit::sending::{AcceptedAttempt, Progress, SubmitResult};
 use crate::ui::labels;
 
@@ -65,9 +67,9 @@ impl SubmitScreen {
     fn junk_line(&self, junk: &[Junk], canvas: &Canvas<'_>) -> Option<Line<'static>> {
         let names = text::clean(&describe_junk(junk));
         let message = if self.with_junk {
-            format!("included: {names}. Press the . key to leave it out.")
+            canvas.ctx.key_hint(&format!("included: {names}. Press the {TOGGLE_JUNK} key to leave it out."))
         } else {
-            format!("left out: {names}. Press the . key to include it.")
+            canvas.ctx.key_hint(&format!("left out: {names}. Press the {TOGGLE_JUNK} key to include it."))
         };
         (!junk.is_empty()).then(|| Line::styled(message, canvas.ctx.theme.warn))
     }
@@ -104,7 +106,13 @@ impl SubmitScreen {
         if self.editing_note || !self.note.text().is_empty() {
             self.note.view("note    ", row, canvas, self.editing_note);
         } else {
-            canvas.line(row, Line::styled("note    none. Press e to write one to the grader.", theme.dim));
+            canvas.line(
+                row,
+                Line::styled(
+                    canvas.ctx.key_hint(&format!("note    none. Press {NOTE} to write one to the grader.")),
+                    theme.dim,
+                ),
+            );
         }
         canvas.lines(Rect { y: row.y + 2.min(footer_height), height: footer_height.saturating_sub(2), ..area }, footer);
     }
@@ -175,7 +183,14 @@ fn receipt_notes(stored: &AcceptedAttempt, width: u16, canvas: &Canvas<'_>) -> V
     let mut lines = Vec::new();
     if counted.attempt != submission.attempt {
         lines.push((lectern_features::coursework::submission::explain_still_counts(submission, counted), theme.warn));
-        lines.push(("To make another one count, select it on the assignment's screen and press *.".into(), theme.dim));
+        let advice = if counted.locked {
+            "Only the staff can make this one count. Ask your instructor.".into()
+        } else {
+            canvas.ctx.key_hint(&format!(
+                "To make another one count, select it on the assignment's screen and press {CHOOSE_IN_ASSIGNMENT}."
+            ))
+        };
+        lines.push((advice, theme.dim));
     }
     lines.push(match receipt {
         _ if lectern_session::guest::is_on() => {
@@ -186,7 +201,7 @@ fn receipt_notes(stored: &AcceptedAttempt, width: u16, canvas: &Canvas<'_>) -> V
         Err(failure) => {
             let why = placeholders::failure_message(failure);
             (
-                format!("There is no signed receipt yet. To get it later, open the attempt and press R. {why}"),
+                canvas.ctx.key_hint(&format!("There is no signed receipt yet. To get it later, open the attempt and press {RECEIPT_IN_ATTEMPT}. {why}")),
                 theme.warn,
             )
         }

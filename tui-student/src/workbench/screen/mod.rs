@@ -446,7 +446,7 @@ impl Screen<Student> for Workbench {
             FINISH_EXAM => return self.exam.clock.finish_disabled_reason(),
             WHY | TRACE if !self.tests.selected().is_some_and(Row::has_failed) => "Select a failed test.",
             WHY | TRACE if self.is_outdated() && !self.is_running() => {
-                "Your files have changed. Press r to test them first."
+                &format!("Your files have changed. Press {RUN_ON_SERVER} to test them first.")
             }
             EDIT_FILE if self.missing.is_some() => return None,
             EDIT_FILE | NEW_FILE | SUBMIT_FOLDER | SWITCH_RESULTS | RUN_ON_SERVER if self.folder.is_none() => {
@@ -461,7 +461,7 @@ impl Screen<Student> for Workbench {
             }
             RUN_ON_SERVER if self.server.pending.is_running() => "The tests are running on the server.",
             EDIT_FILE | SUBMIT_FOLDER | RUN_ON_SERVER if self.files.rows().is_empty() => {
-                "Your folder has no files yet. Press a to create one."
+                &format!("Your folder has no files yet. Press {NEW_FILE} to create one.")
             }
             SWITCH_RESULTS if self.submitted.value().is_none() => "No attempt has been tested yet.",
             SWITCH_RESULTS if !self.can_test_folder() => "The tests did not run on this machine.",

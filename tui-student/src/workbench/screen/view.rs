@@ -2,6 +2,7 @@
 
 use lectern_client::TestObstacle;
 use lectern_features::checks::{check, remote_tests};
+use lectern_tui_kit::action::REFRESH;
 use lectern_tui_kit::overflow::AtMost as _;
 use lectern_tui_kit::remote::Failure;
 use lectern_tui_kit::render_context::{Canvas, RenderContext, is_short};
@@ -14,7 +15,9 @@ use super::results::Row;
 use super::{Panel, Workbench, difference};
 use crate::app::model::Model;
 use crate::ui::header;
+use crate::ui::keys::START;
 use crate::ui::layout::{collapses, has_two_columns, split_at, stack, table_height};
+use crate::workbench::keys::{EDIT_FILE, NEW_FILE, RUN_ON_SERVER, SUBMIT_FOLDER, SWITCH_RESULTS};
 
 /// The minimum height for showing the code below the result.
 const MIN_CODE_HEIGHT: u16 = 24;
@@ -114,26 +117,30 @@ impl Workbench {
         }
         let mut lines = ctx.facts(facts, area.width);
         let has_no_tests = model.assignment(&self.assignment_ref).is_some_and(|it| !it.has_checker);
-        let setup = self.needs_setup().then(|| Failure::local("they need a setup. Press ctrl-r to allow it"));
+        let setup =
+            self.needs_setup().then(|| Failure::local(format!("they need a setup. Press {REFRESH} to allow it")));
         let (hint, style) = match (setup.as_ref().or(self.local.remote().failure()), &self.folder) {
             _ if self.server.pending.is_running() && self.exam.clock.is_running() => (
-                ctx.key_hint("The server tests submissions first. If this is slow, press ctrl-s to submit."),
+                format!("The server tests submissions first. If this is slow, press {SUBMIT_FOLDER} to submit."),
                 theme.warn,
             ),
             _ if self.missing.is_some() => {
                 let name = text::clean(self.missing.as_deref().unwrap_or_default());
-                (format!("This test needs {name}. Press e to create it."), theme.warn)
+                (format!("This test needs {name}. Press {EDIT_FILE} to create it."), theme.warn)
             }
             _ if server_run.is_some() && self.server.sent.as_deref() != Some(self.files.rows()) => {
-                ("Your files have changed. Press r to test them on the server.".into(), theme.warn)
+                (format!("Your files have changed. Press {RUN_ON_SERVER} to test them on the server."), theme.warn)
             }
-            _ if server_run.is_some() => ("Nothing was submitted. Press r to run the tests again.".into(), theme.dim),
+            _ if server_run.is_some() => {
+                (format!("Nothing was submitted. Press {RUN_ON_SERVER} to run the tests again."), theme.dim)
+            }
             (None, Some(_)) if self.shows_folder() && self.check().is_some_and(|found| found.report.is_none()) => {
-                ("Press r to run the tests on the server.".into(), theme.warn)
+                (format!("Press {RUN_ON_SERVER} to run the tests on the server."), theme.warn)
             }
-            (Some(_), Some(_)) if self.lacks_exam_files() => {
-                ("Your folder is empty. Press b to get any starter files, or a to add a file.".into(), theme.warn)
-            }
+            (Some(_), Some(_)) if self.lacks_exam_files() => (
+                format!("Your folder is empty. Press {START} to get any starter files, or {NEW_FILE} to add a file."),
+                theme.warn,
+            ),
             (Some(_), Some(_)) if self.exam.clock.is_running() && has_no_tests => {
                 (format!("This exam has no tests. Edit the files in {}.", self.folder_name()), theme.dim)
             }
@@ -142,19 +149,24 @@ impl Workbench {
             }
             (Some(failure), _) => {
                 let why = text::clean(&placeholders::failure_message(failure));
-                (format!("Press r to test on the server. Not run on this machine: {why}."), theme.warn)
+                (format!("Press {RUN_ON_SERVER} to test on the server. Not run on this machine: {why}."), theme.warn)
             }
             (None, Some(_)) if self.shows_folder() && is_short(area) => return lines,
             (None, Some(_)) if self.shows_folder() => {
                 ("The public tests run each time you save a file. They submit nothing.".into(), theme.dim)
             }
-            (None, Some(_)) => (format!("Press t to see the results for {}.", self.folder_name()), theme.dim),
+            (None, Some(_)) => {
+                (format!("Press {SWITCH_RESULTS} to see the results for {}.", self.folder_name()), theme.dim)
+            }
             (None, None) if self.start_disabled_reason(model).is_none() => {
-                ("Press b to create a folder for this work, and test it as you edit.".into(), theme.dim)
+                (format!("Press {START} to create a folder for this work, and test it as you edit."), theme.dim)
             }
             (None, None) => return lines,
         };
-        lines.extend(text::wrapped(&hint, area.width, style).at_most(header::max_lines_per_group(area).min(3), ctx));
+        lines.extend(
+            text::wrapped(&ctx.key_hint(&hint), area.width, style)
+                .at_most(header::max_lines_per_group(area).min(3), ctx),
+        );
         lines
     }
 

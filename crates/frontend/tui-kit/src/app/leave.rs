@@ -11,8 +11,7 @@ use crate::screen::{Navigation, Tone, Unsaved};
 impl<P: Program> App<P> {
     pub(super) fn back(&mut self) {
         if self.layers.len() < 2 {
-            let key = self.scope().map(|scope| self.keymap.display_key(scope, &QUIT)).unwrap_or_default();
-            return self.show_toast(Tone::Plain, format!("Press {key} to quit."));
+            return self.show_toast(Tone::Plain, format!("Press {QUIT} to quit."));
         }
         let Some(layer) = self.layers.last() else { return };
         let question = match layer.screen.unsaved(&self.model) {

@@ -19,12 +19,12 @@ use std::ops::Range;
 use crossterm::event::{KeyEvent, MouseEvent};
 use lectern_extract::{FORMULA_MARK, PICTURE_MARK};
 use ratatui::layout::Rect;
-use ratatui::text::Line;
+use ratatui::text::{Line, Span};
 
 use super::reading::ink::{Piece, Row, Run, TextStyle, Tone};
 use super::reading::{ReadingState, ScrollLimit, Source, wrap};
 use super::{Outcome, Part};
-use crate::action::Action;
+use crate::action::{Action, REFRESH};
 use crate::remote::Failure;
 use crate::render_context::Canvas;
 use crate::text;
@@ -275,7 +275,12 @@ impl Reader {
         let is_fully_loaded = u64::from(self.book.count()) <= self.book.loaded.len() as u64;
         self.reading.view(&self.book, body, canvas, focused, if is_fully_loaded { "" } else { " so far" });
         if title_rows > 0 {
-            canvas.line(area, Line::styled(self.title(), canvas.ctx.theme.title));
+            let mut title = Line::from(Span::styled(self.title(), canvas.ctx.theme.title));
+            if !self.book.failed.is_empty() {
+                let hint = canvas.ctx.key_hint(&format!("Press {REFRESH} to try again."));
+                title.push_span(Span::styled(format!("  {hint}"), canvas.ctx.theme.dim));
+            }
+            canvas.line(area, title);
         }
     }
 

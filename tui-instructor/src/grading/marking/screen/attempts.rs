@@ -9,6 +9,7 @@ use super::GradingScreen;
 use super::changes::ChangesScreen;
 use crate::app::model::Model;
 use crate::app::program::Cx;
+use crate::grading::marking::keys::ATTEMPTS;
 use crate::grading::marking::work::{Attempt, FileContent, FileText, Work};
 
 /// An attempt other than the one that counts, with the file contents loaded so far.
@@ -60,7 +61,7 @@ impl GradingScreen {
     pub(super) fn changes_disabled_reason(&self, model: &Model) -> Option<String> {
         let is_first = self.viewed_attempt_number(model) < 2;
         self.attempts_disabled_reason(model)
-            .or_else(|| is_first.then(|| "This is the first attempt. Press < for another one.".into()))
+            .or_else(|| is_first.then(|| format!("This is the first attempt. Press {ATTEMPTS} for another one.")))
     }
 
     /// Opens the changes that led to the attempt being viewed.

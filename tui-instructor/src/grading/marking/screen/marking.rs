@@ -8,6 +8,7 @@ use super::GradingScreen;
 use crate::app::effects::Effect;
 use crate::app::model::{Model, WorkRef};
 use crate::app::program::Cx;
+use crate::grading::marking::keys::{FULL_POINTS, NEXT_CRITERION};
 use crate::grading::marking::loading;
 
 /// Once the grading hold is this old, the next key press renews it. This is half of the hold's lifetime on the server.
@@ -188,7 +189,10 @@ impl GradingScreen {
             return self.handle_adjustment_key(&work_ref, key, cx);
         }
         let Some(criterion) = self.criterion(cx.model).cloned() else {
-            return cx.toast(Tone::Bad, "Your criterion is no longer in the rubric. Select another one with c.");
+            return cx.toast(
+                Tone::Bad,
+                format!("Your criterion is no longer in the rubric. Select another one with {NEXT_CRITERION}."),
+            );
         };
         let typing_points = self.marking.typing_points;
         let (sheet, attempt) = cx.model.grading.edit_sheet(&work_ref);
@@ -248,7 +252,10 @@ impl GradingScreen {
             // An adjustment must start with a sign. Otherwise a user who stepped past the last criterion would add
             // points by accident.
             KeyCode::Char(ch) if before.is_empty() && (ch.is_ascii_digit() || matches!(ch, '.' | ',')) => {
-                return cx.toast(Tone::Plain, "An adjustment begins with + or -. Press c to select a criterion.");
+                return cx.toast(
+                    Tone::Plain,
+                    format!("An adjustment begins with + or -. Press {NEXT_CRITERION} to select a criterion."),
+                );
             }
             KeyCode::Char(ch) => match append_to_number(before, ch) {
                 Some(typed) => typed,
@@ -274,7 +281,10 @@ impl GradingScreen {
             sheet.give_full_points(criterion, attempt);
         }
         if unscored.is_empty() {
-            cx.toast(Tone::Plain, "Every criterion has a score. Press = to give all points of the selected one.");
+            cx.toast(
+                Tone::Plain,
+                format!("Every criterion has a score. Press {FULL_POINTS} to give all points of the selected one."),
+            );
         }
     }
 

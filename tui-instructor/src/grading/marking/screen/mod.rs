@@ -41,6 +41,7 @@ use lectern_tui_kit::widgets::editor::Editor;
 use lectern_tui_kit::widgets::{Outcome, Part as _};
 use ratatui::layout::Rect;
 
+use crate::app::distant_keys::RUBRIC_IN_SUBMISSIONS;
 use crate::app::effects::{Effect, Message};
 use crate::app::model::{AssignmentRef, Model, WorkRef};
 use crate::app::program::{Cx, Instructor};
@@ -358,13 +359,13 @@ impl Screen<Instructor> for GradingScreen {
             SELECT_LINE if !self.can_comment_on_lines(model) => Some("You cannot comment on lines here.".into()),
             COMMENT if self.selected_line.is_some() => None,
             COMMENT if self.rubric(model).is_none() => {
-                Some("Click a line or press i first, or press f for feedback.".into())
+                Some(format!("Click a line or press {SELECT_LINE} first, or press {FEEDBACK} for feedback."))
             }
-            NEXT_CRITERION | PREVIOUS_CRITERION | GRADE_BY_CRITERION if self.rubric(model).is_none() => {
-                Some("This assignment has no rubric. Press R in the list of submissions to add one.".into())
-            }
+            NEXT_CRITERION | PREVIOUS_CRITERION | GRADE_BY_CRITERION if self.rubric(model).is_none() => Some(format!(
+                "This assignment has no rubric. Press {RUBRIC_IN_SUBMISSIONS} in the list of submissions to add one."
+            )),
             COMMENT if self.criterion(model).is_none() => {
-                Some("Select a criterion with c first, or press f for feedback.".into())
+                Some(format!("Select a criterion with {NEXT_CRITERION} first, or press {FEEDBACK} for feedback."))
             }
             REVERT if !model.grading.is_typed(&self.work_ref()) => {
                 Some("You have no unsaved changes for this student.".into())

@@ -6,6 +6,7 @@ use std::rc::Rc;
 
 use lectern_extract::is_notebook;
 use lectern_proto::v1;
+use lectern_tui_kit::action::REFRESH;
 use lectern_tui_kit::render_context::RenderContext;
 use lectern_tui_kit::shared::check;
 use lectern_tui_kit::{placeholders, text};
@@ -13,6 +14,7 @@ use ratatui::text::{Line, Span};
 
 use super::parts::{self, Note, Part, Row, RowCache};
 use super::work_scroll::{Parts, Spot};
+use crate::grading::marking::keys::OPEN_IN_VIEWER;
 use crate::grading::marking::work::{FileText, MAX_SHOWN_FILES, Work};
 
 /// The minimum width for showing line numbers.
@@ -35,7 +37,7 @@ enum Body {
     /// A text, and the number of digits in its line numbers. Without digits, there are no numbers.
     Text(Rc<Vec<Row>>, usize),
     /// Test results or the reason why a file isn't shown, and a hint about a key that works on the current part.
-    Lines(Vec<Line<'static>>, Option<&'static str>),
+    Lines(Vec<Line<'static>>, Option<String>),
 }
 
 /// The rows of a submission in one frame.
@@ -87,7 +89,10 @@ impl<'a> Sections<'a> {
                 rows.get(row).map(|row| self.text_row(row, *digits, is_current && selected_line == Some(row.line())))
             }
             Some(Body::Lines(lines, hint)) => {
-                let hint = hint.filter(|_| is_current).map(|hint| Line::styled(hint, self.ctx.theme.dim));
+                let hint = hint
+                    .as_ref()
+                    .filter(|_| is_current)
+                    .map(|hint| Line::styled(self.ctx.key_hint(hint), self.ctx.theme.dim));
                 lines.get(row).cloned().or(hint)
             }
             None => None,
@@ -159,28 +164,28 @@ impl<'a> Sections<'a> {
     }
 
     fn file_body(&self, part: usize, index: usize) -> Body {
-        const OPEN_HINT: Option<&str> = Some("Press o to open it in your own viewer.");
+        let open_hint = Some(format!("Press {OPEN_IN_VIEWER} to open it in your own viewer."));
         let theme = self.ctx.theme;
         let file = &self.source.work.submission.files[index];
         let name = &file.name;
         let (notice, style, hint) = match (self.source.file_text)(&file.file_id) {
             Some(FileText::Text(body) | FileText::Pages(body)) => return self.text_body(part, file, body),
             Some(FileText::Notebook(notebook)) => return self.text_body(part, file, notebook.text()),
-            Some(FileText::Refused(reason)) => (format!("{name} is not shown here: {reason}."), theme.text, OPEN_HINT),
+            Some(FileText::Refused(reason)) => (format!("{name} is not shown here: {reason}."), theme.text, open_hint),
             Some(FileText::Other) => {
-                (format!("{name} ({}) is not shown here.", text::size(file.size)), theme.text, OPEN_HINT)
+                (format!("{name} ({}) is not shown here.", text::size(file.size)), theme.text, open_hint)
             }
             Some(FileText::Failed(failure)) => {
                 let why = placeholders::failure_message(failure);
                 let notice = format!("{} Could not load the file: {why}", self.ctx.glyphs.failed);
-                (notice, theme.bad, Some("Press ctrl-r to try again."))
+                (notice, theme.bad, Some(format!("Press {REFRESH} to try again.")))
             }
             None if index < MAX_SHOWN_FILES => {
                 (format!("Loading {name} {}", self.ctx.glyphs.ellipsis), theme.dim, None)
             }
             None => {
                 let notice = format!("{name} is not shown here: only the first {MAX_SHOWN_FILES} files are loaded.");
-                (notice, theme.text, OPEN_HINT)
+                (notice, theme.text, open_hint)
             }
         };
 

@@ -19,6 +19,7 @@ use super::work_scroll::{Parts as _, Spot};
 use super::{GradingScreen, labels};
 use crate::app::model::{Model, WorkRef};
 use crate::grading::marking::grading_session::GradeState;
+use crate::grading::marking::keys::{COMMENT, FEEDBACK, GRADE_BY_CRITERION, SAVE, SELECT_LINE};
 use crate::grading::marking::save::SaveState;
 use crate::grading::marking::work::Work;
 use crate::ui::names;
@@ -145,10 +146,14 @@ impl GradingScreen {
     fn view_paper(&self, model: &Model, area: Rect, canvas: &mut Canvas<'_>) {
         let hint = match (self.rubric(model), self.marking.across_students) {
             (None, _) => "Type a score and press enter. To grade by question, add a rubric.",
-            (Some(_), false) => "Score each question in the rubric. Press b to grade one question for everybody.",
-            (Some(_), true) => "Type this question's score and press enter. Press b to grade each student in full.",
+            (Some(_), false) => &format!(
+                "Score each question in the rubric. Press {GRADE_BY_CRITERION} to grade one question for everybody."
+            ),
+            (Some(_), true) => &format!(
+                "Type this question's score and press enter. Press {GRADE_BY_CRITERION} to grade each student in full."
+            ),
         };
-        let below = canvas.header(area, text::wrapped(hint, area.width, canvas.ctx.theme.dim));
+        let below = canvas.header(area, text::wrapped(&canvas.ctx.key_hint(hint), area.width, canvas.ctx.theme.dim));
         self.view_student_rows(model, below, canvas);
     }
 
@@ -323,12 +328,16 @@ impl GradingScreen {
         }
         let feedback = text::clean_body(&model.grading.feedback(work_ref));
         if self.selected_line.is_some() {
-            let hint = "Press a to comment on the selected line.";
-            return canvas.lines(inner, text::wrapped(hint, inner.width, canvas.ctx.theme.accent));
+            let hint = canvas.ctx.key_hint(&format!("Press {COMMENT} to comment on the selected line."));
+            return canvas.lines(inner, text::wrapped(&hint, inner.width, canvas.ctx.theme.accent));
         }
         if feedback.trim().is_empty() {
-            let or_line = if self.can_comment_on_lines(model) { ", or i to select a line for a comment" } else { "" };
-            let hint = format!("Press f to write feedback{or_line}.");
+            let or_line = if self.can_comment_on_lines(model) {
+                &format!(", or {SELECT_LINE} to select a line for a comment")
+            } else {
+                ""
+            };
+            let hint = canvas.ctx.key_hint(&format!("Press {FEEDBACK} to write feedback{or_line}."));
             return canvas.lines(inner, text::wrapped(&hint, inner.width, canvas.ctx.theme.dim));
         }
         canvas.lines(inner, text::wrap(&feedback, inner.width.into()).into_iter().map(Line::from));
@@ -397,7 +406,8 @@ impl GradingScreen {
         }
         let feedback = model.grading.feedback(&work_ref);
         let first = feedback.lines().next().unwrap_or_default();
-        let excerpt = if first.is_empty() { "f writes feedback".into() } else { text::clean(first) };
+        let excerpt =
+            if first.is_empty() { ctx.key_hint(&format!("{FEEDBACK} writes feedback")) } else { text::clean(first) };
         let students = status_counts_line(&model.grading, &self.hw, &self.students, ctx);
         canvas.lines(below, [Line::styled(excerpt, ctx.theme.dim), students]);
     }
@@ -459,8 +469,11 @@ pub(super) fn state_lines(model: &Model, work_ref: &WorkRef, ctx: &RenderContext
             label = format!("waiting for the server, retrying: {}", text::clean(&failure.message));
         }
         Some(SaveState::Failed(failure)) if status == GradeState::Failed => {
-            let next =
-                if failure.has_reason(Reason::InvalidArgument) { "correct it" } else { "press ctrl-s to try again" };
+            let next = if failure.has_reason(Reason::InvalidArgument) {
+                "correct it"
+            } else {
+                &format!("press {SAVE} to try again")
+            };
             label = format!("NOT saved: {}; {next}", text::clean(&failure.sentence()));
         }
         _ => {}

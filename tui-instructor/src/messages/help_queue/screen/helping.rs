@@ -130,7 +130,7 @@ impl Desk<'_> {
     fn handle(&self, action: TicketAction, numbers: Vec<u64>, model: &Model) -> Job {
         let keeps_group = !numbers.is_empty() && self.mine(model).iter().any(|it| !numbers.contains(&it.number));
         let job = Job::change(handle(self.course, action, numbers), move |done, cx| {
-            cx.toast(Tone::Good, format!("{} Press u to undo.", wording::handled(action, &done.tickets)));
+            cx.toast(Tone::Good, format!("{} Press {UNDO_CHANGE} to undo.", wording::handled(action, &done.tickets)));
         });
         if keeps_group { job } else { self.leaving(job) }
     }

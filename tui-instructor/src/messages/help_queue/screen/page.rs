@@ -9,6 +9,7 @@ use lectern_tui_kit::{code, text};
 use ratatui::style::Style;
 use ratatui::text::{Line, Span};
 
+use crate::messages::help_queue::keys::ANSWER;
 use crate::messages::help_queue::ticket::Details;
 use crate::messages::help_queue::wording;
 
@@ -118,7 +119,9 @@ pub fn group(tickets: &[&v1::Ticket], width: u16, ctx: &RenderContext) -> Vec<Li
     if !first.test.is_empty() {
         page.text(&format!("{} in {}", page.failing_test(first), first.assignment_slug), theme.bad);
         let answer = match &*first.answer {
-            "" => "Press a to write an answer. Everybody who fails this test will see it.".into(),
+            "" => page
+                .ctx
+                .key_hint(&format!("Press {ANSWER} to write an answer. Everybody who fails this test will see it.")),
             answer => format!("Answer: {answer}"),
         };
         page.text(&answer, theme.info);

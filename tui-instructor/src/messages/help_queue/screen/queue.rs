@@ -106,14 +106,14 @@ impl HelpQueueScreen {
         }
 
         if is_allowed(&TAKE_NEXT) {
-            sentences.push("Press n for the next student.".into());
+            sentences.push(format!("Press {TAKE_NEXT} for the next student."));
         } else if self.open_queue().is_some() {
             sentences.push("The bell rings when a student joins.".into());
         } else {
-            sentences.push("No help queue is open. Press o to open one.".into());
+            sentences.push(format!("No help queue is open. Press {OPEN_QUEUE} to open one."));
         }
         if let Some(ticket) = desk.ticket.filter(|_| is_allowed(&TAKE_GROUP)) {
-            sentences.push(format!("Press t for all {} with this failure.", others_with_test(ticket) + 1));
+            sentences.push(format!("Press {TAKE_GROUP} for all {} with this failure.", others_with_test(ticket) + 1));
         }
         sentences.join(" ")
     }
@@ -219,7 +219,7 @@ impl Screen<Instructor> for HelpQueueScreen {
 
         let queues = desk.found.queues.iter().map(|queue| help_queue::describe(queue, ctx.now_ms));
         let mut lines: Vec<_> = queues.flat_map(|queue| text::wrapped(&queue, area.width, ctx.theme.title)).collect();
-        lines.extend(text::wrapped(&self.advice(&desk, model), area.width, ctx.theme.info));
+        lines.extend(text::wrapped(&ctx.key_hint(&self.advice(&desk, model)), area.width, ctx.theme.info));
 
         let below = canvas.header(area, lines);
         self.rows.view(below, canvas);

@@ -132,8 +132,12 @@ impl TicketScreen {
         let Some(ticket) = self.ticket.as_ref().filter(|_| is_allowed) else { return Vec::new() };
 
         let others = lectern_text::count(others_with_test(ticket), "more student waits", "more students wait");
-        text::wrapped(&format!("{others} with this failure. Press t to take them too."), width, ctx.theme.info)
-            .collect()
+        text::wrapped(
+            &ctx.key_hint(&format!("{others} with this failure. Press {TAKE_GROUP} to take them too.")),
+            width,
+            ctx.theme.info,
+        )
+        .collect()
     }
 
     fn view_ticket(&self, details: &Details, model: &Model, area: Rect, canvas: &mut Canvas<'_>) {
@@ -178,8 +182,12 @@ impl Screen<Instructor> for TicketScreen {
             (_, None) => "The queue is not loaded yet.",
             _ if self.sending.is_running() => "Still saving.",
             (NEXT_MEMBER, _) if self.number.is_some() && self.group(model).len() < 2 => "You have taken no group.",
-            (CANT_FIND | REMOVE_TICKET | CHECK_OFF, _) if self.number.is_none() => "Press tab to choose a student.",
-            (CHECK_OFF, _) if details.is_some_and(|it| it.has_rubric) => "This lab has a rubric. Press r to grade it.",
+            (CANT_FIND | REMOVE_TICKET | CHECK_OFF, _) if self.number.is_none() => {
+                &format!("Press {NEXT_MEMBER} to choose a student.")
+            }
+            (CHECK_OFF, _) if details.is_some_and(|it| it.has_rubric) => {
+                &format!("This lab has a rubric. Press {GRADE_LAB} to grade it.")
+            }
             (GRADE_LAB, _) if self.ticket.is_none() || !details.is_some_and(|it| it.can_grade) => {
                 "There is no lab here that you can grade."
             }

@@ -21,7 +21,9 @@ use crate::app::{Cx, Instructor, Job, Model};
 use crate::quizzes::bank::{self, Shelf, form};
 use crate::ui::keys::EDIT;
 
-const EMPTY: &str = "No practice drafts. Press a to generate some from the materials.";
+fn no_drafts() -> String {
+    format!("No practice drafts. Press {GENERATE} to generate some from the materials.")
+}
 
 /// The review of a course's practice drafts. Closing it stops generating after the current step.
 pub struct PracticeDraftsScreen {
@@ -39,7 +41,7 @@ pub struct PracticeDraftsScreen {
 impl PracticeDraftsScreen {
     /// Creates the screen for the course with the given slug.
     pub fn new(course: &str) -> Self {
-        let table = Table::new(columns(), |it: &Family| it.question.number.to_string(), EMPTY);
+        let table = Table::new(columns(), |it: &Family| it.question.number.to_string(), no_drafts());
         Self {
             course: course.to_owned(),
             list: LiveTable::new(PracticeDrafts(course.to_owned()), table, "the drafts"),
@@ -186,7 +188,8 @@ impl Screen<Instructor> for PracticeDraftsScreen {
         {
             self.step = cx.apply(step);
         }
-        self.list.table_mut().set_empty_message(if self.step.is_running() { "No drafts yet." } else { EMPTY });
+        let empty = if self.step.is_running() { "No drafts yet." } else { &no_drafts() };
+        self.list.table_mut().set_empty_message(empty);
     }
 
     fn act(&mut self, action: &Action, cx: &mut Cx<'_>) -> bool {

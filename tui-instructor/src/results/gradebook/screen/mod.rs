@@ -41,7 +41,7 @@ use crate::results::gradebook::keys::{
 };
 use crate::ui::detail::DetailScreen;
 use crate::ui::grid::{Grid, GridColumn, GridRow};
-use crate::ui::keys::{EXCUSE, EXPLAIN_GRADE, OVERRIDE, SECTION_FILTER, SELECT_ROW, STUDENT_PAGE};
+use crate::ui::keys::{EXCUSE, EXPLAIN_GRADE, OVERRIDE, RIGHT, SECTION_FILTER, SELECT_ROW, STUDENT_PAGE};
 use crate::ui::records::GradebookPage;
 use crate::ui::{labels, names};
 use pages::{Pages, Reload};
@@ -280,10 +280,10 @@ impl Screen<Instructor> for GradebookSection {
                 Some("No student is selected.".into())
             }
             OPEN if self.is_anonymous() => {
-                Some("This is graded anonymously. Press 1 and open the assignment to grade it.".into())
+                Some(format!("This is graded anonymously. Press {} and open the assignment to grade it.", TABS[0]))
             }
             CURVE | OVERRIDE | EXCUSE | EXPORT_SCORES if self.selected_assignment().is_none() => {
-                Some("Select an assignment with l first.".into())
+                Some(format!("Select an assignment with {RIGHT} first."))
             }
             _ => None,
         }
@@ -443,9 +443,12 @@ impl Screen<Instructor> for GradebookSection {
         let has_frozen = self.grid.on_screen().iter().any(|index| is_frozen(&self.grid.rows()[*index]));
         let footer = has_frozen.then(|| "! frozen".to_owned()).into_iter().chain(footer);
         let footer = footer.map(|footer| Line::styled(footer, theme.dim));
-        let refused = Some(self.typing.refused_count())
-            .filter(|count| *count > 0)
-            .map(|count| Line::styled(format!("{count} NOT saved (?): press e on the cell, then enter"), theme.bad));
+        let refused = Some(self.typing.refused_count()).filter(|count| *count > 0).map(|count| {
+            Line::styled(
+                canvas.ctx.key_hint(&format!("{count} NOT saved (?): press {TYPE_SCORES} on the cell, then enter")),
+                theme.bad,
+            )
+        });
         let lines = canvas.ctx.facts(refused.into_iter().chain(uncounted).chain(footer), content_area.width);
         if !self.view_input(legend, canvas) {
             canvas.lines(legend, lines);

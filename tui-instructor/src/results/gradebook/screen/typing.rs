@@ -8,7 +8,7 @@ use crossterm::event::{KeyCode, KeyEvent};
 use lectern_features::grading::score_parts::ScoreParts;
 use lectern_proto::v1;
 use lectern_text::format::parse_points;
-use lectern_tui_kit::action::{Action, DOWN, UP};
+use lectern_tui_kit::action::{Action, BACK, DOWN, UP};
 use lectern_tui_kit::operation::Ticket;
 use lectern_tui_kit::remote::{Failure, RequestId};
 use lectern_tui_kit::render_context::Canvas;
@@ -20,6 +20,7 @@ use ratatui::layout::Rect;
 
 use super::GradebookSection;
 use super::pages::Reload;
+use crate::app::distant_keys::OVERRIDE_IN_GRADEBOOK;
 use crate::app::model::{AssignmentRef, WorkRef};
 use crate::app::program::Cx;
 use crate::grading::keep_curve;
@@ -178,9 +179,9 @@ impl GradebookSection {
     }
 
     /// Returns the selected cell, or the reason why a score can't be typed into it now.
-    fn selected_target(&self) -> Result<Target, &'static str> {
+    fn selected_target(&self) -> Result<Target, String> {
         if self.typing.is_displaced {
-            return Err("The gradebook changed. Press esc, then select the cell again.");
+            return Err(format!("The gradebook changed. Press {BACK}, then select the cell again."));
         }
         let (row, column) = self.grid.selected().zip(self.selected_assignment()).ok_or("This column is calculated.")?;
         let cell = self.assignment_index().and_then(|at| row.cells.get(at)).ok_or("This cell is not loaded yet.")?;
@@ -348,7 +349,7 @@ impl GradebookSection {
         } else if cell.excused {
             cx.toast(
                 Tone::Plain,
-                format!("{name} is excused, so this score doesn't count. Press esc and o to change that."),
+                format!("{name} is excused, so this score doesn't count. Press {BACK} and {OVERRIDE_IN_GRADEBOOK} to change that."),
             );
         } else if grade.curve_points != 0 {
             cx.toast(Tone::Plain, format!("{name} gets {}.", ScoreParts::of_grade(&grade).with_score()));
@@ -385,7 +386,7 @@ impl GradebookSection {
                 let (name, possible) = (labels::name(Some(&student)), text::points(points_possible));
                 format!("{name}, {} (of {possible}): ", work_ref.hw.assignment)
             }
-            Err(reason) => format!("{reason} "),
+            Err(reason) => format!("{} ", canvas.ctx.key_hint(&reason)),
         };
         input.view(&label, area, canvas, true);
         let hint = "enter saves, del clears, ex excuses";

@@ -2,7 +2,7 @@
 
 use super::item::{Choice, Item, label};
 use super::{Contents, Extent, Question, commands};
-use crate::action::{Action, GLOBAL, Group, Scope};
+use crate::action::{Action, BACK, GLOBAL, Group, Scope};
 use crate::app::App;
 use crate::catalogue::{self, Entry, Needs};
 use crate::place::{ASSIGNMENT, COURSE, Place, SCREEN, TAB};
@@ -180,7 +180,7 @@ impl<P: Program> App<P> {
     }
 
     fn disabled_in_menu(&self, action: &Action) -> Option<String> {
-        let typing = || self.is_blocked_by_typing(action).then(|| "You are typing. Press esc first.".into());
+        let typing = || self.is_blocked_by_typing(action).then(|| format!("You are typing. Press {BACK} first."));
         self.disabled(action).or_else(typing)
     }
 

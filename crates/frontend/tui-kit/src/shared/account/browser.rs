@@ -8,7 +8,7 @@ use ratatui::text::Line;
 use super::form::{AccountForm, below};
 use super::screens::on_signed_in;
 use super::{BROWSER_SCOPE, COPY_LINK, Effect, Message, START_OVER};
-use crate::action::{Action, SEND, Scope};
+use crate::action::{Action, BACK, SEND, Scope};
 use crate::remote::RequestId;
 use crate::render_context::Canvas;
 use crate::screen::{Cx, KitWork, Screen, Tone};
@@ -113,14 +113,12 @@ impl<P: SharedScreens> Screen<P> for BrowserSignIn {
 
     fn view(&self, _model: &P::Model, area: Rect, canvas: &mut Canvas<'_>) {
         let theme = canvas.ctx.theme;
-        let wrap = |wrap: &str, style| text::wrapped(&text::clean(wrap), area.width, style);
+        let ctx = canvas.ctx;
+        let wrap = |message: &str, style| text::wrapped(&text::clean(&ctx.key_hint(message)), area.width, style);
         let Some(started) = &self.started else {
             let lines: Vec<_> = match &self.error {
                 Some(error) => wrap(&format!("{} {error}", canvas.ctx.glyphs.failed), theme.bad)
-                    .chain(wrap(
-                        &canvas.ctx.key_hint("Press ctrl-o to start over, or esc to use a password."),
-                        theme.dim,
-                    ))
+                    .chain(wrap(&format!("Press {START_OVER} to start over, or {BACK} to use a password."), theme.dim))
                     .collect(),
                 None => wrap("Asking your institution …", theme.info).collect(),
             };
@@ -130,7 +128,7 @@ impl<P: SharedScreens> Screen<P> for BrowserSignIn {
         lines.extend(wrap(&format!("Sign in at {}", started.provider_name), theme.title));
         let has_code = !started.user_code.is_empty();
         let open = if has_code { "Open" } else { "If no browser opens, open" };
-        lines.extend(wrap(&format!("{open} this page on any device. Press ctrl-y to copy the link."), theme.dim));
+        lines.extend(wrap(&format!("{open} this page on any device. Press {COPY_LINK} to copy the link."), theme.dim));
         // Draw the link at full width and without a border, so that the user can select it.
         lines.push(Line::default());
         let link: Vec<char> = text::clean(&started.url).chars().collect();

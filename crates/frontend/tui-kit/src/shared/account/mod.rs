@@ -98,7 +98,7 @@ pub const TOKENS_SCOPE: Scope = Scope { name: "tokens", title: "Tokens", groups:
 pub const JOIN: Action = Action::new("join", &["J"], "join a course", "Join a course with a code from its instructor.");
 /// Decline the selected invitation.
 pub const DECLINE: Action =
-    Action::new("decline", &["x"], "decline", "Decline the selected invitation. Press enter to accept it.");
+    Action::new("decline", &["x"], "decline", "Decline the selected invitation. Open it to accept it.");
 /// The scope of the screen for joining a course with a code.
 pub const JOIN_SCOPE: Scope = Scope { name: "join", title: "Join a course", groups: &[&FORM] };
 

@@ -201,7 +201,10 @@ impl<P: SharedScreens> Screen<P> for SignIn {
             Some(signed_in) => on_signed_in(signed_in, self.is_reauth, cx),
             None if bad_credentials => {
                 if is_one_time_code(self.form.fields.text(PASSWORD).trim()) {
-                    cx.toast(Tone::Bad, "That is a one-time code. Press ctrl-t to choose your own password.");
+                    cx.toast(
+                        Tone::Bad,
+                        format!("That is a one-time code. Press {USE_CODE} to choose your own password."),
+                    );
                 }
                 self.form.fields.clear(PASSWORD);
             }
@@ -211,13 +214,17 @@ impl<P: SharedScreens> Screen<P> for SignIn {
 
     fn view(&self, _model: &P::Model, area: Rect, canvas: &mut Canvas<'_>) {
         let (title, hint) = if self.is_reauth {
-            ("Sign in again", "Your session has ended. Your text is kept, and you continue where you were.")
+            ("Sign in again", "Your session has ended. Your text is kept, and you continue where you were.".to_owned())
         } else {
-            ("Sign in", "New here? Your invitation has a one-time code: press ctrl-t.")
+            ("Sign in", format!("New here? Your invitation has a one-time code: press {USE_CODE}."))
         };
         let to = if self.server.is_empty() { String::new() } else { format!(" to {}", self.server) };
         self.form.view(
-            &[&*format!("{title}{to}"), hint, "If your institution signs you in with a browser, press ctrl-o."],
+            &[
+                &*format!("{title}{to}"),
+                &hint,
+                &format!("If your institution signs you in with a browser, press {USE_BROWSER}."),
+            ],
             "Signing in …",
             area,
             canvas,

@@ -5,6 +5,7 @@ use lectern_proto::v1;
 use ratatui::text::{Line, Span};
 
 use super::{announcements, messages, threads};
+use crate::action::OPEN;
 use crate::previews::PreviewCx;
 use crate::shared::SharedScreens;
 use crate::text;
@@ -38,7 +39,7 @@ pub(crate) fn thread<P: SharedScreens>(thread: &v1::Thread, pane: &PreviewCx<'_,
                 groups.push([fitted(header, pane.width), body].concat());
             }
             if thread.updated_at_ms > conversation.thread.updated_at_ms {
-                groups.push(pane.note("This thread has changed. Press enter to read it."));
+                groups.push(pane.note(&format!("This thread has changed. Press {OPEN} to read it.")));
             }
         }
         Err(placeholder) => groups.push(placeholder),

@@ -165,7 +165,7 @@ impl<P: SharedScreens> ThreadScreen<P> {
     /// Reports a success, and offers the staff the next question.
     fn report(&self, done: &str, cx: &mut Cx<'_, P>) {
         let has_next = self.role == Role::Staff && !self.following.is_empty();
-        let offer = if has_next { " Press n for the next question." } else { "" };
+        let offer = if has_next { format!(" Press {NEXT} for the next question.") } else { String::new() };
         cx.toast(Tone::Good, format!("{done}{offer}"));
     }
 
@@ -371,7 +371,7 @@ impl<P: SharedScreens> ThreadScreen<P> {
             Some((_, message)) if self.unsent_correction.is_none() && !self.review.is_under_way() => {
                 self.review.resume(unsent.key, self.correction(message, unsent.body.clone(), None));
                 self.unsent_correction = Some((message, unsent.body));
-                cx.toast(Tone::Plain, "You have an unsent correction. Press w to continue it.");
+                cx.toast(Tone::Plain, format!("You have an unsent correction. Press {CORRECT} to continue it."));
             }
             None if self.reply_editor.is_empty() => {
                 self.reply_editor.set_text(&unsent.body);
@@ -469,7 +469,7 @@ impl<P: SharedScreens> ThreadScreen<P> {
         let title = if self.reply_draft.is_under_way() {
             "Your answer: being sent"
         } else if self.reply_draft.failure().is_some() {
-            "Your answer: NOT sent. Press ctrl-s to send it again"
+            &format!("Your answer: NOT sent. Press {SEND} to send it again")
         } else if self.writing {
             "Your answer"
         } else {
@@ -665,8 +665,8 @@ impl<P: SharedScreens> Screen<P> for ThreadScreen<P> {
             // Only show the tutor's progress or error while a question is waiting for the tutor. Neither matters once
             // the question is answered or passed to the staff.
             if tutor::open_question(conversation).is_some() {
-                let advice = "Press ctrl-r to ask again, or i to send it to your instructor.";
-                lines.extend(self.tutor.lines(advice, content_area.width, canvas.ctx));
+                let advice = format!("Press {REFRESH} to ask again, or {HAND_OVER} to send it to your instructor.");
+                lines.extend(self.tutor.lines(&advice, content_area.width, canvas.ctx));
             }
             if self.scrolls_to_answer.take() {
                 let mut before = conversation.clone();

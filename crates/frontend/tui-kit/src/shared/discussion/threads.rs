@@ -23,8 +23,9 @@ pub const OPEN_ONLY: Action =
 /// The actions of the thread list.
 pub const THREADS: Group = Group { name: "threads", title: "Threads", actions: &[ASK, OPEN_ONLY] };
 
-/// Shown when the course has no threads.
-const NO_QUESTIONS: &str = "No questions yet. Press a to ask one.";
+fn no_questions() -> String {
+    format!("No questions yet. Press {ASK} to ask one.")
+}
 
 /// Lists the threads of a course.
 pub struct Threads {
@@ -55,7 +56,7 @@ impl Threads {
     fn filter(&self, rows: &mut LiveTable<ThreadList, v1::Thread>) {
         let only = self.open_only;
         let role = self.role;
-        let empty = if only { "No unanswered questions." } else { NO_QUESTIONS };
+        let empty = if only { "No unanswered questions." } else { &no_questions() };
         rows.keep_only(move |thread| !only || needs_answer(thread, role), empty);
     }
 }
@@ -80,7 +81,7 @@ impl<P: SharedScreens> Listing<P> for Threads {
         let key = |thread: &v1::Thread| thread.number.to_string();
         let query = ThreadList { course: self.course.clone(), open_only: false };
         let mut rows =
-            LiveTable::new(query, Table::new(columns(), key, NO_QUESTIONS).row_style(row_style), "the threads");
+            LiveTable::new(query, Table::new(columns(), key, no_questions()).row_style(row_style), "the threads");
         self.filter(&mut rows);
         rows
     }

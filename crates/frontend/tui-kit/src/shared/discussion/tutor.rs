@@ -136,7 +136,7 @@ impl PendingAnswer {
             let message = format!("The tutor does not answer: {}", text::clean(&failure.message));
             let mut lines = vec![Line::default()];
             lines.extend(text::wrapped(&message, width, theme.bad));
-            lines.extend(text::wrapped(advice, width, theme.dim));
+            lines.extend(text::wrapped(&ctx.key_hint(advice), width, theme.dim));
             return lines;
         }
         if self.active_request.is_none() {
@@ -190,19 +190,28 @@ pub(super) fn key_hints(conversation: &Conversation, role: Role, ctx: &RenderCon
     let answer = conversation.messages.last().filter(|message| message.tutor.is_some())?;
     let citations = answer.tutor.as_ref().map(|tutor| merge_citations(&tutor.citations)).unwrap_or_default();
     let open_hint = match citations.into_iter().filter(has_page).count() {
-        0 => "",
-        1 => "o opens its page",
-        _ => "o opens its pages, one after another",
+        0 => String::new(),
+        1 => format!("{CITED} opens its page"),
+        _ => format!("{CITED} opens its pages, one after another"),
     };
     let next = match role {
-        Role::Student if conversation.thread.asked_of() != v1::AskedOf::Tutor => "",
-        Role::Student => "i sends the question to your instructor",
-        Role::Staff if answer.held => "v approves, w corrects; your own answer takes its place",
-        Role::Staff if answer.endorsed_by.is_some() => "p publishes it for the next student, w corrects",
-        Role::Staff => "v endorses, w corrects; your own answer takes over",
+        Role::Student if conversation.thread.asked_of() != v1::AskedOf::Tutor => String::new(),
+        Role::Student => format!("{HAND_OVER} sends the question to your instructor"),
+        Role::Staff if answer.held => {
+            format!("{ENDORSE} approves, {CORRECT} corrects; your own answer takes its place")
+        }
+        Role::Staff if answer.endorsed_by.is_some() => {
+            format!("{PUBLISH} publishes it for the next student, {CORRECT} corrects")
+        }
+        Role::Staff => format!("{ENDORSE} endorses, {CORRECT} corrects; your own answer takes over"),
     };
-    let styles = if can_restyle(conversation, role) { "W with an example, L longer, B briefer" } else { "" };
-    let hints: Vec<&str> = [open_hint, styles, next].into_iter().filter(|hints| !hints.is_empty()).collect();
+    let styles = if can_restyle(conversation, role) {
+        format!("{WITH_EXAMPLE} with an example, {LONGER} longer, {BRIEFER} briefer")
+    } else {
+        String::new()
+    };
+    let mut hints = [open_hint, styles, next].map(|hint| ctx.key_hint(&hint)).to_vec();
+    hints.retain(|hint| !hint.is_empty());
     (!hints.is_empty()).then(|| hints.join(&format!(" {} ", ctx.glyphs.separator)))
 }
 

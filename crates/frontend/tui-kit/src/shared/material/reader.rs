@@ -21,6 +21,7 @@ use crate::remote::{Failure, RequestId};
 use crate::render_context::Canvas;
 use crate::screen::{Cx, Screen, Tone};
 use crate::shared::SharedScreens;
+use crate::shared::material::saver::SAVE;
 use crate::subject::Subject;
 use crate::widgets::line::LineInput;
 use crate::widgets::markdown::MarkdownView;
@@ -218,10 +219,7 @@ impl<P: SharedScreens> ReaderScreen<P> {
                 }
             }
             (Text::Paged(reader), Err(failure)) => {
-                let message = format!(
-                    "Could not load this page: {}. Press ctrl-r to try again",
-                    placeholders::failure_message(&failure)
-                );
+                let message = format!("Could not load this page: {}", placeholders::failure_message(&failure));
                 reader.mark_failed(requested, &Failure { message, advice: String::new(), ..failure });
             }
             (Text::Markdown { view, pages, total, failure }, Ok(answer)) => {
@@ -284,7 +282,7 @@ impl<P: SharedScreens> ReaderScreen<P> {
             let other_way = if lectern_session::guest::is_on() {
                 "To save it: ssh me@HOST material save COURSE/NAME -o - > FILE"
             } else {
-                "Press o to open the file."
+                &canvas.ctx.key_hint(&format!("Press {VIEW} to open the file."))
             };
             return picture.view(&title, other_way, area, canvas);
         }
@@ -302,7 +300,7 @@ impl<P: SharedScreens> ReaderScreen<P> {
                 let hint = if lectern_session::guest::is_on() {
                     "To save it: ssh me@HOST material save COURSE/NAME -o - > FILE"
                 } else {
-                    "Press o to open it in your own viewer, or w to save it."
+                    &canvas.ctx.key_hint(&format!("Press {VIEW} to open it in your own viewer, or {SAVE} to save it."))
                 };
                 let message = format!("This is a {}, which cannot be read here. {hint}", list::kind(&self.material));
                 canvas.lines(area, text::wrapped(&message, area.width, dim));
@@ -333,7 +331,7 @@ impl<P: SharedScreens> Screen<P> for ReaderScreen<P> {
                 return Some("Only the pages of a PDF can be shown as pictures.".into());
             }
             (&(SHOW_PAGE | ZOOM), _) if Graphics::current() == Graphics::Off => {
-                return Some("Pictures are not shown in this terminal. Press o to open the file.".into());
+                return Some(format!("Pictures are not shown in this terminal. Press {VIEW} to open the file."));
             }
             (&ZOOM, _) if self.picture.is_none() => return Some("No picture is shown.".into()),
             (&(FIND | NEXT_MATCH | PREVIOUS_MATCH), _) if self.picture.is_some() => {
