@@ -148,7 +148,7 @@ fn view_tests(activity: &v1::GetActivityResponse, area: Rect, canvas: &mut Canva
     let line = |test: &v1::FailedTest| {
         let mut spans = vec![Span::raw(format!("{:>digits$} ", test.students))];
         if area.width >= MIN_WIDTH_FOR_BARS {
-            spans.extend(charts::bar(test.students.into(), activity.tested.into(), bar_width, ctx.theme.bad, ctx));
+            spans.extend(ctx.meter(test.students.into(), activity.tested.into(), bar_width, ctx.theme.bad));
             spans.push(Span::raw(" "));
         }
         spans.push(Span::raw(text::clean(&test.name)));

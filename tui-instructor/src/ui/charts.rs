@@ -1,4 +1,4 @@
-//! Small charts for the home screen and the gradebook: thin bars and columns.
+//! Small column charts for the home screen and the previews.
 
 use lectern_tui_kit::render_context::{Canvas, RenderContext};
 use lectern_tui_kit::text;
@@ -8,16 +8,6 @@ use ratatui::text::{Line, Span};
 
 /// The maximum width of a column, including the gap after it.
 pub const MAX_COLUMN_WIDTH: usize = 7;
-
-/// Renders the fraction `part / whole` as a horizontal bar. The bar is thin, so that the bars of neighbouring rows
-/// don't merge.
-pub fn bar(part: i64, whole: i64, width: u8, style: Style, ctx: &RenderContext) -> [Span<'static>; 2] {
-    let [filled, empty] = ctx.meter(part, whole, width, style);
-    if ctx.plain {
-        return [filled, empty];
-    }
-    [Span::styled("━".repeat(filled.width()), style), Span::styled("─".repeat(empty.width()), ctx.theme.border)]
-}
 
 /// Draws a column for each count, and labels both ends of the axis in the last row. If the area is large enough, each
 /// count is written above its column.

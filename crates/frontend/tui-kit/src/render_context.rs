@@ -55,7 +55,7 @@ pub struct Glyphs {
     pub failed: &'static str,
     /// Separates items on one line.
     pub separator: &'static str,
-    /// A filled cell of a bar.
+    /// A filled cell of a bar. It is no full block, which would merge with the bars in the rows above and below.
     pub full: &'static str,
     /// An empty cell of a bar.
     pub empty: &'static str,
@@ -80,8 +80,8 @@ impl Glyphs {
         pending: "…",
         failed: "✗",
         separator: "·",
-        full: "█",
-        empty: "░",
+        full: "■",
+        empty: "□",
         levels: ["▁", "▂", "▃", "▄", "▅", "▆", "▇", "█"],
         ascending: "▲",
         descending: "▼",
@@ -200,8 +200,7 @@ impl RenderContext {
             _ => (part.saturating_mul(cells).saturating_add(whole / 2) / whole).max(1).min(cells - 1),
         };
         let repeat = |glyph: &str, count: i64| glyph.repeat(usize::try_from(count).unwrap_or(0));
-        // Full blocks would merge with the bars in the rows above and below.
-        let (full, empty) = if self.plain { (self.glyphs.full, self.glyphs.empty) } else { ("■", "□") };
+        let Glyphs { full, empty, .. } = self.glyphs;
         [Span::styled(repeat(full, filled), style), Span::styled(repeat(empty, cells - filled), self.theme.dim)]
     }
 

@@ -10,7 +10,7 @@ use ratatui::text::{Line, Span};
 use super::Pane;
 use crate::people::student::screen::status_style;
 use crate::people::student::{StudentGrades, StudentReport, StudentWork};
-use crate::ui::{charts, labels};
+use crate::ui::labels;
 
 const SCORE_WIDTH: usize = 9;
 const BAR_WIDTH: u8 = 10;
@@ -77,7 +77,7 @@ fn score_line(work: &StudentWork, title_width: usize, pane: &Pane<'_>) -> Line<'
         spans.push(Span::raw("  "));
         match score {
             Some(score) => {
-                spans.extend(charts::bar(score, work.column.points_possible, BAR_WIDTH, ctx.theme.focus, ctx));
+                spans.extend(ctx.meter(score, work.column.points_possible, BAR_WIDTH, ctx.theme.focus));
             }
             None => spans.push(Span::raw(" ".repeat(BAR_WIDTH.into()))),
         }

@@ -25,8 +25,8 @@ use crate::results::policy;
 use crate::ui::fields::{name_confirmation, reason};
 use crate::ui::form::FormScreen;
 use crate::ui::keys::{ADD, BUILD, DELETE, EDIT, LIVE_QUIZ, PUBLISH, SELECT_ROW};
+use crate::ui::labels;
 use crate::ui::section_filter::SectionFilter;
-use crate::ui::{charts, labels};
 
 /// Lists a course's assignments.
 pub struct Assignments {
@@ -247,7 +247,7 @@ pub fn submitted_bar(assignment: &v1::Assignment, ctx: &RenderContext) -> Line<'
         return Line::default();
     }
     let counts = assignment.counts.unwrap_or_default();
-    Line::from(charts::bar(counts.submitted.into(), counts.students.into(), 10, ctx.theme.focus, ctx).to_vec())
+    Line::from(ctx.meter(counts.submitted.into(), counts.students.into(), 10, ctx.theme.focus).to_vec())
 }
 
 /// Formats a time relative to now in its largest unit, such as `in 3 days`.

@@ -177,7 +177,8 @@ impl AttendanceScreen {
         };
         let mut lines = vec![Line::default()];
         if !ctx.plain {
-            lines.extend((0..5).map(|row| Line::raw(large_digits(&format_code(&code.code), row, ctx.glyphs.full))));
+            let [.., block] = ctx.glyphs.levels;
+            lines.extend((0..5).map(|row| Line::raw(large_digits(&format_code(&code.code), row, block))));
             lines.push(Line::default());
         }
         let present = self.students().filter(|row| row.presence() == Presence::Present).count();

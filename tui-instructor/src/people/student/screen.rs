@@ -22,7 +22,7 @@ use crate::app::{Cx, Instructor};
 use crate::assignments::assignment::batch;
 use crate::grading::marking::screen::GradingScreen;
 use crate::ui::keys::{EXCUSE, NEXT_PANEL, OVERRIDE, SELECT_ROW};
-use crate::ui::{charts, labels};
+use crate::ui::labels;
 
 /// The minimum width for showing the student's questions beside their work instead of below it.
 const MIN_SIDE_BY_SIDE_WIDTH: u16 = 160;
@@ -226,9 +226,7 @@ fn work_columns() -> Vec<Column<StudentWork>> {
         .sorted_by(|a, b| a.status().cmp(b.status())),
         Column::new("score", Width::Fixed(7), |work: &StudentWork, _| Line::raw(work.score())).right(),
         Column::new("", Width::Fixed(10), |work: &StudentWork, ctx| match work.cell.score.filter(|_| !ctx.plain) {
-            Some(score) => {
-                Line::from(charts::bar(score, work.column.points_possible, 10, ctx.theme.focus, ctx).to_vec())
-            }
+            Some(score) => Line::from(ctx.meter(score, work.column.points_possible, 10, ctx.theme.focus).to_vec()),
             None => Line::default(),
         })
         .drop_order(3),

@@ -18,7 +18,6 @@ use lectern_tui_kit::widgets::{Outcome, Part};
 use ratatui::layout::Rect;
 use ratatui::text::{Line, Span};
 
-use super::charts;
 use crate::ui::keys::{FIRST_COLUMN, LAST_COLUMN, LEFT, PAGE_LEFT, PAGE_RIGHT, RIGHT, SECTION_FILTER, SELECT_ROW};
 
 /// The space between two columns.
@@ -528,7 +527,7 @@ impl<R: GridRow> Grid<R> {
             Some(percent) => {
                 let style = if percent >= HIGH_PERCENT * 100 { ctx.theme.good } else { ctx.theme.focus };
                 spans.push(Span::raw(" "));
-                spans.extend(charts::bar(percent, 10_000, BAR_WIDTH, style, ctx));
+                spans.extend(ctx.meter(percent, 10_000, BAR_WIDTH, style));
                 spans.push(Span::raw(" "));
             }
             None => spans.push(Span::raw(" ".repeat(layout.bar.into()))),
