@@ -42,7 +42,10 @@ pub fn show(assignment: &AssignmentRef, check: Option<&v1::Check>, is_staff: boo
         Some(check) => {
             format!("{assignment}, attempt {}: {}\n{}", check.attempt, status_text(check), describe(check, is_staff))
         }
-        None => format!("{assignment} has no tests, or nothing was submitted since they were set."),
+        None => format!(
+            "{assignment} has no test results: its tests are paused or not set, or have had no attempt to test.\n\
+             Submissions count either way."
+        ),
     })
 }
 
