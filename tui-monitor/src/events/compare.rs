@@ -71,6 +71,11 @@ fn state_change(before: Option<NodeState>, after: Option<NodeState>) -> Option<E
     }
 }
 
+/// Returns the term that a node reports, or the cluster's if it didn't answer. An isolated node stays in an old term.
+fn own_term(cluster: &Cluster, node: u64) -> u64 {
+    cluster.views.get(&node).map_or(cluster.term, |view| view.term)
+}
+
 /// Returns the events implied by a change in one node's status.
 fn status_changes(before: &Member, after: &Member, clusters: (&Cluster, &Cluster)) -> Vec<EventKind> {
     let (old, new) = (&before.status, &after.status);
@@ -88,9 +93,12 @@ fn status_changes(before: &Member, after: &Member, clusters: (&Cluster, &Cluster
         changes.push(EventKind::VersionChanged { now: new.version.clone(), before: old.version.clone() });
     }
     // A candidate gets no votes while a quorum follows a leader, or while there is no quorum.
-    let is_new_candidate = new.role() == NodeRole::Candidate && old.role() != NodeRole::Candidate;
-    if is_new_candidate && clusters.1.health().condition == Condition::Electing {
-        changes.push(EventKind::BecameCandidate { term: clusters.1.term });
+    if new.role() == NodeRole::Candidate && clusters.1.health().condition == Condition::Electing {
+        let term = own_term(clusters.1, new.node_id);
+        let is_pre_vote = term <= own_term(clusters.0, new.node_id);
+        if old.role() != NodeRole::Candidate || !is_pre_vote {
+            changes.push(EventKind::BecameCandidate { term, is_pre_vote });
+        }
     }
     if new.notice != old.notice {
         // If the node has never responded, its old status came from its peers. In that case, don't report the old

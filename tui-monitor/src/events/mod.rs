@@ -54,10 +54,12 @@ pub enum EventKind {
         /// The term in which it leads.
         term: u64,
     },
-    /// The node became a candidate in an election.
+    /// The node became a candidate in an election or a pre-vote.
     BecameCandidate {
-        /// The election's term.
+        /// The node's own term.
         term: u64,
+        /// A pre-vote only asks whether the node could win, so it doesn't raise the term.
+        is_pre_vote: bool,
     },
     /// The node stopped responding.
     Unreachable,
@@ -205,7 +207,8 @@ impl EventKind {
                 format!("elected in term {term}{took}{}", gap.or(before).unwrap_or_default())
             }
             Self::StillLeader { term } => format!("still the leader in term {term}"),
-            Self::BecameCandidate { term } => format!("started an election in term {term}"),
+            Self::BecameCandidate { term, is_pre_vote: true } => format!("started a pre-vote in term {term}"),
+            Self::BecameCandidate { term, is_pre_vote: false } => format!("started an election in term {term}"),
             Self::Unreachable => "unreachable".into(),
             Self::Reconnected { restarted, after_ms } => {
                 let how = if *restarted { "restarted and reachable" } else { "reachable again" };

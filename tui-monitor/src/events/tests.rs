@@ -71,6 +71,22 @@ fn logs_each_step_of_failover() {
     );
 }
 
+/// The others have moved on to term 8, while the isolated node stays in term 7.
+#[test]
+fn pre_vote_is_logged_with_the_nodes_own_term() {
+    let mut views: Vec<_> =
+        cluster_view(8, &[(1, C, 0, 101), (2, F, 0, 101), (3, C, 0, 101)]).views.into_values().collect();
+    views[0].term = 7;
+
+    let mut log = Log::default();
+    log.extend(between(&healthy(), &Cluster::from_views(&views), 0));
+
+    let logged = descriptions(&log);
+    for expected in ["Node 1: started a pre-vote in term 7", "Node 3: started an election in term 8"] {
+        assert!(logged.iter().any(|event| event == expected), "{logged:?}");
+    }
+}
+
 #[test]
 fn event_for_leader_change_includes_previous_leader() {
     let after = cluster_view(8, &[(1, F, 3, 101), (2, F, 3, 101), (3, L, 3, 101)]);
