@@ -538,6 +538,24 @@ fn report_findings(monitor: &mut MonitorHarness) {
 }
 
 #[test]
+fn problem_shows_at_every_size() {
+    let mut monitor = after_failover(dark());
+    for _pane in ["nodes", "events"] {
+        for width in [40, 60, 80, 125, 200] {
+            for height in 10..=26 {
+                monitor.size = (width, height);
+                monitor.assert_shows("1 problem");
+            }
+        }
+
+        monitor.size = (125, 13);
+        monitor.assert_shows("Last backup: ");
+        monitor.assert_shows("Autograder queue: 12 test runs waiting");
+        monitor.keys("tab");
+    }
+}
+
+#[test]
 fn doctor_lists_worst_first_with_remedies() {
     let mut monitor = after_failover(dark());
     monitor.assert_shows("doctor: 1 problem, 1 warning");

@@ -12,13 +12,21 @@ use crate::screens::findings;
 /// In a narrower terminal, each fact has its own line. The text doesn't decide that, so that nothing moves.
 const MIN_SHARED_WIDTH: u16 = 76;
 
-/// Returns the lines with the two facts.
-pub fn lines(live: &Live, width: u16, ctx: &RenderContext) -> Vec<Line<'static>> {
+/// Returns the last backup and the autograder's queue.
+pub fn facts(live: &Live, ctx: &RenderContext) -> [Line<'static>; 2] {
     let fact = |name: &'static str, value: String, check: &str| {
         Line::from(vec![Span::styled(name, ctx.theme.dim), Span::styled(value, style(live, check, ctx))])
     };
-    let mut backup = fact(" Last backup: ", last_backup(live, ctx.now_ms), "backups");
-    let queue = fact(" Autograder queue: ", live.queue.label(), "runners");
+    let backup = fact("Last backup: ", last_backup(live, ctx.now_ms), "backups");
+    [backup, fact("Autograder queue: ", live.queue.label(), "runners")]
+}
+
+/// Lays out the two facts below the nodes' cards.
+pub fn lines(live: &Live, width: u16, ctx: &RenderContext) -> Vec<Line<'static>> {
+    let [mut backup, queue] = facts(live, ctx).map(|mut fact| {
+        fact.spans.insert(0, Span::raw(" "));
+        fact
+    });
 
     if width < MIN_SHARED_WIDTH {
         return vec![backup, queue];

@@ -1,6 +1,6 @@
 //! Lays out and draws the overview. The graphs and the log share all rows that the nodes leave.
 
-use lectern_tui_kit::render_context::Canvas;
+use lectern_tui_kit::render_context::{Canvas, RenderContext};
 use lectern_tui_kit::widgets::Part as _;
 use lectern_tui_kit::widgets::graph::{Graph, Unit, view_border_label};
 use ratatui::layout::{Constraint, Layout, Rect};
@@ -12,6 +12,8 @@ use crate::screens::{findings, labels, timeline};
 
 /// The least height of the log: its frame, its heading and two events.
 const MIN_LOG_HEIGHT: u16 = 5;
+/// The least height of the log without its frame.
+const MIN_BARE_LOG_HEIGHT: u16 = 2;
 const MIN_GRAPH_HEIGHT: u16 = 4;
 const MIN_GRAPH_WIDTH: u16 = 38;
 /// The width that the log keeps beside the findings, and the least width of the findings.
@@ -43,15 +45,11 @@ impl Overview {
         let count = self.nodes.rows().len();
         let is_filtered = self.nodes.text_focus() || self.nodes.shown_count() < count;
         let table_height = count + 1 + usize::from(is_filtered);
-        if usize::from(rest.height) < table_height + usize::from(MIN_LOG_HEIGHT) {
-            if self.pane == Pane::Nodes {
-                return self.nodes.view(rest, canvas, true);
-            }
-            self.log_area.set(rest);
-            return self.log.view(rest, canvas, true);
+        let services = services::lines(live, area.width, ctx);
+        if usize::from(rest.height) < table_height + services.len() + usize::from(MIN_LOG_HEIGHT) {
+            return self.draw_short(live, table_height, rest, canvas);
         }
-        let mut services = services::lines(live, area.width, ctx);
-        services.truncate(usize::from(rest.height - MIN_LOG_HEIGHT) - table_height);
+
         let services_height = u16::try_from(services.len()).unwrap_or(0);
         let room = Rect { height: rest.height - MIN_LOG_HEIGHT - services_height, ..rest };
         let areas = if ctx.plain || is_filtered { Vec::new() } else { cards::arrange(count, room) };
@@ -78,10 +76,30 @@ impl Overview {
         self.view_log_and_findings(live, rest, canvas);
     }
 
+    /// Draws a screen that has no room for frames. The doctor's count keeps its row, however many nodes there are.
+    fn draw_short(&self, live: &Live, table_height: usize, mut rest: Rect, canvas: &mut Canvas<'_>) {
+        let ctx = canvas.ctx;
+        let has_nodes = self.pane == Pane::Nodes;
+        let table_height = if has_nodes { table_height } else { 0 };
+        let height = usize::from(rest.height);
+
+        let facts = ctx.facts([doctor_count(live, ctx)].into_iter().chain(services::facts(live, ctx)), rest.width);
+        let facts_height = facts.len().min(height.saturating_sub(table_height.max(MIN_BARE_LOG_HEIGHT.into()))).max(1);
+
+        if has_nodes {
+            self.nodes.view(take(&mut rest, table_height.min(height.saturating_sub(facts_height))), canvas, true);
+        }
+        canvas.lines(take(&mut rest, facts_height), facts);
+        if rest.height >= MIN_BARE_LOG_HEIGHT || !has_nodes {
+            self.log_area.set(rest);
+            self.log.view(rest, canvas, !has_nodes);
+        }
+    }
+
     fn view_log_and_findings(&self, live: &Live, mut area: Rect, canvas: &mut Canvas<'_>) {
         let ctx = canvas.ctx;
         let summary = findings::summary(live, ctx);
-        let labelled = Line::from(vec![Span::raw("doctor: "), summary.clone()]);
+        let labelled = doctor_count(live, ctx);
         let is_focused = self.pane == Pane::Log;
         let inner = if ctx.plain {
             canvas.line(take(&mut area, 1), labelled);
@@ -104,6 +122,10 @@ impl Overview {
         self.log_area.set(inner);
         self.log.view(inner, canvas, is_focused);
     }
+}
+
+fn doctor_count(live: &Live, ctx: &RenderContext) -> Line<'static> {
+    Line::from(vec![Span::raw("doctor: "), findings::summary(live, ctx)])
 }
 
 /// Draws as many graphs as fit side by side.
