@@ -10,7 +10,7 @@ use lectern_tui_kit::action::{Action, Scope};
 use lectern_tui_kit::program::{Program, Reply};
 use lectern_tui_kit::remote::{Failure, RequestId};
 use lectern_tui_kit::screen::Cx;
-use lectern_tui_kit::signpost::Signpost;
+use lectern_tui_kit::signpost::{RelatedCommand, Signpost};
 use lectern_tui_kit::text;
 
 use crate::connection::describe_failure;
@@ -111,13 +111,7 @@ impl Program for Monitor {
     const SIGNPOSTS: &'static [Signpost] = screens::SIGNPOSTS;
     const SHELL_ONLY: &'static [(&'static str, &'static str)] = screens::SHELL_ONLY;
     const DEMO_TIPS: &'static [(Action, &'static str)] = screens::DEMO_TIPS;
-    const RELATED_COMMANDS: &'static [(&'static str, &'static str)] = &[
-        ("Back up the cluster, on one of its nodes", "lectern-server backup --to DIR --passphrase-file FILE"),
-        ("Check that the backups can be read", "lectern-server backup verify --from DIR --passphrase-file FILE"),
-        ("Create a new cluster from a backup", "lectern-server restore --help"),
-        ("Recover the cluster if a majority is lost for good", "lectern-server recover --help"),
-        ("Renew the certificates", "lectern-server certs --help"),
-    ];
+    const RELATED_COMMANDS: &'static [RelatedCommand] = screens::RELATED_COMMANDS;
 
     fn command_line() -> Option<clap::Command> {
         Some(<crate::cli::Cli as clap::CommandFactory>::command())

@@ -15,7 +15,7 @@ use lectern_tui_kit::action::Scope;
 
 pub use demo::DEMO_TIPS;
 pub use labels::non_member_warning;
-pub use menu::{SHELL_ONLY, SIGNPOSTS};
+pub use menu::{RELATED_COMMANDS, SHELL_ONLY, SIGNPOSTS};
 pub use orders::show_result;
 pub use overview::Overview;
 

@@ -115,6 +115,29 @@ fn menu_finds_every_action_and_names_shell_commands() {
 }
 
 #[test]
+fn menu_points_to_facts_and_to_the_instructor_app() {
+    let model = Model::new((1..=3).map(address).collect());
+    let demo =
+        Harness::with_render_context(model, Overview::for_demo(), START_MS, RenderContext::new(ThemeName::Dark, false));
+    for mut monitor in [dark(), demo] {
+        for (query, first) in [
+            ("reset password", "▸ Reset a password"),
+            ("add a user", "▸ Manage users"),
+            ("logs", "▸ Go to the event log"),
+            ("queue", "▸ Check the autograder"),
+            ("last backup", "▸ Check the last backup"),
+            ("health", "▸ Show the doctor's findings"),
+        ] {
+            monitor.keys(":");
+            monitor.type_text(query);
+            monitor.assert_shows(first);
+            monitor.assert_hides("unavailable");
+            monitor.keys("esc");
+        }
+    }
+}
+
+#[test]
 fn shows_loading_before_first_response() {
     assert_snapshots("loading", &mut dark());
 }

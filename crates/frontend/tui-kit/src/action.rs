@@ -76,6 +76,11 @@ pub struct Scope {
 }
 
 impl Scope {
+    /// Returns true if this scope has all the groups of `other`.
+    pub(crate) fn includes(&self, other: &Self) -> bool {
+        other.groups.iter().all(|group| self.groups.iter().any(|own| own.name == group.name))
+    }
+
     /// Returns the screen's own groups, followed by the global group.
     pub fn all_groups(&self) -> impl Iterator<Item = &'static Group> + use<> {
         self.groups.iter().copied().chain(std::iter::once(&GLOBAL))

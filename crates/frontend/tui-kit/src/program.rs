@@ -22,7 +22,7 @@ use crate::operation::Answer;
 use crate::place::Place;
 use crate::remote::{Failure, RequestId};
 use crate::screen::{Cx, Screen, ScreenId, Unsaved};
-use crate::signpost::Signpost;
+use crate::signpost::{RelatedCommand, Signpost};
 
 /// The work that a program keeps until the server is back.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -61,8 +61,8 @@ pub trait Program: Debug + Sized + 'static {
     const SIGNPOSTS: &'static [Signpost] = &[];
     /// The subcommands, or groups of them, whose jobs the app can't do. Each has phrases that find it in the menu.
     const SHELL_ONLY: &'static [(&'static str, &'static str)] = &[];
-    /// Other programs' commands that the menu names, each after what it does.
-    const RELATED_COMMANDS: &'static [(&'static str, &'static str)] = &[];
+    /// Other programs' commands that the menu names.
+    const RELATED_COMMANDS: &'static [RelatedCommand] = &[];
     /// Whether this crate should report connection problems and the cluster's health. Set it to false in a program
     /// that already shows the status of every node.
     const REPORTS_CONNECTION: bool = true;

@@ -1,6 +1,17 @@
-//! Names for the jobs that are done on a screen's own rows, such as revoking a join code.
+//! Names for the jobs that are done on a screen's own rows, such as revoking a join code, or in another program.
 
 use crate::action::{Action, Group, Scope};
+
+/// A row of the menu for a job that another program does.
+#[derive(Debug)]
+pub struct RelatedCommand {
+    /// What it does.
+    pub about: &'static str,
+    /// The command line, with placeholders.
+    pub line: &'static str,
+    /// Everyday phrases that find it, separated by commas.
+    pub words: &'static str,
+}
 
 /// A row of the menu for one screen's action. From another screen, the menu opens that screen and names the key.
 #[derive(Debug)]
@@ -37,9 +48,10 @@ impl Signpost {
         self.scope.all_groups().find_map(|group| Some((group, group.actions.iter().find(|it| it.name == self.action)?)))
     }
 
-    /// Returns true if it stands for `action` of `scope`. It also does on screens that borrow its main group.
+    /// Returns true if it stands for `action` of `scope`. It also does on screens that borrow its main group, or
+    /// all of its groups.
     pub(crate) fn points_at(&self, scope: &Scope, group: &Group, action: &Action) -> bool {
         let is_main_group = self.scope.groups.first().is_some_and(|first| first.name == group.name);
-        (self.scope.name == scope.name || is_main_group) && self.find().is_some_and(|(_, own)| own == action)
+        (scope.includes(self.scope) || is_main_group) && self.find().is_some_and(|(_, own)| own == action)
     }
 }

@@ -40,11 +40,11 @@ pub(super) fn all<P: Program>() -> Vec<ShellCommand> {
         words,
         line: format!("{} {option}", P::NAME),
     }));
-    commands.extend(P::RELATED_COMMANDS.iter().map(|(about, line)| ShellCommand {
-        name: (*line).into(),
-        about: (*about).into(),
-        words: "",
-        line: (*line).into(),
+    commands.extend(P::RELATED_COMMANDS.iter().map(|command| ShellCommand {
+        name: command.line.into(),
+        about: command.about.into(),
+        words: command.words,
+        line: command.line.into(),
     }));
     commands
 }

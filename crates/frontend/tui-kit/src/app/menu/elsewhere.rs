@@ -77,6 +77,7 @@ impl<P: Program> App<P> {
         }
         match way_to::<P>(scope) {
             Some((_, entry)) => self.unavailable(entry, &Selection::default()),
+            None if self.layers.first().is_some_and(|home| home.screen.scope().includes(scope)) => None,
             None => Some(format!("This works only on the screen \"{}\".", scope.title)),
         }
     }
