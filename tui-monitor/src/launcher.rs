@@ -5,6 +5,11 @@ use lectern_tui_kit::demo::Launcher;
 use lectern_tui_kit::remote::Failure;
 use tokio::sync::{Mutex, Notify};
 
+/// Returns true if the demo or its shell started this program. Only the former gives it a launcher.
+pub fn is_demo() -> bool {
+    Launcher::find().is_some() || std::env::var_os("LECTERN_DEMO_SHELL").is_some_and(|value| !value.is_empty())
+}
+
 /// Something that the launcher can do to the demo's cluster.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum DemoCommand {

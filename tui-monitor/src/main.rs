@@ -73,7 +73,7 @@ fn full_screen(cli: &cli::Cli) -> ExitCode {
 
         let launcher = Launcher::find();
         let earlier = launcher.as_ref().and_then(Launcher::earlier_history).unwrap_or_default();
-        let model = model.with_demo(launcher.is_some()).with_history(earlier);
+        let model = model.with_demo(launcher::is_demo()).with_history(earlier);
         let launcher = launcher.map(DemoCluster::new);
         let first = if launcher.is_some() { Overview::for_demo() } else { Overview::default() };
         let env = Env { session, launcher };

@@ -20,6 +20,7 @@ use lectern_text as text;
 use lectern_tls::{Connector, ProgramTls};
 use serde_json::{Value, json};
 
+use crate::launcher;
 use crate::local_node::LocalNode;
 pub use queue::Queue;
 
@@ -76,6 +77,13 @@ pub struct Checkup {
     pub queue: Queue,
 }
 
+/// Replaces the findings about backups, because the demo has nothing worth keeping.
+pub fn excuse_backups(findings: &mut Vec<Finding>) {
+    findings.retain(|finding| finding.check != "backups");
+    let message = "The demo needs none.".into();
+    findings.push(Finding { check: "backups", level: Level::Ok, message, remedy: String::new() });
+}
+
 /// Checks the cluster.
 pub async fn check(session: &Session) -> Result<Checkup> {
     check_with(session, None).await
@@ -123,6 +131,9 @@ pub async fn run(session: &Session, local_node: LocalNode) -> Result<()> {
         }
         result => result?,
     };
+    if launcher::is_demo() {
+        excuse_backups(&mut findings);
+    }
     if let Some(reason) = stop_reason {
         let message = format!("The node on this machine has stopped: {reason}.");
         let remedy = "Keep its data directory, and see docs/operating/emergencies.md.".into();

@@ -10,7 +10,7 @@ use lectern_tui_kit::cluster::Handover;
 use lectern_tui_kit::remote::Failure;
 use lectern_tui_kit::widgets::series::Rate;
 
-use crate::doctor::{Checkup, Finding, Level, Queue};
+use crate::doctor::{self, Checkup, Queue};
 use crate::effects::PollResult;
 use crate::events;
 
@@ -103,9 +103,7 @@ impl Model {
         if self.is_demo
             && let Ok(findings) = &mut findings
         {
-            findings.retain(|finding| finding.check != "backups");
-            let message = "The demo needs none.".into();
-            findings.push(Finding { check: "backups", level: Level::Ok, message, remedy: String::new() });
+            doctor::excuse_backups(findings);
         }
         self.live.findings = Some(findings);
     }

@@ -2,6 +2,7 @@ use lectern_client::cluster::NodeState;
 use lectern_proto::v1::{LeadershipChange, Member, MemberStanding};
 
 use super::*;
+use crate::doctor::{Finding, Level};
 use crate::events::EventKind;
 use crate::testing::{answer, healthy_model, member, no_answer, with_members, without};
 

@@ -1,6 +1,6 @@
 //! Adds nodes to a cluster, and removes them.
 
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::{fs, io};
 
@@ -100,18 +100,29 @@ impl Cluster {
     pub fn operator(&self, arguments: &[&str]) -> Result<Command> {
         let mut monitor = self.monitor(arguments)?;
         if self.ca().is_some() {
-            let certificate = self.dir.join("certs/operator-scripts.pem");
-            if !certificate.exists() {
-                self.server()?.certs(&self.dir, &["operator", "--name", "scripts"]).run()?;
-            }
+            let certificate = self.operator_certificate()?;
             monitor.arg("--cert").arg(&certificate).arg("--key").arg(certificate.with_extension("key"));
         } else {
-            let mut keys = self.members()?.into_iter().map(|node| self.node(node).dir.join("data/operator.key"));
-            let Some(key) = keys.find(|key| key.exists()) else {
-                return fail(format!("no node in {} has an operator.key in its data", self.dir.display()));
-            };
-            monitor.arg("--operator-key").arg(key).args(["--operator", "scripts"]);
+            monitor.arg("--operator-key").arg(self.operator_key()?).args(["--operator", "scripts"]);
         }
         Ok(monitor)
+    }
+
+    /// Returns the file with the operator's certificate for a cluster with TLS, and issues it if it is missing.
+    pub fn operator_certificate(&self) -> Result<PathBuf> {
+        let certificate = self.dir.join("certs/operator-scripts.pem");
+        if !certificate.exists() {
+            self.server()?.certs(&self.dir, &["operator", "--name", "scripts"]).run()?;
+        }
+        Ok(certificate)
+    }
+
+    /// Returns the file with the operator's key, which a cluster without TLS has on every node.
+    pub fn operator_key(&self) -> Result<PathBuf> {
+        let mut keys = self.members()?.into_iter().map(|node| self.node(node).dir.join("data/operator.key"));
+        match keys.find(|key| key.exists()) {
+            Some(key) => Ok(key),
+            None => fail(format!("no node in {} has an operator.key in its data", self.dir.display())),
+        }
     }
 }

@@ -1,11 +1,12 @@
 //! The file that prepares a shell for the tutorials.
 
+use std::fs;
 use std::path::PathBuf;
 
 use shell_words::quote;
 
 use super::Demo;
-use crate::error::Result;
+use crate::error::{At as _, Result};
 use crate::files;
 use crate::installation::FOREIGN_VARIABLES;
 
@@ -16,6 +17,8 @@ function act {
 }
 function lectern-student { act student lectern-student "$@"; }
 function lectern-instructor { act instructor lectern-instructor "$@"; }
+# The monitor is the operator, and its doctor expects no backups.
+function lectern-monitor { act operator LECTERN_DEMO_SHELL=1 "${DEMO_OPERATOR[@]}" lectern-monitor "$@"; }
 function cluster { lectern-demo cluster "$@" --dir "$DEMO"; }
 "#;
 
@@ -29,11 +32,26 @@ impl Demo<'_> {
             "# Source this file in bash or zsh. The demo writes it again at each start.".to_owned(),
             format!("unset {}", FOREIGN_VARIABLES.join(" ")),
             format!("export DEMO={}", quote(&self.cluster.dir.to_string_lossy())),
+            format!("DEMO_OPERATOR=({})", shell_words::join(self.operator_variables()?)),
             format!("export LECTERN_ENDPOINTS={}", quote(&self.endpoints.join(","))),
             format!("export PATH={}:\"$PATH\"", quote(&self.cluster.installation.bin.to_string_lossy())),
             FUNCTIONS.to_owned(),
         ];
         files::write(&self.shell_file(), &lines.join("\n"))
+    }
+
+    /// Returns the variables that give the monitor an operator's rights, each as `NAME=VALUE`.
+    fn operator_variables(&self) -> Result<Vec<String>> {
+        let variables = if let Some(ca) = self.cluster.ca() {
+            let certificate = self.cluster.operator_certificate()?;
+            vec![("LECTERN_CA", ca), ("LECTERN_KEY", certificate.with_extension("key")), ("LECTERN_CERT", certificate)]
+        } else {
+            // The copy outlives the node, which the user may remove.
+            let copy = self.cluster.dir.join("operator.key");
+            fs::copy(self.cluster.operator_key()?, &copy).at(&copy)?;
+            vec![("LECTERN_OPERATOR_KEY", copy)]
+        };
+        Ok(variables.iter().map(|(name, path)| format!("{name}={}", path.display())).collect())
     }
 
     /// Returns the command that loads the file.
