@@ -11,6 +11,7 @@ use ratatui::layout::Rect;
 use ratatui::style::Style;
 use ratatui::text::{Line, Span};
 
+use super::overview::services;
 use crate::actions::SCROLL;
 use crate::doctor::Level;
 use crate::effects::{Effect, Message, Monitor};
@@ -158,7 +159,9 @@ impl Screen<Monitor> for FindingsScreen {
 
     fn view(&self, model: &Model, area: Rect, canvas: &mut Canvas<'_>) {
         let inner = canvas.pane(area, &summary(model.shown(), canvas.ctx).content, true);
-        let lines = lines(model.shown(), true, inner.width, canvas.ctx);
+        let mut lines = lines(model.shown(), true, inner.width, canvas.ctx);
+        lines.push(Line::default());
+        lines.extend(canvas.ctx.facts(services::facts(model.shown(), canvas.ctx), inner.width));
         self.scroll.view(lines.len(), |at| lines[at].clone(), inner, canvas);
     }
 }

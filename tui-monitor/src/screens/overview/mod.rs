@@ -2,7 +2,7 @@
 
 mod cards;
 mod header;
-mod services;
+pub(super) mod services;
 mod tables;
 mod view;
 
