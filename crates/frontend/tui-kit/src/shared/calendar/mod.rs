@@ -1,14 +1,19 @@
-//! The calendar screen, which lists dates from all of the user's courses and exports them to an `.ics` file.
+//! The calendar screen, which shows the dates of all of the user's courses as a month and as a list, and exports them
+//! to an `.ics` file.
 
+mod month;
+
+use std::cell::RefCell;
 use std::marker::PhantomData;
 use std::path::{Path, PathBuf};
 
+use crossterm::event::{MouseEvent, MouseEventKind};
 use jiff::tz::TimeZone;
 use lectern_features::courses::calendar;
 use lectern_features::courses::calendar::{DateFilterArgs, Dates, kind};
 use lectern_proto::v1;
 use lectern_session::{Change, Result, Session};
-use ratatui::layout::Rect;
+use ratatui::layout::{Position, Rect};
 use ratatui::style::Style;
 use ratatui::text::Line;
 
@@ -23,6 +28,7 @@ use crate::widgets::live_table::LiveTable;
 use crate::widgets::table::{Column, Table, Width};
 use crate::widgets::{Outcome, Part};
 use crate::{files, text};
+use month::Month;
 
 /// Open the calendar.
 pub const CALENDAR: Action =
@@ -31,6 +37,12 @@ pub const CALENDAR: Action =
 pub const ALL_DATES: Action =
     Action::new("all-dates", &["."], "all dates", "Also show when work opens and closes, or only when it is due.")
         .in_bar();
+/// Go to the next month.
+pub const NEXT_MONTH: Action =
+    Action::new("next-month", &["]", "right"], "next month", "Go to the next month with dates.").in_bar();
+/// Go to the previous month.
+pub const PREVIOUS_MONTH: Action =
+    Action::new("previous-month", &["[", "left"], "previous month", "Go to the previous month with dates.").in_bar();
 /// Export the dates to an `.ics` file.
 pub const EXPORT: Action = Action::new(
     "export",
@@ -41,7 +53,8 @@ pub const EXPORT: Action = Action::new(
 .in_bar();
 
 /// The actions of the calendar screen.
-pub const DATES: Group = Group { name: "calendar", title: "Calendar", actions: &[ALL_DATES, EXPORT] };
+pub const DATES: Group =
+    Group { name: "calendar", title: "Calendar", actions: &[ALL_DATES, EXPORT, NEXT_MONTH, PREVIOUS_MONTH] };
 /// The scope of [`CalendarScreen`].
 pub const SCOPE: Scope = Scope { name: "calendar", title: "Calendar", groups: &[&DATES, &LIST] };
 
@@ -73,31 +86,61 @@ fn dates(all: bool) -> Dates {
     Dates(DateFilterArgs { course: None, all })
 }
 
-/// The screen that lists upcoming dates in all of the user's courses.
+fn key(date: &v1::CalendarDate) -> String {
+    format!("{} {}", date.assignment_id, date.kind)
+}
+
+/// What the last frame found. Only a frame knows the user's time zone, and so the day of a date.
+#[derive(Default)]
+struct Drawn {
+    ctx: Option<RenderContext>,
+    /// Where the grid has each date, with its key.
+    dates: Vec<(Rect, String)>,
+}
+
+/// The screen that shows upcoming dates in all of the user's courses.
 pub struct CalendarScreen<P> {
     list: LiveTable<Dates, v1::CalendarDate>,
     all_dates: bool,
     /// The input for the export path, while the user is typing it.
     path: Option<LineInput>,
     export: Ticket<()>,
+    drawn: RefCell<Drawn>,
     program: PhantomData<fn() -> P>,
 }
 
 impl<P> Default for CalendarScreen<P> {
     fn default() -> Self {
-        let key = |date: &v1::CalendarDate| format!("{} {}", date.assignment_id, date.kind);
         let table = Table::new(columns(), key, "No upcoming dates.");
         Self {
             list: LiveTable::new(dates(false), table, "your calendar"),
             all_dates: false,
             path: None,
             export: Ticket::default(),
+            drawn: RefCell::default(),
             program: PhantomData,
         }
     }
 }
 
 impl<P: SharedScreens> CalendarScreen<P> {
+    fn month(&self, ctx: &RenderContext) -> Month<'_> {
+        Month::new(self.list.table().shown(), self.list.selected(), ctx)
+    }
+
+    /// Returns the key of the date to which [`NEXT_MONTH`] or [`PREVIOUS_MONTH`] leads.
+    fn other_month(&self, action: &Action) -> Option<String> {
+        let month = self.month(self.drawn.borrow().ctx.as_ref()?);
+        let date = if *action == NEXT_MONTH { month.next() } else { month.previous() };
+        date.map(key)
+    }
+
+    fn select(&mut self, key: Option<String>) {
+        if let Some(key) = key {
+            self.list.table_mut().select_key(&key);
+        }
+    }
+
     fn export(&mut self, path: &str, cx: &mut Cx<'_, P>) {
         let path = if path.is_empty() { DEFAULT_FILE_NAME } else { path };
         let path = files::expand_tilde(Path::new(path));
@@ -121,6 +164,8 @@ impl<P: SharedScreens> Screen<P> for CalendarScreen<P> {
     fn disabled(&self, action: &Action, _model: &P::Model) -> Option<String> {
         match *action {
             EXPORT if self.export.is_running() => Some("The file is being written.".into()),
+            NEXT_MONTH if self.other_month(action).is_none() => Some("No later month has dates.".into()),
+            PREVIOUS_MONTH if self.other_month(action).is_none() => Some("No earlier month has upcoming dates.".into()),
             OPEN if self.list.selected().is_none() => Some("No date is selected.".into()),
             _ => None,
         }
@@ -146,6 +191,7 @@ impl<P: SharedScreens> Screen<P> for CalendarScreen<P> {
                 self.all_dates = !self.all_dates;
                 self.list.live().set(dates(self.all_dates));
             }
+            NEXT_MONTH | PREVIOUS_MONTH => self.select(self.other_month(action)),
             EXPORT => self.path = Some(LineInput::new(DEFAULT_FILE_NAME)),
             _ => return self.list.act(action),
         }
@@ -164,6 +210,20 @@ impl<P: SharedScreens> Screen<P> for CalendarScreen<P> {
             Some(path) => Some(path),
             None => Some(&mut self.list),
         }
+    }
+
+    fn mouse(&mut self, event: MouseEvent, cx: &mut Cx<'_, P>) {
+        let at = Position::new(event.column, event.row);
+        let pointed = self.drawn.get_mut().dates.iter().find(|(area, _)| area.contains(at)).map(|(_, key)| key.clone());
+        if pointed.is_some() && matches!(event.kind, MouseEventKind::Down(_)) {
+            return self.select(pointed);
+        }
+
+        let outcome = match &mut self.path {
+            Some(path) => path.mouse(event),
+            None => self.list.mouse(event),
+        };
+        self.on_outcome(outcome, cx);
     }
 
     fn on_outcome(&mut self, outcome: Outcome, cx: &mut Cx<'_, P>) {
@@ -192,7 +252,14 @@ impl<P: SharedScreens> Screen<P> for CalendarScreen<P> {
             area.height -= 1;
             path.view("Write to: ", Rect { y: area.bottom(), height: 1, ..area }, canvas, true);
         }
-        let inner = canvas.pane(area, if self.all_dates { "Calendar: all dates" } else { "Calendar" }, true);
+
+        let ctx = canvas.ctx;
+        let (grid, list) = month::split(area, self.list.table().rows().len(), ctx);
+        let dates = grid.map(|grid| self.month(ctx).view(grid, canvas)).unwrap_or_default();
+        let dates = dates.into_iter().map(|(area, date)| (area, key(date))).collect();
+        self.drawn.replace(Drawn { ctx: Some(ctx.clone()), dates });
+
+        let inner = canvas.pane(list, if self.all_dates { "Calendar: all dates" } else { "Calendar" }, true);
         self.list.view(inner, canvas);
     }
 }
@@ -202,12 +269,14 @@ fn columns() -> Vec<Column<v1::CalendarDate>> {
     vec![
         Column::new("at", Width::Fixed(17), |date: &Row, ctx| Line::styled(ctx.time(date.at_ms), style(date, ctx)))
             .sorted_by(|a, b| a.at_ms.cmp(&b.at_ms)),
-        Column::new("what", Width::Fixed(6), |date: &Row, _| Line::raw(kind(date))).drop_order(1),
+        Column::new("what", Width::Fixed(6), |date: &Row, _| Line::raw(kind(date)))
+            .shown_if(|dates| dates.iter().any(|date| date.kind() != v1::DateKind::Due))
+            .drop_order(1),
         Column::new("assignment", Width::Fixed(14), |date: &Row, _| {
             Line::raw(format!("{}/{}", date.course_slug, date.assignment_slug))
         })
         .sorted_by(|a, b| (&a.course_slug, &a.assignment_slug).cmp(&(&b.course_slug, &b.assignment_slug))),
-        Column::new("title", Width::Fill(1), |date: &Row, _| Line::raw(date.title.clone())).min_width(15).drop_order(2),
+        Column::new("title", Width::Fill(1), |date: &Row, _| Line::raw(date.title.clone())).min_width(28).drop_order(2),
         Column::new("when", Width::Fixed(24), |date: &Row, ctx| Line::raw(ctx.relative_time(date.at_ms))).drop_order(3),
         Column::new("in the course", Width::Fixed(17), |date: &Row, ctx| {
             Line::styled(course_time(date, ctx), ctx.theme.dim)
@@ -216,13 +285,17 @@ fn columns() -> Vec<Column<v1::CalendarDate>> {
         Column::new("", Width::Fixed(9), |date: &Row, ctx| {
             Line::styled(if date.submitted { "submitted" } else { "" }, ctx.theme.good)
         })
+        .shown_if(|dates| dates.iter().any(|date| date.submitted))
         .drop_order(4),
     ]
 }
 
 fn style(date: &v1::CalendarDate, ctx: &RenderContext) -> Style {
-    let is_urgent = date.kind() != v1::DateKind::Opens && !date.submitted && date.at_ms < ctx.now_ms + SOON_MS;
-    if is_urgent { ctx.theme.warn } else { ctx.theme.text }
+    if is_urgent(date, ctx) { ctx.theme.warn } else { ctx.theme.text }
+}
+
+fn is_urgent(date: &v1::CalendarDate, ctx: &RenderContext) -> bool {
+    date.kind() != v1::DateKind::Opens && !date.submitted && date.at_ms < ctx.now_ms + SOON_MS
 }
 
 /// Formats the date in the course's time zone. Returns an empty string if the result matches the user's local time.
