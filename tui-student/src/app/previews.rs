@@ -15,6 +15,8 @@ use crate::ui::labels;
 type Pane<'a> = PreviewCx<'a, Student>;
 
 const BAR_WIDTH: u8 = 10;
+/// The free rows from which an assignment is worth showing below its feedback.
+const MIN_TASK_ROWS: usize = 6;
 
 /// Builds the preview of an assignment: its points, its dates and its task.
 pub fn assignment(assignment: &v1::Assignment, pane: &Pane<'_>) -> Option<Preview> {
@@ -57,7 +59,13 @@ pub fn grade(course: &str, row: &v1::MyGrade, pane: &Pane<'_>) -> Preview {
         .map(|mark| mark_line(mark, pane))
         .collect();
     let groups = [ctx.facts(facts.into_iter().flatten(), pane.width), pane.message(&grade.feedback), marks];
-    Preview { title: row.title.clone(), lines: pane.paragraphs(groups) }
+    let mut lines = pane.paragraphs(groups);
+
+    // Short feedback leaves its room to the assignment.
+    if lines.len() + MIN_TASK_ROWS <= pane.height.into() {
+        lines = pane.paragraphs([lines, task_of(course, row, pane).map(|task| task.lines).unwrap_or_default()]);
+    }
+    Preview { title: row.title.clone(), lines }
 }
 
 fn mark_line(mark: &v1::CriterionMark, pane: &Pane<'_>) -> Line<'static> {
@@ -71,12 +79,16 @@ fn mark_line(mark: &v1::CriterionMark, pane: &Pane<'_>) -> Line<'static> {
 }
 
 fn ungraded(course: &str, row: &v1::MyGrade, pane: &Pane<'_>) -> Preview {
-    let preview = match pane.model.assignment(&AssignmentRef::new(course, &row.assignment_slug)) {
+    task_of(course, row, pane)
+        .unwrap_or_else(|| Preview { title: row.title.clone(), lines: pane.note("No grade yet.") })
+}
+
+fn task_of(course: &str, row: &v1::MyGrade, pane: &Pane<'_>) -> Option<Preview> {
+    match pane.model.assignment(&AssignmentRef::new(course, &row.assignment_slug)) {
         Some(known) => assignment(known, pane),
         None => match pane.load(AssignmentList(course.to_owned())) {
             Ok(all) => all.iter().find(|it| it.slug == row.assignment_slug).and_then(|it| assignment(it, pane)),
             Err(placeholder) => Some(Preview { title: row.title.clone(), lines: placeholder }),
         },
-    };
-    preview.unwrap_or_else(|| Preview { title: row.title.clone(), lines: pane.note("No grade yet.") })
+    }
 }

@@ -18,16 +18,23 @@ use lectern_tui_kit::widgets::line::LineInput;
 use lectern_tui_kit::widgets::live_table::LiveTable;
 use lectern_tui_kit::widgets::table::{Column, Table, Timing, Width};
 use lectern_tui_kit::widgets::{Outcome, Part};
-use ratatui::layout::Rect;
+use ratatui::layout::{Margin, Rect};
+use ratatui::style::Style;
 use ratatui::text::{Line, Span};
 
 use super::keys::{CLEAR_WHAT_IF, EXPLAIN_GRADE, GRADES_SCOPE, WHAT_IF};
+use super::scale::Scale;
 use crate::app::model::{AssignmentRef, Model};
 use crate::app::previews;
 use crate::app::program::Student;
 use crate::grades::screen::GradeScreen;
 use crate::grades::{Grades, MyGrades};
 use crate::ui::labels;
+
+/// The least width of the course grade's bar. With less room beside the grade, the bar goes below it.
+const MIN_SCALE_WIDTH: u16 = 30;
+/// In a lower pane, the bar would push the grade itself out of view.
+const MIN_HEIGHT_FOR_SCALE: u16 = 6;
 
 /// A row of the grades table.
 #[derive(Clone, Debug, PartialEq)]
@@ -100,8 +107,9 @@ impl GradesTab {
     }
 
     /// Returns the lines below the table: what-if scores, group totals, the late policy and the course total.
-    fn summary(&self, grades: &Grades, has_ended: bool, width: u16, ctx: &RenderContext) -> Vec<Line<'static>> {
+    fn summary(&self, grades: &Grades, has_ended: bool, area: Rect, ctx: &RenderContext) -> Vec<Line<'static>> {
         let theme = ctx.theme;
+        let width = area.width;
         let projection = self.projection(grades);
         let mut lines = Vec::new();
         if !self.what_if_scores.is_empty() {
@@ -131,7 +139,16 @@ impl GradesTab {
         for note in penalties.into_iter().chain(curves).chain(course_grade::caveats(total)) {
             lines.extend(text::wrapped(&note, width, theme.warn));
         }
-        lines.extend(ctx.facts(total_facts(total, projection.is_some(), has_ended, ctx), width));
+
+        let mut total_lines = ctx.facts(total_facts(total, projection.is_some(), has_ended, ctx), width);
+        if !ctx.plain
+            && area.height >= MIN_HEIGHT_FOR_SCALE
+            && let Some(scale) = Scale::of(total, &grades.policy)
+        {
+            let style = if projection.is_some() { theme.accent } else { theme.info };
+            add_scale(&mut total_lines, &scale, width, style, ctx);
+        }
+        lines.extend(total_lines);
         lines
     }
 }
@@ -220,7 +237,7 @@ impl Screen<Student> for GradesTab {
 
     fn view(&self, model: &Model, area: Rect, canvas: &mut Canvas<'_>) {
         let has_ended = model.has_ended(&self.course, canvas.ctx.now_ms);
-        let summary = |grades| self.summary(grades, has_ended, area.width.saturating_sub(2), canvas.ctx).len();
+        let summary = |grades| self.summary(grades, has_ended, area.inner(Margin::new(1, 1)), canvas.ctx).len();
         let shape = ListShape::rows(self.list.table().rows().len() + self.list.value().map_or(0, summary));
         let area = self.previews.view(shape, model, area, canvas, |pane| {
             Some(previews::grade(&self.course, &self.list.selected()?.mine, pane))
@@ -229,7 +246,7 @@ impl Screen<Student> for GradesTab {
         let area = canvas.pane(area, "Grades", true);
         let Some(area) = self.list.view_status(area, canvas) else { return };
         let Some(grades) = self.list.value() else { return };
-        let mut lines = self.summary(grades, has_ended, area.width, canvas.ctx);
+        let mut lines = self.summary(grades, has_ended, area, canvas.ctx);
         // The summary takes half of the height, or more if the table doesn't need it.
         let table_height = u16::try_from(grades.rows.len() + 1).unwrap_or(u16::MAX);
         let room = (area.height / 2).max(area.height.saturating_sub(table_height));
@@ -304,10 +321,34 @@ fn total_facts(total: &v1::CourseTotal, is_what_if: bool, has_ended: bool, ctx: 
     [current_line].into_iter().chain(final_line).collect()
 }
 
+/// Puts the bar beside the course grade, or below it if the line is too full.
+fn add_scale(lines: &mut Vec<Line<'static>>, scale: &Scale<'_>, width: u16, style: Style, ctx: &RenderContext) {
+    let indent = u16::try_from(lines.first().map_or(0, Line::width) + 2).unwrap_or(u16::MAX);
+    let room = width.saturating_sub(indent);
+    if lines.len() > 1 || room < MIN_SCALE_WIDTH {
+        return lines.extend(scale.lines(width, style, ctx));
+    }
+
+    lines.resize(2, Line::default());
+    let scale = scale.lines(room, style, ctx);
+    lines.truncate(scale.len());
+    for (line, part) in lines.iter_mut().zip(scale) {
+        line.push_span(" ".repeat(usize::from(indent) - line.width()));
+        line.spans.extend(part.spans);
+    }
+}
+
+/// Returns the rows by due date, like the assignments.
 fn rows(grades: &Grades) -> Vec<Row> {
     let row =
         |mine: &v1::MyGrade| Row { mine: mine.clone(), work: grades.unsubmitted.get(&mine.assignment_slug).copied() };
-    grades.rows.iter().map(row).collect()
+    let mut rows: Vec<Row> = grades.rows.iter().map(row).collect();
+    rows.sort_by_key(due_order);
+    rows
+}
+
+fn due_order(row: &Row) -> i64 {
+    row.mine.due_at_ms.unwrap_or(i64::MAX)
 }
 
 /// The list opens on the newest grade. No row is dimmed, because grades are what the student came to read.
@@ -333,6 +374,11 @@ fn table() -> Table<Row> {
     let columns = vec![
         Column::new("title", Width::Fill(1), |row: &Row, _| Line::raw(row.mine.title.clone())).min_width(24),
         Column::new("name", Width::Fixed(10), |row: &Row, _| Line::raw(row.mine.assignment_slug.clone())).drop_order(2),
+        Column::new("due", Width::Fixed(16), |row: &Row, ctx| {
+            Line::styled(ctx.optional_time(row.mine.due_at_ms), ctx.theme.dim)
+        })
+        .sorted_by(|a, b| due_order(a).cmp(&due_order(b)))
+        .drop_order(4),
         Column::new("", Width::Fixed(10), bar).drop_order(3),
         Column::new("score", Width::Fixed(11), score).right(),
         Column::new("state", Width::Fixed(15), |row: &Row, ctx| {

@@ -6,6 +6,7 @@ pub mod course_grade;
 pub mod keys;
 pub mod list;
 pub mod regrade_command;
+mod scale;
 pub mod screen;
 #[cfg(test)]
 pub mod tests;

@@ -71,6 +71,25 @@ fn grades_tab_says_if_work_is_not_open_yet() {
 }
 
 #[test]
+fn grades_are_in_date_order() {
+    let mut found = grades();
+    let row = |(slug, due_at_ms): (&str, _)| v1::MyGrade {
+        assignment_slug: slug.into(),
+        title: format!("Work {slug}"),
+        due_at_ms,
+        ..Default::default()
+    };
+    found.rows = [("a", None), ("b", Some(NOW_MS + 1)), ("c", Some(NOW_MS - 1))].map(row).into();
+
+    let mut harness = open(GradesTab::new("cs101"));
+    harness.answer_query::<MyGrades>(Ok(found));
+
+    let screen = harness.screen();
+    let places = ["Work c", "Work b", "Work a"].map(|title| screen.find(title).expect("the row is shown"));
+    assert!(places.is_sorted(), "{screen}");
+}
+
+#[test]
 fn feedback_screen_matches_snapshot() {
     snapshot("feedback", open_feedback);
     check_picture(docs(), "feedback", |ctx| {
