@@ -453,7 +453,7 @@ impl Screen<Instructor> for FormScreen {
     fn view(&self, _model: &Model, area: Rect, canvas: &mut Canvas<'_>) {
         let area = match self.beside_preview(area, canvas.ctx) {
             Some((left, right, preview)) => {
-                let lines = preview(&self.form, content_width(right), canvas.ctx);
+                let lines = preview(&self.form, content_width(right), &self.in_course_zone(canvas.ctx));
                 Preview { title: STUDENT_VIEW_TITLE.into(), lines }.view(right, canvas);
                 left
             }

@@ -3,8 +3,11 @@
 use lectern_course_folder::settings::check_date_order;
 use lectern_proto::v1::{self, SubmissionType};
 use lectern_questions::parse_span;
+use lectern_tui_kit::render_context::RenderContext;
 use lectern_tui_kit::screen::{Confirm, Tone};
+use lectern_tui_kit::text;
 use lectern_tui_kit::widgets::form::{Field, Form, Kind};
+use ratatui::text::Line;
 
 use super::{Assignment, Attachments, Create, Update, default_settings, is_published, reference, update};
 use crate::app::distant_keys::{QUIZ_IN_ASSIGNMENTS, TEAM_SETS_IN_PEOPLE};
@@ -33,6 +36,9 @@ const SUBMISSION_TYPES: [(&str, &str); 6] = [
 /// The fields that come first, in order. The form opens with six of them.
 const MAIN_FIELDS: [&str; 9] =
     ["title", "due", "points", "group", "types", "published", "slug", "description", "reason"];
+
+/// The fields that come first for a new assignment, which has no instructions yet.
+const NEW_FIELDS: [&str; 8] = ["title", "due", "points", "group", "published", "description", "types", "slug"];
 
 /// The fields that come first for a new programming exam.
 const EXAM_FIELDS: [&str; 9] =
@@ -79,7 +85,13 @@ fn create_from(course: &str, defaults: v1::AssignmentSettings, model: &Model) ->
     } else {
         ("New assignment", "the new assignment")
     };
-    let main: &[&str] = if defaults.exam { &EXAM_FIELDS } else { &MAIN_FIELDS };
+    let main: &[&str] = if defaults.exam {
+        &EXAM_FIELDS
+    } else if is_quiz {
+        &MAIN_FIELDS
+    } else {
+        &NEW_FIELDS
+    };
 
     let slug_hint = "such as hw1; it never changes. Empty: made from the title";
     let mut fields = vec![Field::text("slug", "Short name").hint(slug_hint).check(check_slug)];
@@ -103,7 +115,7 @@ fn create_from(course: &str, defaults: v1::AssignmentSettings, model: &Model) ->
         }))
     })
     .file_fields(&["attachments", "starter"])
-    .preview(|form, width, ctx| page::task(&form.text("description"), width, ctx))
+    .preview(move |form, width, ctx| student_view(form, is_quiz, width, ctx))
     .zone(zone_of(course, model))
 }
 
@@ -130,6 +142,7 @@ fn edit_fields(assignment: &v1::Assignment, main: &'static [&'static str], model
     }
     fields.push(reason());
     let due_at_ms = before.due_at_ms;
+    let is_quiz = is_quiz(&before);
     let current = assignment.clone();
     let attached = assignment.attachments.clone();
     let title = format!("Settings of {}", assignment.slug);
@@ -162,12 +175,33 @@ fn edit_fields(assignment: &v1::Assignment, main: &'static [&'static str], model
         Some(edit_fields(&latest, main, model))
     })
     .zone(zone_of(&assignment.course_slug, model))
-    .preview(|form, width, ctx| page::task(&form.text("description"), width, ctx))
+    .preview(move |form, width, ctx| student_view(form, is_quiz, width, ctx))
     .confirm_if(move |form| {
         let earlier = earlier_date(form, "due", due_at_ms).filter(|_| form.text("due").starts_with('+'));
         earlier.or_else(|| replacing_files(form, &attached))
     })
     .note("Students with an extension keep their own dates.")
+}
+
+/// Renders the start of the assignment's page from what is typed so far. A quiz gets its points from its questions.
+fn student_view(form: &Form, is_quiz: bool, width: u16, ctx: &RenderContext) -> Vec<Line<'static>> {
+    let theme = ctx.theme;
+    let mut lines: Vec<Line<'static>> = match text::clean(&form.text("title")).as_str() {
+        "" => vec![Line::styled("No title yet", theme.dim)],
+        title => text::wrapped(title, width, theme.title).collect(),
+    };
+
+    let points = if is_quiz { None } else { form.points("points").map(lectern_text::with_points) };
+    let due =
+        form.typed_date("due", ctx).map_or_else(|| "no due date".into(), |ms| format!("due {}", ctx.time_and_zone(ms)));
+    lines.extend(ctx.facts(points.into_iter().chain([due]), width));
+    lines.push(Line::default());
+
+    match form.text("description").as_str() {
+        "" => lines.extend(text::wrapped("The instructions appear here as you type them.", width, theme.dim)),
+        description => lines.extend(page::task(description, width, ctx)),
+    }
+    lines
 }
 
 /// Returns a question if the form has new files, which would replace the attached ones.

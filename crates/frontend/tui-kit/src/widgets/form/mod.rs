@@ -215,6 +215,11 @@ impl Form {
         self.field(name).date
     }
 
+    /// Returns the date that a field holds now, or `None` if it is empty or invalid.
+    pub fn typed_date(&self, name: &str, ctx: &RenderContext) -> Option<i64> {
+        self.field(name).parsed_date(ctx)
+    }
+
     /// Returns a field's points, or `None` if the field is empty or invalid.
     pub fn points(&self, name: &str) -> Option<i64> {
         self.field(name).parsed_points()
