@@ -13,6 +13,7 @@ use lectern_features::quizzes::quiz::has_clock;
 use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, OPEN, REFRESH, Scope};
 use lectern_tui_kit::operation::{Live, LiveData, Query as _, Ticket};
+use lectern_tui_kit::overflow::AtMost as _;
 use lectern_tui_kit::program::concerns;
 use lectern_tui_kit::remote::RequestId;
 use lectern_tui_kit::render_context::{Canvas, RenderContext};
@@ -51,6 +52,8 @@ const NO_STUDENTS: &str = "This course has no students yet.";
 
 /// The width of the grading progress bar, in cells.
 const PROGRESS_BAR_WIDTH: usize = 10;
+/// In a lower pane the header takes two lines, and leaves the rest to the students.
+const MIN_HEIGHT_FOR_FULL_HEADER: u16 = 12;
 
 /// The students' own extensions by username. The table's columns share them with the screen.
 type Extensions = Rc<RefCell<BTreeMap<String, v1::OverrideSettings>>>;
@@ -188,7 +191,7 @@ impl QueueScreen {
     }
 
     /// Returns the header, which shows the assignment's points, due date and grading progress.
-    fn header_lines(&self, model: &Model, width: u16, ctx: &RenderContext) -> Vec<Line<'static>> {
+    fn header_lines(&self, model: &Model, area: Rect, ctx: &RenderContext) -> Vec<Line<'static>> {
         let theme = ctx.theme;
         let settings = self.settings();
         let mut facts = vec![lectern_text::with_points(settings.points_possible)];
@@ -212,11 +215,13 @@ impl QueueScreen {
         if self.names_hidden() {
             facts.push("anonymous until posted".into());
         }
-        let mut lines = ctx.facts(facts.into_iter().map(|fact| Span::styled(fact, theme.dim)), width);
-        if self.list.value().is_some() {
-            lines.extend(ctx.facts(self.progress_spans(ctx), width));
+
+        let facts = facts.into_iter().map(|fact| Span::styled(fact, theme.dim));
+        let progress = if self.list.value().is_some() { self.progress_spans(ctx) } else { Vec::new() };
+        if area.height < MIN_HEIGHT_FOR_FULL_HEADER {
+            return ctx.facts(progress.into_iter().chain(facts), area.width).at_most(2, ctx).collect();
         }
-        lines
+        [ctx.facts(facts, area.width), ctx.facts(progress, area.width)].concat()
     }
 
     fn is_on_paper(&self) -> bool {
@@ -462,7 +467,7 @@ impl Screen<Instructor> for QueueScreen {
         };
         let title = self.section.heading(&title);
         let inner = canvas.pane(area, &labels::with_selected(&title, self.list.table().marked().len()), true);
-        let below = canvas.header(inner, self.header_lines(model, inner.width, canvas.ctx));
+        let below = canvas.header(inner, self.header_lines(model, inner, canvas.ctx));
         self.list.view(below, canvas);
     }
 }

@@ -38,13 +38,15 @@ impl Workbench {
             input.view("New file: ", Rect { height: area.height.min(1), ..area }, canvas, true);
             area = Rect { y: area.y + 1, height: area.height.saturating_sub(1), ..area };
         }
+        let has_tests =
+            !self.tests.rows().is_empty() || model.assignment(&self.assignment_ref).is_none_or(|it| it.has_checker);
         let tests_height = table_height(self.tests.rows().len());
         let files_height = if self.folder.is_some() { table_height(self.files.rows().len()) } else { 0 };
         let [tests, result, files] = if has_two_columns(area, canvas.ctx) {
             let longest = self.tests.rows().iter().map(|row| text::width(&row.test.name)).max().unwrap_or(0);
             let wanted = u16::try_from(longest + 14).unwrap_or(u16::MAX);
             let (left, right) = split_at(area, wanted.clamp(30, area.width * 2 / 5));
-            let main = usize::from(self.focus == Panel::Files && collapses(left));
+            let main = usize::from(self.focus == Panel::Files && collapses(left) || !has_tests && files_height > 0);
             let files_height = if main == 0 && collapses(left) { files_height.min(1) } else { files_height };
             let parts = stack(left, &[tests_height, files_height], main);
             [parts[0], right, parts[1]]
@@ -55,12 +57,11 @@ impl Workbench {
             let parts = stack(area, &needed, if self.focus == Panel::Files { 2 } else { main });
             [parts[0], parts[1], parts[2]]
         };
-        let has_code = self.folder.is_some() && result.height >= MIN_CODE_HEIGHT;
-        let code_height = if has_code { result.height / 2 } else { 0 };
+        let code_height = self.code_height(result.height, has_tests);
         let result = Rect { height: result.height - code_height, ..result };
         let code = Rect { y: result.bottom(), height: code_height, ..result };
         self.areas.set([tests, result, files, code]);
-        if has_code {
+        if code_height > 0 {
             let name = self.target.as_ref().map_or_else(|| "Code".into(), |(file, _)| text::clean(&file.name));
             let inner = canvas.numbered_pane(code, 4, &name, self.focus == Panel::Code);
             if self.target.is_some() {
@@ -73,6 +74,19 @@ impl Workbench {
         if !files.is_empty() {
             let inner = canvas.numbered_pane(files, 3, "Files", self.focus == Panel::Files);
             self.files.view(inner, canvas, self.focus == Panel::Files);
+        }
+    }
+
+    /// Returns how many of the result's rows go to the code. Whichever of the two is empty leaves its room to the other.
+    fn code_height(&self, rows: u16, has_tests: bool) -> u16 {
+        if self.folder.is_none() || (self.target.is_none() && self.focus != Panel::Code) {
+            0
+        } else if !has_tests {
+            rows.saturating_sub(1)
+        } else if rows >= MIN_CODE_HEIGHT {
+            rows / 2
+        } else {
+            0
         }
     }
 

@@ -9,7 +9,7 @@ use lectern_client::merge_citations;
 use lectern_features::messages::published;
 use lectern_features::messages::threads::ThreadMessages;
 use lectern_proto::v1;
-use ratatui::layout::Rect;
+use ratatui::layout::{Constraint, Layout, Rect};
 
 use super::compose_drafts::ComposeDraft;
 use super::moderation::{MODERATE, Moderation};
@@ -23,12 +23,13 @@ use crate::mutation::Mutation;
 use crate::operation::{Live, LiveData};
 use crate::program::{KitAnswer, Program};
 use crate::remote::{Failure, RequestId};
-use crate::render_context::Canvas;
+use crate::render_context::{Canvas, RenderContext, is_short};
 use crate::screen::{Cx, KitWork, Screen, Tone, Unsaved};
 use crate::shared::{SharedScreens, material};
 use crate::subject::Subject;
 use crate::widgets::Outcome;
 use crate::widgets::editor::Editor;
+use crate::widgets::preview::MIN_SPLIT_WIDTH;
 use crate::widgets::scroll::Scroll;
 use crate::{placeholders, shared, text};
 
@@ -458,11 +459,15 @@ impl<P: SharedScreens> ThreadScreen<P> {
         }
     }
 
-    fn reply_rows(&self, area: Rect) -> u16 {
+    /// Returns the areas of the thread and the reply. On a short, wide screen they are side by side.
+    fn split(&self, area: Rect, ctx: &RenderContext) -> [Rect; 2] {
         if !self.writing && self.reply_editor.is_empty() && !self.reply_draft.is_under_way() {
-            return 0;
+            return [area, Rect::ZERO];
         }
-        MAX_REPLY_ROWS.min(area.height / 2)
+        if is_short(area) && area.width >= MIN_SPLIT_WIDTH && !ctx.plain {
+            return Layout::horizontal([Constraint::Fill(1); 2]).areas(area);
+        }
+        Layout::vertical([Constraint::Fill(1), Constraint::Length(MAX_REPLY_ROWS.min(area.height / 2))]).areas(area)
     }
 
     fn view_reply(&self, area: Rect, canvas: &mut Canvas<'_>) {
@@ -654,9 +659,8 @@ impl<P: SharedScreens> Screen<P> for ThreadScreen<P> {
     }
 
     fn view(&self, _model: &<P as Program>::Model, area: Rect, canvas: &mut Canvas<'_>) {
-        let rows = self.reply_rows(area);
-        let above = Rect { height: area.height - rows, ..area };
-        let inner = canvas.pane(above, &text::clean(&self.title), !self.writing);
+        let [thread, reply] = self.split(area, canvas.ctx);
+        let inner = canvas.pane(thread, &text::clean(&self.title), !self.writing);
         if let Some(content_area) =
             placeholders::draw_load_state(self.conversation.remote(), "the thread", inner, canvas)
             && let Some(conversation) = self.conversation.value()
@@ -675,8 +679,8 @@ impl<P: SharedScreens> Screen<P> for ThreadScreen<P> {
             }
             self.scroll.view(lines.len(), |at| lines[at].clone(), content_area, canvas);
         }
-        if rows > 0 {
-            self.view_reply(Rect { y: above.bottom(), height: rows, ..area }, canvas);
+        if !reply.is_empty() {
+            self.view_reply(reply, canvas);
         }
     }
 }
