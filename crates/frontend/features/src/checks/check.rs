@@ -43,8 +43,8 @@ pub fn show(assignment: &AssignmentRef, check: Option<&v1::Check>, is_staff: boo
             format!("{assignment}, attempt {}: {}\n{}", check.attempt, status_text(check), describe(check, is_staff))
         }
         None => format!(
-            "{assignment} has no test results: its tests are paused or not set, or have had no attempt to test.\n\
-             Submissions count either way."
+            "{assignment} has no test results. Its tests may be paused or not set up, or there may be no submission \
+             since they were set."
         ),
     })
 }
