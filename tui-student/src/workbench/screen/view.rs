@@ -46,7 +46,7 @@ impl Workbench {
             let longest = self.tests.rows().iter().map(|row| text::width(&row.test.name)).max().unwrap_or(0);
             let wanted = u16::try_from(longest + 14).unwrap_or(u16::MAX);
             let (left, right) = split_at(area, wanted.clamp(30, area.width * 2 / 5));
-            let main = usize::from(self.focus == Panel::Files && collapses(left) || !has_tests && files_height > 0);
+            let main = usize::from((self.focus == Panel::Files && collapses(left)) || (!has_tests && files_height > 0));
             let files_height = if main == 0 && collapses(left) { files_height.min(1) } else { files_height };
             let parts = stack(left, &[tests_height, files_height], main);
             [parts[0], right, parts[1]]

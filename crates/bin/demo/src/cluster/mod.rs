@@ -84,7 +84,7 @@ impl Cluster {
     }
 
     /// Returns the certificate authority's file, if the cluster uses TLS.
-    fn ca(&self) -> Option<PathBuf> {
+    pub fn ca(&self) -> Option<PathBuf> {
         Some(self.dir.join("certs/ca.pem")).filter(|path| path.exists())
     }
 
