@@ -42,7 +42,9 @@ pub(super) fn grade(
     {
         return Ok(None);
     }
-    let topic = if known_at_ms.is_some() { Topic::ChangedGrade } else { Topic::Grade };
+    // A grade that was only hidden and posted again is available, but hasn't changed.
+    let has_changed = known_at_ms.is_some_and(|known_at_ms| known_at_ms < grade.graded_at_ms);
+    let topic = if has_changed { Topic::ChangedGrade } else { Topic::Grade };
     ctx.email_once(user_id, Content::about(assignment, topic, ctx.subject.into(), at_ms))
 }
 

@@ -83,6 +83,13 @@ fn grade_email_is_sent_once() {
     class.world.now_ms += 1;
     grade(&mut class, "ada", 1);
     assert_eq!(topics(&class), ["ada ChangedGrade"]);
+
+    send(&mut class);
+    for hide in [true, false] {
+        class.world.now_ms += 1;
+        class.send("ines", v1::PostGradesRequest { users: vec!["ada".into()], hide, ..on("hw1") }).unwrap();
+    }
+    assert_eq!(topics(&class), ["ada Grade"], "posting it again doesn't change it");
 }
 
 /// Grades that were posted before the cluster started sending mail cause no email.
