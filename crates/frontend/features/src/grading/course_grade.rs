@@ -154,9 +154,17 @@ pub fn explain_during_term(explanation: &v1::ExplainCourseGradeResponse) -> Vec<
     lines.0
 }
 
-/// Explains a course grade in plain, indented text for the command line.
+/// Explains a course grade in plain, indented text for the command line. While work is open, the current grade comes
+/// first, and the final grade last.
 pub fn explain_as_text(explanation: &v1::ExplainCourseGradeResponse) -> String {
-    let lines = explain(explanation).into_iter().map(|line| format!("{}{}", " ".repeat(line.indent), line.text));
+    let mut lines = Lines(explain_during_term(explanation));
+    if let Some(final_grade) = explain(explanation).into_iter().next()
+        && !lines.0.contains(&final_grade)
+    {
+        lines.heading(final_grade.text);
+    }
+
+    let lines = lines.0.into_iter().map(|line| format!("{}{}", " ".repeat(line.indent), line.text));
     lines.collect::<Vec<_>>().join("\n")
 }
 
