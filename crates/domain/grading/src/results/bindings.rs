@@ -141,7 +141,9 @@ impl CourseRules {
                 }
                 Named::Group(index) => format!("{name} is a group: {}.", list(&catalog.groups[index].all)),
                 Named::Assignment(index) if catalog.is_draft(index) => format!("{name} is an unpublished assignment."),
-                _ => format!("{name} is an assignment."),
+                _ if catalog.groups.iter().any(|group| group.slug == *name) => format!("{name} is an assignment."),
+                // Without a group of that name, it can mean nothing else.
+                _ => continue,
             });
         }
         let is_list = |index: usize| catalog.groups[catalog.assignments[index].group].all.len() > 1;
