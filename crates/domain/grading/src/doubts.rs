@@ -21,6 +21,8 @@ pub enum Doubt {
     UngradedAttempt,
     /// A typed score is below what the autograder, quiz or rubric gives.
     BelowCalculated,
+    /// A lower score has replaced that of a granted regrade request.
+    LostRegrade,
     /// The class has a curve, and this score has none.
     NotCurved,
     /// The class's curves would give another score.
@@ -45,6 +47,7 @@ impl Doubt {
             Self::NotScaled => "not_scaled",
             Self::UngradedAttempt => "ungraded_attempt",
             Self::BelowCalculated => "below_calculated",
+            Self::LostRegrade => "lost_regrade",
             Self::NotCurved => "not_curved",
             Self::CurvedDifferently => "curved_differently",
             Self::Outdated => "outdated",
@@ -73,6 +76,7 @@ impl Doubt {
             ScoreNoteKind::Typed if note.score < note.calculated => Some(Self::BelowCalculated),
             ScoreNoteKind::NotCurved | ScoreNoteKind::CurveRemoved => Some(Self::NotCurved),
             ScoreNoteKind::CurvedDifferently => Some(Self::CurvedDifferently),
+            ScoreNoteKind::LostRegrade => Some(Self::LostRegrade),
             ScoreNoteKind::Outdated => Some(Self::Outdated),
             ScoreNoteKind::AboveFullMarks => Some(Self::AboveFullMarks),
             _ => None,

@@ -222,6 +222,12 @@ pub(crate) fn max_score(assignment: &AssignmentRecord) -> i64 {
     }
 }
 
+/// Returns true if the raw score is more than 10% above the assignment's points, which extra credit rarely is.
+pub(crate) fn is_far_above_maximum(assignment: &AssignmentRecord, record: &GradeRecord) -> bool {
+    let possible = points_possible(assignment);
+    possible > 0 && super::curves::raw_score(record) > possible + possible / 10
+}
+
 /// Refuses a score that is invalid, or so high that it is probably a typo.
 pub(crate) fn check_score(assignment: &AssignmentRecord, score: i64) -> Result<()> {
     validate::points("score", score)?;

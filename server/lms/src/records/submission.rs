@@ -15,7 +15,7 @@ use crate::records::effective_attempt::{self, EffectiveAttempt};
 use crate::records::gradebook_rows::Row;
 use crate::records::quizzes::{attempt, quiz};
 use crate::records::{
-    anonymous, assigned_grader, audience, dates, grade, lateness, line_comments, marking, team, upload,
+    anonymous, assigned_grader, attempt_lock, audience, dates, grade, lateness, line_comments, marking, team, upload,
 };
 use crate::store::phrases::because;
 use crate::store::prelude::*;
@@ -259,6 +259,9 @@ pub(crate) fn summary(
         excused: grade::is_excused(view.store, assignment, user_id)?,
         awaits_tests: pending::awaits_tests(view.store, assignment, user_id, counted)?,
         unscored: unscored::awaits_staff(view.store, assignment, user_id, counted, attempts)?,
+        can_improve: access.is_staff()
+            && attempt_lock::posting_would_hold(view.store, &access.course, assignment, user_id, view.now_ms)?,
+        has_left: !enrollment::is_current_student(enrollment) && !anonymous::is_active(assignment),
     }))
 }
 

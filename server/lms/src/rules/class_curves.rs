@@ -1,10 +1,11 @@
 //! Finds the curves that a student's classmates have, to compare a grade with them or to copy them.
 //!
 //! Curves are stored with each grade. The class's curves are therefore the list that most grades share. Curves for
-//! named students are no part of it, and a section's curves apply only to that section's students.
+//! named students are no part of it, and a section's curves apply only to that section's students. That is the section
+//! that a student was in when the curve was given, or when their score was entered if that is later.
 
 use lectern_grading::curve::{CENT, FixedCurve};
-use lectern_proto::internal::v1::{AssignmentRecord, CurveRecord, CurvedRecord, GradeRecord};
+use lectern_proto::internal::v1::{AssignmentRecord, CurveRecord, CurvedRecord, EnrollmentRecord, GradeRecord};
 
 use crate::access::actor::CourseAccess;
 use crate::access::context::View;
@@ -82,9 +83,9 @@ impl<'a> ClassCurves<'a> {
         self.lists.0.is_empty()
     }
 
-    /// Returns true if the class or one of the student's sections was curved.
-    pub(crate) fn covers(&self, user_id: &UserId) -> Result<bool> {
-        Ok(!self.for_student(user_id)?.is_empty())
+    /// Returns true if a curve of the class or a section is meant for this grade.
+    pub(crate) fn covers(&self, grade: &GradeRecord) -> Result<bool> {
+        Ok(!self.for_grade(grade, false)?.is_empty())
     }
 
     /// Returns the score that the class's curves would give a curved grade, if that differs from its score.
@@ -94,7 +95,7 @@ impl<'a> ClassCurves<'a> {
         if grade.curved.is_none() || has_own_curve(grade) {
             return Ok(None);
         }
-        let wanted = self.for_student(grade.user_id())?;
+        let wanted = self.for_grade(grade, false)?;
         if wanted == shared_curves(grade) {
             return Ok(None);
         }
@@ -108,13 +109,14 @@ impl<'a> ClassCurves<'a> {
 
     /// Returns the grade's curves with copies of those that it lacks, in the class's order. Its own curves come last.
     ///
-    /// Returns `None` if it has a shared curve that the class lacks, which the copies would add to.
-    pub(crate) fn complete(&self, grade: &GradeRecord) -> Result<Option<CurvedRecord>> {
+    /// Returns `None` if it has a shared curve that the class lacks, which the copies would add to. A grade that a
+    /// curve left out gets a copy only if `is_named`.
+    pub(crate) fn complete(&self, grade: &GradeRecord, is_named: bool) -> Result<Option<CurvedRecord>> {
         let stored = curves::of_grade(grade);
         let mut present = shared_curves(grade).into_iter().peekable();
 
         let mut curves = Vec::new();
-        for wanted in self.for_student(grade.user_id())? {
+        for wanted in self.for_grade(grade, is_named)? {
             curves.push(present.next_if_eq(&wanted).map_or_else(|| wanted.copy(stored.out_of), |curve| curve.record));
         }
         if present.next().is_some() {
@@ -126,17 +128,24 @@ impl<'a> ClassCurves<'a> {
     }
 
     /// Returns the most common list among those for the student's sections, or else among those for the class.
-    fn for_student(&self, user_id: &UserId) -> Result<Vec<SharedCurve>> {
+    /// It has the curves that leave out this grade only `with_left_out`, or if the grade has them.
+    fn for_grade(&self, grade: &GradeRecord, with_left_out: bool) -> Result<Vec<SharedCurve>> {
         let has_section = |list: &[SharedCurve]| list.iter().any(|curve| !curve.record.is_for_class);
 
         // A section's curve would tell which section anonymous work is from.
         let mut member = None;
         if self.lists.0.iter().any(|(list, _)| has_section(list)) && !anonymous::is_active(self.assignment) {
-            member = enrollment::find(self.view.store, self.access.course.id(), user_id)?;
+            member = enrollment::find(self.view.store, self.access.course.id(), grade.user_id())?;
         }
+
+        let present = shared_curves(grade);
         let applies = |curve: &&SharedCurve| {
-            curve.record.is_for_class
-                || member.as_ref().is_some_and(|it| sections::contains(it, &curve.record.section_id))
+            let record = &curve.record;
+            let has_it = present.contains(curve);
+            if is_left_out(grade, record.skips_zeros, &record.except_user_ids) && !with_left_out && !has_it {
+                return false;
+            }
+            record.is_for_class || member.as_ref().is_some_and(|it| is_in_section(it, grade, record, has_it))
         };
 
         let mut candidates = Tally::default();
@@ -151,6 +160,30 @@ impl<'a> ClassCurves<'a> {
         });
         Ok(best.map(|(list, _)| list).unwrap_or_default())
     }
+}
+
+/// Returns true if a section's curve is meant for this student's grade. `has_it` is true if the grade has the curve.
+fn is_in_section(member: &EnrollmentRecord, grade: &GradeRecord, curve: &CurveRecord, has_it: bool) -> bool {
+    // Up to release 0.7, a curve recorded no time.
+    if curve.given_at_ms == 0 {
+        return sections::contains(member, &curve.section_id);
+    }
+    // A correction after a move doesn't change which sitting the work is from.
+    if has_it {
+        return true;
+    }
+
+    let at_ms = curve.given_at_ms.max(grade::given_at_ms(grade));
+    match member.former_sections.iter().find(|former| former.keeps_dates && former.until_ms > at_ms) {
+        Some(former) => former.section_ids.contains(&curve.section_id),
+        None => sections::contains(member, &curve.section_id),
+    }
+}
+
+/// Returns true if a curve with these options leaves out the grade. A 0 stays one if an earlier curve has raised it.
+pub(crate) fn is_left_out(grade: &GradeRecord, skips_zeros: bool, except_user_ids: &[String]) -> bool {
+    let is_zero = curves::raw_score(grade) == 0 || grade::score(grade) == 0;
+    (skips_zeros && is_zero) || except_user_ids.contains(&grade.user_id)
 }
 
 /// Returns true if the grade has a curve that was for named students.

@@ -173,6 +173,12 @@ pub const IDS_AND_USERNAMES: u32 = V0_8;
 pub const HELP_QUEUE: u32 = V0_8;
 /// From this level, a student who rejoins a team's grade gets no rubric scores from a teammate with later work.
 pub const STALE_TEAM_MARKS: u32 = V0_8;
+/// From this level, a curve can leave out zeros or named students, and a section's curve records when it was given.
+pub const CURVE_AUDIENCE: u32 = V0_8;
+/// From this level, a granted regrade request records the raw score, so that its loss can be noticed beneath a curve.
+pub const REGRADED_RAW_SCORES: u32 = V0_8;
+/// From this level, an import's preview points out scores far above the maximum.
+pub const HIGH_SCORE_NOTES: u32 = V0_8;
 /// The highest level that this release supports.
 pub const NEWEST: u32 = V0_8;
 
@@ -190,6 +196,11 @@ fn needed_by_fields(body: &Body) -> u32 {
         Body::CreateItems(request) if request.items.iter().any(|it| it.variant_of != 0) => QUESTION_VARIANTS,
         Body::UpdateItem(request) if request.content.as_ref().is_some_and(|it| it.variant_of != 0) => QUESTION_VARIANTS,
         Body::Advance(advance) if advance.disks_full.is_some() => FULL_DISKS,
+        Body::ChangeGrades(v1::ChangeGradesRequest { what: Some(What::Rule(rule)), .. })
+            if rule.skip_zeros || !rule.except_users.is_empty() =>
+        {
+            CURVE_AUDIENCE
+        }
         Body::EndQuizAttempts(request) if request.no_more_attempts => V0_7,
         Body::CreateItems(request) if request.items.iter().any(has_practice_settings) => V0_7,
         Body::UpdateItem(request) if request.content.as_ref().is_some_and(has_practice_settings) => V0_7,

@@ -11,8 +11,9 @@
 use lectern_proto::internal::v1::{AssignmentRecord, CourseRecord, GradeRecord, SubmissionRecord};
 use lectern_proto::v1::{Counted, OverrideSettings};
 
+use crate::records::dates::EffectiveDates;
 use crate::records::quizzes::quiz;
-use crate::records::{dates, effective_attempt, extension, grade, team, team_dates, timed};
+use crate::records::{anonymous, dates, effective_attempt, extension, grade, team, team_dates, timed};
 use crate::store::prelude::*;
 use crate::store::{Order, Store, StoreExt, StoreResult, levels, limits, tables};
 
@@ -66,8 +67,52 @@ pub(crate) fn mark(
 /// Returns true if any new attempt by the student would be held (stored without counting), because the checker could
 /// otherwise change a grade that staff have posted.
 pub(crate) fn holds_all(store: &dyn Store, assignment: &AssignmentRecord, user_id: &UserId) -> StoreResult<bool> {
-    let follows_checker = |grade: &GradeRecord| grade::is_by_checker(grade) || grade.by_rubric;
     Ok(assignment.checker && final_grades(store, assignment, user_id)?.iter().any(follows_checker))
+}
+
+fn follows_checker(grade: &GradeRecord) -> bool {
+    grade::is_by_checker(grade) || grade.by_rubric
+}
+
+/// Returns true if the student has used all of their attempts.
+pub(crate) fn is_out_of_attempts(
+    store: &dyn Store,
+    assignment: &AssignmentRecord,
+    user_id: &UserId,
+    dates: &EffectiveDates,
+) -> StoreResult<bool> {
+    let allowed = assignment.settings.as_ref().map_or(0, |settings| dates.allowed_attempts(settings));
+    Ok(allowed > 0 && team::attempts_used(store, assignment.id(), user_id)? >= allowed)
+}
+
+/// Returns true if the student can still submit, but posting their grade now would hold every new attempt.
+///
+/// Work that never closes counts as finished once it is due.
+pub(crate) fn posting_would_hold(
+    store: &dyn Store,
+    course: &CourseRecord,
+    assignment: &AssignmentRecord,
+    user_id: &UserId,
+    now_ms: i64,
+) -> StoreResult<bool> {
+    let post_manually = assignment.settings.as_ref().is_some_and(|settings| settings.post_manually);
+    if !assignment.checker || !post_manually || quiz::has_clock(assignment) {
+        return Ok(false);
+    }
+
+    let grade = store.get(tables::Grades, (assignment.id(), user_id))?;
+    if !grade.is_some_and(|grade| !grade.posted && grade.attempt > 0 && follows_checker(&grade)) {
+        return Ok(false);
+    }
+
+    // An extension would tell whose anonymous work it is.
+    let dates = if anonymous::is_active(assignment) {
+        dates::with_override(store, course, assignment, &OverrideSettings::default())?
+    } else {
+        dates::effective(store, course, assignment, user_id)?
+    };
+    let is_over = if dates.lock_at_ms.is_some() { dates.is_past_lock(now_ms) } else { dates.is_late(now_ms) };
+    Ok(!is_over && !dates.excused && !is_out_of_attempts(store, assignment, user_id, &dates)?)
 }
 
 /// Returns true if the `new` attempt must be held: it is stored, but the `counted` attempt still counts for the grade.

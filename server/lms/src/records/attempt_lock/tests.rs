@@ -217,3 +217,29 @@ fn results_stay_hidden_while_upload_is_open() {
     checked.class.send("ada", v1::WithdrawPledgeRequest { pledge_id }).unwrap();
     assert_eq!(checked.check("ada", "").unwrap().hidden_tests, 0);
 }
+
+#[test]
+fn staff_learn_what_posting_would_hold() {
+    let can_improve = |class: &Class| {
+        let rows = class.ask("ines", &v1::ListSubmissionsRequest { ..on("hw1") }).unwrap().submissions;
+        rows.iter().filter(|row| row.can_improve).count()
+    };
+    let is_settled = |class: &Class| class.ask("ada", &v1::GetHomeRequest {}).unwrap().due[0].is_settled;
+
+    let mut checked = two_attempts(graded());
+    let class = &mut checked.class;
+    close_in(class, HOUR_MS);
+    assert_eq!((can_improve(class), is_settled(class)), (1, false));
+
+    post(class, &[], false);
+    assert_eq!((can_improve(class), is_settled(class)), (0, true));
+
+    post(class, &[], true);
+    class.advance(2 * HOUR_MS);
+    assert_eq!(can_improve(class), 0);
+    extend(class, "ada");
+    assert_eq!(can_improve(class), 1);
+
+    class.change_settings("hw1", |settings| settings.allowed_attempts = 2);
+    assert_eq!((can_improve(class), is_settled(class)), (0, true));
+}

@@ -177,6 +177,8 @@ phrases! {
     at_least(points): "at least {points}";
     points_for_missing_work(points): "{points} for missing work";
     curved_like_class(): "curved like the class";
+    without_zeros(): "without zeros";
+    except_students(count): "except {count student}";
     for_one_section(name): "for section {name}";
     for_students(count): "for {count student}";
 }

@@ -77,6 +77,8 @@ phrases! {
     excused_again(): "excused again";
     late_but_final(): "late, but imported as final, not raw";
     late_penalty_taken(points): "late penalty {points}";
+    far_above_maximum(points): "above the maximum of {points}";
+    left_out_of_curve(): "left out";
     curve_removed(): "curve removed";
     curve_kept(points): "raw score {points}, curve kept";
     already_with_curve(): "same as the curved score; if it is a raw score, use `grade set --keep-curve`";

@@ -8,7 +8,7 @@ use crate::access::context::View;
 use crate::records::assignment::{self, points_possible};
 use crate::records::dates::{self, EffectiveDates};
 use crate::records::quizzes::{attempt, quiz};
-use crate::records::submission;
+use crate::records::{attempt_lock, submission};
 use crate::requests::checks::summary;
 use crate::requests::coursework::drafts;
 use crate::store::prelude::*;
@@ -68,7 +68,11 @@ impl Candidate {
         let (id, user_id) = (assignment.id(), view.actor.user_id());
         let uploading = submission::is_uploading(view, id, user_id)?;
         let is_overdue = assignment.settings.as_ref().is_some_and(|settings| dates.is_missing(settings, view.now_ms));
+        let is_settled = self.is_submitted
+            && (attempt_lock::holds_all(view.store, assignment, user_id)?
+                || attempt_lock::is_out_of_attempts(view.store, assignment, user_id, dates)?);
         Ok(v1::DueItem {
+            is_settled,
             assignment_id: id.into(),
             unlock_at_ms: dates.unlock_at_ms,
             points_possible: points_possible(assignment),

@@ -21,7 +21,7 @@ pub(super) fn plan(view: &View<'_>, plan: &mut Plan, grades: Vec<GradeRecord>, a
     }
 
     for before in grades {
-        let completed = class.complete(&before)?;
+        let completed = class.complete(&before, are_named)?;
         let is_complete =
             completed.as_ref().is_some_and(|it| it.curves.len() == curves::of_grade(&before).curves.len());
         if is_complete || !kept_curves::can_keep(&before) {

@@ -14,6 +14,7 @@ mod excuses;
 mod history;
 pub(crate) mod import;
 mod kept_curves;
+mod left_out;
 mod like_class;
 mod new_curve;
 mod notes;

@@ -7,6 +7,7 @@ use lectern_grading::curve::{FixedCurve, Rule};
 use lectern_proto::internal::v1::curve_record::How;
 use lectern_proto::internal::v1::{CurveRecord, GradeRecord};
 
+use super::left_out::LeftOut;
 use super::{Plan, kept_curves};
 use crate::access::context::View;
 use crate::records::{curves, grade};
@@ -22,6 +23,7 @@ pub(super) struct NewCurve<'a> {
     pub(super) is_for_class: bool,
     /// The section that the curve is for, or empty.
     pub(super) section_id: &'a str,
+    pub(super) left_out: &'a LeftOut,
     /// The number of scores that the curve is measured on.
     pub(super) class_size: usize,
 }
@@ -95,8 +97,13 @@ impl NewCurve<'_> {
             out_of,
             is_for_class: self.is_for_class,
             section_id: self.section_id.into(),
+            skips_zeros: self.left_out.zeros,
+            except_user_ids: self.left_out.user_ids.clone(),
             ..CurveRecord::default()
         };
+        if !self.section_id.is_empty() && view.store.is_at_least(levels::CURVE_AUDIENCE)? {
+            record.given_at_ms = view.now_ms;
+        }
         if view.store.is_at_least(levels::V0_7)?
             && let Rule::Mean(target) = self.rule
         {

@@ -12,12 +12,13 @@ use crate::records::origin::Origin;
 use crate::records::quizzes::quiz;
 use crate::records::{anonymous, curves, former_students, grade, marking, team};
 use crate::requests::grading::bulk::{Plan, UNDO_HISTORY_LEN, find_assignment};
+use crate::requests::grading::regrades::GrantedRegrade;
 use crate::rules::class_curves::ClassCurves;
 use crate::rules::{calculated_score, settle};
 use crate::store::phrases::{self, rows};
 use crate::store::prelude::*;
 use crate::store::refusal::Result;
-use crate::store::{StoreExt, limits, paging, tables};
+use crate::store::{StoreExt, levels, limits, paging, tables};
 
 /// Lists the notes on an assignment's scores, or on one student's. Requires staff.
 pub fn list_score_notes(view: &View<'_>, request: &v1::ListScoreNotesRequest) -> Result<v1::ListScoreNotesResponse> {
@@ -27,7 +28,9 @@ pub fn list_score_notes(view: &View<'_>, request: &v1::ListScoreNotesRequest) ->
 
     let class = ClassCurves::read(view, &access, &assignment)?;
     let change_ids = changes_in_effect(view, &assignment)?;
-    let mut list = NoteList { view, access: &access, assignment: &assignment, class, change_ids, notes: Vec::new() };
+    let has_regrades = !view.store.keys(tables::RegradesByStudent, assignment.id(), 1)?.is_empty();
+    let mut list =
+        NoteList { view, access: &access, assignment: &assignment, class, change_ids, has_regrades, notes: Vec::new() };
     if request.user.is_empty() {
         paging::each(view.store, tables::Grades, assignment.id(), limits::STUDENTS_COUNTED, |grade| {
             list.check(&grade)?;
@@ -53,6 +56,8 @@ struct NoteList<'a> {
     class: ClassCurves<'a>,
     /// The recent bulk changes of this assignment that are still in effect.
     change_ids: Vec<String>,
+    /// False if nobody has asked for a regrade, which saves a lookup for each student.
+    has_regrades: bool,
     notes: Vec<v1::ScoreNote>,
 }
 
@@ -72,6 +77,13 @@ impl NoteList<'_> {
 
         self.check_adjustment(grade)?;
 
+        if self.has_regrades
+            && let Some(regrade) = GrantedRegrade::latest(self.view.store, assignment, grade.user_id())?
+            && regrade.was_replaced_by(grade)
+        {
+            self.add(grade, ScoreNoteKind::LostRegrade, regrade.score)?;
+        }
+
         if let Some(score) = self.class.other_score(grade)? {
             self.add(grade, ScoreNoteKind::CurvedDifferently, score)?;
         }
@@ -80,7 +92,7 @@ impl NoteList<'_> {
         }
         if grade.replaced.as_ref().is_some_and(|replaced| replaced.curved.is_some()) {
             self.add(grade, ScoreNoteKind::CurveRemoved, 0)?;
-        } else if self.class.covers(grade.user_id())? || self.has_lost_curve(grade)? {
+        } else if self.class.covers(grade)? || self.has_lost_curve(grade)? {
             self.add(grade, ScoreNoteKind::NotCurved, 0)?;
         }
         Ok(())
@@ -208,6 +220,8 @@ pub(super) fn annotate_import(view: &View<'_>, plan: &Plan, preview: &mut [v1::G
 
     for (change, row) in plan.changes.iter().zip(preview) {
         let Some(after) = change.after.grade() else { continue };
+        let entered =
+            GradeRecord { user_id: change.user_id.to_string(), given_at_ms: Some(view.now_ms), ..after.clone() };
         let mut notes = Vec::new();
 
         let is_waived_by_import = after.replaced.as_ref().is_some_and(|replaced| replaced.waived_by_import);
@@ -221,8 +235,13 @@ pub(super) fn annotate_import(view: &View<'_>, plan: &Plan, preview: &mut [v1::G
             notes.push(rows::curve_kept(&points::format(curves::raw_score(after))));
         } else if change.removes_curves() {
             notes.push(rows::curve_removed());
-        } else if curved[change.assignment].covers(&change.user_id)? {
+        } else if curved[change.assignment].covers(&entered)? {
             notes.push(rows::not_curved());
+        }
+
+        let assignment = &plan.assignments[change.assignment];
+        if grade::is_far_above_maximum(assignment, after) && view.store.is_at_least(levels::HIGH_SCORE_NOTES)? {
+            notes.push(rows::far_above_maximum(&points::format(points_possible(assignment))));
         }
 
         if after.own {

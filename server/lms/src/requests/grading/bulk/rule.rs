@@ -14,6 +14,7 @@ use crate::records::assignment::points_possible;
 use crate::records::audience;
 use crate::records::origin::Origin;
 use crate::records::{absence, anonymous, curves, grade, missed_work, submission};
+use crate::requests::grading::bulk::left_out::{self, LeftOut};
 use crate::requests::grading::bulk::new_curve::NewCurve;
 use crate::requests::grading::bulk::{Change, NewGrade, Plan, find_assignment, kept_curves, like_class};
 use crate::rules::quizzes;
@@ -90,6 +91,7 @@ fn check(assignment: &AssignmentRecord, how: How, rule: &GradeRule) -> Result<()
             return refuse(because::section_of_anonymous_work(&assignment.slug));
         }
     }
+    left_out::check(how, rule)?;
     validate::points("round_to", rule.round_to)
 }
 
@@ -154,12 +156,15 @@ fn is_left_out(view: &View<'_>, assignment: &AssignmentRecord, student: &Enrollm
 /// Applies a curve to the existing scores. Students without a grade are skipped.
 fn curve(view: &View<'_>, plan: &mut Plan, students: Vec<Student>, how: Rule, rule: &GradeRule) -> Result<()> {
     let assignment = plan.assignments[0].clone();
+    let left_out = LeftOut::of(view, plan, rule)?;
+    let students = without_left_out(view, plan, students, &left_out)?;
     let enrolled = students.iter().filter(|student| !student.has_left);
     let measured: Vec<&GradeRecord> = enrolled.filter_map(|student| student.grade.as_ref()).collect();
 
     let section_id = sections::resolve_optional(view.store, &plan.access.course, &rule.section)?.unwrap_or_default();
     let is_for_class = rule.users.is_empty() && section_id.is_empty();
-    let new_curve = NewCurve { rule: how, is_for_class, section_id: &section_id, class_size: measured.len() };
+    let new_curve =
+        NewCurve { rule: how, is_for_class, section_id: &section_id, left_out: &left_out, class_size: measured.len() };
     let is_repeat = measured.iter().any(|grade| new_curve.replaces(grade).is_some());
 
     // A score for missing work keeps no curve that could be replaced. The earlier curve is already part of it.
@@ -241,6 +246,19 @@ fn curve(view: &View<'_>, plan: &mut Plan, students: Vec<Student>, how: Rule, ru
         add_change(view, plan, user_id, Some(before), after)?;
     }
     Ok(())
+}
+
+/// Returns the students who have a grade that the curve doesn't leave out.
+fn without_left_out(view: &View<'_>, plan: &mut Plan, all: Vec<Student>, left_out: &LeftOut) -> Result<Vec<Student>> {
+    let mut students = Vec::new();
+    for student in all {
+        if let Some(grade) = &student.grade
+            && !left_out.skip(view, plan, grade)?
+        {
+            students.push(student);
+        }
+    }
+    Ok(students)
 }
 
 /// Returns true if the score comes from the policy for missing work, or is a 0 that a grader gave for such work.
@@ -417,9 +435,18 @@ fn describe_rule(how: How, rule: &GradeRule) -> Words {
         How::AtLeast(least) => audit_messages::at_least(&points(least)),
         How::Missing(score) => audit_messages::points_for_missing_work(&points(score)),
     };
-    match rule.users.len() {
-        0 if rule.section.is_empty() => description,
-        0 => phrases::joined(", ", vec![description, audit_messages::for_one_section(&rule.section)]),
-        count => phrases::joined(", ", vec![description, audit_messages::for_students(&count)]),
+
+    let mut parts = vec![description];
+    if !rule.users.is_empty() {
+        parts.push(audit_messages::for_students(&rule.users.len()));
+    } else if !rule.section.is_empty() {
+        parts.push(audit_messages::for_one_section(&rule.section));
     }
+    if rule.skip_zeros {
+        parts.push(audit_messages::without_zeros());
+    }
+    if !rule.except_users.is_empty() {
+        parts.push(audit_messages::except_students(&rule.except_users.len()));
+    }
+    if parts.len() == 1 { parts.remove(0) } else { phrases::joined(", ", parts) }
 }

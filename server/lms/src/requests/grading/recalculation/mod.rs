@@ -6,6 +6,7 @@ mod explanation;
 mod preview;
 mod score_warnings;
 mod score_write;
+mod surprises;
 
 use std::collections::BTreeSet;
 

@@ -6,7 +6,8 @@ use lectern_proto::v1::{self, ScoreWarningKind as Kind};
 use crate::access::context::View;
 use crate::records::origin::Origin;
 use crate::records::quizzes::{quiz, written};
-use crate::records::{curves, effective_attempt, grade, marking, rubric};
+use crate::records::{anonymous, curves, effective_attempt, grade, marking, rubric, team};
+use crate::requests::grading::regrades::GrantedRegrade;
 use crate::rules::class_curves::ClassCurves;
 use crate::rules::quizzes::adjustment;
 use crate::rules::rubrics::score;
@@ -67,6 +68,8 @@ impl Inspector<'_> {
             after: new.as_ref().map(|new| self.to_proto(self.after.store, new)).transpose()?,
             unused_score,
             was_typed: Origin::of(&old) == Origin::Typed || hides_regrade,
+            lost_regrade: self.lost_regrade(&old, new.as_ref())?.unwrap_or(0),
+            team: self.team_name(&old)?.unwrap_or_default(),
             ..v1::ScoreWarning::default()
         };
 
@@ -110,6 +113,28 @@ impl Inspector<'_> {
             return Ok(Some((Kind::Lowered, None)));
         }
         Ok(self.unused_total(old, new)?.map(|total| (Kind::MarksUnused, Some(total))))
+    }
+
+    /// Returns the number of the granted regrade request whose points `old` has, and `new` lacks.
+    fn lost_regrade(&self, old: &GradeRecord, new: Option<&GradeRecord>) -> Result<Option<u64>> {
+        if new.is_some_and(|new| curves::raw_score(new) >= curves::raw_score(old)) {
+            return Ok(None);
+        }
+
+        // A write that grants another request replaces the earlier decision.
+        let Some(regrade) = GrantedRegrade::latest(self.after.store, self.assignment, old.user_id())? else {
+            return Ok(None);
+        };
+        let is_lost = regrade.is_kept_by(old) && !new.is_some_and(|new| regrade.is_kept_by(new));
+        Ok(is_lost.then_some(regrade.number))
+    }
+
+    /// Returns the name of the team that shares the grade.
+    fn team_name(&self, grade: &GradeRecord) -> Result<Option<String>> {
+        if grade.own || anonymous::is_active(self.assignment) {
+            return Ok(None);
+        }
+        Ok(team::team_for_assignment(self.before.store, self.assignment.id(), grade.user_id())?.map(|it| it.name))
     }
 
     /// If the grade loses its curves, returns the score that they would have given.

@@ -14,8 +14,10 @@ use lectern_proto::v1::score_write::Request;
 use super::catch_up;
 use super::preview::finish_score_write;
 use super::score_warnings::{Inspector, Purpose};
+use super::surprises;
 use crate::access::actor::CourseAccess;
 use crate::access::context::{Tx, View};
+use crate::access::enrollment;
 use crate::records::anonymous;
 use crate::requests::coursework::{attempts, attendance, submissions};
 use crate::requests::deadlines::late_work;
@@ -42,17 +44,19 @@ pub fn preview_score_write(
         return refuse(because::unknown_rule_change());
     };
 
-    let mut warnings = catch_up::before_preview(view, &request.course, |before| {
+    let mut response = catch_up::before_preview(view, &request.course, |before| {
         preview::run(before, |tx| {
             play(tx, write)?;
             finish_score_write(tx)?;
-            compare(before, tx, &access, &Subject::of(before, &access, write)?)
+            compare(before, tx, &access, write)
         })
     })?;
 
     // Ordering by user id would reveal identities under anonymous grading.
-    warnings.sort_by_cached_key(|it| (it.assignment_slug.clone(), it.student.clone().map(|student| student.username)));
-    Ok(v1::PreviewScoreWriteResponse { warnings })
+    response
+        .warnings
+        .sort_by_cached_key(|it| (it.assignment_slug.clone(), it.student.clone().map(|student| student.username)));
+    Ok(response)
 }
 
 /// Runs the write's handler, with the checks of role and reach that apply makes.
@@ -139,8 +143,9 @@ fn compare(
     before: &View<'_>,
     tx: &Tx<'_, '_>,
     access: &CourseAccess,
-    subject: &Subject,
-) -> Result<Vec<v1::ScoreWarning>> {
+    write: &Request,
+) -> Result<v1::PreviewScoreWriteResponse> {
+    let subject = Subject::of(before, access, write)?;
     let after = View { store: &*tx.store, ..*before };
     let mut changed = Vec::new();
     for (assignment_id, user_ids) in changed_work(tx) {
@@ -156,25 +161,70 @@ fn compare(
             .any(|(it, _)| anonymous::is_active(it) && (subject.assignment.is_empty() || subject.names(it)));
     changed.retain(|(it, _)| if is_about_anonymous { subject.names(it) } else { !anonymous::is_active(it) });
 
-    let mut warnings = Vec::new();
-    for (assignment, user_ids) in &changed {
+    let mut response = v1::PreviewScoreWriteResponse::default();
+    for (assignment, all_user_ids) in &changed {
+        let mut user_ids = Vec::new();
+        for &user_id in all_user_ids {
+            if access.sees_user(before.store, user_id)? {
+                user_ids.push(user_id);
+            }
+        }
+
         let is_curve = subject.purpose == Purpose::Adjust && subject.names(assignment);
         let class = if is_curve { Some(ClassCurves::read(&after, access, assignment)?) } else { None };
         let inspector =
             Inspector { before, after: &after, course: &access.course, assignment, purpose: subject.purpose, class };
+        response.warnings.extend(warnings(&inspector, write, &subject, &user_ids)?);
 
-        for &user_id in user_ids {
-            if access.sees_user(before.store, user_id)?
-                && let Some(warning) = inspector.inspect(user_id)?
-            {
-                let student = anonymous::person(before, assignment, user_id)?;
-                let is_student = |user: &String| *user == student.username || *user == student.user_id;
-                let is_named = subject.names(assignment) && subject.users.iter().any(is_student);
-                warnings.push(v1::ScoreWarning { student: Some(student), is_named, ..warning });
-            }
+        if surprises::is_import(write) {
+            response.high_scores.extend(surprises::high_scores(before.store, after.store, assignment, &user_ids)?);
         }
     }
+    Ok(response)
+}
+
+/// Returns the warnings about one assignment, and marks those that are no surprise.
+fn warnings(
+    inspector: &Inspector<'_>,
+    write: &Request,
+    subject: &Subject,
+    user_ids: &[&UserId],
+) -> Result<Vec<v1::ScoreWarning>> {
+    let Inspector { before, assignment, .. } = *inspector;
+    let mut found = Vec::new();
+    for &user_id in user_ids {
+        let Some(warning) = inspector.inspect(user_id)? else { continue };
+        let student = anonymous::person(before, assignment, user_id)?;
+        let is_student = |user: &String| user.eq_ignore_ascii_case(&student.username) || *user == student.user_id;
+        let is_named = subject.names(assignment) && subject.users.iter().any(is_student);
+        found.push((user_id, v1::ScoreWarning { student: Some(student), is_named, ..warning }));
+    }
+
+    let is_for_everybody = matches!(write, Request::ChangeGrades(_))
+        && subject.users.is_empty()
+        && (subject.assignment.is_empty() || subject.names(assignment));
+    let named_scores: BTreeSet<_> = found.iter().filter(|(_, it)| it.is_named).map(|(_, it)| raw_score(it)).collect();
+
+    let mut warnings = Vec::new();
+    for (user_id, warning) in found {
+        // A teammate who had the named student's score is meant too.
+        let is_meant = is_for_everybody || named_scores.contains(&raw_score(&warning));
+        let is_expected = (is_meant && !surprises::is_surprise(write, &warning))
+            || (!warning.is_named && has_left(before, assignment, user_id)?);
+        warnings.push(v1::ScoreWarning { is_expected, ..warning });
+    }
     Ok(warnings)
+}
+
+/// Returns the raw score before the write.
+fn raw_score(warning: &v1::ScoreWarning) -> Option<i64> {
+    warning.before.as_ref().map(|grade| grade.entered_score - grade.curve_points)
+}
+
+/// Returns true if the student has left the course. Saying so would tell whose anonymous work it is.
+fn has_left(view: &View<'_>, assignment: &AssignmentRecord, user_id: &UserId) -> Result<bool> {
+    let member = enrollment::find(view.store, assignment.course_id(), user_id)?;
+    Ok(!anonymous::is_active(assignment) && !member.as_ref().is_some_and(enrollment::is_current_student))
 }
 
 /// Returns the students whose grades, rubric scores or excuses the previewed command has written, by assignment.

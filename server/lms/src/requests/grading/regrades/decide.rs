@@ -5,7 +5,7 @@ use lectern_proto::internal::v1::{AssignmentRecord, RegradeRecord, ThreadRecord,
 use lectern_proto::v1::{self, RegradeOutcome, ThreadState};
 
 use super::new_score::{self, NewScore};
-use super::{affected_students, assignee, is_active, put_open};
+use super::{affected_students, assignee, granted, is_active, put_open};
 use crate::access::actor::{CourseAccess, Role};
 use crate::access::context::{Tx, View};
 use crate::records::{assignment, curves, grade};
@@ -55,6 +55,9 @@ pub(crate) fn decide_regrade(
 
     let outcome = if request.grant { RegradeOutcome::Granted } else { RegradeOutcome::Denied };
     resolve(tx, &mut thread, outcome, score_after)?;
+    if request.grant && tx.is_at_least(levels::REGRADED_RAW_SCORES) {
+        granted::record_raw_scores(&*tx.store, &assignment, &mut thread)?;
+    }
 
     let score_text = points::format(score_after);
     let decision =

@@ -14,6 +14,7 @@
 
 mod assignee;
 mod decide;
+mod granted;
 mod new_request;
 mod new_score;
 mod queries;
@@ -26,6 +27,7 @@ use crate::store::prelude::*;
 use crate::store::tables;
 
 pub(crate) use decide::{decide_regrade, route_regrade, withdraw};
+pub(crate) use granted::GrantedRegrade;
 pub(crate) use new_request::request_regrade;
 pub use queries::list_regrades;
 pub(crate) use queries::{counts, to_proto};

@@ -16,7 +16,7 @@ use crate::store::refusal::{Result, refuse};
 use crate::store::{Store, StoreExt, tables, validate};
 
 /// The maximum number of regrade requests per student and assignment. A team's request counts for each member.
-const MAX_REQUESTS: usize = 10;
+pub(super) const MAX_REQUESTS: usize = 10;
 /// The length at which the title of a request's thread is cut off.
 const MAX_TITLE_CHARS: usize = 100;
 

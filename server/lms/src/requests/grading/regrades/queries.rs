@@ -148,6 +148,7 @@ fn shown_member(
         user_id: thread.author_user_id.clone(),
         score_before: regrade.score_before,
         score_after: regrade.score_after,
+        raw_score_after: regrade.raw_score_after,
     }
 }
 

@@ -310,6 +310,7 @@ impl<'a> Gradebook<'a> {
             not_due: open.not_due,
             skipped_by_move: missed_work::skipped_by_move(store, &self.ledger.assignments, enrollment, &row)?,
             open_extensions: open.extensions,
+            has_left: !enrollment::is_current_student(enrollment),
         })
     }
 

@@ -81,3 +81,63 @@ fn section_is_measured_and_compared_alone() {
     curve(&mut class, LIKE_CLASS, "", &[]).unwrap();
     assert_eq!(["ada", "bob", "cyd"].map(|user| points(&class, user)), [70, 100, 80].map(Some));
 }
+
+#[test]
+fn curve_without_some_scores_is_still_the_classes() {
+    for (bob, skip_zeros, except_users) in [(0, true, Vec::new()), (20, false, vec!["bob".to_owned()])] {
+        let mut class = exam(levels::CURVE_AUDIENCE);
+        class.add_student("cyd");
+        run_script(&mut class, bob, &[]);
+
+        let rule = v1::GradeRule { how: Some(How::Mean(77 * POINT)), skip_zeros, except_users, ..Default::default() };
+        class.change_grades("hw1", What::Rule(rule.clone()));
+        assert_eq!(["ada", "bob"].map(|user| points(&class, user)), [77, bob].map(Some));
+        assert_eq!(notes(&class, "hw1", ""), []);
+
+        set_grade(&mut class, "hw1", "cyd", 0, 50, false);
+        assert_eq!(notes(&class, "hw1", "cyd"), [(ScoreNoteKind::NotCurved, 0)]);
+        assert_eq!(curve(&mut class, LIKE_CLASS, "", &[]).unwrap().changed, 1);
+        assert_eq!(["bob", "cyd"].map(|user| points(&class, user)), [bob, 55].map(Some));
+
+        assert_eq!(curve(&mut class, LIKE_CLASS, "", &["bob"]).unwrap().changed, 1);
+        assert_eq!(notes(&class, "hw1", ""), []);
+
+        let what = Some(What::Rule(v1::GradeRule { users: vec!["ada".into()], ..rule }));
+        assert_eq!(class.send("ines", v1::ChangeGradesRequest { what, ..on("hw1") }).unwrap_err(), "INVALID_ARGUMENT");
+    }
+}
+
+#[test]
+fn skipped_zero_that_is_made_up_lacks_the_curve() {
+    let mut class = exam(levels::CURVE_AUDIENCE);
+    run_script(&mut class, 0, &[]);
+    let rule = v1::GradeRule { how: Some(How::Add(5 * POINT)), skip_zeros: true, ..Default::default() };
+    class.change_grades("hw1", What::Rule(rule));
+
+    set_grade(&mut class, "hw1", "bob", 0, 60, false);
+    assert_eq!(notes(&class, "hw1", "bob"), [(ScoreNoteKind::NotCurved, 0)]);
+}
+
+#[test]
+fn section_curve_does_not_follow_a_move() {
+    let mut class = exam(levels::CURVE_AUDIENCE);
+    class.add_student("cyd");
+    for (section, user) in [("A", "ada"), ("B", "bob"), ("C", "cyd")] {
+        class.send("ines", v1::CreateSectionRequest { name: section.into(), ..cs101() }).unwrap();
+        class.move_to(user, section);
+    }
+    run_script(&mut class, 50, &[]);
+    class.advance(1);
+    curve(&mut class, How::Add(10 * POINT), "B", &[]).unwrap();
+
+    class.advance(1);
+    for (section, user) in [("B", "ada"), ("A", "bob"), ("B", "cyd")] {
+        class.move_to(user, section);
+    }
+    assert_eq!(notes(&class, "hw1", ""), []);
+
+    class.advance(1);
+    set_grade(&mut class, "hw1", "cyd", 0, 40, false);
+    curve(&mut class, LIKE_CLASS, "", &[]).unwrap();
+    assert_eq!(["ada", "bob", "cyd"].map(|user| points(&class, user)), [70, 60, 50].map(Some));
+}

@@ -1,13 +1,17 @@
 //! The preview of a score write shows only what its caller may see. The term simulator checks that it misses nothing.
 
 use lectern_proto::POINT;
+use lectern_proto::v1::change_grades_request::What;
+use lectern_proto::v1::grade_rule::How;
 use lectern_proto::v1::score_write::Request;
 use lectern_proto::v1::{self, ScoreWarningKind as Kind};
 
-use super::clearing::points;
+use super::clearing::{notes, points};
+use super::repeated_curves::exam;
 use super::rubric_by_tests;
 use crate::fixture::{Class, RunResult, cs101, on};
-use crate::rules::settle::fixture::{mark, set_grade};
+use crate::rules::settle::fixture::{mark, post, set_grade};
+use crate::store::levels;
 
 /// Previews a 4 for Ada. Returns each warning's kind, and whether it is about her.
 fn preview(class: &Class, who: &str) -> RunResult<Vec<(Kind, bool)>> {
@@ -60,4 +64,78 @@ fn mark_that_raises_a_typed_zero_warns() {
         assert_eq!(kinds, expected, "{typed}");
         assert!(warnings.iter().all(|it| it.was_typed && it.former_marks.is_empty()));
     }
+}
+
+fn review(class: &Class, request: Request) -> v1::PreviewScoreWriteResponse {
+    let write = Some(v1::ScoreWrite { request: Some(request) });
+    class.ask("ines", &v1::PreviewScoreWriteRequest { course: "cs101".into(), write }).unwrap()
+}
+
+fn import(rows: &str) -> v1::ChangeGradesRequest {
+    let csv = format!("student,score\n{rows}\n");
+    v1::ChangeGradesRequest { what: Some(What::Csv(csv.into())), keep_curve: true, ..on("hw1") }
+}
+
+#[test]
+fn correction_is_expected_unless_a_posted_score_falls() {
+    let mut class = Class::new();
+    class.team_up();
+    class.submit_as_team("hw1");
+    class.change_settings("hw1", |settings| settings.post_manually = true);
+    set_grade(&mut class, "hw1", "ada", 1, 6, false);
+
+    let expected = |class: &Class, points: i64| {
+        let base_revision = super::stored(class, "hw1", "ada").unwrap().revision;
+        let request =
+            v1::SetGradeRequest { user: "ada".into(), score: points * POINT, attempt: 1, base_revision, ..on("hw1") };
+        let warnings = review(class, Request::SetGrade(request)).warnings;
+        assert!(warnings.iter().all(|it| !it.team.is_empty()));
+        warnings.iter().map(|it| it.is_expected).collect::<Vec<_>>()
+    };
+    assert_eq!(expected(&class, 4), [true, true]);
+
+    post(&mut class, "hw1");
+    assert_eq!(expected(&class, 8), [true, true]);
+    assert_eq!(expected(&class, 4), [false, false]);
+}
+
+#[test]
+fn import_warns_of_any_fall_and_of_percentages() {
+    let mut class = Class::new();
+    class.assignment("hw1", 50, |settings| settings.post_manually = true);
+    class.send("ines", import("ada,40\nbob,40")).unwrap();
+
+    let found = review(&class, Request::ChangeGrades(import("ada,55\nbob,39")));
+    assert_eq!(found.warnings.iter().map(|it| it.is_expected).collect::<Vec<_>>(), [true, false]);
+    assert_eq!(found.high_scores, []);
+
+    let found = review(&class, Request::ChangeGrades(import("ada,96\nbob,45"))).high_scores;
+    assert_eq!(found.iter().map(|it| (it.count, it.changed, it.highest)).collect::<Vec<_>>(), [(1, 2, 96 * POINT)]);
+}
+
+/// The curve keeps the score above the granted one, so only the raw score shows the loss.
+#[test]
+fn lost_regrade_is_named_beneath_a_curve() {
+    let mut class = exam(levels::REGRADED_RAW_SCORES);
+    set_grade(&mut class, "hw1", "ada", 0, 60, false);
+    class.send("ada", v1::RequestRegradeRequest { body: "See part 2.".into(), ..on("hw1") }).unwrap();
+    let grant = v1::DecideRegradeRequest {
+        course: "cs101".into(),
+        number: 1,
+        grant: true,
+        body: "You are right.".into(),
+        entered_score: Some(65 * POINT),
+        grade_revision: 1,
+        ..Default::default()
+    };
+    class.send("ines", grant).unwrap();
+
+    class.advance(1);
+    class.change_grades("hw1", What::Rule(v1::GradeRule { how: Some(How::Add(10 * POINT)), ..Default::default() }));
+    assert_eq!(notes(&class, "hw1", ""), []);
+
+    let warnings = review(&class, Request::ChangeGrades(import("ada,60"))).warnings;
+    assert_eq!((warnings[0].lost_regrade, warnings[0].is_expected), (1, false));
+    class.send("ines", import("ada,60")).unwrap();
+    assert_eq!(notes(&class, "hw1", ""), [(v1::ScoreNoteKind::LostRegrade, 65)]);
 }

@@ -90,8 +90,11 @@ refusals! {
     no_assignment_named() InvalidArgument: "the assignment is missing", "name the assignment whose grades change";
     no_rule() InvalidArgument: "the kind of curve is missing", "choose to add, scale, lift or fill in";
     no_curve_to_copy(slug) WrongState: "no score of {slug} has a curve for the class or a section",
-        "curve the class first";
+        "curve the class first; a curve for named students can't be copied";
     section_and_students() InvalidArgument: "a curve is either for a section or for named students";
+    left_out_of_other_rule() InvalidArgument: "only a new curve for the class or a section can leave out scores";
+    too_many_left_out(max) InvalidArgument: "a curve can leave out at most {max} named students",
+        "curve a section instead";
     section_of_anonymous_work(slug) WrongState: "{slug} is graded anonymously, so it can't be curved by section",
         "post its grades first";
     scaled_to_nothing() InvalidArgument: "scores can't be scaled to 0 points";
