@@ -117,6 +117,12 @@ pub struct RuleArgs {
     /// Only the students of this section, for example after a harder sitting.
     #[arg(long, conflicts_with = "students", value_parser = clap::builder::NonEmptyStringValueParser::new())]
     pub section: Option<String>,
+    /// Leave out scores of 0. They neither count towards the mean nor change.
+    #[arg(long, conflicts_with_all = ["students", "missing", "scale_from", "like_class"])]
+    pub skip_zeros: bool,
+    /// Leave out this student, and curve the rest of the class; may be given several times.
+    #[arg(long, value_name = "STUDENT", conflicts_with_all = ["students", "missing", "scale_from", "like_class"])]
+    pub except: Vec<String>,
     /// Cap scores at the assignment's points.
     #[arg(long)]
     pub within_possible: bool,

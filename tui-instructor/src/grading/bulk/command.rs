@@ -37,8 +37,15 @@ pub async fn run(command: BulkCommand, session: &Session) -> Result<()> {
             if rule.kind.scale_from.is_some() {
                 crate::rule_change::require_new_server("--scale-from", session).await?;
             }
-            let rule = What::Rule(grade_rule(&rule));
-            change_grades(assignment.course, assignment.assignment, GradeImport::from(rule), how, session).await
+            let import = GradeImport::from(What::Rule(grade_rule(&rule)));
+            change_grades(assignment.course, assignment.assignment, import, how, session).await?;
+            if imitates_class_curve(&rule) {
+                session.note(
+                    "note: This curve is only for the named students, so a make-up can't copy it. To curve the class \
+                     without some scores, use --skip-zeros or --except instead.",
+                );
+            }
+            Ok(())
         }
         BulkCommand::Clear { assignment, users, how } => {
             let clear = What::Clear(v1::ClearScores { users, base_revision: None });
@@ -75,7 +82,15 @@ fn grade_rule(args: &RuleArgs) -> v1::GradeRule {
         within_possible: args.within_possible,
         round_to: args.round_to.unwrap_or(0),
         section: args.section.clone().unwrap_or_default(),
+        skip_zeros: args.skip_zeros,
+        except_users: args.except.clone(),
     }
+}
+
+/// Returns true if a curve for named students looks like an attempt to curve the class without some scores.
+fn imitates_class_curve(args: &RuleArgs) -> bool {
+    let is_measured = args.kind.mean.is_some() || args.kind.highest.is_some();
+    is_measured && args.students.len() > 1
 }
 
 /// Previews a bulk grade change, then applies exactly the previewed plan unless `--preview` was given. If the request
@@ -145,7 +160,7 @@ fn curve_notes(response: &v1::ChangeGradesResponse, is_preview: bool) -> Vec<Str
     let mut notes = Vec::new();
     if response.missing_work > 0 {
         let scores = text::count(response.missing_work, "score", "scores");
-        notes.push(format!("The curve includes {scores} for missing work."));
+        notes.push(format!("The curve includes {scores} for missing work. --skip-zeros leaves out zeros."));
     }
     if response.already_curved > 0 {
         let scores = text::count(response.already_curved, "score was", "scores were");
@@ -200,8 +215,10 @@ mod tests {
     #[test]
     fn notes_count_missing_work_and_earlier_curves() {
         let response = v1::ChangeGradesResponse { missing_work: 3, already_curved: 1, ..Default::default() };
-        let expected =
-            ["The curve includes 3 scores for missing work.", "1 score was already curved. This curve applies on top."];
+        let expected = [
+            "The curve includes 3 scores for missing work. --skip-zeros leaves out zeros.",
+            "1 score was already curved. This curve applies on top.",
+        ];
 
         assert_eq!(curve_notes(&response, true), expected);
         assert!(curve_notes(&v1::ChangeGradesResponse::default(), true).is_empty());

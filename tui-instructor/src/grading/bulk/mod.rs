@@ -85,6 +85,12 @@ impl BulkChange {
                 .await?;
         }
 
+        if let Some(What::Rule(rule)) = &request.what
+            && (rule.skip_zeros || !rule.except_users.is_empty())
+        {
+            rule_change::require(&Requirement::new(Release::V0_8, "leaving scores out of a curve"), session).await?;
+        }
+
         grade_file::add_excuses(&mut request, &self.import.excuses, session).await?;
         Ok(request)
     }

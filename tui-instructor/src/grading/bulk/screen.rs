@@ -76,6 +76,8 @@ pub fn curve(hw: &AssignmentRef, points_possible: i64) -> FormScreen {
     fields.extend([
         Field::toggle("like", "Like the class").hint("copies its curves to the scores that lack them"),
         Field::picker("section", "Section", Kind::Sections.of(&hw.course)).hint("empty: everybody"),
+        Field::toggle("zeros", "Skip zeros").hint("they neither count towards the mean nor change"),
+        Field::text("except", "Except").hint("usernames of students to leave out"),
         Field::toggle("within", format!("At most {}", points(points_possible))).value("true").suggested(),
         Field::text("round", "Round to").value("0.01").suggested().check(|typed| parse_points(typed).map(drop)),
         reason().required(),
@@ -95,6 +97,8 @@ pub fn curve(hw: &AssignmentRef, points_possible: i64) -> FormScreen {
         let rule = v1::GradeRule {
             how: Some(how),
             section: form.text("section"),
+            skip_zeros: form.toggle("zeros"),
+            except_users: form.text("except").replace(',', " ").split_whitespace().map(String::from).collect(),
             within_possible: form.toggle("within"),
             round_to: if step.is_empty() { 0 } else { parse_points(&step).map_err(|why| refusal("round", &why))? },
             ..Default::default()

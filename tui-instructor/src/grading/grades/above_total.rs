@@ -2,11 +2,10 @@
 //! extra credit, but it may also come from a wrong total, or from tests that the student added.
 
 use lectern_proto::v1;
-use lectern_session::args::AssignmentRef;
 use lectern_session::{Result, Session, output};
 use lectern_text as text;
 
-use crate::ui::records::summaries;
+use super::posting_warnings;
 
 /// The number of students that are named for one assignment.
 const MAX_NAMED: usize = 3;
@@ -37,23 +36,9 @@ pub fn warning(slug: &str, rows: &[v1::SubmissionSummary], users: &[String]) -> 
     Some(format!("The autograder gave {count} above the maximum in {slug}: {}{more}.", found.join(", ")))
 }
 
-/// Returns the warnings about these assignments as one text.
-pub async fn read(course: &str, slugs: &[String], users: &[String], session: &Session) -> Result<Option<String>> {
-    let mut warnings = Vec::new();
-    for slug in slugs {
-        match summaries(&AssignmentRef::new(course, slug), false, session).await {
-            Ok(rows) => warnings.extend(warning(slug, &rows, users)),
-            Err(error) if error.is_transient() => return Err(error),
-            // The request that posts the grades reports a wrong name or a missing right.
-            Err(_) => {}
-        }
-    }
-    Ok((!warnings.is_empty()).then(|| warnings.join(" ")))
-}
-
 /// Warns a subcommand's user. It doesn't ask, because that would stop a released script that runs at a terminal.
 pub async fn warn(course: &str, slugs: &[String], users: &[String], session: &Session) -> Result<()> {
-    if let Some(warning) = read(course, slugs, users, session).await? {
+    if let Some(warning) = posting_warnings::read(course, slugs, users, warning, session).await? {
         let advice = "Unless that is extra credit, run `grade hide`, and check the total with `test show`.";
         output::note(&format!("warning: {warning} {advice}"));
     }

@@ -154,6 +154,7 @@ pub async fn post(assignment: &AssignmentRef, users: Vec<String>, yes: bool, ses
     }
 
     super::above_total::warn(&assignment.course, &slugs, &users, session).await?;
+    super::open_work::warn(&assignment.course, &slugs, &users, session).await?;
     super::waiting_tests::warn(assignment, &users, session).await?;
     post_or_hide(assignment, users, false, session).await
 }

@@ -4,6 +4,8 @@ pub mod above_total;
 pub mod args;
 pub mod command;
 pub mod mark;
+pub mod open_work;
+pub mod posting_warnings;
 pub mod running_exams;
 pub mod screen;
 #[cfg(test)]

@@ -74,6 +74,17 @@ fn posting_before_the_tests_finish_warns() {
 }
 
 #[test]
+fn posting_work_that_can_be_improved_warns() {
+    let row = super::above_total::tests::row("ada", |grade| grade.entered_score = 0);
+    let mut program = Harness::<Instructor>::new(signed_in(), QueueScreen::new(data::assignments().remove(0)), NOW);
+    program.answer_query::<Submissions>(Ok(vec![v1::SubmissionSummary { can_improve: true, ..row }]));
+    program.keys("P");
+
+    program.assert_shows("ada can still submit");
+    program.assert_shows("post anyway");
+}
+
+#[test]
 fn posting_a_score_above_the_total_warns() {
     let mut program = Harness::<Instructor>::new(signed_in(), QueueScreen::new(data::assignments().remove(0)), NOW);
     program.answer_query::<Submissions>(Ok(vec![super::above_total::tests::row("ada", |_| {})]));

@@ -95,6 +95,7 @@ impl Posting<'_> {
         if !hide {
             let slug = &self.hw.assignment;
             question = grades::screen::with_warning(question, grades::above_total::warning(slug, self.rows, &users));
+            question = grades::screen::with_warning(question, grades::open_work::warning(slug, self.rows, &users));
             question = grades::screen::with_warning(question, grades::waiting_tests::warning(slug, self.rows, &users));
         }
 

@@ -87,7 +87,8 @@ fn describe_for_grader(notes: &[v1::ScoreNote]) -> Option<String> {
         let name = username(note);
         match note.kind() {
             ScoreNoteKind::NotCurved => Some(format!(
-                "The class was curved earlier. {name}'s score is not curved. `grade curve --like-class` curves it."
+                "The class was curved earlier. {name}'s score is not curved. \
+                 `grade curve --like-class --student {name}` curves it."
             )),
             ScoreNoteKind::CurveRemoved => {
                 Some(format!("{name}'s score is no longer curved. `grade set --keep-curve` brings the curve back."))

@@ -41,7 +41,7 @@ impl Latecomer {
     }
 }
 
-/// Finds the latecomers in the students' work on any number of assignments.
+/// Finds the latecomers in the students' work on any number of assignments. A member who has left is none.
 pub fn find(work: &[v1::SubmissionSummary]) -> Vec<Latecomer> {
     let latecomer = |(row, theirs): (&v1::SubmissionSummary, &v1::SubmissionSummary)| {
         Some(Latecomer {
@@ -52,7 +52,7 @@ pub fn find(work: &[v1::SubmissionSummary]) -> Vec<Latecomer> {
             score: theirs.grade.as_ref().map(|grade| grade.entered_score),
         })
     };
-    doubts::left_out(work).into_iter().filter_map(latecomer).collect()
+    doubts::left_out(work).into_iter().filter(|(row, _)| !row.has_left).filter_map(latecomer).collect()
 }
 
 /// Reads the latecomers of all assignments that use a team set.

@@ -14,7 +14,7 @@ use serde_json::{Value, json};
 use super::report::{exams_to_post, tested_to_post};
 use super::{FinalGrades, PostAll, Report, SetFinalGrade, Student, Total, list_assignments};
 use crate::grading::grades::command::may_post;
-use crate::grading::grades::{above_total, waiting_tests};
+use crate::grading::grades::{above_total, open_work, waiting_tests};
 use crate::results::policy;
 
 /// Shows each student's final grade, and warns about anything unfinished, such as unposted grades or open extensions.
@@ -77,7 +77,9 @@ pub async fn post_all(course: &str, yes: bool, session: &Session) -> Result<()> 
         return session.show(json!({"changed": 0, "skipped": []}), || "Nothing was changed.".into());
     }
 
-    above_total::warn(course, &tested_to_post(&assignments), &[], session).await?;
+    let tested = tested_to_post(&assignments);
+    above_total::warn(course, &tested, &[], session).await?;
+    open_work::warn(course, &tested, &[], session).await?;
     waiting_tests::warn(&AssignmentRef::new(course, ""), &[], session).await?;
     let posted = PostAll { course: course.into() }.apply(session).await?;
     session.show(json!({"changed": posted.changed, "skipped": posted.skipped}), || posted.describe())

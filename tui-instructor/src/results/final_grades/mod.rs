@@ -16,6 +16,7 @@ use lectern_session::args::AssignmentRef;
 use lectern_session::{Change, OptionalRead as _, Query, Result, Session};
 use lectern_text as text;
 
+use crate::grading::grades::posting_warnings;
 use crate::grading::{grades, score_notes};
 use crate::results::policy::Policy;
 use crate::rule_change::require_new_server;
@@ -60,7 +61,9 @@ impl Query for FinalGrades {
         }
 
         let team_work = teams::read(course, &assignments, session).await?;
-        let above_total = grades::above_total::read(course, &tested_to_post(&assignments), &[], session).await?;
+        let tested = tested_to_post(&assignments);
+        let above_total = posting_warnings::read(course, &tested, &[], grades::above_total::warning, session).await?;
+        let open_work = posting_warnings::read(course, &tested, &[], grades::open_work::warning, session).await?;
 
         let policy = policy.as_ref();
         let sources = Sources {
@@ -72,7 +75,7 @@ impl Query for FinalGrades {
             notes: &notes,
             team_work: &team_work,
         };
-        let mut report = Report { above_total, ..sources.report() };
+        let mut report = Report { above_total, open_work, ..sources.report() };
         if let Some(message) = waiting {
             report.warnings.insert(0, warnings::Warning { kind: grades::waiting_tests::KIND, message });
         }

@@ -25,6 +25,8 @@ pub struct Report {
     pub exams_to_post: Vec<String>,
     /// The warning about hidden grades that the autograder scored above the maximum.
     pub above_total: Option<String>,
+    /// The warning about hidden grades that students can still improve.
+    pub open_work: Option<String>,
 }
 
 /// One student's final grade.
@@ -88,6 +90,7 @@ impl Sources<'_> {
             hidden: self.assignments.iter().map(hidden_grades).sum(),
             exams_to_post: exams_to_post(self.assignments),
             above_total: None,
+            open_work: None,
         }
     }
 

@@ -174,6 +174,7 @@ impl Screen<Instructor> for FinalGradesScreen {
                 let exams = StillWorking { course: self.course.clone(), assignments };
                 let above_total = self.list.value().and_then(|report| report.above_total.clone());
                 let question = with_warning(question, self.list.value().and_then(Report::waiting_tests));
+                let question = with_warning(question, self.list.value().and_then(|report| report.open_work.clone()));
                 self.posting = confirm_posting(post, with_warning(question, above_total), exams, cx);
             }
             OPEN | SET_FINAL_GRADE => {

@@ -25,8 +25,9 @@ pub(super) async fn read(
 
 /// Lists such teams with their raw scores, as in `red (hw1: ada 8, bob 6)`.
 pub(super) fn unequal(work: &[v1::SubmissionSummary]) -> Vec<String> {
+    let work: Vec<_> = work.iter().filter(|row| !row.has_left).cloned().collect();
     let mut found = Vec::new();
-    for team in doubts::unequal_teams(work) {
+    for team in doubts::unequal_teams(&work) {
         let scores: Vec<_> =
             team.members.iter().map(|(name, score)| format!("{name} {}", text::points(*score))).collect();
         found.push(format!("{} ({}: {})", text::clean(team.name), team.assignment, scores.join(", ")));
@@ -57,7 +58,8 @@ mod tests {
 
     #[test]
     fn intended_differences_are_not_listed() {
-        let reasons: [fn(&mut v1::SubmissionSummary); 6] = [
+        let reasons: [fn(&mut v1::SubmissionSummary); 7] = [
+            |row| row.has_left = true,
             |row| row.attempts = 1,
             |row| row.excused = true,
             |row| row.assignment_slug = "hw2".into(),

@@ -1,5 +1,7 @@
 //! Builds the end-of-term warnings, for example about ungraded work or undecided regrade requests.
 
+use std::collections::BTreeSet;
+
 use lectern_features::grading::course_grade;
 use lectern_grading::doubts::{self, Doubt};
 use lectern_grading::{contract, formula};
@@ -23,8 +25,29 @@ pub struct Warning {
     pub message: String,
 }
 
-/// Returns all warnings, the most serious first.
+/// Returns all warnings, the most serious first. None is about a student who has withdrawn.
 pub(super) fn all(sources: &Sources<'_>) -> Vec<Warning> {
+    let withdrawn: BTreeSet<&str> = sources.book.rows.iter().filter(|row| has_withdrawn(row)).map(username).collect();
+    if withdrawn.is_empty() {
+        return find(sources);
+    }
+
+    let stays = |student: Option<&v1::PersonRef>| student.is_none_or(|it| !withdrawn.contains(&*it.username));
+    let mut book = sources.book.clone();
+    book.rows.retain(|row| stays(row.student.as_ref()));
+    let mut notes = sources.notes.to_vec();
+    for column in &mut notes {
+        column.retain(|note| stays(note.student.as_ref()));
+    }
+    find(&Sources { book: &book, notes: &notes, ..*sources })
+}
+
+/// Returns true if the student has left, and has a label such as W. No score then affects their grade.
+fn has_withdrawn(row: &v1::GradebookRow) -> bool {
+    row.has_left && row.total.as_ref().is_some_and(|total| !total.override_label.is_empty())
+}
+
+fn find(sources: &Sources<'_>) -> Vec<Warning> {
     let recalculating = sources.book.recalculating.then(|| Warning {
         kind: "recalculating",
         message: "Grades are being recalculated after a change of rules.".into(),
@@ -47,6 +70,7 @@ pub(super) fn all(sources: &Sources<'_>) -> Vec<Warning> {
         ),
         of_cells(Doubt::Away, "Not enrolled at the time, and counted as 0"),
         of_cells(Doubt::Excused, "Excused, so the score doesn't count"),
+        of_notes(Doubt::LostRegrade, "Lower than a granted regrade"),
         of_notes(Doubt::BelowCalculated, "Typed below what the autograder, quiz or rubric gives"),
         of_notes(Doubt::NotCurved, "Not curved, unlike the class"),
         (

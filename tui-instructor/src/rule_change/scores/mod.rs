@@ -1,7 +1,8 @@
 //! Reviews the writes that give scores. The server says which scores a write would replace, hide or lower.
 //!
-//! A screen asks before it sends such a write. A subcommand sends it, and then warns on standard error.
+//! A screen asks before it sends such a write. A subcommand sends it, and then says so on standard error.
 
+mod report;
 pub(super) mod wording;
 
 use std::any::Any;
@@ -77,7 +78,8 @@ pub(super) async fn review_and_send(write: Request, session: &Session) -> Result
 /// A write, and the scores that it would replace, hide or lower.
 pub struct ScoreReview {
     write: Request,
-    warnings: Vec<v1::ScoreWarning>,
+    /// Its warnings are sorted with the most serious first.
+    found: v1::PreviewScoreWriteResponse,
 }
 
 impl ScoreReview {
@@ -87,36 +89,44 @@ impl ScoreReview {
             course: course(&write).into(),
             write: Some(v1::ScoreWrite { request: Some(write.clone()) }),
         };
-        let warnings = match session.call(request).await {
-            Ok(response) => response.warnings,
+        let mut found = match session.call(request).await {
+            Ok(response) => response,
             Err(error) if error.is_transient() => return Err(error),
             // The write decides the outcome. It may resume an earlier attempt, after which its preview is refused.
-            Err(_) => Vec::new(),
+            Err(_) => v1::PreviewScoreWriteResponse::default(),
         };
-        Ok(Self { write, warnings })
+        report::sort(&mut found.warnings);
+        Ok(Self { write, found })
     }
 
     /// Asks the user of a screen, if there is something to warn about. Fails if they cancel.
     pub async fn confirm(&self, reply: &Reply<Instructor>) -> Result<()> {
-        if !self.warnings.iter().any(|warning| self.needs_consent(warning)) {
+        let v1::PreviewScoreWriteResponse { warnings, high_scores } = &self.found;
+        if high_scores.is_empty() && !warnings.iter().any(|warning| self.needs_consent(warning)) {
             return Ok(());
         }
 
-        match User::Screen(reply).ask(Question::scores(&self.warnings)).await? {
+        let high_scores: Vec<String> = high_scores.iter().map(wording::describe_high_scores).collect();
+        match User::Screen(reply).ask(Question::scores(warnings, &high_scores)).await? {
             Answer::Yes => Ok(()),
             Answer::No | Answer::Cancel => Err(cancelled()),
         }
     }
 
-    /// Prints the warnings once the write has succeeded. `change_id` is that of a bulk change, or empty.
+    /// Prints the warnings and notes once the write has succeeded. `change_id` is that of a bulk change, or empty.
     pub fn warn(&self, change_id: &str, session: &Session) {
-        if !self.warnings.is_empty() {
-            session.note(&wording::report(course(&self.write), &self.warnings, change_id));
+        let lines = report::lines(course(&self.write), &self.found, change_id);
+        if !lines.is_empty() {
+            session.note(&lines.join("\n"));
         }
     }
 
     /// Returns false for what the user has just seen or said, such as a correction of a score that isn't posted.
     fn needs_consent(&self, warning: &v1::ScoreWarning) -> bool {
+        if warning.lost_regrade > 0 {
+            return true;
+        }
+
         let kind = warning.kind();
         let is_intended = match &self.write {
             Request::ChangeGrades(change) if matches!(change.what, Some(What::Clear(_))) => kind != Kind::CurveRemoved,
@@ -132,15 +142,14 @@ impl ScoreReview {
             _ => false,
         };
 
-        let after = warning.after.as_ref().map(|grade| grade.score);
-        let lowers_posted = warning.before.as_ref().is_some_and(|before| before.posted && after < Some(before.score));
+        let lowers_posted = wording::falls(warning) && warning.before.as_ref().is_some_and(|before| before.posted);
         lowers_posted || !is_intended || !self.is_on_screen(warning)
     }
 
     /// Returns true if the warning is about the score that the user is editing, or about a teammate's equal one.
     fn is_on_screen(&self, warning: &v1::ScoreWarning) -> bool {
         let raw_score = |warning: &v1::ScoreWarning| warning.before.as_ref().map(wording::raw_score);
-        let mut named = self.warnings.iter().filter(|it| it.is_named);
+        let mut named = self.found.warnings.iter().filter(|it| it.is_named);
         named.any(|it| it.assignment_slug == warning.assignment_slug && raw_score(it) == raw_score(warning))
     }
 }

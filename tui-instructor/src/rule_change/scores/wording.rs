@@ -3,36 +3,6 @@
 use lectern_proto::v1::{self, ScoreWarningKind as Kind};
 use lectern_text as text;
 
-/// The most warnings that a bulk change prints. Its table lists every score, and one command undoes them all.
-const MAX_LISTED: usize = 10;
-
-/// Returns a subcommand's warnings. `change_id` is that of a bulk change, or empty.
-pub fn report(course: &str, warnings: &[v1::ScoreWarning], change_id: &str) -> String {
-    let is_bulk = !change_id.is_empty();
-    let mut listed: Vec<_> = warnings.iter().collect();
-    if is_bulk {
-        listed.sort_by_key(|warning| warning.unused_score.is_none());
-        listed.truncate(MAX_LISTED);
-    }
-
-    let mut lines = Vec::new();
-    for warning in &listed {
-        lines.push(format!("warning: {}", describe(warning)));
-        lines.extend(remedy(course, warning).map(|remedy| format!("  {remedy}")));
-        if !is_bulk {
-            lines.extend(undo(course, warning).map(|command| format!("  To undo this: {command}")));
-        }
-    }
-
-    if warnings.len() > listed.len() {
-        lines.push(format!("warning: and {} more.", warnings.len() - listed.len()));
-    }
-    if is_bulk {
-        lines.push(format!("  To undo this: grade undo {course} {change_id}"));
-    }
-    lines.join("\n")
-}
-
 /// Returns a sentence such as `ada, hw1: the posted 37 falls to 32.5.`
 pub fn describe(warning: &v1::ScoreWarning) -> String {
     format!("{}, {}: {}.", username(warning), warning.assignment_slug, describe_change(warning))
@@ -52,6 +22,9 @@ pub fn describe_change(warning: &v1::ScoreWarning) -> String {
     let change = match warning.kind() {
         Kind::Excused => format!("the score of {unused} no longer counts"),
         _ if warning.after.is_none() => format!("the {state} {old} is removed"),
+        Kind::ReplacesTyped if warning.was_typed && before.posted && falls(warning) => {
+            format!("the posted {old} falls to {new}")
+        }
         Kind::ReplacesTyped if warning.was_typed => format!("{new} replaces {typed}"),
         Kind::ReplacesTyped => format!("{new} replaces the frozen {old}"),
         Kind::HidesCalculated => format!("{newly_typed} overrides the calculated {old}"),
@@ -62,7 +35,28 @@ pub fn describe_change(warning: &v1::ScoreWarning) -> String {
         Kind::Lowered => format!("the {state} {old} falls to {new}"),
         Kind::Unspecified => format!("{old} becomes {new}"),
     };
-    if ends_freeze(warning) { format!("{change}, and the freeze ends") } else { change }
+    let change = if ends_freeze(warning) { format!("{change}, and the freeze ends") } else { change };
+    match warning.lost_regrade {
+        0 => change,
+        number => format!("{change}, which takes back the granted regrade {number}"),
+    }
+}
+
+/// Returns a sentence such as `hw1: 28 of 30 scores are well above the maximum of 50, up to 96.`
+pub(super) fn describe_high_scores(found: &v1::HighScores) -> String {
+    let scores = match (found.count, found.changed) {
+        (1, 1) => "the score is".into(),
+        (1, changed) => format!("1 of {changed} scores is"),
+        (count, changed) => format!("{count} of {changed} scores are"),
+    };
+    let slug = &found.assignment_slug;
+    let possible = text::points(found.points_possible);
+    format!("{slug}: {scores} well above the maximum of {possible}, up to {}.", text::points(found.highest))
+}
+
+/// Returns true if the score falls or is removed.
+pub(super) fn falls(warning: &v1::ScoreWarning) -> bool {
+    warning.after.as_ref().map(|grade| grade.score) < warning.before.as_ref().map(|grade| grade.score)
 }
 
 /// Names a typed score. After a late penalty or a curve, it differs from the number that was typed.
@@ -75,7 +69,7 @@ fn describe_typed(grade: &v1::Grade) -> String {
     }
 }
 
-fn ends_freeze(warning: &v1::ScoreWarning) -> bool {
+pub(super) fn ends_freeze(warning: &v1::ScoreWarning) -> bool {
     let is_frozen = |grade: Option<&v1::Grade>| grade.is_some_and(|grade| grade.frozen);
     is_frozen(warning.before.as_ref()) && !is_frozen(warning.after.as_ref())
 }
@@ -90,7 +84,7 @@ pub(super) fn raw_score(grade: &v1::Grade) -> i64 {
 }
 
 /// Says how to get the score that doesn't count.
-fn remedy(course: &str, warning: &v1::ScoreWarning) -> Option<String> {
+pub(super) fn remedy(course: &str, warning: &v1::ScoreWarning) -> Option<String> {
     let assignment = format!("{course}/{}", warning.assignment_slug);
     let user = username(warning);
     let after = warning.after.as_ref()?;
@@ -106,7 +100,7 @@ fn remedy(course: &str, warning: &v1::ScoreWarning) -> Option<String> {
             Some(format!("To see its curves: grade explain {assignment} {user}"))
         }
         Kind::CurveRemoved | Kind::CurvedDifferently => {
-            Some(format!("To add missing curves: grade curve {assignment} --like-class"))
+            Some(format!("To add missing curves: grade curve {assignment} --like-class --student {user}"))
         }
         Kind::MarksUnused if warning.was_typed => Some(format!("To use them: grade clear {assignment} {user}")),
         Kind::MarksUnused => Some(format!("To see why: grade explain {assignment} {user}")),
@@ -125,7 +119,7 @@ fn only_loses_late_days(warning: &v1::ScoreWarning) -> bool {
 }
 
 /// Returns the command that brings the earlier score back, if there is one.
-fn undo(course: &str, warning: &v1::ScoreWarning) -> Option<String> {
+pub(super) fn undo(course: &str, warning: &v1::ScoreWarning) -> Option<String> {
     let assignment = format!("{course}/{}", warning.assignment_slug);
     let user = username(warning);
     let work = format!("{assignment} {user}");

@@ -24,7 +24,7 @@ pub type RunningAttempts = BTreeMap<AssignmentRef, v1::QuizAttempt>;
 pub enum Urgency {
     /// The task is a quiz in progress, is due within a day, is overdue, or has work that hasn't reached the server yet.
     Now,
-    /// The submitted work fails its tests.
+    /// The submitted work fails its tests, and a new attempt would count.
     Fix,
     /// The work waits for its tests and can still be corrected, or is late and waits for the staff.
     Wait,
@@ -72,7 +72,7 @@ impl Task {
         let opens_later = item.unlock_at_ms.is_some_and(|at| at > now_ms);
         match item {
             _ if self.queued || self.sending || item.under_way => Urgency::Now,
-            _ if self.is_failing() && !is_past(item.lock_at_ms) => Urgency::Fix,
+            _ if self.is_failing() && !item.is_settled && !is_past(item.lock_at_ms) => Urgency::Fix,
             _ if self.is_being_tested() && !is_past(item.lock_at_ms) => Urgency::Wait,
             _ if item.late_work_waits => Urgency::Wait,
             _ if item.submitted || item.score.is_some() => Urgency::Done,
@@ -212,6 +212,14 @@ mod tests {
             Urgency::Now,
             "an attempt in progress is urgent"
         );
+    }
+
+    #[test]
+    fn failing_work_needs_a_fix_only_if_one_can_count() {
+        let tests = Some(v1::TestSummary { unscored: true, ..Default::default() });
+        let item = v1::DueItem { submitted: true, tests, ..due(NOW_MS + 1) };
+        assert_eq!(urgency(item.clone()), Urgency::Fix);
+        assert_eq!(urgency(v1::DueItem { is_settled: true, ..item }), Urgency::Done);
     }
 
     #[test]

@@ -209,3 +209,31 @@ fn lists_typed_scores_below_calculated_ones() {
         "Typed below what the autograder, quiz or rubric gives: ada (quiz, 6 instead of 8)."
     );
 }
+
+#[test]
+fn withdrawn_student_gets_no_warning() {
+    let row = |username: &str, has_left, label: &str| v1::GradebookRow {
+        student: Some(v1::PersonRef { username: username.into(), ..Default::default() }),
+        cells: vec![v1::GradebookCell { away: true, ..Default::default() }],
+        total: Some(v1::CourseTotal { override_label: label.into(), ..Default::default() }),
+        has_left,
+        ..Default::default()
+    };
+    let book = v1::GetGradebookResponse {
+        columns: vec![v1::GradebookColumn { slug: "quiz".into(), ..Default::default() }],
+        rows: vec![row("ada", true, "W"), row("bob", true, ""), row("cy", false, "I")],
+        ..Default::default()
+    };
+
+    let sources = Sources {
+        notes: &[],
+        team_work: &[],
+        book: &book,
+        assignments: &[],
+        policy: None,
+        home: None,
+        time_requests: 0,
+    };
+    let expected = "Not enrolled at the time, and counted as 0: bob (quiz), cy (quiz).";
+    assert_eq!(sources.report().warnings[0].message, expected);
+}
