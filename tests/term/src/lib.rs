@@ -60,7 +60,7 @@ mod term;
 mod warnings;
 
 pub use laws::{Law, Violation};
-pub use run::{Finding, Options, Report, play, replay, trace};
+pub use run::{Finding, Mentions, Options, Report, play, replay, trace};
 pub use shrink::shrink;
 pub use story::{ParseError, Story};
 pub use warnings::Harm;

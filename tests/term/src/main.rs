@@ -8,7 +8,7 @@ use std::process::ExitCode;
 use std::time::{Instant, SystemTime};
 
 use clap::Parser;
-use lectern_term::{Harm, Law, Options, Report, play, replay, shrink, trace};
+use lectern_term::{Harm, Law, Mentions, Options, Report, play, replay, shrink, trace};
 
 /// With fewer terms, a rare command or check may be missing by chance.
 const TERMS_FOR_COVERAGE: u64 = 200;
@@ -79,11 +79,13 @@ fn explore(arguments: &Arguments, options: Options) -> bool {
     let mut report = Report::default();
     let mut terms = 0;
     let mut broken_terms = 0_u64;
+    let mut silent_terms = 0_u64;
     while arguments.terms.map_or(started.elapsed().as_secs() / 60 < arguments.minutes, |wanted| terms < wanted) {
         let seed = first.wrapping_add(terms);
         // A long run shows its failures at once. The stories follow at the end, when the shortest of each is known.
         let titles = play(seed, options, &mut report);
         broken_terms += u64::from(!titles.is_empty());
+        silent_terms += u64::from(titles.iter().any(|title| title.ends_with(&format!("[{}]", Harm::Silent))));
         for title in titles {
             eprintln!("seed {seed} breaks {title}");
         }
@@ -108,8 +110,10 @@ fn explore(arguments: &Arguments, options: Options) -> bool {
         }
     }
     let silent = report.findings.values().filter(|it| it.violation.harm == Harm::Silent).count();
+    let Mentions { warnings, needless, notes } = report.mentions;
+    println!("{warnings} warnings, {needless} of them needless; {notes} notes; {} exceptions", report.exceptions());
     println!(
-        "{terms} terms from seed {first}: {} commands, {} comparisons, {} violations in {broken_terms} terms, {silent} silent",
+        "{terms} terms from seed {first}: {} commands, {} comparisons, {} violations in {broken_terms} terms, {silent} silent in {silent_terms} terms",
         report.commands(),
         report.comparisons(),
         report.findings.len()

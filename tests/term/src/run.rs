@@ -48,7 +48,20 @@ pub struct Report {
     pub findings: BTreeMap<String, Finding>,
     pub(crate) comparisons: BTreeMap<(Law, &'static str), u64>,
     pub(crate) exceptions: BTreeMap<(Law, &'static str), u64>,
+    /// What the score writes said about the scores that they changed.
+    pub mentions: Mentions,
     commands: BTreeMap<&'static str, Tally>,
+}
+
+/// Counts the warnings and notes of score writes.
+#[derive(Clone, Copy, Default)]
+pub struct Mentions {
+    /// The number of warnings.
+    pub warnings: u64,
+    /// The number of those warnings that only repeat the command.
+    pub needless: u64,
+    /// The number of plain corrections that were stated as notes.
+    pub notes: u64,
 }
 
 #[derive(Default)]
@@ -221,6 +234,11 @@ impl Report {
     /// Returns the number of commands that the stories sent.
     pub fn commands(&self) -> u64 {
         self.commands.values().map(|tally| tally.sent).sum()
+    }
+
+    /// Returns how often an exception to a law applied.
+    pub fn exceptions(&self) -> u64 {
+        self.exceptions.values().sum()
     }
 
     /// Returns the number of comparisons that the laws made.

@@ -207,7 +207,8 @@ impl Write {
         if let Some(warning) = before.warning_for(who, body, cell) {
             // This kind names the typed and the calculated score, whichever is higher.
             let names_both = warning.kind() == v1::ScoreWarningKind::HidesCalculated;
-            let found = if names_both { Warning { direction: None, ..falls } } else { falls };
+            let name = if warning.is_expected { "note" } else { falls.name };
+            let found = Warning { name, direction: if names_both { None } else { falls.direction } };
             return (warning.after.map(|grade| grade.score) == score).then_some(found);
         }
 

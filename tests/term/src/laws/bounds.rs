@@ -3,7 +3,7 @@
 
 use lectern_grading::curve::CENT;
 use lectern_proto::POINT;
-use lectern_proto::v1::{change_grades_request::What, grade_rule::How};
+use lectern_proto::v1::{DeductionBasis, change_grades_request::What, grade_rule::How};
 
 use super::moves::Total;
 use super::{Check, Event, Judge};
@@ -86,12 +86,12 @@ fn excuse(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
         let total = after.row(user)?.total?;
         let excused = Total::of(Some(&total));
         let is_reported = excused.has_problem || total.unmet_excuses.iter().any(|it| it == assignment);
-        let keeps_percent =
-            has_only_conditions || full.last < Some(10_000) || excused.last.is_none_or(|it| it >= 10_000);
+        let keeps_percent = full.last < Some(10_000) || excused.last.is_none_or(|it| it >= 10_000);
         let keeps_letter =
             !BEST.contains(&&*full.letters[1]) || full.letters[1] == excused.letters[1] || excused.last.is_none();
         let holds = is_reported
             || (keeps_percent && keeps_letter)
+            || (keeps_letter && judge.except(has_only_conditions, "a table of conditions ignores the percentage"))
             || judge.except(is_made_up, "work that is made up in another section is replaced instead of credited");
         judge.about_total(user, [&term, &after]).expect(holds, &kind, (assignment, user, &full, &excused));
     }
@@ -202,12 +202,25 @@ fn doubled_rubric(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     let new = doubled.grade(cell)?;
     // Each criterion is rounded, and so is a curve.
     let is_twice = |old: i64, new: i64| (new - 2 * old).abs() < CENT;
-    // Curves apply after the late penalty, and a penalty in points doesn't double.
-    let has_fixed_penalty = !is_twice(old.entered - old.score, new.entered - new.score);
-    let is_doubled = is_twice(old.entered, new.entered)
-        || (has_fixed_penalty && is_twice(old.raw(), new.raw()))
-        || old.entered > 2 * old.possible;
+    let is_late = term.attempts(cell).iter().any(|it| it.late);
+    let holds = is_twice(old.entered, new.entered)
+        || (is_twice(old.raw(), new.raw())
+            && judge.except(
+                is_late && deducts_points(term, assignment),
+                "a late penalty in points doesn't double, and curves apply after it",
+            ))
+        || judge.except(old.entered > 2 * old.possible, "saving a rubric limits its totals to twice the points");
     judge.about(cell, [term, &doubled]);
-    judge.expect(is_doubled || new.origin == Origin::Typed, &format!("{:?}", old.origin), (cell, old, new));
+    judge.expect(holds, &format!("{:?}", old.origin), (cell, old, new));
     Some(())
+}
+
+/// Returns true if the assignment's late rule deducts points instead of a percentage.
+fn deducts_points(term: &Term, assignment: Name) -> bool {
+    let Some(settings) = term.settings(assignment) else { return false };
+    let group = term.groups().into_iter().find(|it| it.group_id == settings.group);
+    let of_group = group.and_then(|it| it.settings?.late_rule);
+
+    let rule = settings.late_rule.clone().or(of_group).or_else(|| term.policy().late_rule);
+    rule.is_some_and(|rule| rule.steps.iter().any(|step| step.basis() == DeductionBasis::Points))
 }

@@ -1,23 +1,24 @@
-//! Checks that a corrected score does what its grader expects, or that a warning says otherwise. These checks have no
-//! exceptions.
+//! Checks that a corrected score does what its grader expects, or that a warning says otherwise.
 
 use lectern_grading::curve::CENT;
 use lectern_lms::Table;
 use lectern_proto::POINT;
-use lectern_proto::internal::v1::QuizAttemptRecord;
 use lectern_proto::internal::v1::command::Body;
-use lectern_proto::v1::{KeepScore, ScoreWarningKind as Kind};
+use lectern_proto::internal::v1::{GradeRecord, QuizAttemptRecord};
+use lectern_proto::v1::change_grades_request::What;
+use lectern_proto::v1::{KeepScore, ScoreNoteKind, ScoreWarningKind as Kind};
 
 use super::{Check, Event, Judge, Law};
 use crate::book::{Cell, Grade, Origin};
-use crate::class::{INSTRUCTOR, LIMITED_TA, TA};
+use crate::class::{INSTRUCTOR, LIMITED_TA, Name, TA};
 use crate::client;
-use crate::term::Term;
+use crate::term::{Term, username};
 
 pub(super) const CHECKS: &[(Law, Check)] = &[
     (Law::Bounds, Check::effect(50, "a higher raw score never gives less", higher_raw_score)),
     (Law::Bounds, Check::effect(50, "a point on a mark is a point on the raw score", one_point)),
     (Law::Preview, Check::effect(100, "a score write warns of what it replaces or lowers", warns)),
+    (Law::Preview, Check::effect(100, "only a surprise gets a warning", only_surprises)),
 ];
 
 /// Picks a grade that the step has changed.
@@ -82,8 +83,7 @@ fn one_point(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     let marks =
         [message!(MarkChange { criterion: &mark.criterion, points: mark.points + step, comment: &mark.comment })];
     let body: Body = command!(SetMarks { assignment, user, attempt, marks });
-    let marked = term.with(body.clone())?;
-    let new = marked.grade(cell)?;
+    let new = term.with(body.clone())?.grade(cell)?;
 
     // A quiz shares the points of a dropped question among the others.
     let answers = term.records_of::<QuizAttemptRecord>(Table::QuizAttempts, cell);
@@ -97,12 +97,14 @@ fn one_point(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
         let warning = term.warning_for(INSTRUCTOR, &client::complete(term, INSTRUCTOR, body), cell);
         warning.is_some_and(|it| it.before.is_some_and(|before| before.score == old.score))
     };
-    // A typed score hides nothing if the new marks add up to it.
-    let total = marking.marks.iter().map(|it| it.points).sum::<i64>() + marking.other_points + marking.adjustment;
-    let rescored = marked.records_of::<QuizAttemptRecord>(Table::QuizAttempts, cell);
-    let new_total = rescored.iter().find(|it| it.attempt == attempt).map_or(total + step, |it| it.score);
-    let is_total = moved == 0 && new.raw() == new_total;
-    let holds = is_total || (moved - expected).abs() < CENT || (is_share && is_averaged(term, cell)) || is_warned();
+    let marks_total = marking.marks.iter().map(|it| it.points).sum::<i64>() + marking.other_points + marking.adjustment;
+    let total = answers.iter().find(|it| it.attempt == attempt).map_or(marks_total, |it| it.score);
+    let adds_up = (total + expected - old.raw()).abs() < CENT;
+
+    let holds = (moved - expected).abs() < CENT
+        || is_warned()
+        || (moved == 0 && judge.except(adds_up, "a typed score stays if the new marks add up to it"))
+        || (is_share && judge.except(is_averaged(term, cell), "each attempt of an averaged quiz adds only its share"));
     judge.expect(holds, &format!("{:?}", old.origin), (cell, step, old, new));
     Some(())
 }
@@ -113,26 +115,124 @@ fn is_averaged(term: &Term, cell: Cell) -> bool {
     quiz.is_some_and(|it| it.keep() == KeepScore::Average) && term.attempts(cell).len() > 1
 }
 
-/// Compares the warnings with the effect, on the scores whose owners the sender may know.
+/// Returns true if staff have given scores, and may know whose they are.
+fn is_open_score_write(event: &Event<'_>) -> bool {
+    let Event { before, after, step, .. } = event;
+    [INSTRUCTOR, TA, LIMITED_TA].contains(&step.who)
+        && crate::json::descriptor("v1.ScoreWrite").get_field_by_name(step.name()).is_some()
+        && !before.differences(after).iter().any(|it| before.is_anonymous(it.cell.assignment))
+}
+
+/// Compares the warnings and notes with the effect.
 fn warns(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     let Event { before, after, step, sent, .. } = event;
-    let changes = before.differences(after);
-    let is_anonymous = changes.iter().any(|it| before.is_anonymous(it.cell.assignment));
-    ([INSTRUCTOR, TA, LIMITED_TA].contains(&step.who) && !is_anonymous).then_some(())?;
-    crate::json::descriptor("v1.ScoreWrite").get_field_by_name(step.name())?;
+    is_open_score_write(event).then_some(())?;
     let is_undo = !step.fields["undo"].is_null();
 
+    let changes = before.differences(after);
     for change in changes.iter().filter(|it| step.who != LIMITED_TA || before.is_in_section_a(it.cell.user)) {
         let Some(old) = change.old else { continue };
-        let needs_warning = change.new.map_or(old.origin != Origin::Missing, |new| {
+        let needs_mention = change.new.map_or(old.origin != Origin::Missing, |new| {
             let replaces_typed = old.origin == Origin::Typed && new.origin != old.origin && new.raw() != old.raw();
             new.score < old.score || (replaces_typed && !is_undo)
         });
+        if !needs_mention {
+            continue;
+        }
 
-        if needs_warning {
-            let announced = before.warning_for(step.who, sent, change.cell).map(|it| it.after.map(|grade| grade.score));
-            judge.equal(step.name(), change, &announced, &Some(change.new.map(|new| new.score)));
+        let warning = before.warning_for(step.who, sent, change.cell);
+        let announced = warning.as_ref().map(|it| it.after.as_ref().map(|grade| grade.score));
+        judge.equal(step.name(), change, &announced, &Some(change.new.map(|new| new.score)));
+
+        if is_surprising_fall(event, change.cell) && before.is_enrolled(change.cell.user) {
+            judge.expect(warning.is_none_or(|it| !it.is_expected), &format!("{}, only a note", step.name()), change);
         }
     }
     Some(())
+}
+
+/// Returns true if the step lowers a posted score, or lowers any score from a file.
+fn is_surprising_fall(event: &Event<'_>, cell: Cell) -> bool {
+    let Some(old) = event.before.grade(cell) else { return false };
+    let falls = event.after.grade(cell).is_none_or(|new| new.score < old.score);
+    falls && (old.posted || is_import(&event.step.body))
+}
+
+fn is_import(body: &Body) -> bool {
+    match body {
+        Body::ChangeGrades(change) => matches!(change.what, Some(What::Csv(_)) | None),
+        Body::GiveFeedback(feedback) => feedback.students.iter().any(|it| it.score.is_some()),
+        _ => false,
+    }
+}
+
+/// Counts the warnings that only repeat the command. Each is a violation, although it harms no score.
+fn only_surprises(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
+    let Event { before, step, sent, .. } = event;
+    is_open_score_write(event).then_some(())?;
+
+    for warning in before.warnings_for(step.who, sent)? {
+        let Some(cell) = client::cell(&warning.assignment_slug, username(warning.student.as_ref())) else { continue };
+        if warning.is_expected {
+            judge.report.mentions.notes += 1;
+            continue;
+        }
+
+        let is_needed = is_surprising_fall(event, cell) || loses_something(event, cell) || !is_meant(event, cell);
+        judge.report.mentions.warnings += 1;
+        judge.report.mentions.needless += u64::from(!is_needed);
+
+        let detail = (cell, warning.kind(), before.grade(cell), event.after.grade(cell));
+        judge.expect_of([before, before], is_needed, step.name(), detail);
+    }
+    Some(())
+}
+
+/// Returns true if the step costs a score its curve or regrade, leaves it curved unlike the class, excuses it, or
+/// sets marks against a score that somebody typed.
+fn loses_something(event: &Event<'_>, cell: Cell) -> bool {
+    let Event { before, after, step, .. } = event;
+    let (Some(old), new) = (before.grade(cell), after.grade(cell)) else { return false };
+    let has_curve =
+        |term: &Term| term.records_of::<GradeRecord>(Table::Grades, cell).iter().any(|it| it.curved.is_some());
+    let is_excused = |term: &Term| {
+        client::extension(term, cell.assignment, cell.user, "").and_then(|it| it.settings).is_some_and(|it| it.excused)
+    };
+    let has_note = |kind| {
+        let notes =
+            read!(after, INSTRUCTOR, list_score_notes { assignment: cell.assignment }).unwrap_or_default().notes;
+        notes.iter().any(|note| note.kind() == kind && username(note.student.as_ref()) == cell.user)
+    };
+
+    let gives_score = matches!(
+        step.body,
+        Body::ChangeGrades(_)
+            | Body::DecideRegrade(_)
+            | Body::GiveFeedback(_)
+            | Body::MarkAttendance(_)
+            | Body::SetGrade(_)
+    );
+    let was_typed = old.frozen || matches!(old.origin, Origin::Typed | Origin::TypedTotal | Origin::Attendance);
+    let ignores_marks = matches!(step.body, Body::SetMarks(_)) && new.is_some_and(|new| new.raw() == old.raw());
+
+    (has_curve(before) && !has_curve(after))
+        || (is_excused(after) && !is_excused(before))
+        || (was_typed && !gives_score)
+        || ignores_marks
+        || has_note(ScoreNoteKind::LostRegrade)
+        || (!step.fields["rule"].is_null() && has_note(ScoreNoteKind::CurvedDifferently))
+}
+
+/// Returns true if the step names this score, or a teammate's equal one. A bulk change may name the whole class.
+fn is_meant(event: &Event<'_>, cell: Cell) -> bool {
+    let Event { before, step, .. } = event;
+    let assignment = event.cell().map(|it| it.assignment).or_else(|| step.assignment());
+    let named = event.cell().map_or_else(|| step.students(), |it| vec![it.user]);
+    if matches!(step.body, Body::ChangeGrades(_)) && named.is_empty() {
+        return assignment.is_none_or(|it| it == cell.assignment);
+    }
+
+    let raw = |term: &Term, user| term.grade(Cell { user, ..cell }).map(Grade::raw);
+    let shares_change = |user: &Name| [before, &event.after].iter().all(|term| raw(term, user) == raw(term, cell.user));
+    assignment == Some(cell.assignment) && named.iter().any(shares_change)
 }

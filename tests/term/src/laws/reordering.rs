@@ -116,18 +116,19 @@ pub(super) fn compare(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
             let criteria = read!(term, INSTRUCTOR, get_rubric { assignment })?.rubric?.criteria;
             Some(criteria.into_iter().map(|it| (it.key, it.points, is_typed.then_some(it.levels))).collect::<Vec<_>>())
         };
-        (scale(start) == scale(&event.after)).then_some(())?;
+        if judge.except(scale(start) != scale(&event.after), "typed points are out of the rubric of their time") {
+            return None;
+        }
     }
     // Both orders are played at one instant, so that the submission times are equal.
     let halfway = [start.after_step(first)?, start.after_step(second)?];
     let one = halfway[0].after_step(second)?.thawed()?;
     let other = halfway[1].after_step(first)?.thawed()?;
 
-    // A closing date in the past ends a running quiz at an earlier time, and the law needs equal times.
-    let submitted_ms = |term: &Term, cell| term.attempts(cell).last().map(|it| it.submitted_at_ms);
-    if names.contains(&"finish_quiz_attempt")
-        && one.differences(&other).iter().any(|it| submitted_ms(&one, it.cell) != submitted_ms(&other, it.cell))
-    {
+    if judge.except(
+        closes_before_finish(start, first, second) || closes_before_finish(start, second, first),
+        "a closing date in the past ends a running quiz at that date",
+    ) {
         return None;
     }
 
@@ -267,4 +268,16 @@ fn has_other_facts(judge: &mut Judge<'_>, [one, other]: [&Term; 2], cell: Cell, 
                 && client::counted(one, cell) != client::counted(other, cell),
             "a later extension doesn't bring back a late attempt that the student has replaced",
         )
+}
+
+/// Returns true if `finish` ends a quiz attempt, and `change` moves that quiz's closing date into the past.
+fn closes_before_finish(start: &Term, change: &Step, finish: &Step) -> bool {
+    let Body::FinishQuizAttempt(quiz) = &finish.body else { return false };
+    let closes_at_ms = |term: &Term| {
+        let assignment = read!(term, finish.who, get_assignment { assignment: &quiz.assignment })?.assignment?;
+        assignment.mine?.lock_at_ms
+    };
+
+    let changed = start.after_step(change).and_then(|term| closes_at_ms(&term));
+    changed != closes_at_ms(start) && changed.is_some_and(|at_ms| at_ms < start.now_ms)
 }
