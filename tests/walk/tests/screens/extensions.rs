@@ -59,7 +59,7 @@ fn form_accepts_a_duration_in_words() {
 
     ines.paste("a week");
     ines.press("ctrl-s");
-    ines.assert_shows("Extension saved.");
+    ines.assert_shows("Extension saved. Due ");
     assert_eq!(extra_ms(&server, "double", "ada"), Some(7 * DAY_MS));
     assert!(server.stores("a broken wrist"));
 }

@@ -56,6 +56,7 @@ pub fn edit(hw: &AssignmentRef, extension: &v1::Override, model: &Model) -> Form
     let (hw, extension) = (hw.clone(), extension.clone());
     let is_timed = lectern_grading::timed::is_timed(&defaults);
     let has_clock = started::has_clock(&defaults);
+    let course_zone = zone.clone();
 
     let mut form = Form::with_more(fields, &main_fields(&own, &defaults));
     if is_new(&extension) {
@@ -63,6 +64,7 @@ pub fn edit(hw: &AssignmentRef, extension: &v1::Override, model: &Model) -> Form
     }
 
     FormScreen::new(title, "this extension", form, move |form| {
+        let zone = course_zone.clone();
         let target = target(&extension, form);
         let mut settings = settings(form)?;
         if is_timed {
@@ -82,7 +84,10 @@ pub fn edit(hw: &AssignmentRef, extension: &v1::Override, model: &Model) -> Form
             if has_clock {
                 return Ok(save_new_dates(request, &hw, target));
             }
-            return Ok(Job::save(request).saying("Extension saved."));
+            return Ok(Job::change(request, move |moved, cx| {
+                let extension = moved.overrides.into_iter().next().unwrap_or_default();
+                cx.toast(Tone::Good, describe_saved(&extension, &zone, cx.now_ms));
+            }));
         }
         if settings == own && own == v1::OverrideSettings::default() {
             return Err(FieldError { field: "by", message: "Type how much more time, such as 2 days.".into() });
@@ -92,8 +97,8 @@ pub fn edit(hw: &AssignmentRef, extension: &v1::Override, model: &Model) -> Form
         if has_clock && (has_new_dates || settings.extra_attempts > own.extra_attempts) {
             return Ok(save_new_dates(request, &hw, target));
         }
-        Ok(Job::change(request, |set, cx| {
-            cx.toast(Tone::Good, describe_saved(&set.r#override.unwrap_or_default()));
+        Ok(Job::change(request, move |set, cx| {
+            cx.toast(Tone::Good, describe_saved(&set.r#override.unwrap_or_default(), &zone, cx.now_ms));
         }))
     })
     .on_conflict(Extensions::of(&rebuild_hw), move |all, typed, model| {
@@ -144,9 +149,12 @@ fn describe_move(typed: &str, dates: [(&str, Option<i64>); 2], ctx: &RenderConte
     dates.into_iter().filter_map(describe).reduce(|due, closes| format!("{due}\n{closes}"))
 }
 
-fn describe_saved(extension: &v1::Override) -> String {
-    if extension.settings.is_some_and(|settings| settings.excused) {
+fn describe_saved(extension: &v1::Override, zone: &TimeZone, now_ms: i64) -> String {
+    let settings = extension.settings.unwrap_or_default();
+    if settings.excused {
         format!("Excused: this work doesn't count for {}.", target_label(extension))
+    } else if let Some(due) = settings.due.and_then(|date| date.at_ms) {
+        format!("Extension saved. Due {} {}.", text::time(due, now_ms, zone), text::zone_name(due, zone))
     } else {
         "Extension saved.".into()
     }
