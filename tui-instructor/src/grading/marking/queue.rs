@@ -279,6 +279,10 @@ impl Screen<Instructor> for QueueScreen {
         self.hw.to_string()
     }
 
+    fn bar_label(&self, action: &Action) -> &'static str {
+        if *action == UNGRADED && self.ungraded_only { "all students" } else { action.label }
+    }
+
     fn selection(&self, _model: &Model, _opened_for: Selection) -> Selection {
         Selection::of_assignment(&self.hw).with_student(self.list.selected().and_then(|row| row.submitter.as_ref()))
     }
