@@ -79,6 +79,15 @@ fn assert_shell_is_signed_in(demo: &Path) {
     }
 }
 
+/// In the demo's shell, the doctor sees what the demo's monitor sees: it is an operator, and expects no backups.
+fn assert_shell_has_the_demos_doctor(demo: &Path) {
+    let line = "source ~/env; lectern-monitor doctor";
+    let bash = Launch::new(Path::new("bash"), demo).arg("-ec").arg(line);
+    let said = RunResult::new(line.into(), bash.command().output().expect("bash starts")).stdout;
+
+    assert!(said.contains("The demo needs none.") && !said.contains("only operators"), "{said}");
+}
+
 /// Starting the demo twice gives the same result. The demo survives a killed leader, and stopping it leaves no process
 /// behind.
 #[test]
@@ -98,6 +107,7 @@ fn demo_starts_restarts_and_stops_cleanly() {
     std::fs::remove_file(path.join("accounts/admin/active")).expect("the administrator was activated");
     assert_eq!(last_json_line(script("demo", &demo)), first, "a second run prints the same output");
     assert_shell_is_signed_in(&path);
+    assert_shell_has_the_demos_doctor(&path);
 
     let pids = || [1, 2, 3].map(|node| std::fs::read(path.join(format!("node{node}/pid"))).expect("the node runs"));
     let before = pids();
