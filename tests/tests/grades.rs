@@ -217,6 +217,31 @@ fn repeated_upload_and_curve_add_the_curve_once() {
     assert_eq!(run_script(), first);
 }
 
+/// A TA's running spreadsheet raises one score, and still has another from before a regrade.
+#[test]
+#[ignore = "slow"]
+fn import_warns_only_about_surprises() {
+    let class = Class::with_nodes(1);
+    class.assignment("hw1", &["--points", "50"]);
+    let run = |line: &str| class.instructor.run_line(line).ok();
+    let import = |score: u32| {
+        let sheet = class.file("scores.csv", &format!("student,hw1\nada,{score}\n"));
+        class.instructor.run(&["grade", "import", "cs101", &sheet]).ok().stderr
+    };
+
+    assert!(import(96).contains("warning: hw1: the score is well above the maximum of 50, up to 96."));
+    assert!(import(20).starts_with("warning: ada, hw1: "));
+    assert!(import(21).starts_with("note: ada, hw1: 21 replaces the typed 20."));
+
+    run("grade post cs101/hw1");
+    class.student.run(&["regrade", "request", HW, "--body", "See page 2."]).ok();
+    assert!(run("regrade grant cs101/1 --given 30 --body Agreed.").stderr.starts_with("note: "));
+
+    assert!(import(21).contains("the posted 30 falls to 21, which takes back the granted regrade 1."));
+    let report = run("--json gradebook final cs101").stdout;
+    assert!(report.contains("Lower than a granted regrade: ada (hw1, 21 instead of 30)."), "{report}");
+}
+
 /// Each command that a warning names is run as printed.
 #[test]
 #[ignore = "slow"]

@@ -10,6 +10,7 @@ use lectern_features::coursework::assignment;
 use lectern_features::grading::score_parts::ScoreParts;
 use lectern_features::quizzes::quiz::is_quiz;
 use lectern_proto::v1;
+use lectern_proto::v1::score_write::Request;
 use lectern_session::args::AssignmentRef;
 use lectern_session::{Error, Query as _, Result, Session};
 use lectern_sis::{Criterion, CriterionScores, DEDUCTION_COLUMN, File, Note};
@@ -17,6 +18,7 @@ use lectern_spreadsheet::{Table, to_csv};
 use lectern_text::{self as text, format};
 
 use crate::grading::rubrics::Rubric;
+use crate::rule_change::{self, ScoreReview};
 use crate::ui::records::summaries;
 use crate::ui::table_file::escape_cell;
 
@@ -227,17 +229,38 @@ fn plan_student(
 /// Sends the scores in `import` to the server. Students whose scores have changed since `plan` ran are skipped, and
 /// listed in the error that is returned at the end.
 pub async fn apply(import: &CriteriaImport, reason: &str, session: &Session) -> Result<()> {
+    let mut saved = Vec::new();
+    let result = send_rows(import, reason, &mut saved, session).await;
+    ScoreReview::warn_about_import(saved, session);
+    result
+}
+
+/// Saves one student's scores. A screen has shown all rows in its preview, so only a subcommand gets a review.
+async fn send_row(write: v1::SetMarksRequest, session: &Session) -> Result<Option<ScoreReview>> {
+    let mut review = None;
+    if session.screen().is_none() {
+        review = Some(ScoreReview::of(Request::SetMarks(write.clone()), session).await?);
+    }
+
+    rule_change::send_as_is(write, session).await?;
+    Ok(review)
+}
+
+/// Sends each student's scores, and adds the reviews of those that were saved to `saved`.
+async fn send_rows(
+    import: &CriteriaImport,
+    reason: &str,
+    saved: &mut Vec<ScoreReview>,
+    session: &Session,
+) -> Result<()> {
     let mut rows = Vec::new();
     for request in &import.requests {
         let write = v1::SetMarksRequest { reason: reason.into(), ..request.clone() };
-        // A screen has shown all rows in its preview, so it doesn't ask about each.
-        let sent = if session.screen().is_some() {
-            crate::rule_change::send_as_is(write, session).await
-        } else {
-            session.call(write).await
-        };
-        let error = match sent {
-            Ok(_) => continue,
+        let error = match send_row(write, session).await {
+            Ok(review) => {
+                saved.extend(review);
+                continue;
+            }
             Err(error) if error.is_permanent_refusal() => error,
             Err(error) => return Err(error.with_advice("import again to continue: what was imported is kept")),
         };

@@ -121,6 +121,19 @@ impl ScoreReview {
         }
     }
 
+    /// Prints the warnings of an import that took one write for each row. Any fall in it is a surprise.
+    pub fn warn_about_import(rows: Vec<Self>, session: &Session) {
+        let mut rows = rows.into_iter();
+        let Some(mut all) = rows.next() else { return };
+        all.found.warnings.extend(rows.flat_map(|row| row.found.warnings));
+
+        for warning in &mut all.found.warnings {
+            warning.is_expected &= !wording::falls(warning);
+        }
+        report::sort(&mut all.found.warnings);
+        all.warn("", session);
+    }
+
     /// Returns false for what the user has just seen or said, such as a correction of a score that isn't posted.
     fn needs_consent(&self, warning: &v1::ScoreWarning) -> bool {
         if warning.lost_regrade > 0 {
