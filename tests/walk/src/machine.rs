@@ -17,6 +17,7 @@ use tokio::runtime::{Builder, Runtime};
 use tokio::task::LocalSet;
 use tonic::transport::Channel;
 
+use crate::bug::Bug;
 use crate::server::{self, ADDRESS, Server};
 
 /// How long a call is retried. The usual 30 seconds would only repeat the same failure.
@@ -25,6 +26,8 @@ const SERVER_TICK_MS: u16 = 500;
 
 pub(crate) struct Machine {
     pub server: Server,
+    /// The mistake that the app on this machine makes.
+    pub bug: Option<Bug>,
     channel: Channel,
     tasks: LocalSet,
     runtime: Runtime,
@@ -39,7 +42,7 @@ impl Machine {
         runtime.spawn(tick(server.clone()));
 
         let disk = tempfile::tempdir().expect("a temporary folder can be created");
-        Self { server: server.clone(), channel, tasks: LocalSet::new(), runtime, disk }
+        Self { server: server.clone(), bug: None, channel, tasks: LocalSet::new(), runtime, disk }
     }
 
     pub fn block_on<T>(&self, future: impl Future<Output = T>) -> T {

@@ -6,7 +6,7 @@ use std::process::{Command, ExitCode};
 use std::{env, fs, io};
 
 use clap::Parser;
-use lectern_walk::{Coverage, play};
+use lectern_walk::{Bug, Coverage, play};
 
 /// Set in the process that does the walking.
 const ISOLATED_VARIABLE: &str = "LECTERN_WALK_ISOLATED";
@@ -26,6 +26,9 @@ struct Arguments {
     /// Print the screen after each step
     #[arg(long)]
     screens: bool,
+    /// Give the apps this seeded bug, and stop at the first walk that finds it
+    #[arg(long)]
+    bug: Option<Bug>,
 }
 
 fn main() -> io::Result<ExitCode> {
@@ -55,21 +58,28 @@ fn walk(arguments: &Arguments) -> bool {
     let watch: fn(&str) = if arguments.screens { |step| println!("{step}") } else { |_| {} };
 
     let mut coverage = Coverage::default();
+    let mut passes = 0;
     let mut failures = 0;
     for seed in (0..arguments.walks).map(|offset| first.wrapping_add(offset)) {
-        if let Err(failure) = play(seed, &mut coverage, watch) {
-            println!("{failure}");
-            failures += 1;
+        match play(seed, arguments.bug, &mut coverage, watch) {
+            Ok(()) => passes += 1,
+            Err(failure) => {
+                println!("{failure}");
+                failures += 1;
+            }
+        }
+        if failures > 0 && arguments.bug.is_some() {
+            break;
         }
     }
 
-    if arguments.walks > 1 {
+    if arguments.walks > 1 && arguments.bug.is_none() {
         print!("{coverage}");
     }
     let reaches_enough = coverage.lowest_percent() >= arguments.reach.into();
     if !reaches_enough {
         println!("The walks reached less than {}%.", arguments.reach);
     }
-    println!("{} passed, {failures} failed, from seed {first}", arguments.walks - failures);
+    println!("{passes} passed, {failures} failed, from seed {first}");
     failures == 0 && reaches_enough
 }

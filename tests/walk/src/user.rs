@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use lectern_client::Client;
-use lectern_tui_kit::app::{App, Input};
+use lectern_tui_kit::app::{App, Focus, Input};
 use lectern_tui_kit::chord::Chord;
 use lectern_tui_kit::headless::{Headless, Simulated};
 use lectern_tui_kit::program::Incoming;
@@ -52,6 +52,9 @@ impl<P: Simulated> User<P> {
         let program = machine.block_on(async {
             let (mut program, issued) = Headless::new(client.clone(), P::initial_state(session), now_ms);
             start(&mut program, issued, &machine);
+            if let Some(bug) = machine.bug {
+                bug.start_tasks();
+            }
             program
         });
 
@@ -72,10 +75,22 @@ impl<P: Simulated> User<P> {
     /// Presses a sequence of keys, such as `j enter ctrl-s`.
     pub fn press(&mut self, keys: &str) {
         for key in keys.split_whitespace() {
-            let chord: Chord = key.parse().expect("the key has a valid name");
             self.history.push(key.into());
-            self.run(Some(Input::Key(chord.event())), INPUT_PAUSE);
+            let bug = self.machine.bug;
+            if !bug.is_some_and(|bug| bug.ignores_key(key)) {
+                self.send_key(key);
+            }
+
+            let is_asking = self.app().focus() == Focus::Dialog;
+            if let Some(extra) = bug.and_then(|bug| bug.extra_key(key, is_asking)) {
+                self.send_key(extra);
+            }
         }
+    }
+
+    fn send_key(&mut self, key: &str) {
+        let chord: Chord = key.parse().expect("the key has a valid name");
+        self.run(Some(Input::Key(chord.event())), INPUT_PAUSE);
     }
 
     /// Pastes a text.
@@ -149,11 +164,18 @@ impl<P: Simulated> User<P> {
     fn draw(&mut self) {
         self.frame.reset();
         self.cursor = self.program.app().view(&mut self.frame);
+        if let Some(bug) = self.machine.bug {
+            bug.distort(&mut self.frame);
+        }
         self.screen = buffer_text(&self.frame);
     }
 }
 
 fn update<P: Simulated>(program: &mut Headless<P>, input: Input<P>, machine: &Machine) {
+    if machine.bug.is_some_and(|bug| bug.drops(&input)) {
+        return;
+    }
+
     // The student app would delay a change by a time that doesn't follow from the seed.
     if matches!(input, Input::Incoming(Incoming::Changed(_))) {
         program.app_mut().skip_gathering();

@@ -61,6 +61,8 @@ pub(crate) struct State {
     pub world: World,
     pub outage: Option<Outage>,
     pub calls: Vec<LoggedCall>,
+    /// For a seeded bug: whose rights every write has, whoever is signed in.
+    pub writer: Option<&'static str>,
     /// Each server has its own, which starts without columns.
     moodle: FakeMoodle,
     /// The open watches, each with its token.
@@ -96,7 +98,14 @@ impl Server {
 
     fn with_world(world: World) -> Self {
         let moodle = FakeMoodle::in_memory(crate::moodle::site());
-        Self(Arc::new(Mutex::new(State { world, outage: None, calls: Vec::new(), moodle, watchers: Vec::new() })))
+        Self(Arc::new(Mutex::new(State {
+            world,
+            outage: None,
+            calls: Vec::new(),
+            writer: None,
+            moodle,
+            watchers: Vec::new(),
+        })))
     }
 
     pub(crate) fn state(&self) -> MutexGuard<'_, State> {

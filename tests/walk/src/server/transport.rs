@@ -95,7 +95,8 @@ impl State {
             Some(_) => return Err(status(Code::Unavailable, "NO_LEADER", "the server has no leader at the moment")),
         }
 
-        let result = self.answer(path, caller, request.clone());
+        let writer = self.writer.filter(|_| is_write).map(Caller::named);
+        let result = self.answer(path, writer.as_ref().unwrap_or(caller), request.clone());
         self.calls.push(LoggedCall { path: path.into(), is_write, request, refusal: result.as_ref().err().cloned() });
 
         if loses_answer { Err(status(Code::Unavailable, "OUTCOME_UNKNOWN", "the answer was lost")) } else { result }

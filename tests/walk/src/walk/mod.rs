@@ -5,6 +5,7 @@
 mod allowed;
 mod forms;
 mod moves;
+mod named_keys;
 mod never_stuck;
 mod readable;
 mod typed_text;
@@ -24,6 +25,7 @@ use lectern_tui_kit::app::{Focus, Offer};
 use lectern_tui_kit::headless::Simulated;
 use lectern_tui_kit::screen::ScreenId;
 
+use crate::bug::Bug;
 use crate::class::{self, class};
 use crate::coverage::Coverage;
 use crate::machine::{CALL_DEADLINE, Machine};
@@ -67,7 +69,7 @@ thread_local! {
 }
 
 /// Plays the walk with this seed, and passes each step's screen to `watch`. Changes the current directory.
-pub fn play(seed: u32, coverage: &mut Coverage, watch: fn(&str)) -> Result<(), Failure> {
+pub fn play(seed: u32, bug: Option<Bug>, coverage: &mut Coverage, watch: fn(&str)) -> Result<(), Failure> {
     static RECORD_PANICS: Once = Once::new();
     RECORD_PANICS.call_once(|| {
         let print = panic::take_hook();
@@ -79,9 +81,9 @@ pub fn play(seed: u32, coverage: &mut Coverage, watch: fn(&str)) -> Result<(), F
 
     let username = USERS[seed as usize % USERS.len()];
     if class::STUDENTS.contains(&username) {
-        Walk::<Student>::new(seed, username, coverage, watch).play(seed)
+        Walk::<Student>::new(seed, username, bug, coverage, watch).play(seed)
     } else {
-        Walk::<Instructor>::new(seed, username, coverage, watch).play(seed)
+        Walk::<Instructor>::new(seed, username, bug, coverage, watch).play(seed)
     }
 }
 
@@ -102,8 +104,13 @@ struct Walk<'a, P: Simulated> {
 }
 
 impl<'a, P: Simulated> Walk<'a, P> {
-    fn new(seed: u32, username: &'static str, coverage: &'a mut Coverage, watch: fn(&str)) -> Self {
-        let machine = Machine::new(&class());
+    fn new(seed: u32, username: &'static str, bug: Option<Bug>, coverage: &'a mut Coverage, watch: fn(&str)) -> Self {
+        let mut machine = Machine::new(&class());
+        machine.bug = bug;
+        if bug == Some(Bug::IgnoresRole) && username == "ines" {
+            machine.server.state().writer = Some("tom");
+        }
+
         class::copy_folder(&class::folder().join("files"), &machine.work_folder(), &mut str::to_owned);
         env::set_current_dir(machine.work_folder()).expect("the folder exists");
         if username == "ines" {
@@ -180,6 +187,7 @@ impl<'a, P: Simulated> Walk<'a, P> {
         self.coverage.add_screen::<P>(self.scope());
 
         self.check_allowed()?;
+        self.check_named_keys()?;
         self.check_not_stuck()
     }
 

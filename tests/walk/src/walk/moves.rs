@@ -18,6 +18,7 @@ use crate::server::PASSWORD;
 const MENU_WEIGHT: u32 = 70;
 const ACTION_WEIGHT: u32 = 64;
 const ROUTE_PERCENT: u32 = 50;
+const ADVICE_PERCENT: u32 = 10;
 
 impl<P: Simulated> Walk<'_, P> {
     /// Sometimes follows a line of `class/routes.txt`, to start on a screen that random keys rarely reach.
@@ -53,6 +54,7 @@ impl<P: Simulated> Walk<'_, P> {
             _ if self.has_form() && self.chance(60) => self.fill_in_form(),
             Focus::Text if self.chance(50) => self.type_and_risk_text(),
             Focus::Screen if self.is_beside_text() && self.chance(80) => self.try_keys_beside_text(),
+            Focus::Screen if self.has_advice() && self.chance(ADVICE_PERCENT) => self.follow_advice(),
             Focus::Text | Focus::Screen => self.use_any_offer(),
         }
     }

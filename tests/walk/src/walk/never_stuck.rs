@@ -11,7 +11,7 @@ pub(super) const PATIENCE: Duration = Duration::from_secs(15);
 
 /// How screens say that they wait.
 const WAITING_WORDS: [&str; 6] = ["loading", "saving", "sending", "submitting", "searching", "starting"];
-/// On this screen, a change waits for the user's consent.
+/// The screen behind this one rightly waits, for the user's consent to its change.
 const CONSENT_SCREEN: &str = "consent";
 
 impl<P: Simulated> Walk<'_, P> {
@@ -28,15 +28,18 @@ impl<P: Simulated> Walk<'_, P> {
     }
 
     fn waits_for(&mut self) -> Option<String> {
-        if self.is_covered() || self.scope().name == CONSENT_SCREEN {
+        if self.is_covered() {
             return None;
         }
         if self.field().is_some_and(|field| field.is_busy) {
             return Some("its form is busy".into());
         }
 
+        let is_asking = self.scope().name == CONSENT_SCREEN;
+        let shown = if is_asking { self.focused_text() } else { self.user.screen().to_owned() };
+
         // Such a message stands alone, and ends with an ellipsis.
-        let phrases = self.user.screen().split(['\n', '│', '┃', '·']).flat_map(|part| part.split("  ")).map(str::trim);
+        let phrases = shown.split(['\n', '│', '┃', '·']).flat_map(|part| part.split("  ")).map(str::trim);
         let is_waiting = |phrase: &&str| {
             let last_part = phrase.rsplit(": ").next().unwrap_or(phrase).to_lowercase();
             WAITING_WORDS.iter().any(|word| last_part.starts_with(word))

@@ -62,7 +62,7 @@ impl<P: Simulated> Walk<'_, P> {
     }
 
     /// Returns the text of the focused screen, without what is behind a popup or beside the chat.
-    fn focused_text(&self) -> String {
+    pub(super) fn focused_text(&self) -> String {
         let area = self.user.app().focused_area();
         if area.width == self.user.frame.area.width {
             let rows = self.user.screen().split_inclusive('\n');

@@ -18,8 +18,9 @@ use crate::server::{self, LoggedCall};
 const WORD_PREFIX: &str = "zq";
 /// The keys of a text field that delete more than a character.
 const DELETING_KEYS: [&str; 2] = ["ctrl-u", "ctrl-w"];
-/// These screens have only a prompt that Esc cancels: for a query, a file's name, a code or a cell's number.
-const SCREENS_WITHOUT_WORK: &[&str] = &[
+/// These screens have only a prompt: for a query, a file's name, a code or a cell's number. Esc may cancel it, but no
+/// other key may destroy its text.
+const SCREENS_WITH_PROMPT: &[&str] = &[
     "activate",
     "add-key",
     "assignment",
@@ -47,6 +48,25 @@ pub(super) struct Typed {
     word: String,
     screen: ScreenId,
     call_count: usize,
+    kind: Kind,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Kind {
+    Work,
+    Prompt,
+    /// An answer in a quiz that staff are trying. The screen says that nothing is saved, so leaving the field may lose it.
+    Trial,
+}
+
+impl Kind {
+    fn may_be_lost_by(self, key: &str) -> bool {
+        match self {
+            Self::Work => false,
+            Self::Prompt => key == "esc",
+            Self::Trial => !DELETING_KEYS.contains(&key),
+        }
+    }
 }
 
 impl<P: Simulated> Walk<'_, P> {
@@ -58,14 +78,18 @@ impl<P: Simulated> Walk<'_, P> {
     /// Types `text`, and watches over it if it is a word from `next_word`.
     pub(super) fn type_text(&mut self, text: &str) {
         let is_filter = self.field().is_some_and(|field| field.kind == FieldKind::Picker);
-        // Staff who try a quiz are told that nothing is saved.
-        let is_trial = self.user.screen().contains("trial: nothing is saved");
-        let is_work = !is_filter && !is_trial && !SCREENS_WITHOUT_WORK.contains(&self.scope().name);
-        let typed = Typed { word: text.into(), screen: self.screen_id(), call_count: self.call_count() };
+        let kind = if self.user.screen().contains("trial: nothing is saved") {
+            Kind::Trial
+        } else if SCREENS_WITH_PROMPT.contains(&self.scope().name) {
+            Kind::Prompt
+        } else {
+            Kind::Work
+        };
+        let typed = Typed { word: text.into(), screen: self.screen_id(), call_count: self.call_count(), kind };
 
         self.user.paste(text);
         let is_query = self.user.screen().contains(&format!("/{text}"));
-        let is_watched = is_work && !is_query && text.starts_with(WORD_PREFIX) && self.user.screen().contains(text);
+        let is_watched = !is_filter && !is_query && text.starts_with(WORD_PREFIX) && self.user.screen().contains(text);
         self.typed = is_watched.then_some(typed);
     }
 
@@ -115,7 +139,7 @@ impl<P: Simulated> Walk<'_, P> {
     pub(super) fn check_typed_text(&mut self, key: &str) -> Checked {
         let Some(typed) = self.typed.take() else { return Ok(()) };
         let is_undo = UNDO.keys.contains(&key);
-        if self.focus() == Focus::Dialog || is_undo {
+        if self.focus() == Focus::Dialog || is_undo || typed.kind.may_be_lost_by(key) {
             return Ok(());
         }
 

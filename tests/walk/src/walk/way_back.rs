@@ -4,7 +4,7 @@ use lectern_client::Link;
 use lectern_tui_kit::headless::Simulated;
 use lectern_tui_kit::screen::ScreenId;
 use lectern_tui_kit::selection::Selection;
-use lectern_tui_kit::shared::account::SIGN_IN_SCOPE;
+use tonic::Code;
 
 use super::{Checked, Violation, Walk};
 
@@ -59,7 +59,7 @@ impl<P: Simulated> Walk<'_, P> {
         // A screen's own key may finish it and lead to the next step, as from a form to its preview.
         let is_finished = !is_by_menu && !self.is_open(start);
         // A session that has ended must be renewed first.
-        if is_finished || self.scope().name == SIGN_IN_SCOPE.name || !P::is_signed_in(self.user.app().model()) {
+        if is_finished || self.has_lost_session() || !P::is_signed_in(self.user.app().model()) {
             return Ok(());
         }
 
@@ -89,6 +89,11 @@ impl<P: Simulated> Walk<'_, P> {
             return Err(Violation(format!("Esc returns to {position:?} instead of {:?}", origin.position)));
         }
         Ok(())
+    }
+
+    fn has_lost_session(&self) -> bool {
+        let state = self.user.machine.server.state();
+        state.calls.iter().filter_map(|call| call.refusal.as_ref()).any(|it| it.code() == Code::Unauthenticated)
     }
 
     /// Returns true if a write may have changed the rows.
