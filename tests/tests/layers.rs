@@ -37,7 +37,7 @@ fn depth(layers: Layers, module: &str) -> Option<usize> {
     layers.iter().position(|layer| layer.contains(&module))
 }
 
-fn is_for_tests(file: &Path) -> bool {
+pub fn is_for_tests(file: &Path) -> bool {
     file.iter().filter_map(|name| Path::new(name).file_stem()?.to_str()).any(is_test_module)
 }
 
@@ -46,7 +46,7 @@ fn is_test_module(name: &str) -> bool {
 }
 
 /// Returns a source without its comments and its inline tests.
-fn product_code(source: &str) -> String {
+pub fn product_code(source: &str) -> String {
     let code = source.split("#[cfg(test)]\nmod tests {").next().unwrap_or_default();
     code.lines().filter(|line| !line.trim_start().starts_with("//")).collect::<Vec<_>>().join("\n")
 }

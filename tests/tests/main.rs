@@ -30,6 +30,7 @@ mod hand_ins;
 mod help_queue;
 mod in_and_out;
 mod interrupted;
+mod key_hints;
 mod layers;
 mod layout;
 mod mail;

@@ -321,7 +321,7 @@ impl Screen<Instructor> for CourseScreen {
         self.view_tabs(self.tabs(model), tabs, canvas);
         for warning in model.cache.courses.get(&self.slug).map(warnings).into_iter().flatten().flatten() {
             let (row, rest) = split_first_row(below);
-            canvas.line(row, Line::styled(warning, canvas.ctx.theme.warn));
+            canvas.line(row, Line::styled(canvas.ctx.key_hint(&warning), canvas.ctx.theme.warn));
             below = rest;
         }
         if let Some(section) = self.section() {

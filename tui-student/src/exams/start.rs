@@ -2,6 +2,7 @@
 
 use lectern_features::coursework::timed;
 use lectern_proto::v1;
+use lectern_tui_kit::action::OPEN;
 use lectern_tui_kit::operation::{Job, Ticket};
 use lectern_tui_kit::render_context::Canvas;
 use lectern_tui_kit::screen::{Confirm, Cx, Tone};
@@ -59,11 +60,11 @@ impl StartPrompt {
         if self.request.is_running() {
             lines.extend(text::wrapped("Waiting for the server to start your time.", area.width, ctx.theme.info));
         } else if timed::is_in_window(assignment, ctx.now_ms) {
-            lines.extend(text::wrapped(
-                "Press enter to start your time and see the task.",
-                area.width,
-                ctx.theme.title,
-            ));
+            let hint = match self.code {
+                Some(_) => "Type the code, and press enter to start your time.".into(),
+                None => ctx.key_hint(&format!("Press {OPEN} to start your time and see the task.")),
+            };
+            lines.extend(text::wrapped(&hint, area.width, ctx.theme.title));
             lines.extend(text::wrapped(&timed::start_warning(assignment, ctx.now_ms), area.width, ctx.theme.text));
         } else {
             let message = "The task is shown once you start, and you can start only while it is open.";

@@ -281,7 +281,7 @@ fn settings_fields(settings: &v1::AssignmentSettings, model: &Model, course: &st
                 "types" => types_field(settings).shown_if(move |_| !is_quiz),
                 "teams" => Field::picker(name, "Teams", Kind::TeamSets.of(course))
                     .value(&settings.team_set)
-                    .hint(format!("add team sets in People, with {TEAM_SETS_IN_PEOPLE}; empty: individual work")),
+                    .hint(format!("add team sets in People ({TEAM_SETS_IN_PEOPLE}); empty: individual work")),
                 "sections" => Field::picker(name, "Only for sections", Kind::Sections.of(course))
                     .several(&settings.sections)
                     .hint("empty: everyone"),

@@ -2,6 +2,7 @@
 
 use lectern_proto::v1;
 use lectern_proto::v1::ItemKind;
+use lectern_tui_kit::action::BACK;
 use lectern_tui_kit::overflow::AtMost as _;
 use lectern_tui_kit::quiz::essay;
 use lectern_tui_kit::quiz::field::Field;
@@ -115,10 +116,10 @@ fn save_status(screen: &QuizAttemptScreen, ctx: &RenderContext) -> Span<'static>
             Span::styled(format!("NOT saved yet: {}", placeholders::failure_message(failure)), theme.bad)
         }
         (_, false, _) => Span::styled("saving", theme.warn),
-        (_, true, true) => {
-            let key = if screen.is_essay() { "esc" } else { "enter" };
-            Span::styled(format!("press {key} when done"), theme.info)
+        (_, true, true) if screen.is_essay() => {
+            Span::styled(ctx.key_hint(&format!("press {BACK} when done")), theme.info)
         }
+        (_, true, true) => Span::styled("press enter when done", theme.info),
         (_, true, false) => Span::styled("all answers are saved", theme.good),
     }
 }

@@ -3,7 +3,7 @@
 use super::App;
 use crate::action::{Action, Scope};
 use crate::chord::Chord;
-use crate::hint::{DistantKey, Hints};
+use crate::hint::{DistantKey, Hints, has_placeholder};
 use crate::program::Program;
 use crate::{catalogue, guest};
 
@@ -45,13 +45,18 @@ impl<P: Program> App<P> {
 
     /// Fills in the toast's keys. What is allowed may change while it is shown.
     pub(super) fn fill_toast(&mut self) {
-        let Some(toast) = self.toast.as_ref().filter(|toast| crate::hint::has_placeholder(&toast.template)) else {
-            return;
-        };
+        let Some(toast) = self.toast.as_ref().filter(|toast| has_placeholder(&toast.template)) else { return };
 
-        let message = self.hints().fill(&toast.template, self.ctx.host);
+        let template = self.obstacle_to(&toast.template).unwrap_or_else(|| toast.template.clone());
+        let message = self.hints().fill(&template, self.ctx.host);
         if let Some(toast) = &mut self.toast {
             toast.message = if message.is_empty() { UNAVAILABLE.into() } else { message };
         }
+    }
+
+    /// Returns why the user can't follow a message that is nothing but advice to press a key.
+    fn obstacle_to(&self, message: &str) -> Option<String> {
+        let advised = self.scope()?.actions().find(|action| message.starts_with(&format!("Press {action}")))?;
+        self.disabled(advised)
     }
 }

@@ -69,6 +69,12 @@ impl<P: Program> App<P> {
         offers
     }
 
+    /// Returns true if `key` performs an action now. It may belong to the dock or a banner.
+    pub fn accepts(&self, key: Chord) -> bool {
+        let works = |action: &Action| !self.text_focus() || (action.in_text && !key.edits_text());
+        self.bound_action(key).is_some_and(|action| works(action) && self.disabled(action).is_none())
+    }
+
     /// Returns true if the app holds text that it would ask about before it quits.
     pub fn guards_text(&self) -> bool {
         self.quit_confirmation().is_some()

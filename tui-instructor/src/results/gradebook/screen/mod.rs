@@ -41,7 +41,7 @@ use crate::results::gradebook::keys::{
 };
 use crate::ui::detail::DetailScreen;
 use crate::ui::grid::{Grid, GridColumn, GridRow};
-use crate::ui::keys::{EXCUSE, EXPLAIN_GRADE, OVERRIDE, RIGHT, SECTION_FILTER, SELECT_ROW, STUDENT_PAGE};
+use crate::ui::keys::{EXCUSE, EXPLAIN_GRADE, OVERRIDE, RIGHT, SECTION_FILTER, SECTIONS, SELECT_ROW, STUDENT_PAGE};
 use crate::ui::records::GradebookPage;
 use crate::ui::{labels, names};
 use pages::{Pages, Reload};
@@ -280,7 +280,7 @@ impl Screen<Instructor> for GradebookSection {
                 Some("No student is selected.".into())
             }
             OPEN if self.is_anonymous() => {
-                Some(format!("This is graded anonymously. Press {} and open the assignment to grade it.", TABS[0]))
+                Some(format!("This is graded anonymously. Press {} and open the assignment to grade it.", SECTIONS[0]))
             }
             CURVE | OVERRIDE | EXCUSE | EXPORT_SCORES if self.selected_assignment().is_none() => {
                 Some(format!("Select an assignment with {RIGHT} first."))

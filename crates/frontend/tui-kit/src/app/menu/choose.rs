@@ -117,19 +117,19 @@ impl<P: Program> App<P> {
 
     /// Opens the screen that has `action`, and says which key to press there.
     fn lead_to(&mut self, scope: &'static Scope, action: &Action, purpose: &str, names: Vec<(&'static str, String)>) {
-        let key = self.keymap.display_key(scope, action);
         let mut letters = purpose.chars();
         let purpose: String = letters.next().into_iter().flat_map(char::to_lowercase).chain(letters).collect();
 
         let Some((index, entry)) = way_to::<P>(scope) else {
             if self.return_to(0) {
-                self.show_advice(format!("Press {key} to {purpose}"));
+                self.show_advice(format!("Press {action} to {purpose}"));
             }
             return;
         };
         let advice = if entry.screens.first().is_some_and(|first| first.name == scope.name) {
-            format!("Press {key} to {purpose}")
+            format!("Press {action} to {purpose}")
         } else {
+            let key = self.keymap.display_key(scope, action);
             format!("Open \"{}\" from here. There, press {key} to {purpose}", scope.title)
         };
         self.pursue(Intent { names, advice: Some(advice), ..intent(index, self.selection().limited_to(entry.needs)) });

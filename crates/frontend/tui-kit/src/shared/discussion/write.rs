@@ -404,7 +404,7 @@ impl<P: SharedScreens> WriteScreen<P> {
                     (true, ..) => ".",
                 };
                 // Only students can ask the tutor, so the hint for that key appears here instead of in the key bar.
-                let tutor = if *role == Role::Student { " f8 asks the tutor." } else { "" };
+                let tutor = if *role == Role::Student { &format!(" {TUTOR} asks the tutor.") } else { "" };
                 format!("{about}{seen}{name}{tutor}")
             }
         }
@@ -615,7 +615,8 @@ impl<P: SharedScreens> Screen<P> for WriteScreen<P> {
     fn view(&self, _model: &<P as Program>::Model, area: Rect, canvas: &mut Canvas<'_>) {
         let inner = canvas.pane(area, self.heading(), self.focus != Focus::Nothing);
         let theme = canvas.ctx.theme;
-        let mut footer: Vec<Line<'_>> = text::wrapped(&self.audience(), inner.width, theme.dim).collect();
+        let mut footer: Vec<Line<'_>> =
+            text::wrapped(&canvas.ctx.key_hint(&self.audience()), inner.width, theme.dim).collect();
         if self.draft.is_under_way() {
             footer.push(Line::styled("Being sent", theme.info));
         } else if let Some(failure) = self.draft.failure() {

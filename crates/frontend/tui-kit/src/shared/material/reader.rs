@@ -12,7 +12,7 @@ use ratatui::layout::Rect;
 use ratatui::text::Line;
 
 use super::pictures::{InlinePictures, PagePicture};
-use super::{LinksScreen, READER_SCOPE, SHOW_LINKS, Saver, VIEW, list, pictures};
+use super::{LinksScreen, READER_SCOPE, SAVE, SHOW_LINKS, Saver, VIEW, list, pictures};
 use crate::action::{Action, BACK, DOWN, FIND, Group, NEXT_MATCH, PREVIOUS_MATCH, REFRESH, Scope, UP};
 use crate::graphics::Graphics;
 use crate::operation::Ticket;
@@ -21,7 +21,6 @@ use crate::remote::{Failure, RequestId};
 use crate::render_context::Canvas;
 use crate::screen::{Cx, Screen, Tone};
 use crate::shared::SharedScreens;
-use crate::shared::material::saver::SAVE;
 use crate::subject::Subject;
 use crate::widgets::line::LineInput;
 use crate::widgets::markdown::MarkdownView;
