@@ -287,16 +287,15 @@ impl HomeScreen {
         let rights = model.rights();
         let empty_message = match (rights.admin, rights.course_creator) {
             (true, _) => format!(
-                "You have no courses. Press {NEW_COURSE} to create one, {ALL_COURSES} for all courses, or {ACCOUNTS} for accounts."
+                "You have no courses. Press {NEW_COURSE} to create one, {ALL_COURSES} for all courses, \
+                 or {ACCOUNTS} for accounts."
             ),
             (false, true) => format!("No courses yet. Press {NEW_COURSE} to create one."),
             (false, false) => String::new(),
         };
         if self.list.table().rows().is_empty() && !empty_message.is_empty() {
-            return canvas.lines(
-                content,
-                text::wrapped(&canvas.ctx.key_hint(&empty_message), content.width, canvas.ctx.theme.dim),
-            );
+            let hint = canvas.ctx.key_hint(&empty_message);
+            return canvas.lines(content, text::wrapped(&hint, content.width, canvas.ctx.theme.dim));
         }
         self.list.table().view(content, canvas, self.focus == Panel::Courses);
     }

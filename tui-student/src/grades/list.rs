@@ -117,11 +117,8 @@ impl GradesTab {
                 format!("{slug} = {}", score.map_or_else(|| "no score".into(), text::points))
             };
             let scores = self.what_if_scores.iter().map(score).collect::<Vec<_>>().join(", ");
-            lines.extend(text::wrapped(
-                &ctx.key_hint(&format!("What if {scores}? Press {CLEAR_WHAT_IF} to clear it.")),
-                width,
-                theme.accent,
-            ));
+            let hint = ctx.key_hint(&format!("What if {scores}? Press {CLEAR_WHAT_IF} to clear it."));
+            lines.extend(text::wrapped(&hint, width, theme.accent));
         }
         let total = projection.and_then(|it| it.total.as_ref()).unwrap_or(&grades.total);
         let groups = grades.groups.iter().zip(projection.map_or(&grades.group_totals, |it| &it.group_totals));
@@ -298,10 +295,8 @@ fn total_facts(total: &v1::CourseTotal, is_what_if: bool, has_ended: bool, ctx: 
         return vec![Line::from(vec![Span::styled("Final grade ", theme.dim), Span::styled(grade, theme.title)])];
     }
     if !total.problem.is_empty() {
-        return vec![Line::styled(
-            ctx.key_hint(&format!("Your course grade cannot be calculated. Press {EXPLAIN_GRADE} to see why.")),
-            theme.warn,
-        )];
+        let hint = ctx.key_hint(&format!("Your course grade cannot be calculated. Press {EXPLAIN_GRADE} to see why."));
+        return vec![Line::styled(hint, theme.warn)];
     }
     let final_text = format!("Final grade {} with missing work as 0", course_grade::final_grade(total));
     let final_line = total.r#final.filter(|_| has_ended).map(|_| Line::styled(final_text, theme.dim));

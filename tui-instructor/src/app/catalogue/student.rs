@@ -6,11 +6,12 @@ use lectern_tui_kit::screen::Tone;
 use lectern_tui_kit::selection::Selection;
 
 use super::{Entry, refuse, with, with_assignment};
+use crate::app::distant_keys::SAVE_IN_GRADING;
 use crate::app::{Cx, Model};
 use crate::assignments::assignment::batch;
 use crate::deadlines::late_rules::keys::GIVE_UNITS;
 use crate::deadlines::late_rules::{Allowances, balances};
-use crate::grading::marking::keys::{POST_ONE, SAVE, SUBMIT_FOR_STUDENT, WAIVE};
+use crate::grading::marking::keys::{POST_ONE, SUBMIT_FOR_STUDENT, WAIVE};
 use crate::grading::marking::posting::Posting;
 use crate::grading::marking::screen::GradingScreen;
 use crate::grading::submissions::{self, Submissions};
@@ -55,7 +56,7 @@ pub const ENTRIES: &[Entry] = &[
         .key_on(&TICKET_SCOPE, &GRADE_LAB)
         .unless(unless_anonymous),
     Entry::new("Waive a student's penalty", Needs::WORK, |it, cx| {
-        grade(it, Some(format!("Press {WAIVE} to waive the late penalty, and {SAVE} to save.")), cx);
+        grade(it, Some(format!("Press {WAIVE} to waive the late penalty, and {SAVE_IN_GRADING} to save.")), cx);
     })
     .words(
         "waive the late penalty, remove the late penalty, forgive a late submission, cancel a student's late \

@@ -168,12 +168,10 @@ impl AttendanceScreen {
     /// Returns the lines to show on a projector: the check-in code, how to enter it, and how many students are present.
     fn code_lines(&self, ctx: &RenderContext) -> Vec<Line<'static>> {
         let Some(code) = self.code(ctx.now_ms) else {
-            return vec![Line::styled(
-                ctx.key_hint(&format!(
-                    "No room code is open. Press {ROOM_CODE} for a new one, or {SHOW_CODE} for the list."
-                )),
-                ctx.theme.dim,
-            )];
+            let hint = ctx.key_hint(&format!(
+                "No room code is open. Press {ROOM_CODE} for a new one, or {SHOW_CODE} for the list."
+            ));
+            return vec![Line::styled(hint, ctx.theme.dim)];
         };
         let mut lines = vec![Line::default()];
         if !ctx.plain {

@@ -145,9 +145,10 @@ fn paragraphs(course: &str, state: &LinkState, ctx: &RenderContext) -> Vec<Parag
 fn describe_tool(tool: &Tool, state: &LinkState, ctx: &RenderContext) -> Vec<Paragraph> {
     vec![
         (format!("Linked to {}.", tool.address.host()), ctx.theme.good),
-        plain(
-            &ctx.key_hint(&format!("Press {SYNC_GRADES} to send the posted grades. Press {SYNC_ROSTER} to get the roster. You see the changes first.")),
-        ),
+        plain(&ctx.key_hint(&format!(
+            "Press {SYNC_GRADES} to send the posted grades. Press {SYNC_ROSTER} to get the roster. \
+                 You see the changes first."
+        ))),
         plain(""),
         plain(&format!("Tool: {}", tool.address)),
         plain(&format!("Client ID: {}", tool.client_id)),

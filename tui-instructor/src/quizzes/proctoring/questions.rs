@@ -46,10 +46,8 @@ impl Questions {
 
         if !waiting.is_empty() {
             let count = text::count(waiting.len() as u64, "unanswered question");
-            lines.push(Line::styled(
-                ctx.key_hint(&format!("{count}. Press {ANSWER_QUESTION} to answer.")),
-                ctx.theme.title.patch(ctx.theme.warn),
-            ));
+            let hint = ctx.key_hint(&format!("{count}. Press {ANSWER_QUESTION} to answer."));
+            lines.push(Line::styled(hint, ctx.theme.title.patch(ctx.theme.warn)));
         }
         for thread in waiting.iter().take(MAX_SHOWN) {
             let time = ctx.time_of_day(thread.updated_at_ms);

@@ -106,13 +106,8 @@ impl SubmitScreen {
         if self.editing_note || !self.note.text().is_empty() {
             self.note.view("note    ", row, canvas, self.editing_note);
         } else {
-            canvas.line(
-                row,
-                Line::styled(
-                    canvas.ctx.key_hint(&format!("note    none. Press {NOTE} to write one to the grader.")),
-                    theme.dim,
-                ),
-            );
+            let hint = canvas.ctx.key_hint(&format!("note    none. Press {NOTE} to write one to the grader."));
+            canvas.line(row, Line::styled(hint, theme.dim));
         }
         canvas.lines(Rect { y: row.y + 2.min(footer_height), height: footer_height.saturating_sub(2), ..area }, footer);
     }
@@ -201,7 +196,10 @@ fn receipt_notes(stored: &AcceptedAttempt, width: u16, canvas: &Canvas<'_>) -> V
         Err(failure) => {
             let why = placeholders::failure_message(failure);
             (
-                canvas.ctx.key_hint(&format!("There is no signed receipt yet. To get it later, open the attempt and press {RECEIPT_IN_ATTEMPT}. {why}")),
+                canvas.ctx.key_hint(&format!(
+                    "There is no signed receipt yet. To get it later, open the attempt and press \
+                     {RECEIPT_IN_ATTEMPT}. {why}"
+                )),
                 theme.warn,
             )
         }

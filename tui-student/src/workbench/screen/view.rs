@@ -177,10 +177,8 @@ impl Workbench {
             }
             (None, None) => return lines,
         };
-        lines.extend(
-            text::wrapped(&ctx.key_hint(&hint), area.width, style)
-                .at_most(header::max_lines_per_group(area).min(3), ctx),
-        );
+        let hint = ctx.key_hint(&hint);
+        lines.extend(text::wrapped(&hint, area.width, style).at_most(header::max_lines_per_group(area).min(3), ctx));
         lines
     }
 

@@ -132,12 +132,8 @@ impl TicketScreen {
         let Some(ticket) = self.ticket.as_ref().filter(|_| is_allowed) else { return Vec::new() };
 
         let others = lectern_text::count(others_with_test(ticket), "more student waits", "more students wait");
-        text::wrapped(
-            &ctx.key_hint(&format!("{others} with this failure. Press {TAKE_GROUP} to take them too.")),
-            width,
-            ctx.theme.info,
-        )
-        .collect()
+        let hint = ctx.key_hint(&format!("{others} with this failure. Press {TAKE_GROUP} to take them too."));
+        text::wrapped(&hint, width, ctx.theme.info).collect()
     }
 
     fn view_ticket(&self, details: &Details, model: &Model, area: Rect, canvas: &mut Canvas<'_>) {

@@ -349,7 +349,10 @@ impl GradebookSection {
         } else if cell.excused {
             cx.toast(
                 Tone::Plain,
-                format!("{name} is excused, so this score doesn't count. Press {BACK} and {OVERRIDE_IN_GRADEBOOK} to change that."),
+                format!(
+                    "{name} is excused, so this score doesn't count. \
+                     Press {BACK} and {OVERRIDE_IN_GRADEBOOK} to change that."
+                ),
             );
         } else if grade.curve_points != 0 {
             cx.toast(Tone::Plain, format!("{name} gets {}.", ScoreParts::of_grade(&grade).with_score()));
