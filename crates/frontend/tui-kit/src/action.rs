@@ -25,6 +25,9 @@ pub struct Action {
     /// Whether the action also works while a text field has focus. Even if this is set, keys that edit the field's text
     /// never trigger the action.
     pub in_text: bool,
+    /// The released actions that were merged into this one, as names of a group and an action. Their entries in
+    /// `keys.toml` apply to this action, unless it has its own.
+    pub replaces: &'static [(&'static str, &'static str)],
 }
 
 impl Action {
@@ -35,13 +38,20 @@ impl Action {
         label: &'static str,
         help: &'static str,
     ) -> Self {
-        Self { name, keys, label, help, bar: false, in_text: false }
+        Self { name, keys, label, help, bar: false, in_text: false, replaces: &[] }
     }
 
     /// Shows the action in the key bar.
     #[must_use]
     pub const fn in_bar(mut self) -> Self {
         self.bar = true;
+        self
+    }
+
+    /// Names the released actions that were merged into this one.
+    #[must_use]
+    pub const fn replacing(mut self, actions: &'static [(&'static str, &'static str)]) -> Self {
+        self.replaces = actions;
         self
     }
 
@@ -163,7 +173,7 @@ pub const NEXT_MATCH: Action = Action::new("next-match", &["n"], "next match", "
 pub const PREVIOUS_MATCH: Action = Action::new("previous-match", &["N"], "previous match", "Go to the previous match.");
 /// Cycles through the sort columns and directions.
 pub const SORT: Action =
-    Action::new("sort", &["s"], "sort", "Sort by the next column, first ascending, then descending.");
+    Action::new("sort", &["s"], "sort", "Sort by the next column, first ascending, then descending.").in_bar();
 
 /// The navigation actions. The menu lists them last, because users already know their keys.
 pub const NAVIGATION_ACTIONS: [Action; 10] =

@@ -62,8 +62,9 @@ impl Keymap {
     /// Builds the keymap from the screens' default keys and `overrides`, which is the text of `keys.toml` (empty if
     /// there is no such file).
     pub fn new(scopes: &'static [Scope], overrides: &str) -> Result<Self, KeymapError> {
-        let overrides: Overrides = toml::from_str(overrides)
+        let mut overrides: Overrides = toml::from_str(overrides)
             .map_err(|error| KeymapError::Syntax { message: error.to_string().trim_end().to_owned() })?;
+        rename_replaced(scopes, &mut overrides);
         check_names(scopes, &overrides)?;
         let mut keymap = Self { bound: HashMap::new(), keys: HashMap::new(), editing: HashMap::new() };
         for action in EDITING.actions {
@@ -156,6 +157,18 @@ fn is_overridden(group: &str, action: &Action, overrides: &Overrides) -> bool {
     overrides.get(group).is_some_and(|actions| actions.contains_key(action.name))
 }
 
+/// Moves the keys of actions that no longer exist to the actions that replace them.
+fn rename_replaced(scopes: &'static [Scope], overrides: &mut Overrides) {
+    for group in scopes.iter().flat_map(Scope::all_groups) {
+        for action in group.actions {
+            for (old_group, old_name) in action.replaces {
+                let Some(keys) = overrides.get_mut(*old_group).and_then(|it| it.remove(*old_name)) else { continue };
+                overrides.entry(group.name.into()).or_default().entry(action.name.into()).or_insert(keys);
+            }
+        }
+    }
+}
+
 fn check_names(scopes: &'static [Scope], overrides: &Overrides) -> Result<(), KeymapError> {
     for (group_name, actions) in overrides {
         for action_name in actions.keys() {
@@ -208,6 +221,17 @@ mod tests {
 
     fn chord(text: &str) -> Chord {
         text.parse().unwrap()
+    }
+
+    #[test]
+    fn key_of_a_replaced_action_goes_to_its_successor() {
+        const GRANT: Action = Action::new("grant", &["y"], "grant", "Grant it.").replacing(&[("old", "accept")]);
+        const MERGED: &[Scope] =
+            &[Scope { name: "s", title: "", groups: &[&Group { name: "new", title: "", actions: &[GRANT] }] }];
+        let key = |file| Keymap::new(MERGED, file).unwrap().display_key(&MERGED[0], &GRANT);
+
+        assert_eq!(key("old.accept = ['o']"), "o");
+        assert_eq!(key("old.accept = ['o']\nnew.grant = ['n']"), "n");
     }
 
     #[test]

@@ -245,6 +245,8 @@ pub struct Canvas<'a> {
     pub(crate) has_focus: bool,
     /// Whether the screen being drawn has a preview. If not, its table shows what it cut from the selected row.
     pub has_preview: bool,
+    /// Whether a table with the focus was drawn whose rows can be sorted. The key bar only offers sorting then.
+    pub can_sort: bool,
     /// The user's key bindings. `None` stands for the default keys.
     pub(crate) keymap: Option<&'a Keymap>,
     /// The key that scrolls a preview. It is empty while the user types.
@@ -254,7 +256,16 @@ pub struct Canvas<'a> {
 impl<'a> Canvas<'a> {
     /// Creates a canvas that draws into `buf`, with the cursor hidden.
     pub fn new(buf: &'a mut Buffer, ctx: &'a RenderContext) -> Self {
-        Self { buf, ctx, cursor: None, has_focus: true, has_preview: false, keymap: None, read_on_key: String::new() }
+        Self {
+            buf,
+            ctx,
+            cursor: None,
+            has_focus: true,
+            has_preview: false,
+            can_sort: false,
+            keymap: None,
+            read_on_key: String::new(),
+        }
     }
 
     /// Returns the key that triggers an action while the user is typing, or an empty string if none does.

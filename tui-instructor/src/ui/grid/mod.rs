@@ -433,6 +433,7 @@ impl<R: GridRow> Grid<R> {
 
     /// Draws the grid, or the `empty` message if it has no rows.
     pub fn view(&self, empty: &str, area: Rect, canvas: &mut Canvas<'_>) {
+        canvas.can_sort = true;
         let with_filter = self.filtering || !self.filter.text().is_empty();
         let filter = Rect { y: area.bottom().saturating_sub(1), height: area.height.min(1), ..area };
         let area = if with_filter { Rect { height: area.height.saturating_sub(1), ..area } } else { area };

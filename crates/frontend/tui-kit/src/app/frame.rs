@@ -5,7 +5,7 @@ use ratatui::layout::{Position, Rect};
 use ratatui::text::{Line, Span};
 
 use super::{App, Focus, Layer, Overlay, Toast};
-use crate::action::{Action, BACK, CLUSTER, GLOBAL, HELP, PALETTE, QUIT, READ_ON};
+use crate::action::{Action, BACK, CLUSTER, GLOBAL, HELP, PALETTE, QUIT, READ_ON, SORT};
 use crate::cluster::panel::{self, Panel};
 use crate::program::Program;
 use crate::render_context::{Canvas, RenderContext};
@@ -225,6 +225,7 @@ impl<P: Program> App<P> {
         let quits = layer.screen.is_home() && !typing;
         let actions = scope.actions().filter(|it| it.bar).map(|it| if quits && *it == BACK { &QUIT } else { it });
         let mut entries: Vec<Entry> = actions.filter_map(entry).collect();
+        entries.retain(|entry| canvas.can_sort || *entry.action != SORT);
         // Two keys can do the same thing, and the first is enough.
         entries.dedup_by(|next, previous| next.label == previous.label);
         for entry in entries_that_fit(entries, area.width) {
@@ -277,12 +278,17 @@ const GAP: u16 = 2;
 /// The Back and Help actions have the highest priority, because they must be visible on every screen. The screen's
 /// first action and the action bound to Enter have the next highest priority.
 fn entries_that_fit(entries: Vec<Entry>, width: u16) -> Vec<Entry> {
+    /// This many of a screen's own actions matter more than sorting.
+    const ACTIONS_BEFORE_SORT: usize = 4;
+
     let first = entries.iter().position(|entry| !GLOBAL.actions.contains(entry.action));
     let rank = |at: usize| match *entries[at].action {
         BACK | QUIT | HELP => 0,
         _ if Some(at) == first || entries[at].key == "enter" => 1,
         PALETTE => 2,
-        _ => 3,
+        _ if first.is_some_and(|first| at < first + ACTIONS_BEFORE_SORT) => 3,
+        SORT => 4,
+        _ => 5,
     };
     let mut kept: Vec<usize> = (0..entries.len()).collect();
     kept.sort_by_key(|at| rank(*at));

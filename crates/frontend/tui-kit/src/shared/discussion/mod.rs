@@ -6,7 +6,7 @@ mod compose_drafts;
 mod labels;
 mod messages;
 mod moderation;
-pub(crate) mod preview;
+pub mod preview;
 mod theirs;
 mod thread;
 mod threads;

@@ -12,7 +12,7 @@ use crate::text;
 use crate::widgets::preview::Preview;
 
 /// Builds the preview of a thread: its state, and as many messages as fit.
-pub(crate) fn thread<P: SharedScreens>(thread: &v1::Thread, pane: &PreviewCx<'_, P>) -> Preview {
+pub fn thread<P: SharedScreens>(thread: &v1::Thread, pane: &PreviewCx<'_, P>) -> Preview {
     let ctx = pane.ctx;
     let dim = |fact: String| Line::from(Span::styled(fact, ctx.theme.dim));
     let mut facts = vec![threads::state(thread, ctx), dim(text::count(thread.message_count, "message"))];

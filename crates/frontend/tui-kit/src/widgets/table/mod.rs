@@ -62,6 +62,8 @@ pub struct Table<R> {
     timing: Option<timing::TimingFn<R>>,
     /// In a queue, returns true for the rows that wait for the user.
     is_pending: Option<fn(&R) -> bool>,
+    /// Ranks the rows of a table without dates. A live table opens on the first row with the lowest rank.
+    opening_rank: Option<fn(&R) -> u8>,
     /// Returns extra text for the filter to search, in addition to the row's cells.
     extra_filter_text: fn(&R) -> String,
     /// Hides rows, in addition to the filter that the user types.
@@ -84,6 +86,8 @@ pub struct Table<R> {
     ctx: RefCell<RenderContext>,
     /// Where the last frame drew each heading, with the index of its column.
     headings: RefCell<Vec<(Rect, usize)>>,
+    /// The indexes of the columns that the last frame left out.
+    hidden_columns: RefCell<Vec<usize>>,
     /// Whether the last frame cut or dropped a column with content.
     hides_content: Cell<bool>,
 }
@@ -99,6 +103,7 @@ impl<R> Table<R> {
             row_style: None,
             timing: None,
             is_pending: None,
+            opening_rank: None,
             extra_filter_text: |_| String::new(),
             restriction: None,
             rows: Vec::new(),
@@ -112,6 +117,7 @@ impl<R> Table<R> {
             filter_texts: Vec::new(),
             ctx: RefCell::new(RenderContext::new(ThemeName::Mono, false)),
             headings: RefCell::default(),
+            hidden_columns: RefCell::default(),
             hides_content: Cell::new(false),
         }
     }
@@ -287,7 +293,19 @@ impl<R> Table<R> {
             Some(Sorting { descending: false, .. }) => Some(Sorting { column, descending: true }),
             Some(_) => None,
         };
-        self.refilter();
+        self.show_new_order();
+    }
+
+    /// Applies the sort order that the user has chosen, and selects the first row.
+    fn show_new_order(&mut self) {
+        self.filter_and_sort(None);
+        self.cursor.select(0, self.shown.len());
+    }
+
+    /// Returns the indexes of the visible columns that the sort key goes through.
+    fn sortable_columns(&self) -> Vec<usize> {
+        let hidden = self.hidden_columns.borrow();
+        (0..self.columns.len()).filter(|at| self.columns[*at].order.is_some() && !hidden.contains(at)).collect()
     }
 
     /// Caches each row's text, rendered with the last frame's context. This avoids rebuilding the text on every
@@ -304,18 +322,24 @@ impl<R> Table<R> {
             self.rows.iter().map(|row| text::folded(&(cells(row) + &(self.extra_filter_text)(row)))).collect();
     }
 
-    /// Switches to the next sort order. The rows are sorted by each sortable column in turn, first ascending and then
+    /// Switches to the next sort order. The rows are sorted by each visible column in turn, first ascending and then
     /// descending. After the last column, the rows return to their original order.
     fn sort_next(&mut self) {
-        let sortable: Vec<usize> = (0..self.columns.len()).filter(|at| self.columns[*at].order.is_some()).collect();
+        let sortable = self.sortable_columns();
+        if sortable.is_empty() && self.sorting.is_none() {
+            return;
+        }
+
         self.sorting = match self.sorting {
-            Some(Sorting { column, descending: false }) => Some(Sorting { column, descending: true }),
+            Some(Sorting { column, descending: false }) if sortable.contains(&column) => {
+                Some(Sorting { column, descending: true })
+            }
             Some(Sorting { column, .. }) => {
                 sortable.iter().find(|at| **at > column).map(|at| Sorting { column: *at, descending: false })
             }
             None => sortable.first().map(|at| Sorting { column: *at, descending: false }),
         };
-        self.refilter();
+        self.show_new_order();
     }
 }
 

@@ -107,6 +107,33 @@ fn sorting_repeatedly_returns_to_original_order() {
 }
 
 #[test]
+fn sorting_selects_the_first_row() {
+    let mut table = table(ROWS);
+    table.act(&SORT);
+    assert_eq!((table.position(), table.selected().unwrap().1), (0, "ada"));
+    table.act(&SORT);
+    assert_eq!((table.position(), table.selected().unwrap().1), (0, "cleo"));
+}
+
+#[test]
+fn sorting_skips_hidden_columns() {
+    let column = |title| {
+        Column::new(title, Width::Fixed(10), |row: &u32, _| Line::raw(format!("{row:010}"))).sorted_by(u32::cmp)
+    };
+    let mut table =
+        Table::new(vec![column("first"), column("hidden").drop_order(1), column("last")], u32::to_string, "");
+    table.set_rows(vec![2, 1]);
+    let ctx = RenderContext::new(ThemeName::Mono, false);
+    let area = Rect::new(0, 0, 26, 4);
+    table.view(area, &mut crate::render_context::Canvas::new(&mut ratatui::buffer::Buffer::empty(area), &ctx), true);
+
+    for _ in 0..3 {
+        table.act(&SORT);
+    }
+    assert_eq!(table.sorting, Some(Sorting { column: 2, descending: false }));
+}
+
+#[test]
 fn sort_arrow_is_visible_when_title_fills_column() {
     let mut table = table(ROWS);
     table.act(&SORT);

@@ -42,6 +42,13 @@ impl<R> Table<R> {
         self.dated(move |row, _| Timing { is_finished: !is_pending(row), date_ms: None })
     }
 
+    /// Makes a live table open on the first row with the lowest `rank`. No row is dimmed.
+    #[must_use]
+    pub fn opening_on(mut self, rank: fn(&R) -> u8) -> Self {
+        self.opening_rank = Some(rank);
+        self
+    }
+
     /// Returns the rows that follow the selected one, and then those before it.
     pub fn following(&self) -> impl Iterator<Item = &R> {
         self.shown().skip(self.position() + 1).chain(self.shown().take(self.position()))
@@ -68,9 +75,13 @@ impl<R> Table<R> {
     }
 
     /// Selects the current row, and scrolls so that what comes after it is visible.
-    pub(crate) fn select_current(&mut self, now_ms: i64) {
-        let Some(timing) = &self.timing else { return };
-        let current = self.shown().enumerate().min_by_key(|(_, row)| timing(row, now_ms).rank(now_ms));
+    pub fn select_current(&mut self, now_ms: i64) {
+        let rows = self.shown().enumerate();
+        let current = match (&self.timing, self.opening_rank) {
+            (Some(timing), _) => rows.min_by_key(|(_, row)| timing(row, now_ms).rank(now_ms)),
+            (None, Some(rank)) => rows.min_by_key(|(_, row)| rank(row)),
+            (None, None) => return,
+        };
         let Some((position, _)) = current else { return };
 
         self.cursor.select(position, self.shown.len());

@@ -47,6 +47,10 @@ impl<R> Table<R> {
         let mut cells: Vec<_> = window.clone().map(render_cells).collect();
         let widths = column::layout(&self.columns, &needed, area.width);
 
+        let is_hidden = |column: &usize| widths.iter().all(|(drawn, _)| drawn != column);
+        self.hidden_columns.replace((0..self.columns.len()).filter(is_hidden).collect());
+        canvas.can_sort |= focused && self.shown.len() > 1 && !self.sortable_columns().is_empty();
+
         self.hides_content.set(column::hides_content(&self.columns, &needed, &widths));
         let (body, details_area) = split(self.hides_content.get());
         let final_window = self.cursor.window(body, self.shown.len());
