@@ -41,7 +41,7 @@ pub const TABS: Group = Group {
     actions: &[NEXT_TAB, PREVIOUS_TAB, TAB_1, TAB_2, TAB_3, TAB_4, TAB_5, PRACTISE, SYLLABUS, search::SEARCH_COURSE],
 };
 /// Opens the form that asks for an extension.
-pub const MORE_TIME: Action = Action::new("more-time", &["m"], "extension …", "Ask for an extension.");
+pub const MORE_TIME: Action = Action::new("more-time", &["m"], "more time", "Ask for an extension.").in_bar();
 /// Creates the working folder, and opens the workbench.
 pub const START: Action =
     Action::new("start", &["b"], "start", "Create a folder for this work, with your latest or the starter files.")
