@@ -20,6 +20,7 @@ mod messages;
 mod moodle;
 mod people;
 mod quizzes;
+mod requests;
 mod results;
 mod rule_change;
 #[cfg(test)]

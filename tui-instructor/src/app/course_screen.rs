@@ -27,6 +27,7 @@ use crate::assignments::assignment::keys::ASSIGNMENTS_SCOPE;
 use crate::assignments::assignment::screen::Assignments;
 use crate::courses::{course, materials};
 use crate::people::roster;
+use crate::requests;
 use crate::results::gradebook::screen::GradebookSection;
 use crate::ui::filtered::Filtered;
 use crate::ui::keys::{ANNOUNCEMENTS_SCOPE, COURSE_SETTINGS, NEXT_SECTION, PREVIOUS_SECTION, SECTIONS, THREADS_SCOPE};
@@ -47,7 +48,7 @@ pub enum Section {
     Announcements,
     /// The grades of all students.
     Gradebook,
-    /// Late-work requests.
+    /// Requests for extensions, late work and regrades.
     Requests,
     /// The audit log.
     Audit,
@@ -87,6 +88,8 @@ pub struct CourseScreen {
     course: Live<course::Course>,
     active_tab: usize,
     open_threads_only: bool,
+    /// The requests that their tab shows at first.
+    request_filter: requests::screen::Filter,
     /// Where each tab was drawn, for the mouse.
     tab_areas: [Cell<Rect>; 8],
     sections: [Option<Box<dyn Screen<Instructor>>>; 8],
@@ -101,6 +104,7 @@ impl CourseScreen {
             course: Live::new(course::Course::of(slug)),
             active_tab,
             open_threads_only: false,
+            request_filter: requests::screen::Filter::default(),
             tab_areas: Default::default(),
             sections: Default::default(),
         }
@@ -111,7 +115,12 @@ impl CourseScreen {
         Self { open_threads_only: true, ..Self::new(slug, Section::Threads) }
     }
 
-    fn create_section(&self, section: Section) -> Box<dyn Screen<Instructor>> {
+    /// Creates the screen with the requests that pass `filter`.
+    pub fn requests(slug: &str, filter: requests::screen::Filter) -> Self {
+        Self { request_filter: filter, ..Self::new(slug, Section::Requests) }
+    }
+
+    fn create_section(&self, section: Section, model: &Model) -> Box<dyn Screen<Instructor>> {
         let slug = self.slug.as_str();
 
         match section {
@@ -127,7 +136,7 @@ impl CourseScreen {
                 slug,
             ))),
             Section::Gradebook => Box::new(GradebookSection::new(slug)),
-            Section::Requests => Box::new(crate::deadlines::late_work::screen::list(slug)),
+            Section::Requests => Box::new(requests::screen::list(slug, self.request_filter, model)),
             Section::Audit => Box::new(audit::screen::list(slug)),
         }
     }
@@ -136,7 +145,7 @@ impl CourseScreen {
     fn show(&mut self, index: usize, cx: &mut Cx<'_>) {
         self.active_tab = index % self.tabs(cx.model).len();
         if self.sections[self.active_tab].is_none() {
-            let mut section = self.create_section(Section::ALL[self.active_tab]);
+            let mut section = self.create_section(Section::ALL[self.active_tab], cx.model);
             section.opened(cx);
             self.sections[self.active_tab] = Some(section);
         }

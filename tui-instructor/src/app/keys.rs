@@ -11,18 +11,18 @@ use crate::admin::terms::keys::TERMS_SCOPE;
 use crate::assignments::assignment::keys::ASSIGNMENTS_SCOPE;
 use crate::assignments::attendance::keys::ATTENDANCE_SCOPE;
 use crate::assignments::builder::keys::{BUILDER_SCOPE, PICK_QUESTIONS_SCOPE};
+use crate::autograding::failing::keys::{FAILED_TESTS_SCOPE, FAILING_SCOPE};
 use crate::autograding::keys::{CHECKER_SCOPE, RERUN_SCOPE, TEST_RESULTS_SCOPE};
 use crate::courses::course::keys::COURSES_SCOPE;
 use crate::courses::materials::keys::{MATERIALS_SCOPE, OPENINGS_SCOPE};
-use crate::deadlines::extensions::keys::{EXTENSIONS_SCOPE, TIME_REQUESTS_SCOPE};
+use crate::deadlines::extensions::keys::EXTENSIONS_SCOPE;
 use crate::deadlines::late_rules::keys::{BALANCES_SCOPE, LATE_RULES_SCOPE};
-use crate::deadlines::late_work::keys::{REQUEST_SCOPE, REQUESTS_SCOPE};
 use crate::deadlines::outages::keys::{EXTENDING_SCOPE, OUTAGES_SCOPE};
 use crate::grading::bulk::keys::CHANGES_SCOPE;
 use crate::grading::comments::keys::COMMENTS_SCOPE;
 use crate::grading::graders::keys::GRADERS_SCOPE;
 use crate::grading::marking::keys::{ATTEMPT_CHANGES_SCOPE, GRADING_SCOPE, QUEUE_SCOPE, STUDENTS_SCOPE};
-use crate::grading::regrades::keys::{REGRADE_SCOPE, REGRADES_SCOPE};
+use crate::grading::regrades::keys::REGRADE_SCOPE;
 use crate::grading::rubrics::keys::RUBRIC_SCOPE;
 use crate::grading::similar::keys::{PASSAGES_SCOPE, SIMILAR_SCOPE};
 use crate::home::keys::{HOME_SCOPE, WAITING_SCOPE};
@@ -38,6 +38,7 @@ use crate::quizzes::bank::keys::BANK_SCOPE;
 use crate::quizzes::mastery::keys::TOPICS_SCOPE;
 use crate::quizzes::proctoring::keys::LIVE_QUIZ_SCOPE;
 use crate::quizzes::quiz::keys::QUIZ_SCOPE;
+use crate::requests::keys::{REQUEST_SCOPE, REQUESTS_SCOPE};
 use crate::results::final_grades::keys::FINAL_GRADES_SCOPE;
 use crate::results::formulas::keys::{ADMISSIONS_SCOPE, COURSE_GRADE_SCOPE, FORMULAS_SCOPE};
 use crate::results::gradebook::keys::{GRADEBOOK_SCOPE, STATISTICS_SCOPE};
@@ -61,11 +62,12 @@ pub const SCOPES: &[Scope] = &[
     EXTENSIONS_SCOPE,
     LATE_RULES_SCOPE,
     BALANCES_SCOPE,
-    TIME_REQUESTS_SCOPE,
     BANK_SCOPE,
     PRACTICE_DRAFTS_SCOPE,
     TOPICS_SCOPE,
     STUCK_SCOPE,
+    FAILED_TESTS_SCOPE,
+    FAILING_SCOPE,
     HELP_QUEUE_SCOPE,
     TICKET_SCOPE,
     ANSWERS_SCOPE,
@@ -94,7 +96,6 @@ pub const SCOPES: &[Scope] = &[
     STATISTICS_SCOPE,
     REQUESTS_SCOPE,
     REQUEST_SCOPE,
-    REGRADES_SCOPE,
     REGRADE_SCOPE,
     AUDIT_SCOPE,
     ACCESSES_SCOPE,

@@ -12,6 +12,7 @@ use crate::assignments::{attendance, builder};
 use crate::courses::course::screen::Courses;
 use crate::people::student::screen::StudentScreen;
 use crate::quizzes::bank::SelectedQuestions;
+use crate::requests::screen::Filter;
 
 /// Opens the administrator's list of all courses.
 pub fn all_courses(cx: &mut Cx<'_>) {
@@ -48,11 +49,6 @@ pub fn course(course: &str, cx: &mut Cx<'_>) {
     cx.push(CourseScreen::new(course, Section::Assignments));
 }
 
-/// Opens a course at its late-work requests.
-pub fn late_work_requests(course: &str, cx: &mut Cx<'_>) {
-    cx.push(CourseScreen::new(course, Section::Requests));
-}
-
 /// Offers to update the grades in Moodle, if the course is linked.
 pub fn moodle_offer(course: &str, cx: &mut Cx<'_>) {
     crate::moodle::screen::offer_sync(course, cx);
@@ -66,6 +62,11 @@ pub fn more_time_form(hw: &AssignmentRef, students: Vec<v1::PersonRef>, cx: &mut
 /// Opens the form for a new quiz.
 pub fn new_quiz(course: &str, selected: &SelectedQuestions, cx: &mut Cx<'_>) {
     builder::new_quiz::open(course, selected, cx);
+}
+
+/// Opens a course at its requests.
+pub fn requests(course: &str, filter: Filter, cx: &mut Cx<'_>) {
+    cx.push(CourseScreen::requests(course, filter));
 }
 
 /// Opens a student's page.

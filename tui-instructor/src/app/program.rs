@@ -28,6 +28,8 @@ use crate::grading::regrades::page::RegradePage;
 use crate::home::keys::{THREADS, WAITING};
 use crate::home::screen::HomeScreen;
 use crate::messages::help_queue::alerts;
+use crate::requests::Kind;
+use crate::requests::screen::Filter;
 use crate::rule_change::screen::ConsentScreen;
 
 /// The full-screen program for instructors, teaching assistants and administrators.
@@ -170,7 +172,7 @@ impl SharedScreens for Instructor {
     }
 
     fn open_time_requests(cx: &mut Cx<'_>, course: &str, _assignment: &str) {
-        cx.push(crate::deadlines::extensions::requests::list(course));
+        super::open::requests(course, Filter::of(Kind::Extension), cx);
     }
 
     fn open_outage(cx: &mut Cx<'_>, course: &str, outage: v1::Outage) {

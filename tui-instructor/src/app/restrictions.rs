@@ -8,12 +8,12 @@ use super::Instructor;
 use crate::autograding::keys::{CHECKER_SCOPE, STOP_TESTS};
 use crate::deadlines::extensions::keys::EXTENSIONS_SCOPE;
 use crate::deadlines::late_rules::keys::{BALANCES_SCOPE, LATE_RULES_SCOPE, LATE_SETTINGS};
-use crate::deadlines::late_work::keys::{ACCEPT, DECLINE, REQUEST_SCOPE, REQUESTS_SCOPE};
 use crate::grading::graders::keys::GRADERS_SCOPE;
 use crate::grading::rubrics::keys::RUBRIC_SCOPE;
 use crate::people::teams::keys::{ASSIGN_RANDOM_TEAMS, IMPORT_TEAMS, MOVE_MEMBER, TEAM_SETS_SCOPE, TEAMS_SCOPE};
 use crate::quizzes::bank::keys::{APPROVE, ARCHIVE, BANK_SCOPE, NEW_QUIZ, SELECT_QUESTION};
 use crate::quizzes::quiz::keys::{QUIZ_SCOPE, REGRADE_ITEM};
+use crate::requests::keys::{DECLINE, GRANT, REQUEST_SCOPE};
 use crate::results::formulas::keys::{BEST_OF, CAP, FORMULAS_SCOPE, HURDLE, RESULT_TABLE};
 use crate::results::groups::keys::GROUPS_SCOPE;
 use crate::ui::keys::{ADD, DELETE, EDIT, EDIT_TOML};
@@ -23,8 +23,7 @@ pub const RESTRICTIONS: &[Restriction<Instructor>] = &[
     (&EXTENSIONS_SCOPE, &[OPEN, EDIT, DELETE], roles::senders_of::<v1::SetOverrideRequest>),
     (&LATE_RULES_SCOPE, &[OPEN, EDIT, DELETE, LATE_SETTINGS], roles::senders_of::<v1::UpdateGradingPolicyRequest>),
     (&BALANCES_SCOPE, &[OPEN], roles::senders_of::<v1::GiveUnitsRequest>),
-    (&REQUESTS_SCOPE, &[ACCEPT, DECLINE], roles::senders_of::<v1::DecideExtensionRequestRequest>),
-    (&REQUEST_SCOPE, &[ACCEPT, DECLINE], roles::senders_of::<v1::DecideExtensionRequestRequest>),
+    (&REQUEST_SCOPE, &[GRANT, DECLINE], roles::senders_of::<v1::DecideExtensionRequestRequest>),
     (&CHECKER_SCOPE, &[EDIT, DELETE, STOP_TESTS], roles::senders_of::<v1::SetCheckerRequest>),
     (&GRADERS_SCOPE, &[OPEN, EDIT], roles::senders_of::<v1::AssignGradersRequest>),
     (&RUBRIC_SCOPE, &[DELETE, EDIT_TOML], roles::rubric_editors),

@@ -4,6 +4,7 @@ pub mod approval;
 pub mod args;
 pub mod bundles;
 pub mod command;
+pub mod failing;
 mod form;
 pub mod keys;
 pub mod rerun;

@@ -3,14 +3,22 @@
 use lectern_tui_kit::action::{Action, Group, LIST, PANEL_KEYS, Scope};
 use lectern_tui_kit::shared::{account, calendar, notifications, search};
 
+use crate::autograding::failing::keys::FAILED_TESTS;
 use crate::ui::keys::{DELETE_COURSE, NEXT_PANEL, REGRADES};
 
 /// Opens the threads of the selected course.
 pub const THREADS: Action =
     Action::new("threads", &["t"], "threads", "Go to the threads of the selected course.").in_bar();
-/// Opens the late-work requests of the selected course.
-pub const REQUESTS: Action =
-    Action::new("requests", &["r"], "requests", "Show the late-work requests of the selected course.").in_bar();
+/// Opens the requests of the selected course.
+pub const REQUESTS: Action = Action::new(
+    "requests",
+    &["r"],
+    "requests",
+    "Show the requests for extensions, late work and regrades in the selected course.",
+)
+.in_bar();
+/// Opens the regrade requests, without the other requests.
+pub const REGRADES_ONLY: Action = Action { bar: false, help: "Show only the regrade requests.", ..REGRADES };
 /// Lists the work to grade in all of the user's courses.
 pub const WAITING: Action =
     Action::new("waiting", &["w"], "to grade", "Show work to grade in all your courses.").in_bar();
@@ -49,10 +57,11 @@ const HOME: Group = Group {
         HELP_QUEUE,
         THREADS,
         REQUESTS,
+        FAILED_TESTS,
         notifications::NOTIFICATIONS,
         search::SEARCH,
         CALENDAR,
-        REGRADES,
+        REGRADES_ONLY,
         NEW_COURSE,
         COPY_COURSE,
         DELETE_COURSE,

@@ -1,6 +1,8 @@
 //! The home screen's panels below the courses: the tasks, the selected course's assignments, and their charts.
 
+use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
+use std::rc::Rc;
 
 use lectern_features::coursework::assignment::class_due_at_ms;
 use lectern_proto::v1;
@@ -14,11 +16,23 @@ use super::{Agenda, ChartData, Charts};
 use crate::app::distant_keys::ADD_IN_ASSIGNMENTS;
 use crate::app::effects::Effect;
 use crate::app::model::AssignmentRef;
-use crate::app::{Cx, Instructor};
+use crate::app::{Cx, Instructor, Model};
 use crate::assignments::assignment;
+use crate::requests::Counts;
+use crate::ui::roles;
 
 /// The maximum number of courses whose assignments are loaded.
 const MAX_COURSES: usize = 10;
+
+/// What waits in a course. The server's own counts leave out extension requests, and count each member of a team.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct Workload {
+    pub to_grade: u32,
+    pub requests: u32,
+}
+
+/// Each course's workload by slug. The columns of the list of courses share it with the overview.
+pub type Workloads = Rc<RefCell<BTreeMap<String, Workload>>>;
 
 /// Loads and holds the home screen's tasks, assignments and charts.
 ///
@@ -30,6 +44,7 @@ pub struct Overview {
     pub tasks: Table<Task>,
     /// The assignments of the selected course.
     pub assignments: Table<v1::Assignment>,
+    pub workloads: Workloads,
     /// The slug of the course that `assignments` shows.
     course: String,
     /// Each course's agenda. Its assignments are copied to the model's cache.
@@ -61,6 +76,7 @@ impl Default for Overview {
             tasks: tasks::table(),
             assignments: Table::new(columns, |it: &v1::Assignment| it.slug.clone(), "No assignments yet.")
                 .dated(assignment::screen::timing),
+            workloads: Workloads::default(),
             course: String::new(),
             agendas: BTreeMap::new(),
             charts: BTreeMap::new(),
@@ -112,10 +128,11 @@ impl Overview {
             if is_wanted(index, &course.slug) && !self.agendas.contains_key(&course.slug) {
                 self.agendas.insert(course.slug.clone(), Live::new(Agenda { course: course.slug.clone() }));
             }
-            let time_requests = self.time_requests(&course.slug);
+            self.workloads.borrow_mut().insert(course.slug.clone(), self.workload(course));
+            let requests = self.own_requests(course, cx.model);
             let assignments = cx.model.cache.assignments.get(&course.slug).map(Vec::as_slice);
             if course.state() != v1::CourseState::Completed {
-                let tasks = tasks::of_course(course, assignments, time_requests, cx.now_ms);
+                let tasks = tasks::of_course(course, assignments, requests, cx.now_ms);
                 all_tasks.extend(tasks.into_iter().filter(|task| task.is_allowed(cx.model)));
             }
         }
@@ -142,8 +159,27 @@ impl Overview {
     }
 
     /// Returns the number of a course's undecided extension requests, or 0 if it isn't loaded yet.
-    pub fn time_requests(&self, course: &str) -> u32 {
+    fn time_requests(&self, course: &str) -> u32 {
         self.agendas.get(course).and_then(Live::value).map_or(0, |it| it.time_requests)
+    }
+
+    fn workload(&self, course: &v1::HomeCourse) -> Workload {
+        let requests = self.time_requests(&course.slug) + course.pending_extension_requests + course.open_regrades;
+        let Some(agenda) = self.agendas.get(&course.slug).and_then(Live::value) else {
+            return Workload { to_grade: course.needs_grading, requests };
+        };
+
+        let published = agenda.assignments.iter().filter(|it| assignment::is_published(it));
+        Workload { to_grade: published.filter_map(|it| it.counts).map(|it| it.needs_grading).sum(), requests }
+    }
+
+    /// Counts the requests that wait for the user's decision.
+    fn own_requests(&self, course: &v1::HomeCourse, model: &Model) -> Counts {
+        let regrades = course.my_regrades;
+        if !roles::is_instructor(&course.slug, model) {
+            return Counts { regrades, ..Counts::default() };
+        }
+        Counts { extensions: self.time_requests(&course.slug), late_work: course.pending_extension_requests, regrades }
     }
 
     /// Returns the assignment whose charts are shown. If `of_task` is set and the selected task has an assignment,

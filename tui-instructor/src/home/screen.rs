@@ -9,7 +9,6 @@ use lectern_features::coursework::assignment::class_due_at_ms;
 use lectern_features::messages::notification;
 use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, OPEN, REFRESH, Scope, panel_index};
-use lectern_tui_kit::list_screen::ListScreen;
 use lectern_tui_kit::operation::{Live, LiveData};
 use lectern_tui_kit::program::concerns;
 use lectern_tui_kit::remote::RequestId;
@@ -26,21 +25,25 @@ use lectern_tui_kit::widgets::{Outcome, Part};
 use ratatui::layout::{Constraint, Layout, Position, Rect};
 use ratatui::text::Line;
 
-use super::overview::Overview;
+use super::overview::{Overview, Workload, Workloads};
 use super::{Home, Me, waiting};
 use crate::app::distant_keys::REVERT_IN_GRADING;
 use crate::app::effects::{Effect, Message};
 use crate::app::model::{Cache, Model};
 use crate::app::program::{Cx, Instructor};
 use crate::app::{Job, open};
+use crate::assignments::assignment;
+use crate::autograding::failing::failed_tests;
+use crate::autograding::failing::keys::FAILED_TESTS;
 use crate::grading::marking::queue::QueueScreen;
-use crate::grading::regrades::screen::Regrades;
 use crate::home::keys::{
-    ACCOUNTS, ALL_COURSES, COPY_COURSE, DISMISS, HELP_QUEUE, HOME_SCOPE, NEW_COURSE, REQUESTS, SIGN_OUT, THREADS,
-    WAITING,
+    ACCOUNTS, ALL_COURSES, COPY_COURSE, DISMISS, HELP_QUEUE, HOME_SCOPE, NEW_COURSE, REGRADES_ONLY, REQUESTS, SIGN_OUT,
+    THREADS, WAITING,
 };
 use crate::messages::help_queue::screen::queue::HelpQueueScreen;
-use crate::ui::keys::{DELETE_COURSE, NEXT_PANEL, REGRADES};
+use crate::requests::Kind;
+use crate::requests::screen::Filter;
+use crate::ui::keys::{DELETE_COURSE, NEXT_PANEL};
 use crate::ui::labels;
 
 /// Below this size, only the focused panel is shown.
@@ -83,8 +86,9 @@ pub struct HomeScreen {
 
 impl Default for HomeScreen {
     fn default() -> Self {
+        let overview = Overview::default();
         let table = Table::new(
-            columns(),
+            columns(&overview.workloads),
             |row: &CourseRow| row.slug().to_owned(),
             "No courses yet. Ask an administrator or an instructor to add you.",
         );
@@ -99,7 +103,7 @@ impl Default for HomeScreen {
             invitation_reply: account::InvitationPrompt::default(),
             sign_out_dialog: RequestId::default(),
             sign_out_request: RequestId::default(),
-            overview: Overview::default(),
+            overview,
             focus: Panel::Courses,
             areas: Cell::default(),
         }
@@ -216,16 +220,11 @@ impl HomeScreen {
         self.list.selected().and_then(CourseRow::invitation)
     }
 
-    /// Opens the late-work requests, and mentions any extension requests, which have a list of their own.
-    fn open_requests(&mut self, cx: &mut Cx<'_>) {
-        let waiting = self.selected_course().map_or(0, |course| self.overview.time_requests(&course.slug));
-        self.open(open::late_work_requests, cx);
-
-        match waiting {
-            0 => {}
-            1 => cx.toast(Tone::Plain, "1 extension request is waiting. Press E to see it."),
-            _ => cx.toast(Tone::Plain, format!("{waiting} extension requests are waiting. Press E to see them.")),
-        }
+    /// Returns the assignment in the charts, if they show a failed test.
+    fn assignment_with_failures(&self) -> Option<&v1::Assignment> {
+        let assignment = self.overview.charted(self.focus == Panel::Tasks)?;
+        let activity = self.overview.charts(assignment)?.as_ref().ok()?.activity.as_ref()?;
+        (!activity.failed_tests.is_empty()).then_some(assignment)
     }
 
     fn open_work_to_grade(&self, cx: &mut Cx<'_>) {
@@ -339,11 +338,14 @@ impl Screen<Instructor> for HomeScreen {
             }
             DISMISS if self.dismissal().is_none() => Some("No outage is selected.".into()),
             HELP_QUEUE if self.course_with_queue().is_none() => Some("No help queue is open.".into()),
+            FAILED_TESTS if self.assignment_with_failures().is_none() => {
+                Some("This assignment has no failed tests.".into())
+            }
             OPEN if !self.has_selection() => Some("Nothing is selected.".into()),
             _ if panel_index(action).is_some_and(|index| index >= Panel::ALL.len()) => {
                 Some("There is no such panel.".into())
             }
-            THREADS | REQUESTS | REGRADES | COPY_COURSE | DELETE_COURSE if self.selected_course().is_none() => {
+            THREADS | REQUESTS | REGRADES_ONLY | COPY_COURSE | DELETE_COURSE if self.selected_course().is_none() => {
                 Some("Select a course that you can open.".into())
             }
             account::DECLINE if self.selected_invitation().is_none() => Some("No invitation is selected.".into()),
@@ -393,10 +395,15 @@ impl Screen<Instructor> for HomeScreen {
                 Some(course) => open::unanswered_threads(&course.slug, cx),
                 None => self.open(open::threads, cx),
             },
-            REQUESTS => self.open_requests(cx),
-            REGRADES => {
+            REQUESTS => self.open(|course, cx| open::requests(course, Filter::default(), cx), cx),
+            FAILED_TESTS => {
+                if let Some(assignment) = self.assignment_with_failures() {
+                    cx.push(failed_tests::list(assignment::reference(assignment)));
+                }
+            }
+            REGRADES_ONLY => {
                 if let Some(course) = self.course_for_regrades() {
-                    cx.push(ListScreen::new(Regrades::new(&course.slug)));
+                    open::requests(&course.slug, Filter::of(Kind::Regrade), cx);
                 }
             }
             HELP_QUEUE => {
@@ -539,13 +546,22 @@ impl Screen<Instructor> for HomeScreen {
     }
 }
 
-fn columns() -> Vec<Column<CourseRow>> {
+fn columns(workloads: &Workloads) -> Vec<Column<CourseRow>> {
     let count = |get_count: fn(&v1::HomeCourse) -> u32| {
         move |row: &CourseRow, ctx: &RenderContext| {
             row.course().map_or_else(Line::default, |course| labels::count(get_count(course), ctx))
         }
     };
-    let needs_grading = |row: &CourseRow| row.course().map_or(0, |course| course.needs_grading);
+    let workload = |title: &'static str, get_count: fn(&Workload) -> u32| {
+        let workloads = Rc::clone(workloads);
+        let count_of = move |row: &CourseRow| Some(workloads.borrow().get(&row.course()?.slug).map_or(0, get_count));
+        let sort_key = count_of.clone();
+        Column::new(title, Width::Fixed(8), move |row: &CourseRow, ctx| {
+            count_of(row).map_or_else(Line::default, |count| labels::count(count, ctx))
+        })
+        .right()
+        .sorted_by(move |a, b| sort_key(a).cmp(&sort_key(b)))
+    };
     vec![
         Column::new("title", Width::Fill(1), |row: &CourseRow, ctx| {
             labels::title_with_note(&row.title(), row.note(), ctx)
@@ -555,14 +571,9 @@ fn columns() -> Vec<Column<CourseRow>> {
         Column::new("course", Width::Fixed(8), |row: &CourseRow, _| Line::raw(row.name().to_owned()))
             .sorted_by(|a, b| a.slug().cmp(b.slug())),
         Column::new("role", Width::Fixed(10), your_role).drop_order(3),
-        Column::new("to grade", Width::Fixed(8), count(|course| course.needs_grading))
-            .right()
-            .sorted_by(move |a, b| needs_grading(a).cmp(&needs_grading(b))),
+        workload("to grade", |it| it.to_grade),
         Column::new("threads", Width::Fixed(7), count(|course| course.open_threads)).right().drop_order(1),
-        Column::new("requests", Width::Fixed(8), count(|course| course.pending_extension_requests))
-            .right()
-            .drop_order(2),
-        Column::new("regrades", Width::Fixed(8), count(|course| course.open_regrades)).right().drop_order(5),
+        workload("requests", |it| it.requests).drop_order(2),
         Column::new("unread", Width::Fixed(6), count(unread)).right().drop_order(4),
     ]
 }

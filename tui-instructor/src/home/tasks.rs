@@ -2,7 +2,6 @@
 
 use lectern_features::messages::help_queue::waiting;
 use lectern_proto::v1;
-use lectern_tui_kit::list_screen::ListScreen;
 use lectern_tui_kit::render_context::RenderContext;
 use lectern_tui_kit::selection::Selection;
 use lectern_tui_kit::text;
@@ -13,8 +12,9 @@ use crate::app::Model;
 use crate::app::{Cx, open};
 use crate::deadlines::outages::extending::ExtendScreen;
 use crate::grading::marking::queue::QueueScreen;
-use crate::grading::regrades::screen::Regrades;
 use crate::messages::help_queue::screen::queue::HelpQueueScreen;
+use crate::requests::Counts;
+use crate::requests::screen::Filter;
 use crate::ui::roles;
 
 /// The user is reminded to publish an assignment if it is due within this time.
@@ -31,6 +31,8 @@ pub struct Task {
     pub assignment: Option<v1::Assignment>,
     kind: Kind,
     count: u32,
+    /// The kinds of the requests in a task about requests.
+    requests: Counts,
     /// The notification behind a task about an outage.
     notice: Option<v1::Notification>,
 }
@@ -40,10 +42,8 @@ pub struct Task {
 enum Kind {
     Outage,
     HelpQueue,
-    Extensions,
-    LateWork,
+    Requests,
     Threads,
-    Regrades,
     Grade,
     Post,
     Publish,
@@ -54,11 +54,9 @@ impl Task {
     pub fn is_allowed(&self, model: &Model) -> bool {
         let role = match self.kind {
             Kind::Outage => roles::senders_of::<v1::ExtendForOutageRequest>,
-            Kind::Extensions => roles::senders_of::<v1::DecideTimeRequestRequest>,
-            Kind::LateWork => roles::senders_of::<v1::DecideExtensionRequestRequest>,
             Kind::Post => roles::senders_of::<v1::PostGradesRequest>,
             Kind::Publish => roles::assignment_editors,
-            Kind::HelpQueue | Kind::Threads | Kind::Regrades | Kind::Grade => return true,
+            Kind::HelpQueue | Kind::Requests | Kind::Threads | Kind::Grade => return true,
         };
         let assignment = self.assignment.as_ref().map_or("", |it| &it.slug);
         role(&Selection::of_course(&self.course).with_assignment(assignment), model).is_none()
@@ -78,10 +76,8 @@ impl Task {
             Kind::Outage if self.outage().is_some_and(|outage| outage.disks_full) => "full disks".into(),
             Kind::Outage => "outage".into(),
             Kind::HelpQueue => format!("{} waiting for help", self.count),
-            Kind::Extensions => text::count(self.count, "extension request"),
-            Kind::LateWork => text::count(self.count, "late-work request"),
+            Kind::Requests => self.requests.label(),
             Kind::Threads => text::count(self.count, "open thread"),
-            Kind::Regrades => text::count(self.count, "regrade"),
             Kind::Grade => format!("{} to grade", self.count),
             Kind::Post => format!("{} to post", self.count),
             Kind::Publish => "not published".into(),
@@ -102,23 +98,21 @@ impl Task {
         }
         match (self.kind, self.assignment.clone()) {
             (Kind::HelpQueue, _) => cx.push(HelpQueueScreen::new(course)),
-            (Kind::Extensions, _) => cx.push(crate::deadlines::extensions::requests::list(course)),
-            (Kind::LateWork, _) => open::late_work_requests(course, cx),
+            (Kind::Requests, _) => open::requests(course, Filter::YOURS, cx),
             (Kind::Threads, _) => open::unanswered_threads(course, cx),
-            (Kind::Regrades, _) => cx.push(ListScreen::new(Regrades::new(course))),
             (Kind::Grade, Some(assignment)) => cx.push(QueueScreen::new(assignment).ungraded_only()),
-            (Kind::Post, Some(assignment)) => cx.push(QueueScreen::for_posting(assignment)),
+            (Kind::Post, Some(assignment)) => cx.push(QueueScreen::new(assignment).unposted_only()),
             _ => open::course(course, cx),
         }
     }
 }
 
 /// Returns a course's tasks. Until the course's assignments are loaded, all of its ungraded work is combined into a
-/// single task.
+/// single task. `requests` are those that wait for the user.
 pub fn of_course(
     course: &v1::HomeCourse,
     assignments: Option<&[v1::Assignment]>,
-    time_requests: u32,
+    requests: Counts,
     now_ms: i64,
 ) -> Vec<Task> {
     let mut tasks: Vec<Task> = course.outages.iter().map(|notice| of_outage(notice, assignments)).collect();
@@ -129,15 +123,14 @@ pub fn of_course(
                 assignment: assignment.cloned(),
                 kind,
                 count,
+                requests,
                 notice: None,
             });
         }
     };
     add(Kind::HelpQueue, waiting(&course.help_queues), None);
-    add(Kind::Extensions, time_requests, None);
-    add(Kind::LateWork, course.pending_extension_requests, None);
+    add(Kind::Requests, requests.total(), None);
     add(Kind::Threads, course.open_threads, None);
-    add(Kind::Regrades, course.my_regrades, None);
     add(Kind::Grade, if assignments.is_none() { course.needs_grading } else { 0 }, None);
     for assignment in assignments.unwrap_or_default() {
         let Some(settings) = &assignment.settings else { continue };
@@ -162,6 +155,7 @@ fn of_outage(notice: &v1::Notification, assignments: Option<&[v1::Assignment]>) 
         assignment: assignments.unwrap_or_default().iter().find(|it| it.slug == notice.assignment_slug).cloned(),
         kind: Kind::Outage,
         count: notice.count,
+        requests: Counts::default(),
         notice: Some(notice.clone()),
     }
 }

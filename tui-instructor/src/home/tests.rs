@@ -96,10 +96,10 @@ fn loads_data_and_subscribes_concurrently() {
 }
 
 #[test]
-fn requests_key_mentions_extension_requests() {
+fn requests_key_lists_extension_requests() {
     let (program, _) = start_and_press("r");
-    program.assert_shows("Late-work requests");
-    program.assert_shows("1 extension request is waiting.");
+    program.assert_shows("Requests in cs101");
+    program.assert_shows("I have the flu.");
 }
 
 #[test]

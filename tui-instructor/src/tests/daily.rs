@@ -25,7 +25,7 @@ fn home_shows_tasks_and_charts() {
             Harness::with_render_context(signed_in(), HomeScreen::default(), NOW, ctx);
         let mut fake = Fake::new(Scenario::Busy);
         program.serve(&mut fake);
-        for text in ["1 extension request", "19 of 20 submitted", "median 7/10", "a day"] {
+        for text in [" requests in cs101", "19 of 20 submitted", "median 7/10", "a day"] {
             program.assert_shows(text);
         }
         assert!(!plain || program.screen().is_ascii(), "{}", program.screen());

@@ -204,12 +204,12 @@ fn lists_can_be_filtered_to_show_only_pending_requests() {
     let (mut program, mut fake) = start_and_press("R");
     program.assert_shows("hw1: Proof");
     keys(&mut program, &mut fake, ".");
-    program.assert_shows("Your regrade requests");
+    program.assert_shows("Regrade requests for you");
     program.assert_hides("hw1: Proof");
     keys(&mut program, &mut fake, "esc enter 7");
     program.assert_shows("granted");
     keys(&mut program, &mut fake, ".");
-    program.assert_shows("Late-work requests to decide");
+    program.assert_shows("Requests for you");
     program.assert_hides("granted");
 }
 

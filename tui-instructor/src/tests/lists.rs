@@ -8,8 +8,9 @@ use super::fake::{Fake, NOW, Scenario, data};
 use super::{at_home, keys, start_and_press};
 use crate::app::Instructor;
 use crate::assignments::assignment::Assignments;
-use crate::deadlines::late_work::AllLateWork;
 use crate::home::queries::{Agenda, CourseAgenda};
+use crate::requests::Requests;
+use crate::requests::tests::listed;
 
 /// Presses keys in a course whose first homework is graded and posted.
 fn after_first_homework(pressed: &str) -> Harness<Instructor> {
@@ -80,7 +81,7 @@ fn deciding_a_request_selects_the_next_pending_one() {
         [("7", "bd", "b"), ("y ctrl-s", "ad", "d"), ("y ctrl-s", "a", "a"), ("y ctrl-s", "", "a")]
     {
         program.keys(pressed);
-        program.serve_with(&mut fake, |call| call.query(|_: &AllLateWork| late_work(pending)));
+        program.serve_with(&mut fake, |call| call.query(|_: &Requests| listed(late_work(pending), Vec::new())));
         assert_eq!(program.app().selection().assignment, selected);
     }
 }

@@ -234,8 +234,8 @@ fn renders_gradebook() {
 }
 
 #[test]
-fn renders_regrade_requests() {
-    snapshot_states("regrades", "R");
+fn renders_students_who_fail_a_test() {
+    snapshot_ready("failing", "f enter");
 }
 
 #[test]
@@ -265,7 +265,7 @@ fn renders_outages_and_outage_extension() {
 }
 
 #[test]
-fn renders_late_work_requests() {
+fn renders_requests() {
     snapshot_states("requests", "enter 7");
 }
 

@@ -215,5 +215,5 @@ fn accepts_late_work_from_detail_screen() {
     program.assert_shows("Here it is.");
     keys(&mut program, &mut fake, "y ctrl-s");
     assert!(program.last::<v1::DecideExtensionRequestRequest>().accept);
-    program.assert_shows("Late-work requests");
+    program.assert_shows("Requests in cs101");
 }

@@ -21,7 +21,7 @@ pub const SECTIONS: [Action; 8] = [
     Action::new("threads", &["4"], "threads", "Questions and answers."),
     Action::new("announcements", &["5"], "announcements", "Announcements to the course."),
     Action::new("gradebook", &["6"], "gradebook", "All grades of the course."),
-    Action::new("requests", &["7"], "requests", "Work that students sent after an assignment closed."),
+    Action::new("requests", &["7"], "requests", "Requests for extensions, late work and regrades."),
     Action::new("audit", &["8"], "audit", "Changes to grades, dates and settings of the course."),
 ];
 /// Switches to the next tab of the course screen.
@@ -169,11 +169,9 @@ pub const IMPORT: Action =
 /// Copies the selected code to the clipboard.
 pub const COPY_CODE: Action =
     Action::new("copy-code", &["Y"], "copy", "Copy the selected code to the clipboard.").in_bar();
-/// Toggles between showing only undecided late-work requests and showing all of them.
-pub const PENDING_ONLY: Action =
-    Action::new("pending-only", &["."], "pending", "Show only requests to decide, or all.").in_bar();
-/// Opens the course's regrade requests.
-pub const REGRADES: Action = Action::new("regrades", &["R"], "regrades", "Show regrade requests.").in_bar();
+/// Shows the course's regrade requests, without its other requests.
+pub const REGRADES: Action =
+    Action::new("regrades", &["R"], "regrades", "Show only regrade requests, or all requests.").in_bar();
 /// Opens the builder.
 pub const BUILD: Action =
     Action::new("build", &["B"], "build", "Edit the task, rubric, tests and questions on one page.").in_bar();

@@ -1,6 +1,7 @@
 //! Each test presses keys in the class of `class/term.txt`, then checks the screen and what the server has stored.
 
 mod accounts;
+mod counts;
 mod courses;
 mod extensions;
 mod groups;
@@ -14,6 +15,7 @@ mod policy;
 mod practice;
 mod previews;
 mod proctoring;
+mod requests;
 mod roles;
 mod scores;
 mod stored;

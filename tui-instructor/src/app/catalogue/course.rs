@@ -3,7 +3,6 @@
 use lectern_features::courses::material::Materials;
 use lectern_proto::v1;
 use lectern_tui_kit::catalogue::Needs;
-use lectern_tui_kit::list_screen::ListScreen;
 use lectern_tui_kit::selection::Selection;
 use lectern_tui_kit::shared::discussion::{self, WriteScreen};
 use lectern_tui_kit::shared::material;
@@ -12,18 +11,16 @@ use lectern_tui_kit::shared::search::{SEARCH_COURSE, SearchScreen};
 use super::{Entry, with};
 use crate::admin::audit::accesses;
 use crate::admin::audit::keys::{ACCESSES, ACCESSES_SCOPE, AUDIT_SCOPE};
-use crate::app::Cx;
 use crate::app::course_screen::{CourseScreen, Section};
+use crate::app::{Cx, open};
 use crate::assignments::assignment::keys::{ADD_QUIZ, ASSIGNMENTS_SCOPE, BANK, MEETING, TOPICS};
 use crate::assignments::{assignment, attendance};
+use crate::autograding::failing::keys::FAILING_SCOPE;
 use crate::courses::materials::keys::{MATERIALS_SCOPE, NEW_MODULE, OPENINGS_SCOPE};
 use crate::courses::{course, materials};
-use crate::deadlines::extensions::keys::TIME_REQUESTS_SCOPE;
-use crate::deadlines::late_work::keys::{REQUEST_SCOPE, REQUESTS_SCOPE, TIME_REQUESTS};
+use crate::deadlines::outages;
 use crate::deadlines::outages::keys::{EXTENDING_SCOPE, OUTAGES_SCOPE};
-use crate::deadlines::{extensions, outages};
-use crate::grading::regrades::keys::{REGRADE_SCOPE, REGRADES_SCOPE};
-use crate::grading::regrades::screen::Regrades;
+use crate::grading::regrades::keys::REGRADE_SCOPE;
 use crate::home::keys::{COPY_COURSE, REQUESTS, THREADS};
 use crate::messages::tutor;
 use crate::messages::tutor::keys::{PREVIEW, STUCK_SCOPE};
@@ -33,6 +30,9 @@ use crate::quizzes::bank::keys::{BANK_SCOPE, IMPORT_ITEMS, PRACTICE_DRAFTS};
 use crate::quizzes::bank::screen::BankScreen;
 use crate::quizzes::mastery::keys::TOPICS_SCOPE;
 use crate::quizzes::{bank, mastery};
+use crate::requests::Kind;
+use crate::requests::keys::{EXTENSIONS, REQUEST_SCOPE, REQUESTS_SCOPE};
+use crate::requests::screen::Filter;
 use crate::ui::course_fields::zone_of;
 use crate::ui::keys::{
     ADD, ANNOUNCEMENTS_SCOPE, COURSE_SETTINGS, DELETE_COURSE, OUTAGES, REGRADES, STUCK, THREADS_SCOPE,
@@ -111,15 +111,16 @@ pub const ENTRIES: &[Entry] = &[
     .words("add a week, chapter, unit, organise materials, folder")
     .command("module create {} NAME")
     .keys(&[NEW_MODULE]),
-    Entry::new("Decide extension requests", COURSE, |it, cx| cx.push(extensions::requests::list(&it.course)))
-        .words("approve an extension, decline an extension, who asked for more time, pending")
-        .command("extend requests {}")
-        .covers(&["extend grant", "extend decline"])
-        .keys(&[TIME_REQUESTS])
-        .shows(&[&TIME_REQUESTS_SCOPE])
-        .page("extension-requests", "Extension requests")
-        .only(roles::senders_of::<v1::DecideTimeRequestRequest>),
-    Entry::new("Decide regrade requests", COURSE, |it, cx| cx.push(ListScreen::new(Regrades::new(&it.course))))
+    Entry::new("Decide extension requests", COURSE, |it, cx| {
+        open::requests(&it.course, Filter::of(Kind::Extension), cx)
+    })
+    .words("approve an extension, decline an extension, who asked for more time, pending")
+    .command("extend requests {}")
+    .covers(&["extend grant", "extend decline"])
+    .keys(&[EXTENSIONS])
+    .page("extension-requests", "Extension requests")
+    .only(roles::senders_of::<v1::DecideTimeRequestRequest>),
+    Entry::new("Decide regrade requests", COURSE, |it, cx| open::requests(&it.course, Filter::of(Kind::Regrade), cx))
         .words(
             "answer a regrade request, review regrades, grade appeals, grade complaints, pending, a student wants \
              a regrade",
@@ -127,9 +128,9 @@ pub const ENTRIES: &[Entry] = &[
         .command("regrade list {}")
         .covers(&["regrade"])
         .keys(&[REGRADES])
-        .shows(&[&REGRADES_SCOPE, &REGRADE_SCOPE])
+        .shows(&[&REQUESTS_SCOPE, &REGRADE_SCOPE])
         .page("regrade-requests", "Regrade requests"),
-    Entry::new("Review late work", COURSE, |it, cx| open_tab(it, Section::Requests, cx))
+    Entry::new("Review late work and other requests", COURSE, |it, cx| open_tab(it, Section::Requests, cx))
         .words("accept a late submission, decide on late work, late work requests, after closing")
         .command("late-work list {}")
         .covers(&["late-work"])
@@ -176,7 +177,7 @@ pub const ENTRIES: &[Entry] = &[
         )
         .covers(&["thread stuck"])
         .keys(&[STUCK])
-        .shows(&[&STUCK_SCOPE])
+        .shows(&[&STUCK_SCOPE, &FAILING_SCOPE])
         .page("where-students-are-stuck", "Where students are stuck"),
     Entry::new("Preview the tutor", COURSE, |it, cx| cx.push(tutor::preview::form(&it.course, "", "")))
         .words("try the AI tutor, chatbot")

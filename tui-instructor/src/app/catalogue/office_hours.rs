@@ -3,6 +3,8 @@
 use lectern_tui_kit::catalogue::Needs;
 
 use super::Entry;
+use crate::autograding::failing::failed_tests;
+use crate::autograding::failing::keys::{FAILED_TESTS_SCOPE, FAILING_SCOPE};
 use crate::messages::help_queue::keys::{ANSWERS_SCOPE, HELP_QUEUE_SCOPE, SHOW_VISITS, TICKET_SCOPE, VISITS_SCOPE};
 use crate::messages::help_queue::screen::queue::HelpQueueScreen;
 use crate::messages::help_queue::screen::{answers, visits};
@@ -14,6 +16,9 @@ pub const ENTRIES: &[Entry] = &[
         .covers(&["queue"])
         .shows(&[&HELP_QUEUE_SCOPE, &TICKET_SCOPE])
         .page("help-queue", "Help queue"),
+    Entry::new("Show the most failed tests", Needs::ASSIGNMENT, |it, cx| cx.push(failed_tests::list(it.hw())))
+        .words("who fails a test, message the students who fail a test")
+        .shows(&[&FAILED_TESTS_SCOPE, &FAILING_SCOPE]),
     Entry::new("Attach an answer to a test", Needs::ASSIGNMENT, |it, cx| cx.push(answers::list(it.hw())))
         .words("hint for a failing test, answers from office hours")
         .command("queue answers {}")

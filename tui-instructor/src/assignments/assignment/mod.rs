@@ -41,8 +41,27 @@ impl Query for Assignments {
         let mut all =
             session.list(v1::ListAssignmentsRequest { course: self.course.clone(), ..Default::default() }).await?;
         all.sort_by_key(|it| it.settings.as_ref().and_then(|settings| settings.due_at_ms).unwrap_or(i64::MAX));
+        for assignment in &mut all {
+            count_teams_once(assignment, session).await?;
+        }
         Ok(all)
     }
+}
+
+/// Returns true if students submit the assignment in teams.
+pub fn has_teams(assignment: &v1::Assignment) -> bool {
+    assignment.settings.as_ref().is_some_and(|settings| !settings.team_set.is_empty())
+}
+
+/// Corrects the count of work to grade. The server counts each member of a team, but its queue lists the team once.
+async fn count_teams_once(assignment: &mut v1::Assignment, session: &Session) -> Result<()> {
+    if !has_teams(assignment) || assignment.counts.is_none_or(|counts| counts.needs_grading < 2) {
+        return Ok(());
+    }
+
+    let queue = crate::ui::records::summaries(&reference(assignment), true, session).await?;
+    assignment.counts.get_or_insert_default().needs_grading = u32::try_from(queue.len()).unwrap_or(u32::MAX);
+    Ok(())
 }
 
 /// Returns the default settings of a new assignment. The assignment is published, is worth 100 points, and accepts text

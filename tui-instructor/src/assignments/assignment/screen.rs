@@ -176,11 +176,16 @@ impl Listing<Instructor> for Assignments {
     }
 }
 
-/// An assignment is finished once it is past due, and all of its work is graded and posted.
+/// An assignment is finished once it is past due, and all of its work is graded and posted. Work that waits for a
+/// grade matters now, whenever it is due.
 pub fn timing(assignment: &v1::Assignment, now_ms: i64) -> Timing {
     let counts = assignment.counts.unwrap_or_default();
+    if counts.needs_grading > 0 {
+        return Timing { is_finished: false, date_ms: Some(now_ms) };
+    }
+
     let awaits_scores = is_on_paper(assignment) && counts.graded == 0;
-    let has_work = awaits_scores || counts.needs_grading > 0 || counts.posted < counts.graded;
+    let has_work = awaits_scores || counts.posted < counts.graded;
 
     let date_ms = class_due_at_ms(assignment).filter(|_| is_published(assignment));
     Timing { is_finished: !has_work && date_ms.is_some_and(|due| due < now_ms), date_ms }

@@ -5,7 +5,7 @@ pub mod args;
 pub mod command;
 pub mod form;
 pub mod keys;
-pub mod requests;
+pub mod request_form;
 pub mod screen;
 mod started;
 #[cfg(test)]
@@ -46,33 +46,6 @@ impl Query for Extensions {
         let AssignmentRef { course, assignment } = self.hw.clone();
         session.list(v1::ListOverridesRequest { course, assignment, ..Default::default() }).await
     }
-}
-
-/// A course's requests for an extension, with the open ones first.
-#[derive(Clone, Debug, PartialEq)]
-pub struct ExtensionRequests {
-    /// The course's slug.
-    pub course: String,
-}
-
-impl Query for ExtensionRequests {
-    type Output = Vec<v1::TimeRequest>;
-    const EVENTS: &[EventKind] = &[EventKind::ExtensionRequest];
-
-    fn course(&self) -> Option<&str> {
-        Some(&self.course)
-    }
-
-    async fn run(&self, session: &Session) -> Result<Self::Output> {
-        let mut all =
-            session.list(v1::ListTimeRequestsRequest { course: self.course.clone(), ..Default::default() }).await?;
-        all.sort_by_key(|it| (!is_pending(it), it.requested_at_ms));
-        Ok(all)
-    }
-}
-
-fn is_pending(request: &v1::TimeRequest) -> bool {
-    request.state() == v1::TimeRequestState::Pending
 }
 
 /// The student or the section that an extension is for. The other name is empty.

@@ -1,11 +1,7 @@
 use lectern_proto::v1;
 
-use super::{ExtensionRequests, Target};
-use crate::tests::fake::{Call, Fake, data, dates};
-
-pub fn answer(call: &mut Call<'_>, _fake: &mut Fake) {
-    call.query(|_: &ExtensionRequests| vec![data::time_request()]);
-}
+use super::Target;
+use crate::tests::fake::dates;
 
 #[test]
 fn target_finds_only_its_own_extension() {

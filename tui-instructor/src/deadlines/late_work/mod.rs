@@ -2,37 +2,14 @@
 
 pub mod args;
 pub mod command;
-pub mod keys;
-pub mod screen;
+pub mod form;
 #[cfg(test)]
 pub mod tests;
 
 use lectern_proto::v1;
-use lectern_proto::v1::EventKind;
-use lectern_session::{Query, Result, Session};
 
 /// Late work, and what the staff decided about it.
 type LateWork = v1::ExtensionRequest;
-
-/// A course's late work.
-#[derive(Clone, Debug, PartialEq)]
-pub struct AllLateWork {
-    /// The course's slug.
-    pub course: String,
-}
-
-impl Query for AllLateWork {
-    type Output = Vec<v1::ExtensionRequest>;
-    const EVENTS: &[EventKind] = &[EventKind::ExtensionRequest];
-
-    fn course(&self) -> Option<&str> {
-        Some(&self.course)
-    }
-
-    async fn run(&self, session: &Session) -> Result<Self::Output> {
-        session.list(v1::ListExtensionRequestsRequest { course: self.course.clone(), ..Default::default() }).await
-    }
-}
 
 /// Builds the request that accepts or declines late work.
 fn decide(course: &str, id: &str, accept: bool, reason: String) -> v1::DecideExtensionRequestRequest {

@@ -1,10 +1,9 @@
 use lectern_proto::v1;
 
-use super::{AllLateWork, accepted_message};
-use crate::tests::fake::{Call, Fake, data};
+use super::accepted_message;
+use crate::tests::fake::{Call, Fake};
 
-pub fn answer(call: &mut Call<'_>, fake: &mut Fake) {
-    call.query(|_: &AllLateWork| fake.if_busy(data::late_work_requests));
+pub fn answer(call: &mut Call<'_>, _fake: &mut Fake) {
     call.accept::<v1::DecideExtensionRequestRequest>();
 }
 

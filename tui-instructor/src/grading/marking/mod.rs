@@ -12,6 +12,7 @@ pub mod retry;
 pub mod save;
 pub mod screen;
 pub mod sheet;
+mod team_queue;
 #[cfg(test)]
 pub mod tests;
 pub mod work;

@@ -1,7 +1,7 @@
 //! The grading queue, which lists each student's submission and grade for one assignment.
 
 use std::cell::RefCell;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
 use lectern_client::WatchItem;
@@ -32,11 +32,13 @@ use super::keys::{
 };
 use super::posting::{Posting, count_students};
 use super::screen::{GradingScreen, Preview};
+use super::team_queue::TeamQueue;
 use crate::app::distant_keys::OVERRIDE_IN_GRADEBOOK;
 use crate::app::effects::Message;
 use crate::app::model::{AssignmentRef, Cache, Model, WorkRef};
 use crate::app::open;
 use crate::app::program::{Cx, Instructor};
+use crate::assignments::assignment::has_teams;
 use crate::deadlines::extensions;
 use crate::grading::submissions;
 use crate::grading::submissions::Submissions;
@@ -58,14 +60,22 @@ const MIN_HEIGHT_FOR_FULL_HEADER: u16 = 12;
 /// The students' own extensions by username. The table's columns share them with the screen.
 type Extensions = Rc<RefCell<BTreeMap<String, v1::OverrideSettings>>>;
 
-type SubmissionTable = Table<v1::SubmissionSummary>;
+/// Which students the list shows.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Shown {
+    All,
+    ToGrade,
+    ToPost,
+}
 
 /// Lists an assignment's submissions, and lets the user start grading and post or hide grades.
 pub struct QueueScreen {
     hw: AssignmentRef,
     assignment: Live<records::Assignment>,
     list: LiveTable<Submissions, v1::SubmissionSummary>,
-    ungraded_only: bool,
+    shown: Shown,
+    /// Loaded only for an assignment with teams.
+    team_queue: Live<TeamQueue>,
     mine_only: bool,
     section: SectionFilter<v1::SubmissionSummary>,
     posting: Ticket<()>,
@@ -78,27 +88,20 @@ impl QueueScreen {
     /// Creates the queue for an assignment. `assignment` doesn't need all its fields filled in, since it is reloaded
     /// when the screen opens.
     pub fn new(assignment: v1::Assignment) -> Self {
-        Self::with_table(assignment, |table| table)
-    }
-
-    /// Like `new`, but selects the first grade that isn't posted.
-    pub fn for_posting(assignment: v1::Assignment) -> Self {
-        Self::with_table(assignment, |table| table.queue(|row| row.grade.as_ref().is_some_and(|grade| !grade.posted)))
-    }
-
-    fn with_table(assignment: v1::Assignment, adapt: fn(SubmissionTable) -> SubmissionTable) -> Self {
         let hw = AssignmentRef { course: assignment.course_slug.clone(), assignment: assignment.slug.clone() };
         let username = |row: &v1::SubmissionSummary| labels::username(row.submitter.as_ref());
         let extensions = Extensions::default();
         let table =
             Table::new(columns(records::is_on_paper(&assignment), Rc::clone(&extensions)), username, NO_STUDENTS)
-                .extra_filter_text(username);
+                .extra_filter_text(username)
+                .opening_on(urgency);
         let mut live = Live::new(records::Assignment::of(&hw));
         live.put(assignment);
         Self {
             assignment: live,
-            list: LiveTable::new(Submissions { hw: hw.clone() }, adapt(table), "the submissions"),
-            ungraded_only: false,
+            list: LiveTable::new(Submissions { hw: hw.clone() }, table, "the submissions"),
+            shown: Shown::All,
+            team_queue: Live::default(),
             mine_only: false,
             section: SectionFilter::new(&hw.course),
             posting: Ticket::default(),
@@ -112,12 +115,30 @@ impl QueueScreen {
     /// Starts with the list filtered to submissions that need a grade.
     #[must_use]
     pub fn ungraded_only(self) -> Self {
-        Self { ungraded_only: true, ..self }
+        Self { shown: Shown::ToGrade, ..self }
+    }
+
+    /// Starts with the list filtered to grades that aren't posted.
+    #[must_use]
+    pub fn unposted_only(self) -> Self {
+        Self { shown: Shown::ToPost, ..self }
+    }
+
+    fn load_team_queue(&mut self) {
+        if self.assignment.value().is_some_and(has_teams) {
+            self.team_queue.set(TeamQueue(self.hw.clone()));
+        }
+    }
+
+    /// Returns the students who stand for their teams. A list of some students has none, since it may lack them.
+    fn representatives(&self) -> Option<&BTreeSet<String>> {
+        self.team_queue.value().filter(|_| !self.mine_only && self.section.section().is_none())
     }
 
     fn reload(&mut self) {
         self.list.live().reload();
         self.assignment.reload();
+        self.load_team_queue();
         // The extensions would reveal who wrote anonymous work.
         if !self.names_hidden() {
             self.extensions_query.set(extensions::Extensions::of(&self.hw));
@@ -143,21 +164,27 @@ impl QueueScreen {
         self.list.value().map(Vec::as_slice).unwrap_or_default()
     }
 
-    /// Filters the list according to `ungraded_only` and `mine_only`.
+    /// Filters the list according to `shown` and `mine_only`.
     fn apply_filters(&mut self, model: &Model) {
-        let (ungraded, mine) = (self.ungraded_only, self.mine_only);
+        let (shown, mine) = (self.shown, self.mine_only);
+        let representatives = self.representatives().cloned();
         let me = model.me.as_ref().map(|me| me.username.clone()).unwrap_or_default();
         let is_mine = move |row: &v1::SubmissionSummary| labels::username(row.graded_by.as_ref()) == me;
-        let empty_message = match (ungraded, mine) {
-            (false, false) => NO_STUDENTS,
-            (true, true) => &format!(
+        let empty_message = match (shown, mine) {
+            (Shown::All, false) => NO_STUDENTS,
+            (Shown::ToPost, _) => &format!("All grades are posted. Press {UNGRADED} to show all students."),
+            (Shown::ToGrade, true) => &format!(
                 "None of your students' work needs a grade. Press {UNGRADED} or {MY_STUDENTS_ONLY} to show more."
             ),
-            (true, false) => &format!("No work needs a grade. Press {UNGRADED} to show all students."),
-            (false, true) => &format!("No students are assigned to you. Press {MY_STUDENTS_ONLY} to show all."),
+            (Shown::ToGrade, false) => &format!("No work needs a grade. Press {UNGRADED} to show all students."),
+            (Shown::All, true) => &format!("No students are assigned to you. Press {MY_STUDENTS_ONLY} to show all."),
         };
-        self.list
-            .keep_only(move |row| (!ungraded || labels::needs_grading(row)) && (!mine || is_mine(row)), empty_message);
+        let is_shown = move |row: &v1::SubmissionSummary| match shown {
+            Shown::All => true,
+            Shown::ToGrade => is_to_grade(row, representatives.as_ref()),
+            Shown::ToPost => row.grade.as_ref().is_some_and(|grade| !grade.posted),
+        };
+        self.list.keep_only(move |row| is_shown(row) && (!mine || is_mine(row)), empty_message);
     }
 
     fn marked_students(&self) -> Vec<v1::PersonRef> {
@@ -242,6 +269,7 @@ impl QueueScreen {
         let posted = rows.iter().filter(|row| row.grade.as_ref().is_some_and(|grade| grade.posted)).count();
         let waiting = rows.iter().filter(|row| labels::needs_grading(row)).count();
         let all = graded + waiting;
+        let to_grade = rows.iter().filter(|row| is_to_grade(row, self.representatives())).count();
         // Fill at least one cell once any submission is graded. Leave at least one cell empty until all are graded.
         let filled = if waiting == 0 {
             PROGRESS_BAR_WIDTH
@@ -263,7 +291,7 @@ impl QueueScreen {
         };
         vec![
             Span::styled(format!("{bar}{progress}"), if waiting > 0 { theme.text } else { theme.good }),
-            Span::styled(format!("{waiting} to grade"), if waiting > 0 { theme.accent } else { theme.good }),
+            Span::styled(format!("{to_grade} to grade"), if waiting > 0 { theme.accent } else { theme.good }),
             Span::raw(submitted),
             Span::raw(format!("{posted} posted")),
         ]
@@ -280,7 +308,7 @@ impl Screen<Instructor> for QueueScreen {
     }
 
     fn bar_label(&self, action: &Action) -> &'static str {
-        if *action == UNGRADED && self.ungraded_only { "all students" } else { action.label }
+        if *action == UNGRADED && self.shown != Shown::All { "all students" } else { action.label }
     }
 
     fn selection(&self, _model: &Model, _opened_for: Selection) -> Selection {
@@ -348,7 +376,7 @@ impl Screen<Instructor> for QueueScreen {
         match *action {
             OPEN => self.grade(cx),
             UNGRADED => {
-                self.ungraded_only = !self.ungraded_only;
+                self.shown = if self.shown == Shown::All { Shown::ToGrade } else { Shown::All };
                 self.apply_filters(cx.model);
             }
             POST | HIDE => {
@@ -375,7 +403,10 @@ impl Screen<Instructor> for QueueScreen {
                     cx.push(submissions::form::form(&self.hw, &self.settings(), student, cx.model));
                 }
             }
-            SECTION_FILTER => return self.section.act(action, self.list.table_mut(), cx),
+            SECTION_FILTER => {
+                self.section.act(action, self.list.table_mut(), cx);
+                self.apply_filters(cx.model);
+            }
             REFRESH => self.reload(),
             _ => {
                 let was_used = self.list.act(action);
@@ -402,11 +433,17 @@ impl Screen<Instructor> for QueueScreen {
     }
 
     fn queries(&mut self) -> Vec<&mut dyn LiveData<Instructor>> {
-        vec![&mut self.list, &mut self.assignment, &mut self.extensions_query]
+        vec![&mut self.list, &mut self.assignment, &mut self.extensions_query, &mut self.team_queue]
     }
 
     fn answered(&mut self, cx: &mut Cx<'_>) {
         self.section.answered(self.list.table_mut(), cx);
+        if self.team_queue.query().is_none() {
+            self.load_team_queue();
+        }
+        if self.team_queue.value().is_some() {
+            self.apply_filters(cx.model);
+        }
         if let Some(mut rows) = self.list.live().arrived().cloned() {
             cx.model.set_submissions(&self.hw, &mut rows);
             self.list.set_cached(Some(rows));
@@ -463,16 +500,35 @@ impl Screen<Instructor> for QueueScreen {
             _ => area,
         };
         let title = text::clean(&self.settings().title);
-        let title = match (self.ungraded_only, self.mine_only) {
-            (true, true) => format!("{title} (yours to grade)"),
-            (true, false) => format!("{title} (to grade)"),
-            (false, true) => format!("{title} (yours)"),
-            (false, false) => title,
+        let title = match (self.shown, self.mine_only) {
+            (Shown::ToPost, true) => format!("{title} (yours to post)"),
+            (Shown::ToPost, false) => format!("{title} (to post)"),
+            (Shown::ToGrade, true) => format!("{title} (yours to grade)"),
+            (Shown::ToGrade, false) => format!("{title} (to grade)"),
+            (Shown::All, true) => format!("{title} (yours)"),
+            (Shown::All, false) => title,
         };
         let title = self.section.heading(&title);
         let inner = canvas.pane(area, &labels::with_selected(&title, self.list.table().marked().len()), true);
         let below = canvas.header(inner, self.header_lines(model, inner, canvas.ctx));
         self.list.view(below, canvas);
+    }
+}
+
+/// Returns true if the work needs a grade, and no teammate stands for it.
+fn is_to_grade(row: &v1::SubmissionSummary, representatives: Option<&BTreeSet<String>>) -> bool {
+    labels::needs_grading(row)
+        && representatives.is_none_or(|all| all.contains(&labels::username(row.submitter.as_ref())))
+}
+
+/// Ranks work that needs a grade first, and students who haven't submitted last.
+fn urgency(row: &v1::SubmissionSummary) -> u8 {
+    if labels::needs_grading(row) {
+        0
+    } else if row.attempts > 0 {
+        1
+    } else {
+        2
     }
 }
 

@@ -88,7 +88,7 @@ fn score_hint(regrade: &v1::Regrade) -> String {
 }
 
 /// Builds the form for reassigning a regrade request to another staff member.
-pub(super) fn reassign_form(thread: &v1::Thread) -> FormScreen {
+pub fn reassign_form(thread: &v1::Thread) -> FormScreen {
     let field =
         Field::picker("user", "To", Kind::Staff.of(&thread.course_slug)).hint("empty: the course's instructors");
     let (course, number) = (thread.course_slug.clone(), thread.number);

@@ -1,9 +1,8 @@
 //! The actions and key bindings of this feature's screens.
 
-use lectern_tui_kit::action::{Action, Group, LIST, READER_MOVES, Scope};
+use lectern_tui_kit::action::{Action, Group, READER_MOVES, Scope};
 
 use crate::grading::marking::keys::NEXT_PART;
-use crate::ui::keys::BY_SECTION;
 
 /// Grants a regrade request, with a new score and a comment.
 pub const GRANT: Action =
@@ -16,13 +15,8 @@ pub const REASSIGN: Action =
 /// Opens the submission that a regrade request refers to.
 pub const SEE_WORK: Action =
     Action::new("work", &["w"], "work", "Open the submission, its grade and its feedback.").in_bar();
-/// Toggles between showing only the regrade requests assigned to the user and showing all of them.
-pub const MINE_ONLY: Action = Action::new("mine-only", &["."], "mine only", "Show only your requests, or all.");
-const REGRADES_GROUP: Group =
-    Group { name: "regrades", title: "Regrade requests", actions: &[GRANT, DENY, REASSIGN, SEE_WORK, MINE_ONLY] };
-/// Key bindings for the list of regrade requests.
-pub const REGRADES_SCOPE: Scope =
-    Scope { name: "regrades", title: "Regrade requests", groups: &[&REGRADES_GROUP, &BY_SECTION, &LIST] };
+/// The actions that only regrade requests have in the list of requests.
+pub const REGRADES_GROUP: Group = Group { name: "regrades", title: "Regrade requests", actions: &[SEE_WORK, REASSIGN] };
 
 /// Opens the request's thread to write to the student.
 pub const REPLY: Action = Action::new("reply", &["r"], "reply", "Write to the student without deciding.").in_bar();

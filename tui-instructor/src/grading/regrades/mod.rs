@@ -2,10 +2,9 @@
 
 pub mod args;
 pub mod command;
-mod form;
+pub mod form;
 pub mod keys;
 pub mod page;
-pub mod screen;
 #[cfg(test)]
 pub mod tests;
 

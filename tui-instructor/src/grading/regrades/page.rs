@@ -62,7 +62,7 @@ impl RegradePage {
     }
 
     /// Opens the form that grants or declines the request.
-    pub(super) fn decide(&mut self, grant: bool) {
+    pub fn decide(&mut self, grant: bool) {
         self.decision = open_regrade(&self.thread).map(|regrade| decision_form(&self.thread, regrade, grant));
     }
 
@@ -119,7 +119,7 @@ fn assignment_of(thread: &v1::Thread) -> AssignmentRef {
 }
 
 /// Opens the work that a request is about on the grading screen.
-pub(super) fn open_grading(thread: &v1::Thread, cx: &mut Cx<'_>) {
+pub fn open_grading(thread: &v1::Thread, cx: &mut Cx<'_>) {
     let possible = thread.regrade.as_ref().map_or(0, |regrade| regrade.points_possible);
     let students = thread.author.iter().cloned().collect();
     cx.push(GradingScreen::new(assignment_of(thread), possible, students, 0));

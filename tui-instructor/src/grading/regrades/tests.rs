@@ -4,6 +4,8 @@ use lectern_tui_kit::remote::Failure;
 
 use super::{Decide, RegradeRequests};
 use crate::grading::score_notes::WithNote;
+use crate::requests::Requests;
+use crate::requests::tests::listed;
 use crate::tests::fake::data::regrades;
 use crate::tests::fake::{Call, Fake};
 use crate::tests::{keys, start_and_press};
@@ -74,7 +76,7 @@ fn grant_offers_to_keep_the_curve() {
         (regrade.entered_score, regrade.curve_points) = (Some(7 * POINT), POINT);
     }
     program.keys("R");
-    program.serve_with(&mut fake, |call| call.query(|_: &RegradeRequests| threads.clone()));
+    program.serve_with(&mut fake, |call| call.query(|_: &Requests| listed(Vec::new(), threads.clone())));
 
     program.keys("y 8");
     program.assert_shows("raw score 6, curve +1");

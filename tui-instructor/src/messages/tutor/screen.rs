@@ -1,10 +1,10 @@
 //! The list of what a class is stuck on: topics, failed tests, and the questions that no page answers.
 
+use lectern_session::args::AssignmentRef;
 use lectern_tui_kit::action::{Action, OPEN, Scope};
 use lectern_tui_kit::list_screen::{ListScreen, Listing};
 use lectern_tui_kit::render_context::RenderContext;
 use lectern_tui_kit::screen::Screen;
-use lectern_tui_kit::shared::SharedScreens as _;
 use lectern_tui_kit::shared::discussion::{Role, ThreadScreen, WriteScreen};
 use lectern_tui_kit::widgets::live_table::LiveTable;
 use lectern_tui_kit::widgets::table::{Column, Table, Width};
@@ -13,8 +13,10 @@ use ratatui::text::{Line, Span};
 use super::keys::{PREVIEW, PUBLISH_ANSWER, STUCK_SCOPE};
 use super::{DEFAULT_DAYS, Difficulties, NOBODY_STUCK, Row, preview};
 use crate::app::{Cx, Instructor, Rows};
+use crate::autograding::failing::{self, Attempt, Failing};
 use crate::quizzes::mastery;
 
+const DAY_MS: i64 = 86_400_000;
 const METER_WIDTH: u8 = 6;
 
 /// Returns the screen for the course with this slug.
@@ -61,7 +63,11 @@ impl Listing<Instructor> for List {
     fn act(&mut self, action: &Action, rows: &mut Rows<Self>, cx: &mut Cx<'_>) -> bool {
         match (*action, rows.selected()) {
             (OPEN, Some(Row::Topic(_))) => cx.push(mastery::screen::list(&self.course)),
-            (OPEN, Some(Row::Test(test))) => Instructor::open_assignment(cx, &self.course, &test.assignment_slug),
+            (OPEN, Some(Row::Test(test))) => {
+                let hw = AssignmentRef::new(&self.course, &test.assignment_slug);
+                let attempt = Attempt::LatestSince(cx.now_ms - i64::from(DEFAULT_DAYS) * DAY_MS);
+                cx.push(failing::screen::list(Failing { hw, test: test.name.clone(), attempt }));
+            }
             (OPEN, Some(Row::Question(_, chats))) => cx.push(ThreadScreen::new(chats[0].clone(), Role::Staff)),
             (PUBLISH_ANSWER, Some(Row::Question(_, chats))) => cx.push(WriteScreen::publication(&chats[0], "")),
             (PREVIEW, Some(Row::Question(text, chats))) => {

@@ -272,6 +272,8 @@ pub fn time_request() -> v1::TimeRequest {
         assignment_slug: "hw1".into(),
         student: Some(person(0)),
         state: v1::TimeRequestState::Pending.into(),
+        requested_at_ms: NOW - HOUR / 2,
+        due_at_ms: NOW + 72 * HOUR,
         seconds: 172_800,
         reason: "I have the flu.".into(),
         ..Default::default()
@@ -285,6 +287,7 @@ pub fn regrades() -> Vec<v1::Thread> {
         assignment_slug: "hw1".into(),
         title: "Regrade of hw1".into(),
         author: Some(person(usize::try_from(number).unwrap_or(0))),
+        created_at_ms: NOW - HOUR / 4,
         unread_count: u32::from(regrade.mine),
         regrade: Some(v1::Regrade {
             criterion: criterion.into(),

@@ -1,0 +1,145 @@
+//! The students behind a count such as "19 of 30 failing".
+
+pub mod failed_tests;
+pub mod keys;
+pub mod screen;
+#[cfg(test)]
+pub mod tests;
+
+use std::collections::BTreeMap;
+
+use futures_util::{StreamExt as _, TryStreamExt as _, stream};
+use lectern_features::checks::check;
+use lectern_proto::v1::{self, EventKind};
+use lectern_session::args::AssignmentRef;
+use lectern_session::{OptionalRead as _, Query, Result, Session};
+
+use crate::ui::{labels, records};
+
+/// Each student's result takes a request. This many are in flight together.
+const REQUESTS_AT_ONCE: usize = 8;
+
+/// Which of a student's attempts a count is about.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Attempt {
+    /// The one that counts for the grade.
+    Counted,
+    /// The latest, unless it was tested before this time in Unix milliseconds.
+    LatestSince(i64),
+}
+
+/// The students who fail a test.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Failing {
+    /// The assignment.
+    pub hw: AssignmentRef,
+    /// The test's name.
+    pub test: String,
+    /// The attempt whose result decides.
+    pub attempt: Attempt,
+}
+
+/// The result of [`Failing`].
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct Failures {
+    assignment: v1::Assignment,
+    students: Vec<FailingStudent>,
+    /// The number of students who have a result.
+    tested: usize,
+    /// What the staff have written to those who fail the test. `None` if the server is too old for that.
+    message: Option<String>,
+}
+
+/// A student who fails the test.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct FailingStudent {
+    /// A number in place of the name while grading is anonymous.
+    person: Option<v1::PersonRef>,
+    /// Empty while grading is anonymous.
+    email: String,
+    attempt: u32,
+    /// The score of all tests.
+    score: i64,
+    /// What the test printed.
+    output: String,
+}
+
+impl Failing {
+    /// Returns the result of a student's attempt, if it has one that the count includes.
+    async fn result_of(&self, row: v1::SubmissionSummary, session: &Session) -> Result<Option<StudentResult>> {
+        let (attempt, since_ms) = match self.attempt {
+            Attempt::Counted => (row.counted.map_or(0, |counted| counted.attempt), i64::MIN),
+            Attempt::LatestSince(since_ms) => (0, since_ms),
+        };
+        let check = check::get(&self.hw, &labels::username(row.submitter.as_ref()), attempt, session).await?;
+        let Some(check) = check.filter(|check| check.queued_at_ms >= since_ms) else { return Ok(None) };
+        let Some(report) = check.report else { return Ok(None) };
+
+        Ok(Some(match report.tests.into_iter().find(|test| test.name == self.test && !test.passed) {
+            None => StudentResult::Passes,
+            Some(test) => StudentResult::Fails(FailingStudent {
+                person: row.submitter,
+                email: String::new(),
+                attempt: check.attempt,
+                score: report.score,
+                output: test.output,
+            }),
+        }))
+    }
+
+    async fn add_emails(&self, students: &mut [FailingStudent], session: &Session) -> Result<()> {
+        let roster = records::Roster::of(&self.hw.course).run(session).await?;
+        let mut emails: BTreeMap<_, _> =
+            roster.into_iter().map(|it| (labels::username(it.person.as_ref()), it.email)).collect();
+        for student in students {
+            student.email = emails.remove(&labels::username(student.person.as_ref())).unwrap_or_default();
+        }
+        Ok(())
+    }
+
+    async fn message(&self, session: &Session) -> Result<Option<String>> {
+        let AssignmentRef { course, assignment } = self.hw.clone();
+        let request = v1::ListTestAnswersRequest { course, assignment, ..Default::default() };
+        let Some(all) = session.call(request).await.if_available()? else { return Ok(None) };
+
+        let answer = all.answers.into_iter().find(|answer| answer.test == self.test);
+        Ok(Some(answer.map(|answer| answer.text).unwrap_or_default()))
+    }
+}
+
+enum StudentResult {
+    Passes,
+    Fails(FailingStudent),
+}
+
+impl Query for Failing {
+    type Output = Failures;
+    // The query reads every student's result, which is too much to repeat after each submission.
+    const EVENTS: &[EventKind] = &[];
+
+    fn course(&self) -> Option<&str> {
+        Some(&self.hw.course)
+    }
+
+    async fn run(&self, session: &Session) -> Result<Failures> {
+        let assignment = records::Assignment::of(&self.hw).run(session).await?;
+        let mut rows = records::summaries(&self.hw, false, session).await?;
+        rows.retain(|row| row.attempts > 0);
+
+        let requests: Vec<_> = rows.into_iter().map(|row| self.result_of(row, session)).collect();
+        let results: Vec<_> = stream::iter(requests).buffered(REQUESTS_AT_ONCE).try_collect().await?;
+        let tested = results.iter().flatten().count();
+
+        let mut students = Vec::new();
+        for result in results {
+            if let Some(StudentResult::Fails(student)) = result {
+                students.push(student);
+            }
+        }
+        if !assignment.names_hidden {
+            self.add_emails(&mut students, session).await?;
+        }
+
+        Ok(Failures { assignment, students, tested, message: self.message(session).await? })
+    }
+}

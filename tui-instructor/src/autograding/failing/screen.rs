@@ -1,0 +1,164 @@
+//! The list of the students who fail a test.
+
+use lectern_tui_kit::action::{Action, OPEN, Scope};
+use lectern_tui_kit::list_screen::{ListScreen, Listing};
+use lectern_tui_kit::render_context::Canvas;
+use lectern_tui_kit::screen::{KitWork, Screen, Tone};
+use lectern_tui_kit::selection::Selection;
+use lectern_tui_kit::text;
+use lectern_tui_kit::widgets::live_table::LiveTable;
+use lectern_tui_kit::widgets::preview::Preview;
+use lectern_tui_kit::widgets::table::{Column, Table, Width};
+use ratatui::layout::Rect;
+use ratatui::text::{Line, Span};
+
+use super::keys::{COPY_EMAILS, FAILING_SCOPE, MESSAGE};
+use super::{Failing, FailingStudent, Failures};
+use crate::app::previews::Pane;
+use crate::app::{Cx, Instructor, Rows};
+use crate::grading::marking::screen::GradingScreen;
+use crate::messages::help_queue;
+use crate::ui::keys::{SECTION_FILTER, SELECT_ROW, STUDENT_PAGE};
+use crate::ui::labels;
+use crate::ui::section_filter::SectionFilter;
+
+/// Returns the screen that lists the students who fail a test.
+pub fn list(query: Failing) -> impl Screen<Instructor> + use<> {
+    let section =
+        SectionFilter::with(&query.hw.course, |it: &FailingStudent, section| section.contains(it.person.as_ref()));
+    ListScreen::new(List { query, section })
+}
+
+struct List {
+    query: Failing,
+    section: SectionFilter<FailingStudent>,
+}
+
+impl List {
+    /// Opens the selected student's work. From there, the user can go on to the others.
+    fn open_work(&self, rows: &Rows<Self>, cx: &mut Cx<'_>) {
+        let settings = rows.value().and_then(|it| it.assignment.settings.as_ref());
+        let points = settings.map_or(0, |settings| settings.points_possible);
+        let students = rows.table().shown().filter_map(|it| it.person.clone()).collect();
+        cx.push(GradingScreen::new(self.query.hw.clone(), points, students, rows.table().position()));
+    }
+}
+
+impl Listing<Instructor> for List {
+    type Row = FailingStudent;
+    type Query = Failing;
+
+    const ROW_ACTIONS: &[Action] = &[OPEN, MESSAGE, COPY_EMAILS, SELECT_ROW, STUDENT_PAGE];
+    const NO_SELECTION_MESSAGE: &str = "No student is selected.";
+
+    fn scope(&self) -> &'static Scope {
+        &FAILING_SCOPE
+    }
+
+    fn list(&self) -> Rows<Self> {
+        let username = |it: &FailingStudent| labels::username(it.person.as_ref());
+        let table = Table::new(columns(), username, "Nobody fails this test.").extra_filter_text(username);
+        LiveTable::with_rows(self.query.clone(), table, "the results", |found: &Failures| found.students.clone())
+    }
+
+    fn title(&self) -> String {
+        "failing".into()
+    }
+
+    fn selection(&self, row: &FailingStudent, _list: Selection) -> Selection {
+        Selection::of_assignment(&self.query.hw).with_student(row.person.as_ref())
+    }
+
+    fn heading(&self, rows: &Rows<Self>) -> String {
+        let heading = text::clean(&format!("{}/{}", self.query.hw.assignment, self.query.test));
+        labels::with_selected(&self.section.heading(&heading), rows.table().marked().len())
+    }
+
+    fn disabled(&self, action: &Action, rows: &Rows<Self>) -> Option<String> {
+        let found = rows.value()?;
+        match *action {
+            COPY_EMAILS | SELECT_ROW | STUDENT_PAGE | SECTION_FILTER if found.assignment.names_hidden => {
+                Some("This is graded anonymously.".into())
+            }
+            COPY_EMAILS if recipients(rows).iter().all(|it| it.email.is_empty()) => {
+                Some("None of these students has an email address.".into())
+            }
+            MESSAGE if found.message.is_none() => Some("This needs a server of version 0.8 or later.".into()),
+            _ => None,
+        }
+    }
+
+    fn act(&mut self, action: &Action, rows: &mut Rows<Self>, cx: &mut Cx<'_>) -> bool {
+        match *action {
+            OPEN => self.open_work(rows, cx),
+            MESSAGE => {
+                let current = rows.value().and_then(|it| it.message.as_deref()).unwrap_or_default();
+                cx.push(help_queue::form::answer(self.query.hw.clone(), &self.query.test, current));
+            }
+            COPY_EMAILS => copy_emails(&recipients(rows), cx),
+            SELECT_ROW => rows.table_mut().toggle_mark(),
+            _ => return self.section.act(action, rows.table_mut(), cx),
+        }
+        true
+    }
+
+    fn answered(&mut self, rows: &mut Rows<Self>, cx: &mut Cx<'_>) {
+        self.section.answered(rows.table_mut(), cx);
+    }
+
+    fn preview(&self, student: &FailingStudent, pane: &Pane<'_>) -> Option<Preview> {
+        let title = format!("{}, attempt {}", labels::name(student.person.as_ref()), student.attempt);
+        let output =
+            if student.output.is_empty() { pane.note("The test printed nothing.") } else { pane.text(&student.output) };
+        Some(Preview { title, lines: output })
+    }
+
+    fn view(&self, rows: &Rows<Self>, area: Rect, canvas: &mut Canvas<'_>) {
+        let Some(found) = rows.value() else { return rows.view(area, canvas) };
+        let theme = canvas.ctx.theme;
+        let mut facts = vec![Span::styled(format!("{} of {} failing", found.students.len(), found.tested), theme.bad)];
+        if found.assignment.names_hidden {
+            facts.push(Span::styled("anonymous until posted", theme.dim));
+        }
+        if found.message.as_ref().is_some_and(|message| !message.is_empty()) {
+            facts.push(Span::styled("they see a message from the staff", theme.good));
+        }
+
+        let below = canvas.header(area, canvas.ctx.facts(facts, area.width));
+        rows.view(below, canvas);
+    }
+}
+
+/// Returns the marked students, or else all who are shown.
+fn recipients(rows: &Rows<List>) -> Vec<&FailingStudent> {
+    let marked = rows.table().marked();
+    if marked.is_empty() { rows.table().shown().collect() } else { marked }
+}
+
+fn copy_emails(students: &[&FailingStudent], cx: &mut Cx<'_>) {
+    let emails: Vec<&str> = students.iter().map(|it| &*it.email).filter(|email| !email.is_empty()).collect();
+    cx.kit(KitWork::Copy(emails.join(", ")));
+
+    let copied = format!("Copied the email addresses of {}.", text::count(emails.len() as u64, "student"));
+    match students.len() - emails.len() {
+        0 => cx.toast(Tone::Plain, copied),
+        1 => cx.toast(Tone::Plain, format!("{copied} 1 has no address.")),
+        missing => cx.toast(Tone::Plain, format!("{copied} {missing} have no address.")),
+    }
+}
+
+fn columns() -> Vec<Column<FailingStudent>> {
+    type Row = FailingStudent;
+    vec![
+        Column::new("student", Width::Fill(1), |it: &Row, _| Line::raw(labels::name(it.person.as_ref())))
+            .min_width(18)
+            .sorted_by(|a, b| labels::name(a.person.as_ref()).cmp(&labels::name(b.person.as_ref()))),
+        Column::new("email", Width::Fill(1), |it: &Row, ctx| Line::styled(text::clean(&it.email), ctx.theme.dim))
+            .min_width(20)
+            .drop_order(1),
+        Column::new("attempt", Width::Fixed(7), |it: &Row, _| Line::raw(it.attempt.to_string())).right(),
+        Column::new("test score", Width::Fixed(10), |it: &Row, _| Line::raw(text::points(it.score)))
+            .right()
+            .sorted_by(|a, b| a.score.cmp(&b.score)),
+    ]
+}
