@@ -128,6 +128,19 @@ fn no_sentence_spells_out_a_key() {
     assert!(problems.is_empty(), "{}", problems.join("\n"));
 }
 
+/// An offer with an unlisted key would never be shown.
+#[test]
+fn every_distant_key_is_listed() {
+    for app in ["tui-instructor", "tui-student"] {
+        let source = fs::read_to_string(root().join(app).join("src/app/distant_keys.rs")).unwrap();
+        let (declarations, list) = source.split_once("pub const ALL:").unwrap();
+
+        for (name, _) in declarations.lines().filter_map(|line| line.strip_prefix("pub const ")?.split_once(':')) {
+            assert!(list.contains(name), "{app}: add {name} to ALL");
+        }
+    }
+}
+
 #[test]
 fn finds_each_way_to_spell_out_a_key() {
     for text in [

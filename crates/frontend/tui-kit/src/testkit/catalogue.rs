@@ -24,9 +24,14 @@ pub fn check_menu<P: Program>(program: &Harness<P>, out_of_reach: &[&str]) {
 }
 
 /// Asserts that the entries have different titles, that their keys exist and run only them, and that their commands
-/// parse.
+/// parse. Each distant key must exist on its screen.
 #[track_caller]
 pub fn check_catalogue<P: Program>() {
+    for key in P::DISTANT_KEYS {
+        let is_bound = key.scope.actions().any(|action| action == key.action);
+        assert!(is_bound, "`{}` is no action of `{}`", key.action.name, key.scope.name);
+    }
+
     let mut program = P::command_line().expect("the program has subcommands");
     let ada = v1::PersonRef { user_id: "1".into(), username: "ada".into(), name: "Ada".into() };
     let selection = Selection::of_course("cs101").with_assignment("hw1").with_student(Some(&ada));
