@@ -3,7 +3,7 @@
 use ratatui::layout::Rect;
 
 use super::{App, Overlay};
-use crate::action::{Action, Group, Scope};
+use crate::action::{Action, Group};
 use crate::chord::Chord;
 use crate::program::Program;
 use crate::render_context::RenderContext;
