@@ -188,7 +188,7 @@ impl GradebookSection {
         let hw = AssignmentRef { course: self.course.clone(), assignment: column.slug.clone() };
         let work_ref = WorkRef { hw, user: row.key().to_owned() };
         if cell.hidden {
-            return Err("This is graded anonymously. Open the assignment to grade it.");
+            return Err("This is graded anonymously. Open the assignment to grade it.".into());
         }
         Ok(Target {
             work_ref,
