@@ -112,7 +112,7 @@ pub const ENTRIES: &[Entry] = &[
     .command("module create {} NAME")
     .keys(&[NEW_MODULE]),
     Entry::new("Decide extension requests", COURSE, |it, cx| {
-        open::requests(&it.course, Filter::of(Kind::Extension), cx)
+        open::requests(&it.course, Filter::of(Kind::Extension), cx);
     })
     .words("approve an extension, decline an extension, who asked for more time, pending")
     .command("extend requests {}")
