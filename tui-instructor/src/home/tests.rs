@@ -99,7 +99,7 @@ fn loads_data_and_subscribes_concurrently() {
 fn requests_key_lists_extension_requests() {
     let (program, _) = start_and_press("r");
     program.assert_shows("Requests in cs101");
-    program.assert_shows("I have the flu.");
+    program.assert_shows("extension  Ada Lovelace");
 }
 
 #[test]

@@ -293,7 +293,7 @@ fn columns() -> Vec<Column<Request>> {
         .drop_order(1),
         Column::new("kind", Width::Fixed(9), |it: &Request, ctx| Line::styled(it.kind().name(), ctx.theme.info))
             .sorted_by(|a, b| a.kind().cmp(&b.kind())),
-        Column::new("student", Width::Fill(2), student)
+        Column::new("student", Width::Fill(1), student)
             .min_width(16)
             .sorted_by(|a, b| labels::name(a.student()).cmp(&labels::name(b.student()))),
         Column::new("about", Width::Fill(1), subject)
@@ -308,6 +308,6 @@ fn columns() -> Vec<Column<Request>> {
         })
         .right()
         .drop_order(4),
-        Column::new("note", Width::Fill(3), note).min_width(16).drop_order(2),
+        Column::new("note", Width::Fill(3), note).min_width(12).drop_order(2),
     ]
 }

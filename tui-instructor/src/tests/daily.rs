@@ -34,7 +34,7 @@ fn home_shows_tasks_and_charts() {
 
 #[test]
 fn choosing_task_on_home_screen_opens_it() {
-    start_and_press("2 enter").0.assert_shows("I have the flu.");
+    start_and_press("2 enter").0.assert_shows("Requests for you in cs101");
     start_and_press("2 G enter").0.assert_shows("(to grade)");
     let (program, _) = start_and_press("3 j");
     program.assert_shows("No scores yet.");

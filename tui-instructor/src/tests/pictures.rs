@@ -235,7 +235,7 @@ fn renders_gradebook() {
 
 #[test]
 fn renders_students_who_fail_a_test() {
-    snapshot_ready("failing", "f enter");
+    snapshot_ready("failing", "i enter");
 }
 
 #[test]

@@ -10,6 +10,11 @@ use lectern_session::{Query, Result, Session};
 /// How often to ask whether a recalculation has finished.
 const POLL_INTERVAL: Duration = Duration::from_millis(250);
 
+/// Returns true if students submit the assignment in teams.
+pub fn has_teams(assignment: &v1::Assignment) -> bool {
+    assignment.settings.as_ref().is_some_and(|settings| !settings.team_set.is_empty())
+}
+
 /// Returns a submission summary for every student, or only for those who need a grade if `needs_grading` is set.
 pub async fn summaries(
     hw: &AssignmentRef,

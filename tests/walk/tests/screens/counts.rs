@@ -21,7 +21,9 @@ fn open_task(server: &Server, username: &str, text: &str) -> Staff {
 
 /// Opens the first failed test of an assignment, in the list of what students are stuck on.
 fn open_failing(server: &Server, username: &str, assignment: &str) -> Staff {
-    let mut user = staff(server, username, "enter 4 T");
+    let mut user = staff(server, username, "");
+    user.choose("cs1/threads");
+    user.press("T");
     select(&mut user, &format!("{assignment}/"));
     user.press("enter");
     user
@@ -64,7 +66,7 @@ fn failing_students_get_a_message() {
 fn most_failed_tests_open_their_students() {
     let mut ines = staff(&class(), "ines", "3");
     select(&mut ines, "Doubling");
-    ines.press("f");
+    ines.press("i");
     ines.assert_shows("2 of 2 failing");
     ines.press("enter");
     assert_eq!(students(&ines), ["ada", "dan"]);

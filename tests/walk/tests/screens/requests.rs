@@ -64,7 +64,7 @@ fn ta_sees_her_section_and_decides_only_her_regrade() {
     let mut lena = staff(&class(), "lena", "");
     lena.assert_shows("1 regrade request in cs1");
 
-    lena.press("r");
+    lena.choose("cs1/requests");
     assert_eq!(rows(&lena), ["late work ada", "regrade bob"]);
     lena.assert_hides("y grant");
     lena.press("j");

@@ -17,7 +17,7 @@ fn late_work_and_posting_need_only_the_instructor() {
     let [ines, tom] = ["ines", "tom"].map(|username| Staff::open(&server, username));
 
     tom.assert_shows("to grade");
-    for task in ["late-work request", "to post"] {
+    for task in ["request", "to post"] {
         assert!(needs_you(&ines).contains(task), "{}", ines.screen());
         assert!(!needs_you(&tom).contains(task), "{}", tom.screen());
     }

@@ -18,6 +18,7 @@ use lectern_proto::v1::{self, EventKind};
 use lectern_session::args::{AssignmentRef, CourseArg};
 use lectern_session::{Query, Result, Session};
 
+use crate::ui::records;
 pub use crate::ui::records::{Assignment, is_on_paper};
 pub use writes::{Attachments, Create, Excuse, Several, Update, create_with_settings, delete, update};
 
@@ -48,18 +49,13 @@ impl Query for Assignments {
     }
 }
 
-/// Returns true if students submit the assignment in teams.
-pub fn has_teams(assignment: &v1::Assignment) -> bool {
-    assignment.settings.as_ref().is_some_and(|settings| !settings.team_set.is_empty())
-}
-
 /// Corrects the count of work to grade. The server counts each member of a team, but its queue lists the team once.
 async fn count_teams_once(assignment: &mut v1::Assignment, session: &Session) -> Result<()> {
-    if !has_teams(assignment) || assignment.counts.is_none_or(|counts| counts.needs_grading < 2) {
+    if !records::has_teams(assignment) || assignment.counts.is_none_or(|counts| counts.needs_grading < 2) {
         return Ok(());
     }
 
-    let queue = crate::ui::records::summaries(&reference(assignment), true, session).await?;
+    let queue = records::summaries(&reference(assignment), true, session).await?;
     assignment.counts.get_or_insert_default().needs_grading = u32::try_from(queue.len()).unwrap_or(u32::MAX);
     Ok(())
 }

@@ -6,7 +6,7 @@ use crate::ui::keys::{BY_SECTION, SELECT_ROW, STUDENT_PAGE};
 
 /// Opens the tests of an assignment that most students fail.
 pub const FAILED_TESTS: Action =
-    Action::new("failing", &["f"], "failing", "Show the most failed tests, and the students who fail each.").in_bar();
+    Action::new("failing", &["i"], "failing", "Show the most failed tests, and the students who fail each.").in_bar();
 /// Attaches an answer to the test.
 pub const MESSAGE: Action = Action::new(
     "message",

@@ -25,7 +25,7 @@ pub fn answer(call: &mut Call<'_>, fake: &mut Fake) {
 
 #[test]
 fn addresses_of_the_listed_students_are_copied() {
-    let (mut program, _) = start_and_press("f enter");
+    let (mut program, _) = start_and_press("i enter");
     program.keys("Y");
     program.assert_shows("Copied the email addresses of 2 students. 1 has no address.");
 
@@ -35,5 +35,5 @@ fn addresses_of_the_listed_students_are_copied() {
 
 #[test]
 fn old_server_takes_no_message() {
-    start_and_press("f enter m").0.assert_shows("This needs a server of version 0.8 or later.");
+    start_and_press("i enter m").0.assert_shows("This needs a server of version 0.8 or later.");
 }

@@ -38,7 +38,6 @@ use crate::app::effects::Message;
 use crate::app::model::{AssignmentRef, Cache, Model, WorkRef};
 use crate::app::open;
 use crate::app::program::{Cx, Instructor};
-use crate::assignments::assignment::has_teams;
 use crate::deadlines::extensions;
 use crate::grading::submissions;
 use crate::grading::submissions::Submissions;
@@ -125,7 +124,7 @@ impl QueueScreen {
     }
 
     fn load_team_queue(&mut self) {
-        if self.assignment.value().is_some_and(has_teams) {
+        if self.assignment.value().is_some_and(records::has_teams) {
             self.team_queue.set(TeamQueue(self.hw.clone()));
         }
     }
