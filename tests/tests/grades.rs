@@ -225,7 +225,7 @@ fn import_warns_only_about_surprises() {
     class.assignment("hw1", &["--points", "50"]);
     let run = |line: &str| class.instructor.run_line(line).ok();
     let import = |score: u32| {
-        let sheet = class.file("scores.csv", &format!("student,hw1\nada,{score}\n"));
+        let sheet = class.file("scores.csv", format!("student,hw1\nada,{score}\n"));
         class.instructor.run(&["grade", "import", "cs101", &sheet]).ok().stderr
     };
 
