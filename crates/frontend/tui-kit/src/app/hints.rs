@@ -13,9 +13,7 @@ const UNAVAILABLE: &str = "That isn't available right now.";
 impl<P: Program> App<P> {
     /// Returns the key that performs `action` now, or `None` if the action is disabled or none of its keys works.
     pub(super) fn offered_key(&self, scope: &Scope, action: &Action) -> Option<Chord> {
-        let is_typing = self.text_focus();
-        let works = |key: &Chord| !is_typing || (action.in_text && !key.edits_text());
-        let key = self.keymap.keys(scope, action).iter().copied().find(works)?;
+        let key = self.keymap.keys(scope, action).iter().copied().find(|key| self.key_works(*key, action))?;
 
         // The focused screen may use the key of the dock or a banner for something else.
         (self.bound_action(key) == Some(action) && self.disabled(action).is_none()).then_some(key)
@@ -29,9 +27,24 @@ impl<P: Program> App<P> {
         let of_banners = banners.filter_map(|(layer, banner)| Some((layer.screen.scope(), banner.action?)));
 
         let actions = own.chain(of_dock).chain(of_banners);
-        let here = actions.filter_map(|(scope, action)| Some((action, self.offered_key(scope, action)?.to_string())));
+        let here = actions.filter_map(|(scope, action)| Some((action, self.key_to_name(scope, action)?.to_string())));
         let distant = P::DISTANT_KEYS.iter().filter_map(|key| Some((key, self.distant_key(key)?.to_string())));
         Hints::new(here, distant)
+    }
+
+    /// Prefers a key without Alt, since a Mac's Option key may type a character, and the app can't tell over ssh.
+    fn key_to_name(&self, scope: &Scope, action: &Action) -> Option<Chord> {
+        let offered = self.offered_key(scope, action)?;
+        let is_safe = |key: &Chord| {
+            let name = key.to_string();
+            !name.contains("alt-") && !self.ctx.host.takes(&name) && self.key_works(*key, action)
+        };
+        Some(self.keymap.keys(scope, action).iter().copied().find(is_safe).unwrap_or(offered))
+    }
+
+    /// Returns false if `key` would only type or edit text.
+    pub(super) fn key_works(&self, key: Chord, action: &Action) -> bool {
+        !self.text_focus() || (action.in_text && !key.edits_text())
     }
 
     /// The other screen isn't open, so only the user's role can rule out its action.

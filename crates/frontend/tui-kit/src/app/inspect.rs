@@ -71,8 +71,7 @@ impl<P: Program> App<P> {
 
     /// Returns true if `key` performs an action now. It may belong to the dock or a banner.
     pub fn accepts(&self, key: Chord) -> bool {
-        let works = |action: &Action| !self.text_focus() || (action.in_text && !key.edits_text());
-        self.bound_action(key).is_some_and(|action| works(action) && self.disabled(action).is_none())
+        self.bound_action(key).is_some_and(|action| self.key_works(key, action) && self.disabled(action).is_none())
     }
 
     /// Returns true if the app holds text that it would ask about before it quits.

@@ -66,7 +66,7 @@ impl fmt::Display for DistantKey {
 
 /// Identifies an action by its name and its default key, because a screen may give a common action its own label.
 fn id(action: &Action) -> String {
-    format!("{}={}", action.name, default_key(action))
+    format!("{}@{}", action.name, default_key(action))
 }
 
 fn default_key(action: &Action) -> &'static str {
@@ -113,7 +113,7 @@ impl Hints {
     }
 
     fn key(&self, id: &str, host: Host) -> Option<String> {
-        let (_, default) = id.split_once('=')?;
+        let (_, default) = id.split_once('@')?;
         let Some(allowed) = &self.allowed else { return Some(default.to_owned()) };
 
         let (_, key) = allowed.iter().find(|(other, _)| other == id)?;
