@@ -88,13 +88,25 @@ impl Machine {
     pub fn perform(&self, work: KitWork) -> Option<KitAnswer> {
         match work {
             KitWork::Edit { text, .. } => Some(KitAnswer::Edited(Ok(text + "\n# edited\n"))),
-            KitWork::EditFile(..) | KitWork::Run(..) => Some(KitAnswer::Edited(Ok(String::new()))),
+            KitWork::EditFile(path, _) => {
+                self.save_new_file(&path);
+                Some(KitAnswer::Edited(Ok(String::new())))
+            }
+            KitWork::Run(..) => Some(KitAnswer::Edited(Ok(String::new()))),
             KitWork::Open(_) => Some(KitAnswer::Opened(Ok(()))),
             KitWork::Copy(_) => None,
             KitWork::List(folder) if folder.canonicalize().is_ok_and(|it| it.starts_with(self.work_folder())) => {
                 Some(KitAnswer::Listed(files::list(&folder)))
             }
             KitWork::List(_) => Some(KitAnswer::Listed(Err(Failure::local("this folder can't be read")))),
+        }
+    }
+
+    /// Creates a file that doesn't exist yet, as saving it in an editor would.
+    fn save_new_file(&self, path: &Path) {
+        let folder = path.parent().and_then(|folder| folder.canonicalize().ok());
+        if !path.exists() && folder.is_some_and(|folder| folder.starts_with(self.work_folder())) {
+            fs::write(path, "").expect("the folder can be written");
         }
     }
 

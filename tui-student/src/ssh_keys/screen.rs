@@ -124,8 +124,8 @@ impl Screen<Student> for AddKey {
                 self.adding = cx.start(Job::save(request).saying("Key added. You can now connect as `me`.").closing());
             }
             Err(error) => {
-                // Clear the input, because the user may have pasted a private key.
-                self.line.set("");
+                // Clear the input, because the user may have pasted a private key. Undo brings back a typo.
+                self.line.replace("");
                 cx.toast(Tone::Bad, format!("Not added: {error}."));
             }
         }

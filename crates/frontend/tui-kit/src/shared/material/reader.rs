@@ -262,16 +262,25 @@ impl<P: SharedScreens> ReaderScreen<P> {
     /// Handles the outcome of a key press in the prompt for a page number. Enter jumps to the page, and leaving the
     /// prompt cancels the jump.
     fn on_page_input(&mut self, outcome: Outcome, cx: &mut Cx<'_, P>) {
-        if !matches!(outcome, Outcome::Chosen | Outcome::Left) {
+        if outcome == Outcome::Left {
+            self.page_input = None;
+        }
+        let (Outcome::Chosen, Some(line), Text::Paged(reader)) = (outcome, &self.page_input, &mut self.text) else {
             return;
+        };
+
+        let typed = line.text().trim();
+        let number = typed.parse::<u32>().ok();
+        if number.is_none() && !typed.is_empty() {
+            return cx.toast(Tone::Bad, "Type the number of a page.");
         }
-        let number = self.page_input.take().and_then(|line| line.text().trim().parse::<u32>().ok());
-        if let (Outcome::Chosen, Some(number), Text::Paged(reader)) = (outcome, number, &mut self.text) {
-            if let Some(total) = reader.total().filter(|total| !(1..=*total).contains(&number)) {
-                return cx.toast(Tone::Bad, format!("There is no page {number}. The last one is {total}."));
-            }
-            reader.go_to_page(number.max(1));
+
+        self.page_input = None;
+        let Some(number) = number else { return };
+        if let Some(total) = reader.total().filter(|total| !(1..=*total).contains(&number)) {
+            return cx.toast(Tone::Bad, format!("There is no page {number}. The last one is {total}."));
         }
+        reader.go_to_page(number.max(1));
     }
 
     fn view_text(&self, area: Rect, canvas: &mut Canvas<'_>) {
