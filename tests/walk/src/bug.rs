@@ -32,6 +32,21 @@ pub enum Bug {
 }
 
 impl Bug {
+    /// Returns part of the report on the promise that the bug breaks. It may break others along the way.
+    pub(crate) fn symptom(self) -> &'static str {
+        match self {
+            Self::IgnoresRole => "the app offered what the server refuses",
+            Self::SpellsOutKey => "a sentence names the key `a`",
+            Self::HidesMarkers => "is cut without a marker",
+            Self::NeverScrolls => "no key reaches the end",
+            Self::NeverAsks => "`esc` destroyed the typed word",
+            Self::ForgetsUndo => "destroyed the typed word",
+            Self::GoesBackTwice => "Esc doesn't return",
+            Self::DropsAnswers => "the screen still waits",
+            Self::Panics => "a seeded bug",
+        }
+    }
+
     /// Returns true if the app doesn't react to `key`.
     pub(crate) fn ignores_key(self, key: &str) -> bool {
         match self {

@@ -58,28 +58,25 @@ fn walk(arguments: &Arguments) -> bool {
     let watch: fn(&str) = if arguments.screens { |step| println!("{step}") } else { |_| {} };
 
     let mut coverage = Coverage::default();
-    let mut passes = 0;
     let mut failures = 0;
     for seed in (0..arguments.walks).map(|offset| first.wrapping_add(offset)) {
-        match play(seed, arguments.bug, &mut coverage, watch) {
-            Ok(()) => passes += 1,
-            Err(failure) => {
-                println!("{failure}");
-                failures += 1;
-            }
-        }
-        if failures > 0 && arguments.bug.is_some() {
-            break;
+        let Err(failure) = play(seed, arguments.bug, &mut coverage, watch) else { continue };
+        println!("{failure}");
+        failures += 1;
+
+        if arguments.bug.is_some_and(|bug| failure.reveals(bug)) {
+            println!("Seed {seed} found the seeded bug.");
+            return false;
         }
     }
 
-    if arguments.walks > 1 && arguments.bug.is_none() {
+    if arguments.walks > 1 {
         print!("{coverage}");
     }
     let reaches_enough = coverage.lowest_percent() >= arguments.reach.into();
     if !reaches_enough {
         println!("The walks reached less than {}%.", arguments.reach);
     }
-    println!("{passes} passed, {failures} failed, from seed {first}");
+    println!("{} passed, {failures} failed, from seed {first}", arguments.walks - failures);
     failures == 0 && reaches_enough
 }

@@ -54,6 +54,13 @@ pub struct Failure {
     screen: String,
 }
 
+impl Failure {
+    /// Returns true if the promise that `bug` is meant to break has failed.
+    pub fn reveals(&self, bug: Bug) -> bool {
+        self.problem.contains(bug.symptom())
+    }
+}
+
 impl fmt::Display for Failure {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
         let Self { seed, setting, problem, keys, screen } = self;
