@@ -108,15 +108,8 @@ pub(super) fn compare(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
         && names == ["set_marks", "set_rubric"]
         && [first, second].into_iter().any(|it| types_points(start, it))
     {
-        // 15 of 40 points and 15 of 60 are different facts. The law of bounds checks that they keep their share.
-        let assignment = first.assignment()?;
-        // The distance of a typed total from the rubric's sum depends on the levels too.
-        let is_typed = [first, second].into_iter().any(|it| edits_typed_total(start, it));
-        let scale = |term: &Term| {
-            let criteria = read!(term, INSTRUCTOR, get_rubric { assignment })?.rubric?.criteria;
-            Some(criteria.into_iter().map(|it| (it.key, it.points, is_typed.then_some(it.levels))).collect::<Vec<_>>())
-        };
-        if judge.except(scale(start) != scale(&event.after), "typed points are out of the rubric of their time") {
+        let changes_scale = changes_scale([first, second], [start, &event.after])?;
+        if judge.except(changes_scale, "typed points are out of the rubric of their time") {
             return None;
         }
     }
@@ -280,4 +273,17 @@ fn closes_before_finish(start: &Term, change: &Step, finish: &Step) -> bool {
 
     let changed = start.after_step(change).and_then(|term| closes_at_ms(&term));
     changed != closes_at_ms(start) && changed.is_some_and(|at_ms| at_ms < start.now_ms)
+}
+
+/// Returns true if the rubric that the steps type points for differs between the terms.
+fn changes_scale([first, second]: [&Step; 2], [start, end]: [&Term; 2]) -> Option<bool> {
+    // 15 of 40 points and 15 of 60 are different facts. The law of bounds checks that they keep their share.
+    let assignment = first.assignment()?;
+    // The distance of a typed total from the rubric's sum depends on the levels too.
+    let is_typed = [first, second].into_iter().any(|it| edits_typed_total(start, it));
+    let scale = |term: &Term| {
+        let criteria = read!(term, INSTRUCTOR, get_rubric { assignment })?.rubric?.criteria;
+        Some(criteria.into_iter().map(|it| (it.key, it.points, is_typed.then_some(it.levels))).collect::<Vec<_>>())
+    };
+    Some(scale(start) != scale(end))
 }
