@@ -4,7 +4,6 @@ pub mod approval;
 pub mod args;
 pub mod bundles;
 pub mod command;
-pub mod failing;
 mod form;
 pub mod keys;
 pub mod rerun;

@@ -3,7 +3,7 @@
 use lectern_tui_kit::action::{Action, Group, LIST, PANEL_KEYS, Scope};
 use lectern_tui_kit::shared::{account, calendar, notifications, search};
 
-use crate::autograding::failing::keys::FAILED_TESTS;
+use crate::results::failing::keys::FAILED_TESTS;
 use crate::ui::keys::{DELETE_COURSE, NEXT_PANEL, REGRADES};
 
 /// Opens the threads of the selected course.

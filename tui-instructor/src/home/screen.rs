@@ -33,8 +33,6 @@ use crate::app::model::{Cache, Model};
 use crate::app::program::{Cx, Instructor};
 use crate::app::{Job, open};
 use crate::assignments::assignment;
-use crate::autograding::failing::failed_tests;
-use crate::autograding::failing::keys::FAILED_TESTS;
 use crate::grading::marking::queue::QueueScreen;
 use crate::home::keys::{
     ACCOUNTS, ALL_COURSES, COPY_COURSE, DISMISS, HELP_QUEUE, HOME_SCOPE, NEW_COURSE, REGRADES_ONLY, REQUESTS, SIGN_OUT,
@@ -43,6 +41,8 @@ use crate::home::keys::{
 use crate::messages::help_queue::screen::queue::HelpQueueScreen;
 use crate::requests::Kind;
 use crate::requests::screen::Filter;
+use crate::results::failing::failed_tests;
+use crate::results::failing::keys::FAILED_TESTS;
 use crate::ui::keys::{DELETE_COURSE, NEXT_PANEL};
 use crate::ui::labels;
 

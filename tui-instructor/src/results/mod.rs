@@ -1,5 +1,6 @@
 //! How scores add up to course grades.
 
+pub mod failing;
 pub mod final_grades;
 pub mod formulas;
 pub mod gradebook;

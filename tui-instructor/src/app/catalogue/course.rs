@@ -15,7 +15,6 @@ use crate::app::course_screen::{CourseScreen, Section};
 use crate::app::{Cx, open};
 use crate::assignments::assignment::keys::{ADD_QUIZ, ASSIGNMENTS_SCOPE, BANK, MEETING, TOPICS};
 use crate::assignments::{assignment, attendance};
-use crate::autograding::failing::keys::FAILING_SCOPE;
 use crate::courses::materials::keys::{MATERIALS_SCOPE, NEW_MODULE, OPENINGS_SCOPE};
 use crate::courses::{course, materials};
 use crate::deadlines::outages;
@@ -33,6 +32,7 @@ use crate::quizzes::{bank, mastery};
 use crate::requests::Kind;
 use crate::requests::keys::{EXTENSIONS, REQUEST_SCOPE, REQUESTS_SCOPE};
 use crate::requests::screen::Filter;
+use crate::results::failing::keys::FAILING_SCOPE;
 use crate::ui::course_fields::zone_of;
 use crate::ui::keys::{
     ADD, ANNOUNCEMENTS_SCOPE, COURSE_SETTINGS, DELETE_COURSE, OUTAGES, REGRADES, STUCK, THREADS_SCOPE,

@@ -3,11 +3,11 @@
 use lectern_tui_kit::catalogue::Needs;
 
 use super::Entry;
-use crate::autograding::failing::failed_tests;
-use crate::autograding::failing::keys::{FAILED_TESTS_SCOPE, FAILING_SCOPE};
 use crate::messages::help_queue::keys::{ANSWERS_SCOPE, HELP_QUEUE_SCOPE, SHOW_VISITS, TICKET_SCOPE, VISITS_SCOPE};
 use crate::messages::help_queue::screen::queue::HelpQueueScreen;
 use crate::messages::help_queue::screen::{answers, visits};
+use crate::results::failing::failed_tests;
+use crate::results::failing::keys::{FAILED_TESTS_SCOPE, FAILING_SCOPE};
 
 pub const ENTRIES: &[Entry] = &[
     Entry::new("Hold office hours", Needs::COURSE, |it, cx| cx.push(HelpQueueScreen::new(&it.course)))

@@ -13,8 +13,8 @@ use ratatui::text::{Line, Span};
 use super::keys::{PREVIEW, PUBLISH_ANSWER, STUCK_SCOPE};
 use super::{DEFAULT_DAYS, Difficulties, NOBODY_STUCK, Row, preview};
 use crate::app::{Cx, Instructor, Rows};
-use crate::autograding::failing::{self, Attempt, Failing};
 use crate::quizzes::mastery;
+use crate::results::failing::{self, Attempt, Failing};
 
 const DAY_MS: i64 = 86_400_000;
 const METER_WIDTH: u8 = 6;
