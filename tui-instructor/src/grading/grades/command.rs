@@ -180,7 +180,7 @@ async fn post_or_hide(assignment: &AssignmentRef, users: Vec<String>, hide: bool
     })?;
 
     if hide && changed > 0 {
-        session.note("warning: students no longer see these grades. `grade post` shows them again.");
+        session.note("note: students no longer see these grades. `grade post` shows them again.");
     }
     Ok(())
 }
