@@ -38,8 +38,24 @@ async fn update(request: v1::UpdateTicketRequest, session: &Session) -> Result<(
     session.show(json!({ "ticket": ticket_json(&ticket) }), || wording::standing(&ticket))
 }
 
-async fn status(course: &str, wait: bool, session: &Session) -> Result<()> {
+/// Refuses the staff if anybody waits, because they are sent everybody's tickets.
+async fn read_as_student(course: &str, session: &Session) -> Result<v1::GetHelpQueueResponse> {
     let found = HelpQueues(course.to_owned()).run(session).await?;
+    if found.tickets.is_empty() {
+        return Ok(found);
+    }
+
+    let details = session.call(v1::GetCourseRequest { course: course.to_owned() }).await?.course;
+    if details.unwrap_or_default().my_type() != v1::EnrollmentType::Student {
+        let message = format!("only students wait in the help queue of {course}");
+        let advice = format!("to see who is waiting, run: lectern-instructor queue list {course}");
+        return Err(Error::refused(Code::PermissionDenied, Reason::WrongRole, message).if_refused(advice));
+    }
+    Ok(found)
+}
+
+async fn status(course: &str, wait: bool, session: &Session) -> Result<()> {
+    let found = read_as_student(course, session).await?;
     if wait {
         let not_waiting = || refusal(format!("you are not in the help queue of {course}"));
         let ticket = found.tickets.into_iter().next().ok_or_else(not_waiting)?;
@@ -74,6 +90,9 @@ async fn join(args: JoinArgs, session: &Session) -> Result<()> {
     let mut preview = topic.preview(session).await?;
     if let Some(name) = &args.test {
         topic.test = full_name(name, &preview.failing_tests)?;
+        if let Some(doubt) = wording::unknown_test(&topic.test, &preview) {
+            note(&doubt, session);
+        }
         preview = topic.preview(session).await?;
     }
 
@@ -108,11 +127,11 @@ async fn join(args: JoinArgs, session: &Session) -> Result<()> {
 
 /// Fails before any question is asked or any file is sent.
 async fn require_joinable(course: &str, session: &Session) -> Result<()> {
-    let found = HelpQueues(course.to_owned()).run(session).await?;
+    let found = read_as_student(course, session).await?;
     if let Some(ticket) = found.tickets.first() {
         let message = format!("you are already in the queue. {}", wording::standing(ticket).trim_end_matches('.'));
         let advice = format!("to ask something else, first run: queue leave {course}");
-        return Err(Error::refused(Code::AlreadyExists, Reason::DuplicateName, message).with_advice(advice));
+        return Err(Error::refused(Code::AlreadyExists, Reason::DuplicateName, message).if_refused(advice));
     }
     if !found.queues.iter().any(|queue| queue.open) {
         return Err(refusal(wording::no_queue(course, &found)));
@@ -143,7 +162,7 @@ fn files_to_send(
         return Ok(Vec::new());
     }
     if !preview.files_refusal.is_empty() {
-        return Err(refusal(preview.files_refusal.clone()).with_advice("join without files"));
+        return Err(refusal(preview.files_refusal.clone()).if_refused("join without files"));
     }
     for path in &args.paths {
         path.metadata().map_err(|error| Error::io(path, error))?;
@@ -225,7 +244,7 @@ async fn await_turn(course: &str, mut ticket: v1::Ticket, session: &Session) -> 
         }
         TicketState::Done => Ok(ticket),
         TicketState::Paused => {
-            Err(refusal(wording::standing(&ticket)).with_advice(format!("run: queue resume {course} --at SEAT")))
+            Err(refusal(wording::standing(&ticket)).if_refused(format!("run: queue resume {course} --at SEAT")))
         }
         _ => Err(refusal(wording::standing(&ticket))),
     }
@@ -264,5 +283,14 @@ mod tests {
         assert_eq!(full("minutes: a day").unwrap(), "minutes: a day");
         assert_eq!(full("public").unwrap(), "public");
         assert!(full("minutes").unwrap_err().contains("several"));
+    }
+
+    #[test]
+    fn mistyped_test_is_pointed_out() {
+        let preview = v1::PreviewTicketResponse { attempt: 2, failing_tests: vec!["day".into()], ..Default::default() };
+
+        assert!(wording::unknown_test("week", &preview).unwrap().starts_with("Attempt 2 fails no test named"));
+        assert_eq!(wording::unknown_test("day", &preview), None);
+        assert_eq!(wording::unknown_test("week", &v1::PreviewTicketResponse::default()), None);
     }
 }

@@ -7,7 +7,7 @@ use lectern_tui_kit::action::{Action, REFRESH, Scope};
 use lectern_tui_kit::operation::{Job, Ticket};
 use lectern_tui_kit::remote::Remote;
 use lectern_tui_kit::render_context::{Canvas, RenderContext};
-use lectern_tui_kit::screen::{Confirm, Cx, Screen};
+use lectern_tui_kit::screen::{Confirm, Cx, Screen, Tone};
 use lectern_tui_kit::subject::Subject;
 use lectern_tui_kit::widgets::scroll::Scroll;
 use lectern_tui_kit::{placeholders, text};
@@ -22,7 +22,10 @@ use crate::app::program::Student;
 
 /// Opens the form for joining if the student can join, and otherwise the queue.
 pub fn open(topic: Topic, cx: &mut Cx<'_, Student>) {
-    if cx.model.ticket(&topic.course).is_none() && cx.model.open_queues(&topic.course).next().is_some() {
+    if cx.model.is_staff_in(&topic.course) {
+        let reason = cx.model.no_help_queue(&topic.course).unwrap_or_default();
+        cx.toast(Tone::Bad, reason);
+    } else if cx.model.ticket(&topic.course).is_none() && cx.model.open_queues(&topic.course).next().is_some() {
         let form = TicketForm::joining(topic, true, cx.model);
         cx.push(form);
     } else {
@@ -66,10 +69,10 @@ impl QueueScreen {
             paragraphs.push((advice, theme.text));
         } else {
             paragraphs.extend(found.ended.iter().map(|ticket| (wording::standing(ticket), theme.title)));
-            let next = if is_open {
-                ctx.key_hint(&format!("Press {JOIN_QUEUE} to join."))
-            } else {
-                wording::no_queue(&self.topic.course, found)
+            let next = match (is_open, &found.ended) {
+                (true, Some(_)) => ctx.key_hint(&format!("If you need more help, press {JOIN_QUEUE} to join again.")),
+                (true, None) => ctx.key_hint(&format!("Press {JOIN_QUEUE} to join.")),
+                (false, _) => wording::no_queue(&self.topic.course, found),
             };
             paragraphs.push((next, theme.text));
         }

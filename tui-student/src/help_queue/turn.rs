@@ -16,7 +16,7 @@ use crate::ui::keys::HELP_QUEUE;
 
 /// Returns the student's ticket with its course. Of several, returns the one that is nearest to its turn.
 pub fn ticket(model: &Model) -> Option<(&str, &v1::Ticket)> {
-    let tickets = model.help_queues.all().filter_map(|(course, found)| Some((course, found.tickets.first()?)));
+    let tickets = model.help_queues.all().filter_map(|(course, _)| Some((course, model.ticket(course)?)));
     tickets.min_by_key(|(_, ticket)| (ticket.state() != TicketState::Taken, !ticket.not_found, ticket.position))
 }
 
@@ -37,7 +37,8 @@ pub fn home_line(model: &Model) -> Option<String> {
             .then(|| format!("{} Press {HELP_QUEUE} for the help queue.", wording::standing(ticket)));
     }
 
-    let (course, queue) = model.current_courses().find_map(|it| Some((it, model.open_queues(it).next()?)))?;
+    let mut courses = model.current_courses().filter(|it| !model.is_staff_in(it));
+    let (course, queue) = courses.find_map(|it| Some((it, model.open_queues(it).next()?)))?;
     let until = lectern_features::messages::help_queue::closing_time(queue);
     let place = text::fit(&text::clean(&queue.place), 24, "...");
     Some(format!("Office hours for {course} in {place} until {until}. Press {HELP_QUEUE} to join."))
@@ -61,11 +62,16 @@ impl FollowsQueues for Student {
     }
 
     fn queues_changed(
-        _course: &str,
+        course: &str,
         before: Option<&v1::GetHelpQueueResponse>,
         now: &v1::GetHelpQueueResponse,
         cx: &mut Cx<'_, Self>,
     ) {
+        if cx.model.is_staff_in(course) {
+            return;
+        }
+
+        let ended = before.and_then(|it| it.ended.as_ref());
         let before = before.and_then(|it| it.tickets.first());
         let Some(ticket) = now.tickets.first().or(now.ended.as_ref()) else { return };
         if wording::rings(before, ticket) {
@@ -74,6 +80,8 @@ impl FollowsQueues for Student {
         if before.is_some() && now.tickets.is_empty() {
             let tone = if ticket.state() == TicketState::Removed { Tone::Bad } else { Tone::Plain };
             cx.toast(tone, wording::standing(ticket));
+        } else if !now.tickets.is_empty() && ended.is_some_and(|it| it.number == ticket.number) {
+            cx.toast(Tone::Plain, "The staff have restored your place in the queue.");
         }
     }
 

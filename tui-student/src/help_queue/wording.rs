@@ -94,6 +94,13 @@ pub fn submission(preview: &v1::PreviewTicketResponse) -> Option<String> {
     (preview.attempt > 0).then(|| format!("attempt {}", preview.attempt))
 }
 
+/// Warns if the submission doesn't fail this test. That is no error, since the student's working files may fail it.
+pub fn unknown_test(test: &str, preview: &v1::PreviewTicketResponse) -> Option<String> {
+    let attempt = preview.attempt;
+    let is_unknown = attempt > 0 && !preview.failing_tests.iter().any(|it| it == test);
+    is_unknown.then(|| format!("Attempt {attempt} fails no test named \"{test}\". The staff will see that name."))
+}
+
 /// Says what sending working files means.
 pub fn sending(files: &[LocalFile], preview: &v1::PreviewTicketResponse) -> String {
     let names = join_names(files.iter().map(|file| file.name.clone()));

@@ -88,9 +88,16 @@ impl Model {
             .map(|course| &*course.slug)
     }
 
-    /// Returns the student's ticket in a course's help queue.
+    /// Returns true if the user is a TA or an instructor of this course.
+    pub fn is_staff_in(&self, slug: &str) -> bool {
+        let staff = [v1::EnrollmentType::Ta as u32, v1::EnrollmentType::Instructor as u32];
+        let mut courses = self.home.iter().flat_map(|home| &home.courses);
+        courses.any(|course| course.slug == slug && staff.contains(&course.my_type))
+    }
+
+    /// Returns the student's ticket in a course's help queue. The staff are sent everybody's, and have none.
     pub fn ticket(&self, course: &str) -> Option<&v1::Ticket> {
-        self.help_queues.of(course)?.tickets.first()
+        self.help_queues.of(course).filter(|_| !self.is_staff_in(course))?.tickets.first()
     }
 
     /// Returns a course's help queues that take students.
@@ -102,6 +109,9 @@ impl Model {
 
     /// Returns the reason why a screen can't offer a course's help queue, if there is one.
     pub fn no_help_queue(&self, course: &str) -> Option<String> {
+        if self.is_staff_in(course) {
+            return Some("The staff hold office hours in the instructor app.".into());
+        }
         let has_queue = self.ticket(course).is_some() || self.open_queues(course).next().is_some();
         (!has_queue).then(|| "No help queue is open.".into())
     }
