@@ -164,6 +164,52 @@ fn check_off_gives_the_points_and_finishes() {
         v1::GetMarkingRequest { course: "cs1".into(), assignment: "closed".into(), user: "eva".into(), attempt: 0 };
     assert_eq!(server.call("ines", &request).unwrap().grade.map(|grade| grade.score), Some(10 * lectern_proto::POINT));
     assert_eq!(state(&server, "eva"), None);
+    lena.assert_shows("Checked off closed for Name of eva");
+
+    lena.press("u");
+    lena.assert_shows("Any points from a check-off stay.");
+    lena.assert_shows("Press enter to check off their lab.");
+}
+
+#[test]
+fn refused_check_off_points_to_grading() {
+    let server = class();
+    server.run("ines grade set cs1/closed eva 3");
+
+    let mut lena = staff(&server, "lena", "o down enter enter y y");
+    lena.resize(200, 24);
+    lena.assert_shows("grade it instead of checking it off");
+}
+
+#[test]
+fn staff_have_no_turn_in_the_student_app() {
+    let server = class();
+    let mut tom = student(&server, "tom", "");
+    tom.assert_hides("Press o to join.");
+
+    server.run("ines queue take cs1");
+    tom.wait(MOMENT);
+    tom.assert_hides("YOUR TURN");
+    assert!(!tom.heard_bell());
+    assert_eq!(Student::window_title(tom.app().model()), None);
+}
+
+#[test]
+fn student_hears_of_an_undone_finish() {
+    let server = class();
+    let mut dan = student(&server, "dan", "o");
+    for (command, shown) in [("take", "your turn"), ("finish", "join again"), ("undo", "restored your place")] {
+        server.run(&format!("tom queue {command} cs1"));
+        dan.wait(MOMENT);
+        dan.assert_shows(shown);
+    }
+    dan.assert_hides("has finished helping you");
+}
+
+#[test]
+fn queue_leaves_the_dashboards_key_alone() {
+    let server = class();
+    staff(&server, "tom", "o C").assert_hides("Close the queue in");
 }
 
 #[test]
@@ -191,6 +237,7 @@ fn ta_sees_another_sections_student_only_while_helping() {
     lena.assert_shows("Why is it wrong?");
     lena.press("p");
     lena.assert_hides("Name of dan");
+    lena.assert_shows("not found");
     assert!(ticket(&server, "dan").unwrap().not_found);
 }
 
@@ -225,8 +272,8 @@ fn idle_queue_rings_once() {
     }
     assert_eq!(Instructor::window_title(ines.app().model()).unwrap(), "2 waiting - Lectern");
 
-    ines.press("o C y");
+    ines.press("o Z y");
     assert_eq!(queues(&server).queues.iter().map(|it| (it.open, it.waiting)).collect::<Vec<_>>(), [(false, 2)]);
-    ines.press("C y");
+    ines.press("Z y");
     assert_eq!(queues(&server).tickets, []);
 }

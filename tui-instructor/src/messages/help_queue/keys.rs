@@ -40,7 +40,7 @@ pub const OPEN_QUEUE: Action =
     Action::new("open-queue", &["o"], "open queue", "Open a queue, or change when it closes.").in_bar();
 /// Closes a queue.
 pub const CLOSE_QUEUE: Action =
-    Action::new("close-queue", &["C"], "close", "Close the queue. Press it again to remove those who still wait.")
+    Action::new("close-queue", &["Z"], "close", "Close the queue. Press it again to remove those who still wait.")
         .in_bar();
 /// Opens the statistics.
 pub const SHOW_VISITS: Action =

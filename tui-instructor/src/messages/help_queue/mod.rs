@@ -11,6 +11,7 @@ pub mod tests;
 mod ticket;
 mod wording;
 
+use lectern_client::Reason;
 use lectern_proto::v1::{self, EventKind, Presence, TicketAction};
 use lectern_session::args::AssignmentRef;
 use lectern_session::{Change, OptionalRead as _, Query, Result, Session};
@@ -34,7 +35,11 @@ impl Change for CheckOff {
             presence: Presence::Present.into(),
             ..Default::default()
         };
-        session.call(mark).await?;
+        // The server's advice is about attendance, which the user didn't ask for.
+        session.call(mark).await.map_err(|error| {
+            let needs_grading = [Reason::WrongType, Reason::WrongState].into_iter().any(|it| error.is_refused_for(it));
+            if needs_grading { error.if_refused("grade it instead of checking it off") } else { error }
+        })?;
         session.call(handle(&course, TicketAction::Finish, vec![ticket.number])).await
     }
 }

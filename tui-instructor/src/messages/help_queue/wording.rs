@@ -105,7 +105,9 @@ pub fn handled(action: TicketAction, tickets: &[v1::Ticket]) -> String {
 
 /// Reports an undone change.
 pub fn undone(tickets: &[v1::Ticket]) -> String {
-    format!("Undid your last change, to {}.", students(tickets))
+    let has_check_off = tickets.iter().any(|ticket| ticket.check_off);
+    let points = if has_check_off { " Any points from a check-off stay." } else { "" };
+    format!("Undid your last change, to {}.{points}", students(tickets))
 }
 
 /// Reports that a queue was closed.

@@ -143,6 +143,7 @@ impl Desk<'_> {
             yes: "check off".into(),
         };
         let change = CheckOff { course: self.course.to_owned(), ticket: ticket.clone() };
-        self.leaving(Job::save(change).confirm(question).saying("Checked off."))
+        let done = format!("Checked off {} for {}.", ticket.assignment_slug, wording::student(ticket));
+        self.leaving(Job::save(change).confirm(question).saying(done))
     }
 }

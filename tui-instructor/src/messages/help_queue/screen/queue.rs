@@ -20,7 +20,7 @@ use super::helping::{Desk, others_with_test, selection};
 use super::ticket::TicketScreen;
 use crate::app::{Cx, Instructor, Job, Model};
 use crate::messages::help_queue::keys::{
-    CLOSE_QUEUE, HELP_QUEUE_SCOPE, HELPING, OPEN_QUEUE, TAKE, TAKE_GROUP, TAKE_NEXT,
+    CHECK_OFF, CLOSE_QUEUE, HELP_QUEUE_SCOPE, HELPING, OPEN_QUEUE, TAKE, TAKE_GROUP, TAKE_NEXT,
 };
 use crate::messages::help_queue::{form, wording};
 
@@ -105,7 +105,9 @@ impl HelpQueueScreen {
             group => sentences.push(format!("You are helping {} students.", group.len())),
         }
 
-        if is_allowed(&TAKE_NEXT) {
+        if is_allowed(&CHECK_OFF) {
+            sentences.push(format!("Press {OPEN} to check off their lab."));
+        } else if is_allowed(&TAKE_NEXT) {
             sentences.push(format!("Press {TAKE_NEXT} for the next student."));
         } else if self.open_queue().is_some() {
             sentences.push("The bell rings when a student joins.".into());
@@ -230,12 +232,12 @@ fn columns() -> Vec<Column<v1::Ticket>> {
     type Row = v1::Ticket;
     let turn = |ticket: &Row, ctx: &RenderContext| match ticket.state() {
         TicketState::Taken => Line::styled(wording::state(ticket), ctx.theme.good),
-        TicketState::Paused => Line::styled(if ticket.not_found { "missed" } else { "paused" }, ctx.theme.warn),
+        TicketState::Paused => Line::styled(wording::state(ticket), ctx.theme.warn),
         _ => Line::raw(wording::state(ticket)),
     };
     let helper = |ticket: &Row| (ticket.state() == TicketState::Taken).then(|| helper_name(ticket));
     vec![
-        Column::new("turn", Width::Fixed(6), turn),
+        Column::new("turn", Width::Fixed(9), turn),
         Column::new("student", Width::Fill(1), |ticket: &Row, _| Line::raw(wording::student(ticket))).min_width(16),
         Column::new("queue", Width::Fixed(10), |ticket: &Row, _| Line::raw(ticket.place.clone()))
             .shown_if(|rows| rows.iter().any(|ticket| ticket.queue != rows[0].queue))
