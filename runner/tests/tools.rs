@@ -1,6 +1,8 @@
 //! Tests that a missing tool or a failed download in the checker never causes a student to get 0 points.
 
 use crate::common::Fixture;
+use crate::first_tests::system_can;
+use crate::skip::skip;
 use serde_json::json;
 
 /// A command that writes a Gradescope result with 0 points.
@@ -139,5 +141,42 @@ fn failed_download_of_indirectly_listed_package_is_reported() {
     ] {
         let fixture = classroom(setup, "sh hello.sh").bundle("pip", pip).submission("deps", "six");
         assert_fails(&fixture.submission("requirements.txt", requirements), "download failed");
+    }
+}
+
+/// Returns unit tests of `square.py` that begin with `imports`, and correct work.
+fn square(imports: &str) -> Fixture {
+    let test = format!("{imports}\ndef test_two(): assert square.of(2) == 4\n");
+    Fixture::new().bundle("test_square.py", &test).submission("square.py", "def of(n): return n * n")
+}
+
+#[test]
+#[ignore = "needs bubblewrap"]
+fn unknown_python_package_withholds_the_score() {
+    if !system_can("python3 -c 'import pytest'") {
+        return skip("this machine has no pytest");
+    }
+    let with_starter = square("import square").bundle("square.py", "import no_such_package");
+    for fixture in [
+        square("from no_such_package.files import Case\nimport square").bundle("square.py", "def of(n): pass"),
+        square("import square, no_such_package"),
+        with_starter.submission("square.py", "import no_such_package\ndef of(n): return n * n"),
+    ] {
+        assert_fails(&fixture, "no `no_such_package`");
+    }
+}
+
+#[test]
+#[ignore = "needs bubblewrap"]
+fn module_that_students_write_is_not_a_package() {
+    if !system_can("python3 -c 'import pytest'") {
+        return skip("this machine has no pytest");
+    }
+    let cube = "import cube\ndef test_cube(): assert cube.of(2) == 8";
+    assert_eq!(square("import square").bundle("test_cube.py", cube).check(&[]).score(), "1");
+    assert_eq!(square("import square, cube").bundle("test-files.txt", "!cube.py").check(&[]).score(), "0");
+
+    for own_fault in ["import no_such_package", "raise ImportError(\"No module named 'json'\")"] {
+        assert_eq!(square("import json, square").submission("square.py", own_fault).check(&[]).score(), "0");
     }
 }

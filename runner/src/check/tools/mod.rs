@@ -12,9 +12,11 @@
 //!    start.
 //! 4. A student may need a package that preparation didn't see. So if the tests run a package manager, a network error
 //!    in the student's run counts, unless a [`replay`] without the student's code disproves it.
+//! 5. Unit tests may need a Python package that isn't well known. Their [`imports`] show which ones to look up.
 //!
 //! A result with full points is always kept, since any missing tool did no harm.
 
+mod imports;
 mod replay;
 mod trial;
 
@@ -23,8 +25,10 @@ use std::fmt;
 use std::sync::atomic::Ordering;
 use std::time::Duration;
 
+use lectern_bundle::test_files::LIST_FILE;
 use lectern_session::{Error, Result};
 
+use crate::contracts::Contract;
 use crate::contracts::bundle::Bundle;
 use crate::contracts::workspace::{Step, Work, Workspace};
 use crate::environment::layers::Environment;
@@ -66,6 +70,8 @@ done"#;
 enum Problem {
     /// A program or Python package is missing.
     Missing(String),
+    /// A Python module is missing, which is either a package or a file of the student's.
+    Import(String),
     /// A download failed. Contains the command or its error.
     Download(String),
 }
@@ -75,6 +81,13 @@ impl fmt::Display for Problem {
         match self {
             Self::Missing(name) => {
                 write!(f, "{MISSING} `{name}`, which the tests need. Install it in a setup.sh, or name an --image.")
+            }
+            Self::Import(name) => {
+                write!(
+                    f,
+                    "{MISSING} `{name}`, which the tests import, and the submission has no such file. If it is a \
+                     package, install it in a setup.sh. If students write it, add `!{name}.py` to {LIST_FILE}."
+                )
             }
             Self::Download(what) => {
                 write!(
@@ -164,12 +177,31 @@ impl<'a> Tools<'a> {
                 None => self.trial(stage.limits())?,
             },
         };
+        let problem = if problem.is_some() { problem } else { self.missing_import(&outcome, work)? };
         let Some(problem) = problem else { return Ok(outcome) };
         let output = match outcome {
             Outcome::Checked(report) => report.log,
             Outcome::Failed { output, .. } | Outcome::Unreadable { output, .. } => output,
         };
         Ok(Outcome::Failed { reason: problem.to_string(), output })
+    }
+
+    /// Returns a module that unit tests need to test this work, and that is neither installed nor submitted. The run's
+    /// output only narrows the lookup.
+    fn missing_import(&self, outcome: &Outcome, work: &Work) -> Result<Option<Problem>> {
+        let reported = missing_modules(outcome);
+        if self.bundle.contract != Contract::Pytest || reported.is_empty() {
+            return Ok(None);
+        }
+
+        let unsupplied = imports::unsupplied(self.bundle, work);
+        let suspects: Vec<String> = unsupplied.intersection(&reported).map(|name| format!("python3 {name}")).collect();
+        if suspects.is_empty() {
+            return Ok(None);
+        }
+
+        let missing = self.find_missing(suspects.into_iter().take(MAX_PROGRAMS), &[])?;
+        Ok(missing.first().and_then(|name| name.split_once(' ')).map(|(_, module)| Problem::Import(module.into())))
     }
 
     /// Looks up `names` in a sandbox without a submission, and returns the missing ones.

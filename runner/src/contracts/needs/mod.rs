@@ -68,13 +68,14 @@ const KNOWN_TOOLS: &[&str] = &[
     "valgrind",
     "yarn",
 ];
-/// Well-known Python packages that tests use. Only these are reported as missing, since any other module may be one
-/// that students have to write.
-pub const PYTHON_PACKAGES: [&str; 21] = [
+/// Well-known Python packages that tests use. Only these are reported as missing without a submission, since any other
+/// module may be one that students have to write.
+pub const PYTHON_PACKAGES: [&str; 25] = [
     "black",
     "check50",
     "coverage",
     "flake8",
+    "freezegun",
     "gradescope_utils",
     "hypothesis",
     "matplotlib",
@@ -82,8 +83,11 @@ pub const PYTHON_PACKAGES: [&str; 21] = [
     "nose",
     "numpy",
     "pandas",
+    "parameterized",
     "pip",
     "pycodestyle",
+    "pyfakefs",
+    "pygame",
     "pylint",
     "pytest",
     "requests",
