@@ -30,7 +30,10 @@ fn target_that_only_builds_is_run() {
     let fixture = Fixture::new().bundle("Makefile", "test: check.c f.c\n\tcc -o test \\\n\t  check.c f.c\n");
     let fixture = fixture.bundle("check.c", "int f(void); int main(void) { return f() != 4; }").bundle("f.c", "");
     let fixture = fixture.solution("f.c", "int f(void) { return 4; }");
-    assert!(verify(&fixture).contains("no test was seen to fail"));
+    let shown = verify(&fixture);
+    assert!(shown.contains("no test was seen to fail"), "{shown}");
+    // `course apply` shows this warning too, and has no such option.
+    assert!(!shown.contains("--starter"), "{shown}");
 
     let shown = verify(&fixture.bundle("f.c", "int f(void) { return 0; }"));
     assert!(shown.contains("starter code gets 0 of 1") && !shown.contains("Warning"), "{shown}");
@@ -190,7 +193,7 @@ fn outdated_tool_is_named() {
 fn crash_of_the_starter_proves_nothing() {
     let shown = verify(&shell_project("sh work.sh").bundle("work.sh", "kill -SEGV $$"));
 
-    assert!(shown.contains("no test was seen to fail"), "{shown}");
+    assert!(shown.contains("no test was seen to fail") && !shown.contains("--starter"), "{shown}");
 }
 
 #[test]

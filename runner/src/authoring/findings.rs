@@ -64,7 +64,7 @@ impl Findings {
             if is_solution || is_fixed || (bundle.expected_tests().is_some() && report.origin != Origin::Explicit) {
                 self.problems.push(format!("`{pattern}` matches no test, so {effect}. The tests are: {names}"));
             } else {
-                self.notes.push(format!("`{pattern}` matches no test for unsolved work. Check it with --solution."));
+                self.notes.push(format!("`{pattern}` matches no test for unsolved work. Check it with a solution."));
             }
         }
     }
@@ -107,7 +107,7 @@ impl Runner {
                 if sample.is_some() || bundle.contract.has_fixed_tests() {
                     findings.problems.push(format!("{reason}\n{output}"));
                 } else {
-                    findings.notes.push("Empty files get no result. Try real work with --solution.".into());
+                    findings.notes.push("Empty files get no result. Try the tests with a solution.".into());
                 }
             }
             Outcome::Checked(report) => {
@@ -157,7 +157,7 @@ impl Runner {
             }));
             if solution.is_none() {
                 findings.notes.push(format!(
-                    "Correct work can get 0 if it needs over {} MiB or too much time. Check the limits with --solution.",
+                    "Correct work can get 0 if it needs over {} MiB or too much time. Check the limits with a solution.",
                     limits.memory >> 20
                 ));
             }
@@ -165,7 +165,7 @@ impl Runner {
                 && !matches!(bundle.contract, Contract::Junit | Contract::Project(_))
             {
                 findings.notes.push(format!(
-                    "`{command}` gets only the packages that the bundle names. For others, give --solution or --starter."
+                    "`{command}` gets only the packages that the bundle names. For others, set the tests with a solution."
                 ));
             }
         }

@@ -21,7 +21,9 @@ use crate::sandbox::limits::Limits;
 
 const NO_FAILURE_SEEN: &str = "Warning: no test was seen to fail, because the unsolved code doesn't build or finish. \
                                Wrong work may get full points. To check, set the tests again with starter code \
-                               (--starter) that builds, but is wrong.";
+                               that builds, but is wrong. Put it in the tests' folder, which is `source` in a task.md.";
+const UNREADABLE: &str = "Warning: no test was seen to fail, because the starter code's results can't be read. Such work \
+                          gets no grade until the staff enter one.";
 const UNPROVEN_EXIT_CODE: &str = "Warning: no test was seen to fail, and the exit code is the only result. Check the \
                                   end of the solution's output. Work gets 0 if the command fails. If it succeeds";
 const NO_SCORES: &str = "Warning: the command gave no scores for the starter code. Such work gets no grade until the \
@@ -87,7 +89,10 @@ impl Unsolved {
 
         let mut reports = starter.into_iter().chain([&self.0]).filter_map(report);
         let Some(failing) = reports.find(|report| report.fails_after_build) else {
-            return Some(NO_FAILURE_SEEN.into());
+            return Some(match starter.unwrap_or(&self.0) {
+                Outcome::Unreadable { reason, .. } => format!("{UNREADABLE} {reason}"),
+                _ => NO_FAILURE_SEEN.into(),
+            });
         };
 
         let lacks_results = failing.tests.len() > 1 && failing.tests.iter().any(|test| lacks_result(&test.output));
@@ -105,7 +110,9 @@ fn unproven_warning(bundle: &Bundle) -> Option<String> {
         "" => "it gets full points".to_owned(),
         line => format!("it must print `{line}`, or the work waits for the staff"),
     };
-    Some(format!("{UNPROVEN_EXIT_CODE}, {success}. To check, add --starter with code that builds, but is wrong."))
+    Some(format!(
+        "{UNPROVEN_EXIT_CODE}, {success}. To check, put starter code that builds, but is wrong, in the tests' folder."
+    ))
 }
 
 /// Warns if the counted lines may only show progress, and leave it to a reader to check the values.
