@@ -69,11 +69,18 @@ impl<'a> Candidates<'a> {
     }
 
     /// Returns the solution of the project in `directory`, unless there is none or it is ambiguous.
-    pub fn find(&self, tree: &Tree, directory: &str, source: &str, readme: &str) -> Option<Solution> {
+    pub fn find(
+        &self,
+        tree: &Tree,
+        directory: &str,
+        source: &str,
+        readme: &str,
+        read: &dyn Fn(&str) -> String,
+    ) -> Option<Solution> {
         let mut inside = self.inside.get(directory).into_iter().flatten().copied();
         let found =
             inside.find(|path| [directory, source].contains(&parent_of(path))).or_else(|| self.namesake(directory));
-        found.map(|path| Solution::Directory(path.into())).or_else(|| solved_files(tree, source, readme))
+        found.map(|path| Solution::Directory(path.into())).or_else(|| solved_files(tree, source, readme, read))
     }
 
     /// Returns the directory of the same name whose path has most in common with the project's.
@@ -92,20 +99,33 @@ fn only<T>(mut items: impl Iterator<Item = T>) -> Option<T> {
 }
 
 /// Pairs files such as `list_sol.py` and `solution.py` with those that students write.
-fn solved_files(tree: &Tree, source: &str, readme: &str) -> Option<Solution> {
+fn solved_files(tree: &Tree, source: &str, readme: &str, read: &dyn Fn(&str) -> String) -> Option<Solution> {
     let code = tree.files_below(source).filter(|path| languages::is_code(path)).map(|path| &path[source.len() + 1..]);
     let (solved, others): (Vec<&str>, Vec<&str>) = code.partition(|name| names_solution(name));
+    let tests: Vec<String> =
+        others.iter().filter(|name| is_test_code(name)).map(|name| read(&format!("{source}/{name}"))).collect();
 
     let mut files = BTreeMap::new();
     for name in solved {
         let is_stub =
             |other: &&str| parent_of(other) == parent_of(name) && bare_name(name_of(other)) == bare_name(name_of(name));
-        let stub = others.iter().copied().find(is_stub).map(str::to_owned);
+        // A test that also imports another program may only compare that one with the solution.
+        let is_tested = |test: &String| imports(test, name) && !others.iter().any(|other| imports(test, other));
+        let stub = others.iter().copied().find(is_stub);
+        let stub = stub.or_else(|| tests.iter().any(is_tested).then_some(name)).map(str::to_owned);
         if let Some(stub) = stub.or_else(|| file_to_write(name, source, &others, readme)) {
             files.entry(stub).or_insert_with(|| format!("{source}/{name}"));
         }
     }
     (!files.is_empty()).then_some(Solution::Files(files))
+}
+
+/// Returns true if Python code imports the file `name`.
+fn imports(code: &str, name: &str) -> bool {
+    let Some(module) = name_of(name).strip_suffix(".py") else { return false };
+    let is_import = |line: &&str| line.starts_with("import ") || line.starts_with("from ");
+    let mut lines = code.lines().map(str::trim_start).filter(is_import);
+    lines.any(|line| line.split(" import ").next().unwrap_or(line).split([' ', ',', '.']).any(|word| word == module))
 }
 
 /// Returns the students' name for a file such as `solution1.py`: the project's name if the README mentions such a file,

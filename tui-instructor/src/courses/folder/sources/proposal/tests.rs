@@ -6,6 +6,8 @@ fn content(path: &str) -> String {
     match name_of(path) {
         "README.md" => "# Task\nWrite `wc.py`.".into(),
         "test_read.py" => "def test_a(): assert open('../data/a.txt') and open('../solutions/a.txt')".into(),
+        "test_own.py" => "from solution import *\ndef test_a(): assert add(1, 1) == 2".into(),
+        "test_both.py" => "import solution, wc\ndef test_a(): assert wc.count() == solution.count()".into(),
         name if name.starts_with("test_") => "def test_a(): assert 1".into(),
         _ => format!("content of {path}"),
     }
@@ -61,6 +63,18 @@ fn finds_solutions_wherever_they_are() {
     ] {
         let found = proposed(&format!("labs/README.md labs/wc/README.md labs/wc/wc.py labs/wc/test_wc.py {solved}"));
         assert_eq!(found, [format!("wc: source = labs/wc; solution = {expected}")]);
+    }
+}
+
+#[test]
+fn solution_keeps_the_name_that_tests_import() {
+    for (files, name) in [
+        ("hw1/test_own.py", "solution.py"),
+        ("hw1/test_own.py hw1/helper.py", "solution.py"),
+        ("hw1/test_both.py hw1/wc.py", "wc.py"),
+    ] {
+        let found = proposed(&format!("hw1/README.md hw1/solution.py {files}"));
+        assert_eq!(found, [format!("hw1: source = hw1; solution = {{ {name} = hw1/solution.py }}")]);
     }
 }
 
