@@ -182,6 +182,30 @@ fn apply_records_the_solution_when_files_change() {
     runner.terminate();
 }
 
+#[test]
+#[ignore = "needs bubblewrap"]
+fn solution_that_passed_is_not_run_again() {
+    let repository = Repository::new();
+    repository.edit(TASK, "points =", "solution = '../right'\npoints =");
+    repository
+        .write("assignments/lab2/task.md", &repository.read(TASK).replace("lab1", "lab2").replace("right", "wrong"));
+    for name in ["README.md", "double.sh", "check.sh"] {
+        repository.write(&format!("lab2/{name}"), &repository.read(&format!("lab1/{name}")));
+    }
+    repository.class.file("right/double.sh", "echo $(($1 * 2))\n");
+    repository.class.file("wrong/double.sh", "echo 2\n");
+    assert!(repository.course("apply", &["--yes"]).stderr.contains("the tests of lab2 are not ready"));
+
+    repository.edit("lab1/check.sh", "in 1 2", "in 1 2 3");
+    assert!(repository.course("apply", &["--yes"]).stderr.contains("Trying lab1"));
+
+    repository.class.file("wrong/double.sh", "echo $(($1 + $1))\n");
+    let shown = repository.course("apply", &["--yes"]).ok().stderr;
+    assert!(shown.contains("Trying lab2") && !shown.contains("Trying lab1"), "{shown}");
+    assert_eq!(repository.run("test show labs/lab1")["checker"]["total"], "3");
+    repository.assert_in_step();
+}
+
 /// `--allow-setup` lets an instructor's own machine download packages, but not the runners.
 #[test]
 fn apply_says_that_tests_need_approval() {

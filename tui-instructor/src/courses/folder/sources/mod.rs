@@ -3,6 +3,7 @@
 //! The tests are made as `test set --solution` makes them. `proposal/` finds the sources for `course init`.
 
 mod hidden_tests;
+mod passed;
 pub mod proposal;
 
 use std::collections::BTreeSet;
@@ -25,6 +26,7 @@ use lectern_session::{Error, Result, Session, output};
 use lectern_text as text;
 use serde_json::{Value, json};
 
+use self::passed::{PassedRun, Run};
 use super::files::Files;
 use super::steps::{Step, Write};
 use crate::autograding::args::TestsArgs;
@@ -33,6 +35,8 @@ use crate::autograding::{self, bundles};
 
 const NOT_TRIED: &str = "The tests were not tried, because task.md has no `solution`. If they lack a package or a file, \
                          correct work gets 0. Add a solution before you post grades.";
+/// Starts a bundle's note about test files that don't run.
+const NOT_RUN: &str = "These look like tests, but are not run: ";
 const REQUIREMENTS: &str = "requirements.txt";
 /// The advice that a bundle gives for `test set`, and what it means for a source.
 const REWORDINGS: [(&str, &str); 8] = [
@@ -108,6 +112,23 @@ impl SourceTests {
         Ok(())
     }
 
+    /// Returns what [`Self::record`] has found, if it ran the solution and measured a score.
+    fn run(&self) -> Option<Run> {
+        let plans = std::iter::once(&self.graded).chain(&self.public).map(|bundle| bundle.plan().to_text()).collect();
+        Some(Run { plans, max_score: self.max_score? })
+    }
+
+    /// Takes the findings of an earlier run, instead of running the solution.
+    fn reuse(&mut self, run: &Run) -> Result<()> {
+        for (bundle, plan) in std::iter::once(&mut self.graded).chain(&mut self.public).zip(&run.plans) {
+            if bundle.plan().to_text() != *plan {
+                *bundle = bundle.with_plan(&TestPlan::parse(plan)?)?;
+            }
+        }
+        self.max_score = Some(run.max_score);
+        Ok(())
+    }
+
     /// Uploads the tests, and makes `request` set them. Returns warnings.
     pub async fn upload(&self, request: &mut v1::SetCheckerRequest, session: &Session) -> Result<Vec<String>> {
         let found = autograding::get(&AssignmentRef::new(&request.course, &request.assignment), session).await?;
@@ -127,6 +148,13 @@ impl SourceTests {
 
 /// Replaces advice that is meant for `test set`.
 fn in_terms_of_sources(text: &str) -> String {
+    if let Some((names, _)) = text.strip_prefix(NOT_RUN).and_then(|rest| rest.rsplit_once(". See ")) {
+        return format!(
+            "Warning: wrong work may get full points, because these tests are not run: {names}. To run them, add their \
+             command to task.md, as in run = 'pytest FILE'."
+        );
+    }
+
     let reworded = REWORDINGS.iter().fold(text.to_owned(), |text, (old, new)| text.replace(old, new));
     reworded.trim_end().to_owned()
 }
@@ -183,10 +211,11 @@ fn open_bundle(zip: &Path, choices: &Choices, source: &AssignmentSource) -> Resu
 }
 
 /// Runs the solution of each source whose tests the `steps` upload, unless that is done already. All are tried, so that
-/// one run shows every problem.
+/// one run shows every problem. Those that pass aren't run again at the next attempt.
 pub async fn record(steps: &[Step], files: &mut Files, allow_setup: bool, session: &Session) -> Result<()> {
     let mut failed = Vec::new();
     let mut lacks_approval = false;
+    let mut passed = Vec::new();
     for step in steps {
         let key = &step.part.key;
         let Write::SetChecker(request) = &step.write else { continue };
@@ -199,7 +228,15 @@ pub async fn record(steps: &[Step], files: &mut Files, allow_setup: bool, sessio
 
         let mut tests = SourceTests::open(&source, files, session).await?;
         tests.args.allow_setup = allow_setup;
-        match Box::pin(tests.record(&request.settings.clone().unwrap_or_default())).await {
+        let settings = request.settings.clone().unwrap_or_default();
+        let saved = PassedRun::new(key, &source, &settings, session);
+        let recorded = if let Some(run) = saved.read() {
+            output::note(&format!("{} passed at the last attempt, and hasn't changed.", text::clean(&source.path)));
+            tests.reuse(&run)
+        } else {
+            Box::pin(tests.record(&settings)).await
+        };
+        match recorded {
             // The runner has printed its reason.
             Err(Error::Autograder { .. }) => {
                 for hint in failure_hints(key, &source) {
@@ -215,10 +252,15 @@ pub async fn record(steps: &[Step], files: &mut Files, allow_setup: bool, sessio
         // Only the run shows the names of a project's tests.
         let checked = hidden_tests::require_withheld(&tests.graded, &tests.given);
         checked.map_err(|error| Error::local_file(format!("the tests of {key}: {error}")))?;
+        if let Some(run) = tests.run() {
+            saved.write(&run)?;
+            passed.push(saved);
+        }
         files.recorded.insert(key.clone(), tests);
     }
 
     if failed.is_empty() {
+        passed.iter().for_each(PassedRun::forget);
         return Ok(());
     }
 
@@ -317,6 +359,18 @@ mod tests {
     fn source(starter: &[&str]) -> AssignmentSource {
         let starter = starter.iter().map(|name| StoredFile::of(name, b"")).collect();
         AssignmentSource { path: "hw3".into(), starter, ..AssignmentSource::default() }
+    }
+
+    #[test]
+    fn tests_that_do_not_run_get_a_warning() {
+        let mut files = lectern_bundle::test_files::TestFiles::default();
+        for name in ["sample_test.py", "test.py"] {
+            files.add(name, "def test_a(): assert 1");
+        }
+        let notes = files.describe(lectern_bundle::test_files::Layout::UnitTests);
+
+        let note = in_terms_of_sources(notes.last().unwrap());
+        assert!(note.starts_with("Warning: ") && note.contains("not run: test.py. To run them"), "{note}");
     }
 
     #[test]
