@@ -46,9 +46,8 @@ fn helper_that_the_solution_leaves_alone_is_restored() {
     assert!(run.score() == "0" && run.feedback().contains("instead of your same.py"), "{}", run.last_line);
 }
 
-#[test]
-#[ignore = "needs bubblewrap, pytest and pip"]
-fn requirements_are_installed_if_an_import_fails() {
+/// Returns tests whose `requirements.txt` installs the module `tiny` without network.
+fn with_requirements() -> Fixture {
     let wheel = "tiny-1-py3-none-any.whl";
     let fixture = Fixture::new().solution("tiny.py", "ONE = 1").solution("tiny-1.dist-info/RECORD", "");
     let fixture = fixture.solution("tiny-1.dist-info/METADATA", "Metadata-Version: 2.1\nName: tiny\nVersion: 1\n");
@@ -57,8 +56,33 @@ fn requirements_are_installed_if_an_import_fails() {
     let mut zip = Command::new("python3");
     zip.args(["-m", "zipfile", "-c", &format!("../bundle/{wheel}"), "tiny.py", "tiny-1.dist-info"]);
     assert!(zip.current_dir(fixture.path("solution")).status().unwrap().success());
+    fixture
+}
 
-    let fixture = fixture.bundle("test_a.py", "def test_a(): assert 1");
+#[test]
+#[ignore = "needs bubblewrap and pip"]
+fn requirements_are_installed_for_a_new_project() {
+    let fixture = with_requirements().bundle("grade.py", "import tiny, work\nassert work.N == tiny.ONE");
+    let fixture = fixture.bundle("work.py", "N = 0").solution("work.py", "N = 1").submission("work.py", "N = 1");
+    std::fs::remove_file(fixture.path("solution/tiny.py")).unwrap();
+    std::fs::remove_dir_all(fixture.path("solution/tiny-1.dist-info")).unwrap();
+
+    for options in [&["--run", "python3 grade.py"][..], &["--run", "python3 grade.py", "--requirements"]] {
+        let unapproved = fixture.check_with_solution(options);
+        assert!(unapproved.code == 2 && unapproved.stderr.contains("--allow-setup"), "{}", unapproved.stderr);
+    }
+    assert_eq!(fixture.check_with_solution(&["--run", "python3 grade.py", "--allow-setup"]).score(), "1");
+
+    let plan = r#"{"rules": "0.7", "run": "python3 grade.py", "tests": [{"name": "python3 grade.py"}]}"#;
+    let stored = fixture.bundle("lectern-tests.json", plan);
+    assert!(stored.check(&["--requirements"]).stderr.contains("setup.sh"));
+    assert_ne!(stored.check(&["--allow-setup"]).outcome["score"], "1");
+}
+
+#[test]
+#[ignore = "needs bubblewrap, pytest and pip"]
+fn requirements_are_installed_if_an_import_fails() {
+    let fixture = with_requirements().bundle("test_a.py", "def test_a(): assert 1");
     assert_eq!(fixture.check(&[]).score(), "1");
     assert_eq!(fixture.check(&["--requirements"]).code, 2);
 

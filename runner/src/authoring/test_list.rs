@@ -76,7 +76,9 @@ impl Runner {
         // The project's own files stand in for those that a submission lacks.
         let empty = self.state().create_scratch()?;
         let samples = (solution.unwrap_or(empty.path()), starter);
-        let report = match self.define_tests(bundle, environment, samples, limits)? {
+        let outcome = self.define_tests(bundle, environment, samples, limits)?;
+        let advice = bundle.package_advice(&outcome).map(|advice| format!("{advice}\n")).unwrap_or_default();
+        let report = match outcome {
             Outcome::Checked(report) => report,
             Outcome::Failed { reason, .. } | Outcome::Unreadable { reason, .. } => {
                 return Err(Error::autograder(reason));
@@ -88,9 +90,9 @@ impl Runner {
         let failed = report.tests.iter().find(|test| test.status == Status::Failed && !has_own_scores);
         let quote = |test: &Test| format!("`{}`:\n{}", test.name, truncate_middle(test.output.trim(), MAX_NAMES_BYTES));
         let problem = match (solution, failed) {
-            (Some(_), Some(test)) => Some(format!("The solution fails {}", quote(test))),
+            (Some(_), Some(test)) => Some(format!("{advice}The solution fails {}", quote(test))),
             (Some(_), None) => self.try_unsolved(bundle, environment, limits)?.problem(),
-            (None, Some(_)) => bundle.expected_tests().is_none().then(|| NEEDS_SOLUTION.into()),
+            (None, Some(_)) => bundle.expected_tests().is_none().then(|| format!("{advice}{NEEDS_SOLUTION}")),
             (None, None) if has_own_scores => Some(NEEDS_SOLUTION.into()),
             (None, None) => Some(NEEDS_NO_WORK.into()),
         };

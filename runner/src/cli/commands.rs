@@ -115,7 +115,8 @@ fn verify_bundle(cli: &Cli, args: &VerifyArgs, state: &Path) -> Result<ExitCode>
     }
     let scorer_advice = bundle.scorer_advice().map(|advice| format!("Warning: {advice}"));
     if bundle.needs_work() && !steps[0].is_met {
-        verify::show(&steps, scorer_advice.as_slice(), cli.json);
+        let notes: Vec<String> = bundle.package_advice(&first).into_iter().chain(scorer_advice).collect();
+        verify::show(&steps, &notes, cli.json);
         return Ok(ExitCode::FAILURE);
     }
 

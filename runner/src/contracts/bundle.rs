@@ -172,8 +172,11 @@ impl Bundle {
         let needs = Needs::of(&contract, &folder).map_err(|error| Error::io(path, error))?;
         let is_test_step = contract.mentions_setup_script() && needs.runs_setup_script;
         let hints = open.read(HINTS_FILE, MAX_SCRIPT_BYTES).map_err(|error| Error::io(path.join(HINTS_FILE), error))?;
-        let has_requirements = contract == Contract::Pytest && paths.iter().any(|path| path == REQUIREMENTS_FILE);
-        let is_new = !doctests.is_empty() || named_rules(path).unwrap_or(default_rules) == Rules::Current;
+        let is_new_project = contract.project().is_some_and(|project| project.edition >= Edition::V0_8);
+        let takes_requirements = contract == Contract::Pytest || is_new_project;
+        let has_requirements = takes_requirements && paths.iter().any(|path| path == REQUIREMENTS_FILE);
+        let is_new =
+            is_new_project || !doctests.is_empty() || named_rules(path).unwrap_or(default_rules) == Rules::Current;
 
         let mut bundle = Self {
             may_need_requirements: has_requirements && is_new && setup.is_none(),

@@ -179,7 +179,9 @@ impl Environment {
         }
         if ended.code != 0 {
             let can_install = rustix::process::getuid().is_root() || matches!(self.system, System::Image(_));
-            let hint = if !can_install {
+            let hint = if output.contains("Could not open requirements file") {
+                "\nsetup.sh starts in /autograder. To use a file of the tests, first `cd /autograder/source`"
+            } else if !can_install {
                 "\nOnly root can install system packages without an image"
             } else if output.contains("Unable to locate package") || output.contains("has no installation candidate") {
                 "\nThis system lacks the package. Install another version, or name an --image that has it"

@@ -134,8 +134,9 @@ fn rerun_of_outdated_tests_is_dropped_and_restarted() {
 /// Tests that only lack `--allow-setup` need no correction.
 #[test]
 fn only_a_failed_trial_names_the_tests_as_wrong() {
-    assert_eq!(not_verified(Some(2)).to_string(), "the tests were not tried or set. The message above says why");
-    assert!(not_verified(Some(1)).to_string().contains("Correct them"));
+    assert_eq!(not_verified(Some(2), true).to_string(), "the tests were not tried or set. The message above says why");
+    assert!(not_verified(Some(1), false).to_string().contains("Correct them, or leave out --solution"));
+    assert!(!not_verified(Some(1), true).to_string().contains("--solution"));
 }
 
 #[test]

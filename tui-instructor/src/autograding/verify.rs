@@ -54,7 +54,7 @@ pub async fn verify(
             for note in opened.file_notes() {
                 output::note(&format!("note: {note}"));
             }
-            return Err(not_verified(status.code()));
+            return Err(not_verified(status.code(), opened.project().is_some()));
         }
 
         if list_file.exists() {
@@ -66,10 +66,14 @@ pub async fn verify(
 }
 
 /// Returns the error for a runner that exited with `code`. The runner has already printed its reason.
-pub(super) fn not_verified(code: Option<i32>) -> Error {
+pub(super) fn not_verified(code: Option<i32>, is_project: bool) -> Error {
     // The runner exits with 2 if it refuses to start, for example without --allow-setup. The tests may be correct.
     if code == Some(2) {
         return Error::autograder("the tests were not tried or set. The message above says why");
+    }
+    // Without the solution, most projects are refused later.
+    if is_project {
+        return Error::autograder("the tests were not set. Correct them, and run this again");
     }
     Error::autograder("the tests were not set. Correct them, or leave out --solution")
 }

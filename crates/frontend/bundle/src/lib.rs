@@ -407,8 +407,15 @@ fn refuse_unusable_plan(contents: &Contents, route: Option<&Route>) -> Result<()
     }
 
     let is_pytest = matches!(route, Some(Route::UnitTests { framework: Framework::Pytest, .. }));
-    if plan.requirements && !(is_pytest && contents.has(REQUIREMENTS_FILE)) {
-        return Err(Error::usage("--requirements needs tests in Python, with a requirements.txt in their top folder"));
+    let is_new_project = route.and_then(Route::project).is_some_and(|project| project.edition >= Edition::V0_8);
+    if plan.requirements && !contents.has(REQUIREMENTS_FILE) {
+        return Err(Error::usage("--requirements needs a requirements.txt in the tests' top folder"));
+    }
+    if plan.requirements && !is_pytest && !is_new_project {
+        return Err(Error::usage(
+            "--requirements is for unit tests in Python, and for projects with the rules of release 0.8. For these \
+             tests, install the packages in a setup.sh",
+        ));
     }
     if plan.doctests && !is_pytest {
         return Err(Error::usage("--doctests needs tests in Python, and doesn't go with --run"));
