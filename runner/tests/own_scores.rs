@@ -90,6 +90,46 @@ fn printed_total_counts() {
     assert!(run.last_line.contains("different numbers"), "{}", run.last_line);
 }
 
+/// Prints two subtotals, and over 1 MiB for the starter code.
+const LOUD_GRADER: &str = "from square import square\nif not square(2): print('wrong value\\n' * 100_000)\n\
+                           easy, hard = square(2) == 4, square(-3) == 9\n\
+                           print('EASY: PASSED %d/3' % (3 * easy))\nprint('HARD: PASSED %d/7' % (7 * hard))\n";
+
+#[test]
+#[ignore = "needs bubblewrap"]
+fn weighted_total_counts_after_long_output() {
+    let total = "print('OVERALL SCORE (weighted) = %f%%' % (40 * easy + 60 * hard))";
+    let fixture = project(&format!("{LOUD_GRADER}{total}"));
+    let shown = verify(&fixture, &RUN);
+    assert!(shown.contains("starter code gets 0 of 100") && !shown.contains("Warning"), "{shown}");
+
+    assert_eq!(fixture.check_with_solution(&RUN).score(), "40");
+}
+
+#[test]
+#[ignore = "needs bubblewrap"]
+fn unreadable_lines_get_their_true_reason() {
+    let fixture = project(LOUD_GRADER);
+    let shown = verify(&fixture, &RUN);
+    assert!(shown.contains("more than 1 MiB") && !shown.contains("doesn't build"), "{shown}");
+    assert!(shown.contains("for each part (such as `PASSED 7/7`)"), "{shown}");
+
+    let run = fixture.check_with_solution(&RUN);
+    assert!(run.last_line.contains("differs from the solution's run"), "{}", run.last_line);
+}
+
+#[test]
+#[ignore = "needs bubblewrap"]
+fn missing_package_gets_advice() {
+    let fixture = project("import tiny");
+    for shown in [verify(&fixture, &RUN), fixture.check(&RUN).stderr, fixture.check_with_solution(&RUN).stderr] {
+        assert!(shown.contains("no module `tiny`. If it is a package, list it in a requirements.txt"), "{shown}");
+    }
+
+    let shown = verify(&project("exit('ERROR: No matching distribution found for tiny')"), &RUN);
+    assert!(shown.contains("tests have no network") && shown.contains("requirements.txt"), "{shown}");
+}
+
 #[test]
 #[ignore = "needs bubblewrap"]
 fn manuals_adapter_works() {

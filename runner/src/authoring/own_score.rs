@@ -20,12 +20,14 @@ const LAST_LINES: usize = 5;
 const NUMBER: &str = r"[0-9]+(?:\.[0-9]+)?";
 /// What separates a label from its number. It may be a row of dots.
 const GAP: &str = r"(?:[ \t:=]|\.{2,})+";
+/// A remark after a label that doesn't limit it to a part, as in `Score (weighted)`.
+const REMARK: &str = r"(?: ?\((?:weighted|scaled|total|overall|final|points|percent|percentage|%)\))?";
 
 /// `Total: 3/3` or `Your score is 40 out of 40`; `5/5 tests passed`; `Final score: 100`; `Total ... 100pt`; and
 /// `4 passed, 0 failed`.
 static FORMS: LazyLock<[Regex; 5]> = LazyLock::new(|| {
     let fraction = format!(r"(?<earned>{NUMBER}) *(?:/|of|out of) *(?<possible>{NUMBER})");
-    let gap = format!("(?: is| earned)?{GAP}");
+    let gap = format!("{REMARK}(?: is| earned)?{GAP}");
     [
         format!(r"(?i)(?<label>total|score|grade|points|marks|passed|correct){gap}{fraction}"),
         format!(r"(?i){fraction} (?<unit>tests|test cases|checks|points|passed|correct)"),
@@ -61,12 +63,12 @@ struct Printed<'a> {
 
 impl Printed<'_> {
     fn points(&self) -> i64 {
-        points::parse(self.possible).unwrap_or_default()
+        total_line::to_points(self.possible).unwrap_or_default()
     }
 
     /// Returns the most that the solution has shown to be reachable. The rest may be graded by hand.
     fn reached(&self) -> i64 {
-        points::parse(self.earned).unwrap_or_default().min(self.points())
+        total_line::to_points(self.earned).unwrap_or_default().min(self.points())
     }
 
     /// Returns true if the line speaks of points, and not only of passed tests.
@@ -128,8 +130,10 @@ pub(crate) fn warning(bundle: &Bundle, solution: &Report) -> Option<String> {
     if let Some(printed) = other_total(&solution.log, tests.len()) {
         let is_one_test = matches!(bundle.plan.results, Results::ExitCode { .. });
         let given = if is_one_test { "all points or none" } else { "one point for each test" };
+        let all = scores(&solution.log);
+        let quote = if all.len() > 1 && total(&all).is_none() { "for each part (such as " } else { "(" };
         return Some(format!(
-            "Warning: the command prints its own score (`{}`), but Lectern gives {given}. {advice}",
+            "Warning: the command prints its own score {quote}`{}`), but Lectern gives {given}. {advice}",
             printed.text
         ));
     }
@@ -253,6 +257,8 @@ mod tests {
             ("TOTAL ...... 100pt\n[NOTA]", Some("TOTAL ...... 100pt")),
             ("Overall Test Results: 102/100", Some("Results: 102/100")),
             ("Puntaje: 10/10\nPuntaje: 10/10\n== Puntaje: 20.0/20 ==", Some("Puntaje: 20.0/20")),
+            ("A: PASSED 7/7\nALL SCORE (weighted) = 100.000000%", Some("SCORE (weighted) = 100.000000%")),
+            ("Total: 20/20\nScore (style): 5", Some("Total: 20/20")),
             ("push: 2/2\npop: 5/5", None),
             ("half of a third: 1/6", None),
             ("Total: 12", None),

@@ -159,7 +159,8 @@ fn is_only_crash(output: &str) -> bool {
 fn unreadable(damage: Damage, ended: &Ended, reading: &Reading, expected: &ExpectedTests) -> Outcome {
     let reason = match damage {
         Damage::Garbled => "Some results are garbled, probably by output of the code.",
-        Damage::Truncated => "Some results are lost, because the code prints more than 1 MiB.",
+        Damage::Unmatched => "Some results are unknown. A line reads like a pass, but differs from the solution's run.",
+        Damage::Truncated => "Some results are lost, because the run prints more than 1 MiB.",
         Damage::Unfinished => "The code seems to exit before the tests have finished.",
         Damage::Unconfirmed => "The tests don't end as they do for the solution, so their result is unknown.",
     };

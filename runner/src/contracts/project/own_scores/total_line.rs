@@ -30,7 +30,7 @@ fn loose(text: &str) -> String {
 }
 
 /// Reads a number with a decimal point or comma, and any number of decimals.
-fn to_points(number: &str) -> Option<i64> {
+pub(crate) fn to_points(number: &str) -> Option<i64> {
     let number: f64 = number.replace(',', ".").parse().ok()?;
     let size = points::parse(&format!("{:.2}", number.abs())).ok()?;
     Some(if number < 0.0 { 0 } else { size })

@@ -35,6 +35,8 @@ pub enum Format {
 pub enum Damage {
     /// Other output is mixed into the results, or a report is malformed.
     Garbled,
+    /// A test lacks its recorded line, and another line has the tests' word for passing.
+    Unmatched,
     /// The command printed more than is kept.
     Truncated,
     /// The command succeeded, but without the tests' last line.

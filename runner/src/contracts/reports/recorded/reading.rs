@@ -315,7 +315,11 @@ impl<'a> Reader<'a> {
         let has_gap = self.groups.iter().any(|group| group.results.len() < group.tests.len());
         let has_all = self.groups.iter().all(|group| group.passes() >= group.tests.len());
         let is_contradicted = has_all && has_succeeded && self.has_failed_summary;
-        let is_guess = has_conflict || is_contradicted || (has_gap && (has_excess || self.has_stray_pass));
+        let damage = if self.is_ambiguous || has_conflict || is_contradicted || (has_gap && has_excess) {
+            Some(Damage::Garbled)
+        } else {
+            (has_gap && self.has_stray_pass).then_some(Damage::Unmatched)
+        };
 
         let mut tests = Vec::new();
         for group in self.groups {
@@ -336,7 +340,6 @@ impl<'a> Reader<'a> {
 
         // A run without any result has only its exit code.
         let format = if tests.is_empty() { Format::ExitCode } else { Format::Verdicts };
-        let damage = (self.is_ambiguous || is_guess).then_some(Damage::Garbled);
         Reading { damage, is_interrupted: tests.is_empty(), ..Reading::new(format, tests) }
     }
 }
