@@ -57,6 +57,20 @@ fn days_around(day: Date) -> Vec<Date> {
     first.saturating_sub(lead.days()).series(1.day()).take(count).collect()
 }
 
+/// Divides `height` between weeks whose busiest days have these `counts` of dates. Each week gets a row, then the
+/// dates get theirs, and the rest evens the weeks out.
+fn week_heights(counts: &[usize], height: u16) -> Vec<u16> {
+    let mut heights = vec![1_u16; counts.len()];
+    for _ in counts.len()..height.into() {
+        let neediest =
+            heights.iter_mut().zip(counts).min_by_key(|(rows, count)| (usize::from(**rows) > **count, **rows));
+        if let Some((rows, _)) = neediest {
+            *rows += 1;
+        }
+    }
+    heights
+}
+
 /// The month of the selected date, or the current one if there is none.
 pub(super) struct Month<'a> {
     /// The dates of all months with their days, the earliest first.
@@ -109,14 +123,17 @@ impl<'a> Month<'a> {
 
         let days = days_around(self.first_day);
         let weeks = days.chunks(WEEKDAYS.len());
-        let height = body.height / u16::try_from(weeks.len()).unwrap_or(1).max(1);
-        let rows = Layout::vertical(vec![Constraint::Length(height); weeks.len()]).split(body);
+        let busiest = |week: &[Date]| week.iter().map(|day| self.dates_on(*day).len()).max().unwrap_or(0);
+        let counts: Vec<usize> = weeks.clone().map(busiest).collect();
+        // All days take the same form, although their widths may differ by one.
+        let width = inner.width / 7;
+        let height = if width < MIN_NAMING_WIDTH { 0 } else { body.height };
+        let rows = Layout::vertical(week_heights(&counts, height)).split(body);
 
         let mut targets = Vec::new();
         for (week, row) in weeks.zip(rows.iter()) {
             for (day, cell) in week.iter().zip(columns.split(*row).iter()) {
-                // All days take the same form, although their widths may differ by one.
-                targets.extend(self.view_day(*day, *cell, inner.width / 7, canvas));
+                targets.extend(self.view_day(*day, *cell, width, canvas));
             }
         }
         targets
@@ -144,7 +161,7 @@ impl<'a> Month<'a> {
         let mut targets = Vec::new();
         if width < MIN_NAMING_WIDTH {
             heading.extend(shown.first().map(|date| Span::styled(ctx.glyphs.bullet, date_style(date, ctx))));
-        } else if cell.height < 2 {
+        } else if cell.height < 2 && !shown.is_empty() {
             heading.extend(
                 shown.first().map(|date| Span::styled(format!(" {}", name(date, width)), date_style(date, ctx))),
             );
@@ -156,16 +173,19 @@ impl<'a> Month<'a> {
             let rule = usize::from(cell.width).saturating_sub(used + 1);
             heading.extend((rule > 0).then(|| Span::styled(format!(" {}", "─".repeat(rule)), ctx.theme.border)));
 
-            targets.extend(cell.rows().skip(1).zip(shown.iter().copied()));
+            targets = view_dates(
+                &shown,
+                Rect { y: cell.y + 1, height: cell.height.saturating_sub(1), ..cell },
+                width,
+                canvas,
+            );
         }
         canvas.line(cell, Line::from(heading));
 
-        for (row, date) in &targets {
-            canvas.line(*row, Line::styled(label(date, width, ctx), date_style(date, ctx)));
-        }
-        targets.extend(shown.first().map(|date| (cell, *date)));
+        let heading_area = Rect { height: cell.height.min(1), ..cell };
+        targets.extend(shown.first().into_iter().flat_map(|date| [(heading_area, *date), (cell, *date)]));
         if let Some((area, _)) = targets.iter().find(|(_, date)| self.is_selected(date)) {
-            canvas.style(Rect { height: area.height.min(1), ..*area }, ctx.theme.selected);
+            canvas.style(*area, ctx.theme.selected);
         }
         targets
     }
@@ -183,6 +203,32 @@ impl<'a> Month<'a> {
             ctx.theme.title
         }
     }
+}
+
+/// Draws a day's dates, and returns where each is. A long title wraps if there are rows to spare.
+fn view_dates<'a>(
+    dates: &[&'a v1::CalendarDate],
+    area: Rect,
+    width: u16,
+    canvas: &mut Canvas<'_>,
+) -> Vec<(Rect, &'a v1::CalendarDate)> {
+    let ctx = canvas.ctx;
+    let rows_each = (usize::from(area.height) / dates.len().max(1)).max(1);
+    let mut rows = area.rows();
+    let mut targets = Vec::new();
+
+    for date in dates {
+        let mut lines = text::wrap(&label(date, width, ctx), area.width.into());
+        let last = lines.split_off(lines.len().min(rows_each).saturating_sub(1)).join(" ");
+
+        let mut used = None;
+        for (line, row) in lines.into_iter().chain([last]).zip(&mut rows) {
+            canvas.line(row, Line::styled(line, date_style(date, ctx)));
+            used = Some(used.map_or(row, |used: Rect| used.union(row)));
+        }
+        targets.extend(used.map(|used| (used, *date)));
+    }
+    targets
 }
 
 fn name(date: &v1::CalendarDate, width: u16) -> String {
@@ -240,12 +286,18 @@ mod tests {
     }
 
     #[test]
+    fn busy_weeks_get_their_rows_first() {
+        assert_eq!(week_heights(&[0, 0, 3, 1, 0], 9), [1, 1, 4, 2, 1]);
+        assert_eq!(week_heights(&[0, 0, 3, 1, 0], 20), [4; 5]);
+    }
+
+    #[test]
     fn date_is_on_its_day_in_the_users_zone() {
         let dates = [due("hw1", "2027-02-01T03:00Z")];
         let ctx = RenderContext { zone: TimeZone::fixed(jiff::tz::offset(-5)), ..dark() };
 
         let screen =
-            render(79, 9, &ctx, |area, canvas| _ = Month::new(dates.iter(), dates.first(), &ctx).view(area, canvas));
+            render(79, 8, &ctx, |area, canvas| _ = Month::new(dates.iter(), dates.first(), &ctx).view(area, canvas));
         assert!(screen.contains("January 2027") && screen.contains("31 hw1"), "{screen}");
     }
 
@@ -254,7 +306,7 @@ mod tests {
         let dates = ["a", "b", "c", "d"].map(|slug| due(slug, "2027-01-12T12:00Z"));
         let ctx = dark();
 
-        for height in [9, 14, 20] {
+        for height in [8, 9, 11] {
             let month = Month::new(dates.iter(), dates.last(), &ctx);
             let screen = render(120, height, &ctx, |area, canvas| _ = month.view(area, canvas));
             assert!(screen.contains("About d") && screen.contains(" +"), "{screen}");
