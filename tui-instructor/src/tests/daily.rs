@@ -231,7 +231,7 @@ fn threads_key_lists_what_home_counts() {
 
 #[test]
 fn cyrillic_letters_are_shortcuts_outside_text_fields() {
-    let (program, _) = start_and_press("enter ф A ф tab tab tab tab tab tab a alt-ы");
+    let (program, _) = start_and_press("enter ф A ф tab tab tab tab tab tab tab a alt-ы");
     assert_eq!(program.last::<assignment::Create>().settings.title, "Aф");
 
     start_and_press("enter p н").0.assert_shows("Choose your answer with the arrow keys");

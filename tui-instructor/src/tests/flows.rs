@@ -70,7 +70,7 @@ fn new_assignment_uses_course_time_zone() {
     program.type_text("Homework 4\n2026-12-24 23:59\n");
     program.keys("ctrl-u");
     program.type_text("12.5");
-    program.keys("tab tab tab tab");
+    program.keys("tab tab tab tab tab");
     program.type_text("hw4");
     keys(&mut program, &mut fake, "ctrl-s");
     let request = program.last::<assignment::Create>();

@@ -127,8 +127,22 @@ fn dates_are_kept_when_time_zone_is_changed_concurrently() {
 }
 
 #[test]
+fn students_view_follows_the_new_assignment() {
+    let (mut program, _) = start_and_press("enter a");
+    program.size = (120, 40);
+    program.assert_shows("The instructions appear here");
+
+    program.type_text("Lists\n2026-12-24 23:59\n");
+    program.keys("tab tab tab");
+    program.type_text("Reverse a `list`.");
+    program.assert_shows("│ Lists");
+    program.assert_shows("due Thu 24 Dec 23:59 CET");
+    program.assert_shows("Reverse a list.");
+}
+
+#[test]
 fn form_chooses_among_common_types() {
-    let (program, _) = start_and_press("enter a H tab tab tab tab right right ctrl-s");
+    let (program, _) = start_and_press("enter a H tab tab tab tab tab tab right right ctrl-s");
     assert_eq!(program.last::<Create>().settings.submission_types, [v1::SubmissionType::Directory as i32]);
 }
 
