@@ -172,6 +172,18 @@ fn check_off_gives_the_points_and_finishes() {
 }
 
 #[test]
+fn next_asks_before_it_skips_a_check_off() {
+    let server = class();
+    let mut lena = staff(&server, "lena", "o down enter enter n");
+    lena.assert_shows("Finish with Name of eva without a check-off?");
+    assert!(state(&server, "eva").is_some());
+
+    lena.press("y");
+    lena.wait(MOMENT);
+    assert_eq!(state(&server, "eva"), None);
+}
+
+#[test]
 fn refused_check_off_points_to_grading() {
     let server = class();
     server.run("ines grade set cs1/closed eva 3");

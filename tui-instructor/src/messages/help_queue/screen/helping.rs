@@ -101,7 +101,34 @@ impl Desk<'_> {
             }
             _ => return None,
         };
+
+        let job = match self.skipped_check_off(action, cx.model) {
+            Some(question) => job.confirm(question),
+            None => job,
+        };
         Some(cx.start(job))
+    }
+
+    /// Returns the question to ask if taking other students would end a check-off, which then gives no points.
+    fn skipped_check_off(&self, action: &Action, model: &Model) -> Option<Confirm> {
+        let moves_on = match (*action, self.ticket) {
+            (TAKE_NEXT, _) => true,
+            (TAKE | TAKE_GROUP, Some(ticket)) => !is_mine(ticket, model),
+            _ => false,
+        };
+        if !moves_on {
+            return None;
+        }
+
+        let ticket = self.mine(model).into_iter().find(|ticket| ticket.check_off)?;
+        Some(Confirm {
+            question: format!("Finish with {} without a check-off?", wording::student(ticket)),
+            consequence: format!(
+                "This gives no points for {}. A grade that you entered stays.",
+                ticket.assignment_slug
+            ),
+            yes: "finish".into(),
+        })
     }
 
     fn leaving(&self, job: Job) -> Job {
