@@ -121,7 +121,7 @@ fn check(cluster: &Cluster, kind: Kind) -> Result<()> {
     let leader = cluster.leader.and_then(|leader| cluster.nodes.get(&leader));
     let leader = &leader.ok_or_else(|| orders::no_leader_error(cluster))?.status;
     let refuse = |message: String, advice| {
-        Err(Error::refused(Code::FailedPrecondition, Reason::Membership, message).with_advice(advice))
+        Err(Error::refused(Code::FailedPrecondition, Reason::Membership, message).if_refused(advice))
     };
     if cluster.feature_level < MIN_FEATURE_LEVEL {
         let message =
