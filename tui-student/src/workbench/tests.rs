@@ -113,6 +113,19 @@ fn workbench_screen_matches_snapshot() {
 }
 
 #[test]
+fn empty_folder_shows_the_task() {
+    let mut harness = Harness::with_render_context(model(), AssignmentScreen::new(sample_assignment()), NOW_MS, dark());
+    harness.serve_with(&mut ServerMode::Ready, |call| call.query(|_: &TestResults| None));
+    harness.keys("b");
+    harness.serve_with(&mut ServerMode::Ready, |call| call.query(|_: &TestResults| None));
+    harness.answer_query::<FolderChange>(Ok(Vec::new()));
+    harness.answer_query::<LocalTests>(Err(lectern_tui_kit::remote::Failure::local("it has no files yet")));
+
+    harness.assert_shows("2 Task");
+    harness.assert_shows("It must be stable.");
+}
+
+#[test]
 fn code_is_sent_to_tutor_only_after_confirmation() {
     let mut harness = start(dark());
     harness.keys("j w");

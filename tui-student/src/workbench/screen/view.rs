@@ -7,6 +7,7 @@ use lectern_tui_kit::overflow::AtMost as _;
 use lectern_tui_kit::remote::Failure;
 use lectern_tui_kit::render_context::{Canvas, RenderContext, is_short};
 use lectern_tui_kit::theme::Theme;
+use lectern_tui_kit::widgets::markdown;
 use lectern_tui_kit::{placeholders, text};
 use ratatui::layout::Rect;
 use ratatui::text::{Line, Span};
@@ -70,7 +71,10 @@ impl Workbench {
         }
         let inner = canvas.numbered_pane(tests, 1, "Tests", self.focus == Panel::Tests);
         self.tests.view(inner, canvas, self.focus == Panel::Tests);
-        self.draw_result(result, canvas);
+        match self.task_instead_of_result(model) {
+            Some(task) => self.draw_task(task, result, canvas),
+            None => self.draw_result(result, canvas),
+        }
         if !files.is_empty() {
             let inner = canvas.numbered_pane(files, 3, "Files", self.focus == Panel::Files);
             self.files.view(inner, canvas, self.focus == Panel::Files);
@@ -180,6 +184,20 @@ impl Workbench {
         let hint = ctx.key_hint(&hint);
         lines.extend(text::wrapped(&hint, area.width, style).at_most(header::max_lines_per_group(area).min(3), ctx));
         lines
+    }
+
+    /// Returns the assignment's instructions while the folder is empty, and so has no result to show.
+    fn task_instead_of_result<'m>(&self, model: &'m Model) -> Option<&'m str> {
+        let has_result = !self.tests.rows().is_empty() || self.check().is_some_and(check::is_pending);
+        let is_empty = self.folder.is_some() && self.files.rows().is_empty() && !has_result;
+        let task = &model.assignment(&self.assignment_ref)?.settings.as_ref()?.description;
+        (is_empty && !task.trim().is_empty()).then_some(task)
+    }
+
+    fn draw_task(&self, task: &str, area: Rect, canvas: &mut Canvas<'_>) {
+        let inner = canvas.numbered_pane(area, 2, "Task", self.focus == Panel::Result);
+        let lines = markdown::lines(task, inner.width, canvas.ctx);
+        self.scroll.view(lines.len(), |at| lines[at].clone(), inner, canvas);
     }
 
     fn draw_result(&self, area: Rect, canvas: &mut Canvas<'_>) {
