@@ -1,6 +1,7 @@
 //! The previews of an assignment and of its grade. Both show only what the server has sent to this student.
 
 use lectern_features::coursework::timed;
+use lectern_features::grading::course_grade::{self, LineKind};
 use lectern_proto::v1;
 use lectern_tui_kit::previews::PreviewCx;
 use lectern_tui_kit::text;
@@ -10,13 +11,14 @@ use ratatui::text::{Line, Span};
 use super::model::AssignmentRef;
 use super::program::Student;
 use crate::courses::AssignmentList;
+use crate::grades::CourseGrade;
 use crate::ui::labels;
 
 type Pane<'a> = PreviewCx<'a, Student>;
 
 const BAR_WIDTH: u8 = 10;
-/// The free rows from which an assignment is worth showing below its feedback.
-const MIN_TASK_ROWS: usize = 6;
+/// The free rows from which something else is worth showing below a grade's feedback.
+const MIN_SPARE_ROWS: usize = 6;
 
 /// Builds the preview of an assignment: its points, its dates and its task.
 pub fn assignment(assignment: &v1::Assignment, pane: &Pane<'_>) -> Option<Preview> {
@@ -61,11 +63,38 @@ pub fn grade(course: &str, row: &v1::MyGrade, pane: &Pane<'_>) -> Preview {
     let groups = [ctx.facts(facts.into_iter().flatten(), pane.width), pane.message(&grade.feedback), marks];
     let mut lines = pane.paragraphs(groups);
 
-    // Short feedback leaves its room to the assignment.
-    if lines.len() + MIN_TASK_ROWS <= pane.height.into() {
-        lines = pane.paragraphs([lines, task_of(course, row, pane).map(|task| task.lines).unwrap_or_default()]);
+    // Short feedback leaves its room to the assignment, and then to the course grade.
+    let has_room = |lines: &[Line<'_>]| lines.len() + MIN_SPARE_ROWS <= pane.height.into();
+    if has_room(&lines) {
+        // A preview can load only one thing, so the assignment must be known already.
+        let known = pane.model.assignment(&AssignmentRef::new(course, &row.assignment_slug));
+        let task = known.and_then(|known| assignment(known, pane));
+        lines = pane.paragraphs([lines, task.map(|task| task.lines).unwrap_or_default()]);
+    }
+    if has_room(&lines) {
+        let overall = course_grade_lines(course, pane);
+        if lines.len() + overall.len() < pane.height.into() {
+            lines = pane.paragraphs([lines, overall]);
+        }
     }
     Preview { title: row.title.clone(), lines }
+}
+
+/// Explains the course grade. Returns nothing until that is loaded.
+fn course_grade_lines(course: &str, pane: &Pane<'_>) -> Vec<Line<'static>> {
+    let Ok(explanation) = pane.load(CourseGrade(course.to_owned())) else { return Vec::new() };
+    let theme = pane.ctx.theme;
+    let mut lines = Vec::new();
+
+    let has_ended = pane.model.has_ended(course, pane.ctx.now_ms);
+    let explain = if has_ended { course_grade::explain } else { course_grade::explain_during_term };
+    for line in explain(&explanation) {
+        let style = if matches!(line.kind, LineKind::Heading) { theme.title } else { theme.dim };
+        let indent = " ".repeat(line.indent);
+        let parts = text::wrap(&line.text, usize::from(pane.width).saturating_sub(line.indent));
+        lines.extend(parts.iter().map(|part| Line::styled(format!("{indent}{part}"), style)));
+    }
+    lines
 }
 
 fn mark_line(mark: &v1::CriterionMark, pane: &Pane<'_>) -> Line<'static> {
@@ -79,16 +108,12 @@ fn mark_line(mark: &v1::CriterionMark, pane: &Pane<'_>) -> Line<'static> {
 }
 
 fn ungraded(course: &str, row: &v1::MyGrade, pane: &Pane<'_>) -> Preview {
-    task_of(course, row, pane)
-        .unwrap_or_else(|| Preview { title: row.title.clone(), lines: pane.note("No grade yet.") })
-}
-
-fn task_of(course: &str, row: &v1::MyGrade, pane: &Pane<'_>) -> Option<Preview> {
-    match pane.model.assignment(&AssignmentRef::new(course, &row.assignment_slug)) {
+    let preview = match pane.model.assignment(&AssignmentRef::new(course, &row.assignment_slug)) {
         Some(known) => assignment(known, pane),
         None => match pane.load(AssignmentList(course.to_owned())) {
             Ok(all) => all.iter().find(|it| it.slug == row.assignment_slug).and_then(|it| assignment(it, pane)),
             Err(placeholder) => Some(Preview { title: row.title.clone(), lines: placeholder }),
         },
-    }
+    };
+    preview.unwrap_or_else(|| Preview { title: row.title.clone(), lines: pane.note("No grade yet.") })
 }

@@ -10,7 +10,7 @@ use lectern_text::format;
 use lectern_tui_kit::action::{Action, BACK, OPEN, Scope};
 use lectern_tui_kit::operation::LiveData;
 use lectern_tui_kit::previews::{ListShape, Previews};
-use lectern_tui_kit::render_context::{Canvas, RenderContext};
+use lectern_tui_kit::render_context::{Canvas, RenderContext, is_short};
 use lectern_tui_kit::screen::{Cx, Screen, Tone};
 use lectern_tui_kit::selection::Selection;
 use lectern_tui_kit::text;
@@ -143,7 +143,7 @@ impl GradesTab {
             && let Some(scale) = Scale::of(total, &grades.policy)
         {
             let style = if projection.is_some() { theme.accent } else { theme.info };
-            add_scale(&mut total_lines, &scale, width, style, ctx);
+            add_scale(&mut total_lines, &scale, area, style, ctx);
         }
         lines.extend(total_lines);
         lines
@@ -316,12 +316,15 @@ fn total_facts(total: &v1::CourseTotal, is_what_if: bool, has_ended: bool, ctx: 
     [current_line].into_iter().chain(final_line).collect()
 }
 
-/// Puts the bar beside the course grade, or below it if the line is too full.
-fn add_scale(lines: &mut Vec<Line<'static>>, scale: &Scale<'_>, width: u16, style: Style, ctx: &RenderContext) {
+/// Puts the bar beside the course grade, or below it if the line is too full and the pane has rows to spare.
+fn add_scale(lines: &mut Vec<Line<'static>>, scale: &Scale<'_>, area: Rect, style: Style, ctx: &RenderContext) {
     let indent = u16::try_from(lines.first().map_or(0, Line::width) + 2).unwrap_or(u16::MAX);
-    let room = width.saturating_sub(indent);
+    let room = area.width.saturating_sub(indent);
     if lines.len() > 1 || room < MIN_SCALE_WIDTH {
-        return lines.extend(scale.lines(width, style, ctx));
+        if !is_short(area) {
+            lines.extend(scale.lines(area.width, style, ctx));
+        }
+        return;
     }
 
     lines.resize(2, Line::default());
@@ -373,6 +376,7 @@ fn table() -> Table<Row> {
             Line::styled(ctx.optional_time(row.mine.due_at_ms), ctx.theme.dim)
         })
         .sorted_by(|a, b| due_order(a).cmp(&due_order(b)))
+        .shown_if(|rows| rows.iter().any(|row| row.mine.due_at_ms.is_some()))
         .drop_order(4),
         Column::new("", Width::Fixed(10), bar).drop_order(3),
         Column::new("score", Width::Fixed(11), score).right(),

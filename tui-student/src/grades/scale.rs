@@ -1,6 +1,7 @@
 //! Draws the course grade as a bar, above the thresholds of the letter grades.
 
 use lectern_proto::v1;
+use lectern_text::format;
 use lectern_tui_kit::render_context::RenderContext;
 use lectern_tui_kit::text;
 use ratatui::style::Style;
@@ -70,7 +71,7 @@ impl<'a> Scale<'a> {
             let start = self.cell_of(level.from, cells);
             let room = usize::try_from(end - start).unwrap_or(0);
             let name = format!("╵{}", text::clean(&level.name));
-            let with_threshold = (level.from > 0).then(|| format!("{name} {}", text::points(level.from)));
+            let with_threshold = (level.from > 0).then(|| format!("{name} {}", format::percent(Some(level.from))));
 
             let label = with_threshold.filter(|it| text::width(it) < room);
             let label = label.into_iter().chain([name, "╵".into()]).find(|it| text::width(it) <= room);
@@ -106,8 +107,8 @@ mod tests {
 
     #[test]
     fn bar_ends_among_the_letters() {
-        let expected = ["■■■■■■■■■■■■■■□□□□□□□□□□□□□□□□", "╵F    ╵D 60 ╵C 70 ╵B 80 ╵A 90"];
-        assert_eq!(drawn(7_286, &policy(), 30), expected);
+        let expected = ["■■■■■■■■■■■■■■■■■□□□□□□□□□□□□□□□□□□", "╵F     ╵D 60% ╵C 70% ╵B 80% ╵A 90%"];
+        assert_eq!(drawn(7_286, &policy(), 35), expected);
     }
 
     #[test]

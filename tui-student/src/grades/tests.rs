@@ -71,6 +71,23 @@ fn grades_tab_says_if_work_is_not_open_yet() {
 }
 
 #[test]
+fn short_feedback_leaves_room_for_task_and_course_grade() {
+    let mut model = model();
+    model.assignments.insert("cs101".into(), crate::tests::fixtures::assignments());
+    let ctx = RenderContext::new(ThemeName::Dark, false);
+    let mut harness = Harness::with_render_context(model, GradesTab::new("cs101"), NOW_MS, ctx);
+    harness.serve(&mut ServerMode::Ready);
+    harness.size = (120, 80);
+    harness.screen();
+    harness.advance_time(lectern_tui_kit::previews::REST_MS);
+    harness.serve(&mut ServerMode::Ready);
+
+    for part in ["Well done.", "It must be stable.", "Current grade: "] {
+        harness.assert_shows(part);
+    }
+}
+
+#[test]
 fn grades_are_in_date_order() {
     let mut found = grades();
     let row = |(slug, due_at_ms): (&str, _)| v1::MyGrade {
