@@ -156,6 +156,20 @@ fn submission_shows_receipt_and_counted_attempt() {
 }
 
 #[test]
+fn receipt_offers_to_choose_only_if_the_student_may() {
+    for (locked, advice) in [(false, "press *."), (true, "Only the staff can make this one count.")] {
+        let (mut harness, sent) = submit_draft();
+        let counted = v1::Counted { locked, ..on_time_and_late_attempts().counted };
+        let attempt = AcceptedAttempt { counted, ..stored(submission()) };
+        let outcome = Ok(SubmitResult::Submission(Box::new(attempt)));
+        harness.finish(&sent, vec![Message::HandedIn { place: sample_assignment(), outcome }]);
+
+        harness.assert_shows(advice);
+        assert_eq!(harness.screen().contains("press *"), !locked);
+    }
+}
+
+#[test]
 fn long_message_does_not_cover_save_prompt() {
     let mut harness = open(Attempt::new(sample_assignment(), submission()));
     harness.keys("R");

@@ -6,15 +6,19 @@ use lectern_client::WatchItem;
 use lectern_proto::v1;
 use lectern_session::Session;
 use lectern_tui_kit::action::{Action, LIST, OPEN, Scope, TOP};
+use lectern_tui_kit::app::{App, Input};
+use lectern_tui_kit::chord::Chord;
+use lectern_tui_kit::keymap::Keymap;
 use lectern_tui_kit::operation::{LiveData, Query};
 use lectern_tui_kit::program::{Program, Reply};
 use lectern_tui_kit::remote::{Failure, RequestId};
-use lectern_tui_kit::render_context::Canvas;
+use lectern_tui_kit::render_context::{Canvas, RenderContext};
 use lectern_tui_kit::screen::{Cx, Screen, Tone};
 use lectern_tui_kit::shared;
 use lectern_tui_kit::shared::discussion::Role;
 use lectern_tui_kit::shared::{SharedScreens, account};
 use lectern_tui_kit::testkit::Harness;
+use lectern_tui_kit::theme::ThemeName;
 use lectern_tui_kit::widgets::Part;
 use lectern_tui_kit::widgets::live_table::LiveTable;
 use lectern_tui_kit::widgets::table::{Column, Table, Width};
@@ -277,4 +281,14 @@ fn clicking_disabled_row_shows_reason() {
     people.click(3, row_of(&people, "bob"));
     people.assert_hides("This is bob.");
     people.assert_shows("Bob is asleep.");
+}
+
+#[test]
+fn sentence_names_the_key_from_the_users_file() {
+    let keymap = Keymap::new(People::SCOPES, "[global]\nquit = ['Z']").unwrap();
+    let ctx = RenderContext::new(ThemeName::Mono, false);
+    let (mut app, _) = App::<People>::new(account::State::default(), Roster::default(), keymap, ctx, 0);
+
+    app.update(Input::Key("esc".parse::<Chord>().unwrap().event()), 0);
+    assert_eq!(app.toast(), Some((Tone::Plain, "Press Z to quit.")));
 }

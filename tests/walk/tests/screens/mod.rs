@@ -7,6 +7,7 @@ mod extensions;
 mod groups;
 mod help_queue;
 mod join_codes;
+mod key_hints;
 mod late_rules;
 mod materials;
 mod moodle;
