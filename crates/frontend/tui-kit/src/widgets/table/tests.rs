@@ -243,7 +243,7 @@ fn click_on_heading_sorts_up_down_and_back() {
     for expected in [[3, 7, 10], [10, 7, 3], [3, 10, 7]] {
         click_heading(&mut table, "points");
         assert_eq!(table.shown().map(|row| row.0).collect::<Vec<_>>(), expected);
-        assert_eq!(table.selected().unwrap().1, "cleo");
+        assert_eq!(table.selected().unwrap().0, expected[0]);
     }
 }
 
