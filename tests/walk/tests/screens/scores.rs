@@ -18,7 +18,7 @@ fn grading_screen_asks_before_lowering() {
     ines.choose("cs1/essay");
     select(&mut ines, "cleo");
     ines.press("enter 4 ctrl-s");
-    ines.assert_shows("cleo, essay: 4 replaces the typed 6.");
+    ines.assert_shows("cleo, essay: the posted 6 falls to 4.");
 
     ines.press("esc");
     assert_eq!(essay_score(&server), 6);
