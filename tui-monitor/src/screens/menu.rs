@@ -14,10 +14,10 @@ pub const SIGNPOSTS: &[Signpost] = &[
         .covers(&["restore"]),
     Signpost::new("Remove a node", &overview::SCOPE, "remove").words("decommission, retire").covers(&["remove"]),
     Signpost::new("Show the doctor's findings", &overview::SCOPE, "doctor")
-        .words("doctor, check the cluster's health, diagnose problems, disk space")
+        .words("doctor, check the cluster's health, diagnose problems, disk space, resource usage")
         .covers(&["doctor"]),
     Signpost::new("Check the autograder, its queue and the tutor", &overview::SCOPE, "doctor")
-        .words("waiting tests, runners, workers, slow grading, language model"),
+        .words("waiting tests, runners, workers, jobs, failed runs, slow grading, language model"),
     Signpost::new("Check the last backup", &overview::SCOPE, "doctor").words("backup age, when was the last backup"),
     Signpost::new("Go to the event log, or back to the nodes", &overview::SCOPE, "next-pane")
         .words("logs, events, history, what happened, elections"),
