@@ -5,10 +5,8 @@ use std::path::{Path, PathBuf};
 use lectern_term::{Harm, Law, Options, Report, Violation, play, replay, shrink};
 
 /// This many terms use every command.
-const SEEDS: usize = 39;
-const QUICK_SEEDS: usize = 2;
-/// This term meets the fault of `unresolved/curve-on-a-frozen-rubric-total.story`.
-const UNRESOLVED_SEED: u64 = 34;
+const SEEDS: u64 = 40;
+const QUICK_SEEDS: u64 = 2;
 
 #[test]
 fn first_seeds_break_no_law() {
@@ -22,13 +20,9 @@ fn fixed_seeds_break_no_law() {
     assert_eq!(report.gaps(), Vec::<String>::new());
 }
 
-fn seeds(count: usize) -> impl Iterator<Item = u64> {
-    (0..).filter(|seed| *seed != UNRESOLVED_SEED).take(count)
-}
-
-fn play_without_violation(count: usize) -> Report {
+fn play_without_violation(seeds: u64) -> Report {
     let mut report = Report::default();
-    for seed in seeds(count) {
+    for seed in 0..seeds {
         play(seed, Options::default(), &mut report);
     }
     if let Some(first) = report.findings.values().next() {
@@ -70,7 +64,7 @@ fn replay_all(folder: &str, options: Options) -> Vec<(PathBuf, Violation)> {
 /// Returns a violation that occurs with the law's mistake, and not without it.
 fn find_mistake(law: Law) -> lectern_term::Finding {
     let options = Options { only: Some(law), mistake: Some(law), only_scores: false };
-    let found = seeds(SEEDS).find_map(|seed| {
+    let found = (0..SEEDS).find_map(|seed| {
         let mut report = Report::default();
         play(seed, options, &mut report);
         let finding = report.findings.into_values().find(|it| it.violation.law == Some(law))?;
@@ -93,7 +87,7 @@ fn each_law_finds_its_known_mistake() {
 fn known_mistake_counts_as_silent() {
     let options = Options { only: Some(Law::Absence), mistake: Some(Law::Absence), only_scores: true };
     assert!(
-        seeds(SEEDS).any(|seed| play(seed, options, &mut Report::default()).iter().any(|it| it.ends_with("[silent]")))
+        (0..SEEDS).any(|seed| play(seed, options, &mut Report::default()).iter().any(|it| it.ends_with("[silent]")))
     );
 }
 
