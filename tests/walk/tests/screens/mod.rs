@@ -1,6 +1,7 @@
 //! Each test presses keys in the class of `class/term.txt`, then checks the screen and what the server has stored.
 
 mod accounts;
+mod calendar;
 mod counts;
 mod courses;
 mod extensions;

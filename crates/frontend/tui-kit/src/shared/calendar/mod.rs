@@ -60,6 +60,8 @@ pub const SCOPE: Scope = Scope { name: "calendar", title: "Calendar", groups: &[
 
 /// The default name of the exported file.
 const DEFAULT_FILE_NAME: &str = "lectern.ics";
+/// Why a second export can't start yet.
+const STILL_WRITING: &str = "The file is being written.";
 /// Deadlines closer than this are highlighted as urgent.
 const SOON_MS: i64 = 24 * 3_600_000;
 
@@ -102,8 +104,10 @@ struct Drawn {
 pub struct CalendarScreen<P> {
     list: LiveTable<Dates, v1::CalendarDate>,
     all_dates: bool,
-    /// The input for the export path, while the user is typing it.
+    /// The input for the export path. It stays open until the file is written, so that a failure loses no text.
     path: Option<LineInput>,
+    /// The input's text when the latest export started.
+    sent_path: String,
     export: Ticket<()>,
     drawn: RefCell<Drawn>,
     program: PhantomData<fn() -> P>,
@@ -116,6 +120,7 @@ impl<P> Default for CalendarScreen<P> {
             list: LiveTable::new(dates(false), table, "your calendar"),
             all_dates: false,
             path: None,
+            sent_path: String::new(),
             export: Ticket::default(),
             drawn: RefCell::default(),
             program: PhantomData,
@@ -141,7 +146,8 @@ impl<P: SharedScreens> CalendarScreen<P> {
         }
     }
 
-    fn export(&mut self, path: &str, cx: &mut Cx<'_, P>) {
+    fn export(&mut self, cx: &mut Cx<'_, P>) {
+        let path = self.sent_path.trim();
         let path = if path.is_empty() { DEFAULT_FILE_NAME } else { path };
         let path = files::expand_tilde(Path::new(path));
         let job = Job::change(Export { path: path.clone(), all: self.all_dates }, move |dates, cx| {
@@ -163,7 +169,7 @@ impl<P: SharedScreens> Screen<P> for CalendarScreen<P> {
 
     fn disabled(&self, action: &Action, _model: &P::Model) -> Option<String> {
         match *action {
-            EXPORT if self.export.is_running() => Some("The file is being written.".into()),
+            EXPORT if self.export.is_running() => Some(STILL_WRITING.into()),
             NEXT_MONTH if self.other_month(action).is_none() => Some("No later month has dates.".into()),
             PREVIOUS_MONTH if self.other_month(action).is_none() => Some("No earlier month has upcoming dates.".into()),
             OPEN if self.list.selected().is_none() => Some("No date is selected.".into()),
@@ -177,6 +183,12 @@ impl<P: SharedScreens> Screen<P> for CalendarScreen<P> {
 
     fn resumed(&mut self, _cx: &mut Cx<'_, P>) {
         self.list.live().reload();
+    }
+
+    fn answered(&mut self, _cx: &mut Cx<'_, P>) {
+        if let Some(Ok(())) = self.export.take() {
+            self.path.take_if(|path| path.text() == self.sent_path);
+        }
     }
 
     fn act(&mut self, action: &Action, cx: &mut Cx<'_, P>) -> bool {
@@ -228,10 +240,10 @@ impl<P: SharedScreens> Screen<P> for CalendarScreen<P> {
 
     fn on_outcome(&mut self, outcome: Outcome, cx: &mut Cx<'_, P>) {
         match (outcome, &self.path) {
+            (Outcome::Chosen, Some(_)) if self.export.is_running() => cx.toast(Tone::Plain, STILL_WRITING),
             (Outcome::Chosen, Some(path)) => {
-                let path = path.text().trim().to_owned();
-                self.path = None;
-                self.export(&path, cx);
+                self.sent_path = path.text().to_owned();
+                self.export(cx);
             }
             (Outcome::Left, Some(_)) => self.path = None,
             (Outcome::Chosen, None) => self.try_act(&OPEN, cx),

@@ -65,6 +65,8 @@ enum AfterListing {
     Select(PathBuf),
     /// Go to this typed path: enter it if it is a directory, or select it if it is a file.
     Seek(PathBuf),
+    /// Show the directory, whose path was typed.
+    Enter,
     /// Tab-complete the typed path.
     Complete,
 }
@@ -127,8 +129,12 @@ impl FilePicker {
                 self.proceed(then);
             }
             Err(failure) => {
-                if self.awaited.take().is_some() {
-                    self.failure = Some(text::clean(&failure.sentence()));
+                let Some((dir, then)) = self.awaited.take() else { return };
+                self.failure = Some(text::clean(&failure.sentence()));
+                match then {
+                    AfterListing::Seek(path) => self.reopen_path(&path),
+                    AfterListing::Enter => self.reopen_path(&dir),
+                    _ => {}
                 }
             }
         }
@@ -199,14 +205,15 @@ impl FilePicker {
 
     fn proceed(&mut self, then: AfterListing) {
         match then {
-            AfterListing::Show => {}
+            AfterListing::Show | AfterListing::Enter => {}
             AfterListing::Select(path) => self.select(&path),
             AfterListing::Seek(path) => match self.entry(&path) {
-                Some(entry) if entry.is_dir => self.request_listing(path, AfterListing::Show),
+                Some(entry) if entry.is_dir => self.request_listing(path, AfterListing::Enter),
                 Some(_) => self.select(&path),
                 None => {
                     let name = path.file_name().unwrap_or_default().to_string_lossy().into_owned();
                     self.failure = Some(text::clean(&format!("There is no `{name}` here.")));
+                    self.reopen_path(&path);
                 }
             },
             AfterListing::Complete => self.complete(),
@@ -286,6 +293,19 @@ impl FilePicker {
         self.path.set(start);
     }
 
+    /// Opens the path input again after `path` failed, so that the user can correct it.
+    fn reopen_path(&mut self, path: &Path) {
+        if self.text_focus() {
+            return;
+        }
+
+        self.typing = true;
+        // A relative path means something else once the current directory has changed.
+        if self.expanded(self.path.text()) != path {
+            self.path.set(&path.to_string_lossy());
+        }
+    }
+
     /// Returns the current directory with a trailing separator.
     fn dir_prefix(&self) -> String {
         let dir = self.listing.dir.to_string_lossy();
@@ -322,12 +342,12 @@ impl FilePicker {
                 self.select(&path);
                 return Outcome::Chosen;
             }
-            Some(_) => self.request_listing(path, AfterListing::Show),
+            Some(_) => self.request_listing(path, AfterListing::Enter),
             None => match path.parent() {
                 Some(parent) if !typed.ends_with(is_separator) => {
                     self.request_listing(parent.to_owned(), AfterListing::Seek(path.clone()));
                 }
-                _ => self.request_listing(path, AfterListing::Show),
+                _ => self.request_listing(path, AfterListing::Enter),
             },
         }
         Outcome::Changed

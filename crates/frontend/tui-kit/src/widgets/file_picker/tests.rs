@@ -164,10 +164,29 @@ fn shows_error_and_stays_in_directory_if_path_does_not_exist() {
     assert!(render_picker(&picker, 60, 10).contains("There is no `hw9.md` here."));
     type_path(&mut picker, "/nowhere/", "enter");
     let picture = render_picker(&picker, 60, 10);
-    assert!(picture.contains("No such file") && picture.starts_with("/home/ada") && picture.contains("hw1.md"));
+    assert!(picture.contains("No such file") && picture.starts_with("path /nowhere/") && picture.contains("hw1.md"));
+    assert_eq!(picker.dir(), Path::new("/home/ada"));
     picker.refresh();
     settle(&mut picker);
     assert!(!render_picker(&picker, 60, 10).contains("No such file"));
+}
+
+#[test]
+fn mistyped_path_stays_open_for_correction() {
+    for (typed, correction, meant) in [
+        ("hw1.mdx", "backspace", "/home/ada/hw1.md"),
+        ("course/slides.pd", "f", "/home/ada/course/slides.pdf"),
+        ("ourse/slides.pdf", "home c", "/home/ada/course/slides.pdf"),
+    ] {
+        let mut picker = at_home();
+        type_path(&mut picker, typed, "enter");
+        assert!(picker.failure.is_some() && render_picker(&picker, 60, 10).contains(typed), "{typed}");
+
+        press(&mut picker, correction);
+        press(&mut picker, "enter");
+        settle(&mut picker);
+        assert_eq!(picker.chosen(), [PathBuf::from(meant)], "{typed}");
+    }
 }
 
 #[test]
