@@ -64,5 +64,27 @@ pub(super) fn view<R>(
     let lines = [cut, ctx.facts(dropped, text_area.width)].concat();
     let rule = Line::styled("─".repeat(text_area.width.into()), ctx.theme.border);
     let gap = (lines.len() + 2 <= area.height.into()).then(Line::default);
-    canvas.lines(text_area, gap.into_iter().chain([rule]).chain(lines));
+    // The right margin is included, so that a scroll marker has room beside a full row.
+    let with_margin = Rect { width: area.width.saturating_sub(POINTER_WIDTH), ..text_area };
+    canvas.lines(with_margin, gap.into_iter().chain([rule]).chain(lines));
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::render_context::RenderContext;
+    use crate::testkit::render;
+    use crate::theme::ThemeName;
+    use crate::widgets::table::Width;
+
+    #[test]
+    fn marker_is_on_the_last_row_even_if_it_is_full() {
+        let ctx = RenderContext::new(ThemeName::Dark, false);
+        let columns = [Column::new("note", Width::Fill(1), |(): &(), _| Line::default())];
+        let cells = [Line::raw("x".repeat(200))];
+
+        let shown = render(30, 3, &ctx, |area, canvas| view(&columns, &cells, &[(0, 10)], area, canvas));
+
+        assert!(shown.lines().nth(2).is_some_and(|row| row.ends_with("x ▼")), "{shown}");
+    }
 }
