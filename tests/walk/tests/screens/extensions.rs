@@ -59,7 +59,7 @@ fn form_accepts_a_duration_in_words() {
 
     ines.paste("a week");
     ines.press("ctrl-s");
-    ines.assert_shows("Extension saved. Due ");
+    ines.assert_shows("Extension saved for Name of ada. Due ");
     assert_eq!(extra_ms(&server, "double", "ada"), Some(7 * DAY_MS));
     assert!(server.stores("a broken wrist"));
 }
@@ -80,7 +80,7 @@ fn only_an_earlier_date_needs_confirmation() {
             ines.press("y");
         }
 
-        ines.assert_shows("Extension saved.");
+        ines.assert_shows("Extension saved for Name of ada.");
         assert_eq!(extra_ms(&server, "double", "ada"), Some(days * DAY_MS));
     }
 }
@@ -97,7 +97,7 @@ fn section_gets_a_date_in_the_time_zone_of_the_course() {
     fill(&mut ines, "Due", "2026-12-01 12:00");
     ines.press("ctrl-s");
 
-    ines.assert_shows("Extension saved.");
+    ines.assert_shows("Extension saved for all of A.");
     let due = Some(v1::OverriddenDate { at_ms: Some(NOON_IN_BERLIN_MS) });
     assert_eq!(extension(&server, "double", "A"), Some(v1::OverrideSettings { due, ..Default::default() }));
 }
@@ -140,7 +140,7 @@ fn form_merges_concurrent_changes() {
     server.run("ines extend set cs1/report --student ada --extra-attempts 2 --reason crash");
     ines.press("ctrl-s ctrl-s");
 
-    ines.assert_shows("Extension saved.");
+    ines.assert_shows("Extension saved for Name of ada.");
     assert_eq!(extra_ms(&server, "report", "ada"), Some(2 * DAY_MS));
     assert_eq!(extension(&server, "report", "ada").unwrap().extra_attempts, 2);
 }

@@ -151,12 +151,13 @@ fn describe_move(typed: &str, dates: [(&str, Option<i64>); 2], ctx: &RenderConte
 
 fn describe_saved(extension: &v1::Override, zone: &TimeZone, now_ms: i64) -> String {
     let settings = extension.settings.unwrap_or_default();
+    let target = target_label(extension);
     if settings.excused {
-        format!("Excused: this work doesn't count for {}.", target_label(extension))
+        format!("Excused: this work doesn't count for {target}.")
     } else if let Some(due) = settings.due.and_then(|date| date.at_ms) {
-        format!("Extension saved. Due {} {}.", text::time(due, now_ms, zone), text::zone_name(due, zone))
+        format!("Extension saved for {target}. Due {} {}.", text::time(due, now_ms, zone), text::zone_name(due, zone))
     } else {
-        "Extension saved.".into()
+        format!("Extension saved for {target}.")
     }
 }
 
