@@ -77,7 +77,7 @@ pub fn curve(hw: &AssignmentRef, points_possible: i64) -> FormScreen {
         Field::toggle("like", "Like the class").hint("copies its curves to the scores that lack them"),
         Field::picker("section", "Section", Kind::Sections.of(&hw.course)).hint("empty: everybody"),
         Field::toggle("zeros", "Skip zeros").hint("they neither count towards the mean nor change"),
-        Field::text("except", "Except").hint("usernames of students to leave out"),
+        Field::picker("except", "Except", Kind::Students.of(&hw.course)).several(&[]).hint("students to leave out"),
         Field::toggle("within", format!("At most {}", points(points_possible))).value("true").suggested(),
         Field::text("round", "Round to").value("0.01").suggested().check(|typed| parse_points(typed).map(drop)),
         reason().required(),
@@ -98,7 +98,7 @@ pub fn curve(hw: &AssignmentRef, points_possible: i64) -> FormScreen {
             how: Some(how),
             section: form.text("section"),
             skip_zeros: form.toggle("zeros"),
-            except_users: form.text("except").replace(',', " ").split_whitespace().map(String::from).collect(),
+            except_users: form.picked("except"),
             within_possible: form.toggle("within"),
             round_to: if step.is_empty() { 0 } else { parse_points(&step).map_err(|why| refusal("round", &why))? },
             ..Default::default()
