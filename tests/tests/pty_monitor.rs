@@ -183,6 +183,8 @@ fn log_is_readable_on_smallest_screen() {
     let cluster = Cluster::start();
     let mut terminal = launch(&cluster).size(40, 10).start();
     terminal.wait_for("leader");
+    // The last node's row fits too.
+    terminal.wait_for(" 3  ");
     terminal.keys("tab G");
     terminal.wait_for("Connected.");
 }

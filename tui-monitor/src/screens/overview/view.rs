@@ -35,16 +35,22 @@ impl Overview {
     pub(super) fn draw(&self, live: &Live, area: Rect, canvas: &mut Canvas<'_>) {
         let ctx = canvas.ctx;
         let mut rest = area;
+        let count = self.nodes.rows().len();
+        let is_filtered = self.nodes.text_focus() || self.nodes.shown_count() < count;
+        let table_height = count + 1 + usize::from(is_filtered);
+
         let mut header = header::lines(live, area.width, ctx);
+        // A blank row must not take the place of a node, or of the doctor's count.
+        let spare_rows = usize::from(area.height).saturating_sub(table_height + 1);
+        while header.len() > spare_rows && header.last().is_some_and(|line| line.width() == 0) {
+            header.pop();
+        }
         header.truncate(usize::from(area.height.saturating_sub(3)));
         canvas.lines(take(&mut rest, header.len()), header);
         self.card_areas.take();
         self.log_area.take();
         self.doctor_area.take();
 
-        let count = self.nodes.rows().len();
-        let is_filtered = self.nodes.text_focus() || self.nodes.shown_count() < count;
-        let table_height = count + 1 + usize::from(is_filtered);
         let services = services::lines(live, area.width, ctx);
         if usize::from(rest.height) < table_height + services.len() + usize::from(MIN_LOG_HEIGHT) {
             return self.draw_short(live, table_height, rest, canvas);
