@@ -116,9 +116,9 @@ fn receipts_become_unconfirmed_after_time_correction() {
         (result.code == 0).then(|| result.json()["submission"].clone())
     });
     restart(&mut class, &[1], "0");
+    class.cluster.await_metric(1, "lectern_time_ahead_seconds 7");
     let status = class.cluster.status();
     assert!(status["time"]["ahead_ms"].as_i64() > Some(6_000_000), "{status}");
-    assert!(class.cluster.metrics(1).contains("lectern_time_ahead_seconds 7"), "{}", class.cluster.metrics(1));
 
     let corrected = class.cluster.retry_as_operator(&["correct-time", "--yes"]);
     assert!(corrected["text"].as_str().is_some_and(|text| text.contains("ahead")), "{corrected}");

@@ -184,6 +184,7 @@ fn only_files_are_refused_when_disk_space_is_low() {
     let health = class.cluster.status()["health"].clone();
     assert!(health["condition"] == "disks_full" && health["can_submit"] == false, "{health}");
     let leader = class.cluster.await_leader();
+    class.cluster.await_metric(leader, r#"lectern_files_blocked{cause="disks_full"} 1"#);
     assert_eq!(class.cluster.metric_sum(leader, "lectern_files_blocked"), 1);
     assert!(is_serving(&class.cluster, leader));
     // Newer work for the same assignment would hold back the queued file.

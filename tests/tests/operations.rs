@@ -91,7 +91,10 @@ fn remote_metrics_require_client_certificate() {
     let trust = Trust::from_file(&cluster.certs_dir().join("ca.pem")).expect("the CA certificate loads");
     let runtime = tokio::runtime::Runtime::new().expect("a runtime");
     let read = |certificate: Option<&OwnCertificate>| runtime.block_on(scrape_metrics(port, &trust, certificate));
-    assert!(read(Some(&certificate)).expect("the certificate is accepted").contains("lectern_raft_leader 1"));
+    wait::until("the leader in the metrics", TIMEOUT, || {
+        let metrics = read(Some(&certificate)).expect("the certificate is accepted");
+        metrics.contains("lectern_raft_leader 1").then_some(())
+    });
     assert!(read(None).is_err());
 }
 

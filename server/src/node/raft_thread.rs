@@ -111,7 +111,8 @@ impl RaftThread {
         }
     }
 
-    /// Gives the replica its first clock reading, dispatches the effects of opening it, and publishes its first status.
+    /// Gives the replica its first clock reading, dispatches the effects of opening it, and publishes its first status
+    /// and metrics.
     fn start(&mut self, mut effects: Vec<Effect>) {
         // Handshakes begin as soon as the first status is published, and they need the histories.
         self.publish_histories();
@@ -123,6 +124,7 @@ impl RaftThread {
         effects.extend(self.replica.step([clock], self.elapsed_ms(Instant::now())));
         self.dispatch_effects(effects);
         self.publish();
+        self.update_metrics();
     }
 
     fn publish_histories(&self) {

@@ -346,6 +346,12 @@ impl Cluster {
         metrics(&self.metrics_address(node))
     }
 
+    /// Waits until a node's metrics contain `text`. Gauges follow the node's status only at its next tick.
+    pub fn await_metric(&self, node: u32, text: &str) {
+        let what = format!("`{text}` in the metrics of node {node}");
+        wait::until(&what, TIMEOUT, || self.metrics(node).contains(text).then_some(()));
+    }
+
     /// Finds the lines that start with `metric` in a node's metrics, and returns the sum of their values.
     pub fn metric_sum(&self, node: u32, metric: &str) -> u64 {
         let value = |line: &str| line.strip_prefix(metric)?.rsplit(' ').next()?.parse::<u64>().ok();
