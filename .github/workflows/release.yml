@@ -35,13 +35,14 @@ jobs:
       - uses: actions/checkout@v6
       - name: Rust
         run: |
-          rustup toolchain install 1.95 --profile minimal
+          # llvm-tools merges the profiles for --pgo.
+          rustup toolchain install 1.95 --profile minimal --component llvm-tools
           rustup default 1.95
       - name: The tag is the version
         if: github.ref_type == 'tag'
         run: grep -qx "version = \"${GITHUB_REF_NAME#v}\"" Cargo.toml
       - name: Package
-        run: scripts/package --output packages
+        run: scripts/package --pgo --output packages
       - name: Try the packages
         run: |
           # The runner and the ssh gate need a newer bubblewrap than this system has.
