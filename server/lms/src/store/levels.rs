@@ -175,6 +175,10 @@ pub const HELP_QUEUE: u32 = V0_8;
 pub const STALE_TEAM_MARKS: u32 = V0_8;
 /// From this level, a curve can leave out zeros or named students, and a section's curve records when it was given.
 pub const CURVE_AUDIENCE: u32 = V0_8;
+/// From this level, a downward curve takes its full points from a frozen grade that keeps an outdated late penalty.
+pub const CURVES_ON_FROZEN_PENALTIES: u32 = V0_8;
+/// From this level, the points for submitting keep the curves of a test score or a rubric total that is taken back.
+pub const CURVED_POINTS_FOR_SUBMITTING: u32 = V0_8;
 /// From this level, a granted regrade request records the raw score, so that its loss can be noticed beneath a curve.
 pub const REGRADED_RAW_SCORES: u32 = V0_8;
 /// From this level, an import's preview points out scores far above the maximum.

@@ -371,12 +371,15 @@ pub(crate) fn withdraw(tx: &mut Tx<'_, '_>, work: &Work<'_>) -> Result<()> {
         usage::free_text(tx, course.id(), None, comment.len())?;
     }
 
-    let was_posted = before.is_some_and(|before| before.posted);
+    let was_posted = before.as_ref().is_some_and(|before| before.posted);
     let student_id = student.user_id.clone();
     let audience = if was_posted { Audience::UserAndStaff(student_id) } else { Audience::StaffOf(student_id) };
     tx.event(EventKind::Grade, course.id(), &assignment.assignment_id, audience);
     if tx.is_at_least(levels::DERIVED_GRADES) {
         settle::work_changed(tx, assignment, student.user_id(), Cause::Rules)?;
+    }
+    if let Some(before) = &before {
+        settle::pass_on_curves(tx, course, assignment, before)?;
     }
     Ok(())
 }

@@ -155,7 +155,8 @@ pub(crate) fn remove_grade(tx: &mut Tx<'_, '_>, details: &GradeDetails<'_>, befo
     let audience =
         if before.posted { Audience::UserAndStaff(user_id.into()) } else { Audience::StaffOf(user_id.into()) };
     tx.event(EventKind::Grade, course.id(), &assignment.assignment_id, audience);
-    settle::grade_removed(tx, assignment, user_id)
+    settle::grade_removed(tx, assignment, user_id)?;
+    settle::pass_on_curves(tx, course, assignment, before)
 }
 
 /// Keeps the work in the grading queue until the marking is complete. Only affects the attempt that counts.

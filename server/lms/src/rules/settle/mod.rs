@@ -28,6 +28,7 @@ use lectern_proto::v1::ScoreStep;
 use crate::access::context::{Tx, View};
 use crate::records::assignment::points_possible;
 use crate::records::gradebook_rows::Row;
+use crate::records::origin::Origin;
 use crate::records::{curves, grade};
 use crate::store::prelude::*;
 use crate::store::refusal::Result;
@@ -88,6 +89,28 @@ pub(crate) fn grade_removed(tx: &mut Tx<'_, '_>, assignment: &AssignmentRecord, 
         late_rules_changed(tx, assignment.course_id(), Some(&[user_id.to_owned()].into()))?;
     }
     work_changed(tx, assignment, user_id, Cause::Rules)
+}
+
+/// Passes the curves of a `removed` score on to the points for submitting, if these have taken its place.
+pub(crate) fn pass_on_curves(
+    tx: &mut Tx<'_, '_>,
+    course: &CourseRecord,
+    assignment: &AssignmentRecord,
+    removed: &GradeRecord,
+) -> Result<()> {
+    if removed.curved.is_none() || tx.is_below(levels::CURVED_POINTS_FOR_SUBMITTING) {
+        return Ok(());
+    }
+
+    let Some(successor) = grade::grade(&*tx.store, assignment.id(), removed.user_id())? else { return Ok(()) };
+    if Origin::of(&successor) != Origin::Attempt {
+        return Ok(());
+    }
+
+    let revised = GradeRecord { revision: successor.revision + 1, ..successor.clone() };
+    let curved = curves::with_raw_score(revised, curves::raw_score(&successor), removed.curved.clone());
+    let curved = apply_curves(&tx.view(), course, assignment, curved)?;
+    Ok(put_grade(tx, assignment, Some(&successor), &curved, Cause::Grader)?)
 }
 
 /// Updates a quiz grade after a person has scored written answers. The quiz's score replaces any manually entered
@@ -209,6 +232,14 @@ pub(crate) fn apply_curves(
         let reading = Facts::read(view, &rules, assignment, cell, grade.user_id(), &Trigger::Refresh)?;
         score.units = reading.facts.stored_score().map_or(0, |stored| stored.units);
         work = reading.work;
+    }
+
+    // A frozen grade may keep a penalty that the late rule no longer takes, for example after an extension. The rule
+    // then protects nothing from a downward curve. Both numbers are rounded, so they may differ in the last digit.
+    let keeps_old_penalty = grade.frozen.is_some() && score.deducted > work.deduction(&score) + 1;
+    if keeps_old_penalty && view.store.is_at_least(levels::CURVES_ON_FROZEN_PENALTIES)? {
+        score.curved = curves::min_score_after(&grade, score.deducted) - score.points();
+        return Ok(curves::with_score(grade, &score));
     }
 
     work.curves = curves::to_apply(grade.curved.as_ref());

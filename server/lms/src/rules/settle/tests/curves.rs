@@ -10,7 +10,10 @@ use super::{both, late_class, on, rubric_by_tests, rule};
 use crate::fixture::{Class, HOUR_MS};
 use crate::records::grade;
 use crate::requests::checks::fixture::{CheckFixture, graded};
-use crate::rules::settle::fixture::{apply, daily, new_policy, rerun, send, set_grade, stored, update};
+use crate::requests::grading::rubrics::fixture::criterion;
+use crate::rules::settle::fixture::{
+    apply, daily, mark, new_policy, new_rubric, post, rerun, score, send, set_grade, stored, update,
+};
 use crate::store::levels;
 
 fn tested(result: &str) -> CheckFixture {
@@ -223,4 +226,50 @@ fn release_0_5_refuses_regrade_that_loses_curve() {
 
     class.send("ines", grant(9)).unwrap();
     assert_eq!(points(&class, "ada"), Some(9));
+}
+
+/// A curve that gave back part of the penalty would take less after an extension than before it.
+#[test]
+fn downward_curve_keeps_outdated_penalty_of_frozen_grade() {
+    for (level, expected) in [(levels::V0_7, 140), (levels::CURVES_ON_FROZEN_PENALTIES, 134)] {
+        let mut class = Class::new();
+        class.world.set_feature_level(level);
+        class.assignment("hw1", 100, |_| {});
+        class.set_policy(daily(20, 0)).unwrap();
+        class.advance(3 * HOUR_MS);
+        class.submit("ada", "hw1", "late", "").unwrap();
+
+        let works = || criterion("works", 100, v1::Scoring::One, &[]);
+        let request = new_rubric(&class, vec![works()]);
+        send(&mut class, request);
+        mark(&mut class, "hw1", "works", 90, "");
+        post(&mut class, "hw1");
+
+        // The new criterion halves Ada's share, so her grade is frozen at 140 of 200.
+        let request = new_rubric(&class, vec![works(), criterion("style", 100, v1::Scoring::One, &[])]);
+        send(&mut class, request);
+        let due_at_ms = Some(class.world.now_ms);
+        apply(&mut class, |class| update(class, "hw1", false, |it| it.due_at_ms = due_at_ms));
+        assert_eq!(score(&class, "hw1", "ada"), Some((140, true)));
+
+        send(&mut class, rule(How::Add(-6 * POINT)));
+        assert_eq!(score(&class, "hw1", "ada"), Some((expected, true)), "level {level}");
+    }
+}
+
+#[test]
+fn points_for_submitting_keep_curve_of_undone_rerun() {
+    for (level, expected) in [(levels::V0_7, 10), (levels::CURVED_POINTS_FOR_SUBMITTING, 11)] {
+        let mut checked = CheckFixture::without_checker();
+        checked.class.world.set_feature_level(level);
+        apply(&mut checked.class, |class| update(class, "hw1", false, |it| it.points_for_submitting = true));
+        checked.submit("ada", "5");
+
+        rerun(&mut checked, graded(), 8);
+        checked.class.curve("hw1", 1);
+        assert_eq!(points(&checked.class, "ada"), Some(9));
+
+        checked.rerun(v1::RerunAction::Undo).unwrap();
+        assert_eq!(points(&checked.class, "ada"), Some(expected), "level {level}");
+    }
 }

@@ -1,5 +1,4 @@
-# origin: a person's score stays (curve Tests, then rerun_checks) [silent]
-# (hw-lists/fay, 55.5 of 100, Tests 55.5, attempt 1, posted, Some(70.64 of 100, Tests 70.64, attempt 1, posted))
+# Undoing the rerun brings back Eli's points for submitting, which keep the curve.
 4242 +0h ines create_assignment_group {"slug":"homework","settings":{"name":"homework"}}
 5173 +0h ines create_team_set {"name":"pairs","self_sign_up":true}
 9565 +0h ines create_assignment {"slug":"hw-lists","settings":{"title":"hw-lists","points_possible":1000000,"due_at_ms":1788611400000,"submission_types":[1,2],"published":true,"group":"homework","points_for_submitting":true,"team_set":"pairs"}}

@@ -1,4 +1,4 @@
-# equal-routes: adding points before or after a correction (rerun_checks) [silent]
+# equal-routes: adding points before or after a correction (rerun_checks)
 # Difference { cell: hw-loops/cy, old: Some(0 of 100, Tests 0, attempt 1, posted), new: Some(100 of 100, Automatic 100, attempt 1, posted) }: Some(1000000) against Some(1010000)
 8984 +0h ines create_assignment_group {"slug":"homework","settings":{"name":"homework","drop_lowest":1}}
 6595 +0h ines create_team_set {"name":"pairs","self_sign_up":true}
