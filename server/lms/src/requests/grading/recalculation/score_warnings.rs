@@ -117,7 +117,12 @@ impl Inspector<'_> {
 
     /// Returns the number of the granted regrade request whose points `old` has, and `new` lacks.
     fn lost_regrade(&self, old: &GradeRecord, new: Option<&GradeRecord>) -> Result<Option<u64>> {
-        if new.is_some_and(|new| curves::raw_score(new) >= curves::raw_score(old)) {
+        // A higher raw score gives less if it replaces a curve.
+        let takes_nothing = |new: &GradeRecord| {
+            let raw_gain = curves::raw_score(new) - curves::raw_score(old);
+            raw_gain == 0 || (raw_gain > 0 && grade::score(new) >= grade::score(old))
+        };
+        if new.is_some_and(takes_nothing) {
             return Ok(None);
         }
 

@@ -20,6 +20,8 @@ pub(crate) struct GrantedRegrade {
     pub score: i64,
     /// The raw score that it gave, scaled to today's points. Up to release 0.7, this wasn't recorded.
     raw_score: Option<i64>,
+    /// The score before the request, scaled to today's points.
+    former_score: i64,
     decided_at_ms: i64,
 }
 
@@ -50,15 +52,19 @@ impl GrantedRegrade {
 
         let scale = |raw| points::share(raw, regrade.points_possible, points_possible(assignment)).unwrap_or(raw);
         let decided_at_ms = regrade.decided_at_ms;
-        (score > before).then(|| Self { number, score, raw_score: raw_score.map(scale), decided_at_ms })
+        let former_score = scale(before);
+        (score > before).then(|| Self { number, score, raw_score: raw_score.map(scale), former_score, decided_at_ms })
     }
 
     /// Returns true if the grade has at least the granted points.
     pub(crate) fn is_kept_by(&self, grade: &GradeRecord) -> bool {
-        match self.raw_score {
-            Some(raw_score) => curves::raw_score(grade) + CENT > raw_score,
-            None => grade::score(grade) >= self.score,
-        }
+        let Some(granted) = self.raw_score else { return grade::score(grade) >= self.score };
+        let raw_score = curves::raw_score(grade);
+
+        // An outdated file holds the former curved score. As a raw score without the curve, that may exceed the granted one.
+        let is_outdated =
+            grade.curved.is_none() && raw_score >= granted + CENT && grade::score(grade) <= self.former_score;
+        raw_score + CENT > granted && !is_outdated
     }
 
     /// Returns true if the grade is a lower one that was given after the decision. A change of rules doesn't give one.

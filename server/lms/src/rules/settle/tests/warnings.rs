@@ -139,3 +139,30 @@ fn lost_regrade_is_named_beneath_a_curve() {
     class.send("ines", import("ada,60")).unwrap();
     assert_eq!(notes(&class, "hw1", ""), [(v1::ScoreNoteKind::LostRegrade, 65)]);
 }
+
+/// The file holds the curved 65, which is above the granted raw score of 63.
+#[test]
+fn outdated_curved_score_loses_the_regrade() {
+    let mut class = exam(levels::REGRADED_RAW_SCORES);
+    set_grade(&mut class, "hw1", "ada", 0, 60, false);
+    class.change_grades("hw1", What::Rule(v1::GradeRule { how: Some(How::Add(5 * POINT)), ..Default::default() }));
+    class.send("ada", v1::RequestRegradeRequest { body: "See part 2.".into(), ..on("hw1") }).unwrap();
+    let grant = v1::DecideRegradeRequest {
+        course: "cs101".into(),
+        number: 1,
+        grant: true,
+        body: "You are right.".into(),
+        entered_score: Some(63 * POINT),
+        keep_curve: true,
+        grade_revision: super::stored(&class, "hw1", "ada").unwrap().revision,
+        ..Default::default()
+    };
+    class.send("ines", grant).unwrap();
+    class.advance(1);
+
+    let outdated = v1::ChangeGradesRequest { keep_curve: false, ..import("ada,65") };
+    assert_eq!(review(&class, Request::ChangeGrades(outdated.clone())).warnings[0].lost_regrade, 1);
+
+    class.send("ines", outdated).unwrap();
+    assert!(notes(&class, "hw1", "").contains(&(v1::ScoreNoteKind::LostRegrade, 68)));
+}
