@@ -64,9 +64,14 @@ impl Step {
             .find_map(|it| syllabus::slug(it.as_str()?))
     }
 
-    /// Returns the students whom the command names, or who send it.
+    /// Returns the students whom the command names, or who send it. A curve isn't about those whom it leaves out.
     pub fn students(&self) -> Vec<Name> {
-        let text = self.fields.to_string().replace("\\n", " ");
+        let mut fields = self.fields.clone();
+        if let Some(rule) = fields.get_mut("rule").and_then(Json::as_object_mut) {
+            rule.remove("except_users");
+        }
+
+        let text = fields.to_string().replace("\\n", " ");
         let mut named: Vec<Name> =
             text.split(|it: char| !it.is_alphabetic()).chain([self.who]).filter_map(class::student).collect();
         named.dedup();

@@ -149,7 +149,12 @@ impl Author {
         let how = if is_curved && dice.chance(30) { How::LikeClass(true) } else { how };
         let section = if users.is_empty() && dice.chance(15) { dice.pick(&SECTIONS) } else { "" };
 
-        let what = What::Rule(message!(GradeRule { how, users, section, within_possible: self.dice.chance(40) }));
+        let can_leave_out = users.is_empty() && !matches!(how, How::LikeClass(_) | How::Missing(_));
+        let skip_zeros = can_leave_out && dice.chance(15);
+        let except_users = Vec::from_iter((can_leave_out && dice.chance(10)).then(|| user.to_owned()));
+
+        let within_possible = self.dice.chance(40);
+        let what = What::Rule(message!(GradeRule { how, users, section, within_possible, skip_zeros, except_users }));
         self.send(INSTRUCTOR, command!(ChangeGrades { assignment, what }))
     }
 
