@@ -138,7 +138,7 @@ fn raising(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
         only_this_student: true
     }))?;
     let old = event.after.total(user)?;
-    let new = raised.total(user).filter(|it| !it.has_problem)?;
+    let new = raised.total(user)?;
     let kind = if raised.grade(cell)?.score < grade.score { "the score falls" } else { "the total falls" };
     let dropped = |term: &Term| {
         term.groups().into_iter().filter_map(|it| it.settings).all(|it| it.weight == 0 || it.bonus).then_some(())?;
@@ -146,6 +146,7 @@ fn raising(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     };
     let loses_only_curve = (grade.score - grade.curved..grade.score).contains(&raised.grade(cell)?.score);
     let holds = (new.current >= old.current && new.last >= old.last)
+        || (new.has_problem && judge.except(old.has_problem, "a course grade that can't be calculated has no value"))
         || judge.except(loses_only_curve, "a typed score replaces the curve, unless the grader keeps it")
         || judge.except(
             dropped(&event.after) != dropped(&raised),
@@ -170,13 +171,12 @@ fn floor(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     let what = What::Rule(message!(GradeRule { how: How::AtLeast(least) }));
     let curved = term.with(command!(ChangeGrades { assignment, what }))?;
     let new = curved.grade(cell)?;
-    // A curve can thaw a frozen score, whose raw score then follows the rules.
     let thawed = old.frozen.then(|| term.thawed()?.grade(cell)).flatten().unwrap_or(old);
-    judge.expect(
-        new.raw() <= old.raw().max(thawed.raw()).max(new.score) || new.attempt != old.attempt,
-        "score before deductions",
-        (cell, old, new),
-    );
+    let follows_rules = new.raw() <= thawed.raw() || new.attempt != old.attempt;
+    let holds = new.raw() <= old.raw().max(new.score)
+        || (follows_rules
+            && judge.except(old.frozen, "a curve can thaw a frozen score, whose raw score then follows the rules"));
+    judge.expect(holds, "score before deductions", (cell, old, new));
     let adjustment = |term: &Term| {
         let user = client::alias(term, Cell { assignment, user });
         Some(read!(term, INSTRUCTOR, get_marking { assignment, user, attempt: old.attempt })?.marking?.adjustment)

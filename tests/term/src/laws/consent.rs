@@ -55,15 +55,16 @@ fn falls_on_purpose(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
                 ends_missing(event, change),
                 "a score for missing work ends when the student checks in, even if the code gives less",
             )
-            || judge.except(
-                matches!(event.step.body, Body::SetRubric(_))
-                    && change.new.is_some_and(|new| new.entered == 2 * new.possible),
-                "saving a rubric limits its totals to twice the points",
-            )
-            || judge.except(
-                keeps_points,
-                "a score keeps its points when the assignment's points change, until it is scaled",
-            );
+            || (change.new.is_some_and(|new| new.entered == 2 * new.possible)
+                && judge.except(
+                    matches!(event.step.body, Body::SetRubric(_)) && old.entered > 2 * old.possible,
+                    "saving a rubric limits its totals to twice the points",
+                ))
+            || (keeps_points
+                && judge.except(
+                    event.after.settings(change.cell.assignment).is_some_and(|it| it.points_possible != old.possible),
+                    "a score keeps its points when the assignment's points change, until it is scaled",
+                ));
         judge.about(change.cell, [&event.before, &event.after]);
         judge.expect(is_allowed, &format!("{}, {}", event.step.name(), change.kind()), change);
     }
@@ -82,7 +83,7 @@ fn has_consent(event: &Event<'_>, judge: &mut Judge<'_>, change: Difference) -> 
             judge.except(true, "undoing a bulk change is consent to the earlier scores")
         }
         Body::ChooseAttempt(_) => judge.except(
-            is_named && step.students().iter().any(|user| event.after.teammates(user).contains(change.cell.user)),
+            is_named && step.students().iter().any(|user| event.before.teammates(user).contains(change.cell.user)),
             "choosing an attempt is consent to its score",
         ),
         // Consent to a change of other work doesn't cover a fall that was declined earlier.

@@ -116,27 +116,29 @@ fn is_averaged(term: &Term, cell: Cell) -> bool {
 }
 
 /// Returns true if staff have given scores, and may know whose they are.
-fn is_open_score_write(event: &Event<'_>) -> bool {
+fn is_open_score_write(event: &Event<'_>, judge: &mut Judge<'_>) -> bool {
     let Event { before, after, step, .. } = event;
     [INSTRUCTOR, TA, LIMITED_TA].contains(&step.who)
         && crate::json::descriptor("v1.ScoreWrite").get_field_by_name(step.name()).is_some()
-        && !before.differences(after).iter().any(|it| before.is_anonymous(it.cell.assignment))
+        && !judge.except(
+            before.differences(after).iter().any(|it| before.is_anonymous(it.cell.assignment)),
+            "anonymous work appears only in the counts",
+        )
 }
 
 /// Compares the warnings and notes with the effect.
 fn warns(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     let Event { before, after, step, sent, .. } = event;
-    is_open_score_write(event).then_some(())?;
+    is_open_score_write(event, judge).then_some(())?;
     let is_undo = !step.fields["undo"].is_null();
 
-    let changes = before.differences(after);
-    for change in changes.iter().filter(|it| step.who != LIMITED_TA || before.is_in_section_a(it.cell.user)) {
+    for change in before.differences(after) {
         let Some(old) = change.old else { continue };
         let needs_mention = change.new.map_or(old.origin != Origin::Missing, |new| {
             let replaces_typed = old.origin == Origin::Typed && new.origin != old.origin && new.raw() != old.raw();
             new.score < old.score || (replaces_typed && !is_undo)
         });
-        if !needs_mention {
+        if !needs_mention || super::preview::is_beyond_sight(event, judge, change.cell) {
             continue;
         }
 
@@ -144,7 +146,10 @@ fn warns(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
         let announced = warning.as_ref().map(|it| it.after.as_ref().map(|grade| grade.score));
         judge.equal(step.name(), change, &announced, &Some(change.new.map(|new| new.score)));
 
-        if is_surprising_fall(event, change.cell) && before.is_enrolled(change.cell.user) {
+        if is_surprising_fall(event, change.cell)
+            && !judge
+                .except(!before.is_enrolled(change.cell.user), "the score of a student who has left needs only a note")
+        {
             judge.expect(warning.is_none_or(|it| !it.is_expected), &format!("{}, only a note", step.name()), change);
         }
     }
@@ -169,7 +174,7 @@ fn is_import(body: &Body) -> bool {
 /// Counts the warnings that only repeat the command. Each is a violation, although it harms no score.
 fn only_surprises(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     let Event { before, step, sent, .. } = event;
-    is_open_score_write(event).then_some(())?;
+    is_open_score_write(event, judge).then_some(())?;
 
     for warning in before.warnings_for(step.who, sent)? {
         let Some(cell) = client::cell(&warning.assignment_slug, username(warning.student.as_ref())) else { continue };

@@ -93,16 +93,21 @@ fn scoring(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     };
     let may_lower = |user| before.grade(Cell { assignment, user }).is_none_or(|it| replaced(it) > score);
     let is_comparable = |user| may_lower(user) || !team.iter().copied().any(is_above);
-    is_comparable(user).then_some(())?;
-    let mut compare = |route, other: Option<Term>| other.map(|other| judge.same_scores(route, after, &other));
+    if judge.except(!is_comparable(user), "raising a member's score lowers no teammate's posted score") {
+        return None;
+    }
 
     (attempt > 0 || team.len() == 1).then_some(())?;
-    // Former teammates may have gone on with other work.
     let counted = |cell| {
         let number = client::counted(before, cell);
         before.attempts(cell).into_iter().find(|it| it.attempt == number).map(|it| it.submission_id)
     };
-    team.iter().all(|user| counted(Cell { assignment, user }) == counted(cell)).then_some(())?;
+    let has_parted = team.iter().any(|user| counted(Cell { assignment, user }) != counted(cell));
+    if judge.except(has_parted, "former teammates may have gone on with other work") {
+        return None;
+    }
+
+    let mut compare = |route, other: Option<Term>| other.map(|other| judge.same_scores(route, after, &other));
     let students: Vec<_> = team.iter().map(|&user| message!(StudentFeedback { user, attempt, score })).collect();
     compare("upload", before.after(step.who, command!(GiveFeedback { assignment, students, keep_curve })));
     if let Some(&user) = team.iter().find(|it| **it != user && is_comparable(it)) {
@@ -140,8 +145,13 @@ fn scoring(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     let grant = command!(DecideRegrade { number, grant: true, body: "Yes.", entered_score: score, keep_curve });
     let granted = asked.after(step.who, grant)?;
 
-    // A regrade keeps the curve by itself if a higher raw score would gain nothing without it.
-    if !keep_curve && old.is_some_and(|old| old.curved > 0 && score > old.raw() && new.score <= old.score) {
+    let raises_beneath_curve = !keep_curve && old.is_some_and(|old| old.curved > 0 && score > old.raw());
+    if old.is_some_and(|old| new.score <= old.score)
+        && judge.except(
+            raises_beneath_curve,
+            "a regrade keeps the curve by itself if a higher raw score would gain nothing without it",
+        )
+    {
         let kept =
             before.after(step.who, Body::SetGrade(v1::SetGradeRequest { keep_curve: true, ..request.clone() }))?;
         judge.same_scores("regrade with its curve", &kept, &granted);

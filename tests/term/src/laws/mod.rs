@@ -1,6 +1,7 @@
 //! The laws of grading. Each has a file with its statement, its checks and its exceptions.
 //!
-//! An exception is a call of [`Judge::except`], with a reason that an instructor would accept.
+//! An exception is a call of [`Judge::except`], with a reason that an instructor would accept. The step and the term
+//! before it decide whether it applies. The result may only narrow it, so that a wrong result can't excuse itself.
 
 mod absence;
 mod agreement;

@@ -208,8 +208,12 @@ fn lone_groups(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     let term = &event.after;
     let user = event.student(judge)?;
     let lone = lone_assignments(term);
-    // A group with a warning may keep places for deleted assignments.
-    (lone.len() > 1 && term.gradebook().rule_warnings.is_empty()).then_some(())?;
+    (lone.len() > 1).then_some(())?;
+    let has_warning = !term.gradebook().rule_warnings.is_empty();
+    if judge.except(has_warning, "a group with a warning may keep places for deleted assignments") {
+        return None;
+    }
+
     let sum = |names: Vec<String>| {
         let mut policy = term.policy();
         let formula = [names.join(" + "), names.join(" + ")].join(" + ");

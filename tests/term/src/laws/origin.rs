@@ -123,6 +123,7 @@ fn is_kept(judge: &mut Judge<'_>, terms: [&Term; 2], cell: Cell, route: &str, ca
     };
     let is_same_rubric = old.origin == Origin::Rubric && new.is_some_and(|new| new.attempt == old.attempt);
     let is_regraded = cause == "set_rubric"
+        && terms[0].attempts(cell).iter().any(|it| it.attempt != old.attempt)
         && new.is_some_and(|new| new.attempt != old.attempt)
         && terms[1].records_of::<GradeRecord>(Table::Grades, cell).iter().any(|it| !it.grader_user_id.is_empty());
     let holds = new.is_some_and(|new| new.raw() == old.raw())

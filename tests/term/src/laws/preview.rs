@@ -41,7 +41,7 @@ fn find(event: &Event<'_>, assignment: &str, student: Option<&v1::PersonRef>) ->
     cells.find(|cell| client::alias(&event.before, *cell) == username(student))
 }
 
-fn is_beyond_sight(event: &Event<'_>, judge: &mut Judge<'_>, cell: Cell) -> bool {
+pub(super) fn is_beyond_sight(event: &Event<'_>, judge: &mut Judge<'_>, cell: Cell) -> bool {
     let term = &event.before;
     let is_teammate = event.step.who == LIMITED_TA
         && !term.is_in_section_a(cell.user)
@@ -74,7 +74,8 @@ fn rule_change(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     let mut rounded = 0;
     for change in effects(event) {
         let both = change.old.zip(change.new);
-        if both.is_some_and(|(old, new)| new.possible == 0 && old.possible > 0)
+        let loses_points = both.is_some_and(|(old, new)| new.possible == 0 && old.possible > 0);
+        if judge.except(loses_points, "a score out of 0 points has no share that could rise or fall")
             || is_beyond_sight(event, judge, change.cell)
         {
             return None;
@@ -93,7 +94,9 @@ fn rule_change(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
             judge.expect(is_shown, &format!("{name}, unlisted score"), change);
         }
     }
-    if before.gradebook().rows.len() == after.gradebook().rows.len() {
+    let changes_class = before.students().len() != after.students().len();
+    let has_same_rows = before.gradebook().rows.len() == after.gradebook().rows.len();
+    if has_same_rows || !judge.except(changes_class, "a student who joins or leaves has no total to compare") {
         // The preview may also count a score that differs by rounding.
         let counts = [(preview.up + preview.down, moved), (preview.posted_down, posted_down)];
         let holds = counts.iter().all(|&(shown, actual)| (actual..=actual + rounded).contains(&shown));

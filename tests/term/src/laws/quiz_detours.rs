@@ -35,10 +35,18 @@ fn regraded(term: &Term, regrade: &v1::ItemRegrade) -> Option<Term> {
 fn left_open(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     let cell = event.cell().filter(|_| matches!(event.step.body, Body::SaveAnswer(_)))?;
     let Cell { assignment, user } = cell;
-    (attempts(&event.after, user).pop()?.time_limit_seconds == 0 || judge.dice.chance(20)).then_some(())?;
+    let is_untimed = attempts(&event.after, user).pop()?.time_limit_seconds == 0;
+    (is_untimed || judge.dice.chance(20)).then_some(())?;
     let finished = event.after.after(user, command!(FinishQuizAttempt { assignment }))?.later(30 * DAY_MS);
     let ended = event.after.later(30 * DAY_MS);
-    (ended.attempts(cell).len() == finished.attempts(cell).len()).then_some(())?;
+    if ended.attempts(cell).len() != finished.attempts(cell).len() {
+        let closes_at_ms = read!(event.after, user, get_assignment { assignment })?.assignment?.mine?.lock_at_ms;
+        let stays_open = is_untimed && closes_at_ms.is_none_or(|at_ms| at_ms >= ended.now_ms);
+        if judge.except(stays_open, "an attempt without a time limit goes on until the quiz closes") {
+            return None;
+        }
+    }
+
     judge.about(cell, [&finished, &ended]);
     let [finished, ended] = [finished, ended].map(|term| term.grade(cell).map(|it| it.score));
     judge.equal("score", cell, &finished, &ended);

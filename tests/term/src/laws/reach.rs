@@ -116,6 +116,7 @@ fn stays_within_reach(event: &Event<'_>, judge: &mut Judge<'_>, who: Name, after
             )
             || judge.except(
                 tables.is_empty()
+                    && !before.policy().columns.is_empty()
                     && step.assignment().is_some_and(|it| !after.shows(user, it))
                     && !has_problem(before)
                     && has_problem(after),

@@ -152,12 +152,13 @@ pub(super) fn compare(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
         return None;
     }
     let submits = names.iter().any(|it| it.starts_with("submit"));
+    let adds_attempt = submits || names.contains(&"finish_quiz_attempt");
     for step in [first, second] {
         if let Some((assignment, user)) = step.assignment().zip(step.students().pop()) {
             let mut team = one.teammates(user).into_iter().map(|user| Cell { assignment, user });
             let has_other = |cell| {
                 let switches = halfway.iter().any(|term| client::counted(term, cell) != client::counted(start, cell));
-                has_other_facts(judge, [&one, &other], cell, submits, switches)
+                has_other_facts(judge, [&one, &other], cell, &Effects { submits, adds_attempt, switches })
             };
             (!team.any(has_other)).then_some(())?;
         }
@@ -210,9 +211,18 @@ fn was_complete_halfway(cell: Cell, halfway: &[Term; 2], ends: [&Term; 2]) -> bo
         && ends.into_iter().all(|term| is_complete(term) == Some(false))
 }
 
-/// Returns true if the order of two steps decided what was submitted or graded. `switches` says whether one of them
-/// makes another attempt count.
-fn has_other_facts(judge: &mut Judge<'_>, [one, other]: [&Term; 2], cell: Cell, submits: bool, switches: bool) -> bool {
+/// What one of two steps does when it comes first.
+struct Effects {
+    submits: bool,
+    /// Whether it submits, or finishes a quiz.
+    adds_attempt: bool,
+    /// Whether it makes another attempt count.
+    switches: bool,
+}
+
+/// Returns true if the order of two steps decided what was submitted or graded.
+fn has_other_facts(judge: &mut Judge<'_>, [one, other]: [&Term; 2], cell: Cell, effects: &Effects) -> bool {
+    let Effects { submits, adds_attempt, switches } = *effects;
     let held = |term: &Term| {
         let choice = term.records_of::<CountedRecord>(lectern_lms::Table::Counted, cell).pop();
         choice.filter(|it| it.chosen_by() == v1::ChosenBy::Posting).map(|it| it.attempt)
@@ -246,10 +256,10 @@ fn has_other_facts(judge: &mut Judge<'_>, [one, other]: [&Term; 2], cell: Cell, 
         one.attempts(cell).is_empty() && ours.iter().chain(&theirs).any(is_disputed),
         "a score without a submission is for the team of its time",
     ) || judge.except(
-        receipts(one) != receipts(other),
+        adds_attempt && receipts(one) != receipts(other),
         "a receipt keeps the team, the due date and the acceptance of its time",
     ) || judge.except(
-        held(one).is_some() != held(other).is_some(),
+        (adds_attempt || switches) && held(one).is_some() != held(other).is_some(),
         "once a grade is posted, a new attempt counts only if the staff enter or choose it",
     ) || judge.except(
         submits && switches && held(one) != held(other),

@@ -60,7 +60,11 @@ fn overtaking(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     let step = event.step;
     let is_score = matches!(step.body, Body::SetGrade(_) | Body::SetMarks(_));
     let cell = event.cell().filter(|_| is_score && event.was_busy && event.answer.is_ok())?;
-    (client::counted(&event.unsettled, cell) == client::counted(&event.before, cell)).then_some(())?;
+    let switches = client::counted(&event.unsettled, cell) != client::counted(&event.before, cell);
+    if judge.except(switches, "a grader scores the attempt that counted at the time") {
+        return None;
+    }
+
     let terms = [&event.before.after_step(step)?, &event.after];
     let [waited, hurried] = terms.map(|it| it.grade(cell).map(|it| it.entered));
     judge.about(cell, terms).equal(step.name(), cell, &waited, &hurried);
@@ -81,7 +85,11 @@ fn undo(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
         Body::ChangeGrades(it) if !matches!(it.what, Some(What::Undo(_))) => {
             response::<v1::ChangeGradesResponse>(&event.answer).filter(|it| it.changed > 0)?;
             let reason = "an undo is refused, and says why, if the student can't pay for the retake that would return";
-            (!judge.except(undo_lacks_units(&event.after), reason)).then_some(())?;
+            let retakes = event.before.assignments(|it| it.retake.is_some());
+            let is_retake = retakes.iter().any(|retake| event.step.assignment().is_none_or(|it| it == *retake));
+            if undo_lacks_units(&event.after) && judge.except(is_retake, reason) {
+                return None;
+            }
             undone(&event.after)
         }
         Body::RerunChecks(it) if it.action() == RerunAction::Apply => {
@@ -102,12 +110,14 @@ fn undo(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     judge.same_scores(event.step.name(), &event.before, &restored);
     for change in changes.iter().filter(|it| !it.changes_score()) {
         let [old, new] = [change.old?, change.new?].map(|it| (it.origin, it.entered, it.waived, it.own));
-        let is_imported = restored.records_of::<GradeRecord>(Table::Grades, change.cell).iter().any(|it| it.from_file);
+        let was_imported = event.before.is_team_work(change.cell.assignment)
+            && event.before.records_of::<GradeRecord>(Table::Grades, change.cell).iter().any(|it| it.from_file);
         let holds = old == new
-            || judge.except(
-                is_imported && new == (old.0, old.1, old.2, new.3),
-                "after an undo, an imported score is the team's if the members' scores are equal",
-            );
+            || (new == (old.0, old.1, old.2, new.3)
+                && judge.except(
+                    was_imported,
+                    "after an undo, an imported score is the team's if the members' scores are equal",
+                ));
         judge.expect_of([&event.before, &restored], holds, &format!("{}, facts", event.step.name()), change);
     }
     Some(())
@@ -118,7 +128,11 @@ fn is_beyond_undo(event: &Event<'_>, judge: &mut Judge<'_>, restored: &Term, cha
     let was_thawed = Some(cell.assignment) != event.step.assignment()
         && change.old.zip(event.after.grade(cell)).is_some_and(|(old, new)| old.frozen && !new.frozen);
     let markings = |term: &Term| term.records_of::<MarkingRecord>(Table::Markings, cell).len();
-    let is_filled = matches!(event.step.body, Body::ChangeGrades(_)) && markings(&event.after) < markings(restored);
+    let tests_fill_rubric =
+        event.before.book().assignments.get(cell.assignment).is_some_and(|it| it.checker && it.rubric);
+    let is_filled = matches!(event.step.body, Body::ChangeGrades(_))
+        && tests_fill_rubric
+        && markings(&event.after) < markings(restored);
     // Starting the tests again brings in such results too.
     let is_delivered = (matches!(event.step.body, Body::RerunChecks(_)) || event.before.had_rubric(cell.assignment))
         && change.old.is_none()
@@ -221,10 +235,9 @@ fn restore(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     let ends_attempt =
         before.differences(after).iter().any(|it| after.attempts(it.cell).len() > before.attempts(it.cell).len());
     let awaits_tests = before.differences(&restored).iter().any(|it| {
-        it.old.is_none()
-            && it
-                .new
-                .is_some_and(|new| new.origin == Origin::Tests && new.attempt != client::counted(&restored, it.cell))
+        let counted = client::counted(before, it.cell);
+        let was_untested = before.attempts(it.cell).len() > 1 && it.old.is_none();
+        was_untested && it.new.is_some_and(|new| new.origin == Origin::Tests && new.attempt != counted)
     });
     let is_pinned = |term: &Term, cell| {
         term.records_of::<CountedRecord>(Table::Counted, cell).iter().any(|it| it.chosen_by() == v1::ChosenBy::Posting)
@@ -295,8 +308,11 @@ fn points_and_back(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     term.records_of::<GradeRecord>(Table::Grades, cell).pop().filter(|it| it.unscaled.is_none())?;
     let smaller = term.with(client::edit(term, cell.assignment, false, |it| it.points_possible /= 10)?)?;
     let back = smaller.with(client::edit(term, cell.assignment, false, |_| {})?)?;
-    // With fewer points, the late rule may need other late days, and work that gained them keeps them.
-    term.differences(&smaller).iter().all(|it| it.cell.assignment == cell.assignment).then_some(())?;
+    let moves_late_days = term.differences(&smaller).iter().any(|it| it.cell.assignment != cell.assignment);
+    if judge.except(moves_late_days, "with fewer points, work may need fewer late days, and other work keeps them") {
+        return None;
+    }
+
     judge.about(cell, [term, &back]).equal("score", (cell, old), &old.score, &back.grade(cell)?.score);
     Some(())
 }

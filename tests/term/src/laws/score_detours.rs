@@ -51,8 +51,16 @@ fn curve_and_extension(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     };
     let extension = command!(PostponeDates { assignments: [assignment.to_owned()], user, seconds: 60 * 86_400_u32 });
     let extended = term.with(extension.clone())?;
-    // An extension can make another attempt count.
-    extended.grade(cell).filter(|it| (it.attempt, it.raw()) == (old.attempt, old.raw()))?;
+    let is_same_work = extended.grade(cell).is_some_and(|it| (it.attempt, it.raw()) == (old.attempt, old.raw()));
+    if !is_same_work
+        && judge.except(
+            old.frozen || term.attempts(cell).len() > 1,
+            "an extension can make another attempt count, or end a freeze",
+        )
+    {
+        return None;
+    }
+
     let [first, last] = [term.with(curve.clone())?.with(extension)?, extended.with(curve)?];
     judge.about(cell, [&first, &last]).equal(
         "entered",
@@ -73,11 +81,15 @@ fn curve_and_correction(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> 
 
     for change in event.before.differences(&corrected) {
         let Some((old, new)) = change.old.zip(change.new) else { continue };
-        if old.origin != Origin::Missing && old.possible == new.possible {
-            let score = |term: &Term| term.grade(change.cell).map(|it| it.score);
-            judge.about(change.cell, [&curved_first, &curved_last]);
-            judge.equal(event.step.name(), change, &score(&curved_first), &score(&curved_last));
+        if judge.except(old.origin == Origin::Missing, "a curve on a score for missing work ends with that score")
+            || judge.except(old.possible != new.possible, "a curve's points are out of the points of their time")
+        {
+            continue;
         }
+
+        let score = |term: &Term| term.grade(change.cell).map(|it| it.score);
+        judge.about(change.cell, [&curved_first, &curved_last]);
+        judge.equal(event.step.name(), change, &score(&curved_first), &score(&curved_last));
     }
     Some(())
 }

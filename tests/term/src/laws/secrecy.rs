@@ -2,7 +2,7 @@
 
 use lectern_proto::POINT;
 use lectern_proto::internal::v1::command::Body;
-use lectern_proto::v1::{ResultsWhen, SubmissionType};
+use lectern_proto::v1::{KeepScore, ResultsWhen, SubmissionType};
 
 use super::{Check, Event, Judge};
 use crate::book::Cell;
@@ -22,6 +22,8 @@ pub(super) const CHECKS: &[Check] = &[
     Check::effect(50, "who wrote anonymous work", anonymous),
     Check::effect(30, "hidden tests, answer keys and final grades", hidden_material),
 ];
+
+const BEST_ATTEMPT_SHOWS: &str = "if the best attempt counts, the student sees which one that is";
 
 /// Compares all reads of `who` between two terms that differ only in a secret.
 pub(super) fn compare(
@@ -178,7 +180,6 @@ fn unassigned(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
         compare(event, judge, who, [&event.before, term], |_| true);
     }
     ((!settings.published || !settings.sections.is_empty()) && judge.dice.chance(30)).then_some(())?;
-    // A regrade request stays with its author, even if the score is hidden again.
     let has_asked = |user: Name| {
         read!(term, INSTRUCTOR, list_regrades {})
             .unwrap_or_default()
@@ -186,9 +187,13 @@ fn unassigned(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
             .iter()
             .any(|it| it.assignment_slug == assignment && username(it.author.as_ref()) == user)
     };
-    let who = judge
-        .dice
-        .name(term.students().into_iter().filter(|user| !term.shows(user, assignment) && !has_asked(user)))?;
+    let mut strangers = term.students();
+    strangers.retain(|user| {
+        !term.shows(user, assignment)
+            && !judge
+                .except(has_asked(user), "a regrade request stays with its author, even if the score is hidden again")
+    });
+    let who = judge.dice.name(strangers)?;
     let edited = term.with(client::edit(term, assignment, false, |it| {
         it.title = "Another title".into();
         it.points_possible += 7 * POINT;
@@ -198,10 +203,11 @@ fn unassigned(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     // The student can learn the name from a formula, or by attending as a guest, and in no other way.
     let explained = format!("{:?}", read!(term, who, explain_course_grade {}).map(|it| (it.groups, it.open)));
     judge.expect(!explained.contains(&format!("\"{assignment}\"")), "named in the explanation", (who, assignment));
-    // A student whom the staff have scored was there.
-    term.grade(Cell { assignment, user: who }).is_none().then_some(())?;
     let guest = term.with(command!(OpenRoomCode { assignment }))?.after(who, command!(CheckIn { code: assignment }));
-    let is_closed = guest.is_none() || judge.except(assignment == "meeting", "a meeting's guest sees the meeting");
+    let is_scored = term.grade(Cell { assignment, user: who }).is_some();
+    let is_closed = guest.is_none()
+        || judge.except(assignment == "meeting", "a meeting's guest sees the meeting")
+        || judge.except(is_scored, "a student whom the staff have scored was there");
     judge.expect(is_closed, "opened by a room code", (who, assignment));
     Some(())
 }
@@ -285,7 +291,10 @@ fn hidden_material(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
             });
             let [one, other] = [one?, other?];
             let is_other_best = client::counted(&one, cell) != client::counted(&other, cell);
-            if !judge.except(is_other_best, "if the best attempt counts, the student sees which one that is") {
+            let checker =
+                read!(before, INSTRUCTOR, get_checker { assignment: cell.assignment }).and_then(|it| it.checker);
+            let best_counts = checker.and_then(|it| it.settings).is_some_and(|it| it.best_counts);
+            if !(is_other_best && judge.except(best_counts, BEST_ATTEMPT_SHOWS)) {
                 compare(event, judge, cell.user, [&one, &other], |_| true);
             }
         }
@@ -302,8 +311,9 @@ fn hidden_material(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
             let is_same = |user| {
                 client::counted(after, Cell { user, ..cell }) == client::counted(&regraded, Cell { user, ..cell })
             };
-            if !judge.except(!teammates.all(is_same), "if the best attempt counts, the student sees which one that is")
-            {
+            let keep = read!(after, INSTRUCTOR, get_quiz { assignment: cell.assignment })?.quiz?.settings?.keep();
+            let best_counts = matches!(keep, KeepScore::Highest | KeepScore::Unspecified);
+            if teammates.all(is_same) || !judge.except(best_counts, BEST_ATTEMPT_SHOWS) {
                 compare(event, judge, cell.user, [after, &regraded], |_| true);
             }
         }

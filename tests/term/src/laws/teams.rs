@@ -220,12 +220,16 @@ fn marking(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     let (attempt, _) = shared(before, cell.user)?;
     let new = shared(after, cell.user).filter(|new| new.0 == attempt)?;
     for user in before.coauthors(cell, attempt) {
-        if shared(before, user) == shared(before, cell.user)
-            && let Some(theirs) = shared(after, user)
-        {
-            judge.about(Cell { user, ..cell }, [before, after]);
-            judge.equal("entered", (cell, user), &new, &theirs);
+        if shared(before, user) != shared(before, cell.user) {
+            continue;
         }
+
+        let theirs = Cell { user, ..cell };
+        let was_posted = before.grade(theirs)?.posted;
+        let holds = shared(after, user) == Some(new)
+            || (after.grade(theirs).is_some_and(|it| it.frozen)
+                && judge.except(was_posted, "raising a member's score lowers no teammate's posted score"));
+        judge.about(theirs, [before, after]).expect(holds, "entered", (cell, new, user, after.grade(theirs)));
     }
     Some(())
 }
