@@ -39,26 +39,40 @@ fn play_without_violation(seeds: u64) -> Report {
 #[test]
 #[ignore = "slow"]
 fn written_stories_break_no_law() {
-    let broken = replay_all("stories", Options::default());
+    let mut broken = replay_all("stories");
+    broken.retain(|it| !it.violations.is_empty());
     assert!(broken.is_empty(), "{broken:#?}");
 }
 
+/// The first line of an unresolved story must stay true, so a story that was fixed has to move to `stories/`.
 #[test]
 #[ignore = "slow"]
 fn unresolved_stories_change_no_score_silently() {
-    let mut broken = replay_all("unresolved", Options { only_scores: true, ..Options::default() });
-    broken.retain(|(_, violation)| violation.harm == Harm::Silent);
-    assert!(broken.is_empty(), "{broken:#?}");
+    for replayed in replay_all("unresolved") {
+        let Replayed { path, first_line, violations } = &replayed;
+        let is_titled = violations.iter().any(|it| *first_line == format!("# {}", it.title));
+        assert!(is_titled, "the first line of {} names none of its violations: {replayed:#?}", path.display());
+        assert!(violations.iter().all(|it| it.harm != Harm::Silent), "{replayed:#?}");
+    }
 }
 
-fn replay_all(folder: &str, options: Options) -> Vec<(PathBuf, Violation)> {
-    let mut broken = Vec::new();
+#[derive(Debug)]
+struct Replayed {
+    path: PathBuf,
+    first_line: String,
+    violations: Vec<Violation>,
+}
+
+fn replay_all(folder: &str) -> Vec<Replayed> {
+    let mut all = Vec::new();
     for entry in std::fs::read_dir(Path::new(env!("CARGO_MANIFEST_DIR")).join(folder)).unwrap() {
         let path = entry.unwrap().path();
-        let story = std::fs::read_to_string(&path).unwrap().parse().unwrap();
-        broken.extend(replay(&story, options).into_iter().map(|violation| (path.clone(), violation)));
+        let text = std::fs::read_to_string(&path).unwrap();
+        let first_line = text.lines().next().unwrap_or_default().to_owned();
+        let violations = replay(&text.parse().unwrap(), Options::default());
+        all.push(Replayed { path, first_line, violations });
     }
-    broken
+    all
 }
 
 /// Returns a violation that occurs with the law's mistake, and not without it.

@@ -1,4 +1,4 @@
-# reach: the same command from others stays within their reach (update_assignment by lia)
+# reach: the same command from others stays within their reach (update_assignment by lia) [no score]
 # (lia, dee, [])
 5459 +0h ines create_assignment_group {"slug":"homework","settings":{"name":"homework"}}
 188 +0h ines create_assignment_group {"slug":"exams","settings":{"name":"exams"}}

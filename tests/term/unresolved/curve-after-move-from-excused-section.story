@@ -1,4 +1,4 @@
-# equal-routes: adding points before or after an extension (entered)
+# equal-routes: adding points before or after an extension (entered) [warned: note]
 # (challenge/cy, 60 of 100, Typed 95, attempt 1): 950000 against 920000
 7115 +0h ines create_assignment_group {"slug":"exams","settings":{"name":"exams"}}
 5128 +0h ines create_assignment_group {"slug":"extra","settings":{"name":"extra","weight":500,"bonus":true}}

@@ -1,4 +1,4 @@
-# equal-routes: adding points before or after a correction (regrade_item)
+# equal-routes: adding points before or after a correction (regrade_item) [warned: frozen]
 # Difference { cell: quiz/bob, old: Some(10 of 20, Automatic 10, attempt 1), new: Some(0 of 20, Automatic 0, attempt 1, posted) }: Some(110000) against Some(10000)
 4985 +0h ines create_assignment_group {"slug":"labs","settings":{"name":"labs"}}
 2196 +0h ines create_items {"items":[{"kind":1,"prompt":"Q1","options":[{"text":"yes","right":true},{"text":"no"}],"topics":["loops"],"difficulty":2,"points":100000},{"kind":1,"prompt":"Q2","options":[{"text":"yes","right":true},{"text":"no"}],"topics":["loops"],"difficulty":2,"points":100000},{"kind":6,"prompt":"Q3","topics":["loops"],"difficulty":2,"points":100000},{"kind":1,"prompt":"Q4","options":[{"text":"yes"},{"text":"no","right":true}],"topics":["loops"],"difficulty":2,"points":100000}]}

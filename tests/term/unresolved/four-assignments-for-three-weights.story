@@ -1,3 +1,4 @@
+# neutral-change: publishing ungraded work changes no sum (weighted) [warned: rules]
 # The group has four assignments for three weights. Unpublishing one gives its weight to another.
 2803 +0h ines create_assignment_group {"slug":"homework","settings":{"name":"homework"}}
 1863 +0h ines create_assignment_group {"slug":"exams","settings":{"name":"exams"}}

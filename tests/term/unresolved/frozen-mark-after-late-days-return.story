@@ -1,4 +1,4 @@
-# equal-routes: recalculating finds nothing to do (update_grading_policy, not marked as frozen)
+# equal-routes: recalculating finds nothing to do (update_grading_policy, not marked as frozen) [no score]
 # Some(Difference { cell: hw-trees/bob, old: Some(100 of 100, Attendance 100, attempt 1, posted), new: Some(100 of 100, Attendance 100, attempt 1, posted, frozen) })
 874 +0h ines create_assignment_group {"slug":"homework","settings":{"name":"homework","weight":2000}}
 7339 +0h ines create_assignment_group {"slug":"exams","settings":{"name":"exams","weight":6000}}

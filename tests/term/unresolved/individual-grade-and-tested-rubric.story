@@ -1,4 +1,4 @@
-# equal-routes: an individual grade and back (entered)
+# equal-routes: an individual grade and back (entered) [warned: unequal_teams]
 # (hw-lists/eli, cy): Some(600000) against Some(400000)
 115 +0h ines create_assignment_group {"slug":"homework","settings":{"name":"homework","weight":6000,"drop_lowest":1}}
 6754 +0h ines create_team_set {"name":"pairs","self_sign_up":true}

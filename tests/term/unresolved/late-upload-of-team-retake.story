@@ -1,4 +1,4 @@
-# equal-routes: recalculating finds nothing to do (overtaken jobs, totals)
+# equal-routes: recalculating finds nothing to do (overtaken jobs, totals) [no score]
 # Some(((eli, Total { current: None, last: None, letters: [, ], has_problem: false }, [2, 0]), (eli, Total { current: None, last: None, letters: [, ], has_problem: false }, [2, 1])))
 4121 +0h ines update_grading_policy {"policy":{"levels":[{"name":"A","from":9000},{"name":"B","from":7500},{"name":"C","from":5000},{"name":"D","from":2500},{"name":"F"}],"late_days":2,"late_rule":{"steps":[{"deduct":1000,"every_seconds":86400}],"allowance":"tokens","refuse_unpaid":true,"all_members_pay":true,"latest_counts":true},"allowances":[{"name":"tokens","units":2}],"show_points":true}}
 9212 +0h ines create_assignment_group {"slug":"homework","settings":{"name":"homework","weight":4000}}

@@ -1,4 +1,4 @@
-# forecast: the late warning (own cost)
+# forecast: the late warning (own cost) [no score]
 # hw-lists/bob: (3, 500000) against (4, 400000)
 3205 +0h ines update_grading_policy {"policy":{"levels":[{"name":"A","from":9000},{"name":"B","from":7500},{"name":"C","from":5000},{"name":"D","from":2500},{"name":"F"}],"late_days":4,"late_rule":{"steps":[{"deduct":1000,"every_seconds":86400}],"allowance":"late-days"},"allowances":[{"name":"tokens","units":2}]}}
 9279 +0h ines create_assignment_group {"slug":"homework","settings":{"name":"homework","weight":2000}}

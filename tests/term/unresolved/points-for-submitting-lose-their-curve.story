@@ -1,4 +1,4 @@
-# repetition: restoring a rule restores the scores (update_assignment, Automatic)
+# repetition: restoring a rule restores the scores (update_assignment, Automatic) [warned: not_curved]
 # Difference { cell: hw-lists/ada, old: Some(105 of 100, Automatic 105, attempt 1), new: Some(100 of 100, Automatic 100, attempt 1) }
 8543 +0h ines create_assignment_group {"slug":"homework","settings":{"name":"homework","weight":2000}}
 3183 +0h ines create_assignment {"slug":"hw-lists","settings":{"title":"hw-lists","points_possible":1000000,"due_at_ms":1788265800000,"submission_types":[1,2],"post_manually":true,"published":true,"group":"homework","points_for_submitting":true}}

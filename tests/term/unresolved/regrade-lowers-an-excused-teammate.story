@@ -1,4 +1,4 @@
-# consent: a higher score lowers nobody (regrade, other Typed)
+# consent: a higher score lowers nobody (regrade, other Typed) [warned: excused_scores]
 # (hw-lists/ada, 47.504 of 50, Typed 61.504, attempt 1, posted, Difference { cell: hw-lists/fay, old: Some(56 of 50, Typed 70, attempt 1, posted), new: Some(48.504 of 50, Typed 48.504, attempt 1, posted, frozen) })
 7763 +0h ines create_assignment_group {"slug":"homework","settings":{"name":"homework","drop_lowest":1}}
 9581 +0h ines create_assignment_group {"slug":"exams","settings":{"name":"exams"}}

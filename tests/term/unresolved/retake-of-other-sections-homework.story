@@ -1,4 +1,4 @@
-# neutral-change: publishing ungraded work changes no sum (improved)
+# neutral-change: publishing ungraded work changes no sum (improved) [warned: formula_lacks_work]
 # (redo-lists, bob): [(improved, Some(900000))] against [(improved, Some(0))]
 1778 +0h ines update_grading_policy {"policy":{"levels":[{"name":"A","from":9000},{"name":"B","from":7500},{"name":"C","from":5000},{"name":"D","from":2500},{"name":"F"}],"late_rule":{"steps":[{"deduct":500,"every_seconds":86400,"maximum":3000}],"working_days":true},"allowances":[{"name":"tokens","units":2}]}}
 1828 +0h ines create_assignment_group {"slug":"homework","settings":{"name":"homework"}}

@@ -1,4 +1,4 @@
-# consent: a posted score falls only on purpose (set_rubric, Typed)
+# consent: a posted score falls only on purpose (set_rubric, Rubric) [warned: not_scaled]
 # Difference { cell: hw-loops/ada, old: Some(99 of 10, Typed 99, attempt 0, posted), new: Some(99 of 40, Typed 99, attempt 0, posted) }
 8674 +0h ines create_assignment_group {"slug":"homework","settings":{"name":"homework","drop_lowest":1}}
 7839 +0h ines create_assignment {"slug":"hw-loops","settings":{"title":"hw-loops","points_possible":1000000,"due_at_ms":1788265800000,"submission_types":[1,2],"published":true,"group":"homework"}}

@@ -1,4 +1,4 @@
-# equal-routes: two steps in the other order (regrade_item and set_marks, Automatic)
+# equal-routes: two steps in the other order (regrade_item and set_marks, Automatic) [warned: below_calculated]
 # Difference { cell: quiz/dee, old: Some(45 of 50, Automatic 45, attempt 1), new: Some(40 of 50, Typed 40, attempt 1) }
 7773 +0h ines create_assignment_group {"slug":"labs","settings":{"name":"labs"}}
 2538 +0h ines create_items {"items":[{"kind":1,"prompt":"Q1","options":[{"text":"yes"},{"text":"no","right":true}],"topics":["loops"],"difficulty":2,"points":100000},{"kind":1,"prompt":"Q2","options":[{"text":"yes","right":true},{"text":"no"}],"topics":["loops"],"difficulty":2,"points":100000},{"kind":6,"prompt":"Q3","topics":["loops"],"difficulty":2,"points":100000},{"kind":1,"prompt":"Q4","options":[{"text":"yes","right":true},{"text":"no"}],"topics":["loops"],"difficulty":2,"points":100000}]}

@@ -1,4 +1,4 @@
-# secrecy: work that I don't have (list_assignments.assignments.late_terms.payers.units)
+# secrecy: work that I don't have (list_assignments.assignments.late_terms.payers.units) [no score]
 # (eli, update_assignment, Some((list_assignments.assignments.late_terms.payers.units, 4 became 3)))
 5568 +0h ines create_assignment_group {"slug":"homework","settings":{"name":"homework","weight":2000}}
 6349 +0h ines create_assignment_group {"slug":"exams","settings":{"name":"exams","weight":2000}}

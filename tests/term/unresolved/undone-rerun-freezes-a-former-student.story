@@ -1,4 +1,4 @@
-# repetition: undoing a rerun keeps a later late rule (score) [silent]
+# repetition: undoing a rerun keeps a later late rule (score) [warned: frozen]
 # hw-loops/bob: Some(95000) against Some(61500)
 6071 +0h ines create_assignment_group {"slug":"homework","settings":{"name":"homework","weight":2000,"drop_lowest":1}}
 1931 +0h ines create_assignment {"slug":"hw-loops","settings":{"title":"hw-loops","points_possible":1000000,"due_at_ms":1788265800000,"submission_types":[1,2],"published":true,"group":"homework"}}

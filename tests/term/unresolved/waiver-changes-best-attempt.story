@@ -1,4 +1,4 @@
-# secrecy: an unposted score (get_assignment.assignment.mine.submitted_at_ms)
+# secrecy: an unposted score (get_assignment.assignment.mine.submitted_at_ms) [no score]
 # (dee, set_grade, Some((get_assignment.assignment.mine.submitted_at_ms, 1788440400170 became 1788440400140)))
 9496 +0h ines create_assignment_group {"slug":"homework","settings":{"name":"homework"}}
 7234 +0h ines create_team_set {"name":"pairs","self_sign_up":true}
