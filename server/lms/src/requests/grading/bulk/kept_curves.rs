@@ -212,7 +212,8 @@ pub(super) fn catch_up(
     Ok(true)
 }
 
-fn add_change(view: &View<'_>, plan: &mut Plan, before: GradeRecord, mut after: GradeRecord) -> Result<()> {
+/// Plans to write a grade that differs only in its curves.
+pub(super) fn add_change(view: &View<'_>, plan: &mut Plan, before: GradeRecord, mut after: GradeRecord) -> Result<()> {
     // Naming a person on an automatic score would turn it into a typed one.
     after.adjusted_by_user_id =
         if Origin::of(&before).is_person() { view.actor.user_id().into() } else { String::new() };

@@ -1,4 +1,4 @@
-//! The scores that a curve for the class or a section leaves out. They are neither measured nor changed.
+//! The scores that a curve for the class or a section leaves out. They aren't measured, and don't get the curve.
 
 use lectern_proto::internal::v1::GradeRecord;
 use lectern_proto::v1::GradeRule;
@@ -49,15 +49,15 @@ impl LeftOut {
         Ok(Self { zeros: rule.skip_zeros, user_ids })
     }
 
-    /// Returns true if the curve leaves out this grade, and lists it in the plan as skipped.
-    pub(super) fn skip(&self, view: &View<'_>, plan: &mut Plan, grade: &GradeRecord) -> Result<bool> {
-        if !class_curves::is_left_out(grade, self.zeros, &self.user_ids) {
-            return Ok(false);
-        }
-
-        let student = anonymous::person(view, &plan.assignments[0], grade.user_id())?;
-        let score = Some(grade::score(grade));
-        plan.skipped.push(SkippedGrade { student, assignment: 0, score, reason: rows::left_out_of_curve() });
-        Ok(true)
+    pub(super) fn contains(&self, grade: &GradeRecord) -> bool {
+        class_curves::is_left_out(grade, self.zeros, &self.user_ids)
     }
+}
+
+/// Lists a grade in the plan as left out.
+pub(super) fn skip(view: &View<'_>, plan: &mut Plan, grade: &GradeRecord) -> Result<()> {
+    let student = anonymous::person(view, &plan.assignments[0], grade.user_id())?;
+    let score = Some(grade::score(grade));
+    plan.skipped.push(SkippedGrade { student, assignment: 0, score, reason: rows::left_out_of_curve() });
+    Ok(())
 }

@@ -7,7 +7,7 @@ use lectern_grading::curve::{FixedCurve, Rule};
 use lectern_proto::internal::v1::curve_record::How;
 use lectern_proto::internal::v1::{CurveRecord, GradeRecord};
 
-use super::left_out::LeftOut;
+use super::left_out::{self, LeftOut};
 use super::{Plan, kept_curves};
 use crate::access::context::View;
 use crate::records::{curves, grade};
@@ -89,6 +89,26 @@ impl NewCurve<'_> {
 
         after.curved = Some(curved);
         kept_curves::plan_adding(view, plan, before, after, adds_points)
+    }
+
+    /// Plans what happens to a grade that this curve leaves out. It loses the curve that this one replaces.
+    pub(super) fn plan_left_out(&self, view: &View<'_>, plan: &mut Plan, before: GradeRecord) -> Result<()> {
+        let Some(position) = self.replaces(&before) else { return left_out::skip(view, plan, &before) };
+
+        let mut curved = curves::of_grade(&before);
+        let replaced = curved.curves.remove(position);
+        let remaining = curves::only(Some(&curved), |_| true);
+        let after = curves::with_raw_score(before.clone(), curves::raw_score(&before), remaining);
+        let after = settle::apply_curves(view, &plan.access.course, &plan.assignments[0], after)?;
+
+        // A 0 that the earlier curve made would get this curve, and so be 0 again.
+        if grade::score(&after) == grade::score(&before) || !self.left_out.contains(&after) {
+            return left_out::skip(view, plan, &before);
+        }
+
+        plan.replaced_curves.insert(before.user_id().to_owned(), replaced);
+        plan.uncurved.insert(before.user_id().to_owned());
+        kept_curves::add_change(view, plan, before, GradeRecord { restored_revision: None, ..after })
     }
 
     /// Returns the record without its effect. Its `change_id` is filled in when the grade is written.

@@ -1,6 +1,6 @@
 //! The plan of a bulk grade change: what happens to each grade, before anything is written.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use lectern_proto::internal::v1::{
     AssignmentRecord, BulkChangeRecord, CurveRecord, GradeRecord, GrantedPointsRecord, Words,
@@ -75,6 +75,8 @@ pub(crate) struct Plan {
     pub(super) already_curved: usize,
     /// For a curve, the curve that it replaces on each student's grade.
     pub(super) replaced_curves: BTreeMap<UserIdBuf, CurveRecord>,
+    /// For a curve, the students whom it leaves out, and who therefore only lose the curve that it replaces.
+    pub(super) uncurved: BTreeSet<UserIdBuf>,
     /// For clearing a quiz's scores and undoing that, the points from regrades that each student has afterwards.
     pub(super) granted: BTreeMap<UserIdBuf, GrantedPointsRecord>,
     /// For an import, the curved grades whose raw scores it repeats. Each has an index into `assignments`.
@@ -107,6 +109,7 @@ impl Plan {
             missing_work: 0,
             already_curved: 0,
             replaced_curves: BTreeMap::new(),
+            uncurved: BTreeSet::new(),
             granted: BTreeMap::new(),
             reentered: Vec::new(),
             action,

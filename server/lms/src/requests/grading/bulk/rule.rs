@@ -157,7 +157,8 @@ fn is_left_out(view: &View<'_>, assignment: &AssignmentRecord, student: &Enrollm
 fn curve(view: &View<'_>, plan: &mut Plan, students: Vec<Student>, how: Rule, rule: &GradeRule) -> Result<()> {
     let assignment = plan.assignments[0].clone();
     let left_out = LeftOut::of(view, plan, rule)?;
-    let students = without_left_out(view, plan, students, &left_out)?;
+    let is_other = |student: &Student| student.grade.as_ref().is_some_and(|grade| left_out.contains(grade));
+    let (others, students): (Vec<_>, Vec<_>) = students.into_iter().partition(is_other);
     let enrolled = students.iter().filter(|student| !student.has_left);
     let measured: Vec<&GradeRecord> = enrolled.filter_map(|student| student.grade.as_ref()).collect();
 
@@ -195,6 +196,10 @@ fn curve(view: &View<'_>, plan: &mut Plan, students: Vec<Student>, how: Rule, ru
         let class_after: Vec<i64> = class.iter().map(|score| fixed.apply(*score)).chain(settled).collect();
         let description = describe_rule(How::Mean(mean(&class_after)), rule);
         plan.description = phrases::joined(": ", vec![assignment.slug.to_words(), description]);
+    }
+
+    for grade in others.into_iter().filter_map(|student| student.grade) {
+        new_curve.plan_left_out(view, plan, grade)?;
     }
 
     for Student { user_id, grade, has_left } in students {
@@ -246,19 +251,6 @@ fn curve(view: &View<'_>, plan: &mut Plan, students: Vec<Student>, how: Rule, ru
         add_change(view, plan, user_id, Some(before), after)?;
     }
     Ok(())
-}
-
-/// Returns the students who have a grade that the curve doesn't leave out.
-fn without_left_out(view: &View<'_>, plan: &mut Plan, all: Vec<Student>, left_out: &LeftOut) -> Result<Vec<Student>> {
-    let mut students = Vec::new();
-    for student in all {
-        if let Some(grade) = &student.grade
-            && !left_out.skip(view, plan, grade)?
-        {
-            students.push(student);
-        }
-    }
-    Ok(students)
 }
 
 /// Returns true if the score comes from the policy for missing work, or is a 0 that a grader gave for such work.

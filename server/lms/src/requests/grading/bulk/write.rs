@@ -105,7 +105,9 @@ fn apply_change(
 
     let after = write_grade(tx, plan, change, change_id)?;
     saved.revision = after.as_ref().map_or(0, |grade| grade.revision);
-    saved.added_curve = matches!(change.after, NewGrade::Curved(_)) && plan.undoes.is_none();
+    saved.added_curve = matches!(change.after, NewGrade::Curved(_))
+        && plan.undoes.is_none()
+        && !plan.uncurved.contains(&change.user_id);
     saved.replaced_curve = plan.replaced_curves.get(&change.user_id).cloned();
     if matches!(change.after, NewGrade::Cleared(None)) {
         // The feedback goes with the grade, so an undo needs it too.

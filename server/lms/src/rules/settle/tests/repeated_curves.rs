@@ -1,6 +1,7 @@
 //! A script that imports raw scores and curves them is safe to run again.
 
 use lectern_proto::POINT;
+use lectern_proto::v1::GradeRule;
 use lectern_proto::v1::change_grades_request::What;
 use lectern_proto::v1::grade_rule::How;
 
@@ -99,4 +100,36 @@ fn teammate_is_curved_once_too() {
         class.curve("hw1", 3);
     }
     assert_eq!(both(&class), [(9, false); 2]);
+}
+
+#[test]
+fn left_out_score_loses_the_replaced_curve() {
+    let add = GradeRule { how: Some(How::Add(10 * POINT)), ..GradeRule::default() };
+    let without_zeros = GradeRule { skip_zeros: true, ..add.clone() };
+    let without_bob = GradeRule { except_users: vec!["bob".into()], ..add };
+    for rule in [without_zeros, without_bob] {
+        let mut class = exam(levels::CURVE_AUDIENCE);
+        run_script(&mut class, 0, &[]);
+        let first = class.curve("hw1", 10);
+        run_script(&mut class, 0, &[]);
+
+        let second = class.change_grades("hw1", What::Rule(rule)).change_id;
+        assert_eq!(both(&class), [(80, false), (0, false)]);
+
+        class.change_grades("hw1", What::Undo(second));
+        assert_eq!(both(&class), [(80, false), (10, false)]);
+        class.change_grades("hw1", What::Undo(first));
+        assert_eq!(both(&class), [(70, false), (0, false)]);
+    }
+}
+
+#[test]
+fn repeated_curve_keeps_the_zero_that_it_made() {
+    let mut class = exam(levels::CURVE_AUDIENCE);
+    for _ in 0..2 {
+        run_script(&mut class, 3, &[]);
+        let rule = GradeRule { how: Some(How::Add(-3 * POINT)), skip_zeros: true, ..GradeRule::default() };
+        class.change_grades("hw1", What::Rule(rule));
+        assert_eq!(both(&class), [(67, false), (0, false)]);
+    }
 }
