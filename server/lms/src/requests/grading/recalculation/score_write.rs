@@ -137,6 +137,11 @@ impl Subject {
     fn names(&self, assignment: &AssignmentRecord) -> bool {
         self.assignment == assignment.slug || self.assignment == assignment.assignment_id
     }
+
+    fn names_work(&self, assignment: &AssignmentRecord, student: &v1::PersonRef) -> bool {
+        let is_student = |user: &String| user.eq_ignore_ascii_case(&student.username) || *user == student.user_id;
+        self.names(assignment) && self.users.iter().any(is_student)
+    }
 }
 
 fn compare(
@@ -165,7 +170,10 @@ fn compare(
     for (assignment, all_user_ids) in &changed {
         let mut user_ids = Vec::new();
         for &user_id in all_user_ids {
-            if access.sees_user(before.store, user_id)? {
+            // A TA who may mark a guest from another section sees that score too.
+            let is_attendee = matches!(write, Request::MarkAttendance(_))
+                && subject.names_work(assignment, &anonymous::person(before, assignment, user_id)?);
+            if is_attendee || access.sees_user(before.store, user_id)? {
                 user_ids.push(user_id);
             }
         }
@@ -195,8 +203,7 @@ fn warnings(
     for &user_id in user_ids {
         let Some(warning) = inspector.inspect(user_id)? else { continue };
         let student = anonymous::person(before, assignment, user_id)?;
-        let is_student = |user: &String| user.eq_ignore_ascii_case(&student.username) || *user == student.user_id;
-        let is_named = subject.names(assignment) && subject.users.iter().any(is_student);
+        let is_named = subject.names_work(assignment, &student);
         found.push((user_id, v1::ScoreWarning { student: Some(student), is_named, ..warning }));
     }
 
