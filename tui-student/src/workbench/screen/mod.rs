@@ -13,7 +13,7 @@ use std::cell::{Cell, RefCell};
 use std::path::PathBuf;
 use std::rc::Rc;
 
-use crossterm::event::{MouseEvent, MouseEventKind};
+use crossterm::event::{KeyCode, KeyEvent, MouseEvent, MouseEventKind};
 use lectern_client::{TestObstacle, WatchItem};
 use lectern_features::checks::remote_tests;
 use lectern_proto::v1;
@@ -403,11 +403,21 @@ impl Workbench {
         })
     }
 
-    /// Handles a navigation key. In the list of tests, the page keys scroll the result panel, so that the student can
-    /// read a result without moving the focus.
+    /// Pages through the result, and then through the code below it, without moving the focus.
+    fn turn_page(&mut self, action: &Action) -> bool {
+        let has_more_result =
+            if *action == READER_PAGE_UP { self.scroll.first() > 0 } else { !self.scroll.is_at_end() };
+        if has_more_result || !self.panels().contains(&Panel::Code) {
+            self.scroll.act(action)
+        } else {
+            self.code.act(action)
+        }
+    }
+
     fn navigate(&mut self, action: &Action) -> bool {
         match (self.focus, *action) {
-            (Panel::Result, _) | (Panel::Tests, READER_PAGE_DOWN | READER_PAGE_UP) => self.scroll.act(action),
+            (Panel::Tests, READER_PAGE_DOWN | READER_PAGE_UP) => self.turn_page(action),
+            (Panel::Result, _) => self.scroll.act(action),
             (Panel::Files, _) => self.files.act(action),
             (Panel::Code, _) => self.code.act(action),
             (Panel::Tests, _) => {
@@ -542,6 +552,19 @@ impl Screen<Student> for Workbench {
 
     fn part_mut(&mut self) -> Option<&mut dyn Part> {
         self.new_name.as_mut().map(|input| input as &mut dyn Part)
+    }
+
+    /// The page keys also work while the student types a name, which the task or the code may give.
+    fn key(&mut self, key: KeyEvent, cx: &mut Cx<'_, Student>) {
+        let Some(input) = &mut self.new_name else { return };
+        match key.code {
+            KeyCode::PageDown => _ = self.turn_page(&READER_PAGE_DOWN),
+            KeyCode::PageUp => _ = self.turn_page(&READER_PAGE_UP),
+            _ => {
+                let outcome = input.key(key);
+                self.on_outcome(outcome, cx);
+            }
+        }
     }
 
     fn on_outcome(&mut self, outcome: Outcome, cx: &mut Cx<'_, Student>) {

@@ -205,6 +205,9 @@ impl Workbench {
         let title = selected.map_or_else(|| "Result".into(), |row| text::clean(&row.test.name));
         let inner = canvas.numbered_pane(area, 2, &title, self.focus == Panel::Result);
         let Some(row) = selected else {
+            // Otherwise the page keys would go on scrolling the text that was here before.
+            self.scroll.view(0, |_| Line::default(), inner, canvas);
+
             let remote = self.submitted.remote();
             if !self.shows_folder() && self.check().is_none() && (remote.is_loading() || remote.failure().is_some()) {
                 placeholders::draw_load_state(remote, "the result", inner, canvas);
