@@ -143,7 +143,7 @@ impl<P: SharedScreens> Screen<P> for SearchScreen<P> {
             OPEN_HIT | OPEN => self.open(cx),
             REFRESH => self.search(),
             BACK if !self.query_input.text().is_empty() => {
-                self.query_input.set("");
+                self.query_input.replace("");
                 self.search();
             }
             _ => return false,

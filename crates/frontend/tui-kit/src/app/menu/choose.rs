@@ -6,7 +6,7 @@ use super::contents::way_to;
 use super::item::{Choice, Item};
 use super::sections::is_menu_key;
 use super::{Extent, Intent, Menu, Mode, Outcome, Question};
-use crate::action::{Action, HELP, Scope};
+use crate::action::{Action, BACK, HELP, Scope};
 use crate::app::{App, Overlay};
 use crate::catalogue;
 use crate::chord::Chord;
@@ -86,6 +86,8 @@ impl<P: Program> App<P> {
             }
             (Choice::Entry(index), ..) => self.choose_entry(*index, names),
             (_, _, Some(reason)) => self.show_toast(Tone::Bad, reason.clone()),
+            // Like its key in the menu, this returns to the field. Passing it on would cancel a prompt with its text.
+            (Choice::Action(action), ..) if **action == BACK && self.text_focus() => {}
             (Choice::Action(action), ..) => self.act(action),
             (Choice::Elsewhere(scope, action), ..) => {
                 let purpose = item.signpost.map_or_else(|| action.help.to_owned(), |it| format!("{}.", it.title));
@@ -167,7 +169,7 @@ impl<P: Program> App<P> {
         let question = Question { intent, kind };
         let contents = self.question_contents(&question);
         let mut menu = Menu::new(Mode::Ask(question), contents);
-        menu.paste(&name);
+        menu.suggest(&name);
         self.overlay = Some(Overlay::Menu(Box::new(menu)));
     }
 

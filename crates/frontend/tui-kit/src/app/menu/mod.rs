@@ -29,6 +29,8 @@ use item::Item;
 pub(super) struct Menu {
     mode: Mode,
     query: String,
+    /// Whether the query is an untouched suggestion, which typing replaces.
+    is_query_selected: bool,
     contents: Contents,
     rows: Vec<Row>,
     found: search::Found,
@@ -119,6 +121,7 @@ impl Menu {
         let mut menu = Self {
             mode,
             query: String::new(),
+            is_query_selected: false,
             contents,
             rows: Vec::new(),
             found: search::Found::default(),
@@ -211,8 +214,22 @@ impl Menu {
             self.mode = Mode::Search;
         }
         edit(&mut self.query);
+        self.is_query_selected = false;
         self.has_moved = false;
         self.list_rows();
+    }
+
+    /// Fills in a query, as a form does its default: Enter accepts it, and typing replaces it.
+    fn suggest(&mut self, query: &str) {
+        self.paste(query);
+        self.is_query_selected = true;
+    }
+
+    fn type_text(&mut self, typed: &str) {
+        if self.is_query_selected {
+            self.query.clear();
+        }
+        self.edit_query(|query| query.push_str(typed));
     }
 
     /// Replaces the contents. If the user has moved the cursor, it stays on its item.
@@ -246,6 +263,7 @@ impl Menu {
             (_, "pageup") => _ = self.move_cursor(&PAGE_UP),
             (_, "home") => _ = self.move_cursor(&TOP),
             (_, "end") => _ = self.move_cursor(&BOTTOM),
+            (_, "right") => self.is_query_selected = false,
             (_, "j") if takes_keys => _ = self.move_cursor(&DOWN),
             (_, "k") if takes_keys => _ = self.move_cursor(&UP),
             (_, ":" | "/") if takes_keys => self.edit_query(String::clear),
@@ -255,7 +273,7 @@ impl Menu {
             }
             (KeyCode::Backspace, _) | (_, "ctrl-h") => self.edit_query(|query| _ = query.pop()),
             (KeyCode::Char(letter), _) if !key.modifiers.intersects(KeyModifiers::CONTROL | KeyModifiers::ALT) => {
-                self.edit_query(|query| query.push(letter));
+                self.type_text(letter.encode_utf8(&mut [0; 4]));
             }
             _ => {}
         }
@@ -263,7 +281,7 @@ impl Menu {
     }
 
     pub(super) fn paste(&mut self, pasted: &str) {
-        self.edit_query(|query| query.push_str(&text::clean(pasted)));
+        self.type_text(&text::clean(pasted));
     }
 
     /// A click on a row chooses it, and a click beside the menu closes it.
@@ -302,6 +320,18 @@ mod tests {
         menu.move_cursor(&DOWN);
         menu.set_contents(contents(&["a", "b", "c"]));
         assert_eq!(selected(&menu), "c");
+    }
+
+    #[test]
+    fn typing_replaces_a_suggested_query() {
+        for (keys, expected) in [("h w 2", "hw2"), ("down x", "x"), ("backspace 2", "hw2"), ("right 0", "hw10")] {
+            let mut menu = Menu::new(Mode::Search, contents(&["hw1", "hw2", "hw10"]));
+            menu.suggest("hw1");
+            for key in keys.split(' ') {
+                menu.key(key.parse::<crate::chord::Chord>().unwrap().event(), key);
+            }
+            assert_eq!(menu.query, expected, "{keys}");
+        }
     }
 
     #[test]

@@ -215,7 +215,8 @@ impl Menu {
         let theme = canvas.ctx.theme;
         let count = if self.shows_sections() { String::new() } else { format!("{} found", self.listed().count()) };
         let prompt = right_aligned(area, &count, theme.dim, canvas);
-        canvas.line(prompt, Line::from(vec![Span::styled(": ", theme.key), Span::raw(self.query.clone())]));
+        let style = if self.is_query_selected { theme.selected } else { Style::new() };
+        canvas.line(prompt, Line::from(vec![Span::styled(": ", theme.key), Span::styled(self.query.clone(), style)]));
 
         let typed = u16::try_from(text::width(&self.query)).unwrap_or(u16::MAX);
         let column = area.x.saturating_add(2).saturating_add(typed);
