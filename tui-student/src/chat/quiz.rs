@@ -4,7 +4,9 @@ use lectern_features::quizzes::quiz::{describe_result, parse_answer};
 use lectern_proto::v1;
 use lectern_proto::v1::ItemKind;
 use lectern_tui_kit::operation::Ticket;
+use lectern_tui_kit::quiz::backticks::backticks_of;
 use lectern_tui_kit::screen::{Cx, Tone};
+use lectern_tui_kit::widgets::markdown::Backticks;
 
 use crate::app::program::Student;
 use crate::practice;
@@ -65,10 +67,17 @@ fn has_phrase(typed: &str, phrases: &str) -> bool {
     phrases.split(',').any(|phrase| padded.contains(&format!(" {phrase} ")))
 }
 
+/// A question or a result in the transcript.
+pub(super) struct Note {
+    /// The number of the message that it follows.
+    pub after_message: u32,
+    pub text: String,
+    pub backticks: Backticks,
+}
+
 #[derive(Default)]
 pub(super) struct Quiz {
-    /// The questions and results, each with the number of the message that it follows.
-    pub notes: Vec<(u32, String)>,
+    pub notes: Vec<Note>,
     /// The question that waits for an answer.
     pub open: Option<v1::PracticeQuestion>,
     request: v1::PractiseRequest,
@@ -90,6 +99,10 @@ impl Quiz {
         self.after_message = after_message;
     }
 
+    fn add_note(&mut self, text: String, backticks: Backticks) {
+        self.notes.push(Note { after_message: self.after_message, text, backticks });
+    }
+
     /// Shows a question that has arrived.
     pub fn take_question(&mut self, cx: &mut Cx<'_, Student>) {
         let Some(result) = self.fetching.take() else { return };
@@ -101,14 +114,16 @@ impl Quiz {
                 format!("{number}.{separator}{}", text.replace('\n', "\n   "))
             };
             let options: Vec<String> = (1..).zip(&question.options).map(option).collect();
-            self.notes.push((self.after_message, format!("{}\n\n{}", question.prompt, options.join("\n"))));
+            let text = format!("{}\n\n{}", question.prompt, options.join("\n"));
+            let backticks = backticks_of(question);
+            self.add_note(text, backticks);
         } else if let Err(failure) = result {
             if self.request.topic.is_empty() {
-                self.notes.push((self.after_message, format!("No practice question: {}", failure.sentence())));
+                self.add_note(format!("No practice question: {}", failure.sentence()), Backticks::Hidden);
                 return;
             }
 
-            self.notes.push((self.after_message, format!("{}\n\nThe tutor tries another topic.", failure.sentence())));
+            self.add_note(format!("{}\n\nThe tutor tries another topic.", failure.sentence()), Backticks::Hidden);
             self.start(v1::PractiseRequest { topic: String::new(), ..self.request.clone() }, self.after_message, cx);
         }
     }
@@ -152,15 +167,22 @@ impl Quiz {
     /// Shows an answer's result if it has arrived, and returns the student's new levels.
     pub fn take_result(&mut self, cx: &mut Cx<'_, Student>) -> Option<Vec<v1::TopicMastery>> {
         let answered = self.answering.take()?.map_err(|failure| cx.toast(Tone::Bad, failure.sentence())).ok()?;
-        let options = self.open.take()?.question?.options;
-        let lines = describe_result(&answered.result.unwrap_or_default(), &options, false);
+        let question = self.open.take()?.question?;
+        let result = answered.result.unwrap_or_default();
+        let lines = describe_result(&result, &question.options, false);
         let lines: Vec<&str> = lines.iter().map(|line| line.trim()).collect();
         let note = match &self.typed {
             Some(typed) => format!("`{typed}` is {}", lines.join("\n")),
             // The first line is the verdict.
             None => format!("You skipped this question.\n{}", lines[1..].join("\n")),
         };
-        self.notes.push((self.after_message, note));
+
+        let backticks = if self.typed.as_ref().is_some_and(|typed| typed.contains('`')) {
+            Backticks::Shown
+        } else {
+            backticks_of(&v1::Question { result: Some(result), ..question })
+        };
+        self.add_note(note, backticks);
         Some(answered.topics)
     }
 }

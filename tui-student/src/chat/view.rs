@@ -168,8 +168,9 @@ fn transcript(chat: &Chat, dialogue: &Dialogue, area: Rect, ctx: &RenderContext)
         labels.retain(|label| label != "a full explanation");
         let labels: String = labels.iter().flat_map(|label| [" ", ctx.glyphs.separator, " ", label.as_str()]).collect();
         lines.push(Line::from(vec![Span::styled(text::clean(name), theme.title), Span::styled(labels, theme.dim)]));
-        let notes = dialogue.quiz.notes.iter().filter(|(after, _)| *after == message.number);
-        let notes: Vec<_> = notes.map(|(_, note)| markdown::question(note, width.into(), theme.text, ctx)).collect();
+        let notes = dialogue.quiz.notes.iter().filter(|note| note.after_message == message.number);
+        let notes: Vec<_> =
+            notes.map(|note| markdown::question(note.backticks, &note.text, width.into(), theme.text, ctx)).collect();
         lines.extend(match message.held {
             true => markdown::generated(HELD, width, ctx),
             false if !notes.is_empty() => notes.join(&Line::default()),

@@ -2,6 +2,7 @@ use std::time::Duration;
 
 use lectern_proto::v1;
 use lectern_student::Student;
+use lectern_tui_kit::app::Focus;
 use lectern_walk::{Server, User, class};
 
 use super::staff;
@@ -149,27 +150,47 @@ fn secure_topic_is_reviewed_from_the_home_screen() {
     ada.assert_shows("Review of sums");
 }
 
-#[test]
-fn summary_marks_a_long_question_as_cut() {
-    let server = class();
-    let long = v1::ItemContent {
+/// Makes a question with a typed answer the only one that can be practised.
+fn release_only(server: &Server, prompt: &str) {
+    let item = v1::ItemContent {
         kind: v1::ItemKind::ShortText.into(),
-        prompt: format!("Read this.\n\n{}", "It goes on. ".repeat(50)),
+        prompt: prompt.into(),
         accepted: vec!["yes".into()],
         topics: vec!["reading".into()],
         difficulty: 1,
         ..Default::default()
     };
-    let create = v1::CreateItemsRequest { course: "cs1".into(), items: vec![long], drafted: false };
+    let create = v1::CreateItemsRequest { course: "cs1".into(), items: vec![item], drafted: false };
     let number = server.call("ines", &create).unwrap().first_number;
     for (items, withdraw) in [(vec![number], false), (vec![4, 5], true)] {
         let release = v1::ReleaseItemsRequest { course: "cs1".into(), items, withdraw, approve: false };
         server.call("ines", &release).unwrap();
     }
+}
+
+#[test]
+fn summary_marks_a_long_question_as_cut() {
+    let server = class();
+    release_only(&server, &format!("Read this.\n\n{}", "It goes on. ".repeat(50)));
 
     let mut ada = User::<Student>::open(&server, "ada");
     ada.press("p enter 0 enter enter");
 
     ada.assert_shows("Round over: 0 of 1 right");
     ada.assert_shows("Read this. …");
+    ada.assert_shows("You answered 0");
+}
+
+#[test]
+fn leaving_asks_before_it_discards_an_answer() {
+    let server = class();
+    release_only(&server, "What is the word?");
+    let mut ada = User::<Student>::open(&server, "ada");
+    ada.press("p enter");
+    ada.paste("maybe");
+
+    ada.press("esc esc");
+    assert_eq!(ada.app().focus(), Focus::Dialog);
+    ada.press("n");
+    ada.assert_shows("Answer: maybe");
 }

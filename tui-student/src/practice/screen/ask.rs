@@ -30,6 +30,12 @@ use crate::practice::keys::{
 use crate::practice::{NextQuestion, Passage, Plan};
 use crate::quizzes::screen::sheet::{is_answered, is_complete, is_typed, pick_option};
 
+/// A typed answer that was wrong, with the text of its question.
+pub(super) struct TypedMiss {
+    pub prompt: String,
+    pub answer: String,
+}
+
 /// The screen for practising one topic of a course, or whichever is next.
 #[derive(Default)]
 pub struct PracticeScreen {
@@ -57,6 +63,8 @@ pub struct PracticeScreen {
     /// The topics that can be practised, as of the start of the round.
     pub(super) topics: Vec<Topic>,
     topics_request: Ticket<Vec<Topic>>,
+    /// The wrong answers that the student has typed in this round. The server keeps only some of them.
+    pub(super) typed_misses: Vec<TypedMiss>,
     /// The number of correct answers and the total number of answers in this session.
     pub(super) tally: (u32, u32),
 }
@@ -171,6 +179,7 @@ impl PracticeScreen {
     fn show_question(&mut self, asked: v1::PracticeQuestion, cx: &mut Cx<'_, Student>) {
         if asked.round.is_some() && (self.current.is_none() || self.shows_summary) {
             self.topics_request = cx.fetch(Plan(self.course.clone()));
+            self.typed_misses.clear();
         }
 
         self.answer = Answer::default();
@@ -189,9 +198,14 @@ impl PracticeScreen {
         if let Some(query) = self.current.as_ref().and_then(|asked| Passage::after(&self.course, asked, &answered)) {
             self.passage_request = cx.fetch(query);
         }
+
+        let right = answered.result.as_ref().is_some_and(|result| result.right);
         if is_answered(Some(&self.answer)) {
-            let right = answered.result.as_ref().is_some_and(|result| result.right);
             self.tally = (self.tally.0 + u32::from(right), self.tally.1 + 1);
+        }
+        if !right && !self.answer.text.is_empty() {
+            let prompt = self.question().map(|question| question.prompt.clone()).unwrap_or_default();
+            self.typed_misses.push(TypedMiss { prompt, answer: self.answer.text.clone() });
         }
 
         self.input = None;
@@ -354,7 +368,12 @@ impl Screen<Student> for PracticeScreen {
     }
 
     fn unsaved(&self, _model: &Model) -> Option<Unsaved> {
-        self.answer_request.is_running().then(|| Unsaved::InFlight("your answer".into()))
+        if self.answer_request.is_running() {
+            return Some(Unsaved::InFlight("your answer".into()));
+        }
+
+        let typed = self.input.as_ref().map_or(self.answer.text.as_str(), LineInput::text);
+        (self.accepts_answer() && !typed.trim().is_empty()).then(|| Unsaved::Typed("your answer".into()))
     }
 
     fn view(&self, _model: &Model, area: Rect, canvas: &mut Canvas<'_>) {

@@ -3,13 +3,15 @@
 use lectern_features::quizzes::practice::{describe_difficulty, passage_location};
 use lectern_features::quizzes::rounds::{self, ANSWERS_FOR_LEVEL, Topic, topic_name};
 use lectern_proto::v1::{self, ItemKind, PracticeRetry};
+use lectern_tui_kit::quiz::backticks::backticks_of;
 use lectern_tui_kit::quiz::is_answered;
 use lectern_tui_kit::render_context::RenderContext;
 use lectern_tui_kit::text;
-use lectern_tui_kit::widgets::markdown::{self, Backticks};
+use lectern_tui_kit::widgets::markdown;
 use ratatui::style::Style;
 use ratatui::text::{Line, Span};
 
+use super::ask::TypedMiss;
 use super::progress;
 
 /// The highest level that the server reports while a student struggles.
@@ -33,20 +35,6 @@ pub(super) struct Cards<'a> {
     /// Whether there is room for blank lines.
     pub has_gaps: bool,
     pub ctx: &'a RenderContext,
-}
-
-/// Hides a question's backticks, unless they may matter: in its code, or to tell two options apart.
-pub(super) fn backticks_of(question: &v1::Question) -> Backticks {
-    let mut blocks = question.prompt.split("```").skip(1).step_by(2);
-    let mut bare: Vec<String> = question.options.iter().map(|option| option.replace('`', "")).collect();
-    bare.sort_unstable();
-    bare.dedup();
-
-    if blocks.any(|code| code.contains('`')) || bare.len() < question.options.len() {
-        Backticks::Shown
-    } else {
-        Backticks::Hidden
-    }
 }
 
 impl Cards<'_> {
@@ -133,7 +121,7 @@ impl Cards<'_> {
     }
 
     fn prose(self, question: &v1::Question, source: &str, style: Style) -> Vec<Line<'static>> {
-        markdown::question_with(backticks_of(question), source, self.width.into(), style, self.ctx)
+        markdown::question(backticks_of(question), source, self.width.into(), style, self.ctx)
     }
 
     fn add_right_answer(self, card: &mut Card, question: &v1::Question, result: &v1::QuestionResult) {
@@ -200,8 +188,8 @@ impl Cards<'_> {
         card
     }
 
-    /// Lists the questions that a round missed.
-    pub(super) fn misses(self, summary: &v1::RoundSummary) -> Card {
+    /// Lists the questions that a round missed, with what the student typed for them.
+    pub(super) fn misses(self, summary: &v1::RoundSummary, typed: &[TypedMiss]) -> Card {
         let (theme, glyphs) = (self.ctx.theme, self.ctx.glyphs);
         let mut card = self.card("What you missed");
         for missed in &summary.missed {
@@ -221,6 +209,10 @@ impl Cards<'_> {
                 rounds::one_line(&missed.prompt)
             };
             card.lines.extend(self.prose(&question, &prompt, theme.text));
+
+            if let Some(miss) = typed.iter().rfind(|miss| miss.prompt.starts_with(&missed.prompt)) {
+                self.add(&mut card, &format!("You answered {}", text::clean(&miss.answer)), theme.dim);
+            }
         }
         if summary.missed.is_empty() {
             self.add(&mut card, "Nothing.", theme.good);

@@ -2,6 +2,7 @@
 
 use lectern_features::quizzes::rounds::{describe_place, topic_name};
 use lectern_proto::v1;
+use lectern_tui_kit::quiz::backticks::backticks_of;
 use lectern_tui_kit::quiz::question_view::{QuestionView, instruction_for};
 use lectern_tui_kit::render_context::{Canvas, RenderContext, is_short};
 use lectern_tui_kit::widgets::scroll::Scroll;
@@ -10,7 +11,7 @@ use ratatui::layout::Rect;
 use ratatui::text::{Line, Span};
 
 use super::ask::PracticeScreen;
-use super::cards::{Card, Cards, backticks_of};
+use super::cards::{Card, Cards};
 use super::progress;
 use crate::ui::header;
 
@@ -161,7 +162,7 @@ fn view_summary(
     canvas: &mut Canvas<'_>,
 ) -> Rect {
     let end = columns.cards(columns.main, canvas.ctx).round_end(round, summary, screen.next_step());
-    let misses = columns.cards(columns.side, canvas.ctx).misses(summary);
+    let misses = columns.cards(columns.side, canvas.ctx).misses(summary, &screen.typed_misses);
     let [main, side, rest] =
         columns.fit(pane_height(end.lines.len()), pane_height(misses.lines.len()), MIN_PANE_HEIGHT);
 

@@ -20,7 +20,7 @@ pub fn view(
 ) {
     let (area, width) = shown.view_frame(area, canvas);
     let theme = canvas.ctx.theme;
-    let mut lines = markdown::question(&shown.question.prompt, width.into(), theme.text, canvas.ctx);
+    let mut lines = markdown::question(shown.backticks, &shown.question.prompt, width.into(), theme.text, canvas.ctx);
     lines.extend(text::wrapped(&shown.instruction, width, theme.dim));
 
     if let Some(editor) = editor {

@@ -1,6 +1,7 @@
 //! The widgets and keys for answering questions. Students take quizzes with them, and staff rehearse.
 
 pub mod actions;
+pub mod backticks;
 pub mod essay;
 pub mod field;
 pub mod question_view;

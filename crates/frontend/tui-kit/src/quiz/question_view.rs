@@ -7,6 +7,7 @@ use lectern_proto::v1::{self, ItemKind};
 use ratatui::layout::Rect;
 use ratatui::text::{Line, Span};
 
+use super::backticks::backticks_of;
 use super::is_typed;
 use super::scroll::{Focus, QuestionScroll};
 use crate::render_context::{Canvas, RenderContext};
@@ -56,7 +57,7 @@ impl<'a> QuestionView<'a> {
                 .result
                 .as_ref()
                 .map(|result| (describe_result(result, &question.options, true), result.right)),
-            backticks: Backticks::Shown,
+            backticks: backticks_of(question),
         }
     }
 
@@ -121,7 +122,7 @@ impl<'a> QuestionView<'a> {
     /// includes the result.
     fn lines(&self, width: u16, has_gaps: bool, ctx: &RenderContext) -> (Vec<Line<'static>>, Range<usize>) {
         let theme = ctx.theme;
-        let mut lines = markdown::question_with(self.backticks, &self.question.prompt, width.into(), theme.text, ctx);
+        let mut lines = markdown::question(self.backticks, &self.question.prompt, width.into(), theme.text, ctx);
         if !self.instruction.is_empty() {
             lines.extend(text::wrapped(&self.instruction, width, theme.dim));
         }
@@ -145,7 +146,9 @@ impl<'a> QuestionView<'a> {
         if let Some((result_text, right)) = &self.result {
             let style = if *right { theme.good } else { theme.warn };
             lines.extend(has_gaps.then(Line::default));
-            lines.extend(result_text.iter().flat_map(|it| markdown::question(it, width.into(), style, ctx)));
+            lines.extend(
+                result_text.iter().flat_map(|it| markdown::question(self.backticks, it, width.into(), style, ctx)),
+            );
         }
 
         let focus_end = option_starts.get(self.cursor.saturating_add(1)).copied().unwrap_or(lines.len());
@@ -185,7 +188,7 @@ impl<'a> QuestionView<'a> {
         let text_width = usize::from(width).saturating_sub(text::width(&prefix));
         let style = if position.is_some() { theme.accent } else { theme.text };
         let mut lines =
-            markdown::question_with(self.backticks, &self.question.options[option], text_width.max(1), style, ctx);
+            markdown::question(self.backticks, &self.question.options[option], text_width.max(1), style, ctx);
         let indent = " ".repeat(text::width(&prefix));
         for (at, line) in lines.iter_mut().enumerate() {
             line.spans.insert(0, Span::raw(if at == 0 { prefix.clone() } else { indent.clone() }));
@@ -237,6 +240,21 @@ mod tests {
             assert!(shown("1/3", height).contains("This is not a number"), "{}", shown("1/3", height));
             assert!(!shown("0.333", height).contains("This is not a number"));
         }
+    }
+
+    #[test]
+    fn quiz_draws_code_without_backticks() {
+        let question = v1::Question {
+            kind: ItemKind::Choice.into(),
+            prompt: "What is `1 + 1`?".into(),
+            options: vec!["`2`".into(), "`11`".into()],
+            result: Some(v1::QuestionResult { feedback: "`+` adds.".into(), ..Default::default() }),
+            ..Default::default()
+        };
+        let lines = QuestionView::in_quiz(&question, 1).preview(60, &RenderContext::new(ThemeName::Dark, false));
+
+        let shown: String = lines.iter().map(ToString::to_string).collect();
+        assert!(shown.contains("What is 1 + 1?") && shown.contains("+ adds.") && !shown.contains('`'), "{shown}");
     }
 
     #[test]

@@ -29,7 +29,7 @@ use super::reading::{MAX_TEXT_WIDTH, wrap};
 use crate::render_context::{Glyphs, RenderContext};
 use crate::text;
 use parse::{Block, Kind, Mark, Style};
-pub use question::{Backticks, question, question_with};
+pub use question::{Backticks, question};
 pub use view::{Link, MarkdownView};
 
 /// The indentation of code blocks. Wrapped lines show a continuation marker in this space.

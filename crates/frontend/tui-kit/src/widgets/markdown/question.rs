@@ -1,8 +1,8 @@
 //! Renders the text of a quiz question.
 //!
 //! A question isn't parsed as Markdown, because asterisks, underscores and backticks may be part of its content. Only
-//! formulas and fenced code blocks are recognised. Code between backticks is coloured. In a quiz, the backticks stay
-//! visible, because a grade may depend on them.
+//! formulas and fenced code blocks are recognised. Code between backticks is coloured. The caller says whether the
+//! backticks stay visible, because a grade may depend on them.
 
 use std::ops::Range;
 
@@ -25,13 +25,8 @@ pub enum Backticks {
 }
 
 /// Renders a quiz question, an answer option or feedback as lines of at most `width` columns. `style` applies to the
-/// prose.
-pub fn question(source: &str, width: usize, style: Style, ctx: &RenderContext) -> Vec<Line<'static>> {
-    question_with(Backticks::Shown, source, width, style, ctx)
-}
-
-/// Like [`question`], with a choice about backticks. They always stay if code has no colour of its own.
-pub fn question_with(
+/// prose. Backticks always stay if code has no colour of its own.
+pub fn question(
     backticks: Backticks,
     source: &str,
     width: usize,
@@ -139,7 +134,8 @@ mod tests {
     use crate::theme::ThemeName;
 
     fn shown(source: &str) -> String {
-        let lines = question(source, 60, Style::new(), &RenderContext::new(ThemeName::Dark, false));
+        let ctx = RenderContext::new(ThemeName::Dark, false);
+        let lines = question(Backticks::Shown, source, 60, Style::new(), &ctx);
         lines.iter().map(ToString::to_string).collect::<Vec<_>>().join("\n")
     }
 
