@@ -24,6 +24,8 @@ const MIN_LIST_HEIGHT: u16 = 8;
 const MIN_NAMING_WIDTH: u16 = 8;
 /// A narrower day has short names instead of titles.
 const MIN_TITLE_WIDTH: u16 = 14;
+/// Marks submitted work. A tick would claim too much, because the calendar doesn't know whether its tests pass.
+const SUBMITTED_MARK: &str = "◇";
 
 /// Returns the areas of the grid and of a list of `count` dates. A screen reader and a small screen get only the list.
 pub(super) fn split(area: Rect, count: usize, ctx: &RenderContext) -> (Option<Rect>, Rect) {
@@ -130,11 +132,15 @@ impl<'a> Month<'a> {
         let height = if width < MIN_NAMING_WIDTH { 0 } else { body.height };
         let rows = Layout::vertical(week_heights(&counts, height)).split(body);
 
-        let mut targets = Vec::new();
+        let mut targets: Vec<(Rect, &v1::CalendarDate)> = Vec::new();
         for (week, row) in weeks.zip(rows.iter()) {
             for (day, cell) in week.iter().zip(columns.split(*row).iter()) {
                 targets.extend(self.view_day(*day, *cell, width, canvas));
             }
+        }
+
+        if width >= MIN_NAMING_WIDTH && targets.iter().any(|(_, date)| date.submitted) {
+            canvas.border_note(inner, &format!("{SUBMITTED_MARK} submitted"));
         }
         targets
     }
@@ -218,7 +224,7 @@ fn view_dates<'a>(
     let mut targets = Vec::new();
 
     for date in dates {
-        let mut lines = text::wrap(&label(date, width, ctx), area.width.into());
+        let mut lines = text::wrap(&label(date, width), area.width.into());
         let last = lines.split_off(lines.len().min(rows_each).saturating_sub(1)).join(" ");
 
         let mut used = None;
@@ -236,21 +242,22 @@ fn name(date: &v1::CalendarDate, width: u16) -> String {
 }
 
 /// Names a date, and says what happens unless the work is simply due.
-fn label(date: &v1::CalendarDate, width: u16, ctx: &RenderContext) -> String {
+fn label(date: &v1::CalendarDate, width: u16) -> String {
     let name = name(date, width);
     match date.kind() {
         v1::DateKind::Opens | v1::DateKind::Closes => format!("{} {name}", kind(date)),
-        _ if date.submitted => format!("{} {name}", ctx.glyphs.done),
+        _ if date.submitted => format!("{SUBMITTED_MARK} {name}"),
         _ => name,
     }
 }
 
 fn date_style(date: &v1::CalendarDate, ctx: &RenderContext) -> Style {
-    match date.kind() {
-        v1::DateKind::Opens => ctx.theme.dim,
-        _ if date.submitted => ctx.theme.good,
-        _ if super::is_urgent(date, ctx) => ctx.theme.warn,
-        _ => ctx.theme.info,
+    if date.kind() == v1::DateKind::Opens || date.submitted {
+        ctx.theme.dim
+    } else if super::is_urgent(date, ctx) {
+        ctx.theme.warn
+    } else {
+        ctx.theme.info
     }
 }
 
@@ -299,6 +306,17 @@ mod tests {
         let screen =
             render(79, 8, &ctx, |area, canvas| _ = Month::new(dates.iter(), dates.first(), &ctx).view(area, canvas));
         assert!(screen.contains("January 2027") && screen.contains("31 hw1"), "{screen}");
+    }
+
+    /// The home screen shows ✗ for submitted work that fails its tests.
+    #[test]
+    fn submitted_work_gets_no_tick() {
+        let dates = [v1::CalendarDate { submitted: true, ..due("hw1", "2027-01-12T12:00Z") }];
+        let ctx = dark();
+
+        let screen =
+            render(79, 20, &ctx, |area, canvas| _ = Month::new(dates.iter(), dates.first(), &ctx).view(area, canvas));
+        assert!(screen.contains("◇ hw1") && screen.contains("◇ submitted") && !screen.contains('✓'), "{screen}");
     }
 
     #[test]
