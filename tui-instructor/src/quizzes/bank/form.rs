@@ -184,11 +184,12 @@ fn add_options(before: &ItemContent, main: &mut Vec<Field>, more: &mut Vec<Field
         let option = before.options.get(row).cloned().unwrap_or_default();
         let label = format!("Option {}", row + 1);
         let can_be_chosen = move |form: &Form| is_choice(form) && options.is_filled(form, row);
-        let hint = if row == 0 { "for an order, list the options in the right order" } else { "" };
+        let hint = if row == 0 { "list the options in the right order" } else { "" };
         let weight = if option.weight == 0 { String::new() } else { points(option.weight) };
         main.extend([
             in_list(row, text_field(options.field(row, ""), &label, &option.text))
                 .hint(hint)
+                .hinted_if(|form| kind(form) == ItemKind::Ordering)
                 .shown_if(move |form| has_options(form) && options.is_shown(form, row)),
             Field::toggle(options.field(row, "right"), "  is right")
                 .continuing()

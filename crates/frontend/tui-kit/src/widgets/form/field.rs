@@ -58,6 +58,7 @@ pub struct Field {
     pub(super) name: String,
     pub(super) label: String,
     pub(super) hint: String,
+    hint_condition: Option<Condition>,
     pub(super) required: bool,
     check: Option<Validator>,
     pub(super) input: Input,
@@ -88,6 +89,7 @@ impl Field {
             name: name.into(),
             label: text::clean(&label.into()),
             hint: String::new(),
+            hint_condition: None,
             required: false,
             check: None,
             input,
@@ -203,6 +205,17 @@ impl Field {
     pub fn hint(mut self, hint: impl Into<String>) -> Self {
         self.hint = text::clean(&hint.into());
         self
+    }
+
+    /// Shows the hint only while `condition` holds.
+    #[must_use]
+    pub fn hinted_if(mut self, condition: impl Fn(&Form) -> bool + 'static) -> Self {
+        self.hint_condition = Some(Box::new(condition));
+        self
+    }
+
+    pub(super) fn has_hint(&self, form: &Form) -> bool {
+        !self.hint.is_empty() && self.hint_condition.as_ref().is_none_or(|condition| condition(form))
     }
 
     /// Makes validation fail if the field is empty.

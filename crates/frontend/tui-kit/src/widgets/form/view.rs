@@ -365,7 +365,7 @@ impl Form {
         let (note, style) = match (&field.error, field.completion_note().or_else(|| field.effect(self, ctx))) {
             (Some(error), _) => (format!("{} {error}", ctx.glyphs.failed), ctx.theme.bad),
             (None, Some(effect)) => (effect, ctx.theme.warn),
-            (None, None) if with_hint && preview.is_none() && !field.hint.is_empty() => (field.hint.clone(), dim),
+            (None, None) if with_hint && preview.is_none() && field.has_hint(self) => (field.hint.clone(), dim),
             (None, None) => (String::new(), dim),
         };
         let note = ctx.key_hint(&note);
