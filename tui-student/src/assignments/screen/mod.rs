@@ -1,5 +1,8 @@
 //! The assignment screen, which shows an assignment's instructions and dates, and the student's submissions.
 
+mod items;
+mod view;
+
 use crossterm::event::{MouseEvent, MouseEventKind};
 use lectern_client::WatchItem;
 use lectern_features::coursework::submission::explain_counted_attempt;
@@ -9,21 +12,18 @@ use lectern_features::quizzes::quiz::is_quiz;
 use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, BACK, OPEN, Scope, TOP, panel_index};
 use lectern_tui_kit::operation::{Job, Live, LiveData, Ticket};
-use lectern_tui_kit::overflow::AtMost as _;
 use lectern_tui_kit::program::{KitAnswer, concerns};
 use lectern_tui_kit::remote::RequestId;
-use lectern_tui_kit::render_context::{Canvas, RenderContext, is_short};
+use lectern_tui_kit::render_context::Canvas;
 use lectern_tui_kit::screen::{Confirm, Cx, Screen, Tone};
-use lectern_tui_kit::shared::check;
 use lectern_tui_kit::shared::discussion::{Role, WriteScreen};
 use lectern_tui_kit::shared::material::{InlinePictures, LinksScreen, SHOW_LINKS, Saver};
 use lectern_tui_kit::subject::Subject;
 use lectern_tui_kit::widgets::markdown::MarkdownView;
-use lectern_tui_kit::widgets::table::{Column, Table, Width};
+use lectern_tui_kit::widgets::table::Table;
 use lectern_tui_kit::widgets::{Outcome, Part};
-use lectern_tui_kit::{placeholders, shared, text};
+use lectern_tui_kit::{shared, text};
 use ratatui::layout::Rect;
-use ratatui::text::{Line, Span};
 
 use super::keys::{ASK, ASSIGNMENT_SCOPE, CHOOSE_ATTEMPT, FEEDBACK, PICK_FILES, SWITCH_FOCUS, TEAM, WITHDRAW, WRITE};
 use crate::app::effects::Message;
@@ -40,34 +40,11 @@ use crate::extensions::screen::MoreTimeScreen;
 use crate::grades::screen::GradeScreen;
 use crate::quizzes::screen::QuizScreen;
 use crate::submissions::screen::Attempt;
-use crate::submissions::{Attempts, MyAttempts};
+use crate::submissions::{self, Attempts, MyAttempts};
 use crate::ui::keys::{MORE_TIME, START, TESTS};
-use crate::ui::layout::split_at;
-use crate::ui::{header, labels};
+use crate::ui::labels;
 use crate::workbench::screen::Workbench;
-use crate::{extensions, submissions};
-
-/// The maximum number of test result lines shown above the description. The workbench shows them all.
-const MAX_TEST_LINES: usize = 3;
-/// The minimum width for showing the list beside the description.
-const MIN_SPLIT_WIDTH: u16 = 150;
-
-/// A row in the list of attempts and files.
-#[derive(Clone, Debug)]
-enum Item {
-    /// The posted score and the possible points.
-    Grade(i64, i64),
-    Attempt {
-        submission: Box<v1::Submission>,
-        /// Whether this is the attempt that counts. False if there is only one attempt.
-        counts: bool,
-    },
-    /// The results of automatic tests for the latest attempt.
-    Check(Box<v1::Check>),
-    Pledge(v1::Pledge),
-    Request(Box<v1::ExtensionRequest>),
-    Attachment(v1::FileRef),
-}
+use items::{Item, late_work_message};
 
 /// Shows an assignment's description above a list of its attempts and files.
 pub struct AssignmentScreen {
@@ -100,7 +77,7 @@ impl AssignmentScreen {
             check: CheckPoller::default(),
             description: MarkdownView::with_links(),
             pictures: InlinePictures::default(),
-            items: table(),
+            items: items::table(),
             list_focused: false,
             saver: Saver::default(),
         }
@@ -255,128 +232,6 @@ impl AssignmentScreen {
     /// Returns the name of the assignment's team set, or an empty string for individual work.
     fn team_set(&self) -> String {
         self.assignment().map(|assignment| assignment.team_set.clone()).unwrap_or_default()
-    }
-
-    /// Builds the header: title, points, dates, late penalty, status, test results and team.
-    fn header_lines(&self, model: &Model, area: Rect, ctx: &RenderContext) -> Vec<Line<'static>> {
-        let theme = ctx.theme;
-        let Some(assignment) = self.assignment() else { return Vec::new() };
-        let settings = assignment.settings.clone().unwrap_or_default();
-        let max_lines = header::max_lines_per_group(area);
-        let lay_out = |facts: Vec<Span<'static>>| ctx.facts(facts, area.width).at_most(max_lines, ctx);
-        let points = Span::styled(lectern_text::with_points(settings.points_possible), theme.dim);
-        let mut lines: Vec<Line<'static>> =
-            lay_out(vec![Span::styled(text::clean(&settings.title), theme.title), points]).collect();
-        let time = match self.clock.end(ctx) {
-            Some(end) => vec![end],
-            None if !self.clock.is_running() => labels::dates(assignment, ctx),
-            None if lectern_session::guest::is_on() => Vec::new(),
-            None => vec![Span::raw(ctx.key_hint(&format!("press {START} to open the workbench")))],
-        };
-        lines.extend(lay_out(time));
-        if let Some(cost) = labels::late_penalty(assignment) {
-            lines.extend(text::wrapped(&format!("late: {cost}"), area.width, theme.dim).at_most(max_lines, ctx));
-        }
-        if let Some(admission) = &assignment.admission {
-            let (label, style) = (
-                lectern_features::grading::course_grade::admission(admission),
-                if admission.admitted { theme.dim } else { theme.warn },
-            );
-            lines.extend(text::wrapped(&label, area.width, style).at_most(max_lines, ctx));
-        }
-        for notice in lectern_features::deadlines::late_rule::retake_notice(assignment)
-            .into_iter()
-            .chain(extensions::screen::request_status(assignment))
-        {
-            lines.extend(text::wrapped(&notice, area.width, theme.info).at_most(max_lines, ctx));
-        }
-        lines.extend(lay_out(self.status_spans(assignment, &settings, model, ctx)));
-        if let Some(found) = self.check.value() {
-            lines.push(Line::from(check::status(found, ctx)));
-            if !is_short(area) {
-                lines.extend(check::tests(found, area.width, MAX_TEST_LINES, ctx));
-            }
-        }
-        if !assignment.team_set.is_empty() {
-            let team_line = match &assignment.team {
-                Some(team) => format!("{}: {}", team.name, lectern_features::courses::team::members(team)),
-                None => {
-                    ctx.key_hint(&format!("This is team work ({}). Press {TEAM} to join a team.", assignment.team_set))
-                }
-            };
-            lines.push(Line::styled(text::clean(&team_line), theme.info));
-        }
-        lines
-    }
-
-    /// Returns the submission status, the number of attempts used, and the accepted submission types.
-    fn status_spans(
-        &self,
-        assignment: &v1::Assignment,
-        settings: &v1::AssignmentSettings,
-        model: &Model,
-        ctx: &RenderContext,
-    ) -> Vec<Span<'static>> {
-        let theme = ctx.theme;
-        let mine = assignment.mine.unwrap_or_default();
-        let state = if model.queued.contains(&self.assignment_ref) {
-            Span::styled("queued here, NOT submitted", theme.bad)
-        } else if model.sending.contains(&self.assignment_ref) {
-            Span::styled("being submitted", theme.info)
-        } else {
-            // Leave the test results out of the status, because the header shows them on a separate line.
-            let is_failing = mine.tests.as_ref().is_some_and(lectern_features::checks::check::is_failing);
-            let mine = Some(v1::MySubmissionState { tests: None, ..mine });
-            let status = labels::assignment_status(&v1::Assignment { mine, ..assignment.clone() }, ctx);
-            if is_failing { status.style(theme.warn) } else { status }
-        };
-        let used = match mine.allowed_attempts {
-            0 => text::count(mine.attempts_used, "attempt"),
-            allowed => format!("{} of {}", mine.attempts_used, text::count(allowed, "attempt")),
-        };
-        let takes = format!("accepts {}", labels::accepted(settings));
-        vec![state, Span::styled(used, theme.dim), Span::styled(takes, theme.dim)]
-    }
-
-    fn view_list(&self, area: Rect, framed: bool, canvas: &mut Canvas<'_>) {
-        let inner = if framed { canvas.numbered_pane(area, 2, "Attempts and files", self.list_focused) } else { area };
-        if let Some(inner) = placeholders::draw_load_state(self.attempts.remote(), "your attempts", inner, canvas) {
-            self.items.view(inner, canvas, self.list_focused);
-        }
-    }
-
-    fn view_text(&self, area: Rect, framed: bool, canvas: &mut Canvas<'_>) {
-        let inner = if framed { canvas.numbered_pane(area, 1, "What to do", !self.list_focused) } else { area };
-        if let Some(assignment) = self.assignment().filter(|it| timed::awaits_start(it)) {
-            self.start.view(assignment, inner, canvas);
-        } else if self.description.is_empty() {
-            let hidden = self.assignment().is_some_and(|it| it.content_hidden);
-            let message = if hidden { labels::DESCRIPTION_HIDDEN } else { "There is no description." };
-            canvas.line(inner, Line::styled(message, canvas.ctx.theme.dim));
-        } else {
-            self.description.view(inner, canvas, !self.list_focused);
-        }
-    }
-
-    fn view_body(&self, area: Rect, canvas: &mut Canvas<'_>) {
-        if area.height < 10 {
-            // There isn't enough height for both panes, so show only the focused one.
-            return if self.list_focused {
-                self.view_list(area, false, canvas);
-            } else {
-                self.view_text(area, false, canvas);
-            };
-        }
-        if area.width >= MIN_SPLIT_WIDTH && !canvas.ctx.plain {
-            let (text, list) = split_at(area, area.width / 2 + 4);
-            self.view_text(text, true, canvas);
-            return self.view_list(list, true, canvas);
-        }
-        let rows = u16::try_from(self.items.rows().len()).unwrap_or(u16::MAX).saturating_add(3);
-        let list = rows.clamp(4, area.height / 2);
-        let text = Rect { height: area.height - list, ..area };
-        self.view_text(text, true, canvas);
-        self.view_list(Rect { y: text.bottom(), height: list, ..area }, true, canvas);
     }
 }
 
@@ -620,111 +475,6 @@ impl Screen<Student> for AssignmentScreen {
     }
 
     fn view(&self, model: &Model, area: Rect, canvas: &mut Canvas<'_>) {
-        let area = self.saver.view(area, canvas);
-        let Some(area) = placeholders::draw_load_state(self.assignment.remote(), "the assignment", area, canvas) else {
-            // The assignment hasn't loaded, but the student can still write a draft offline.
-            let hint = if lectern_session::guest::is_on() {
-                ""
-            } else {
-                &canvas.ctx.key_hint(&format!("Press {WRITE} to write your draft. It is saved on this machine."))
-            };
-            let below = Rect { y: area.bottom().saturating_sub(1), height: area.height.min(1), ..area };
-            return canvas.line(below, Line::styled(hint, canvas.ctx.theme.dim));
-        };
-        let below = header::draw(self.header_lines(model, area, canvas.ctx), area, canvas);
-        self.view_body(below, canvas);
+        self.draw(model, area, canvas);
     }
-}
-
-/// Describes the status of a late-work request.
-fn late_work_message(request: &v1::ExtensionRequest) -> String {
-    let reason = text::clean(&request.reason);
-    let suffix = if reason.is_empty() { String::new() } else { format!(": {reason}") };
-    match request.state() {
-        v1::ExtensionState::Accepted => format!("Your late-work request was granted{suffix}"),
-        v1::ExtensionState::Declined => format!("Your late-work request was declined{suffix}"),
-        v1::ExtensionState::Pending | v1::ExtensionState::Unspecified => {
-            "You missed the closing date. Your instructor has not decided yet.".into()
-        }
-    }
-}
-
-fn name(item: &Item) -> String {
-    match item {
-        Item::Attempt { submission, .. } => format!("Attempt {}", submission.attempt),
-        Item::Grade(..) => "Grade and feedback".into(),
-        Item::Check(_) => "Autograder".into(),
-        Item::Pledge(_) => "Unfinished upload".into(),
-        Item::Request(_) => "Late work".into(),
-        Item::Attachment(file) => file.name.clone(),
-    }
-}
-
-fn state(item: &Item, ctx: &RenderContext) -> Span<'static> {
-    let theme = ctx.theme;
-    match item {
-        Item::Attempt { submission, counts } => {
-            let (label, style) = if submission.late { ("late", theme.warn) } else { ("on time", theme.good) };
-            Span::styled(if *counts { format!("{label}, counts") } else { label.into() }, style)
-        }
-        Item::Grade(score, possible) => {
-            Span::styled(labels::format_score(*score, *possible), labels::score_style(*score, *possible, None, ctx))
-        }
-        Item::Check(check) => match &check.report {
-            Some(report) => Span::raw(lectern_features::checks::check::score(report)),
-            None if lectern_features::checks::check::is_pending(check) => Span::styled("being tested", theme.info),
-            None => Span::styled("no result", theme.dim),
-        },
-        Item::Pledge(_) => Span::styled("NOT submitted", theme.warn),
-        Item::Request(request) => match request.state() {
-            v1::ExtensionState::Accepted => Span::styled("granted", theme.good),
-            v1::ExtensionState::Declined => Span::styled("declined", theme.bad),
-            v1::ExtensionState::Pending | v1::ExtensionState::Unspecified => Span::styled("pending", theme.info),
-        },
-        Item::Attachment(file) => Span::styled(text::size(file.size), theme.dim),
-    }
-}
-
-fn timestamp_ms(item: &Item) -> Option<i64> {
-    match item {
-        Item::Attempt { submission, .. } => Some(submission.submitted_at_ms),
-        Item::Check(check) => Some(check.ended_at_ms.unwrap_or(check.queued_at_ms)),
-        Item::Pledge(pledge) => Some(pledge.pledged_at_ms),
-        Item::Request(request) => Some(request.offered_at_ms),
-        Item::Grade(..) | Item::Attachment(_) => None,
-    }
-}
-
-/// Returns an item's abbreviated digest. For an attempt, this is the digest of its text, or of its first file if it has
-/// no text.
-fn digest(item: &Item) -> String {
-    match item {
-        Item::Attempt { submission, .. } if !submission.text_digest.is_empty() => {
-            labels::short_digest(&submission.text_digest)
-        }
-        Item::Attempt { submission, .. } => {
-            submission.files.first().map(|file| labels::short_digest(&file.digest)).unwrap_or_default()
-        }
-        Item::Attachment(file) => labels::short_digest(&file.digest),
-        Item::Grade(..) | Item::Check(_) | Item::Pledge(_) | Item::Request(_) => String::new(),
-    }
-}
-
-fn table() -> Table<Item> {
-    let columns = vec![
-        Column::new("attempt or file", Width::Fill(1), |item: &Item, _| Line::raw(name(item))).min_width(26),
-        Column::new("when", Width::Fixed(17), |item: &Item, ctx| {
-            Line::raw(timestamp_ms(item).map(|at| ctx.time(at)).unwrap_or_default())
-        })
-        .drop_order(1),
-        Column::new("state", Width::Fixed(15), |item: &Item, ctx| Line::from(state(item, ctx))),
-        Column::new("checksum", Width::Fixed(16), |item: &Item, ctx| Line::styled(digest(item), ctx.theme.dim))
-            .drop_order(2),
-    ];
-    let key = |item: &Item| match item {
-        // Leave the time out of a check's row key, because the time changes when the result arrives.
-        Item::Check(_) => name(item),
-        _ => format!("{} {}", name(item), timestamp_ms(item).unwrap_or(0)),
-    };
-    Table::new(columns, key, "No submissions yet.")
 }
