@@ -47,6 +47,7 @@ impl<P: Simulated> Walk<'_, P> {
         match self.focus() {
             Focus::Dialog => self.answer_dialog(),
             Focus::Menu => self.choose_any_row(),
+            Focus::Text if self.is_signing_in() && self.chance(25) => self.type_and_delete(),
             // This screen would contact whatever address is typed.
             _ if self.scope().name == CONNECT_SCOPE.name => self.press("esc"),
             _ if self.scope().name == SIGN_IN_SCOPE.name && self.chance(30) => self.sign_in(),
@@ -57,6 +58,10 @@ impl<P: Simulated> Walk<'_, P> {
             Focus::Screen if self.has_advice() && self.chance(ADVICE_PERCENT) => self.follow_advice(),
             Focus::Text | Focus::Screen => self.use_any_offer(),
         }
+    }
+
+    fn is_signing_in(&self) -> bool {
+        [CONNECT_SCOPE.name, SIGN_IN_SCOPE.name].contains(&self.scope().name)
     }
 
     pub(super) fn quit(&mut self) -> Checked {

@@ -28,6 +28,7 @@ const SCREENS_WITH_PROMPT: &[&str] = &[
     "attend",
     "calendar",
     "check",
+    "connect",
     "grade",
     "gradebook",
     "grades",
@@ -99,14 +100,22 @@ impl<P: Simulated> Walk<'_, P> {
         self.type_text(&text);
 
         match self.rng.u32(..10) {
-            0 if self.typed.is_some() => {
-                let key = self.rng.choice(DELETING_KEYS).unwrap_or_default();
-                self.press(key)
-            }
+            0 if self.typed.is_some() => self.press_deleting_key(),
             1..4 => self.press_at_risk("enter"),
             4..6 => self.offer(&SEND).map_or(Ok(()), |send| self.use_offer(send)),
             _ => self.press("esc"),
         }
+    }
+
+    /// Types a word, and deletes it again. Nothing is sent.
+    pub(super) fn type_and_delete(&mut self) -> Checked {
+        self.type_text(&self.next_word());
+        self.press_deleting_key()
+    }
+
+    fn press_deleting_key(&mut self) -> Checked {
+        let key = self.rng.choice(DELETING_KEYS).unwrap_or_default();
+        self.press(key)
     }
 
     /// Returns true if the user has left the field, and still sees the typed word.
@@ -170,14 +179,16 @@ impl<P: Simulated> Walk<'_, P> {
             || machine.server.stores(&typed.word)
     }
 
-    /// Returns true if a form has closed after the server accepted the word, which it needn't store.
+    /// Returns true if the server has accepted the word for good, and needn't store it: a form has then closed, or a
+    /// practice question is marked.
     fn was_sent(&self, typed: &Typed) -> bool {
         let state = self.user.machine.server.state();
         let mut accepted = state.calls[typed.call_count..].iter().filter(|call| call.refusal.is_none());
         // An upload may be compressed.
         let has_word =
             |call: &LoggedCall| call.path == v1::PutChunkRequest::PATH || server::contains(&call.request, &typed.word);
-        !self.is_open(typed.screen) && accepted.any(has_word)
+        let is_final = |call: &LoggedCall| !self.is_open(typed.screen) || call.path == v1::AnswerPracticeRequest::PATH;
+        accepted.any(|call| has_word(call) && is_final(call))
     }
 
     /// Tries redo first, because the key may have chosen undo in the menu.

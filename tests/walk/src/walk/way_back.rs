@@ -4,6 +4,7 @@ use lectern_client::Link;
 use lectern_tui_kit::headless::Simulated;
 use lectern_tui_kit::screen::ScreenId;
 use lectern_tui_kit::selection::Selection;
+use lectern_tui_kit::shared::account::SIGN_IN_SCOPE;
 use tonic::Code;
 
 use super::{Checked, Violation, Walk};
@@ -58,8 +59,10 @@ impl<P: Simulated> Walk<'_, P> {
         let name = origin.position.scope;
         // A screen's own key may finish it and lead to the next step, as from a form to its preview.
         let is_finished = !is_by_menu && !self.is_open(start);
-        // A session that has ended must be renewed first.
-        if is_finished || self.has_lost_session() || !P::is_signed_in(self.user.app().model()) {
+        // A session that has ended must be renewed first. Only the ways to sign in work without one.
+        let is_signed_out = self.has_lost_session() || !P::is_signed_in(self.user.app().model());
+        let is_way_to_sign_in = name == SIGN_IN_SCOPE.name && !is_by_menu;
+        if is_finished || (is_signed_out && !is_way_to_sign_in) {
             return Ok(());
         }
 
