@@ -11,7 +11,7 @@ use lectern_tests::program::bin;
 /// clap indents the name of an option by at most this much, and its description by more.
 const NAME_INDENT: usize = 6;
 
-/// An argument that this many commands share is explained once, at the top of the page.
+/// An argument that this many commands share is explained once, after the program's own options.
 const COMMON_USES: usize = 8;
 
 /// A subcommand, argument or option.
@@ -21,12 +21,26 @@ struct Entry {
     meaning: String,
 }
 
+/// The subcommands under one heading, such as "Weekly commands".
+struct Group {
+    heading: String,
+    commands: Vec<Entry>,
+}
+
+impl Group {
+    /// Returns the name of the group's page, such as `weekly.md`.
+    fn file_name(&self) -> String {
+        let subject = self.heading.trim_end_matches(" commands");
+        format!("{}.md", subject.to_lowercase().replace(' ', "-"))
+    }
+}
+
 /// The parts of one help text.
 #[derive(Default)]
 pub(super) struct Help {
     about: String,
     usage: String,
-    commands: Vec<Entry>,
+    groups: Vec<Group>,
     options: Vec<Entry>,
     /// The free text after the options.
     pub(super) notes: String,
@@ -51,16 +65,25 @@ impl Help {
         };
         let mut lines = rest.lines().map(str::trim_end).peekable();
         while let Some(heading) = lines.next_if(|line| is_heading(line)) {
-            let entries =
-                if heading.to_lowercase().ends_with("commands:") { &mut help.commands } else { &mut help.options };
+            let mut entries = Vec::new();
             while let Some(line) = lines.next_if(|line| line.is_empty() || line.starts_with(' ')) {
-                add_line(entries, line);
+                add_line(&mut entries, line);
+            }
+
+            if heading.to_lowercase().ends_with("commands:") {
+                entries.retain(|command| command.name != "help");
+                help.groups.push(Group { heading: heading.trim_end_matches(':').to_owned(), commands: entries });
+            } else {
+                help.options.extend(entries);
             }
         }
         help.notes = lines.collect::<Vec<_>>().join("\n");
-        help.commands.retain(|command| command.name != "help");
         help.options.retain(|option| !matches!(option.name.as_str(), "-h, --help" | "-V, --version"));
         help
+    }
+
+    fn commands(&self) -> impl Iterator<Item = &Entry> {
+        self.groups.iter().flat_map(|group| &group.commands)
     }
 }
 
@@ -116,18 +139,6 @@ pub(super) fn code_block(text: &str) -> String {
     format!("\n```text\n{text}\n```\n")
 }
 
-/// Returns the reference of all commands of `program`. Links to the page of settings instead of repeating `settings`.
-pub(super) fn commands(program: &str, settings: &[String]) -> String {
-    let root = Help::of(program, &[]);
-    let all_texts = output_of(program, &["man", "--help-texts"]);
-    let help_texts: HashMap<_, _> = all_texts.split('\x0c').filter_map(|text| text.split_once('\n')).collect();
-    let common = common_arguments(help_texts.values().copied(), &root);
-
-    let mut page = Page { program, help_texts, root: &root, common: &common, settings, text: String::new() };
-    page.add(&[], &root);
-    page.text
-}
-
 /// Returns the arguments that many commands describe in the same words, without the global options.
 fn common_arguments<'a>(help_texts: impl Iterator<Item = &'a str>, root: &Help) -> Vec<Entry> {
     let mut uses = BTreeMap::<Entry, usize>::new();
@@ -143,25 +154,33 @@ fn common_arguments<'a>(help_texts: impl Iterator<Item = &'a str>, root: &Help) 
     common.into_iter().map(|(option, _)| option).collect()
 }
 
-/// Links to the subcommands of `path`. Below the top level, their descriptions follow directly, so names are enough.
-fn command_index(path: &[&str], commands: &[Entry]) -> String {
+/// Lists top-level commands, with links to their sections in `page`. An empty `page` is the current one.
+fn command_table<'a>(page: &str, commands: impl IntoIterator<Item = &'a Entry>) -> String {
+    let row = |command: &Entry| [format!("[`{0}`]({page}#{0})", command.name), command.meaning.clone()];
+    table(["command", "purpose"], commands.into_iter().map(row))
+}
+
+/// Links to the subcommands of `path`. Their descriptions follow directly, so names are enough.
+fn subcommand_line(path: &[&str], help: &Help) -> String {
     let link = |command: &Entry| {
-        let anchor = [path, &[command.name.as_str()]].concat().join("-");
-        format!("[`{}`](#{anchor})", command.name)
+        // A subcommand's own help doesn't name its aliases.
+        let aliases = command.meaning.find(" [alias").map_or("", |start| &command.meaning[start..]);
+        format!("[`{0}`](#{1}-{0}){aliases}", command.name, path.join("-"))
     };
-    if commands.is_empty() {
+    let links: Vec<_> = help.commands().map(link).collect();
+    if links.is_empty() {
         return String::new();
     }
-    if path.is_empty() {
-        return table(["command", "purpose"], commands.iter().map(|command| [link(command), command.meaning.clone()]));
-    }
+    format!("\nCommands: {}\n", links.join(", "))
+}
 
-    // A subcommand's own help doesn't name its aliases.
-    let with_aliases = |command: &Entry| match command.meaning.find(" [alias") {
-        Some(start) => link(command) + &command.meaning[start..],
-        None => link(command),
+/// Returns a command's description and its usage.
+fn introduction(help: &Help) -> String {
+    let block = |paragraph: &str| {
+        let is_laid_out = paragraph.lines().any(|line| line.starts_with(' '));
+        if is_laid_out { code_block(paragraph) } else { format!("\n{}\n", escape(paragraph)) }
     };
-    format!("\nCommands: {}\n", commands.iter().map(with_aliases).collect::<Vec<_>>().join(", "))
+    help.about.split("\n\n").map(block).collect::<String>() + &code_block(&help.usage)
 }
 
 fn argument_table<'a>(arguments: impl IntoIterator<Item = &'a Entry>) -> String {
@@ -170,53 +189,113 @@ fn argument_table<'a>(arguments: impl IntoIterator<Item = &'a Entry>) -> String 
 }
 
 /// Names a command's common options. Its usage line already shows the positional arguments.
-fn common_options_line(arguments: &[&Entry]) -> String {
+fn common_options_line(main_page: &str, arguments: &[&Entry]) -> String {
     let options = arguments.iter().filter(|entry| entry.name.starts_with('-'));
     let names: Vec<_> = options.map(|entry| format!("`{}`", entry.name)).collect();
     if names.is_empty() {
         return String::new();
     }
-    format!("\n[Common options](#common-arguments): {}\n", names.join(", "))
+    format!("\n[Common options]({main_page}#common-arguments): {}\n", names.join(", "))
 }
 
-struct Page<'a> {
-    program: &'a str,
+/// The reference of a program's commands: either one page, or an index and a page for each group.
+pub(super) struct Reference<'a> {
+    program: String,
     /// The `--help` of each command line.
-    help_texts: HashMap<&'a str, &'a str>,
-    root: &'a Help,
-    common: &'a [Entry],
+    help_texts: HashMap<String, String>,
+    root: Help,
+    common: Vec<Entry>,
+    /// Notes that the page of settings already has. They become links to it.
     settings: &'a [String],
-    text: String,
 }
 
-impl Page<'_> {
-    fn add(&mut self, path: &[&str], help: &Help) {
-        for paragraph in help.about.split("\n\n") {
-            let is_laid_out = paragraph.lines().any(|line| line.starts_with(' '));
-            let block = if is_laid_out { code_block(paragraph) } else { format!("\n{}\n", escape(paragraph)) };
-            self.text += &block;
+impl<'a> Reference<'a> {
+    pub(super) fn of(program: String, settings: &'a [String]) -> Self {
+        let root = Help::of(&program, &[]);
+        let all_texts = output_of(&program, &["man", "--help-texts"]);
+        let texts = all_texts.split('\x0c').filter_map(|text| text.split_once('\n'));
+        let help_texts: HashMap<_, _> = texts.map(|(line, text)| (line.to_owned(), text.to_owned())).collect();
+        let common = common_arguments(help_texts.values().map(String::as_str), &root);
+        Self { program, help_texts, root, common, settings }
+    }
+
+    /// Returns the program's options, followed by all of its commands.
+    pub(super) fn single_page(&self) -> String {
+        let mut text = introduction(&self.root);
+        text += &command_table("", self.root.commands());
+        text += &self.global_options();
+        for command in self.root.commands() {
+            text += &self.section("", &[command.name.as_str()]);
         }
-        self.text += &code_block(&help.usage);
-        self.text += &command_index(path, &help.commands);
-        // Global options are listed once, at the top.
-        let options = help.options.iter().filter(|option| path.is_empty() || !self.root.options.contains(option));
+        text
+    }
+
+    /// Returns the program's options, and links to its commands in the group pages, which are in `folder`.
+    pub(super) fn index(&self, folder: &str) -> String {
+        let mut text = introduction(&self.root);
+        for group in &self.root.groups {
+            let page = format!("{folder}/{}", group.file_name());
+            let _ = writeln!(text, "\n## {}", group.heading);
+            text += &command_table(&page, &group.commands);
+        }
+        text += "\n## Global options\n";
+        text += &self.global_options();
+        text
+    }
+
+    /// Returns each group's page by its file name. `index` is the link from these pages to the index.
+    pub(super) fn group_pages(&self, index: &str) -> BTreeMap<String, String> {
+        self.root.groups.iter().map(|group| (group.file_name(), self.group_page(index, group))).collect()
+    }
+
+    fn group_page(&self, index: &str, group: &Group) -> String {
+        let mut text = format!("# {}\n\n", group.heading);
+        let _ = writeln!(text, "This page is generated from the `--help` of [`{}`]({index}).", self.program);
+        text += &command_table("", &group.commands);
+        for command in &group.commands {
+            text += &self.section(index, &[command.name.as_str()]);
+        }
+        text
+    }
+
+    fn global_options(&self) -> String {
+        let mut text = argument_table(&self.root.options);
+        text += &self.notes(&self.root);
+        if !self.common.is_empty() {
+            text += "\n## Common arguments\n\nThese meanings apply unless a command gives its own.\n";
+            text += &argument_table(&self.common);
+        }
+        text
+    }
+
+    /// Describes the command `path` and its subcommands. `main_page` has the common arguments, and is empty if that is
+    /// the current page.
+    fn section(&self, main_page: &str, path: &[&str]) -> String {
+        let name = path.join(" ");
+        let help = Help::parse(&self.help_texts[&format!("{} {name}", self.program)]);
+        let options = help.options.iter().filter(|option| !self.root.options.contains(option));
         let (common, own): (Vec<&Entry>, Vec<&Entry>) = options.partition(|option| self.common.contains(option));
-        self.text += &argument_table(own);
-        self.text += &common_options_line(&common);
+
+        let mut text = format!("\n#{} {name}\n", "#".repeat(path.len()));
+        text += &introduction(&help);
+        text += &subcommand_line(path, &help);
+        text += &argument_table(own);
+        text += &common_options_line(main_page, &common);
+        text += &self.notes(&help);
+
+        for command in help.commands() {
+            text += &self.section(main_page, &[path, &[command.name.as_str()]].concat());
+        }
+        text
+    }
+
+    fn notes(&self, help: &Help) -> String {
         if self.settings.contains(&help.notes) {
-            self.text += "\n[Settings](../settings.md) lists the keys of the configuration file.\n";
-        } else if !help.notes.is_empty() {
-            self.text += &code_block(&help.notes);
-        }
-        if path.is_empty() && !self.common.is_empty() {
-            self.text += "\n## Common arguments\n\nThese meanings apply unless a command gives its own.\n";
-            self.text += &argument_table(self.common);
-        }
-        for command in &help.commands {
-            let path = [path, &[command.name.as_str()]].concat();
-            let _ = writeln!(self.text, "\n#{} {}", "#".repeat(path.len()), path.join(" "));
-            let line = format!("{} {}", self.program, path.join(" "));
-            self.add(&path, &Help::parse(self.help_texts[line.as_str()]));
+            "\n[Settings](../settings.md) lists the keys of the configuration file.\n".to_owned()
+        } else if help.notes.is_empty() {
+            String::new()
+        } else {
+            code_block(&help.notes)
         }
     }
 }

@@ -1,10 +1,12 @@
 //! Generates the reference from the programs' help and the declarations in their sources.
 //!
-//! A page marks each generated part with `<!-- generated: NAME -->` and `<!-- end -->`. The tests fail if a part is out
-//! of date, and rewrite it if `LECTERN_WRITE_GUIDES` is set. Sources are read as text, so that the end-to-end tests
-//! needn't link the server, the tutor and the runner.
+//! A page marks each generated part with `<!-- generated: NAME -->` and `<!-- end -->`, unless it is generated whole.
+//! The tests fail if a part is out of date, and rewrite it if `LECTERN_WRITE_GUIDES` is set. Sources are read as text,
+//! so that the end-to-end tests needn't link the server, the tutor and the runner.
 
-use super::help::{self, Help, code_block, escape, table};
+use std::fs;
+
+use super::help::{Help, Reference, code_block, escape, table};
 use super::{read, repository};
 
 fn check(page: &str, part: &str, content: &str) {
@@ -14,11 +16,34 @@ fn check(page: &str, part: &str, content: &str) {
     let marker = format!("<!-- generated: {part} -->\n");
     let (before, rest) = written.split_once(&marker).expect("the page marks the part");
     let (_, after) = rest.split_once("<!-- end -->").expect("the part has an end");
-    let expected = format!("{before}{marker}{content}\n<!-- end -->{after}");
+    check_file(&path, &format!("{before}{marker}{content}\n<!-- end -->{after}"));
+}
+
+fn check_file(path: &str, expected: &str) {
     if std::env::var_os("LECTERN_WRITE_GUIDES").is_some() {
-        std::fs::write(repository(&path), expected).expect("the page can be written");
+        fs::write(repository(path), expected).expect("the page can be written");
     } else {
-        assert!(written == expected, "{path} is out of date; LECTERN_WRITE_GUIDES=1 scripts/test manual:: writes it");
+        assert!(
+            read(path) == expected,
+            "{path} is out of date; LECTERN_WRITE_GUIDES=1 scripts/test manual:: writes it"
+        );
+    }
+}
+
+/// Checks the index `commands/NAME.md`, and the page of each group of commands in `commands/NAME/`.
+fn check_grouped_commands(name: &str, reference: &Reference<'_>) {
+    check(&format!("commands/{name}.md"), "commands", &reference.index(name));
+
+    let folder = format!("docs/reference/commands/{name}");
+    let pages = reference.group_pages(&format!("../{name}.md"));
+    for (file_name, text) in &pages {
+        check_file(&format!("{folder}/{file_name}"), text);
+    }
+
+    for entry in fs::read_dir(repository(&folder)).expect("the folder is readable").flatten() {
+        let file_name = entry.file_name().to_string_lossy().into_owned();
+        let is_page = entry.path().extension().is_some_and(|extension| extension == "md");
+        assert!(!is_page || pages.contains_key(&file_name), "--help has no group for {folder}/{file_name}; delete it");
     }
 }
 
@@ -35,9 +60,11 @@ fn commands_and_settings_are_current() {
         check("settings.md", name, &code_block(&keys));
         keys
     });
-    for name in ["student", "instructor", "monitor", "server", "tutor", "runner", "ssh"] {
-        check(&format!("commands/{name}.md"), "commands", &help::commands(&format!("lectern-{name}"), &settings));
+    for name in ["student", "monitor", "server", "tutor", "runner", "ssh"] {
+        let reference = Reference::of(format!("lectern-{name}"), &settings);
+        check(&format!("commands/{name}.md"), "commands", &reference.single_page());
     }
+    check_grouped_commands("instructor", &Reference::of("lectern-instructor".to_owned(), &settings));
 }
 
 #[test]

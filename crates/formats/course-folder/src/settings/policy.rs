@@ -87,7 +87,7 @@ const ALL: &[Setting] = &[
         "late",
         Type::Late(LATE_DAYS),
         "the course's [late rule](../teaching/late-work.md), with the options of \
-         [`late set`](commands/instructor.md#late-set); write `steps` for `--step`",
+         [`late set`](commands/instructor/rule.md#late-set); write `steps` for `--step`",
         LATE_RULE_ELSEWHERE,
     )
     .default("no penalty")
