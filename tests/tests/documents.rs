@@ -1,7 +1,11 @@
 //! Checks the Markdown documentation for broken links and pages that no index lists.
 
 use std::fs;
+use std::io::Write as _;
 use std::path::{Path, PathBuf};
+use std::process::{Command, Stdio};
+
+use serde_json::{Value, json};
 
 fn root() -> &'static Path {
     Path::new(env!("CARGO_MANIFEST_DIR")).parent().expect("the crate has a parent directory")
@@ -77,14 +81,31 @@ fn every_script_is_in_the_index() {
     }
 }
 
-/// The book leaves out every page that its summary doesn't list.
+/// Returns the pages that the book's preprocessor adds.
+fn decisions_in_the_book() -> Vec<String> {
+    let context = json!({"root": root(), "config": {"book": {"src": "docs"}}});
+    let input = json!([context, {"items": []}]).to_string();
+
+    let mut command = Command::new("python3");
+    command.arg(root().join("scripts/lib/book-decisions.py")).stdin(Stdio::piped()).stdout(Stdio::piped());
+    let mut preprocessor = command.spawn().expect("python runs");
+    preprocessor.stdin.take().expect("stdin is piped").write_all(input.as_bytes()).expect("the book is sent");
+    let output = preprocessor.wait_with_output().expect("the preprocessor ends");
+
+    let book: Value = serde_json::from_slice(&output.stdout).expect("the preprocessor prints a book");
+    let added = book["items"].as_array().expect("the book has chapters");
+    added.iter().map(|item| item["Chapter"]["path"].as_str().expect("a chapter has a path").to_owned()).collect()
+}
+
+/// The book leaves out every page that neither its summary lists nor its preprocessor adds.
 #[test]
 fn every_page_is_in_the_book() {
     let docs = root().join("docs");
     let summary = fs::read_to_string(docs.join("SUMMARY.md")).expect("the summary is readable");
     let pages = pages_below("docs");
     let names = pages.iter().map(|page| page.strip_prefix(&docs).expect("the page is in docs").to_string_lossy());
-    let missing: Vec<_> =
-        names.filter(|name| name != "SUMMARY.md" && !summary.contains(&format!("({name})"))).collect();
+    let decisions = decisions_in_the_book();
+    let is_in_book = |name: &str| summary.contains(&format!("({name})")) || decisions.iter().any(|it| it == name);
+    let missing: Vec<_> = names.filter(|name| name != "SUMMARY.md" && !is_in_book(name)).collect();
     assert!(missing.is_empty(), "docs/SUMMARY.md lacks {missing:?}");
 }
