@@ -7,7 +7,7 @@ use lectern_markdown::{Format, is_picture, linked_path, path_key};
 use super::{Reader, Table, read_file, read_text, store};
 use crate::folder::sources::{
     BESIDE, Declaration, Role, SolutionPath, bare_name, common_directory, has_test_word, is_compiled, is_data,
-    is_leftover, is_within, names_solution,
+    is_in_solutions, is_leftover, is_within, may_be_stub, names_solution,
 };
 use crate::folder::{
     ASSIGNMENTS, AssignmentSource, QUIZ, RUBRIC, TASK, document, exposure, file_name, has_solution_markers, is_junk,
@@ -86,7 +86,8 @@ impl Reader<'_> {
         let solution = self.solution(declaration, &names, task)?;
         for (name, path) in &paths {
             let stated = self.folder.layout.places.stated_role(path).or(declaration.withholds(name).map(Role::stated));
-            self.source_file(path, name, stated, &solution, &mut source)?;
+            let solved = solution.get(name).filter(|_| may_be_stub(name, &names));
+            self.source_file(path, name, stated, solved, &mut source)?;
         }
         if let Some(directory) = &declaration.tests {
             source.withheld.extend(self.private_files(directory, "tests", task)?);
@@ -217,17 +218,18 @@ impl Reader<'_> {
     }
 
     /// Reads one file, and adds it to the list for its role. `stated` is the role that `withhold` gives it.
+    /// `solved` is the solution's version of a file that students may have to fill in.
     fn source_file(
         &mut self,
         path: &str,
         name: &str,
         stated: Option<Role>,
-        solution: &BTreeMap<String, StoredFile>,
+        solved: Option<&StoredFile>,
         source: &mut AssignmentSource,
     ) -> Result<()> {
         let mut role = stated.or_else(|| self.folder.layout.places.role(path)).unwrap_or_else(|| Role::of(name));
         // Students may have to write a file such as `Solution.java`. The solution then has another version of it.
-        let solved = solution.get(name).filter(|_| role == Role::LeftOut && !is_leftover(name));
+        let solved = solved.filter(|_| role == Role::LeftOut);
         if role == Role::LeftOut && solved.is_none() {
             source.left_out.push(name.into());
             return Ok(());
@@ -453,6 +455,7 @@ fn place_in_source<'a>(name: &'a str, names: &[&'a str]) -> &'a str {
     let bare = names_solution(file_name(name)).then(|| bare_name(file_name(name)));
     let is_stub =
         |other: &str| bare.as_ref().is_some_and(|bare| !names_solution(other) && bare_name(file_name(other)) == *bare);
-    let fitting: Vec<&str> = names.iter().copied().filter(|other| other.ends_with(&tail) || is_stub(other)).collect();
+    let fits = |other: &&str| (other.ends_with(&tail) && !is_in_solutions(other)) || is_stub(other);
+    let fitting: Vec<&str> = names.iter().copied().filter(fits).collect();
     if let [only] = fitting[..] { only } else { name }
 }

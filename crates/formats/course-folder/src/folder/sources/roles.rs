@@ -23,6 +23,7 @@ const HIDING_WORDS: [&str; 3] = ["hidden", "private", "secret"];
 const TEST_WORDS: [&str; 5] = ["test", "spec", "check", "grade", "case"];
 const SOLUTION_WORDS: [&str; 5] = ["sol", "soln", "solved", "answerkey", "refsol"];
 const SOLUTION_DIRECTORIES: [&str; 6] = [".meta", "answer", "answers", "key", "ref", "reference"];
+const DOCUMENT_EXTENSIONS: [&str; 7] = ["docx", "html", "md", "pdf", "rst", "tex", "txt"];
 const BUILT_DIRECTORIES: [&str; 12] = [
     ".gradle",
     ".idea",
@@ -110,6 +111,22 @@ pub fn names_solution(path: &str) -> bool {
     };
     directories(lower).any(|directory| SOLUTION_DIRECTORIES.contains(&directory))
         || lower.split(|letter: char| !letter.is_alphabetic()).any(is_solution_word)
+}
+
+/// Returns true if a file is below a directory such as `solutions` or `ref`.
+pub(in crate::folder) fn is_in_solutions(path: &str) -> bool {
+    path.rsplit_once('/').is_some_and(|(directory, _)| names_solution(&format!("{directory}/x")))
+}
+
+/// Returns true if a file that is named like a solution may be one that students fill in, such as `Solution.java`.
+/// `names` are those of all files in its source.
+pub(in crate::folder) fn may_be_stub(name: &str, names: &[&str]) -> bool {
+    let is_own_stub = |other: &&str| !names_solution(other) && bare_name(other) == bare_name(name);
+    names_solution(name)
+        && !is_in_solutions(name)
+        && !is_leftover(name)
+        && !DOCUMENT_EXTENSIONS.contains(&extension(name).as_str())
+        && !names.iter().any(is_own_stub)
 }
 
 /// Returns a name without the words that mark a solution, and without separators: `hw1` for `HW_1-solution`.

@@ -131,6 +131,21 @@ fn stub_named_solution_is_starter_code() {
 }
 
 #[test]
+fn older_version_of_a_solution_is_no_stub() {
+    for name in ["SOLUTION.md", "ref/add.py", "src/add_sol.py"] {
+        let (old, new) = (format!("p1/{name}"), format!("mine/{name}"));
+        let more = [(old.as_str(), "old"), (new.as_str(), "new"), ("mine/src/add.py", SOLVED)];
+        let folder = open(&project("solution = 'mine'", &more));
+        assert_eq!(handed_out(&folder), "notes.md src/add.py test_add.py", "{name}");
+    }
+
+    let more = [("p1/solutions/fast/mul.py", SOLVED), ("p1/solutions/slow/mul.py", "other")];
+    let folder = open(&project("solution = 'p1/solutions/fast'", &more));
+    assert_eq!(handed_out(&folder), "notes.md src/add.py test_add.py");
+    assert_eq!(names(&folder.sources()["p1"].solution), "mul.py");
+}
+
+#[test]
 fn overlapping_sources_keep_each_others_secrets() {
     let inner = task("source = 'p1/bonus'");
     let twin = task("source = 'p1'\nreadme = 'p1/part2.md'\nsolution = 'p1/mine'\nwithhold = ['test_add.py']");
