@@ -5,9 +5,10 @@ use serde_json::Value;
 use unicode_normalization::UnicodeNormalization as _;
 
 use super::places::is_within;
+use super::roles::Role;
 use crate::check::is_safe_path;
 use crate::folder::selection::prefixes;
-use crate::folder::{ANNOUNCEMENTS, QUESTIONS};
+use crate::folder::{ANNOUNCEMENTS, QUESTIONS, file_name};
 use crate::parts::Fields;
 
 /// The names of the settings. The others need the first.
@@ -57,6 +58,15 @@ impl Pattern {
     fn matches(&self, name: &str) -> bool {
         prefixes(name).any(|prefix| self.glob.is_match(prefix))
     }
+
+    /// Returns true if the entry is about this very file, or about such names as Lectern keeps back. `!src/` is neither,
+    /// so it doesn't hand out a solution in that directory.
+    fn singles_out(&self, name: &str) -> bool {
+        let entry = self.entry.trim_start_matches('!').trim_start_matches("./").trim_matches('/');
+        file_name(entry).eq_ignore_ascii_case(file_name(name))
+            || Role::of(entry) != Role::Starter
+            || Role::of(&format!("{entry}/x")) != Role::Starter
+    }
 }
 
 /// What a `task.md` says about its source. Paths start at the course folder.
@@ -103,7 +113,9 @@ impl Declaration {
 
     /// Returns whether `withhold` keeps a file from students, or `None` if it doesn't name it. The last match decides.
     pub fn withholds(&self, name: &str) -> Option<bool> {
-        self.withhold.iter().rev().find(|pattern| pattern.matches(name)).map(|pattern| !pattern.entry.starts_with('!'))
+        let pattern = self.withhold.iter().rev().find(|pattern| pattern.matches(name))?;
+        let is_withheld = !pattern.entry.starts_with('!');
+        (is_withheld || Role::of(name) == Role::Starter || pattern.singles_out(name)).then_some(is_withheld)
     }
 
     /// Returns an entry of `withhold` that matches none of the source's files.

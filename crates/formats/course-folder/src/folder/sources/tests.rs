@@ -86,6 +86,16 @@ fn withhold_corrects_the_guess() {
     assert_eq!(names(&folder.sources()["p1"].withheld), "data/big.txt test_more.py");
 }
 
+#[test]
+fn broad_exception_hands_out_no_secrets() {
+    let more = ["p1/src/add_solution.py", "p1/src/test_hidden.py", "p1/src/.env", "p1/reference/api.md"];
+    let given = |settings: &str| handed_out(&open(&project(settings, &more.map(|path| (path, "")))));
+
+    assert_eq!(given("withhold = ['*', '!src/']"), "notes.md src/add.py");
+    assert_eq!(given("withhold = ['*', '!*.py']"), "notes.md src/add.py test_add.py");
+    assert_eq!(given("withhold = ['*', '!reference/', '!.env']"), "notes.md reference/api.md src/.env");
+}
+
 /// Without such a file, correct work fails the test.
 #[test]
 fn notices_left_out_data_that_a_test_mentions() {
