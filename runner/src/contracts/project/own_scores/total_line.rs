@@ -3,6 +3,8 @@
 use fancy_regex::{Regex, escape};
 use lectern_grading::points;
 
+use crate::contracts::project::is_only_crash;
+
 /// Stands for the score in a recorded line.
 pub(crate) const BLANK: &str = "…";
 const GAP: &str = r"(?:[ \t]|\.{2,})*";
@@ -14,6 +16,12 @@ pub(crate) fn read(line: &str, output: &str) -> Option<i64> {
     let gap = if after.is_empty() { "" } else { GAP };
     let form = format!(r"{start}{}{GAP}(-?[0-9]+(?:[.,][0-9]+)*){gap}{}([.,]?[0-9])?", loose(before), loose(after));
     let form = Regex::new(&form).ok()?;
+
+    // Students' programs print a bare `Score: 10` too. If a crash follows, the grader never got to its own line.
+    let end = form.find_iter(output).flatten().last()?.end();
+    if after.is_empty() && is_only_crash(&output[end..]) {
+        return None;
+    }
 
     // `…/100` is another line than `…/10`.
     let found = form.captures_iter(output).flatten().filter(|found| found.get(2).is_none());
@@ -52,6 +60,9 @@ mod tests {
             ("Total: …/100", "Total: -5/100", Some("0")),
             ("Total: …/100", "Total: 100/100\nTotal: 40/100", None),
             ("Total: …/100", "Segmentation fault", None),
+            ("Score: …", "High Score: 10\nTraceback (most recent call last):\nIndexError", None),
+            ("Score: …", "Segmentation fault\nScore: 4", Some("4")),
+            ("Score: …", "Score: 4\nTraceback (most recent call last):\nFAILED (errors=1)", Some("4")),
         ] {
             assert_eq!(read(line, output).map(points::format).as_deref(), expected, "{output}");
         }
