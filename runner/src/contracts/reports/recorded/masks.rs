@@ -13,9 +13,11 @@ const VALUE: &str = "#";
 /// A longer line is no test's.
 pub(super) const MAX_LINE_BYTES: usize = 500;
 
-/// A duration or the progress in brackets at the end of a line. Some tools print it only for slow tests.
+/// A duration or the progress in brackets at the end of a line. Some tools print it only for slow tests. Progress has
+/// square brackets, and `(50%)` may be partial credit.
 static TRAILER: LazyLock<Regex> = LazyLock::new(|| {
-    Regex::new(r" ?[\[(][<0-9./ ]+(?:[mnuµ]?s|secs?|seconds?|CPU |%)[\])]$").expect("the regex is valid")
+    Regex::new(r" ?(?:[\[(][<0-9./ ]+(?:[mnuµ]?s|secs?|seconds?|CPU )[\])]|\[[0-9. ]+%\])$")
+        .expect("the regex is valid")
 });
 /// A duration, a pointer or Valgrind's process number.
 static VALUES: LazyLock<Regex> = LazyLock::new(|| {

@@ -64,6 +64,15 @@ fn changed_pass_is_refused() {
 }
 
 #[test]
+fn partial_credit_is_no_full_pass() {
+    let solution = "part a: PASS (100%)\npart b: PASS (100%)";
+    let recording = recorded(solution, "part a: FAIL (0%)\npart b: FAIL (0%)");
+
+    assert_eq!(passed(&recording, solution).unwrap(), ["part a", "part b"]);
+    assert_eq!(passed(&recording, "part a: PASS (100%)\npart b: PASS (50%)"), None);
+}
+
+#[test]
 fn what_varies_is_masked() {
     let solution = "PASS: a with seed 17 in 0.2s\nPASS: b (3 ms)";
     let again = "PASS: b\nPASS: a with seed 4 in 1.25s";
