@@ -15,6 +15,9 @@ use crate::translations;
 /// A column may name another student than the rest of its row once for every so many rows in which it names the same.
 const AGREEMENTS_PER_MISTAKE: usize = 4;
 
+/// The starts of words with which a header names somebody else than the row's own student.
+const OTHER_PEOPLE: [&str; 8] = ["assessor", "grader", "marker", "mentor", "partner", "reviewer", "teammate", "tutor"];
+
 /// The field of an account that a column holds.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum IdKind {
@@ -111,6 +114,11 @@ pub(crate) fn id_columns(
             continue;
         }
 
+        // That no id or name is known doesn't make a row its reviewer's.
+        if is_guess && first.is_none() && names_other_person(&titles[at]) {
+            continue;
+        }
+
         if let Some((other, by_other)) = &first
             && !Agreement::between(&named, by_other).holds()
         {
@@ -120,6 +128,10 @@ pub(crate) fn id_columns(
         columns.insert(at, IdColumn { kind, is_guess });
     }
     Ok(columns)
+}
+
+fn names_other_person(title: &str) -> bool {
+    fold(title).split(' ').any(|word| OTHER_PEOPLE.iter().any(|other| word.starts_with(other)))
 }
 
 /// Returns the positions of the columns whose header says, in another language, that they identify people.

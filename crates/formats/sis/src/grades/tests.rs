@@ -329,6 +329,15 @@ fn columns_about_other_people_identify_nobody() {
 }
 
 #[test]
+fn unknown_students_scores_do_not_go_to_their_reviewers() {
+    for text in ["SID,Reviewer,hw1\n9991,dan,1\n", "Name,Partner,hw1\nZoe A.,dan,1\n"] {
+        let (rows, grades) = read(text, None);
+        assert!(rows.iter().all(|(_, row)| !row.contains("id-dan")), "{text}");
+        assert_eq!(skipped(&grades).len(), 1, "{text}");
+    }
+}
+
+#[test]
 fn score_that_equals_an_id_is_a_score() {
     assert_eq!(rows("Kennung,essay\nada,1004\n", None), ["student,essay", "id-ada,1004"]);
 }
