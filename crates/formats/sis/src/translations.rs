@@ -55,6 +55,12 @@ pub(crate) const MAXIMUM_GRADE: [&str; 8] = [
     "maximumcijfer", "максимальная оценка",
 ];
 
+/// The first word in the header of that grade.
+#[rustfmt::skip]
+pub(crate) const GRADE: [&str; 10] = [
+    "bewertung", "note", "calificación", "qualificació", "valutazione", "voto", "nota", "cijfer", "beoordeling", "оценка",
+];
+
 /// The headers of the two columns that Moodle adds to the scores in its gradebook export: the course total, and the time
 /// of the export.
 #[rustfmt::skip]

@@ -279,6 +279,7 @@ impl Reader<'_> {
             columns.possible.extend(find(&POSSIBLE).map(|at| (at, 0)));
             if columns.scores.is_empty()
                 && let Some(maximum) = find(&translations::MAXIMUM_GRADE).filter(|at| *at > 0)
+                && names[maximum - 1].split(' ').next().is_some_and(|word| translations::GRADE.contains(&word))
             {
                 columns.scores.push((maximum - 1, 0));
                 columns.possible.push((maximum, 0));

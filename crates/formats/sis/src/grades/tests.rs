@@ -352,6 +352,12 @@ fn refuses_columns_that_name_different_students() {
 }
 
 #[test]
+fn only_a_grade_before_a_translated_maximum_is_the_score() {
+    assert_eq!(rows("Username,Note,Note maximale\nada,8,10\n", Some(0)), ["student,hw1", "id-ada,8"]);
+    assert!(try_read("Username,Groupe,Note maximale,Note obtenue\nada,3,10,8\n", Some(0)).is_err());
+}
+
+#[test]
 fn name_counts_if_the_account_has_no_address() {
     let mut course = course();
     course.students[0].email.clear();
