@@ -205,6 +205,10 @@ struct Layout {
     /// The sources, by their assignments' keys.
     sources: BTreeMap<String, AssignmentSource>,
     places: sources::Places,
+    /// The places of each assignment that has a source, by the path of its `task.md`.
+    task_places: BTreeMap<String, sources::Places>,
+    /// The files that `content` selects, but that are no materials because they have another use.
+    kept_back: BTreeSet<String>,
     /// The time at which the drafts were hidden.
     now_ms: i64,
 }

@@ -98,7 +98,11 @@ impl Reader<'_> {
                 || people.iter().any(|file| file.as_ref() == Some(path))
                 || self.is_in_source(path)
         };
-        Ok(self.paths.iter().filter(|path| selection.has(path) && !is_private(path)).cloned().collect())
+
+        let (kept_back, selected): (BTreeSet<String>, BTreeSet<String>) =
+            self.paths.iter().filter(|path| selection.has(path)).cloned().partition(is_private);
+        self.folder.layout.kept_back = kept_back;
+        Ok(selected)
     }
 
     /// Reads one material. `listed` is its `[[material]]` table in `course.toml`, if it has one. Otherwise, its

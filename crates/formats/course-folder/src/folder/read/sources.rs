@@ -44,6 +44,7 @@ impl Reader<'_> {
                 && let Ok(Some(declaration)) = Declaration::parse(&settings)
             {
                 let declaration = self.with_readme(declaration);
+                self.folder.layout.task_places.entry(path).or_default().add(declaration.clone(), &*self.source);
                 self.folder.layout.places.add(declaration, &*self.source);
             }
         }

@@ -2,7 +2,7 @@ use std::io;
 
 use super::*;
 use crate::folder::tests::{HEADER, Memory, memory, open, problems, pull, text};
-use crate::folder::{COURSE_FILE, Source, Today, read};
+use crate::folder::{COURSE_FILE, Source, Today, read, update};
 
 const TASK: &str = "assignments/p1/task.md";
 const SOLVED: &str = "def add(a, b): return a + b";
@@ -291,6 +291,23 @@ fn stamp_follows_only_what_the_tests_need() {
     for path in ["mine/add.py", "p1/test_add.py", "p1/tests/hidden.py"] {
         assert_ne!(stamp("", (path, "new")), first, "{path}");
     }
+}
+
+#[test]
+fn pulled_deletion_makes_no_materials_of_a_source() {
+    let mut files = project("withhold = ['test_add.py']", &[]);
+    let folder = open(&files);
+    let mut course = folder.course.clone();
+    course.assignments.clear();
+    course.checkers.clear();
+    let (old, new) = (Parts::of(&folder.course).unwrap(), Parts::of(&course).unwrap());
+
+    let problem = update(&folder, &old, &new).unwrap_err().to_string();
+    assert!(problem.contains("students would get p1/"), "{problem}");
+
+    files.insert(COURSE_FILE.into(), format!("{HEADER}content = ['**', '!/p1']").into_bytes());
+    let changes = update(&open(&files), &old, &new).unwrap();
+    assert!(changes.contains_key(TASK));
 }
 
 #[test]

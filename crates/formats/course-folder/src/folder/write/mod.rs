@@ -33,7 +33,27 @@ pub fn write(course: &Course) -> Result<Files> {
 
 /// Returns the files to write and remove in order to change the folder's course from `old` to `new`.
 pub fn update(folder: &Folder, old: &Parts, new: &Parts) -> Result<Files> {
-    changes(&folder.layout, &render(&folder.layout, old)?, new)
+    let files = changes(&folder.layout, &render(&folder.layout, old)?, new)?;
+    require_sources_kept_back(&folder.layout, &files)?;
+    Ok(files)
+}
+
+/// Fails if `files` removes a `task.md` that alone keeps its source, solution or tests from becoming materials.
+fn require_sources_kept_back(layout: &Layout, files: &Files) -> Result<()> {
+    let (removed, kept): (Vec<_>, Vec<_>) =
+        layout.task_places.iter().partition(|(task, _)| matches!(files.get(*task), Some(Content::Removed)));
+
+    for (task, places) in removed {
+        let is_exposed = |path: &&String| places.contains(path) && !kept.iter().any(|(_, other)| other.contains(path));
+        if let Some(path) = layout.kept_back.iter().find(is_exposed) {
+            let message = format!(
+                "without this file, students would get {path} as a material. First leave the assignment's source, \
+                 solution and tests out of `content`, as in \"!/labs/lab1\""
+            );
+            return Err(Problem::new(task, message));
+        }
+    }
+    Ok(())
 }
 
 /// The content that a file in the folder should have, without its author's comments and formatting.
