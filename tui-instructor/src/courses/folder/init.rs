@@ -121,14 +121,22 @@ fn add_assignments(dir: &Path, session: &Session) -> Result<()> {
         return Err(Error::usage(format!("{} has the first format, which has no sources", dir.display())));
     }
 
-    let proposals = propose(&Listing::read(dir)?, &folder);
-    let files = task_files(&proposals);
+    let listing = Listing::read(dir)?;
+    let proposals = propose(&listing, &folder);
+
+    // A project's directory may hold more than its source, such as the solved code beside `starter/`.
+    let paths: Vec<String> = listing.files.keys().cloned().collect();
+    let taken: BTreeSet<String> = proposals.iter().flat_map(Proposal::paths).cloned().collect();
+    let mut files = folder::leave_out(&folder, &paths, &taken).map_err(invalid)?;
+    let about_content = if files.is_empty() { "" } else { "\nIn course.toml, `content` now leaves out their files." };
+
+    files.extend(task_files(&proposals));
     folder::save(dir, &files, |_| Ok(Vec::new())).map_err(invalid)?;
 
     let names: Vec<&String> = files.keys().collect();
     let value = json!({"course": folder.course.about.slug, "files": names, "assignments": to_json(&proposals)});
     session.show(value, || {
-        let next = format!("\nThen run: course apply {}", dir.display());
+        let next = format!("{about_content}\nThen run: course apply {}", dir.display());
         describe(&proposals) + if proposals.is_empty() { "" } else { &next }
     })
 }

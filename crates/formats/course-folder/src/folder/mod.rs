@@ -44,7 +44,7 @@ pub use save::save;
 pub use schema::{NO_VALUE, describe_value, setting_name};
 pub use selection::{Suggestion, suggest, suggest_without, suggests_answers};
 pub use sources::{AssignmentSource, bare_name, is_leftover, names_solution, parse_stamp, would_change_source};
-pub use write::{update, write};
+pub use write::{leave_out, update, write};
 
 /// The file that makes a directory a course folder.
 pub const COURSE_FILE: &str = "course.toml";

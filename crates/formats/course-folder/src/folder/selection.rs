@@ -224,9 +224,15 @@ pub fn suggest_without(paths: &[String], taken: &BTreeSet<String>) -> Suggestion
 
     let mut selection = Selection::default();
     suggestion.content.retain(|entry| selection.add(entry).is_ok());
-    let selected: BTreeSet<&String> = paths.iter().filter(|it| selection.has(it)).filter_map(|it| owner(it)).collect();
-    suggestion.content.extend(selected.into_iter().map(|path| format!("!/{}", globset::escape(path))));
+    suggestion.content.extend(entries_without(&selection, paths, taken));
     suggestion
+}
+
+/// Returns the entries that leave out those `taken` files and directories of which `selection` has any of the `paths`.
+pub(super) fn entries_without(selection: &Selection, paths: &[String], taken: &BTreeSet<String>) -> Vec<String> {
+    let owner = |path: &str| prefixes(path).find_map(|prefix| taken.get(prefix));
+    let selected: BTreeSet<&String> = paths.iter().filter(|it| selection.has(it)).filter_map(|it| owner(it)).collect();
+    selected.into_iter().map(|path| format!("!/{}", globset::escape(path))).collect()
 }
 
 /// Returns the entries that leave out the `private` paths, and the solutions that later weeks will add.

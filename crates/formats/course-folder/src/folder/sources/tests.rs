@@ -2,7 +2,7 @@ use std::io;
 
 use super::*;
 use crate::folder::tests::{HEADER, Memory, memory, open, problems, pull, text};
-use crate::folder::{COURSE_FILE, Source, Today, read, update};
+use crate::folder::{COURSE_FILE, Content, Source, Today, leave_out, read, update};
 
 const TASK: &str = "assignments/p1/task.md";
 const SOLVED: &str = "def add(a, b): return a + b";
@@ -40,6 +40,20 @@ fn handed_out(folder: &Folder) -> String {
 #[track_caller]
 fn refusal(mut source: impl Source) -> String {
     read(&mut source, &Today::default()).unwrap_err()[0].to_string()
+}
+
+#[test]
+fn new_project_is_left_out_of_content() {
+    let mut files = project("", &[("p2/handout/add.py", "pass"), ("p2/src/add.py", SOLVED)]);
+    let paths: Vec<String> = files.keys().cloned().collect();
+    let taken = std::collections::BTreeSet::from(["p2".to_owned()]);
+
+    let changes = leave_out(&open(&files), &paths, &taken).unwrap();
+    let Content::Text(settings) = &changes[COURSE_FILE] else { panic!("course.toml is no text") };
+    files.insert(COURSE_FILE.into(), settings.clone().into_bytes());
+
+    assert_eq!(handed_out(&open(&files)), "notes.md src/add.py test_add.py");
+    assert!(leave_out(&open(&files), &paths, &taken).unwrap().is_empty());
 }
 
 #[test]

@@ -56,6 +56,23 @@ fn require_sources_kept_back(layout: &Layout, files: &Files) -> Result<()> {
     Ok(())
 }
 
+/// Returns the change to `course.toml`, if any, after which `content` selects none of the `paths` in the `taken` files
+/// and directories.
+pub fn leave_out(folder: &Folder, paths: &[String], taken: &BTreeSet<String>) -> Result<Files> {
+    let entries = super::selection::entries_without(&folder.layout.selection, paths, taken);
+    let text = folder.layout.originals.get(COURSE_FILE).and_then(|it| it.settings.as_deref()).unwrap_or_default();
+    let (old, _) = document::parse(text, 1).map_err(|(_, message)| Problem::new(COURSE_FILE, message))?;
+
+    let mut new = old.clone();
+    let Some(content) = new.get_mut("content").and_then(Value::as_array_mut).filter(|_| !entries.is_empty()) else {
+        return Ok(Files::new());
+    };
+    content.extend(entries.into_iter().map(Value::String));
+
+    let text = document::patch(text, &old, &new).map_err(|message| Problem::new(COURSE_FILE, message))?;
+    Ok(Files::from([(COURSE_FILE.to_owned(), Content::Text(text))]))
+}
+
 /// The content that a file in the folder should have, without its author's comments and formatting.
 #[derive(Clone, Debug, PartialEq)]
 enum Entry {
