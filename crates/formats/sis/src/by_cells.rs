@@ -16,7 +16,11 @@ use crate::translations;
 const AGREEMENTS_PER_MISTAKE: usize = 4;
 
 /// The starts of words with which a header names somebody else than the row's own student.
-const OTHER_PEOPLE: [&str; 8] = ["assessor", "grader", "marker", "mentor", "partner", "reviewer", "teammate", "tutor"];
+#[rustfmt::skip]
+const OTHER_PEOPLE: [&str; 16] = [
+    "adviser", "advisor", "assessor", "emergency", "grader", "guardian", "instructor", "marker", "mentor", "parent",
+    "partner", "reviewer", "supervisor", "teacher", "teammate", "tutor",
+];
 
 /// The field of an account that a column holds.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -79,7 +83,8 @@ pub(crate) fn address_column(
     rows: &[Line],
     candidates: impl Iterator<Item = usize>,
 ) -> Result<Option<usize>, Contradiction> {
-    let mut columns = candidates.filter(|at| is_mostly_filled(rows, *at) && holds_addresses(rows, *at));
+    let own = candidates.filter(|at| !names_other_person(&titles[*at]));
+    let mut columns = own.filter(|at| is_mostly_filled(rows, *at) && holds_addresses(rows, *at));
     let Some(first) = columns.next() else { return Ok(None) };
 
     // Usernames are often addresses too.

@@ -297,6 +297,15 @@ fn other_peoples_addresses_are_not_read() {
 }
 
 #[test]
+fn no_account_is_made_for_a_parent_or_an_adviser() {
+    for title in ["Parent email", "Advisor email"] {
+        let roster = read(&format!("Student ID,Name,{title}\n1,Ada,x@example.org\n2,Bob,y@example.org\n"));
+        assert!(roster.people.people.is_empty(), "{title}");
+        assert_eq!(roster.enrollments.len(), 2, "{title}");
+    }
+}
+
+#[test]
 fn refuses_unclear_addresses() {
     for (text, problem) in [
         ("Name,Privat,Uni\nAda,a@example.com,a@example.org\n", "columns `Privat` and `Uni`"),
