@@ -368,6 +368,13 @@ impl Reader<'_> {
             return Ok(Task { title, ..Task::default() });
         }
 
+        if !table.fields.contains_key("readme") && declaration.withholds_by_name(file_name(path)) {
+            let message = format!(
+                "`withhold` names {path}, but it would be the task. Write the task in task.md, or name its file as `readme`"
+            );
+            return Err(self.problem(table, "withhold", message));
+        }
+
         self.require_no_link_to_secret(path)?;
         if has_solution_markers(&bytes) || self.folder.layout.places.is_private(path) {
             return Err(Problem::new(path, "this would be the task, but it has a solution or is a part of one"));

@@ -118,6 +118,12 @@ impl Declaration {
         (is_withheld || Role::of(name) == Role::Starter || pattern.singles_out(name)).then_some(is_withheld)
     }
 
+    /// Returns true if `withhold` keeps back a file at the top of the source by its very name, not by a wildcard.
+    pub fn withholds_by_name(&self, name: &str) -> bool {
+        let is_named = self.withhold.iter().any(|pattern| file_name(&pattern.entry).eq_ignore_ascii_case(name));
+        is_named && self.withholds(name) == Some(true)
+    }
+
     /// Returns an entry of `withhold` that matches none of the source's files.
     pub fn unused_entry(&self, names: &[&str]) -> Option<&str> {
         let unused = self.withhold.iter().find(|pattern| !names.iter().any(|name| pattern.matches(name)));

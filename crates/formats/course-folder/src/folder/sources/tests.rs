@@ -308,6 +308,14 @@ fn stamp_follows_only_what_the_tests_need() {
 }
 
 #[test]
+fn withheld_readme_is_not_taken_for_the_task() {
+    assert!(refusal(project("withhold = ['README.md']", &[])).contains("it would be the task"));
+
+    let folder = open(&project("withhold = ['*.md']", &[]));
+    assert_eq!(folder.course.assignments[0].title, "Adding");
+}
+
+#[test]
 fn pulled_deletion_makes_no_materials_of_a_source() {
     let mut files = project("withhold = ['test_add.py']", &[]);
     let folder = open(&files);
