@@ -24,6 +24,8 @@ pub(super) struct Layout {
     /// The columns that identify a row's only student, going by their cells. They are part of `members`.
     pub recognized: IdColumns,
     pub members: Vec<Member>,
+    /// The recognised cells that named another student than the rest of their row, with their lines.
+    disputed: Vec<(u64, String)>,
 }
 
 impl Layout {
@@ -36,7 +38,7 @@ impl Layout {
         let ids = id_columns(&columns, lines, students);
         let mut members = member_columns::find(&columns, &ids);
         if members.len() > 1 || members.iter().flatten().any(|(_, content)| *content == Content::List) {
-            return Ok(Self { columns, team, ids, recognized: IdColumns::new(), members });
+            return Ok(Self { columns, team, ids, recognized: IdColumns::new(), members, disputed: Vec::new() });
         }
 
         // Each row is about one student, whom further columns may identify.
@@ -52,15 +54,19 @@ impl Layout {
                 ))
             })?;
 
+        let disputed = take_disputed(lines, &recognized, &known, students);
         member.extend(recognized.keys().map(|at| (*at, Content::Person)));
         if member.is_empty() {
             return Err(refused(NEEDS_COLUMNS.into()));
         }
-        Ok(Self { columns, team, ids, recognized, members: vec![member] })
+        Ok(Self { columns, team, ids, recognized, members: vec![member], disputed })
     }
 
-    /// Adds a note if nothing but its cells says that a column holds the members.
+    /// Adds a note if nothing but its cells says that a column holds the members, and one for each disputed cell.
     pub(super) fn note_guess(&self, notes: &mut Notes<'_>) {
+        for (line, cell) in &self.disputed {
+            notes.add_remark(*line, cell, "is another student than the rest of the row names, and was not read");
+        }
         if let Some(at) = self.recognized.keys().next()
             && self.recognized.values().all(|column| column.is_guess)
         {
@@ -74,6 +80,27 @@ impl Layout {
         let mut cells = people.map(|(at, _)| line.cell(*at)).chain(line.cells.iter().map(String::as_str));
         cells.find(|cell| !cell.is_empty()).unwrap_or_default()
     }
+}
+
+/// Empties the recognised cells that name another student than the one who is `known` for their row, and returns them.
+/// A row is about one student, so such a cell must not add a second.
+fn take_disputed(
+    lines: &mut [Line],
+    recognized: &IdColumns,
+    known: &[Vec<&Student>],
+    students: &StudentIndex<'_>,
+) -> Vec<(u64, String)> {
+    let mut disputed = Vec::new();
+    for (line, own) in lines.iter_mut().zip(known).filter(|(_, own)| !own.is_empty()) {
+        for &at in recognized.keys() {
+            let named = students.with_id(line.cell(at), None);
+            let is_own = named.iter().any(|student| own.iter().any(|it| it.user_id == student.user_id));
+            if !named.is_empty() && !is_own {
+                disputed.push((line.line, std::mem::take(&mut line.cells[at])));
+            }
+        }
+    }
+    disputed
 }
 
 /// Returns the positions of the columns with students' ids or usernames. Microsoft Forms numbers its responses in a

@@ -246,6 +246,15 @@ fn list_without_a_usable_team_is_refused() {
 }
 
 #[test]
+fn recognised_column_adds_no_second_student_to_a_row() {
+    let teams =
+        read("Team,Member,Submitted by\nOwls,ada,ada\nOwls,bob,bob\nFoxes,cy,cy\nFoxes,jo1,jo1\nFoxes,jo1,jo2\n");
+
+    assert_eq!(rows(&teams), ["Owls,,ada", "Owls,,bob", "Foxes,,cy", "Foxes,,jo1"]);
+    assert_eq!(notes(&teams), ["6 jo2: is another student than the rest of the row names, and was not read"]);
+}
+
+#[test]
 fn accents_only_decide_between_students() {
     let mut course = course();
     let names = ["İpek Balcıoğlu", "Łucja Rævdal", "Zoë Kay", "René Roy", "Rene Roy"];
