@@ -3,7 +3,7 @@
 use lectern_proto::{POINT, v1};
 use lectern_walk::{Server, class};
 
-use super::{Staff, select};
+use super::{Staff, class_file, fill, select};
 
 fn essay_score(server: &Server) -> i64 {
     let request =
@@ -46,4 +46,36 @@ fn gradebook_asks_before_an_excuse_hides_a_score() {
 
     ines.press("e x enter");
     ines.assert_shows("the score of 6 no longer counts");
+}
+
+#[test]
+fn import_by_criterion_asks_before_it_raises_a_typed_zero() {
+    let server = class();
+    server.run("ines assignment create cs1/oral --title Oral --points 10 --group homework --types on-paper");
+    server.run(&format!("ines rubric set cs1/oral '{}'", class_file("rubric.toml")));
+    server.run("ines grade mark cs1/oral cleo right=mostly style=2");
+    server.run("ines grade set cs1/oral cleo 0");
+    let score = || {
+        let request =
+            v1::GetMarkingRequest { course: "cs1".into(), assignment: "oral".into(), user: "cleo".into(), attempt: 0 };
+        server.call("ines", &request).unwrap().grade.unwrap().score / POINT
+    };
+
+    let folder = tempfile::tempdir().unwrap();
+    let path = folder.path().join("oral.csv");
+    std::fs::write(&path, "student,right,style\ncleo,4,4\n").unwrap();
+
+    let mut ines = Staff::open(&server, "ines");
+    ines.choose("cs1");
+    ines.choose("import grades");
+    ines.paste(&path.display().to_string());
+    fill(&mut ines, "Assignment", "oral");
+    ines.press("down ctrl-s ctrl-s");
+    ines.assert_shows("2 replaces the typed 0");
+
+    ines.press("esc");
+    assert_eq!(score(), 0);
+
+    ines.press("ctrl-s y");
+    assert_eq!(score(), 2);
 }

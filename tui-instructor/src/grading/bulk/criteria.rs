@@ -235,7 +235,7 @@ pub async fn apply(import: &CriteriaImport, reason: &str, session: &Session) -> 
     result
 }
 
-/// Saves one student's scores. A screen has shown all rows in its preview, so only a subcommand gets a review.
+/// Saves one student's scores. A screen has asked about all rows at once, so only a subcommand gets a review.
 async fn send_row(write: v1::SetMarksRequest, session: &Session) -> Result<Option<ScoreReview>> {
     let mut review = None;
     if session.screen().is_none() {

@@ -149,6 +149,8 @@ impl Change for BulkChange {
 
     async fn apply(self, session: &Session) -> Result<Self::Output> {
         let Some(request) = &self.planned else { return self.plan_and_apply(session).await };
+        ScoreReview::confirm_rows(&self.import.criteria.requests, &self.reason, session).await?;
+
         let response = match request.what {
             Some(_) => session.call(request.clone()).await?,
             None => v1::ChangeGradesResponse::default(),

@@ -113,6 +113,38 @@ impl ScoreReview {
         }
     }
 
+    /// Asks the user of a screen about an import that takes one write for each row. Its preview lists the criteria, and
+    /// so shows neither a lost regrade nor a typed score that is replaced. Fails if they cancel.
+    pub async fn confirm_rows(rows: &[v1::SetMarksRequest], reason: &str, session: &Session) -> Result<()> {
+        let Some(reply) = Reply::of(session) else { return Ok(()) };
+        session.once("review of rows", Box::pin(Self::ask_about_rows(rows, reason, reply, session))).await
+    }
+
+    async fn ask_about_rows(
+        rows: &[v1::SetMarksRequest],
+        reason: &str,
+        reply: &Reply<Instructor>,
+        session: &Session,
+    ) -> Result<()> {
+        let mut warnings = Vec::new();
+        for row in rows {
+            let write = Request::SetMarks(v1::SetMarksRequest { reason: reason.into(), ..row.clone() });
+            let review = Self::of(write, session).await?;
+            warnings.extend(review.found.warnings);
+        }
+
+        warnings.retain(|warning| warning.lost_regrade > 0 || warning.kind() == Kind::ReplacesTyped);
+        if warnings.is_empty() {
+            return Ok(());
+        }
+
+        report::sort(&mut warnings);
+        match User::Screen(reply).ask(Question::scores(&warnings, &[])).await? {
+            Answer::Yes => Ok(()),
+            Answer::No | Answer::Cancel => Err(cancelled()),
+        }
+    }
+
     /// Prints the warnings and notes once the write has succeeded. `change_id` is that of a bulk change, or empty.
     pub fn warn(&self, change_id: &str, session: &Session) {
         let lines = report::lines(course(&self.write), &self.found, change_id);
