@@ -90,6 +90,8 @@ pub(super) fn remedy(course: &str, warning: &v1::ScoreWarning) -> Option<String>
     let after = warning.after.as_ref()?;
 
     match warning.kind() {
+        // The new score is outdated, and may already contain the curve.
+        Kind::CurveRemoved if warning.lost_regrade > 0 => None,
         Kind::CurveRemoved if is_by_person(after) => Some(format!(
             "To keep the curve: grade set {assignment} {user} {}{} --keep-curve",
             text::points(raw_score(after)),
