@@ -9,8 +9,14 @@ const LINE_ENDS: [&str; 6] = ["\n", "\r", "\\n", "\\r", "\"", "<"];
 
 /// Returns true if a file marks a part of itself as a solution, or as hidden tests.
 pub fn has_solution_markers(content: &[u8]) -> bool {
-    let Ok(text) = std::str::from_utf8(content) else { return false };
-    has_block(text, "SOLUTION") || has_block(text, "HIDDEN TESTS") || has_marked_line(text)
+    // The markers are ASCII, so they can be found in any encoding. In UTF-16, each of their letters has a zero byte.
+    let is_utf_16 = content.starts_with(b"\xff\xfe") || content.starts_with(b"\xfe\xff");
+    if content.contains(&0) && !is_utf_16 {
+        return false;
+    }
+
+    let text = String::from_utf8_lossy(content).replace('\0', "");
+    has_block(&text, "SOLUTION") || has_block(&text, "HIDDEN TESTS") || has_marked_line(&text)
 }
 
 /// Returns true if there is code between the comments `BEGIN name` and `END name`. Starter code may use the same
@@ -48,6 +54,15 @@ fn has_marked_line(text: &str) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn finds_markers_in_other_encodings() {
+        let utf_16 = "\u{feff}// Task\r\n// BEGIN SOLUTION\r\nreturn 1;\r\n// END SOLUTION".encode_utf16();
+        let utf_16: Vec<u8> = utf_16.flat_map(u16::to_le_bytes).collect();
+
+        assert!(has_solution_markers(&utf_16));
+        assert!(has_solution_markers(b"// f\xfcr\n// BEGIN SOLUTION\nreturn 1;\n// END SOLUTION"));
+    }
 
     #[test]
     fn finds_markers_but_not_their_mention() {
