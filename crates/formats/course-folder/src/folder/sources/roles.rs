@@ -21,6 +21,7 @@ const STAFF_DIRECTORIES: [&str; 8] =
 /// A test with one of these words in its path is hidden. Elsewhere they are harmless, as in `hidden_layer.py`.
 const HIDING_WORDS: [&str; 3] = ["hidden", "private", "secret"];
 const TEST_WORDS: [&str; 5] = ["test", "spec", "check", "grade", "case"];
+const TEST_DATA_WORDS: [&str; 3] = ["input", "output", "expected"];
 const SOLUTION_WORDS: [&str; 5] = ["sol", "soln", "solved", "answerkey", "refsol"];
 const SOLUTION_DIRECTORIES: [&str; 6] = [".meta", "answer", "answers", "key", "ref", "reference"];
 const DOCUMENT_EXTENSIONS: [&str; 7] = ["docx", "html", "md", "pdf", "rst", "tex", "txt"];
@@ -95,7 +96,8 @@ fn is_for_staff(name: &str) -> bool {
     let lower = name.to_lowercase();
     let is_staff_directory =
         |directory: &str| STAFF_DIRECTORIES.contains(&directory) || HIDING_WORDS.contains(&directory);
-    let is_hidden_test = HIDING_WORDS.iter().any(|word| lower.contains(word)) && has_test_word(name);
+    let is_for_tests = has_test_word(name) || TEST_DATA_WORDS.iter().any(|word| lower.contains(word));
+    let is_hidden_test = is_for_tests && HIDING_WORDS.iter().any(|word| lower.contains(word));
     GRADER_FILES.contains(&name) || directories(&lower).any(is_staff_directory) || is_hidden_test
 }
 

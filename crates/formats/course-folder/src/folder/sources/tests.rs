@@ -101,6 +101,14 @@ fn withhold_corrects_the_guess() {
 }
 
 #[test]
+fn hidden_inputs_are_withheld() {
+    let folder = open(&project("", &[("p1/hidden_inputs/1.txt", "7")]));
+
+    assert_eq!(handed_out(&folder), "notes.md src/add.py test_add.py");
+    assert!(names(&folder.sources()["p1"].withheld).contains("hidden_inputs/1.txt"));
+}
+
+#[test]
 fn broad_exception_hands_out_no_secrets() {
     let more = ["p1/src/add_solution.py", "p1/src/test_hidden.py", "p1/src/.env", "p1/reference/api.md"];
     let given = |settings: &str| handed_out(&open(&project(settings, &more.map(|path| (path, "")))));
