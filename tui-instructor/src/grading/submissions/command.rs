@@ -1,5 +1,6 @@
 //! The `submission` subcommands list, show and download students' work. The `next` subcommand lists work to grade.
 
+use lectern_features::checks::check;
 use lectern_features::courses::section::SectionArg;
 use lectern_features::courses::{course, mirror_dir};
 use lectern_features::coursework::assignment::grades_to_post;
@@ -7,7 +8,7 @@ use lectern_features::coursework::{folder, submission, transfer};
 use lectern_features::json;
 use lectern_proto::v1;
 use lectern_session::args::{AssignmentRef, CourseArg};
-use lectern_session::{Change as _, Error, Query as _, Result, Session, input, output};
+use lectern_session::{Change as _, Error, OptionalRead as _, Query as _, Result, Session, input, output};
 use lectern_text as text;
 use lectern_text::table::{cut, keep, spare};
 use serde_json::{Value, json};
@@ -29,18 +30,7 @@ pub async fn run(command: SubmissionCommand, session: &Session) -> Result<()> {
             list(&assignment, needs_grading, &section, session).await
         }
         SubmissionCommand::Add(args) => create(args, session).await,
-        SubmissionCommand::Show { assignment, user, attempt } => {
-            let (found, counted) = submission::get_with_counted(&assignment, &user, attempt, session).await?;
-            let mut value = json::submission(&found);
-            value["counted"] = json::counted(Some(&counted));
-            session.show(value, || {
-                format!(
-                    "{}\n{}",
-                    submission::explain_counted_attempt(&counted, "the student"),
-                    submission::describe(&found)
-                )
-            })
-        }
+        SubmissionCommand::Show { assignment, user, attempt } => show(&assignment, &user, attempt, session).await,
         SubmissionCommand::Choose { assignment, user, attempt, reason } => {
             let (course, assignment) = (assignment.course, assignment.assignment);
             let request = v1::ChooseAttemptRequest { course, assignment, attempt, user, reason: reason.reason };
@@ -91,6 +81,40 @@ pub async fn run(command: SubmissionCommand, session: &Session) -> Result<()> {
                 lines.join("\n")
             })
         }
+    }
+}
+
+async fn show(assignment: &AssignmentRef, user: &str, attempt: u32, session: &Session) -> Result<()> {
+    let (found, counted) = submission::get_with_counted(assignment, user, attempt, session).await?;
+    let mut value = json::submission(&found);
+    value["counted"] = json::counted(Some(&counted));
+
+    let mut lines = vec![submission::explain_counted_attempt(&counted, "the student")];
+    if found.attempt == counted.attempt && !session.is_json() {
+        let tests = check::get(assignment, user, found.attempt, session).await.if_available()?.flatten();
+        lines.extend(why_no_score(found.grade.is_some(), tests.as_ref()));
+    }
+    lines.push(submission::describe(&found));
+    session.show(value, || lines.join("\n"))
+}
+
+/// Explains why an attempt has no grade, or why its tests gave it none. `tests` is the attempt's check.
+fn why_no_score(has_grade: bool, tests: Option<&v1::Check>) -> Option<String> {
+    match tests {
+        Some(tests) if tests.state() == v1::CheckState::Failed => {
+            let head = if has_grade { "No test score" } else { "No score" };
+            let cause = if !tests.compiler_errors.is_empty() {
+                "it doesn't compile"
+            } else if tests.unreadable {
+                "the tests' results can't be used"
+            } else {
+                "the autograder failed"
+            };
+            Some(format!("{head}: {cause}.\n{}", check::describe(tests, true)).trim_end().to_owned())
+        }
+        _ if has_grade => None,
+        Some(tests) if check::is_pending(tests) => Some("No score yet: its tests haven't finished.".into()),
+        _ => Some("No score yet: it waits for a grader.".into()),
     }
 }
 
@@ -206,4 +230,22 @@ async fn create(args: StaffSubmissionArgs, session: &Session) -> Result<()> {
         ));
     }
     Ok(())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn missing_score_is_explained() {
+        let in_state = |state: v1::CheckState| v1::Check { state: state.into(), ..Default::default() };
+        let broken = v1::Check { compiler_errors: "expected `;`".into(), ..in_state(v1::CheckState::Failed) };
+        let waiting = in_state(v1::CheckState::Waiting);
+
+        assert_eq!(why_no_score(false, Some(&broken)).unwrap(), "No score: it doesn't compile.\n    expected `;`");
+        assert!(why_no_score(true, Some(&broken)).unwrap().starts_with("No test score: "));
+        assert_eq!(why_no_score(false, Some(&waiting)).unwrap(), "No score yet: its tests haven't finished.");
+        assert_eq!(why_no_score(false, None).unwrap(), "No score yet: it waits for a grader.");
+        assert_eq!(why_no_score(true, Some(&in_state(v1::CheckState::Checked))), None);
+    }
 }
