@@ -12,13 +12,14 @@ use lectern_features::json;
 use lectern_grading::timed::is_timed;
 use lectern_proto::v1;
 use lectern_session::args::{AssignmentRef, CourseArg};
-use lectern_session::{Error, Query as _, Result, Session};
+use lectern_session::{Error, OptionalRead as _, Query as _, Result, Session};
 use lectern_text as text;
 use lectern_text::table::{cut, keep};
 use serde_json::json;
 
 use super::args::{ExtensionArgs, ExtensionCommand, ExtensionTargetArgs, TimeRequestArgs};
-use super::{Extensions, Target, started, target_name, warnings};
+use super::{Extensions, Target, after_outages, started, target_name, warnings};
+use crate::deadlines::outages::Outages;
 use crate::rule_change;
 use crate::rule_change::ConsentArgs;
 use crate::ui::dates;
@@ -185,10 +186,18 @@ async fn list(assignment: &AssignmentRef, section: &SectionArg, session: &Sessio
     let all = Extensions::of(assignment).run(session).await?;
     let all = section.filter(&assignment.course, all, session).await?;
     let value = json::list("overrides", all.iter().map(json::extension).collect());
+    let outages = Outages.run(session).await.if_available()?.unwrap_or_default();
     session.show(value, || {
-        let rows = all.iter().map(|it| vec![target_name(it), describe(it)]);
+        let rows = all.iter().map(|it| vec![target_name(it), describe_after(it, &outages)]);
         text::table(&[keep("for"), cut("instead")], rows, "No extensions yet.")
     })
+}
+
+/// Describes an extension with the dates that apply after `outages`.
+fn describe_after(extension: &v1::Override, outages: &[v1::Outage]) -> String {
+    let settings = extension.settings.map(|configured| after_outages::apply(configured, outages));
+    let remark = if settings == extension.settings { "" } else { " (moved by an outage)" };
+    format!("{}{remark}", describe(&v1::Override { settings, ..extension.clone() }))
 }
 
 /// Describes an extension. If the extension gives extra time, the description includes the student's total time limit.

@@ -1,6 +1,7 @@
 //! Extensions: other dates or limits for a student or a section. The API calls an extension an override, and a
 //! student's request for one a time request.
 
+mod after_outages;
 pub mod args;
 pub mod command;
 pub mod form;

@@ -1,12 +1,16 @@
 //! The list of an assignment's extensions.
 
+use std::cell::RefCell;
+use std::rc::Rc;
+
 use lectern_proto::v1;
 use lectern_questions::format_span;
 use lectern_session::args::AssignmentRef;
 use lectern_tui_kit::action::{Action, OPEN, Scope};
 use lectern_tui_kit::list_screen::{ListScreen, Listing};
+use lectern_tui_kit::operation::Ticket;
 use lectern_tui_kit::render_context::RenderContext;
-use lectern_tui_kit::screen::{Confirm, Screen};
+use lectern_tui_kit::screen::{Confirm, Screen, Tone};
 use lectern_tui_kit::selection::Selection;
 use lectern_tui_kit::text;
 use lectern_tui_kit::widgets::live_table::LiveTable;
@@ -15,20 +19,32 @@ use ratatui::text::Line;
 
 use super::form::target_label;
 use super::keys::EXTENSIONS_SCOPE;
-use super::{Extensions, Target, form};
+use super::{Extensions, Target, after_outages, form};
 use crate::app::{Cx, Instructor, Job, Rows};
+use crate::deadlines::outages::Outages;
 use crate::ui::keys::{ADD, DELETE, EDIT};
 use crate::ui::names;
 use crate::ui::section_filter::SectionFilter;
 
 /// Returns the screen that lists an assignment's extensions.
 pub fn list(hw: &AssignmentRef) -> impl Screen<Instructor> + use<> {
-    ListScreen::new(List { hw: hw.clone(), section: SectionFilter::new(&hw.course) })
+    let section = SectionFilter::new(&hw.course);
+    ListScreen::new(List {
+        hw: hw.clone(),
+        section,
+        outages: KnownOutages::default(),
+        loading_outages: Ticket::default(),
+    })
 }
+
+/// The outages that may have moved dates. The columns share them with the list.
+type KnownOutages = Rc<RefCell<Vec<v1::Outage>>>;
 
 struct List {
     hw: AssignmentRef,
     section: SectionFilter<v1::Override>,
+    outages: KnownOutages,
+    loading_outages: Ticket<Vec<v1::Outage>>,
 }
 
 impl Listing<Instructor> for List {
@@ -44,7 +60,7 @@ impl Listing<Instructor> for List {
 
     fn list(&self) -> Rows<Self> {
         let key = |it: &v1::Override| it.student.as_ref().map_or(&it.section, |student| &student.user_id).clone();
-        let table = Table::new(columns(), key, format!("No extensions yet. Press {ADD} to give one."));
+        let table = Table::new(columns(&self.outages), key, format!("No extensions yet. Press {ADD} to give one."));
         LiveTable::new(Extensions::of(&self.hw), table, "the extensions")
     }
 
@@ -87,7 +103,17 @@ impl Listing<Instructor> for List {
         true
     }
 
+    fn opened(&mut self, cx: &mut Cx<'_>) {
+        self.loading_outages = cx.fetch(Outages);
+    }
+
     fn answered(&mut self, rows: &mut Rows<Self>, cx: &mut Cx<'_>) {
+        match self.loading_outages.take() {
+            Some(Ok(outages)) => *self.outages.borrow_mut() = outages,
+            // Otherwise the list shows the same failure itself.
+            Some(Err(failure)) if rows.value().is_some() => cx.toast(Tone::Bad, failure.sentence()),
+            _ => {}
+        }
         self.section.answered(rows.table_mut(), cx);
     }
 }
@@ -101,11 +127,12 @@ fn describe_extras(settings: &v1::OverrideSettings) -> String {
     [excused, admitted, attempts, time].into_iter().flatten().collect::<Vec<_>>().join(", ")
 }
 
-fn columns() -> Vec<Column<v1::Override>> {
+fn columns(outages: &KnownOutages) -> Vec<Column<v1::Override>> {
     type Row = v1::Override;
     let settings = |row: &Row| row.settings.unwrap_or_default();
-    let date = move |get_date: fn(&v1::OverrideSettings) -> Option<v1::OverriddenDate>| {
-        move |row: &Row, ctx: &RenderContext| match get_date(&settings(row)) {
+    let date = |get_date: fn(&v1::OverrideSettings) -> Option<v1::OverriddenDate>| {
+        let outages = Rc::clone(outages);
+        move |row: &Row, ctx: &RenderContext| match get_date(&after_outages::apply(settings(row), &outages.borrow())) {
             None => Line::styled(ctx.glyphs.dash, ctx.theme.dim),
             Some(date) => Line::raw(date.at_ms.map_or_else(|| "never".into(), |at| ctx.time(at))),
         }
