@@ -17,6 +17,9 @@ use crate::app::model::{AssignmentRef, Model};
 use crate::app::program::{Cx, Instructor};
 use crate::ui::labels;
 
+/// A course grade of 100%, in hundredths of a percent.
+const FULL_PERCENT: i64 = 10_000;
+
 /// Shows summary statistics and a histogram of scores.
 pub struct StatisticsScreen {
     /// The assignment to show. If its slug is empty, the screen shows the whole course.
@@ -90,15 +93,17 @@ impl Screen<Instructor> for StatisticsScreen {
         let gap = u16::from(content.height > used + 12);
         let below = Rect { y: content.y + used + gap, height: content.height.saturating_sub(used + gap), ..content };
         if stats.count > 0 {
-            histogram(&buckets(&stats.histogram), below, canvas);
+            let full_score = if self.is_whole_course() { FULL_PERCENT } else { stats.points_possible };
+            histogram(&buckets(&stats.histogram, stats.highest > full_score), below, canvas);
         }
     }
 }
 
-/// Labels the histogram's counts. Each bucket spans ten percentage points.
-fn buckets(counts: &[u32]) -> Vec<Bucket> {
+/// Labels the histogram's counts. Each bucket spans ten percentage points, and the last has the full scores.
+fn buckets(counts: &[u32], has_extra_credit: bool) -> Vec<Bucket> {
     let label = |at: usize| match at {
-        10.. => "100% and more".into(),
+        10.. if has_extra_credit => "100% or more".into(),
+        10.. => "100%".into(),
         at => format!("{} to {}%", at * 10, at * 10 + 10),
     };
     counts.iter().enumerate().map(|(at, count)| Bucket { label: label(at), count: u64::from(*count) }).collect()
