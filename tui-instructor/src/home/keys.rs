@@ -52,8 +52,8 @@ const HOME: Group = Group {
     name: "home",
     title: "Home",
     actions: &[
-        DISMISS,
         WAITING,
+        DISMISS,
         HELP_QUEUE,
         THREADS,
         REQUESTS,
