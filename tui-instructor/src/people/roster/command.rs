@@ -144,11 +144,14 @@ async fn send(request: v1::UpdateEnrollmentRequest, session: &Session) -> Result
 }
 
 async fn import(options: &RosterImportOptions, consent: ImportArgs, session: &Session) -> Result<()> {
-    let RosterImportPlan { mut rosters, mut response, notes, last_line } = registrar::plan(options, session).await?;
+    let RosterImportPlan { mut rosters, mut response, mut notes, caveat, last_line } =
+        registrar::plan(options, session).await?;
     if !registrar::review(&mut rosters, consent, session).await? {
         return Ok(());
     }
-    if !consent.preview {
+    if consent.preview {
+        notes.extend(caveat);
+    } else {
         response = registrar::import(rosters, session).await?;
         registrar::clear_removal_line_numbers(&mut response, last_line);
     }

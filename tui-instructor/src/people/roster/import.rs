@@ -18,7 +18,8 @@ impl Query for PreviewImport {
     const EVENTS: &[EventKind] = &[];
 
     async fn run(&self, session: &Session) -> Result<Self::Output> {
-        let RosterImportPlan { rosters, response, notes, .. } = registrar::plan(&self.0, session).await?;
+        let RosterImportPlan { rosters, response, mut notes, caveat, .. } = registrar::plan(&self.0, session).await?;
+        notes.extend(caveat);
         let counts = counts(&registrar::totals(&response));
         Ok(Preview { change: ImportRosters(rosters), rows: with_notes(response.rows, &notes), counts })
     }

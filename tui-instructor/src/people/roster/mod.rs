@@ -5,6 +5,7 @@ pub mod command;
 pub mod form;
 mod import;
 pub mod keys;
+mod known_accounts;
 pub mod latecomers;
 mod members;
 mod new_person;

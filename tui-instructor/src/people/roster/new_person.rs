@@ -5,7 +5,7 @@ use lectern_proto::v1::{self, EnrollmentState, EnrollmentType};
 use lectern_session::{Change, Error, Query as _, Result, Session};
 use lectern_sis::{Enrollment, People, Person, Role};
 
-use super::{Roster, update};
+use super::{Roster, known_accounts, update};
 use crate::ui::import_rows::is_refused;
 
 /// The line of a CSV file's first row, below the header.
@@ -133,17 +133,9 @@ impl AddNewPerson {
 
     /// Returns the username of the person with this address, if they are in another course that the caller teaches.
     async fn known_username(&self, session: &Session) -> Result<Option<String>> {
-        let courses = session.list(v1::ListCoursesRequest::default()).await?;
-        let taught =
-            courses.iter().filter(|it| it.my_type() == EnrollmentType::Instructor && it.slug != self.enroll.course);
-
-        for course in taught {
-            let members = Roster::of(&course.slug).run(session).await?;
-            if let Some(member) = members.iter().find(|it| it.email.eq_ignore_ascii_case(&self.email)) {
-                return Ok(Some(username_of(member).to_owned()));
-            }
-        }
-        Ok(None)
+        let members = known_accounts::of_other_courses(&self.enroll.course, session).await?;
+        let member = members.iter().find(|it| it.email.eq_ignore_ascii_case(&self.email));
+        Ok(member.map(|member| username_of(member).to_owned()))
     }
 
     /// Returns true if the username could be enrolled without creating an account.

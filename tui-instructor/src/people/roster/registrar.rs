@@ -16,6 +16,7 @@ use lectern_sis::{
 };
 use lectern_text as text;
 
+use super::known_accounts::{KnownAccounts, found_note};
 use super::members::{fill_missing_roles, match_addresses, match_by_email, missing_students, renamed_notes};
 use super::{Roster as Members, latecomers};
 use crate::rule_change::{self, ImportArgs};
@@ -56,6 +57,8 @@ pub struct RosterImportPlan {
     pub response: ImportRosterResponse,
     /// Warnings about the files, including skipped rows.
     pub notes: Vec<Note>,
+    /// A warning that only a preview shows, because it comes too late after the import.
+    pub caveat: Option<Note>,
     /// The line number of the last enrolment in the file.
     pub last_line: u64,
 }
@@ -133,9 +136,11 @@ pub async fn plan_roster(
         last_line,
         ..RosterImportPlan::default()
     };
+    let accounts = KnownAccounts::read(&roster.people.people, &options.course, session).await?;
     let (mut responses, mut has_usable) = (Vec::with_capacity(by_course.len()), false);
     for (slug, rows) in by_course {
-        let (request, students) = build_request(slug, rows, &roster, options, session, &mut planned.notes).await?;
+        let (request, students) =
+            build_request(slug, rows, &roster, &accounts, options, session, &mut planned.notes).await?;
         match session.call(ImportRosterRequest { preview: true, ..request.clone() }).await {
             Ok(response) => {
                 has_usable |= response.rows.iter().any(|row| is_enrollment(row, slug, last_line));
@@ -164,6 +169,8 @@ pub async fn plan_roster(
     }
     planned.response = merge_responses(responses);
     clear_removal_line_numbers(&mut planned.response, last_line);
+    planned.caveat =
+        accounts.caveat(&roster.people.people, &planned.response.rows, &display_name(&options.enrollments));
     let refused: Vec<&v1::ImportRow> = planned.response.rows.iter().filter(|row| is_refused(row)).collect();
     let bad = planned.notes.iter().filter(|note| note.left_out).map(bad_row);
     let bad: Vec<BadRow> = bad.chain(refused.into_iter().map(refused_row)).collect();
@@ -406,6 +413,7 @@ async fn build_request(
     slug: &str,
     rows: Vec<&Enrollment>,
     roster: &Roster,
+    accounts: &KnownAccounts,
     options: &RosterImportOptions,
     session: &Session,
     notes: &mut Vec<Note>,
@@ -415,8 +423,10 @@ async fn build_request(
     let mut rows: Vec<Enrollment> = rows.into_iter().cloned().collect();
     let by_username = match_by_email(&mut rows, &roster.people.people, &members);
     let by_address = match_addresses(&mut rows, &roster.people.people, &members);
+    let elsewhere = accounts.match_rows(&mut rows, &roster.people.people, &members);
+    notes.extend(found_note(&elsewhere, slug));
     let known: BTreeSet<String> =
-        by_username.iter().chain(&by_address).map(|person| person.login.to_lowercase()).collect();
+        by_username.iter().chain(&by_address).chain(&elsewhere).map(|person| person.login.to_lowercase()).collect();
     let with_new_id = by_address.into_iter().filter(|person| !person.user_id.is_empty());
     notes.extend(by_username.into_iter().chain(with_new_id).map(|person| {
         let message = format!(
