@@ -100,7 +100,7 @@ fn demo_starts_restarts_and_stops_cleanly() {
     let demo = ["--no-tui", "--json", "--dir", dir];
     let first = last_json_line(script("demo", &demo));
     assert_eq!(first["nodes"].as_array().map(Vec::len), Some(3), "{first}");
-    for account in ["student", "instructor", "admin"] {
+    for account in ["student", "instructor", "ta", "admin"] {
         assert!(first["accounts"][account]["password"].as_str().is_some_and(|it| it.len() >= 10), "{first}");
     }
     // Simulate a run that was interrupted just after it used the administrator's one-time code.

@@ -20,7 +20,7 @@ use serde_json::{Value, json};
 
 pub use self::account::Account;
 pub use self::live::{failover, kill_leader, submit};
-use self::sample::{COURSE, INSTRUCTOR, STUDENT, Sample};
+use self::sample::{COURSE, INSTRUCTOR, STUDENT, Sample, TA};
 use self::steps::together;
 pub use self::workers::stop_workers;
 use crate::cluster::Cluster;
@@ -70,15 +70,19 @@ impl<'a> Demo<'a> {
         self.admin().activate_with(|| files::read(&self.cluster.dir.join("admin-code")))
     }
 
-    /// Loads the sample course, and signs in its instructor and one student.
+    /// Loads the sample course, and signs in its instructor, a TA and one student.
     pub fn load_course(&self, sample: &Sample) -> Result {
         if !self.mark("loaded").exists() {
             self.admin().command(&["course", "load", &sample.path("")])?.run()?;
             files::create_dir(&self.mark("term"))?;
             files::create_dir(&self.mark("class"))?;
+            files::create_dir(&self.mark("ta"))?;
             files::write(&self.mark("loaded"), "")?;
         }
-        together(&[&|| self.instructor().activate(), &|| self.student().activate()])
+
+        // In an older demo, the user may have given the TA a password of their own.
+        let activate_ta = || if self.mark("ta").is_dir() { self.ta().activate() } else { Ok(()) };
+        together(&[&|| self.instructor().activate(), &|| self.student().activate(), &activate_ta])
     }
 
     /// Has some classmates submit again and again.
@@ -99,6 +103,10 @@ impl<'a> Demo<'a> {
         Account::new(self, "instructor", INSTRUCTOR, "lectern-instructor")
     }
 
+    pub fn ta(&self) -> Account<'_> {
+        Account::new(self, "ta", TA, "lectern-instructor")
+    }
+
     pub fn student(&self) -> Account<'_> {
         Account::new(self, "student", STUDENT, "lectern-student")
     }
@@ -112,8 +120,10 @@ impl<'a> Demo<'a> {
         self.cluster.dir.join("accounts").join(name)
     }
 
-    fn main_accounts(&self) -> [(&str, Account<'_>); 3] {
-        [("student", self.student()), ("instructor", self.instructor()), ("admin", self.admin())]
+    fn main_accounts(&self) -> Vec<(&str, Account<'_>)> {
+        let ta = self.mark("ta/active").exists().then(|| ("ta", self.ta()));
+        let before = [("student", self.student()), ("instructor", self.instructor())];
+        before.into_iter().chain(ta).chain([("admin", self.admin())]).collect()
     }
 
     /// Prints the addresses, the accounts and what to try.

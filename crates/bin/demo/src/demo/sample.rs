@@ -11,6 +11,7 @@ static FILES: Dir<'_> = include_dir!("$CARGO_MANIFEST_DIR/../../../data/sample-c
 
 pub const COURSE: &str = "cs101";
 pub const INSTRUCTOR: &str = "marguerite.lindqvistosei";
+pub const TA: &str = "kwabena.tauschwald";
 pub const STUDENT: &str = "zoe.adelwart";
 /// Marks an empty cell in the tables.
 pub const NONE: &str = "-";

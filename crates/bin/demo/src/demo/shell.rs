@@ -11,7 +11,7 @@ use crate::files;
 use crate::installation::FOREIGN_VARIABLES;
 
 const FUNCTIONS: &str = r#"
-# Runs a command as student, instructor or admin. Your own profiles are left alone.
+# Runs a command as student, instructor, ta or admin. Your own profiles are left alone.
 function act {
   env LECTERN_CONFIG_DIR="$DEMO/accounts/$1/config" LECTERN_STATE_DIR="$DEMO/accounts/$1/state" "${@:2}"
 }
