@@ -1,7 +1,7 @@
 //! The key bindings of every screen.
 
 use lectern_tui_kit::action::Scope;
-use lectern_tui_kit::shared::{account, calendar, discussion, material, notifications, search};
+use lectern_tui_kit::shared::{account, discussion, material, notifications, search};
 
 use crate::admin::accounts::keys::ACCOUNTS_SCOPE;
 use crate::admin::audit::keys::{ACCESSES_SCOPE, ALL_AUDIT_SCOPE, AUDIT_SCOPE};
@@ -11,6 +11,7 @@ use crate::admin::terms::keys::TERMS_SCOPE;
 use crate::assignments::assignment::keys::ASSIGNMENTS_SCOPE;
 use crate::assignments::attendance::keys::ATTENDANCE_SCOPE;
 use crate::assignments::builder::keys::{BUILDER_SCOPE, PICK_QUESTIONS_SCOPE};
+use crate::assignments::event::keys::CALENDAR_SCOPE;
 use crate::autograding::keys::{CHECKER_SCOPE, RERUN_SCOPE, TEST_RESULTS_SCOPE};
 use crate::courses::course::keys::COURSES_SCOPE;
 use crate::courses::materials::keys::{MATERIALS_SCOPE, OPENINGS_SCOPE};
@@ -25,8 +26,9 @@ use crate::grading::regrades::keys::REGRADE_SCOPE;
 use crate::grading::rubrics::keys::RUBRIC_SCOPE;
 use crate::grading::similar::keys::{PASSAGES_SCOPE, SIMILAR_SCOPE};
 use crate::home::keys::{HOME_SCOPE, WAITING_SCOPE};
+use crate::messages::email::keys::RECIPIENTS_SCOPE;
 use crate::messages::help_queue::keys::{ANSWERS_SCOPE, HELP_QUEUE_SCOPE, TICKET_SCOPE, VISITS_SCOPE};
-use crate::messages::tutor::keys::STUCK_SCOPE;
+use crate::messages::tutor::keys::{CHATS_SCOPE, STUCK_SCOPE};
 use crate::moodle::keys::{MOODLE_GRADES_SCOPE, MOODLE_SCOPE};
 use crate::people::join_codes::keys::JOIN_CODES_SCOPE;
 use crate::people::roster::keys::PEOPLE_SCOPE;
@@ -34,7 +36,7 @@ use crate::people::student::keys::STUDENT_SCOPE;
 use crate::people::teams::keys::{TEAM_SETS_SCOPE, TEAMS_SCOPE};
 use crate::quizzes::bank::generate::keys::PRACTICE_DRAFTS_SCOPE;
 use crate::quizzes::bank::keys::BANK_SCOPE;
-use crate::quizzes::mastery::keys::TOPICS_SCOPE;
+use crate::quizzes::mastery::keys::{STUCK_STUDENTS_SCOPE, TOPICS_SCOPE};
 use crate::quizzes::proctoring::keys::LIVE_QUIZ_SCOPE;
 use crate::quizzes::quiz::keys::QUIZ_SCOPE;
 use crate::requests::keys::{REQUEST_SCOPE, REQUESTS_SCOPE};
@@ -66,8 +68,11 @@ pub const SCOPES: &[Scope] = &[
     PRACTICE_DRAFTS_SCOPE,
     TOPICS_SCOPE,
     STUCK_SCOPE,
+    STUCK_STUDENTS_SCOPE,
+    CHATS_SCOPE,
     FAILED_TESTS_SCOPE,
     FAILING_SCOPE,
+    RECIPIENTS_SCOPE,
     HELP_QUEUE_SCOPE,
     TICKET_SCOPE,
     ANSWERS_SCOPE,
@@ -124,7 +129,7 @@ pub const SCOPES: &[Scope] = &[
     DETAIL_SCOPE,
     OUTAGES_SCOPE,
     EXTENDING_SCOPE,
-    calendar::SCOPE,
+    CALENDAR_SCOPE,
     search::SCOPE,
     notifications::SCOPE,
     material::READER_SCOPE,

@@ -13,7 +13,7 @@ use lectern_tui_kit::remote::RequestId;
 use lectern_tui_kit::screen::{self, Unsaved};
 use lectern_tui_kit::shared::discussion::Role;
 use lectern_tui_kit::shared::{self, SharedScreens, account};
-use lectern_tui_kit::signpost::Signpost;
+use lectern_tui_kit::signpost::{RelatedCommand, Signpost};
 use lectern_tui_kit::text;
 use lectern_tui_kit::widgets::preview::Preview;
 
@@ -51,6 +51,7 @@ impl Program for Instructor {
     const DISTANT_KEYS: &'static [DistantKey] = super::distant_keys::ALL;
     const RESTRICTIONS: &'static [Restriction<Self>] = super::restrictions::RESTRICTIONS;
     const SIGNPOSTS: &'static [Signpost] = super::catalogue::SIGNPOSTS;
+    const RELATED_COMMANDS: &'static [RelatedCommand] = super::catalogue::RELATED_COMMANDS;
     const SHELL_ONLY: &'static [(&'static str, &'static str)] = super::catalogue::SHELL_ONLY;
     const DEMO_TIPS: &'static [(Action, &'static str)] = &[(WAITING, "grade homework"), (THREADS, "answer students")];
     const BANNERS: &'static [Banner<Self>] = &[shared::help_queue::banner()];
@@ -129,6 +130,7 @@ impl Program for Instructor {
 
 impl SharedScreens for Instructor {
     const ROLE: Role = Role::Staff;
+    const CALENDAR_SCOPE: &'static Scope = &crate::assignments::event::keys::CALENDAR_SCOPE;
 
     fn preview_assignment(assignment: &v1::Assignment, pane: &Pane<'_>) -> Option<Preview> {
         previews::assignment(assignment, pane)

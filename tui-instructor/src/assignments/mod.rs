@@ -4,4 +4,5 @@ pub mod assignment;
 pub mod attendance;
 pub mod blueprint;
 pub mod builder;
+pub mod event;
 pub mod rehearsal;

@@ -1,6 +1,7 @@
-//! Threads, announcements, reminders, the help queue and the tutor.
+//! Threads, announcements, email, reminders, the help queue and the tutor.
 
 pub mod announcements;
+pub mod email;
 pub mod help_queue;
 pub mod reminders;
 pub mod threads;

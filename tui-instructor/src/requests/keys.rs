@@ -3,6 +3,7 @@
 use lectern_tui_kit::action::{Action, Group, LIST, READER_MOVES, Scope};
 
 use crate::grading::regrades::keys::REGRADES_GROUP;
+use crate::messages::email::keys::BY_EMAIL;
 use crate::ui::keys::{BY_SECTION, COURSE, REGRADES};
 
 /// Opens the form that grants a request.
@@ -28,7 +29,7 @@ const REQUESTS_GROUP: Group =
 pub const REQUESTS_SCOPE: Scope = Scope {
     name: "requests",
     title: "Course: requests",
-    groups: &[&REQUESTS_GROUP, &REGRADES_GROUP, &BY_SECTION, &COURSE, &LIST],
+    groups: &[&REQUESTS_GROUP, &REGRADES_GROUP, &BY_EMAIL, &BY_SECTION, &COURSE, &LIST],
 };
 
 const REQUEST_GROUP: Group =

@@ -24,6 +24,8 @@ use crate::deadlines::{extensions, late_work};
 use crate::grading::regrades::form::reassign_form;
 use crate::grading::regrades::keys::{REASSIGN, SEE_WORK};
 use crate::grading::regrades::page::{RegradePage, open_grading};
+use crate::messages::email::keys::EMAIL;
+use crate::messages::email::screen::EmailScreen;
 use crate::ui::detail::DetailScreen;
 use crate::ui::form::FormScreen;
 use crate::ui::keys::REGRADES;
@@ -89,7 +91,7 @@ impl Listing<Instructor> for List {
     type Row = Request;
     type Query = Requests;
 
-    const ROW_ACTIONS: &[Action] = &[OPEN, GRANT_ROW, DECLINE_ROW, REASSIGN, SEE_WORK];
+    const ROW_ACTIONS: &[Action] = &[OPEN, GRANT_ROW, DECLINE_ROW, REASSIGN, SEE_WORK, EMAIL];
     const NO_SELECTION_MESSAGE: &str = "No request is selected.";
 
     fn scope(&self) -> &'static Scope {
@@ -156,6 +158,10 @@ impl Listing<Instructor> for List {
             }
             (SEE_WORK, Some(Request::Regrade(thread))) => open_grading(thread, cx),
             (REASSIGN, Some(Request::Regrade(thread))) => cx.push(reassign_form(thread)),
+            (EMAIL, _) => {
+                let students = rows.table().shown().filter_map(|request| request.student().cloned());
+                cx.push(EmailScreen::new(&self.query.course, "", students));
+            }
             (YOURS_ONLY, _) => {
                 self.filter.yours_only = !self.filter.yours_only;
                 self.apply_filter(rows);

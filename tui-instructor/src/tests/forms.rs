@@ -21,6 +21,7 @@ const BLANK_FORMS: &[&str] = &[
     "a",
     "d",
     "X",
+    "c a",
     "A a",
     "A i",
     "A j x",

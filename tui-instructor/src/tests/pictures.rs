@@ -239,6 +239,16 @@ fn renders_students_who_fail_a_test() {
 }
 
 #[test]
+fn renders_students_who_are_stuck_on_a_topic() {
+    snapshot_ready("stuck_students", "enter 4 T enter");
+}
+
+#[test]
+fn renders_recipients_of_an_email() {
+    snapshot_ready("recipients", "i enter M");
+}
+
+#[test]
 fn renders_bulk_grade_changes() {
     snapshot_states("changes", "enter 6 u");
 }

@@ -50,13 +50,13 @@ fn failing_count_opens_its_students() {
 }
 
 #[test]
-fn failing_students_get_a_message() {
+fn failing_students_see_an_answer() {
     let server = class();
     let mut tom = open_failing(&server, "tom", "double");
-    tom.press("m");
+    tom.press("a");
     tom.paste("Add, don't multiply.");
     tom.press("ctrl-s");
-    tom.assert_shows("they see a message from the staff");
+    tom.assert_shows("the test has an answer");
 
     let request = v1::GetCheckRequest { course: "cs1".into(), assignment: "double".into(), ..Default::default() };
     assert!(format!("{:?}", server.call("dan", &request).unwrap()).contains("multiply."));
@@ -78,7 +78,7 @@ fn anonymous_count_opens_no_names() {
     add_anonymous_team_work(&server);
     let mut ines = open_failing(&server, "ines", "blind");
     ines.assert_shows("2 of 2 failing");
-    for key in ["Y", "I", "v"] {
+    for key in ["M", "I", "v"] {
         ines.press(key);
         ines.assert_shows("This is graded anonymously.");
         ines.assert_hides("Name of");

@@ -2,8 +2,11 @@
 
 mod accounts;
 mod calendar;
+mod class_lists;
 mod counts;
 mod courses;
+mod email;
+mod events;
 mod extensions;
 mod groups;
 mod help_queue;
@@ -12,17 +15,21 @@ mod key_hints;
 mod late_rules;
 mod materials;
 mod moodle;
+mod moved_dates;
 mod outages;
 mod policy;
 mod practice;
 mod previews;
 mod proctoring;
+mod questions;
 mod requests;
 mod roles;
 mod scores;
+mod search;
 mod stored;
 mod teams;
 mod terms;
+mod topics;
 
 use lectern_instructor::Instructor;
 use lectern_walk::{Server, User};

@@ -240,12 +240,12 @@ pub const ENTRIES: &[Entry] = &[
         .keys(&[queue::RUBRIC])
         .shows(&[&RUBRIC_SCOPE]),
     Entry::new("Show test results", ANY, |it, cx| cx.push(ListScreen::new(TestResults::new(it.hw()))))
-        .words("failed tests, who passed the tests, autograder output")
+        .words("failed tests, who passed the tests, autograder output, find a failed job, failed runs")
         .command("test results {}")
         .keys(&[RESULTS])
         .shows(&[&TEST_RESULTS_SCOPE]),
     Entry::new("Show the autograder's settings and queue", ANY, |it, cx| cx.push(CheckerScreen::new(it.hw())))
-        .words("autograder status, test timeout, memory limit, runners")
+        .words("autograder status, test timeout, memory limit, runners, waiting jobs")
         .command("test show {}")
         .keys(&[queue::TESTS])
         .shows(&[&CHECKER_SCOPE]),

@@ -22,12 +22,12 @@ use crate::deadlines::outages::keys::{EXTENDING_SCOPE, OUTAGES_SCOPE};
 use crate::grading::regrades::keys::REGRADE_SCOPE;
 use crate::home::keys::{COPY_COURSE, REQUESTS, THREADS};
 use crate::messages::tutor;
-use crate::messages::tutor::keys::{PREVIEW, STUCK_SCOPE};
+use crate::messages::tutor::keys::{CHATS_SCOPE, PREVIEW, STUCK_SCOPE};
 use crate::quizzes::bank::generate::keys::PRACTICE_DRAFTS_SCOPE;
 use crate::quizzes::bank::generate::screen::PracticeDraftsScreen;
 use crate::quizzes::bank::keys::{BANK_SCOPE, IMPORT_ITEMS, PRACTICE_DRAFTS};
 use crate::quizzes::bank::screen::BankScreen;
-use crate::quizzes::mastery::keys::TOPICS_SCOPE;
+use crate::quizzes::mastery::keys::{STUCK_STUDENTS_SCOPE, TOPICS_SCOPE};
 use crate::quizzes::{bank, mastery};
 use crate::requests::Kind;
 use crate::requests::keys::{EXTENSIONS, REQUEST_SCOPE, REQUESTS_SCOPE};
@@ -86,7 +86,7 @@ pub const ENTRIES: &[Entry] = &[
     Entry::new("Answer questions", COURSE, |it, cx| cx.push(CourseScreen::open_threads(&it.course)))
         .words(
             "reply to a student, students' questions, unanswered questions, read the forum, reply to a thread, \
-             forum posts, messages, message a student privately, what students are asking, answer forum questions",
+             forum posts, messages, what students are asking, answer forum questions",
         )
         .command("thread list {}")
         .covers(&["thread show", "thread reply"])
@@ -177,7 +177,7 @@ pub const ENTRIES: &[Entry] = &[
         )
         .covers(&["thread stuck"])
         .keys(&[STUCK])
-        .shows(&[&STUCK_SCOPE, &FAILING_SCOPE])
+        .shows(&[&STUCK_SCOPE, &FAILING_SCOPE, &STUCK_STUDENTS_SCOPE, &CHATS_SCOPE])
         .page("where-students-are-stuck", "Where students are stuck"),
     Entry::new("Preview the tutor", COURSE, |it, cx| cx.push(tutor::preview::form(&it.course, "", "")))
         .words("try the AI tutor, chatbot")

@@ -20,7 +20,7 @@ use lectern_tui_kit::selection::Selection;
 use crate::app::{Cx, Instructor, Job};
 use crate::ui::records;
 pub use shell_only::SHELL_ONLY;
-pub use signposts::SIGNPOSTS;
+pub use signposts::{RELATED_COMMANDS, SIGNPOSTS};
 
 type Entry = catalogue::Entry<Instructor>;
 

@@ -17,7 +17,7 @@ pub const ENTRIES: &[Entry] = &[
         .shows(&[&HELP_QUEUE_SCOPE, &TICKET_SCOPE])
         .page("help-queue", "Help queue"),
     Entry::new("Show the most failed tests", Needs::ASSIGNMENT, |it, cx| cx.push(failed_tests::list(it.hw())))
-        .words("who fails a test, message the students who fail a test")
+        .words("who fails a test, message the students who fail a test, email those who fail a test")
         .shows(&[&FAILED_TESTS_SCOPE, &FAILING_SCOPE]),
     Entry::new("Attach an answer to a test", Needs::ASSIGNMENT, |it, cx| cx.push(answers::list(it.hw())))
         .words("hint for a failing test, answers from office hours")

@@ -1,11 +1,12 @@
-//! The jobs that are done on a screen's own rows.
+//! The jobs that are done on a screen's own rows, or in the monitor.
 
-use lectern_tui_kit::shared::{account, calendar, discussion, notifications};
-use lectern_tui_kit::signpost::Signpost;
+use lectern_tui_kit::shared::{account, discussion, notifications};
+use lectern_tui_kit::signpost::{RelatedCommand, Signpost};
 
 use crate::admin::accounts::keys::ACCOUNTS_SCOPE;
 use crate::admin::links::keys::LINKS_SCOPE;
 use crate::admin::terms::keys::TERMS_SCOPE;
+use crate::assignments::event::keys::CALENDAR_SCOPE;
 use crate::autograding::keys::CHECKER_SCOPE;
 use crate::courses::materials::keys::MATERIALS_SCOPE;
 use crate::deadlines::extensions::keys::EXTENSIONS_SCOPE;
@@ -157,7 +158,7 @@ pub const SIGNPOSTS: &[Signpost] = &[
     Signpost::new("Delete a formula", &FORMULAS_SCOPE, "delete")
         .words("delete a column")
         .covers(&["column delete", "result delete"]),
-    Signpost::new("Export the calendar", &calendar::SCOPE, "export")
+    Signpost::new("Export the calendar", &CALENDAR_SCOPE, "export")
         .words("add deadlines to my calendar, sync, google calendar, outlook, ical, ics")
         .covers(&["calendar export"]),
     Signpost::new("Mark all notifications as read", &notifications::SCOPE, "all-read")
@@ -168,3 +169,9 @@ pub const SIGNPOSTS: &[Signpost] = &[
         .covers(&["token revoke"]),
     Signpost::new("Decline an invitation", &HOME_SCOPE, "decline").covers(&["course decline"]),
 ];
+
+pub const RELATED_COMMANDS: &[RelatedCommand] = &[RelatedCommand {
+    about: "See the servers' resource use in the monitor",
+    line: "lectern-monitor",
+    words: "resource usage, disk space, storage, server load, cpu, memory, capacity",
+}];

@@ -2,6 +2,7 @@
 
 use lectern_tui_kit::action::{Action, EDITING, Group, LIST, READER_MOVES, Scope};
 
+use crate::messages::email::keys::EMAIL;
 use crate::ui::keys::{BUILD, BY_SECTION, LIVE_QUIZ, OVERRIDE, SELECT_ROW, STUDENT_PAGE};
 
 /// Opens the form that compares an assignment's submissions.
@@ -52,9 +53,10 @@ const QUEUE: Group = Group {
         POST_ONE,
         OVERRIDE,
         EDIT_ASSIGNMENT,
-        REMIND,
-        LIVE_QUIZ,
         BUILD,
+        REMIND,
+        EMAIL,
+        LIVE_QUIZ,
         RUBRIC,
         TESTS,
         SIMILAR,

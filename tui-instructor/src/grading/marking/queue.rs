@@ -41,6 +41,8 @@ use crate::app::program::{Cx, Instructor};
 use crate::deadlines::extensions;
 use crate::grading::submissions;
 use crate::grading::submissions::Submissions;
+use crate::messages::email::keys::EMAIL;
+use crate::messages::email::screen::{EmailScreen, addressed};
 use crate::messages::reminders;
 use crate::results::policy;
 use crate::ui::course_fields::zone_of;
@@ -190,6 +192,19 @@ impl QueueScreen {
         self.list.table().marked().iter().filter_map(|row| row.submitter.clone()).collect()
     }
 
+    /// Returns the students whom an email goes to. In the list of work to grade, a row stands for its whole team.
+    fn addressed_students(&self) -> Vec<v1::PersonRef> {
+        let rows_are_teams = self.shown == Shown::ToGrade && self.representatives().is_some();
+        let mut students = Vec::new();
+        for row in addressed(self.list.table()) {
+            students.extend(row.submitter.clone());
+            if rows_are_teams && let Some(team) = &row.team {
+                students.extend(team.members.iter().cloned());
+            }
+        }
+        students
+    }
+
     fn grade(&self, cx: &mut Cx<'_>) {
         let marked = self.marked_students();
         if !marked.is_empty() {
@@ -307,7 +322,13 @@ impl Screen<Instructor> for QueueScreen {
     }
 
     fn bar_label(&self, action: &Action) -> &'static str {
-        if *action == UNGRADED && self.shown != Shown::All { "all students" } else { action.label }
+        // These are short, so that the key for sorting fits into 80 columns.
+        match *action {
+            UNGRADED if self.shown == Shown::All => "to do",
+            UNGRADED => "all",
+            OVERRIDE => "extend",
+            _ => action.label,
+        }
     }
 
     fn selection(&self, _model: &Model, _opened_for: Selection) -> Selection {
@@ -329,11 +350,11 @@ impl Screen<Instructor> for QueueScreen {
             OVERRIDE if self.names_hidden() => {
                 Some(format!("This is graded anonymously. Press {OVERRIDE_IN_GRADEBOOK} in the gradebook instead."))
             }
-            STUDENT_PAGE | SECTION_FILTER if self.names_hidden() => Some("This is graded anonymously.".into()),
+            EMAIL | STUDENT_PAGE | SECTION_FILTER if self.names_hidden() => Some("This is graded anonymously.".into()),
             FETCH_WORK if self.list.value().is_some() && self.rows().iter().all(|row| row.attempts == 0) => {
                 Some("No submissions yet.".into())
             }
-            OVERRIDE | STUDENT_PAGE | SELECT_ROW if self.list.selected().is_none() => {
+            OVERRIDE | EMAIL | STUDENT_PAGE | SELECT_ROW if self.list.selected().is_none() => {
                 Some("No student is selected.".into())
             }
             SUBMIT_FOR_STUDENT if self.names_hidden() => {
@@ -393,6 +414,7 @@ impl Screen<Instructor> for QueueScreen {
                 self.preview.select(self.selected_work(), cx);
             }
             REMIND => reminders::screen::remind(&self.hw, self.section.section().map(|it| it.name.as_str()), cx),
+            EMAIL => cx.push(EmailScreen::new(&self.hw.course, &self.hw.assignment, self.addressed_students())),
             MY_STUDENTS_ONLY => {
                 self.mine_only = !self.mine_only;
                 self.apply_filters(cx.model);

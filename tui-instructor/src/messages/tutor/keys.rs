@@ -2,6 +2,8 @@
 
 use lectern_tui_kit::action::{Action, Group, LIST, Scope};
 
+use crate::messages::email::keys::BY_EMAIL;
+
 /// Publishes an answer to the selected question.
 pub const PUBLISH_ANSWER: Action = Action::new(
     "publish",
@@ -18,3 +20,6 @@ const STUCK_GROUP: Group =
 /// Key bindings for the list of what students are stuck on.
 pub const STUCK_SCOPE: Scope =
     Scope { name: "stuck", title: "Where students are stuck", groups: &[&STUCK_GROUP, &LIST] };
+/// Key bindings for the list of the chats in which one question was asked.
+pub const CHATS_SCOPE: Scope =
+    Scope { name: "chats", title: "Students who asked a question", groups: &[&BY_EMAIL, &LIST] };

@@ -1,6 +1,7 @@
 //! Where the class is stuck, and previews of the tutor's answers.
 
 pub mod args;
+mod chats;
 pub mod command;
 pub mod keys;
 pub mod preview;
@@ -48,11 +49,10 @@ enum Row {
 
 impl Row {
     fn all(found: &v1::GetDifficultiesResponse) -> Vec<Row> {
-        let normal = |text: &str| text.to_lowercase().trim_end_matches(['?', '.', ' ']).to_owned();
         let mut questions: Vec<(String, Vec<v1::Thread>)> = Vec::new();
         for question in &found.questions {
             let thread = question.thread.clone().unwrap_or_default();
-            match questions.iter_mut().find(|(text, _)| normal(text) == normal(&question.text)) {
+            match questions.iter_mut().find(|(text, _)| is_same_question(text, &question.text)) {
                 Some((_, chats)) if chats.iter().any(|chat| chat.author == thread.author) => {}
                 Some((_, chats)) => chats.push(thread),
                 None => questions.push((question.text.clone(), vec![thread])),
@@ -88,6 +88,11 @@ impl Row {
             Row::Question(_, chats) => format!("{} asked", chats.len()),
         }
     }
+}
+
+fn is_same_question(one: &str, other: &str) -> bool {
+    let normal = |text: &str| text.to_lowercase().trim_end_matches(['?', '.', ' ']).to_owned();
+    normal(one) == normal(other)
 }
 
 /// The imaginary student of a preview.

@@ -11,9 +11,10 @@ use lectern_tui_kit::widgets::table::{Column, Table, Width};
 use ratatui::text::{Line, Span};
 
 use super::keys::{PREVIEW, PUBLISH_ANSWER, STUCK_SCOPE};
-use super::{DEFAULT_DAYS, Difficulties, NOBODY_STUCK, Row, preview};
+use super::{DEFAULT_DAYS, Difficulties, NOBODY_STUCK, Row, chats, preview};
 use crate::app::{Cx, Instructor, Rows};
-use crate::quizzes::mastery;
+use crate::quizzes::mastery::stuck::StuckStudents;
+use crate::quizzes::mastery::stuck_screen;
 use crate::results::failing::{self, Attempt, Failing};
 
 const DAY_MS: i64 = 86_400_000;
@@ -26,6 +27,12 @@ pub fn list(course: &str) -> impl Screen<Instructor> + use<> {
 
 struct List {
     course: String,
+}
+
+impl List {
+    fn query(&self) -> Difficulties {
+        Difficulties { course: self.course.clone(), days: DEFAULT_DAYS }
+    }
 }
 
 impl Listing<Instructor> for List {
@@ -43,8 +50,7 @@ impl Listing<Instructor> for List {
             Column::new("students", Width::Fixed(25), students),
         ];
         let table = Table::new(columns, |row: &Row| format!("{} {}", row.kind(), row.subject()), NOBODY_STUCK);
-        let query = Difficulties { course: self.course.clone(), days: DEFAULT_DAYS };
-        LiveTable::with_rows(query, table, "the class's difficulties", Row::all)
+        LiveTable::with_rows(self.query(), table, "the class's difficulties", Row::all)
     }
 
     fn title(&self) -> String {
@@ -61,13 +67,19 @@ impl Listing<Instructor> for List {
     }
 
     fn act(&mut self, action: &Action, rows: &mut Rows<Self>, cx: &mut Cx<'_>) -> bool {
+        let since_ms = cx.now_ms - i64::from(DEFAULT_DAYS) * DAY_MS;
         match (*action, rows.selected()) {
-            (OPEN, Some(Row::Topic(_))) => cx.push(mastery::screen::list(&self.course)),
+            (OPEN, Some(Row::Topic(topic))) => {
+                let asked_since_ms = (topic.asking > 0).then_some(since_ms);
+                let query = StuckStudents { course: self.course.clone(), topic: topic.topic.clone(), asked_since_ms };
+                cx.push(stuck_screen::list(query, topic.struggling));
+            }
             (OPEN, Some(Row::Test(test))) => {
                 let hw = AssignmentRef::new(&self.course, &test.assignment_slug);
-                let attempt = Attempt::LatestSince(cx.now_ms - i64::from(DEFAULT_DAYS) * DAY_MS);
+                let attempt = Attempt::LatestSince(since_ms);
                 cx.push(failing::screen::list(Failing { hw, test: test.name.clone(), attempt }));
             }
+            (OPEN, Some(Row::Question(text, asked))) if asked.len() > 1 => cx.push(chats::list(self.query(), text)),
             (OPEN, Some(Row::Question(_, chats))) => cx.push(ThreadScreen::new(chats[0].clone(), Role::Staff)),
             (PUBLISH_ANSWER, Some(Row::Question(_, chats))) => cx.push(WriteScreen::publication(&chats[0], "")),
             (PREVIEW, Some(Row::Question(text, chats))) => {

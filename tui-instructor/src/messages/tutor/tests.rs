@@ -51,6 +51,14 @@ fn unanswered_question_can_be_previewed() {
 }
 
 #[test]
+fn question_opens_everybody_who_asked_it() {
+    let (mut program, mut fake) = start_and_press("enter 4 T G enter");
+    program.assert_shows("Who asked: What is a tuple?");
+    keys(&mut program, &mut fake, "j");
+    assert_eq!(program.app().selection().who().username, "bob");
+}
+
+#[test]
 fn preview_does_not_repeat_an_answer() {
     let answer = |body: &str| v1::ThreadMessage { body: body.into(), ..Default::default() };
     let first = answer("A tuple can't change.");

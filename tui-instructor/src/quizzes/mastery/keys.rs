@@ -1,6 +1,21 @@
 //! The actions and key bindings of this feature's screens.
 
-use lectern_tui_kit::action::{ROWS, Scope};
+use lectern_tui_kit::action::{Group, LIST, Scope};
+
+use crate::messages::email::keys::EMAIL;
+use crate::ui::keys::{BY_SECTION, SELECT_ROW, STUDENT_PAGE};
 
 /// Key bindings for the list of topics.
-pub const TOPICS_SCOPE: Scope = Scope { name: "topics", title: "Topics", groups: &[&ROWS] };
+pub const TOPICS_SCOPE: Scope = Scope { name: "topics", title: "Topics", groups: &[&LIST] };
+
+const STUCK_STUDENTS: Group = Group {
+    name: "stuck-students",
+    title: "Students who are stuck on a topic",
+    actions: &[EMAIL, STUDENT_PAGE, SELECT_ROW],
+};
+/// Key bindings for the list of the students who are stuck on a topic.
+pub const STUCK_STUDENTS_SCOPE: Scope = Scope {
+    name: "stuck-students",
+    title: "Students who are stuck on a topic",
+    groups: &[&STUCK_STUDENTS, &BY_SECTION, &LIST],
+};

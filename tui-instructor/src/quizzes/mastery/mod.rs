@@ -4,6 +4,8 @@ pub mod args;
 pub mod command;
 pub mod keys;
 pub mod screen;
+pub mod stuck;
+pub mod stuck_screen;
 #[cfg(test)]
 pub mod tests;
 

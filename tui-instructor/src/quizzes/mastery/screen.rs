@@ -1,7 +1,7 @@
 //! The list of a course's topics, starting with those that students find hardest.
 
 use lectern_proto::v1::TopicStanding;
-use lectern_tui_kit::action::{Action, Scope};
+use lectern_tui_kit::action::{Action, OPEN, Scope};
 use lectern_tui_kit::list_screen::{ListScreen, Listing};
 use lectern_tui_kit::render_context::RenderContext;
 use lectern_tui_kit::screen::Screen;
@@ -11,8 +11,9 @@ use lectern_tui_kit::widgets::table::{Column, Table, Width};
 use ratatui::text::{Line, Span};
 
 use super::keys::TOPICS_SCOPE;
-use super::{NO_TOPICS, Topics};
-use crate::app::{Instructor, Rows};
+use super::stuck::StuckStudents;
+use super::{NO_TOPICS, Topics, stuck_screen};
+use crate::app::{Cx, Instructor, Rows};
 
 /// The width of a topic's bar, in cells.
 const BAR_WIDTH: usize = 12;
@@ -30,8 +31,6 @@ impl Listing<Instructor> for List {
     type Row = TopicStanding;
     type Query = Topics;
 
-    const ROW_ACTIONS: &[Action] = &[];
-
     fn scope(&self) -> &'static Scope {
         &TOPICS_SCOPE
     }
@@ -47,6 +46,13 @@ impl Listing<Instructor> for List {
 
     fn heading(&self, _rows: &Rows<Self>) -> String {
         "Difficult topics".into()
+    }
+
+    fn act(&mut self, action: &Action, rows: &mut Rows<Self>, cx: &mut Cx<'_>) -> bool {
+        let (OPEN, Some(topic)) = (*action, rows.selected()) else { return false };
+        let query = StuckStudents { course: self.course.clone(), topic: topic.topic.clone(), asked_since_ms: None };
+        cx.push(stuck_screen::list(query, topic.struggling));
+        true
     }
 }
 

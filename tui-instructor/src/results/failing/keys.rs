@@ -2,27 +2,15 @@
 
 use lectern_tui_kit::action::{Action, Group, LIST, Scope};
 
+use crate::messages::email::keys::EMAIL;
+use crate::messages::help_queue::keys::ANSWER;
 use crate::ui::keys::{BY_SECTION, SELECT_ROW, STUDENT_PAGE};
 
 /// Opens the tests of an assignment that most students fail.
 pub const FAILED_TESTS: Action =
     Action::new("failing", &["i"], "failing", "Show the most failed tests, and the students who fail each.").in_bar();
 /// Attaches an answer to the test.
-pub const MESSAGE: Action = Action::new(
-    "message",
-    &["m"],
-    "message",
-    "Send a message to everybody who fails this test. They see it beside the failure.",
-)
-.in_bar();
-/// Copies the students' email addresses.
-pub const COPY_EMAILS: Action = Action::new(
-    "copy-emails",
-    &["Y"],
-    "copy emails",
-    "Copy the email addresses of the selected students, or of all who are shown.",
-)
-.in_bar();
+pub const ANSWER_TEST: Action = Action { label: "answer test", ..ANSWER };
 
 /// Key bindings for the list of an assignment's most failed tests.
 pub const FAILED_TESTS_SCOPE: Scope = Scope { name: "failed-tests", title: "Most failed tests", groups: &[&LIST] };
@@ -30,7 +18,7 @@ pub const FAILED_TESTS_SCOPE: Scope = Scope { name: "failed-tests", title: "Most
 const FAILING_GROUP: Group = Group {
     name: "failing",
     title: "Students who fail a test",
-    actions: &[MESSAGE, COPY_EMAILS, SELECT_ROW, STUDENT_PAGE],
+    actions: &[EMAIL, ANSWER_TEST, STUDENT_PAGE, SELECT_ROW],
 };
 /// Key bindings for the list of the students who fail a test.
 pub const FAILING_SCOPE: Scope =

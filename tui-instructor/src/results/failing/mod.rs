@@ -6,8 +6,6 @@ pub mod screen;
 #[cfg(test)]
 pub mod tests;
 
-use std::collections::BTreeMap;
-
 use futures_util::{StreamExt as _, TryStreamExt as _, stream};
 use lectern_features::checks::check;
 use lectern_proto::v1::{self, EventKind};
@@ -47,7 +45,7 @@ pub struct Failures {
     /// The number of students who have a result.
     tested: usize,
     /// What the staff have written to those who fail the test. `None` if the server is too old for that.
-    message: Option<String>,
+    answer: Option<String>,
 }
 
 /// A student who fails the test.
@@ -55,8 +53,6 @@ pub struct Failures {
 pub struct FailingStudent {
     /// A number in place of the name while grading is anonymous.
     person: Option<v1::PersonRef>,
-    /// Empty while grading is anonymous.
-    email: String,
     attempt: u32,
     /// The score of all tests.
     score: i64,
@@ -79,7 +75,6 @@ impl Failing {
             None => StudentResult::Passes,
             Some(test) => StudentResult::Fails(FailingStudent {
                 person: row.submitter,
-                email: String::new(),
                 attempt: check.attempt,
                 score: report.score,
                 output: test.output,
@@ -87,17 +82,7 @@ impl Failing {
         }))
     }
 
-    async fn add_emails(&self, students: &mut [FailingStudent], session: &Session) -> Result<()> {
-        let roster = records::Roster::of(&self.hw.course).run(session).await?;
-        let mut emails: BTreeMap<_, _> =
-            roster.into_iter().map(|it| (labels::username(it.person.as_ref()), it.email)).collect();
-        for student in students {
-            student.email = emails.remove(&labels::username(student.person.as_ref())).unwrap_or_default();
-        }
-        Ok(())
-    }
-
-    async fn message(&self, session: &Session) -> Result<Option<String>> {
+    async fn answer(&self, session: &Session) -> Result<Option<String>> {
         let AssignmentRef { course, assignment } = self.hw.clone();
         let request = v1::ListTestAnswersRequest { course, assignment, ..Default::default() };
         let Some(all) = session.call(request).await.if_available()? else { return Ok(None) };
@@ -136,10 +121,7 @@ impl Query for Failing {
                 students.push(student);
             }
         }
-        if !assignment.names_hidden {
-            self.add_emails(&mut students, session).await?;
-        }
 
-        Ok(Failures { assignment, students, tested, message: self.message(session).await? })
+        Ok(Failures { assignment, students, tested, answer: self.answer(session).await? })
     }
 }

@@ -3,7 +3,7 @@
 use lectern_tui_kit::action::{Action, OPEN, Scope};
 use lectern_tui_kit::list_screen::{ListScreen, Listing};
 use lectern_tui_kit::render_context::Canvas;
-use lectern_tui_kit::screen::{KitWork, Screen, Tone};
+use lectern_tui_kit::screen::Screen;
 use lectern_tui_kit::selection::Selection;
 use lectern_tui_kit::text;
 use lectern_tui_kit::widgets::live_table::LiveTable;
@@ -12,11 +12,13 @@ use lectern_tui_kit::widgets::table::{Column, Table, Width};
 use ratatui::layout::Rect;
 use ratatui::text::{Line, Span};
 
-use super::keys::{COPY_EMAILS, FAILING_SCOPE, MESSAGE};
+use super::keys::{ANSWER_TEST, FAILING_SCOPE};
 use super::{Failing, FailingStudent, Failures};
 use crate::app::previews::Pane;
 use crate::app::{Cx, Instructor, Rows};
 use crate::grading::marking::screen::GradingScreen;
+use crate::messages::email::keys::EMAIL;
+use crate::messages::email::screen::{EmailScreen, addressed};
 use crate::messages::help_queue;
 use crate::ui::keys::{SECTION_FILTER, SELECT_ROW, STUDENT_PAGE};
 use crate::ui::labels;
@@ -48,7 +50,7 @@ impl Listing<Instructor> for List {
     type Row = FailingStudent;
     type Query = Failing;
 
-    const ROW_ACTIONS: &[Action] = &[OPEN, MESSAGE, COPY_EMAILS, SELECT_ROW, STUDENT_PAGE];
+    const ROW_ACTIONS: &[Action] = &[OPEN, EMAIL, ANSWER_TEST, SELECT_ROW, STUDENT_PAGE];
     const NO_SELECTION_MESSAGE: &str = "No student is selected.";
 
     fn scope(&self) -> &'static Scope {
@@ -77,13 +79,10 @@ impl Listing<Instructor> for List {
     fn disabled(&self, action: &Action, rows: &Rows<Self>) -> Option<String> {
         let found = rows.value()?;
         match *action {
-            COPY_EMAILS | SELECT_ROW | STUDENT_PAGE | SECTION_FILTER if found.assignment.names_hidden => {
+            EMAIL | SELECT_ROW | STUDENT_PAGE | SECTION_FILTER if found.assignment.names_hidden => {
                 Some("This is graded anonymously.".into())
             }
-            COPY_EMAILS if recipients(rows).iter().all(|it| it.email.is_empty()) => {
-                Some("None of these students has an email address.".into())
-            }
-            MESSAGE if found.message.is_none() => Some("This needs a server of version 0.8 or later.".into()),
+            ANSWER_TEST if found.answer.is_none() => Some("This needs a server of version 0.8 or later.".into()),
             _ => None,
         }
     }
@@ -91,11 +90,15 @@ impl Listing<Instructor> for List {
     fn act(&mut self, action: &Action, rows: &mut Rows<Self>, cx: &mut Cx<'_>) -> bool {
         match *action {
             OPEN => self.open_work(rows, cx),
-            MESSAGE => {
-                let current = rows.value().and_then(|it| it.message.as_deref()).unwrap_or_default();
+            ANSWER_TEST => {
+                let current = rows.value().and_then(|it| it.answer.as_deref()).unwrap_or_default();
                 cx.push(help_queue::form::answer(self.query.hw.clone(), &self.query.test, current));
             }
-            COPY_EMAILS => copy_emails(&recipients(rows), cx),
+            EMAIL => {
+                // The test's name stays out of the subject, because it may be hidden from students.
+                let students = addressed(rows.table()).into_iter().filter_map(|it| it.person.clone());
+                cx.push(EmailScreen::new(&self.query.hw.course, &self.query.hw.assignment, students));
+            }
             SELECT_ROW => rows.table_mut().toggle_mark(),
             _ => return self.section.act(action, rows.table_mut(), cx),
         }
@@ -120,30 +123,12 @@ impl Listing<Instructor> for List {
         if found.assignment.names_hidden {
             facts.push(Span::styled("anonymous until posted", theme.dim));
         }
-        if found.message.as_ref().is_some_and(|message| !message.is_empty()) {
-            facts.push(Span::styled("they see a message from the staff", theme.good));
+        if found.answer.as_ref().is_some_and(|answer| !answer.is_empty()) {
+            facts.push(Span::styled("the test has an answer", theme.good));
         }
 
         let below = canvas.header(area, canvas.ctx.facts(facts, area.width));
         rows.view(below, canvas);
-    }
-}
-
-/// Returns the marked students, or else all who are shown.
-fn recipients(rows: &Rows<List>) -> Vec<&FailingStudent> {
-    let marked = rows.table().marked();
-    if marked.is_empty() { rows.table().shown().collect() } else { marked }
-}
-
-fn copy_emails(students: &[&FailingStudent], cx: &mut Cx<'_>) {
-    let emails: Vec<&str> = students.iter().map(|it| &*it.email).filter(|email| !email.is_empty()).collect();
-    cx.kit(KitWork::Copy(emails.join(", ")));
-
-    let copied = format!("Copied the email addresses of {}.", text::count(emails.len() as u64, "student"));
-    match students.len() - emails.len() {
-        0 => cx.toast(Tone::Plain, copied),
-        1 => cx.toast(Tone::Plain, format!("{copied} 1 has no address.")),
-        missing => cx.toast(Tone::Plain, format!("{copied} {missing} have no address.")),
     }
 }
 
@@ -153,9 +138,6 @@ fn columns() -> Vec<Column<FailingStudent>> {
         Column::new("student", Width::Fill(1), |it: &Row, _| Line::raw(labels::name(it.person.as_ref())))
             .min_width(18)
             .sorted_by(|a, b| labels::name(a.person.as_ref()).cmp(&labels::name(b.person.as_ref()))),
-        Column::new("email", Width::Fill(1), |it: &Row, ctx| Line::styled(text::clean(&it.email), ctx.theme.dim))
-            .min_width(20)
-            .drop_order(1),
         Column::new("attempt", Width::Fixed(7), |it: &Row, _| Line::raw(it.attempt.to_string())).right(),
         Column::new("test score", Width::Fixed(10), |it: &Row, _| Line::raw(text::points(it.score)))
             .right()
