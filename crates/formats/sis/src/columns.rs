@@ -120,7 +120,7 @@ impl Columns {
     /// `.0` that spreadsheets add to numeric ids.
     pub(crate) fn take_header(file: &str, lines: &mut Vec<Line>) -> Result<Self, FileError> {
         let mut columns = Self::take_header_with_repeats(file, lines, &[])?;
-        if !columns.has(Login) && !columns.has(Email) {
+        if !columns.has(Login) && !columns.has(Email) && !columns.is_english_list_of_ids() {
             columns.find_addresses(lines).map_err(|problem| FileError { file: file.into(), problem })?;
         }
         Ok(columns)
@@ -202,6 +202,12 @@ impl Columns {
         {
             self.positions.insert(LastName, at);
         }
+    }
+
+    /// Returns true if the list has ids, and no translated header. An unknown header is then no foreign word for `email`,
+    /// and its addresses may be anybody's.
+    fn is_english_list_of_ids(&self) -> bool {
+        self.has(User) && self.translated.is_empty()
     }
 
     /// Looks for the column of email addresses among those with an unknown header.

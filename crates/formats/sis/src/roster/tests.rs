@@ -305,6 +305,15 @@ fn no_account_is_made_for_a_parent_or_an_adviser() {
     }
 }
 
+/// Release 0.7 enrolled these people by their ids, and invited nobody.
+#[test]
+fn english_list_of_ids_has_no_guessed_addresses() {
+    let roster = read("Student ID,Name,Home contact\n1,Ada,x@example.org\n2,Bob,y@example.org\n");
+
+    assert!(roster.people.people.is_empty());
+    assert_eq!((roster.enrollments.len(), skipped(&roster)), (2, vec![]));
+}
+
 #[test]
 fn refuses_unclear_addresses() {
     for (text, problem) in [
