@@ -97,11 +97,13 @@ pub(crate) fn address_column(
 
 /// Finds the columns among `candidates` that hold the addresses, ids or usernames of the rows' students.
 ///
-/// `known` has an entry for each row: the members whom the columns with known headers may mean.
+/// `own` are the columns whose header says that they identify a row's student. `known` has an entry for each row: the
+/// members whom those columns may mean.
 pub(crate) fn id_columns(
     titles: &[String],
     rows: &[Line],
     candidates: impl Iterator<Item = usize>,
+    own: &[usize],
     known: &[Vec<&Student>],
     students: &StudentIndex<'_>,
 ) -> Result<IdColumns, Contradiction> {
@@ -120,7 +122,7 @@ pub(crate) fn id_columns(
         }
 
         // That no id or name is known doesn't make a row its reviewer's.
-        if is_guess && first.is_none() && names_other_person(&titles[at]) {
+        if is_guess && first.is_none() && (names_other_person(&titles[at]) || is_about_others(rows, own, &named)) {
             continue;
         }
 
@@ -133,6 +135,41 @@ pub(crate) fn id_columns(
         columns.insert(at, IdColumn { kind, is_guess });
     }
     Ok(columns)
+}
+
+/// Returns true if, in most rows, the columns `own` can't describe the member whom another column has `named`.
+fn is_about_others(rows: &[Line], own: &[usize], named: &[Vec<&Student>]) -> bool {
+    let mut agreement = Agreement::default();
+    for (row, members) in rows.iter().zip(named) {
+        let cells: Vec<&str> = own.iter().map(|at| row.cell(*at)).filter(|cell| !cell.is_empty()).collect();
+        if cells.is_empty() || members.is_empty() {
+            continue;
+        }
+
+        if cells.iter().any(|cell| members.iter().any(|member| may_describe(cell, member))) {
+            agreement.same += 1;
+        } else {
+            agreement.different += 1;
+        }
+    }
+    agreement.different > agreement.same
+}
+
+/// Returns true if a cell that identifies nobody shares a word with the member's name, or may be what their account lacks.
+fn may_describe(cell: &str, member: &Student) -> bool {
+    // An account that was made from a list of addresses may have no username or name of its own.
+    if is_address(&member.username) {
+        return true;
+    }
+    if is_address(cell) {
+        return member.email.is_empty();
+    }
+    if member.sis_id.is_empty() && cell.contains(|c: char| c.is_ascii_digit()) {
+        return true;
+    }
+
+    let name = fold(&member.name);
+    fold(cell).split(' ').any(|word| name.split(' ').any(|own| own == word))
 }
 
 fn names_other_person(title: &str) -> bool {

@@ -27,7 +27,9 @@ impl Reader<'_> {
 
         let candidates: Vec<usize> = (0..names.len()).filter(|at| is_free[*at] && !columns.identifies(*at)).collect();
         let known: Vec<Vec<&Student>> = rows.iter().map(|row| self.people.candidates(columns, row)).collect();
-        let found = by_cells::id_columns(&header.cells, rows, candidates.iter().copied(), &known, &self.people);
+        let own: Vec<usize> =
+            (0..names.len()).filter(|at| columns.identifies(*at) && Some(*at) != columns.canvas_id).collect();
+        let found = by_cells::id_columns(&header.cells, rows, candidates.iter().copied(), &own, &known, &self.people);
         columns.recognized = found.map_err(|contradiction| FileError {
             file: self.notes.file.into(),
             problem: format!("{contradiction}; name the one whose scores these are `student`"),

@@ -338,6 +338,16 @@ fn unknown_students_scores_do_not_go_to_their_reviewers() {
 }
 
 #[test]
+fn guessed_column_must_fit_an_unknown_name_or_id() {
+    for text in ["username,Peer,hw1\ngone,dan,1\n", "Name,Korrektur,hw1\nGone Away,dan@example.org,1\n"] {
+        let (rows, grades) = read(text, None);
+        assert!(rows.iter().all(|(_, row)| !row.contains("id-dan")), "{text}");
+        assert_eq!(skipped(&grades).len(), 1, "{text}");
+    }
+    assert_eq!(rows("Name,Kontakt,hw1\nDanny Fourth,dan@example.org,1\n", None), ["student,hw1", "id-dan,1"]);
+}
+
+#[test]
 fn score_that_equals_an_id_is_a_score() {
     assert_eq!(rows("Kennung,essay\nada,1004\n", None), ["student,essay", "id-ada,1004"]);
 }

@@ -45,14 +45,16 @@ impl Layout {
         let mut member = members.pop().unwrap_or_else(|| name_columns(&columns));
         let known: Vec<Vec<&Student>> =
             lines.iter().map(|line| sign_up::named_students(&member, line, students)).collect();
-        let taken: BTreeSet<usize> = member.iter().map(|(at, _)| *at).chain([team]).collect();
+        let own: Vec<usize> = member.iter().map(|(at, _)| *at).collect();
+        let taken: BTreeSet<usize> = own.iter().copied().chain([team]).collect();
         let candidates = (0..columns.titles.len()).filter(|at| !taken.contains(at));
-        let recognized =
-            by_cells::id_columns(&columns.titles, lines, candidates, &known, students).map_err(|contradiction| {
+        let recognized = by_cells::id_columns(&columns.titles, lines, candidates, &own, &known, students).map_err(
+            |contradiction| {
                 refused(format!(
                     "{contradiction}; name the columns of a team's members `member 1`, `member 2` and so on"
                 ))
-            })?;
+            },
+        )?;
 
         let disputed = take_disputed(lines, &recognized, &known, students);
         member.extend(recognized.keys().map(|at| (*at, Content::Person)));

@@ -16,6 +16,9 @@ use crate::unread::{describe_unread, unread_columns};
 /// What separates the people in one cell.
 const SEPARATORS: [char; 5] = [',', ';', '\n', '&', '/'];
 
+/// The names of each student's teams, in lower case.
+type TeamsByUsername<'a> = BTreeMap<&'a str, BTreeSet<String>>;
+
 /// Reads the members that each row lists. Adds a note for each entry that names no student, or one who has a team already.
 ///
 /// A row with a student's id in the columns `ids` decides their team, even if another row names them as a partner.
@@ -28,14 +31,16 @@ pub(super) fn read(
     notes: &mut Notes<'_>,
 ) -> Vec<Membership> {
     let own_rows = own_rows(columns, members, ids, lines, students);
-    let identified = identified_students(members, lines, students);
+    let identified = identified_students(columns, members, lines, students);
     let mut memberships: Vec<Membership> = Vec::new();
     let mut by_username: BTreeMap<&str, usize> = BTreeMap::new();
     for line in lines {
         let team = columns.cell(line, Column::Team);
         let team_key = team.to_lowercase();
-        let found: Vec<_> =
-            members.iter().flat_map(|member| match_or_note(member, line, students, &identified, notes)).collect();
+        let found: Vec<_> = members
+            .iter()
+            .flat_map(|member| match_or_note(member, line, &team_key, students, &identified, notes))
+            .collect();
         for (entry, student) in found {
             if let Some(rows) = own_rows.get(&*student.username)
                 && !rows.teams.contains(&team_key)
@@ -109,11 +114,21 @@ pub(super) fn named_students<'a>(member: &Member, line: &Line, students: &Studen
     identify(member, line, students).into_iter().filter_map(|(_, found)| found.ok()).collect()
 }
 
-/// Returns the usernames of the students whom the sheet names by an address, id or username.
-fn identified_students<'a>(members: &[Member], lines: &[Line], students: &StudentIndex<'a>) -> BTreeSet<&'a str> {
-    let entries = lines.iter().flat_map(|line| members.iter().flat_map(move |member| identify(member, line, students)));
-    let ids = entries.filter(|(entry, _)| students.has(entry));
-    ids.filter_map(|(_, found)| found.ok()).map(|student| &*student.username).collect()
+/// Returns, by username, the teams in which the sheet names a student by an address, id or username.
+fn identified_students<'a>(
+    columns: &Columns,
+    members: &[Member],
+    lines: &[Line],
+    students: &StudentIndex<'a>,
+) -> TeamsByUsername<'a> {
+    let mut teams = TeamsByUsername::new();
+    for line in lines {
+        let entries = members.iter().flat_map(|member| identify(member, line, students));
+        for student in entries.filter(|(entry, _)| students.has(entry)).filter_map(|(_, found)| found.ok()) {
+            teams.entry(&student.username).or_default().insert(columns.cell(line, Column::Team).to_lowercase());
+        }
+    }
+    teams
 }
 
 /// Returns an unknown address or id among one member's entries, unless another of them is a known one.
@@ -128,18 +143,19 @@ fn unknown_id<'e>(entries: &'e [Entry<'_>], students: &StudentIndex<'_>) -> Opti
 fn match_or_note<'a>(
     member: &Member,
     line: &Line,
+    team_key: &str,
     students: &StudentIndex<'a>,
-    identified: &BTreeSet<&str>,
+    identified: &TeamsByUsername<'_>,
     notes: &mut Notes<'_>,
 ) -> Vec<(String, &'a Student)> {
     let entries = identify(member, line, students);
     let first_match = entries.iter().find_map(|(_, found)| found.as_ref().ok().copied());
     let is_one_person = member.iter().all(|(_, content)| *content != Content::List);
 
-    // An id comes before a name. This one is unknown, and the student with the name is listed elsewhere with their own.
+    // An id comes before a name. This one is unknown, and the student with the name is in another team with their own.
     if is_one_person
         && let Some(student) = first_match
-        && identified.contains(&*student.username)
+        && identified.get(&*student.username).is_some_and(|teams| !teams.contains(team_key))
         && let Some(id) = unknown_id(&entries, students)
     {
         let problem = format!("may be a namesake of {}, who is listed with another address or id", student.username);

@@ -221,6 +221,23 @@ fn namesake_takes_nobodys_place() {
     }
 }
 
+/// Release 0.7 left nothing out of this sheet, so `--all-or-nothing` took it.
+#[test]
+fn private_address_of_a_teammate_is_no_namesake() {
+    let teams = read(
+        "Team,Name 1,Email 1,Name 2,Email 2\nOwls,Ada Lovelace,ada@example.org,Bob Floyd,bob@example.com\n\
+         Owls,Bob Floyd,bob@example.org,Ada Lovelace,ada@example.com\n",
+    );
+
+    assert_eq!(rows(&teams), ["Owls,,ada", "Owls,,bob"]);
+    assert!(teams.notes.iter().all(|note| !note.left_out), "{:?}", notes(&teams));
+}
+
+#[test]
+fn unknown_member_is_not_replaced_from_another_column() {
+    assert_eq!(rows(&read("team,login_id,Buddy\nOwls,gone,cy\n")), ["Owls,,gone"]);
+}
+
 #[test]
 fn unknown_headers_of_several_people_are_refused() {
     let file = File { name: "teams.csv".into(), bytes: "Gruppe,Kennung,Gutachter\nOwls,ada,bob\n".into() };
