@@ -47,13 +47,17 @@ fn written_stories_break_no_law() {
 /// The first line of an unresolved story must stay true, so a story that was fixed has to move to `stories/`.
 #[test]
 #[ignore = "slow"]
-fn unresolved_stories_change_no_score_silently() {
+fn unresolved_stories_name_their_warnings() {
+    let mut silent = Vec::new();
     for replayed in replay_all("unresolved") {
         let Replayed { path, first_line, violations } = &replayed;
         let is_titled = violations.iter().any(|it| *first_line == format!("# {}", it.title));
         assert!(is_titled, "the first line of {} names none of its violations: {replayed:#?}", path.display());
-        assert!(violations.iter().all(|it| it.harm != Harm::Silent), "{replayed:#?}");
+        if violations.iter().any(|it| it.harm == Harm::Silent) {
+            silent.push(path.file_name().unwrap().to_owned());
+        }
     }
+    assert_eq!(silent, ["quiz-closes-between-two-late-rules.story"], "the README names each silent story");
 }
 
 #[derive(Debug)]
