@@ -188,6 +188,25 @@ fn editor_opens_at_failing_line() {
 }
 
 #[test]
+fn page_keys_reach_the_code_even_while_a_name_is_typed() {
+    let mut harness = start(dark());
+    harness.size = (120, 40);
+    harness.keys("j");
+    let code = format!("import first\n{}", "pass\n".repeat(100));
+    harness.answer_query::<Document>(Ok(Source::decode("sort.py", code.as_bytes(), Vec::new())));
+    harness.assert_shows("import first");
+
+    harness.keys("pagedown");
+    harness.assert_hides("import first");
+    harness.keys("pageup");
+    harness.assert_shows("import first");
+
+    harness.keys("a x pagedown");
+    harness.assert_hides("import first");
+    harness.assert_shows("New file: x");
+}
+
+#[test]
 fn shows_submitted_results_if_sandbox_is_missing() {
     let mut harness = start(dark());
     save_file(&mut harness, 1);
