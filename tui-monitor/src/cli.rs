@@ -9,6 +9,8 @@ use lectern_session::args::{GLOBAL_OPTIONS, GlobalArgs, duration};
 use lectern_tui_kit::guide::GuideCommand;
 use lectern_tui_kit::settings::TuiArgs;
 
+use crate::model::UNNAMED_OPERATOR;
+
 /// The help text below the options.
 const AFTER_HELP: &str = "\
 The monitor finds the nodes at --endpoint, else at LECTERN_ENDPOINTS (separated
@@ -109,8 +111,9 @@ impl OperatorArgs {
 
     /// Returns the operator key's path and the operator's name, if `--operator-key` was given.
     pub fn key_and_name(&self) -> Option<(PathBuf, String)> {
-        let user =
-            || std::env::var("USER").ok().filter(|name| is_operator_name(name)).unwrap_or_else(|| "operator".into());
+        let user = || {
+            std::env::var("USER").ok().filter(|name| is_operator_name(name)).unwrap_or_else(|| UNNAMED_OPERATOR.into())
+        };
         let name = self.operator.clone().unwrap_or_else(user);
         self.operator_key.clone().map(|key| (key, name))
     }

@@ -16,7 +16,7 @@ use lectern_tui_kit::text;
 use crate::connection::describe_failure;
 use crate::doctor::{self, Checkup};
 use crate::launcher::{DemoCluster, DemoCommand};
-use crate::model::Model;
+use crate::model::{Model, UNNAMED_OPERATOR};
 use crate::node_command::NodeCommand;
 use crate::screens;
 
@@ -150,8 +150,10 @@ impl Program for Monitor {
     fn headline(model: &Model) -> String {
         let live = if model.is_paused() { "paused" } else { "live" };
         match model.operator() {
-            Some(name) if !model.is_demo() => format!("operator: {} · {live}", text::clean(name)),
-            _ => live.into(),
+            _ if model.is_demo() => live.into(),
+            Some(UNNAMED_OPERATOR) => format!("operator · {live}"),
+            Some(name) => format!("operator: {} · {live}", text::clean(name)),
+            None => live.into(),
         }
     }
 }

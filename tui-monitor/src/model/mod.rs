@@ -17,6 +17,9 @@ use crate::events;
 pub use live::Live;
 pub use rows::{Row, role_label};
 
+/// The name of an operator who gave none, and whose login name is unknown.
+pub const UNNAMED_OPERATOR: &str = "operator";
+
 /// The state shared by all screens.
 #[derive(Debug, Default)]
 pub struct Model {

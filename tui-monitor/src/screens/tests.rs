@@ -470,6 +470,16 @@ fn accept_requests(monitor: &mut MonitorHarness) -> Vec<Effect> {
 }
 
 #[test]
+fn header_does_not_repeat_the_role_as_a_name() {
+    let model = Model::new((1..=3).map(address).collect()).with_key_operator(Some("operator".into()));
+    let mut monitor: MonitorHarness = Harness::new(model, Overview::default(), START_MS);
+    deliver(&mut monitor, (1..=3).map(|node| answer(node, 1, 7, 1_204)));
+
+    monitor.assert_shows("operator · live");
+    assert!(!monitor.picture().contains("operator: "));
+}
+
+#[test]
 fn removing_node_shows_preview_and_needs_confirmation() {
     let mut monitor = as_operator();
     monitor.assert_shows("operator: ada · live");
