@@ -36,6 +36,18 @@ pub(crate) fn escape(text: &str) -> String {
     escaped
 }
 
+/// Escapes a heading like [`escape`], but keeps its code between backticks as code.
+pub(crate) fn escape_heading(heading: &str) -> String {
+    let is_paired = heading.matches('`').count().is_multiple_of(2) && !heading.contains("``");
+    if !is_paired {
+        return escape(heading);
+    }
+
+    let escape_prose = |(at, part): (usize, &str)| if at.is_multiple_of(2) { escape(part) } else { part.to_owned() };
+    let parts: Vec<String> = heading.split('`').enumerate().map(escape_prose).collect();
+    parts.join("`")
+}
+
 /// Wraps plain text in a code block, so that it isn't read as Markdown.
 pub(crate) fn fenced(text: &str) -> String {
     let fence = "`".repeat(longest_backtick_run(text).max(2) + 1);
@@ -92,6 +104,12 @@ mod tests {
         let harmless = "If a < b, then 2 ** n * s[0] is days_left.";
         assert_eq!(escape(harmless), harmless);
         assert_eq!(escape("# a*b*c <b> __init__"), r"\# a\*b\*c \<b> \_\_init\_\_");
+    }
+
+    #[test]
+    fn heading_keeps_its_code() {
+        assert_eq!(escape_heading("`__init__` and a*b"), r"`__init__` and a\*b");
+        assert_eq!(escape_heading("The ` key"), r"The \` key");
     }
 
     #[test]

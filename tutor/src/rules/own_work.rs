@@ -15,7 +15,7 @@ use super::intent::{has_only, has_phrase};
 use super::{dates, named_work, situation};
 use crate::model::fences::strip_invisible;
 use crate::model::prompt::Quote;
-use crate::passages::quotation::{escape, fenced};
+use crate::passages::quotation::{escape, escape_heading, fenced};
 
 /// The cluster sends the output of this many failed tests.
 const MAX_EXPLAINED_TESTS: usize = 5;
@@ -31,7 +31,7 @@ pub(crate) struct Failure<'a> {
 
 impl Failure<'_> {
     pub fn to_markdown(&self) -> String {
-        strip_invisible(&format!("**{}**\n\n{}", escape(self.test.trim()), self.diagnosis))
+        strip_invisible(&format!("**{}**\n\n{}", escape_heading(self.test.trim()), self.diagnosis))
     }
 }
 

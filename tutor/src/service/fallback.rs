@@ -10,7 +10,7 @@ use super::grounding::Grounding;
 use super::quoting::{self, Quotation};
 use crate::answer::instructions::Style;
 use crate::model::fences::strip_invisible;
-use crate::passages::quotation::escape;
+use crate::passages::quotation::{escape, escape_heading};
 use crate::rules::context::QuestionContext;
 use crate::rules::explanation_style::Adaptation;
 use crate::rules::{dates, failed_test, intent, named_work, offer, own_work, situation, task_text, usage};
@@ -181,7 +181,9 @@ impl Fallback<'_> {
 
         if quotation.position == 0 && !self.grounding.contents.is_empty() {
             text += "\n\nAlso on this page: ";
-            text += &escape(&strip_invisible(&self.grounding.contents.join("; ")));
+            let headings: Vec<String> =
+                self.grounding.contents.iter().map(|heading| escape_heading(&strip_invisible(heading))).collect();
+            text += &headings.join("; ");
         }
         (text, TutorAnswer { citations, end: TutorEnd::Quoted.into(), ..TutorAnswer::default() })
     }

@@ -10,7 +10,7 @@ use crate::model::fences::strip_invisible;
 use crate::passages::course_texts::{is_material, is_staff_answer};
 use crate::passages::extract::Outline;
 use crate::passages::material_index::SearchResults;
-use crate::passages::quotation::{escape, source};
+use crate::passages::quotation::{escape_heading, source};
 use crate::rules::explanation_style::{Adaptation, Reason};
 
 /// The lengths of quotations, in words.
@@ -73,7 +73,7 @@ pub(super) fn whole(found: &SearchResults) -> Option<Quotation> {
 pub(super) fn closest(found: &SearchResults) -> Vec<Quotation> {
     let mut seen = HashSet::new();
     let item = |hit: Hit<'_>| {
-        let heading = escape(&strip_invisible(&hit.passage.title));
+        let heading = escape_heading(&strip_invisible(&hit.passage.title));
         let line = hit.outline.best_line(LINE_BYTES, |text| hit.score(text));
         let text = format!("**{heading}** ({})  \n   {line}", source(hit.passage));
         Quotation { text: text.trim_end().into(), remark: String::new(), position: hit.position }
