@@ -1,7 +1,7 @@
 //! The key bindings of every screen.
 
 use lectern_tui_kit::action::Scope;
-use lectern_tui_kit::shared::{account, discussion, material, notifications, search};
+use lectern_tui_kit::shared::{account, calendar, discussion, material, notifications, search};
 
 use crate::admin::accounts::keys::ACCOUNTS_SCOPE;
 use crate::admin::audit::keys::{ACCESSES_SCOPE, ALL_AUDIT_SCOPE, AUDIT_SCOPE};
@@ -11,7 +11,6 @@ use crate::admin::terms::keys::TERMS_SCOPE;
 use crate::assignments::assignment::keys::ASSIGNMENTS_SCOPE;
 use crate::assignments::attendance::keys::ATTENDANCE_SCOPE;
 use crate::assignments::builder::keys::{BUILDER_SCOPE, PICK_QUESTIONS_SCOPE};
-use crate::assignments::event::keys::CALENDAR_SCOPE;
 use crate::autograding::keys::{CHECKER_SCOPE, RERUN_SCOPE, TEST_RESULTS_SCOPE};
 use crate::courses::course::keys::COURSES_SCOPE;
 use crate::courses::materials::keys::{MATERIALS_SCOPE, OPENINGS_SCOPE};
@@ -129,7 +128,7 @@ pub const SCOPES: &[Scope] = &[
     DETAIL_SCOPE,
     OUTAGES_SCOPE,
     EXTENDING_SCOPE,
-    CALENDAR_SCOPE,
+    calendar::SCOPE,
     search::SCOPE,
     notifications::SCOPE,
     material::READER_SCOPE,

@@ -130,7 +130,6 @@ impl Program for Instructor {
 
 impl SharedScreens for Instructor {
     const ROLE: Role = Role::Staff;
-    const CALENDAR_SCOPE: &'static Scope = &crate::assignments::event::keys::CALENDAR_SCOPE;
 
     fn preview_assignment(assignment: &v1::Assignment, pane: &Pane<'_>) -> Option<Preview> {
         previews::assignment(assignment, pane)

@@ -4,5 +4,4 @@ pub mod assignment;
 pub mod attendance;
 pub mod blueprint;
 pub mod builder;
-pub mod event;
 pub mod rehearsal;

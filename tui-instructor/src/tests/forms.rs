@@ -21,7 +21,6 @@ const BLANK_FORMS: &[&str] = &[
     "a",
     "d",
     "X",
-    "c a",
     "A a",
     "A i",
     "A j x",

@@ -6,7 +6,6 @@ mod class_lists;
 mod counts;
 mod courses;
 mod email;
-mod events;
 mod extensions;
 mod groups;
 mod help_queue;

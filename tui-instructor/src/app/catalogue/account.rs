@@ -3,7 +3,7 @@
 use lectern_tui_kit::catalogue::Needs;
 use lectern_tui_kit::list_screen::ListScreen;
 use lectern_tui_kit::shared::account;
-use lectern_tui_kit::shared::calendar::CalendarScreen;
+use lectern_tui_kit::shared::calendar::{self, CalendarScreen};
 use lectern_tui_kit::shared::notifications::{self, NotificationList};
 use lectern_tui_kit::shared::search::{self, SearchScreen};
 
@@ -13,8 +13,6 @@ use crate::admin::audit::keys::ALL_AUDIT_SCOPE;
 use crate::admin::links::keys::LINKS_SCOPE;
 use crate::admin::terms::keys::TERMS_SCOPE;
 use crate::admin::{accounts, audit, links, terms};
-use crate::assignments::event;
-use crate::assignments::event::keys::{ADD_EVENT, CALENDAR_SCOPE};
 use crate::courses::course;
 use crate::courses::course::keys::{COURSES_SCOPE, TERMS};
 use crate::courses::course::screen::Courses;
@@ -43,12 +41,8 @@ pub const ENTRIES: &[Entry] = &[
         .words("upcoming deadlines, what is due this week, schedule")
         .command("calendar list")
         .keys(&[CALENDAR])
-        .shows(&[&CALENDAR_SCOPE])
+        .shows(&[&calendar::SCOPE])
         .page("calendar", "Calendar"),
-    Entry::new("Add an event to the calendar", NOTHING, |_, cx| cx.push(event::form::add(cx.model)))
-        .words("calendar event, put a date in the calendar, schedule a guest lecture, review session, field trip")
-        .keys(&[ADD_EVENT])
-        .only(event::form::organisers),
     Entry::new("Search all courses", NOTHING, |_, cx| cx.push(SearchScreen::new("")))
         .words("search, find text")
         .covers(&["search"])

@@ -1,12 +1,11 @@
 //! The jobs that are done on a screen's own rows, or in the monitor.
 
-use lectern_tui_kit::shared::{account, discussion, notifications};
+use lectern_tui_kit::shared::{account, calendar, discussion, notifications};
 use lectern_tui_kit::signpost::{RelatedCommand, Signpost};
 
 use crate::admin::accounts::keys::ACCOUNTS_SCOPE;
 use crate::admin::links::keys::LINKS_SCOPE;
 use crate::admin::terms::keys::TERMS_SCOPE;
-use crate::assignments::event::keys::CALENDAR_SCOPE;
 use crate::autograding::keys::CHECKER_SCOPE;
 use crate::courses::materials::keys::MATERIALS_SCOPE;
 use crate::deadlines::extensions::keys::EXTENSIONS_SCOPE;
@@ -158,7 +157,7 @@ pub const SIGNPOSTS: &[Signpost] = &[
     Signpost::new("Delete a formula", &FORMULAS_SCOPE, "delete")
         .words("delete a column")
         .covers(&["column delete", "result delete"]),
-    Signpost::new("Export the calendar", &CALENDAR_SCOPE, "export")
+    Signpost::new("Export the calendar", &calendar::SCOPE, "export")
         .words("add deadlines to my calendar, sync, google calendar, outlook, ical, ics")
         .covers(&["calendar export"]),
     Signpost::new("Mark all notifications as read", &notifications::SCOPE, "all-read")

@@ -34,8 +34,6 @@ use crate::widgets::preview::Preview;
 pub trait SharedScreens: Program {
     /// The role in which this program's users view threads and announcements.
     const ROLE: discussion::Role;
-    /// The calendar's keys. A program can add those of its catalogue's entries.
-    const CALENDAR_SCOPE: &'static crate::action::Scope = &calendar::SCOPE;
     /// Returns the session in which operations run.
     fn session(env: &Self::Env) -> &Session;
     /// Returns the id of the course with this slug, if it is known. Events name courses by id.

@@ -160,7 +160,7 @@ impl<P: SharedScreens> CalendarScreen<P> {
 
 impl<P: SharedScreens> Screen<P> for CalendarScreen<P> {
     fn scope(&self) -> &'static Scope {
-        P::CALENDAR_SCOPE
+        &SCOPE
     }
 
     fn title(&self, _model: &P::Model) -> String {
