@@ -30,6 +30,7 @@ mod methods;
 #[cfg(test)]
 mod reference;
 mod release;
+mod test_summary;
 pub mod unread;
 
 pub use release::Release;

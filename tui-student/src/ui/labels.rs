@@ -150,11 +150,11 @@ pub fn due_item_status(item: &v1::DueItem, ctx: &RenderContext) -> Span<'static>
     match item {
         v1::DueItem { under_way: true, .. } => Span::styled(IN_PROGRESS, theme.warn),
         v1::DueItem { score: Some(score), .. } => {
-            let style = score_style(*score, item.points_possible, item.tests, ctx);
+            let style = score_style(*score, item.points_possible, item.test_summary(), ctx);
             Span::styled(format!("graded {}", format_score(*score, item.points_possible)), style)
         }
         v1::DueItem { submitted: true, .. } => {
-            tests_status(item.tests, ctx).unwrap_or_else(|| Span::styled("submitted", theme.good))
+            tests_status(item.test_summary(), ctx).unwrap_or_else(|| Span::styled("submitted", theme.good))
         }
         v1::DueItem { late_work_waits: true, .. } => Span::styled(LATE_WORK_PENDING, theme.info),
         v1::DueItem { missing: true, .. } => Span::styled("missing", theme.bad),
@@ -178,9 +178,9 @@ pub fn assignment_status(assignment: &v1::Assignment, ctx: &RenderContext) -> Sp
     }
     if let Some(score) = mine.score {
         let possible = assignment.settings.as_ref().map_or(0, |settings| settings.points_possible);
-        return Span::styled(format_score(score, possible), score_style(score, possible, mine.tests, ctx));
+        return Span::styled(format_score(score, possible), score_style(score, possible, mine.test_summary(), ctx));
     }
-    if let Some(status) = tests_status(mine.tests, ctx) {
+    if let Some(status) = tests_status(mine.test_summary(), ctx) {
         return if mine.late { Span::styled(format!("late, {}", status.content), theme.warn) } else { status };
     }
     match mine {

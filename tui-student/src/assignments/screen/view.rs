@@ -107,8 +107,8 @@ impl AssignmentScreen {
             Span::styled("being submitted", theme.info)
         } else {
             // Leave the test results out of the status, because the header shows them on a separate line.
-            let is_failing = mine.tests.as_ref().is_some_and(lectern_features::checks::check::is_failing);
-            let mine = Some(v1::MySubmissionState { tests: None, ..mine });
+            let is_failing = mine.test_summary().as_ref().is_some_and(lectern_features::checks::check::is_failing);
+            let mine = Some(v1::MySubmissionState { tests: None, tests_unscored: false, ..mine });
             let status = labels::assignment_status(&v1::Assignment { mine, ..assignment.clone() }, ctx);
             if is_failing { status.style(theme.warn) } else { status }
         };

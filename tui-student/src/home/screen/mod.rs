@@ -195,7 +195,7 @@ impl Home {
 
     /// Returns the selected task if it has test results.
     fn tested_task(&self) -> Option<&Task> {
-        self.due.selected().filter(|task| self.focus == Section::Due && task.item.tests.is_some())
+        self.due.selected().filter(|task| self.focus == Section::Due && task.item.test_summary().is_some())
     }
 
     fn count(&self, section: Section) -> usize {

@@ -57,11 +57,11 @@ impl Task {
 
     /// Returns true if the latest attempt fails tests that the student can see.
     pub fn is_failing(&self) -> bool {
-        self.item.tests.as_ref().is_some_and(check::is_failing)
+        self.item.test_summary().as_ref().is_some_and(check::is_failing)
     }
 
     fn is_being_tested(&self) -> bool {
-        self.item.tests.is_some_and(|tests| tests.pending)
+        self.item.test_summary().is_some_and(|tests| tests.pending)
     }
 
     /// Returns how urgent the task is at `now_ms`.
@@ -94,7 +94,7 @@ impl Task {
             _ if self.new_grade && self.item.score.is_some() => {
                 let (score, possible) = (self.item.score.unwrap_or_default(), self.item.points_possible);
                 let label = format!("{} {}", labels::format_score(score, possible), ctx.glyphs.unread);
-                Span::styled(label, labels::score_style(score, possible, self.item.tests, ctx))
+                Span::styled(label, labels::score_style(score, possible, self.item.test_summary(), ctx))
             }
             _ => labels::due_item_status(&self.item, ctx),
         }
@@ -108,7 +108,7 @@ impl Task {
         if self.item.late_work_waits {
             return Some("You missed the closing date. Your instructor decides whether to accept it.".into());
         }
-        if self.is_failing() && self.item.tests.is_some_and(|tests| tests.unscored) {
+        if self.is_failing() && self.item.tests_unscored {
             return Some(format!("Your latest attempt is submitted, but has no score. Press {TESTS} to see why."));
         }
         if self.is_failing() {
@@ -216,8 +216,7 @@ mod tests {
 
     #[test]
     fn failing_work_needs_a_fix_only_if_one_can_count() {
-        let tests = Some(v1::TestSummary { unscored: true, ..Default::default() });
-        let item = v1::DueItem { submitted: true, tests, ..due(NOW_MS + 1) };
+        let item = v1::DueItem { submitted: true, tests_unscored: true, ..due(NOW_MS + 1) };
         assert_eq!(urgency(item.clone()), Urgency::Fix);
         assert_eq!(urgency(v1::DueItem { is_settled: true, ..item }), Urgency::Done);
     }

@@ -65,7 +65,7 @@ fn item_status(item: &v1::DueItem, now_ms: i64) -> String {
         v1::DueItem { score: Some(score), .. } => {
             format!("graded {} / {}", text::points(*score), text::points(item.points_possible))
         }
-        v1::DueItem { submitted: true, .. } => check::with_summary("submitted", item.tests),
+        v1::DueItem { submitted: true, .. } => check::with_summary("submitted", item.test_summary()),
         v1::DueItem { late_work_waits: true, .. } => "late-work request pending".into(),
         v1::DueItem { missing: true, .. } => "missing".into(),
         v1::DueItem { uploading: true, .. } => "uploading".into(),

@@ -73,7 +73,8 @@ pub(crate) fn add_to(view: &View<'_>, assignment: &AssignmentRecord, found: &mut
 
     let Some(mine) = found.mine.as_mut().filter(|mine| mine.attempts_used > 0) else { return Ok(()) };
     if mine.score.is_none() || mine.due_at_ms.is_none_or(|due_at_ms| due_at_ms >= view.now_ms) {
-        mine.tests = of_caller(view, &found.course_slug, assignment)?;
+        let summary = of_caller(view, &found.course_slug, assignment)?;
+        (mine.tests, mine.tests_unscored) = v1::TestSummary::split(summary);
     }
     Ok(())
 }

@@ -71,6 +71,9 @@ impl Candidate {
         let is_settled = self.is_submitted
             && (attempt_lock::holds_all(view.store, assignment, user_id)?
                 || attempt_lock::is_out_of_attempts(view.store, assignment, user_id, dates)?);
+        let summary = if self.is_submitted { summary::of_caller(view, &access.course.slug, assignment)? } else { None };
+        let (tests, tests_unscored) = v1::TestSummary::split(summary);
+
         Ok(v1::DueItem {
             is_settled,
             assignment_id: id.into(),
@@ -88,7 +91,8 @@ impl Candidate {
             score: self.score,
             under_way: self.is_under_way,
             late_work_waits: self.has_pending_late_work,
-            tests: if self.is_submitted { summary::of_caller(view, &access.course.slug, assignment)? } else { None },
+            tests,
+            tests_unscored,
         })
     }
 }

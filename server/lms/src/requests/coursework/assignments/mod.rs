@@ -356,6 +356,7 @@ fn my_submission_state(
         late_days_left: lateness::late_days_left(view.store, assignment.course_id(), user_id, &policy)?,
         under_way: is_under_way,
         tests: None,
+        tests_unscored: false,
         clock: timed::to_proto(view.store, assignment, user_id, dates)?,
         over: !is_under_way && is_over(view, assignment, dates)?,
         joined_later: submission.is_none() && team::attempts_used(view.store, assignment.id(), user_id)? > 0,
