@@ -13,14 +13,14 @@ use crate::app::program::Instructor;
 const STUDENT_SCREENS: [&str; 5] = ["enter 2 j j", "enter 6 I", "enter enter", "enter enter enter", "enter 6"];
 
 /// Searches for `query`, and chooses the first result.
-fn choose(program: &mut Harness<Instructor>, fake: &mut Fake, query: &str) {
+pub(super) fn choose(program: &mut Harness<Instructor>, fake: &mut Fake, query: &str) {
     keys(program, fake, ":");
     program.input(lectern_tui_kit::app::Input::Paste(query.into()));
     keys(program, fake, "enter");
 }
 
 /// Takes the first answer to each of the menu's questions.
-fn answer_questions(program: &mut Harness<Instructor>, fake: &mut Fake) {
+pub(super) fn answer_questions(program: &mut Harness<Instructor>, fake: &mut Fake) {
     for _ in 0..2 {
         if program.screen().contains(": which ") {
             keys(program, fake, "enter");

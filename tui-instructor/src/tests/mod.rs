@@ -16,6 +16,7 @@ pub mod pictures;
 mod previews;
 mod random;
 mod situations;
+mod tasks;
 mod teams;
 mod writing;
 

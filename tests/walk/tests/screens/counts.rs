@@ -92,6 +92,25 @@ fn anonymous_count_opens_no_names() {
 }
 
 #[test]
+fn anonymous_work_does_not_list_who_has_not_submitted() {
+    let mut ines = open_task(&class(), "ines", "Report");
+    ines.assert_hides("who hasn't");
+
+    ines.press("n");
+    ines.assert_shows("This is graded anonymously.");
+}
+
+#[test]
+fn teammate_of_a_submitter_has_submitted() {
+    let mut ines = open_task(&class(), "ines", "to grade   Lab");
+    ines.press("n");
+    ines.assert_shows("(not submitted)");
+
+    let listed = students(&ines);
+    assert!(!listed.is_empty() && !listed.contains(&"ada") && !listed.contains(&"cleo"), "{listed:?}");
+}
+
+#[test]
 fn team_is_counted_and_listed_once() {
     let server = class();
     let mut ines = staff(&server, "ines", "2");

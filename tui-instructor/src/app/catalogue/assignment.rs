@@ -28,6 +28,7 @@ use crate::grading::graders::keys::GRADERS_SCOPE;
 use crate::grading::graders::screen::Graders;
 use crate::grading::marking::keys::{self as queue, ATTEMPT_CHANGES_SCOPE, GRADING_SCOPE, QUEUE_SCOPE, STUDENTS_SCOPE};
 use crate::grading::marking::posting::Posting;
+use crate::grading::marking::queue::{QueueScreen, not_submitted_obstacle};
 use crate::grading::rubrics::keys::RUBRIC_SCOPE;
 use crate::grading::rubrics::screen::RubricScreen;
 use crate::grading::similar::keys::{PASSAGES_SCOPE, SIMILAR_SCOPE};
@@ -193,12 +194,19 @@ pub const ENTRIES: &[Entry] = &[
     .only(roles::assignment_editors),
     Entry::new("Show who has submitted", ANY, open_submissions)
         .words(
-            "who hasn't turned it in, \
-             who hasn't submitted, missing submissions, students with missing work, who is late, who submitted \
-             late, list the submissions, how many have submitted, late submissions, overdue work",
+            "who is late, who submitted late, list the submissions, view submissions, how many have submitted, \
+             late submissions",
         )
         .command("submission list {}")
         .covers(&["assignment activity"]),
+    Entry::new("Show who hasn't submitted", ANY, open_not_submitted)
+        .words(
+            "missing, missing submissions, students with missing work, who is missing, who hasn't turned in the \
+             assignment, students with no submission, who still needs to submit, overdue work",
+        )
+        .command("submission list {}")
+        .keys(&[queue::NOT_SUBMITTED])
+        .unless(|it, model| not_submitted_obstacle(model.assignment(it)?)),
     Entry::new("Remind students to submit", ANY, |it, cx| reminders::screen::remind(&it.hw(), None, cx))
         .words("send a reminder, email students who haven't submitted, remind of the deadline, missing work")
         .command("assignment remind {}")
@@ -319,6 +327,13 @@ pub const ENTRIES: &[Entry] = &[
 
 fn open_submissions(selection: &Selection, cx: &mut Cx<'_>) {
     Instructor::open_assignment(cx, &selection.course, &selection.assignment);
+}
+
+fn open_not_submitted(selection: &Selection, cx: &mut Cx<'_>) {
+    with_assignment(selection, cx, |found, cx| match not_submitted_obstacle(&found) {
+        Some(reason) => refuse(reason, cx),
+        None => cx.push(QueueScreen::new(found).not_submitted_only()),
+    });
 }
 
 /// Without a selected student, the form asks for a student or a section.

@@ -16,6 +16,9 @@ pub const FETCH_WORK: Action =
 /// Toggles between showing only ungraded work and showing all students.
 pub const UNGRADED: Action =
     Action::new("ungraded", &["w"], "to grade only", "Show only work that needs a grade, or all students.").in_bar();
+/// Toggles between showing only the students without a submission and showing all students.
+pub const NOT_SUBMITTED: Action =
+    Action::new("not-submitted", &["n"], "not submitted", "Show only the students who haven't submitted, or all.");
 /// Posts the assignment's grades, so that students can see them.
 pub const POST: Action =
     Action::new("post", &["P"], "post", "Show the grades of this assignment to students.").in_bar();
@@ -47,6 +50,7 @@ const QUEUE: Group = Group {
     title: "Submissions",
     actions: &[
         UNGRADED,
+        NOT_SUBMITTED,
         MY_STUDENTS_ONLY,
         POST,
         HIDE,

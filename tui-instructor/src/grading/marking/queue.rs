@@ -27,8 +27,8 @@ use ratatui::layout::Rect;
 use ratatui::text::{Line, Span};
 
 use super::keys::{
-    EDIT_ASSIGNMENT, FETCH_WORK, HIDE, MY_STUDENTS_ONLY, POST, POST_ONE, QUEUE_SCOPE, REMIND, SUBMIT_FOR_STUDENT,
-    UNGRADED,
+    EDIT_ASSIGNMENT, FETCH_WORK, HIDE, MY_STUDENTS_ONLY, NOT_SUBMITTED, POST, POST_ONE, QUEUE_SCOPE, REMIND,
+    SUBMIT_FOR_STUDENT, UNGRADED,
 };
 use super::posting::{Posting, count_students};
 use super::screen::{GradingScreen, Preview};
@@ -67,6 +67,7 @@ enum Shown {
     All,
     ToGrade,
     ToPost,
+    NotSubmitted,
 }
 
 /// Lists an assignment's submissions, and lets the user start grading and post or hide grades.
@@ -125,6 +126,12 @@ impl QueueScreen {
         Self { shown: Shown::ToPost, ..self }
     }
 
+    /// Starts with the list filtered to students without a submission.
+    #[must_use]
+    pub fn not_submitted_only(self) -> Self {
+        Self { shown: Shown::NotSubmitted, ..self }
+    }
+
     fn load_team_queue(&mut self) {
         if self.assignment.value().is_some_and(records::has_teams) {
             self.team_queue.set(TeamQueue(self.hw.clone()));
@@ -174,6 +181,10 @@ impl QueueScreen {
         let empty_message = match (shown, mine) {
             (Shown::All, false) => NO_STUDENTS,
             (Shown::ToPost, _) => &format!("All grades are posted. Press {UNGRADED} to show all students."),
+            (Shown::NotSubmitted, true) => {
+                &format!("All your students have submitted. Press {MY_STUDENTS_ONLY} to show the others.")
+            }
+            (Shown::NotSubmitted, false) => &format!("Everybody has submitted. Press {UNGRADED} to show all students."),
             (Shown::ToGrade, true) => &format!(
                 "None of your students' work needs a grade. Press {UNGRADED} or {MY_STUDENTS_ONLY} to show more."
             ),
@@ -184,6 +195,7 @@ impl QueueScreen {
             Shown::All => true,
             Shown::ToGrade => is_to_grade(row, representatives.as_ref()),
             Shown::ToPost => row.grade.as_ref().is_some_and(|grade| !grade.posted),
+            Shown::NotSubmitted => row.attempts == 0,
         };
         self.list.keep_only(move |row| is_shown(row) && (!mine || is_mine(row)), empty_message);
     }
@@ -269,6 +281,17 @@ impl QueueScreen {
         self.assignment.value().is_some_and(records::is_on_paper)
     }
 
+    /// Names the keys that list and remind the students who haven't submitted.
+    fn not_submitted_hint(&self) -> String {
+        if !self.settings().published {
+            String::new()
+        } else if self.shown == Shown::NotSubmitted {
+            format!(" ({REMIND} remind)")
+        } else {
+            format!(" ({NOT_SUBMITTED} who hasn't, {REMIND} remind)")
+        }
+    }
+
     fn progress_spans(&self, ctx: &RenderContext) -> Vec<Span<'static>> {
         let theme = ctx.theme;
         let section = self.section.section();
@@ -293,15 +316,11 @@ impl QueueScreen {
         let bar = ctx.glyphs.full.repeat(filled) + &ctx.glyphs.empty.repeat(PROGRESS_BAR_WIDTH - filled) + " ";
         let progress = if all == 0 { "nothing graded".to_owned() } else { format!("{graded} of {all} graded") };
         let bar = if ctx.plain || all == 0 { String::new() } else { bar };
-        let remind = if submitted < students && self.settings().published {
-            &ctx.key_hint(&format!(" ({REMIND} remind)"))
-        } else {
-            ""
-        };
+        let hint = if submitted < students { ctx.key_hint(&self.not_submitted_hint()) } else { String::new() };
         let submitted = if self.is_on_paper() {
             count_students(students)
         } else {
-            format!("{submitted} of {students} submitted{remind}")
+            format!("{submitted} of {students} submitted{hint}")
         };
         vec![
             Span::styled(format!("{bar}{progress}"), if waiting > 0 { theme.text } else { theme.good }),
@@ -345,6 +364,7 @@ impl Screen<Instructor> for QueueScreen {
             LIVE_QUIZ if !self.assignment.value().is_some_and(has_clock) => {
                 Some("This assignment is not a quiz, and has no time limit.".into())
             }
+            NOT_SUBMITTED => self.assignment.value().and_then(not_submitted_obstacle),
             REMIND if self.is_on_paper() => Some("Students don't submit this online.".into()),
             OPEN if self.list.selected().is_none() => Some("No submission is selected.".into()),
             OVERRIDE if self.names_hidden() => {
@@ -397,6 +417,10 @@ impl Screen<Instructor> for QueueScreen {
             OPEN => self.grade(cx),
             UNGRADED => {
                 self.shown = if self.shown == Shown::All { Shown::ToGrade } else { Shown::All };
+                self.apply_filters(cx.model);
+            }
+            NOT_SUBMITTED => {
+                self.shown = if self.shown == Shown::NotSubmitted { Shown::All } else { Shown::NotSubmitted };
                 self.apply_filters(cx.model);
             }
             POST | HIDE => {
@@ -526,6 +550,8 @@ impl Screen<Instructor> for QueueScreen {
             (Shown::ToPost, false) => format!("{title} (to post)"),
             (Shown::ToGrade, true) => format!("{title} (yours to grade)"),
             (Shown::ToGrade, false) => format!("{title} (to grade)"),
+            (Shown::NotSubmitted, true) => format!("{title} (yours, not submitted)"),
+            (Shown::NotSubmitted, false) => format!("{title} (not submitted)"),
             (Shown::All, true) => format!("{title} (yours)"),
             (Shown::All, false) => title,
         };
@@ -533,6 +559,17 @@ impl Screen<Instructor> for QueueScreen {
         let inner = canvas.pane(area, &labels::with_selected(&title, self.list.table().marked().len()), true);
         let below = canvas.header(inner, self.header_lines(model, inner, canvas.ctx));
         self.list.view(below, canvas);
+    }
+}
+
+/// Returns why the students without a submission can't be listed, if they can't.
+pub fn not_submitted_obstacle(assignment: &v1::Assignment) -> Option<String> {
+    if records::is_on_paper(assignment) {
+        Some("Students don't submit this online.".into())
+    } else if assignment.names_hidden {
+        Some("This is graded anonymously.".into())
+    } else {
+        None
     }
 }
 

@@ -1,0 +1,28 @@
+//! Tests that a newcomer's everyday questions are answered on a screen of 80 columns.
+
+use super::menu::{answer_questions, choose};
+use super::{keys, start_and_press};
+
+#[test]
+fn count_of_submissions_leads_to_who_has_none() {
+    let (mut program, mut fake) = start_and_press("enter enter");
+    program.assert_shows("19 of 20 submitted (n who hasn't, r remind)");
+
+    keys(&mut program, &mut fake, "n");
+    program.assert_shows("(not submitted)");
+    program.assert_shows("▸ Fatima al-Fihri");
+    program.assert_hides("Ada Lovelace");
+
+    keys(&mut program, &mut fake, "n");
+    program.assert_shows("Ada Lovelace");
+}
+
+#[test]
+fn menu_lists_who_has_not_submitted() {
+    let (mut program, mut fake) = start_and_press("enter");
+    choose(&mut program, &mut fake, "missing");
+    answer_questions(&mut program, &mut fake);
+
+    program.assert_shows("▸ Fatima al-Fihri");
+    program.assert_hides("Ada Lovelace");
+}
