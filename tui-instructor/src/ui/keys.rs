@@ -10,6 +10,9 @@ use lectern_tui_kit::widgets::file_picker::PICKER;
 pub const SECTION_FILTER: Action =
     Action::new("section", &["v"], "section", "Show only the next section, or all students.").in_bar();
 pub const BY_SECTION: Group = Group { name: "by-section", title: "Sections", actions: &[SECTION_FILTER] };
+/// Opens the selected quiz's questions, attempts and results.
+pub const QUIZ: Action =
+    Action::new("quiz", &["z"], "quiz results", "Show a quiz's questions, attempts and results.").in_bar();
 /// Opens the live view of a quiz.
 pub const LIVE_QUIZ: Action =
     Action::new("live", &["Z"], "proctor", "Watch a quiz or exam: who has started, and their time left.");

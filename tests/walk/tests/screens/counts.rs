@@ -172,3 +172,17 @@ fn sorting_is_offered_and_goes_to_the_top() {
     ines.press("s s");
     ines.assert_shows("▸ Name of eva");
 }
+
+#[test]
+fn submissions_of_a_quiz_lead_to_its_results() {
+    let mut ines = staff(&class(), "ines", "enter enter");
+    ines.assert_hides("quiz results");
+
+    ines.press("esc");
+    select(&mut ines, "quiz");
+    ines.press("enter");
+    ines.assert_shows("z quiz results");
+
+    ines.press("z");
+    ines.assert_shows("mean of first attempts");
+}

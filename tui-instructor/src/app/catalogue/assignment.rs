@@ -44,7 +44,7 @@ use crate::results::formulas::admissions::Admissions;
 use crate::results::formulas::keys::{ADMISSIONS_SCOPE, WAIVE_PREREQUISITE};
 use crate::results::gradebook::statistics::StatisticsScreen;
 use crate::results::gradebook::{exports, keys as gradebook};
-use crate::ui::keys::{ADD, BUILD, DELETE, EDIT, LIVE_QUIZ, OVERRIDE, PUBLISH};
+use crate::ui::keys::{self, ADD, BUILD, DELETE, EDIT, LIVE_QUIZ, OVERRIDE, PUBLISH};
 use crate::ui::records;
 use crate::ui::roles;
 
@@ -317,11 +317,12 @@ pub const ENTRIES: &[Entry] = &[
     Entry::new("Show quiz results", Needs::assignment(QUIZ), |it, cx| cx.push(QuizScreen::new(it.hw())))
         .words(
             "quiz attempts, quiz statistics, students' quiz answers, item analysis, hardest questions, how the \
-             class did on a quiz, which questions students got wrong",
+             class did on a quiz, which questions students got wrong, most missed question, how did the quiz \
+             go",
         )
         .command("quiz results {}")
         .covers(&["quiz attempt", "quiz statistics"])
-        .keys(&[list::QUIZ])
+        .keys(&[keys::QUIZ])
         .shows(&[&QUIZ_SCOPE]),
 ];
 

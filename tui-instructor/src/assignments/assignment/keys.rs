@@ -2,7 +2,7 @@
 
 use lectern_tui_kit::action::{Action, Group, LIST, Scope};
 
-use crate::ui::keys::{ADD, BUILD, BY_SECTION, COURSE, DELETE, EDIT, LIVE_QUIZ, PUBLISH, SELECT_ROW};
+use crate::ui::keys::{ADD, BUILD, BY_SECTION, COURSE, DELETE, EDIT, LIVE_QUIZ, PUBLISH, QUIZ, SELECT_ROW};
 
 /// Opens the attendance list of the selected assignment.
 pub const ATTENDANCE: Action = Action::new(
@@ -49,8 +49,6 @@ pub const LATE_RULES: Action =
 /// Opens the question bank.
 pub const BANK: Action =
     Action::new("bank", &["b"], "questions", "Show the question bank, which quizzes draw from.").in_bar();
-/// Opens the selected quiz's questions, attempts and results.
-pub const QUIZ: Action = Action::new("quiz", &["z"], "quiz", "Show a quiz's questions, attempts and results.");
 /// Shows which topics students find difficult.
 pub const TOPICS: Action =
     Action::new("topics", &["t"], "topics", "Show which topics students find difficult.").in_bar();

@@ -3,7 +3,7 @@
 use lectern_tui_kit::action::{Action, EDITING, Group, LIST, READER_MOVES, Scope};
 
 use crate::messages::email::keys::EMAIL;
-use crate::ui::keys::{BUILD, BY_SECTION, LIVE_QUIZ, OVERRIDE, SELECT_ROW, STUDENT_PAGE};
+use crate::ui::keys::{BUILD, BY_SECTION, LIVE_QUIZ, OVERRIDE, QUIZ, SELECT_ROW, STUDENT_PAGE};
 
 /// Opens the form that compares an assignment's submissions.
 pub const SIMILAR: Action = Action::new("similar", &["%"], "plagiarism", "Check the submissions for plagiarism.");
@@ -49,6 +49,7 @@ const QUEUE: Group = Group {
     name: "queue",
     title: "Submissions",
     actions: &[
+        QUIZ,
         UNGRADED,
         NOT_SUBMITTED,
         MY_STUDENTS_ONLY,

@@ -9,7 +9,7 @@ use lectern_features::courses::section::InSection as _;
 use lectern_features::coursework::assignment::{class_due_at_ms, outage_note};
 use lectern_features::coursework::submission::attempts_label;
 use lectern_features::coursework::timed;
-use lectern_features::quizzes::quiz::has_clock;
+use lectern_features::quizzes::quiz::{has_clock, is_quiz};
 use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, OPEN, REFRESH, Scope};
 use lectern_tui_kit::operation::{Live, LiveData, Query as _, Ticket};
@@ -46,7 +46,7 @@ use crate::messages::email::screen::{EmailScreen, addressed};
 use crate::messages::reminders;
 use crate::results::policy;
 use crate::ui::course_fields::zone_of;
-use crate::ui::keys::{LIVE_QUIZ, OVERRIDE, SECTION_FILTER, SELECT_ROW, STUDENT_PAGE};
+use crate::ui::keys::{LIVE_QUIZ, OVERRIDE, QUIZ, SECTION_FILTER, SELECT_ROW, STUDENT_PAGE};
 use crate::ui::section_filter::SectionFilter;
 use crate::ui::{labels, names, records};
 
@@ -364,6 +364,7 @@ impl Screen<Instructor> for QueueScreen {
             LIVE_QUIZ if !self.assignment.value().is_some_and(has_clock) => {
                 Some("This assignment is not a quiz, and has no time limit.".into())
             }
+            QUIZ if !self.assignment.value().is_some_and(is_quiz) => Some("This assignment is not a quiz.".into()),
             NOT_SUBMITTED => self.assignment.value().and_then(not_submitted_obstacle),
             REMIND if self.is_on_paper() => Some("Students don't submit this online.".into()),
             OPEN if self.list.selected().is_none() => Some("No submission is selected.".into()),

@@ -1,12 +1,15 @@
 //! The staff's quiz screen. It shows statistics for each question and the students' attempts, and opens the quiz's
 //! settings in the user's editor.
 
+use std::cmp::{Ordering, Reverse};
+
 use lectern_features::quizzes::quiz;
 use lectern_proto::v1::{self, QuizAttemptState};
 use lectern_questions::{read_quiz, write_quiz};
 use lectern_session::args::AssignmentRef;
 use lectern_tui_kit::action::{Action, OPEN, Scope};
 use lectern_tui_kit::operation::{Live, LiveData, Ticket};
+use lectern_tui_kit::overflow::AtMost as _;
 use lectern_tui_kit::program::KitAnswer;
 use lectern_tui_kit::remote::RequestId;
 use lectern_tui_kit::render_context::{Canvas, RenderContext};
@@ -132,22 +135,29 @@ impl QuizScreen {
             format!("mean of first attempts {mean} of {possible}"),
         ];
         let mut lines = ctx.facts(first, width);
+        let second = second.into_iter().chain(most_missed(&statistics.items));
         lines.extend(ctx.facts(second.map(|fact| Span::styled(fact, theme.dim)), width));
         lines
     }
 
-    /// Draws the questions. The note on discrimination goes below them, unless it would crowd them out.
+    /// Draws the questions, and below them what students chose in the selected one. The note on discrimination comes
+    /// last, unless it would crowd them out.
     fn view_questions(&self, area: Rect, canvas: &mut Canvas<'_>) {
-        let note: Vec<_> = text::wrapped(DISCRIMINATION_NOTE, area.width, canvas.ctx.theme.dim).collect();
-        let note_rows = u16::try_from(note.len()).unwrap_or(u16::MAX);
-        if self.items.selected().is_none() || note_rows > area.height / 3 {
-            self.items.view(area, canvas, true);
-            return;
+        let ctx = canvas.ctx;
+        let Some(selected) = self.items.selected() else { return self.items.view(area, canvas, true) };
+        let room = usize::from(area.height / 3);
+
+        let choices = text::wrapped(&describe_choices(selected), area.width, ctx.theme.text).collect::<Vec<_>>();
+        let mut lines: Vec<_> = choices.into_iter().filter(|line| line.width() > 0).at_most(room, ctx).collect();
+        let note: Vec<_> = text::wrapped(DISCRIMINATION_NOTE, area.width, ctx.theme.dim).collect();
+        if lines.len() + note.len() <= room {
+            lines.extend(note);
         }
 
-        let [table, footer] = Layout::vertical([Constraint::Fill(1), Constraint::Length(note_rows)]).areas(area);
+        let rows = u16::try_from(lines.len()).unwrap_or(u16::MAX);
+        let [table, footer] = Layout::vertical([Constraint::Fill(1), Constraint::Length(rows)]).areas(area);
         self.items.view(table, canvas, true);
-        canvas.lines(footer, note);
+        canvas.lines(footer, lines);
     }
 }
 
@@ -279,6 +289,33 @@ fn attempt_screen(attempt: &v1::QuizAttempt, now_ms: i64) -> DetailScreen {
     screen.with_time("Begun", attempt.started_at_ms)
 }
 
+fn by_share_right(a: &v1::ItemStatistics, b: &v1::ItemStatistics) -> Ordering {
+    (a.right * b.asked.max(1)).cmp(&(b.right * a.asked.max(1)))
+}
+
+/// Names the question that the smallest share of students got right. One with ungraded answers doesn't count yet.
+fn most_missed(items: &[v1::ItemStatistics]) -> Option<String> {
+    let missed = || items.iter().filter(|it| it.right < it.asked && it.waits_for_marking == 0);
+    let worst = missed().min_by(|a, b| by_share_right(a, b))?;
+    let ties = match missed().filter(|it| by_share_right(it, worst).is_eq()).count() - 1 {
+        0 => String::new(),
+        others => format!(" and {others} more"),
+    };
+    Some(format!("most missed: question {}{ties} ({} right)", worst.item, format_share(worst.right, worst.asked)))
+}
+
+/// Says how many students chose each option, the most popular first. Returns nothing for a question without options.
+fn describe_choices(row: &v1::ItemStatistics) -> String {
+    let mut choices: Vec<_> = row.chosen.iter().zip(&row.options).collect();
+    if choices.is_empty() {
+        return String::new();
+    }
+
+    choices.sort_by_key(|(count, _)| Reverse(**count));
+    let choices: Vec<_> = choices.iter().map(|(count, it)| format!("{count} chose \"{}\"", first_line(it))).collect();
+    text::clean(&format!("Question {}: {}.", row.item, choices.join(", ")))
+}
+
 fn questions_table() -> Table<v1::ItemStatistics> {
     let columns = vec![
         Column::new("no.", Width::Fixed(5), |row: &v1::ItemStatistics, _| Line::raw(row_label(row))).right(),
@@ -291,7 +328,7 @@ fn questions_table() -> Table<v1::ItemStatistics> {
             Line::raw(format_share(row.right, row.asked))
         })
         .right()
-        .sorted_by(|a, b| (a.right * b.asked.max(1)).cmp(&(b.right * a.asked.max(1)))),
+        .sorted_by(by_share_right),
         Column::new("discrim.", Width::Fixed(8), |row: &v1::ItemStatistics, ctx| match row.discrimination {
             Some(index) if index < 0 => Line::styled(format_two_decimals(index), ctx.theme.bad),
             Some(index) => Line::raw(format_two_decimals(index)),
@@ -299,11 +336,6 @@ fn questions_table() -> Table<v1::ItemStatistics> {
         })
         .right()
         .sorted_by(|a, b| a.discrimination.cmp(&b.discrimination)),
-        Column::new("chosen", Width::Fixed(22), |row: &v1::ItemStatistics, ctx| {
-            let counts: Vec<String> = (1..).zip(&row.chosen).map(|(at, count)| format!("{at}: {count}")).collect();
-            Line::styled(counts.join(", "), ctx.theme.dim)
-        })
-        .drop_order(3),
     ];
     Table::new(columns, |row| format!("{} {}", row.item, row.version), "No attempts yet.")
 }

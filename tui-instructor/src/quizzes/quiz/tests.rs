@@ -89,6 +89,17 @@ fn discrimination_is_explained_below_the_questions() {
 }
 
 #[test]
+fn results_name_the_most_missed_question_and_the_chosen_answers() {
+    let mut fake = Fake::new(Scenario::Busy);
+    let mut program = open_quiz_results(&mut fake);
+    program.assert_shows("most missed: question 2 (25% right)");
+    program.assert_shows("Question 1: 9 chose \"three times\", 2 chose \"never\".");
+
+    keys(&mut program, &mut fake, "j");
+    program.assert_hides("chose");
+}
+
+#[test]
 fn opened_attempt_shows_answers() {
     let mut fake = Fake::new(Scenario::Busy);
     let mut program = open_quiz_results(&mut fake);

@@ -85,6 +85,7 @@ pub fn results() -> QuizResults {
         right,
         discrimination,
         chosen: chosen.to_vec(),
+        options: ["never", "three times"].into_iter().take(chosen.len()).map(String::from).collect(),
         ..Default::default()
     };
     QuizResults {
