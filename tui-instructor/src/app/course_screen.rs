@@ -88,6 +88,7 @@ pub struct CourseScreen {
     course: Live<course::Course>,
     active_tab: usize,
     open_threads_only: bool,
+    lowest_grades_first: bool,
     /// The requests that their tab shows at first.
     request_filter: requests::screen::Filter,
     /// Where each tab was drawn, for the mouse.
@@ -104,6 +105,7 @@ impl CourseScreen {
             course: Live::new(course::Course::of(slug)),
             active_tab,
             open_threads_only: false,
+            lowest_grades_first: false,
             request_filter: requests::screen::Filter::default(),
             tab_areas: Default::default(),
             sections: Default::default(),
@@ -113,6 +115,11 @@ impl CourseScreen {
     /// Creates the screen with the list of unanswered threads.
     pub fn open_threads(slug: &str) -> Self {
         Self { open_threads_only: true, ..Self::new(slug, Section::Threads) }
+    }
+
+    /// Creates the screen with the gradebook, sorted so that the lowest course grades come first.
+    pub fn lowest_grades(slug: &str) -> Self {
+        Self { lowest_grades_first: true, ..Self::new(slug, Section::Gradebook) }
     }
 
     /// Creates the screen with the requests that pass `filter`.
@@ -135,7 +142,7 @@ impl CourseScreen {
                 Announcements::new(slug, Role::Staff, &ANNOUNCEMENTS_SCOPE),
                 slug,
             ))),
-            Section::Gradebook => Box::new(GradebookSection::new(slug)),
+            Section::Gradebook => Box::new(GradebookSection::new(slug).lowest_first(self.lowest_grades_first)),
             Section::Requests => Box::new(requests::screen::list(slug, self.request_filter, model)),
             Section::Audit => Box::new(audit::screen::list(slug)),
         }

@@ -1,5 +1,6 @@
 //! Tests that a newcomer's everyday questions are answered on a screen of 80 columns.
 
+use super::fake::data;
 use super::menu::{answer_questions, choose};
 use super::{keys, start_and_press};
 
@@ -25,4 +26,13 @@ fn menu_lists_who_has_not_submitted() {
 
     program.assert_shows("▸ Fatima al-Fihri");
     program.assert_hides("Ada Lovelace");
+}
+
+#[test]
+fn menu_opens_the_gradebook_on_the_lowest_grade() {
+    let (mut program, mut fake) = start_and_press("enter");
+    choose(&mut program, &mut fake, "lowest grade");
+
+    // The second student has no grade, and the twentieth has the lowest.
+    assert_eq!(program.app().selection().who().username, data::person(19).username);
 }

@@ -7,7 +7,7 @@ use lectern_tui_kit::selection::Selection;
 
 use super::course::open_tab;
 use super::{Entry, with};
-use crate::app::course_screen::Section;
+use crate::app::course_screen::{CourseScreen, Section};
 use crate::app::{Cx, Job};
 use crate::assignments::assignment::keys::LATE_RULES;
 use crate::deadlines::late_rules;
@@ -148,6 +148,12 @@ pub const ENTRIES: &[Entry] = &[
         .command("gradebook statistics {}")
         .shows(&[&STATISTICS_SCOPE])
         .page("statistics", "Statistics"),
+    Entry::new("Show the lowest grades", COURSE, |it, cx| cx.push(CourseScreen::lowest_grades(&it.course)))
+        .words(
+            "lowest grade, the student with the lowest grade, weakest students, at risk, students at risk, who is \
+             falling behind, sort by grade, rank the students",
+        )
+        .command("gradebook show {}"),
     Entry::new("Recalculate frozen grades", COURSE, |it, cx| {
         let request = v1::RecalculateGradesRequest { course: it.course.clone(), ..Default::default() };
         cx.start(Job::save(request).saying("Grades recalculated."));

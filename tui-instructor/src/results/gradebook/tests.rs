@@ -5,9 +5,10 @@ use lectern_tui_kit::testkit::Harness;
 use super::fill::Fill;
 use super::{GradeTable, GradebookCsv, SavedCell, ScoresCsv, SetCell, Statistics};
 use crate::app::Instructor;
-use crate::tests::fake::data::{gradebook, statistics};
-use crate::tests::fake::{Call, Fake, PAGE_SIZE, Scenario, event};
-use crate::tests::{keys, settled, start_and_press};
+use crate::app::course_screen::CourseScreen;
+use crate::tests::fake::data::{gradebook, person, statistics};
+use crate::tests::fake::{Call, Fake, NOW, PAGE_SIZE, Scenario, event};
+use crate::tests::{keys, settled, signed_in, start_and_press};
 use crate::ui::private_files::SaveFile;
 use crate::ui::records::GradebookPage;
 
@@ -302,4 +303,18 @@ fn emptied_cell_clears_score() {
     program.keys("7 enter up delete enter");
     program.serve_with(&mut fake, |_| {});
     assert!(matches!(&*program.sent(), [SetCell::Score(_), SetCell::Clear { base_revision: 1.., .. }]));
+}
+
+#[test]
+fn lowest_grade_is_selected_even_on_a_later_page() {
+    let mut fake = Fake::new(Scenario::Busy);
+    fake.students = PAGE_SIZE + 1;
+    let mut program = Harness::new(signed_in(), CourseScreen::lowest_grades("cs101"), NOW);
+    serve_pages(&mut program, &mut fake, |page| {
+        if let [last] = &mut page.rows[..] {
+            last.total.as_mut().unwrap().current = Some(0);
+        }
+    });
+
+    assert_eq!(program.app().selection().who().username, person(PAGE_SIZE).username);
 }

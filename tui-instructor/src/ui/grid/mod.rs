@@ -3,6 +3,8 @@
 //! The name column is fixed, and so is the first value column if there is room. The others scroll horizontally to follow
 //! the selection. Only the visible cells are rendered.
 
+mod shape;
+
 use std::cell::{Cell, RefCell};
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
@@ -19,6 +21,7 @@ use ratatui::layout::Rect;
 use ratatui::text::{Line, Span};
 
 use crate::ui::keys::{FIRST_COLUMN, LAST_COLUMN, LEFT, PAGE_LEFT, PAGE_RIGHT, RIGHT, SECTION_FILTER, SELECT_ROW};
+use shape::Shape;
 
 /// The space between two columns.
 const GAP: u16 = 2;
@@ -40,8 +43,6 @@ const MAX_DETAILS_WIDTH: u16 = 26;
 /// The number of rows to measure when sizing the name and details columns. The limit keeps drawing fast in a large
 /// course.
 const MEASURED_ROWS: usize = 100;
-/// The minimum and maximum width of a value column.
-const CELL_WIDTHS: (usize, usize) = (5, 14);
 /// A cell is highlighted as good if its value reaches this percentage of the column's maximum.
 const HIGH_PERCENT: i64 = 90;
 /// Values below this percentage of their maximum are highlighted as low.
@@ -107,7 +108,7 @@ pub trait GridRow {
     /// Returns the cell in a value column. Column 0 is the first column after the name.
     fn cell(&self, column: usize) -> GridCell;
 
-    /// Returns a cell's numeric value, used for sorting and for the mean. `None` sorts below every value.
+    /// Returns a cell's numeric value, used for sorting and for the mean. Rows without one come last.
     fn value(&self, column: usize) -> Option<i64>;
 
     /// Returns false if the column's mean leaves out this row's value.
@@ -304,7 +305,7 @@ impl<R: GridRow> Grid<R> {
             None => {}
             Some((0, _)) => shown.sort_by_cached_key(|at| text::folded(&rows[*at].search_text())),
             Some((column, true)) => shown.sort_by_cached_key(|at| Reverse(order(*at, column))),
-            Some((column, false)) => shown.sort_by_cached_key(|at| order(*at, column)),
+            Some((column, false)) => shown.sort_by_cached_key(|at| order(*at, column).unwrap_or(i64::MAX)),
         }
         self.shown_rows = shown;
         self.means.borrow_mut().clear();
@@ -347,15 +348,32 @@ impl<R: GridRow> Grid<R> {
         self.cursor.move_by(rows, self.shown_rows.len());
     }
 
-    /// Cycles the sort order: descending by the selected column, then ascending, then by name.
+    /// Cycles the sort order: ascending by the selected column, then descending, then by name. Selects the first row.
     fn cycle_sort(&mut self) {
         let selected = self.column + 1;
         self.sorting = match self.sorting {
-            Some((column, true)) if column == selected => Some((selected, false)),
-            Some((column, false)) if column == selected => Some((0, false)),
-            _ => Some((selected, true)),
+            Some((column, false)) if column == selected => Some((selected, true)),
+            Some((column, true)) if column == selected => Some((0, false)),
+            _ => Some((selected, false)),
         };
         self.rearrange();
+        self.select_first_row();
+    }
+
+    /// Sorts by a value column, with the lowest value first.
+    pub fn sort_ascending(&mut self, column: usize) {
+        self.sorting = Some((column + 1, false));
+        self.rearrange();
+    }
+
+    /// Selects the first row in display order.
+    pub fn select_first_row(&mut self) {
+        self.cursor.select(0, self.shown_rows.len());
+    }
+
+    /// Returns true if the first row in display order is selected.
+    pub fn is_on_first_row(&self) -> bool {
+        self.cursor.selected() == 0
     }
 
     /// Returns the column at the screen coordinate `x`. If `x` is within the name column, returns the selected column.
@@ -568,57 +586,6 @@ struct RowLayout {
     bar: u16,
     /// The total width before the first value column.
     start: u16,
-}
-
-/// The widths needed to align a column's cells, so that both the decimal points and any text after the numbers line up.
-#[derive(Clone, Copy, Debug, Default)]
-struct Shape {
-    /// The widths of the text up to the decimal point, of the decimals, and of the rest.
-    parts: [usize; 3],
-    /// The width of the title and of cells without a number.
-    other: usize,
-}
-
-impl Shape {
-    /// Splits a cell around the decimals of its first number. For example, `87.5 B` becomes `["87", ".5", " B"]`.
-    /// Returns `None` if the cell has no number.
-    fn split(cell: &str) -> Option<[&str; 3]> {
-        let end_of_digits =
-            |from: usize| cell.len() - cell[from..].trim_start_matches(|it: char| it.is_ascii_digit()).len();
-        let point = end_of_digits(cell.find(|it: char| it.is_ascii_digit())?);
-        let end = if cell[point..].starts_with('.') { end_of_digits(point + 1) } else { point };
-        Some([&cell[..point], &cell[point..end], &cell[end..]])
-    }
-
-    /// Widens the shape so that `cell` fits.
-    fn fit(&mut self, cell: &str) {
-        match Self::split(cell) {
-            Some(parts) => self.parts = std::array::from_fn(|at| self.parts[at].max(text::width(parts[at]))),
-            None => self.other = self.other.max(text::width(cell)),
-        }
-    }
-
-    fn width(&self) -> usize {
-        self.parts.iter().sum::<usize>().max(self.other).clamp(CELL_WIDTHS.0, CELL_WIDTHS.1)
-    }
-
-    /// Pads a cell to the column's width. If the parts are too wide to line up, the cell is aligned to the right.
-    fn align(&self, cell: &str, ctx: &RenderContext) -> String {
-        let aligned = match Self::split(cell).filter(|_| self.parts.iter().sum::<usize>() <= self.width()) {
-            Some([whole, decimals, rest]) if rest.starts_with(' ') => {
-                format!("{whole}{}{}", text::pad(decimals, self.parts[1], ""), text::pad(rest, self.parts[2], ""))
-            }
-            Some([whole, decimals, rest]) => {
-                format!("{whole}{}", text::pad(&format!("{decimals}{rest}"), self.parts[1] + self.parts[2], ""))
-            }
-            // The mark of an empty cell lines up with the last digit before the decimal point.
-            None if text::width(cell) == 1 => {
-                text::pad(cell, (1 + self.parts[1] + self.parts[2]).min(self.width()), "")
-            }
-            None => cell.to_owned(),
-        };
-        text::pad_left(&aligned, self.width(), ctx.glyphs.ellipsis)
-    }
 }
 
 impl<R: GridRow> Part for Grid<R> {

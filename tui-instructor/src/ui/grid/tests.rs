@@ -101,14 +101,17 @@ fn first_click_selects_a_cell_and_second_click_opens_it() {
 }
 
 #[test]
-fn sorting_by_column_keeps_selection() {
-    let mut grid = grid(3, 4);
+fn sorting_starts_with_the_lowest_and_goes_to_the_top() {
+    let mut grid = grid(3, 9);
     grid.act(&RIGHT);
+    grid.act(&DOWN);
     grid.act(&SORT);
-    assert_eq!(grid.shown_rows, [3, 2, 1, 0]);
+    assert_eq!(grid.shown_rows, [0, 1, 2, 3, 4, 5, 6, 8, 7]);
     assert_eq!(grid.selected().unwrap().0, 0);
+
     grid.act(&SORT);
-    assert_eq!(grid.shown_rows, [0, 1, 2, 3]);
+    assert_eq!(grid.shown_rows, [8, 6, 5, 4, 3, 2, 1, 0, 7]);
+    assert_eq!(grid.selected().unwrap().0, 8);
 }
 
 #[test]

@@ -45,7 +45,7 @@ use crate::ui::keys::{EXCUSE, EXPLAIN_GRADE, OVERRIDE, RIGHT, SECTION_FILTER, SE
 use crate::ui::records::GradebookPage;
 use crate::ui::{labels, names};
 use pages::{Pages, Reload};
-use rows::{TOTAL_COLUMNS, columns};
+use rows::{CURRENT_COLUMN, TOTAL_COLUMNS, columns};
 use typing::Typing;
 
 /// The rows that the gradebook needs beyond those of a plain list, for its means and its legend.
@@ -68,6 +68,8 @@ pub struct GradebookSection {
     /// The short names of assignments that don't count towards the course grade. If groups are weighted, these are the
     /// assignments without a group.
     uncounted: Vec<String>,
+    /// True while a gradebook that opens on the lowest grade is still loading its pages.
+    is_seeking_lowest: bool,
     typing: Typing,
     previews: Previews<Instructor>,
 }
@@ -86,9 +88,16 @@ impl GradebookSection {
             exporting: Ticket::default(),
             recalculation: Ticket::default(),
             uncounted: Vec::new(),
+            is_seeking_lowest: false,
             typing: Typing::default(),
             previews: Previews::default(),
         }
+    }
+
+    /// Sets whether the gradebook opens sorted by the current grade, on the student with the lowest.
+    #[must_use]
+    pub fn lowest_first(self, is_seeking_lowest: bool) -> Self {
+        Self { is_seeking_lowest, ..self }
     }
 
     fn uncounted_warning(&self) -> Option<String> {
@@ -128,6 +137,7 @@ impl GradebookSection {
             return self.pages.expire(Reload::Now);
         }
         let selected = self.selected_cell();
+        let stays_on_top = self.is_seeking_lowest && self.grid.is_on_first_row();
         let all_rows = columns_changed.then(|| self.pages.reset());
         let old_rows = self.pages.mark_loaded(self.requested_page, page.rows.len(), &page.next_page_token);
         self.uncounted = final_grades::uncounted_slugs(&page);
@@ -135,8 +145,13 @@ impl GradebookSection {
         let ranks = self.column_ranks(cx.model);
         self.grid.set_columns(columns, |column| ranks.get(column).copied());
         self.grid.replace(all_rows.unwrap_or(old_rows), page.rows);
-        if is_opening {
+        if is_opening && self.is_seeking_lowest {
+            self.grid.sort_ascending(CURRENT_COLUMN);
+        } else if is_opening {
             self.select_current_work(cx);
+        }
+        if stays_on_top {
+            self.grid.select_first_row();
         }
         if self.selected_cell() != selected {
             self.suspend_typing();
@@ -396,6 +411,7 @@ impl Screen<Instructor> for GradebookSection {
             cx.model.cache.gradebooks.insert(self.course.clone(), page.clone());
         }
         self.insert_page(page, cx);
+        self.is_seeking_lowest &= !self.pages.all_loaded();
         self.load_next_page(cx);
     }
 

@@ -12,6 +12,9 @@ use crate::ui::{labels, names};
 /// The number of columns before the calculated columns. These two columns hold the current grade and the final grade.
 pub const TOTAL_COLUMNS: usize = 2;
 
+/// The index of the column with the current grade.
+pub const CURRENT_COLUMN: usize = 0;
+
 /// 100 %, in hundredths of a percent.
 const HUNDRED_PERCENT: i64 = 10_000;
 
@@ -141,7 +144,7 @@ fn column_kind(row: &v1::GradebookRow, column: usize) -> ColumnKind {
     // The entries for actual assignment groups come first. An entry without a group id holds the ungrouped assignments.
     let groups = row.groups.iter().take_while(|group| !group.group_id.is_empty()).count();
     match column.checked_sub(TOTAL_COLUMNS) {
-        None if column == 0 => ColumnKind::Current,
+        None if column == CURRENT_COLUMN => ColumnKind::Current,
         None => ColumnKind::Final,
         Some(at) => match at.checked_sub(row.calculated.len()) {
             None => ColumnKind::Calculated(at),
