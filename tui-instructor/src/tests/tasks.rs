@@ -36,3 +36,8 @@ fn menu_opens_the_gradebook_on_the_lowest_grade() {
     // The second student has no grade, and the twentieth has the lowest.
     assert_eq!(program.app().selection().who().username, data::person(19).username);
 }
+
+#[test]
+fn student_page_names_its_time_zone() {
+    start_and_press("enter 2 j enter").0.assert_shows("Work, times in UTC");
+}

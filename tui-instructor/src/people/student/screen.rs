@@ -184,7 +184,13 @@ impl Screen<Instructor> for StudentScreen {
             Layout::vertical([Constraint::Fill(1), Constraint::Length(rows.min(below.height / 3).max(4))]).areas(below)
         };
         if !work.is_empty() {
-            let title = labels::with_selected("Work", self.work.table().marked().len());
+            // Forms and their confirmations use the course's zone, which may be another.
+            let zone = canvas
+                .ctx
+                .zone
+                .iana_name()
+                .map_or_else(|| text::zone_name(canvas.ctx.now_ms, &canvas.ctx.zone), String::from);
+            let title = labels::with_selected(&format!("Work, times in {zone}"), self.work.table().marked().len());
             let inner = canvas.numbered_pane(work, 1, &title, !self.is_on_threads);
             self.work.table().view(inner, canvas, !self.is_on_threads);
         }
