@@ -41,3 +41,15 @@ fn menu_opens_the_gradebook_on_the_lowest_grade() {
 fn student_page_names_its_time_zone() {
     start_and_press("enter 2 j enter").0.assert_shows("Work, times in UTC");
 }
+
+#[test]
+fn submissions_mark_an_extension_beside_the_grade() {
+    let screen = start_and_press("enter enter").0.screen();
+    let marked: Vec<_> = screen.lines().filter(|line| line.contains("extension")).collect();
+    assert!(matches!(marked[..], [row] if row.contains("Blaise Pascal") && row.contains("to grade")), "{screen}");
+}
+
+#[test]
+fn student_page_offers_to_excuse_once() {
+    start_and_press("enter 2 j enter").0.assert_shows("o extend  - excuse");
+}

@@ -112,7 +112,7 @@ pub const RIGHT: Action = Action::new("right", &["l", "right"], "next column", "
 pub const OVERRIDE: Action = Action::new(
     "override",
     &["o"],
-    "extend, excuse",
+    "extend",
     "Give the selected students other dates, more attempts or more quiz time, or excuse one.",
 )
 .in_bar();

@@ -345,7 +345,6 @@ impl Screen<Instructor> for QueueScreen {
         match *action {
             UNGRADED if self.shown == Shown::All => "to do",
             UNGRADED => "all",
-            OVERRIDE => "extend",
             _ => action.label,
         }
     }
@@ -591,6 +590,11 @@ fn urgency(row: &v1::SubmissionSummary) -> u8 {
     }
 }
 
+/// Returns true if an extension gives other dates, more attempts or more time. An excuse alone does not.
+fn gives_more(own: &v1::OverrideSettings) -> bool {
+    own.due.or(own.lock).or(own.unlock).is_some() || own.extra_attempts > 0 || own.extra_seconds > 0
+}
+
 fn columns(is_on_paper: bool, extensions: Extensions) -> Vec<Column<v1::SubmissionSummary>> {
     type Row = v1::SubmissionSummary;
     let mut columns = vec![
@@ -612,8 +616,7 @@ fn columns(is_on_paper: bool, extensions: Extensions) -> Vec<Column<v1::Submissi
                 let score = |row: &Row| row.grade.as_ref().map(|grade| grade.score);
                 score(a).cmp(&score(b))
             }),
-        Column::new("", Width::Fixed(8), move |row: &Row, ctx| {
-            let own = extensions.borrow().get(&labels::username(row.submitter.as_ref())).copied().unwrap_or_default();
+        Column::new("", Width::Fixed(8), |row: &Row, ctx| {
             if row.excused {
                 Line::styled("excused", ctx.theme.info)
             } else if row.awaits_tests {
@@ -624,12 +627,16 @@ fn columns(is_on_paper: bool, extensions: Extensions) -> Vec<Column<v1::Submissi
                 // Grading has begun if some rubric criteria already have a score.
                 let is_begun = !row.marked.is_empty();
                 Line::styled(if is_begun { "started" } else { "to grade" }, ctx.theme.accent)
-            } else if own.due.is_some() && row.grade.is_none() {
-                Line::styled("extended", ctx.theme.info)
             } else {
                 labels::posted(row.grade.as_ref(), ctx)
             }
         }),
+        Column::new("", Width::Fixed(9), move |row: &Row, ctx| {
+            let is_extended =
+                extensions.borrow().get(&labels::username(row.submitter.as_ref())).is_some_and(gives_more);
+            Line::styled(if is_extended { "extension" } else { "" }, ctx.theme.info)
+        })
+        .drop_order(1),
     ];
     if is_on_paper {
         // Work on paper has no submissions, so drop the three columns that describe them.

@@ -146,7 +146,7 @@ impl StudentReport {
         let username = member.person.clone().unwrap_or_default().username;
         let id = if member.sis_user_id.is_empty() { String::new() } else { format!("id {}", member.sis_user_id) };
         let email = if member.email == username { String::new() } else { member.email.clone() };
-        let identity = [username, id, section_of(member), email];
+        let identity = [username, id, section_fact(member), email];
         let standing = [
             self.total.current.map(|_| format!("Current grade {} with hidden scores", current_grade(&self.total))),
             Some(balances(&self.allowances)).filter(|left| !left.is_empty()).map(|left| format!("{left} left")),
@@ -194,6 +194,19 @@ impl StudentWork {
 
     /// Returns notes to show next to the score, such as `extension, 2 late days, not posted`.
     pub fn notes(&self) -> String {
+        self.notes_beside(self.status())
+    }
+
+    /// Returns the status, with `hidden` for graded work whose score isn't posted.
+    pub fn status_with_posting(&self) -> &'static str {
+        match self.status() {
+            "graded" if !self.cell.posted => "hidden",
+            status => status,
+        }
+    }
+
+    /// Returns the notes that add something to `status`.
+    pub fn notes_beside(&self, status: &str) -> String {
         let extension = self.dates.extension.unwrap_or_default();
         let has_own_dates = extension.due.or(extension.lock).or(extension.unlock).is_some();
         let notes = [
@@ -202,10 +215,22 @@ impl StudentWork {
                 .then(|| text::count(extension.extra_attempts, "more attempt", "more attempts")),
             (extension.extra_seconds > 0).then(|| format!("{} more", format_span(extension.extra_seconds))),
             (self.dates.late_days > 0).then(|| text::count(self.dates.late_days, "late day", "late days")),
-            (self.cell.score.is_some() && !self.cell.posted).then(|| "not posted".to_owned()),
+            (self.cell.score.is_some() && !self.cell.posted && status != "hidden").then(|| "not posted".to_owned()),
             self.cell.dropped.then(|| "dropped".to_owned()),
         ];
         notes.into_iter().flatten().collect::<Vec<_>>().join(", ")
+    }
+}
+
+/// Names the student's sections so that they read as such. The default section says nothing, and is left out.
+fn section_fact(member: &v1::Enrollment) -> String {
+    let names = section_of(member);
+    if names.is_empty() || names == lectern_proto::DEFAULT_SECTION {
+        String::new()
+    } else if names.to_lowercase().contains("section") {
+        names
+    } else {
+        format!("section {names}")
     }
 }
 

@@ -227,18 +227,20 @@ fn work_columns() -> Vec<Column<StudentWork>> {
         .drop_order(2)
         .sorted_by(|a, b| a.dates.due_at_ms.cmp(&b.dates.due_at_ms)),
         Column::new("state", Width::Fixed(9), |work: &StudentWork, ctx| {
-            Line::styled(work.status(), status_style(work, ctx))
+            Line::styled(work.status_with_posting(), status_style(work, ctx))
         })
-        .sorted_by(|a, b| a.status().cmp(b.status())),
+        .sorted_by(|a, b| a.status_with_posting().cmp(b.status_with_posting())),
         Column::new("score", Width::Fixed(7), |work: &StudentWork, _| Line::raw(work.score())).right(),
         Column::new("", Width::Fixed(10), |work: &StudentWork, ctx| match work.cell.score.filter(|_| !ctx.plain) {
             Some(score) => Line::from(ctx.meter(score, work.column.points_possible, 10, ctx.theme.focus).to_vec()),
             None => Line::default(),
         })
         .drop_order(3),
-        Column::new("notes", Width::Fill(1), |work: &StudentWork, ctx| Line::styled(work.notes(), ctx.theme.info))
-            .min_width(12)
-            .drop_order(1),
+        Column::new("notes", Width::Fill(1), |work: &StudentWork, ctx| {
+            Line::styled(work.notes_beside(work.status_with_posting()), ctx.theme.info)
+        })
+        .min_width(12)
+        .drop_order(1),
     ]
 }
 

@@ -34,3 +34,19 @@ fn page_reloads_after_a_grade() {
     program.change(event(v1::EventKind::Grade));
     assert_eq!(program.sent::<Student>(), [Student::of("cs101", "ada"), Student::of("cs101", "ada")]);
 }
+
+#[test]
+fn section_is_called_a_section_unless_it_is_the_default() {
+    let fact = |name: &str| super::section_fact(&v1::Enrollment { section: name.into(), ..Default::default() });
+    assert_eq!(["Default", "Tuesday", "Section A"].map(fact), ["", "section Tuesday", "Section A"]);
+}
+
+#[test]
+fn hidden_score_leaves_the_notes_to_the_extension() {
+    let mut work = student().work.remove(4);
+    work.cell = v1::GradebookCell { score: Some(0), ..Default::default() };
+
+    assert_eq!(work.status_with_posting(), "hidden");
+    assert_eq!(work.notes_beside(work.status_with_posting()), "extension");
+    assert_eq!(work.notes(), "extension, not posted");
+}
