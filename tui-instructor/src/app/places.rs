@@ -103,6 +103,7 @@ fn assignment_place(course: &str, assignment: &v1::Assignment) -> Place {
     let (title, points) = assignment.settings.as_ref().map_or(("", 0), |it| (&*it.title, it.points_possible));
     let counts = assignment.counts.unwrap_or_default();
     Place::new(format!("{course}/{}", assignment.slug), title, ASSIGNMENT)
+        .with_state(if assignment::is_published(assignment) { "published" } else { "not published" })
         .with_tag(QUIZ, lectern_features::quizzes::quiz::is_quiz(assignment))
         .with_tag(PROCTORED, lectern_features::quizzes::quiz::has_clock(assignment))
         .with_facts(vec![

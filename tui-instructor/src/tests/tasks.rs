@@ -53,3 +53,13 @@ fn submissions_mark_an_extension_beside_the_grade() {
 fn student_page_offers_to_excuse_once() {
     start_and_press("enter 2 j enter").0.assert_shows("o extend  - excuse");
 }
+
+#[test]
+fn choice_of_assignments_says_which_are_published() {
+    let (mut program, mut fake) = start_and_press("enter 2");
+    choose(&mut program, &mut fake, "publish or hide an assignment");
+
+    let screen = program.screen();
+    let row = |title: &str| screen.lines().find(|line| line.contains(title)).unwrap_or_default();
+    assert!(row("Homework 2").contains("  published") && row("Project").contains("not published"), "{screen}");
+}

@@ -30,6 +30,8 @@ pub struct Place {
     pub id: String,
     /// Short facts for the top of the preview, such as `10 points`.
     pub facts: Vec<String>,
+    /// A word or two that the menu shows instead of the kind when it asks for a place, such as `published`.
+    pub state: &'static str,
     /// Extra search terms that match this place. They are never shown.
     pub keywords: String,
     /// More kinds that the place counts as when the menu asks for one, such as `quiz`.
@@ -52,6 +54,12 @@ impl Place {
     #[must_use]
     pub fn with_facts(self, facts: Vec<String>) -> Self {
         Self { facts, ..self }
+    }
+
+    /// Sets the state that the menu shows when it asks for a place.
+    #[must_use]
+    pub fn with_state(self, state: &'static str) -> Self {
+        Self { state, ..self }
     }
 
     /// Adds a tag if `applies` is true.

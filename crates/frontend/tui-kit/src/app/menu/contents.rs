@@ -264,6 +264,13 @@ impl<P: Program> App<P> {
         if let Some(entry) = catalogue::entries::<P>().nth(intent.entry) {
             items.retain(|item| matches!(&item.choice, Choice::Place(place) if self.is_allowed_at(entry, place)));
         }
+
+        // The question already names the kind.
+        for item in &mut items {
+            if let Some(state) = item.as_place().map(|place| place.state).filter(|state| !state.is_empty()) {
+                item.kind = state.into();
+            }
+        }
         Contents { items, ..Contents::default() }
     }
 
