@@ -63,3 +63,10 @@ fn choice_of_assignments_says_which_are_published() {
     let row = |title: &str| screen.lines().find(|line| line.contains(title)).unwrap_or_default();
     assert!(row("Homework 2").contains("  published") && row("Project").contains("not published"), "{screen}");
 }
+
+#[test]
+fn threads_show_their_age() {
+    let (program, _) = start_and_press("enter 4");
+    program.assert_shows("3 h  Ada Lovelace");
+    program.assert_shows(". open/all");
+}

@@ -47,6 +47,10 @@ impl<L: Listing<Instructor>> Listing<Instructor> for Filtered<L> {
         self.filter.act(action, rows.table_mut(), cx) || self.listing.act(action, rows, cx)
     }
 
+    fn wakes_at(&self, rows: &Rows<Self>, now_ms: i64) -> Option<i64> {
+        self.listing.wakes_at(rows, now_ms)
+    }
+
     fn answered(&mut self, rows: &mut Rows<Self>, cx: &mut Cx<'_>) {
         self.filter.answered(rows.table_mut(), cx);
     }

@@ -18,7 +18,7 @@ use crate::widgets::table::{Column, Table, Width};
 pub const ASK: Action = Action::new("ask", &["a"], "ask", "Ask a question in this course.").in_bar();
 /// Toggles between all threads and only those waiting for an answer.
 pub const OPEN_ONLY: Action =
-    Action::new("open-only", &["."], "open only", "Show only unanswered threads, or all of them.").in_bar();
+    Action::new("open-only", &["."], "open/all", "Show only unanswered threads, or all of them.").in_bar();
 
 /// The actions of the thread list.
 pub const THREADS: Group = Group { name: "threads", title: "Threads", actions: &[ASK, OPEN_ONLY] };
@@ -94,6 +94,10 @@ impl<P: SharedScreens> Listing<P> for Threads {
         if self.open_only { "Unanswered threads (. shows all)" } else { "Threads" }.into()
     }
 
+    fn wakes_at(&self, rows: &Rows<P, Self>, now_ms: i64) -> Option<i64> {
+        rows.table().shown().map(|thread| age(thread, now_ms).1).min()
+    }
+
     fn act(&mut self, action: &Action, rows: &mut Rows<P, Self>, cx: &mut Cx<'_, P>) -> bool {
         match (*action, rows.selected()) {
             (ASK, _) => cx.push(WriteScreen::question(&self.course, "", self.role)),
@@ -119,6 +123,10 @@ fn columns() -> Vec<Column<v1::Thread>> {
         Column::new("question", Width::Fill(3), title).min_width(26).sorted_by(|a, b| a.title.cmp(&b.title)),
         Column::new("state", Width::Fixed(8), |thread: &v1::Thread, ctx| state(thread, ctx))
             .sorted_by(|a, b| a.state.cmp(&b.state)),
+        Column::new("age", Width::Fixed(6), |thread: &v1::Thread, ctx| Line::raw(age(thread, ctx.now_ms).0))
+            .right()
+            .drop_order(1)
+            .sorted_by(|a, b| b.created_at_ms.cmp(&a.created_at_ms)),
         Column::new("asked by", Width::Fixed(14), |thread: &v1::Thread, _| Line::raw(labels::asker(thread)))
             .drop_order(2),
         Column::new("on", Width::Fixed(10), |thread: &v1::Thread, ctx| {
@@ -133,6 +141,21 @@ fn columns() -> Vec<Column<v1::Thread>> {
         .drop_order(3)
         .sorted_by(|a, b| a.updated_at_ms.cmp(&b.updated_at_ms)),
     ]
+}
+
+/// Returns how long ago a thread was started, in its largest unit, and the time at which that text changes.
+fn age(thread: &v1::Thread, now_ms: i64) -> (String, i64) {
+    const MINUTE_MS: i64 = 60_000;
+    const HOUR_MS: i64 = 60 * MINUTE_MS;
+    const DAY_MS: i64 = 24 * HOUR_MS;
+
+    let age_ms = now_ms.saturating_sub(thread.created_at_ms).max(0);
+    let (unit, unit_ms) = match age_ms {
+        ..HOUR_MS => ("min", MINUTE_MS),
+        HOUR_MS..DAY_MS => ("h", HOUR_MS),
+        _ => ("d", DAY_MS),
+    };
+    (format!("{} {unit}", age_ms / unit_ms), now_ms + unit_ms - age_ms % unit_ms)
 }
 
 fn row_style(thread: &v1::Thread, ctx: &RenderContext) -> Style {
@@ -174,6 +197,14 @@ mod tests {
     use super::*;
     use crate::testkit::render;
     use crate::theme::ThemeName;
+
+    #[test]
+    fn age_has_one_unit_and_says_when_it_changes() {
+        let at = |seconds: i64| age(&v1::Thread::default(), seconds * 1_000);
+        assert_eq!(at(3_599), ("59 min".into(), 3_600_000));
+        assert_eq!(at(3_600), ("1 h".into(), 7_200_000));
+        assert_eq!(at(200_000), ("2 d".into(), 259_200_000));
+    }
 
     #[test]
     fn private_thread_is_labelled_at_every_width() {
