@@ -133,7 +133,7 @@ fn total_line(rubric: &v1::Rubric, sheet: &Sheet, ctx: &RenderContext) -> Line<'
         Span::raw(format!(" of {possible}")),
     ];
     if !complete {
-        spans.push(Span::styled(format!(", {unscored} to grade"), ctx.theme.accent));
+        spans.push(Span::styled(format!(", {unscored} unscored"), ctx.theme.accent));
     }
     Line::from(spans)
 }

@@ -19,7 +19,7 @@ fn open_rubric_grading() -> (Harness<Instructor>, Fake) {
     fake.rubric.rubric = rubric();
     let mut program = settled(&mut fake);
     keys(&mut program, &mut fake, "enter enter enter");
-    program.assert_shows("3 to grade");
+    program.assert_shows("3 unscored");
     (program, fake)
 }
 
@@ -70,7 +70,7 @@ fn unsaved_rubric_scores_survive_restart() {
 
     let mut program = settled(&mut fake);
     keys(&mut program, &mut fake, "enter enter enter");
-    program.assert_shows("1 to grade");
+    program.assert_shows("1 unscored");
     assert!(fake.rubric.mark_requests.is_empty());
     keys(&mut program, &mut fake, "n");
     let expected =
@@ -237,7 +237,7 @@ fn prefetched_work_shows_latest_rubric_scores() {
     program.change(event(v1::EventKind::Grade));
     program.serve(&mut fake);
     keys(&mut program, &mut fake, "n");
-    program.assert_shows("2 to grade");
+    program.assert_shows("2 unscored");
 }
 
 #[test]
@@ -472,7 +472,7 @@ fn written_quiz_answers_are_graded_like_rubric_criteria() {
         serve_work(&mut program, &mut fake, with_written_answer);
     }
     program.assert_shows("Question 2: Why does a loop end?");
-    program.assert_shows("5 of 8, 1 to grade");
+    program.assert_shows("5 of 8, 1 unscored");
     program.keys("2 m");
     program.type_text("An example is missing.");
     program.keys("esc ctrl-s");

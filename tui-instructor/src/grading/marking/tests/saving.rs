@@ -378,7 +378,7 @@ fn scoring_is_blocked_until_rubric_loads() {
     program.assert_shows("the rubric is not loaded");
     program.serve(&mut fake);
     assert!(fake.grades.is_empty());
-    program.assert_shows("3 to grade");
+    program.assert_shows("3 unscored");
 }
 
 #[test]
