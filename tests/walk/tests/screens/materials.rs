@@ -19,7 +19,7 @@ fn material_gets_only_a_chosen_module() {
     let mut ines = staff(&server, "ines", "enter 3 a");
     ines.paste(&class_file("short.md"));
     ines.press("ctrl-s");
-    ines.assert_shows("Added \"short\".");
+    ines.assert_shows("Added \"short\". Students can see it now.");
     assert_eq!(material(&server, "short").unwrap().module_id, "");
 
     ines.press("a");

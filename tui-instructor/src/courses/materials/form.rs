@@ -29,6 +29,8 @@ pub fn add(course: &str, modules: &[v1::Module], zone: TimeZone) -> FormScreen {
         Field::start_date("release", "Released"),
     ]);
     let course = course.to_owned();
+    let modules = modules.to_vec();
+    let course_zone = zone.clone();
     FormScreen::new("Add a material", "the new material", form, move |form| {
         let file = one_path(form, "file")?;
         let request = v1::CreateMaterialRequest {
@@ -39,13 +41,36 @@ pub fn add(course: &str, modules: &[v1::Module], zone: TimeZone) -> FormScreen {
             upload_id: String::new(),
             release_at_ms: form.date("release"),
         };
-        Ok(Job::change(Add { file, request }, |material, cx| {
-            cx.toast(Tone::Good, format!("Added \"{}\".", text::clean(&material.title)));
+        let module = modules.iter().find(|module| module.module_id == request.module_id);
+        let release_ms = request.release_at_ms.max(module.and_then(|module| module.release_at_ms));
+        let course = course.clone();
+        let zone = course_zone.clone();
+        Ok(Job::change(Add { file, request }, move |material, cx| {
+            let state = cx.model.home_course(&course).map(v1::HomeCourse::state).unwrap_or_default();
+            let visibility = describe_visibility(release_ms, state, cx.now_ms, &zone);
+            cx.toast(Tone::Good, format!("Added \"{}\". {visibility}", text::clean(&material.title)));
         }))
     })
     .zone(zone)
     .file_fields(&["file"])
     .note("Students see it immediately, or from its release date.")
+}
+
+/// Says from when students see a new material. `release_ms` is the later of its own date and its module's.
+pub(super) fn describe_visibility(
+    release_ms: Option<i64>,
+    course: v1::CourseState,
+    now_ms: i64,
+    zone: &TimeZone,
+) -> String {
+    match release_ms {
+        Some(lectern_proto::NEVER) => "It is hidden from students.".into(),
+        Some(at) if at > now_ms => {
+            format!("Students see it from {} {}.", text::time(at, now_ms, zone), text::zone_name(at, zone))
+        }
+        _ if course == v1::CourseState::Unpublished => "Students see it once the course is published.".into(),
+        _ => "Students can see it now.".into(),
+    }
 }
 
 pub(super) fn edit(course: &str, material: &v1::Material, modules: &[v1::Module], zone: TimeZone) -> FormScreen {

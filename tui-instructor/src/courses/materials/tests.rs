@@ -1,8 +1,10 @@
+use jiff::tz::TimeZone;
 use lectern_features::courses::material::Materials;
+use lectern_proto::{NEVER, v1};
 
 use super::{Openings, title_of};
 use crate::tests::fake::data::{library, openings};
-use crate::tests::fake::{Call, Fake};
+use crate::tests::fake::{Call, Fake, HOUR, NOW};
 
 pub fn answer(call: &mut Call<'_>, fake: &mut Fake) {
     call.query(|_: &Materials| fake.if_busy(library));
@@ -18,4 +20,15 @@ fn title_is_the_first_heading_or_the_name() {
     };
     assert_eq!(title("week4.md", "# Week 4: Dictionaries\n"), "Week 4: Dictionaries");
     assert_eq!([title("plain.md", "No heading."), title("loop.py", "# a comment")], ["plain", "loop"]);
+}
+
+#[test]
+fn new_material_says_when_students_see_it() {
+    let say = |release_ms, state| super::form::describe_visibility(release_ms, state, NOW, &TimeZone::UTC);
+    let running = v1::CourseState::default();
+
+    assert_eq!(say(Some(NOW - HOUR), running), "Students can see it now.");
+    assert_eq!(say(Some(NOW + HOUR), running), "Students see it from Tue 24 Nov 13:00 UTC.");
+    assert_eq!(say(Some(NEVER), running), "It is hidden from students.");
+    assert_eq!(say(None, v1::CourseState::Unpublished), "Students see it once the course is published.");
 }
