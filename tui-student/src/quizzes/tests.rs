@@ -259,6 +259,38 @@ fn unsaved_answer_is_flagged_and_blocks_submit() {
     harness.assert_shows("time is up, unless the server was down");
 }
 
+fn is_submitted(harness: &Harness<Student>) -> bool {
+    harness.effects().any(|effect| matches!(effect, Effect::FinishQuiz { .. }))
+}
+
+#[test]
+fn submission_waits_for_the_last_answer() {
+    for keys in ["1 ctrl-s y", "n n 3 ctrl-s y", "n n 3 enter ctrl-s y"] {
+        let mut harness = open_attempt();
+        harness.keys(keys);
+        assert!(!is_submitted(&harness), "{keys}");
+
+        assert_eq!(complete_saves(&mut harness).len(), 1, "{keys}");
+        assert!(is_submitted(&harness), "{keys}");
+    }
+}
+
+#[test]
+fn refused_answer_withdraws_the_submission() {
+    let refusal = || vec![Message::AnswerSaved(Err(Failure::local("the answer is too long")))];
+    for (before, after) in [("ctrl-s y", ""), ("ctrl-s", "y")] {
+        let (mut harness, asked) = answer_first_question();
+        harness.keys(before);
+        harness.finish(&asked, refusal());
+        harness.keys(after);
+        harness.assert_shows("Not submitted.");
+
+        harness.keys("2");
+        assert_eq!(complete_saves(&mut harness).len(), 1);
+        assert!(!is_submitted(&harness), "{before}");
+    }
+}
+
 /// Reopens an attempt whose first question has two unconfirmed answers stored on disk. Option 2 was being sent when the
 /// program ended. The student had chosen option 1 while that request was in flight.
 fn resume_with_unsent_answers() -> Harness<Student> {

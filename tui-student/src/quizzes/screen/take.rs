@@ -64,6 +64,8 @@ pub struct QuizAttemptScreen {
     finish_prompt: Option<RequestId>,
     clear_prompt: Option<RequestId>,
     finish_request: Mutation<()>,
+    /// True while a confirmed submission waits for the last answers to be saved.
+    waits_to_finish: bool,
     /// True once the student has confirmed submitting here, even if the outcome is unknown.
     has_asked_to_finish: bool,
     echoes: Echoes,
@@ -92,6 +94,7 @@ impl QuizAttemptScreen {
             finish_prompt: None,
             clear_prompt: None,
             finish_request: Mutation::default(),
+            waits_to_finish: false,
             has_asked_to_finish: false,
         }
     }
@@ -274,6 +277,39 @@ impl QuizAttemptScreen {
         self.finish_prompt = Some(cx.confirm(question));
     }
 
+    /// Sends a confirmed submission once every answer is saved, so that it can't overtake one.
+    fn finish_if_saved(&mut self, cx: &mut Cx<'_, Student>) {
+        if !self.waits_to_finish {
+            return;
+        }
+        if let Some(refusal) = self.refusal() {
+            return self.report_unsaved(&refusal, cx);
+        }
+        if !self.sheet.all_saved() {
+            return;
+        }
+
+        let key = self.finish_request.key(&());
+        let assignment_ref = self.assignment_ref.clone();
+        let request = cx.request(Effect::FinishQuiz { key, assignment_ref, attempt: self.number });
+        self.finish_request.start(request);
+        self.waits_to_finish = false;
+        self.has_asked_to_finish = true;
+    }
+
+    /// Says why an answer wasn't saved, and withdraws a submission that waited for it.
+    fn report_unsaved(&mut self, problem: &str, cx: &mut Cx<'_, Student>) {
+        let was_waiting = std::mem::take(&mut self.waits_to_finish);
+        let prefix = if was_waiting { "Not submitted. " } else { "" };
+        cx.toast(Tone::Bad, format!("{prefix}{problem}"));
+    }
+
+    /// Explains the first refused answer, if there is one.
+    fn refusal(&self) -> Option<String> {
+        let number = self.first_refused()?;
+        Some(format!("The answer to question {number} is not saved. Answer it again."))
+    }
+
     /// Goes on to the next attempt, which has this one's questions and answers. Its clock may already be running.
     fn open_continuation(&self, cx: &mut Cx<'_, Student>) {
         let next = self.number + 1;
@@ -308,7 +344,8 @@ impl QuizAttemptScreen {
             self.save_error = None;
         }
         match self.sheet.finish(request, result, &mut attempt.questions) {
-            SaveOutcome::Ignored | SaveOutcome::Saved => {}
+            SaveOutcome::Ignored => {}
+            SaveOutcome::Saved => self.finish_if_saved(cx),
             SaveOutcome::NewerPending(number) => {
                 let question = attempt.questions.iter().find(|question| question.number == number);
                 let to_send = question.and_then(|question| self.sheet.next_to_send(question));
@@ -317,7 +354,7 @@ impl QuizAttemptScreen {
             SaveOutcome::Conflict(number, local_answer) => {
                 let message =
                     format!("Question {number} was answered in another window. Your answer was: {local_answer}.");
-                cx.toast(Tone::Bad, format!("{message} Check it, then answer again."));
+                self.report_unsaved(&format!("{message} Check it, then answer again."), cx);
                 self.loaded.reload();
             }
             SaveOutcome::Refused(failure) => {
@@ -326,7 +363,7 @@ impl QuizAttemptScreen {
                     self.input = None;
                     self.loaded.reload();
                 }
-                cx.toast(Tone::Bad, format!("Not saved: {}", placeholders::failure_message(&failure)));
+                self.report_unsaved(&format!("Not saved: {}", placeholders::failure_message(&failure)), cx);
             }
         }
     }
@@ -353,11 +390,11 @@ impl Screen<Student> for QuizAttemptScreen {
             _ if modifies_attempt && !self.is_open() => Some("This attempt is over.".into()),
             SCROLL_DOWN | SCROLL_UP => self.scroll.disabled_reason(),
             ASK_STAFF => exam_questions::screen::disabled_reason(&self.assignment_ref, self.is_open(), model),
-            FINISH if self.finish_request.is_under_way() => Some("Still submitting.".into()),
-            FINISH if !self.sheet.all_saved() => Some(match self.first_refused() {
-                Some(number) => format!("The answer to question {number} is not saved. Answer it again."),
-                None => "An answer is still being saved. Wait a moment.".into(),
-            }),
+            FINISH if self.waits_to_finish || self.finish_request.is_under_way() => Some("Still submitting.".into()),
+            FINISH if self.first_refused().is_some() => self.refusal(),
+            FINISH if self.save_error.is_some() && !self.sheet.all_saved() => {
+                Some("An answer is still being saved. Wait a moment.".into())
+            }
             _ => None,
         }
     }
@@ -519,14 +556,8 @@ impl Screen<Student> for QuizAttemptScreen {
             self.set_answer(Answer::default(), cx);
         }
         if self.finish_prompt.take_if(|prompt| *prompt == request).is_some() {
-            let key = self.finish_request.key(&());
-            let request = cx.request(Effect::FinishQuiz {
-                key,
-                assignment_ref: self.assignment_ref.clone(),
-                attempt: self.number,
-            });
-            self.finish_request.start(request);
-            self.has_asked_to_finish = true;
+            self.waits_to_finish = true;
+            self.finish_if_saved(cx);
         }
     }
 
