@@ -85,6 +85,11 @@ pub const RELATED_COMMANDS: &[RelatedCommand] = &[
         words: "who changed a grade",
     },
     RelatedCommand {
+        about: "List past outages, in the instructor app",
+        line: "lectern-instructor outage list",
+        words: "history, what happened last night, overnight, yesterday, earlier events, was the cluster down, uptime",
+    },
+    RelatedCommand {
         about: "Extend deadlines after an outage, in the instructor app",
         line: "lectern-instructor outage extend --help",
         words: "downtime, more time for students",
