@@ -37,7 +37,7 @@ fn announce(staff: &Account<'_>) -> Result {
     post(
         "welcome",
         "Welcome to CS 101",
-        "Begin with *Notes 1* and the warm-up. Ask your questions here: others have them, too.",
+        "Begin with Notes 1 and the warm-up. Ask your questions here: others have them, too.",
     )?;
     post(
         "room",
