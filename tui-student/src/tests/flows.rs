@@ -388,6 +388,21 @@ fn search_results_can_be_opened_and_remain_after_going_back() {
 }
 
 #[test]
+fn enter_before_the_results_opens_the_best_hit() {
+    let mut harness = open(Home::default());
+    settle(&mut harness);
+    harness.keys("F");
+    harness.type_text("sort");
+    harness.keys("enter");
+    harness.assert_shows("Search all courses");
+
+    settle(&mut harness);
+    harness.assert_hides("Search all courses");
+    harness.keys("esc");
+    harness.assert_shows("Words: sort");
+}
+
+#[test]
 fn pending_check_is_polled_until_done() {
     let mut harness = open(AssignmentScreen::new(sample_assignment()));
     let waiting = v1::Check { state: v1::CheckState::Waiting.into(), before: 3, ..Default::default() };

@@ -62,6 +62,8 @@ pub struct SearchScreen<P> {
     list: LiveTable<Search, v1::SearchHit>,
     /// Whether the query has changed. If so, the next results reset the selection to the best hit.
     is_new_query: bool,
+    /// Whether the user pressed Enter before the query's results arrived.
+    opens_best_hit: bool,
     program: PhantomData<fn() -> P>,
 }
 
@@ -80,6 +82,7 @@ impl<P> SearchScreen<P> {
             query_input: LineInput::default(),
             list,
             is_new_query: false,
+            opens_best_hit: false,
             program: PhantomData,
         }
     }
@@ -88,6 +91,7 @@ impl<P> SearchScreen<P> {
 impl<P: SharedScreens> SearchScreen<P> {
     fn search(&mut self) {
         self.is_new_query = true;
+        self.opens_best_hit = false;
         if self.query_input.text().trim().is_empty() {
             // Also discard results that arrive late. They would be hidden, but Enter could still open them.
             *self.list.live() = Live::default();
@@ -97,11 +101,24 @@ impl<P: SharedScreens> SearchScreen<P> {
         }
     }
 
+    fn awaits_results(&self) -> bool {
+        self.is_new_query && !self.query_input.text().trim().is_empty()
+    }
+
+    /// Opens the selected hit. The list may still belong to an earlier query, in which case the new best hit opens later.
+    fn open_when_current(&mut self, cx: &mut Cx<'_, P>) {
+        if self.awaits_results() {
+            self.opens_best_hit = true;
+        } else {
+            self.open(cx);
+        }
+    }
+
     fn open(&self, cx: &mut Cx<'_, P>) {
         let Some(hit) = self.list.selected() else { return };
         let course = hit.course_slug.clone();
         match hit.kind() {
-            SearchKind::Material => material::open(&course, &hit.id, hit.page.max(1), cx),
+            SearchKind::Material => material::open_hit(hit, cx),
             SearchKind::Announcement => discussion::open_announcement(&course, &hit.id, cx),
             SearchKind::Assignment => P::open_assignment(cx, &course, &hit.slug),
             SearchKind::Thread => {
@@ -128,6 +145,9 @@ impl<P: SharedScreens> Screen<P> for SearchScreen<P> {
     }
 
     fn disabled(&self, action: &Action, _model: &P::Model) -> Option<String> {
+        if *action == OPEN_HIT && self.awaits_results() {
+            return None;
+        }
         let no_selection = matches!(*action, OPEN_HIT | NEXT_HIT | PREVIOUS_HIT) && self.list.selected().is_none();
         no_selection.then(|| "No result is selected.".into())
     }
@@ -140,7 +160,7 @@ impl<P: SharedScreens> Screen<P> for SearchScreen<P> {
         match *action {
             NEXT_HIT => return self.list.act(&DOWN),
             PREVIOUS_HIT => return self.list.act(&UP),
-            OPEN_HIT | OPEN => self.open(cx),
+            OPEN_HIT | OPEN => self.open_when_current(cx),
             REFRESH => self.search(),
             BACK if !self.query_input.text().is_empty() => {
                 self.query_input.replace("");
@@ -160,7 +180,7 @@ impl<P: SharedScreens> Screen<P> for SearchScreen<P> {
             KeyCode::PageDown => drop(self.list.act(&crate::action::PAGE_DOWN)),
             KeyCode::PageUp => drop(self.list.act(&crate::action::PAGE_UP)),
             _ => match self.query_input.key(key) {
-                Outcome::Chosen => self.open(cx),
+                Outcome::Chosen => self.open_when_current(cx),
                 Outcome::Changed => self.search(),
                 _ => {}
             },
@@ -178,9 +198,16 @@ impl<P: SharedScreens> Screen<P> for SearchScreen<P> {
         }
     }
 
-    fn answered(&mut self, _cx: &mut Cx<'_, P>) {
-        if !self.list.live().remote().is_loading() && std::mem::take(&mut self.is_new_query) {
-            self.list.act(&TOP);
+    fn answered(&mut self, cx: &mut Cx<'_, P>) {
+        if !self.is_new_query || self.list.live().is_reloading() {
+            return;
+        }
+        self.is_new_query = false;
+        self.list.act(&TOP);
+
+        let has_failed = self.list.live().remote().failure().is_some();
+        if std::mem::take(&mut self.opens_best_hit) && !has_failed {
+            self.open(cx);
         }
     }
 

@@ -91,6 +91,13 @@ pub fn open<P: SharedScreens>(course: &str, material: &str, page: u32, cx: &mut 
     cx.start(Job::query(query, move |material, cx| cx.push(ReaderScreen::at_page(&course, material, page))));
 }
 
+/// Loads the material of a search hit, and opens it at the match.
+pub fn open_hit<P: SharedScreens>(hit: &v1::SearchHit, cx: &mut Cx<'_, P>) {
+    let hit = hit.clone();
+    let query = MaterialDetails { course: hit.course_slug.clone(), material: hit.id.clone() };
+    cx.start(Job::query(query, move |material, cx| cx.push(ReaderScreen::at_hit(material, &hit))));
+}
+
 /// Loads a cited material, and opens it at the passage's heading, or else at its page.
 pub fn open_citation<P: SharedScreens>(course: &str, citation: &v1::Citation, cx: &mut Cx<'_, P>) {
     let course = course.to_owned();

@@ -106,6 +106,8 @@ pub struct ReaderScreen<P> {
     start_anchor: String,
     /// The page on which to look for that heading, if the text has pages.
     anchor_page: Option<u32>,
+    /// The search excerpt to jump to once the Markdown has loaded.
+    start_excerpt: String,
     /// The picture that is shown in place of the text, if any.
     picture: Option<PagePicture>,
     inline_pictures: InlinePictures,
@@ -138,6 +140,7 @@ impl<P: SharedScreens> ReaderScreen<P> {
             start_page: None,
             start_anchor: String::new(),
             anchor_page: None,
+            start_excerpt: String::new(),
             program: PhantomData,
         }
     }
@@ -161,6 +164,16 @@ impl<P: SharedScreens> ReaderScreen<P> {
             anchor_page: Some(page),
             ..Self::at_page(course, material, page)
         }
+    }
+
+    /// Creates a reader that opens at a search hit: at its page, or in Markdown at its paragraph.
+    pub(super) fn at_hit(material: v1::Material, hit: &v1::SearchHit) -> Self {
+        let mut reader = Self::at_page(&hit.course_slug, material, hit.page.max(1));
+        let is_in_title = hit.page == 0;
+        if !is_in_title {
+            reader.start_excerpt = hit.excerpt.iter().map(|part| part.text.as_str()).collect();
+        }
+        reader
     }
 
     /// Switches between the text and the picture of the current page.
@@ -240,6 +253,7 @@ impl<P: SharedScreens> ReaderScreen<P> {
                 if !self.start_anchor.is_empty() {
                     view.go_to_anchor(&self.start_anchor);
                 }
+                view.go_to_excerpt(&self.start_excerpt);
                 self.inline_pictures.load(&self.course, view, cx);
             }
             (Text::Markdown { failure, .. }, Err(error)) => *failure = Some(error),

@@ -353,6 +353,19 @@ fn wide_view_shows_table_of_contents() {
 }
 
 #[test]
+fn excerpt_leads_to_its_paragraph() {
+    let filler = "A loop repeats.\n\n".repeat(20);
+    let mut view = hypertext(&format!("# Loops\n\n{filler}A **while** loop ends with `break`.\n\n{filler}"));
+    let shows = |view: &MarkdownView, text: &str| (0..8).any(|y| row_text(&cells(view, 80, 8), y).contains(text));
+
+    view.go_to_excerpt("words that are elsewhere");
+    assert!(shows(&view, "Loops") && !shows(&view, "ends with"));
+
+    view.go_to_excerpt("loop repeats. A **while** loop ends with `break`");
+    assert!(shows(&view, "ends with"));
+}
+
+#[test]
 fn picture_appears_below_its_placeholder() {
     let mut view = hypertext("![A flag](flag.png)\n\nAfter");
     view.set_picture("flag.png".into(), flag(16, 16, Framing::Inline, Graphics::Blocks));

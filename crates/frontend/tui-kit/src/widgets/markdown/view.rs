@@ -1,7 +1,8 @@
 //! A scrollable view of a Markdown document, with pictures, links and a table of contents at the side.
 
 use std::cell::RefCell;
-use std::collections::HashMap;
+use std::cmp::Reverse;
+use std::collections::{BTreeSet, HashMap};
 
 use crossterm::event::{KeyEvent, MouseEvent, MouseEventKind};
 use ratatui::layout::{Position, Rect, Size};
@@ -214,6 +215,21 @@ impl MarkdownView {
         found.is_some()
     }
 
+    /// Scrolls to the block that an excerpt of the source overlaps most. Only pairs of consecutive words are compared,
+    /// because the excerpt still has its markup.
+    pub fn go_to_excerpt(&mut self, excerpt: &str) {
+        let wanted = word_pairs(excerpt);
+        if wanted.is_empty() {
+            return;
+        }
+
+        let overlaps = self.document.blocks.iter().map(|block| word_pairs(&block.text).intersection(&wanted).count());
+        let best = overlaps.enumerate().min_by_key(|(_, overlap)| Reverse(*overlap));
+        if let Some((section, 1..)) = best {
+            self.reading.go_to(section);
+        }
+    }
+
     /// Draws the visible part of the document, and the search bar during a search.
     pub fn view(&self, area: Rect, canvas: &mut Canvas<'_>, focused: bool) {
         let spare = area.width.saturating_sub(MIN_TEXT_WIDTH + GUTTER);
@@ -330,4 +346,9 @@ impl Part for MarkdownView {
             _ => self.reading.mouse(event, &self.document),
         }
     }
+}
+
+fn word_pairs(text: &str) -> BTreeSet<(&str, &str)> {
+    let words = text.split(|c: char| !c.is_alphanumeric()).filter(|word| !word.is_empty());
+    words.clone().zip(words.skip(1)).collect()
 }
