@@ -164,6 +164,16 @@ fn wrong_answer_shows_passage() {
 }
 
 #[test]
+fn tutor_reads_the_passage_of_a_missed_question() {
+    let mut harness = open_practice();
+    harness.keys("1 enter");
+    harness.serve(&mut ServerMode::Ready);
+    harness.keys("ctrl-g");
+    harness.serve(&mut ServerMode::Ready);
+    harness.assert_shows("About page 3 of Notes 2");
+}
+
+#[test]
 fn style_key_changes_tutor_style() {
     let mut harness = open(ListScreen::new(Mastery::new("cs101")));
     harness.serve(&mut ServerMode::Ready);

@@ -7,8 +7,8 @@ use lectern_search::{content_words, stemmed};
 const PRONOUNS: &str = "it,that,them,there,these,they,this,those";
 
 /// Words that name no subject.
-const FILLERS: &str =
-    "again another bit completely confused follow lost more one page paragraph section sense simpler still totally";
+const FILLERS: &str = "again another behind bit completely confused follow idea lost more one page paragraph question \
+                       section sense simpler still totally";
 
 /// Returns true if `text` has one of the comma-separated phrases, ignoring case, accents and endings.
 pub(crate) fn has_phrase(text: &str, phrases: &str) -> bool {
@@ -186,6 +186,7 @@ mod tests {
         assert!(wants_summary("summarize chapter 2", "Chapter 2: Trees"));
         assert!(!wants_summary("summarize chapter 3", "Chapter 2: Trees"));
         assert!(is_follow_up("I'm still lost") && !is_follow_up("What is a tuple?"));
+        assert!(lacks_subject("Explain the idea behind this question") && !lacks_subject("the idea behind recursion"));
         assert!(is_general_question("What is a tuple?") && !is_general_question("how do I write the loop"));
     }
 

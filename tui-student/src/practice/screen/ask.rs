@@ -230,7 +230,12 @@ impl Screen<Student> for PracticeScreen {
     }
 
     fn subject(&self) -> Option<Subject> {
-        Some(Subject::course(&self.course))
+        let citation = self.passage.as_ref().and_then(|passage| passage.citation.as_ref());
+        let reading = citation.map(|cited| {
+            let page = cited.pages.first().copied().unwrap_or_default();
+            (cited.material_title.clone(), v1::OpenPage { material_id: cited.material_id.clone(), page })
+        });
+        Some(Subject { reading, ..Subject::course(&self.course) })
     }
 
     fn title(&self, _model: &Model) -> String {
