@@ -18,6 +18,8 @@ pub const SIGNPOSTS: &[Signpost] = &[
         .covers(&["doctor"]),
     Signpost::new("Check the autograder, its queue and the tutor", &overview::SCOPE, "doctor")
         .words("waiting tests, runners, workers, jobs, failed runs, slow grading, language model"),
+    Signpost::new("Show a node's memory, disk and latency", &overview::SCOPE, "open")
+        .words("busiest server, load, slow server, performance"),
     Signpost::new("Check the last backup", &overview::SCOPE, "doctor").words("backup age, when was the last backup"),
     Signpost::new("Go to the event log, or back to the nodes", &overview::SCOPE, "next-pane")
         .words("logs, events, history, what happened, elections"),
