@@ -19,7 +19,7 @@ use crate::people::roster;
 use crate::people::roster::Roster;
 use crate::people::student::screen::StudentScreen;
 use crate::results::policy;
-use crate::ui::labels;
+use crate::ui::{labels, records};
 
 pub const QUIZ: &str = "quiz";
 /// The tag of an assignment that staff can proctor: a quiz, or one with a time limit.
@@ -102,15 +102,17 @@ fn assignment_of<'m>(place: &Place, model: &'m Model) -> Option<&'m v1::Assignme
 fn assignment_place(course: &str, assignment: &v1::Assignment) -> Place {
     let (title, points) = assignment.settings.as_ref().map_or(("", 0), |it| (&*it.title, it.points_possible));
     let counts = assignment.counts.unwrap_or_default();
+    let mut facts = vec![lectern_text::with_points(points)];
+    if !records::is_on_paper(assignment) {
+        facts.push(format!("{} of {} submitted", counts.submitted, counts.students));
+    }
+    facts.push(format!("{} to grade", counts.needs_grading));
+
     Place::new(format!("{course}/{}", assignment.slug), title, ASSIGNMENT)
         .with_state(if assignment::is_published(assignment) { "published" } else { "not published" })
         .with_tag(QUIZ, lectern_features::quizzes::quiz::is_quiz(assignment))
         .with_tag(PROCTORED, lectern_features::quizzes::quiz::has_clock(assignment))
-        .with_facts(vec![
-            lectern_text::with_points(points),
-            format!("{} of {} submitted", counts.submitted, counts.students),
-            format!("{} to grade", counts.needs_grading),
-        ])
+        .with_facts(facts)
 }
 
 fn person_place(course: &str, member: &v1::Enrollment) -> Place {

@@ -154,6 +154,10 @@ fn paper_exam_hides_submission_status() {
     });
     program.assert_shows("median 7/10");
     program.assert_hides("submitted");
+    let places = crate::app::places::all(program.app().model());
+    assert!(places.iter().any(|place| place.facts.iter().any(|fact| fact.ends_with("to grade"))));
+    assert!(places.iter().all(|place| !place.facts.concat().contains("submitted")));
+
     keys(&mut program, &mut fake, "3 enter");
     program.assert_shows("Dorothy Vaughan");
     program.assert_hides("on time");
