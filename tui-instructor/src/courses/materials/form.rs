@@ -74,11 +74,12 @@ pub(super) fn describe_visibility(
 }
 
 pub(super) fn edit(course: &str, material: &v1::Material, modules: &[v1::Module], zone: TimeZone) -> FormScreen {
+    let file_name = material.file.as_ref().map_or("the file", |file| &file.name);
     let form = Form::new([
         Field::text("title", "Title").required().value(&material.title),
         module_field(modules).value(&material.module_id),
         Field::start_date("release", "Released").date_value(material.release_at_ms, &zone),
-        Field::paths("file", "New file").hint("replaces the file; empty: it stays"),
+        Field::paths("file", "New file").hint(format!("your edited copy of {file_name}; empty: it stays")),
     ]);
     let (course, before) = (course.to_owned(), material.clone());
     FormScreen::new(format!("Material {}", material.slug), "this change", form, move |form| {
