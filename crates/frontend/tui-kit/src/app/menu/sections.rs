@@ -75,6 +75,7 @@ impl<P: Program> App<P> {
         };
         for section in &mut sections {
             section.items.retain(|at| !is_forbidden(&items[*at]));
+            section.items.retain(|at| !is_for_other_assignments::<P>(&items[*at], situation));
         }
         sections.retain(|section| !section.items.is_empty());
         sections
@@ -92,6 +93,15 @@ impl<P: Program> App<P> {
         let is_at_work = self.layers.last().is_some_and(|layer| layer.screen.is_exclusive());
         part == Needs::ASSIGNMENT && !is_at_work
     }
+}
+
+/// Returns true for a key that needs another kind of assignment than the selected one, such as a quiz.
+fn is_for_other_assignments<P: Program>(item: &Item, situation: &Situation) -> bool {
+    let Choice::Action(action) = item.choice else { return false };
+    let Some((_, entry)) = catalogue::run_by::<P>(situation.scope, action) else { return false };
+
+    let needs_only_assignment = entry.needs.assignment.is_some() && entry.needs.person.is_none();
+    item.reason.is_some() && needs_only_assignment && situation.satisfies(Needs::ASSIGNMENT)
 }
 
 /// The items that are in no section yet.
