@@ -43,10 +43,11 @@ fn student_page_names_its_time_zone() {
 }
 
 #[test]
-fn submissions_mark_an_extension_beside_the_grade() {
+fn submissions_mark_an_extension_and_keep_their_times() {
     let screen = start_and_press("enter enter").0.screen();
-    let marked: Vec<_> = screen.lines().filter(|line| line.contains("extension")).collect();
+    let marked: Vec<_> = screen.lines().filter(|line| line.contains("(extended)")).collect();
     assert!(matches!(marked[..], [row] if row.contains("Blaise Pascal") && row.contains("to grade")), "{screen}");
+    assert!(marked[0].contains("Mon 23 Nov 12:30"), "{screen}");
 }
 
 #[test]

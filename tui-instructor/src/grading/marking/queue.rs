@@ -55,6 +55,8 @@ const NO_STUDENTS: &str = "This course has no students yet.";
 
 /// The width of the grading progress bar, in cells.
 const PROGRESS_BAR_WIDTH: usize = 10;
+/// The columns that the pane's borders and the longest name of a filter take.
+const FILTER_WIDTH: usize = 27;
 /// In a lower pane the header takes two lines, and leaves the rest to the students.
 const MIN_HEIGHT_FOR_FULL_HEADER: u16 = 12;
 
@@ -544,7 +546,11 @@ impl Screen<Instructor> for QueueScreen {
             }
             _ => area,
         };
+        // A long title would push out the filter.
+        let title_width = usize::from(area.width).saturating_sub(FILTER_WIDTH);
         let title = text::clean(&self.settings().title);
+        let is_filtered = self.shown != Shown::All || self.mine_only;
+        let title = if is_filtered { text::fit(&title, title_width, canvas.ctx.glyphs.ellipsis) } else { title };
         let title = match (self.shown, self.mine_only) {
             (Shown::ToPost, true) => format!("{title} (yours to post)"),
             (Shown::ToPost, false) => format!("{title} (to post)"),
@@ -598,8 +604,12 @@ fn gives_more(own: &v1::OverrideSettings) -> bool {
 fn columns(is_on_paper: bool, extensions: Extensions) -> Vec<Column<v1::SubmissionSummary>> {
     type Row = v1::SubmissionSummary;
     let mut columns = vec![
-        Column::new("student", Width::Fill(2), |row: &Row, ctx| {
-            Line::raw(names::in_column(row.submitter.as_ref(), ctx.glyphs.ellipsis))
+        Column::new("student", Width::Fill(2), move |row: &Row, ctx| {
+            let mut line = Line::raw(names::in_column(row.submitter.as_ref(), ctx.glyphs.ellipsis));
+            if extensions.borrow().get(&labels::username(row.submitter.as_ref())).is_some_and(gives_more) {
+                line.push_span(Span::styled(" (extended)", ctx.theme.info));
+            }
+            line
         })
         .min_width(20)
         .sorted_by(|a, b| labels::name(a.submitter.as_ref()).cmp(&labels::name(b.submitter.as_ref()))),
@@ -631,12 +641,6 @@ fn columns(is_on_paper: bool, extensions: Extensions) -> Vec<Column<v1::Submissi
                 labels::posted(row.grade.as_ref(), ctx)
             }
         }),
-        Column::new("", Width::Fixed(9), move |row: &Row, ctx| {
-            let is_extended =
-                extensions.borrow().get(&labels::username(row.submitter.as_ref())).is_some_and(gives_more);
-            Line::styled(if is_extended { "extension" } else { "" }, ctx.theme.info)
-        })
-        .drop_order(1),
     ];
     if is_on_paper {
         // Work on paper has no submissions, so drop the three columns that describe them.
