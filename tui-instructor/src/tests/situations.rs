@@ -93,7 +93,7 @@ fn incomplete_rubric_counts_as_partly_graded() {
     program.assert_hides("1 saved");
     keys(&mut program, &mut fake, "n l g enter");
     program.assert_shows("Ada Lovelace · 1 of 20");
-    program.assert_shows("2 to grade");
+    program.assert_shows("2 unscored");
 }
 
 #[test]

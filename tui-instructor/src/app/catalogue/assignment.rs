@@ -201,7 +201,7 @@ pub const ENTRIES: &[Entry] = &[
         .covers(&["assignment activity"]),
     Entry::new("Show who hasn't submitted", ANY, open_not_submitted)
         .words(
-            "missing, missing submissions, students with missing work, who is missing, who hasn't turned in the \
+            "missing, missing submissions, students with missing work, who is missing, who hasn't turned it in, who hasn't turned in the \
              assignment, students with no submission, who still needs to submit, overdue work",
         )
         .command("submission list {}")

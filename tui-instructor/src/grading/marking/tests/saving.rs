@@ -383,8 +383,8 @@ fn scoring_is_blocked_until_rubric_loads() {
 
 #[test]
 fn grading_follows_gradebook_sort_order() {
-    // Sort by current grade. The second student has none, so the third student comes next.
-    let (_, fake) = start_and_press("enter 6 0 s l enter n 9 ctrl-s");
+    // Sort by current grade, the highest first. The second student has none, so the third student comes next.
+    let (_, fake) = start_and_press("enter 6 0 s s l enter n 9 ctrl-s");
     assert_eq!(fake.grades.last().map(|(_, request)| &*request.user), Some("chen"));
 }
 
