@@ -82,3 +82,12 @@ fn module_form_saves_only_edited_fields() {
     ines.assert_shows("Module saved.");
     assert_eq!(v1::Module { revision: theirs.revision, ..module(&server, "Solutions").unwrap() }, theirs);
 }
+
+#[test]
+fn preview_says_that_more_pages_follow() {
+    let mut ines = staff(&class(), "ines", "enter 3 end");
+    ines.assert_shows("lt09p01");
+
+    ines.press(&"shift-down ".repeat(8));
+    ines.assert_shows("… Open it to read on.");
+}

@@ -38,13 +38,17 @@ fn first_page<P: SharedScreens>(course: &str, material: &v1::Material, pane: &Pr
         Err(placeholder) => return placeholder,
     };
     let content = answer.pages.first().map_or("", |first| &first.text);
-    match material.kind() {
+    let mut lines = match material.kind() {
         _ if content.trim().is_empty() => no_text(),
         v1::MaterialKind::Markdown => pane.markdown(without_title(content, &material.title)),
         _ if list::is_notebook(material) => pane.markdown(&lectern_extract::notebook_markdown(content)),
         v1::MaterialKind::Pdf => pane.text(&flow::paragraphs(pane.excerpt(content))),
         _ => pane.text(content),
+    };
+    if answer.total_pages > 1 {
+        lines.extend(pane.note(&format!("{} Open it to read on.", pane.ctx.glyphs.ellipsis)));
     }
+    lines
 }
 
 /// Removes a first heading that only repeats the title in the border.
