@@ -36,11 +36,12 @@ WRAPPER
 }
 
 # Never train on the comparison with etcd, because that measures the result.
+# The storm is slow enough for a busy machine. Under overload, its waiting students would use up the open files.
 train_server() (
   export LECTERN_TEST_TRAINING=1
   "$BIN/lectern-bench" deadline --classes 500 --seconds 30 &&
     "$BIN/lectern-bench" exam --students 300 --sign-in-seconds 15 --seconds 30 &&
-    "$BIN/lectern-bench" storm --students 10000 --seconds 15 --runners 0
+    "$BIN/lectern-bench" storm --students 10000 --seconds 60 --runners 0
 )
 
 # Replaces the plain server in $BIN, until the next build. The profile is reused while the plain server stays the same.
