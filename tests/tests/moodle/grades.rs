@@ -83,6 +83,21 @@ fn new_maximum_keeps_scores_and_empty_cells() {
 
 #[test]
 #[ignore = "slow"]
+fn new_maximum_keeps_the_scores_of_inactive_and_suspended_students() {
+    let campus = Campus::linked(&["bob", "cleo", "dan"]);
+    campus.post("hw1", &[("bob", "8"), ("cleo", "4.5"), ("dan", "5")]);
+    campus.sync().ok();
+
+    campus.run("roster state cs101 cleo inactive").ok();
+    campus.moodle.site().people.last_mut().unwrap().role = Role::Suspended;
+    campus.run("assignment edit cs101/hw1 --points 20 --yes --lower").ok();
+    campus.sync().ok();
+    assert_eq!(campus.gradebook(), ["hw1 of 20: bob 8, cleo 4.5, dan 5"]);
+    campus.assert_up_to_date();
+}
+
+#[test]
+#[ignore = "slow"]
 fn survives_a_slightly_wrong_clock_and_an_expired_token() {
     let campus = Campus::linked(&["bob", "cleo"]);
     campus.post("hw1", &[("bob", "8"), ("cleo", "9")]);

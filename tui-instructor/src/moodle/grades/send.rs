@@ -60,7 +60,7 @@ impl Sender<'_> {
 
         // The cells may be rescaled by now, or have new feedback.
         let before = self.moodle.cells(&column).await?;
-        let mut wanted = if plan.changes_maximum() { cells_to_empty_again(plan, &before) } else { Scores::new() };
+        let mut wanted = if plan.changes_maximum() { cells_to_restore(plan, &before) } else { Scores::new() };
         wanted.extend(plan.changes.iter().map(|change| (&*change.moodle_id, change.after)));
 
         let due = wrong_cells(&wanted, &before, plan);
@@ -106,11 +106,17 @@ impl Sender<'_> {
     }
 }
 
-/// Returns the cells that were empty before Moodle rescaled them to 0, also those of people who aren't students here.
-fn cells_to_empty_again<'a>(plan: &ColumnPlan, rescaled: &'a Cells) -> Scores<'a> {
-    let was_empty = |id: &str| plan.cells.get(id).is_none_or(|cell| cell.score.is_none());
-    let zeros = rescaled.iter().filter(|(id, cell)| cell.score == Some(Points(0)) && was_empty(id));
-    zeros.map(|(id, _)| (&**id, None)).collect()
+/// Returns what the cells held before Moodle rescaled them, also those of people who aren't students here.
+fn cells_to_restore<'a>(plan: &ColumnPlan, rescaled: &'a Cells) -> Scores<'a> {
+    let mut scores = Scores::new();
+    for (id, cell) in rescaled {
+        let earlier = plan.cells.get(id).and_then(|cell| cell.score);
+        // Rescaling turns an empty cell into 0. Any other score in it was entered meanwhile.
+        if earlier.is_some() || cell.score == Some(Points(0)) {
+            scores.insert(id, earlier);
+        }
+    }
+    scores
 }
 
 fn wrong_cells<'a>(wanted: &Scores<'a>, cells: &Cells, plan: &ColumnPlan) -> Scores<'a> {
