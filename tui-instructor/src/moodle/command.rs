@@ -92,7 +92,7 @@ fn ask_for_address() -> Result<Address> {
 fn instructions(state: &LinkState) -> String {
     let settings = link::TOOL_SETTINGS.map(|(field, value)| format!("  {field}: {value}")).join("\n");
     let key = state.public_key.as_deref().unwrap_or_default();
-    format!("{}\n\n{settings}\n\n{key}\n{}", link::FIRST_STEP, link::LAST_STEP)
+    format!("{}\n{}\n\n{settings}\n\n{key}\n{}", link::FIRST_STEP, link::EARLIER_TOOL, link::LAST_STEP)
 }
 
 fn describe_link(course: &str, state: &LinkState) -> String {
@@ -162,6 +162,10 @@ async fn sync_roster(compare: &CompareRoster, consent: SyncConsent, session: &Se
         value[name] = count.into();
     }
     session.show(value, || match (is_agreed, has_changes) {
+        (true, _) if outcome.invited > 0 => {
+            let advice = format!("To create the new people's one-time codes, run: roster codes {}", compare.course);
+            format!("Done: {}.\n{advice}", roster_totals(&outcome))
+        }
         (true, _) => format!("Done: {}.", roster_totals(&outcome)),
         (false, true) => format!("Nothing was changed. {question}"),
         (false, false) => format!("Nobody to enrol. Already students here: {}.", outcome.unchanged),

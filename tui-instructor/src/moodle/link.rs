@@ -25,17 +25,19 @@ const MAX_FILE_BYTES: u64 = 1 << 20;
 const FILE_HEADER: &str = "# The key to a course in Moodle. Keep this file as secret as a password.\n";
 
 /// What to do in Moodle, in the words of its English pages.
-pub const FIRST_STEP: &str = "In the Moodle course, open More, LTI External tools, Add tool. Choose these settings:";
+pub const FIRST_STEP: &str = "In the Moodle course, open More, LTI External tools, Add tool, Expand all.";
+/// A new tool couldn't see the columns of an earlier one.
+pub const EARLIER_TOOL: &str = "If it has a tool for Lectern already, edit that one, to keep its columns.";
 /// The fields of Moodle's form, with their values.
 pub const TOOL_SETTINGS: [(&str, &str); 8] = [
     ("Tool name", "Lectern"),
-    ("Tool URL", "https://lectern.invalid (it is never opened)"),
+    ("Tool URL", "https://lectern.invalid"),
     ("LTI version", "LTI 1.3"),
     ("Public key type", "RSA key"),
     ("Public key", "the key below, with its first and last line"),
-    ("Assignment and Grade Services", "grade sync and column management"),
-    ("Names and Role Provisioning", "retrieve members' information"),
-    ("Privacy", "Always, for name, email and grades"),
+    ("IMS LTI Assignment and Grade Services", "grade sync and column management"),
+    ("IMS LTI Names and Role Provisioning", "retrieve members' information"),
+    ("Privacy", "Always, in all three fields"),
 ];
 /// How to find what Lectern asks for next.
 pub const LAST_STEP: &str = "Save the tool, then choose Edit in its menu. That page shows the client ID.";

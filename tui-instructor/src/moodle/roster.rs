@@ -111,7 +111,7 @@ impl CompareRoster {
             let course = &self.course;
             notes.push(note(format!(
                 "teaching assistants are listed as learners. If one is among the new people, first run `roster add \
-                 {course} USERNAME --role ta`"
+                 {course} EMAIL --name NAME --role ta`"
             )));
             let logins: Vec<String> = newcomers.iter().map(|member| login(member)).collect();
             notes.extend(latecomers::missed_work_note(course, &logins, session).await?);
@@ -279,6 +279,10 @@ impl Import for Enrol {
 
     fn heading(&self) -> String {
         format!("People of \"{}\" in Moodle", self.title)
+    }
+
+    fn is_empty(&self) -> bool {
+        self.requests.is_empty()
     }
 
     fn finished(outcome: v1::ImportRosterResponse, cx: &mut Cx<'_>) {

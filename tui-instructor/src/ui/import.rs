@@ -44,6 +44,11 @@ pub trait Import: Change + Send {
         "Preview".into()
     }
 
+    /// Returns true if it is known that nothing would change.
+    fn is_empty(&self) -> bool {
+        false
+    }
+
     /// Tells the user the result. The preview has closed.
     fn finished(output: Self::Output, cx: &mut Cx<'_>);
 
@@ -124,6 +129,7 @@ impl<C: Import> Screen<Instructor> for PreviewScreen<C> {
             APPLY if self.refused > 0 && self.refused == self.preview.rows.len() => {
                 Some("No row can be imported. Correct the files first.".into())
             }
+            APPLY if self.preview.change.is_empty() => Some("Nothing would change.".into()),
             APPLY if self.importing.is_running() => Some("Saving …".into()),
             _ => None,
         }
@@ -175,6 +181,8 @@ impl<C: Import> Screen<Instructor> for PreviewScreen<C> {
             Line::styled("Saving", theme.info)
         } else if let Some(failure) = &self.failure {
             Line::styled(format!("Failed: {}", text::clean(&failure.sentence())), theme.bad)
+        } else if self.refused == 0 && self.preview.change.is_empty() {
+            Line::raw(format!("Nothing would change: {}", format_totals(&self.preview.counts)))
         } else if self.refused > 0 {
             let (rows, sums) = (text::count(self.refused as u64, "row"), format_totals(&self.preview.counts));
             Line::styled(format!("{rows} left out, listed first. Nothing is saved yet. The others: {sums}"), theme.warn)
@@ -199,8 +207,11 @@ impl<C: Import> Screen<Instructor> for PreviewScreen<C> {
             row.action() == v1::ImportAction::Refused || row.message.len() > usize::from(below.width / 2)
         };
         let reason = self.table.selected().filter(is_repeated).map(|row| text::clean(&row.message)).unwrap_or_default();
-        let reason_rows =
-            if self.preview.rows.iter().any(|row| is_repeated(&row)) { REASON_ROWS.min(below.height / 3) } else { 0 };
+        // A table with rows to spare shows what it has cut by itself.
+        let has_spare_rows = self.preview.rows.len() + usize::from(2 * REASON_ROWS) <= usize::from(below.height);
+        let needs_footer =
+            (canvas.ctx.plain || !has_spare_rows) && self.preview.rows.iter().any(|row| is_repeated(&row));
+        let reason_rows = if needs_footer { REASON_ROWS.min(below.height / 3) } else { 0 };
         let [table, footer] = Layout::vertical([Constraint::Fill(1), Constraint::Length(reason_rows)]).areas(below);
         self.table.view(table, canvas, true);
         canvas.lines(footer, text::wrapped(&reason, footer.width, theme.warn));

@@ -121,4 +121,7 @@ fn roster_is_previewed_before_anybody_is_enrolled() {
     ines.press("ctrl-s");
     ines.assert_shows("Done: 1 invited, 1 enrolled, 5 unchanged.");
     assert!(server.stores("hana@example.org"));
+
+    ines.choose("Get the roster from Moodle");
+    ines.assert_shows("Nothing would change: 0 invited, 0 enrolled, 6 unchanged");
 }

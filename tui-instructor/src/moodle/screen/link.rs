@@ -161,7 +161,7 @@ fn instructions(course: &str, ctx: &RenderContext) -> Vec<Paragraph> {
 
     let mut paragraphs = vec![
         step(&format!("1. Press {COPY_KEY} to copy the key. `sync show {course}` prints it too.")),
-        step(&format!("2. {}", link::FIRST_STEP)),
+        step(&format!("2. {} {}", link::FIRST_STEP, link::EARLIER_TOOL)),
     ];
     paragraphs.extend(link::TOOL_SETTINGS.map(|(field, value)| plain(&format!("{field}: {value}"))));
     paragraphs.push(step(&format!("3. {} Press {EDIT_LINK} to enter it.", link::LAST_STEP)));
