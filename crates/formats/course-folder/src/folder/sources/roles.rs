@@ -24,6 +24,8 @@ const TEST_WORDS: [&str; 5] = ["test", "spec", "check", "grade", "case"];
 const TEST_DATA_WORDS: [&str; 3] = ["input", "output", "expected"];
 const SOLUTION_WORDS: [&str; 5] = ["sol", "soln", "solved", "answerkey", "refsol"];
 const SOLUTION_DIRECTORIES: [&str; 6] = [".meta", "answer", "answers", "key", "ref", "reference"];
+/// These mark a solution only in a directory's name, as in `completed_exercises`.
+const SOLVED_DIRECTORY_WORDS: [&str; 2] = ["completed", "finished"];
 const DOCUMENT_EXTENSIONS: [&str; 7] = ["docx", "html", "md", "pdf", "rst", "tex", "txt"];
 const BUILT_DIRECTORIES: [&str; 12] = [
     ".gradle",
@@ -111,8 +113,14 @@ pub fn names_solution(path: &str) -> bool {
         let word = word.strip_suffix('s').unwrap_or(word);
         SOLUTION_WORDS.contains(&word) || (word.contains("solution") && !word.contains("resolution"))
     };
-    directories(lower).any(|directory| SOLUTION_DIRECTORIES.contains(&directory))
-        || lower.split(|letter: char| !letter.is_alphabetic()).any(is_solution_word)
+    let is_solved_directory = |directory: &str| {
+        SOLUTION_DIRECTORIES.contains(&directory) || words(directory).any(|word| SOLVED_DIRECTORY_WORDS.contains(&word))
+    };
+    directories(lower).any(is_solved_directory) || words(lower).any(is_solution_word)
+}
+
+fn words(name: &str) -> impl Iterator<Item = &str> {
+    name.split(|letter: char| !letter.is_alphabetic())
 }
 
 /// Returns true if a file is below a directory such as `solutions` or `ref`.

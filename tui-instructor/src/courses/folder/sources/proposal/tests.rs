@@ -58,6 +58,7 @@ fn finds_solutions_wherever_they_are() {
         ("labs/wc-sol/wc.py", "labs/wc-sol"),
         ("solutions/wc/wc.py", "solutions/wc"),
         ("solutions/labs/wc/wc.py solutions/old/wc/wc.py", "solutions/labs/wc"),
+        ("completed_labs/wc/wc.py completed_labs/wc/test_wc.py", "completed_labs/wc"),
         ("labs/wc/wc_solution.py", "{ wc.py = labs/wc/wc_solution.py }"),
         ("labs/wc/solution1.py labs/wc/solution2.py", "{ wc.py = labs/wc/solution1.py }"),
     ] {
