@@ -34,6 +34,20 @@ fn has_comments(text: &str) -> bool {
     without_comments(text).len() < text.len()
 }
 
+/// Returns true if a task has a folded part whose summary calls it a solution.
+fn has_folded_solution(task: &str) -> bool {
+    let lower = task.to_lowercase();
+    let mut summaries = lower.split("<summary").skip(1).filter_map(|rest| rest.split_once("</summary>"));
+    summaries.any(|(summary, _)| summary.contains("solution"))
+}
+
+/// Warns about READMEs that have become tasks together with their folded solutions.
+pub(super) fn folded_solution_warning(course: &Course, is_source: impl Fn(&str) -> bool) -> Option<String> {
+    let tasks = course.assignments.iter().filter(|it| is_source(&it.slug) && has_folded_solution(&it.description));
+    let slugs: Vec<String> = tasks.map(|it| it.slug.clone()).collect();
+    (!slugs.is_empty()).then(|| format!("students can read the folded solution in the task of {}", name_some(&slugs)))
+}
+
 /// Lists the first names, and counts the rest.
 pub(super) fn name_some(names: &[String]) -> String {
     let (first, rest) = names.split_at(names.len().min(MAX_NAMES));

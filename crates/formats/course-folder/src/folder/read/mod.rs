@@ -347,6 +347,8 @@ impl Reader<'_> {
         self.folder.warnings.extend(links::warnings(&self.links, &course, &left_out));
         let copied_solutions = self.copied_solution_warnings(&course);
         self.folder.warnings.extend(copied_solutions);
+        let sources = &self.folder.layout.sources;
+        self.folder.warnings.extend(exposure::folded_solution_warning(&course, |slug| sources.contains_key(slug)));
         self.folder.warnings.extend(exposure::warnings(&course, self.commented));
         self.folder.warnings.extend(exams::warning(&course));
         Ok(Folder { course, ..self.folder })

@@ -354,3 +354,14 @@ fn pull_changes_only_the_task_file() {
     files.insert(TASK.into(), before[TASK].clone());
     assert_eq!(files, before);
 }
+
+#[test]
+fn folded_solution_in_a_readme_is_named() {
+    let warnings = |summary: &str| {
+        let readme = format!("# Adding\n\n<details>\n<summary>{summary}</summary>\n\nIts solution: a + b\n</details>");
+        open(&project("", &[("p1/README.md", &readme)])).warnings
+    };
+
+    assert_eq!(warnings("Click For Solution"), ["students can read the folded solution in the task of p1"]);
+    assert_eq!(warnings("Hints"), [""; 0]);
+}
