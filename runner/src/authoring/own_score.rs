@@ -114,7 +114,10 @@ pub(super) fn by_total(solution: &Report, unsolved: &str, tests: &[ExpectedTest]
 fn shortfall_warning(log: &str) -> Option<String> {
     let scores = scores(log);
     let total = total(&scores).filter(|total| total.reached() < total.points())?;
-    Some(format!("Warning: your solution gets only `{}`, so {} counts as full points.", total.text, total.earned))
+    let Printed { text, earned, .. } = total;
+    Some(format!(
+        "Warning: your solution gets only `{text}`, so {earned} counts as full points, unless you set `--total`."
+    ))
 }
 
 /// Warns if the solution's run has a total that isn't the number of its tests, or gives its tests different points.
