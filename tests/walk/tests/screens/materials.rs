@@ -1,3 +1,5 @@
+use std::time::Duration;
+
 use lectern_proto::v1;
 use lectern_walk::{Server, class};
 
@@ -86,7 +88,9 @@ fn module_form_saves_only_edited_fields() {
 #[test]
 fn preview_says_that_more_pages_follow() {
     let mut ines = staff(&class(), "ines", "enter 3 end");
-    ines.assert_shows("lt09p01");
+    // A preview loads once the selection rests.
+    ines.wait(Duration::from_secs(1));
+    ines.assert_shows("p01 is one of many paragraphs");
 
     ines.press(&"shift-down ".repeat(8));
     ines.assert_shows("… Open it to read on.");
