@@ -293,6 +293,7 @@ mod tests {
         let caches = Caches::new(24 * MIB, 8 * MIB);
         let log = LogDb::open(&temp.path().join("log"), &caches).unwrap();
         let state = StateDb::open(&temp.path().join("state"), &caches).unwrap();
+        let mut most_used = 0;
         for round in 0..64_u64 {
             // Use incompressible data.
             let mut bytes = vec![0; MIB / 4];
@@ -325,7 +326,9 @@ mod tests {
             }
             let used = caches.blocks.get_usage();
             assert!(used <= 28 * MIB, "blocks and write buffers use {used} bytes");
+            most_used = most_used.max(used);
         }
-        assert!(caches.blocks.get_usage() > 4 * MIB, "write buffers and blocks are charged to the cache");
+        // A flush can empty the write buffers at any moment, so only the peak shows that they count.
+        assert!(most_used > 4 * MIB, "write buffers and blocks are charged to the cache");
     }
 }
