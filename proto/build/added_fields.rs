@@ -1,4 +1,4 @@
-//! Compares the current API contract with the released contracts in `releases/`, and generates the table that
+//! Compares the current API contract with the released one in `releases.tsv`, and generates the table that
 //! `src/contract.rs` includes.
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -41,29 +41,21 @@ pub fn generate(pool: &DescriptorPool) -> Result<String, Box<dyn Error>> {
 
 /// Returns the release that introduced each method, field and enum value. Also returns the latest release's version.
 fn read_releases() -> Result<(BTreeMap<String, Version>, Version), Box<dyn Error>> {
-    println!("cargo::rerun-if-changed=releases");
-    let mut contracts = BTreeMap::new();
-    for entry in fs::read_dir("releases")? {
-        let path = entry?.path();
-        if path.extension().is_some_and(|extension| extension == "tsv") {
-            let version = parse_version(&path.file_stem().unwrap_or_default().to_string_lossy())?;
-            contracts.insert(version, fs::read_to_string(&path)?);
-        }
-    }
+    println!("cargo::rerun-if-changed=releases.tsv");
     let mut since = BTreeMap::new();
-    for (version, contract) in &contracts {
-        for row in contract.lines() {
-            let [owner, second, third, _] = row.split('\t').collect::<Vec<_>>()[..] else {
-                return Err(format!("expected four columns: {row}").into());
-            };
-            // The row of a field or enum value has its number in the second column and its name in the third. A
-            // method's name is in the second column. For a field in a oneof, the first column is `Message.oneof`.
-            let name = if second.parse::<u32>().is_ok() { third } else { second };
-            let owner = owner.split('.').next().unwrap_or(owner);
-            since.entry(format!("{owner}.{name}")).or_insert(*version);
-        }
+    for row in fs::read_to_string("releases.tsv")?.lines() {
+        let [owner, second, third, _, release] = row.split('\t').collect::<Vec<_>>()[..] else {
+            return Err(format!("expected five columns: {row}").into());
+        };
+        // The row of a field or enum value has its number in the second column and its name in the third. A method's
+        // name is in the second column. For a field in a oneof, the first column is `Message.oneof`.
+        let name = if second.parse::<u32>().is_ok() { third } else { second };
+        let owner = owner.split('.').next().unwrap_or(owner);
+        since.insert(format!("{owner}.{name}"), parse_version(release)?);
     }
-    Ok((since, *contracts.keys().next_back().ok_or("releases/ is empty")?))
+
+    let last = *since.values().max().ok_or("releases.tsv is empty")?;
+    Ok((since, last))
 }
 
 /// Collects the fields and enum values that a message can contain, at any depth.

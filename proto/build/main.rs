@@ -24,8 +24,6 @@ use protox::{
 
 use crate::methods::{camel, snake};
 
-const RELEASED_COMMANDS: &str = include_str!("../released-commands.tsv");
-
 fn main() -> Result<(), Box<dyn Error>> {
     let files: Vec<PathBuf> =
         proto_files("lectern/v1")?.into_iter().chain(proto_files("lectern/internal/v1")?).collect();
@@ -34,7 +32,7 @@ fn main() -> Result<(), Box<dyn Error>> {
     let compiled = compile(&files, false)?;
     fs::write(out.join("lectern_descriptors.bin"), compiled.encode_file_descriptor_set())?;
     let contract = options::read(&compiled.descriptor_pool());
-    let errors = contract.errors(RELEASED_COMMANDS);
+    let errors = contract.errors();
     if !errors.is_empty() {
         // Cargo prints these and fails the build.
         for error in errors {

@@ -31,11 +31,9 @@ pub struct Command {
     pub rules: Rules,
 }
 
-/// When a command may be proposed, and by whom.
+/// Who may send a command.
 #[derive(Clone, Copy, Default, PartialEq)]
 pub struct Rules {
-    /// The feature level that the cluster must have reached to accept the command, or 0 if none is declared.
-    pub level: u32,
     pub gate: bool,
     pub runner: bool,
     /// The number of the `MethodRules.Role`, or 0 if none is declared.
@@ -66,13 +64,8 @@ impl Contract {
         self.method_of(command).map_or(command.rules, |method| method.rules)
     }
 
-    /// Returns a message for each mistake in the contract. `released` is the text of `released-commands.tsv`.
-    pub fn errors(&self, released: &str) -> Vec<String> {
-        let mut rows = released.lines().filter(|line| !line.starts_with('#'));
-        let last_level = rows.next().and_then(|row| row.strip_prefix("level\t")?.parse::<u32>().ok());
-        let last_level = last_level.expect("released-commands.tsv starts with the latest release's level");
-        let released: Vec<Command> = rows.map(parse_row).collect();
-
+    /// Returns a message for each mistake in the contract.
+    pub fn errors(&self) -> Vec<String> {
         let mut errors = Vec::new();
         for method in &self.methods {
             errors.extend(self.check_method(method).err().map(|error| format!("rpc {}: {error}", method.name)));
@@ -82,12 +75,7 @@ impl Contract {
                 Some(method) => format!("rpc {}", method.name),
                 None => format!("command {}", command.name),
             };
-            errors.extend(
-                self.check_command(command, &released, last_level).err().map(|error| format!("{name}: {error}")),
-            );
-        }
-        for old in &released {
-            errors.extend(self.check_released(old).err().map(|error| format!("command {}: {error}", old.name)));
+            errors.extend(self.check_command(command).err().map(|error| format!("{name}: {error}")));
         }
         errors
     }
@@ -115,47 +103,18 @@ impl Contract {
         }
     }
 
-    fn check_command(&self, command: &Command, released: &[Command], last_level: u32) -> Result<(), String> {
+    fn check_command(&self, command: &Command) -> Result<(), String> {
         let has_method = self.method_of(command).is_some();
         if has_method && command.rules != Rules::default() {
             return Err("its rules belong on the method; remove the option from command.proto".into());
         }
-        let is_new = released.iter().all(|old| old.number != command.number);
-        let next_level = last_level + 1;
+
         let rules = self.rules_of(command);
-        match rules.level {
-            0 if has_method => Err(format!("no feature level; a new write needs `level: {next_level}`")),
-            0 => Err(format!("no feature level; a new command needs `[(command) = {{ level: {next_level} }}]`")),
-            level if is_new && level <= last_level => {
-                Err(format!("released nodes at level {level} cannot apply it; use `level: {next_level}`"))
-            }
-            _ if rules.role == 0 || rules.reach == 0 => Err("no `role` or no `reach` (see options.proto)".into()),
-            _ => Ok(()),
+        if rules.role == 0 || rules.reach == 0 {
+            return Err("no `role` or no `reach` (see options.proto)".into());
         }
+        Ok(())
     }
-
-    fn check_released(&self, old: &Command) -> Result<(), String> {
-        let is_unchanged = self.commands.iter().any(|command| {
-            (command.number, &command.name, &command.message) == (old.number, &old.name, &old.message)
-                && self.rules_of(command).level == old.rules.level
-        });
-        if is_unchanged {
-            return Ok(());
-        }
-        let Command { number, message, rules, .. } = old;
-        Err(format!("it was released as field {number} of type {message} at level {}, and must stay so", rules.level))
-    }
-}
-
-/// Parses a line of `released-commands.tsv`.
-fn parse_row(line: &str) -> Command {
-    let parse = || {
-        let mut cells = line.split('\t');
-        let (number, name, message) = (cells.next()?.parse().ok()?, cells.next()?.into(), cells.next()?.into());
-        let rules = Rules { level: cells.next()?.parse().ok()?, ..Rules::default() };
-        Some(Command { number, name, message, has_course: false, rules })
-    };
-    parse().unwrap_or_else(|| panic!("released-commands.tsv: expected number, name, type and level in {line:?}"))
 }
 
 /// Converts `snake_case` to `CamelCase`.
@@ -181,11 +140,9 @@ pub fn snake(name: &str) -> String {
 mod tests {
     use super::*;
 
-    const RELEASED: &str = "# A comment.\nlevel\t9\n10\tadvance\tAdvance\t9\n";
-
-    /// Returns a valid contract with a released internal command and a new write method.
+    /// Returns a valid contract with an internal command and a write method.
     fn contract() -> Contract {
-        let at_level = |level| Rules { level, role: 1, reach: 1, ..Rules::default() };
+        let rules = Rules { role: 1, reach: 1, ..Rules::default() };
         Contract {
             methods: vec![Method {
                 service: "PostService".into(),
@@ -193,18 +150,12 @@ mod tests {
                 request: "PinPostRequest".into(),
                 response: "PinPostResponse".into(),
                 kind: Some("KEYED".into()),
-                rules: at_level(10),
+                rules,
                 custom: false,
                 additive: false,
             }],
             commands: vec![
-                Command {
-                    number: 10,
-                    name: "advance".into(),
-                    message: "Advance".into(),
-                    has_course: false,
-                    rules: at_level(9),
-                },
+                Command { number: 10, name: "advance".into(), message: "Advance".into(), has_course: false, rules },
                 Command {
                     number: 11,
                     name: "pin_post".into(),
@@ -220,13 +171,13 @@ mod tests {
     fn assert_error(change: impl FnOnce(&mut Contract), expected: &str) {
         let mut contract = contract();
         change(&mut contract);
-        let errors = contract.errors(RELEASED);
+        let errors = contract.errors();
         assert!(errors.iter().any(|error| error.contains(expected)), "{errors:?}");
     }
 
     #[test]
     fn valid_contract_has_no_errors() {
-        assert_eq!(contract().errors(RELEASED), Vec::<String>::new());
+        assert_eq!(contract().errors(), Vec::<String>::new());
     }
 
     #[test]
@@ -244,28 +195,9 @@ mod tests {
     }
 
     #[test]
-    fn rejects_missing_feature_level() {
-        assert_error(|it| it.methods[0].rules.level = 0, "rpc PinPost: no feature level");
-        assert_error(|it| it.methods.clear(), "command pin_post: no feature level");
-    }
-
-    #[test]
     fn rejects_write_without_role_or_reach() {
         assert_error(|it| it.methods[0].rules.role = 0, "rpc PinPost: no `role`");
         assert_error(|it| it.commands[0].rules.reach = 0, "command advance: no `role` or no `reach`");
-    }
-
-    /// If a new command reused a released feature level, it could be proposed during an upgrade. Nodes that still run
-    /// the old release can't apply it, and would stop.
-    #[test]
-    fn rejects_new_command_that_reuses_a_released_feature_level() {
-        assert_error(|it| it.methods[0].rules.level = 9, "use `level: 10`");
-    }
-
-    #[test]
-    fn level_without_commands_counts_as_released() {
-        let errors = contract().errors(&RELEASED.replace("level\t9", "level\t10"));
-        assert!(errors.concat().contains("use `level: 11`"), "{errors:?}");
     }
 
     #[test]
@@ -281,19 +213,10 @@ mod tests {
     #[test]
     fn rejects_rules_declared_where_they_have_no_effect() {
         assert_error(|it| it.commands[1].rules.gate = true, "its rules belong on the method");
-        let read_with_level = |it: &mut Contract| {
+        let read_with_rules = |it: &mut Contract| {
             it.commands.truncate(1);
             it.methods[0].kind = Some("READ".into());
         };
-        assert_error(read_with_level, "have no effect");
-    }
-
-    #[test]
-    fn rejects_change_to_released_command() {
-        let expected = "command advance: it was released as field 10";
-        assert_error(|it| it.commands[0].number = 12, expected);
-        assert_error(|it| it.commands[0].message = "Other".into(), expected);
-        assert_error(|it| it.commands[0].rules.level = 10, expected);
-        assert_error(|it| drop(it.commands.remove(0)), expected);
+        assert_error(read_with_rules, "have no effect");
     }
 }

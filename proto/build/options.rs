@@ -57,16 +57,9 @@ fn kind(option: &DynamicMessage) -> Option<String> {
 }
 
 fn rules(option: &DynamicMessage) -> Rules {
-    let level = option.get_field_by_name("level").and_then(|level| level.as_u32()).expect("the option has a level");
     let number =
         |name| option.get_field_by_name(name).and_then(|it| it.as_enum_number()).expect("the option has this enum");
-    Rules {
-        level,
-        gate: flag(option, "gate"),
-        runner: flag(option, "runner"),
-        role: number("role"),
-        reach: number("reach"),
-    }
+    Rules { gate: flag(option, "gate"), runner: flag(option, "runner"), role: number("role"), reach: number("reach") }
 }
 
 fn flag(option: &DynamicMessage, name: &str) -> bool {

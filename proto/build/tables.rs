@@ -25,23 +25,20 @@ pub fn generate(contract: &Contract) -> String {
     .concat()
 }
 
-/// Generates `Body::rules`, `Body::course` and `Body::NEWEST_LEVEL`.
+/// Generates `Body::rules` and `Body::course`.
 fn command_rules(contract: &Contract) -> String {
-    let (mut arms, mut newest) = (String::new(), 0);
+    let mut arms = String::new();
     let mut courses = String::new();
     for command in &contract.commands {
-        let Rules { level, gate, runner, role, reach } = contract.rules_of(command);
-        let fields = format!("level: {level}, gate: {gate}, runner: {runner}, role: {role}, reach: {reach}");
+        let Rules { gate, runner, role, reach } = contract.rules_of(command);
+        let fields = format!("gate: {gate}, runner: {runner}, role: {role}, reach: {reach}");
         if command.has_course {
             let _ = writeln!(courses, "Self::{}(request) => &request.course,", camel(&command.name));
         }
         let _ = writeln!(arms, "Self::{}(_) => CommandRules {{ {fields} }},", camel(&command.name));
-        newest = newest.max(level);
     }
     format!(
         "impl Body {{
-/// The highest feature level that a command declares.
-pub const NEWEST_LEVEL: u32 = {newest};
 /// Returns the request's field `course`, or an empty string if it has none.
 pub fn course(&self) -> &str {{ match self {{\n{courses} _ => \"\" }} }}
 /// Returns the rules that the contract declares for this command.

@@ -4,15 +4,14 @@
 //! therefore lists the fields it knows in the [`HEADER`], as a release number plus any newer fields. Updates keep the
 //! stored values of all other fields.
 //!
-//! The build finds newer fields by comparing the current contract with the released contracts in `releases/`. New
+//! The build finds newer fields by comparing the current contract with the released one in `releases.tsv`. New
 //! fields need no annotation.
 
 /// The request header in which a client states which fields it knows, such as
 /// `lectern-contract: 0.1.0 AssignmentGroupSettings.bonus`.
 pub const HEADER: &str = "lectern-contract";
 
-/// The release to assume if a request has no `lectern-contract` header. This was the last release whose clients didn't
-/// send the header.
+/// The release to assume if a request has no `lectern-contract` header, as `docs/reference/api.md` promises.
 const DEFAULT_RELEASE: Version = [0, 2, 0];
 
 /// Major, minor and patch number.
@@ -50,14 +49,6 @@ pub fn header(path: &str) -> Option<String> {
     let release = generated::LAST_RELEASE.map(|number| number.to_string()).join(".");
     let unreleased = added.iter().filter(|field| field.since > generated::LAST_RELEASE).map(|field| field.name);
     Some([release.as_str()].into_iter().chain(unreleased).collect::<Vec<_>>().join(" "))
-}
-
-/// Returns the `lectern-contract` header to assume if `user_agent` belongs to a client of release 0.1. Neither 0.1.0
-/// nor 0.2.0 sends that header, so only the user agent tells them apart.
-pub fn header_for_user_agent(user_agent: &str) -> Option<&'static str> {
-    let (program, version) = user_agent.split_once('/')?;
-    let is_ours = matches!(program, "lectern-cli" | "lectern-client" | "lectern-tutor");
-    (is_ours && version.starts_with("0.1.")).then_some("0.1.0")
 }
 
 /// Returns the request fields that the client doesn't know, according to its header. Returns `None` if the header is
@@ -115,14 +106,6 @@ mod tests {
     fn missing_header_implies_release_0_2_0() {
         assert!(knows(UPDATE_GROUP, None, BONUS));
         assert!(!knows(CHOOSE_ATTEMPT, None, USER));
-    }
-
-    #[test]
-    fn user_agent_identifies_clients_of_release_0_1() {
-        assert_eq!(header_for_user_agent("lectern-cli/0.1.0 tonic/0.14.2"), Some("0.1.0"));
-        for other in ["lectern-cli/0.2.0 tonic/0.1.0", "lectern-cli/0.10.0", "grpc-python/0.1.0", ""] {
-            assert_eq!(header_for_user_agent(other), None, "{other}");
-        }
     }
 
     #[test]

@@ -29,11 +29,10 @@ pub mod hint;
 mod methods;
 #[cfg(test)]
 mod reference;
-mod release;
+#[cfg(test)]
+mod released_internal;
 mod test_summary;
 pub mod unread;
-
-pub use release::Release;
 
 /// `Debug` implementations that redact secret fields.
 #[allow(clippy::all, clippy::pedantic)]
@@ -66,6 +65,10 @@ pub const DESCRIPTORS: &[u8] = include_bytes!(concat!(env!("OUT_DIR"), "/lectern
 
 /// The format of the commands that this release writes and applies (`Command.version`).
 pub const COMMAND_VERSION: u32 = 1;
+
+/// The data format of this release, which the API calls the feature level. Nodes of different formats don't talk to
+/// each other. Raise it in any release that applies a command differently.
+pub const FORMAT: u32 = 16;
 
 /// The name of the default section, which every course has.
 pub const DEFAULT_SECTION: &str = "Default";

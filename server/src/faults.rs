@@ -23,8 +23,6 @@ pub(crate) static CLOCK_SYNCHRONISED: Fault = Fault::new("LECTERN_FAULT_CLOCK_SY
 static LOG_SYNC: Fault = Fault::new("LECTERN_FAULT_LOG_SYNC");
 /// If set to any value, the node reports a wrong state hash, as if its state had diverged.
 static STATE_HASH: Fault = Fault::new("LECTERN_FAULT_STATE_HASH");
-/// Overrides the highest feature level that this process supports, to simulate an older or newer release.
-pub(crate) static MAX_FEATURE_LEVEL: Fault = Fault::new("LECTERN_FAULT_MAX_FEATURE_LEVEL");
 
 /// Aborts the process when it reaches a failpoint for the N-th time, as if it had been killed there. The value is
 /// `POINT` or `POINT:N`, where `POINT` is the code of a [`Failpoint`].

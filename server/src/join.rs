@@ -22,7 +22,6 @@ use tonic::{Code, Status};
 
 use crate::cluster_identity::{Joined, JoinedMember};
 use crate::config::Config;
-use crate::node::features;
 use crate::peer;
 use crate::store::{Caches, DataDir, DiskProblem, NodeDisk};
 use crate::subcommand::CliError;
@@ -104,7 +103,7 @@ pub async fn join(config: &Config, invitation: &Invitation) -> Result<Identity, 
         client_address: config.client_address().into(),
         peer_address: config.peer_address().into(),
         version: env!("CARGO_PKG_VERSION").into(),
-        max_feature_level: features::newest(),
+        max_feature_level: lectern_proto::FORMAT,
     };
     files::step_done("incarnation");
     let mut response = request_join(&invitation.contacts, &token, &request).await?;
@@ -119,8 +118,7 @@ pub async fn join(config: &Config, invitation: &Invitation) -> Result<Identity, 
 
 /// Saves the CA's key and certificates, which the cluster sent in its join response.
 fn save_authority(dir: &Path, authority: Option<CertificateAuthority>) -> Result<(), CliError> {
-    let authority =
-        authority.ok_or("the cluster sent no certificate authority; upgrade all its nodes to release 0.3.0")?;
+    let authority = authority.ok_or("the cluster sent no certificate authority")?;
     files::create_folder(dir)?;
     files::write(&dir.join("ca.key"), &authority.key)?;
     if !authority.succession.is_empty() {

@@ -10,6 +10,7 @@
 //! * [`peer`] sends and receives messages between nodes.
 //! * [`tls`] and `listener` decide which connections are accepted, and `limits` caps the number of connections.
 //! * [`backup`] creates backups and restores clusters from them.
+//! * [`conversion`] takes an older release's data to this release's format.
 //! * `inspect` prints the data of a stopped node.
 
 pub mod backup;
@@ -17,6 +18,7 @@ pub mod cli;
 mod clock_source;
 pub mod cluster_identity;
 pub mod config;
+pub mod conversion;
 mod descriptors;
 pub mod fatal;
 mod faults;

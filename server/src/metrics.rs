@@ -23,7 +23,7 @@ pub(crate) const SIZES_INTERVAL: Duration = Duration::from_secs(5);
 /// All metrics that a node exports, apart from the process metrics in [`lectern_metrics::OF_PROCESS`].
 pub const METRICS: &[Metric] = &[
     Metric::gauge("lectern_build_info", "1, with the version of this program").labelled(),
-    Metric::gauge("lectern_feature_level", "The feature level that all nodes work at"),
+    Metric::gauge("lectern_feature_level", "The format of this node's stored data"),
     Metric::gauge("lectern_cluster_time_seconds", "Cluster time as this node knows it, Unix seconds"),
     Metric::gauge("lectern_raft_term", "Current term"),
     Metric::gauge("lectern_raft_commit_index", "Last committed entry"),

@@ -127,7 +127,7 @@ impl Survivor {
         let path = || self.state.path().display().to_string();
         let conf_state = decode_conf_state(&self.meta.conf_state)
             .ok_or_else(|| StoreProblem::Damaged { what: "the configuration", path: path() })?;
-        Ok(Applied { index: self.meta.index, term: self.meta.term, conf_state })
+        Ok(Applied { index: self.meta.index, term: self.meta.term, conf_state, origin: self.meta.origin })
     }
 }
 

@@ -317,7 +317,7 @@ fn each_term_starts_by_recording_leaderless_time() {
         if terms.insert(entry.term) {
             let opening = matches!(
                 body,
-                Some(Body::RaiseFeatureLevel(_) | Body::Advance(Advance { leaderless_since_ms: Some(_), .. }))
+                Some(Body::FoundCluster(_) | Body::Advance(Advance { leaderless_since_ms: Some(_), .. }))
             );
             assert!(opening, "term {} begins with {body:?}", entry.term);
         }

@@ -4,5 +4,6 @@ mod cluster;
 mod guessing;
 mod loopback;
 mod members;
+mod migrations;
 mod overload;
 mod single_node;

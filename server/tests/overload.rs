@@ -4,7 +4,6 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use lectern_client::{Client, ClientOptions, Link, Secret, WatchItem, v1};
-use lectern_lms::levels;
 use tokio::sync::RwLock;
 use tokio::task::JoinSet;
 
@@ -23,7 +22,7 @@ async fn activate(client: &Client, username: &str, code: String) -> Client {
 /// Starts the node with the assignment `cs101/hw1`, and returns the clients of the administrator and a student.
 async fn class(test_node: &TestNode) -> (Client, Client) {
     let (address, code) = start(test_node).await;
-    while test_node.node().status().feature_level < levels::V0_5 {
+    while test_node.node().status().feature_level == 0 {
         tokio::time::sleep(Duration::from_millis(20)).await;
     }
 
@@ -67,7 +66,7 @@ async fn overloaded_node_takes_submissions_and_recovers() {
     let (_, student) = tokio::time::timeout(TIMEOUT, Box::pin(class(&test_node))).await.unwrap();
     let draft = v1::SaveDraftRequest { course: "cs101".into(), assignment: "hw1".into(), ..Default::default() };
     let saved = student.call(draft.clone()).await.unwrap();
-    assert_eq!((saved.busy, saved.autosave_interval_ms), (false, 1_500));
+    assert_eq!(saved.autosave_interval_ms, 1_500);
 
     // Blocking the query threads overloads the node without using the CPU.
     let gate = Arc::new(RwLock::new(()));
@@ -87,7 +86,9 @@ async fn overloaded_node_takes_submissions_and_recovers() {
         tokio::time::sleep(Duration::from_millis(10)).await;
     }
 
-    assert!(student.call(draft).await.unwrap().busy);
+    let base_revision = saved.saved.unwrap().revision;
+    let edited = v1::SaveDraftRequest { base_revision, text: "almost".into(), ..draft };
+    assert_eq!(student.call(edited).await.unwrap().saved.unwrap().text_bytes, 6);
     let work = v1::SubmitRequest {
         course: "cs101".into(),
         assignment: "hw1".into(),

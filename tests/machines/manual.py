@@ -50,7 +50,7 @@ class Manual:
         self.address = command("networks.md", "sudo lectern-monitor address")
         self.drain = command("cluster.md", "lectern-monitor drain N")
         self.undrain = command("cluster.md", "lectern-monitor restore N")
-        self.upgrade_node = block("upgrades.md", "sudo systemctl stop lectern")
+        self.upgrade_node = block("upgrades.md", "sudo apt install ./lectern_")
         self.upgrade_runner = block("upgrades.md", "sudo apt install ./lectern-runner")
         self.back_up = command("backups.md", "systemctl start lectern-backup")
         self.list_backups = command("backups.md", "sudo -u lectern lectern-server backup list")

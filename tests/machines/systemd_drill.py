@@ -97,18 +97,16 @@ class SystemdDrill(Drill):
 
     def upgrade(self) -> None:
         packages = self.site.packages
-        stop, *commands, status = self.manual.upgrade_node
+        *commands, status = self.manual.upgrade_node
         leader, _ = self.await_leader()
 
         with self.course.submitting() as traffic:
             for machine in sorted(self.machines, key=lambda it: it is leader):
-                machine.run(stop)
-                traffic.await_receipts(1)
-
                 for command in commands:
                     machine.run(packages.fill_in(command))
                 wait_for(f"the status of {machine.name}", partial(machine.run, status))
                 self.await_leader()
+                traffic.await_receipts(1)
                 self.expect_installed(machine, "lectern-server", "lectern")
                 passed(f"{machine.name} runs version {packages.version}")
 

@@ -1,19 +1,16 @@
 #!/usr/bin/env bash
-# A term as a user's script would run it. tests/tests/released/script.rs compares its results with each release's.
+# A term as a user's script would run it. tests/tests/released/script.rs compares its results with the last release's.
 #
-#   script.sh RELEASE ADMIN-CODE
+#   script.sh ADMIN-CODE
 #
-# Run it in an empty folder, with the programs on PATH and LECTERN_ENDPOINTS naming a new cluster. It uses only the
-# commands that RELEASE had, and writes each step's exit code, output and files into results/.
-# Add the steps of a new release at the end, in a `since` block. Any other change means recording all releases again.
+# Run it in an empty folder, with the programs on PATH and LECTERN_ENDPOINTS naming a new cluster. It writes each step's exit
+# code, output and files into results/. After any change, record the last release again.
 set -eu
-release=$1 admin_code=$2
+admin_code=$1
 here=$(cd "$(dirname "$0")" && pwd -P)
 work=$(pwd -P)
 export TZ=America/New_York LC_ALL=C.UTF-8
 mkdir results
-
-since() { printf '%s\n' "$1" "$release" | sort --version-sort --check=quiet; }
 
 # as PERSON ARGUMENTS…: runs that person's program.
 as() {
@@ -174,7 +171,7 @@ step not-allowed tom course update cs1 --title Mine
 step not-signed-in nobody course list
 step bad-usage emmy grade set cs1/hw ada many
 
-# Results that differ between releases: see corrected.tsv
+# Defaults, and output files that already exist or have a misleading name
 step default-zone emmy course create cs2 --title Defaults
 step scheme-in-points emmy policy set cs2 --scheme 'A=900 F=0'
 step export-xls emmy gradebook export cs1 --output grades.xls
@@ -183,93 +180,102 @@ head -c 2 grades.xlsx | od -An -tx1 >results/xlsx-signature
 sed -i 's/Sums/My sums/' dates.ics
 step calendar-over-edit bob calendar export dates.ics
 
-if since 0.2.0; then
-  step extend-set emmy extend set cs1/hw --student dan --extra-attempts 1
-  step extra-time emmy roster extra-time cs1 bob 50
-  step bonus-group emmy group create cs1/bonus --weight 5 --bonus true
-  step question-list emmy question list cs1
-  lines list.csv 'Student ID;Name;E-mail;Role' 's5;Ebner, Eva;eva@example.org;student' 's6;Fox, Fay;fay@example.org;dean'
-  step class-list-strict emmy roster import cs2 --enrollments list.csv --all-or-nothing
-  step class-list emmy roster import cs2 --enrollments list.csv
-  step retention admin course retention cs1 --months 24
-  step mail-off ada mail off
-fi
+# Accommodations, class lists and settings
+step extend-set emmy extend set cs1/hw --student dan --extra-attempts 1
+step extra-time emmy roster extra-time cs1 bob 50
+step bonus-group emmy group create cs1/bonus --weight 5 --bonus true
+step question-list emmy question list cs1
+lines list.csv 'Student ID;Name;E-mail;Role' 's5;Ebner, Eva;eva@example.org;student' 's6;Fox, Fay;fay@example.org;dean'
+step class-list-strict emmy roster import cs2 --enrollments list.csv --all-or-nothing
+step class-list emmy roster import cs2 --enrollments list.csv
+step retention admin course retention cs1 --months 24
+step mail-off ada mail off
 
-if since 0.3.0; then
-  step late-set emmy late set cs1/lab --step deduct=5,every=1h
-  step allowance-set emmy allowance set cs1 retakes 1
-  step allowance-give emmy allowance give cs1 ada 2 --allowance retakes
-  step column-set emmy column set cs1 best 'max(percent(exam), total)'
-  step submission-add emmy submission add cs1/hw dan sums.py --reason mailed
-  step duplicate emmy assignment duplicate cs1/exam --name week1 --published true
-  step attendance emmy attendance mark cs1/week1 ada
-  step grade-export emmy grade export cs1/lab --output results/lab.csv
-  lines moodle.csv 'ID number,Assignment: Sums (Real)' s1,- s3,-
-  step export-like emmy gradebook export cs1 --like moodle.csv --output results/moodle.csv
-  step course-pull emmy course pull folder --course next
-  sed -i 's/Add two numbers/Add three numbers/' folder/assignments/hw/task.md
-  step course-plan emmy course plan folder
-  step course-apply emmy course apply folder --yes
-fi
+# Late rules, allowances, columns and course folders
+step late-set emmy late set cs1/lab --step deduct=5,every=1h
+step allowance-set emmy allowance set cs1 retakes 1
+step allowance-give emmy allowance give cs1 ada 2 --allowance retakes
+step column-set emmy column set cs1 best 'max(percent(exam), total)'
+step submission-add emmy submission add cs1/hw dan sums.py --reason mailed
+step duplicate emmy assignment duplicate cs1/exam --name week1 --published true
+step attendance emmy attendance mark cs1/week1 ada
+step grade-export emmy grade export cs1/lab --output results/lab.csv
+lines moodle.csv 'ID number,Assignment: Sums (Real)' s1,- s3,-
+step export-like emmy gradebook export cs1 --like moodle.csv --output results/moodle.csv
+step course-pull emmy course pull folder --course next
+sed -i 's/Add two numbers/Add three numbers/' folder/assignments/hw/task.md
+step course-plan emmy course plan folder
+step course-apply emmy course apply folder --yes
 
-if since 0.4.0; then
-  step assignment-edit emmy assignment edit cs1/hw --closes 2080-02-21 --regrades-until 2080-03-01 --topics loops
-  step group-edit emmy group edit cs1/bonus --name Extra
-  step extend-delete emmy extend delete cs1/hw --student bob
-  step late-delete emmy late delete cs1/lab
-  step column-delete emmy column delete cs1 best
-  step allowance-delete emmy allowance delete cs1 retakes
-  step staff-grade-list emmy grade list cs1/hw --section B
-  step quiz-try emmy quiz try cs1/quiz --answer 1=3 --answer 2=while
-  step rubric-export emmy rubric export cs1/lab
-  step test-approvals admin test approvals
-  step submission-download ada submission download cs1/hw --dir results/downloaded
-fi
+# Edits and deletions
+step assignment-edit emmy assignment edit cs1/hw --closes 2080-02-21 --regrades-until 2080-03-01 --topics loops
+step group-edit emmy group edit cs1/bonus --name Extra
+step extend-delete emmy extend delete cs1/hw --student bob
+step late-delete emmy late delete cs1/lab
+step column-delete emmy column delete cs1 best
+step allowance-delete emmy allowance delete cs1 retakes
+step staff-grade-list emmy grade list cs1/hw --section B
+step quiz-try emmy quiz try cs1/quiz --answer 1=3 --answer 2=while
+step rubric-export emmy rubric export cs1/lab
+step test-approvals admin test approvals
+step submission-download ada submission download cs1/hw --dir results/downloaded
 
-if since 0.5.0; then
-  step tutor-notes emmy course edit cs1 --tutor-notes 'Use no recursion.'
-  step add-by-name emmy roster add cs1 gus --name 'Gus Gale' --email gus@example.org --section B
-  step remind emmy assignment remind cs1/hw --section B
-  step clear-preview emmy grade clear cs1/exam cleo --preview
-  step grade-clear emmy grade clear cs1/exam cleo --reason 'wrong row'
-  lines raw.csv student,late bob,10
-  step import-raw emmy grade import cs1 raw.csv --raw
-  step materials-all ada material list cs1 --all
-  step thread-stuck emmy thread stuck cs1 --days 3
-  step create-timed emmy assignment create cs1/timed --title Midterm --points 20 --group exams --due 2080-04-15 \
-    --type files --attach starter.py --time-limit 90m --access-code walnut --exam --tutor-notes 'Give no hints.'
-  step start-wrong-code bob start cs1/timed --code hazel --yes --dir timed
-  step start-timed bob start cs1/timed --code walnut --yes --dir timed
-  step submit-timed bob submit cs1/timed sums.py
-  step grade-timed tom grade set cs1/timed bob 18
-  step post-during-exam emmy grade post cs1/timed --yes
-fi
+# Reminders, raw scores and a programming exam
+step tutor-notes emmy course edit cs1 --tutor-notes 'Use no recursion.'
+step add-by-name emmy roster add cs1 gus --name 'Gus Gale' --email gus@example.org --section B
+step remind emmy assignment remind cs1/hw --section B
+step clear-preview emmy grade clear cs1/exam cleo --preview
+step grade-clear emmy grade clear cs1/exam cleo --reason 'wrong row'
+lines raw.csv student,late bob,10
+step import-raw emmy grade import cs1 raw.csv --raw
+step materials-all ada material list cs1 --all
+step thread-stuck emmy thread stuck cs1 --days 3
+step create-timed emmy assignment create cs1/timed --title Midterm --points 20 --group exams --due 2080-04-15 \
+  --type files --attach starter.py --time-limit 90m --access-code walnut --exam --tutor-notes 'Give no hints.'
+step start-wrong-code bob start cs1/timed --code hazel --yes --dir timed
+step start-timed bob start cs1/timed --code walnut --yes --dir timed
+step submit-timed bob submit cs1/timed sums.py
+step grade-timed tom grade set cs1/timed bob 18
+step post-during-exam emmy grade post cs1/timed --yes
 
-if since 0.6.0; then
-  step group-dry-run emmy group create cs1/labs --weight 10 --dry-run
-  step set-keep-curve emmy grade set cs1/exam ada 40 --keep-curve --reason recounted
-  lines curved.csv student,exam ada,41
-  step import-keep-curve emmy grade import cs1 curved.csv --keep-curve --reason recounted
-  step start-no-folder cleo start cs1/timed --code walnut --yes --no-folder
-  step end-timed emmy quiz end cs1/timed --student cleo --reason 'left the room'
-  step quiz-start-cleo cleo quiz start cs1/quiz --code swordfish
-  step quiz-end emmy quiz end cs1/quiz --student cleo --reason 'fire alarm'
-  step quiz-reopen emmy quiz reopen cs1/quiz --all --include-finished --include-earlier --reason 'fire alarm'
-  step quiz-end-several emmy quiz end cs1/quiz --student ada --student cleo --reason 'time is up'
-  step trace-without-tests ada test trace cs1/hw
-fi
+# Curves and proctoring
+step group-dry-run emmy group create cs1/labs --weight 10 --dry-run
+step set-keep-curve emmy grade set cs1/exam ada 40 --keep-curve --reason recounted
+lines curved.csv student,exam ada,41
+step import-keep-curve emmy grade import cs1 curved.csv --keep-curve --reason recounted
+step start-no-folder cleo start cs1/timed --code walnut --yes --no-folder
+step end-timed emmy quiz end cs1/timed --student cleo --reason 'left the room'
+step quiz-start-cleo cleo quiz start cs1/quiz --code swordfish
+step quiz-end emmy quiz end cs1/quiz --student cleo --reason 'fire alarm'
+step quiz-reopen emmy quiz reopen cs1/quiz --all --include-finished --include-earlier --reason 'fire alarm'
+step quiz-end-several emmy quiz end cs1/quiz --student ada --student cleo --reason 'time is up'
+step trace-without-tests ada test trace cs1/hw
 
-if since 0.7.0; then
-  step add-with-id emmy roster add cs1 hal --name 'Hal Hart' --email hal@example.org --sis-id s7 --section B
-  lines merged.csv team,login_id Green,gus ,hal
-  step team-fill-down emmy team import cs1 pairs merged.csv --fill-down
-  step curve-section emmy grade curve cs1/exam --add 1 --section A --reason 'a harder sitting'
-  step curve-like-class emmy grade curve cs1/exam --like-class --preview
-  step quiz-bar emmy quiz end cs1/quiz --student cleo --no-more-attempts --reason 'left the room'
-  step outage-stated emmy outage extend cs1 --from '2020-01-31 20:00' --until '2020-02-01 20:00' --dry-run
-  step review-no-drafts emmy question review cs1
-fi
+# Sections and outages
+step add-with-id emmy roster add cs1 hal --name 'Hal Hart' --email hal@example.org --sis-id s7 --section B
+lines merged.csv team,login_id Green,gus ,hal
+step team-fill-down emmy team import cs1 pairs merged.csv --fill-down
+step curve-section emmy grade curve cs1/exam --add 1 --section A --reason 'a harder sitting'
+step curve-like-class emmy grade curve cs1/exam --like-class --preview
+step quiz-bar emmy quiz end cs1/quiz --student cleo --no-more-attempts --reason 'left the room'
+step outage-stated emmy outage extend cs1 --from '2020-01-31 20:00' --until '2020-02-01 20:00' --dry-run
+step review-no-drafts emmy question review cs1
 
+# Office hours, practice and receipts
+step queue-open emmy queue open cs1 'Lab C' --for 2h
+step queue-join ada queue join cs1/hw --at 'seat 14' 'Why 3?' --no-code --yes
+step queue-pause ada queue pause cs1
+step queue-resume ada queue resume cs1
+step queue-take emmy queue take cs1
+step queue-finish emmy queue finish cs1
+step queue-close emmy queue close cs1
+step queue-answers emmy queue answers cs1/hw
+step practice-topics ada practice topics cs1
+step receipt-check ada receipt check
+step curve-except emmy grade curve cs1/exam --add 1 --skip-zeros --except bob --preview
+step export-posted emmy gradebook export cs1 --like moodle.csv --posted-only --cap --output results/posted.csv
+
+# The end of the term
 step choose-after-posting ada submission choose cs1/hw 1
 step roster-remove emmy roster remove cs1 dan
 step course-complete emmy course complete cs1

@@ -38,11 +38,6 @@ pub struct Report {
 impl Class {
     /// Creates the exam `cs101/SLUG`, with the starter file `main.py`. It is open for a day.
     pub fn exam(&self, slug: &str, limit: &str) {
-        wait::until("the feature level", TIMEOUT, || {
-            let level = self.cluster.status()["feature_level"].as_u64()?;
-            (level >= u64::from(lectern_lms::levels::V0_5)).then_some(())
-        });
-
         self.instructor.write(&format!("{slug}/main.py"), "# starter");
         let content = format!("--title Midterm --points 10 --description 'Count the zebras.' --starter {slug}");
         let rules = format!("--time-limit {limit} --closes +1d --access-code {CODE} --exam");

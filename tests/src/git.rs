@@ -4,8 +4,7 @@ use std::fs;
 use std::path::PathBuf;
 use std::process::Command;
 
-use crate::cluster::TIMEOUT;
-use crate::{Class, Person, RunResult, wait};
+use crate::{Person, RunResult};
 
 /// A repository on a student's computer.
 pub struct Repository {
@@ -13,17 +12,6 @@ pub struct Repository {
     pub folder: PathBuf,
     student: Person,
     ssh_command: Option<String>,
-}
-
-impl Class {
-    /// Waits until the cluster's feature level supports git history. A new cluster only reaches that level a moment
-    /// after it starts.
-    pub fn await_git_history(&self) {
-        wait::until("the feature level", TIMEOUT, || {
-            let level = self.cluster.status()["feature_level"].as_u64()?;
-            (level >= u64::from(lectern_lms::levels::GIT_HISTORY)).then_some(())
-        });
-    }
 }
 
 impl Repository {

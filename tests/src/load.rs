@@ -163,7 +163,7 @@ impl Writer {
 }
 
 /// Returns the texts that the client's student has submitted, by submission id.
-async fn list_submissions(client: &Client, assignment: &str) -> BTreeMap<String, String> {
+pub(crate) async fn list_submissions(client: &Client, assignment: &str) -> BTreeMap<String, String> {
     let mut stored = BTreeMap::new();
     let mut page_token = String::new();
     loop {

@@ -8,9 +8,8 @@ use std::process::{Child, Command, Stdio};
 use rustix::process::{Pid, Signal, kill_process};
 use tempfile::TempDir;
 
-use crate::cluster::TIMEOUT;
 use crate::program::bin;
-use crate::{Class, RunResult, wait};
+use crate::{Class, RunResult};
 
 /// The account and config file that a test's runners share.
 pub struct Runners {
@@ -27,11 +26,7 @@ impl Runners {
     pub fn connect(class: &Class) -> Self {
         let dir = tempfile::Builder::new().permissions(Permissions::from_mode(0o755)).tempdir().expect("a folder");
         let runners = Self { dir };
-        // Retry, because creating the account fails until every node has told the leader that the node supports
-        // runners.
-        wait::until("the runner account to be created", TIMEOUT, || {
-            (class.admin.run(&["account", "create", "runner", "--name", "Runner", "--runner"]).code == 0).then_some(())
-        });
+        class.admin.run(&["account", "create", "runner", "--name", "Runner", "--runner"]).ok();
         let code = class.admin.run(&["account", "code", "runner"]).json();
         let code = class.file("runner-code", code["codes"][0]["code"].as_str().expect("a code"));
         let mut connect = Command::new(bin("lectern-runner"));

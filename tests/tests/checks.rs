@@ -497,7 +497,6 @@ echo "{\"score\": $score}" > ../results/results.json
 fn autograder_sees_git_history_and_file_modes() {
     let fixture = Fixture::new();
     let class = &fixture.class;
-    class.await_git_history();
     class.file("tests/run_autograder", HISTORY_AUTOGRADER);
     fixture.set_checker(&["--total", "3", "--history"]);
     let clone = Repository::at(&class.student, class.cluster.path("hw1")).cloned(&["lectern::cs101/hw1"]);

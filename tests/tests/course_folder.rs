@@ -20,10 +20,6 @@ struct Example {
 impl Example {
     fn new() -> Self {
         let class = Class::with_nodes(1);
-        wait::until("the feature level", TIMEOUT, || {
-            let level = class.cluster.status()["feature_level"].as_u64()?;
-            (level >= u64::from(lectern_lms::levels::HIDDEN_MATERIAL)).then_some(())
-        });
         let example = Self { dir: class.cluster.path("demo"), class };
         example.course("init", &[]).ok();
         example.course("check", &[]).ok();
@@ -215,10 +211,6 @@ fn hidden_material_stays_hidden_in_both_terms() {
 #[ignore = "slow"]
 fn variants_keep_their_originals() {
     let example = Example::new();
-    wait::until("the feature level", TIMEOUT, || {
-        let level = example.class.cluster.status()["feature_level"].as_u64()?;
-        (level >= u64::from(lectern_lms::levels::QUESTION_VARIANTS)).then_some(())
-    });
     let question = |key: &str, settings: &str| {
         format!("[[item]]\nkey = '{key}'\nkind = 'short_text'\nprompt = '{key}?'\naccepted = ['a']\n{settings}\n")
     };

@@ -22,10 +22,6 @@ struct Repository {
 impl Repository {
     fn new() -> Self {
         let class = Class::with_nodes(1);
-        wait::until("the feature level", TIMEOUT, || {
-            let level = class.cluster.status()["feature_level"].as_u64()?;
-            (level >= u64::from(lectern_lms::levels::HIDDEN_MATERIAL)).then_some(())
-        });
         let repository = Self { dir: class.cluster.path("labs"), class };
 
         repository.write("notes.md", "# Notes\nQuokkas double numbers.\n");
@@ -105,7 +101,6 @@ fn students_get_only_the_starter_code() {
     student.run(&["start", "labs/lab1", "--dir", work.to_str().expect("UTF-8")]).ok();
     assert_eq!(file_names(&work), ["check.sh", "double.sh"]);
 
-    repository.class.await_git_history();
     let clone = repository.class.cluster.path("clone");
     let clone = git::Repository::at(student, clone).cloned(&["lectern::labs/lab1"]);
     assert!(!clone.ok(&["log", "--all", "--patch"]).contains(SECRET));

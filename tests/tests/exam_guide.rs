@@ -31,9 +31,6 @@ struct Guide {
 impl Guide {
     fn new(start: &'static str) -> Self {
         let class = Class::with_nodes(1);
-        wait::until("the feature level", TIMEOUT, || {
-            (class.cluster.status()["feature_level"] == lectern_lms::levels::NEWEST).then_some(())
-        });
 
         let page = SUBSTITUTES.iter().fold(PAGE.to_owned(), |page, (from, to)| page.replace(from, to));
         let code = page.split('`').skip(1).step_by(2).flat_map(str::lines);

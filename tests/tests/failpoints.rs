@@ -34,6 +34,9 @@ const SNAPSHOT_INSTALL: [Failpoint; 4] =
 /// The failpoint that a leader reaches when it reads entries from disk for a lagging follower.
 const LOG_READ: [Failpoint; 1] = [Failpoint::EntriesRead];
 
+/// The failpoints of a conversion, which `released/conversion.rs` tests.
+const CONVERSION: [Failpoint; 3] = [Failpoint::ConversionBegun, Failpoint::Converted, Failpoint::Settled];
+
 const WRITERS: usize = 4;
 /// The size of a file that is submitted while a node is down. The file makes the snapshot transfer take a few seconds.
 const FILE_BYTES: usize = 12 << 20;
@@ -130,7 +133,7 @@ impl Fixture {
 #[ignore = "long drill"]
 fn tests_cover_every_failpoint() {
     let normal = NORMAL_OPERATION.map(|(failpoint, _)| failpoint);
-    let tried = [&normal[..], &STARTUP, &SNAPSHOT_SEND, &SNAPSHOT_INSTALL, &LOG_READ].concat();
+    let tried = [&normal[..], &STARTUP, &SNAPSHOT_SEND, &SNAPSHOT_INSTALL, &LOG_READ, &CONVERSION].concat();
     let missing: Vec<_> = Failpoint::ALL.iter().filter(|failpoint| !tried.contains(failpoint)).collect();
     assert!(missing.is_empty(), "{missing:?}");
 }

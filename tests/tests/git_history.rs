@@ -29,7 +29,6 @@ struct Homework<'a> {
 
 impl<'a> Homework<'a> {
     fn new(class: &'a Class, slug: &'static str, options: &[&str]) -> Self {
-        class.await_git_history();
         class.file(&format!("{slug}/starter/walk.py"), WALK);
         make_executable(Path::new(&class.file(&format!("{slug}/starter/run.sh"), "echo run\n")));
         let homework = Self { class, slug, name: format!("cs101/{slug}"), address: format!("lectern::cs101/{slug}") };

@@ -9,6 +9,7 @@ use crate::layout::{add_sources, root};
 type Layers = &'static [&'static [&'static str]];
 
 const DOMAIN: Layers = &[
+    &["migrations"],
     &["apply", "clock", "handlers", "jobs", "restore"],
     &["requests"],
     &["rules"],

@@ -39,6 +39,7 @@ mod manual;
 mod membership;
 mod moodle;
 mod networks;
+mod old_programs;
 mod older_disks;
 mod operations;
 mod outage_story;

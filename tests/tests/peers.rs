@@ -95,7 +95,7 @@ fn peer_without_cluster_secret_is_refused() {
     cluster.start_all();
     let genesis = genesis(&cluster);
     let hello = Hello {
-        protocol: 2,
+        format: lectern_proto::FORMAT,
         cluster_id: text(&genesis, "cluster_id").into(),
         epoch: 1,
         node_id: 3,

@@ -111,10 +111,7 @@ fn one_node() -> Cluster {
 }
 
 fn add_gate(class: &Class) -> String {
-    // Retry, because a new cluster only raises its feature level a moment after it starts.
-    let added =
-        wait::until("the gate", TIMEOUT, || Some(class.admin.run(&["gate", "add", "main"])).filter(|it| it.code == 0));
-    added.json()["secret"].as_str().unwrap().to_owned()
+    class.admin.run(&["gate", "add", "main"]).json()["secret"].as_str().unwrap().to_owned()
 }
 
 #[track_caller]
@@ -237,7 +234,6 @@ fn submits_text_files_archives_and_git_pushes() {
 #[ignore = "needs root"]
 fn git_keeps_history_over_ssh() {
     let Some(gate) = Gate::installed(one_node).map(Gate::with_key) else { return };
-    gate.class.await_git_history();
     let correct = |content: &str| {
         let starter = gate.class.file("walk.py", content);
         gate.class.instructor.run(&["assignment", "update", "cs101/hw1", "--attach", &starter]).ok();

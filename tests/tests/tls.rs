@@ -168,7 +168,7 @@ fn peer_listener_accepts_only_cluster_nodes() {
     let authority = Authority::open(&cluster.certs_dir()).expect("the authority opens");
     let runtime = tokio::runtime::Runtime::new().expect("a runtime");
     let hello = Hello {
-        protocol: 2,
+        format: lectern_proto::FORMAT,
         cluster_id: authority.cluster().into(),
         epoch: 1,
         node_id: 3,

@@ -149,11 +149,7 @@ fn delegation_token_only_reads_one_material() {
     class.instructor.run(&add).ok();
     let instructor_client = client(&class.instructor, &class.cluster.endpoints());
     let delegation = v1::ListTutorsRequest { course: "cs101".into(), material: "notes".into(), ..Default::default() };
-    // Retry, because a new cluster briefly runs at the first feature level, which has no delegation tokens.
-    let token = wait::until("a pass", TIMEOUT, || {
-        let listed = runtime.block_on(instructor_client.call(delegation.clone())).expect("listed");
-        Some(listed.pass).filter(|token| !token.is_empty())
-    });
+    let token = runtime.block_on(instructor_client.call(delegation)).expect("listed").pass;
     let delegated_client = instructor_client.on_behalf_of(Secret::new(token));
     let read = |material: &str| {
         let pages = v1::ReadPagesRequest { course: "cs101".into(), material: material.into(), ..Default::default() };

@@ -1,21 +1,14 @@
-//! Tests a rolling upgrade. One server binary plays both the old and the new release, by running with different maximum
-//! feature levels.
+//! Tests the upgrade to a release with the same data format. Today's server plays both releases.
 //!
-//! To test an upgrade from a real older binary, run `scripts/upgrade-drill --old FILE`.
+//! `released/conversion.rs` tests a change of the format, and so does `scripts/upgrade-drill --old FILE`.
 
-use lectern_lms::levels::{FLOOR, NEWEST};
-use lectern_tests::upgrade::{Release, upgrade};
+use lectern_tests::program::bin;
+use lectern_tests::upgrade::upgrade;
 
-/// Upgrades the nodes one at a time under load. Afterwards, the old release must refuse to run on the upgraded state.
 #[test]
 #[ignore = "long drill"]
-fn rolling_upgrade_loses_no_submissions() {
-    let release = |level| Release { program: None, max_level: Some(level) };
-    let outcome = upgrade(3, &release(FLOOR), &release(NEWEST));
-    assert!(outcome.acknowledged >= 200, "{outcome:?}");
-    assert_eq!((outcome.lost, outcome.duplicated, outcome.levels), (0, 0, (FLOOR, NEWEST)), "{outcome:?}");
-    let downgrade_error = outcome.downgrade_error.expect("the level was raised");
-    let expected_levels = [format!("feature level {NEWEST}"), format!("applies up to {FLOOR}")];
-    assert!(expected_levels.iter().all(|level| downgrade_error.contains(level)), "{downgrade_error}");
-    assert!(downgrade_error.contains("run the release that the other nodes run"), "{downgrade_error}");
+fn same_format_rolls_without_pause() {
+    let report = upgrade(3, &bin("lectern-server"));
+    assert!(report.acknowledged >= 500, "{report:?}");
+    assert_eq!((report.lost, report.duplicated, report.pauses), (0, 0, 0), "{report:?}");
 }

@@ -35,7 +35,7 @@ fn concurrent_writes_are_synced_to_the_log_together() {
 const CHECKS: usize = 200;
 
 /// Creates a runner account and signs it in.
-fn create_runner(class: &Class, runtime: &Runtime, admin: &Client, username: &str) -> Person {
+pub fn create_runner(class: &Class, runtime: &Runtime, admin: &Client, username: &str) -> Person {
     let rights = v1::AccountRights { runner: true, ..v1::AccountRights::default() };
     let account = v1::CreateUserRequest {
         username: username.into(),
@@ -49,7 +49,7 @@ fn create_runner(class: &Class, runtime: &Runtime, admin: &Client, username: &st
 }
 
 /// Uploads a dummy checker for `cs101/hw1`, so that each submission queues a check.
-async fn set_checker(instructor: &Client) {
+pub async fn set_checker(instructor: &Client) {
     let data = b"#!/bin/sh";
     let digest = blake3::hash(data).as_bytes().to_vec();
     let file = v1::FileDeclaration {
@@ -78,7 +78,12 @@ async fn set_checker(instructor: &Client) {
 
 /// Leases up to 8 queued checks for the given runner process.
 async fn lease_checks(runner: &Client, process: &str) -> Vec<v1::CheckLease> {
-    let ask = v1::LeaseChecksRequest { process: process.into(), most: 8, ..Default::default() };
+    let ask = v1::LeaseChecksRequest {
+        process: process.into(),
+        most: 8,
+        format: lectern_proto::FORMAT,
+        ..Default::default()
+    };
     runner.call(ask).await.expect("a leader eventually responds").leases
 }
 

@@ -1,12 +1,12 @@
 //! The `add` subcommand. It prints the command to run on a new machine to make it join the cluster.
 
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use clap::{Args, ValueEnum};
 use lectern_client::{Code, CreatedSecret, Reason};
 use lectern_features::account::revoked_note;
 use lectern_features::cluster::Cluster;
-use lectern_proto::Release;
+use lectern_proto::FORMAT;
 use lectern_proto::v1::{Worker, WorkerKind};
 use lectern_session::{Error, Result, Session, output};
 use lectern_setup::JoinTokenText;
@@ -16,12 +16,6 @@ use serde_json::json;
 use crate::cli::parse_lifetime;
 use crate::{orders, tokens};
 
-/// The first feature level that supports join tokens for tutors and runners. An older leader would issue a token for a
-/// node instead.
-const MIN_FEATURE_LEVEL: u32 = Release::V0_3.feature_level();
-/// A new cluster starts at the oldest feature level, and raises it within this time.
-const LEVEL_TIMEOUT: Duration = Duration::from_secs(3);
-const POLL_INTERVAL: Duration = Duration::from_millis(100);
 /// The maximum number of node addresses included in a join token.
 const MAX_CONTACTS: usize = 3;
 
@@ -64,7 +58,7 @@ fn parse_host(text: &str) -> std::result::Result<String, String> {
 
 /// Creates a join token, and prints the command that uses it.
 pub async fn run(AddArgs { kind, host, expires, print_token_only }: AddArgs, session: &Session) -> Result<()> {
-    let cluster = fetch_once_started(session).await?;
+    let cluster = Cluster::fetch(session.client()).await?;
     check(&cluster, kind)?;
     let (name, program, worker_kind) = match kind {
         Kind::Node => ("node", "server", None),
@@ -104,18 +98,6 @@ pub async fn run(AddArgs { kind, host, expires, print_token_only }: AddArgs, ses
     Ok(())
 }
 
-/// Fetches the cluster's status, after giving a new cluster time to raise its feature level.
-async fn fetch_once_started(session: &Session) -> Result<Cluster> {
-    let began = Instant::now();
-    loop {
-        let cluster = Cluster::fetch(session.client()).await?;
-        if cluster.feature_level >= MIN_FEATURE_LEVEL || began.elapsed() >= LEVEL_TIMEOUT {
-            return Ok(cluster);
-        }
-        tokio::time::sleep(POLL_INTERVAL).await;
-    }
-}
-
 /// Returns an error if the cluster can't currently add a machine of this kind.
 fn check(cluster: &Cluster, kind: Kind) -> Result<()> {
     let leader = cluster.leader.and_then(|leader| cluster.nodes.get(&leader));
@@ -123,10 +105,9 @@ fn check(cluster: &Cluster, kind: Kind) -> Result<()> {
     let refuse = |message: String, advice| {
         Err(Error::refused(Code::FailedPrecondition, Reason::Membership, message).if_refused(advice))
     };
-    if cluster.feature_level < MIN_FEATURE_LEVEL {
-        let message =
-            format!("the cluster is at feature level {}, and `add` needs {MIN_FEATURE_LEVEL}", cluster.feature_level);
-        return refuse(message, "upgrade all nodes, or see docs/operating/setup-by-hand.md");
+    // A tutor or a runner of this release wouldn't work with such a cluster.
+    if kind != Kind::Node && cluster.feature_level < FORMAT {
+        return refuse("the cluster runs an older release".into(), "upgrade all nodes first");
     }
     if kind != Kind::Runner && !leader.maintenance.as_ref().is_some_and(|maintenance| maintenance.has_ca_key) {
         let message = format!("node {}, the leader, has no CA key, so it can't give out certificates", leader.node_id);

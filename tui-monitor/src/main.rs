@@ -48,6 +48,7 @@ fn main() -> ExitCode {
     if let Err(error) = local_node::apply(&mut cli) {
         return lectern_session::output::fail(&error, cli.global.json);
     }
+    cli.global.accepts_older_server = true;
     cli.global.certificate = cli.operator.certificate_files();
     // An invalid certificate must not break commands that work without credentials.
     if let Some(error) = cli.operator.certificate_error().filter(|_| cli.works_without_credentials()) {

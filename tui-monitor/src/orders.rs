@@ -96,8 +96,10 @@ pub async fn explain_no_leader<T>(outcome: Result<T>, session: &Session) -> Resu
 /// Builds an error that tells the operator why there is no leader and how to fix it.
 pub fn no_leader_error(cluster: &Cluster) -> Error {
     let (voters, up) = cluster.voter_counts();
-    if up * 2 > voters {
-        let message = match cluster.health().condition {
+    let condition = cluster.health().condition;
+    if up * 2 > voters || condition == Condition::Upgrading {
+        let message = match condition {
+            Condition::Upgrading => "no leader: the cluster is paused for an upgrade",
             Condition::Partitioned => "no majority: the nodes can't reach each other",
             Condition::Stalled => "no leader: the nodes can't save changes",
             _ => return Error::unavailable(Reason::NoLeader, "no majority of the nodes reports one leader"),

@@ -139,6 +139,7 @@ fn headline(cluster: &Cluster, health: &Health) -> String {
             _ => {}
         }
     }
+    lines.extend(health.upgrade_sentences());
     lines.extend(health.broken_links_sentence());
     if !health.is_whole() {
         lines.push("`lectern-monitor doctor` says what to do.".into());
@@ -163,6 +164,7 @@ fn summary(cluster: &Cluster) -> String {
         Condition::Working => "",
         Condition::DisksFull => "; the disks are full",
         Condition::PacketsLost => "; large packets don't reach the leader",
+        Condition::Upgrading => "; paused for an upgrade",
         _ if health.may_be_cut_off => "; this machine may be cut off",
         _ => "; nobody can submit",
     };
@@ -194,7 +196,7 @@ mod tests {
         assert!(!dead.contains('0') && dead.contains('–'), "{dead}");
     }
 
-    /// The feature level tells an operator whether an upgrade can still be rolled back.
+    /// The feature level shows whether an upgrade has converted the data.
     #[test]
     fn status_shows_feature_level() {
         let view = GetStatusResponse { feature_level: 7, ..GetStatusResponse::default() };

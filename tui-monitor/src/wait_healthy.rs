@@ -2,13 +2,15 @@
 
 use std::time::{Duration, Instant};
 
-use lectern_client::cluster::{CONNECTING_SECONDS, Cluster, NodeState};
+use lectern_client::cluster::{CONNECTING_SECONDS, Cluster, Condition, NodeState};
 use lectern_client::{Code, Reason};
 use lectern_session::{Error, Result, Session};
 
 const POLL_INTERVAL: Duration = Duration::from_millis(200);
 
 /// Waits until all voters are connected, and have applied everything that was committed when the wait began.
+///
+/// During an upgrade to a new data format, this holds only for the side that serves. The other voters must answer.
 pub async fn wait(timeout: Duration, session: &Session) -> Result<Cluster> {
     let started = Instant::now();
     let mut target = None;
@@ -37,6 +39,10 @@ pub async fn wait(timeout: Duration, session: &Session) -> Result<Cluster> {
 /// cluster's latest one is always ahead of somebody.
 fn obstacle(cluster: &Cluster, target: &mut Option<u64>) -> Option<String> {
     let health = cluster.health();
+    if health.condition == Condition::Upgrading {
+        let problem = health.problem("node").unwrap_or_default();
+        return Some(format!("the cluster is {}", problem.to_lowercase()));
+    }
     if !health.commits() {
         return Some("no leader commits writes".into());
     }
@@ -47,6 +53,9 @@ fn obstacle(cluster: &Cluster, target: &mut Option<u64>) -> Option<String> {
         let status = &cluster.nodes[&node.number].status;
         let state = match node.state {
             NodeState::Down | NodeState::NoAnswer => "not answering",
+            // Only upgrading the other nodes helps these.
+            NodeState::OldRelease => continue,
+            NodeState::Upgrading if health.serves_old_format() => continue,
             state if !state.is_up() => state.label(),
             // Until then, the health doesn't judge the node's links.
             _ if status.uptime_seconds < CONNECTING_SECONDS => NodeState::Connecting.label(),
@@ -62,7 +71,7 @@ fn obstacle(cluster: &Cluster, target: &mut Option<u64>) -> Option<String> {
 
 #[cfg(test)]
 mod tests {
-    use lectern_proto::v1::{FileObstacle, GetStatusResponse, NodeStatus};
+    use lectern_proto::v1::{FileObstacle, GetStatusResponse, NodeStatus, UpgradeStage};
 
     use super::*;
 
@@ -108,6 +117,40 @@ mod tests {
             fault(&mut views);
             assert_eq!(obstacle(&Cluster::from_views(&views), &mut None).as_deref(), expected);
         }
+    }
+
+    #[test]
+    fn waits_for_an_upgrade_only_while_it_progresses() {
+        let obstacle = |views: &[GetStatusResponse]| obstacle(&Cluster::from_views(views), &mut None);
+        let upgrade = |view: &mut GetStatusResponse, old_nodes: usize| {
+            own(view).set_upgrade_stage(UpgradeStage::AwaitingMajority);
+            view.leader_id = 0;
+            for (at, peer) in view.nodes.iter_mut().enumerate() {
+                peer.has_other_format = at < old_nodes;
+            }
+        };
+
+        let mut views = healthy();
+        upgrade(&mut views[2], 2);
+        assert_eq!(obstacle(&views), None);
+
+        upgrade(&mut views[1], 1);
+        upgrade(&mut views[2], 1);
+        own(&mut views[1]).set_upgrade_stage(UpgradeStage::Converting);
+        assert_eq!(obstacle(&views).unwrap(), "the cluster is paused for an upgrade: node 2 is converting the data");
+
+        for view in &mut views[1..] {
+            own(view).set_upgrade_stage(UpgradeStage::Unspecified);
+            view.leader_id = 2;
+            view.feature_level = 16;
+        }
+        assert_eq!(obstacle(&views), None);
+
+        upgrade(&mut views[0], 0);
+        for view in &mut views[1..] {
+            view.nodes[0].has_other_format = false;
+        }
+        assert_eq!(obstacle(&views).unwrap(), "node 1 is upgrading");
     }
 
     #[test]

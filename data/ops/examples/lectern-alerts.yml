@@ -210,7 +210,7 @@ groups:
         labels: {severity: info}
         annotations:
           summary: "Nodes run different releases"
-          description: "New features stay off until all nodes are upgraded."
+          description: "Finish the upgrade. Nodes of different data formats can't replace each other."
 
       - alert: LecternSearchFull
         expr: lectern_search_full == 1

@@ -93,6 +93,7 @@ impl Config {
             options.trust = Trust::from_file(ca).map_err(|error| Error::local_file(format!("ca: {error}")))?;
         }
         options.user_agent = concat!("lectern-runner/", env!("CARGO_PKG_VERSION")).into();
+        options.refuses_older_server = true;
         Client::connect(options)
     }
 }

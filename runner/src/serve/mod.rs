@@ -27,6 +27,7 @@ use std::time::{Duration, Instant};
 
 use lectern_client::{Client, Reason, new_key, v1};
 use lectern_metrics::supervisor::{self, Phase};
+use lectern_proto::FORMAT;
 use lectern_runner::Runner;
 use lectern_session::{Error, Result};
 use tokio::sync::watch;
@@ -83,10 +84,8 @@ pub async fn serve(config: &Config, runner: Runner, shutdown: impl Future<Output
     let result = loop {
         let pause = match service.lease().await {
             Ok(pause) => pause,
-            // During an upgrade, the cluster may not support checks yet.
-            Err(error)
-                if error.is_transient() || error.is_unknown_call() || error.is_refused_for(Reason::WrongState) =>
-            {
+            // A cluster of another format refuses this runner, and lists it as paused while it keeps asking.
+            Err(error) if error.is_transient() || error.is_refused_for(Reason::WrongState) => {
                 tracing::warn!("the cluster cannot be asked for work: {error}");
                 RETRY_DELAY
             }
@@ -120,7 +119,7 @@ async fn sign_in(client: &Client) -> Result<()> {
                 tracing::info!("signed in as {}, for {days} more days", user.username);
                 return Ok(());
             }
-            Err(error) if error.is_transient() || error.is_unknown_call() => {
+            Err(error) if error.is_transient() => {
                 tracing::warn!("the cluster does not answer: {error}");
                 notify_supervisor(Phase::Waiting("the cluster does not answer"));
                 tokio::time::sleep(RETRY_DELAY).await;
@@ -171,7 +170,10 @@ impl Service {
         let most = u32::try_from(free).unwrap_or(u32::MAX);
         let (key, request) = self.unanswered.take().unwrap_or_else(|| {
             let (process, ended) = (self.processes.own_name.clone(), self.processes.ended());
-            (new_key(), v1::LeaseChecksRequest { process, most, ended, pause: None, prepares: true })
+            (
+                new_key(),
+                v1::LeaseChecksRequest { process, most, ended, prepares: true, format: FORMAT, ..Default::default() },
+            )
         });
         let response = self.worker.client().call_with_key(&key, request.clone()).await;
         if response.as_ref().is_err_and(Error::is_transient) {
@@ -192,10 +194,10 @@ impl Service {
         let pause = v1::RunnerPause {
             reason: self.pause_reason.clone().unwrap_or_default(),
             remaining_ms: u32::try_from(remaining.as_millis()).unwrap_or(u32::MAX),
+            has_other_format: false,
         };
         let process = self.processes.own_name.clone();
-        let request =
-            v1::LeaseChecksRequest { process, most: 0, ended: Vec::new(), pause: Some(pause), prepares: true };
+        let request = v1::LeaseChecksRequest { process, pause: Some(pause), format: FORMAT, ..Default::default() };
         if let Err(error) = self.worker.client().call_with_key(&new_key(), request).await {
             tracing::warn!("the pause was not reported: {error}");
         }

@@ -329,7 +329,7 @@ impl Worker {
             if let Some(parent) = path.parent() {
                 state.create_folder(parent).map_err(runner_failure)?;
             }
-            // Older clients and Windows clients send no file modes, so a shebang also makes a file executable.
+            // Old submissions and those from Windows have no file modes, so a shebang also makes a file executable.
             state.write(&path, &content, file.executable || content.starts_with(b"#!")).map_err(runner_failure)?;
         }
         Ok(folder)

@@ -1,13 +1,13 @@
 //! Cluster time in the replicated state. Every command advances the time, and `Advance` commands run the jobs that have
 //! become due.
 
-use lectern_proto::internal::v1::{Advance, ClusterRecord, RaiseFeatureLevel};
+use lectern_proto::internal::v1::{Advance, ClusterRecord};
 
 use crate::access::context::Tx;
-use crate::rules::{deletion, full_disks, grade_review, idempotency, outage};
+use crate::rules::{full_disks, idempotency, outage};
 use crate::store::overlay::Overlay;
 use crate::store::refusal::Result;
-use crate::store::{StoreResult, encode, levels, lookup, tables};
+use crate::store::{StoreResult, encode, lookup, tables};
 
 /// Stores the cluster time. Called after applying a command that changed the time.
 pub(crate) fn record_time(store: &mut Overlay<'_>, now_ms: i64) -> StoreResult<()> {
@@ -26,19 +26,4 @@ pub(crate) fn advance(tx: &mut Tx<'_, '_>, command: &Advance) -> Result<()> {
     }
     idempotency::delete_expired(tx.store, now_ms)?;
     crate::jobs::run_due(tx)
-}
-
-/// Raises the cluster's feature level, but never lowers it. The leader proposes this once every member supports the new
-/// level.
-pub(crate) fn raise_feature_level(tx: &mut Tx<'_, '_>, command: &RaiseFeatureLevel) -> Result<()> {
-    let mut cluster = lookup::cluster(tx.store)?;
-    if cluster.feature_level < levels::COMPLETE_DELETION && command.level >= levels::COMPLETE_DELETION {
-        deletion::cleanup::begin(tx);
-    }
-    if cluster.feature_level < levels::BOUND_FORMULAS && command.level >= levels::BOUND_FORMULAS {
-        grade_review::begin(tx)?;
-    }
-    cluster.feature_level = cluster.feature_level.max(command.level);
-    tx.put(tables::Cluster, lookup::CLUSTER_KEY, &cluster);
-    Ok(())
 }

@@ -148,7 +148,6 @@ commands! {
     internal::JoinByCode as JoinByCode => v1::JoinCourseResponse;
     internal::NoteMail as NoteMail => ();
     internal::PurgeDisks as PurgeDisks => v1::PurgeDisksResponse;
-    internal::RaiseFeatureLevel as RaiseFeatureLevel => ();
     internal::SetAdminCode as SetAdminCode => v1::IssueAdminCodeResponse;
     internal::SetCodes as SetCodes => v1::IssueCodesResponse;
     internal::SetJoinCode as SetJoinCode => v1::CreateJoinCodeResponse;

@@ -10,7 +10,7 @@
 // Some modules contain only `pub(crate)` command handlers, so the compiler reports their `pub use` as unused.
 #![allow(unused_imports)]
 
-pub(crate) use crate::clock::{advance, raise_feature_level};
+pub(crate) use crate::clock::advance;
 // Imported by name, because `announcements` and `threads` have helper functions with the same name.
 pub(crate) use crate::requests::messages::notifications::mark_read;
 #[doc(no_inline)]

@@ -19,6 +19,7 @@
 //!
 //! | layer | contents |
 //! |---|---|
+//! | `migrations/` | the conversion of data that an older release stored |
 //! | `apply.rs`, `handlers.rs`, `jobs.rs`, `clock.rs` | the entry point and scheduled jobs |
 //! | `requests/` | commands and queries, with one file per subject |
 //! | `rules/` | the side effects of a change: counts, gradebook rows, missing work and the audit trail |
@@ -61,6 +62,7 @@ mod fixture_send;
 mod fixture_verbs;
 pub mod handlers;
 pub mod jobs;
+pub mod migrations;
 mod records;
 mod requests;
 pub mod restore;
@@ -93,6 +95,6 @@ pub use store::paging::PageRequest;
 pub use store::refusal::{Failure, Reason, Refusal, Result, refuse};
 pub use store::tables::{ALL_TABLES, Table};
 pub use store::{
-    DecodeShared, Order, Rows, SharedRecord, Store, StoreError, StoreExt, decode, encode, ids, keys, levels, limits,
-    lookup, memo, memory, phrases, prefix_end, prelude, record_body, shapes, tables, validate,
+    DecodeShared, Order, Rows, SharedRecord, Store, StoreError, StoreExt, decode, encode, ids, keys, limits, lookup,
+    memo, memory, phrases, prefix_end, prelude, record_body, shapes, tables, validate,
 };

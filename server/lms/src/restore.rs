@@ -49,10 +49,9 @@ pub struct RestoreSummary {
 /// The changes are written to the overlay's running layer. The caller must commit them.
 pub fn start_new_cluster(store: &mut Overlay<'_>, params: RestoreParams<'_>) -> Result<RestoreSummary, StoreError> {
     let mut cluster = lookup::cluster(store)?;
-    let level = cluster.feature_level;
-    let (subject, subject_words) = phrases::to_stored(audit_messages::backup(&params.backup_id), level);
-    let (before, before_words) = phrases::to_stored(audit_messages::cluster(&cluster.cluster_id), level);
-    let (after, after_words) = phrases::to_stored(audit_messages::cluster(&params.cluster_id), level);
+    let (subject, subject_words) = phrases::to_stored(audit_messages::backup(&params.backup_id));
+    let (before, before_words) = phrases::to_stored(audit_messages::cluster(&cluster.cluster_id));
+    let (after, after_words) = phrases::to_stored(audit_messages::cluster(&params.cluster_id));
     let audit = AuditRecord {
         audit_id: params.audit_id.into(),
         at_ms: cluster.now_ms,
@@ -67,8 +66,7 @@ pub fn start_new_cluster(store: &mut Overlay<'_>, params: RestoreParams<'_>) -> 
         ..AuditRecord::default()
     };
     store.put(tables::Audit, tables::Audit.key((CourseId::NONE, params.audit_id)), encode(&audit));
-    // Store the old cluster id in a separate row. A new field wouldn't survive, because older releases drop unknown
-    // fields when they rewrite the cluster record.
+    // The record of the backup's cluster stays, under its id.
     store.put(tables::Cluster, cluster.cluster_id.clone().into_bytes(), encode(&cluster));
     cluster.cluster_id = params.cluster_id.into();
     store.put(tables::Cluster, CLUSTER_KEY.into(), encode(&cluster));
@@ -96,14 +94,13 @@ mod tests {
     use lectern_proto::v1::AccountRights;
 
     use super::*;
-    use crate::store::levels;
     use crate::store::overlay::Change;
     use crate::testing::{World, token};
 
     fn restore(world: &mut World, params: RestoreParams<'_>) -> RestoreSummary {
         let mut overlay = Overlay::new(&world.store);
         let summary = start_new_cluster(&mut overlay, params).unwrap();
-        overlay.keep(levels::NEWEST);
+        overlay.keep();
         let changes = overlay.into_changes();
         world.store.commit(changes);
         summary

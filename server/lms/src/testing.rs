@@ -1,13 +1,13 @@
 //! A test harness for the domain logic: an in-memory store, with helpers to create users and courses and to run
 //! commands.
 
-use lectern_proto::COMMAND_VERSION;
 use lectern_proto::internal::v1::command::Body;
 use lectern_proto::internal::v1::{
-    Command, CourseRecord, EnrollmentRecord, GateConnection, Outcome, RaiseFeatureLevel, Refusal, TokenRecord,
-    UserRecord, outcome,
+    ClusterRecord, Command, CourseRecord, EnrollmentRecord, GateConnection, Outcome, Refusal, TokenRecord, UserRecord,
+    outcome,
 };
 use lectern_proto::v1::{AccountRights, CourseState, EnrollmentState, EnrollmentType, User, UserState};
+use lectern_proto::{COMMAND_VERSION, FORMAT};
 use prost::Message;
 
 use crate::access::actor::Actor;
@@ -17,7 +17,7 @@ use crate::store::memory::MemoryStore;
 use crate::store::overlay::{Change, Overlay};
 use crate::store::prelude::*;
 use crate::store::tables::{Key, Keyed};
-use crate::store::{StoreExt, encode, levels, limits, lookup, phrases, refusal, tables};
+use crate::store::{StoreExt, encode, limits, lookup, phrases, refusal, tables};
 
 /// An in-memory state machine with a clock and a log index that tests control.
 #[derive(Clone)]
@@ -46,7 +46,7 @@ impl Default for World {
 }
 
 impl World {
-    /// Creates an empty cluster at the newest feature level, with the clock at 2026-09-01T12:00:00Z.
+    /// Creates an empty cluster of the current format, with the clock at 2026-09-01T12:00:00Z.
     pub fn new() -> Self {
         let mut world = Self {
             store: MemoryStore::default(),
@@ -58,20 +58,13 @@ impl World {
             events: Vec::new(),
             seeds: 0,
         };
-        world.set_feature_level(levels::NEWEST);
+        let cluster = ClusterRecord {
+            feature_level: FORMAT,
+            last_migration: crate::migrations::LAST,
+            ..ClusterRecord::default()
+        };
+        world.put(tables::Cluster, lookup::CLUSTER_KEY, encode(&cluster));
         world
-    }
-
-    /// Sets the feature level directly in the store, without a command.
-    pub fn set_feature_level(&mut self, feature_level: u32) {
-        let mut cluster = lookup::cluster(&self.store).expect("the store is readable");
-        cluster.feature_level = feature_level;
-        self.put(tables::Cluster, lookup::CLUSTER_KEY, encode(&cluster));
-    }
-
-    /// Raises the feature level with a command, as happens once all nodes are upgraded.
-    pub fn raise_feature_level(&mut self, level: u32) {
-        self.run::<()>("", Body::RaiseFeatureLevel(RaiseFeatureLevel { level })).expect("the level is raised");
     }
 
     /// Returns a new id. The ids are spaced far apart, because a command counts up from its seed id and must never

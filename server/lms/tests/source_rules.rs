@@ -39,7 +39,6 @@ fn only_settle_writes_grades() {
             |call: &str| ["tables", "Table"].iter().any(|path| source.contains(&format!("{call}({path}::Grades,")));
         if ["put", "put_raw", "delete", "delete_row", "delete_prefix"].into_iter().any(has_call)
             && !name.contains("test")
-            && !name.contains("level9/")
         {
             writers.push(name);
         }
@@ -50,14 +49,14 @@ fn only_settle_writes_grades() {
 
 /// `Table::Grades` accepts any bytes as a key, so the compiler can't check the key's parts.
 #[test]
-fn only_deletion_names_a_table_with_untyped_keys() {
+fn only_deletion_and_migrations_use_untyped_keys() {
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("src");
     let mut files = Vec::new();
     collect_files(&root, &mut files);
     for file in files {
         let name = file.strip_prefix(&root).expect("below the root").display().to_string();
-        if ["test", "fixture"].iter().any(|word| name.contains(word)) || Path::new(&name).starts_with("rules/deletion")
-        {
+        let is_test = ["test", "fixture"].iter().any(|word| name.contains(word));
+        if is_test || ["rules/deletion", "migrations"].iter().any(|folder| Path::new(&name).starts_with(folder)) {
             continue;
         }
         let source = fs::read_to_string(&file).expect("the source is text");

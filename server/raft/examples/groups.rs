@@ -141,7 +141,7 @@ impl Node {
             member: true,
             durable: status.durable_index,
             welcomed: true,
-            history: None,
+            history: lectern_raft::History::default(),
         }
     }
 }

@@ -8,6 +8,7 @@
 //!     --json                      the summary as one line of JSON
 //!     --threads N                 fewer threads than cores
 //!     --ticks N                   longer or shorter runs (2000)
+//!     --upgrades                  every run has upgrades to a new data format
 //!     --mutation trap-07          makes a known mistake (with --features mutations)
 //! ```
 //!
@@ -28,7 +29,7 @@ use lab::{FULL_COVERAGE_SEEDS, Summary, cores, machine_name, run_seed, run_seeds
 use lectern_raft::sim::{Options, Violation};
 
 const USAGE: &str = "usage: simulate --seed N | --seeds N | --seeds A..B | --minutes M [--from N] [--json] [--threads N] \
-                     [--ticks N] [--mutation CODE]";
+                     [--ticks N] [--upgrades] [--mutation CODE]";
 
 /// Which seeds to run.
 #[derive(Debug)]
@@ -74,6 +75,10 @@ fn parse(mut arguments: impl Iterator<Item = String>) -> Result<Arguments, Strin
     while let Some(name) = arguments.next() {
         if name == "--json" {
             json = true;
+            continue;
+        }
+        if name == "--upgrades" {
+            options.always_upgrades = true;
             continue;
         }
         let value = arguments.next().ok_or_else(|| format!("{name} needs a value"))?;

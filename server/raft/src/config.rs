@@ -16,6 +16,9 @@ pub struct Config {
     pub node: NodeId,
     /// This node's identity. It must match the identity stored on disk at bootstrap.
     pub hello: Hello,
+    /// The data format of this release. The driver must refuse peers with another one, and a state with a higher one.
+    /// A state with a lower one is converted.
+    pub format: u64,
     /// Milliseconds between two [`crate::Input::Tick`]s.
     pub tick_ms: u64,
     /// Ticks between two heartbeats of a leader.
@@ -100,6 +103,7 @@ impl Config {
         Self {
             node: hello.node,
             hello,
+            format: 0,
             tick_ms: 20,
             heartbeat_ticks: 2,
             election_ticks_min: 10,

@@ -2,7 +2,7 @@
 
 use raft::eraftpb::{ConfState, Entry, HardState};
 
-use crate::{Hello, HelloRejection, NodeId, Op, RequestId, disk::Batch, format};
+use crate::{Hello, HelloRejection, Mark, NodeId, Op, RequestId, disk::Batch, format};
 
 /// An action that the replica's driver must execute.
 #[derive(Clone, Debug)]
@@ -65,6 +65,22 @@ pub enum Effect {
         conf_state: ConfState,
         /// The atomic batch for the log's disk. It deletes all entries, and sets the state directory's name, the
         /// truncated index and term, and the hard state.
+        switch: Batch,
+    },
+    /// Convert a checkpoint of the state to [`crate::Config::format`], and leave the state itself as it is. Give the
+    /// result a tentative [`crate::Origin`], sync it, stage it like a snapshot, and report `Converted`.
+    Convert {
+        /// The mark of the converted state.
+        mark: Mark,
+    },
+    /// Switch to a staged state in the same way as for [`Effect::Install`]. The log keeps its entries, and may be written
+    /// meanwhile.
+    SwitchState {
+        /// The ID of the staged state.
+        id: String,
+        /// The last entry that the staged state has applied.
+        index: u64,
+        /// The batch for the log's disk, which sets the state directory's name.
         switch: Batch,
     },
     /// Delete a staged snapshot that Raft ignored, or a checkpoint that no follower needs any more. Cancel its transfer
@@ -165,6 +181,8 @@ pub enum CommittedKind {
     /// The configuration in effect from this entry on. It must be stored in the same batch as the applied index (trap
     /// 18 in `tests/README.md`).
     Configuration(ConfState),
+    /// The cluster has settled on this state's conversion, so its [`crate::Origin`] is no longer tentative.
+    Settled,
 }
 
 /// The replica's reply to a proposal or a read.
@@ -233,7 +251,8 @@ pub struct RoleChange {
     pub term: u64,
     /// The current leader, or 0 if none is known.
     pub leader: NodeId,
-    /// True if this node is the leader and has committed an entry in its own term, so it can serve proposals and reads.
+    /// True if this node is the leader and can serve proposals and reads: it has committed an entry in its own term, and
+    /// no conversion is under way.
     pub ready: bool,
 }
 

@@ -47,6 +47,9 @@ points! {
     SnapshotDiscarded = "snapshot-discarded", "after a snapshot was discarded";
     StateSynced = "state-synced", "after the state was synced for a compaction";
     CompactWritten = "compact-written", "after a compaction was written";
+    ConversionBegun = "conversion-begun", "after a checkpoint was made for a conversion";
+    Converted = "converted", "after a conversion was synced, before it is told";
+    Settled = "settled", "after the settlement of a conversion was applied";
     Welcomed = "welcomed", "after a handshake was judged";
     Replied = "replied", "after a client was answered";
     RoleTold = "role-told", "after a change of role was told";

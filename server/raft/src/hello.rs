@@ -29,8 +29,8 @@ pub struct Greeting {
     pub durable: u64,
     /// True if the sender has already accepted this node's handshake.
     pub welcomed: bool,
-    /// What the sender knows about both nodes' histories. `None` from releases before 0.4.0.
-    pub history: Option<History>,
+    /// What the sender knows about both nodes' histories.
+    pub history: History,
 }
 
 /// The reason why a peer's handshake was rejected.

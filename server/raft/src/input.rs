@@ -2,7 +2,7 @@
 
 use raft::eraftpb::Entry;
 
-use crate::{Greeting, Hello, LinkReport, NodeId, PacketProbe, Sighting, Trust, membership::Roster};
+use crate::{Greeting, Hello, LinkReport, NodeId, Origin, PacketProbe, Sighting, Trust, membership::Roster};
 
 /// The caller's ID for a proposal or a read. The ID must be unique while the request is pending. The replica includes
 /// the ID in its replies.
@@ -128,11 +128,18 @@ pub enum Input {
         /// An encoded `eraftpb::Message` of type `MsgSnapshot`.
         bytes: Vec<u8>,
     },
-    /// A [`crate::Effect::Install`] is complete: its `switch` batch is durable and the state machine uses the new
-    /// state.
+    /// A [`crate::Effect::Convert`] is complete.
+    Converted {
+        /// The name of the staged directory.
+        id: String,
+    },
+    /// A [`crate::Effect::Install`] or [`crate::Effect::SwitchState`] is complete: its `switch` batch is durable and the
+    /// state machine uses the new state.
     SnapshotInstalled {
         /// The name of the staged directory.
         id: String,
+        /// The origin that the new state records.
+        origin: Origin,
     },
     /// The batch of a [`crate::Effect::Compact`] has been written.
     Compacted {

@@ -29,12 +29,18 @@ impl<D: Disk> Replica<D> {
             return;
         }
         self.write_commit();
-        self.hand_over_if_clock_is_wrong();
-        self.hand_over_if_unfit();
+        self.lead_conversion();
+        // These handovers could undo those of a conversion.
+        if self.is_open() {
+            self.hand_over_if_clock_is_wrong();
+            self.hand_over_if_unfit();
+        }
         self.leave_joint_configuration();
         self.reconcile();
         self.give_way_if_stalled();
-        self.hand_over_if_packets_are_lost();
+        if self.is_open() {
+            self.hand_over_if_packets_are_lost();
+        }
         self.stretch_election_timeout();
         if self.must_skip_election() {
             if let Some(missing) = self.peers.unmet().first() {
@@ -98,8 +104,13 @@ impl<D: Disk> Replica<D> {
                 self.raw.report_snapshot(node, raft::SnapshotStatus::Failure);
             }
         }
-        let refused = self.reads.expire(self.raw.raft.leader_id, now);
+        let refused = self.reads.expire(self.serving_leader(), now);
         self.reply_all(refused);
+    }
+
+    /// Returns the leader that this node can refer a client to, or 0.
+    fn serving_leader(&self) -> NodeId {
+        if self.is_open() { self.raw.raft.leader_id } else { raft::INVALID_ID }
     }
 
     pub(crate) fn hello(&mut self, connection: u64, greeting: &Greeting) {
@@ -164,7 +175,7 @@ impl<D: Disk> Replica<D> {
         let addressed = message.from == from && message.to == self.config.node;
         // raft-rs would index into an empty list if a read request had no context entry.
         let malformed = (kind == MessageType::MsgReadIndex && message.entries.len() != 1)
-            // A leader running an older release may send appends whose entries don't follow the stated index.
+            // raft-rs would acknowledge entries that don't follow the stated index.
             || codec::mismatched_prev_index(&message).is_some();
         if !addressed || !is_standalone_message(kind) || malformed {
             return;
@@ -276,8 +287,9 @@ impl<D: Disk> Replica<D> {
         if bytes > self.config.max_entry_bytes {
             return Err(Refused::TooLarge);
         }
-        if !self.is_leader() && !mutated(Mutation::ProposedAnywhere) {
-            return Err(Refused::NotLeader { leader: self.raw.raft.leader_id });
+        let may_propose = self.is_leader() || mutated(Mutation::ProposedAnywhere);
+        if !may_propose || !self.is_open() {
+            return Err(Refused::NotLeader { leader: self.serving_leader() });
         }
         if !self.clock_verdict().good {
             return Err(Refused::Clock);
@@ -287,25 +299,6 @@ impl<D: Disk> Replica<D> {
             return Err(Refused::Busy);
         }
         self.proposals.admit(bytes)
-    }
-
-    pub(crate) fn applied(&mut self, index: u64) {
-        assert!(
-            index <= self.dispatched.max(self.applied),
-            "applied index {index} is beyond the last dispatched index {}",
-            self.dispatched
-        );
-        // Ignore stale reports from before a snapshot was installed.
-        if index <= self.applied || self.installing.is_some() {
-            return;
-        }
-        self.applied = index;
-        while let Some((_, bytes)) = self.unapplied.pop_front_if(|(handed, _)| *handed <= index) {
-            self.unapplied_bytes -= bytes;
-        }
-        self.raw.advance_apply_to(index);
-        let ready = self.reads.applied(index);
-        self.reply_all(ready);
     }
 
     pub(crate) fn entries_fetched(&mut self, fetch: u64, result: Result<Vec<Entry>, String>) {
@@ -360,8 +353,8 @@ impl<D: Disk> Replica<D> {
             }
             message.mut_snapshot().data = id.clone().into_bytes();
             // An error only means that the sender is not in the configuration.
-            let _ = self.raw.step(message);
-            self.raw.snap().is_some_and(|snapshot| snapshot.data == id.as_bytes())
+            let _ = self.raw.step(message.clone());
+            self.frozen() || self.accept_copy(&id, &message)
         });
         if !accepted {
             self.effects.push(Effect::DiscardSnapshot { id });

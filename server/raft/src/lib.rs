@@ -27,6 +27,7 @@
 //! | `replica.rs` | opening the replica, stepping it and reporting changes |
 //! | `inputs.rs`, `transfer.rs` | the handlers for each input |
 //! | `ready.rs` | turning each raft-rs `Ready` into effects |
+//! | `delivery.rs` | passing committed entries to the state machine |
 //! | `writes.rs` | delaying messages until the writes they depend on are durable |
 //! | `log.rs`, `term_index.rs`, `format.rs`, `storage.rs`, `fetches.rs` | the log: in memory, on disk, and as raft-rs storage |
 //! | `proposals.rs`, `reads.rs` | pending client requests |
@@ -35,6 +36,7 @@
 //! | `leader_disk.rs`, `disk_space.rs` | detecting slow or nearly full disks |
 //! | `stall.rs`, `packet_loss.rs` | giving way when nothing can commit, or large packets don't arrive |
 //! | `membership/`, `recovery.rs` | membership changes, and recovery after losing a majority |
+//! | `conversion/` | upgrades to a new data format |
 //! | `sim/` | the simulator |
 //! | `failpoints.rs` | points at which tests can crash the simulator's or the server's driver |
 //! | `mutation.rs` | deliberate bugs, to check that the tests catch them |
@@ -57,6 +59,8 @@
 //! - **One function decides membership.** An established leader picks one change at a time, with a pure function of its
 //!   observations. It never goes below three voters, and never starts a change that the remaining healthy voters could
 //!   not finish alone ([`membership`]).
+//! - **One conversion counts.** After an upgrade to a new format, clients are served only from the state that the log
+//!   names, and only once a majority holds it.
 //! - **Queues are bounded.** Every queue has a limit in [`Config`]. Requests over the limit get [`Refused::Busy`].
 //! - **Fatal errors are explained.** An unrecoverable error stops the node with a message for the operator
 //!   ([`Effect::Stop`], [`OpenError`]).
@@ -108,6 +112,8 @@ mod codec;
 mod compaction;
 mod conf_state;
 mod config;
+mod conversion;
+mod delivery;
 mod disk;
 mod disk_space;
 mod effect;
@@ -150,6 +156,7 @@ pub use clock::{ClockVerdict, Trust};
 pub use codec::{decode_conf_state, describe_message, encode_conf_state};
 pub(crate) use conf_state::members;
 pub use config::Config;
+pub use conversion::{Mark, Origin, StateReport, UpgradeStage};
 pub use disk::{Batch, Disk, DiskError, Op, Record};
 pub use effect::{Committed, CommittedKind, Effect, Persist, Refused, Reply, Role, RoleChange};
 pub use error::{OpenError, REPLACE_NODE};

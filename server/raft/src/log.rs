@@ -13,8 +13,9 @@ use std::{cell::RefCell, collections::VecDeque};
 use raft::eraftpb::{ConfState, Entry, EntryType, HardState};
 
 use crate::{
-    Batch, Disk, DiskError, Hello, NodeId, OpenError, Record,
+    Batch, Disk, DiskError, Hello, NodeId, OpenError, Origin, Record,
     codec::sorted,
+    conversion::Settlements,
     fetches::Fetches,
     format::{self, entry_key},
     mutation::{Mutation, mutated},
@@ -35,6 +36,8 @@ pub struct Applied {
     pub term: u64,
     /// The cluster configuration as of the last applied entry.
     pub conf_state: ConfState,
+    /// The state's format, and the conversion that it comes from.
+    pub origin: Origin,
 }
 
 /// The number of bytes to read at a time when scanning the log.
@@ -125,7 +128,8 @@ pub fn bootstrap_state<D: Disk>(disk: &D) -> Result<Applied, OpenError> {
     match disk.get(format::BOOTSTRAP)? {
         Some(value) => {
             let start = u64::from(!mutated(Mutation::FoundedAtZero));
-            Ok(Applied { index: start, term: start, conf_state: format::decode_conf_state(&value)? })
+            let conf_state = format::decode_conf_state(&value)?;
+            Ok(Applied { index: start, term: start, conf_state, origin: Origin::default() })
         }
         None => Ok(Applied::default()),
     }
@@ -142,6 +146,7 @@ struct Cached {
 pub(crate) struct Log<D> {
     pub(crate) disk: D,
     pub(crate) term_index: TermIndex,
+    pub(crate) settlements: Settlements,
     pub(crate) hard_state: HardState,
     /// True if the commit index in `hard_state` hasn't been written to disk yet.
     commit_dirty: bool,
@@ -184,7 +189,7 @@ impl<D: Disk> Log<D> {
             Some(value) => format::decode_hard_state(&value)?,
             None => HardState::default(),
         };
-        let term_index = read_terms(&disk, index, term, now)?;
+        let (term_index, settlements) = index_entries(&disk, index, term, now)?;
         // If the hard state's term is below the last entry's term, the hard state is missing or outdated. Refuse to
         // start, because the node may have forgotten its vote and could vote twice in one term.
         if hard_state.term < term_index.last_term() {
@@ -197,6 +202,7 @@ impl<D: Disk> Log<D> {
         Ok(Self {
             disk,
             term_index,
+            settlements,
             hard_state,
             commit_dirty: false,
             conf_state: applied.conf_state.clone(),
@@ -250,6 +256,7 @@ impl<D: Disk> Log<D> {
                 let value = format::encode_entry(&entry);
                 let bytes = value.len() as u64;
                 index_entry(&mut self.term_index, &entry, bytes, self.now);
+                self.settlements.note(&entry);
                 batch.put(entry_key(entry.index), value);
                 self.cached_bytes += bytes;
                 self.cache.push_back(Cached { write, entry, bytes });
@@ -278,6 +285,7 @@ impl<D: Disk> Log<D> {
 
     fn truncate_from(&mut self, index: u64) {
         self.term_index.truncate_from(index);
+        self.settlements.truncate_from(index);
         while let Some(cached) = self.cache.pop_back_if(|cached| cached.entry.index >= index) {
             self.cached_bytes -= cached.bytes;
         }
@@ -334,6 +342,7 @@ impl<D: Disk> Log<D> {
         self.cache.clear();
         self.cached_bytes = 0;
         self.term_index = TermIndex::new(index, term);
+        self.settlements = Settlements::default();
         self.hard_state = hard_state;
         self.commit_dirty = false;
     }
@@ -420,14 +429,15 @@ fn read_disk<D: Disk>(disk: &D, low: u64, high: u64, max_bytes: u64) -> Result<(
     Ok((entries, bytes))
 }
 
-/// Builds the term index by scanning every entry. Fails if an entry is missing or a term decreases.
-fn read_terms<D: Disk>(disk: &D, index: u64, term: u64, now: u64) -> Result<TermIndex, OpenError> {
+/// Scans every entry for the term index and the settlements. Fails if an entry is missing or a term decreases.
+fn index_entries<D: Disk>(disk: &D, index: u64, term: u64, now: u64) -> Result<(TermIndex, Settlements), OpenError> {
     let mut term_index = TermIndex::new(index, term);
+    let mut settlements = Settlements::default();
     loop {
         let next = term_index.last() + 1;
         let chunk = disk.scan(&entry_key(next), format::ENTRIES_END, SCAN_BYTES)?;
         if chunk.is_empty() {
-            return Ok(term_index);
+            return Ok((term_index, settlements));
         }
         for (key, value) in chunk {
             let entry = format::decode_entry(&key, &value)?;
@@ -441,6 +451,7 @@ fn read_terms<D: Disk>(disk: &D, index: u64, term: u64, now: u64) -> Result<Term
                 ));
             }
             index_entry(&mut term_index, &entry, value.len() as u64, now);
+            settlements.note(&entry);
         }
     }
 }
@@ -519,7 +530,7 @@ mod tests {
         assert!(matches!(bootstrap_restored_log(&disk, &identity, 0, 0), Err(OpenError::InvalidBootstrap(_))));
         bootstrap_restored_log(&disk, &identity, 40, 3).unwrap();
         let alone = ConfState { voters: vec![1], ..ConfState::default() };
-        let applied = Applied { index: 40, term: 3, conf_state: alone };
+        let applied = Applied { index: 40, term: 3, conf_state: alone, origin: Origin::default() };
         let log = Log::open(&disk, &identity, &applied, 0, 0).unwrap();
         assert_eq!((log.term_index.truncated(), log.term_index.last(), log.hard_state.commit), ((40, 3), 40, 40));
         assert!(Log::open(&disk, &identity, &Applied { index: 41, ..applied }, 0, 0).is_err());

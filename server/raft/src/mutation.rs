@@ -56,6 +56,8 @@ mutations! {
     CompactionAhead = "trap-24" "the shell compacts the log before the state is synced",
     LostTailAccepted = "trap-27" "a log that lost committed entries is opened",
     StalledLeaderStays = "stall" "a leader that can't commit keeps leading",
+    CopySkipped = "convert-copy" "a node keeps its own converted state, although the log settles on another",
+    SettledAlone = "convert-alone" "a leader settles on its converted state before a majority has a copy",
     ChangesTwice = "members-busy" "a change of the membership is proposed while another is in flight",
     ChangesUnsettled = "members-settled" "a leader changes the membership before it has settled",
     ChangesUnsafely = "members-safe" "a change is proposed that the healthy voters could not finish",

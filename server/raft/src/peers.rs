@@ -192,7 +192,7 @@ impl Peers {
     }
 
     /// Checks that the peer's log still reaches the highest applied index that the peer has reported.
-    pub(crate) fn check_log_length(&self, greeting: &Greeting) -> Result<(), String> {
+    fn check_log_length(&self, greeting: &Greeting) -> Result<(), String> {
         let (node, durable) = (greeting.hello.node, greeting.durable);
         if self.is_impostor(node) {
             // The recorded index belongs to a different incarnation.
@@ -308,7 +308,7 @@ mod tests {
             member: true,
             durable: 9,
             welcomed: false,
-            history: None,
+            history: crate::History::default(),
         }
     }
 

@@ -14,13 +14,12 @@ use raft::{
 };
 
 use crate::{
-    Committed, CommittedKind, Disk, Effect, Persist, Replica, Reply, codec,
+    CommittedKind, Disk, Effect, Origin, Persist, Replica, codec,
     compaction::Bounds,
     history::keep_openings,
     log::Log,
     members,
     mutation::{Mutation, mutated},
-    proposals::Outcome,
     storage::NO_ENTRIES,
 };
 
@@ -40,11 +39,14 @@ impl<D: Disk> Replica<D> {
             self.request_read_index();
             if self.frozen() {
                 // Installing a snapshot replaces the log, so wait until no other write is in flight.
-                if self.installing.is_none() && self.writes.idle() && !self.compacting {
+                let is_quiet = self.writes.idle() && !self.compacting && !self.conversion.is_switching();
+                if self.installing.is_none() && is_quiet {
                     self.begin_install();
                 }
                 break;
             }
+            self.release_held_entries();
+            self.deliver_backlog();
             if !self.raw.has_ready() || self.raw.store().failure().is_some() {
                 break;
             }
@@ -57,6 +59,9 @@ impl<D: Disk> Replica<D> {
             if full {
                 break;
             }
+        }
+        if !self.frozen() {
+            self.begin_switch();
         }
         self.write_peer_records();
         self.emit_storage_requests();
@@ -115,7 +120,7 @@ impl<D: Disk> Replica<D> {
         self.reply_all(answers);
     }
 
-    fn send(&mut self, messages: Vec<Message>) {
+    pub(crate) fn send(&mut self, messages: Vec<Message>) {
         self.effects.extend(messages.into_iter().filter_map(|message| send_effect(&message)));
     }
 
@@ -187,43 +192,8 @@ impl<D: Disk> Replica<D> {
         }
     }
 
-    /// Passes committed entries to the state machine. Configuration changes take effect in raft-rs here, before their
-    /// entries are reported as applied (trap 18 in `tests/README.md`).
-    fn dispatch_committed(&mut self, entries: Vec<Entry>) {
-        if entries.is_empty() {
-            return;
-        }
-        self.witness.samples.update(self.raw.store(), &entries);
-        let mut committed = Vec::with_capacity(entries.len());
-        for mut entry in entries {
-            assert_eq!(entry.index, self.dispatched + 1, "entries must be dispatched once, in order");
-            let bytes = entry.data.len() as u64;
-            self.dispatched = entry.index;
-            self.unapplied.push_back((entry.index, bytes));
-            self.unapplied_bytes += bytes;
-            let proposal = match self.proposals.committed(entry.index, entry.term) {
-                Outcome::Ours(id) => Some(id),
-                Outcome::Replaced(id) => {
-                    self.reply(Reply::OutcomeUnknown { id });
-                    None
-                }
-                Outcome::Foreign => None,
-            };
-            // Check the type before the data, because the entry that leaves a joint configuration is empty (trap 1 in
-            // `tests/README.md`).
-            let kind = match entry.get_entry_type() {
-                _ if mutated(Mutation::EmptyEntriesSkipped) && entry.data.is_empty() => CommittedKind::Empty,
-                EntryType::EntryNormal if entry.data.is_empty() => CommittedKind::Empty,
-                EntryType::EntryNormal => CommittedKind::Command(entry.take_data()),
-                EntryType::EntryConfChange | EntryType::EntryConfChangeV2 => self.apply_conf_entry(&entry),
-            };
-            self.confirm_change(entry.index, entry.term, &kind);
-            committed.push(Committed { index: entry.index, term: entry.term, kind, proposal });
-        }
-        self.effects.push(Effect::Apply(committed));
-    }
-
-    fn apply_conf_entry(&mut self, entry: &Entry) -> CommittedKind {
+    /// Applies a committed configuration change in raft-rs, and returns what the state machine must store.
+    pub(crate) fn apply_conf_entry(&mut self, entry: &Entry) -> CommittedKind {
         let applied = match entry.get_entry_type() {
             EntryType::EntryConfChange => {
                 codec::decode::<ConfChange>(&entry.data).map(|change| self.raw.apply_conf_change(&change))
@@ -277,6 +247,7 @@ impl<D: Disk> Replica<D> {
     }
 
     fn begin_install(&mut self) {
+        self.cancel_switch();
         let mut ready = self.raw.ready();
         assert!(
             ready.entries().is_empty() && ready.committed_entries().is_empty(),
@@ -293,7 +264,10 @@ impl<D: Disk> Replica<D> {
         self.installing = Some(Installing { id, index, term, hard_state, ready });
     }
 
-    pub(crate) fn snapshot_installed(&mut self, id: &str) {
+    pub(crate) fn snapshot_installed(&mut self, id: &str, origin: Origin) {
+        if self.finish_switch(id, origin) {
+            return;
+        }
         let Some(installing) = self.installing.take_if(|installing| installing.id == id) else {
             return self.notice(format!("snapshot {id} was installed, but nobody had asked for that"));
         };
@@ -304,19 +278,17 @@ impl<D: Disk> Replica<D> {
         self.raw.mut_store().reset_to_snapshot(index, term, hard_state);
         self.raw.advance_append_async(ready);
         self.raw.on_persist_ready(number);
-        self.raw.advance_apply_to(index);
-        (self.applied, self.dispatched) = (index, index);
-        self.unapplied.clear();
-        self.unapplied_bytes = 0;
+        self.dispatched = index;
+        self.conf_results.clear();
+        self.conversion.origin = origin;
         self.set_conf_state(conf_state);
         self.send(answers);
-        let ready = self.reads.applied(index);
-        self.reply_all(ready);
+        self.restart_delivery(index);
     }
 
     fn request_read_index(&mut self) {
         let reachable = if self.is_leader() { self.role.ready } else { self.raw.raft.leader_id != 0 };
-        if let Some(context) = self.reads.next_request(reachable && !self.frozen(), self.now) {
+        if let Some(context) = self.reads.next_request(reachable && self.is_open() && !self.frozen(), self.now) {
             self.raw.read_index(context);
         }
     }
@@ -339,17 +311,18 @@ impl<D: Disk> Replica<D> {
 
     fn emit_storage_requests(&mut self) {
         let now = self.now;
+        let may_share_state = self.may_share_state();
         let log = self.raw.mut_store();
         let fetches = log.fetches.get_mut().take_unsent(now);
         let superseded = log.snapshots.get_mut().take_superseded();
-        let wanted = log.snapshots.get_mut().take_wanted();
+        let wanted = if may_share_state { log.snapshots.get_mut().take_wanted() } else { Vec::new() };
         self.effects.extend(fetches.into_iter().map(|(fetch, low, high)| Effect::FetchEntries { fetch, low, high }));
         self.effects.extend(superseded.into_iter().map(|id| Effect::DiscardSnapshot { id }));
         self.effects.extend(wanted.into_iter().map(|(to, at_least)| Effect::MakeSnapshot { to, at_least }));
     }
 
     fn compact(&mut self) {
-        if self.compacting || self.frozen() {
+        if self.compacting || self.frozen() || !self.is_open() {
             return;
         }
         let durable = self.raw.raft.raft_log.persisted;

@@ -279,8 +279,14 @@ mod tests {
         let stops = |hello: Hello| {
             let (disk, applied) = survivor();
             let (mut replica, _) = open(&disk, applied).unwrap();
-            let greeting =
-                crate::Greeting { hello, configured_at: 1, member: true, durable: 1, welcomed: false, history: None };
+            let greeting = crate::Greeting {
+                hello,
+                configured_at: 1,
+                member: true,
+                durable: 1,
+                welcomed: false,
+                history: crate::History::default(),
+            };
             let effects = replica.step([Input::Hello { connection: 1, greeting }], 0);
             effects.into_iter().find_map(|effect| match effect {
                 Effect::Stop(reason) => Some(reason),

@@ -10,6 +10,8 @@ use crate::{
     codec::sorted,
     conf_state::{members, voters},
     config::widen,
+    conversion::Conversion,
+    delivery::ConfResults,
     history::Witness,
     leader_disk::LeaderDisk,
     log::{Log, load_peers},
@@ -71,11 +73,15 @@ pub struct Replica<D: Disk> {
     pub(crate) installing: Option<Installing>,
     /// The last entry the state machine has applied.
     pub(crate) applied: u64,
+    /// The last entry that raft-rs has reported as committed.
+    pub(crate) dispatched: u64,
     /// The index of the last entry passed to the state machine. `unapplied` holds the index and size of each entry that
     /// the state machine has received but not yet applied.
-    pub(crate) dispatched: u64,
+    pub(crate) delivered: u64,
     pub(crate) unapplied: VecDeque<(u64, u64)>,
     pub(crate) unapplied_bytes: u64,
+    pub(crate) conf_results: ConfResults,
+    pub(crate) conversion: Conversion,
     pub(crate) conf_state: ConfState,
     pub(crate) joint_since: Option<u64>,
     /// The latest roster received from the state machine.
@@ -158,8 +164,11 @@ impl<D: Disk> Replica<D> {
             installing: None,
             applied: applied.index,
             dispatched: applied.index,
+            delivered: applied.index,
             unapplied: VecDeque::new(),
             unapplied_bytes: 0,
+            conf_results: ConfResults::new(),
+            conversion: Conversion::new(applied.origin),
             conf_state: sorted(applied.conf_state),
             joint_since: None,
             roster: Roster::default(),
@@ -255,7 +264,8 @@ impl<D: Disk> Replica<D> {
             }
             Input::SnapshotSent { to, id, ok } => self.snapshot_sent(to, &id, ok),
             Input::SnapshotStaged { id, from, bytes } => self.snapshot_staged(id, from, &bytes),
-            Input::SnapshotInstalled { id } => self.snapshot_installed(&id),
+            Input::Converted { id } => self.converted(id),
+            Input::SnapshotInstalled { id, origin } => self.snapshot_installed(&id, origin),
             Input::Compacted { through } => {
                 assert!(through <= self.raw.store().term_index.truncated().0, "compacted beyond the requested index");
                 self.compacting = false;
@@ -275,7 +285,10 @@ impl<D: Disk> Replica<D> {
             Input::Callable { node, callable } => self.client_reachable(node, callable),
             Input::Receiving(peers) => self.stalls.receives_from = peers,
             Input::Probed(probe) => self.probes.record(probe, self.now),
-            Input::Links { peer, report } => self.stalls.record_report(peer, report, self.now),
+            Input::Links { peer, report } => {
+                self.conversion.reports.insert(peer, report.state);
+                self.stalls.record_report(peer, report, self.now);
+            }
         }
     }
 
@@ -312,7 +325,7 @@ impl<D: Disk> Replica<D> {
             StateRole::Follower if raft.promotable() => Role::Follower,
             StateRole::Follower => Role::Learner,
         };
-        let ready = role == Role::Leader && raft.commit_to_current_term();
+        let ready = role == Role::Leader && raft.commit_to_current_term() && self.is_open();
         RoleChange { role, term: raft.term, leader: raft.leader_id, ready }
     }
 

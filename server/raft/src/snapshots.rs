@@ -105,6 +105,11 @@ impl Snapshots {
         }
     }
 
+    /// Returns true if a checkpoint is on its way to the follower.
+    pub(crate) fn is_sending(&self, to: NodeId) -> bool {
+        matches!(self.stages.get(&to), Some(Stage::Sending { .. }))
+    }
+
     /// Returns the checkpoints that the driver must start creating, as (follower, minimum index) pairs.
     pub(crate) fn take_wanted(&mut self) -> Vec<(NodeId, u64)> {
         let mut wanted = Vec::new();

@@ -15,7 +15,7 @@ use std::collections::BTreeMap;
 use raft::ProgressState;
 
 use crate::{
-    Disk, NodeId, PacketProbe, Replica,
+    Disk, NodeId, PacketProbe, Replica, StateReport,
     conf_state::voters,
     mutation::{Mutation, mutated},
 };
@@ -46,6 +46,8 @@ pub struct LinkReport {
     pub stalled_ms: u64,
     /// Whether the node's full-size packets reach each peer, as far as it has recently probed them.
     pub probes: Vec<PacketProbe>,
+    /// The node's state, which tells a leader whether to send a copy of its own.
+    pub state: StateReport,
 }
 
 impl LinkReport {
@@ -153,6 +155,7 @@ impl<D: Disk> Replica<D> {
             gave_way: self.stalls.is_cooling_down(self.now),
             stalled_ms: if self.is_leader() { self.leader_stalled_ms() } else { 0 },
             probes: self.probes.current(self.now).collect(),
+            state: self.state_report(),
         }
     }
 

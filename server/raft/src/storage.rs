@@ -5,7 +5,7 @@ use raft::{
     eraftpb::{Entry, EntryType, Snapshot, SnapshotMetadata},
 };
 
-use crate::{Disk, log::Log};
+use crate::{Disk, NodeId, log::Log};
 
 /// A size limit that keeps all committed entries out of a `Ready`. By default, raft-rs would include at least one
 /// entry.
@@ -19,6 +19,13 @@ impl<D: Disk> Log<D> {
             entry.set_entry_type(EntryType::EntryConfChangeV2);
         }
         entry
+    }
+
+    /// Returns a snapshot for `to` that includes entry `at_least`. If none is ready, arranges for one to be created.
+    pub(crate) fn request_snapshot(&self, to: NodeId, at_least: u64) -> Option<Snapshot> {
+        let (id, index, term, conf_state) = self.snapshots.borrow_mut().request(to, at_least)?;
+        let metadata = SnapshotMetadata { conf_state: Some(conf_state), index, term };
+        Some(Snapshot { data: id.into_bytes(), metadata: Some(metadata) })
     }
 }
 
@@ -82,12 +89,6 @@ impl<D: Disk> Storage for Log<D> {
 
     fn snapshot(&self, request_index: u64, to: u64) -> Result<Snapshot> {
         let at_least = request_index.max(self.term_index.truncated().0);
-        let Some((id, index, term, conf_state)) = self.snapshots.borrow_mut().request(to, at_least) else {
-            return Err(StorageError::SnapshotTemporarilyUnavailable.into());
-        };
-        Ok(Snapshot {
-            data: id.into_bytes(),
-            metadata: Some(SnapshotMetadata { conf_state: Some(conf_state), index, term }),
-        })
+        self.request_snapshot(to, at_least).ok_or(StorageError::SnapshotTemporarilyUnavailable.into())
     }
 }

@@ -24,7 +24,8 @@ impl<D: Disk> Replica<D> {
     /// then by whether it hasn't just given way, then by the longest log, then by the lowest ID.
     pub(crate) fn successor(&self, fit: impl Fn(NodeId) -> bool) -> Option<NodeId> {
         let others = self.conf_state.voters.iter().copied().filter(|voter| *voter != self.config.node);
-        let candidates = others.filter(|voter| self.is_responsive(*voter) && fit(*voter));
+        let candidates =
+            others.filter(|voter| self.is_responsive(*voter) && self.shares_state_with(*voter) && fit(*voter));
         candidates.max_by_key(|voter| {
             let can_commit = !self.stalls.has_given_way(*voter);
             (
@@ -48,6 +49,9 @@ impl<D: Disk> Replica<D> {
             let seconds = ahead_ms.unsigned_abs() / 1_000;
             return Some(format!("its clock is {seconds} s off; set it (NTP)"));
         }
+        if !self.shares_state_with(node) {
+            return Some("it doesn't have the upgraded data yet".into());
+        }
         if self.unreachable_by_clients.contains(&node) {
             return Some("nobody gets through to its client address; open that port".into());
         }
@@ -59,7 +63,7 @@ impl<D: Disk> Replica<D> {
     }
 
     /// Returns true if the node has sent a message within an election timeout. Always true for the local node.
-    fn is_responsive(&self, node: NodeId) -> bool {
+    pub(crate) fn is_responsive(&self, node: NodeId) -> bool {
         let silence = self.config.silence_ms();
         let heard = self.peers.last_heard(node);
         node == self.config.node || heard.is_some_and(|heard| self.now.saturating_sub(heard) <= silence)

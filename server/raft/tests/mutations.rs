@@ -41,6 +41,7 @@ const TABLE_MARKERS: (&str, &str) = ("<!-- mutations: begin -->\n", "<!-- mutati
 /// A failure in any other script doesn't count. The goal is to prove that each bug is caught by the script that was
 /// written for it.
 const EXPECTED_SCRIPTS: &[(&str, &str)] = &[
+    ("convert-alone", "conversion_abandoned"),
     ("members-busy", "membership_joint_leader_dies"),
     ("members-leader", "membership_drain_without_a_spare"),
     ("members-number", "membership_wiped_node"),
@@ -127,7 +128,8 @@ fn run_mutation(mutation: Mutation, scripts: &[PathBuf], seeds: u64) -> Mutation
     let failed = failing_scripts(scripts);
     // Few random runs meet the fault that shows a stalled leader.
     let gray_failure = (mutation == Mutation::StalledLeaderStays).then_some(GrayFailure::LeaderLink);
-    let options = Options { gray_failure, ..Options::default() };
+    let always_upgrades = mutation.code().starts_with("convert");
+    let options = Options { gray_failure, always_upgrades, ..Options::default() };
     let violated = (0..seeds).find_map(|seed| Some((seed + 1, run_seed(seed, &options).err()?.message)));
     choose(None);
     MutationResult { mutation, scripts: failed, simulator: violated }

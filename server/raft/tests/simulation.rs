@@ -12,6 +12,8 @@ use lectern_raft::sim::{GrayFailure, Ledger, Options, run};
 
 /// The default number of simulated clusters. `scripts/test --all` simulates 500, and `--long` 5,000.
 const DEFAULT_SEEDS: u64 = 10;
+/// Enough runs with upgrades to meet every kind of cluster.
+const UPGRADE_SEEDS: u64 = 16;
 
 fn seed_count() -> u64 {
     env::var("LECTERN_SIM_SEEDS").map_or(DEFAULT_SEEDS, |count| count.parse().expect("LECTERN_SIM_SEEDS is a number"))
@@ -33,6 +35,30 @@ fn cluster_stays_safe_and_recovers_from_faults() {
     assert!(summary.too_easy.is_empty(), "fewer than 2,000 steps or 3 faults: seeds {:?}", summary.too_easy);
     if count >= FULL_COVERAGE_SEEDS {
         assert!(summary.missing().is_empty(), "no run met these: {:?}\n{table}", summary.missing());
+    }
+}
+
+/// Only a third of the random runs have upgrades, so a few of them would miss the rarer kinds of cluster.
+#[test]
+fn clusters_of_every_size_convert_under_faults() {
+    let mut seeds = 0..seed_count().max(UPGRADE_SEEDS);
+    let options = Options { always_upgrades: true, ..Options::default() };
+    let summary = run_seeds(|| seeds.next(), cores(), &options, |_| {});
+    assert_eq!(summary.violations.first(), None);
+
+    let counters = &summary.counters;
+    let met = [
+        ("one node", counters.runs_of_one),
+        ("three nodes", counters.runs_of_three),
+        ("five nodes", counters.runs_of_five),
+        ("a join", counters.joins),
+        ("a spare that takes a vote", counters.swaps),
+        ("an absent node", counters.late_upgrades),
+        ("a rollback", counters.rollbacks),
+        ("an abandoned conversion", counters.conversions_abandoned),
+    ];
+    for (situation, count) in met {
+        assert!(count > 0, "no run had {situation}");
     }
 }
 

@@ -147,6 +147,9 @@ pub enum BackupError {
     /// Creating the new cluster failed.
     #[error(transparent)]
     Init(#[from] InitError),
+    /// The backup's data can't be converted to this release's format.
+    #[error(transparent)]
+    Conversion(#[from] crate::conversion::ConversionError),
     /// The system's random number generator failed.
     #[error(transparent)]
     Random(#[from] NoRandomness),

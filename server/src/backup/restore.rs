@@ -12,8 +12,8 @@ use std::fs;
 use std::net::SocketAddr;
 use std::path::Path;
 
+use lectern_lms::Overlay;
 use lectern_lms::restore::{RestoreParams, start_new_cluster};
-use lectern_lms::{Overlay, Store as _};
 use lectern_raft::eraftpb::ConfState;
 use lectern_raft::{Identity, encode_conf_state};
 
@@ -24,9 +24,10 @@ use super::manifest::Manifest;
 use super::repository::Repository;
 use super::storage::{Access, Storage};
 use super::verify;
+use crate::conversion;
 use crate::former_cluster::{self, FormerCluster};
 use crate::init::{DEFAULT_MEMBER, FIRST_EPOCH, Genesis, GenesisMember, parse_member};
-use crate::node::{Members, features};
+use crate::node::Members;
 use crate::store::{AppliedMeta, Caches, INITIAL_STATE, NodeDisk, StateDb, StateWrite};
 
 const CACHE_BYTES: usize = 32 << 20;
@@ -75,7 +76,7 @@ pub(super) fn restore(
     if !options.accept_loss {
         require_no_data_loss(&repository, &manifest)?;
     }
-    if manifest.feature_level > features::newest() {
+    if manifest.feature_level > lectern_proto::FORMAT {
         let (what, level) = (format!("backup {}", manifest.id), manifest.feature_level);
         return Err(BackupError::UnsupportedVersion { what, version: format!("feature level {level}") });
     }
@@ -195,24 +196,30 @@ fn require_no_data_loss(repository: &Repository<'_>, manifest: &Manifest) -> Res
     )
 }
 
-/// Converts the restored state into the new cluster's initial state, and syncs it. The changes made by the conversion
-/// are added to the hash chain. Returns the new apply metadata and the number of revoked tokens.
+/// Makes the restored state the new cluster's initial state, and syncs it. The changes are added to the hash chain. An
+/// older release's state is converted here, because it has no log to apply and no peers to agree with.
+///
+/// Returns the new apply metadata and the number of revoked tokens.
 fn init_cluster_state(
     state: &StateDb,
     manifest: &Manifest,
     cluster_id: &str,
     node: u64,
 ) -> Result<(AppliedMeta, usize), BackupError> {
+    conversion::require_supported(state)?;
     let newest = state.newest();
     let mut overlay = Overlay::new(&newest);
+    conversion::migrate(&mut overlay)?;
+
     let audit_id = ulid::Ulid::generate().to_string();
     let restored = RestoreParams { cluster_id, backup_id: &manifest.id, audit_id: &audit_id, index: manifest.index };
     let ended = start_new_cluster(&mut overlay, restored)?;
-    let changes_digest = overlay.keep(newest.feature_level()?);
+    let changes_digest = overlay.keep();
     let before = state.meta()?;
     let single_voter = ConfState { voters: vec![node], ..ConfState::default() };
     let chain = *blake3::Hasher::new().update(&before.chain).update(&changes_digest).finalize().as_bytes();
-    let meta = AppliedMeta { conf_state: encode_conf_state(&single_voter), chain, ..before };
+    let conf_state = encode_conf_state(&single_voter);
+    let meta = AppliedMeta { conf_state, chain, origin: conversion::FOUNDING, ..before };
     // Reset the membership, which drops the old cluster's nodes and join tokens.
     let members = Some(Members::initial(&single_voter).encode());
     state.write(&StateWrite { changes: overlay.into_changes(), meta: meta.clone(), members })?;

@@ -251,8 +251,6 @@ For tests only:
   LECTERN_FAULT_LOG_SYNC             delay syncs of the log by N or N-M
                                      milliseconds, or `fail` or `hang`
   LECTERN_FAULT_STATE_HASH           report a wrong hash of the state
-  LECTERN_FAULT_MAX_FEATURE_LEVEL    the newest feature level that this node
-                                     understands
   LECTERN_FAULT_DIE_AT               POINT:N ends the process when it reaches
                                      this point for the N-th time
 Write @FILE to read the value from FILE each time it is needed.";

@@ -6,7 +6,7 @@ use std::io::Write;
 use lectern_lms::{StoreExt as _, tables};
 use lectern_proto::internal::v1::{Command, TokenRecord};
 use lectern_raft::eraftpb::{ConfChangeSingle, Entry, EntryType};
-use lectern_raft::{configuration_change, inspect_entries};
+use lectern_raft::{Mark, configuration_change, inspect_entries};
 use prost::Message as _;
 use serde_json::{Value, json};
 
@@ -73,6 +73,7 @@ impl Entries<'_> {
         let mut row = json!({ "index": entry.index, "term": entry.term, "bytes": entry.data.len() });
         match entry.get_entry_type() {
             EntryType::EntryNormal if entry.data.is_empty() => row["kind"] = "empty".into(),
+            EntryType::EntryNormal if Mark::settled_by(entry).is_some() => row["kind"] = "settlement".into(),
             EntryType::EntryNormal if self.cluster_change(&entry.data, &mut row) => {}
             EntryType::EntryNormal => {
                 row["kind"] = "command".into();

@@ -18,8 +18,6 @@ const RESERVED_CALLS: usize = 16;
 const BUSY_BACKLOG: Duration = Duration::from_millis(100);
 /// The backlog at which autosaves are shed too.
 const SEVERE_BACKLOG: Duration = Duration::from_millis(400);
-/// How long a backlog is remembered. Slower autosaves end it, and it returns whenever they speed up during the rush.
-const BUSY_MEMORY: Duration = Duration::from_mins(2);
 /// Shed calls are asked back one by one at this interval, so that refusing them doesn't become the load.
 const RETRY_SPACING: Duration = Duration::from_millis(4);
 const MIN_RETRY: Duration = Duration::from_millis(200);
@@ -46,7 +44,6 @@ struct Calls {
     began_at: BTreeMap<u64, Instant>,
     last_number: u64,
     count_by_priority: [usize; 3],
-    last_busy_at: Option<Instant>,
     /// When the call that was shed last should return.
     last_retry_at: Option<Instant>,
 }
@@ -69,9 +66,6 @@ impl Admission {
     pub(crate) fn enter(&self, priority: Priority, now: Instant) -> Result<Ticket<'_>, Shed> {
         let mut calls = self.calls();
         let backlog = calls.backlog(now);
-        if backlog >= BUSY_BACKLOG {
-            calls.last_busy_at = Some(now);
-        }
 
         let is_overloaded = match priority {
             Priority::Urgent => false,
@@ -87,11 +81,6 @@ impl Admission {
         calls.began_at.insert(number, now);
         calls.count_by_priority[priority as usize] += 1;
         Ok(Ticket { admission: self, number, priority })
-    }
-
-    /// Returns true if the node has had a backlog recently.
-    pub(crate) fn was_busy(&self, now: Instant) -> bool {
-        self.calls().last_busy_at.is_some_and(|at| now.saturating_duration_since(at) < BUSY_MEMORY)
     }
 
     fn calls(&self) -> MutexGuard<'_, Calls> {
@@ -139,7 +128,6 @@ mod tests {
 
         let _few = fill(&admission, Urgent, CROWD - 1, start);
         assert_eq!(admitted(Duration::from_hours(1)), [500; 3], "a few slow calls are no overload");
-        assert!(!admission.was_busy(start));
 
         let one_more = fill(&admission, Urgent, 1, start);
         assert_eq!(admitted(BUSY_BACKLOG), [500, 500, RESERVED_CALLS]);
@@ -147,8 +135,6 @@ mod tests {
 
         drop(one_more);
         assert_eq!(admitted(SEVERE_BACKLOG), [500; 3]);
-        assert!(admission.was_busy(start + BUSY_MEMORY));
-        assert!(!admission.was_busy(start + BUSY_MEMORY * 2));
     }
 
     /// For ten seconds, 400 clients a second arrive at a node that serves 200.

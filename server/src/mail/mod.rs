@@ -13,9 +13,9 @@ mod smtp;
 use std::collections::BTreeMap;
 use std::time::Duration;
 
+use lectern_lms::Store;
 use lectern_lms::mail::{self, Email, MailTask};
 use lectern_lms::prelude::*;
-use lectern_lms::{Store, levels};
 use lectern_proto::internal::v1::command::Body;
 use lectern_proto::internal::v1::{DoneMailMark, NoteMail, SentMail};
 use tokio::time::Instant;
@@ -72,7 +72,7 @@ pub(crate) async fn run(node: Node, settings: MailSettings) {
     loop {
         tokio::time::sleep(pause).await;
         let node = &mailer.node;
-        if node.leading_term().is_none() || node.is_below(levels::MAIL) {
+        if node.leading_term().is_none() {
             mailer.retries.clear();
             mailer.deferred_tasks.clear();
             node.set_mail_notice(String::new());

@@ -7,14 +7,14 @@ use std::sync::mpsc::{Receiver, Sender};
 use std::time::{Duration, Instant};
 
 use bytes::Bytes;
-use lectern_lms::{Event, Overlay, lookup};
+use lectern_lms::{Event, Overlay, lookup, migrations};
 use lectern_proto::internal::v1::{ClusterEntry, ClusterRecord, Outcome};
 use lectern_raft::{Committed, CommittedKind, Failpoint, Input, RequestId, decode_conf_state, encode_conf_state};
 use prost::Message as _;
 
 use super::members::{EntryContext, Members};
 use super::snapshots::SnapshotWork;
-use super::{CLUSTER_ENTRY_VERSION, Shared, features};
+use super::{CLUSTER_ENTRY_VERSION, Shared};
 use crate::peer::Hub;
 use crate::store::{AppliedMeta, Caches, DataDir, StateDb, StateWrite};
 use crate::{fatal, faults};
@@ -64,6 +64,8 @@ struct BatchEffects {
     term: u64,
     /// Whether the batch changed the cluster's membership.
     members_changed: bool,
+    /// Whether the batch settled a conversion.
+    has_settled: bool,
     /// Whether the batch ended early, before a command that panicked.
     has_panicked: bool,
 }
@@ -128,13 +130,7 @@ impl Applier {
         metrics::histogram!("lectern_apply_batch_entries").record(usize_as_f64(count));
         metrics::counter!("lectern_applied_entries_total").increment(count as u64);
 
-        let feature_level = match lookup::cluster(&overlay) {
-            Ok(cluster) => cluster.feature_level,
-            Err(problem) => fatal::stop(&problem.to_string()),
-        };
-        if let Err(problem) = features::require_supported_level(feature_level) {
-            fatal::stop(&problem);
-        }
+        let feature_level = cluster(&overlay).feature_level;
         let members = effects.members_changed.then(|| self.members.encode());
         let write = StateWrite { changes: overlay.into_changes(), meta: self.meta.clone(), members };
         if let Err(problem) = state.write(&write) {
@@ -144,6 +140,9 @@ impl Applier {
             stop_before_entry(&state, self.meta.index + 1);
         }
         faults::point(Failpoint::StateWritten);
+        if effects.has_settled {
+            finish_upgrade(&state);
+        }
         self.shared.board.stats().record_applied(commands);
         self.publish(effects, feature_level);
         // Save the applied index after replying. The saved index is only used to detect a truncated log, so callers
@@ -160,6 +159,10 @@ impl Applier {
         self.meta.term = term;
         match kind {
             CommittedKind::Empty => {}
+            CommittedKind::Settled => {
+                self.meta.origin.is_tentative = false;
+                effects.has_settled = true;
+            }
             CommittedKind::Configuration(conf_state) => {
                 let before = decode_conf_state(&self.meta.conf_state).unwrap_or_default();
                 let now_ms = cluster(overlay).now_ms;
@@ -181,7 +184,8 @@ impl Applier {
                 effects.term = term;
             }
         }
-        if index % COMPARE_EVERY == 0 {
+        // Another node's tentative state may come from another conversion, and then has another hash.
+        if index % COMPARE_EVERY == 0 && !self.meta.origin.is_tentative {
             effects.hashes.push((index, faults::reported_hash(self.meta.chain)));
         }
     }
@@ -197,7 +201,11 @@ impl Applier {
     ) {
         let applied = fatal::contain(|| {
             faults::panic_at(&command);
-            lectern_lms::apply_buffer(index, term, command, overlay)
+            if self.meta.origin.is_tentative {
+                migrations::replay(index, term, &command, overlay)
+            } else {
+                lectern_lms::apply_buffer(index, term, command, overlay)
+            }
         });
         let Some(applied) = applied else {
             effects.has_panicked = true;
@@ -272,9 +280,6 @@ impl Applier {
             Ok(read) => read,
             Err(problem) => fatal::stop(&problem.to_string()),
         };
-        if let Err(problem) = features::require_supported_level(cluster.feature_level) {
-            fatal::stop(&problem);
-        }
         if opened.send(()).is_err() || is_switched.recv().is_err() {
             return;
         }
@@ -286,7 +291,7 @@ impl Applier {
         self.shared.board.set_applied(index, cluster.feature_level);
         self.shared.board.set_predecessors(predecessors);
         self.shared.events.resync(index);
-        self.shared.inbox.push(Input::SnapshotInstalled { id });
+        self.shared.inbox.push(Input::SnapshotInstalled { id, origin: self.meta.origin });
         self.publish_members();
         let _ending = self.snapshots.send(SnapshotWork::Retire(old));
     }
@@ -304,6 +309,15 @@ fn next_batch(entries: &mut VecDeque<Committed>, elapsed: impl Fn() -> Duration)
         bytes += command_bytes(&entry);
         Some(entry)
     })
+}
+
+/// Syncs a state that has just been settled, so that a crash doesn't send the node back to waiting.
+fn finish_upgrade(state: &StateDb) {
+    if let Err(problem) = state.sync() {
+        fatal::stop(&problem.to_string());
+    }
+    tracing::info!("a majority has the converted data, so the upgrade is complete");
+    faults::point(Failpoint::Settled);
 }
 
 /// Stops the node because an entry panics. The state is synced first, so that a backup has all earlier entries.

@@ -74,6 +74,9 @@ pub enum CheckpointFailed {
     /// The node is shutting down.
     #[error(transparent)]
     Node(#[from] NodeError),
+    /// The node's state may still be replaced by another node's.
+    #[error("it is being upgraded; finish the upgrade, or back up a node that still serves")]
+    Upgrading,
     /// A storage operation failed.
     #[error(transparent)]
     Store(#[from] StoreProblem),

@@ -1,13 +1,13 @@
-//! The leader's periodic tasks: bootstrapping the cluster, advancing cluster time, raising the feature level, rotating
-//! the receipt key, and handing over leadership when clients can't reach the leader.
+//! The leader's periodic tasks: bootstrapping the cluster, advancing cluster time, rotating the receipt key, and handing
+//! over leadership when clients can't reach the leader.
 
 use std::sync::atomic::Ordering;
 use std::time::Duration;
 
-use lectern_lms::{full_disks, levels, lookup, receipt_key};
+use lectern_lms::{full_disks, lookup, receipt_key};
 use lectern_proto::internal::v1::{
-    Advance, ClusterChange, ClusterRecord, Command, Describe, FoundCluster, MemberCard, RaiseFeatureLevel,
-    ReceiptKeyRecord, SetReceiptKey, cluster_change, command::Body,
+    Advance, ClusterChange, ClusterRecord, Command, Describe, FoundCluster, MemberCard, ReceiptKeyRecord,
+    SetReceiptKey, cluster_change, command::Body,
 };
 use lectern_raft::Input;
 use tokio::time::{Instant, Interval};
@@ -54,11 +54,10 @@ pub(super) async fn run(node: Node, genesis: Option<Genesis>) {
         if node.shared.board.is_stalled() {
             continue;
         }
-        let genesis = genesis.as_ref();
         let result = if contact.is_open(term) {
-            run_due_tasks(&node, genesis, &mut ticks).await
+            run_due_tasks(&node, &mut ticks).await
         } else {
-            begin_term(&node, genesis).await
+            begin_term(&node, genesis.as_ref()).await
         };
         if let Err(problem) = result {
             tracing::debug!(%problem, "a leader's duty waits");
@@ -90,7 +89,6 @@ async fn begin_term(node: &Node, genesis: Option<&Genesis>) -> Result<(), NodeEr
     propose(node, Body::Advance(Advance { leaderless_since_ms: (since > 0).then_some(since), disks_full: None })).await
 }
 
-/// Bootstraps the cluster at the first release's feature level, which every node supports.
 async fn bootstrap(node: &Node, genesis: &Genesis) -> Result<(), NodeError> {
     tracing::info!(cluster = genesis.cluster_id, "creating the cluster");
     let found = FoundCluster {
@@ -98,17 +96,15 @@ async fn bootstrap(node: &Node, genesis: &Genesis) -> Result<(), NodeError> {
         admin_username: genesis.admin_username.clone(),
         admin_code_hash: genesis.code_hash().unwrap_or_default(),
     };
-    // Raise the level first, since `FoundCluster` keeps the current level.
-    propose(node, Body::RaiseFeatureLevel(RaiseFeatureLevel { level: levels::FLOOR })).await?;
     propose(node, Body::FoundCluster(found)).await?;
     propose(node, Body::Advance(Advance::default())).await
 }
 
-/// Runs one round of the leader's tasks. Records full disks, advances cluster time if a job is due, raises the feature
-/// level once all members support it, rotates the receipt key if needed, and replicates the members' addresses.
+/// Runs one round of the leader's tasks. Records full disks, advances cluster time if a job is due, rotates the receipt
+/// key if needed, and replicates the members' addresses.
 ///
 /// If a job was due, brings the next tick forward, since the job may have scheduled another batch.
-async fn run_due_tasks(node: &Node, genesis: Option<&Genesis>, ticks: &mut Interval) -> Result<(), NodeError> {
+async fn run_due_tasks(node: &Node, ticks: &mut Interval) -> Result<(), NodeError> {
     let now_ms = node.now_ms();
     let (due, cluster, receipt_key, were_disks_full) = node
         .read_stale(move |store, _| {
@@ -117,12 +113,8 @@ async fn run_due_tasks(node: &Node, genesis: Option<&Genesis>, ticks: &mut Inter
         })
         .await?
         .unwrap_or_else(|problem: lectern_lms::StoreError| fatal::stop(&problem.to_string()));
-    // An earlier bootstrap raised the feature level but may not have finished. Retry the bootstrap.
-    if let Some(genesis) = genesis.filter(|_| cluster.cluster_id.is_empty()) {
-        return bootstrap(node, genesis).await;
-    }
     let are_disks_full = !node.accepts_files();
-    if are_disks_full != were_disks_full && cluster.feature_level >= levels::FULL_DISKS {
+    if are_disks_full != were_disks_full {
         propose(node, Body::Advance(Advance { disks_full: Some(are_disks_full), ..Advance::default() })).await?;
     }
     let idle_ms = now_ms.saturating_sub(cluster.now_ms);
@@ -134,18 +126,14 @@ async fn run_due_tasks(node: &Node, genesis: Option<&Genesis>, ticks: &mut Inter
             ticks.reset_after(pause);
         }
     }
-    let (level, departed) = (cluster.feature_level, node.members().removed_count());
-    let rotation_reason = key_rotation_reason(node.keys(), level, departed, receipt_key.as_ref());
-    match (node.shared.board.common_feature_level(), rotation_reason) {
-        (Some(common), _) if common > level => {
-            propose(node, Body::RaiseFeatureLevel(RaiseFeatureLevel { level: common })).await
-        }
-        (_, Some(reason)) => match node.new_receipt_key(reason) {
-            Ok(body) => propose(node, body).await,
-            Err(problem) => fatal::stop(&problem.to_string()),
-        },
-        _ if node.supports_membership_changes() => update_member_cards(node).await,
-        _ => Ok(()),
+
+    let departed = node.members().removed_count();
+    let Some(reason) = key_rotation_reason(node.keys(), departed, receipt_key.as_ref()) else {
+        return update_member_cards(node).await;
+    };
+    match node.new_receipt_key(reason) {
+        Ok(body) => propose(node, body).await,
+        Err(problem) => fatal::stop(&problem.to_string()),
     }
 }
 
@@ -157,15 +145,7 @@ fn pause_after(elapsed: Duration) -> Option<Duration> {
 /// Returns the reason to rotate the receipt signing key, if any. The key is rotated after a restore, because the
 /// restored cluster can't sign with the old key. It is also rotated after a node is removed, because anyone with that
 /// node's disk could forge receipts with the old key.
-fn key_rotation_reason(
-    keys: &ClusterKeys,
-    level: u32,
-    departed: u64,
-    last: Option<&ReceiptKeyRecord>,
-) -> Option<&'static str> {
-    if level < levels::FLOOR {
-        return None;
-    }
+fn key_rotation_reason(keys: &ClusterKeys, departed: u64, last: Option<&ReceiptKeyRecord>) -> Option<&'static str> {
     let Some(last) = last else { return Some("") };
     if keys.receipt_key(&last.salt).public().as_bytes() != last.public_key {
         return Some("no node of this cluster could sign with the key before");
@@ -241,12 +221,10 @@ mod tests {
         let salt = vec![1; 32];
         let public_key = own.receipt_key(&salt).public().as_bytes().to_vec();
         let last = ReceiptKeyRecord { salt, public_key, departed_nodes: 2, ..ReceiptKeyRecord::default() };
-        let why =
-            |keys, departed| key_rotation_reason(keys, levels::FLOOR, departed, Some(&last)).unwrap_or("it need not");
+        let why = |keys, departed| key_rotation_reason(keys, departed, Some(&last)).unwrap_or("it need not");
         assert_eq!(why(&own, 2), "it need not");
         assert!(why(&own, 3).contains("has left"));
         assert!(why(&others, 2).contains("no node"));
-        assert_eq!(key_rotation_reason(&own, levels::FLOOR, 0, None), Some(""));
-        assert_eq!(key_rotation_reason(&own, levels::FLOOR - 1, 0, None), None);
+        assert_eq!(key_rotation_reason(&own, 0, None), Some(""));
     }
 }

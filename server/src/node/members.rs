@@ -253,9 +253,8 @@ impl Members {
     fn enrol(&mut self, ctx: EntryContext, enrol: Enrol) -> Result<Vec<u8>, Refusal> {
         let card = enrol.card.unwrap_or_default();
         self.may_enrol(&enrol.incarnation, &card.join_token_id, ctx.now_ms)?;
-        let is_retry = self.enrolled_as(&enrol.incarnation).is_some_and(|(_, record)| {
-            !enrol.counts_new_token || decode_card(record).join_token_id == card.join_token_id
-        });
+        let enrolled = self.enrolled_as(&enrol.incarnation);
+        let is_retry = enrolled.is_some_and(|(_, record)| decode_card(record).join_token_id == card.join_token_id);
         let node_id =
             self.roster.enrol(&enrol.incarnation, card.encode_to_vec()).map_err(|error| roster_refusal(&error))?;
         if !is_retry {
@@ -465,7 +464,7 @@ mod tests {
 
     fn enrol(incarnation: &str, token: u8) -> ClusterChange {
         let card = MemberCard { peer_address: "h:1".into(), join_token_id: vec![token; 32], ..MemberCard::default() };
-        let enrol = Enrol { incarnation: incarnation.into(), card: Some(card), counts_new_token: true };
+        let enrol = Enrol { incarnation: incarnation.into(), card: Some(card) };
         ClusterChange { operator: String::new(), kind: Some(Kind::Enrol(enrol)) }
     }
 

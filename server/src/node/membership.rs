@@ -4,7 +4,6 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use lectern_lms::levels;
 use lectern_proto::internal::v1::{ClusterChange, ClusterEntry, Outcome};
 use lectern_proto::v1::{self, MemberStanding, NextChange};
 use lectern_raft::membership::{Answer, MemberState, MemberStatus, MembershipStatus, Request};
@@ -50,11 +49,6 @@ impl Node {
         }
     }
 
-    /// Returns true once the cluster is bootstrapped. From then on, all nodes can apply membership entries.
-    pub(crate) fn supports_membership_changes(&self) -> bool {
-        self.is_at_least(levels::FLOOR)
-    }
-
     /// Replicates a membership change, then waits until this node has applied the change and shows the change in its
     /// status. Fails unless this node is the leader.
     pub(crate) async fn propose_change(&self, change: ClusterChange) -> Result<Outcome, NodeError> {
@@ -95,21 +89,6 @@ impl Node {
         let mut all = self.shared.board.others();
         all.insert(self.node_id(), self.shared.board.own().clone());
         all
-    }
-
-    /// Returns true if the cluster has reached feature level `level`.
-    pub(crate) fn is_at_least(&self, level: u32) -> bool {
-        self.feature_level() >= level
-    }
-
-    /// Returns true if the cluster is still below feature level `level`.
-    pub(crate) fn is_below(&self, level: u32) -> bool {
-        !self.is_at_least(level)
-    }
-
-    /// Returns the cluster's current feature level, which all nodes support.
-    pub(crate) fn feature_level(&self) -> u32 {
-        self.shared.board.feature_level()
     }
 
     /// Returns the cluster's secret keys.

@@ -18,7 +18,8 @@
 //!   fixed delay.
 //! * Only the *apply thread* writes the state, using one batch for many entries. It answers this node's proposals and
 //!   publishes events.
-//! * The *snapshot worker* creates checkpoints. Peer streams send them, and stage them on the receiving node.
+//! * The *snapshot worker* creates checkpoints. Peer streams send them, and stage them on the receiving node. After an
+//!   upgrade, it also converts the state.
 //! * The *fetcher* reads old entries for followers that fell behind. The *flusher* syncs the state before old entries
 //!   are deleted.
 //! * The *purger* removes deleted data from all files.
@@ -36,7 +37,6 @@ mod disk_monitor;
 mod draft_pace;
 mod error;
 mod events;
-pub mod features;
 mod fetcher;
 mod flusher;
 mod fork_guard;
@@ -159,7 +159,7 @@ pub(crate) struct Shared {
     chunk_pace: ChunkPace,
     draft_pace: DraftPace,
     /// Limits the combined rate of snapshot transfers to all peers.
-    pub(crate) snapshot_throttle: Throttle,
+    snapshot_throttle: Throttle,
     pub(crate) keys: ClusterKeys,
     epoch: u64,
     pub(crate) peer_key: PeerKey,
@@ -194,6 +194,14 @@ impl Shared {
         };
         let shared = self.clone();
         self.readers.run(is_urgent, move || work(&shared));
+    }
+
+    /// Waits until `bytes` more of a snapshot may be sent. During an upgrade's pause, there are no clients to make room
+    /// for.
+    pub(crate) fn pace_snapshot(&self, bytes: usize) {
+        if !self.board.is_upgrading() {
+            self.snapshot_throttle.acquire(bytes);
+        }
     }
 
     fn is_stopped(&self) -> bool {
@@ -456,6 +464,10 @@ impl Node {
     /// Creates a checkpoint of this node's state at `path`, which must not exist. Returns true if a majority answered
     /// in time. In that case, the checkpoint includes every write acknowledged before this call.
     pub(crate) async fn checkpoint(&self, path: PathBuf) -> Result<bool, CheckpointFailed> {
+        if self.is_upgrading() {
+            return Err(CheckpointFailed::Upgrading);
+        }
+
         let confirmed = self.read(|_, _| ()).await.is_ok();
         let state = self.shared.state.current();
         tokio::task::spawn_blocking(move || state.checkpoint(&path)).await.map_err(|_| NodeError::Stopping)??;
@@ -480,6 +492,16 @@ impl Node {
     /// Returns true if this node has a leader, or has lacked one for no longer than an election takes.
     pub(crate) fn expects_leader(&self) -> bool {
         self.shared.board.had_leader_within(ELECTION_LIMIT)
+    }
+
+    /// Returns true while an upgrade keeps this node from using its state.
+    pub(crate) fn is_upgrading(&self) -> bool {
+        self.shared.board.is_upgrading()
+    }
+
+    /// Waits until no upgrade keeps this node from using its state.
+    pub(crate) async fn upgraded(&self) {
+        self.shared.board.upgraded().await;
     }
 
     /// Returns true if this node is the leader.

@@ -45,6 +45,10 @@ impl Purger {
         let mut retry: Option<(u64, Instant)> = None;
         while !shared.is_stopped() {
             std::thread::sleep(POLL);
+            if self.node.is_upgrading() {
+                continue;
+            }
+
             let state = shared.state.current();
             // Ignore read errors here. If the state is unreadable, the apply thread will stop the node.
             let Ok(index) = disk_purge::requested_index(&state.read()) else { continue };

@@ -7,6 +7,7 @@ use crate::metrics::SIZES_INTERVAL;
 
 /// Keeps the queue's gauges up to date. Each node reads its own state, so they also work without a leader.
 pub(super) async fn run(node: Node) {
+    node.upgraded().await;
     loop {
         // A failed read is repeated in the next round.
         if let Ok(Ok(queue)) = node.read_stale(lectern_lms::checks::queue_status).await {

@@ -212,7 +212,10 @@ impl RaftThread {
                 Effect::SendSnapshot { to, id, bytes } => {
                     self.to_snapshots(SnapshotWork::Send { to, id, message: bytes });
                 }
-                Effect::Install { id, index, switch, .. } => self.to_log(LogWork::Install { id, index, switch }),
+                Effect::Convert { mark } => self.to_snapshots(SnapshotWork::Convert(mark)),
+                Effect::Install { id, index, switch, .. } | Effect::SwitchState { id, index, switch } => {
+                    self.to_log(LogWork::Install { id, index, switch });
+                }
                 Effect::DiscardSnapshot { id } => self.to_snapshots(SnapshotWork::Discard { id }),
                 Effect::Compact { through, batch } => {
                     let _ignored = self.flushes.send(Flush::Compact { through, batch });
@@ -330,6 +333,7 @@ impl RaftThread {
         };
         self.joint = status.joint;
         let peer_stalls = self.replica.peer_stalls().into_iter();
+        self.shared.board.set_upgrade_stage(self.replica.upgrade_stage());
         self.shared.board.set_replica(ReplicaView {
             role: self.role.role,
             term: self.role.term,

@@ -1,5 +1,5 @@
-//! The snapshot worker. It creates checkpoints for followers, and deletes checkpoints and states that are no longer
-//! needed.
+//! The snapshot worker. It creates checkpoints for followers, converts the state after an upgrade, and deletes
+//! checkpoints and states that are no longer needed.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -7,14 +7,14 @@ use std::sync::mpsc::{Receiver, RecvTimeoutError, Sender};
 use std::time::Duration;
 use std::{fs, io};
 
-use lectern_raft::{Failpoint, Input, NodeId, SnapshotMeta};
+use lectern_raft::{Failpoint, Input, Mark, NodeId, SnapshotMeta};
 use tokio::runtime::Handle;
 use tokio::task::AbortHandle;
 
 use super::Shared;
-use crate::faults;
 use crate::peer::Hub;
 use crate::store::{Caches, DataDir, StateDb};
+use crate::{conversion, fatal, faults};
 
 /// How long to wait for the apply thread to reach the index that a checkpoint needs.
 const APPLY_TIMEOUT: Duration = Duration::from_secs(30);
@@ -25,6 +25,8 @@ const RETIRE_INTERVAL: Duration = Duration::from_millis(500);
 pub(super) enum SnapshotWork {
     /// Creates a checkpoint whose applied index is `at_least` or higher.
     Make { to: NodeId, at_least: u64 },
+    /// Stages a copy of the state in this release's format.
+    Convert(Mark),
     /// Streams a checkpoint to a peer.
     Send { to: NodeId, id: String, message: Vec<u8> },
     /// Deletes a checkpoint whose transfer has finished or failed.
@@ -78,6 +80,7 @@ impl SnapshotWorker {
                 faults::point(Failpoint::SnapshotMade);
                 self.shared.inbox.push(Input::SnapshotMade { to, result });
             }
+            SnapshotWork::Convert(mark) => self.convert(mark),
             SnapshotWork::Send { to, id, message } => {
                 self.unsent.remove(&to);
                 let self_tx = self.self_tx.clone();
@@ -105,6 +108,18 @@ impl SnapshotWorker {
             }
             SnapshotWork::Retire(state) => self.retired.push(state),
         }
+    }
+
+    /// Stops the node if the conversion fails, so that another node can lead.
+    fn convert(&self, mark: Mark) {
+        let id = ulid::Ulid::generate().to_string();
+        let path = self.data.staging(&id);
+        if let Err(problem) = conversion::convert(&self.shared.state.current(), &path, mark) {
+            delete(&path);
+            fatal::stop(&format!("cannot convert this node's data, which is unchanged: {problem}"));
+        }
+        faults::point(Failpoint::Converted);
+        self.shared.inbox.push(Input::Converted { id });
     }
 
     fn make(&mut self, to: NodeId, at_least: u64) -> Result<SnapshotMeta, String> {

@@ -8,7 +8,7 @@ use std::thread::JoinHandle;
 use std::time::{Duration, Instant};
 use std::{fs, io};
 
-use lectern_lms::lookup;
+use lectern_lms::{lookup, migrations};
 use lectern_proto::v1::Membership;
 use lectern_raft::{
     Applied, Disk, Identity, Input, OpenError, Replica, Role, RoleChange, decode_conf_state, encode_conf_state,
@@ -34,11 +34,12 @@ use super::snapshots::SnapshotWorker;
 use super::stats::Sizes;
 use super::{
     COMMAND_BYTES_IN_FLIGHT, Events, Inbox, MAX_COMMAND_BYTES, MAX_WAITING_CALLS, Member, Members, Node, Pending,
-    Readers, Shared, StateHandle, StatusBoard, disk_monitor, features, fork_guard, leader_tasks,
+    Readers, Shared, StateHandle, StatusBoard, disk_monitor, fork_guard, leader_tasks,
 };
 use crate::backup::{JobStatus, last_backup};
 use crate::cluster_identity::{self, ClusterIdentity};
 use crate::config::{Config, ConfigError};
+use crate::conversion::{self, ConversionError, DATA_FORMAT};
 use crate::descriptors::Descriptors;
 use crate::init::InitError;
 use crate::peer::{self, Hub, PeerAddresses, PeerKey};
@@ -69,8 +70,8 @@ pub enum StartError {
     #[error(transparent)]
     Tables(#[from] lectern_lms::StoreError),
     /// The state was written by an incompatible release.
-    #[error("{0}")]
-    IncompatibleRelease(String),
+    #[error(transparent)]
+    Conversion(#[from] ConversionError),
     /// This node's data was found to have diverged from the other nodes'.
     #[error("this node must not be started again on its data directory: {0}")]
     Diverged(String),
@@ -82,7 +83,10 @@ pub enum StartError {
 impl StartError {
     /// Returns true if starting again can't help. A missing log doesn't count, because its disk may be mounted later.
     pub(crate) fn is_permanent(&self) -> bool {
-        matches!(self, Self::Diverged(_) | Self::IncompatibleRelease(_))
+        matches!(
+            self,
+            Self::Diverged(_) | Self::Conversion(ConversionError::TooNew { .. } | ConversionError::TooOld(_))
+        )
     }
 }
 
@@ -113,8 +117,8 @@ struct Opened {
 pub fn start(config: &Config, peer_listener: TcpListener) -> Result<Running, StartError> {
     let opened = open(config)?;
     let runtime = Handle::current();
+    conversion::require_supported(&opened.state)?;
     let cluster = lookup::cluster(&opened.state.newest())?;
-    features::require_supported_state(&opened.state.newest())?.map_err(StartError::IncompatibleRelease)?;
     let peer_addresses =
         PeerAddresses { known: opened.cluster_identity.members(), configured: config.peer_addresses()? };
     let tls = load_tls(config, &opened, &runtime)?;
@@ -231,6 +235,7 @@ pub(crate) fn open_state(
         meta.index = bootstrap.index;
         meta.term = bootstrap.term;
         meta.conf_state = encode_conf_state(&bootstrap.conf_state);
+        meta.origin = conversion::FOUNDING;
         state.write(&StateWrite { changes: Vec::new(), meta: meta.clone(), members: None })?;
         state.sync()?;
     }
@@ -258,7 +263,7 @@ fn build_shared(config: &Config, opened: &Opened, tls: Option<Tls>) -> io::Resul
         client_address: config.client_address().into(),
         peer_address: config.peer_address().into(),
         version: version.into(),
-        max_feature_level: features::newest(),
+        max_feature_level: migrations::FORMAT,
     };
     let board = StatusBoard::new(opened.identity.cluster_id.clone(), opened.identity.node, own);
     Ok(Arc::new(Shared {
@@ -343,6 +348,7 @@ fn spawn_threads(
     };
     let started = Instant::now();
     let (replica, initial_effects) = open_replica(config, opened)?;
+    shared.board.set_upgrade_stage(replica.upgrade_stage());
     let raft = RaftThread {
         replica,
         shared: shared.clone(),
@@ -385,6 +391,7 @@ fn days_to_ms(days: f64) -> i64 {
 fn open_replica(config: &Config, opened: &Opened) -> Result<(Replica<LogDb>, Vec<lectern_raft::Effect>), StartError> {
     let timing = &config.timing;
     let settings = lectern_raft::Config {
+        format: DATA_FORMAT.into(),
         tick_ms: timing.tick_ms,
         heartbeat_ticks: timing.heartbeat_ticks,
         election_ticks_min: timing.election_ticks_min,
@@ -400,7 +407,7 @@ fn open_replica(config: &Config, opened: &Opened) -> Result<(Replica<LogDb>, Vec
     let damaged =
         || StoreProblem::Damaged { what: "the configuration", path: opened.state.path().display().to_string() };
     let conf_state = decode_conf_state(&opened.meta.conf_state).ok_or_else(damaged).map_err(DiskProblem::from)?;
-    let applied = Applied { index: opened.meta.index, term: opened.meta.term, conf_state };
+    let applied = Applied { index: opened.meta.index, term: opened.meta.term, conf_state, origin: opened.meta.origin };
     let seed = getrandom::u64().map_err(|error| io::Error::other(error.to_string()))?;
     lectern_raft::begin_run(&opened.log, seed).map_err(DiskProblem::from)?;
     let replica = Replica::open(settings, opened.log.clone(), applied, seed, &logging::raft_logger(), 0);
@@ -428,6 +435,7 @@ async fn measure_sizes(node: Node, data: Arc<DataDir>, log: LogDb) {
         let space = node.shared.board.stats().disk_space();
         let free_if_low = (!space.is_enough()).then_some(space.free);
         let authority = node.tls().and_then(Tls::authority);
+        let shared = node.shared.clone();
         // Use a blocking task, so that a hung file system only stalls this loop.
         let measuring = tokio::task::spawn_blocking(move || {
             if let Some(free) = free_if_low {
@@ -438,6 +446,10 @@ async fn measure_sizes(node: Node, data: Arc<DataDir>, log: LogDb) {
             }
             state.tune_blob_gc(free_if_low);
             state.caches().export_metrics();
+            // A failed read is repeated in the next round.
+            if let Ok(refused) = migrations::refused_commands(&state.read()) {
+                shared.board.set_refused_in_upgrade(refused);
+            }
             (
                 Sizes::measure(&log, &state),
                 last_backup(data.root()),

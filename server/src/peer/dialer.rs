@@ -5,7 +5,7 @@ use std::io;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use lectern_proto::internal::v1::{ClockProbe, Hello, Introduction, PeerReply, Proof, Welcome, peer_frame, peer_reply};
+use lectern_proto::internal::v1::{ClockProbe, Hello, Introduction, PeerReply, Proof, peer_frame, peer_reply};
 use lectern_proto::v1::ConnectFailure;
 use lectern_raft::{Input, NodeId, Trust};
 use lectern_rpc::internal::v1::peer_service_client::PeerServiceClient;
@@ -64,7 +64,6 @@ struct OpenStream {
     queues: Queues,
     replies: Streaming<PeerReply>,
     session: PeerSession,
-    welcome: Welcome,
 }
 
 /// The reason that a connection attempt or an open stream ended.
@@ -79,6 +78,8 @@ enum DialError {
     Unreachable(String),
     /// One side rejected the handshake.
     Rejected(String),
+    /// The peer runs a release with another data format.
+    OtherFormat { version: String, problem: String },
     /// The peer is already connected to another process with this node's ID.
     Duplicate(String),
     /// The stream failed after it was established.
@@ -86,6 +87,13 @@ enum DialError {
 }
 
 impl DialError {
+    fn version_with_other_format(&self) -> Option<&str> {
+        match self {
+            Self::OtherFormat { version, .. } => Some(version),
+            _ => None,
+        }
+    }
+
     fn connect_failure(&self) -> ConnectFailure {
         match self {
             Self::Refused => ConnectFailure::Refused,
@@ -130,6 +138,7 @@ async fn dial(hub: &Hub, peer: NodeId, queue: &SendQueue, address: &str) {
         let end = run_stream(hub, peer, queue, address).await;
         hub.shared.inbox.push(Input::PeerLost { peer, refused: matches!(end, DialError::Refused) });
         hub.shared.board.set_connect_failure(peer, end.connect_failure());
+        hub.shared.board.set_other_format(peer, end.version_with_other_format());
         let since = matches!(end, DialError::Duplicate(_)).then(|| duplicate_since.unwrap_or_else(Instant::now));
         duplicate_since = since;
         let (problem, pause) = match end {
@@ -145,6 +154,8 @@ async fn dial(hub: &Hub, peer: NodeId, queue: &SendQueue, address: &str) {
                 backoff = MIN_BACKOFF;
                 (format!("lost the connection: {problem}"), Duration::ZERO)
             }
+            // Once the peer is upgraded, the pause lasts until this node has noticed.
+            DialError::OtherFormat { problem, .. } => (problem, MAX_BACKOFF),
             // This node is waiting to be admitted, which doesn't take long, so retry soon.
             DialError::Rejected(problem) if !hub.shared.board.membership().1 => (problem, MAX_BACKOFF),
             DialError::Duplicate(problem) | DialError::Rejected(problem) => {
@@ -172,22 +183,18 @@ async fn run_stream(hub: &Hub, peer: NodeId, queue: &SendQueue, address: &str) -
         Ok(stream) => stream,
         Err(end) => return end,
     };
-    let mut bulk = None;
-    if control.welcome.accepts_bulk_stream {
-        match open_stream(hub, peer, address, Traffic::Bulk).await {
-            Ok(stream) => bulk = Some(stream),
-            Err(end) => return end,
-        }
-    }
+    let mut bulk = match open_stream(hub, peer, address, Traffic::Bulk).await {
+        Ok(stream) => stream,
+        Err(end) => return end,
+    };
     tracing::info!(peer, address, "connected to a peer");
-    let queues = control.queues.with_bulk_stream(&bulk.as_ref().unwrap_or(&control).queues);
+    let queues = control.queues.with_bulk_stream(&bulk.queues);
     queue.open(queues.clone());
     hub.shared.board.peer_connected(peer, true);
-    // The peer sends nothing on the bulk stream after the handshake.
-    let bulk_ended = async { Some(bulk.as_mut()?.replies.message().await) };
     let end = tokio::select! {
         end = run_clock_probes(hub, peer, &control.session, &mut control.replies, &queues) => end,
-        Some(ended) = bulk_ended => {
+        // The peer sends nothing on the bulk stream after the handshake.
+        ended = bulk.replies.message() => {
             DialError::Broken(ended.map_or_else(|status| status.message().into(), |_| "the peer closed it".into()))
         }
     };
@@ -225,8 +232,8 @@ async fn introduce(hub: &Hub, peer: NodeId, channel: Channel, traffic: Traffic) 
         return Err(DialError::Stuck);
     };
     let mut replies = response.map_err(|status| classify(&status))?.into_inner();
-    let (session, welcome) = perform_handshake(hub, peer, &own, &mut replies, &queues).await?;
-    Ok(OpenStream { queues, replies, session, welcome })
+    let session = perform_handshake(hub, peer, &own, &mut replies, &queues).await?;
+    Ok(OpenStream { queues, replies, session })
 }
 
 fn classify(error: &(dyn Error + 'static)) -> DialError {
@@ -266,7 +273,7 @@ async fn perform_handshake(
     own: &Introduction,
     replies: &mut Streaming<PeerReply>,
     queues: &Queues,
-) -> Result<(PeerSession, Welcome), DialError> {
+) -> Result<PeerSession, DialError> {
     let key = &hub.shared.peer_key;
     let challenge = match next_reply(replies).await? {
         Some(peer_reply::Kind::Challenge(challenge)) => challenge,
@@ -298,10 +305,11 @@ async fn perform_handshake(
     if welcome.twin {
         return Err(DialError::Duplicate(welcome.refused));
     }
+    if let Err(problem) = hello::require_same_format(&hello, hub.own.node) {
+        return Err(DialError::OtherFormat { version: hello.version, problem });
+    }
     if !welcome.refused.is_empty() {
-        if let Ok(greeting) = hello::to_greeting(&hello, &hub.own, false)
-            && greeting.history.is_some()
-        {
+        if let Ok(greeting) = hello::to_greeting(&hello, &hub.own, false) {
             hub.shared.inbox.push(Input::RefusedBy(greeting));
         }
         return Err(DialError::Rejected(welcome.refused));
@@ -309,7 +317,7 @@ async fn perform_handshake(
     let session = key.session(own, &answerer);
     let peer_session = hub.peer_sessions.begin(Side::Caller, &hello, session).map_err(DialError::Rejected)?;
     let checked = hub.check_hello(&hello, true, hub.verified_name(peer).as_ref()).await;
-    checked.map(|()| (peer_session, welcome)).map_err(|refused| DialError::Rejected(refused.reason))
+    checked.map(|()| peer_session).map_err(|refused| DialError::Rejected(refused.reason))
 }
 
 /// Returns true if this node's side has had a quorum since the recovery that began `epoch`. That is remembered on disk,

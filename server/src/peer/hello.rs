@@ -4,7 +4,8 @@ use lectern_proto::internal::v1::Hello;
 use lectern_raft::Greeting;
 use lectern_tls::Name;
 
-use super::{PROTOCOL, history};
+use super::history;
+use crate::conversion::DATA_FORMAT;
 use crate::node::Member;
 
 /// The log position and membership that a node reports in its hello.
@@ -28,7 +29,7 @@ pub(super) fn introduce(
 ) -> Hello {
     let LogStatus { configured_at, member, durable_index } = log_status;
     Hello {
-        protocol: PROTOCOL,
+        format: DATA_FORMAT,
         cluster_id: own.cluster_id.clone(),
         epoch: own.epoch,
         node_id: own.node,
@@ -49,12 +50,7 @@ pub(super) fn introduce(
 /// Checks that a hello is meant for this node, and converts it to a `Greeting` for the replica. `welcomed` is true if
 /// the peer has already accepted this node's hello.
 pub(super) fn to_greeting(hello: &Hello, own: &lectern_raft::Hello, welcomed: bool) -> Result<Greeting, String> {
-    if hello.protocol != PROTOCOL {
-        return Err(format!(
-            "node {} uses peer protocol {}, but this node uses {PROTOCOL}; run compatible releases",
-            hello.node_id, hello.protocol
-        ));
-    }
+    require_same_format(hello, own.node)?;
     if hello.to_node_id != own.node {
         return Err(format!(
             "node {} expected node {} here, but this is node {}; correct its [peers] addresses",
@@ -70,8 +66,21 @@ pub(super) fn to_greeting(hello: &Hello, own: &lectern_raft::Hello, welcomed: bo
         member: hello.member,
         durable: hello.durable_index,
         welcomed,
-        history: hello.history.clone().map(history::decode),
+        history: history::decode(hello.history.clone().unwrap_or_default()),
     })
+}
+
+/// Rejects a hello from a release with another data format. Both sides show the reason, so it names both nodes.
+pub(super) fn require_same_format(hello: &Hello, own_node: u64) -> Result<(), String> {
+    if hello.format == DATA_FORMAT {
+        return Ok(());
+    }
+    Err(format!(
+        "node {own_node} runs release {}, and node {} release {}; they connect once both have the same data format",
+        env!("CARGO_PKG_VERSION"),
+        hello.node_id,
+        hello.version
+    ))
 }
 
 /// Rejects a hello whose identity doesn't match the connection's certificate.
@@ -127,8 +136,14 @@ mod tests {
     fn valid_hello_converts_to_greeting() {
         let log_status = LogStatus { configured_at: 7, member: true, durable_index: 9 };
         let hello = introduce(&own(1), b"boot", &Member::default(), log_status, 2);
-        let greeting =
-            Greeting { hello: own(1), configured_at: 7, member: true, durable: 9, welcomed: true, history: None };
+        let greeting = Greeting {
+            hello: own(1),
+            configured_at: 7,
+            member: true,
+            durable: 9,
+            welcomed: true,
+            history: lectern_raft::History::default(),
+        };
         assert_eq!(to_greeting(&hello, &own(2), true), Ok(greeting));
     }
 
@@ -144,9 +159,9 @@ mod tests {
     }
 
     #[test]
-    fn rejects_wrong_recipient_protocol_or_sender() {
+    fn rejects_wrong_recipient_format_or_sender() {
         let wrong_address = make_hello(1, 3);
-        let newer = Hello { protocol: PROTOCOL + 1, ..make_hello(1, 2) };
+        let newer = Hello { format: DATA_FORMAT + 1, ..make_hello(1, 2) };
         let duplicate = make_hello(2, 2);
         for hello in [wrong_address, newer, duplicate] {
             assert!(to_greeting(&hello, &own(2), false).is_err(), "{hello:?}");

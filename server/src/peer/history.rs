@@ -40,9 +40,10 @@ pub(super) fn decode(history: NodeHistory) -> History {
     }
 }
 
-/// Returns the report that the sender of `hello` has applied an entry. `None` for releases before 0.4.0.
-pub(super) fn sighting(hello: &Hello, applied: u64) -> Option<Sighting> {
-    Some(Sighting { incarnation: hello.incarnation.clone(), run: run(hello.history.as_ref()?.run?), applied })
+/// Returns the report that the sender of `hello` has applied an entry.
+pub(super) fn sighting(hello: &Hello, applied: u64) -> Sighting {
+    let current_run = hello.history.as_ref().and_then(|history| history.run).unwrap_or_default();
+    Sighting { incarnation: hello.incarnation.clone(), run: run(current_run), applied }
 }
 
 /// Says where the history of the sender of `hello` ends, for operators.

@@ -5,7 +5,7 @@ use std::sync::{Mutex, PoisonError};
 use std::time::Duration;
 
 use lectern_proto::internal::v1 as wire;
-use lectern_raft::{LINK_SILENCE_MS, LinkReport, NodeId, PacketProbe};
+use lectern_raft::{LINK_SILENCE_MS, LinkReport, Mark, NodeId, PacketProbe, StateReport};
 use tokio::sync::watch;
 
 use crate::listener::LastRead;
@@ -39,19 +39,24 @@ impl LinkWatch {
 
     pub(super) fn report(&self) -> wire::LinkReport {
         let report = self.report.lock().unwrap_or_else(PoisonError::into_inner).clone();
-        let LinkReport { receives_from, disk_hung, gave_way, stalled_ms, probes } = report;
+        let LinkReport { receives_from, disk_hung, gave_way, stalled_ms, probes, state } = report;
         let probes = probes.into_iter().map(|PacketProbe { peer, is_lossy, age_ms }| wire::PacketProbe {
             peer,
             is_lossy,
             age_ms,
         });
-        wire::LinkReport { receives_from, disk_hung, gave_way, stalled_ms, probes: probes.collect() }
+        let mark = state.mark.map(|Mark { format, term, index }| wire::StateMark { format, term, index });
+        let state = Some(wire::StateReport { term: state.term, mark, applied_index: state.applied });
+        wire::LinkReport { receives_from, disk_hung, gave_way, stalled_ms, probes: probes.collect(), state }
     }
 }
 
 pub(super) fn from_wire(report: wire::LinkReport) -> LinkReport {
-    let wire::LinkReport { receives_from, disk_hung, gave_way, stalled_ms, probes } = report;
+    let wire::LinkReport { receives_from, disk_hung, gave_way, stalled_ms, probes, state } = report;
     let probes =
         probes.into_iter().map(|wire::PacketProbe { peer, is_lossy, age_ms }| PacketProbe { peer, is_lossy, age_ms });
-    LinkReport { receives_from, disk_hung, gave_way, stalled_ms, probes: probes.collect() }
+    let state = state.unwrap_or_default();
+    let mark = state.mark.map(|wire::StateMark { format, term, index }| Mark { format, term, index });
+    let state = StateReport { term: state.term, mark, applied: state.applied_index };
+    LinkReport { receives_from, disk_hung, gave_way, stalled_ms, probes: probes.collect(), state }
 }

@@ -2,7 +2,7 @@
 //!
 //! Each node dials every other node and keeps two connections open to it, each with one ordered stream. The *control*
 //! stream carries heartbeats, votes and probes. The *bulk* stream carries entries, which can fill a slow link for
-//! seconds. A release before 0.4.0 gets everything on the control stream, with urgent messages first.
+//! seconds.
 //!
 //! A stream starts with a handshake (`handshake.rs`). Both sides prove that they know the cluster secret. Each side's
 //! replica then checks the other's cluster, epoch, incarnation and log position. After the handshake, the reply
@@ -23,6 +23,7 @@
 //! * Entries use one ordered stream per direction. Spawning a task per message would reorder the messages (trap 22 in
 //!   `server/raft/tests/README.md`). A peer's new control stream closes its old streams.
 //! * No Raft message is sent before the Welcome, and no received message is stepped before the Hello is accepted.
+//! * Nodes with different data formats refuse each other, which Raft treats as a partition.
 //! * Every stream failure is reported to the replica as `PeerLost`.
 
 mod dialer;
@@ -48,5 +49,3 @@ pub(crate) use service::serve;
 /// The maximum frame size. It is far above the largest Raft append message, because a follower could never get past an
 /// oversized append (trap 21 in `server/raft/tests/README.md`).
 const MAX_FRAME_BYTES: usize = 64 << 20;
-/// The version of the peer protocol.
-const PROTOCOL: u32 = 2;

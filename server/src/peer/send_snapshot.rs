@@ -64,7 +64,7 @@ pub(super) async fn send(hub: &Hub, to: NodeId, id: &str, raft_message: Vec<u8>)
         let (sum, chunk_bytes) = source.summarize(|bytes| {
             bytes_read += bytes;
             if bytes_read >= PIECE_BYTES {
-                shared.snapshot_throttle.acquire(std::mem::take(&mut bytes_read));
+                shared.pace_snapshot(std::mem::take(&mut bytes_read));
                 maybe_report_progress(&shared, &last_report, to, &id);
             }
         })?;
@@ -236,7 +236,7 @@ impl OutgoingSnapshot {
         kind: snapshot_frame::Kind,
         frames: &mpsc::Sender<SnapshotFrame>,
     ) -> Result<(), StreamClosed> {
-        self.shared.snapshot_throttle.acquire(bytes);
+        self.shared.pace_snapshot(bytes);
         send_frame(frames, kind)?;
         self.transfer.add_bytes(bytes);
         self.report_progress();

@@ -161,8 +161,7 @@ impl InboundStream {
                 {
                     self.hub.link_watch.watch(from, last_read);
                 }
-                let welcome = Welcome { accepts_bulk_stream: true, ..Welcome::default() };
-                reply(&self.replies, peer_reply::Kind::Welcome(welcome));
+                reply(&self.replies, peer_reply::Kind::Welcome(Welcome::default()));
                 self.receive_frames(&hello, stream_number, &peer_session).await;
             }
             Err(error) => self.reject(error),
@@ -250,9 +249,8 @@ impl InboundStream {
                     peer_session.record_applied(probe.applied_index);
                     hub.shared.board.peer_applied(from, probe.applied_index);
                     hub.shared.inbox.push(Input::PeerApplied { peer: from, index: probe.applied_index });
-                    if let Some(sighting) = history::sighting(hello, probe.applied_index) {
-                        hub.shared.inbox.push(Input::PeerSeen { peer: from, sighting });
-                    }
+                    let sighting = history::sighting(hello, probe.applied_index);
+                    hub.shared.inbox.push(Input::PeerSeen { peer: from, sighting });
                     hub.shared.inbox.push(Input::DiskSpace { node: from, enough: !probe.little_room });
                     hub.shared.board.set_reachable_from(from, !probe.cannot_call);
                     hub.shared.inbox.push(Input::Callable { node: from, callable: !probe.uncallable });

@@ -17,7 +17,7 @@ use tonic::{Request, Response, Status};
 use tower::service_fn;
 
 use super::routes::Services;
-use super::{Api, priority};
+use super::{Api, errors, priority};
 use crate::limits::Priority;
 use crate::node::with_urgency;
 
@@ -90,7 +90,10 @@ pub(super) fn services(api: &Api) -> Services {
                 let api = api.clone();
                 let service = service_fn(move |request| {
                     let api = api.clone();
-                    async move { api.$function(request).await }
+                    async move {
+                        require_upgraded(&api, $path)?;
+                        api.$function(request).await
+                    }
                 });
                 let mut grpc = Grpc::new(RequestCodec::default()).max_decoding_message_size(MAX_REQUEST_BYTES);
                 Box::pin(async move { Ok(grpc.server_streaming(service, request).await) })
@@ -110,11 +113,21 @@ async fn call_unary(
     handler: Handler,
     request: Request<Bytes>,
 ) -> Result<Response<Bytes>, Status> {
+    require_upgraded(&api, method.path)?;
+
     let priority = priority::of(method, request.metadata());
     let is_counted = !matches!(handler, Handler::Custom(_)) || priority::COUNTED_CUSTOM_METHODS.contains(&method);
     let _ticket = if is_counted { Some(api.admit_call(priority)?) } else { None };
 
     with_urgency(priority == Priority::Urgent, run_handler(&api, method, handler, request)).await
+}
+
+/// During an upgrade, a node serves only its status. To every other caller, that is an ordinary outage.
+fn require_upgraded(api: &Api, path: &str) -> Result<(), Status> {
+    if api.node.is_upgrading() && !path.starts_with("/lectern.v1.ClusterService/") {
+        return Err(errors::no_leader());
+    }
+    Ok(())
 }
 
 async fn run_handler(

@@ -44,9 +44,10 @@ const MAX_IN_FLIGHT_KIB: usize = 256 << 10;
 /// The memory that a call takes besides its request, in KiB.
 const CALL_OVERHEAD_KIB: usize = 16;
 /// The metadata keys that are copied to the forwarded call.
-const FORWARDED_KEYS: [&str; 6] = [
+const FORWARDED_KEYS: [&str; 7] = [
     metadata::AUTHORIZATION,
     metadata::IDEMPOTENCY_KEY,
+    lectern_proto::contract::HEADER,
     "traceparent",
     lectern_rpc::gate::PASS,
     // The operator metadata is set by this node, or by an operator who has the operator key.
@@ -207,10 +208,6 @@ fn forwarded_metadata(from: &MetadataMap, client: Option<SignedAddress>) -> Meta
             forwarded.insert(name, value.clone());
         }
     }
-    // The leader sees this node's user agent instead of the client's, so send the client's contract version explicitly.
-    if let Some(known) = metadata::contract_header(from).and_then(metadata::value) {
-        forwarded.insert(lectern_proto::contract::HEADER, known);
-    }
     forwarded.insert(metadata::FORWARDED, MetadataValue::from_static("1"));
     if let Some(SignedAddress { address, proof }) = client {
         for (name, text) in [(metadata::CLIENT_ADDRESS, address), (metadata::CLIENT_ADDRESS_PROOF, proof)] {
@@ -233,7 +230,7 @@ fn classify_error(status: Status) -> Status {
     if is_connect_failure(&status) {
         return errors::no_leader();
     }
-    // A leader running an older release may not know the method.
+    // Releases with the same format run side by side, so the leader may not know the method.
     if status.code() == Code::Unimplemented { status } else { errors::outcome_unknown() }
 }
 

@@ -139,13 +139,9 @@ pub fn signed_address(metadata: &MetadataMap) -> Option<SignedAddress> {
     Some(SignedAddress { address, proof })
 }
 
-/// Returns the `lectern-contract` header, which says which version of the API the client knows. If the header is
-/// missing, derives its value from the client's user agent.
-pub fn contract_header(metadata: &MetadataMap) -> Option<&str> {
-    match metadata.get(contract::HEADER) {
-        Some(value) => Some(value.to_str().unwrap_or_default()),
-        None => contract::header_for_user_agent(text(metadata, "user-agent")?),
-    }
+/// Returns the `lectern-contract` header, which says which version of the API the client knows.
+fn contract_header(metadata: &MetadataMap) -> Option<&str> {
+    metadata.get(contract::HEADER).map(|value| value.to_str().unwrap_or_default())
 }
 
 /// Returns the request fields that the sender's version of the contract doesn't have.

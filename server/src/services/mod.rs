@@ -31,6 +31,7 @@ mod hold;
 mod measure;
 pub(crate) mod metadata;
 mod methods;
+mod old_programs;
 mod priority;
 mod read;
 mod reflection;

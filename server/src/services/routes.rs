@@ -15,7 +15,7 @@ use tonic::codegen::http::{Request, Response};
 use tonic::server::NamedService;
 use tower::Service;
 
-use super::errors;
+use super::{errors, old_programs};
 use crate::fatal;
 use crate::node::NodeError;
 
@@ -73,6 +73,10 @@ impl Service<Request<Body>> for Routes {
     fn call(&mut self, request: Request<Body>) -> ResponseFuture {
         let Services(handlers) = &*self.0;
         let path = request.uri().path();
+        if let Some(refusal) = old_programs::refusal(path, request.headers()) {
+            return Box::pin(std::future::ready(Ok(refusal.into_http())));
+        }
+
         match handlers.get(path).or_else(|| handlers.get(service_name(path)?)) {
             Some(handle) => contain_panic(handle(request)),
             None => Box::pin(std::future::ready(Ok(Status::unimplemented("").into_http()))),

@@ -9,7 +9,7 @@
 use std::time::Duration;
 
 use bytes::Bytes;
-use lectern_lms::{Reason, levels, phrases};
+use lectern_lms::phrases;
 use lectern_proto::COMMAND_VERSION;
 use lectern_proto::internal::v1::{Command, command::Body, outcome};
 use lectern_proto::v1::StartQuizAttemptRequest;
@@ -236,12 +236,6 @@ impl Api {
         request_hash: Vec<u8>,
         body: Body,
     ) -> Result<Vec<u8>, Status> {
-        if self.node.is_below(levels::required_level(&body)) {
-            return Err(errors::refused(
-                Reason::WrongState,
-                "the server is being upgraded, and this works when all nodes run the new release; nothing was changed",
-            ));
-        }
         let command = Command {
             version: COMMAND_VERSION,
             token_id: caller.token_id.clone(),

@@ -85,7 +85,7 @@ impl Caches {
     }
 
     /// Returns a handle to the same caches with no write limit, for a database whose writes are throttled elsewhere.
-    pub(super) fn without_write_limit(&self) -> Self {
+    pub(crate) fn without_write_limit(&self) -> Self {
         Self { write_limit: None, ..self.clone() }
     }
 

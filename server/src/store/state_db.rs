@@ -14,6 +14,7 @@ use std::sync::{Mutex, PoisonError};
 
 use lectern_lms::memo::Memos;
 use lectern_lms::{Change, DecodeShared, Order, Rows, SharedRecord, Store, StoreError, Table};
+use lectern_raft::Origin;
 use rocksdb::checkpoint::Checkpoint;
 use rocksdb::{
     ColumnFamily, ColumnFamilyDescriptor, DB, DEFAULT_COLUMN_FAMILY_NAME, FlushOptions, ReadOptions,
@@ -35,6 +36,7 @@ const APPLIED: &[u8] = b"applied";
 const CONF_STATE: &[u8] = b"conf_state";
 const CHAIN: &[u8] = b"chain";
 const MEMBERS: &[u8] = b"members";
+const ORIGIN: &[u8] = b"origin";
 /// The key that stores the highest applied index. This value survives a crash. It is in the default column family,
 /// which isn't included in snapshots.
 const HIGHEST_APPLIED: &[u8] = b"reached";
@@ -52,6 +54,8 @@ pub struct AppliedMeta {
     pub conf_state: Vec<u8>,
     /// The value of the hash chain at `index`.
     pub chain: [u8; 32],
+    /// The state's format and conversion. A state that stores none has format 0, which is below every other.
+    pub origin: Origin,
 }
 
 /// A batch of changes that is written to the state atomically.
@@ -172,6 +176,10 @@ impl StateDb {
                 Some(chain) => chain.try_into().map_err(|_| damaged("the hash chain"))?,
                 None => [0; 32],
             },
+            origin: match get(ORIGIN)? {
+                Some(origin) => Origin::decode(&origin).ok_or_else(|| damaged("the data's format"))?,
+                None => Origin::default(),
+            },
         })
     }
 
@@ -218,6 +226,7 @@ impl StateDb {
         batch.put_cf(meta, APPLIED, applied);
         batch.put_cf(meta, CONF_STATE, &write.meta.conf_state);
         batch.put_cf(meta, CHAIN, write.meta.chain);
+        batch.put_cf(meta, ORIGIN, write.meta.origin.encode());
         if let Some(members) = &write.members {
             batch.put_cf(meta, MEMBERS, members);
         }
@@ -541,7 +550,7 @@ mod tests {
     }
 
     fn meta(index: u64) -> AppliedMeta {
-        AppliedMeta { index, term: 3, conf_state: vec![1, 2], chain: [7; 32] }
+        AppliedMeta { index, term: 3, conf_state: vec![1, 2], chain: [7; 32], origin: Origin::founding(5) }
     }
 
     fn sample(path: &Path) -> StateDb {

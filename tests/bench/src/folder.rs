@@ -32,7 +32,6 @@ impl Folder {
     /// Runs the benchmark and prints the results.
     pub fn run(&self) -> BenchResult<()> {
         let class = Class::with_cluster(Cluster::bootstrap(NODES));
-        class.await_git_history();
         write_course(&class, self.assignments, self.pages);
         let dir = class.cluster.path("large").display().to_string();
         let started = Instant::now();

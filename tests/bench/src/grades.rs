@@ -1,7 +1,5 @@
 //! Measures the performance cost of grading rules. Each measurement alternates with its baseline:
 //!
-//! * Submissions on a cluster that derives grades from rules, compared with a cluster at an older feature level that
-//!   doesn't.
 //! * Opening a large gradebook with five calculated columns, compared with none.
 //! * Submissions while a late rule changes for all students, compared with no change.
 
@@ -11,7 +9,6 @@ use clap::Args;
 use lectern_client::{Client, v1};
 use lectern_proto::POINT;
 use lectern_proto::internal::v1::command::Body;
-use lectern_tests::Cluster;
 use tokio::runtime::Runtime;
 
 use crate::caller::{COURSE, Workload, text_of};
@@ -20,13 +17,9 @@ use crate::programs::gradebook;
 use crate::report::{self, Comparison, load_header, load_line};
 use crate::seeder::{Seeder, actor};
 use crate::stats::Stats;
-use crate::system::{CONNECTIONS, NODES, System, callers};
+use crate::system::{CONNECTIONS, System, callers};
 use crate::{BenchResult, load, print_line};
 
-/// The last feature level that stores each grade when it is entered, instead of deriving it from the grading rules.
-const OLD_LEVEL: u32 = 9;
-/// The number of clients that submit as fast as they can.
-const BUSY_CLIENTS: usize = 128;
 /// The number of clients that submit while a rule changes, and the time between a client's submissions.
 const PACED_CLIENTS: (usize, Duration) = (32, Duration::from_millis(100));
 /// For each assignment, one in this many students has late work with a grade.
@@ -44,7 +37,7 @@ const COLUMNS: [(&str, &str); 5] = [
     ("score", "max(capped, (average + top) / 2)"),
 ];
 
-/// Measure calculated columns, rule changes and submissions, each against a baseline.
+/// Measure calculated columns and rule changes, each against a baseline.
 #[derive(Args)]
 pub struct Grades {
     /// Number of students in the course.
@@ -68,36 +61,16 @@ impl Grades {
     /// Runs the benchmark and prints the results.
     pub fn run(&self, runtime: &Runtime) -> BenchResult<()> {
         print_line(&load_header());
-        let mut comparisons = vec![self.compare_levels(runtime)?];
         let mut lectern = Lectern::start(runtime)?;
         self.fill(&mut lectern)?;
         let instructor = lectern_tests::load::client(&lectern.class.instructor, &lectern.class.cluster.endpoints());
-        comparisons.extend(self.compare_columns(runtime, &lectern, &instructor)?);
+        let mut comparisons = Vec::from(self.compare_columns(runtime, &lectern, &instructor)?);
         comparisons.push(self.change_rule(runtime, &mut lectern, &instructor)?);
         print_line(&report::table(&comparisons));
         if self.json {
             print_line(&report::json_line(&comparisons));
         }
         Ok(())
-    }
-
-    fn compare_levels(&self, runtime: &Runtime) -> BenchResult<Comparison> {
-        let mut old = Cluster::bootstrap(NODES);
-        let cap = |node| (node, "LECTERN_FAULT_MAX_FEATURE_LEVEL".to_owned(), OLD_LEVEL.to_string());
-        old.node_env.extend((1..=NODES).map(cap));
-        let mut systems = [("lectern", Lectern::start(runtime)?), ("level 9", Lectern::start_on(runtime, old)?)];
-        let mut turns = Vec::new();
-        for turn in 0..self.turns {
-            let mut rates = [None; 2];
-            for ((name, system), rate) in systems.iter_mut().zip(&mut rates) {
-                let label = format!("level{turn}");
-                let (stats, ()) = submit(runtime, system, (BUSY_CLIENTS, Duration::ZERO), &label, self.pause())?;
-                print_line(&load_line("submit_128", name, &stats));
-                *rate = stats.per_second();
-            }
-            turns.push(rates.into());
-        }
-        Ok(Comparison::from_turns("submit_128", &turns).other_as_baseline())
     }
 
     async fn pause(&self) {

@@ -8,7 +8,7 @@ use std::time::{Duration, Instant};
 use clap::Args;
 use lectern_client::{Client, EventStream, Link, Secret, WatchItem, v1};
 use lectern_proto::v1::{EventKind, TicketState};
-use lectern_tests::Cluster;
+use lectern_tests::{Class, Cluster};
 use serde_json::json;
 use tokio::runtime::Runtime;
 use tokio::sync::mpsc;
@@ -63,8 +63,8 @@ impl Queue {
         }
         machine::allow_open_files(u64::try_from(self.students)? + 1_024)?;
 
-        let release = Release::list(None, &[])?.remove(0);
-        let mut class = release.start(release.cluster(false));
+        let release = Release::list(None)?.remove(0);
+        let mut class = Class::with_cluster(release.cluster(false));
         class.assignment(ASSIGNMENT, &[]);
         let admin = actor(&Secret::new(class.admin.token("bench")))?;
         let staff_token = Secret::new(class.instructor.token("bench"));

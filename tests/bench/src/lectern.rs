@@ -42,17 +42,12 @@ impl Lectern {
     pub fn start_with(runtime: &Runtime, config: &str) -> BenchResult<Self> {
         let mut cluster = Cluster::bootstrap(NODES);
         cluster.extra_config = config.into();
-        Self::start_on(runtime, cluster)
-    }
-
-    /// Starts a cluster that has not run yet, and signs the students in.
-    pub fn start_on(runtime: &Runtime, cluster: Cluster) -> BenchResult<Self> {
         Self::with_class(runtime, "lectern", Class::with_cluster(cluster), STUDENTS)
     }
 
     /// Starts a cluster of a release's servers, and signs this many students in.
     pub fn of_release(runtime: &Runtime, release: &Release, students: usize) -> BenchResult<Self> {
-        Self::with_class(runtime, release.name, release.start(release.cluster(false)), students)
+        Self::with_class(runtime, release.name, Class::with_cluster(release.cluster(false)), students)
     }
 
     fn with_class(runtime: &Runtime, name: &'static str, class: Class, students: usize) -> BenchResult<Self> {

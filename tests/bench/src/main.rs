@@ -161,7 +161,7 @@ fn compare(runtime: &Runtime, args: &Args) -> BenchResult<bool> {
     }
     let extent = if args.quick { RunSize::QUICK } else { RunSize::FULL };
     if args.old.is_some() {
-        let releases = release::Release::list(args.old.as_deref(), &["lectern-server"])?;
+        let releases = release::Release::list(args.old.as_deref())?;
         print_line(&run::releases(runtime, &releases, etcd, extent)?);
         return Ok(etcd.is_some());
     }

@@ -34,7 +34,6 @@ impl Pushes {
     /// Runs the benchmark and prints the results.
     pub fn run(&self) -> BenchResult<()> {
         let class = Class::with_cluster(Cluster::bootstrap(NODES));
-        class.await_git_history();
         class.assignment("hw1", &[]);
         let clone_to = |name| Repository::at(&class.student, class.cluster.path(name)).cloned(&["lectern::cs101/hw1"]);
         let clone = clone_to("work");

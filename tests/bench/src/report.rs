@@ -32,7 +32,7 @@ impl Target {
 }
 
 /// The name, unit and target of each measurement that has a target.
-pub const TARGETS: [(&str, &str, Target); 22] = [
+pub const TARGETS: [(&str, &str, Target); 21] = [
     ("write_1", "/s", Target::AtLeast(1.1)),
     ("write_128", "/s", Target::AtLeast(1.1)),
     ("write_512", "/s", Target::AtLeast(1.1)),
@@ -51,7 +51,6 @@ pub const TARGETS: [(&str, &str, Target); 22] = [
     ("growth_write_rate", "/s", Target::AtLeast(0.8)),
     ("growth_read_rate", "/s", Target::AtLeast(0.8)),
     ("compaction_p99.9", "ms", Target::OursAtMost(100.0)),
-    ("submit_128", "/s", Target::AtLeast(0.95)),
     ("gradebook_open", "ms", Target::AtMost(2.0)),
     ("gradebook_read", "ms", Target::AtMost(2.0)),
     ("rule_change_p99", "ms", Target::OursAtMost(100.0)),

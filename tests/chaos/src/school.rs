@@ -1,7 +1,6 @@
 //! Implements `Service` with a course on a real cluster.
 
 use std::fmt::Write as _;
-use std::time::{Duration, Instant};
 
 use lectern_client::{Client, ClientError, ClientOptions, Secret, Trust, v1};
 use prost::Message as _;
@@ -16,10 +15,6 @@ const STUDENTS: u32 = 4;
 /// The slug of the course.
 pub const COURSE: &str = "chaos";
 const RUNNER: &str = "runner";
-/// The feature level that the workloads need.
-const FEATURE_LEVEL: u32 = 10;
-/// How long to wait for a new cluster to reach its feature level.
-const FEATURE_LEVEL_TIMEOUT: Duration = Duration::from_secs(30);
 /// How many times to try a setup call whose response keeps getting lost.
 const MAX_SETUP_TRIES: u32 = 5;
 /// The assignment for large writes that fill up disks. These writes aren't part of any checked history.
@@ -56,7 +51,6 @@ impl School {
         let admin = connect()?;
         let admin_token = activate(&admin, "admin", admin_code.trim()).await?;
         admin.set_token(Some(Secret::new(admin_token.clone())));
-        await_feature_level(&admin).await?;
         let request = v1::CreateCourseRequest {
             slug: COURSE.into(),
             code: COURSE.into(),
@@ -154,18 +148,6 @@ impl School {
             answer => answer,
         }
     }
-}
-
-/// Waits for `FEATURE_LEVEL`. A new cluster raises its level once every node has connected to the leader.
-async fn await_feature_level(client: &Client) -> Result<(), String> {
-    let started = Instant::now();
-    while !client.status().await.is_ok_and(|status| status.feature_level >= FEATURE_LEVEL) {
-        if started.elapsed() > FEATURE_LEVEL_TIMEOUT {
-            return Err(format!("the cluster is below feature level {FEATURE_LEVEL} after {FEATURE_LEVEL_TIMEOUT:?}"));
-        }
-        tokio::time::sleep(Duration::from_millis(100)).await;
-    }
-    Ok(())
 }
 
 /// Issues a one-time code for an account.

@@ -2,6 +2,7 @@
 
 mod failover;
 mod membership;
+mod stored;
 
 use std::collections::BTreeSet;
 use std::fs::{self, File};
@@ -19,6 +20,7 @@ use crate::wait;
 
 pub use crate::wait::TIMEOUT;
 pub use membership::QUICK_MEMBERSHIP;
+pub use stored::extract;
 
 /// A value for [`Cluster::extra_config`] that sets long election timeouts, so that the leader doesn't change if the
 /// machine stalls for a few seconds. Use it in tests that aren't about elections. A killed leader is still replaced as
@@ -51,6 +53,8 @@ pub struct Cluster {
     pub open_files: Option<u32>,
     /// Per-node overrides for the `lectern-server` binary. They apply the next time that node starts.
     pub programs: Vec<(u32, PathBuf)>,
+    /// The folder with the apps that new people run. If `None`, they run the apps that were built here.
+    pub apps: Option<PathBuf>,
     /// Per-node lines added to `server.toml`, after `extra_config`.
     pub node_config: Vec<(u32, String)>,
 }
@@ -83,22 +87,7 @@ impl Cluster {
         let founder = program.map_or_else(server, Server);
         let dir = tempfile::tempdir().expect("a temporary folder");
         let (net, claim) = free_net();
-        let nodes = (0..size).map(|_| None).collect();
-        let mut cluster = Self {
-            dir,
-            net: Network(net),
-            _claim: claim,
-            size,
-            nodes,
-            removed: BTreeSet::new(),
-            people: AtomicU32::new(0),
-            fingerprint: None,
-            node_env: Vec::new(),
-            extra_config: String::new(),
-            open_files: None,
-            programs: Vec::new(),
-            node_config: Vec::new(),
-        };
+        let mut cluster = Self::without_data(dir, net, claim, size);
         let data_dir = |node: u64| cluster.data_dir(node.try_into().expect("a small number"));
         founder
             .create_cluster(cluster.dir.path(), &cluster.net, size.into(), data_dir)
@@ -110,6 +99,25 @@ impl Cluster {
             cluster.fingerprint = Some(cluster.newest_fingerprint());
         }
         cluster
+    }
+
+    fn without_data(dir: tempfile::TempDir, net: String, claim: TcpListener, size: u32) -> Self {
+        Self {
+            dir,
+            net: Network(net),
+            _claim: claim,
+            size,
+            nodes: (0..size).map(|_| None).collect(),
+            removed: BTreeSet::new(),
+            people: AtomicU32::new(0),
+            fingerprint: None,
+            node_env: Vec::new(),
+            extra_config: String::new(),
+            open_files: None,
+            programs: Vec::new(),
+            apps: None,
+            node_config: Vec::new(),
+        }
     }
 
     /// Recreates the wiped data directory of one of the initial nodes.
@@ -380,7 +388,7 @@ impl Cluster {
     /// Returns a new `Person` who runs `program` with a fresh configuration and isn't signed in.
     pub fn person(&self, program: &'static str) -> Person {
         let number = self.people.fetch_add(1, Ordering::Relaxed);
-        Person::new(program, &self.path(&format!("person{number}")), &self.endpoints())
+        Person::new(program, &self.path(&format!("person{number}")), &self.endpoints()).with_apps(self.apps.clone())
     }
 
     /// Activates the administrator's account with the bootstrap code, and signs in.

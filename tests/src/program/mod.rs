@@ -135,19 +135,31 @@ pub struct Person {
     endpoints: String,
     /// The working directory for `run_line` and `start_line`. Defaults to `files` in the home directory.
     folder: Option<PathBuf>,
+    /// The folder with this user's apps. Defaults to the programs that were built here.
+    apps: Option<PathBuf>,
 }
 
 impl Person {
     /// Creates a user who runs `program` against the comma-separated `endpoints`. The program keeps its config and
     /// state in `home`.
     pub fn new(program: &'static str, home: &Path, endpoints: &str) -> Self {
-        Self { program, home: home.to_owned(), endpoints: endpoints.to_owned(), folder: None }
+        Self { program, home: home.to_owned(), endpoints: endpoints.to_owned(), folder: None, apps: None }
     }
 
     /// Returns a copy of this user that runs a different program.
     #[must_use]
     pub fn with_program(&self, program: &'static str) -> Self {
         Self { program, ..self.clone() }
+    }
+
+    /// Makes this user run the apps in a folder, such as those of an earlier release.
+    #[must_use]
+    pub(crate) fn with_apps(self, apps: Option<PathBuf>) -> Self {
+        Self { apps, ..self }
+    }
+
+    fn program_path(&self) -> PathBuf {
+        self.apps.as_ref().map_or_else(|| bin(self.program), |apps| apps.join(self.program))
     }
 
     /// Returns a copy of this user that connects to different endpoints.
@@ -158,7 +170,7 @@ impl Person {
 
     /// Builds a `Launch` that runs the program in full-screen mode.
     pub fn full_screen(&self) -> Launch {
-        Launch::new(&bin(self.program), &self.home)
+        Launch::new(&self.program_path(), &self.home)
             .env("LECTERN_CONFIG_DIR", self.home.join("config"))
             .env("LECTERN_STATE_DIR", self.home.join("state"))
             .env("LECTERN_ENDPOINTS", &self.endpoints)
@@ -184,7 +196,7 @@ impl Person {
     }
 
     fn command_without_json(&self, args: &[&str]) -> Command {
-        let mut command = Command::new(bin(self.program));
+        let mut command = Command::new(self.program_path());
         self.prepare(command.args(args));
         command
     }

@@ -70,7 +70,7 @@ pub(crate) fn in_response(term: &Term, who: Name, response: &mut dyn Any) -> Opt
         // Missing work is forgotten when a student returns.
         Law::Absence => {
             let row = response.downcast_mut::<v1::GetStudentResponse>()?.gradebook.as_mut()?.rows.first_mut()?;
-            term.enrollment(term.ids.student(&row.student.as_ref()?.user_id)?)?.back_at_ms?;
+            term.enrollment(term.ids.student(&row.student.as_ref()?.user_id)?)?.absences.first()?.until_ms?;
             row.cells.iter_mut().filter(|cell| cell.missing).for_each(|cell| cell.score = None);
         }
         // The list of submissions shows scores before their deductions.

@@ -134,21 +134,19 @@ impl Store for Tables {
 pub(crate) struct ComparingStore {
     ours: Tables,
     theirs: Tables,
-    feature_level: u32,
-    has_same_settings: bool,
+    has_same_batch_limit: bool,
     saw_difference: Cell<bool>,
 }
 
 impl ComparingStore {
     pub fn new(ours: Tables, theirs: Tables) -> Self {
-        let [feature_level, their_level] = [&ours, &theirs].map(|it| it.feature_level().expect("memory is readable"));
-        let has_same_settings = feature_level == their_level && ours.batch_limit == theirs.batch_limit;
-        Self { ours, theirs, feature_level, has_same_settings, saw_difference: Cell::new(false) }
+        let has_same_batch_limit = ours.batch_limit == theirs.batch_limit;
+        Self { ours, theirs, has_same_batch_limit, saw_difference: Cell::new(false) }
     }
 
     /// Returns true if a read since the last call may have differed between the copies.
     pub fn take_difference(&self) -> bool {
-        self.saw_difference.take() || !self.has_same_settings
+        self.saw_difference.take() || !self.has_same_batch_limit
     }
 
     fn needs_comparison(&self, table: Table) -> bool {
@@ -178,10 +176,6 @@ impl Store for ComparingStore {
             self.saw_difference.set(true);
         }
         Ok(rows)
-    }
-
-    fn feature_level(&self) -> Result<u32, StoreError> {
-        Ok(self.feature_level)
     }
 
     fn batch_size(&self, usual: usize) -> usize {

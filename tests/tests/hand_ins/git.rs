@@ -143,7 +143,6 @@ fn invalid_push_fails_with_reason() {
 #[test]
 fn editor_gets_the_reason_for_a_refusal() {
     let class = Class::shared();
-    class.await_git_history();
     class.assignment("synced", &["--attempts", "1"]);
     let repository = Repository::new(&class, "synced");
     let push = ["push", "lectern::cs101/synced", "main"];

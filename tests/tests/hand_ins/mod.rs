@@ -16,7 +16,6 @@ fn submit(student: &Person, file: &str) -> Value {
 /// Starts a class with the assignment `hw1`, and waits until the leader has set the receipt signing key.
 fn class(nodes: u32) -> Class {
     let class = Class::with_cluster(Cluster::bootstrap(nodes).with_slow_uploads());
-    class.await_git_history();
     class.assignment("hw1", &[]);
     wait::until("a key for receipts", TIMEOUT, || {
         let keys = class.student.run(&["receipt", "keys"]).json();

@@ -1,24 +1,21 @@
 //! Tests compatibility with each earlier release. Programs written for an earlier release must still work. Data stored
 //! by that release must still open and give the same results.
 //!
-//! A release's public API is recorded in `proto/releases/VERSION.tsv`. The release's other files are in
+//! The public API of all releases is recorded in `proto/releases.tsv`. A release's other files are in
 //! `tests/released/VERSION/`.
 
+mod conversion;
 mod script;
+mod terms;
 
 use std::collections::BTreeSet;
 use std::fs;
 use std::path::{Path, PathBuf};
-use std::process::{Command, Stdio};
-use std::sync::{Mutex, PoisonError};
-use std::time::SystemTime;
 
 use lectern_proto::contract::HEADER;
 use lectern_proto::{V1_DESCRIPTORS, v1};
 use lectern_rpc::v1::grading_service_client::GradingServiceClient;
-use lectern_tests::program::bin;
-use lectern_tests::wait::{self, TIMEOUT};
-use lectern_tests::{Class, RunResult};
+use lectern_tests::Class;
 use prost::Message as _;
 use prost_types::field_descriptor_proto::{Label, Type};
 use prost_types::{DescriptorProto, EnumDescriptorProto, FieldDescriptorProto, FileDescriptorSet};
@@ -29,28 +26,31 @@ use tonic::transport::Endpoint;
 #[derive(Clone, Copy)]
 struct Release {
     version: &'static str,
-    /// The release's feature level.
-    level: u32,
+    /// The format of the release's data, which `status` shows as its feature level.
+    format: u32,
     /// When the term's data was stored, in Unix milliseconds. The nodes' clocks are set back to this time, so that due
     /// dates don't pass and tokens don't expire.
-    stored_at_ms: u128,
+    stored_at_ms: i64,
 }
 
 /// Release 0.1.0, at commit a082e106.
-const V0_1_0: Release = Release { version: "0.1.0", level: 8, stored_at_ms: 1_798_106_400_000 };
+const V0_1_0: Release = Release { version: "0.1.0", format: 8, stored_at_ms: 1_798_106_400_000 };
 /// Release 0.2.0, at commit a41340ec.
-const V0_2_0: Release = Release { version: "0.2.0", level: 9, stored_at_ms: 1_798_268_132_827 };
+const V0_2_0: Release = Release { version: "0.2.0", format: 9, stored_at_ms: 1_798_268_132_827 };
 /// Release 0.3.0, at commit 14fcf2cd.
-const V0_3_0: Release = Release { version: "0.3.0", level: 10, stored_at_ms: 1_798_427_522_925 };
+const V0_3_0: Release = Release { version: "0.3.0", format: 10, stored_at_ms: 1_798_427_522_925 };
 /// Release 0.4.0, at commit 41337e88.
-const V0_4_0: Release = Release { version: "0.4.0", level: 11, stored_at_ms: 1_798_559_634_785 };
+const V0_4_0: Release = Release { version: "0.4.0", format: 11, stored_at_ms: 1_798_559_634_785 };
 /// Release 0.5.0, at commit 90fd751c.
-const V0_5_0: Release = Release { version: "0.5.0", level: 12, stored_at_ms: 1_798_745_122_201 };
+const V0_5_0: Release = Release { version: "0.5.0", format: 12, stored_at_ms: 1_798_745_122_201 };
 /// Release 0.6.0, at commit f9ba3be9.
-const V0_6_0: Release = Release { version: "0.6.0", level: 13, stored_at_ms: 1_798_876_436_222 };
+const V0_6_0: Release = Release { version: "0.6.0", format: 13, stored_at_ms: 1_798_876_436_222 };
 /// Release 0.7.0, at commit 4483a398.
-const V0_7_0: Release = Release { version: "0.7.0", level: 14, stored_at_ms: 1_799_077_582_165 };
-const RELEASES: [Release; 7] = [V0_1_0, V0_2_0, V0_3_0, V0_4_0, V0_5_0, V0_6_0, V0_7_0];
+const V0_7_0: Release = Release { version: "0.7.0", format: 14, stored_at_ms: 1_799_077_582_165 };
+/// Release 0.8.0, at commit c6099aa6.
+const V0_8_0: Release = Release { version: "0.8.0", format: 15, stored_at_ms: 1_799_159_388_562 };
+const RELEASES: [Release; 8] = [V0_1_0, V0_2_0, V0_3_0, V0_4_0, V0_5_0, V0_6_0, V0_7_0, V0_8_0];
+const LATEST: Release = RELEASES[RELEASES.len() - 1];
 
 impl Release {
     fn file(self, name: &str) -> PathBuf {
@@ -153,69 +153,22 @@ fn every_release_is_recorded() {
     versions.reverse();
     assert_eq!(versions, RELEASES.map(|release| release.version), "see \"Recording a release\" in CONTRIBUTING.md");
 
-    let [.., latest] = RELEASES;
-    let replay = format!("server/lms/tests/replay/{}.gz", latest.version);
-    assert!(repository(&replay).exists(), "{replay} is missing");
-    let level_row = vec!["level".to_owned(), latest.level.to_string()];
-    assert!(read_tsv(&repository("proto/released-commands.tsv")).contains(&level_row), "{level_row:?} is missing");
+    for table in ["commands.tsv", "keys.tsv", "script.tsv"] {
+        let recorded: Vec<_> = RELEASES.iter().filter(|it| it.file(table).exists()).map(|it| it.version).collect();
+        assert_eq!(recorded, [LATEST.version], "only the last release keeps its {table}");
+    }
+
+    // Without its replay, a released format could change unnoticed.
+    let replay = repository(&format!("server/lms/tests/replay/format-{}.gz", lectern_proto::FORMAT));
+    assert!(LATEST.format < lectern_proto::FORMAT || replay.exists(), "raise `FORMAT`, or restore its replay");
 }
 
 #[test]
 fn released_api_is_unchanged() {
     let current = contract_rows();
-    let released =
-        RELEASES.iter().flat_map(|release| read_tsv(&repository(&format!("proto/releases/{}.tsv", release.version))));
-    let gone: Vec<_> = released.filter(|row| !current.contains(row)).collect();
+    let released = read_tsv(&repository("proto/releases.tsv"));
+    let gone: Vec<_> = released.iter().filter(|row| !current.contains(&row[..4])).collect();
     assert!(gone.is_empty(), "{} rows are gone or changed: {:?}", gone.len(), &gone[..gone.len().min(5)]);
-}
-
-/// A cluster that runs the current server on data written by the release.
-struct ReleasedCluster {
-    release: Release,
-    dir: tempfile::TempDir,
-    endpoints: String,
-}
-
-impl ReleasedCluster {
-    fn start(release: Release) -> Self {
-        let dir = tempfile::tempdir().expect("a temporary folder");
-        let unpacked =
-            Command::new("tar").arg("-xzf").arg(release.file("term.tar.gz")).arg("-C").arg(dir.path()).output();
-        RunResult::new("tar".into(), unpacked.expect("tar starts")).ok();
-        for node in 1..=3 {
-            let config = dir.path().join(format!("node{node}/server.toml"));
-            let text = fs::read_to_string(&config).expect("each node has a config file");
-            fs::write(&config, text.replace("@DIR@", dir.path().to_str().expect("UTF-8")))
-                .expect("the config is writable");
-        }
-        let mut stored = Self { release, dir, endpoints: String::new() };
-        stored.script("start").ok();
-        stored.script("address").ok().stdout.trim().clone_into(&mut stored.endpoints);
-        stored
-    }
-
-    fn script(&self, command: &str) -> RunResult {
-        let now = SystemTime::now().duration_since(SystemTime::UNIX_EPOCH).expect("it is after 1970").as_millis();
-        let back = i128::try_from(self.release.stored_at_ms).expect("small") - i128::try_from(now).expect("small");
-        let mut script = lectern_tests::program::script("cluster");
-        script.arg(command).arg("--dir").arg(self.dir.path());
-        script.env("LECTERN_FAULT_CLOCK_OFFSET_MS", back.to_string());
-        RunResult::new(format!("scripts/cluster {command}"), script.output().expect("the script starts"))
-    }
-
-    fn instructor(&self, args: &[&str]) -> RunResult {
-        let account = self.dir.path().join("accounts/instructor");
-        let mut program = Command::new(bin("lectern-instructor"));
-        program.args(args).env("LECTERN_ENDPOINTS", &self.endpoints).stdin(Stdio::null());
-        program.env("LECTERN_CONFIG_DIR", account.join("config")).env("LECTERN_STATE_DIR", account.join("state"));
-        RunResult::new(format!("lectern-instructor {}", args.join(" ")), program.output().expect("the program starts"))
-    }
-}
-
-impl Drop for ReleasedCluster {
-    fn drop(&mut self) {
-        self.script("stop");
-    }
 }
 
 /// Parses JSON or CSV, depending on the file name. CSV becomes an array of objects keyed by column header.
@@ -270,81 +223,8 @@ fn matches_glob(text: &str, pattern: &str) -> bool {
     }
 }
 
-/// Runs the commands in `questions.tsv` on a release's stored data, and compares their output with the output that the
-/// release gave.
-fn check_term(release: Release) {
-    // The nodes' addresses are part of the stored data, and releases can have the same ones.
-    static ADDRESSES: Mutex<()> = Mutex::new(());
-    let _addresses = ADDRESSES.lock().unwrap_or_else(PoisonError::into_inner);
-    let stored = ReleasedCluster::start(release);
-    let mut found = Vec::new();
-    for row in read_tsv(&release.file("questions.tsv")) {
-        let [file, command] = row.as_slice() else { panic!("two columns: {row:?}") };
-        let expected =
-            fs::read_to_string(release.file("term").join(file)).expect("each query has an expected output file");
-        let mut args: Vec<&str> = command.split(' ').collect();
-        if let Some(name) = file.strip_suffix(".sha256") {
-            let folder = stored.dir.path().join(name);
-            args.extend(["--dir", folder.to_str().expect("UTF-8")]);
-            stored.instructor(&args);
-            let script = "find \"$0\" -type f ! -name .lectern-folder | sort | xargs -r -d '\\n' sha256sum";
-            let sums = Command::new("bash").current_dir(stored.dir.path()).args(["-c", script, name]).output();
-            let sums = RunResult::new("sha256sum".into(), sums.expect("bash starts")).ok().stdout;
-            assert_eq!(sums, expected, "the files that students submitted for {name}");
-            continue;
-        }
-        let now = stored.instructor(&args).ok().stdout;
-        collect_differences(&parse(&expected, file), &parse(&now, file), file, &mut found);
-    }
-    found.retain(|difference| !is_corrected(release, difference));
-    assert!(found.is_empty(), "{} differences: {:#?}", found.len(), &found[..found.len().min(10)]);
-}
-
-#[test]
-#[ignore = "needs the bundled RocksDB"]
-fn data_from_0_1_0_gives_same_output() {
-    check_term(V0_1_0);
-}
-
-#[test]
-#[ignore = "needs the bundled RocksDB"]
-fn data_from_0_2_0_gives_same_output() {
-    check_term(V0_2_0);
-}
-
-#[test]
-#[ignore = "needs the bundled RocksDB"]
-fn data_from_0_3_0_gives_same_output() {
-    check_term(V0_3_0);
-}
-
-#[test]
-#[ignore = "needs the bundled RocksDB"]
-fn data_from_0_4_0_gives_same_output() {
-    check_term(V0_4_0);
-}
-
-#[test]
-#[ignore = "needs the bundled RocksDB"]
-fn data_from_0_5_0_gives_same_output() {
-    check_term(V0_5_0);
-}
-
-#[test]
-#[ignore = "needs the bundled RocksDB"]
-fn data_from_0_6_0_gives_same_output() {
-    check_term(V0_6_0);
-}
-
-#[test]
-#[ignore = "needs the bundled RocksDB"]
-fn data_from_0_7_0_gives_same_output() {
-    check_term(V0_7_0);
-}
-
 /// Sends an update that omits the `bonus` setting, with the headers of various old and new clients. The setting must be
 /// kept if the client is too old to know it. The update is sent to the leader and to each follower.
-/// `scripts/settings-drill` runs this check with a real old program.
 #[test]
 #[ignore = "slow"]
 fn old_clients_do_not_reset_settings_unknown_to_them() {
@@ -381,14 +261,12 @@ fn old_clients_do_not_reset_settings_unknown_to_them() {
             }
         })
     };
-    wait::until("the newest feature level", TIMEOUT, || {
-        (update(1, "lectern-cli/0.1.0", None) == Ok(true)).then_some(())
-    });
     for node in 1..=3 {
         for (user_agent, contract, expected) in [
-            ("lectern-cli/0.1.0", None, Ok(true)),
-            ("lectern-cli/0.2.0", None, Ok(false)),
+            ("lectern-cli/0.7.0", Some("0.6.0"), Err(tonic::Code::FailedPrecondition)),
+            ("lectern-cli/0.8.0", Some("0.7.0"), Ok(false)),
             ("grpc-python/1.51.1", None, Ok(false)),
+            ("grpc-python/0.1.0", None, Ok(false)),
             ("grpc-python/1.51.1", Some("0.1.0"), Ok(true)),
             ("grpc-python/1.51.1", Some("0.1.0 AssignmentGroupSettings.bonus"), Ok(false)),
             ("grpc-python/1.51.1", Some("newest"), Err(tonic::Code::InvalidArgument)),

@@ -1,22 +1,17 @@
-//! Runs `tests/released/script.sh`, and compares its exit codes, JSON and files with those that each release gave.
+//! Runs `tests/released/script.sh`, and compares its exit codes, JSON and files with those that the last release gave.
 //!
-//! To record a release, set `LECTERN_RECORD_WITH` to the folder of its programs and run that release's test.
+//! To record that release, set `LECTERN_RECORD_WITH` to the folder of its programs and run the test.
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 use std::{env, fs};
 
-use lectern_lms::levels;
 use lectern_tests::program::bin_dir;
-use lectern_tests::wait::{self, TIMEOUT};
 use lectern_tests::{Cluster, RunResult};
 use serde_json::Value;
 
-use super::{
-    Release, V0_1_0, V0_2_0, V0_3_0, V0_4_0, V0_5_0, V0_6_0, V0_7_0, collect_differences, is_corrected, parse,
-    read_tsv, repository,
-};
+use super::{LATEST, collect_differences, is_corrected, parse, read_tsv, repository};
 
 /// The JSON fields that hold sentences for people. Their wording can change.
 const PROSE: [&str; 2] = ["message", "advice"];
@@ -24,17 +19,16 @@ const PROSE: [&str; 2] = ["message", "advice"];
 /// The content of each file that the script wrote, by path.
 type Results = BTreeMap<String, Value>;
 
-/// Runs the steps that `release` knows on a new cluster. `level` is the feature level of `programs`.
-fn run(release: Release, programs: &Path, level: u32) -> Results {
+/// Runs the script on a new cluster, with the programs in a folder.
+fn run(programs: &Path) -> Results {
     let server = programs.join("lectern-server");
     let mut cluster = Cluster::bootstrap_with_program(1, Some(server.clone()));
     cluster.programs.push((1, server));
     cluster.start_all();
-    wait::until("the programs' feature level", TIMEOUT, || (cluster.status()["feature_level"] == level).then_some(()));
 
     let folder = tempfile::tempdir().expect("a temporary folder");
     let output = Command::new(repository("tests/released/script.sh"))
-        .args([release.version, cluster.admin_code().as_str()])
+        .arg(cluster.admin_code())
         .current_dir(folder.path())
         .env("PATH", format!("{}:{}", programs.display(), env::var("PATH").expect("PATH is set")))
         .env("LECTERN_ENDPOINTS", cluster.endpoints())
@@ -91,70 +85,30 @@ fn differences(old: &Results, new: &Results) -> Vec<String> {
     found
 }
 
-fn record(release: Release, programs: &Path) {
+fn record(programs: &Path) {
     let version = Command::new(programs.join("lectern-instructor")).arg("--version").output();
     let version = RunResult::new("--version".into(), version.expect("the release's program starts")).ok().stdout;
-    assert!(version.contains(release.version), "can't record {} with {version}", release.version);
-    let results = run(release, programs, release.level);
-    let unstable = differences(&results, &run(release, programs, release.level));
+    assert!(version.contains(LATEST.version), "can't record {} with {version}", LATEST.version);
+    let results = run(programs);
+    let unstable = differences(&results, &run(programs));
     assert!(unstable.is_empty(), "two runs differ; mask these values in volatile.sed: {unstable:#?}");
     let lines: Vec<String> = results.iter().map(|(name, value)| format!("{name}\t{value}\n")).collect();
-    fs::write(release.file("script.tsv"), lines.concat()).expect("the checkout is writable");
+    fs::write(LATEST.file("script.tsv"), lines.concat()).expect("the checkout is writable");
 }
 
-fn check(release: Release) {
+#[test]
+#[ignore = "needs python3"]
+fn same_results_as_last_release() {
     if let Some(programs) = env::var_os("LECTERN_RECORD_WITH") {
-        record(release, &PathBuf::from(programs));
+        record(&PathBuf::from(programs));
     }
-    let rows = read_tsv(&release.file("script.tsv"));
+    let rows = read_tsv(&LATEST.file("script.tsv"));
     let recorded: Results =
         rows.iter().map(|row| (row[0].clone(), serde_json::from_str(&row[1]).expect("JSON"))).collect();
-    let today = run(release, &bin_dir(), levels::NEWEST);
+    let today = run(&bin_dir());
     let mut found = differences(&recorded, &today);
-    found.retain(|difference| !is_corrected(release, difference));
+    found.retain(|difference| !is_corrected(LATEST, difference));
     let steps = today.keys().filter(|name| name.rsplit('.').next() == Some("exit"));
     found.extend(steps.filter(|name| !recorded.contains_key(*name)).map(|name| format!("{name}: never recorded")));
-    assert!(found.is_empty(), "{} results differ from {}:\n{}", found.len(), release.version, found.join("\n"));
-}
-
-#[test]
-#[ignore = "needs python3"]
-fn same_results_as_0_1_0() {
-    check(V0_1_0);
-}
-
-#[test]
-#[ignore = "needs python3"]
-fn same_results_as_0_2_0() {
-    check(V0_2_0);
-}
-
-#[test]
-#[ignore = "needs python3"]
-fn same_results_as_0_3_0() {
-    check(V0_3_0);
-}
-
-#[test]
-#[ignore = "needs python3"]
-fn same_results_as_0_4_0() {
-    check(V0_4_0);
-}
-
-#[test]
-#[ignore = "needs python3"]
-fn same_results_as_0_5_0() {
-    check(V0_5_0);
-}
-
-#[test]
-#[ignore = "needs python3"]
-fn same_results_as_0_6_0() {
-    check(V0_6_0);
-}
-
-#[test]
-#[ignore = "needs python3"]
-fn same_results_as_0_7_0() {
-    check(V0_7_0);
+    assert!(found.is_empty(), "{} results differ from {}:\n{}", found.len(), LATEST.version, found.join("\n"));
 }

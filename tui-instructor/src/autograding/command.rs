@@ -21,11 +21,11 @@ use serde_json::{Value, json};
 use super::reruns::{POLL_INTERVAL, StartRerun, preview_rerun, rerun_request};
 use super::summary::{describe, describe_failure, format_rerun};
 use super::verify::verify;
-use super::{Check, Checks, approval, bundles, check_image_support, get, request, set_stopped, trial, upload};
+use super::{Check, Checks, approval, bundles, get, request, set_stopped, trial, upload};
 use crate::autograding::args::{CheckerCommand, TestsArgs};
 use crate::grading::score_notes;
+use crate::rule_change;
 use crate::rule_change::args::PreviewArgs;
-use crate::rule_change::{self, Impact};
 use crate::ui::settings::flags::Flags;
 
 pub async fn run(command: CheckerCommand, session: &Session) -> Result<()> {
@@ -114,7 +114,7 @@ async fn set(
         return Err(Error::usage(format!("{target} has no tests yet; name a zip or a folder with them")));
     }
     let before = found.checker.clone().unwrap_or_default();
-    let samples = Samples::pack(tests.solution.as_deref(), tests.starter.as_deref())?.filter(|_| found.has_trials);
+    let samples = Samples::pack(tests.solution.as_deref(), tests.starter.as_deref())?;
 
     let choices =
         Choices { solution: tests.solution.clone(), starter: tests.starter.clone(), ..tests.project.choices() };
@@ -135,7 +135,6 @@ async fn set(
     let mut settings = wanted.settings.unwrap_or_default();
     // The server decides whether new files keep an earlier approval.
     settings.setup_approved = tests.allow_setup || (settings.setup_approved && bundle.is_none());
-    check_image_support(&settings, &found)?;
     let solution_max_score = verify(tests, bundle.iter_mut().chain(&mut public).collect(), &settings).await?;
     let mut request =
         v1::SetCheckerRequest { total, solution_max_score, ..request(target, Some(settings), before.version, reason) };
@@ -144,17 +143,10 @@ async fn set(
     {
         output::note(&format!("note: {warning}"));
     }
-    let submitted = request.clone();
     let Some(response) = rule_change::apply(request, preview.into(), session).await? else {
         return Ok(());
     };
     let checker = response.checker.unwrap_or_default();
-    check_saved(&submitted, &checker)?;
-    if bundle.as_ref().is_some_and(|bundle| bundle.reads_metadata)
-        && !checker.settings.as_ref().is_some_and(|settings| settings.reads_metadata)
-    {
-        output::note("note: This server is too old to give the tests real dates and names. They get placeholders.");
-    }
     if before.largest_max_score > 0 && before.total != checker.total {
         output::note(&format!("note: Existing results keep the old total. To change them: test rerun {target}"));
     }
@@ -175,18 +167,6 @@ async fn set(
     }
     trial::wait(target, session).await?;
     show(target, session).await
-}
-
-/// Fails if an older server has ignored a setting that was sent.
-fn check_saved(sent: &v1::SetCheckerRequest, saved: &v1::Checker) -> Result<()> {
-    let [wanted, settings] = [&sent.settings, &saved.settings].map(|it| it.clone().unwrap_or_default());
-    let flags = [
-        ("--total", sent.total.is_some_and(|total| total != saved.total)),
-        ("--runs-per-day", wanted.runs_per_day.is_some() && settings.runs_per_day.is_none()),
-        ("--history", wanted.history && !settings.history),
-    ];
-    let Some((flag, _)) = flags.iter().find(|(_, is_ignored)| *is_ignored) else { return Ok(()) };
-    Err(Error::usage(format!("the tests were set, but this server is too old for {flag}. Ask for an upgrade")))
 }
 
 /// Warns if the tests' folder is attached to the assignment as a subfolder. Students would then edit `starter/main.py`,
@@ -330,17 +310,13 @@ async fn rerun(target: &AssignmentRef, yes: bool, reason: String, session: &Sess
     };
     let done = wait_for_rerun(target, started, session).await?;
     let impact = preview_rerun(target, &done.rerun_id, session).await?;
-    let changes = done.up + done.down + impact.as_ref().map_or(0, |impact| impact.up + impact.down);
-    let preview = match &impact {
-        Some(impact) => format!("Test results: {}.\nGrades: {}.", format_rerun(&done), impact.summary()),
-        None => format_rerun(&done),
-    };
+    let changes = done.up + done.down + impact.up + impact.down;
+    let preview = format!("Test results: {}.\nGrades: {}.", format_rerun(&done), impact.summary());
     let preview = match score_notes::left_alone(target, session).await {
         Some(left_alone) => format!("{preview}\n{left_alone}"),
         None => preview,
     };
-    let to_json =
-        |rerun: &v1::Rerun| json!({ "rerun": rerun_json(rerun), "impact": impact.as_ref().map(Impact::to_json) });
+    let to_json = |rerun: &v1::Rerun| json!({ "rerun": rerun_json(rerun), "impact": impact.to_json() });
     if !yes && !input::is_interactive(session) {
         return session.show(to_json(&done), || {
             format!("{preview}\nNothing was changed yet. To apply it: test rerun {target} --yes")

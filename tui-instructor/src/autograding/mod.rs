@@ -114,14 +114,6 @@ fn set_stopped(hw: &AssignmentRef, stopped: bool, base_version: u32, reason: Str
     v1::SetCheckerRequest { stopped: Some(stopped), ..request(hw, None, base_version, reason) }
 }
 
-/// Fails if the server would ignore the image in `settings`.
-fn check_image_support(settings: &v1::CheckerSettings, found: &v1::GetCheckerResponse) -> Result<()> {
-    if !found.has_trials && !settings.image.is_empty() {
-        return Err(Error::usage("this server is too old for --image. Ask for an upgrade"));
-    }
-    Ok(())
-}
-
 /// Says that earlier results need a rerun, if `settings` give a checker with results other criteria.
 pub fn rerun_note(before: &v1::Checker, settings: Option<&v1::CheckerSettings>) -> Option<String> {
     let is_changed = before.settings.as_ref()?.criteria != settings?.criteria;
@@ -168,15 +160,13 @@ impl Change for SetTests {
         let Self { mut request, tests, choices } = self;
         let prepare = async {
             let found = get(&AssignmentRef::new(&request.course, &request.assignment), session).await?;
-            check_image_support(request.settings.get_or_insert_default(), &found)?;
             let Some(tests) = tests else { return Ok((request, None, None)) };
 
             let stored = found.checker.unwrap_or_default().files;
             let graded = stored.iter().find(|file| file.name != PUBLIC_TESTS);
             let choices = Box::pin(bundles::with_earlier_plan(choices, graded, session)).await?;
             let open = tokio::task::spawn_blocking(move || {
-                let samples = Samples::pack(choices.solution.as_deref(), choices.starter.as_deref())?
-                    .filter(|_| found.has_trials);
+                let samples = Samples::pack(choices.solution.as_deref(), choices.starter.as_deref())?;
                 Ok::<_, Error>((bundles::open(&tests, &choices)?, samples))
             });
             let (mut bundle, samples) = open.await.map_err(|error| Error::internal(error.to_string()))??;

@@ -61,7 +61,7 @@ impl RerunStatus {
 
 /// Previews how applying a rerun would change grades. The test results alone don't show this, because a score that a
 /// grader typed overrides the tests, and late work loses points.
-pub async fn preview_rerun(target: &AssignmentRef, rerun_id: &str, session: &Session) -> Result<Option<Impact>> {
+pub async fn preview_rerun(target: &AssignmentRef, rerun_id: &str, session: &Session) -> Result<Impact> {
     let apply =
         [v1::rule_change::Request::RerunChecks(rerun_request(target, RerunAction::Apply, rerun_id, String::new()))];
     rule_change::preview(&apply, true, session).await
@@ -104,7 +104,7 @@ impl Query for LastRerun {
         let mut status =
             RerunStatus { version, runners: found.runners, rerun: found.rerun, impact: None, left_alone: None };
         if let (RerunPhase::Ready, Some(rerun)) = (status.phase(), &status.rerun) {
-            status.impact = Box::pin(preview_rerun(&self.hw, &rerun.rerun_id, session)).await?;
+            status.impact = Some(Box::pin(preview_rerun(&self.hw, &rerun.rerun_id, session)).await?);
             status.left_alone = score_notes::left_alone(&self.hw, session).await;
         }
         Ok(status)

@@ -20,12 +20,8 @@ pub fn describe(checker: &v1::Checker, found: &v1::GetCheckerResponse) -> Vec<St
     lines.push(format!("Tests    {files}, version {}, set {}{by}", checker.version, text::time(checker.set_at_ms)));
     if !public.is_empty() {
         lines.push(match settings.runs_per_day.unwrap_or(lectern_proto::DEFAULT_RUNS_PER_DAY) {
-            // Running public tests on a runner needs feature level 10. Trial runs need the same level, so `has_trials`
-            // shows whether the cluster supports both.
-            runs if runs > 0 && found.has_trials => {
-                format!("Public   students can use `test run`, and get {runs} a day on a runner")
-            }
-            _ => "Public   students can use `test run`, but not on a runner".into(),
+            0 => "Public   students can use `test run`, but not on a runner".into(),
+            runs => format!("Public   students can use `test run`, and get {runs} a day on a runner"),
         });
     }
     lines.push(match settings.scores() {

@@ -80,7 +80,7 @@ impl Query for Charts {
         let AssignmentRef { course, assignment } = self.hw.clone();
         let request = v1::GetStatisticsRequest { course: course.clone(), assignment: assignment.clone() };
         let statistics = session.call(request).await?;
-        let activity = session.call(v1::GetActivityRequest { course, assignment }).await.if_available()?;
+        let activity = session.call(v1::GetActivityRequest { course, assignment }).await?;
         Ok(ChartData { statistics, activity })
     }
 }
@@ -90,6 +90,6 @@ impl Query for Charts {
 pub struct ChartData {
     /// The distribution of scores.
     pub statistics: v1::GetStatisticsResponse,
-    /// The submission times and failed tests. `None` if the server is older than version 0.3.
-    pub activity: Option<v1::GetActivityResponse>,
+    /// The submission times and failed tests.
+    pub activity: v1::GetActivityResponse,
 }

@@ -223,7 +223,7 @@ impl HomeScreen {
     /// Returns the assignment in the charts, if they show a failed test.
     fn assignment_with_failures(&self) -> Option<&v1::Assignment> {
         let assignment = self.overview.charted(self.focus == Panel::Tasks)?;
-        let activity = self.overview.charts(assignment)?.as_ref().ok()?.activity.as_ref()?;
+        let activity = &self.overview.charts(assignment)?.as_ref().ok()?.activity;
         (!activity.failed_tests.is_empty()).then_some(assignment)
     }
 

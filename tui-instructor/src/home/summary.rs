@@ -41,7 +41,7 @@ pub fn view(
             return canvas.line(inner, Line::styled(format!("Loading {}", ctx.glyphs.ellipsis), ctx.theme.dim));
         }
     };
-    let tested = data.activity.as_ref().filter(|activity| activity.tested > 0);
+    let tested = Some(&data.activity).filter(|activity| activity.tested > 0);
     if ctx.plain {
         let inner = canvas.pane(area, &title, false);
         return canvas.lines(inner, plain_lines(assignment, data, ctx).into_iter().map(Line::raw));
@@ -53,7 +53,7 @@ pub fn view(
     let shares = [Constraint::Fill(6), Constraint::Fill(5), Constraint::Fill(if tested.is_some() { 5 } else { 0 })];
     let panes = Layout::horizontal(&shares[..2 + usize::from(tested.is_some())]).split(area);
     let inner = padded(canvas.pane(panes[0], &title, false));
-    view_submissions(assignment, data.activity.as_ref(), inner, canvas);
+    view_submissions(assignment, &data.activity, inner, canvas);
     let inner = padded(canvas.pane(panes[1], "Scores", false));
     view_scores(&data.statistics, inner, canvas);
     if let Some(activity) = tested {
@@ -70,12 +70,12 @@ fn below(area: Rect) -> Rect {
     Rect { y: area.y.saturating_add(1), height: area.height.saturating_sub(1), ..area }
 }
 
-fn describe_submissions(assignment: &v1::Assignment, activity: Option<&v1::GetActivityResponse>) -> String {
+fn describe_submissions(assignment: &v1::Assignment, activity: &v1::GetActivityResponse) -> String {
     if assignment::is_on_paper(assignment) {
         return "Nothing to submit".into();
     }
     let counts = assignment.counts.unwrap_or_default();
-    let late = activity.filter(|it| it.late > 0).map(|it| format!(", {} late", it.late)).unwrap_or_default();
+    let late = if activity.late > 0 { format!(", {} late", activity.late) } else { String::new() };
     format!("{} of {} submitted{late}", counts.submitted, counts.students)
 }
 
@@ -100,16 +100,12 @@ fn view_scores(statistics: &v1::GetStatisticsResponse, area: Rect, canvas: &mut 
 
 fn view_submissions(
     assignment: &v1::Assignment,
-    activity: Option<&v1::GetActivityResponse>,
+    activity: &v1::GetActivityResponse,
     area: Rect,
     canvas: &mut Canvas<'_>,
 ) {
     let ctx = canvas.ctx;
     canvas.line(area, Line::styled(describe_submissions(assignment, activity), ctx.theme.dim));
-    let Some(activity) = activity else {
-        let notice = "Submissions per day need a server of version 0.3 or later.";
-        return canvas.lines(below(area), text::wrapped(notice, area.width, ctx.theme.dim));
-    };
     let days = per_day(&activity.submitted_at_ms, usize::from(area.width) / 2, ctx);
     if let (Some((first, _)), Some((last, _))) = (days.first(), days.last()) {
         let counts: Vec<u32> = days.iter().map(|(_, count)| *count).collect();
@@ -158,12 +154,12 @@ fn view_tests(activity: &v1::GetActivityResponse, area: Rect, canvas: &mut Canva
 }
 
 fn plain_lines(assignment: &v1::Assignment, data: &ChartData, ctx: &RenderContext) -> Vec<String> {
-    let activity = data.activity.as_ref();
-    let days = activity.map(|activity| per_day(&activity.submitted_at_ms, PLAIN_DAYS, ctx)).unwrap_or_default();
+    let activity = &data.activity;
+    let days = per_day(&activity.submitted_at_ms, PLAIN_DAYS, ctx);
     let days = days.iter().filter(|(_, count)| *count > 0).map(|(day, count)| format!("{}: {count}", day_label(*day)));
     let submissions: Vec<String> = [describe_submissions(assignment, activity)].into_iter().chain(days).collect();
     let mut lines = vec![submissions.join("; "), format!("Scores: {}", describe_scores(&data.statistics, u16::MAX))];
-    let failed = activity.iter().flat_map(|activity| &activity.failed_tests).take(3);
+    let failed = activity.failed_tests.iter().take(3);
     let failed: Vec<String> = failed.map(|test| format!("{} ({})", text::clean(&test.name), test.students)).collect();
     lines.extend((!failed.is_empty()).then(|| format!("Most failed tests: {}", failed.join(", "))));
     lines

@@ -40,7 +40,7 @@ fn agenda(course: &str, busy: bool) -> CourseAgenda {
 /// Returns an assignment's charts. Only hw1 has submissions.
 fn charts(hw: &AssignmentRef) -> ChartData {
     if hw.assignment != "hw1" {
-        return ChartData { activity: Some(v1::GetActivityResponse::default()), ..ChartData::default() };
+        return ChartData::default();
     }
     let per_day = [(6, 1), (4, 2), (3, 1), (2, 3), (1, 5), (0, 7)];
     let times = per_day.into_iter().flat_map(|(days_ago, count)| vec![NOW - days_ago * DAY - HOUR; count]);
@@ -51,7 +51,7 @@ fn charts(hw: &AssignmentRef) -> ChartData {
         tested: 19,
         failed_tests: failed.map(|(name, students)| v1::FailedTest { name: name.into(), students }).into(),
     };
-    ChartData { statistics: statistics(hw), activity: Some(activity) }
+    ChartData { statistics: statistics(hw), activity }
 }
 
 fn who_am_i(user: v1::User) -> v1::WhoAmIResponse {

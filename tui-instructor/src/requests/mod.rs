@@ -8,7 +8,7 @@ pub mod tests;
 use lectern_features::courses::section::{InSection, Section};
 use lectern_features::deadlines::{extension_request, late_work};
 use lectern_proto::v1::{self, EventKind};
-use lectern_session::{OptionalRead as _, Query, Result, Session};
+use lectern_session::{Query, Result, Session};
 use lectern_text::format::regrade_state;
 
 use crate::grading::regrades::RegradeRequests;
@@ -190,13 +190,12 @@ impl Query for Requests {
         let late_work =
             session.list(v1::ListExtensionRequestsRequest { course: course(), ..Default::default() }).await?;
 
-        // Old servers have only late-work requests.
-        let regrades = RegradeRequests { course: course() }.run(session).await.if_available()?;
+        let regrades = RegradeRequests { course: course() }.run(session).await?;
         let extensions = if self.is_instructor {
-            session.list(v1::ListTimeRequestsRequest { course: course(), ..Default::default() }).await.if_available()?
+            session.list(v1::ListTimeRequestsRequest { course: course(), ..Default::default() }).await?
         } else {
-            None
+            Vec::new()
         };
-        Ok(Request::merge(extensions.unwrap_or_default(), late_work, regrades.unwrap_or_default()))
+        Ok(Request::merge(extensions, late_work, regrades))
     }
 }

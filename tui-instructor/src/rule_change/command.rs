@@ -43,9 +43,6 @@ pub async fn apply_all<Q: Call + RuleWrite>(
     session: &Session,
 ) -> Result<Option<Vec<Q::Response>>> {
     let writes: Vec<Request> = requests.iter().map(RuleWrite::to_request).collect();
-    for write in &writes {
-        rule_change::check_server(write, session).await?;
-    }
     let Some(plan) = Box::pin(confirm(&writes, args, scale, session)).await? else { return Ok(None) };
     let mut responses = Vec::new();
     for mut request in requests {
@@ -108,7 +105,7 @@ pub async fn confirm_import(request: &mut impl RuleWrite, args: ImportArgs, sess
 pub async fn show_impact(request: &impl RuleWrite, session: &Session) -> Result<()> {
     if !session.is_json() {
         let writes = [request.to_request()];
-        note_impact(&writes[0], rule_change::preview(&writes, false, session).await?, session);
+        note_impact(&writes[0], Some(rule_change::preview(&writes, false, session).await?), session);
     }
     Ok(())
 }
@@ -152,8 +149,6 @@ pub(super) async fn confirm(
         return session.show(json!({}), || "Nothing was changed.".into()).map(|()| None);
     };
     match &plan.impact {
-        None if args.dry_run => Err(rule_change::old_server("--dry-run")),
-        None if scale => Err(rule_change::old_server("--scale")),
         Some(impact) if args.dry_run => {
             let mut lowered = None;
             if impact.frozen > 0 && !args.lower {
@@ -188,7 +183,7 @@ pub(super) async fn confirm(
 /// Previews writes that are sent without a question.
 pub(super) async fn preview_for_warning(writes: &[Request], lower: bool, session: &Session) -> Result<Option<Impact>> {
     match rule_change::preview(writes, lower, session).await {
-        Ok(impact) => Ok(impact),
+        Ok(impact) => Ok(Some(impact)),
         Err(error @ Error::Unreachable { .. }) => Err(error),
         // The write decides the outcome. It may resume an earlier attempt, after which its preview is refused.
         Err(_) => Ok(None),
@@ -240,7 +235,7 @@ pub async fn recalculate(
         rule_change::review(&writes, Consent { lower: args.lower, scale: false }, &User::Absent, session).await?
     };
     let Some(plan) = plan else { return Ok(()) };
-    let impact = plan.impact.ok_or_else(|| rule_change::old_server("recalculating"))?;
+    let impact = plan.impact.unwrap_or_default();
     request.lower = plan.lower;
     send_as_is(request, session).await?;
     records::wait_for_recalculation(&lectern_session::args::CourseArg::new(&course), session).await?;

@@ -2,11 +2,10 @@
 
 use std::collections::{BTreeMap, HashSet};
 
-use lectern_client::Reason;
 use lectern_features::json;
+use lectern_proto::v1;
 use lectern_proto::v1::rule_change::Request;
-use lectern_proto::{Release, v1};
-use lectern_session::{Error, OptionalRead as _, Result, Session};
+use lectern_session::{OptionalRead as _, Result, Session};
 use lectern_text::{self as text, format};
 use serde_json::{Value, json};
 
@@ -212,13 +211,12 @@ pub(super) fn describe(change: &v1::ScoreChange) -> String {
     }
 }
 
-/// Asks the server how `requests`, applied in order, would change grades. They must all be for the same course. Returns
-/// `None` if the server is too old for previews.
-pub async fn preview(requests: &[Request], lower: bool, session: &Session) -> Result<Option<Impact>> {
+/// Asks the server how `requests`, applied in order, would change grades. They must all be for the same course.
+pub async fn preview(requests: &[Request], lower: bool, session: &Session) -> Result<Impact> {
     let mut impact = Impact::default();
-    let Some(first) = requests.first() else { return Ok(Some(impact)) };
+    let Some(first) = requests.first() else { return Ok(impact) };
     if requests.len() == 1 && !writes::may_change_rules(first, session).await {
-        return Ok(Some(impact));
+        return Ok(impact);
     }
     let changes = requests.iter().map(|write| v1::RuleChange { request: Some(writes::with_lower(write, lower)) });
     let mut request = v1::PreviewRuleChangesRequest {
@@ -227,11 +225,7 @@ pub async fn preview(requests: &[Request], lower: bool, session: &Session) -> Re
         page_token: String::new(),
     };
     loop {
-        let mut page = match session.call(request.clone()).await {
-            Ok(page) => page,
-            Err(error) if is_too_old(&error, session).await => return Ok(None),
-            Err(error) => return Err(error),
-        };
+        let mut page = session.call(request.clone()).await?;
         request.page_token = std::mem::take(&mut page.next_page_token);
         impact.add(page);
         if request.page_token.is_empty() {
@@ -244,15 +238,7 @@ pub async fn preview(requests: &[Request], lower: bool, session: &Session) -> Re
         let totals = book.rows.into_iter().filter_map(|row| Some((row.student?.username, row.total?)));
         impact.totals_before = totals.collect();
     }
-    Ok(Some(impact))
-}
-
-/// Returns true if a preview failed because the server is too old. An old server doesn't know the call, and a partly
-/// upgraded cluster refuses with `WRONG_STATE`. Both errors have other causes too, so this also checks the cluster's
-/// feature level.
-async fn is_too_old(error: &Error, session: &Session) -> bool {
-    (error.is_unknown_call() || error.has_reason(Reason::WrongState))
-        && session.supports(Release::V0_3).await.is_ok_and(|has_previews| !has_previews)
+    Ok(impact)
 }
 
 #[cfg(test)]
@@ -308,7 +294,7 @@ mod tests {
         impact.letter_changes = vec![v1::LetterChange { student: Some(ada()), before: "B".into(), after: "A".into() }];
         assert!(!impact.is_caused_by(&deletion) && impact.is_caused_by(&policy));
 
-        // An older server doesn't say which of the two grades the letter belongs to.
+        // Without a change of the final grade, the letter is that of the current grade.
         impact.total_changes.clear();
         assert!(impact.is_caused_by(&deletion));
     }

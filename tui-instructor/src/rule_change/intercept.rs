@@ -9,7 +9,7 @@ use lectern_proto::v1::{self, RerunAction};
 use lectern_session::{Error, Result, Review, Session};
 
 use super::command::{advise_on_scaling, cancelled, confirm, finish, preview_for_warning};
-use super::{ConsentArgs, Plan, check_server, scores, undo, writes};
+use super::{ConsentArgs, Plan, scores, undo, writes};
 
 /// Takes over the call if `request` can change grades. This is the [reviewer](lectern_session::Reviewer) of all the
 /// program's sessions.
@@ -41,8 +41,6 @@ async fn review_and_send(write: Request, session: &Session) -> Result<AnyRespons
 
 /// Asks the user of a screen to confirm the write, if it changes grades.
 async fn ask(write: &Request, session: &Session) -> Result<Plan> {
-    check_server(write, session).await?;
-
     let lower = writes::may_lower(write);
     if is_for_draft(write, session).await? {
         return Ok(Plan { lower, ..Plan::default() });

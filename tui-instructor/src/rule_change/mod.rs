@@ -11,7 +11,6 @@ pub mod command;
 mod impact;
 mod intercept;
 pub mod keys;
-mod old_servers;
 mod question;
 mod review;
 mod scores;
@@ -32,7 +31,6 @@ pub use args::{ConsentArgs, ImportArgs};
 pub use command::{apply, apply_all, cancelled, confirm_import, send_as_is, user};
 pub use impact::{Impact, preview};
 pub use intercept::intercept;
-pub use old_servers::{check_server, old_server, require, require_new_server};
 pub use question::{Answer, Prompt, Question, User};
 pub use scores::ScoreReview;
 pub use writes::{RuleWrite, course};
@@ -67,10 +65,10 @@ pub struct Plan {
 
 /// Previews how the writes affect grades, and asks the user to confirm them. Returns `None` if the user cancels.
 ///
-/// Asks nothing if no grade changes, or if the server is too old for previews.
+/// Asks nothing if no grade changes.
 pub async fn review(writes: &[Request], consent: Consent, user: &User<'_>, session: &Session) -> Result<Option<Plan>> {
     let mut plan = Plan { lower: consent.lower, ..Plan::default() };
-    let Some(mut impact) = preview(writes, consent.lower, session).await? else { return Ok(Some(plan)) };
+    let mut impact = preview(writes, consent.lower, session).await?;
     let mut writes = writes.to_vec();
 
     if let Some((scaling, from, to)) = scaling(&writes, &impact, session).await? {
@@ -80,7 +78,7 @@ pub async fn review(writes: &[Request], consent: Consent, user: &User<'_>, sessi
             Answer::No => plan.unscaled_from = Some(from),
             Answer::Yes => {
                 writes.push(Request::ChangeGrades(scaling.clone()));
-                impact = preview(&writes, consent.lower, session).await?.unwrap_or(impact);
+                impact = preview(&writes, consent.lower, session).await?;
                 plan.scaling = Some(scaling);
             }
         }
@@ -89,7 +87,8 @@ pub async fn review(writes: &[Request], consent: Consent, user: &User<'_>, sessi
     if user.is_present() && !impact.is_empty() {
         // Unless lowering is allowed, a posted grade keeps its score and the preview only reports it as frozen. Preview
         // again with lowering allowed, to find out which of the frozen grades would fall.
-        let lowered = if impact.frozen > 0 && !consent.lower { preview(&writes, true, session).await? } else { None };
+        let lowered =
+            if impact.frozen > 0 && !consent.lower { Some(preview(&writes, true, session).await?) } else { None };
         if let Some(lowered) = lowered.filter(|lowered| lowered.posted_down > impact.posted_down) {
             match user.ask(Question::lower(lowered.posted_down - impact.posted_down, lowered.clone())).await? {
                 Answer::Cancel => return Ok(None),

@@ -299,6 +299,15 @@ fn versions(facts: &Facts, report: &mut Report) -> String {
         let remedy = "Install the newest release on the others, and restart them one at a time.";
         report.add(Level::Warning, format!("They differ: {}.", list.join(", ")), remedy);
     }
+    if let Some(node) = facts.answers().find(|node| !node.refused_in_upgrade.is_empty()) {
+        let message = format!(
+            "The upgrade refused changes that were still in the old release's log: {}.",
+            node.refused_in_upgrade.join(", ")
+        );
+        let remedy = "The old release may have refused them too. `lectern-instructor audit list --action upgrade.refuse` \
+                      says who made them and why they failed. This warning ends after 30 days.";
+        report.add(Level::Warning, message, remedy);
+    }
     format!("Release {}, feature level {}.", versions.first().unwrap_or(&"?"), facts.cluster.feature_level)
 }
 
@@ -321,7 +330,8 @@ fn workers(facts: &Facts, kind: WorkerKind, report: &mut Report) -> String {
     };
 
     let accounts: Vec<&WorkerStatus> = list.workers.iter().filter(|worker| worker.kind() == kind).collect();
-    for WorkerStatus { username, token_expires_at_ms, running, address, pause_reason, .. } in accounts.iter().copied() {
+    for worker in &accounts {
+        let WorkerStatus { username, token_expires_at_ms, running, address, pause_reason, .. } = worker;
         let suspend = format!("If it is gone for good: `lectern-instructor account suspend {username}`.");
         let left_ms = token_expires_at_ms.map_or(0, |at_ms| at_ms - facts.now_ms);
         let renew = format!("Join again: {add}. {suspend}");
@@ -332,6 +342,9 @@ fn workers(facts: &Facts, kind: WorkerKind, report: &mut Report) -> String {
         } else if let Some(why) = facts.unreachable_tutors.get(username).filter(|_| left_ms > 0) {
             let message = format!("{username} can't be reached at {address}: {why}.");
             report.add(Level::Problem, message, format!("{restart}, and open the port. For a new certificate: {add}."));
+        } else if worker.has_other_format {
+            let message = format!("{username} gets no work: {pause_reason}.{waiting}");
+            report.add(Level::Problem, message, "Install the nodes' release on its machine, and restart it.");
         } else if !pause_reason.is_empty() {
             let message = format!("{username} is paused: {}.{waiting}", pause_reason.trim_end_matches('.'));
             report.add(Level::Problem, message, "Run `sudo lectern-runner check` on its machine.");
@@ -440,7 +453,7 @@ mod tests {
     fn each_fault_is_reported_exactly_once() {
         use Level::{Problem, Warning};
         type Fault = fn(&mut Facts);
-        let faults: [(Fault, &str, Level, &str); 32] = [
+        let faults: [(Fault, &str, Level, &str); 34] = [
             (|it| maintenance(it).backup_failures = vec![failed_prune()], "backups", Problem, "fix the cause"),
             (|it| maintenance(it).backup_keeps_versions = true, "backups", Warning, "noncurrent"),
             (|it| node(it).other_histories = other(v1::HistoryKind::Recovered), "nodes", Problem, "Keep this cluster"),
@@ -468,8 +481,10 @@ mod tests {
             (|it| maintenance(it).last_backup_at_ms = Some(NOW - 2 * DAY_MS), "backups", Problem, "timer"),
             (|it| maintenance(it).backup_shares_disk = true, "backups", Warning, "another disk"),
             (|it| node(it).version = "0.2.0".into(), "versions", Warning, "newest"),
+            (|it| node(it).refused_in_upgrade = vec!["entry 372 (SetGrade)".into()], "versions", Warning, "audit"),
             (|it| accounts(it)[0].running = false, "runners", Problem, "systemctl"),
             (|it| accounts(it)[0].pause_reason = "no sandbox".into(), "runners", Problem, "lectern-runner check"),
+            (|it| accounts(it)[0].has_other_format = true, "runners", Problem, "Install the nodes' release"),
             (|it| drop(accounts(it).remove(0)), "runners", Problem, "add runner"),
             (|it| accounts(it)[1].token_expires_at_ms = Some(NOW + DAY_MS), "tutors", Warning, "add tutor"),
             (|it| drop(it.unreachable_tutors.insert("t".into(), "refused".into())), "tutors", Problem, "port"),

@@ -13,7 +13,6 @@ use std::time::Duration;
 
 use lectern_client::{ClusterAddress, Code, Reason, Trust};
 use lectern_features::cluster::Cluster;
-use lectern_proto::Release;
 use lectern_proto::v1::{ListWorkersRequest, ListWorkersResponse, WorkerKind, WorkerStatus};
 use lectern_session::{Error, Result, Session};
 use lectern_text as text;
@@ -100,9 +99,6 @@ async fn check_with(session: &Session, local_free_bytes: Option<u64>) -> Result<
         None => (Queue::Unknown, Err("the cluster has no leader".into())),
         Some(Err(error)) if error.has_reason(Reason::NotAnOperator) => {
             (Queue::Hidden, Err("only operators can see them".into()))
-        }
-        Some(Err(_)) if cluster.feature_level < Release::V0_3.feature_level() => {
-            (Queue::Unknown, Err("the nodes run an older release".into()))
         }
         Some(Err(error)) => (Queue::Unknown, Err(error.to_string())),
     };

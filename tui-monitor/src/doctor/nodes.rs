@@ -19,6 +19,12 @@ pub(super) fn check(facts: &Facts, report: &mut Report) -> String {
                 "Run `doctor` on another node. If the others work, repair this machine's network. Don't `recover` \
                  unless you know that they are gone."
             }
+            Condition::Upgrading if health.upgraded_voters() < health.majority() => {
+                "Start another node with the new release. See docs/operating/upgrades.md."
+            }
+            Condition::Upgrading => {
+                "Wait with `lectern-monitor status --wait-healthy 10m`, and stop no node meanwhile."
+            }
             Condition::DisksFull => "Make room on most nodes; see the findings about disks.",
             Condition::PacketsLost => {
                 "Repair the links below. Meanwhile, let another node lead: `lectern-monitor transfer-leader NODE`."
@@ -33,6 +39,10 @@ pub(super) fn check(facts: &Facts, report: &mut Report) -> String {
         report.add(Level::Problem, health.summary("node"), remedy);
     } else if facts.answers().any(has_hung_disk) {
         report.add(Level::Problem, health.summary("node"), "See the finding about disks.");
+    }
+
+    for sentence in health.upgrade_sentences() {
+        report.add(Level::Warning, sentence, "Finish the upgrade in one sitting. See docs/operating/upgrades.md.");
     }
 
     for (number, node) in cluster.nodes.iter().filter(|(number, _)| !explained.contains(number)) {
@@ -115,7 +125,7 @@ fn replication(facts: &Facts, health: &Health, node: &NodeStatus, report: &mut R
     let cluster = &facts.cluster;
     let NodeStatus { node_id, peer_address, .. } = node;
     let is_joining = |number| cluster.member_status(number) == Some(MemberStanding::Joining);
-    if is_joining(*node_id) {
+    if is_joining(*node_id) || health.state(*node_id).is_some_and(NodeState::is_held_by_upgrade) {
         return;
     }
 

@@ -31,7 +31,11 @@ pub fn between(before: &Cluster, after: &Cluster, at_ms: i64) -> Vec<Event> {
             None => vec![EventKind::Joined],
         };
         let membership = before.member(*number).zip(after.member(*number));
-        let membership = membership.map(|(before, after)| membership_changes(before, after)).unwrap_or_default();
+        let mut membership = membership.map(|(before, after)| membership_changes(before, after)).unwrap_or_default();
+        // The leader isn't meant to reach a node with another data format.
+        if health_after.state(*number).is_some_and(NodeState::is_held_by_upgrade) {
+            membership.retain(|kind| *kind != EventKind::Degraded);
+        }
         let state = state_change(health_before.state(*number), health_after.state(*number));
         let kinds = status_events.into_iter().chain(state).chain(membership);
         events.extend(kinds.map(|kind| Event { at_ms, node: Some(*number), kind }));

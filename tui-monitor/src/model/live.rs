@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use lectern_client::cluster::Health;
+use lectern_client::cluster::{Health, NodeState};
 use lectern_features::cluster::{Cluster, Member};
 use lectern_proto::v1::{self, GetStatusResponse, LeadershipChange, NodeStatus, SnapshotTransfer};
 use lectern_tui_kit::cluster::election_ms;
@@ -249,8 +249,9 @@ impl Live {
 
     /// Describes what happens next to a member. For a drained node, this says whether it can be switched off.
     pub fn next_step<'a>(&self, member: &'a v1::Member) -> &'a str {
-        // A stalled leader calls its healthy followers offline, because they acknowledge nothing.
-        if member.next.starts_with("offline ") && self.health.is_up(member.node_id) {
+        // A leader calls healthy nodes offline if it is stalled, or if they have another data format.
+        let is_held = self.health.state(member.node_id).is_some_and(NodeState::is_held_by_upgrade);
+        if member.next.starts_with("offline ") && (is_held || self.health.is_up(member.node_id)) {
             return "";
         }
 

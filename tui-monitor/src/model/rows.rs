@@ -111,6 +111,7 @@ impl Live {
 pub fn role_label(member: &Member, state: NodeState) -> &'static str {
     match state {
         NodeState::CutOff | NodeState::Stalled | NodeState::Waiting | NodeState::Connecting => state.label(),
+        _ if state.is_held_by_upgrade() => state.label(),
         _ => member.role(),
     }
 }

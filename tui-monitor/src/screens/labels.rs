@@ -58,6 +58,7 @@ pub fn role(row: &Row, ctx: &RenderContext) -> Span<'static> {
         "unreachable" => theme.bad,
         _ if row.state.is_impaired() => theme.bad,
         "candidate" | "waiting" => theme.warn,
+        _ if row.state.is_held_by_upgrade() => theme.warn,
         _ if row.is_leader => theme.accent,
         _ => theme.text,
     };

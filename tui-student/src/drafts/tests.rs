@@ -458,7 +458,7 @@ fn ctrl_c_saves_draft_and_quits() {
 }
 
 /// Returns a draft with a second letter, after the leader has answered the save of the first in this way.
-fn typing_after(busy: bool, autosave_interval_ms: u32) -> Harness<Student> {
+fn typing_after(autosave_interval_ms: u32) -> Harness<Student> {
     let mut harness = open(Draft::new(sample_assignment()));
     harness.serve(&mut ServerMode::Empty);
     harness.type_text("a");
@@ -466,7 +466,7 @@ fn typing_after(busy: bool, autosave_interval_ms: u32) -> Harness<Student> {
     finish_pause(&mut harness);
     let save = harness.take(|effect| matches!(effect, Effect::SaveDraft { .. })).unwrap();
     let saved = Some(v1::DraftRevision { revision: 1, ..Default::default() });
-    let response = v1::SaveDraftResponse { saved, busy, autosave_interval_ms, ..Default::default() };
+    let response = v1::SaveDraftResponse { saved, autosave_interval_ms, ..Default::default() };
     harness.finish(&save, vec![Message::DraftSaved(Ok(response))]);
 
     harness.type_text("b");
@@ -475,18 +475,15 @@ fn typing_after(busy: bool, autosave_interval_ms: u32) -> Harness<Student> {
 
 #[test]
 fn leader_names_the_autosave_interval() {
-    // An interval of 0 comes from an older release.
-    for (busy, interval_ms, expected_ms) in
-        [(false, 0, 1_500), (true, 0, 5_000), (true, 1_500, 1_500), (false, 7_000, 7_000), (false, 60_000, 10_000)]
-    {
-        let harness = typing_after(busy, interval_ms);
+    for (interval_ms, expected_ms) in [(1_500, 1_500), (7_000, 7_000), (60_000, 10_000)] {
+        let harness = typing_after(interval_ms);
         assert!(harness.effects().any(|effect| matches!(effect, Effect::Pause { ms } if *ms == expected_ms)));
     }
 }
 
 #[test]
 fn failed_local_save_ends_the_wait_for_a_busy_leader() {
-    let mut harness = typing_after(false, 10_000);
+    let mut harness = typing_after(10_000);
     let write = harness.take(|effect| matches!(effect, Effect::SaveLocalDraft(..))).unwrap();
     harness.finish(&write, vec![Message::Kept(Err(unreachable()))]);
 
@@ -497,7 +494,7 @@ fn failed_local_save_ends_the_wait_for_a_busy_leader() {
 
 #[test]
 fn busy_leader_stretches_autosave_until_leaving() {
-    let mut harness = typing_after(false, 10_000);
+    let mut harness = typing_after(10_000);
     harness.keys("esc esc");
     assert_eq!(pending_saves(&harness), [("ab".into(), 1)]);
 }

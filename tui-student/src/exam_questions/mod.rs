@@ -7,26 +7,9 @@ pub mod screen;
 mod tests;
 
 use lectern_features::messages::threads::ExamQuestions;
-use lectern_proto::{Release, v1};
-use lectern_session::{Query, Result, Session};
+use lectern_proto::v1;
 
 use crate::app::model::AssignmentRef;
-
-/// The threads about a quiz or an exam, or `None` if the server is too old to take questions during an exam.
-#[derive(Clone, Debug, PartialEq)]
-pub struct QuestionsIfAllowed(pub AssignmentRef);
-
-impl Query for QuestionsIfAllowed {
-    type Output = Option<Vec<v1::Thread>>;
-    const EVENTS: &[v1::EventKind] = &[];
-
-    async fn run(&self, session: &Session) -> Result<Self::Output> {
-        if !session.supports(Release::V0_6).await? {
-            return Ok(None);
-        }
-        query(&self.0).run(session).await.map(Some)
-    }
-}
 
 fn query(exam: &AssignmentRef) -> ExamQuestions {
     ExamQuestions { exam: exam.clone(), open_only: false }

@@ -5,7 +5,7 @@ use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, OPEN, Scope};
 use lectern_tui_kit::list_screen::{ListScreen, Listing, Rows};
 use lectern_tui_kit::operation::Job;
-use lectern_tui_kit::screen::{Cx, Tone};
+use lectern_tui_kit::screen::Cx;
 use lectern_tui_kit::shared::discussion::{Role, ThreadScreen, WriteScreen};
 use lectern_tui_kit::text;
 use lectern_tui_kit::widgets::live_table::LiveTable;
@@ -13,7 +13,7 @@ use lectern_tui_kit::widgets::table::{Column, Table, Width};
 use ratatui::text::Line;
 
 use super::keys::{ASK_AGAIN, EXAM_QUESTIONS_SCOPE};
-use super::{QuestionsIfAllowed, has_new_answer, is_own_question, query};
+use super::{has_new_answer, is_own_question, query};
 use crate::app::model::{AssignmentRef, Model};
 use crate::app::program::Student;
 
@@ -28,11 +28,7 @@ pub fn open(exam: &AssignmentRef, cx: &mut Cx<'_, Student>) {
     let exam = exam.clone();
     cx.model.asked_about = Some(exam.clone());
 
-    cx.start(Job::query(QuestionsIfAllowed(exam.clone()), move |threads, cx: &mut Cx<'_, Student>| {
-        let Some(threads) = threads else {
-            return cx.toast(Tone::Bad, "This server can't take questions during an exam. Ask the proctor.");
-        };
-
+    cx.start(Job::query(query(&exam), move |threads, cx: &mut Cx<'_, Student>| {
         if let Some(answered) = threads.iter().find(|it| has_new_answer(it)) {
             cx.push(ThreadScreen::new(answered.clone(), Role::Student));
         } else if threads.iter().any(is_own_question) {

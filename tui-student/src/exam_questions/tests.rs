@@ -37,15 +37,7 @@ fn event(kind: EventKind, is_forum_post: bool) -> WatchItem {
 
 fn press_f6(app: &mut Harness<Student>, threads: Vec<v1::Thread>) {
     app.keys("f6");
-    app.answer_query::<super::QuestionsIfAllowed>(Ok(Some(threads)));
-}
-
-#[test]
-fn old_server_is_reported_before_typing() {
-    let mut app = in_quiz();
-    app.keys("f6");
-    app.answer_query::<super::QuestionsIfAllowed>(Ok(None));
-    app.assert_shows("Ask the proctor.");
+    app.answer_query::<super::ExamQuestions>(Ok(threads));
 }
 
 #[test]

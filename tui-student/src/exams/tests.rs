@@ -78,7 +78,7 @@ impl Sitting {
             timed_out: self.clock.timed_out,
             now_ms,
         };
-        let announcements = Announcements { all: self.announcements.clone(), is_from_old_server: false };
+        let announcements = Announcements { all: self.announcements.clone() };
         let unsent = if self.digest == 1 { Vec::new() } else { vec![folder().join("sort.py")] };
         let scan = |effect: &Effect| {
             let files = vec![PickedFile { name: "sort.py".into(), size: 212 }];

@@ -5,7 +5,7 @@ use lectern_features::coursework::assignment::unsubmitted_status;
 use lectern_features::coursework::{source, transfer};
 use lectern_features::deadlines::late_rule;
 use lectern_features::grading::course_grade::{current_grade, final_grade};
-use lectern_features::grading::{course_grade, explanation, rubric, score_parts, what_if};
+use lectern_features::grading::{course_grade, explanation, rubric, what_if};
 use lectern_features::json;
 use lectern_proto::v1;
 use lectern_session::args::{AssignmentRef, CourseArg};
@@ -107,7 +107,7 @@ async fn what_if(course: &CourseArg, scores: &[WhatIfScoreArg], session: &Sessio
         what_if: what_if::to_request(&scores),
         ..Default::default()
     };
-    let projected = what_if::projection(&grades, &session.call(request).await?, &scores);
+    let projected = session.call(request).await?.projection.unwrap_or_default();
     let then = projected.total.clone().unwrap_or_default();
     let now = last_page.total.clone().unwrap_or_default();
     let value = json!({
@@ -173,7 +173,7 @@ fn describe(
     let grade = row.grade.clone().unwrap_or_default();
     let mut lines = vec![format!("{}: {} ({})", text::clean(&row.title), score(row), status(row, work))];
     lines.extend(explanation::of_grade(&grade, explanation));
-    lines.extend(rubric::describe_marks(&grade.marks, score_parts::adjustment(&grade)));
+    lines.extend(rubric::describe_marks(&grade.marks, grade.adjustment));
     if !grade.feedback.is_empty() {
         lines.push(text::clean_body(&grade.feedback));
     }

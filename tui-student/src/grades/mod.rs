@@ -70,8 +70,7 @@ impl Query for MyGrades {
 
     async fn run(&self, session: &Session) -> Result<Self::Output> {
         let (rows, page) = fetch_with(&self.course, &self.scores, session).await?;
-        let what_if =
-            (!self.scores.is_empty()).then(|| (self.scores.clone(), what_if::projection(&rows, &page, &self.scores)));
+        let what_if = page.projection.filter(|_| !self.scores.is_empty()).map(|it| (self.scores.clone(), it));
         let unsubmitted = fetch_unsubmitted(&self.course, &rows, session).await?;
         Ok(Grades {
             rows,

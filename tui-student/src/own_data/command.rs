@@ -11,8 +11,8 @@ use lectern_features::json;
 use lectern_features::messages::threads::{closed_forum_note, list_threads};
 use lectern_features::quizzes::{practice, quiz, quiz_json};
 use lectern_files::safe_filename;
+use lectern_proto::v1;
 use lectern_proto::v1::own_field;
-use lectern_proto::{Release, v1};
 use lectern_session::args::{AssignmentRef, CourseArg};
 use lectern_session::{Result, Session};
 use serde_json::{Value, json};
@@ -26,9 +26,7 @@ pub async fn run(args: OwnDataArgs, session: &Session) -> Result<()> {
         .iter()
         .map(|token| json!({"name": token.name, "made_at": json::time(Some(token.created_at_ms))}))
         .collect();
-    let has_keys = session.supports(Release::V0_2).await?;
-    let keys = if has_keys { ssh::keys(session).await? } else { Vec::new() };
-    let keys: Value = keys.iter().map(ssh::key_json).collect();
+    let keys: Value = ssh::keys(session).await?.iter().map(ssh::key_json).collect();
     let account = json!({"account": json::user(&me), "tokens": names, "ssh_keys": keys});
     let mut files = vec![json_file("account.json", &account)];
     for left in [false, true] {
@@ -47,16 +45,7 @@ pub async fn run(args: OwnDataArgs, session: &Session) -> Result<()> {
 /// Adds a `records.json` to the export for the account and for each course. Also adds the files that the records refer
 /// to, unless those files are already in the export.
 async fn add_records(files: &mut Vec<MirrorFile>, session: &Session) -> Result<()> {
-    let records = match session.list(v1::ListOwnRecordsRequest::default()).await {
-        Ok(records) => records,
-        Err(error) if error.is_unknown_call() => {
-            lectern_session::output::note(
-                "The server is too old to list all records about you, so there is no records.json.",
-            );
-            return Ok(());
-        }
-        Err(error) => return Err(error),
-    };
+    let records = session.list(v1::ListOwnRecordsRequest::default()).await?;
     let mut paths: BTreeMap<String, String> = BTreeMap::new();
     for wanted in &*files {
         if let Content::Stored(file) = &wanted.content {
@@ -166,8 +155,8 @@ async fn assignment_files(name: &AssignmentRef, dir: &str, session: &Session) ->
                     found.iter().map(|it| json_file(&format!("{attempt_dir}-check.json"), &check::to_json(it))),
                 );
             }
-            // Older servers either have no check results, or hide the results from students who have left the course.
-            Err(error) if error.is_refused_for(Reason::NotFound) || error.is_unknown_call() => {}
+            // The assignment may be hidden from a student who has left the course.
+            Err(error) if error.is_refused_for(Reason::NotFound) => {}
             Err(error) => return Err(error),
         }
     }
@@ -176,7 +165,7 @@ async fn assignment_files(name: &AssignmentRef, dir: &str, session: &Session) ->
         Ok(answer) => {
             files.extend(answer.draft.iter().map(|it| json_file(&format!("{dir}/draft.json"), &json::draft(it))));
         }
-        Err(error) if error.is_refused_for(Reason::NotFound) || error.is_unknown_call() => {}
+        Err(error) if error.is_refused_for(Reason::NotFound) => {}
         Err(error) => return Err(error),
     }
     let requests: Vec<v1::ExtensionRequest> = session

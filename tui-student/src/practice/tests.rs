@@ -226,20 +226,6 @@ fn chosen_topic_stays_while_there_is_more_to_gain() {
 }
 
 #[test]
-fn older_server_asks_without_rounds() {
-    let mut harness = open(PracticeScreen::new("cs101", ""));
-    harness.answer_query::<NextQuestion>(Ok(v1::PracticeQuestion { round: None, ..question() }));
-    harness.assert_shows("Question 7");
-
-    harness.keys("2 enter");
-    let answer = Answer { chosen: vec![2], ..Default::default() };
-    let answered = v1::AnswerPracticeResponse { round: None, ..answer_response(&answer) };
-    harness.answer_change::<v1::AnswerPracticeRequest>(Ok(answered));
-    harness.assert_shows("1 of 1 right");
-    harness.assert_shows("loops: developing 68%");
-}
-
-#[test]
 fn backticks_stay_if_they_tell_options_apart() {
     for (other, expected) in [("pwd", "( ) ls"), ("ls", "( ) `ls`")] {
         let mut asked = question();

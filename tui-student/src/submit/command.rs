@@ -172,7 +172,7 @@ fn choice_question(details: &v1::GetAssignmentResponse, outcome: &SubmitOutcome)
     if !submission.late || counted.locked || counted.because() != v1::CountsBecause::OnTime {
         return None;
     }
-    let assignment = details.assignment.as_ref().filter(|assignment| assignment.late_terms.is_some())?;
+    let assignment = details.assignment.as_ref()?;
     let cost = late_rule::cost_at(assignment, submission.submitted_at_ms, "That");
     let (new, cost) = (submission.attempt, cost.unwrap_or_else(|| "That costs nothing.".into()));
     Some((new, format!("Attempt {new} can count instead of attempt {}. {cost}", counted.attempt)))

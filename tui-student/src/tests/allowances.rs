@@ -3,7 +3,7 @@
 use lectern_proto::v1;
 use lectern_tui_kit::testkit::Harness;
 
-use super::fixtures::{assignments, late_policy};
+use super::fixtures::{assignments, late_policy, late_terms};
 use super::server::ServerMode;
 use super::{HOUR_MS, NOW_MS, open, sample_assignment};
 use crate::app::course_screen::Course;
@@ -26,7 +26,7 @@ fn settle(harness: &mut Harness<Student>, mine: v1::MySubmissionState) {
                 .into_iter()
                 .find(|it| it.slug == place.assignment)
                 .expect("the assignment is in the fixture");
-            let found = v1::Assignment { mine: Some(mine), ..found };
+            let found = v1::Assignment { mine: Some(mine), late_terms: late_terms(&mine), ..found };
             (found, NOW_MS)
         });
     });
@@ -97,11 +97,11 @@ fn late_penalty_is_shown_before_submitting() {
         ..Default::default()
     };
     open_assignment(mine).assert_shows("late: 2 late days left, then 10% off per day or part of a day, down to 50%");
-    start_submit(mine).assert_shows("late: 2 late days left, then 10% off");
+    start_submit(mine).assert_shows("uses 1 late day");
     let on_time = v1::MySubmissionState { attempts_used: 1, submitted_at_ms: Some(NOW_MS - 2 * HOUR_MS), ..mine };
     let prompt = start_submit(on_time);
     prompt.assert_shows("on time and still counts");
-    prompt.assert_hides("10% off");
+    prompt.assert_hides("late day");
 }
 
 #[test]

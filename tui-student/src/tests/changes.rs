@@ -230,7 +230,7 @@ fn announce(harness: &mut Harness<Student>, body: &str) {
     let new =
         v1::Announcement { title: "Correction".into(), body: body.into(), created_at_ms: NOW_MS, ..Default::default() };
     let old = v1::Announcement { title: "Welcome".into(), created_at_ms: NOW_MS - DAY_MS, ..Default::default() };
-    harness.answer_query::<LatestAnnouncements>(Ok(Announcements { all: vec![new, old], is_from_old_server: false }));
+    harness.answer_query::<LatestAnnouncements>(Ok(Announcements { all: vec![new, old] }));
 }
 
 #[test]

@@ -209,6 +209,15 @@ pub fn late_policy() -> v1::LatePolicy {
     v1::LatePolicy { deduct: 1_000, interval: v1::LateInterval::Day.into(), floor: 5_000 }
 }
 
+/// Returns the terms that `mine.late_policy` sums up.
+pub fn late_terms(mine: &v1::MySubmissionState) -> Option<v1::LateTerms> {
+    let policy = mine.late_policy?;
+    let step = v1::LateStep { deduct: policy.deduct, every_seconds: 86_400, floor: policy.floor, ..Default::default() };
+    let rule = Some(v1::LateRule { steps: vec![step], allowance: "late-days".into(), ..Default::default() });
+    let payers = vec![v1::LatePayer { student: None, units: mine.late_days_left }];
+    Some(v1::LateTerms { rule, payers, ..Default::default() })
+}
+
 pub fn bare_settings() -> v1::AssignmentSettings {
     v1::AssignmentSettings {
         title: "Sorting a list".into(),
@@ -237,6 +246,7 @@ pub fn assignments() -> Vec<v1::Assignment> {
         }),
         attachments: vec![file("start.py", 2_048)],
         mine: Some(mine),
+        late_terms: late_terms(&mine),
         has_checker: true,
         ..Default::default()
     };
@@ -356,7 +366,7 @@ pub fn grades() -> Grades {
             current_possible: 10 * POINT,
             final_score: 19 * POINT / 2,
             final_possible: 20 * POINT,
-            ..Default::default()
+            usage: v1::GroupUse::Total.into(),
         }],
         total: v1::CourseTotal {
             current: Some(9_500),

@@ -208,7 +208,6 @@ fn shared_answers(mode: ServerMode, call: &mut Call<'_>) {
     call.accept::<MarkAllRead>();
     call.query(|_: &Search| sample(mode, search_results));
     call.query(|_: &lectern_features::messages::threads::ExamQuestions| Vec::new());
-    call.query(|_: &crate::exam_questions::QuestionsIfAllowed| Some(Vec::new()));
     call.query(|_: &ThreadList| sample(mode, threads));
     call.query(|_: &ThreadMessages| sample(mode, conversation));
     call.query(|_: &AnnouncementList| sample(mode, announcements));
@@ -375,10 +374,16 @@ pub fn browser_sign_in_response() -> v1::BeginSingleSignOnResponse {
     v1::BeginSingleSignOnResponse { url, provider_name: "Example University".into(), ..Default::default() }
 }
 
-/// Returns the grades, with the result of what-if scores.
+/// Returns the grades, with the result of what-if scores. The lowest score is dropped, which is a lone what-if score.
+/// Of two, the better one counts beside the real 9.5.
 fn grades_with(scores: &lectern_features::grading::what_if::Scores) -> Grades {
     let grades = grades();
-    let projection =
-        lectern_features::grading::what_if::calculate(&grades.rows, &grades.groups, &grades.policy, scores);
+    let mut total = grades.total.clone();
+    if let Some(Some(best)) = scores.values().max().filter(|_| scores.len() > 1) {
+        total.current = Some((19 * lectern_proto::POINT / 2 + best) * 500 / lectern_proto::POINT);
+    }
+
+    let group_totals = grades.group_totals.clone();
+    let projection = v1::GradeProjection { total: Some(total), group_totals, ..Default::default() };
     Grades { what_if: Some((scores.clone(), projection)), ..grades }
 }

@@ -301,6 +301,7 @@ pub fn obstacle(reason: &str) -> &'static str {
     match Reason::named(reason) {
         Some(Reason::DisksFull) => "the server's disks are full",
         Some(Reason::Busy) => "the server is busy",
+        Some(Reason::ServerTooOld) => "the server is too old for this app",
         _ => "the server is unavailable",
     }
 }

@@ -22,7 +22,7 @@ use tokio::sync::OwnedMutexGuard;
 
 use super::corpus::Corpus;
 use super::course_texts::CourseText;
-use super::material_text::{MaterialText, fetch_pages};
+use super::material_text::fetch_pages;
 use super::quotation::TextFormat;
 use super::sections;
 use super::semantic_ranker::{Ranking, SemanticRanker};
@@ -319,7 +319,7 @@ impl MaterialIndex {
         lock(&self.unreadable).retain(|_, tried| tried.elapsed() < UNREADABLE_RETRY_DELAY);
         for material in materials {
             let digest = versioned_digest(material);
-            let mut current = IndexedText { course: course.into(), title: material.title.clone(), digest };
+            let current = IndexedText { course: course.into(), title: material.title.clone(), digest };
             let is_known = indexed.get(&material.material_id) == Some(&current)
                 || lock(&self.unreadable).contains_key(&current.digest);
             if is_known {
@@ -328,12 +328,8 @@ impl MaterialIndex {
             let read = fetch_pages(client, course, material).await.inspect_err(|error| {
                 tracing::warn!(course, material = material.slug, "its text cannot be read: {error}");
             });
-            if let Some(text) = classify_read(read)? {
-                changes.push(Change::Put(to_search_material(course, material, &text.pages)));
-                if text.is_outdated && material.kind() == v1::MaterialKind::Pdf {
-                    // Read the file again later, when the nodes may have been upgraded.
-                    lock(&self.unreadable).insert(std::mem::take(&mut current.digest), Instant::now());
-                }
+            if let Some(pages) = classify_read(read)? {
+                changes.push(Change::Put(to_search_material(course, material, &pages)));
                 indexed.insert(material.material_id.clone(), current);
                 continue;
             }
@@ -457,10 +453,10 @@ impl Searchable<'_> {
 ///
 /// Returns the pages to index, which are empty if the file is permanently unreadable. Returns `None` if the read should
 /// be retried later.
-fn classify_read(read: Result<MaterialText, ClientError>) -> Result<Option<MaterialText>, ClientError> {
+fn classify_read(read: Result<Vec<v1::Page>, ClientError>) -> Result<Option<Vec<v1::Page>>, ClientError> {
     match read {
         Ok(text) => Ok(Some(text)),
-        Err(error) if error.is_refused_for(Reason::UnreadableFile) => Ok(Some(MaterialText::default())),
+        Err(error) if error.is_refused_for(Reason::UnreadableFile) => Ok(Some(Vec::new())),
         Err(ClientError::Refused { .. }) => Ok(None),
         Err(error) => Err(error),
     }
@@ -641,10 +637,6 @@ mod tests {
         index.sync_course(&client, "cs101", &listing).await.expect("the index syncs");
         index.sync_course(&client, "cs101", &listing).await.expect("the index syncs");
         assert_eq!(node.read_count(), 1);
-        // The fake node also acts like an earlier release, so the file is read again once the retry delay has passed.
-        lock(&index.unreadable).clear();
-        index.sync_course(&client, "cs101", &listing).await.expect("the index syncs");
-        assert_eq!(node.read_count(), 2);
     }
 
     #[tokio::test]

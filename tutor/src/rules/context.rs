@@ -66,12 +66,8 @@ pub(crate) struct QuestionContext {
     pub announcements: Vec<v1::Announcement>,
     /// The materials that the asker may read.
     pub materials: Vec<v1::Material>,
-    /// The asker's course grade. Older nodes don't send it.
+    /// The asker's course grade.
     pub total: Option<v1::CourseTotal>,
-    /// True if the cluster can store the confidence of an answer.
-    pub records_confidence: bool,
-    /// True if the cluster can store the topic of an answer, and the headings of its sources.
-    pub records_topic: bool,
     /// The asker's time zone, or else the course's.
     pub time_zone: String,
     /// The cluster time when the question was read.
@@ -248,7 +244,6 @@ pub(crate) mod tests {
             number: 1,
             message: 1,
             mode: v1::TutorMode::On,
-            records_confidence: true,
             ..QuestionContext::default()
         }
     }

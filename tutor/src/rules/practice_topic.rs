@@ -5,7 +5,7 @@ use super::intent::{has_only, lacks_subject};
 /// Returns the topic to ask for, or an empty text for any.
 ///
 /// `guessed` is the topic that the tutor recognises in the conversation. `released` are the topics that have practice
-/// questions, which older nodes don't list.
+/// questions.
 pub(crate) fn choose(message: &str, guessed: Option<&str>, released: &[String]) -> String {
     let message = message.to_lowercase();
     let typed = message.split_once(" on ").map(|(_, name)| name.trim_end_matches(['.', '?', '!']).trim());

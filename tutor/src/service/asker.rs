@@ -34,7 +34,6 @@ impl QuestionContext {
 
         let mode = prepared.tutor_mode();
         let v1::PrepareAnswerResponse { now_ms, thread, mastery, materials, assignment, published, .. } = prepared;
-        // Older nodes return neither the course nor its assignments.
         let course_info = prepared.course.unwrap_or_default();
         let assignments = fetch_assignments(client, course, prepared.assignments.unwrap_or_default());
         let assignments = assignments.await.map_err(|error| from_cluster_error(&error))?;
@@ -76,7 +75,6 @@ impl QuestionContext {
             own_work: prepared.own_work,
             course_title: course_info.title,
             course_notes: course_info.tutor_notes,
-            records_topic: prepared.records_topic,
             translations: HashMap::new(),
             cited: answers().map(|it| it.citations.clone()).find(|it| !it.is_empty()).unwrap_or_default(),
             previous_topic: answers().next().map(|it| it.topic.clone()).unwrap_or_default(),
@@ -89,7 +87,6 @@ impl QuestionContext {
             announcements: prepared.announcements,
             materials: listed.materials().to_vec(),
             total: prepared.total,
-            records_confidence: prepared.records_confidence,
             assignments,
             published,
             time_zone: dates::preferred_zone(&ask.time_zone, &course_info.time_zone).to_owned(),
@@ -191,7 +188,7 @@ async fn fetch_mastery(
     Ok(all)
 }
 
-/// Returns the topics that the asker can practise now. Below feature level 15, the cluster lists none.
+/// Returns the topics that the asker can practise now.
 pub(super) async fn fetch_practice_topics(client: &Client, course: &str) -> Result<Vec<String>, Status> {
     let request =
         v1::ListMasteryRequest { course: course.into(), page_size: 1, with_practice: true, ..Default::default() };

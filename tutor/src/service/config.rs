@@ -391,6 +391,7 @@ impl Config {
             options.trust = trust.map_err(|error| ConfigError::Invalid(format!("ca: {error}")))?;
         }
         options.user_agent = concat!("lectern-tutor/", env!("CARGO_PKG_VERSION")).into();
+        options.refuses_older_server = true;
         Ok(Client::connect(options.with_token(Some(Secret::new(token.trim()))))?)
     }
 }

@@ -75,7 +75,7 @@ async fn draft(
         return Ok(());
     }
 
-    let pages = material_text::fetch_pages(&client, &course.slug, &material).await.map_err(refused)?.pages;
+    let pages = material_text::fetch_pages(&client, &course.slug, &material).await.map_err(refused)?;
     let passages = chunks(&material_index::to_search_material(&course.slug, &material, &pages));
     if passages.is_empty() {
         let message = format!("{} has no text for a question", material.slug);

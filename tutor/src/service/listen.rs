@@ -6,7 +6,7 @@ use std::pin::pin;
 use std::sync::Arc;
 use std::time::Duration;
 
-use lectern_client::{ClientError, Reason, Secret, new_key, v1};
+use lectern_client::{ClientError, Secret, new_key, v1};
 use lectern_metrics::BuildError;
 use lectern_metrics::supervisor::{self, Phase};
 use lectern_proto::{MAX_REQUEST_BYTES, V1_DESCRIPTORS};
@@ -184,18 +184,13 @@ async fn keep_registered(
                 }
                 tokio::time::sleep(interval).await;
             }
-            Err(error) if is_registered || may_pass(&error) => {
+            Err(error) if is_registered || error.is_transient() => {
                 tracing::warn!("cannot tell the cluster about this tutor: {error}");
                 tokio::time::sleep(if is_registered { interval } else { REGISTER_RETRY_DELAY }).await;
             }
             Err(error) => return error,
         }
     }
-}
-
-/// Returns true for an error that ends with an outage or an upgrade.
-fn may_pass(error: &ClientError) -> bool {
-    error.is_transient() || error.is_unknown_call() || error.is_refused_for(Reason::WrongState)
 }
 
 fn reflection() -> tonic_reflection::server::Builder<'static> {

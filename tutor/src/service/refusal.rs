@@ -34,9 +34,7 @@ pub(super) fn from_cluster_error(error: &ClientError) -> Status {
     let code = match error {
         ClientError::Refused { code, .. } => *code,
         ClientError::NotSignedIn { .. } => Code::Unauthenticated,
-        ClientError::Unreachable { .. } | ClientError::UnknownCall { .. } | ClientError::OutcomeUnknown { .. } => {
-            Code::Unavailable
-        }
+        ClientError::Unreachable { .. } | ClientError::OutcomeUnknown { .. } => Code::Unavailable,
         _ => Code::Internal,
     };
     status(code, error.reason(), error.to_string())

@@ -61,16 +61,7 @@ impl Replier<'_> {
             Err(busy) => self.without_model(Some(&busy.to_string())),
         };
 
-        if self.asked.records_topic {
-            answer.topic = self.topic_name();
-        } else {
-            for citation in &mut answer.citations {
-                citation.heading.clear();
-            }
-        }
-        if !self.asked.records_confidence {
-            answer.set_confidence(v1::TutorConfidence::Unspecified);
-        }
+        answer.topic = self.topic_name();
         if answer.style.is_empty() {
             answer.style = self.adaptation.style.name().into();
         }

@@ -106,7 +106,6 @@ impl fmt::Display for TestQuestion {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(&self.words)?;
         let files = self.files.iter().map(|file| (FILE_HEADING, &*file.name, &file.text));
-        // The trace comes last, where a tutor of release 0.5 reads it as part of the student's words.
         let trace = (!self.trace.is_empty()).then_some((TRACE_HEADING, TRACE_TITLE, &self.trace));
         for (heading, name, text) in [(TEST_HEADING, &*self.test, &self.output)].into_iter().chain(files).chain(trace) {
             let fence = "`".repeat(longest_backtick_run(text).max(2) + 1);

@@ -35,41 +35,25 @@ pub struct Mark {
     pub dropped: bool,
 }
 
-/// A typed answer, and how to compare it with the accepted answers.
-#[derive(Clone, Copy, Debug)]
-pub struct TypedAnswer<'a> {
-    /// What the student typed.
-    pub text: &'a str,
-    /// Whether to treat typographic quotes and dashes as ASCII. Word processors write `’` where keyboards type `'`.
-    pub with_lookalikes: bool,
+/// Prepares a short text for comparison. Typographic quotes and dashes count as ASCII, because word processors write `’`
+/// where keyboards type `'`.
+fn comparable(item: &ItemContent, text: &str) -> String {
+    let text: String = text.chars().map(ascii_look_alike).collect();
+    let text = normalize_text(&text, item.case_sensitive);
+    if item.ignore_spaces { without_spaces(&text) } else { text }
 }
 
-impl TypedAnswer<'_> {
-    fn normalize(self, item: &ItemContent, text: &str) -> String {
-        let text = if self.with_lookalikes {
-            normalize_text(&text.chars().map(ascii_look_alike).collect::<String>(), item.case_sensitive)
-        } else {
-            normalize_text(text, item.case_sensitive)
-        };
-        if item.ignore_spaces { without_spaces(&text) } else { text }
-    }
-
-    /// Returns whether the answer matches `pattern`, in which `*` matches any text and `\*` is a literal asterisk.
-    fn matches_pattern(self, item: &ItemContent, pattern: &str) -> bool {
-        let (mut encoded, mut characters) = (String::new(), pattern.chars().peekable());
-        while let Some(character) = characters.next() {
-            match character {
-                '\\' if characters.peek() == Some(&'*') => encoded.extend(characters.next()),
-                '*' => encoded.push(WILDCARD),
-                _ => encoded.push(character),
-            }
+/// Returns whether `typed` matches `pattern`, in which `*` matches any text and `\*` is a literal asterisk.
+fn matches_pattern(item: &ItemContent, typed: &str, pattern: &str) -> bool {
+    let (mut encoded, mut characters) = (String::new(), pattern.chars().peekable());
+    while let Some(character) = characters.next() {
+        match character {
+            '\\' if characters.peek() == Some(&'*') => encoded.extend(characters.next()),
+            '*' => encoded.push(WILDCARD),
+            _ => encoded.push(character),
         }
-        crate::test_names::matches_wildcards(
-            &self.normalize(item, &encoded),
-            &self.normalize(item, self.text),
-            WILDCARD,
-        )
     }
+    crate::test_names::matches_wildcards(&comparable(item, &encoded), &comparable(item, typed), WILDCARD)
 }
 
 /// Represents a wildcard during pattern matching. An answer never contains this character, because answers with control
@@ -99,7 +83,7 @@ fn ascii_look_alike(character: char) -> char {
 }
 
 /// Returns true if a regrade applies to a student who was asked this version of the question. Full points and drops
-/// don't cover later versions, which have been corrected. Below feature level 11 they have no version, and cover all.
+/// don't cover later versions, which have been corrected. Those from before release 0.4 have no version, and cover all.
 pub fn covers_version(regrade: &ItemRegrade, version: u32) -> bool {
     let is_for_a_flaw = matches!(regrade.rule(), RegradeRule::FullPoints | RegradeRule::Drop);
     !is_for_a_flaw || regrade.version == 0 || version <= regrade.version
@@ -107,13 +91,7 @@ pub fn covers_version(regrade: &ItemRegrade, version: u32) -> bool {
 
 /// Scores an answer. `options` holds the original 1-based positions of the chosen options. `regrades` must only contain
 /// regrades for this question.
-pub fn mark(
-    item: &ItemContent,
-    options: &[u32],
-    typed: TypedAnswer<'_>,
-    points: i64,
-    regrades: &[&ItemRegrade],
-) -> Mark {
+pub fn mark(item: &ItemContent, options: &[u32], typed: &str, points: i64, regrades: &[&ItemRegrade]) -> Mark {
     if regrades.iter().any(|it| it.rule() == RegradeRule::Drop) {
         return Mark { score: 0, right: false, dropped: true };
     }
@@ -130,12 +108,7 @@ pub fn mark(
 }
 
 /// Returns the fraction of the points that an answer earns, as a numerator and a denominator.
-fn earned_fraction(
-    item: &ItemContent,
-    options: &[u32],
-    typed: TypedAnswer<'_>,
-    also_right: &[&ItemRegrade],
-) -> (i64, i64) {
+fn earned_fraction(item: &ItemContent, options: &[u32], typed: &str, also_right: &[&ItemRegrade]) -> (i64, i64) {
     let chosen: BTreeSet<u32> = options.iter().copied().collect();
     let is_right = |position: u32| option_at(item, position).is_some_and(|option| option.right);
     let is_also_right = |position: &u32| also_right.iter().any(|it| it.options.contains(position));
@@ -160,19 +133,20 @@ fn earned_fraction(
             (to_i64(good.len()).saturating_sub(to_i64(bad.len())).max(0), to_i64(all).max(1))
         }
         ItemKind::Numeric => {
-            let right = |value: &str, tolerance: &str| scientific::is_right(typed.text, value, tolerance);
+            let right = |value: &str, tolerance: &str| scientific::is_right(typed, value, tolerance);
             all_or_nothing(
                 item.numbers.iter().any(|it| right(&it.value, &it.tolerance))
                     || also_right.iter().any(|it| right(&it.text, "")),
             )
         }
         ItemKind::ShortText => {
-            let given = typed.normalize(item, typed.text);
-            let matches_wildcard = item.wildcards && item.accepted.iter().any(|text| typed.matches_pattern(item, text));
+            let given = comparable(item, typed);
+            let matches_wildcard =
+                item.wildcards && item.accepted.iter().any(|text| matches_pattern(item, typed, text));
             let accepted = item.accepted.iter().chain(also_right.iter().map(|it| &it.text));
             all_or_nothing(
                 !given.is_empty()
-                    && (matches_wildcard || accepted.map(|text| typed.normalize(item, text)).any(|text| text == given)),
+                    && (matches_wildcard || accepted.map(|text| comparable(item, text)).any(|text| text == given)),
             )
         }
         ItemKind::Ordering => {
@@ -201,11 +175,6 @@ pub fn may_draw(pool: &ItemPool, pools: ItemPools) -> bool {
         ItemPools::WithoutTopic => names_questions || pool.topic.is_empty(),
         ItemPools::None => names_questions,
     }
-}
-
-/// Returns true if a question has a setting that servers before release 0.7 would drop.
-pub fn has_practice_settings(item: &ItemContent) -> bool {
-    item.ignore_spaces || item.pools != 0 || item.source.is_some()
 }
 
 fn has_weights(item: &ItemContent) -> bool {

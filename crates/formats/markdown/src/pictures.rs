@@ -7,7 +7,7 @@ use serde_json::Value;
 
 use crate::{Format, comments, extension, local_path, path_key};
 
-/// Nodes use this list when they mark notifications as read, so changing it needs a feature level.
+/// Nodes use this list when they mark notifications as read, so changing it changes the format.
 const EXTENSIONS: [&str; 11] = ["png", "jpg", "jpeg", "gif", "svg", "webp", "avif", "bmp", "tif", "tiff", "heic"];
 
 /// Returns true if a file's name is that of a picture.

@@ -3,9 +3,7 @@
 //!
 //! The input is what `ReadPages` returns, so the server has already checked who may read it.
 
-use std::borrow::Cow;
-
-use lectern_extract::{is_docx, is_notebook, notebook_blocks, paginate_text};
+use lectern_extract::{is_docx, is_notebook, notebook_blocks};
 use lectern_markdown::without_comments;
 use lectern_proto::v1::{self, MaterialKind};
 
@@ -53,18 +51,9 @@ impl Format {
 /// The pages keep the reader's numbers. A page that has nothing left is missing.
 pub fn text(format: Format, pages: Vec<v1::Page>) -> Vec<v1::Page> {
     match format {
-        Format::Pdf | Format::Word | Format::Plain => pages,
-        Format::Markdown => markdown_text(pages),
+        Format::Pdf | Format::Word | Format::Plain | Format::Markdown => pages,
         Format::Notebook => notebook_text(&pages),
     }
-}
-
-/// Only nodes of older releases send a page's comments.
-fn markdown_text(pages: Vec<v1::Page>) -> Vec<v1::Page> {
-    let whole = join(&pages);
-    let Cow::Owned(kept) = without_comments(&whole) else { return pages };
-
-    paginate_text(&kept).into_iter().map(|page| new_page(page.number, page.text)).collect()
 }
 
 fn notebook_text(pages: &[v1::Page]) -> Vec<v1::Page> {
@@ -113,7 +102,7 @@ mod tests {
     use super::*;
 
     fn pages(text: &str) -> Vec<v1::Page> {
-        paginate_text(text).into_iter().map(|page| new_page(page.number, page.text)).collect()
+        lectern_extract::paginate_text(text).into_iter().map(|page| new_page(page.number, page.text)).collect()
     }
 
     /// Returns a notebook's pages as a node sends them.
@@ -154,12 +143,5 @@ mod tests {
         for word in &words {
             assert_eq!(page_with(&converted, word), page_with(&sent, word), "{word}");
         }
-    }
-
-    #[test]
-    fn comment_across_pages_is_removed() {
-        let sent = pages(&format!("Count.\n\n<!--\n{}-->\nThen add.\n", "42\n".repeat(LINES_PER_PAGE)));
-        assert_eq!(text(Format::Markdown, sent.clone()), pages("Count.\n\n\nThen add.\n"));
-        assert_eq!(text(Format::Plain, sent.clone()), sent);
     }
 }

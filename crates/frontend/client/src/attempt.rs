@@ -167,24 +167,29 @@ impl Attempt<'_> {
         }
     }
 
-    /// Decides whether the node may get the token, for which it may have to be asked.
+    /// Decides whether the node may get the call and the token, for which it may have to be asked.
     async fn token(
         &self,
         node: &Node,
         connection: &Arc<Connection>,
         time_limit: Duration,
     ) -> Result<TokenDecision, AttemptError> {
-        match timeout(time_limit, self.client.token_for(connection)).await {
-            Ok(Ok(token)) => Ok(token),
-            Ok(Err(status)) => {
+        let client = self.client;
+        let decide = async {
+            if let Err(status) = client.check_release(node, connection).await {
+                return Err(AttemptError::from_status(client, &node.address, status));
+            }
+            client.token_for(connection).await.map_err(|status| {
                 node.drop_connection(connection);
-                Err(AttemptError::not_sent(&node.address, &status_message(&status)))
-            }
-            Err(_) => {
-                Arc::clone(connection).check_later();
-                Err(AttemptError::not_sent(&node.address, "no connection in time"))
-            }
-        }
+                AttemptError::not_sent(&node.address, &status_message(&status))
+            })
+        };
+
+        let Ok(decision) = timeout(time_limit, Box::pin(decide)).await else {
+            Arc::clone(connection).check_later();
+            return Err(AttemptError::not_sent(&node.address, "no connection in time"));
+        };
+        decision
     }
 
     /// Builds the request with its metadata.

@@ -248,6 +248,9 @@ fn fatal_error(
 ) -> Option<ClientError> {
     state.attempt += 1;
     match failure.kind {
+        FailureKind::NotApplied if failure.reason == Reason::ServerTooOld.as_str() && !state.maybe_applied => {
+            Some(ClientError::unavailable(Reason::ServerTooOld, &*failure.message))
+        }
         FailureKind::NotApplied => None,
         // Repeats are limited, because each may count as a wrong guess.
         FailureKind::MaybeApplied | FailureKind::NodeFailed
@@ -283,9 +286,9 @@ fn fatal_error(
             if state.maybe_applied && *kind == Kind::Keyed && status.code() == Code::Unauthenticated {
                 return Some(outcome_unknown_error(failure, key.clone()));
             }
-            // Either this isn't a node's client address, or the node runs an older release.
+            // This isn't a node's address for clients.
             if status.code() == Code::Unimplemented && !failure.has_server_reason() {
-                return Some(ClientError::UnknownCall { message: failure.message.clone() });
+                return Some(ClientError::unreachable(&*failure.message));
             }
             Some(final_error(status))
         }

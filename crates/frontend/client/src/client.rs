@@ -171,8 +171,7 @@ impl Client {
         &self.shared.reads
     }
 
-    /// Subscribes to the status that comes with the heartbeats of [`Client::watch_and_spread`]. Nodes before release
-    /// 0.6.0 send none.
+    /// Subscribes to the status that comes with the heartbeats of [`Client::watch_and_spread`].
     pub fn heartbeat_status(&self) -> watch::Receiver<Option<v1::GetStatusResponse>> {
         self.shared.heartbeat_status.subscribe()
     }
@@ -223,13 +222,6 @@ impl Client {
     /// Fetches the cluster status from all nodes concurrently. This works without a leader or a majority.
     pub async fn statuses(&self) -> Vec<(String, Result<v1::GetStatusResponse, ClientError>)> {
         self.statuses_within(self.shared.options.connect_timeout + self.shared.options.attempt_timeout).await
-    }
-
-    /// Returns the highest feature level that any node reports, or 0 if none answers. A single node's level can be too
-    /// low, because a node that has just joined has not applied the log yet.
-    pub async fn feature_level(&self) -> u32 {
-        let statuses = self.statuses().await.into_iter().filter_map(|(_, status)| status.ok());
-        statuses.map(|status| status.feature_level).max().unwrap_or(0)
     }
 
     /// Like [`Client::statuses`], but waits at most `timeout` for each node.

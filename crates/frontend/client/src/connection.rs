@@ -66,7 +66,7 @@ pub(crate) struct Connection {
     /// Only a connection for large requests has one.
     uplink: Option<Arc<Uplink>>,
     ping_times: Arc<PingTimes>,
-    cluster_ids: OnceCell<Vec<String>>,
+    first_status: OnceCell<v1::GetStatusResponse>,
     /// When the node last answered anything.
     heard_at: Mutex<Option<Instant>>,
     /// Held during a ping, so that waiting calls share one.
@@ -81,7 +81,7 @@ impl Connection {
             channel,
             uplink,
             ping_times,
-            cluster_ids: OnceCell::new(),
+            first_status: OnceCell::new(),
             heard_at: Mutex::default(),
             pinging: tokio::sync::Mutex::default(),
             is_dead: watch::Sender::new(false),
@@ -96,14 +96,13 @@ impl Connection {
         self.uplink.as_deref()
     }
 
-    /// Returns the id of the node's cluster, followed by the ids of the clusters that it was restored from.
-    pub(crate) async fn cluster_ids(&self) -> Result<&[String], Status> {
+    /// Returns the node's status, which is fetched once per connection.
+    pub(crate) async fn first_status(&self) -> Result<&v1::GetStatusResponse, Status> {
         let fetch = async || {
             let response = ClusterServiceClient::new(self.channel()).get_status(v1::GetStatusRequest {}).await;
-            let status = response?.into_inner();
-            Ok::<_, Status>([status.cluster_id].into_iter().chain(status.predecessor_ids).collect())
+            response.map(tonic::Response::into_inner)
         };
-        Ok(self.cluster_ids.get_or_try_init(fetch).await?)
+        self.first_status.get_or_try_init(fetch).await
     }
 
     /// Records that the node has answered.

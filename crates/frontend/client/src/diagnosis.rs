@@ -42,6 +42,7 @@ fn diagnose_cluster(cluster: &Cluster, reason: &str) -> Option<ClientError> {
 
     match cluster.health().condition {
         Condition::Offline => None,
+        Condition::Upgrading => lasting(Reason::NoLeader.as_str(), "the server is paused for an upgrade".into()),
         _ if answered * 2 <= voters => {
             Some(ClientError::unavailable(Reason::NoQuorum, format!("no majority: {count}")))
         }

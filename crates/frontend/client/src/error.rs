@@ -69,13 +69,6 @@ pub enum ClientError {
         /// Overrides the default advice for `reason`.
         advice: Option<String>,
     },
-    /// The other side doesn't implement the call. It is a node of an older release, or no node at all. Released scripts
-    /// know this error by the exit code and the reason of `Unreachable`, so it keeps them.
-    #[error("the server may run an older release: {message}")]
-    UnknownCall {
-        /// The attempt's error message, which names the address.
-        message: String,
-    },
     /// A write was sent but no response arrived, so it may or may not have been applied.
     #[error("no answer came, so the change may or may not have been made: {message}")]
     OutcomeUnknown {
@@ -296,7 +289,7 @@ impl ClientError {
             | Self::Internal { .. }
             | Self::DigestMismatch { .. } => 1,
             Self::NotSignedIn { .. } => 3,
-            Self::Unreachable { .. } | Self::UnknownCall { .. } => 4,
+            Self::Unreachable { .. } => 4,
             Self::Queued { .. } | Self::PastLockDate { .. } => 5,
             Self::OutcomeUnknown { .. } => 6,
         }
@@ -306,7 +299,6 @@ impl ClientError {
     pub fn reason(&self) -> &str {
         match self {
             Self::Refused { reason, .. } | Self::Unreachable { reason, .. } => reason,
-            Self::UnknownCall { .. } => Reason::Unreachable.as_str(),
             Self::NotSignedIn { .. } => Reason::NotSignedIn.as_str(),
             Self::Queued { .. } => Reason::Queued.as_str(),
             Self::PastLockDate { .. } => Reason::PastLockDate.as_str(),
@@ -337,11 +329,6 @@ impl ClientError {
         self.reason() == reason.as_str()
     }
 
-    /// Returns true if the server doesn't implement the call, for example because it runs an older release.
-    pub fn is_unknown_call(&self) -> bool {
-        matches!(self, Self::UnknownCall { .. }) || self.is_refused_for(Reason::Unimplemented)
-    }
-
     /// Returns what kept tests from starting, if that is the error.
     pub fn test_obstacle(&self) -> Option<TestObstacle> {
         match self {
@@ -358,8 +345,7 @@ impl ClientError {
             && !self.has_reason(Reason::OtherCluster)
     }
 
-    /// Returns true if the server couldn't answer, so that retrying the same request later may succeed. An older server
-    /// that doesn't know the call has answered.
+    /// Returns true if the server couldn't answer, so that retrying the same request later may succeed.
     pub fn is_transient(&self) -> bool {
         matches!(self, Self::Unreachable { .. } | Self::OutcomeUnknown { .. })
     }
@@ -375,7 +361,6 @@ impl ClientError {
                 advice.clone()
             }
             Self::Unreachable { reason, .. } => unreachable_advice(reason).into(),
-            Self::UnknownCall { .. } => "if the address is right, ask the operator to upgrade the server".into(),
             Self::OutcomeUnknown { key: Some(_), .. } => {
                 "repeat it: that continues this attempt, and nothing is done twice".into()
             }
@@ -438,10 +423,11 @@ fn refusal_advice(reason: &str) -> &'static str {
 fn unreachable_advice(reason: &str) -> &'static str {
     match Reason::named(reason) {
         Some(Reason::NoQuorum) => "try again later, and tell the operator; what was saved is safe",
-        Some(Reason::NoLeader) => "the server is electing a leader; try again in a moment",
+        Some(Reason::NoLeader) => "the server is electing a leader or being upgraded; try again in a moment",
         Some(Reason::NotYet) => "it continues automatically; `lectern-monitor members` shows the progress",
-        Some(Reason::NotKnown) => "ask again in a moment; nodes of older releases never say",
+        Some(Reason::NotKnown) => "ask again in a moment",
         Some(Reason::Busy) => "the server is busy; try again in a moment",
+        Some(Reason::ServerTooOld) => "ask the operator to upgrade the server, or install the same release as it has",
         Some(Reason::TutorAway) => "your question is saved; ask again in a moment, or send it to your instructor",
         Some(Reason::Untrusted) => {
             "nothing was sent; run `connect` with the whole address that the operator gave you, fingerprint included, or \
@@ -467,7 +453,8 @@ pub(crate) enum FailureKind {
 }
 
 /// An `UNAVAILABLE` status with one of these reasons guarantees that the request wasn't applied.
-const NOT_APPLIED_REASONS: [Reason; 4] = [Reason::NoLeader, Reason::NoQuorum, Reason::ClockOffset, Reason::Stopping];
+const NOT_APPLIED_REASONS: [Reason; 5] =
+    [Reason::NoLeader, Reason::NoQuorum, Reason::ClockOffset, Reason::Stopping, Reason::ServerTooOld];
 
 /// Returns the reason that a node attached to `status`, or `None` if the status came from the transport layer.
 pub(crate) fn server_reason(status: &Status) -> Option<String> {

@@ -44,20 +44,24 @@ impl Client {
         }
         let is_issuer = match issuer {
             Issuer::Current => true,
-            Issuer::Cluster(id) => connection.cluster_ids().await?.contains(&id),
+            Issuer::Cluster(id) => {
+                let status = connection.first_status().await?;
+                status.cluster_id == id || status.predecessor_ids.contains(&id)
+            }
             Issuer::OtherCa => false,
         };
         Ok(if is_issuer { TokenDecision::Allowed(token) } else { TokenDecision::Withheld })
     }
 
     /// Adds the token to the metadata of a call that requires a token. Fails if `node` doesn't belong to the cluster
-    /// that issued the token.
+    /// that issued the token, or if it is too old.
     pub(crate) async fn authorise(
         &self,
         node: &Node,
         connection: &Connection,
         metadata: &mut MetadataMap,
     ) -> Result<(), Status> {
+        self.check_release(node, connection).await?;
         match self.token_for(connection).await? {
             TokenDecision::Allowed(token) => attach_token(metadata, token.as_ref()),
             TokenDecision::Withheld => Err(other_cluster_status(&node.address)),

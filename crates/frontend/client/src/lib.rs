@@ -57,6 +57,7 @@ pub mod private_file;
 mod profile;
 mod reason;
 pub mod receipt;
+mod release;
 mod retry;
 mod save;
 mod saved_members;

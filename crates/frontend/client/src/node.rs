@@ -213,9 +213,9 @@ impl Node {
     }
 
     /// Drops a broken connection, unless a newer connection has already replaced it.
-    pub(crate) fn drop_connection(&self, broken: &Arc<Connection>) {
+    pub(crate) fn drop_connection(&self, broken: &Connection) {
         for slot in &self.slots {
-            slot.connection().take_if(|connection| Arc::ptr_eq(connection, broken));
+            slot.connection().take_if(|connection| std::ptr::eq(Arc::as_ptr(connection), broken));
         }
     }
 }

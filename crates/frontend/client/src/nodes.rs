@@ -41,6 +41,8 @@ struct NodesState {
     current: usize,
     /// True once any node has responded.
     answered: bool,
+    /// True once a node has reported this program's format, or a newer one.
+    has_current_format: bool,
     /// When the list of members was last requested.
     last_discovery: Option<Instant>,
     /// True if the client belongs to an open app.
@@ -73,6 +75,7 @@ impl Nodes {
             own_node: None,
             current: 0,
             answered: false,
+            has_current_format: false,
             last_discovery: None,
             stays_open: Arc::default(),
             ping_times: Arc::new(PingTimes::new(options)),
@@ -227,6 +230,15 @@ impl Nodes {
 
     pub(crate) fn leader(&self) -> Option<String> {
         self.state().leader.clone()
+    }
+
+    /// Returns true if a node has reported this program's format, or a newer one.
+    pub(crate) fn has_current_format(&self) -> bool {
+        self.state().has_current_format
+    }
+
+    pub(crate) fn record_current_format(&self) {
+        self.state().has_current_format = true;
     }
 
     /// Returns true if any node has ever responded.

@@ -44,7 +44,9 @@ pub struct ClientOptions {
     pub max_backoff: Duration,
     /// How long an upload or download may make no progress before it fails.
     pub transfer_timeout: Duration,
-    /// The program's name and version, for the servers' logs.
+    /// Whether calls to a server of an older format fail with `SERVER_TOO_OLD`. Its status can always be read.
+    pub refuses_older_server: bool,
+    /// The program's name and version. The server refuses Lectern's programs if they are too old.
     pub user_agent: String,
 }
 
@@ -67,6 +69,7 @@ impl ClientOptions {
             attempt_timeout: Duration::from_secs(2),
             max_backoff: Duration::from_secs(1),
             transfer_timeout: Duration::from_mins(2),
+            refuses_older_server: false,
             user_agent: concat!("lectern-client/", env!("CARGO_PKG_VERSION")).into(),
         }
     }

@@ -74,6 +74,7 @@ reasons! {
     ReceiptChanged = "RECEIPT_CHANGED",
     ReceiptDiffers = "RECEIPT_DIFFERS",
     ReceiptKeyUnknown = "RECEIPT_KEY_UNKNOWN",
+    ServerTooOld = "SERVER_TOO_OLD",
     SignInEnded = "SIGN_IN_ENDED",
     StaleRevision = "STALE_REVISION",
     Stopping = "STOPPING",

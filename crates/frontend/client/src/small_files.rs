@@ -24,7 +24,7 @@ impl<'a> SmallFiles<'a> {
 
     /// Returns a file's verified content, or `None` if the caller must [`download`](crate::download) the file.
     ///
-    /// That is so for a large or lone file, with a server before version 0.4, and after any error. A download copes
+    /// That is so for a large or lone file, and after any error. A download copes
     /// with slow links and damaged nodes, and reports errors precisely.
     pub async fn get(&mut self, file: &v1::FileRef) -> Option<Vec<u8>> {
         if !self.batch.contains_key(&file.file_id) {

@@ -215,8 +215,8 @@ pub(crate) async fn submit_with_journal(
         Some(journal) => (journal, true),
         None => (Journal::begin(&path, key_seed, &declarations, on_stage), false),
     };
-    // Queued work is checked for conflicts between the steps. A seed's keys may be repeated by a program of an older
-    // release, which expects all three steps.
+    // Queued work is checked for conflicts between the steps. A seed's keys may have been used for all three steps
+    // already.
     let allows_one_step = !work.files.is_empty() && queued.is_none() && key_seed.is_none();
     let content = if allows_one_step { small_work::read(work, &declarations).await } else { None };
 

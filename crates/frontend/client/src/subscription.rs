@@ -231,7 +231,7 @@ impl<M> OpenStream<M> {
 }
 
 /// Drops the connection unless `status` comes from a node that stays.
-fn drop_if_broken(node: &Node, connection: &Arc<Connection>, status: &Status) {
+fn drop_if_broken(node: &Node, connection: &Connection, status: &Status) {
     if server_reason(status).is_none_or(|reason| reason == Reason::Stopping.as_str()) {
         node.drop_connection(connection);
     }
@@ -261,7 +261,7 @@ async fn open_on_random_member<F: Subscription>(
     current: &Node,
     subscription: &F,
 ) -> Option<(OpenStream<F::Message>, F::Message)> {
-    // The heartbeats of older releases don't name the members.
+    // Only some heartbeats name the members.
     if client.nodes().members().is_empty() {
         client.status_of(&current.address).await.ok()?;
     }

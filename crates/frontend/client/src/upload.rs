@@ -155,7 +155,7 @@ async fn put_all(
     let mut in_flight = JoinSet::new();
     loop {
         while in_flight.len() < IN_FLIGHT && !missing.is_empty() {
-            let count = if upload.accepts_more { packable(&missing) } else { 1 };
+            let count = packable(&missing);
             let chunks = missing.drain(..count).map(|chunk| (chunk, sources[chunk.file as usize].path.clone()));
             in_flight.spawn(put(client.clone(), upload.upload_id.clone(), chunks.collect()));
         }

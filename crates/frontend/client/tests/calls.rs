@@ -73,15 +73,6 @@ async fn fails_over_to_discovered_nodes() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn feature_level_ignores_node_that_is_behind() {
-    let cluster = Cluster::start(3);
-    cluster.world().partitioned = Some(0);
-    let client = cluster.client(&[0]);
-    assert_eq!(client.status().await.unwrap().feature_level, 0);
-    assert_eq!(client.feature_level().await, 10);
-}
-
-#[tokio::test(flavor = "multi_thread")]
 async fn fails_over_when_node_hangs() {
     let cluster = Cluster::start(2);
     let client = Client::connect(cluster.short_attempt_options(&[0, 1])).unwrap();
@@ -384,17 +375,63 @@ async fn retry_and_recovery_are_reported_in_link_state() {
     assert!(matches!(&*client.link().borrow(), Link::Up { .. }));
 }
 
-/// Programs fall back to older calls if the server runs an older release.
 #[tokio::test(flavor = "multi_thread")]
-async fn recognises_unknown_call() {
+async fn unknown_call_suggests_a_wrong_address() {
     let cluster = Cluster::start(1);
     let error = cluster.client(&[0]).call(v1::GetHistoryRequest::default()).await.unwrap_err();
-    assert!(error.is_unknown_call() && !error.is_transient(), "{error:?}");
-    assert!(error.to_string().starts_with("the server may run an older release"), "{error}");
+    assert!(error.to_string().contains("check that this is a node's address for clients"), "{error}");
     assert_eq!((error.exit_code(), error.reason()), (4, "UNREACHABLE"));
+}
 
-    let outage = ClientError::unavailable(Reason::NoLeader, "there is no leader");
-    assert!(outage.is_transient() && !outage.is_unknown_call());
+#[tokio::test(flavor = "multi_thread")]
+async fn older_server_gets_no_call_until_it_is_upgraded() {
+    let cluster = Cluster::start(3);
+    cluster.world().older = vec![0, 1, 2];
+    let app = cluster.app(&[0]);
+
+    let error = app.call(revoke()).await.unwrap_err();
+    assert_eq!((error.exit_code(), error.reason()), (4, "SERVER_TOO_OLD"));
+    assert!(error.to_string().starts_with("the server runs Lectern 0.8.0, which is too old"), "{error}");
+    assert!(cluster.received::<v1::RevokeTokenRequest>().is_empty());
+    app.status().await.unwrap();
+
+    cluster.world().older.clear();
+    app.call(revoke()).await.unwrap();
+}
+
+/// The monitor's client is such a one.
+#[tokio::test(flavor = "multi_thread")]
+async fn client_may_accept_an_older_server() {
+    let cluster = Cluster::start(1);
+    cluster.world().older = vec![0];
+    cluster.client(&[0]).call(revoke()).await.unwrap();
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn half_upgraded_cluster_is_an_outage() {
+    let cluster = Cluster::start(3);
+    cluster.world().older = vec![0, 1];
+    cluster.world().upgrading = vec![2];
+    cluster.fail::<v1::RevokeTokenRequest>([const { Fault::Refuse(Code::Unavailable, "NO_LEADER") }; 200]);
+    let call_deadline = Duration::from_secs(2);
+    let options = ClientOptions { refuses_older_server: true, call_deadline, ..cluster.options(&[0]) };
+
+    let error = Client::connect(options).unwrap().call(revoke()).await.unwrap_err();
+
+    assert!(error.is_transient() && !error.has_reason(Reason::ServerTooOld), "{error:?}");
+    let calls = cluster.received::<v1::RevokeTokenRequest>();
+    assert!(!calls.is_empty() && calls.iter().all(|call| call.node == 2), "{calls:?}");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn call_passes_by_a_node_that_missed_the_upgrade() {
+    let cluster = Cluster::start(3);
+    cluster.world().older = vec![2];
+    cluster.world().partitioned = Some(2);
+
+    cluster.app(&[2]).call(revoke()).await.unwrap();
+
+    assert!(cluster.received::<v1::RevokeTokenRequest>().iter().all(|call| call.node != 2));
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -8,6 +8,7 @@ use std::sync::{Arc, Mutex, MutexGuard};
 use std::time::{Duration, Instant};
 
 use lectern_client::{Call, Client, ClientOptions, Kind, now_ms};
+use lectern_proto::FORMAT;
 use lectern_proto::{CHUNK_BYTES, v1};
 use lectern_rpc::v1::announcement_service_server::{AnnouncementService, AnnouncementServiceServer};
 use lectern_rpc::v1::auth_service_server::{AuthService, AuthServiceServer};
@@ -59,6 +60,10 @@ pub struct World {
     pub leader: Option<usize>,
     /// A node whose status reports no leader.
     pub partitioned: Option<usize>,
+    /// The nodes that run the previous release.
+    pub older: Vec<usize>,
+    /// The nodes that are upgraded, and wait for converted data.
+    pub upgrading: Vec<usize>,
     /// The node that answered each status call.
     pub status_calls: Vec<usize>,
     pub received: Vec<ReceivedCall>,
@@ -66,7 +71,7 @@ pub struct World {
     pub applied: Vec<&'static str>,
     responses_by_key: BTreeMap<String, Vec<u8>>,
     faults: VecDeque<(&'static str, Fault)>,
-    /// False if the nodes ignore the content of a pledge, as older releases do.
+    /// False if the nodes ignore the content of a pledge, as they do when their disks are nearly full.
     pub accepts_content: bool,
     pub declared: Vec<v1::FileDeclaration>,
     pub chunks: BTreeMap<(u32, u32), Vec<u8>>,
@@ -109,7 +114,7 @@ impl World {
             let missing = (0..chunk_count).filter(|chunk| !self.chunks.contains_key(&(index, *chunk))).collect();
             v1::UploadFile { declaration: Some(declaration.clone()), chunk_count, missing }
         });
-        v1::Upload { upload_id: "U1".into(), expires_at_ms: 0, files: files.collect(), accepts_more: false }
+        v1::Upload { upload_id: "U1".into(), expires_at_ms: 0, files: files.collect(), accepts_more: true }
     }
 }
 
@@ -142,10 +147,10 @@ impl Handler for v1::SignInRequest {
     }
 }
 impl Handler for v1::ReadFilesRequest {
-    /// Each file contains its own id. A cluster without such files acts as an older server.
+    /// Each file contains its own id. A cluster without such files fails the call.
     fn handle(self, world: &mut World) -> Result<v1::ReadFilesResponse, Status> {
         if world.small_files.is_empty() {
-            return Err(Status::unimplemented(""));
+            return Err(Status::invalid_argument(""));
         }
         let stored = self.file_ids.into_iter().filter(|file_id| world.small_files.contains(file_id));
         let files = stored.map(|file_id| v1::FileContent { data: file_id.clone().into_bytes(), file_id }).collect();
@@ -500,11 +505,20 @@ impl ClusterService for Node {
             reachable: true,
             ..Default::default()
         };
+        let is_older = world.older.contains(&self.number);
+        let is_upgrading = world.upgrading.contains(&self.number);
+        let mut own = v1::NodeStatus { node_id: self.number as u64 + 1, ..Default::default() };
+        if is_older {
+            own.version = "0.8.0".into();
+        }
+        if is_upgrading {
+            own.set_upgrade_stage(v1::UpgradeStage::AwaitingMajority);
+        }
         Ok(Response::new(v1::GetStatusResponse {
             cluster_id: "C1".into(),
             predecessor_ids: vec!["C0".into()],
-            feature_level: if world.partitioned == Some(self.number) { 0 } else { 10 },
-            self_: Some(v1::NodeStatus { node_id: self.number as u64 + 1, ..Default::default() }),
+            feature_level: if is_older || is_upgrading { FORMAT - 1 } else { FORMAT },
+            self_: Some(own),
             leader_id: leader.map_or(0, |leader| leader as u64 + 1),
             nodes: (0..).zip(&world.addresses).map(node).collect(),
             ..Default::default()
@@ -639,6 +653,11 @@ impl Cluster {
 
     pub fn client(&self, nodes: &[usize]) -> Client {
         Client::connect(self.options(nodes)).unwrap()
+    }
+
+    /// Returns a client that refuses an older server, as the apps do.
+    pub fn app(&self, nodes: &[usize]) -> Client {
+        Client::connect(ClientOptions { refuses_older_server: true, ..self.options(nodes) }).unwrap()
     }
 
     /// Returns the calls of method `Q` that the nodes received.

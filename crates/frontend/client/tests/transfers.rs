@@ -93,17 +93,14 @@ async fn only_missing_chunks_are_sent() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn small_files_share_calls_if_the_cluster_accepts_that() {
-    for (accepts_more, calls) in [(true, 2), (false, 30)] {
-        let cluster = Cluster::start(1);
-        let fixture = Fixture::new();
-        let files: Vec<_> = (0..30).map(|number| fixture.file(&format!("{number}"), &bytes(10_000))).collect();
-        let client = cluster.client(&[0]);
-        let session = v1::Upload { accepts_more, ..pledge(&client, &files).await };
-        upload(&client, session, &files, &|_| {}).await.unwrap();
-        assert_eq!(cluster.received::<v1::PutChunkRequest>().len(), calls);
-        assert!(stored(&cluster, 29) == bytes(10_000));
-    }
+async fn small_files_share_calls() {
+    let cluster = Cluster::start(1);
+    let fixture = Fixture::new();
+    let files: Vec<_> = (0..30).map(|number| fixture.file(&format!("{number}"), &bytes(10_000))).collect();
+    let client = cluster.client(&[0]);
+    upload(&client, pledge(&client, &files).await, &files, &|_| {}).await.unwrap();
+    assert_eq!(cluster.received::<v1::PutChunkRequest>().len(), 2);
+    assert!(stored(&cluster, 29) == bytes(10_000));
 }
 
 /// Sending one chunk takes longer than the client's call deadline.
@@ -321,6 +318,25 @@ async fn queued_work_does_not_replace_newer_submission() {
     let item = outbox.queue(&homework(Vec::new()), &unavailable).await.unwrap();
     cluster.world().attempts = vec![attempt(-86_400_000)];
     assert!(outbox.send(&client, &item, &|_| {}).await.unwrap().is_some(), "an older submission doesn't block sending");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn queued_work_waits_for_the_server_to_be_upgraded() {
+    let (cluster, fixture) = (Cluster::start(1), Fixture::new());
+    let (app, outbox) = (cluster.app(&[0]), Outbox::new(&fixture.dirs(), "ada in C1"));
+    let work = homework(vec![fixture.file("a", b"1")]);
+    cluster.world().older = vec![0];
+
+    let error = submit_work(&app, &fixture.dirs(), "ada in C1", &work, &|_| {}).await.unwrap_err();
+    assert!(error.has_reason(Reason::ServerTooOld) && lectern_client::outbox::should_queue(&error), "{error:?}");
+    let item = outbox.queue(&work, &error).await.unwrap();
+
+    assert!(outbox.send(&app, &item, &|_| {}).await.unwrap_err().has_reason(Reason::ServerTooOld));
+    assert!(outbox.can_auto_send(&outbox.find(&item.id).unwrap()));
+
+    cluster.world().older.clear();
+    assert!(outbox.send(&app, &item, &|_| {}).await.unwrap().is_some());
+    assert_eq!(cluster.applied_count::<v1::SubmitRequest>(), 1);
 }
 
 /// The local clock is corrected while the work waits in the outbox.
@@ -703,7 +719,7 @@ async fn small_files_are_read_together() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn older_server_is_asked_for_small_files_once() {
+async fn failed_read_of_small_files_is_not_repeated() {
     let cluster = Cluster::start(1);
     assert_eq!(not_packed(&cluster, &small_files(300)).await.len(), 300);
     assert_eq!(cluster.received::<v1::ReadFilesRequest>().len(), 1);

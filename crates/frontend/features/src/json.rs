@@ -7,7 +7,7 @@ use lectern_questions::scoring_name;
 use lectern_text::format::{hex, points, rfc3339};
 use serde_json::{Value, json};
 
-use crate::grading::score_parts::{self, ScoreParts};
+use crate::grading::score_parts::ScoreParts;
 
 /// Converts Unix milliseconds to an RFC 3339 string, or `None` to `null`.
 pub fn time(ms: Option<i64>) -> Value {
@@ -245,7 +245,7 @@ pub fn grade(grade: Option<&v1::Grade>) -> Value {
         "feedback": grade.feedback, "grader": person(grade.grader.as_ref()), "graded_at": rfc3339(grade.graded_at_ms),
         "posted": grade.posted, "posted_at": time(grade.posted_at_ms), "attempt": grade.attempt,
         "grade_matches_current_submission": grade.grade_matches_current_submission, "revision": grade.revision,
-        "automatic": grade.automatic, "by_checker": grade.by_checker, "late_waived": grade.late_waived, "adjustment": points(score_parts::adjustment(grade)),
+        "automatic": grade.automatic, "by_checker": grade.by_checker, "late_waived": grade.late_waived, "adjustment": points(grade.adjustment),
         "marks": marks(&grade.marks),
         "feedback_files": files(&grade.feedback_files),
     })

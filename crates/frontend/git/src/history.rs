@@ -1,9 +1,8 @@
 //! Reads a student's attempts and the versions of the starter files from the cluster.
 
 use lectern_client::Reason;
-use lectern_features::coursework::assignment::accepts;
 use lectern_features::coursework::{assignment, timed, transfer};
-use lectern_proto::v1::{self, SubmissionType};
+use lectern_proto::v1;
 use lectern_session::args::AssignmentRef;
 use lectern_session::{Error, Result, Session};
 use lectern_text as text;
@@ -16,8 +15,6 @@ pub struct History {
     request: v1::GetHistoryRequest,
     /// All pages of the paginated response that were loaded so far, joined together.
     loaded: v1::GetHistoryResponse,
-    /// False if the cluster's version is too old to store git packs, which hold the pushed commits.
-    pub stores_packs: bool,
 }
 
 impl History {
@@ -27,13 +24,7 @@ impl History {
         session.require_token()?;
         let AssignmentRef { course, assignment: slug } = assignment.clone();
         let request = v1::GetHistoryRequest { course, assignment: slug, user: user.into(), attempt, before: 0 };
-        let (loaded, stores_packs) = match session.call(request.clone()).await {
-            Ok(response) => (response, true),
-            Err(error) if error.is_unknown_call() || error.is_refused_for(Reason::WrongState) => {
-                (read_from_old_cluster(assignment, &request, session).await?, false)
-            }
-            Err(error) => return Err(error),
-        };
+        let loaded = session.call(request.clone()).await?;
         if loaded.starters.is_empty() {
             let found = assignment::get(assignment, session).await?;
             if timed::awaits_start(&found) {
@@ -48,7 +39,7 @@ impl History {
                 format!("{assignment} is not open yet; it opens at {opens}"),
             ));
         }
-        Ok(Self { request, loaded, stores_packs })
+        Ok(Self { request, loaded })
     }
 
     /// Returns the newest attempt.
@@ -108,47 +99,6 @@ impl History {
 pub fn pushed_commit(attempt: &v1::HistoryAttempt) -> Option<&str> {
     let commit = attempt.git.as_ref().map(|git| &*git.commit).or(attempt.comment.strip_prefix(COMMENT_PREFIX))?;
     (matches!(commit.len(), 40 | 64) && commit.bytes().all(|digit| digit.is_ascii_hexdigit())).then_some(commit)
-}
-
-/// Builds the history from older RPCs, because a cluster below feature level 10 doesn't support `GetHistory`. The
-/// result has no git packs, and only the current version of the starter files.
-async fn read_from_old_cluster(
-    assignment: &AssignmentRef,
-    request: &v1::GetHistoryRequest,
-    session: &Session,
-) -> Result<v1::GetHistoryResponse> {
-    let found = assignment::get(assignment, session).await?;
-    let submissions = session
-        .list(v1::ListAttemptsRequest {
-            course: request.course.clone(),
-            assignment: request.assignment.clone(),
-            user: request.user.clone(),
-            ..v1::ListAttemptsRequest::default()
-        })
-        .await?;
-    let wanted = submissions.into_iter().rev().filter(|it| request.attempt == 0 || it.attempt <= request.attempt);
-    let attempts = wanted.map(|it| v1::HistoryAttempt {
-        submission_id: it.submission_id,
-        attempt: it.attempt,
-        submitted_at_ms: it.submitted_at_ms,
-        text: it.text,
-        comment: it.comment,
-        files: it.files,
-        ..v1::HistoryAttempt::default()
-    });
-    let settings = found.settings.unwrap_or_default();
-    let starter = v1::StarterVersion {
-        since_ms: found.created_at_ms,
-        files: found.attachments,
-        accepts_directory: accepts(&settings, &[SubmissionType::Directory]),
-        allowed_extensions: settings.allowed_extensions,
-    };
-    Ok(v1::GetHistoryResponse {
-        attempts: attempts.collect(),
-        has_earlier: false,
-        starters: if found.content_hidden { Vec::new() } else { vec![starter] },
-        shared: found.team.is_some_and(|team| team.members.len() > 1),
-    })
 }
 
 #[cfg(test)]

@@ -38,8 +38,6 @@ pub struct Connection {
     shared: bool,
     /// True if an earlier push went to `master`.
     pub master: bool,
-    /// False if the cluster's version is too old to store git packs, which hold the pushed commits.
-    pub stores_packs: bool,
     /// The name and hexadecimal digest of each starter file, from every version except the current one.
     pub earlier_starters: Vec<(String, String)>,
     /// Set if the student has submitted this assignment with another team.
@@ -56,7 +54,6 @@ impl Connection {
             main,
             shared: history.is_shared(),
             master: history.pushed_to_master(),
-            stores_packs: history.stores_packs,
             earlier_starters: history.earlier_starter_files(),
             team_change: None,
         }

@@ -57,7 +57,7 @@ pub async fn submit(push: &Push<'_>, connection: &Connection, session: &Session)
         files,
         directory,
         text: String::new(),
-        push: pack_history(push, connection),
+        push: Some(pack_history(push, connection)),
     };
     let on_stage = |stage: Stage<'_>| match stage {
         Stage::JournalFailed(problem) => output::note(&format!("warning: {problem}")),
@@ -119,23 +119,13 @@ fn export_files(
 }
 
 /// Packs the commit's history. A history that can't be stored is left out, and never prevents the submission.
-fn pack_history(push: &Push<'_>, connection: &Connection) -> Option<NewPush> {
-    if !connection.stores_packs {
-        note_no_history("the server is not upgraded yet");
-        return None;
-    }
+fn pack_history(push: &Push<'_>, connection: &Connection) -> NewPush {
     let (base_attempt, base) =
         connection.main.base.as_ref().map_or((0, None), |(attempt, commit)| (*attempt, Some(&**commit)));
     let packed = pack::write(inherited_git(&[]), push.commit, base, Path::new(PACK_FILE), MAX_FILE_BYTES);
     let pack =
         packed.inspect_err(|reason| note_no_history(reason)).ok().map(|()| LocalFile::named(PACK_FILE, PACK_FILE));
-    Some(NewPush {
-        commit: push.commit.into(),
-        follows: connection.follows.clone(),
-        pack,
-        base_attempt,
-        master: push.master,
-    })
+    NewPush { commit: push.commit.into(), follows: connection.follows.clone(), pack, base_attempt, master: push.master }
 }
 
 fn note_no_history(reason: &str) {

@@ -40,6 +40,9 @@ pub struct GlobalArgs {
     /// `SharedCommand::saves_profile`.
     #[arg(skip)]
     pub saves_profile: bool,
+    /// Whether the program also works with a server of an older format. The monitor must, because it runs upgrades.
+    #[arg(skip)]
+    pub accepts_older_server: bool,
     /// How long to keep trying when the server doesn't answer, such as 10s or 2m. Also applies to uploads and
     /// downloads.
     #[arg(long, global = true, value_name = "TIME", value_parser = duration)]

@@ -1,7 +1,7 @@
 //! Reads that an app can do without.
 //!
-//! An older server doesn't know every call, and a teaching assistant may not make every call. In both cases, there is
-//! nothing to show. After a timeout, there may be something, so a failed read must never look like an empty list.
+//! A teaching assistant may not make every call, and then there is nothing to show. After a timeout, there may be
+//! something, so a failed read must never look like an empty list.
 
 use lectern_client::Code;
 
@@ -9,7 +9,7 @@ use crate::{Error, Result, output};
 
 /// The result of a read that an app can do without.
 pub trait OptionalRead<T> {
-    /// Returns `None` if the server doesn't know the call, or has nothing for this user. Any other failure is an error.
+    /// Returns `None` if the server has nothing for this user. Any other failure is an error.
     fn if_available(self) -> Result<Option<T>>;
 
     /// Like [`Self::if_available`], but a failure only prints a warning that names `subject`, such as "the course's
@@ -44,7 +44,7 @@ fn is_unavailable(error: &Error) -> bool {
         error,
         Error::Refused { code: Code::NotFound | Code::PermissionDenied | Code::FailedPrecondition, .. }
     );
-    error.is_unknown_call() || (is_withheld && error.is_permanent_refusal())
+    is_withheld && error.is_permanent_refusal()
 }
 
 #[cfg(test)]
@@ -58,8 +58,7 @@ mod tests {
     }
 
     #[test]
-    fn old_server_and_refusal_mean_nothing_to_show() {
-        assert!(matches!(read(Error::refused(Code::Unimplemented, Reason::Unimplemented, "unknown")), Ok(None)));
+    fn refusal_means_nothing_to_show() {
         assert!(matches!(read(Error::refused(Code::PermissionDenied, Reason::WrongRole, "not a TA")), Ok(None)));
     }
 

@@ -8,7 +8,7 @@ use lectern_client::{
     AnyResponse, Client, ClientOptions, ClusterAddress, ClusterTrust, CreatedSecret, Dirs, EncodedCall, Identity, Kind,
     ListedSecret, Overrides, Profiles, Reason, RetryJournal, SavedToken, Trust, WriteOutcome, receipt,
 };
-use lectern_proto::{Release, v1};
+use lectern_proto::v1;
 use lectern_rpc::Call;
 use lectern_text::{self as text, dates, format, zone};
 use serde_json::Value;
@@ -98,6 +98,7 @@ impl Session {
         zone::set(&identity.time_zone);
         let mut options = identity.options();
         options.user_agent = concat!("lectern-cli/", env!("CARGO_PKG_VERSION")).into();
+        options.refuses_older_server = !global.accepts_older_server;
         options.gate_pass = guest::pass();
         if let Some(timeout) = global.timeout {
             set_timeouts(&mut options, timeout);
@@ -177,19 +178,6 @@ impl Session {
     /// Fetches the cluster status. With `--timeout`, keeps trying for that long.
     pub async fn status(&self) -> Result<v1::GetStatusResponse> {
         status_with_retries(&self.client, self.timeout).await
-    }
-
-    /// Returns true if the cluster has the features of `release`. Asks all nodes only if the first reports a lower
-    /// feature level.
-    pub async fn supports(&self, release: Release) -> Result<bool> {
-        let level = release.feature_level();
-
-        // Levels only rise, so an open app needs no call. A whole exam hall may be asking at once.
-        let announced = self.client.heartbeat_status().borrow().as_ref().map(|status| status.feature_level);
-        if announced >= Some(level) {
-            return Ok(true);
-        }
-        Ok(self.status().await?.feature_level >= level || self.client.feature_level().await >= level)
     }
 
     /// Calls the server. If the response to a write is lost, running the same command again resumes that write instead

@@ -31,7 +31,7 @@ pub enum Actor {
     Operator(String),
     /// An unauthenticated caller, as in sign-in and account activation requests.
     Nobody,
-    /// The cluster itself, for internal commands: advancing time, bootstrapping and setting the feature level.
+    /// The cluster itself, for internal commands: advancing time and bootstrapping, for example.
     System,
 }
 

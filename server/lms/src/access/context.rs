@@ -16,7 +16,7 @@ use crate::store::refusal::Result;
 use crate::store::tables::{Holds, Keyed, Prefix};
 use crate::store::{Store, StoreExt, StoreResult, encode};
 
-/// The log position, time and feature level at which a command is applied.
+/// The log position and time at which a command is applied.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Context {
     /// The Raft index of the log entry.
@@ -29,15 +29,6 @@ pub struct Context {
     /// The leader's clock reading. Only set while the cluster time is unconfirmed. `now_ms` doesn't advance during that
     /// period.
     pub unconfirmed_at_ms: Option<i64>,
-    /// The cluster's feature level before the command.
-    pub feature_level: u32,
-}
-
-impl Context {
-    /// Returns true if the cluster had reached feature level `level` before this command.
-    pub fn is_at_least(&self, level: u32) -> bool {
-        self.feature_level >= level
-    }
 }
 
 /// The users who may receive an event.
@@ -187,16 +178,6 @@ impl Tx<'_, '_> {
             at_ms: self.context.now_ms,
             audience,
         });
-    }
-
-    /// Returns true if the cluster had reached feature level `level` before this command.
-    pub fn is_at_least(&self, level: u32) -> bool {
-        self.context.is_at_least(level)
-    }
-
-    /// Returns true if the command must behave as it did before feature level `level`.
-    pub fn is_below(&self, level: u32) -> bool {
-        !self.is_at_least(level)
     }
 
     /// Returns the cluster time at which the command is applied, in Unix milliseconds.

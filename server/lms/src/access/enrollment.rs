@@ -52,10 +52,9 @@ pub(crate) fn is_active_instructor(enrollment: &EnrollmentRecord) -> bool {
     enrollment.r#type() == EnrollmentType::Instructor && enrollment.state() == EnrollmentState::Active
 }
 
-/// Returns true if a student leaves or returns. From feature level 11, one who had completed the course returns too.
-pub(crate) fn leaves_or_returns(before: &EnrollmentRecord, after: &EnrollmentRecord, feature_level: u32) -> bool {
-    let resumes = feature_level >= crate::store::levels::V0_4 && is_current_student(after);
-    is_graded_student(before) != is_graded_student(after) || (resumes && !is_current_student(before))
+/// Returns true if a student leaves or returns. One who had completed the course returns too.
+pub(crate) fn leaves_or_returns(before: &EnrollmentRecord, after: &EnrollmentRecord) -> bool {
+    is_graded_student(before) != is_graded_student(after) || (is_current_student(after) && !is_current_student(before))
 }
 
 /// Returns a user's enrolment in a course, regardless of its state.

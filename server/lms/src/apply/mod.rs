@@ -21,7 +21,7 @@ use crate::store::ids::IdSource;
 use crate::store::overlay::Overlay;
 use crate::store::phrases::because;
 use crate::store::refusal::{Failure, Refusal, Result};
-use crate::store::{Store, StoreError, consent, levels};
+use crate::store::{StoreError, consent};
 
 /// The result of applying a command.
 #[derive(Clone, Debug, PartialEq)]
@@ -60,18 +60,6 @@ pub enum ApplyError {
         /// The entry's command format version.
         version: u32,
     },
-    /// The entry was written at a feature level that this release no longer supports.
-    #[error(
-        "entry {index} was written at feature level {level}, and this release begins at {}: start lectern-server 0.1 on this data \
-         directory until it has caught up, stop it, and start this release",
-        levels::FLOOR
-    )]
-    TooOld {
-        /// The entry's log index.
-        index: u64,
-        /// The cluster's feature level when the entry was written.
-        level: u32,
-    },
 }
 
 /// Applies the command in the log entry at `index` and `term`, leaving its changes in `store`.
@@ -98,7 +86,7 @@ pub fn apply_buffer(
     apply_decoded(index, term, &command, store)
 }
 
-fn apply_decoded(
+pub(crate) fn apply_decoded(
     index: u64,
     term: u64,
     command: &Command,
@@ -107,33 +95,28 @@ fn apply_decoded(
     let (Some(body), COMMAND_VERSION) = (&command.body, command.version) else {
         return Err(ApplyError::UnknownCommand { index, version: command.version });
     };
-    let level = store.feature_level()?;
-    if !levels::is_replayable(store, body)? {
-        return Err(ApplyError::TooOld { index, level });
-    }
     let before_ms = store.now_ms()?;
     let stamp_ms = command.stamped_at_ms;
     let is_time_correction = matches!(body, Body::CorrectTime(_));
-    let is_time_unconfirmed = level >= levels::CONFIRMED_TIME && command.unconfirmed_at_ms > 0;
+    let is_time_unconfirmed = command.unconfirmed_at_ms > 0;
     let context = Context {
         index,
         term,
         now_ms: if is_time_correction { stamp_ms } else { before_ms.max(stamp_ms) },
         unconfirmed_at_ms: is_time_unconfirmed.then_some(command.unconfirmed_at_ms),
-        feature_level: level,
     };
     let (outcome, events) = match run(&context, command, body, store) {
         Ok(done) => done,
         Err(Failure::Store(error)) => return Err(error.into()),
         Err(Failure::Refused(refusal)) => {
             store.discard();
-            (refused(&refusal, level), Vec::new())
+            (refused(&refusal), Vec::new())
         }
     };
     if before_ms != context.now_ms {
         crate::clock::record_time(store, context.now_ms)?;
     }
-    let changes_digest = store.keep(level);
+    let changes_digest = store.keep();
     Ok(Applied { outcome, events, changes_digest, now_ms: context.now_ms })
 }
 
@@ -177,7 +160,7 @@ fn run(context: &Context, command: &Command, body: &Body, store: &mut Overlay<'_
         Err(Failure::Refused(refusal)) => {
             store.discard();
             events.clear();
-            (refused(&refusal, context.feature_level), None)
+            (refused(&refusal), None)
         }
         Err(error @ Failure::Store(_)) => return Err(error),
     };
@@ -185,17 +168,13 @@ fn run(context: &Context, command: &Command, body: &Body, store: &mut Overlay<'_
     Ok((outcome, events))
 }
 
-fn refused(refusal: &Refusal, feature_level: u32) -> Outcome {
-    Outcome { result: Some(outcome::Result::Refusal(refusal.to_record(feature_level))), rows: Vec::new() }
+fn refused(refusal: &Refusal) -> Outcome {
+    Outcome { result: Some(outcome::Result::Refusal(refusal.to_proto())), rows: Vec::new() }
 }
 
 fn find_actor(context: &Context, command: &Command, body: &Body, store: &Overlay<'_>) -> Result<Actor> {
     match body {
-        Body::Advance(_)
-        | Body::RaiseFeatureLevel(_)
-        | Body::FoundCluster(_)
-        | Body::NoteAccesses(_)
-        | Body::NoteMail(_) => Ok(Actor::System),
+        Body::Advance(_) | Body::FoundCluster(_) | Body::NoteAccesses(_) | Body::NoteMail(_) => Ok(Actor::System),
         // When the leader sends this command, it has no token. If there is a token, an administrator sent the command.
         Body::SetReceiptKey(_) if command.token_id.is_empty() => Ok(Actor::System),
         Body::SetAdminCode(it) => Ok(Actor::Operator(it.operator.clone())),

@@ -1,9 +1,9 @@
-use lectern_proto::internal::v1::{Advance, CourseRecord, FoundCluster, RaiseFeatureLevel};
-use lectern_proto::v1::{CourseState, SignOutRequest};
+use lectern_proto::internal::v1::{Advance, FoundCluster};
+use lectern_proto::v1::SignOutRequest;
 
 use super::*;
+use crate::store::lookup;
 use crate::store::memory::MemoryStore;
-use crate::store::{encode, lookup};
 
 const SEED: &str = "01K40000000000000000000000";
 
@@ -59,29 +59,6 @@ fn unknown_command_stops_the_node() {
     }
     assert!(matches!(run(&mut store, &[0xFF]), Err(ApplyError::Undecodable { index: 2, .. })));
     assert!(store == MemoryStore::default());
-}
-
-/// A cluster created by the first release can be raised to the minimum feature level. If the cluster already holds
-/// course data while it is below that level, the node stops instead.
-#[test]
-fn old_cluster_can_be_upgraded_unless_it_has_coursework() {
-    let mut store = MemoryStore::default();
-    let bootstrap = FoundCluster { cluster_id: "c".into(), admin_username: "root".into(), ..FoundCluster::default() };
-    let sign_out = command(2, Body::SignOut(SignOutRequest {})).encode_to_vec();
-    run(&mut store, &command(1, Body::FoundCluster(bootstrap)).encode_to_vec()).unwrap();
-    assert_eq!(lookup::cluster(&store).unwrap().feature_level, 1, "the cluster was bootstrapped at level 1");
-    assert_eq!(reason(&run(&mut store, &sign_out).unwrap()), "NOT_SIGNED_IN");
-    let mut with_a_course = store.clone();
-    let (table, key) = (crate::store::tables::Table::Courses, b"course".to_vec());
-    let course = CourseRecord { state: CourseState::Available.into(), ..CourseRecord::default() };
-    with_a_course.commit(vec![crate::Change { table, key, value: Some(encode(&course)) }]);
-    assert_eq!(run(&mut with_a_course, &sign_out).unwrap_err(), ApplyError::TooOld { index: 2, level: 1 });
-    run(&mut store, &advance(2).encode_to_vec()).unwrap();
-    let rounds = store.range(crate::store::tables::Table::OutcomeRounds, &[], None, crate::store::Order::Ascending, 1);
-    assert!(rounds.unwrap().is_empty(), "no outcome rounds are created at the old level");
-    let raise = RaiseFeatureLevel { level: levels::FLOOR };
-    run(&mut store, &command(3, Body::RaiseFeatureLevel(raise)).encode_to_vec()).unwrap();
-    assert_eq!(reason(&run(&mut store, &sign_out).unwrap()), "NOT_SIGNED_IN");
 }
 
 #[test]

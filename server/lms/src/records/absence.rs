@@ -8,21 +8,18 @@ use lectern_proto::internal::v1::{AbsenceRecord, AssignmentRecord, EnrollmentRec
 use crate::access::enrollment;
 use crate::records::{account, dates, extension, timed};
 use crate::store::prelude::*;
-use crate::store::{Store, StoreExt, StoreResult, levels, lookup, tables};
+use crate::store::{Store, StoreExt, StoreResult, lookup, tables};
 
 /// The number of absences that an enrolment keeps. Older ones are merged.
 const KEPT: usize = 16;
 
 /// Returns true if the student had not joined yet at `at_ms`, or had left.
 pub(crate) fn was_away(student: &EnrollmentRecord, at_ms: i64) -> bool {
-    if student.absences.is_empty() {
-        return at_ms < student.back_at_ms.unwrap_or(student.created_at_ms);
-    }
     let covers = |it: &AbsenceRecord| it.from_ms <= at_ms && it.until_ms.is_none_or(|until_ms| at_ms < until_ms);
     at_ms < student.created_at_ms || student.absences.iter().any(covers)
 }
 
-/// Like [`was_away`], but ignores a return from below feature level 11, which doesn't say when the student had left.
+/// Like [`was_away`], but ignores an absence whose start is unknown.
 pub(crate) fn was_surely_away(student: &EnrollmentRecord, at_ms: i64) -> bool {
     let has_left = student.absences.iter().any(|it| (1..=at_ms).contains(&it.from_ms));
     at_ms < student.created_at_ms || (has_left && was_away(student, at_ms))
@@ -35,7 +32,7 @@ pub(crate) fn left_after_due(store: &dyn Store, assignment: &AssignmentRecord, u
         return Ok(false);
     }
     let may_return = lookup::user(store, user_id)?.is_some_and(|it| account::enrollment_state(&it).is_ok());
-    let due = if timed::is_timed(assignment) && store.is_at_least(levels::V0_7)? {
+    let due = if timed::is_timed(assignment) {
         // A student's own time can end before the assignment closes.
         let course = store.get(tables::Courses, assignment.course_id())?.unwrap_or_default();
         dates::effective(store, &course, assignment, user_id)?.due_at_ms
@@ -49,7 +46,7 @@ pub(crate) fn left_after_due(store: &dyn Store, assignment: &AssignmentRecord, u
 
 /// Returns the absences to store when an enrolment changes from `before` to `after`.
 pub(crate) fn after_change(before: &EnrollmentRecord, after: &EnrollmentRecord, now_ms: i64) -> Vec<AbsenceRecord> {
-    let mut absences = periods(before);
+    let mut absences = before.absences.clone();
     match (enrollment::is_current_student(before), enrollment::is_current_student(after)) {
         (true, false) => absences.push(AbsenceRecord { from_ms: now_ms + 1, until_ms: None }),
         (false, true) => {
@@ -63,17 +60,4 @@ pub(crate) fn after_change(before: &EnrollmentRecord, after: &EnrollmentRecord, 
         absences[0].from_ms = oldest.from_ms;
     }
     absences
-}
-
-/// Returns true if changes to the whole class's scores reach the scores that this member has.
-pub(crate) fn follows_class(store: &dyn Store, member: &EnrollmentRecord) -> StoreResult<bool> {
-    Ok(enrollment::is_graded_student(member) || store.is_at_least(levels::V0_4)?)
-}
-
-/// Returns the absences. Below feature level 11 only the last return is stored, and all time before it counts as absent.
-fn periods(student: &EnrollmentRecord) -> Vec<AbsenceRecord> {
-    match student.back_at_ms {
-        until_ms @ Some(_) if student.absences.is_empty() => vec![AbsenceRecord { from_ms: 0, until_ms }],
-        _ => student.absences.clone(),
-    }
 }

@@ -8,7 +8,7 @@ use crate::records::gradebook_rows::{Cell, Row};
 use crate::records::quizzes::{attempt, quiz};
 use crate::records::{anonymous, assignment, audience, dates, group};
 use crate::store::prelude::*;
-use crate::store::{Order, Store, StoreExt, StoreResult, levels, limits, tables};
+use crate::store::{Order, Store, StoreExt, StoreResult, limits, tables};
 use lectern_grading::late_rule::{self, LATE_DAYS};
 use lectern_proto::internal::v1::{AssignmentRecord, StudentAllowancesRecord};
 use lectern_proto::v1::{AllowanceBalance, GradingPolicy};
@@ -127,9 +127,6 @@ impl Book {
         user_id: &UserId,
         row: &Row,
     ) -> StoreResult<bool> {
-        if store.is_below(levels::TRUE_BALANCES)? {
-            return Ok(false);
-        }
         let Some(extended) = store.get(tables::Assignments, (&self.course_id, assignment_id))? else {
             return Ok(false);
         };

@@ -9,7 +9,7 @@ use lectern_proto::v1::{AssignmentSettings, SubmissionType, TutorCeiling};
 use crate::records::dates;
 use crate::store::phrases::{Value, audit_messages, because, names};
 use crate::store::refusal::{Result, refuse};
-use crate::store::{levels, limits, validate};
+use crate::store::{limits, validate};
 
 /// The maximum number of file extensions that an assignment can allow.
 const MAX_EXTENSIONS: usize = 50;
@@ -63,11 +63,9 @@ pub(crate) fn accepts_type(settings: &AssignmentSettings, kind: SubmissionType) 
     settings.submission_types().any(|taken| taken == kind)
 }
 
-/// Returns true if the assignment takes files, which may be in folders. Always false before release 0.5, when only
-/// the type `Directory` decided that.
-pub(crate) fn takes_folders(settings: &AssignmentSettings, feature_level: u32) -> bool {
-    feature_level >= levels::V0_5
-        && (accepts_type(settings, SubmissionType::Files) || accepts_type(settings, SubmissionType::Directory))
+/// Returns true if the assignment takes files, which may be in folders.
+pub(crate) fn takes_folders(settings: &AssignmentSettings) -> bool {
+    accepts_type(settings, SubmissionType::Files) || accepts_type(settings, SubmissionType::Directory)
 }
 
 /// Formats the assignment's dates for the audit log, e.g. `unlock none, due 2026-09-08T21:59:59Z, lock none`.

@@ -28,8 +28,6 @@ pub(crate) struct Ledger {
     /// The compiled columns, result table and scheme.
     pub rules: CourseRules,
     pub edition: Edition,
-    /// Whether the cluster has reached `levels::V0_5`.
-    is_v0_5: bool,
     plan: Plan,
 }
 
@@ -40,16 +38,14 @@ impl Ledger {
     }
 
     pub(crate) fn of(course: StoredOutline) -> Self {
-        let (mut rules, plan) = {
+        let (rules, plan) = {
             let outline = course.outline();
             (CourseRules::of(&course.policy, &outline), outline.plan())
         };
-        // Commands record totals, so older nodes must produce the same bytes.
-        rules.checks_each_excuse = course.is_v0_7;
 
-        let StoredOutline { policy, groups, mut assignments, edition, is_v0_5, .. } = course;
+        let StoredOutline { policy, groups, mut assignments, edition, .. } = course;
         assignments.retain(assignment::is_published);
-        Self { assignments, groups, policy, rules, edition, is_v0_5, plan }
+        Self { assignments, groups, policy, rules, edition, plan }
     }
 
     /// Reads a student's gradebook row. An assignment is marked as excused if it is for other sections, or if the
@@ -88,7 +84,7 @@ impl Ledger {
         };
         let mut marks: Vec<Mark> = self.assignments.iter().map(mark).collect();
         if self.edition == Edition::Current {
-            make_ups::drop_replaced(&self.assignments, &mut marks, self.is_v0_5);
+            make_ups::drop_replaced(&self.assignments, &mut marks);
         }
         marks
     }

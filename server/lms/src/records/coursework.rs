@@ -13,7 +13,7 @@ use crate::records::quizzes::quiz;
 use crate::records::{anonymous, assignment, grade, submission};
 use crate::store::prelude::*;
 use crate::store::refusal::Result;
-use crate::store::{StoreExt, levels, tables};
+use crate::store::{StoreExt, tables};
 
 /// One assignment result weighs as much as this many answers to questions. A mastery level is only reported once a
 /// student's results and answers together have at least this weight.
@@ -49,12 +49,9 @@ struct AssignmentResult {
 }
 
 impl Coursework {
-    /// Reads a student's assignment results. Returns no results below feature level [`levels::ADAPTIVE_TUTOR`].
+    /// Reads a student's assignment results.
     pub(crate) fn read(view: &View<'_>, course_id: &CourseId, user_id: &UserId) -> Result<Self> {
         let mut results = Vec::new();
-        if view.store.is_below(levels::ADAPTIVE_TUTOR)? {
-            return Ok(Self::default());
-        }
         for assignment in assignment::published_assignments(view.store, course_id)?.into_iter().rev() {
             // Skip quizzes, whose answers are already counted. Skip anonymously graded work, whose result would
             // identify the student to the staff.

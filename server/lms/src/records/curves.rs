@@ -1,7 +1,7 @@
 //! Reads and edits the curves that a grade keeps.
 //!
 //! A grade's `entered_score` includes what its curves add, so the score is always `entered_score` minus the late penalty.
-//! Rules that need the score beneath the curves use [`raw_score`]. Curves from below feature level 12 aren't kept: they
+//! Rules that need the score beneath the curves use [`raw_score`]. Curves from before release 0.5 aren't kept: they
 //! became part of a typed score.
 
 use lectern_grading::curve::{Effect, FixedCurve};

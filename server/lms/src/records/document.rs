@@ -15,7 +15,7 @@ use lru::LruCache;
 use crate::access::actor::CourseAccess;
 use crate::records::file;
 use crate::store::tables::{self, Table};
-use crate::store::{Store, StoreError, StoreExt, StoreResult, levels};
+use crate::store::{Store, StoreError, StoreExt, StoreResult};
 
 const CACHED_FILES: NonZeroUsize = NonZeroUsize::new(32_768).unwrap();
 
@@ -54,8 +54,7 @@ pub(crate) fn redaction(
     access: &CourseAccess,
     file: &FileRecord,
 ) -> StoreResult<Option<(u64, blake3::Hash)>> {
-    // A client may list a file on one node and download it from another, so all nodes must switch together.
-    if access.is_staff() || !is_page(file) || store.is_below(levels::HIDDEN_MATERIAL)? {
+    if access.is_staff() || !is_page(file) {
         return Ok(None);
     }
     Ok(summary(store, file)?.and_then(|summary| summary.redacted))

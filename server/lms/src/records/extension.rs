@@ -11,7 +11,7 @@ use crate::records::quizzes::{attempt, quiz};
 use crate::records::{absence, audience, dates, team_dates};
 use crate::store::prelude::*;
 use crate::store::refusal::Result;
-use crate::store::{Store, StoreExt, StoreResult, levels, paging, tables};
+use crate::store::{Store, StoreExt, StoreResult, paging, tables};
 
 /// Returns the extension that applies to a student. The result combines the student's own extension, the extensions of
 /// the student's sections and teammates, and the student's course-wide extra time for quizzes.
@@ -27,20 +27,10 @@ pub(crate) fn in_effect(
         0 => OverrideSettings::default(),
         _ => team_dates::most_generous(store, assignment, user_id, of_student(store, assignment, user_id)?)?,
     };
-    let extra_seconds =
-        combine_extra(store, overrides.extra_seconds, enrollment_extra_seconds(store, assignment, user_id)?)?;
+    let extra_seconds = overrides.extra_seconds.saturating_add(enrollment_extra_seconds(store, assignment, user_id)?);
     let excused = overrides.excused || audience::is_exempt(store, assignment, user_id)?;
     let extra_attempts = overrides.extra_attempts.saturating_add(attempt::continuations(store, assignment, user_id)?);
     Ok(OverrideSettings { extra_attempts, excused, extra_seconds, ..overrides })
-}
-
-/// Adds up extra seconds from two sources. Below feature level [`levels::EXTRA_TIME_ADDS_UP`], only the larger amount
-/// counts.
-fn combine_extra(store: &dyn Store, first: u32, second: u32) -> StoreResult<u32> {
-    if first > 0 && second > 0 && store.is_at_least(levels::EXTRA_TIME_ADDS_UP)? {
-        return Ok(first.saturating_add(second));
-    }
-    Ok(first.max(second))
 }
 
 /// Returns the extra seconds that a student gets in a quiz or timed assignment, based on the extra-time percentage in
@@ -67,10 +57,9 @@ pub(crate) fn of_student(
 ) -> StoreResult<OverrideSettings> {
     let own = read_settings(store, assignment, user_id)?;
     let (sections, section_ids) = inherited_from(store, assignment, user_id)?;
-    let extra_seconds = combine_extra(store, own.extra_seconds, sections.extra_seconds)?;
+    let extra_seconds = own.extra_seconds.saturating_add(sections.extra_seconds);
     let mut settings = OverrideSettings { extra_seconds, ..merged(own, sections) };
     if (sections.due.is_some() || sections.lock.is_some())
-        && store.is_at_least(levels::V0_4)?
         && let Some(record) = store.get(tables::Overrides, (assignment.id(), user_id))?
         && dates_set_at_ms(store, assignment, &section_ids)? > record.dates_moved_at_ms
     {
@@ -158,20 +147,16 @@ fn of_sections<'a>(
 /// Returns whether the due date and the closing date in `settings` are each later than the class's date. A date that
 /// counted as later in `before` still does if it is unchanged, even if the class's date has moved since.
 pub(crate) fn gives_more_time(
-    store: &dyn Store,
     assignment: &AssignmentRecord,
     before: Option<&OverrideRecord>,
     settings: &OverrideSettings,
-) -> StoreResult<[bool; 2]> {
-    if store.is_below(levels::DERIVED_GRADES)? {
-        return Ok([false; 2]);
-    }
+) -> [bool; 2] {
     let (due, lock) = class_dates(assignment);
     let old = before.and_then(|before| before.settings).unwrap_or_default();
     let due_was_later = before.is_some_and(|before| before.due_is_later) && old.due == settings.due;
     let lock_was_later = before.is_some_and(|before| before.lock_is_later) && old.lock == settings.lock;
     let is_later = |own: Option<OverriddenDate>, class| own.is_some_and(|own| deadline_ms(own) > deadline_ms(class));
-    Ok([due_was_later || is_later(settings.due, due), lock_was_later || is_later(settings.lock, lock)])
+    [due_was_later || is_later(settings.due, due), lock_was_later || is_later(settings.lock, lock)]
 }
 
 /// Returns an extension's settings. If the extension postponed a date, but the class's date has since moved even later,

@@ -10,7 +10,7 @@ use crate::access::enrollment;
 use crate::records::gradebook_rows::Row;
 use crate::store::prelude::*;
 use crate::store::refusal::Result;
-use crate::store::{Store, StoreExt, StoreResult, levels, paging, tables};
+use crate::store::{Store, StoreExt, StoreResult, paging, tables};
 
 /// The course members whose work isn't counted: removed students, inactive students and staff. Staff are included
 /// because they may have been students in the course earlier.
@@ -25,7 +25,7 @@ impl FormerStudents {
     /// course-wide counts.
     pub(crate) fn for_caller(store: &dyn Store, access: &CourseAccess) -> Result<Self> {
         let mut people = Vec::new();
-        if access.is_staff() && !access.is_limited() && store.is_at_least(levels::FORMER_STUDENTS)? {
+        if access.is_staff() && !access.is_limited() {
             let course_id = access.course.id();
             paging::each(store, tables::Enrollments, course_id, usize::MAX, |member| {
                 if !enrollment::is_graded_student(&member) {

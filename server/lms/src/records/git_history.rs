@@ -8,7 +8,7 @@ use lectern_proto::v1;
 
 use crate::records::{file, submission, team};
 use crate::store::prelude::*;
-use crate::store::{Order, Store, StoreExt, StoreResult, levels, tables};
+use crate::store::{Order, Store, StoreExt, StoreResult, tables};
 
 /// The maximum length of a chain of git packs. Each pack builds on the earlier ones, so restoring a commit needs them
 /// all.
@@ -82,9 +82,6 @@ pub(crate) fn is_extendable(store: &dyn Store, attempt: &SubmissionRecord, user_
 
 /// Returns true if the user's current team submitted the file. A new member needs such files to clone the team's work.
 pub(crate) fn is_team_file(store: &dyn Store, file: &FileRecord, user_id: &UserId) -> StoreResult<bool> {
-    if store.is_below(levels::GIT_HISTORY)? {
-        return Ok(false);
-    }
     let Some(team) = team::team_for_assignment(store, AssignmentId::new(&file.used_by_id), user_id)? else {
         return Ok(false);
     };

@@ -14,7 +14,7 @@ use crate::records::{anonymous, audience, dates, effective_attempt, extension, f
 use crate::store::phrases::{Value, audit_messages, because};
 use crate::store::prelude::*;
 use crate::store::refusal::{Result, refuse};
-use crate::store::{Store, StoreExt, StoreResult, levels, limits, lookup, tables, validate};
+use crate::store::{Store, StoreExt, StoreResult, limits, lookup, tables, validate};
 
 /// Returns a student's grade, whether or not it is posted.
 pub(crate) fn grade(store: &dyn Store, assignment_id: &AssignmentId, user_id: &UserId) -> Result<Option<GradeRecord>> {
@@ -86,7 +86,6 @@ pub(crate) fn to_proto(store: &dyn Store, assignment: &AssignmentRecord, record:
 pub(crate) fn is_excused(store: &dyn Store, assignment: &AssignmentRecord, user_id: &UserId) -> StoreResult<bool> {
     Ok(assignment.overrides > 0
         && !anonymous::is_active(assignment)
-        && store.is_at_least(levels::V0_4)?
         && (extension::of_student(store, assignment, user_id)?.excused
             || audience::status_of(store, assignment, user_id)? == audience::Status::Excused))
 }
@@ -109,12 +108,8 @@ pub(crate) fn is_machine_graded(record: &GradeRecord) -> bool {
 
 /// Returns whether the score is a plain number, because a person typed it or its rubric was removed. Such a score isn't
 /// rescaled automatically when the assignment's points change.
-pub(crate) fn is_typed(store: &dyn Store, assignment: &AssignmentRecord, record: &GradeRecord) -> StoreResult<bool> {
-    Ok(if record.by_rubric {
-        !assignment.rubric && store.is_at_least(levels::V0_4)?
-    } else {
-        Origin::of(record) == Origin::Typed
-    })
+pub(crate) fn is_typed(assignment: &AssignmentRecord, record: &GradeRecord) -> bool {
+    if record.by_rubric { !assignment.rubric } else { Origin::of(record) == Origin::Typed }
 }
 
 /// Returns the deduction that a typed score had when the assignment was last worth `possible` points, if the points
@@ -124,7 +119,7 @@ pub(crate) fn unscaled_deduction(record: &GradeRecord, possible: i64) -> Option<
 }
 
 /// Returns whether a grade is recalculated under the current grading rules. This is false for frozen grades, and for
-/// grades given below feature level 10.
+/// grades given before release 0.3.
 pub(crate) fn follows_rules(record: &GradeRecord) -> bool {
     record.points_possible.is_some() && record.frozen.is_none()
 }
@@ -186,7 +181,7 @@ pub(crate) fn next_revision(
     Ok(removed.and_then(|bytes| Some(u64::from_be_bytes(bytes.try_into().ok()?))).unwrap_or(0) + 1)
 }
 
-/// Returns the late deduction for a score that is being entered for an attempt. Applies below feature level 10.
+/// Returns the late deduction for an attempt's score, as releases before 0.3 calculated it.
 pub(crate) fn late_deduction(
     store: &dyn Store,
     assignment: &AssignmentRecord,

@@ -11,7 +11,7 @@ use crate::records::{dates, policy, team};
 use crate::store::phrases::because;
 use crate::store::prelude::*;
 use crate::store::refusal::{Result, refuse};
-use crate::store::{Store, StoreResult, levels, lookup};
+use crate::store::{Store, StoreResult, lookup};
 
 /// Returns `user_id`, followed by the ids of their teammates who are still students in the course.
 pub(crate) fn submitters(
@@ -40,11 +40,7 @@ pub(crate) fn payers(
 ) -> StoreResult<Vec<LatePayer>> {
     let payer = |user_id: &UserId| {
         let account = book.account(store, user_id)?;
-        let units = if store.is_at_least(levels::TRUE_BALANCES)? {
-            account.left_for(assignment, &rule.allowance)
-        } else {
-            account.left(&rule.allowance, Some(assignment.number))
-        };
+        let units = account.left_for(assignment, &rule.allowance);
         Ok(LatePayer { student: Some(lookup::person(store, user_id)?), units })
     };
     user_ids.iter().map(|user_id| payer(user_id)).collect()

@@ -20,14 +20,10 @@ pub(crate) const KINDS: [MailKind; 8] = [
     MailKind::Question,
     MailKind::Request,
 ];
-/// The kinds of mail below feature level 10.
-pub(crate) const LEVEL_9_KINDS: [MailKind; 3] = [MailKind::Answer, MailKind::Grade, MailKind::Due];
 
-/// Returns true if a user has turned off a kind of mail. A user who turned off everything below feature level 10
-/// doesn't get the newer kinds either.
+/// Returns true if a user has turned off a kind of mail.
 pub(crate) fn is_off(person: &MailPersonRecord, kind: MailKind) -> bool {
-    let is_listed = |kind: MailKind| person.off().any(|off| off == kind);
-    is_listed(kind) || (!person.knows_all_kinds && LEVEL_9_KINDS.into_iter().all(is_listed))
+    person.off().any(|off| off == kind)
 }
 
 /// Returns when mail was turned on for the cluster, or `None` if it is off.

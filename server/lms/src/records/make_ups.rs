@@ -12,7 +12,7 @@ use crate::records::{assignment, audience};
 
 /// Marks excused work for some sections as not assigned, for as long as the student has more such work in its group than
 /// their own section has. `marks` has one entry for each assignment.
-pub(crate) fn drop_replaced(assignments: &[AssignmentRecord], marks: &mut [Mark], is_v0_5: bool) {
+pub(crate) fn drop_replaced(assignments: &[AssignmentRecord], marks: &mut [Mark]) {
     let is_limited = |it: &AssignmentRecord| !audience::section_ids(it).is_empty();
     let mut replaced = Vec::new();
     for (at, excused) in assignments.iter().enumerate() {
@@ -35,8 +35,8 @@ pub(crate) fn drop_replaced(assignments: &[AssignmentRecord], marks: &mut [Mark]
             }
         }
 
-        // Release 0.4 compared with the section that has the most work. That remains for a student who has moved.
-        if is_v0_5 && by_section.values().any(|work| !work.is_foreign) {
+        // Compare with the student's own section. For a student who has moved, use the section that has the most work.
+        if by_section.values().any(|work| !work.is_foreign) {
             by_section.retain(|_, work| !work.is_foreign);
         }
 

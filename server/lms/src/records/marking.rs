@@ -7,7 +7,7 @@ use crate::records::quizzes::written;
 use crate::records::{curves, rubric};
 use crate::store::prelude::*;
 use crate::store::refusal::Result;
-use crate::store::{Store, StoreExt, StoreResult, levels, lookup, tables};
+use crate::store::{Store, StoreExt, StoreResult, lookup, tables};
 
 /// Returns a marking without any marks. If the attempt already has a non-automatic grade, the marking gets that grade's
 /// feedback and late waiver.
@@ -48,10 +48,7 @@ pub(crate) fn marked_criteria(
 /// single score has no marks and no adjustment.
 pub(crate) fn of_grade(store: &dyn Store, assignment: &AssignmentRecord, grade: &GradeRecord) -> Result<v1::Grade> {
     let curve_points = curves::added_points(grade);
-    let mut plain = v1::Grade { curve_points, ..v1::Grade::default() };
-    if store.is_at_least(levels::V0_6)? {
-        plain.raw_score = Some(curves::raw_score(grade));
-    }
+    let plain = v1::Grade { curve_points, raw_score: Some(curves::raw_score(grade)), ..v1::Grade::default() };
 
     let rubric;
     let marking;
@@ -67,14 +64,8 @@ pub(crate) fn of_grade(store: &dyn Store, assignment: &AssignmentRecord, grade: 
         return Ok(plain);
     }
 
-    // Release 0.5 added the curve. Responses are stored in the replicated state, so this stays until every node is newer.
-    let mut adjustment = marking.adjustment;
-    if store.is_below(levels::V0_6)? {
-        adjustment += curve_points;
-    }
-
     let marks = in_rubric_order(store, &rubric, &marking, false)?;
-    Ok(v1::Grade { marks, adjustment, ..plain })
+    Ok(v1::Grade { marks, adjustment: marking.adjustment, ..plain })
 }
 
 pub(crate) fn read(

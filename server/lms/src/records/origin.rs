@@ -5,7 +5,7 @@ use lectern_proto::internal::v1::GradeRecord;
 /// The origin of a score. It is read from the record's fields, so grades of every release have one.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Origin {
-    /// A person set the number: by typing, importing or taking attendance, or by curving below feature level 12.
+    /// A person set the number: by typing, importing or taking attendance, or by curving before release 0.5.
     Typed,
     /// The total of a rubric in which a person scored or adjusted something.
     Rubric,

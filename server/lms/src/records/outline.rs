@@ -10,7 +10,7 @@ use crate::records::assignment::{self, MAX_ASSIGNMENTS};
 use crate::records::{admission, group, policy};
 use crate::store::prelude::*;
 use crate::store::refusal::Result;
-use crate::store::{Store, levels, paging, tables};
+use crate::store::{Store, paging, tables};
 
 /// The records behind an [`Outline`].
 #[derive(Clone)]
@@ -21,10 +21,6 @@ pub(crate) struct StoredOutline {
     pub assignments: Vec<AssignmentRecord>,
     pub bindings: Option<FormulaBindings>,
     pub edition: Edition,
-    /// Whether the cluster has reached [`levels::V0_5`].
-    pub is_v0_5: bool,
-    /// Whether the cluster has reached [`levels::V0_7`].
-    pub is_v0_7: bool,
 }
 
 impl StoredOutline {
@@ -38,15 +34,12 @@ impl StoredOutline {
             Ok(())
         })?;
         let record = policy::read(store, course_id)?;
-        let is_old = record.keeps_level_10 || store.is_below(levels::BOUND_FORMULAS)?;
         let mut course = Self {
             policy: record.policy.unwrap_or_default(),
             groups: group::list(store, course_id)?,
             assignments,
             bindings: record.bindings,
-            is_v0_5: store.is_at_least(levels::V0_5)?,
-            is_v0_7: store.is_at_least(levels::V0_7)?,
-            edition: if is_old { Edition::Level10 } else { Edition::Current },
+            edition: if record.keeps_level_10 { Edition::Level10 } else { Edition::Current },
         };
         // After an upgrade, a job stores the bindings. Until it has run, reads must already give the same grades.
         if course.bindings.is_none() {

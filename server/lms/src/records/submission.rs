@@ -20,7 +20,7 @@ use crate::records::{
 use crate::store::phrases::because;
 use crate::store::prelude::*;
 use crate::store::refusal::Result;
-use crate::store::{Order, Store, StoreExt, StoreResult, levels, limits, lookup, paging, tables};
+use crate::store::{Order, Store, StoreExt, StoreResult, limits, lookup, paging, tables};
 
 /// Returns a student's latest attempt.
 pub fn latest(
@@ -110,11 +110,7 @@ pub fn to_proto(
     Ok(v1::Submission {
         receipt: String::new(),
         // Staff could compare the late days with the students' balances.
-        late_days: if is_anonymous && view.store.is_at_least(levels::V0_4)? {
-            0
-        } else {
-            late_days_used(view, access, assignment, &record)?
-        },
+        late_days: if is_anonymous { 0 } else { late_days_used(view, access, assignment, &record)? },
         by_staff,
         team: anonymous::team(view, access, assignment, user_id, Some(&record))?,
         submitter: Some(anonymous::person(view, assignment, user_id)?),
@@ -150,7 +146,7 @@ fn late_days_used(
     assignment: &AssignmentRecord,
     record: &SubmissionRecord,
 ) -> Result<u32> {
-    if (record.late_days == 0 && !quiz::is_quiz(assignment)) || view.store.is_below(levels::V0_4)? {
+    if record.late_days == 0 && !quiz::is_quiz(assignment) {
         return Ok(record.late_days);
     }
     let user_id = user_of(record.submitter.as_ref());

@@ -14,7 +14,7 @@ use crate::records::{absence, anonymous, effective_attempt, grade, submission};
 use crate::store::phrases::{Value, because, names};
 use crate::store::prelude::*;
 use crate::store::refusal::{Result, refuse};
-use crate::store::{Order, Store, StoreExt, StoreResult, levels, limits, lookup, tables};
+use crate::store::{Order, Store, StoreExt, StoreResult, limits, lookup, tables};
 
 /// Returns a course's team sets, oldest first.
 pub(crate) fn sets(store: &dyn Store, course_id: &CourseId) -> StoreResult<Vec<TeamSetRecord>> {
@@ -163,7 +163,7 @@ pub(crate) fn with_text(store: &dyn Store, mut record: SubmissionRecord) -> Stor
     if record.words_of_user_id.is_empty() {
         return Ok(record);
     }
-    remove_reason(store, &mut record)?;
+    remove_reason(&mut record);
     let key = (record.assignment_id(), record.words_of_user_id(), record.attempt);
     let written: SubmissionRecord = store.get(tables::Submissions, key)?.unwrap_or_default();
     Ok(SubmissionRecord { text: written.text, comment: written.comment, ..record })
@@ -171,9 +171,9 @@ pub(crate) fn with_text(store: &dyn Store, mut record: SubmissionRecord) -> Stor
 
 /// Removes the reason why staff made a submission, which is private to one student and the staff. Returns true if there
 /// was one.
-pub(crate) fn remove_reason(store: &dyn Store, record: &mut SubmissionRecord) -> StoreResult<bool> {
-    let Some(by_staff) = &mut record.by_staff else { return Ok(false) };
-    Ok(store.is_at_least(levels::REACH)? && !std::mem::take(&mut by_staff.reason).is_empty())
+pub(crate) fn remove_reason(record: &mut SubmissionRecord) -> bool {
+    let Some(by_staff) = &mut record.by_staff else { return false };
+    !std::mem::take(&mut by_staff.reason).is_empty()
 }
 
 /// Returns the team that made a submission, with the members it had at the time. Lists only the members that the caller
@@ -271,7 +271,7 @@ pub(crate) fn members_for_grade(
     user_id: &UserId,
     attempt: u32,
 ) -> StoreResult<Vec<String>> {
-    if attempt > 0 || set_of(store, assignment_id)?.is_none() || store.is_below(levels::V0_4)? {
+    if attempt > 0 || set_of(store, assignment_id)?.is_none() {
         return Ok(Vec::new());
     }
     Ok(graded_team(store, assignment_id, user_id)?.into_iter().map(String::from).collect())
@@ -295,13 +295,11 @@ pub(crate) fn co_authors(
 ///
 /// A member is included if all of these hold:
 /// - They have no individual grade.
-/// - Below feature level 11, they are visible to the grader.
 /// - If they have left the course, they took part in the attempt, already have its grade, or left after the due date.
-/// - Their current grade is for this attempt, or the same submission counts for both students. From feature level 11,
-///   it is enough that this attempt counts for them.
+/// - Their current grade is for this attempt, this attempt counts for them, or the same submission counts for both.
 pub(crate) fn graded_with(
     store: &dyn Store,
-    access: &CourseAccess,
+
     assignment: &AssignmentRecord,
     user_id: &UserId,
     attempt: u32,
@@ -311,16 +309,14 @@ pub(crate) fn graded_with(
         let theirs = grade::grade(store, assignment_id, &other)?;
         let has_own = theirs.as_ref().is_some_and(|grade| grade.own);
         let is_for_attempt = theirs.is_some_and(|grade| grade.attempt == attempt);
-        let graded = ((attempt > 0 || is_for_attempt) && store.is_at_least(levels::V0_4)?)
+        let graded = attempt > 0
+            || is_for_attempt
             || absence::left_after_due(store, assignment, &other)?
             || enrollment_matches(store, assignment.course_id(), &other, enrollment::is_graded_student)?;
-        let counts_for_them = attempt > 0
-            && store.is_at_least(levels::V0_4)?
-            && effective_attempt::attempt(store, assignment_id, &other)? == attempt;
+        let counts_for_them = attempt > 0 && effective_attempt::attempt(store, assignment_id, &other)? == attempt;
         if !has_own
             && graded
             && (is_for_attempt || counts_for_them || same_submission_counts(store, assignment_id, user_id, &other)?)
-            && (store.is_at_least(levels::REACH)? || access.sees_user(store, &other)?)
         {
             members.push(other);
         }

@@ -7,7 +7,7 @@ use crate::records::dates::{self, EffectiveDates};
 use crate::records::extension;
 use crate::records::team::{self, member_ids, team_for_assignment};
 use crate::store::prelude::*;
-use crate::store::{Store, StoreResult, levels};
+use crate::store::{Store, StoreResult};
 
 /// A student's dates with and without their team members' extensions.
 ///
@@ -39,7 +39,7 @@ impl Dates {
     }
 
     /// Returns the dates for work that `author_ids` made as the given team. Their extensions move the due date, even if
-    /// the team has changed since. Below feature level 11, the extensions of the team's current members do.
+    /// the team has changed since.
     pub(crate) fn for_authors(
         &self,
         store: &dyn Store,
@@ -48,7 +48,7 @@ impl Dates {
         team_id: &str,
         author_ids: &[String],
     ) -> StoreResult<EffectiveDates> {
-        if assignment.overrides == 0 || store.is_below(levels::V0_4)? {
+        if assignment.overrides == 0 {
             return Ok(*self.for_submission(team_id));
         }
         let mut dates = self.own;
@@ -82,7 +82,7 @@ pub(crate) fn without_finished(
     member_ids: Vec<UserIdBuf>,
     at_ms: i64,
 ) -> StoreResult<Vec<UserIdBuf>> {
-    if member_ids.len() < 2 || store.is_below(levels::V0_4)? {
+    if member_ids.len() < 2 {
         return Ok(member_ids);
     }
     let mut kept = Vec::new();
@@ -97,7 +97,7 @@ pub(crate) fn without_finished(
     Ok(kept)
 }
 
-/// Returns when two members of a team became teammates, or `None` if both joined below feature level 11.
+/// Returns when two members of a team became teammates, or `None` if both joined before release 0.4.
 fn teammates_since_ms(
     store: &dyn Store,
     assignment: &AssignmentRecord,

@@ -1,7 +1,7 @@
 //! Looks up time zones for the replicated state machine.
 //!
 //! All nodes must count late days identically, so the zones come from a database built into the program, never from the
-//! system. A newer database can change the result of a command, so updating the database needs a new feature level.
+//! system. A newer database can change the result of a command, so updating the database needs a new format.
 
 use jiff::tz::TimeZone;
 

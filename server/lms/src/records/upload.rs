@@ -4,7 +4,7 @@ use lectern_proto::internal::v1::{UploadChunkRecord, UploadRecord};
 use lectern_proto::v1;
 
 use crate::records::{dates, file_tree, full_disks};
-use crate::store::{Order, Store, StoreExt, StoreResult, levels, limits, tables};
+use crate::store::{Order, Store, StoreExt, StoreResult, limits, tables};
 
 /// The maximum number of recent periods with full disks that can keep a session open.
 const MAX_PERIODS: usize = 100;
@@ -50,6 +50,10 @@ pub(crate) fn to_proto(store: &dyn Store, session: &UploadRecord) -> StoreResult
         let mut present = rows.iter().map(|(key, _)| tables::UploadChunks.parts(key).2).peekable();
         file.missing.retain(|chunk| present.next_if_eq(chunk).is_none());
     }
-    let accepts_more = store.is_at_least(levels::PACKED_CHUNKS)?;
-    Ok(v1::Upload { upload_id: session.upload_id.clone(), expires_at_ms: session.expires_at_ms, files, accepts_more })
+    Ok(v1::Upload {
+        upload_id: session.upload_id.clone(),
+        expires_at_ms: session.expires_at_ms,
+        files,
+        accepts_more: true,
+    })
 }

@@ -14,7 +14,7 @@ use crate::rules::rubrics::score;
 use crate::rules::settle::{self, Cause};
 use crate::store::prelude::*;
 use crate::store::refusal::Result;
-use crate::store::{Store, StoreResult, levels};
+use crate::store::{Store, StoreResult};
 
 /// Returns what a score that is typed for `attempt` replaces, or `None` if there is nothing to remember.
 pub(crate) fn replaced(
@@ -24,10 +24,6 @@ pub(crate) fn replaced(
     attempt: u32,
     before: Option<&GradeRecord>,
 ) -> StoreResult<Option<ReplacedRecord>> {
-    if store.is_below(levels::V0_5)? {
-        return Ok(None);
-    }
-
     let mut replaced = ReplacedRecord { curved: before.and_then(curves_beneath), ..ReplacedRecord::default() };
     if assignment.rubric
         && let Some(marking) = marking::read(store, assignment, user_id, attempt)?

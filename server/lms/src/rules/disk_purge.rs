@@ -10,7 +10,7 @@ use lectern_proto::internal::v1::{DiskPurgeRecord, ScheduleRecord, ScheduledDisk
 use crate::access::context::Tx;
 use crate::rules::schedule;
 use crate::store::tables::{self, Table};
-use crate::store::{Order, Store, StoreExt, StoreResult, decode, levels};
+use crate::store::{Order, Store, StoreExt, StoreResult, decode};
 
 /// The key of the one record in [`tables::DiskPurge`].
 const KEY: &str = "purge";
@@ -29,9 +29,7 @@ pub fn requested_index(store: &dyn Store) -> StoreResult<u64> {
 
 /// Schedules a purge for the next full hour.
 pub(crate) fn schedule_next(tx: &mut Tx<'_, '_>) {
-    if tx.is_at_least(levels::COMPLETE_DELETION) {
-        schedule_at(tx, (tx.now_ms().div_euclid(INTERVAL_MS) + 1).saturating_mul(INTERVAL_MS));
-    }
+    schedule_at(tx, (tx.now_ms().div_euclid(INTERVAL_MS) + 1).saturating_mul(INTERVAL_MS));
 }
 
 /// Starts a purge, or postpones it if other jobs are due, because those jobs may still be deleting rows and chunks.

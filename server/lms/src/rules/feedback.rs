@@ -10,7 +10,6 @@ use crate::rules::rubrics::score;
 use crate::rules::settle::{self, Cause};
 use crate::rules::typed_score::TypedScore;
 use crate::rules::{grading, usage};
-use crate::store::levels;
 use crate::store::phrases::Value;
 use crate::store::prelude::*;
 use crate::store::refusal::Result;
@@ -18,15 +17,11 @@ use crate::store::refusal::Result;
 /// Returns true if `request` repeats the stored score only because `SetGrade` can't send feedback without one.
 ///
 /// If it repeats the feedback too, the grader means the score, and it becomes theirs.
-pub(crate) fn is_alone(tx: &Tx<'_, '_>, before: &GradeRecord, request: &v1::SetGradeRequest) -> Result<bool> {
-    if tx.is_below(levels::V0_4) {
-        return Ok(false);
-    }
-
-    let repeats_score = TypedScore::of(request).repeats(&*tx.store, before)?;
+pub(crate) fn is_alone(before: &GradeRecord, request: &v1::SetGradeRequest) -> bool {
+    let repeats_score = TypedScore::of(request).repeats(before);
     let keeps_waiver = request.waive_late == before.late_waived;
     let rejoins_team = before.own && !request.only_this_student;
-    Ok(repeats_score && keeps_waiver && !rejoins_team && request.feedback != before.feedback)
+    repeats_score && keeps_waiver && !rejoins_team && request.feedback != before.feedback
 }
 
 /// New feedback for one student.

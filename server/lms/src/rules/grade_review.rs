@@ -1,13 +1,13 @@
-//! Takes courses to the corrected calculation of course grades, when the cluster reaches feature level 11.
+//! Takes a running course from release 0.3.0 or earlier to the corrected calculation of course grades.
 //!
-//! A completed course keeps the old calculation. In a running course, a job compares both, and records whose grade
-//! changed, so that the instructors can be told.
+//! The second migration starts this job. It compares both calculations, and records whose grade changed, so that the
+//! instructors can be told.
 
 use lectern_grading::results::Occasion;
 use lectern_grading::{Edition, Percent, contract};
 use lectern_proto::internal::v1::schedule_record::What;
 use lectern_proto::internal::v1::{FinalGradeRecord, ScheduleRecord, ScheduledGradeReview};
-use lectern_proto::v1::{CourseState, CourseTotal, EventKind};
+use lectern_proto::v1::{CourseTotal, EventKind};
 
 use crate::access::context::{Audience, Tx};
 use crate::access::enrollment;
@@ -18,30 +18,10 @@ use crate::rules::settle::batches;
 use crate::rules::{formulas, schedule};
 use crate::store::prelude::*;
 use crate::store::refusal::Result;
-use crate::store::{Store, paging, tables};
+use crate::store::{Store, tables};
 
 /// The number of students that one batch compares.
 const BATCH: usize = 50;
-
-/// Marks the completed courses, and schedules the review of the others.
-pub(crate) fn begin(tx: &mut Tx<'_, '_>) -> Result<()> {
-    let mut courses = Vec::new();
-    paging::each(&*tx.store, tables::Courses, (), usize::MAX, |course| {
-        courses.push(course);
-        Ok(())
-    })?;
-
-    for course in courses {
-        if course.state() == CourseState::Completed {
-            let mut record = policy::read(&*tx.store, course.id())?;
-            record.keeps_level_10 = true;
-            tx.put(tables::GradingPolicies, course.id(), &record);
-        } else if course.state() != CourseState::Deleted {
-            schedule_batch(tx, ScheduledGradeReview { course_id: course.course_id, after_user_id: String::new() });
-        }
-    }
-    Ok(())
-}
 
 fn schedule_batch(tx: &mut Tx<'_, '_>, job: ScheduledGradeReview) {
     let id = [b"review ", job.course_id.as_bytes()].concat();

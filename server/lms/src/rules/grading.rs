@@ -10,11 +10,11 @@ use crate::rules::feedback::{self, Feedback};
 use crate::rules::rubrics::marking;
 use crate::rules::settle::Cause;
 use crate::rules::typed_score::TypedScore;
-use crate::rules::{anonymity, audit, calculated_score, counts, level9, settle, usage};
+use crate::rules::{anonymity, audit, calculated_score, counts, settle, usage};
 use crate::store::phrases::Value;
 use crate::store::prelude::*;
 use crate::store::refusal::Result;
-use crate::store::{levels, limits, validate};
+use crate::store::{limits, validate};
 
 /// Applies a `SetGrade` request to `student` only. Ignores the user named in the request, and doesn't grade teammates.
 ///
@@ -40,7 +40,7 @@ pub(crate) fn set_one_grade(
     let reason: &dyn Value = reason.map_or(&given_reason, |reason| reason);
     let needs_grading = attempt != effective.counted.attempt;
     if let Some(before) = &before
-        && feedback::is_alone(tx, before, request)?
+        && feedback::is_alone(before, request)
     {
         counts::set_needs_grading(tx, assignment, student.user_id(), needs_grading)?;
 
@@ -68,7 +68,7 @@ pub(crate) fn set_one_grade(
     let mut curved = None;
     if let Some(before) = &before
         && (request.keep_curve || !replaces_curves)
-        && let Some(kept) = TypedScore::of(&request).kept_curves(&*tx.store, assignment, before)?
+        && let Some(kept) = TypedScore::of(&request).kept_curves(before)
     {
         curved = Some(kept.take_from(&mut replaced));
     }
@@ -91,7 +91,7 @@ pub(crate) fn set_one_grade(
 
     let kept = Kept { curved, replaced };
     let mut record = enter_keeping(tx, &access.course, assignment, student, given, before.as_ref(), kept)?;
-    if tx.is_at_least(levels::V0_4) && by_rubric {
+    if by_rubric {
         let typed = GradeRecord { typed_total: true, ..record.clone() };
         settle::put_grade(tx, assignment, Some(&record), &typed, Cause::Grader)?;
         record = typed;
@@ -181,7 +181,7 @@ fn enter_keeping(
     kept: Kept,
 ) -> Result<GradeRecord> {
     let NewGrade { score, action, reason, cause, .. } = new_grade;
-    if tx.is_at_least(levels::V0_4) && before.is_none() && cause.is_person() {
+    if before.is_none() && cause.is_person() {
         let graded = [(assignment, student.user_id())];
         late_terms::require_graded_retakes_paid(&*tx.store, assignment.course_id(), graded.into_iter())?;
     }
@@ -194,11 +194,7 @@ fn enter_keeping(
     usage::free_text(tx, assignment.course_id(), None, old_bytes)?;
     usage::add_text(tx, assignment.course_id(), None, counted_bytes)?;
 
-    let record = if tx.is_at_least(levels::DERIVED_GRADES) {
-        settle::enter(tx, course, assignment, record, cause)?
-    } else {
-        level9::grading::store(tx, assignment, record, before)?
-    };
+    let record = settle::enter(tx, course, assignment, record, cause)?;
 
     if record.feedback.len() != counted_bytes {
         // The stored grade was kept, with its feedback.

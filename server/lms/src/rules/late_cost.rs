@@ -17,7 +17,7 @@ use crate::rules::settle;
 use crate::store::phrases::because;
 use crate::store::prelude::*;
 use crate::store::refusal::{Result, refuse};
-use crate::store::{StoreResult, levels, lookup};
+use crate::store::{StoreResult, lookup};
 
 /// Corrects the units of the payers whose grade is frozen or has a waiver, because a new attempt ends both.
 ///
@@ -78,7 +78,7 @@ pub(crate) fn unpaid_allowance(
     // An excused member must not get a team's late work past the rule.
     let members = submitters(store, assignment, user_id)?;
     let user_ids = team_dates::without_finished(store, course, assignment, user_id, members, at_ms)?;
-    if dates.excused && (user_ids.len() == 1 || store.is_below(levels::V0_4)?) {
+    if dates.excused && user_ids.len() == 1 {
         return Ok(None);
     }
 
@@ -115,10 +115,9 @@ pub(crate) struct Terms {
 }
 
 impl Terms {
-    /// Reads the course's grading policy and the calling student's allowances. Returns `None` for staff, or if the
-    /// cluster's feature level doesn't support late rules.
+    /// Reads the course's grading policy and the calling student's allowances. Returns `None` for staff.
     pub(crate) fn of_caller(view: &View<'_>, access: &CourseAccess) -> StoreResult<Option<Self>> {
-        if access.is_staff() || view.store.is_below(levels::LATE_RULES)? {
+        if access.is_staff() {
             return Ok(None);
         }
 
@@ -156,7 +155,7 @@ impl Terms {
             && !mine.excused
             && dates::takes_submissions(settings)
         {
-            // Older clients don't know `late_terms`, and read only these two fields.
+            // These two fields sum up the terms for simple clients.
             mine.late_policy = late_rule::simple_policy(&rule.steps);
             mine.late_days_left = self.account.left(&rule.allowance, None);
 

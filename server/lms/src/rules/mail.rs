@@ -12,12 +12,11 @@ use lectern_proto::v1::EventKind;
 use crate::access::context::{Audience, Event, Tx};
 use crate::records::mail;
 use crate::store::prelude::*;
-use crate::store::{StoreExt, StoreResult, levels, tables};
+use crate::store::{StoreExt, StoreResult, tables};
 
 /// Marks everything that the current command changed, if the cluster sends email.
 pub(crate) fn mark(tx: &mut Tx<'_, '_>) -> StoreResult<()> {
-    let level = tx.context.feature_level;
-    let changed: BTreeSet<(String, String)> = tx.events.iter().filter_map(|event| subject(event, level)).collect();
+    let changed: BTreeSet<(String, String)> = tx.events.iter().filter_map(subject).collect();
     for (course_id, subject) in changed {
         mark_subject(tx, CourseId::new(&course_id), &subject)?;
     }
@@ -38,15 +37,11 @@ pub(crate) fn mark_subject(tx: &mut Tx<'_, '_>, course_id: &CourseId, subject: &
 }
 
 /// Returns the course id and mark name (such as `grade-<id>`) for an event that students can see.
-fn subject(event: &Event, level: u32) -> Option<(String, String)> {
+fn subject(event: &Event) -> Option<(String, String)> {
     let kind = match (event.kind, &event.audience) {
         (EventKind::Grade, Audience::User(_) | Audience::UserAndStaff(_)) => "grade",
-        (EventKind::Thread, Audience::Course | Audience::UserAndStaff(_) | Audience::Case { .. })
-            if !event.id.is_empty() =>
-        {
-            "thread"
-        }
-        _ if level < levels::MORE_MAIL || event.id.is_empty() => return None,
+        _ if event.id.is_empty() => return None,
+        (EventKind::Thread, Audience::Course | Audience::UserAndStaff(_) | Audience::Case { .. }) => "thread",
         (EventKind::Announcement, Audience::Course | Audience::Examinees(_)) => "announcement",
         (EventKind::Assignment, Audience::Course | Audience::UserAndStaff(_)) => "dates",
         (EventKind::ExtensionRequest, Audience::UserAndStaff(_)) => "request",

@@ -19,7 +19,6 @@ pub(crate) mod grading;
 pub(crate) mod help_queue;
 pub(crate) mod idempotency;
 pub(crate) mod late_cost;
-pub(crate) mod level9;
 pub(crate) mod mail;
 pub(crate) mod missing;
 pub(crate) mod new_attempt;

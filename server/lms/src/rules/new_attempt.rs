@@ -6,12 +6,12 @@ use lectern_proto::v1::{Counted, EventKind};
 use crate::access::context::{Audience, Tx};
 use crate::records::effective_attempt::{self, EffectiveAttempt};
 use crate::records::quizzes::quiz;
-use crate::records::{lateness, submission};
+use crate::records::submission;
 use crate::rules::settle::Cause;
 use crate::rules::{anonymity, checks, counts, gradebook_cells, settle, what_counts};
 use crate::store::prelude::*;
 use crate::store::refusal::Result;
-use crate::store::{StoreExt, levels, tables};
+use crate::store::{StoreExt, tables};
 
 /// A student's validated work: text, files or both.
 pub(crate) struct Work {
@@ -45,15 +45,11 @@ pub(crate) fn add_attempt(
     submission.index = tx.context.index;
     submission.term = tx.context.term;
     submission.unconfirmed_at_ms = submission.unconfirmed_at_ms.or(tx.context.unconfirmed_at_ms);
-    let counted = match what_counts::hold_new(tx, assignment, &user_id, before, &submission)? {
+    let mut counted = match what_counts::hold_new(tx, assignment, &user_id, before, &submission)? {
         Some(counted) => counted,
         None => what_counts::decide_for_new_attempt(tx, &user_id, before, &submission),
     };
     let is_counted = counted.attempt == submission.attempt;
-    let is_derived = tx.is_at_least(levels::DERIVED_GRADES);
-    if is_counted && !is_derived {
-        submission.late_days = lateness::days_spent(&*tx.store, assignment, &user_id, &submission)?;
-    }
     tx.put(tables::Submissions, (&assignment_id, &user_id, submission.attempt), &submission);
     if before.attempts == 0 {
         counts::first_attempt(tx, &assignment_id)?;
@@ -63,17 +59,14 @@ pub(crate) fn add_attempt(
         cell.attempts = submission.attempt;
         cell.needs_grading |= is_counted;
         needs_settling |= cell.late || cell.wants_late_days || cell.score.is_some();
-        if is_counted && !is_derived {
-            cell.set_counted_attempt(&submission);
-        }
     })?;
     if is_counted {
         counts::update_grading_queue(tx, assignment, &user_id, true)?;
     }
-    let mut counted = checks::arrival::queue_check(tx, assignment, &submission, counted)?;
+    checks::arrival::queue_check(tx, assignment, &submission)?;
     // Skip deriving the grade in the common case: work that is on time and ungraded. A quiz's grade is derived
     // separately, once the attempt is scored.
-    if is_derived && needs_settling && !quiz::is_quiz(assignment) {
+    if needs_settling && !quiz::is_quiz(assignment) {
         settle::work_changed(tx, assignment, &user_id, Cause::Attempt)?;
         let settled = effective_attempt::of(&*tx.store, &assignment_id, &user_id)?.counted;
         counted = Counted { locked: counted.locked, ..settled };

@@ -12,21 +12,18 @@ use crate::store::overlay::Overlay;
 use crate::store::prelude::*;
 use crate::store::refusal::Result;
 use crate::store::tables::{self, Table};
-use crate::store::{Order, Store, StoreExt, StoreResult, levels, lookup};
+use crate::store::{Order, Store, StoreExt, StoreResult, lookup};
 
-/// The seed for ids generated in a preview below [`levels::V0_4`]. A preview's ids are never stored.
-const SEED: &str = "00000000000000000000000000";
 /// The log index of a previewed command, which is newer than every real entry.
 const INDEX: u64 = u64::MAX / 2;
 
 /// Returns the result that `command` would have for the caller.
 pub(crate) fn run<T>(view: &View<'_>, command: impl FnOnce(&mut Tx<'_, '_>) -> Result<T>) -> Result<T> {
     let mut tables = Overlay::new(view.store);
-    let feature_level = view.store.feature_level()?;
-    let context = Context { index: INDEX, term: 0, now_ms: view.now_ms, unconfirmed_at_ms: None, feature_level };
+    let context = Context { index: INDEX, term: 0, now_ms: view.now_ms, unconfirmed_at_ms: None };
 
     // New records must sort last, as real ones do. The order of assignments breaks ties between dropped scores.
-    let seed = if context.is_at_least(levels::V0_4) { ids::first_after(view.now_ms) } else { SEED.into() };
+    let seed = ids::first_after(view.now_ms);
     let Some(ids) = IdSource::new(&seed) else { unreachable!("the seed is a ULID") };
 
     command(&mut Tx {

@@ -13,7 +13,7 @@ use crate::rules::usage;
 use crate::store::phrases::because;
 use crate::store::prelude::*;
 use crate::store::refusal::{Result, refuse};
-use crate::store::{StoreExt, StoreResult, levels, limits, tables};
+use crate::store::{StoreExt, StoreResult, limits, tables};
 
 /// The file name under which every git pack is stored.
 const PACK_NAME: &str = "git-history.pack";
@@ -35,9 +35,6 @@ pub(crate) fn add(
     mut session: UploadRecord,
     push: Option<&GitPush>,
 ) -> Result<UploadRecord> {
-    if tx.is_below(levels::GIT_HISTORY) {
-        return Ok(session);
-    }
     let Some(push) = push else { return Ok(session) };
     let is_hex = push.commit.bytes().all(|digit| matches!(digit, b'0'..=b'9' | b'a'..=b'f'));
     if !is_hex || !matches!(push.commit.len(), SHA1_DIGITS | SHA256_DIGITS) {

@@ -7,7 +7,7 @@ use crate::records::grade;
 use crate::rules::gradebook_cells;
 use crate::store::prelude::*;
 use crate::store::tables::Key;
-use crate::store::{StoreExt, StoreResult, levels, tables};
+use crate::store::{StoreExt, StoreResult, tables};
 
 /// Returns the record that saves `before`. The caller adds the revision that replaces it. Feedback is omitted, because
 /// an undo keeps the current feedback.
@@ -16,9 +16,7 @@ pub(crate) fn save(tx: &Tx<'_, '_>, before: Option<&GradeRecord>) -> StoreResult
     let Some(grade) = before else { return Ok(saved) };
 
     saved.before = Some(GradeRecord { feedback: String::new(), ..grade.clone() });
-    if tx.is_at_least(levels::V0_4)
-        && let Some(attempt) = tx.store.get(tables::Submissions, attempt_key(grade))?
-    {
+    if let Some(attempt) = tx.store.get(tables::Submissions, attempt_key(grade))? {
         saved.late_days = attempt.late_days;
     }
     Ok(saved)
@@ -50,7 +48,7 @@ pub(crate) fn restore_late_days(
     restored: &GradeRecord,
     late_days: u32,
 ) -> StoreResult<()> {
-    if tx.is_below(levels::V0_4) || restored.frozen.is_none() {
+    if restored.frozen.is_none() {
         return Ok(());
     }
 

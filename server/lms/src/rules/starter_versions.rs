@@ -9,7 +9,7 @@ use crate::access::context::Tx;
 use crate::records::{assignment, starter};
 use crate::rules::stored_files;
 use crate::store::prelude::*;
-use crate::store::{Store, StoreExt, StoreResult, levels, tables};
+use crate::store::{Store, StoreExt, StoreResult, tables};
 
 /// Updates the history of starter files when an assignment is edited. Saves the previous version if students could see
 /// it, and deletes files that no version uses any more. If `forget` is set, deletes all earlier versions instead.
@@ -20,19 +20,17 @@ pub(crate) fn update(
     forget: bool,
 ) -> StoreResult<()> {
     let mut unused = before.attachment_file_ids.clone();
-    if tx.is_at_least(levels::GIT_HISTORY) {
-        let (old, new) = (starter::current(before), starter::current(after));
-        let was_open = is_open(&*tx.store, before, tx.now_ms())?;
-        if was_open && !starter::has_same_files(&*tx.store, &old, &new)? {
-            after.starter_changed_at_ms = Some(tx.now_ms());
-        }
-        if forget {
-            unused.extend(delete_rows(tx, before.assignment_id())?);
-        } else if was_open && !(starter::is_same(&*tx.store, &old, &new)? && is_open(&*tx.store, after, tx.now_ms())?) {
-            // The old starter files are also saved if this update only hides the assignment. Once it is hidden, a later
-            // update couldn't tell whether students ever saw them.
-            save(tx, before.assignment_id(), old)?;
-        }
+    let (old, new) = (starter::current(before), starter::current(after));
+    let was_open = is_open(&*tx.store, before, tx.now_ms())?;
+    if was_open && !starter::has_same_files(&*tx.store, &old, &new)? {
+        after.starter_changed_at_ms = Some(tx.now_ms());
+    }
+    if forget {
+        unused.extend(delete_rows(tx, before.assignment_id())?);
+    } else if was_open && !(starter::is_same(&*tx.store, &old, &new)? && is_open(&*tx.store, after, tx.now_ms())?) {
+        // The old starter files are also saved if this update only hides the assignment. Once it is hidden, a later
+        // update couldn't tell whether students ever saw them.
+        save(tx, before.assignment_id(), old)?;
     }
     let mut used: BTreeSet<_> = starter::replaced_file_ids(&*tx.store, before.assignment_id())?.into_iter().collect();
     used.extend(after.attachment_file_ids.iter().cloned());

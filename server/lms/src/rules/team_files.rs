@@ -12,7 +12,7 @@ use crate::rules::rubrics::marking;
 use crate::rules::settle::{self, Cause};
 use crate::store::prelude::*;
 use crate::store::refusal::Result;
-use crate::store::{Store, StoreResult, levels};
+use crate::store::{Store, StoreResult};
 
 /// Returns true if this rule applies to a file's score that replaces `before`. A grade that a person made individual
 /// stays so.
@@ -25,7 +25,7 @@ pub(crate) fn follows_team(
 }
 
 fn applies(store: &dyn Store, assignment: &AssignmentRecord) -> StoreResult<bool> {
-    Ok(store.is_at_least(levels::V0_4)? && team::set_of(store, assignment.id())?.is_some())
+    Ok(team::set_of(store, assignment.id())?.is_some())
 }
 
 /// Applies the rule to a student's team, after a file or an undo has changed or removed the student's score. Members
@@ -66,7 +66,7 @@ fn differs_from_team(store: &dyn Store, given: &GradeRecord) -> Result<bool> {
             && (theirs.from_file || !theirs.own)
             && Origin::of(&theirs) != Origin::Missing
             && theirs.attempt == given.attempt
-            && !has_same_score(store, &theirs, given)?
+            && !has_same_score(&theirs, given)
             && !former_students::is_former(store, given.course_id(), &other)?
         {
             return Ok(true);
@@ -77,11 +77,11 @@ fn differs_from_team(store: &dyn Store, given: &GradeRecord) -> Result<bool> {
 
 /// Returns true if two members have the same score. A factor adds less for the member with the higher late penalty, so
 /// curved scores are compared without their curves too.
-fn has_same_score(store: &dyn Store, one: &GradeRecord, other: &GradeRecord) -> StoreResult<bool> {
+fn has_same_score(one: &GradeRecord, other: &GradeRecord) -> bool {
     if one.entered_score == other.entered_score {
-        return Ok(true);
+        return true;
     }
 
     let are_curved = one.curved.is_some() && other.curved.is_some();
-    Ok(are_curved && curves::raw_score(one) == curves::raw_score(other) && store.is_at_least(levels::V0_6)?)
+    are_curved && curves::raw_score(one) == curves::raw_score(other)
 }

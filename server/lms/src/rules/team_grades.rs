@@ -12,7 +12,6 @@ use crate::records::{anonymous, curves, grade, team};
 use crate::rules::settle::Cause;
 use crate::rules::typed_score::{self, TypedScore};
 use crate::rules::{feedback, grading, settle};
-use crate::store::levels;
 use crate::store::prelude::*;
 use crate::store::refusal::Result;
 
@@ -85,13 +84,9 @@ impl TeamGrade<'_> {
             return Ok(saved);
         }
 
-        let shared = if tx.is_at_least(levels::V0_4) {
-            before.filter(|before| !before.own && before.attempt == request.attempt)
-        } else {
-            None
-        };
+        let shared = before.filter(|before| !before.own && before.attempt == request.attempt);
 
-        for user_id in team::graded_with(&*tx.store, access, assignment, student.user_id(), saved.student.attempt)? {
+        for user_id in team::graded_with(&*tx.store, assignment, student.user_id(), saved.student.attempt)? {
             if is_reentered {
                 typed_score::mark_curves_replaceable(tx, assignment, &user_id)?;
             }
@@ -121,7 +116,7 @@ impl TeamGrade<'_> {
         let mut raise = None;
         let mut keeps_curves = false;
         if let Some(shared) = shared {
-            let replaced = self.replaced_part(tx, &request, shared)?;
+            let replaced = self.replaced_part(&request, shared);
             raise = Raise::of(&request, &replaced);
             keeps_curves = shared.curved.is_some() && replaced.curved.is_none();
         }
@@ -150,7 +145,7 @@ impl TeamGrade<'_> {
         }
 
         if let Some(shared) = shared
-            && feedback::is_alone(tx, shared, self.request)?
+            && feedback::is_alone(shared, self.request)
         {
             return Ok(theirs.and_then(|theirs| feedback_only(request, &theirs)));
         }
@@ -167,23 +162,18 @@ impl TeamGrade<'_> {
             && let Some(theirs) = &theirs
             && theirs.posted
         {
-            let replaced = self.replaced_part(tx, &request, theirs)?;
+            let replaced = self.replaced_part(&request, theirs);
             request.score = request.score.max(raise.floor(&replaced));
         }
         Ok(Some(request))
     }
 
     /// Returns what to compare the score in `request` with: `grade`, without its curves if they stay.
-    fn replaced_part(
-        &self,
-        tx: &Tx<'_, '_>,
-        request: &v1::SetGradeRequest,
-        grade: &GradeRecord,
-    ) -> Result<GradeRecord> {
-        if self.replaces_curves || TypedScore::of(request).kept_curves(&*tx.store, self.assignment, grade)?.is_none() {
-            return Ok(grade.clone());
+    fn replaced_part(&self, request: &v1::SetGradeRequest, grade: &GradeRecord) -> GradeRecord {
+        if self.replaces_curves || TypedScore::of(request).kept_curves(grade).is_none() {
+            return grade.clone();
         }
-        Ok(curves::with_raw_score(grade.clone(), curves::raw_score(grade), None))
+        curves::with_raw_score(grade.clone(), curves::raw_score(grade), None)
     }
 
     /// Returns true if a teammate's grade is posted, is for another attempt, and is better than the new one would be.

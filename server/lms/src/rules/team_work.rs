@@ -62,7 +62,7 @@ pub(crate) fn submit_for_recorded_team(
         if *user_id != submitter_id {
             // Only the submitter's copy stores the text and comment.
             (copy.text, copy.comment, copy.words_of_user_id) = (String::new(), String::new(), submitter_id.to_string());
-            team::remove_reason(&*tx.store, &mut copy)?;
+            team::remove_reason(&mut copy);
         }
         let added = new_attempt::add_attempt(tx, assignment, &before, copy)?;
         if *user_id == submitter_id {

@@ -10,12 +10,10 @@ use lectern_proto::internal::v1::{AssignmentRecord, CurvedRecord, GradeRecord, R
 use lectern_proto::v1;
 
 use crate::access::context::Tx;
-use crate::records::assignment::points_possible;
 use crate::records::{curves, grade};
 use crate::rules::settle::{self, Cause};
 use crate::store::prelude::*;
 use crate::store::refusal::Result;
-use crate::store::{Store, StoreResult, levels};
 
 /// A score that a person gives, before any late penalty.
 #[derive(Clone, Copy)]
@@ -39,42 +37,33 @@ impl TypedScore {
     }
 
     /// Returns true if this is the score that `stored` already has, with or without its curves.
-    pub(crate) fn repeats(self, store: &dyn Store, stored: &GradeRecord) -> StoreResult<bool> {
+    pub(crate) fn repeats(self, stored: &GradeRecord) -> bool {
         if self.keep_curve {
             let restores_curves = stored.curved.is_none() && curves::dropped(stored).is_some();
-            return Ok(self.is_raw_score_of(stored) && !restores_curves);
+            return self.is_raw_score_of(stored) && !restores_curves;
         }
 
         let is_entered_score = self.attempt == stored.attempt && self.score == stored.entered_score;
-        Ok(is_entered_score || (self.is_raw_score_of(stored) && store.is_at_least(levels::V0_6)?))
+        is_entered_score || self.is_raw_score_of(stored)
     }
 
     /// Returns the curves of `stored` that apply to this score, or `None` if it replaces them.
     ///
     /// `keep_curve` also brings back the curves that an earlier score replaced, so that a grader can add a forgotten flag.
-    pub(crate) fn kept_curves(
-        self,
-        store: &dyn Store,
-        assignment: &AssignmentRecord,
-        stored: &GradeRecord,
-    ) -> StoreResult<Option<KeptCurves>> {
+    pub(crate) fn kept_curves(self, stored: &GradeRecord) -> Option<KeptCurves> {
         let is_repeated = self.is_raw_score_of(stored);
-        let keeps_curves = self.keep_curve || (is_repeated && store.is_at_least(levels::V0_6)?);
+        let keeps_curves = self.keep_curve || is_repeated;
         if !keeps_curves {
-            return Ok(None);
+            return None;
         }
 
-        let mut kept = match (stored.curved.clone(), curves::dropped(stored).cloned()) {
+        let kept = match (stored.curved.clone(), curves::dropped(stored).cloned()) {
             (Some(curved), dropped) => KeptCurves { curved, dropped },
             (None, Some(dropped)) if self.keep_curve => KeptCurves { curved: dropped, dropped: None },
-            (None, _) => return Ok(None),
+            (None, _) => return None,
         };
 
-        // Release 0.6 scaled the curves to today's points, even if the classmates' scores and curves were never scaled.
-        if store.is_below(levels::V0_7)? && !is_repeated {
-            kept.curved.out_of = points_possible(assignment);
-        }
-        Ok(Some(kept))
+        Some(kept)
     }
 
     /// Returns true if this enters the raw score of a curved grade again, without asking to keep the curves.
@@ -101,9 +90,6 @@ pub(crate) fn mark_curves_replaceable(
     assignment: &AssignmentRecord,
     user_id: &UserId,
 ) -> Result<()> {
-    if tx.is_below(levels::V0_7) {
-        return Ok(());
-    }
     let Some(before) = grade::grade(&*tx.store, assignment.id(), user_id)? else { return Ok(()) };
 
     let mut after = before.clone();

@@ -8,11 +8,11 @@ use crate::access::context::Tx;
 use crate::records::attempt_lock;
 use crate::records::effective_attempt::{self, EffectiveAttempt};
 use crate::rules::settle::Cause;
-use crate::rules::{checks, counts, level9, settle};
+use crate::rules::{checks, counts, settle};
 use crate::store::prelude::*;
 use crate::store::refusal::Result;
 use crate::store::tables::Key;
-use crate::store::{StoreExt, StoreResult, levels, tables};
+use crate::store::{StoreExt, StoreResult, tables};
 
 /// Checks whether the counted attempt has a posted grade that the `new` attempt must not replace. If so, the graded
 /// attempt keeps counting and is returned. Otherwise returns `None`.
@@ -103,10 +103,6 @@ pub(crate) fn choose(
     user_id: &UserId,
     record: Option<CountedRecord>,
 ) -> Result<(EffectiveAttempt, EffectiveAttempt)> {
-    if tx.is_below(levels::DERIVED_GRADES) {
-        return Ok(level9::what_counts::set_counted(tx, assignment, user_id, record)?);
-    }
-
     let key = (assignment.id(), user_id);
     let before = effective_attempt::of(&*tx.store, assignment.id(), user_id)?;
 

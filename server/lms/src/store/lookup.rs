@@ -25,7 +25,7 @@ pub fn predecessors(store: &dyn Store) -> Result<Vec<String>, StoreError> {
     Ok(others.map(|(id, _)| String::from_utf8_lossy(&id).into_owned()).collect())
 }
 
-/// Reads the feature level from the cluster's record.
+/// Reads the format of the state from the cluster's record.
 pub(crate) fn feature_level<S: Store + ?Sized>(store: &S) -> Result<u32, StoreError> {
     let cluster: Option<Arc<ClusterRecord>> = store.get_shared(tables::Cluster, CLUSTER_KEY)?;
     Ok(cluster.map_or(0, |cluster| cluster.feature_level))

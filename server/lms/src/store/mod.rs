@@ -6,7 +6,6 @@ pub(crate) mod consent;
 pub(crate) mod hex;
 pub mod ids;
 pub mod keys;
-pub mod levels;
 pub mod limits;
 pub mod lookup;
 pub mod memo;
@@ -131,19 +130,9 @@ pub trait Store {
         limit: usize,
     ) -> Result<Rows, StoreError>;
 
-    /// Returns the cluster's feature level (see [`levels`]).
+    /// Returns the format of the state, or 0 if the cluster hasn't been founded.
     fn feature_level(&self) -> Result<u32, StoreError> {
         lookup::feature_level(self)
-    }
-
-    /// Returns true if the cluster has reached feature level `level`.
-    fn is_at_least(&self, level: u32) -> Result<bool, StoreError> {
-        Ok(self.feature_level()? >= level)
-    }
-
-    /// Returns true if the cluster hasn't reached feature level `level` yet.
-    fn is_below(&self, level: u32) -> Result<bool, StoreError> {
-        Ok(self.feature_level()? < level)
     }
 
     /// Returns the node's remembered results, and a log index up to which this store includes all changes.

@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use lectern_proto::internal::v1::{self as internal, RowProblem, Words};
 
 use crate::store::phrases::Value;
-use crate::store::{StoreError, levels, phrases};
+use crate::store::{StoreError, phrases};
 
 macro_rules! reasons {
     ($($(#[doc = $doc:literal])* $name:ident = $text:literal, $code:expr;)*) => {
@@ -151,7 +151,7 @@ impl Refusal {
         self
     }
 
-    /// Converts the refusal to its Protobuf form, as returned by queries.
+    /// Converts the refusal to its Protobuf form, which queries return and idempotency records store.
     pub fn to_proto(&self) -> internal::Refusal {
         let rows = self.rows.iter().cloned();
         internal::Refusal {
@@ -162,24 +162,6 @@ impl Refusal {
             rows: rows.map(|row| RowProblem { words: row.words.map(truncate_values), ..row }).collect(),
             words: Some(truncate_values(self.words.clone())),
         }
-    }
-
-    /// Converts the refusal to the form that is stored in the idempotency record and returned to the waiting caller.
-    ///
-    /// Below feature level `PHRASES`, the record contains the full text as the first release worded it. At that level
-    /// and above, the record contains a template name plus values.
-    pub(crate) fn to_record(&self, feature_level: u32) -> internal::Refusal {
-        if feature_level >= levels::PHRASES {
-            return self.to_proto();
-        }
-        let message = |words: &Words| phrases::render_legacy(words);
-        let rows = self.rows.iter().map(|row| RowProblem {
-            line: row.line,
-            subject: row.subject.clone(),
-            message: row.words.as_ref().map(message).unwrap_or_default(),
-            words: None,
-        });
-        internal::Refusal { message: message(&self.words), rows: rows.collect(), words: None, ..self.to_proto() }
     }
 }
 

@@ -33,6 +33,9 @@ use crate::store::shapes::KeyPart::{self, Digest, Id, Id as User, Secret, Subjec
 use crate::store::shapes::{Shape, ValueShape};
 use crate::store::typed_ids::{AssignmentId, CourseId, UserId};
 
+/// The number of the last migration in `migrations/`. The rows of a new cluster need none.
+pub const LAST_MIGRATION: u32 = 7;
+
 /// A table, with the type of its keys.
 pub trait Keyed: Into<Table> + Copy {
     /// The parts of a key: a tuple, or the only part.
@@ -235,7 +238,7 @@ tables! {
     /// Cluster-wide entries use `NO_ID` as the course id.
     Audit = 35: [COURSE, Id("audit_id")] => AuditRecord,
     Idempotency = 36: [USER, Secret("idempotency_key")] => IdempotencyRecord,
-    /// A legacy index, used only for outcomes of log entries from an early release.
+    /// Always empty. It is declared so that a migration can delete its rows.
     IdempotencyByTime = 37: [Time("at_ms"), USER, Secret("idempotency_key")] => Raw(Nothing),
     /// Low-priority entries have the time 0.
     Schedule = 38: [Time("at_ms"), Subject("subject")] => ScheduleRecord,
@@ -354,6 +357,8 @@ tables! {
     Retention = 200: [Text("key")] => RetentionRecord,
     /// A single record, under the key `purge`. It is absent until the first disk purge.
     DiskPurge = 235: [Text("key")] => DiskPurgeRecord,
+    /// The commands from the old log that the latest conversion refused, by their log index.
+    RefusedCommands = 236: [U64("index")] => RefusedCommandRecord,
     /// Events that may trigger an email. The subject is `grade-` or `thread-` followed by an id.
     MailMarks = 201: [COURSE, Text("subject")] => MailMarkRecord,
     /// The events that each user has been emailed about, with their times.

@@ -64,14 +64,12 @@ fn option(position: u32) -> ItemOption {
 pub struct Bank(pub Vec<Question>);
 
 impl Bank {
-    pub fn new(shape: Shape, with_variants: bool, dice: &mut Dice) -> Self {
-        let mut bank = match shape {
+    pub fn new(shape: Shape, dice: &mut Dice) -> Self {
+        match shape {
             Shape::Sample => Self::sample(),
             Shape::Tiny => Self::random(4, 4, dice),
             Shape::Many => Self::random(12, 12, dice),
-        };
-        bank.0.retain(|question| with_variants || question.family == question.number);
-        bank
+        }
     }
 
     fn sample() -> Self {

@@ -22,9 +22,8 @@ pub struct Course {
 
 impl Course {
     /// Creates the course, and releases all questions.
-    pub fn new(bank: Bank, feature_level: u32) -> Self {
+    pub fn new(bank: Bank) -> Self {
         let mut world = World::new();
-        world.set_feature_level(feature_level);
         let course_id = world.course(COURSE);
         for (username, kind) in [("ines", EnrollmentType::Instructor), ("ada", EnrollmentType::Student)] {
             let user_id = world.person(username, AccountRights::default());

@@ -10,10 +10,8 @@ mod course;
 mod learner;
 mod observer;
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::ops::Range;
-
-use lectern_lms::levels;
 
 use bank::{Bank, Shape};
 use course::Course;
@@ -50,16 +48,11 @@ struct Run {
 }
 
 impl Run {
-    fn new(seed: u64, feature_level: u32) -> Self {
+    fn new(seed: u64) -> Self {
         let mut dice = Dice(seed);
         let (kind, shape) = cast(seed);
-        let bank = Bank::new(shape, feature_level >= levels::QUESTION_VARIANTS, &mut dice);
-        Self {
-            dice,
-            course: Course::new(bank, feature_level),
-            learner: Learner::new(kind),
-            observer: Observer::default(),
-        }
+        let bank = Bank::new(shape, &mut dice);
+        Self { dice, course: Course::new(bank), learner: Learner::new(kind), observer: Observer::default() }
     }
 
     fn play(&mut self) {
@@ -139,10 +132,10 @@ struct Report {
     violations: Vec<(u64, Rule, String)>,
 }
 
-fn play(seeds: Range<u64>, feature_level: u32) -> Report {
+fn play(seeds: Range<u64>) -> Report {
     let mut report = Report::default();
     for seed in seeds {
-        let mut run = Run::new(seed, feature_level);
+        let mut run = Run::new(seed);
         run.play();
 
         let share = report.shares.entry(cast(seed)).or_default();
@@ -161,7 +154,7 @@ fn wanted_seeds() -> Range<u64> {
 
 #[test]
 fn seeds_break_no_rule() {
-    let report = play(wanted_seeds(), levels::NEWEST);
+    let report = play(wanted_seeds());
 
     for ((kind, shape), (right, answers)) in &report.shares {
         eprintln!("{kind:?} learner, {shape:?} bank: {}% of {answers} answers right", right * 100 / answers);
@@ -169,11 +162,16 @@ fn seeds_break_no_rule() {
     assert!(report.violations.is_empty(), "{:#?}", report.violations);
 }
 
-/// This also shows that the checks can fail.
+/// Shows that the checks can fail.
 #[test]
-fn rules_before_rounds_fail() {
-    let report = play(USUAL_SEEDS, levels::PRACTICE_ROUNDS - 1);
+fn observer_notices_a_repeated_question() {
+    let mut run = Run::new(0);
+    let (question, asked) = run.course.ask("").unwrap();
+    let answered = run.course.answer(&asked, true);
 
-    let broken: BTreeSet<Rule> = report.violations.iter().map(|(_, rule, _)| *rule).collect();
-    assert_eq!(broken, [Rule::QuestionsTakeTurns, Rule::MissReturns, Rule::ImprovingBecomesSecure].into());
+    for _ in 0..2 {
+        run.observer.watch(&run.course, &question, &answered);
+    }
+    let broken: Vec<Rule> = run.observer.violations.into_keys().collect();
+    assert_eq!(broken, [Rule::QuestionsTakeTurns, Rule::CountingIsLimited]);
 }

@@ -1,14 +1,16 @@
-//! Tests that commands still write the same bytes and give the same responses as in each release. Otherwise, nodes would
-//! diverge during a rolling upgrade. `README.md` describes the recordings.
+//! Tests that commands write the same bytes and give the same responses as in every release of this format. Otherwise,
+//! nodes would diverge during a rolling upgrade. `README.md` describes the recording.
 
 mod state;
 
 use std::collections::BTreeSet;
-use std::fs::File;
+use std::fs::{self, File};
 use std::io::Read;
+use std::path::{Path, PathBuf};
 
 use flate2::read::GzDecoder;
 use lectern_lms::{Change, Overlay, apply};
+use lectern_proto::FORMAT;
 use lectern_proto::internal::v1::{Command, Outcome, outcome};
 use prost::Message;
 
@@ -18,7 +20,9 @@ use state::{State, table};
 const REFERENCE_BIT: u32 = 1 << 31;
 /// The number of differences that a failure shows in full.
 const SHOWN_DIFFERENCES: usize = 3;
-/// Each of these commands must succeed in a recording of 0.3.0 or later.
+/// A recording must have at least this many kinds of commands.
+const MIN_KINDS: usize = 130;
+/// Each of these commands must succeed in a recording.
 const GRADING_COMMANDS: [&str; 8] =
     ["SetGrade", "ChangeGrades", "MarkAttendance", "RerunChecks", "SetTeam", "CheckIn", "SetRubric", "RegradeItem"];
 
@@ -99,23 +103,37 @@ fn describe_change(change: &Change) -> String {
     format!("  {:?} {}: {}", change.table, change.key.escape_ascii(), value.escape_ascii())
 }
 
-fn read_recording(version: &str) -> Vec<u8> {
-    let path = format!("{}/tests/replay/{version}.gz", env!("CARGO_MANIFEST_DIR"));
-    let file = File::open(path).expect("the recording exists");
+fn folder() -> PathBuf {
+    Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/replay")
+}
+
+fn recording_name() -> String {
+    format!("format-{FORMAT}.gz")
+}
+
+/// Returns true if the changelog's heading for this version has a date.
+fn is_released() -> bool {
+    let changelog = fs::read_to_string(folder().join("../../../../CHANGELOG.md")).expect("the changelog exists");
+    let heading = concat!("## ", env!("CARGO_PKG_VERSION"), " (");
+    let date = changelog.lines().find_map(|line| line.strip_prefix(heading)).expect("the changelog has this version");
+    date.starts_with(|first: char| first.is_ascii_digit())
+}
+
+fn read_recording(path: &Path) -> Vec<u8> {
+    let file = File::open(path).expect("the recording is readable");
     let mut bytes = Vec::new();
     GzDecoder::new(file).read_to_end(&mut bytes).expect("the recording is intact");
     bytes
 }
 
-/// Replays a release. The recording must have at least `min_kinds` kinds of commands, and a success of each `required`.
-fn check(version: &str, min_kinds: usize, required: &[&str]) {
-    let recording = read_recording(version);
-    let mut parts = Parts { rest: &recording, seen: Vec::new() };
+/// Replays a recording, and panics if it is incomplete or a result differs.
+fn check(recording: &[u8]) {
+    let mut parts = Parts { rest: recording, seen: Vec::new() };
     let mut state = State::default();
     let mut title = String::new();
     let mut has_diverged = false;
     let mut kinds = BTreeSet::new();
-    let mut missing = required.to_vec();
+    let mut missing = GRADING_COMMANDS.to_vec();
     let mut differences = Vec::new();
 
     while let Some(step) = parts.next() {
@@ -158,37 +176,32 @@ fn check(version: &str, min_kinds: usize, required: &[&str]) {
 
     let count = differences.len();
     differences.truncate(SHOWN_DIFFERENCES);
-    assert!(count == 0, "{count} scenarios differ from {version}\n\n{}", differences.join("\n\n"));
-    assert!(kinds.len() >= min_kinds, "the recording has only {} kinds of commands", kinds.len());
+    assert!(
+        count == 0,
+        "{count} scenarios differ from format {FORMAT}; see tests/replay/README.md\n\n{}",
+        differences.join("\n\n")
+    );
+    assert!(kinds.len() >= MIN_KINDS, "the recording has only {} kinds of commands", kinds.len());
     assert!(missing.is_empty(), "these commands never succeed: {missing:?}");
 }
 
 #[test]
-fn same_bytes_as_0_1_0() {
-    check("0.1.0", 90, &[]);
+fn same_bytes_as_released_format() {
+    let path = folder().join(recording_name());
+    if path.exists() {
+        check(&read_recording(&path));
+    } else {
+        // The rules of a format can change until it is released.
+        assert!(!is_released(), "format {FORMAT} has no recording; run scripts/record-replay");
+    }
 }
 
 #[test]
-fn same_bytes_as_0_3_0() {
-    check("0.3.0", 130, &GRADING_COMMANDS);
-}
-
-#[test]
-fn same_bytes_as_0_4_0() {
-    check("0.4.0", 130, &GRADING_COMMANDS);
-}
-
-#[test]
-fn same_bytes_as_0_5_0() {
-    check("0.5.0", 130, &GRADING_COMMANDS);
-}
-
-#[test]
-fn same_bytes_as_0_6_0() {
-    check("0.6.0", 130, &GRADING_COMMANDS);
-}
-
-#[test]
-fn same_bytes_as_0_7_0() {
-    check("0.7.0", 130, &GRADING_COMMANDS);
+fn no_other_format_has_a_recording() {
+    for entry in fs::read_dir(folder()).expect("the folder exists") {
+        let path = entry.expect("the folder is readable").path();
+        if path.extension().is_some_and(|extension| extension == "gz") {
+            assert!(path.ends_with(recording_name()), "delete {}", path.display());
+        }
+    }
 }

@@ -202,7 +202,7 @@ impl<D: Disk> Replica<D> {
         let refuse = |reason| Err(HelloRejection { reason, removed: false });
         // A removed node is no longer trusted to stop a member. But it must not be told that its data is obsolete.
         if self.peers.is_removed(peer) {
-            if greeting.history.as_ref().is_some_and(|history| self.lacks_entries_of(history)) {
+            if self.lacks_entries_of(&greeting.history) {
                 return refuse(format!(
                     "node {peer} was removed, but holds acknowledged changes that node {me} lacks; keep its data \
                      directory, and see \"Older disks\" in the manual"
@@ -210,17 +210,10 @@ impl<D: Disk> Replica<D> {
             }
             return Ok(());
         }
-        if let Some(history) = &greeting.history {
-            if let Err(error) = self.compare_histories(peer, history) {
-                self.raw.store().fail(error.to_string());
-            }
-        } else if let Err(reason) = self.peers.check_log_length(greeting) {
-            // A release before 0.4.0 doesn't check itself, and its log may grow back to the expected length.
-            self.record_conflict(peer, Conflict::RolledBack);
-            return refuse(reason);
+        if let Err(error) = self.compare_histories(peer, &greeting.history) {
+            self.raw.store().fail(error.to_string());
         }
-        let checks_itself = greeting.history.as_ref().is_some_and(|history| history.conflict.is_none())
-            && self.witness.sightings.contains_key(&peer);
+        let checks_itself = greeting.history.conflict.is_none() && self.witness.sightings.contains_key(&peer);
         let rolled_back = |node| format!("node {node} was restored from an old copy, and has lost confirmed entries");
         match self.witness.conflicts.get(&peer) {
             _ if self.witness.stop_at.is_some() => refuse(rolled_back(me)),

@@ -155,9 +155,11 @@ impl<D: Disk> Replica<D> {
         enrolled.map(|(node, _)| *node).filter(|node| !self.peers.is_removed(*node))
     }
 
+    /// Returns how far each peer has come. One that lacks the converted state can use none of its entries.
     fn matched(&self) -> BTreeMap<NodeId, u64> {
         let others = members(&self.conf_state).into_iter().filter(|node| *node != self.config.node);
-        others.map(|node| (node, self.matched_index(node))).collect()
+        let usable = |node| if self.shares_state_with(node) { self.matched_index(node) } else { 0 };
+        others.map(|node| (node, usable(node))).collect()
     }
 }
 

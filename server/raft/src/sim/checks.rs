@@ -5,7 +5,7 @@ use std::{collections::BTreeMap, fmt};
 use raft::eraftpb::EntryType;
 
 use crate::{
-    Committed, CommittedKind, Effect, NodeId, Persist, Role,
+    Committed, CommittedKind, Effect, Mark, NodeId, Persist, Role,
     sim::{Counters, machine::AppliedEntry, members::Members},
 };
 
@@ -70,8 +70,11 @@ pub(crate) struct Checks {
     logs: BTreeMap<NodeId, BTreeMap<u64, u64>>,
     /// The term and content digest of every entry that any node has applied, by index.
     committed: BTreeMap<u64, (u64, u64)>,
+    /// See [`Checks::set_held_back`].
+    held_back: BTreeMap<NodeId, u64>,
     pub(crate) members: Members,
-    chains: BTreeMap<u64, [u8; 32]>,
+    /// The hash chain at each index, for each conversion.
+    chains: BTreeMap<(u64, Mark), [u8; 32]>,
     /// The index at which each request took effect. `outcomes` has a hash of each request's response.
     pub(crate) effective: BTreeMap<u64, u64>,
     outcomes: BTreeMap<u64, u64>,
@@ -94,6 +97,12 @@ impl Checks {
     /// Resets a node's recorded log to the terms found on its disk at startup.
     pub(crate) fn started(&mut self, node: NodeId, terms: BTreeMap<u64, u64>) {
         self.logs.insert(node, terms);
+    }
+
+    /// Records that a node is converting, and that its changes of the configuration up to `index` are in effect although
+    /// no state has applied them. Pass 0 for any other node.
+    pub(crate) fn set_held_back(&mut self, node: NodeId, index: u64) {
+        self.held_back.insert(node, index);
     }
 
     /// Checks an effect emitted by `node`. `leads` returns true if the given node currently leads in the given term.
@@ -151,7 +160,10 @@ impl Checks {
             let before = entry.index.checked_sub(1).and_then(|before| log.get(&before).copied());
             log.insert(entry.index, entry.term);
             if entry.entry_type != EntryType::EntryNormal as i32 {
-                let committed = |index: u64, term: u64| self.committed.get(&index).is_some_and(|(at, _)| *at == term);
+                let held_back = self.held_back.get(&node).copied().unwrap_or_default();
+                let committed = |index: u64, term: u64| {
+                    index <= held_back || self.committed.get(&index).is_some_and(|(at, _)| *at == term)
+                };
                 let leader = self.leaders.get(&entry.term);
                 let may_write_first = leader.is_some_and(|leader| *leader == node || !leads(*leader, entry.term));
                 self.members.check_change_written(node, (entry.index, entry.term), may_write_first, log, committed)?;
@@ -178,6 +190,7 @@ impl Checks {
     pub(crate) fn check_applied(
         &mut self,
         node: NodeId,
+        mark: Mark,
         entry: &Committed,
         (done, chain): &AppliedEntry,
         durable: impl Fn(NodeId) -> bool,
@@ -199,7 +212,7 @@ impl Checks {
                 self.members.check_change_applied(index, conf_state, &mut self.counters)?;
             }
         }
-        let known = *self.chains.entry(index).or_insert(*chain);
+        let known = *self.chains.entry((index, mark)).or_insert(*chain);
         ensure(known == *chain, || format!("the state of node {node} differs after entry {index}"))?;
         let Some(done) = done else { return Ok(first) };
         if first && done.effective {
@@ -234,7 +247,7 @@ impl Checks {
         let lost = self.committed.split_off(&(kept + 1)).len() as u64;
         // Recovery replaces the node's unapplied configuration changes with empty entries, so the hashes recorded after
         // `applied` are no longer valid.
-        self.chains.split_off(&(applied + 1));
+        self.chains.split_off(&(applied + 1, Mark::default()));
         let lost_requests: Vec<u64> =
             self.effective.iter().filter(|(_, index)| **index > kept).map(|(request, _)| *request).collect();
         for request in lost_requests {

@@ -167,7 +167,7 @@ impl<M: Machine> World<M> {
                     return self.on_enrolled(disk);
                 }
             }
-            CommittedKind::Empty => {}
+            CommittedKind::Empty | CommittedKind::Settled => {}
         }
         Ok(())
     }
@@ -200,6 +200,7 @@ impl<M: Machine> World<M> {
         let synchronous = self.rng.chance(self.plan.synchronous_permille);
         let hello = Hello { cluster_id: CLUSTER.to_owned(), epoch: self.epoch, node: id, incarnation };
         let mut node = Node::new(hello, &[], synchronous, |config| self.plan.configure(config));
+        node.set_format(self.upgrades.led);
         (node.generation, node.joined) = (life, true);
         node.skew = i64::try_from(self.rng.below(self.plan.skew_ms + 1)).unwrap_or(0);
         node.system_clock = node.skew;

@@ -169,6 +169,7 @@ impl<M: Machine> World<M> {
     /// another read, before this read began.
     fn check_read(&mut self, node: NodeId, id: RequestId, index: u64) -> Outcome {
         let Some(read) = self.clients.reads.remove(&id) else { return Ok(()) };
+        self.check_serving(node)?;
         let PendingRead { term, last_write: (floor, request), max_read_index, .. } = read;
         let (state, role) = (&self.nodes[&node].state, &self.nodes[&node].role);
         let applied = state.applied.index;

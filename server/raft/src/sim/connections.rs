@@ -19,13 +19,13 @@ impl<M: Machine> World<M> {
     /// Sends a hello to every reachable peer that this node isn't connected to.
     pub(crate) fn dial_peers(&mut self, id: NodeId) {
         for peer in self.ids().into_iter().filter(|peer| *peer != id) {
-            let reachable = !self.network.is_cut_either_way(id, peer);
+            let reachable = !self.network.is_cut_either_way(id, peer) && self.have_same_format(id, peer);
             if !reachable || self.connections.contains(&(id, peer)) || !self.nodes[&peer].is_up() {
                 continue;
             }
             if let Some(greeting) = self.greeting(id, peer, false) {
                 let (connection, delay) = (connection_id(self.nodes[&id].generation, false), 1 + self.rng.below(3));
-                self.schedule(delay, Event::Input { node: peer, input: Input::Hello { connection, greeting } });
+                self.transmit(delay, id, peer, Input::Hello { connection, greeting });
             }
         }
     }
@@ -34,7 +34,7 @@ impl<M: Machine> World<M> {
         let status = self.nodes[&id].replica.as_ref().map(Replica::<SimDisk>::status)?;
         let hello = self.nodes[&id].config.hello.clone();
         let (configured_at, member, durable) = (status.configured_at, status.is_member(), status.durable_index);
-        let history = self.nodes[&id].replica.as_ref().map(|replica| replica.histories().for_peer(peer));
+        let history = self.nodes[&id].replica.as_ref().map(|replica| replica.histories().for_peer(peer))?;
         Some(Greeting { hello, configured_at, member, durable, welcomed, history })
     }
 

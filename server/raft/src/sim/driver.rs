@@ -2,7 +2,7 @@
 //! crash at a failpoint after each action.
 
 use crate::{
-    Batch, Committed, Disk, Effect, Failpoint, Input, NodeId, Persist, RoleChange,
+    Batch, Committed, CommittedKind, Disk, Effect, Failpoint, Input, NodeId, Persist, Role, RoleChange,
     mutation::{Mutation, mutated},
     read_entries,
     rng::mix,
@@ -24,6 +24,9 @@ impl<M: Machine> World<M> {
         if !effects.is_empty() {
             self.failpoint(id, Failpoint::Stepped)?;
         }
+        let converting = self.nodes[&id].replica.as_ref().filter(|replica| !replica.is_open());
+        self.checks.set_held_back(id, converting.map_or(0, |replica| replica.dispatched));
+
         for effect in effects {
             self.check_changes(id, &effect)?;
             let nodes = &self.nodes;
@@ -63,6 +66,11 @@ impl<M: Machine> World<M> {
             Effect::Install { id: snapshot, index, switch, .. } => {
                 self.install(id, Install { id: snapshot, index, switch }, feedback)
             }
+            Effect::Convert { mark } => self.begin_conversion(id, mark),
+            Effect::SwitchState { id: staged, index, switch } => {
+                self.switch_state(id, Install { id: staged, index, switch });
+                Ok(())
+            }
             Effect::DiscardSnapshot { id: snapshot } => self.discard(id, &snapshot),
             Effect::Compact { through, batch } => self.compact(id, through, &batch, feedback),
             Effect::Welcome { connection, peer, result } => {
@@ -95,6 +103,9 @@ impl<M: Machine> World<M> {
         if change.ready && !self.node(id).role.ready {
             self.log_event(|| format!("node {id} leads in term {}", change.term));
             self.node(id).ready_since = self.now;
+        }
+        if change.role == Role::Leader {
+            self.upgrades.led = self.upgrades.led.max(self.nodes[&id].config.format);
         }
         self.node(id).role = change;
     }
@@ -246,18 +257,31 @@ impl<M: Machine> World<M> {
             let indexes: Vec<u64> = entries.iter().map(|entry| entry.index).collect();
             format!("node {id} applies entries out of order: {indexes:?} where {next} is due")
         })?;
+        let mark = node.state.applied.origin.mark;
+        ensure(mark.format == node.config.format, || format!("node {id} applies entries to {mark:?}"))?;
+        let was_tentative = node.state.applied.origin.is_tentative;
         let results = node.state.apply(&entries);
+        let settles = entries.iter().any(|entry| entry.kind == CommittedKind::Settled);
         let changes_roster = entries.iter().any(Committed::changes_roster);
         for (entry, result) in entries.iter().zip(&results) {
             let nodes = &self.nodes;
             let durable = |node: NodeId| nodes.get(&node).is_some_and(|node| node.has_stored(entry.index, entry.term));
-            if self.checks.check_applied(id, entry, result, durable)? {
+            if self.checks.check_applied(id, mark, entry, result, durable)? {
                 self.on_first_apply(id, entry)?;
             }
-            self.compare_chains(id, entry.index, result.1);
+            if entry.kind == CommittedKind::Settled {
+                self.check_settled(id)?;
+            }
+            if !was_tentative {
+                self.compare_chains(id, entry.index, result.1);
+            }
         }
         self.failpoint(id, Failpoint::StateWritten)?;
-        for entry in &entries {
+        if settles {
+            self.failpoint(id, Failpoint::Settled)?;
+        }
+        for entry in entries.iter().filter(|entry| entry.proposal.is_some()) {
+            self.check_serving(id)?;
             self.acknowledge(entry);
         }
         let roster_input = if changes_roster { self.roster_input(id) } else { None };
@@ -271,7 +295,7 @@ impl<M: Machine> World<M> {
         self.checks.counters.comparisons += 1;
         for node in self.ids() {
             let delay = if node == id { 0 } else { 1 + self.rng.below(20) };
-            self.schedule(delay, Event::Input { node, input: Input::StateHash { node: id, index, hash } });
+            self.transmit(delay, id, node, Input::StateHash { node: id, index, hash });
         }
     }
 
@@ -294,9 +318,9 @@ impl<M: Machine> World<M> {
         let Some((last, others)) = arrivals.split_last() else { return };
         for at in others {
             let input = Input::Message { from, bytes: bytes.clone() };
-            self.schedule(at - self.now, Event::Input { node: to, input });
+            self.transmit(at - self.now, from, to, input);
         }
-        self.schedule(last - self.now, Event::Input { node: to, input: Input::Message { from, bytes } });
+        self.transmit(last - self.now, from, to, Input::Message { from, bytes });
     }
 
     fn count_election_message(&mut self, bytes: &[u8]) {

@@ -48,8 +48,6 @@ pub enum GrayFailure {
     NodeDown,
     /// Every link drops large messages.
     AllLinks,
-    /// The leader's link drops large messages, and some nodes run a release without link reports.
-    MixedVersions,
     /// Entries take seconds to cross any link.
     SlowLinks,
     /// Every follower's disk takes seconds for each write.
@@ -66,7 +64,6 @@ impl GrayFailure {
         Self::FollowerDisk,
         Self::NodeDown,
         Self::AllLinks,
-        Self::MixedVersions,
         Self::SlowLinks,
         Self::SlowFollowers,
     ];
@@ -82,7 +79,7 @@ impl GrayFailure {
     fn max_elections(self, voters: u64) -> u64 {
         match self {
             // A second candidate may overtake the first winner.
-            Self::LeaderLink | Self::LeaderDisk | Self::MixedVersions => 2,
+            Self::LeaderLink | Self::LeaderDisk => 2,
             Self::ToLeader => 1,
             Self::AllLinks => 2 * voters,
             _ => 0,
@@ -93,7 +90,7 @@ impl GrayFailure {
     fn stalls_leader(self) -> Option<bool> {
         match self {
             Self::NodeDown | Self::AllLinks => Some(true),
-            Self::LeaderLink | Self::LeaderDisk | Self::MixedVersions => None,
+            Self::LeaderLink | Self::LeaderDisk => None,
             _ => Some(false),
         }
     }
@@ -111,9 +108,6 @@ impl<M: Machine> World<M> {
 
         let node = &self.nodes[&id];
         let Some(replica) = &node.replica else { return };
-        if node.is_old_release {
-            return;
-        }
         let report = replica.link_report();
         let leads = replica.is_leader();
 
@@ -151,7 +145,7 @@ impl<M: Machine> World<M> {
     /// Leaves an input for the node's next step.
     fn queue_link_input(&mut self, id: NodeId, input: Input) {
         let node = self.node(id);
-        if node.is_up() && !node.is_old_release {
+        if node.is_up() {
             node.inbox.push(Delivery::Input(input));
         }
     }
@@ -213,12 +207,6 @@ impl<M: Machine> World<M> {
             GrayFailure::NodeDown => {
                 for id in &followers[..followers.len() / 2] {
                     self.kill(*id, "is switched off");
-                }
-                self.network.drop_large(&[leader], &ids, both_ways);
-            }
-            GrayFailure::MixedVersions => {
-                for id in &ids {
-                    self.node(*id).is_old_release = self.rng.chance(300);
                 }
                 self.network.drop_large(&[leader], &ids, both_ways);
             }

@@ -29,6 +29,9 @@ impl<M: Machine> World<M> {
         self.maybe_isolate_node();
         self.expect_progress();
         for id in self.ids() {
+            self.finish_upgrade(id);
+        }
+        for id in self.ids() {
             let now = self.now;
             let node = self.node(id);
             node.disk.repair();
@@ -126,7 +129,7 @@ impl<M: Machine> World<M> {
             let (first, last) = (status.first_index, status.last_index);
             format!(
                 "{id}: {:?} in term {} of leader {}, log {first}..={last}, commit {}, applied {} ({} by the core){}, \
-                 unmet {:?}, clock {:?}, {:?}, notices {:?}",
+                 {:?}, unmet {:?}, clock {:?}, {:?}, notices {:?}",
                 status.role,
                 status.term,
                 status.leader,
@@ -134,6 +137,7 @@ impl<M: Machine> World<M> {
                 node.state.applied.index,
                 status.applied,
                 if status.installing { ", installing" } else { "" },
+                node.state.applied.origin,
                 status.unmet,
                 status.clock,
                 status.peers,

@@ -76,6 +76,8 @@ impl<M: Machine> World<M> {
         let (conf_state, roster) = (node.state.applied.conf_state.clone(), node.state.roster.clone());
         let terms = node.disk.terms();
         let lost = self.checks.recovered(id, terms, applied, kept);
+        // The survivor may lack the settled state, and then converts its own.
+        self.upgrades.settled.clear();
         self.checks.members.apply_recovery(&conf_state, &roster);
         self.clients.apply_recovery(&self.checks.effective, kept);
         self.checks.counters.recoveries += 1;
@@ -89,7 +91,10 @@ impl<M: Machine> World<M> {
         self.met.clear();
         // Drop in-flight messages, since they could never reach a newly started process.
         self.events.retain(|_, event| {
-            !matches!(event, Event::Input { .. } | Event::Stream { .. } | Event::StartJoiner { .. })
+            !matches!(
+                event,
+                Event::Input { .. } | Event::Sent { .. } | Event::Stream { .. } | Event::StartJoiner { .. }
+            )
         });
         for delay in [200, 300, 500, 700] {
             self.schedule(delay, Event::MemberChange(MemberChange::Join));

@@ -177,6 +177,7 @@ impl<M: Machine> State<M> {
                 command_result = Some(result);
             }
             CommittedKind::Empty => {}
+            CommittedKind::Settled => self.applied.origin.is_tentative = false,
             CommittedKind::Configuration(conf_state) => {
                 hasher.update(&encode_conf_state(conf_state));
                 self.roster.apply_conf_state(conf_state);

@@ -12,6 +12,7 @@
 //!   only.
 //! - Nodes are paused, and clocks are set wrong.
 //! - Nodes join, are drained, restored and removed, or stay offline long enough to lose their votes.
+//! - Nodes are upgraded to new data formats (`upgrades.rs`).
 //!
 //! These invariants are checked after each step:
 //!
@@ -19,7 +20,8 @@
 //! - If two logs have an entry with the same index and term, they are identical up to that entry.
 //! - All nodes apply the same entry at each index, and never truncate it. An entry is durable locally and on a majority
 //!   before it is applied.
-//! - All nodes have the same hash chain at each index.
+//! - All states that come from the same conversion have the same hash chain at each index.
+//! - One conversion of each format is settled. Clients are served only from it, and only once a majority holds it.
 //! - A request takes effect once, at one index, and every retry gets the same response.
 //! - A read sees every write that was acknowledged, or seen by another read, before the read began.
 //! - Membership changes happen one at a time. The leader must have waited `settle_ms`, and be in contact with
@@ -62,6 +64,7 @@ mod older_disks;
 mod plan;
 mod roster_ops;
 mod snapshots;
+mod upgrades;
 mod world;
 
 pub use crate::rng::Rng;
@@ -83,11 +86,13 @@ pub struct Options {
     pub record_events: bool,
     /// If set, the run has only this fault. An even seed gives three voters, and an odd seed five.
     pub gray_failure: Option<GrayFailure>,
+    /// If true, the run has upgrades. Otherwise, the seed decides.
+    pub always_upgrades: bool,
 }
 
 impl Default for Options {
     fn default() -> Self {
-        Self { ticks: 2_000, heal_ticks: 1_000, record_events: false, gray_failure: None }
+        Self { ticks: 2_000, heal_ticks: 1_000, record_events: false, gray_failure: None, always_upgrades: false }
     }
 }
 

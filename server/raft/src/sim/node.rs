@@ -3,8 +3,8 @@
 use std::collections::{BTreeMap, VecDeque};
 
 use crate::{
-    Applied, Batch, Committed, Config, Effect, Failpoint, Hello, Input, NodeId, OpenError, Persist, Replica, Role,
-    RoleChange, begin_run, bootstrap_log, bootstrap_state,
+    Applied, Batch, Committed, Config, Effect, Failpoint, Hello, Input, Mark, NodeId, OpenError, Origin, Persist,
+    Replica, Role, RoleChange, begin_run, bootstrap_log, bootstrap_state,
     membership::Roster,
     rng::Rng,
     sim::{
@@ -61,8 +61,6 @@ pub(crate) struct Node<M> {
     pub(crate) slow_until: u64,
     /// Every write to the log takes at least this long.
     pub(crate) min_write_ms: u64,
-    /// True if the node neither sends nor understands link reports.
-    pub(crate) is_old_release: bool,
     /// The current error of the system clock, in milliseconds.
     pub(crate) system_clock: i64,
     /// The error of the system clock when no fault is injected, in milliseconds.
@@ -133,7 +131,6 @@ impl<M: Machine> Node<M> {
             paused_until: 0,
             slow_until: 0,
             min_write_ms: 0,
-            is_old_release: false,
             system_clock: 0,
             skew: 0,
             stamping_clock: 0,
@@ -164,6 +161,13 @@ impl<M: Machine> Node<M> {
             reported_roster: Roster::default(),
             last_heard: BTreeMap::new(),
         }
+    }
+
+    /// Makes a new node run `format`, and gives its empty state that format.
+    pub(crate) fn set_format(&mut self, format: u64) {
+        self.config.format = format;
+        self.state.applied.origin = Origin::founding(format);
+        self.sync_state();
     }
 
     /// Starts the replica from the node's durable log and state.
@@ -222,6 +226,7 @@ impl<M: Machine> Node<M> {
         (fresh.generation, fresh.wiped, fresh.joined, fresh.offline_until) =
             (self.generation, true, self.joined, self.offline_until);
         (fresh.system_clock, fresh.skew) = (self.system_clock, self.skew);
+        fresh.set_format(self.config.format);
         fresh.lost_disk = Some(std::mem::take(&mut self.disk));
         *self = fresh;
     }
@@ -229,6 +234,13 @@ impl<M: Machine> Node<M> {
     /// Returns true if the entry is durable on the node's current disk, or was durable on the disk that it lost.
     pub(crate) fn has_stored(&self, index: u64, term: u64) -> bool {
         [Some(&self.disk), self.lost_disk.as_ref()].into_iter().flatten().any(|disk| disk.holds(index, term))
+    }
+
+    /// Returns true if the node's state has this mark. A node that has moved on to a later format, or has lost its
+    /// disk, may have had it.
+    pub(crate) fn has_held(&self, mark: Mark) -> bool {
+        let own = self.state.applied.origin.mark;
+        own == mark || own.format > mark.format || self.wiped
     }
 
     pub(crate) fn sync_state(&mut self) {

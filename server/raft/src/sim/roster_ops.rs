@@ -60,7 +60,7 @@ impl Committed {
         match &self.kind {
             CommittedKind::Command(command) => command.first() == Some(&ROSTER),
             CommittedKind::Configuration(_) => true,
-            CommittedKind::Empty => false,
+            CommittedKind::Empty | CommittedKind::Settled => false,
         }
     }
 }

@@ -89,11 +89,15 @@ impl<M: Machine> World<M> {
         Ok(())
     }
 
-    /// Finishes installing a snapshot, making the staged directory the node's state.
+    /// Finishes installing a snapshot.
     pub(crate) fn finish_install(&mut self, id: NodeId) -> Outcome<Vec<Input>> {
-        let Some(Install { id: snapshot, index, switch }) = self.node(id).installing.take() else {
-            return Ok(Vec::new());
-        };
+        let Some(install) = self.node(id).installing.take() else { return Ok(Vec::new()) };
+        self.switch_to(id, install)
+    }
+
+    /// Makes a staged directory the node's state.
+    pub(crate) fn switch_to(&mut self, id: NodeId, install: Install) -> Outcome<Vec<Input>> {
+        let Install { id: snapshot, index, switch } = install;
         self.failpoint(id, Failpoint::InstallDrained)?;
         let staged = self.nodes[&id].directories.get(&snapshot).cloned();
         let staged = staged.ok_or_else(|| format!("the staged snapshot {snapshot} of node {id} is gone"))?;
@@ -103,12 +107,13 @@ impl<M: Machine> World<M> {
         self.write(id, &switch)?;
         self.failpoint(id, Failpoint::SwitchWritten)?;
         self.sync(id)?;
+        let origin = staged.applied.origin;
         let node = self.node(id);
         node.state = staged;
         node.apply_queue.clear();
         node.directory.clone_from(&snapshot);
         self.failpoint(id, Failpoint::Switched)?;
         let roster_input = self.roster_input(id);
-        Ok([Input::SnapshotInstalled { id: snapshot }].into_iter().chain(roster_input).collect())
+        Ok([Input::SnapshotInstalled { id: snapshot, origin }].into_iter().chain(roster_input).collect())
     }
 }

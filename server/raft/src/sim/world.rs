@@ -17,8 +17,9 @@ use crate::{
         faults::Fault,
         machine::{Machine, State},
         network::Network,
-        node::{Delivery, Node},
+        node::{Delivery, Install, Node},
         plan::{MemberChange, Plan},
+        upgrades::{UpgradeStep, Upgrades},
     },
 };
 
@@ -33,6 +34,8 @@ const ADVANCE_TIME_MS: u64 = 100;
 pub(crate) const CLUSTER: &str = "simulated";
 const FIRST_EPOCH: u64 = 1;
 
+/// The share of runs that have upgrades, in thousandths.
+const UPGRADES_PERMILLE: u64 = 350;
 /// The minimum number of faults to inject before healing.
 const MIN_FAULTS: u64 = 3;
 /// If the fault phase has had too few faults or steps, it is repeatedly extended by this amount.
@@ -50,6 +53,12 @@ pub(crate) enum Event<M> {
     CompareClocks(NodeId),
     Input {
         node: NodeId,
+        input: Input,
+    },
+    /// An input from a peer. It is dropped unless the receiver runs the format that it was sent in.
+    Sent {
+        format: u64,
+        to: NodeId,
         input: Input,
     },
     /// An input that is dropped if the node has crashed since the event was scheduled.
@@ -97,6 +106,17 @@ pub(crate) enum Event<M> {
         node: NodeId,
         generation: u64,
     },
+    Converted {
+        node: NodeId,
+        generation: u64,
+        state: Box<State<M>>,
+    },
+    Switch {
+        node: NodeId,
+        generation: u64,
+        install: Install,
+    },
+    Upgrade(UpgradeStep),
     Client,
     Fault(Fault),
     /// Performs a random membership action and schedules the next one.
@@ -126,6 +146,7 @@ pub(crate) struct World<M> {
     pub(crate) clients: Clients,
     pub(crate) checks: Checks,
     pub(crate) newcomers: Newcomers,
+    pub(crate) upgrades: Upgrades,
     /// The cluster's epoch. Incremented when the cluster is recovered from a lost majority.
     pub(crate) epoch: u64,
     /// True once all initial voters have completed handshakes with each other.
@@ -186,6 +207,7 @@ impl<M: Machine> World<M> {
             clients: Clients::default(),
             checks,
             newcomers: Newcomers::default(),
+            upgrades: Upgrades::default(),
             epoch: FIRST_EPOCH,
             all_met: false,
             events: BTreeMap::new(),
@@ -237,6 +259,12 @@ impl<M: Machine> World<M> {
         let end = self.options.ticks * tick;
         if let Some(outage) = self.plan.outage_ms {
             self.schedule(end.saturating_sub(outage), Event::Fault(Fault::Outage));
+        }
+        if self.rng.chance(UPGRADES_PERMILLE) || self.options.always_upgrades {
+            for _ in 0..=self.rng.below(3) {
+                let delay = self.rng.below(end);
+                self.schedule(delay, Event::Upgrade(UpgradeStep::Release));
+            }
         }
         self.run_until(end, |_| false)?;
         while !self.has_enough_activity() {
@@ -290,6 +318,12 @@ impl<M: Machine> World<M> {
     pub(crate) fn schedule(&mut self, after: u64, event: Event<M>) {
         self.event_sequence += 1;
         self.events.insert((self.now + after, self.event_sequence), event);
+    }
+
+    /// Schedules the arrival of something that one node sends to another.
+    pub(crate) fn transmit(&mut self, after: u64, from: NodeId, to: NodeId, input: Input) {
+        let format = self.nodes[&from].config.format;
+        self.schedule(after, Event::Sent { format, to, input });
     }
 
     /// Appends a line to the event log, if the log is enabled.
@@ -362,6 +396,7 @@ impl<M: Machine> World<M> {
             }
             Event::CompareClocks(id) => self.compare_clocks(id),
             Event::Input { node, input } => self.feed(node, input),
+            Event::Sent { format, to, input } if self.nodes[&to].config.format == format => self.feed(to, input),
             Event::InputForGeneration { node, generation, input } if self.alive(node, generation) => {
                 self.feed(node, input)
             }
@@ -377,7 +412,8 @@ impl<M: Machine> World<M> {
                 self.make_snapshot(node, to, at_least)
             }
             Event::Stream { from, generation, to, id, bytes, state } => {
-                let staged = self.nodes[&to].is_up();
+                let staged =
+                    self.nodes[&to].is_up() && self.nodes[&to].config.format == state.applied.origin.mark.format;
                 let input = Input::SnapshotSent { to, id, ok: staged };
                 self.schedule(1, Event::InputForGeneration { node: from, generation, input });
                 if staged { self.stage_snapshot(from, to, bytes, *state) } else { Ok(()) }
@@ -385,6 +421,17 @@ impl<M: Machine> World<M> {
             Event::Install { node, generation } if self.alive(node, generation) => {
                 let installed = self.finish_install(node)?;
                 self.feed_all(node, installed)
+            }
+            Event::Converted { node, generation, state } if self.alive(node, generation) => {
+                self.finish_conversion(node, *state)
+            }
+            Event::Switch { node, generation, install } if self.alive(node, generation) => {
+                let switched = self.switch_to(node, install)?;
+                self.feed_all(node, switched)
+            }
+            Event::Upgrade(step) => {
+                self.upgrade(step);
+                Ok(())
             }
             Event::Client => self.run_client(),
             Event::Fault(fault) => self.fault(fault),

@@ -4,8 +4,9 @@
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 use lectern_raft::{
-    Applied, Committed, CommittedKind, Config, Disk, Effect, Greeting, Hello, Input, NodeId, Persist, Replica, Reply,
-    SnapshotMeta, Trust, bootstrap_log, bootstrap_state, describe_message, encode_conf_state, finish_recovery,
+    Applied, Batch, Committed, CommittedKind, Config, Disk, Effect, Greeting, Hello, Input, Mark, NodeId, Origin,
+    Persist, Replica, Reply, SnapshotMeta, Trust, bootstrap_log, bootstrap_state, describe_message, encode_conf_state,
+    finish_recovery,
     membership::{Roster, RosterError, Settings},
     preview_recovery, read_entries, recover,
     sim::{Rng, SimDisk},
@@ -13,6 +14,7 @@ use lectern_raft::{
 };
 
 /// A message or snapshot that has been sent but not yet delivered.
+#[expect(clippy::large_enum_variant, reason = "a script has few messages in flight")]
 pub enum InFlight {
     Message(Vec<u8>),
     Snapshot { id: String, bytes: Vec<u8>, state: State },
@@ -164,7 +166,7 @@ impl Cluster {
         let status = node.replica.as_ref().map(Replica::status);
         let extract = |status: lectern_raft::Status| (status.configured_at, status.is_member(), status.durable_index);
         let (configured_at, member, durable) = status.map_or((0, false, 0), extract);
-        let history = node.replica.as_ref().map(|replica| replica.histories().for_peer(to));
+        let history = node.replica.as_ref().map(|replica| replica.histories().for_peer(to)).unwrap_or_default();
         Greeting { hello: node.config.hello.clone(), configured_at, member, durable, welcomed, history }
     }
 
@@ -211,6 +213,18 @@ impl Cluster {
         }
     }
 
+    fn switch_state(&mut self, id: NodeId, snapshot: String, switch: &Batch) -> Vec<Input> {
+        let node = self.nodes.get_mut(&id).unwrap();
+        node.state = node.staged.remove(&snapshot).unwrap();
+        node.disk.write(switch).unwrap();
+        node.disk.sync().unwrap();
+        assert_eq!(state_directory(&node.disk), Ok(Some(snapshot.clone())));
+        let roster = node.state.roster.clone();
+        let origin = node.state.applied.origin;
+        node.installing = vec![Input::SnapshotInstalled { id: snapshot, origin }, Input::Roster(roster)];
+        if self.manual_installs { Vec::new() } else { self.finish_install(id) }
+    }
+
     fn run_effect(&mut self, id: NodeId, effect: Effect) -> Vec<Input> {
         match effect {
             Effect::Persist(persist) => return self.persist(id, persist).into_iter().collect(),
@@ -232,14 +246,20 @@ impl Cluster {
             }
             Effect::Install { id: snapshot, index, switch, .. } => {
                 self.print(format!("n{id} installs a snapshot of {index}"));
+                return self.switch_state(id, snapshot, &switch);
+            }
+            Effect::Convert { mark } => {
+                self.print(format!("n{id} converts its state of {}", mark.index));
                 let node = self.nodes.get_mut(&id).unwrap();
-                node.state = node.staged.remove(&snapshot).unwrap();
-                node.disk.write(&switch).unwrap();
-                node.disk.sync().unwrap();
-                assert_eq!(state_directory(&node.disk), Ok(Some(snapshot.clone())));
-                let roster = node.state.roster.clone();
-                node.installing = vec![Input::SnapshotInstalled { id: snapshot }, Input::Roster(roster)];
-                return if self.manual_installs { Vec::new() } else { self.finish_install(id) };
+                let mut converted = node.state.clone();
+                converted.applied.origin = Origin { mark, is_tentative: true };
+                node.staged.insert("converted".into(), converted);
+                return vec![Input::Converted { id: "converted".into() }];
+            }
+            Effect::SwitchState { id: staged, index, switch } => {
+                let Mark { term, .. } = self.nodes[&id].staged[&staged].applied.origin.mark;
+                self.print(format!("n{id} switches to a state of {index}, converted in term {term}"));
+                return self.switch_state(id, staged, &switch);
             }
             Effect::DiscardSnapshot { id: snapshot } => {
                 self.print(format!("n{id} discards a snapshot"));
@@ -336,6 +356,10 @@ impl Cluster {
                     format!("{command:?}{outcome}")
                 }
                 CommittedKind::Empty => "nothing".to_owned(),
+                CommittedKind::Settled => {
+                    state.applied.origin.is_tentative = false;
+                    "the settlement".to_owned()
+                }
                 CommittedKind::Configuration(conf) => {
                     state.applied.conf_state = conf.clone();
                     state.roster.apply_conf_state(&conf);

@@ -163,10 +163,25 @@ impl Runner for Script {
             ("report", [from, to]) => {
                 let peer = parse_node_id(from)?;
                 let Greeting { hello, history, .. } = cluster.greeting(peer, parse_node_id(to)?, false);
-                let history = history.ok_or("it is down")?;
                 let sighting =
                     Sighting { incarnation: hello.incarnation, run: history.run, applied: history.applied_index };
                 cluster.feed(parse_node_id(to)?, vec![Input::PeerSeen { peer, sighting }]);
+            }
+            // Restarts the nodes with the next data format. The script must partition the others.
+            ("upgrade", ids) => {
+                for id in ids {
+                    let id = parse_node_id(id)?;
+                    cluster.crash(id);
+                    cluster.nodes.get_mut(&id).ok_or("there is no such node")?.config.format += 1;
+                    cluster.start(id)?;
+                }
+            }
+            ("stage", ids) => {
+                for id in ids {
+                    let replica = cluster.nodes[&parse_node_id(id)?].replica.as_ref().ok_or("it is down")?;
+                    let stage = replica.upgrade_stage().map_or("serves".to_owned(), |stage| format!("{stage:?}"));
+                    cluster.print(format!("n{id}: {stage}"));
+                }
             }
             ("wipe", [id]) => wipe(cluster, parse_node_id(id)?),
             ("call", [from, to]) => cluster.dial(parse_node_id(from)?, parse_node_id(to)?),
@@ -294,8 +309,11 @@ fn tick_linked(cluster: &mut Cluster, count: u64) -> Outcome {
         for &peer in &ids {
             cluster.feed(peer, vec![Input::Receiving(ids.clone())]);
             let Some(report) = cluster.nodes[&peer].replica.as_ref().map(Replica::link_report) else { continue };
-            for &id in ids.iter().filter(|id| **id != peer) {
-                cluster.feed(id, vec![Input::Links { peer, report: report.clone() }]);
+            for &id in &ids {
+                let is_cut = cluster.partitioned.contains(&id) != cluster.partitioned.contains(&peer);
+                if id != peer && !is_cut {
+                    cluster.feed(id, vec![Input::Links { peer, report: report.clone() }]);
+                }
             }
         }
         tick(cluster, &[], 1)?;
@@ -358,10 +376,16 @@ fn wipe(cluster: &mut Cluster, id: NodeId) {
 fn send_hello(cluster: &mut Cluster, id: NodeId, command: &Command) -> Outcome {
     let peer = parse_node_id(named_arg(command, "node").unwrap_or("2"))?;
     let mut greeting = if cluster.nodes.contains_key(&peer) {
-        // Like a release before 0.4.0. The `call` command sends a history.
-        Greeting { history: None, ..cluster.greeting(peer, id, false) }
+        cluster.greeting(peer, id, false)
     } else {
-        Greeting { hello: hello(peer), configured_at: 0, member: false, durable: 0, welcomed: false, history: None }
+        Greeting {
+            hello: hello(peer),
+            configured_at: 0,
+            member: false,
+            durable: 0,
+            welcomed: false,
+            history: lectern_raft::History::default(),
+        }
     };
     if let Some(cluster_id) = named_arg(command, "cluster") {
         cluster_id.clone_into(&mut greeting.hello.cluster_id);

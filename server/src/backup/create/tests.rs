@@ -42,7 +42,13 @@ impl Fixture {
             Self { storage: Folder::new(&temp.path().join("repository")), temp, cluster_id: genesis.cluster_id };
         Repository::init(&fixture.storage, PASSPHRASE).unwrap();
         let now_ms = 1_790_000_000_000;
-        let cluster = ClusterRecord { cluster_id: fixture.cluster_id.clone(), feature_level, now_ms, founded_at_ms: 1 };
+        let cluster = ClusterRecord {
+            cluster_id: fixture.cluster_id.clone(),
+            feature_level,
+            now_ms,
+            founded_at_ms: 1,
+            last_migration: 0,
+        };
         let token = TokenRecord { token_id: vec![7; 32], ..TokenRecord::default() };
         fixture.write(
             2,
@@ -68,7 +74,7 @@ impl Fixture {
         let data = DataDir::lock(&self.node()).unwrap();
         let state = StateDb::open(&data.state(INITIAL_STATE), &caches()).unwrap();
         let conf_state = encode_conf_state(&ConfState { voters: vec![1], ..ConfState::default() });
-        let meta = AppliedMeta { index, term: 1, conf_state, chain: [9; 32] };
+        let meta = AppliedMeta { index, term: 1, conf_state, chain: [9; 32], ..AppliedMeta::default() };
         state.write(&StateWrite { changes, meta, members: None }).unwrap();
         state.sync().unwrap();
     }
@@ -233,7 +239,7 @@ fn restore_creates_new_single_node_cluster() {
     drop(tables);
     drop((state, stopped));
     let log = LogDb::open(&data.join("log"), &caches()).unwrap();
-    let applied = lectern_raft::Applied { index: 2, term: 1, conf_state };
+    let applied = lectern_raft::Applied { index: 2, term: 1, conf_state, origin: crate::conversion::FOUNDING };
     let logger = slog::Logger::root(slog::Discard, slog::o!());
     Replica::open(lectern_raft::Config::new(identity), log, applied, 1, &logger, 0).unwrap();
 }
@@ -245,7 +251,7 @@ fn drill_from_old_backup_replaces_no_newer_one() {
     node.back_up();
     let drill = node.restore_to("drill").unwrap();
     let (cluster_id, now_ms) = (node.cluster_id.clone(), 1_790_086_400_000);
-    let next_day = ClusterRecord { cluster_id, feature_level: 1, now_ms, founded_at_ms: 1 };
+    let next_day = ClusterRecord { cluster_id, feature_level: 1, now_ms, founded_at_ms: 1, last_migration: 0 };
     node.write(3, vec![put(Table::Cluster, CLUSTER_KEY.as_bytes(), encode(&next_day))]);
     let real = node.back_up().manifest;
     let of_drill = create(&drill, &node.storage, PASSPHRASE, CreateOptions::default()).unwrap();
@@ -256,7 +262,7 @@ fn drill_from_old_backup_replaces_no_newer_one() {
 
 #[test]
 fn restores_backup_taken_during_writes() {
-    let node = Fixture::new(lectern_lms::levels::FLOOR);
+    let node = Fixture::new(lectern_proto::FORMAT);
     let state_of = |data: &DataDir| StateDb::open(&data.state(INITIAL_STATE), &caches()).unwrap();
     // Simulate entry 3 being applied during a checkpoint. The tables were flushed at entry 2, before entry 3 was
     // applied. The checkpoint's files were listed after entry 3 was applied, so they record 3 as the highest applied
@@ -353,7 +359,7 @@ fn each_backup_is_verified_separately() {
 
 #[test]
 fn restore_rejects_newer_feature_level() {
-    let newer = Fixture::new(crate::node::features::newest() + 1);
+    let newer = Fixture::new(lectern_proto::FORMAT + 1);
     newer.back_up();
     assert!(matches!(newer.restore_to("a"), Err(BackupError::UnsupportedVersion { .. })));
 }

@@ -5,7 +5,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
 
 use lectern_proto::v1::{ConnectFailure, Membership, NodeRole, OtherHistory, Stall, StallCause};
-use lectern_raft::{ClockVerdict, FileObstacle, Histories, History, NodeId, Role};
+use lectern_raft::{ClockVerdict, FileObstacle, Histories, History, NodeId, Role, UpgradeStage};
 use tokio::sync::watch;
 
 use super::stats::Stats;
@@ -70,6 +70,8 @@ struct Peer {
     /// True if only this node's small packets reach the peer.
     large_packets_lost: bool,
     connect_failure: ConnectFailure,
+    /// True if the last handshake showed that the peer runs a release with another data format.
+    has_other_format: bool,
     notice: String,
     /// Where the peer's history ended in its last handshake. Only reported if it differs from this node's.
     history: Option<OtherHistory>,
@@ -84,6 +86,7 @@ struct BoardState {
     unreachable_from: BTreeSet<NodeId>,
     membership: Option<Membership>,
     predecessors: Vec<String>,
+    refused_in_upgrade: Vec<String>,
     histories: Histories,
     former_cluster: Option<OtherHistory>,
     leader_lost_at: Option<Instant>,
@@ -100,6 +103,7 @@ pub(crate) struct StatusBoard {
     changed: watch::Sender<()>,
     leadership: watch::Sender<Leadership>,
     serving: watch::Sender<bool>,
+    upgrade_stage: watch::Sender<Option<UpgradeStage>>,
 }
 
 impl StatusBoard {
@@ -130,6 +134,7 @@ impl StatusBoard {
             unreachable_from: BTreeSet::new(),
             membership: None,
             predecessors: Vec::new(),
+            refused_in_upgrade: Vec::new(),
             histories: Histories::default(),
             former_cluster: None,
             leader_lost_at: None,
@@ -144,6 +149,7 @@ impl StatusBoard {
             changed: watch::Sender::new(()),
             leadership: watch::Sender::default(),
             serving: watch::Sender::new(false),
+            upgrade_stage: watch::Sender::new(None),
         }
     }
 
@@ -189,7 +195,8 @@ impl StatusBoard {
     /// Records the replica's status after a step.
     pub(crate) fn set_replica(&self, view: ReplicaView) {
         let leadership = Leadership { term: view.term, leader: view.leader };
-        let is_serving = leadership.has_leader() && view.stall.is_none();
+        let is_serving = leadership.has_leader() && view.stall.is_none() && !self.is_upgrading();
+        self.serving.send_if_modified(|current| std::mem::replace(current, is_serving) != is_serving);
         {
             let mut state = self.lock();
             if state.replica == view {
@@ -201,8 +208,47 @@ impl StatusBoard {
             state.replica = view;
         }
         self.leadership.send_if_modified(|current| std::mem::replace(current, leadership) != leadership);
-        self.serving.send_if_modified(|current| std::mem::replace(current, is_serving) != is_serving);
         self.changed.send_replace(());
+    }
+
+    /// Records what an upgrade is waiting for.
+    pub(crate) fn set_upgrade_stage(&self, stage: Option<UpgradeStage>) {
+        if self.upgrade_stage.send_if_modified(|current| std::mem::replace(current, stage) != stage) {
+            if let Some(stage) = stage {
+                tracing::info!(?stage, "this node serves no clients until its data is upgraded");
+            }
+            self.changed.send_replace(());
+        }
+    }
+
+    /// Returns true while an upgrade keeps this node from using its state.
+    pub(crate) fn is_upgrading(&self) -> bool {
+        self.upgrade_stage.borrow().is_some()
+    }
+
+    /// Waits until no upgrade keeps this node from using its state.
+    pub(crate) async fn upgraded(&self) {
+        let mut stage = self.upgrade_stage.subscribe();
+        let _never_closed = stage.wait_for(Option::is_none).await;
+    }
+
+    /// Records the commands of the old log that the last upgrade refused.
+    pub(crate) fn set_refused_in_upgrade(&self, commands: Vec<String>) {
+        self.lock().refused_in_upgrade = commands;
+    }
+
+    /// Records the version of a peer with another data format, or `None` if the last attempt to connect met no such peer.
+    pub(crate) fn set_other_format(&self, peer: NodeId, version: Option<&str>) {
+        if self.lock().peers.get(&peer).is_none_or(|known| known.has_other_format == version.is_some()) {
+            return;
+        }
+
+        self.update_peer(peer, |known| {
+            known.has_other_format = version.is_some();
+            if let Some(version) = version {
+                version.clone_into(&mut known.member.version);
+            }
+        });
     }
 
     /// Records what the replica knows about the nodes' histories.
@@ -314,6 +360,7 @@ impl StatusBoard {
             known.connected = connected;
             if connected {
                 known.notice.clear();
+                known.has_other_format = false;
                 known.connect_failure = ConnectFailure::Unspecified;
                 known.last_contact = Some(Instant::now());
             }
@@ -467,13 +514,6 @@ impl StatusBoard {
     /// Returns the current Raft term.
     pub(crate) fn term(&self) -> u64 {
         self.lock().replica.term
-    }
-
-    /// Returns the newest feature level that all members support, or `None` if any member's level is unknown.
-    pub(crate) fn common_feature_level(&self) -> Option<u32> {
-        let state = self.lock();
-        let levels = state.peers.values().map(|peer| peer.member.max_feature_level);
-        levels.chain([self.own.max_feature_level]).min().filter(|level| *level > 0)
     }
 
     /// Returns the leader, if known.

@@ -1,6 +1,8 @@
 //! Builds the `status` response for this node and its peers, including notices for operators.
 
-use lectern_proto::v1::{ClusterTime, FileObstacle, GetStatusResponse, HistoryKind, NodeRole, NodeStatus};
+use lectern_proto::v1::{
+    ClusterTime, FileObstacle, GetStatusResponse, HistoryKind, NodeRole, NodeStatus, UpgradeStage,
+};
 use lectern_raft::{ClockVerdict, Conflict, NodeId};
 
 use super::{
@@ -74,7 +76,7 @@ impl StatusBoard {
         let mut status = NodeStatus::default();
         self.stats.fill_status(&mut status);
         let state = self.lock();
-        let mut notices = own_notices(&state, &self.own.client_address, self.stats.disk_space());
+        let mut notices = own_notices(&state, &self.own.client_address, self.stats.disk_space(), self.is_upgrading());
         // Hide the extra notices while there is no leader, since operators would mistake them for the cause of the
         // outage.
         if state.replica.leader != 0 {
@@ -109,9 +111,22 @@ impl StatusBoard {
             version: self.own.version.clone(),
             uptime_seconds: self.started.elapsed().as_secs(),
             notice: notices.join("; "),
+            upgrade_stage: upgrade_stage(*self.upgrade_stage.borrow()).into(),
+            refused_in_upgrade: state.refused_in_upgrade.clone(),
             stall: state.replica.stall,
             ..status
         }
+    }
+}
+
+fn upgrade_stage(stage: Option<lectern_raft::UpgradeStage>) -> UpgradeStage {
+    use lectern_raft::UpgradeStage as Stage;
+    match stage {
+        None => UpgradeStage::Unspecified,
+        Some(Stage::AwaitingMajority) => UpgradeStage::AwaitingMajority,
+        Some(Stage::Converting) => UpgradeStage::Converting,
+        Some(Stage::Copying) => UpgradeStage::Copying,
+        Some(Stage::AwaitingCopies) => UpgradeStage::AwaitingCopies,
     }
 }
 
@@ -130,6 +145,7 @@ fn peer_status(id: NodeId, peer: &Peer, replica: &ReplicaView) -> NodeStatus {
         client_unreachable: peer.connected && peer.client_unreachable,
         large_packets_lost: peer.connected && peer.large_packets_lost,
         connect_failure: peer.connect_failure.into(),
+        has_other_format: peer.has_other_format,
         match_index: replica.matched.iter().find(|(node, _)| *node == id).map_or(0, |(_, matched)| *matched),
         clock_offset_seconds: peer.clock_offset_ms.map(seconds),
         version: peer.member.version.clone(),
@@ -152,12 +168,14 @@ fn unreachable_notice(client_address: &str) -> String {
 }
 
 /// Returns this node's notices for operators. Some may be empty strings.
-fn own_notices(state: &BoardState, client_address: &str, disk: DiskSpace) -> Vec<String> {
+fn own_notices(state: &BoardState, client_address: &str, disk: DiskSpace, is_upgrading: bool) -> Vec<String> {
     let replica = &state.replica;
     if !replica.unmet.is_empty() {
         return vec![unmet_notice(state)];
     }
-    if !replica.clock.good {
+    // A node can only compare its clock with nodes of its own format. The stage of the upgrade says that it waits.
+    let awaits_peers = is_upgrading && !replica.clock.compared;
+    if !replica.clock.good && !awaits_peers {
         return vec![clock_notice(replica.clock)];
     }
     let unreachable = (!is_reachable(state)).then(|| unreachable_notice(client_address));

@@ -3,7 +3,7 @@
 //! All of this runs on the leader. Every check that could fail comes before the join token is used up.
 
 use lectern_certs::{Authority, CertsError, SigningRequest, ValidityPeriod, is_host};
-use lectern_lms::{levels, workers};
+use lectern_lms::workers;
 use lectern_proto::internal::v1::{AdmitWorker, RedeemJoinToken, cluster_change::Kind, command::Body};
 use lectern_proto::v1::{CertificateAuthority, JoinToken, JoinWorkerRequest, JoinWorkerResponse, Worker, WorkerKind};
 use lectern_tls::{MAX_NAME_LEN, Name};
@@ -21,9 +21,6 @@ const DAY_MS: i64 = 24 * 60 * 60 * 1000;
 impl Api {
     /// Validates an operator's request to create a join token for a worker (a tutor or a runner).
     pub(super) fn check_worker(&self, worker: &Worker, uses: u32) -> Result<(), Status> {
-        if self.node.is_below(levels::WORKER_TOKENS) {
-            return Err(refused("tutors and runners can join with a token once all nodes run release 0.3.0".into()));
-        }
         if worker.kind() == WorkerKind::Unspecified || uses > 1 {
             return Err(errors::invalid(reasons::JOIN_TOKEN, "a worker's join token admits one tutor or one runner"));
         }

@@ -53,22 +53,7 @@ impl Api {
         let has_left = |node| self.node.members().has_left(node);
         let operator = Operator::require(&request, &self.operators, has_tls, has_left, &self.node.proof_clocks_ms())?;
         operator.sign_request(&mut request, &self.operators, self.node.cluster_clock_ms());
-        self.at_leader(request, async |_, request| {
-            self.require_membership_support()?;
-            handler(operator, request).await
-        })
-        .await
-    }
-
-    /// Refuses the call unless all nodes support membership changes. An older node would stop on reaching a log entry
-    /// that it doesn't understand.
-    fn require_membership_support(&self) -> Result<(), Status> {
-        if self.node.supports_membership_changes() {
-            return Ok(());
-        }
-        let message = "not all nodes run a release with join tokens and drained nodes, or they have not met yet; \
-                       upgrade them all, and try again in a moment";
-        Err(errors::status(Code::FailedPrecondition, reasons::MEMBERSHIP, message))
+        self.at_leader(request, async |_, request| handler(operator, request).await).await
     }
 
     /// Asks the leader's replica whether a membership request is allowed. Returns the replica's explanation, or an
@@ -162,7 +147,6 @@ impl Api {
 
     /// Admits a joining node and assigns its node ID. A node that retries gets the same ID.
     async fn admit(&self, request: JoinRequest) -> Result<JoinResponse, Status> {
-        self.require_membership_support()?;
         let token = self.check_join(&request)?;
         let members = self.node.members();
         let JoinRequest {
@@ -170,7 +154,7 @@ impl Api {
         } = request;
         let id = token.id();
         members.may_join(&incarnation, &id, self.node.now_ms()).map_err(errors::from_refusal)?;
-        self.require_feature_level(&version, max_feature_level)?;
+        require_same_format(&version, max_feature_level)?;
         let enrolled = members.enrolled_as(&incarnation).map(|(node, _)| node);
         self.require_unused_addresses(enrolled, &client_address, &peer_address)?;
         let authority = wants_authority.then(|| self.authority_for(&id)).transpose()?;
@@ -182,8 +166,7 @@ impl Api {
         };
         let (peer, joining_incarnation) = (peer_address.clone(), incarnation.clone());
         let card = MemberCard { client_address, peer_address, version, max_feature_level, join_token_id: id.to_vec() };
-        let counts_new_token = self.node.is_at_least(lectern_lms::levels::ONE_TIME_JOINS);
-        let enrol = Enrol { incarnation, card: Some(card), counts_new_token };
+        let enrol = Enrol { incarnation, card: Some(card) };
         let Enrolled { node_id } = self.commit_change("", Kind::Enrol(enrol)).await?;
         tracing::info!(node = node_id, peer, again, "a node is joining");
         // The token may have been revoked in the meantime, so check it again before revealing the cluster's secret.
@@ -250,19 +233,18 @@ impl Api {
             other.node_id, other.client_address, other.peer_address
         )))
     }
+}
 
-    /// Refuses a joining node that doesn't support the cluster's feature level, since that node couldn't apply the log.
-    /// Only called after the join token is verified, because the error reveals the cluster's feature level.
-    fn require_feature_level(&self, version: &str, max_feature_level: u32) -> Result<(), Status> {
-        let level = self.node.feature_level();
-        if max_feature_level >= level {
-            return Ok(());
-        }
-        Err(refused(format!(
-            "this cluster is at feature level {level}, but lectern-server {version} only knows {max_feature_level}; \
-             install the same release as on the other nodes"
-        )))
+/// Refuses a joining node with another data format, since it couldn't talk to its peers.
+fn require_same_format(version: &str, format: u32) -> Result<(), Status> {
+    if format == lectern_proto::FORMAT {
+        return Ok(());
     }
+    Err(refused(format!(
+        "this cluster is at feature level {}, but lectern-server {version} has {format}; install the same release as on \
+         the other nodes",
+        lectern_proto::FORMAT
+    )))
 }
 
 /// An operator's request to change a node.

@@ -27,7 +27,7 @@ impl Api {
         let caller = Caller::of(&request)?;
         let request = request.into_inner();
         let grades = self.query(&caller, move |view| registrar::settled_final_grades(view, &request)).await?;
-        // Report a recalculation in progress as `BUSY`, because even the oldest clients retry on that error.
+        // Report a recalculation in progress as `BUSY`, because clients retry on that error.
         grades.map(Response::new).ok_or_else(|| errors::busy("the grades are being recalculated; try again"))
     }
 }

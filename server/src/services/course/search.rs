@@ -101,8 +101,12 @@ pub(in crate::services) async fn run_indexer(
     options: lectern_search_index::Options,
 ) {
     let mut stopping = api.stopping();
+    let feed = async {
+        api.node.upgraded().await;
+        lectern_search_index::run_feed(finder, LocalState(api), options).await;
+    };
     tokio::select! {
-        () = lectern_search_index::run_feed(finder, LocalState(api), options) => {}
+        () = feed => {}
         _ = stopping.wait_for(|stopping| *stopping) => {}
     }
 }

@@ -2,7 +2,7 @@
 
 use std::time::{Duration, Instant};
 
-use lectern_lms::{levels, receipts};
+use lectern_lms::receipts;
 use lectern_proto::internal::v1::command::Body;
 use lectern_proto::{PLEDGED_CONTENT_BYTES, v1};
 use prost::Message;
@@ -31,8 +31,6 @@ impl Api {
         if self.node.leads() {
             let interval = self.autosaves.next_interval(now);
             saved.autosave_interval_ms = u32::try_from(interval.as_millis()).unwrap_or(u32::MAX);
-            // Release 0.5.0's apps only know this field.
-            saved.busy = self.crowd_size().is_some() || self.admission.was_busy(now);
         } else {
             self.autosaves.record_forwarded(Duration::from_millis(saved.autosave_interval_ms.into()), now);
         }
@@ -43,7 +41,7 @@ impl Api {
 impl Api {
     async fn pledge_here(&self, caller: &Caller, mut request: v1::PledgeRequest) -> Result<v1::PledgeResponse, Status> {
         // The request's hash leaves the content out, because the digests stand for it. So a pledge takes effect once,
-        // even if only some of its tries carry the content, or if a node of an older release drops it.
+        // even if only some of its tries carry the content.
         let content = request.content.take().filter(|content| self.accepts_content(content));
         let _share = self.reserve_for_write(caller, content.as_ref().map_or(0, Message::encoded_len)).await?;
         let to_command = move |request: v1::PledgeRequest| Body::Pledge(v1::PledgeRequest { content, ..request });
@@ -57,7 +55,7 @@ impl Api {
     }
 
     fn accepts_content(&self, content: &v1::PledgedContent) -> bool {
-        content.encoded_len() <= PLEDGED_CONTENT_BYTES && !self.node.is_below(levels::V0_5) && self.node.accepts_files()
+        content.encoded_len() <= PLEDGED_CONTENT_BYTES && self.node.accepts_files()
     }
 
     /// Signs the receipt of a submission that this node has applied.

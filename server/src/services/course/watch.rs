@@ -33,8 +33,6 @@ use crate::services::{Api, errors};
 const QUORUM_CHECK_TTL: Duration = Duration::from_secs(5);
 /// The average time between two watchers of a failed node reconnecting. Their handshakes then leave room for other work.
 const RECONNECT_SPACING_MS: u32 = 6;
-/// Release 0.5.0's apps slow down on a node with more watchers than this.
-const CROWD: usize = 600;
 /// The maximum number of events whose permissions are checked using a single snapshot.
 const BATCH_SIZE: usize = 256;
 /// The maximum number of courses in a watch request.
@@ -73,12 +71,6 @@ impl Api {
         Ok(stream::spawn(self.stopping(), (address_slot, permit, account_slot), async move |out| {
             watcher.run(first, subscription, &out).await
         }))
-    }
-
-    /// Returns the number of watchers if release 0.5.0's apps should take them for a crowd.
-    pub(in crate::services) fn crowd_size(&self) -> Option<u32> {
-        let watchers = self.node.watcher_count();
-        (watchers > CROWD).then(|| u32::try_from(watchers).unwrap_or(u32::MAX))
     }
 }
 
@@ -219,7 +211,6 @@ impl Watcher {
             kind: kind.into(),
             at_ms: node.now_ms(),
             epoch: node.epoch(),
-            crowd_size: self.api.crowd_size().unwrap_or(0),
             status: status.map(Box::new),
             reconnect_within_ms: watchers.saturating_mul(RECONNECT_SPACING_MS),
             ..WatchEvent::default()

@@ -2,7 +2,6 @@
 //! provider's secrets are not.
 
 use lectern_identity::{Claims, GroupList, ProviderError, UnknownPeople};
-use lectern_lms::levels;
 use lectern_proto::internal::v1::{SignInWithClaims, command::Body};
 use lectern_proto::v1::SignInResponse;
 use tonic::{Code, Status};
@@ -31,9 +30,9 @@ impl Api {
         if group_list == GroupList::TooLong {
             tracing::warn!(username, "the provider omitted the user's groups; send app roles or fewer groups");
         }
-        let groups_unknown = group_list == GroupList::TooLong && self.node.is_at_least(levels::PROVIDER_CLAIMS);
+        let groups_unknown = group_list == GroupList::TooLong;
         // A delegation token names the user's token too, but its holder is a tutor.
-        let can_prove = caller.delegation_token.is_none() && self.node.is_at_least(levels::SAME_PERSON);
+        let can_prove = caller.delegation_token.is_none();
         let body = Body::SignInWithClaims(SignInWithClaims {
             provider: provider.into(),
             subject,

@@ -31,8 +31,7 @@ const GRACE_MS: i64 = 60 * 1000;
 
 /// The token type for answering a question.
 const ANSWER: &str = "answer";
-/// The RPCs allowed when answering a question. Older tutors fetch the data with separate calls instead of
-/// `PrepareAnswer`.
+/// The RPCs allowed when answering a question. The tutor reads what `PrepareAnswer` leaves out with the others.
 const ANSWER_METHODS: &[&str] = &[
     PrepareAnswerRequest::PATH,
     WhoAmIRequest::PATH,

@@ -5,6 +5,7 @@ use std::time::Instant;
 use lectern_client::{Secret, v1};
 use lectern_proto::POINT;
 use lectern_proto::internal::v1::command::Body;
+use lectern_tests::Class;
 use tokio::runtime::Runtime;
 
 use super::Figure;
@@ -27,7 +28,7 @@ macro_rules! request {
 
 /// Measures an edit, a curve, posting and drawing teams in a class whose work is graded.
 pub fn measure(runtime: &Runtime, release: &Release) -> BenchResult<Vec<Figure>> {
-    let mut class = release.start(release.cluster(false));
+    let mut class = Class::with_cluster(release.cluster(false));
     class.assignment(ASSIGNMENT, &[]);
     let token = Secret::new(class.admin.token("bench"));
     let admin = actor(&token)?;

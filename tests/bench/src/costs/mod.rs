@@ -40,8 +40,7 @@ impl Costs {
     pub fn run(&self, runtime: &Runtime) -> BenchResult<()> {
         machine::allow_open_files(4_096)?;
         let (mut table, mut releases) = (Vec::new(), Map::new());
-        for release in Release::list(self.old.as_deref(), &["lectern-server", "lectern-student", "lectern-instructor"])?
-        {
+        for release in Release::list(self.old.as_deref())? {
             let mut figures = processor::measure(runtime, &release)?;
             figures.extend(transfers::measure(runtime, &release)?);
             figures.extend(class_wide::measure(runtime, &release)?);

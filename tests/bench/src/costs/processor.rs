@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use lectern_client::{Client, EventStream, Link, Secret, v1};
-use lectern_tests::Cluster;
+use lectern_tests::{Class, Cluster};
 use tokio::runtime::Runtime;
 use tokio::task::JoinSet;
 
@@ -29,7 +29,7 @@ const HOMES_PER_READER: usize = 75;
 
 /// Measures a submission beside watchers of other courses, and the home late in a term.
 pub fn measure(runtime: &Runtime, release: &Release) -> BenchResult<Vec<Figure>> {
-    let mut class = release.start(release.cluster(false));
+    let mut class = Class::with_cluster(release.cluster(false));
     class.assignment(ASSIGNMENT, &[]);
     let admin = actor(&Secret::new(class.admin.token("bench")))?;
     let mut seeder = Seeder::open(&mut class.cluster)?;

@@ -28,10 +28,10 @@ pub fn measure(runtime: &Runtime, release: &Release) -> BenchResult<Vec<Figure>>
         cluster.node_config.push((node, format!("client_advertise = \"{proxy}\"\n")));
         proxies.push(proxy);
     }
-    let class = release.start(cluster);
+    let class = Class::with_cluster(cluster);
     class.assignment("project", &[]);
-    let student = release.running(&class.student, "lectern-student").via(&proxies.join(","));
-    let instructor = release.running(&class.admin, "lectern-instructor").via(&proxies.join(","));
+    let student = class.student.via(&proxies.join(","));
+    let instructor = class.admin.via(&proxies.join(","));
 
     let write = |number: usize, version: u32| {
         class.file(&format!("project/part{number}.py"), format!("# {number}.{version} {}", prose(FILE_BYTES)))

@@ -137,7 +137,7 @@ impl Deadline {
 
         let mut outcomes = Vec::new();
         let mut last_error = None;
-        for release in Release::list(self.old.as_deref(), &["lectern-server"])? {
+        for release in Release::list(self.old.as_deref())? {
             for students in &classes {
                 let first_run = outcomes.len();
                 let play = || self.run_class(runtime, &release, *students, &mut outcomes);

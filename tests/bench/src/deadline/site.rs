@@ -43,7 +43,7 @@ impl Site {
         if let Some(limit) = max_connections {
             cluster.extra_config = format!("[limits]\nmax_connections = {limit}\n");
         }
-        let Class { mut cluster, admin, .. } = release.start(cluster);
+        let Class { mut cluster, admin, .. } = Class::with_cluster(cluster);
         let token = Secret::new(admin.token("bench"));
 
         let mut seeder = Seeder::open(&mut cluster)?;

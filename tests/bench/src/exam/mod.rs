@@ -42,7 +42,7 @@ pub struct Exam {
     /// How often to play the exam. Every run has a new cluster, and gets a column of its own.
     #[arg(long, value_name = "N", default_value_t = 1, value_parser = clap::value_parser!(u32).range(1..))]
     runs: u32,
-    /// Also measure the lectern-server in this folder, of release 0.6.0 or later. The apps stay those of this build.
+    /// Also measure the lectern-server in this folder. The apps stay those of this build.
     #[arg(long, value_name = "DIR")]
     old: Option<PathBuf>,
     /// Skip this build's server.
@@ -56,7 +56,7 @@ pub struct Exam {
 impl Exam {
     /// Plays the exam and prints a report. Returns false if acknowledged work was lost or a score is wrong.
     pub fn run(&self, runtime: &Runtime) -> BenchResult<bool> {
-        let releases = Release::list(self.old.as_deref(), &["lectern-server"])?;
+        let releases = Release::list(self.old.as_deref())?;
         // An app has a connection to each node at most, and may have a file open.
         machine::allow_open_files(u64::from(self.scenario.apps()) * 4 + 500)?;
 

@@ -45,7 +45,7 @@ pub struct Grading {
     /// The numbers of runners to play the deadline with. Each tests one submission at a time.
     #[arg(long, value_delimiter = ',', default_value = "1,2", value_parser = clap::value_parser!(u8).range(1..=64))]
     runners: Vec<u8>,
-    /// Also measure the lectern-server, lectern-instructor and lectern-runner in this folder, of 0.6.0 or later.
+    /// Also measure the lectern-server, lectern-instructor and lectern-runner in this folder.
     #[arg(long, value_name = "DIR")]
     old: Option<PathBuf>,
     /// Print the results as JSON on the last line.

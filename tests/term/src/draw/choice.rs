@@ -47,7 +47,7 @@ choices! {
         OpenHelpQueue CloseHelpQueue JoinHelpQueue UpdateTicket TakeTickets HandleTickets UndoTicketChange SetTestAnswer
     }
     Tried {
-        RaiseFeatureLevel FoundCluster CorrectTime SignOut SetPassword RevokeToken UpdateUser SignOutAccounts
+        FoundCluster CorrectTime SignOut SetPassword RevokeToken UpdateUser SignOutAccounts
         EraseUser SetRetention PurgeDisks LinkProvider UnlinkProvider ActivateAccount SetAdminCode JoinByCode
     }
 }

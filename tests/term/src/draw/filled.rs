@@ -140,7 +140,7 @@ impl Author {
             ("provider", _) => json!("ldap"),
             ("time_zone", _) => json!("UTC"),
             ("csv", _) => json!("user_id,login_id,full_name,status\nsis-new,new,New Person,active\n"),
-            ("level", Kind::Uint32) => json!(lectern_lms::levels::NEWEST),
+            ("level", Kind::Uint32) => json!(lectern_proto::FORMAT),
             ("items", Kind::Uint32) => json!(4),
             ("number", Kind::Uint64) => json!(last_key(Table::Threads)?.last()?),
             (

@@ -2,7 +2,7 @@
 
 use lectern_lms::files::{self, Content};
 use lectern_lms::testing::token;
-use lectern_lms::{Reason, Table, auth, codes, gradebook, levels, materials, receipts, search};
+use lectern_lms::{Reason, Table, auth, codes, gradebook, materials, receipts, search};
 use lectern_proto::internal::v1::command::Body;
 use lectern_proto::internal::v1::{
     FoundCluster, IssueToken, JoinByCode, SetCodes, SetJoinCode, SetReceiptKey, UserCode,
@@ -27,7 +27,6 @@ impl State {
             admin_username: "founder".into(),
             admin_code_hash: token("founder"),
         }));
-        self.world.set_feature_level(levels::NEWEST);
 
         let key = SigningKey::from_seed(&RECEIPT_SEED).public();
         self.apply_internal(Body::SetReceiptKey(SetReceiptKey {
@@ -47,7 +46,7 @@ impl State {
             term: 1,
             nodes: vec![node],
             now_ms: self.world.now_ms,
-            feature_level: levels::NEWEST,
+            feature_level: lectern_proto::FORMAT,
             ..Default::default()
         }
     }

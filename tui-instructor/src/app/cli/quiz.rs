@@ -12,8 +12,8 @@ use lectern_session::{Result, Session};
 
 use super::ReasonArg;
 use crate::assignments::assignment::args::SettingsArgs;
+use crate::assignments::rehearsal;
 use crate::assignments::rehearsal::command::TryArgs;
-use crate::assignments::{assignment, rehearsal};
 use crate::quizzes::proctoring::args::ProctorCommand;
 use crate::quizzes::quiz::args::{EXAMPLE, RegradeArgs};
 use crate::quizzes::{proctoring, quiz};
@@ -150,7 +150,6 @@ async fn assignment_settings(
     rules: &mut v1::QuizSettings,
     session: &Session,
 ) -> Result<v1::AssignmentSettings> {
-    assignment::command::require_audiences(args, session).await?;
     let course = course::get(&CourseArg::new(&hw.course), session).await?;
     let defaults = v1::AssignmentSettings { title: hw.assignment.clone(), published: true, ..quiz::default_settings() };
     quiz::exam::apply_flags(args, &defaults, rules, &dates::zone(&course.time_zone)?)

@@ -2,25 +2,16 @@
 
 use std::collections::BTreeMap;
 
-use lectern_client::{Code, Reason};
 use lectern_proto::v1;
 use lectern_session::args::AssignmentRef;
-use lectern_session::{Error, Result, Session};
+use lectern_session::{Result, Session};
 use lectern_text::{self as text, dates, zone};
 use serde_json::{Value, json};
-
-/// Replaces an unknown call with an error that names the release that it needs. Other errors are returned unchanged.
-pub fn explain_old_server(error: Error) -> Error {
-    if !error.is_unknown_call() {
-        return error;
-    }
-    Error::refused(Code::Unimplemented, Reason::Unimplemented, "this needs a server of version 0.3 or later")
-}
 
 /// Prints an assignment's activity. Days are in the user's time zone.
 pub async fn show(hw: &AssignmentRef, session: &Session) -> Result<()> {
     let AssignmentRef { course, assignment } = hw.clone();
-    let activity = session.call(v1::GetActivityRequest { course, assignment }).await.map_err(explain_old_server)?;
+    let activity = session.call(v1::GetActivityRequest { course, assignment }).await?;
     let zone = zone::current();
     let mut days: BTreeMap<String, u32> = BTreeMap::new();
     for at_ms in &activity.submitted_at_ms {
@@ -42,16 +33,4 @@ pub async fn show(hw: &AssignmentRef, session: &Session) -> Result<()> {
         let tests = text::table(&["test", "failed by"], activity.failed_tests.iter().map(row), "No failed tests.");
         format!("{per_day}\n\n{tests}")
     })
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn unknown_call_error_names_required_version() {
-        let unknown = Error::refused(Code::Unimplemented, Reason::Unimplemented, "no such method");
-        assert!(explain_old_server(unknown).to_string().contains("version 0.3"));
-        assert_eq!(explain_old_server(Error::usage("other")).to_string(), "other");
-    }
 }

@@ -21,9 +21,6 @@ use crate::results::groups;
 use crate::ui::dates;
 
 pub async fn run(command: AssignmentCommand, session: &Session) -> Result<()> {
-    if let AssignmentCommand::Create { settings, .. } | AssignmentCommand::Update { settings, .. } = &command {
-        require_audiences(settings, session).await?;
-    }
     match command {
         AssignmentCommand::Create { assignment: hw, settings, starter, attachments } => {
             let zone = course_zone(&hw.course, session).await?;
@@ -130,15 +127,6 @@ async fn save_quiz(assignment: &v1::Assignment, edit: QuizEdit, reason: String, 
     Ok(())
 }
 
-/// Fails if the options limit the assignment to some sections, and the server is too old to support that.
-pub async fn require_audiences(args: &SettingsArgs, session: &Session) -> Result<()> {
-    if args.edited().has("sections") {
-        lectern_features::courses::section::require_audiences(session).await
-    } else {
-        Ok(())
-    }
-}
-
 async fn warn_about_changes(hw: &AssignmentRef, before: &v1::Assignment, after: &v1::Assignment, session: &Session) {
     if let Some(names) = super::removed_files(before, after) {
         session.note(&format!(
@@ -158,7 +146,7 @@ async fn warn_about_changes(hw: &AssignmentRef, before: &v1::Assignment, after: 
 async fn note_earlier_starters(assignment: &AssignmentRef, session: &Session) {
     let AssignmentRef { course, assignment: slug } = assignment.clone();
     let history = session.call(v1::GetHistoryRequest { course, assignment: slug, ..Default::default() }).await;
-    // Ignore errors. An older cluster refuses this call, but it doesn't keep replaced attachments either.
+    // The change is saved, so an error here must not fail the command.
     if history.is_ok_and(|history| history.starters.len() > 1) {
         output::note(&format!(
             "note: The earlier files stay in the students' git history. If they contain the solution, run: \

@@ -261,11 +261,7 @@ impl Template {
         }
         let AssignmentRef { course, assignment } = source.clone();
         let request = v1::GetCheckerRequest { course: course.clone(), assignment: assignment.clone() };
-        let checker = match session.call(request).await {
-            // A server without an autograder has no tests to copy.
-            Err(error) if error.is_unknown_call() => None,
-            response => response?.checker,
-        };
+        let checker = session.call(request).await?.checker;
         let stored_tests = checker.clone().unwrap_or_default().files;
         let request =
             v1::ListOverridesRequest { course: course.clone(), assignment: assignment.clone(), ..Default::default() };

@@ -5,7 +5,6 @@ use std::path::PathBuf;
 use lectern_client::LocalFile;
 use lectern_features::coursework::{assignment, folder, transfer};
 use lectern_proto::v1;
-use lectern_proto::v1::rule_change::Request;
 use lectern_session::args::AssignmentRef;
 use lectern_session::{Change, Error, Result, Session};
 use lectern_tui_kit::remote::Failure;
@@ -96,7 +95,6 @@ pub async fn create_with_settings(
         settings: Some(settings),
         attachments_upload_id,
     };
-    rule_change::check_server(&Request::CreateAssignment(request.clone()), session).await?;
     Ok(session.call(request).await?.assignment.unwrap_or_default())
 }
 

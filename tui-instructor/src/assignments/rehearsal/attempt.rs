@@ -1,6 +1,6 @@
 //! Draws and scores a trial attempt at a quiz.
 
-use lectern_grading::quiz::{TypedAnswer, covers_version, mark};
+use lectern_grading::quiz::{covers_version, mark};
 use lectern_proto::v1::{self, ItemContent, ItemKind};
 use lectern_text as text;
 
@@ -121,7 +121,7 @@ impl Key {
             .iter()
             .filter_map(|number| self.order.get((*number as usize).checked_sub(1)?).copied())
             .collect();
-        let typed = TypedAnswer { text: &answer.text, with_lookalikes: true };
+        let typed = &answer.text;
         let mark = mark(item, &chosen, typed, question.points, &self.regrades.iter().collect::<Vec<_>>());
         let mut right: Vec<(u32, u32)> = self.order.iter().copied().zip(1..).collect();
         if item.kind() == ItemKind::Ordering {

@@ -323,9 +323,9 @@ impl Review {
         let (mut impact, mut lowered) = (None, None);
         let is_too_long = writes.iter().map(size).sum::<usize>() > MAX_PREVIEWED;
         if comparison.live.base.is_some() && !is_too_long {
-            impact = rule_change::preview(&writes, args.lower, session).await?;
+            impact = Some(rule_change::preview(&writes, args.lower, session).await?);
             if !args.lower && impact.as_ref().is_some_and(|impact| impact.frozen > 0) {
-                lowered = rule_change::preview(&writes, true, session).await?;
+                lowered = Some(rule_change::preview(&writes, true, session).await?);
             }
         }
 
@@ -447,9 +447,7 @@ impl Review {
                 "A pull never changes a source. Edit that of {key}, or restore it with --overwrite {key}."
             ));
         }
-        if !sorted.conflicts.is_empty() && live.base.is_none() {
-            hints.push("Before version 0.3, the server can't tell which side has changed.".into());
-        } else if !sorted.conflicts.is_empty() && *base == Base::default() {
+        if !sorted.conflicts.is_empty() && *base == Base::default() {
             hints.push("No folder was applied to this course yet, so every difference is a conflict.".into());
         }
         if self.has_changes() {

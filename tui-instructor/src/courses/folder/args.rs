@@ -96,7 +96,7 @@ pub struct ExportCourseArgs {
     /// Also export the roster, submissions with their files, and grades. `course import` ignores these.
     #[arg(long)]
     pub work: bool,
-    /// Leave out the JSON files for scripts, and their copy of each material. Release 0.3.0 imports only such a file.
+    /// Leave out the JSON files for scripts, and their copy of each material.
     #[arg(long)]
     pub folder_only: bool,
     /// Whether to replace an existing file.

@@ -16,7 +16,7 @@ use super::live::Live;
 pub struct SyncFile(PathBuf);
 
 impl SyncFile {
-    /// Returns `None` for a git checkout, and for a server that stores no merge base.
+    /// Returns `None` for a git checkout, and if no merge base was read.
     pub fn new(dir: &Path, live: &Live, session: &Session) -> Option<Self> {
         let is_needed = live.base.is_some() && !super::git::is_checkout(dir);
         is_needed.then(|| Self(Pulled::new(dir, &live.course_id, session).sibling("synced")))

@@ -6,7 +6,7 @@ use jiff::civil::Date;
 use jiff::tz::TimeZone;
 use lectern_course_folder::{Course, Parts, Shift, first_date, normalize};
 use lectern_features::json;
-use lectern_proto::{Release, v1};
+use lectern_proto::v1;
 use lectern_session::{Change, Error, Query, Result, Session};
 use lectern_text as text;
 use lectern_text::table::{cut, keep};
@@ -159,7 +159,7 @@ async fn copy_with_listener(
     let before = create::course(&how, &wanted.course, session).await?;
     let made = Box::pin(create::contents(&how, before, &wanted, &mut files, session)).await?;
     // With `--add`, the course may have grades that depend on its own bindings.
-    if !options.add && session.supports(Release::V0_4).await? {
+    if !options.add {
         let request = v1::UpdateCourseRequest {
             course: options.to.clone(),
             bind_formulas_like: source.course_id.clone(),
@@ -167,10 +167,8 @@ async fn copy_with_listener(
         };
         session.call(request).await?;
     }
-    if session.supports(Release::V0_8).await? {
-        for assignment in &wanted.course.assignments {
-            copy_test_answers(options, &assignment.slug, session).await?;
-        }
+    for assignment in &wanted.course.assignments {
+        copy_test_answers(options, &assignment.slug, session).await?;
     }
     Ok((summary, made))
 }

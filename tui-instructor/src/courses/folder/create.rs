@@ -3,20 +3,18 @@
 
 use lectern_client::Reason;
 use lectern_course_folder::merge::{Detail, Difference, Side, is_set_after_creation};
-use lectern_course_folder::settings::Requirement;
-use lectern_course_folder::{Course, Item, Kind, Parts};
-use lectern_proto::{Release, v1};
+use lectern_course_folder::{Course, Kind};
+use lectern_proto::v1;
 use lectern_session::{Error, Result, Session};
 use serde_json::Value;
 
+use super::Listener;
 use super::engine::{Comparison, Wanted};
 use super::files::Files;
 use super::journal::{self, ExistingCourse, Journal};
 use super::live::Live;
 use super::report::{self, Direction, Reporter};
 use super::steps::Options;
-use super::{Listener, invalid};
-use crate::rule_change;
 
 /// Options for creating a course.
 pub struct CreateOptions<'a> {
@@ -71,54 +69,14 @@ pub fn request(wanted: &Course, instructor: &str) -> v1::CreateCourseRequest {
     }
 }
 
-/// Fails if the user isn't allowed to create the course or, if it already `exists`, to add content to it. Also fails if
-/// the course uses a feature that the server is too old for.
+/// Fails if the user isn't allowed to create the course or, if it already `exists`, to add content to it.
 pub async fn check_rights(wanted: &Course, instructor: &str, exists: bool, session: &Session) -> Result<()> {
-    if let Some(requirement) = requirement(wanted) {
-        rule_change::require(&requirement, session).await?;
-    }
     match session.call(v1::CheckCourseRequest { course: Some(request(wanted, instructor)), add: exists }).await {
         Err(error) if error.is_refused_for(Reason::DuplicateName) => {
             Err(journal::hidden_course_error(&wanted.about.slug))
         }
         other => other.map(drop),
     }
-}
-
-/// Returns the newest release that the course's content needs. Invalid settings are reported elsewhere.
-fn requirement(course: &Course) -> Option<Requirement> {
-    let mut requirements = Vec::from_iter(Requirement::of(&course.policy.to_message()));
-    for group in &course.groups {
-        requirements.extend(Requirement::of(&group.settings()));
-    }
-    for assignment in &course.assignments {
-        requirements.extend(Requirement::of(&assignment.settings().unwrap_or_default()));
-    }
-    for checker in &course.checkers {
-        let message = v1::Checker { settings: checker.settings().ok(), total: checker.total, ..Default::default() };
-        requirements.extend(Requirement::of(&message));
-    }
-
-    // Announcements and questions have no declared settings.
-    if course.announcements.iter().any(|it| !it.sections.is_empty()) {
-        requirements.push(Requirement::new(Release::V0_3, "an announcement for some sections"));
-    }
-    let has_weights = |item: &Item| item.content().is_ok_and(|it| it.options.iter().any(|option| option.weight != 0));
-    if course.items.iter().any(has_weights) {
-        requirements.push(Requirement::new(Release::V0_3, "an option's `weight`"));
-    }
-    if course.items.iter().any(|item| item.content().is_ok_and(|it| it.case_sensitive)) {
-        requirements.push(Requirement::new(Release::V0_6, "a case-sensitive question"));
-    }
-    if course.items.iter().any(|item| item.content().is_ok_and(|it| lectern_grading::quiz::has_practice_settings(&it)))
-    {
-        requirements.push(Requirement::new(Release::V0_7, "a question's `ignore_spaces`, `pools` or `source`"));
-    }
-    if course.items.iter().any(|item| item.original().is_some()) {
-        requirements.push(Requirement::new(Release::V0_8, "a question's `variant_of`"));
-    }
-
-    requirements.into_iter().max()
 }
 
 /// Checks that the course may be created or added to. Returns whether it already exists, and if so, whether an earlier
@@ -147,7 +105,7 @@ pub async fn preview(options: &CreateOptions<'_>, wanted: &Wanted, session: &Ses
         ExistingCourse::Nothing => Live::empty(&wanted.course)?,
         ExistingCourse::Ours | ExistingCourse::Other => read(options, before, wanted, session).await?,
     };
-    let comparison = compare(before, wanted, live)?;
+    let comparison = compare(wanted, live)?;
     Ok(outcome(before, &comparison))
 }
 
@@ -177,7 +135,7 @@ pub async fn contents(
     files: &mut Files,
     session: &Session,
 ) -> Result<Outcome> {
-    let comparison = compare(before, wanted, read(options, before, wanted, session).await?)?;
+    let comparison = compare(wanted, read(options, before, wanted, session).await?)?;
     let plan = comparison.plan(wanted, &split(before, &comparison).0, Options::default())?;
     Box::pin(comparison.run(wanted, &plan, files, options.listener, session)).await?;
     Ok(outcome(before, &comparison))
@@ -188,13 +146,8 @@ async fn read(options: &CreateOptions<'_>, before: ExistingCourse, wanted: &Want
     Box::pin(Live::read(&wanted.course.about.slug, &wanted.course, with_base, session)).await
 }
 
-fn compare(before: ExistingCourse, wanted: &Wanted, live: Live) -> Result<Comparison> {
-    let mut base = live.base.clone().unwrap_or_default();
-    if live.base.is_none() && before == ExistingCourse::Ours {
-        // We are resuming an interrupted run, but the server is too old to store a merge base, which would record that
-        // run's progress. Treat every part as unfinished.
-        base.begin(&Parts::of(&wanted.course).map_err(invalid)?, &Parts::default());
-    }
+fn compare(wanted: &Wanted, live: Live) -> Result<Comparison> {
+    let base = live.base.clone().unwrap_or_default();
     Comparison::new(wanted, live, base)
 }
 
@@ -233,22 +186,5 @@ fn outcome(before: ExistingCourse, comparison: &Comparison) -> Outcome {
         made: course.into_iter().chain(report::count(&kinds)).collect(),
         differences: reporter.section("These differ, and were not changed:", &others, Direction::Undecided),
         differences_json: reporter.to_json(&others, Direction::FromFolder),
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use lectern_course_folder::{LatePolicy, normalize};
-
-    use super::*;
-
-    #[test]
-    fn simple_late_policy_is_supported_by_old_servers() {
-        let mut course = Course::default();
-        course.policy.late = Some(LatePolicy { deduct: 1_000, every: "day".into(), floor: 0 });
-        normalize(&mut course);
-        assert_eq!(requirement(&course), None);
-        course.policy.late_rule.as_mut().unwrap().closes_after_seconds = Some(0);
-        assert_eq!(requirement(&course).map(|it| it.release), Some(Release::V0_3));
     }
 }

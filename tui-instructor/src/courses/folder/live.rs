@@ -14,7 +14,7 @@ use lectern_features::courses::course;
 use lectern_features::quizzes::quiz;
 use lectern_files::scratch::Scratch;
 use lectern_files::zip_file::is_zip;
-use lectern_proto::{DEFAULT_SECTION, PUBLIC_TESTS, Release, v1};
+use lectern_proto::{DEFAULT_SECTION, PUBLIC_TESTS, v1};
 use lectern_session::args::CourseArg;
 use lectern_session::{Error, Result, Session};
 use serde_json::json;
@@ -35,7 +35,7 @@ pub struct Live {
     pub course: Course,
     pub parts: Parts,
     pub course_id: String,
-    /// The stored merge base. `None` if the server is too old to store one, or if the caller didn't ask for it.
+    /// The stored merge base. `None` if the caller didn't ask for it.
     pub base: Option<Base>,
     pub ids: Ids,
     /// The current revision of each part of the course. A request that updates a part must include its revision. An
@@ -405,7 +405,7 @@ async fn read_announcements(course: &str, session: &Session) -> Result<Vec<v1::A
 }
 
 async fn read_base(slug: &str, is_wanted: bool, session: &Session) -> Result<Option<Base>> {
-    if !is_wanted || !session.supports(Release::V0_3).await? {
+    if !is_wanted {
         return Ok(None);
     }
     let request = v1::ListCourseBaseRequest { course: slug.into(), ..Default::default() };

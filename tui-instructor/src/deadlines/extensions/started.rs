@@ -44,7 +44,7 @@ pub(super) async fn note(hw: &AssignmentRef, target: &Target, session: &Session)
 
 async fn read_note(hw: &AssignmentRef, target: &Target, session: &Session) -> Result<Option<String>> {
     let settings = assignment::get(hw, session).await?.settings.unwrap_or_default();
-    if !has_clock(&settings) || !session.supports(lectern_proto::Release::V0_3).await? {
+    if !has_clock(&settings) {
         return Ok(None);
     }
 

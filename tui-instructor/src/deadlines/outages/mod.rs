@@ -13,12 +13,9 @@ mod warnings;
 use std::cmp::Reverse;
 
 use lectern_client::Reason;
-use lectern_course_folder::settings::Requirement;
+use lectern_proto::v1;
 use lectern_proto::v1::EventKind;
-use lectern_proto::{Release, v1};
 use lectern_session::{Query, Result, Session};
-
-use crate::rule_change;
 
 const HOUR: u32 = 3_600;
 /// The longest extension that can be given, in seconds.
@@ -45,10 +42,7 @@ impl Query for Outages {
 
 /// Returns the past periods in which the cluster refused files, newest first.
 async fn full_disks(session: &Session) -> Result<Vec<v1::Outage>> {
-    let mut periods = session.list(v1::ListOutagesRequest { disks_full: true, ..Default::default() }).await?;
-    // A server before release 0.8 answers with its outages.
-    periods.retain(|period| period.disks_full);
-    Ok(periods)
+    session.list(v1::ListOutagesRequest { disks_full: true, ..Default::default() }).await
 }
 
 /// Merges outages and periods with full disks, newest first.
@@ -87,7 +81,7 @@ impl Query for CourseOutages {
 }
 
 /// Returns `latest`, unless it was a brief restart or election soon after an outage in which one of the course's dates
-/// fell. A server before release 0.7 always answers with `latest`.
+/// fell.
 async fn default_outage(course: &str, latest: v1::Outage, reach_seconds: u32, session: &Session) -> Result<v1::Outage> {
     let extension = v1::OutageExtension { reach_seconds, ..default_extension(course, &latest) };
     let plan = session.call(v1::PlanOutageExtensionRequest { extension: Some(extension), skip_brief: true }).await?;
@@ -129,10 +123,6 @@ impl Query for Plan {
     }
 
     async fn run(&self, session: &Session) -> Result<Self::Output> {
-        if self.0.ended_at_ms.is_some() {
-            rule_change::require(&Requirement::new(Release::V0_7, "stating an outage's period"), session).await?;
-        }
-
         let request = v1::PlanOutageExtensionRequest { extension: Some(self.0.clone()), skip_brief: false };
         let mut plan = session.call(request).await?;
         // In a large class, the work that needs attention would be lost among the students who submitted nothing.

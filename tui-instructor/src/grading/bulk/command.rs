@@ -34,9 +34,6 @@ pub async fn run(command: BulkCommand, session: &Session) -> Result<()> {
             table_file::write(Export::Scores, &csv, destination, output.as_deref(), force, session)
         }
         BulkCommand::Curve { assignment, rule, how } => {
-            if rule.kind.scale_from.is_some() {
-                crate::rule_change::require_new_server("--scale-from", session).await?;
-            }
             let import = GradeImport::from(What::Rule(grade_rule(&rule)));
             change_grades(assignment.course, assignment.assignment, import, how, session).await?;
             if imitates_class_curve(&rule) {

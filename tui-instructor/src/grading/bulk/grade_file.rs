@@ -1,23 +1,19 @@
 //! Reads a grade file for `grade import`. Matches the file's contents to the course's students and assignments, and
 //! builds a bulk grade change.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
 use lectern_client::BadRow;
 use lectern_features::courses::course;
 use lectern_features::coursework::assignment;
-use lectern_proto::Release;
 use lectern_proto::v1::change_grades_request::What;
 use lectern_proto::v1::{self, EnrollmentState, EnrollmentType};
 use lectern_session::args::{AssignmentRef, CourseArg};
 use lectern_session::{Error, Query as _, Result, Session};
-use lectern_sis::{
-    Assignment, Course, DEDUCTION_COLUMN, Eligibility, Excuse, File, Grades, Note, Student, read_grades,
-};
+use lectern_sis::{Assignment, Course, Eligibility, Excuse, File, Grades, Note, Student, read_grades};
 
 use super::criteria;
 use super::criteria::CriteriaImport;
-use crate::deadlines::extensions;
 use crate::people::roster::Roster;
 use crate::ui::{import_rows, records};
 
@@ -56,14 +52,8 @@ pub async fn read(file: &File, scope: (&str, &str), all_or_nothing: bool, sessio
         let name = AssignmentRef { course: slug.to_owned(), assignment: assignment.to_owned() };
         named.criteria = criteria::importable(&name, info.is_quiz, file, session).await?;
     }
-    let Grades { mut csv, before_deductions, by_criterion, excuses, mut notes } =
+    let Grades { mut csv, by_criterion, excuses, mut notes, .. } =
         read_grades(file, &info.course, info.named.as_ref()).map_err(import_rows::bad_file)?;
-    if before_deductions && !session.supports(Release::V0_4).await? {
-        return Err(Error::usage(format!(
-            "the file's scores are before late penalties, which needs a server of version 0.4; to import them as \
-             final scores, delete the column `{DEDUCTION_COLUMN}`"
-        )));
-    }
     if !all_or_nothing && !csv.is_empty() {
         notes.extend(drop_refused_rows(&mut csv, scope, &file.name, session).await?);
     }
@@ -130,27 +120,13 @@ fn drop_rows(csv: &mut Vec<u8>, rows: &[BadRow], file: &str) -> Vec<Note> {
     notes
 }
 
-/// Makes a file's excuses part of its bulk change, if the server can undo them with it.
-pub async fn add_excuses(request: &mut v1::ChangeGradesRequest, excuses: &[Excuse], session: &Session) -> Result<()> {
-    if !excuses.is_empty() && session.supports(Release::V0_4).await? {
+/// Makes a file's excuses part of its bulk change, so that they are undone with it.
+pub fn add_excuses(request: &mut v1::ChangeGradesRequest, excuses: &[Excuse]) {
+    if !excuses.is_empty() {
         let work = |it: &Excuse| v1::ExcusedWork { assignment: it.slug.clone(), user: it.user_id.clone() };
         request.excuses = excuses.iter().map(work).collect();
         request.what.get_or_insert(What::Csv(Vec::new()));
     }
-    Ok(())
-}
-
-/// Excuses students one by one, on a server that is too old for [`add_excuses`].
-pub async fn excuse(course: &str, excuses: &[Excuse], session: &Session) -> Result<()> {
-    let mut students: BTreeMap<&str, Vec<&str>> = BTreeMap::new();
-    for it in excuses {
-        students.entry(&it.slug).or_default().push(&it.user_id);
-    }
-    for (slug, students) in students {
-        let assignment = AssignmentRef { course: course.to_owned(), assignment: slug.to_owned() };
-        extensions::excuse(&assignment, &students, "excused in an imported file", session).await?;
-    }
-    Ok(())
 }
 
 /// The course data needed to read or fill in a grade file.

@@ -10,16 +10,12 @@ pub mod screen;
 #[cfg(test)]
 pub mod tests;
 
-use lectern_course_folder::settings::Requirement;
-use lectern_proto::Release;
 use lectern_proto::v1::change_grades_request::What;
-use lectern_proto::v1::grade_rule::How;
 use lectern_proto::v1::score_write::Request;
 use lectern_proto::v1::{self, EventKind};
 use lectern_session::{Change, Error, Query, Result, Session};
 
-use crate::grading::keep_curve;
-use crate::rule_change::{self, ScoreReview};
+use crate::rule_change::ScoreReview;
 use grade_file::GradeImport;
 pub use preview::PreviewChange;
 
@@ -60,7 +56,7 @@ pub struct BulkChange {
 
 impl BulkChange {
     /// Builds the request without a plan. Its `what` is `None` if there is nothing for it to change.
-    async fn request(&self, session: &Session) -> Result<v1::ChangeGradesRequest> {
+    fn request(&self) -> v1::ChangeGradesRequest {
         let mut request = v1::ChangeGradesRequest {
             course: self.course.clone(),
             assignment: self.assignment.clone(),
@@ -70,40 +66,19 @@ impl BulkChange {
             keep_curve: self.import.keep_curve,
             ..Default::default()
         };
-        let is_clearing = matches!(request.what, Some(What::Clear(_)));
-        if (is_clearing || request.raw_scores) && !session.supports(Release::V0_5).await? {
-            let feature = if is_clearing { "clearing a score" } else { "importing raw scores" };
-            return Err(Error::usage(format!("{feature} needs a server of version 0.5; nothing was changed")));
-        }
-
-        keep_curve::check_server(request.keep_curve, session).await?;
-        // An older server would ignore the section, and curve the whole class.
-        if let Some(What::Rule(rule)) = &request.what
-            && (!rule.section.is_empty() || matches!(rule.how, Some(How::LikeClass(_))))
-        {
-            rule_change::require(&Requirement::new(Release::V0_7, "curving by section or like the class"), session)
-                .await?;
-        }
-
-        if let Some(What::Rule(rule)) = &request.what
-            && (rule.skip_zeros || !rule.except_users.is_empty())
-        {
-            rule_change::require(&Requirement::new(Release::V0_8, "leaving scores out of a curve"), session).await?;
-        }
-
-        grade_file::add_excuses(&mut request, &self.import.excuses, session).await?;
-        Ok(request)
+        grade_file::add_excuses(&mut request, &self.import.excuses);
+        request
     }
 
     /// Returns the request for [`BulkChange::planned`], and what would change.
     async fn plan(&self, session: &Session) -> Result<(v1::ChangeGradesRequest, v1::ChangeGradesResponse)> {
-        let (request, response) = plan_request(self.request(session).await?, session).await?;
+        let (request, response) = plan_request(self.request(), session).await?;
         Ok((request, self.with_other_changes(response)))
     }
 
     /// Makes the change without a preview for the user. The response lists each changed grade.
     async fn plan_and_apply(&self, session: &Session) -> Result<v1::ChangeGradesResponse> {
-        let request = self.request(session).await?;
+        let request = self.request();
         let mut response = v1::ChangeGradesResponse::default();
         if request.what.is_some() {
             let mut previewed = None;
@@ -125,16 +100,8 @@ impl BulkChange {
             // If an earlier try already made the change, no preview was fetched, so use the final response.
             response = v1::ChangeGradesResponse { change_id, ..previewed.unwrap_or(done) };
         }
-        self.apply_other_changes(&request, session).await?;
+        criteria::apply(&self.import.criteria, &self.reason, session).await?;
         Ok(self.with_other_changes(response))
-    }
-
-    /// Saves the excuses and scores by criterion that aren't part of `request`.
-    async fn apply_other_changes(&self, request: &v1::ChangeGradesRequest, session: &Session) -> Result<()> {
-        if request.excuses.is_empty() {
-            grade_file::excuse(&self.course, &self.import.excuses, session).await?;
-        }
-        criteria::apply(&self.import.criteria, &self.reason, session).await
     }
 
     fn with_other_changes(&self, mut response: v1::ChangeGradesResponse) -> v1::ChangeGradesResponse {
@@ -155,7 +122,7 @@ impl Change for BulkChange {
             Some(_) => session.call(request.clone()).await?,
             None => v1::ChangeGradesResponse::default(),
         };
-        self.apply_other_changes(request, session).await?;
+        criteria::apply(&self.import.criteria, &self.reason, session).await?;
         Ok(self.with_other_changes(response))
     }
 }

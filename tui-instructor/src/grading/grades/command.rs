@@ -14,7 +14,7 @@ use serde_json::json;
 use super::args::SetGradeArgs;
 use super::running_exams::StillWorking;
 use super::{CourseGrade, Scores, current_attempt_and_grade, excused_warning, graded_attempt, parts_note, set_score};
-use crate::grading::{keep_curve, score_notes};
+use crate::grading::score_notes;
 use crate::people::teams::latecomers;
 
 /// Runs `grade set`.
@@ -32,7 +32,6 @@ pub async fn set(args: SetGradeArgs, session: &Session) -> Result<()> {
         base,
         reason,
     } = args;
-    keep_curve::check_server(keep_curve, session).await?;
 
     let (latest, current) = current_attempt_and_grade(&assignment, &user, session).await?;
     let kept = set_score(&assignment, &user, score, graded_attempt(attempt, latest, &user)?, current.clone());

@@ -21,7 +21,6 @@ use lectern_session::args::AssignmentRef;
 use lectern_session::{Error, Query, Result, Session};
 
 use crate::app::model::WorkRef;
-use crate::rule_change::require_new_server;
 
 /// The note beside a new score of an excused student.
 pub const EXCUSED_NOTE: &str = "excused, so it doesn't count";
@@ -46,7 +45,6 @@ impl Query for CourseGrade {
     }
 
     async fn run(&self, session: &Session) -> Result<Self::Output> {
-        require_new_server("explaining a grade", session).await?;
         let Self { course, user, posted_only } = self.clone();
         session.call(v1::ExplainCourseGradeRequest { course, user, posted_only }).await
     }
@@ -72,7 +70,6 @@ impl Query for Scores {
     }
 
     async fn run(&self, session: &Session) -> Result<Self::Output> {
-        require_new_server("explaining a grade", session).await?;
         explanation::fetch(&self.course, &self.assignment, &self.user, session).await
     }
 }

@@ -31,7 +31,7 @@ pub async fn read(scope: &AssignmentRef, users: &[String], session: &Session) ->
         let counts = match session.call(request).await {
             Ok(found) => found.counts.unwrap_or_default(),
             Err(error) if error.is_transient() => return Err(error),
-            // An old server has no tests. The request that posts or exports the grades reports other refusals.
+            // The request that posts or exports the grades reports a refusal.
             Err(_) => continue,
         };
 

@@ -102,16 +102,10 @@ impl Save {
 impl ParsedGrade {
     /// Returns true if this typed grade equals the saved `grade`, in which case saving would change nothing.
     pub fn matches(&self, grade: &v1::Grade) -> bool {
-        entered_score(grade) == self.score
+        grade.raw_score() == self.score
             && grade.feedback == self.feedback
             && grade.attempt == self.attempt
             && grade.own == self.individual
             && grade.late_waived == self.waived
     }
-}
-
-/// Returns the score to edit, which is the raw score. Servers before version 0.6 would remove the curve if they got that
-/// back, so for them it includes the curve.
-pub fn entered_score(grade: &v1::Grade) -> i64 {
-    grade.raw_score.unwrap_or(grade.score + grade.points_deducted)
 }

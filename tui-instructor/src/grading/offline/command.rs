@@ -19,7 +19,6 @@ use super::sheet::Baseline;
 use super::written::{EditedFeedback, FolderFeedback, read_feedback};
 use super::{FetchedState, Layout};
 use crate::grading::grades::EXCUSED_NOTE;
-use crate::grading::keep_curve;
 use crate::grading::offline::args::{FeedbackCommand, UploadFeedbackArgs};
 
 /// The maximum number of students in one call.
@@ -31,7 +30,6 @@ const MAX_BATCH_TEXT_BYTES: usize = 1 << 20;
 
 pub async fn run(command: FeedbackCommand, session: &Session) -> Result<()> {
     let FeedbackCommand::Upload(args) = command;
-    keep_curve::check_server(args.keep_curve, session).await?;
 
     let layout = Layout::new(args.nbgrader.nbgrader.as_deref(), &args.assignment);
     // Keep the folder locked against other runs until everything is saved and recorded.

@@ -32,8 +32,6 @@ pub(super) fn decision_form(thread: &v1::Thread, regrade: &v1::Regrade, grant: b
     }
     fields.push(Field::body("body", "Reply").required().hint("for the student").rows(2));
     let (course, number, current) = (thread.course_slug.clone(), thread.number, regrade.clone());
-    // Servers before 0.3 take only the score after the deduction.
-    let is_before_deduction = regrade.entered_score.is_some();
     let hw = AssignmentRef::new(&course, &thread.assignment_slug);
     let user = thread.author.as_ref().map(|author| author.username.clone());
     let verb = if grant { "Grant" } else { "Decline" };
@@ -50,8 +48,8 @@ pub(super) fn decision_form(thread: &v1::Thread, regrade: &v1::Regrade, grant: b
             let decision = Decision {
                 grant,
                 body: form.text("body"),
-                entered_score: score.filter(|_| is_before_deduction),
-                score: score.filter(|_| !is_before_deduction),
+                entered_score: score,
+                score: None,
                 keep_curve: is_curved && form.toggle("curve"),
             };
             let change = Decide { course: course.clone(), number, current: current.clone(), decision };

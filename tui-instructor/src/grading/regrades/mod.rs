@@ -12,9 +12,6 @@ use lectern_proto::v1::{self, EventKind};
 use lectern_session::{Change, Query, Result, Session};
 use lectern_text::format::regrade_state;
 
-use crate::grading::keep_curve;
-use crate::rule_change::old_server;
-
 /// A course's regrade requests, including decided ones.
 #[derive(Clone, Debug, PartialEq)]
 pub struct RegradeRequests {
@@ -69,10 +66,6 @@ impl Change for Decide {
     async fn apply(self, session: &Session) -> Result<v1::Thread> {
         let Self { course, number, current, decision: Decision { grant, body, entered_score, score, keep_curve } } =
             self;
-        if entered_score.is_some() && current.score_before.is_some() && current.entered_score.is_none() {
-            return Err(old_server("--given"));
-        }
-        keep_curve::check_server(keep_curve, session).await?;
 
         let grade_revision = current.grade_revision;
         let request =

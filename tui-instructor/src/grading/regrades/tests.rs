@@ -32,7 +32,10 @@ fn comment_on_regrade_is_kept_after_a_grade_conflict() {
     program.answer_query::<RegradeRequests>(Ok(threads));
     keys(&mut program, &mut fake, "ctrl-s");
     let Decide { decision, current, .. } = program.last::<WithNote<Decide>>().change;
-    assert_eq!((&*decision.body, decision.score, current.grade_revision), ("You are right.", Some(8 * POINT), 5));
+    assert_eq!(
+        (&*decision.body, decision.entered_score, current.grade_revision),
+        ("You are right.", Some(8 * POINT), 5)
+    );
 }
 
 fn conversation() -> Conversation {
@@ -55,7 +58,7 @@ fn request_is_decided_beside_reason_and_work() {
         }
         keys(&mut program, &mut fake, "ctrl-s");
         let Decide { number, decision, .. } = program.last::<WithNote<Decide>>().change;
-        assert_eq!((number, decision.grant, decision.score), (14, true, Some(8 * POINT)));
+        assert_eq!((number, decision.grant, decision.entered_score), (14, true, Some(8 * POINT)));
         program.assert_hides("Zero is allowed.");
     }
 }

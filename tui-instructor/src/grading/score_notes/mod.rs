@@ -8,7 +8,7 @@ use lectern_text as text;
 /// The most students that a sentence names.
 const MAX_NAMED: usize = 8;
 
-/// Reads the notes on an assignment's scores, or on those of `user`. Servers before version 0.5 have none.
+/// Reads the notes on an assignment's scores, or on those of `user`.
 pub async fn read(hw: &AssignmentRef, user: &str, session: &Session) -> Result<Vec<v1::ScoreNote>> {
     let AssignmentRef { course, assignment } = hw.clone();
     let response = session.call(v1::ListScoreNotesRequest { course, assignment, user: user.into() }).await;

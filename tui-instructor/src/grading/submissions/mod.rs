@@ -16,7 +16,6 @@ use lectern_session::args::AssignmentRef;
 use lectern_session::{Change, Query, Result, Session};
 use lectern_text as text;
 
-use crate::rule_change::require_new_server;
 use crate::ui::records::summaries;
 
 /// A summary, for each student, of the attempt that counts.
@@ -67,7 +66,6 @@ async fn submit_files(
     files: Option<Vec<LocalFile>>,
     session: &Session,
 ) -> Result<v1::SubmitForStudentResponse> {
-    require_new_server("submitting for a student", session).await?;
     if let Some(files) = files {
         request.upload_id = transfer::upload_named(&request.course, &files, session).await?;
     }

@@ -3,9 +3,9 @@
 use lectern_features::courses::section;
 use lectern_features::json;
 use lectern_features::messages::threads;
-use lectern_proto::{Release, v1};
+use lectern_proto::v1;
 use lectern_session::args::ScopeArg;
-use lectern_session::{Error, Result, Session, input};
+use lectern_session::{Result, Session, input};
 use serde_json::json;
 
 use crate::messages::announcements::args::AnnouncementCommand;
@@ -14,14 +14,7 @@ pub async fn run(command: AnnouncementCommand, session: &Session) -> Result<()> 
     match command {
         AnnouncementCommand::Read(command) => threads::announcement(command, session).await,
         AnnouncementCommand::Post { course, title, body, sections } => {
-            if !sections.is_empty() {
-                section::require_audiences(session).await?;
-            }
             let ScopeArg { course, assignment } = course;
-            if !assignment.is_empty() && !session.supports(Release::V0_6).await? {
-                return Err(Error::usage("a correction needs a server of version 0.6; nothing was posted"));
-            }
-
             let request = v1::CreateAnnouncementRequest { course, title, body: body.read()?, sections, assignment };
             let announcement = session.call(request).await?.announcement.unwrap_or_default();
             session.show(json::announcement(&announcement), || describe_posted(&announcement))

@@ -93,18 +93,13 @@ impl Deadlines {
             || student.person.as_ref().is_some_and(|it| self.away.contains(&(slug.into(), it.user_id.clone())))
     }
 
-    /// Returns true if an assignment was due before the student joined.
-    pub fn was_due_before(&self, slug: &str, student: &v1::Enrollment) -> bool {
-        self.due.get(slug).is_some_and(|due_at_ms| *due_at_ms < student.created_at_ms)
-    }
-
     fn earliest(&self) -> impl Iterator<Item = (i64, &str)> {
         let met = self.met.iter().filter_map(|(slug, times)| Some((slug, times.values().min()?)));
         self.due.iter().chain(met).map(|(slug, at_ms)| (*at_ms, &**slug))
     }
 }
 
-/// Returns a meeting's attendance. Servers before version 0.3 have none.
+/// Returns a meeting's attendance.
 async fn attendance(course: &str, slug: &str, session: &Session) -> Result<Vec<v1::AttendanceRow>> {
     let mut request =
         v1::ListAttendanceRequest { course: course.into(), assignment: slug.into(), ..Default::default() };

@@ -1,6 +1,5 @@
 //! Adds one person by name and email. Instructors can create accounts only by importing, so this imports one row.
 
-use lectern_proto::Release;
 use lectern_proto::v1::{self, EnrollmentState, EnrollmentType};
 use lectern_session::{Change, Error, Query as _, Result, Session};
 use lectern_sis::{Enrollment, People, Person, Role};
@@ -46,10 +45,9 @@ impl Change for AddNewPerson {
             return Ok(session.call(self.enroll).await?.enrollment.unwrap_or_default());
         }
 
-        let by_hand = session.supports(Release::V0_6).await?;
         // The server looks for an account with the same address only if the row has no id.
         let has_id = !self.student_id.is_empty();
-        let request = v1::ImportRosterRequest { by_hand, preview: has_id, ..self.import_request() };
+        let request = v1::ImportRosterRequest { by_hand: true, preview: has_id, ..self.import_request() };
         let response = session.call(request).await?;
         if let Some(row) = response.rows.iter().find(|row| is_refused(row)) {
             let has_username = !username.eq_ignore_ascii_case(&self.email);

@@ -149,7 +149,7 @@ pub async fn plan_roster(
                 planned.rosters.push(request);
                 responses.push(response);
             }
-            // Older servers reject the whole roster if one row is bad.
+            // The server refuses the whole roster if it can't read the file.
             Err(Error::Refused { rows, .. }) if !rows.is_empty() => {
                 for BadRow { location, message } in rows {
                     let note = Note { file: location, message, left_out: true, ..Note::default() };

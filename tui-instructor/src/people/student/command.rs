@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use lectern_client::{Code, Reason};
 use lectern_features::deadlines::late_rule::balances_json;
 use lectern_features::json;
-use lectern_proto::{Release, v1};
+use lectern_proto::v1;
 use lectern_session::args::{AssignmentRef, CourseArg};
 use lectern_session::{Error, Query as _, Result, Session};
 use lectern_text as text;
@@ -94,7 +94,6 @@ async fn find_missed_work(course: &CourseArg, users: &[String], session: &Sessio
             return Err(Error::refused(Code::NotFound, Reason::NotFound, format!("{course} has no student `{user}`")));
         }
     }
-    let knows_absences = session.supports(Release::V0_4).await?;
     let mut excused = Excused::new();
     for row in &book.rows {
         let Some(student) = &row.student else { continue };
@@ -104,9 +103,7 @@ async fn find_missed_work(course: &CourseArg, users: &[String], session: &Sessio
             continue;
         }
         for (column, cell) in book.columns.iter().zip(&row.cells) {
-            let due_before_joining = deadlines.was_due_before(&column.slug, member);
-            let was_away =
-                cell.away || (due_before_joining && !knows_absences) || deadlines.met_before(&column.slug, member);
+            let was_away = cell.away || deadlines.met_before(&column.slug, member);
             if was_away && cell.attempts == 0 && cell.score.is_none() && !cell.excused {
                 excused.entry(column.slug.clone()).or_default().push(student.clone());
             }

@@ -16,7 +16,6 @@ use lectern_text as text;
 
 use super::roster::latecomers::Deadlines;
 use super::roster::section_of;
-use crate::assignments::assignment::activity::explain_old_server;
 
 /// The reason recorded in the audit trail when a student is excused from work that was due before they joined.
 pub const LATE_JOINER_REASON: &str = "joined after it was due";
@@ -93,7 +92,7 @@ impl Query for StudentGrades {
 
     async fn run(&self, session: &Session) -> Result<Self::Output> {
         let request = v1::GetStudentRequest { course: self.course.clone(), user: self.user.clone() };
-        Ok(StudentReport::new(session.call(request).await.map_err(explain_old_server)?))
+        Ok(StudentReport::new(session.call(request).await?))
     }
 }
 

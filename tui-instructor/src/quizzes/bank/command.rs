@@ -163,7 +163,6 @@ fn added_message(course: &CourseArg, added: v1::CreateItemsResponse) -> String {
 /// Adds questions to the question bank. A dry run only validates and prints them.
 async fn add(course: &CourseArg, items: Vec<v1::ItemContent>, dry_run: bool, session: &Session) -> Result<()> {
     if dry_run {
-        super::check_server(&items, session).await?;
         let checked = session.call(v1::CheckItemsRequest { course: course.to_string(), items }).await?.items;
         let value = json!({
             "dry_run": true, "items": checked.iter().map(quiz_json::content).collect::<serde_json::Value>(),
@@ -217,7 +216,7 @@ async fn draft(request: v1::DraftItemsRequest, session: &Session) -> Result<()> 
             item.set_pools(v1::ItemPools::WithoutTopic);
         }
         let prompt = first_line(&item.prompt);
-        let add = v1::CreateItemsRequest { drafted: true, ..super::add(&request.course, vec![item]).0 };
+        let add = v1::CreateItemsRequest { drafted: true, ..super::add(&request.course, vec![item]) };
         let number = session.call(add).await?.first_number;
         output::note(&format!("{number}  {prompt}"));
         numbers.push(number);
@@ -232,9 +231,9 @@ async fn draft(request: v1::DraftItemsRequest, session: &Session) -> Result<()> 
     })
 }
 
-/// Returns the topic for drafts that were given none. An older server couldn't keep it from enlarging a quiz's pool.
+/// Returns the topic for drafts that were given none.
 async fn automatic_topic(request: &v1::DraftItemsRequest, session: &Session) -> Result<Option<String>> {
-    if !request.topic.is_empty() || !session.supports(lectern_proto::Release::V0_7).await? {
+    if !request.topic.is_empty() {
         return Ok(None);
     }
     let get = v1::GetMaterialRequest { course: request.course.clone(), material: request.material.clone() };
@@ -260,11 +259,11 @@ async fn release(args: ReleaseArgs, withdraw: bool, session: &Session) -> Result
     let response = super::release(&course, items, withdraw).apply(session).await?;
     let held: Vec<_> =
         response.held_back.iter().map(|it| json!({ "item": it.item, "quiz": it.assignment_slug })).collect();
-    let value = json!({ "released": response.released, "available": super::available(&response), "held_back": held });
+    let value = json!({ "released": response.released, "available": response.available(), "held_back": held });
     session.show(value, || {
         let summary = super::describe_release(&course, &response);
         let added = named.saturating_sub(response.held_back.len());
-        if withdraw || added == 0 || added == super::available(&response) as usize {
+        if withdraw || added == 0 || added == response.available() as usize {
             return summary;
         }
         format!("Released {}. {summary}", text::count(added, "question", "questions"))

@@ -9,7 +9,6 @@ use lectern_proto::v1::EventKind;
 use lectern_questions::{Format, Imported, Note, Question, read_question_bytes, read_questions};
 use lectern_session::{Error, Query, Result, Session, input};
 
-use super::Add;
 use crate::app::Cx;
 use crate::ui::import::{Import, Preview, report};
 use crate::ui::labels::first_line;
@@ -42,17 +41,6 @@ pub async fn read(
         match session.call(v1::CheckItemsRequest { course: course.to_owned(), items }).await {
             Ok(checked) => {
                 for (question, content) in imported.questions.iter_mut().zip(checked.items) {
-                    let has_weights = |item: &v1::ItemContent| item.options.iter().any(|option| option.weight != 0);
-                    if has_weights(&question.content) && !has_weights(&content) {
-                        let message = "the options' weights were left out, because the server is not upgraded yet";
-                        let location = question.location.clone();
-                        imported.notes.push(Note { location, message: message.into(), left_out: 0 });
-                    }
-                    if question.content.case_sensitive && !content.case_sensitive {
-                        let message = "letter case will be ignored, because the server is not upgraded yet";
-                        let location = question.location.clone();
-                        imported.notes.push(Note { location, message: message.into(), left_out: 0 });
-                    }
                     question.content = content;
                 }
                 break;
@@ -97,7 +85,7 @@ pub struct PreviewImport {
 }
 
 impl Query for PreviewImport {
-    type Output = Preview<Add>;
+    type Output = Preview<v1::CreateItemsRequest>;
     const EVENTS: &[EventKind] = &[];
 
     async fn run(&self, session: &Session) -> Result<Self::Output> {
@@ -110,7 +98,7 @@ impl Query for PreviewImport {
     }
 }
 
-impl Import for Add {
+impl Import for v1::CreateItemsRequest {
     fn finished(added: v1::CreateItemsResponse, cx: &mut Cx<'_>) {
         report(&vec![(added.count, "added")], cx);
     }

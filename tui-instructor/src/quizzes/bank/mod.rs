@@ -14,9 +14,8 @@ use std::cell::RefCell;
 use std::collections::BTreeSet;
 use std::rc::Rc;
 
-use lectern_course_folder::settings::Requirement;
+use lectern_proto::v1;
 use lectern_proto::v1::EventKind;
-use lectern_proto::{Release, v1};
 use lectern_questions::kind_name;
 use lectern_session::args::AssignmentRef;
 use lectern_session::{Change, Query, Result, Session};
@@ -67,37 +66,9 @@ impl Query for Questions {
     }
 }
 
-/// Adds questions to the bank.
-#[derive(Clone, Debug, PartialEq)]
-pub struct Add(v1::CreateItemsRequest);
-
-impl Change for Add {
-    type Output = v1::CreateItemsResponse;
-
-    async fn apply(self, session: &Session) -> Result<Self::Output> {
-        check_server(&self.0.items, session).await?;
-        session.call(self.0).await
-    }
-}
-
 /// Builds the change that adds questions.
-pub fn add(course: &str, items: Vec<v1::ItemContent>) -> Add {
-    Add(v1::CreateItemsRequest { course: course.into(), items, drafted: false })
-}
-
-/// Fails if an older server would silently drop a setting of these questions.
-async fn check_server(items: &[v1::ItemContent], session: &Session) -> Result<()> {
-    if items.iter().any(|item| item.variant_of != 0) {
-        rule_change::require(&Requirement::new(Release::V0_8, "a question's `variant_of`"), session).await?;
-    }
-    if items.iter().any(lectern_grading::quiz::has_practice_settings) {
-        let requirement = Requirement::new(Release::V0_7, "a question's `ignore_spaces`, `pools` or `source`");
-        rule_change::require(&requirement, session).await?;
-    }
-    if items.iter().any(|item| item.case_sensitive) {
-        rule_change::require(&Requirement::new(Release::V0_6, "a case-sensitive question"), session).await?;
-    }
-    Ok(())
+pub fn add(course: &str, items: Vec<v1::ItemContent>) -> v1::CreateItemsRequest {
+    v1::CreateItemsRequest { course: course.into(), items, drafted: false }
 }
 
 /// Builds the request that archives or restores a question. For a draft, that declines or approves it.
@@ -110,15 +81,9 @@ fn release(course: &str, items: Vec<u32>, withdraw: bool) -> v1::ReleaseItemsReq
     v1::ReleaseItemsRequest { course: course.into(), items, withdraw, approve: false }
 }
 
-/// Returns how many questions students can practise after a release. An older server only says how many are released.
-fn available(done: &v1::ReleaseItemsResponse) -> u32 {
-    let held_back = u32::try_from(done.held_back.len()).unwrap_or(u32::MAX);
-    done.available.unwrap_or(done.released.saturating_sub(held_back))
-}
-
 /// Says how many questions students can practise, and on a second line how many are held back.
 fn describe_release(course: &str, done: &v1::ReleaseItemsResponse) -> String {
-    let count = lectern_text::count(available(done), "question", "questions");
+    let count = lectern_text::count(done.available(), "question", "questions");
     let summary = format!("Students can practise {count} in {course}.");
 
     let quizzes: BTreeSet<String> =
@@ -194,7 +159,6 @@ impl Change for Update {
     type Output = Updated;
 
     async fn apply(self, session: &Session) -> Result<Updated> {
-        check_server(self.request.content.as_slice(), session).await?;
         let response = session.call(self.request.clone()).await?;
         let has_old_key = !response.old_key_quizzes.is_empty();
 

@@ -128,7 +128,7 @@ impl BankScreen {
         let job = Job::change(release(&self.course, vec![item.number], item.practice), |done, cx| {
             let message = match done.held_back.first() {
                 Some(held) => format!("Students can practise it once {} closes.", held.assignment_slug),
-                None => format!("{} of the course can be practised.", text::count(super::available(&done), "question")),
+                None => format!("{} of the course can be practised.", text::count(done.available(), "question")),
             };
             cx.toast(Tone::Good, message);
         });

@@ -3,7 +3,7 @@ use lectern_tui_kit::operation::Operation;
 
 use super::generate::review::{PracticeDrafts, families};
 use super::import::PreviewImport;
-use super::{Add, Questions, Update, Updated, describe_release};
+use super::{Questions, Update, Updated, describe_release};
 use crate::tests::fake::{Call, Fake, quizzes};
 use crate::tests::{keys, start_and_press};
 
@@ -11,7 +11,7 @@ pub fn answer(call: &mut Call<'_>, fake: &mut Fake) {
     call.query(|_: &Questions| fake.if_busy(quizzes::items));
     call.query(|_: &PracticeDrafts| families(fake.if_busy(quizzes::items), Vec::new()));
     call.query(|import: &PreviewImport| quizzes::preview(&import.course, &import.topics));
-    call.change(|Add(request): &Add| v1::CreateItemsResponse {
+    call.change(|request: &v1::CreateItemsRequest| v1::CreateItemsResponse {
         first_number: 4,
         count: u32::try_from(request.items.len()).unwrap(),
     });
@@ -32,7 +32,7 @@ fn imported_questions_match_their_preview() {
     program.assert_shows("1 added, 1 left out");
     assert!(!program.operations().iter().any(Operation::is_change));
     keys(&mut program, &mut fake, "ctrl-s");
-    let Add(request) = program.last();
+    let request: v1::CreateItemsRequest = program.last();
     assert_eq!(request.items[0].topics, ["loops", "lists"]);
     program.assert_shows("Done: 1 added.");
 }
@@ -65,16 +65,12 @@ fn corrected_answer_key_says_whether_quizzes_were_regraded() {
 #[test]
 fn release_is_summarised_in_two_lines() {
     let held_back = (1..=15).map(|item| v1::HeldBackItem { item, assignment_slug: "quiz2".into() }).collect();
-    let mut done = v1::ReleaseItemsResponse { released: 32, held_back, available: Some(15) };
+    let done = v1::ReleaseItemsResponse { released: 32, held_back, available: Some(15) };
     assert_eq!(
         describe_release("ma101", &done),
         "Students can practise 15 questions in ma101.\n\
          15 questions are held back until ma101/quiz2 closes, because the quiz can still ask them."
     );
-
-    // An older server doesn't count the questions that were held back before.
-    done.available = None;
-    assert!(describe_release("ma101", &done).starts_with("Students can practise 17 questions"));
 }
 
 #[test]

@@ -1,9 +1,8 @@
 //! The `quiz` subcommands for a running quiz or exam: `live`, `add-time`, `end` and `reopen`.
 
-use lectern_course_folder::settings::Requirement;
 use lectern_features::json;
 use lectern_features::messages::threads::ExamQuestions;
-use lectern_proto::{Release, v1};
+use lectern_proto::v1;
 use lectern_session::args::AssignmentRef;
 use lectern_session::{Change as _, Query as _, Result, Session};
 use lectern_text as text;
@@ -12,10 +11,9 @@ use serde_json::{Value, json};
 
 use super::args::{ExamineeArgs, ProctorCommand};
 use super::{
-    End, Examinees, LeaveOut, NO_EXAMINEES, Reopen, add_time, added, answered, describe_reopening, last_submission,
-    left_ms, state, submits_files, summary, time_left, usernames,
+    Examinees, LeaveOut, NO_EXAMINEES, add_time, added, answered, describe_reopening, end, last_submission, left_ms,
+    reopen, state, submits_files, summary, time_left, usernames,
 };
-use crate::rule_change;
 
 pub async fn run(command: ProctorCommand, session: &Session) -> Result<()> {
     match command {
@@ -34,10 +32,7 @@ pub async fn run(command: ProctorCommand, session: &Session) -> Result<()> {
             show(&done.examinees, done.now_ms, &message, session)
         }
         ProctorCommand::End { quiz, students, no_more_attempts, reason } => {
-            if no_more_attempts {
-                rule_change::require(&Requirement::new(Release::V0_7, "barring new attempts"), session).await?;
-            }
-            let done = End::new(&quiz, students, no_more_attempts, reason.reason).apply(session).await?;
+            let done = end(&quiz, students, no_more_attempts, reason.reason).apply(session).await?;
 
             let message = format!("Ended {quiz} for {}.", usernames(&done.examinees).join(", "));
             show(&done.examinees, done.now_ms, &message, session)?;
@@ -50,7 +45,7 @@ pub async fn run(command: ProctorCommand, session: &Session) -> Result<()> {
                 finished: seconds.is_some() && !include_finished,
                 earlier_sittings: seconds.is_some() && !include_earlier,
             };
-            let change = Reopen::new(&quiz, selection(whom), seconds.unwrap_or(0), leave_out, reason.reason);
+            let change = reopen(&quiz, selection(whom), seconds.unwrap_or(0), leave_out, reason.reason);
             let done = change.apply(session).await?;
 
             // Asking first would stop a released script that runs at a terminal.

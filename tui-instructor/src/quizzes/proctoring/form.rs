@@ -41,13 +41,12 @@ pub(super) fn end(hw: &AssignmentRef, users: Vec<String>, name: String, is_quiz:
     let hw = hw.clone();
     FormScreen::new(format!("End {} for {name}", hw.assignment), "this", Form::new(fields), move |form| {
         let bars = is_quiz && form.toggle("bar");
-        let change = super::End::new(&hw, users.clone(), bars, form.text("reason"));
+        let change = super::end(&hw, users.clone(), bars, form.text("reason"));
         let name = name.clone();
         Ok(Job::change(change, move |done, cx| {
             let (tone, outlook) = match done.examinees.first() {
                 Some(it) if it.barred => (Tone::Good, ", with no more attempts"),
                 Some(it) if it.can_start_again => (Tone::Plain, ", who can start again"),
-                Some(_) if bars => (Tone::Bad, ", but this server is too old to bar new attempts"),
                 _ => (Tone::Good, ""),
             };
             cx.toast(tone, format!("Ended for {name}{outlook}."));
@@ -83,7 +82,7 @@ pub(super) fn reopen(hw: &AssignmentRef, selection: ExamineeSelection, name: &st
         };
         let seconds = seconds.map_err(|message| FieldError { field: "time", message })?;
 
-        let change = super::Reopen::new(&hw, selection.clone(), seconds, leave_out, form.text("reason"));
+        let change = super::reopen(&hw, selection.clone(), seconds, leave_out, form.text("reason"));
         Ok(Job::change(change, |done, cx| cx.toast(Tone::Good, describe_reopening(&done, MAX_NAMES).join(" "))))
     })
     .note("Answers and submissions stay. The new work replaces the earlier score.")

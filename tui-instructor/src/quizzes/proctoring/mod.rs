@@ -12,16 +12,14 @@ pub mod tests;
 
 mod reopening;
 
-use lectern_course_folder::settings::Requirement;
+use lectern_proto::v1;
 use lectern_proto::v1::{EventKind, ExamineeState};
-use lectern_proto::{Release, v1};
 use lectern_session::args::{AssignmentRef, duration};
 use lectern_session::pages::PAGE_SIZE;
-use lectern_session::{Change, Query, Result, Session};
+use lectern_session::{Query, Result, Session};
 use lectern_text as text;
 
-use self::reopening::{LeaveOut, Reopen, describe_reopening};
-use crate::rule_change;
+use self::reopening::{LeaveOut, describe_reopening, reopen};
 
 /// The students of a quiz by name, with the state of their attempts.
 ///
@@ -70,25 +68,10 @@ fn add_time(quiz: &AssignmentRef, whom: v1::ExamineeSelection, seconds: u32, rea
     v1::AddQuizTimeRequest { course, assignment, selection: Some(whom), seconds, reason }
 }
 
-/// Ends students' attempts, as if they had finished. A server that is too old to bar new attempts still ends them.
-#[derive(Clone, Debug, PartialEq)]
-pub struct End(v1::EndQuizAttemptsRequest);
-
-impl End {
-    fn new(quiz: &AssignmentRef, users: Vec<String>, no_more_attempts: bool, reason: String) -> Self {
-        let AssignmentRef { course, assignment } = quiz.clone();
-        Self(v1::EndQuizAttemptsRequest { course, assignment, users, reason, no_more_attempts })
-    }
-}
-
-impl Change for End {
-    type Output = v1::EndQuizAttemptsResponse;
-
-    async fn apply(mut self, session: &Session) -> Result<Self::Output> {
-        rule_change::require(&Requirement::new(Release::V0_6, "ending a student's attempt"), session).await?;
-        self.0.no_more_attempts &= session.supports(Release::V0_7).await?;
-        session.call(self.0).await
-    }
+/// Builds the request that ends students' attempts, as if they had finished.
+fn end(quiz: &AssignmentRef, users: Vec<String>, no_more_attempts: bool, reason: String) -> v1::EndQuizAttemptsRequest {
+    let AssignmentRef { course, assignment } = quiz.clone();
+    v1::EndQuizAttemptsRequest { course, assignment, users, reason, no_more_attempts }
 }
 
 fn usernames(examinees: &[v1::Examinee]) -> Vec<String> {

@@ -4,7 +4,7 @@ use lectern_session::args::AssignmentRef;
 use lectern_tui_kit::testkit::Harness;
 
 use super::screen::{LiveQuizScreen, MAX_FOLLOWED_STUDENTS};
-use super::{End, Examinees, Reopen, parse_minutes};
+use super::{Examinees, parse_minutes};
 use crate::app::Instructor;
 use crate::app::effects::{Effect, Message};
 use crate::tests::fake::{Call, Fake, NOW, Scenario, classroom};
@@ -12,15 +12,14 @@ use crate::tests::{keys, signed_in};
 
 pub fn answer(call: &mut Call<'_>, fake: &mut Fake) {
     call.query(|_: &Examinees| classroom::examinees(fake.scenario == Scenario::Busy));
-    call.accept::<End>();
+    call.accept::<v1::EndQuizAttemptsRequest>();
     call.accept::<v1::AddQuizTimeRequest>();
-    call.change(|Reopen(request): &Reopen| {
+    call.change(|request: &v1::ReopenQuizAttemptsRequest| {
         let mut finished = classroom::examinees(true).examinees;
         finished.retain(|it| request.skip_finished && it.state() == v1::ExamineeState::Submitted);
         v1::ReopenQuizAttemptsResponse { finished, ..Default::default() }
     });
     call.accept::<v1::CreateAnnouncementRequest>();
-    call.query(|_: &super::correction::HasCorrections| true);
     call.query(|_: &ExamQuestions| Vec::new());
 }
 
@@ -85,7 +84,7 @@ fn ends_only_an_attempt_in_progress() {
     program.type_text("left the room");
     keys(&mut program, &mut fake, "ctrl-s");
 
-    let End(request) = program.last();
+    let request: v1::EndQuizAttemptsRequest = program.last();
     assert_eq!((request.users, &*request.reason), (vec!["ada".to_owned()], "left the room"));
     program.assert_shows("Ended for Ada");
 }
@@ -96,7 +95,7 @@ fn reopening_quiz_attempt_warns_if_results_are_visible() {
     keys(&mut program, &mut fake, "j r");
     program.assert_shows("Results are already visible");
     keys(&mut program, &mut fake, "ctrl-s");
-    let Reopen(request) = program.last();
+    let request: v1::ReopenQuizAttemptsRequest = program.last();
     assert!(!request.skip_finished && !request.skip_earlier_sittings);
     assert_eq!((request.seconds, request.selection.unwrap().users), (0, vec!["bob".to_owned()]));
 }
@@ -109,12 +108,12 @@ fn reopening_for_all_leaves_out_those_who_finished() {
 
     program.type_text("10");
     keys(&mut program, &mut fake, "ctrl-s");
-    let Reopen(request) = program.last();
+    let request: v1::ReopenQuizAttemptsRequest = program.last();
     assert!(request.skip_finished && request.skip_earlier_sittings);
     program.assert_shows("finished: bob.");
 
     keys(&mut program, &mut fake, "R 5 tab space ctrl-s");
-    let Reopen(request) = program.last();
+    let request: v1::ReopenQuizAttemptsRequest = program.last();
     assert!(!request.skip_finished && request.skip_earlier_sittings);
 }
 
@@ -128,19 +127,6 @@ fn announces_from_running_quiz() {
     let [request] = &program.sent::<v1::CreateAnnouncementRequest>()[..] else { panic!("{:?}", program.operations()) };
     assert_eq!((&*request.title, &*request.body), ("lab3", "Give whole minutes."));
     assert_eq!(request.assignment, "lab3");
-}
-
-/// An old server would ignore the exam, so the form must not promise privacy.
-#[test]
-fn old_server_announces_to_the_course() {
-    let (mut program, mut fake) = open();
-    program.keys("a");
-    program.answer_query::<super::correction::HasCorrections>(Ok(false));
-    program.assert_shows("the whole course");
-
-    program.type_text("Give whole minutes.");
-    keys(&mut program, &mut fake, "ctrl-s");
-    assert_eq!(program.last::<v1::CreateAnnouncementRequest>().assignment, "");
 }
 
 #[test]

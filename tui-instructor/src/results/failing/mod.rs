@@ -10,7 +10,7 @@ use futures_util::{StreamExt as _, TryStreamExt as _, stream};
 use lectern_features::checks::check;
 use lectern_proto::v1::{self, EventKind};
 use lectern_session::args::AssignmentRef;
-use lectern_session::{OptionalRead as _, Query, Result, Session};
+use lectern_session::{Query, Result, Session};
 
 use crate::ui::{labels, records};
 
@@ -44,8 +44,8 @@ pub struct Failures {
     students: Vec<FailingStudent>,
     /// The number of students who have a result.
     tested: usize,
-    /// What the staff have written to those who fail the test. `None` if the server is too old for that.
-    answer: Option<String>,
+    /// What the staff have written to those who fail the test.
+    answer: String,
 }
 
 /// A student who fails the test.
@@ -82,13 +82,13 @@ impl Failing {
         }))
     }
 
-    async fn answer(&self, session: &Session) -> Result<Option<String>> {
+    async fn answer(&self, session: &Session) -> Result<String> {
         let AssignmentRef { course, assignment } = self.hw.clone();
         let request = v1::ListTestAnswersRequest { course, assignment, ..Default::default() };
-        let Some(all) = session.call(request).await.if_available()? else { return Ok(None) };
+        let all = session.call(request).await?;
 
         let answer = all.answers.into_iter().find(|answer| answer.test == self.test);
-        Ok(Some(answer.map(|answer| answer.text).unwrap_or_default()))
+        Ok(answer.map(|answer| answer.text).unwrap_or_default())
     }
 }
 

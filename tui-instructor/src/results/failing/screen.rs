@@ -82,7 +82,6 @@ impl Listing<Instructor> for List {
             EMAIL | SELECT_ROW | STUDENT_PAGE | SECTION_FILTER if found.assignment.names_hidden => {
                 Some("This is graded anonymously.".into())
             }
-            ANSWER_TEST if found.answer.is_none() => Some("This needs a server of version 0.8 or later.".into()),
             _ => None,
         }
     }
@@ -91,7 +90,7 @@ impl Listing<Instructor> for List {
         match *action {
             OPEN => self.open_work(rows, cx),
             ANSWER_TEST => {
-                let current = rows.value().and_then(|it| it.answer.as_deref()).unwrap_or_default();
+                let current = rows.value().map(|it| it.answer.as_str()).unwrap_or_default();
                 cx.push(help_queue::form::answer(self.query.hw.clone(), &self.query.test, current));
             }
             EMAIL => {
@@ -123,7 +122,7 @@ impl Listing<Instructor> for List {
         if found.assignment.names_hidden {
             facts.push(Span::styled("anonymous until posted", theme.dim));
         }
-        if found.answer.as_ref().is_some_and(|answer| !answer.is_empty()) {
+        if !found.answer.is_empty() {
             facts.push(Span::styled("the test has an answer", theme.good));
         }
 

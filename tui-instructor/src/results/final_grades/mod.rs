@@ -19,7 +19,6 @@ use lectern_text as text;
 use crate::grading::grades::posting_warnings;
 use crate::grading::{grades, score_notes};
 use crate::results::policy::Policy;
-use crate::rule_change::require_new_server;
 use crate::ui::records::{self, GradebookPage};
 pub use report::{Report, Sources, Student};
 use report::{hidden_grades, is_being_graded_anonymously, tested_to_post};
@@ -120,9 +119,6 @@ impl Change for SetFinalGrade {
     type Output = v1::CourseTotal;
 
     async fn apply(self, session: &Session) -> Result<Self::Output> {
-        if !self.0.label.is_empty() || !self.0.levels.is_empty() {
-            require_new_server("a final grade other than a percentage", session).await?;
-        }
         Ok(session.call(self.0).await?.total.unwrap_or_default())
     }
 }

@@ -120,7 +120,6 @@ async fn update(
     show: fn(&v1::GradingPolicy, &Session) -> Result<()>,
     session: &Session,
 ) -> Result<()> {
-    rule_change::require_new_server("a formula", session).await?;
     let current = Policy::of(&change.course).run(session).await?;
     let mut policy = current.policy.unwrap_or_default();
     edit(&mut policy)?;

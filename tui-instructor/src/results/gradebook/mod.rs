@@ -180,9 +180,7 @@ async fn set_score(typed: TypedScore, session: &Session) -> Result<SavedCell> {
     }
 
     // The score may be set already: the user typed it into a teammate's cell, or an earlier try's response was lost.
-    let is_set = |it: &v1::Grade| {
-        it.revision > base_revision && it.raw_score.unwrap_or(it.entered_score) == score && it.attempt == attempt
-    };
+    let is_set = |it: &v1::Grade| it.revision > base_revision && it.raw_score() == score && it.attempt == attempt;
     let saved = match &grade {
         Some(current) if is_set(current) => v1::SetGradeResponse { grade, ..Default::default() },
         Some(current) if keep_curve.is_none() && keep_curve::needs_choice(current, score, attempt) => {

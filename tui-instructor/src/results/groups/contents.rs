@@ -108,9 +108,6 @@ impl Change for CreateFilled {
     async fn apply(self, session: &Session) -> Result<()> {
         let mut writes = vec![self.create.to_request()];
         writes.extend(self.moves.iter().map(RuleWrite::to_request));
-        for write in &writes {
-            rule_change::check_server(write, session).await?;
-        }
 
         let user = rule_change::user(ConsentArgs::default(), session);
         let review = async {

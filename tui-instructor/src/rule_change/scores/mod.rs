@@ -83,7 +83,7 @@ pub struct ScoreReview {
 }
 
 impl ScoreReview {
-    /// Asks the server about a write that hasn't been sent. Servers before version 0.7 have no warnings.
+    /// Asks the server about a write that hasn't been sent.
     pub async fn of(write: Request, session: &Session) -> Result<Self> {
         let request = v1::PreviewScoreWriteRequest {
             course: course(&write).into(),

@@ -44,6 +44,7 @@ pub fn me() -> v1::User {
 /// Returns the grade that the cluster would store for `request`.
 pub fn grade_from_request(request: &v1::SetGradeRequest) -> v1::Grade {
     v1::Grade {
+        raw_score: Some(request.score),
         score: request.score,
         entered_score: request.score,
         feedback: request.feedback.clone(),

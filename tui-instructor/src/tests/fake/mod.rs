@@ -254,6 +254,7 @@ impl Fake {
             (Some((_, request)), _) => Some(grade_from_request(request)),
             (None, 3) => Some(v1::Grade {
                 score: 8 * POINT,
+                raw_score: Some(8 * POINT),
                 feedback: "Well argued.".into(),
                 grader: Some(v1::PersonRef { name: "Bob Ross".into(), ..Default::default() }),
                 attempt: 1,

@@ -137,7 +137,7 @@ pub fn attempt(user: &str, attempt: u32) -> v1::QuizAttempt {
 }
 
 /// Returns the preview of a question import. One question is added, and one is skipped because its kind is unsupported.
-pub fn preview(course: &str, topics: &[String]) -> Preview<bank::Add> {
+pub fn preview(course: &str, topics: &[String]) -> Preview<v1::CreateItemsRequest> {
     let item = ItemContent { topics: topics.to_vec(), ..items().swap_remove(0).content.unwrap_or_default() };
     let row = |line: u64, action: v1::ImportAction, subject: &str, message: &str| v1::ImportRow {
         line,

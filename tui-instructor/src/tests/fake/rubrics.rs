@@ -193,6 +193,7 @@ impl Rubrics {
         self.markings.insert(request.user.clone(), marking.clone());
         let grade = v1::Grade {
             score: sum + marking.adjustment,
+            raw_score: Some(sum + marking.adjustment),
             attempt: request.attempt,
             grade_matches_current_submission: true,
             revision: self.mark_requests.len() as u64,

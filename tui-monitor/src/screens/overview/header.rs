@@ -37,11 +37,14 @@ pub fn lines(live: &Live, width: u16, ctx: &RenderContext) -> Vec<Line<'static>>
     lines
 }
 
-/// Returns the warnings, membership changes and snapshot transfers, the most urgent first.
+/// Returns the upgrade's progress, warnings, membership changes and snapshot transfers, the most urgent first.
 fn notes(live: &Live, ctx: &RenderContext) -> Vec<Line<'static>> {
     let theme = ctx.theme;
     let mut notes = Vec::new();
 
+    for sentence in live.health.upgrade_sentences() {
+        notes.push(Line::styled(sentence, theme.warn));
+    }
     for (number, address) in &live.cluster.outside {
         notes.push(Line::styled(labels::non_member_warning(*number, address), theme.warn));
     }

@@ -84,7 +84,7 @@ fn missing_trace_is_explained() {
         tests: vec![v1::TestResult { trace: trace.into(), ..Default::default() }, untraced.clone()],
         ..Default::default()
     };
-    assert_eq!(of_run(&untraced, &report("")), Err(NoTrace::OldRunner.into()));
+    assert_eq!(of_run(&untraced, &report("")), Err(NoTrace::NotSent.into()));
     assert_eq!(of_run(&untraced, &report(TRACE)), Err(NoTrace::TooManyFailures.into()));
 }
 

@@ -17,8 +17,6 @@ use crate::ui::echoes::Echoes;
 /// The delay between an edit and the server save, in milliseconds. Further edits during the delay are included in that
 /// save.
 const SAVE_DELAY_MS: u64 = 1_500;
-/// The delay if a leader before release 0.6.0 is busy.
-const BUSY_SAVE_DELAY_MS: u64 = 5_000;
 /// The longest delay that a leader can ask for.
 const MAX_SAVE_DELAY_MS: u64 = 10_000;
 
@@ -349,9 +347,6 @@ impl Draft {
 
 /// Returns the delay that the leader asks for before the next save, if that is longer than usual.
 fn longer_delay_ms(response: &v1::SaveDraftResponse) -> Option<u64> {
-    let delay_ms = match response.autosave_interval_ms {
-        0 if response.busy => BUSY_SAVE_DELAY_MS,
-        ms => u64::from(ms).min(MAX_SAVE_DELAY_MS),
-    };
+    let delay_ms = u64::from(response.autosave_interval_ms).min(MAX_SAVE_DELAY_MS);
     (delay_ms > SAVE_DELAY_MS).then_some(delay_ms)
 }

@@ -1,5 +1,5 @@
 //! A practice session. It asks one question at a time, shows the correct answer as soon as the student has answered,
-//! and sums up each round. An older server has no rounds, so its questions just go on.
+//! and sums up each round.
 
 use crossterm::event::MouseEvent;
 use lectern_features::quizzes::rounds::{self, Topic, topic_name};
@@ -177,7 +177,7 @@ impl PracticeScreen {
 
     /// Shows a new question and resets the answer.
     fn show_question(&mut self, asked: v1::PracticeQuestion, cx: &mut Cx<'_, Student>) {
-        if asked.round.is_some() && (self.current.is_none() || self.shows_summary) {
+        if self.current.is_none() || self.shows_summary {
             self.topics_request = cx.fetch(Plan(self.course.clone()));
             self.typed_misses.clear();
         }

@@ -100,9 +100,7 @@ impl Listing<Student> for Mastery {
     }
 
     fn disabled(&self, action: &Action, rows: &Rows<Self>) -> Option<String> {
-        // An older server doesn't say which topics have questions.
-        let is_known = rows.table().rows().iter().any(|topic| topic.practice.is_some());
-        let lacks_questions = is_known && rows.selected().is_some_and(|topic| topic.practice.is_none());
+        let lacks_questions = rows.selected().is_some_and(|topic| topic.practice.is_none());
         (*action == OPEN && lacks_questions).then(|| "This topic has no practice questions.".into())
     }
 

@@ -34,10 +34,6 @@ pub(super) fn consequence(assignment: &v1::Assignment, now_ms: i64) -> String {
             "The due date has passed. Your earlier attempt was on time and still counts, unless {unless} this one."
         );
     }
-    if assignment.late_terms.is_some() {
-        let cost = lectern_features::deadlines::late_rule::cost_at(assignment, now_ms, "Submitting now");
-        return format!("The due date has passed. {}", cost.unwrap_or_else(|| "Submitting now costs nothing.".into()));
-    }
-    let cost = labels::late_penalty(assignment).map_or_else(String::new, |cost| format!(": {cost}"));
-    format!("The due date has passed, so it will be late{cost}.")
+    let cost = lectern_features::deadlines::late_rule::cost_at(assignment, now_ms, "Submitting now");
+    format!("The due date has passed. {}", cost.unwrap_or_else(|| "Submitting now costs nothing.".into()))
 }

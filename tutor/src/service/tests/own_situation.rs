@@ -147,6 +147,9 @@ fn late_rule_comes_from_the_records() {
         let mut asked = student(question);
         assert!(!answer(&asked).contains("If you submit it late"), "{question}");
 
+        let rule = Some(v1::LateRule { allowance: "late-days".into(), ..Default::default() });
+        let payers = vec![v1::LatePayer { student: None, units: Some(2) }];
+        asked.assignments[1].late_terms = Some(v1::LateTerms { rule, payers, ..Default::default() });
         asked.assignments[1].mine.as_mut().unwrap().late_days_left = Some(2);
         let answer = answer(&asked);
         assert!(answer.contains("If you submit it late: 2 late days left"), "{question}: {answer}");

@@ -155,14 +155,9 @@ impl Demo<'_> {
     /// Creates a worker's account, unless it exists. `username` is also the name of its right.
     fn create_account(&self, username: &str, name: &str) -> Result<Account<'_>> {
         let admin = self.admin();
-        let create = || {
-            let right = format!("--{username}");
-            let existing = admin.command(&["account", "show", username])?.run();
-            existing.or_else(|_| admin.command(&["account", "create", username, "--name", name, &right])?.run())
-        };
-        // A new cluster refuses this until it has raised its feature level.
-        if wait::within(Duration::from_secs(30), || Ok(create().ok()))?.is_none() {
-            create()?;
+        let right = format!("--{username}");
+        if admin.command(&["account", "show", username])?.run().is_err() {
+            admin.command(&["account", "create", username, "--name", name, &right])?.run()?;
         }
         Ok(Account::new(self, username, username, "lectern-instructor"))
     }

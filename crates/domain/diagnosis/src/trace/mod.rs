@@ -135,8 +135,8 @@ pub enum NoTrace {
     Passes,
     /// Earlier tests have used up the run's traces.
     TooManyFailures,
-    /// The runner or the server is from before traces.
-    OldRunner,
+    /// The run recorded no traces.
+    NotSent,
     /// The trace is damaged, or in a newer format.
     Unreadable,
 }
@@ -150,7 +150,7 @@ impl fmt::Display for NoTrace {
             Self::NothingRecorded => f.write_str("it recorded no line of your Python files"),
             Self::Passes => f.write_str("it passed when it ran again on its own"),
             Self::TooManyFailures => write!(f, "only the first {MAX_TRACED_TESTS} failed tests get one"),
-            Self::OldRunner => f.write_str("the runner or the server is older than version 0.6"),
+            Self::NotSent => f.write_str("the runner sent none"),
             Self::Unreadable => f.write_str("this version can't read it"),
         }
     }
@@ -183,7 +183,7 @@ impl Trace {
     /// Reads a runner's JSON. A trace that this returns has steps, and all of its indices are valid.
     pub fn parse(json: &str) -> Result<Self, NoTrace> {
         if json.is_empty() {
-            return Err(NoTrace::OldRunner);
+            return Err(NoTrace::NotSent);
         }
         if let Ok(Missing { missing }) = serde_json::from_str(json) {
             return Err(missing);

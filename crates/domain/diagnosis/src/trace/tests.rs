@@ -144,7 +144,7 @@ fn line_that_the_trace_confirms_is_shown() {
 
 #[test]
 fn bad_json_names_its_reason() {
-    assert_eq!(Trace::parse(""), Err(NoTrace::OldRunner));
+    assert_eq!(Trace::parse(""), Err(NoTrace::NotSent));
     assert_eq!(Trace::parse(&NoTrace::Script.to_json()), Err(NoTrace::Script));
     for json in ["{", "{}", r#"{"missing": "new"}"#, r#"{"files": ["a"], "steps": [{"file": 1}]}"#] {
         assert_eq!(Trace::parse(json), Err(NoTrace::Unreadable), "{json}");

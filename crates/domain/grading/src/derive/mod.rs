@@ -9,7 +9,7 @@
 //! * Only the attempt that counts spends allowance units, such as late days. Frozen grades reserve their units first.
 //!   The other assignments then spend units in the order of submission.
 //!
-//! Every node must derive the same scores, so any change to the calculation needs a new cluster feature level.
+//! Every node must derive the same scores, so any change to the calculation needs a new data format.
 
 mod explain;
 
@@ -53,9 +53,6 @@ pub struct Work {
     /// The score, if it is frozen (exempt from recalculation). The allowance units spent on it, such as late days, stay
     /// spent.
     pub frozen: Option<Score>,
-    /// Whether units that a superseded attempt reserved are freed if the attempt that counts has no use for them, and
-    /// whether the cheaper of two equally good attempts counts. False below feature level 11.
-    pub frees_unused_units: bool,
 }
 
 /// One submission.
@@ -110,8 +107,6 @@ pub enum Selection {
     Last,
     /// The last attempt counts, but its score is the mean of all attempts' results. Each pays for its own lateness.
     Mean,
-    /// Like `Mean`, but the whole mean pays for the last attempt's lateness. Used at cluster feature level 10.
-    MeanAsLast,
 }
 
 /// The origin of a score.
@@ -245,7 +240,6 @@ fn spend_until(works: &[Work], bank: &Bank, end: Option<(i64, usize)>) -> Spendi
         work.spend(&mut bank, units.saturating_sub(held[at]));
         held[at] = held[at].max(units);
         if turn == Turn::Decide
-            && work.frees_unused_units
             && let Some(left) = work.rule.allowance().and_then(|name| bank.get_mut(name))
         {
             *left = left.saturating_add(held[at] - units);
@@ -347,7 +341,7 @@ impl Work {
     }
 
     fn is_averaged(&self) -> bool {
-        matches!(self.selection, Selection::Mean | Selection::MeanAsLast)
+        self.selection == Selection::Mean
     }
 
     fn prices_each_attempt(&self, source: Source) -> bool {
@@ -400,14 +394,11 @@ impl Work {
     }
 
     /// Returns the submission times of the late attempts that could count for the grade, in order. Assignments receive
-    /// allowance units, such as late days, at these times. Below feature level 11, the first attempt draws for all.
+    /// allowance units, such as late days, at these times.
     fn spending_times(&self) -> Vec<i64> {
         let late = self.candidates().into_iter().filter(|attempt| self.is_late(attempt));
         let mut times: Vec<i64> = late.map(|attempt| attempt.submitted_ms).collect();
         times.sort_unstable();
-        if !self.frees_unused_units {
-            times.truncate(1);
-        }
         times
     }
 
@@ -435,9 +426,7 @@ impl Work {
             (Selection::Best | Selection::FirstBest, _) if with_results().next().is_some() => {
                 return with_results().collect();
             }
-            (Selection::Last | Selection::Mean | Selection::MeanAsLast, _) => {
-                self.attempts.iter().max_by_key(|attempt| attempt.number)
-            }
+            (Selection::Last | Selection::Mean, _) => self.attempts.iter().max_by_key(|attempt| attempt.number),
             _ => None,
         };
         only.or_else(|| self.latest_on_time()).into_iter().collect()
@@ -468,13 +457,12 @@ impl Work {
         self.candidates().into_iter().max_by_key(|attempt| {
             let result = attempt.result.unwrap_or(Raw::Points(0));
             let (entered, units) = (result.points(self.possible), self.units(attempt, available));
-            let is_waived = if self.frees_unused_units { self.is_waived(attempt) } else { attempt.waived };
-            let late_ms = if is_waived { 0 } else { self.late_ms(attempt) };
+            let late_ms = if self.is_waived(attempt) { 0 } else { self.late_ms(attempt) };
             let points = entered - self.rule.price(entered, self.possible, late_ms, units).deducted;
             // If the assignment is worth 0 points, all attempts tie on points. Compare their test percentages instead.
             let share = if self.possible == 0 { result.points(i64::from(u32::MAX)) } else { 0 };
             let number = i64::from(attempt.number);
-            let cost = Reverse(if self.frees_unused_units { units } else { 0 });
+            let cost = Reverse(units);
             (points, share, cost, if self.selection == Selection::FirstBest { -number } else { number })
         })
     }

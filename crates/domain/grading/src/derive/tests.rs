@@ -50,7 +50,6 @@ fn resubmission_keeps_its_late_days() {
 #[test]
 fn better_attempt_takes_no_late_days_from_earlier_work() {
     let mut best = Work { selection: Selection::Best, results: Some(Source::Tests), given: None, ..work(&[1, 3]) };
-    best.frees_unused_units = true;
     best.attempts[0].result = Some(Raw::Points(50 * POINT));
     best.attempts[1].result = Some(Raw::Points(90 * POINT));
     assert_eq!(results(&[best, work(&[2])], 3), [(70, 1), (90, 2)]);
@@ -105,9 +104,7 @@ fn best_result_is_compared_after_deductions() {
     quiz.attempts[1].result = Some(Raw::Points(80 * POINT));
     assert_eq!([0, 1].map(|late_days| outcome(&quiz, late_days).counted), [1, 2]);
     quiz.selection = Selection::Mean;
-    assert_eq!(results(std::slice::from_ref(&quiz), 0), [(70, 0)]);
-    quiz.selection = Selection::MeanAsLast;
-    assert_eq!(results(&[quiz], 0), [(65, 0)]);
+    assert_eq!(results(&[quiz], 0), [(70, 0)]);
 }
 
 #[test]

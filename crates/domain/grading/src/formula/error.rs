@@ -15,7 +15,7 @@ pub struct FormulaError {
 /// What is wrong with a formula.
 ///
 /// When a command is refused because of a formula, the message becomes part of the replicated state. All nodes must
-/// store the same text, so changing a message needs a new cluster feature level.
+/// store the same text, so changing a message needs a new data format.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum ErrorKind {
     /// The formula exceeds [`super::MAX_LENGTH`].

@@ -5,7 +5,7 @@
 //! students. The `evaluator` then calculates each student's values as exact fractions.
 //!
 //! The replicated state machine checks formulas and evaluates prerequisites. All nodes must agree on the results, so
-//! any change to what a formula means needs a new cluster feature level.
+//! any change to what a formula means needs a new data format.
 
 mod catalog;
 mod compiler;

@@ -48,8 +48,6 @@ pub struct CourseRules {
     usage: Usage,
     /// The course's plan, if excuses have to be checked against formulas.
     plan: Option<Plan>,
-    /// Whether to check each of a student's excuses, and the work that they skipped. Release 0.6 did neither.
-    pub checks_each_excuse: bool,
 }
 
 #[derive(Debug)]
@@ -109,16 +107,7 @@ impl CourseRules {
         let score = program.column(SCORE);
         let scheme = contract::scheme(policy).unwrap_or_default();
         let usage = Usage::of(&program, &rows, score);
-        let mut rules = Self {
-            program,
-            scheme,
-            rows,
-            score,
-            show_points: policy.show_points,
-            usage,
-            plan: None,
-            checks_each_excuse: true,
-        };
+        let mut rules = Self { program, scheme, rows, score, show_points: policy.show_points, usage, plan: None };
         // If the table ignores the course percentage, that number says nothing about passing.
         if score.is_none() && !rules.uses_weights() && rules.rows.iter().any(|row| row.standing == Standing::Fails) {
             for row in rules.rows.iter_mut().filter(|row| row.standing == Standing::ByScore) {
@@ -239,7 +228,7 @@ impl CourseRules {
         let Some(plan) = self.plan.as_ref().filter(|_| marks.iter().any(Mark::is_excused)) else { return Vec::new() };
         let assignments = || marks.iter().zip(&self.program.catalog.assignments);
 
-        let has_skipped = self.checks_each_excuse && assignments().any(|(mark, it)| is_skipped(mark, it.possible));
+        let has_skipped = assignments().any(|(mark, it)| is_skipped(mark, it.possible));
         let is_met = self.meets_excuses(plan, marks, false) && (!has_skipped || self.meets_excuses(plan, marks, true));
         assignments().filter(|(mark, _)| !is_met && mark.is_excused()).map(|(_, it)| it.slug.clone()).collect()
     }
@@ -283,7 +272,7 @@ impl CourseRules {
             (has_no_score || without.0 > excused.0) && without.1 != excused.1
         };
 
-        let has_costly_one = self.checks_each_excuse && excuses.iter().any(costs_letter);
+        let has_costly_one = excuses.iter().any(costs_letter);
         excused.0 >= best.0 && excused.1 == best.1 && !has_costly_one
     }
 

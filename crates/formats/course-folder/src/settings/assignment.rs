@@ -1,7 +1,6 @@
 //! An assignment's settings, and their conversion between the API and the course folder.
 
 use lectern_grading::timed;
-use lectern_proto::Release;
 use lectern_proto::v1::{self, SubmissionType, TutorCeiling};
 use lectern_questions::{format_span, parse_span};
 
@@ -76,8 +75,7 @@ const ALL: &[Setting] = &[
     .hint("for a programming exam, such as 90m; empty: none")
     .note("; see [programming exams](../teaching/exams.md)")
     .format(Type::Span)
-    .stored_as("time_limit_seconds")
-    .since(Release::V0_5, timed::is_timed),
+    .stored_as("time_limit_seconds"),
     Setting::new(
         "access_code",
         "Access code",
@@ -87,16 +85,14 @@ const ALL: &[Setting] = &[
     .empty("no code")
     .hint("students need it to start; empty: none")
     .note("; write `true`, and Lectern generates one")
-    .format(Type::AccessCode)
-    .since(Release::V0_5, |it| !it.access_code.is_empty()),
+    .format(Type::AccessCode),
     Setting::new(
         "exam",
         "Exam",
         Switch(|it| &mut it.exam),
         "whether posting, practice and the tutor are off while a student's time runs",
     )
-    .hint("no posting, practice or tutor while the time runs")
-    .since(Release::V0_5, |it| it.exam),
+    .hint("no posting, practice or tutor while the time runs"),
     Setting::new(
         "regrades_until",
         "Regrades until",
@@ -112,8 +108,7 @@ const ALL: &[Setting] = &[
         .empty("everyone")
         .empty_word("all")
         .hint("such as: Lab 101; Lab 102. Empty: everyone")
-        .aliases(&["section"])
-        .since(Release::V0_3, |it| !it.sections.is_empty()),
+        .aliases(&["section"]),
     Setting::new("types", "Students submit", SomeOf(TYPES, |it| &mut it.submission_types), "what students submit")
         .default("`[\"text\", \"files\"]`")
         .aliases(&["type"])
@@ -164,8 +159,7 @@ const ALL: &[Setting] = &[
         "Points for submitting",
         Switch(|it| &mut it.points_for_submitting),
         "whether submitting earns all points, less any late penalty. A grader's score replaces them",
-    )
-    .since(Release::V0_3, |it| it.points_for_submitting),
+    ),
     Setting::new(
         "prerequisite",
         "Prerequisite",
@@ -175,19 +169,16 @@ const ALL: &[Setting] = &[
     )
     .empty("no prerequisite")
     .note("; see [formulas](formulas.md)")
-    .hint("such as: percent(homework) >= 50")
-    .since(Release::V0_3, |it| !it.prerequisite.is_empty()),
+    .hint("such as: percent(homework) >= 50"),
     Setting::folder_only("late", Type::Late(""), "its late rule", LATE_RULE_ELSEWHERE)
         .default("the group's or course's")
-        .stored_as("late_rule")
-        .since(Release::V0_3, |it| it.late_rule.is_some()),
+        .stored_as("late_rule"),
     Setting::folder_only(
         "retake",
         Type::Table(RETAKE),
         "what taking it costs: an `allowance` and its `units`",
         "an `allowance` subcommand sets it",
-    )
-    .since(Release::V0_3, |it| it.retake.is_some()),
+    ),
     Setting::new("topics", "Topics", List(|it| &mut it.topics), "the topics whose mastery it shows, such as loops")
         .separator(Separator::Comma)
         .empty("no topics")

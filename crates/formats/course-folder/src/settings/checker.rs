@@ -1,6 +1,5 @@
 //! The settings of an assignment's tests, and their conversion between the API and the course folder.
 
-use lectern_proto::Release;
 use lectern_proto::v1::{self, CheckScores};
 
 use super::Value::{Count, Custom, OneOf, OptionalCount, Points, Switch, Text, TimeLimit};
@@ -44,8 +43,7 @@ const ALL: &[Setting] = &[
     .empty("the tests' maximum")
     .default("[see the guide](../teaching/automatic-tests.md)")
     .note(". It stays if the points change")
-    .hint("the score that earns all points")
-    .since(Release::V0_3, |it| it.total > 0),
+    .hint("the score that earns all points"),
     Setting::folder_only(
         "tests_maximum",
         Type::Points,
@@ -74,16 +72,14 @@ const ALL: &[Setting] = &[
         "how often in 24 hours a student can run the public tests on a runner; 0 for never",
     )
     .empty("20")
-    .hint("on a runner, for each student; empty: 20; 0: none")
-    .since(Release::V0_3, |it| it.settings.as_ref().is_some_and(|it| it.runs_per_day.is_some())),
+    .hint("on a runner, for each student; empty: 20; 0: none"),
     Setting::new(
         "history",
         "Read git history",
         Switch(|it| &mut settings(it).history),
         "whether the tests get the git history of pushed work, in `.git`",
     )
-    .flag_style(FlagStyle::Equals)
-    .since(Release::V0_3, |it| it.settings.as_ref().is_some_and(|it| it.history)),
+    .flag_style(FlagStyle::Equals),
     Setting::new(
         "image",
         "Image",
@@ -93,8 +89,7 @@ const ALL: &[Setting] = &[
     .empty(RUNNERS_DEFAULT)
     .check(check_image)
     .note("; see [runners](../operating/runners.md)")
-    .hint("such as python:3.12; empty: the runner's default")
-    .since(Release::V0_3, |it| it.settings.as_ref().is_some_and(|it| !it.image.is_empty())),
+    .hint("such as python:3.12; empty: the runner's default"),
     Setting::new(
         "cpu_seconds",
         "CPU time (s)",

@@ -1,6 +1,5 @@
 //! A course's general settings, and their conversion between the API and the course folder.
 
-use lectern_proto::Release;
 use lectern_proto::v1::{self, CourseState, TutorMode};
 
 use super::Value::{Bytes, Count, Markdown, OneOf, Text};
@@ -80,8 +79,7 @@ const ALL: &[Setting] = &[
     Setting::new("sis_id", "", Text(|it| &mut it.sis_course_id), "the course's id in the registrar's files")
         .empty("no id")
         .no_field("it is for scripts that import the registrar's files")
-        .no_key("it differs in each term's copy of the course")
-        .since(Release::V0_2, |it| !it.sis_course_id.is_empty()),
+        .no_key("it differs in each term's copy of the course"),
     Setting::new("syllabus", "Syllabus", Markdown(|it| &mut it.syllabus), "the syllabus (Markdown)")
         .hint("Markdown")
         .flag_style(FlagStyle::File)

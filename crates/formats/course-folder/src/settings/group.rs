@@ -1,6 +1,6 @@
 //! An assignment group's settings, and their conversion between the API and the course folder.
 
-use lectern_proto::{Release, v1};
+use lectern_proto::v1;
 
 use super::Value::{Count, List, Percent, Switch, Text};
 use super::{LATE_RULE_ELSEWHERE, Settings};
@@ -42,12 +42,10 @@ const ALL: &[Setting] = &[
         Switch(|it| &mut it.bonus),
         "whether the group is extra credit. A weight of 5 then adds at most 5%, and the group never lowers a grade",
     )
-    .hint("adds to the total, and is never required")
-    .since(Release::V0_2, |it| it.bonus),
+    .hint("adds to the total, and is never required"),
     Setting::folder_only("late", Type::Late(""), "the group's late rule", LATE_RULE_ELSEWHERE)
         .default("the course's")
-        .stored_as("late_rule")
-        .since(Release::V0_3, |it| it.late_rule.is_some()),
+        .stored_as("late_rule"),
 ];
 
 impl Settings for v1::AssignmentGroupSettings {

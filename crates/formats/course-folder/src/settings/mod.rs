@@ -3,25 +3,20 @@
 //! A [`Setting`] has one name. `max_file_bytes` is the key in the course folder, the flag `--max-file-bytes` and the
 //! form's field. The flag's help and the row in docs/reference/course-folder.md come from the same declaration.
 //!
-//! To add a setting, declare it in its subject's file with its first release, and add its field to the subject's struct
-//! in `kinds.rs`.
+//! To add a setting, declare it in its subject's file, and add its field to the subject's struct in `kinds.rs`.
 
 mod assignment;
 mod checker;
 mod course;
 mod group;
 mod policy;
-mod release;
 pub mod scheme;
 
 use std::fmt::Debug;
 
 pub use assignment::check_date_order;
 pub use course::update_request as update_course_request;
-use lectern_proto::Release;
 pub use policy::has_late_steps;
-pub use release::Requirement;
-use release::Since;
 
 pub use crate::folder::schema::Edge;
 use crate::folder::schema::{Key, Type};
@@ -202,8 +197,6 @@ pub struct Setting<T> {
     /// The field of the struct in `kinds.rs`. Archives and merge bases store this name.
     stored_as: &'static str,
     format: Type,
-    /// `None` if the setting is as old as its message.
-    since: Option<Since<T>>,
 }
 
 impl<T> Setting<T> {
@@ -240,18 +233,12 @@ impl<T> Setting<T> {
             no_key: None,
             stored_as: name,
             format,
-            since: None,
         }
     }
 
     /// Declares a setting that has only a key. `reason` says why, or what edits it instead.
     const fn folder_only(name: &'static str, format: Type, help: &'static str, reason: &'static str) -> Self {
         Self { format, no_flag: Some(reason), no_field: Some(reason), ..Self::new(name, "", Value::FolderOnly, help) }
-    }
-
-    /// Declares the release that added the setting. An older server is refused if `is_used` returns true.
-    const fn since(self, release: Release, is_used: fn(&T) -> bool) -> Self {
-        Self { since: Some(Since { release, is_used }), ..self }
     }
 
     const fn empty(self, empty: &'static str) -> Self {

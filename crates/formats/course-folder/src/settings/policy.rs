@@ -2,7 +2,6 @@
 
 use lectern_grading::late_rule::{self, LATE_DAYS};
 use lectern_grading::results;
-use lectern_proto::Release;
 use lectern_proto::v1::{self, LateInterval};
 
 use super::Value::{Count, Custom, OneOf, OptionalPercent, Percent, Switch};
@@ -40,8 +39,7 @@ const ALL: &[Setting] = &[
         "Totals in points",
         Switch(|it| &mut it.show_points),
         "whether to show course totals in points instead of percentages",
-    )
-    .since(Release::V0_3, |it| it.show_points),
+    ),
     Setting::new(
         "late_percent",
         "Late penalty",
@@ -91,36 +89,30 @@ const ALL: &[Setting] = &[
         LATE_RULE_ELSEWHERE,
     )
     .default("no penalty")
-    .stored_as("late_rule")
-    .since(Release::V0_3, |it| it.late_rule.is_some()),
+    .stored_as("late_rule"),
     Setting::folder_only("allowance", Type::Texts, "budgets such as retakes", "the `allowance` subcommands set them")
-        .no_key("each allowance has its own table")
-        .since(Release::V0_3, |it| !it.allowances.is_empty()),
+        .no_key("each allowance has its own table"),
     Setting::folder_only(
         "weekend",
         Type::Weekdays,
         "weekdays that aren't working days, such as `[\"friday\"]`",
         DAYS_OFF_ELSEWHERE,
     )
-    .default("Saturday and Sunday")
-    .since(Release::V0_3, |it| it.days_off.as_ref().is_some_and(|days| !days.weekend.is_empty())),
-    Setting::folder_only("holidays", Type::Days, "dates that aren't working days", DAYS_OFF_ELSEWHERE)
-        .since(Release::V0_3, |it| it.days_off.as_ref().is_some_and(|days| !days.holidays.is_empty())),
+    .default("Saturday and Sunday"),
+    Setting::folder_only("holidays", Type::Days, "dates that aren't working days", DAYS_OFF_ELSEWHERE),
     Setting::folder_only(
         "results",
         Type::Texts,
         "the result table, such as `[\"failed: labs < 5\", \"{letter}\"]`",
         FORMULAS_ELSEWHERE,
-    )
-    .since(Release::V0_3, |it| !it.results.is_empty()),
+    ),
     Setting::folder_only(
         "column",
         Type::Tables(COLUMN),
         "calculated columns, each with a `name` and a [`formula`](formulas.md)",
         FORMULAS_ELSEWHERE,
     )
-    .stored_as("columns")
-    .since(Release::V0_3, |it| !it.columns.is_empty()),
+    .stored_as("columns"),
 ];
 
 impl Settings for v1::GradingPolicy {
@@ -189,8 +181,7 @@ impl Policy {
         }
     }
 
-    /// Returns the grading policy for an API request. Uses the simple late policy if it can express the late rule,
-    /// because servers below feature level 10 have no late rules.
+    /// Returns the grading policy for an API request. Uses the simple late policy if it can express the late rule.
     pub fn to_message(&self) -> v1::GradingPolicy {
         let late = |late: &LatePolicy| v1::LatePolicy {
             deduct: late.deduct,

@@ -1,5 +1,7 @@
 //! The cluster's health, which every dashboard, `status` and `doctor` read.
 
+use super::Upgrade;
+
 /// Whether a student's file gets into the cluster, or why it doesn't.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Condition {
@@ -15,6 +17,8 @@ pub enum Condition {
     Blocked,
     /// A majority is connected, but writes don't complete.
     Stalled,
+    /// An upgrade to a new data format has paused the cluster.
+    Upgrading,
     /// Too few voters run.
     NoMajority,
     /// Enough voters run, but none reaches a majority.
@@ -39,6 +43,10 @@ pub enum NodeState {
     Waiting,
     /// It has just started or come back, and doesn't replicate yet.
     Connecting,
+    /// It runs a release with a new data format, and serves only its status until it has the converted data.
+    Upgrading,
+    /// It runs a release with an old data format, as only a minority of the voters does.
+    OldRelease,
     /// It is connected, but completes no write.
     Stalled,
     /// It answers, but has lost the leader or a majority of the voters.
@@ -53,6 +61,11 @@ impl NodeState {
     /// Returns true if the node is known to do its part.
     pub fn is_up(self) -> bool {
         matches!(self, Self::Leader | Self::Follower | Self::Spare | Self::Behind | Self::Waiting)
+    }
+
+    /// Returns true if the node is in order, but an upgrade keeps it from doing its part.
+    pub fn is_held_by_upgrade(self) -> bool {
+        matches!(self, Self::Upgrading | Self::OldRelease)
     }
 
     /// Returns true if the node answers, but the cluster can't use it.
@@ -96,6 +109,8 @@ pub struct Health {
     pub failure_tolerance: usize,
     /// True if a majority is silent here, but may be working elsewhere. Only set for operators.
     pub may_be_cut_off: bool,
+    /// The progress of an upgrade to a new data format.
+    pub upgrade: Upgrade,
 }
 
 impl Health {
@@ -147,6 +162,21 @@ impl Health {
     /// Returns how many voters must store a change before it is committed.
     pub fn majority(&self) -> usize {
         self.voters() / 2 + 1
+    }
+
+    /// Returns the members that are in this state.
+    pub fn nodes_in(&self, state: NodeState) -> Vec<u64> {
+        self.nodes.iter().filter(|node| node.state == state).map(|node| node.number).collect()
+    }
+
+    /// Counts the voters that run the new release, but don't serve yet.
+    pub fn upgraded_voters(&self) -> usize {
+        self.nodes.iter().filter(|node| node.votes && node.state == NodeState::Upgrading).count()
+    }
+
+    /// Returns true if an upgrade has begun, but the nodes with the old format are still the majority.
+    pub fn serves_old_format(&self) -> bool {
+        !self.upgrade.old_nodes.is_empty() && self.nodes_in(NodeState::OldRelease).is_empty()
     }
 
     /// Returns the health of the same members once none of them answers.

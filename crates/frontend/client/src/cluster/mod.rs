@@ -2,18 +2,21 @@
 
 mod assess;
 mod health;
+mod upgrade;
 mod wording;
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use lectern_proto::v1::{
     self, ClusterTime, ConnectFailure, GetStatusResponse, MemberStanding, Membership, NodeRole, NodeStatus,
+    UpgradeStage,
 };
 
 use crate::{Client, ClientError};
 
 pub use assess::is_replicating;
 pub use health::{Condition, Health, NodeHealth, NodeState, PeerLink};
+pub use upgrade::Upgrade;
 
 /// How long after its start a node may still be unconnected to its peers.
 pub const CONNECTING_SECONDS: u64 = 3;
@@ -21,12 +24,12 @@ pub const CONNECTING_SECONDS: u64 = 3;
 /// The cluster's status, merged from its nodes' responses.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Cluster {
-    /// The leader, if a majority of voters report the same one.
+    /// The leader, if a majority of voters report the same one. Nodes that an upgrade keeps from serving don't count.
     pub leader: Option<u64>,
     /// The leader's term, or the highest reported term if there is no leader. During an election, the leader's term can
     /// be lower than a candidate's.
     pub term: u64,
-    /// The cluster's feature level, or 0 if no node reported it. Releases that don't support this level can't join.
+    /// The newest format of any node's data, or 0 if no node reported it.
     pub feature_level: u32,
     /// The name of the operator that the nodes authenticated this client as. Empty if the client isn't an operator.
     pub operator: String,
@@ -102,7 +105,8 @@ impl Cluster {
             // A node that was asked twice only counts once.
             reports.entry(own.node_id).or_insert_with(|| {
                 nodes.insert(own.node_id, Member { status: own.clone(), reachable: true });
-                (view.leader_id, view.term)
+                let serves = upgrade::stage(view) == UpgradeStage::Unspecified;
+                (if serves { view.leader_id } else { 0 }, view.term)
             });
         }
         let membership = newest_membership(views);
@@ -131,6 +135,9 @@ impl Cluster {
             broken_links: broken_links(views),
             views: views.iter().filter_map(|view| Some((view.self_.as_ref()?.node_id, view.clone()))).collect(),
         };
+        let upgrade = Upgrade::of(&cluster.views);
+        cluster.broken_links.retain(|(from, to), _| !upgrade.separates(*from, *to));
+
         let voters = cluster.voters();
         let mut counts: BTreeMap<(u64, u64), usize> = BTreeMap::new();
         for (_, report) in reports.into_iter().filter(|(number, _)| voters.contains(number)) {

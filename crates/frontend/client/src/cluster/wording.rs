@@ -1,5 +1,7 @@
 //! The words for the cluster's health, so that all programs tell the same story.
 
+use lectern_proto::v1::UpgradeStage;
+
 use super::{Condition, Health, NodeState};
 
 impl Condition {
@@ -12,6 +14,7 @@ impl Condition {
             Self::Electing => "electing",
             Self::Blocked => "blocked",
             Self::Stalled => "stalled",
+            Self::Upgrading => "upgrading",
             Self::NoMajority => "no_majority",
             Self::Partitioned => "partitioned",
             Self::Offline => "offline",
@@ -29,6 +32,8 @@ impl NodeState {
             Self::Behind => "catching up",
             Self::Waiting => "waiting",
             Self::Connecting => "connecting",
+            Self::Upgrading => "upgrading",
+            Self::OldRelease => "old release",
             Self::Stalled => "stalled",
             Self::CutOff => "cut off",
             Self::NoAnswer => "no answer",
@@ -73,6 +78,7 @@ impl Health {
             Condition::PacketsLost => "Large packets don't reach the leader".into(),
             Condition::Blocked => format!("No leader: no {noun} is ready to lead"),
             Condition::Stalled => format!("Stalled: {} can't save changes", self.stalled(noun)),
+            Condition::Upgrading => format!("Paused for an upgrade: {}", self.pause_reason(noun)),
             Condition::NoMajority => format!("No majority: {}", self.shortage(noun)),
             Condition::Partitioned => format!("No majority: the {noun}s can't reach each other"),
         })
@@ -83,6 +89,63 @@ impl Health {
         let broken = self.links.iter().filter(|link| link.is_broken);
         let pairs: Vec<String> = broken.map(|link| format!("{} and {}", link.ends[0], link.ends[1])).collect();
         (!pairs.is_empty()).then(|| format!("No working link between {}.", pairs.join(", or ")))
+    }
+
+    /// Tells an operator which nodes an upgrade holds back, unless [`Self::problem`] already says what it waits for.
+    pub fn upgrade_sentences(&self) -> Vec<String> {
+        let mut sentences = Vec::new();
+        if self.condition == Condition::Upgrading {
+            return sentences;
+        }
+
+        let upgrading = self.nodes_in(NodeState::Upgrading);
+        if self.serves_old_format() && !upgrading.is_empty() {
+            let next_step = match self.failure_tolerance {
+                0 => "Upgrading the next voter begins the pause.".into(),
+                more => format!("{more} more can be upgraded before the pause."),
+            };
+            sentences.push(format!("{} upgraded and waiting. {next_step}", subject("Node", &upgrading)));
+        } else if !upgrading.is_empty() {
+            sentences.push(format!("{} {}.", subject("Node", &upgrading), self.upgrading_activity()));
+        }
+
+        let old = self.nodes_in(NodeState::OldRelease);
+        if !old.is_empty() {
+            sentences.push(format!("{} still on the old release, and can't take part.", subject("Node", &old)));
+        }
+        sentences
+    }
+
+    fn upgrading_activity(&self) -> &'static str {
+        if self.upgrade.nodes_at(UpgradeStage::AwaitingMajority).is_empty() {
+            "copying the converted data"
+        } else {
+            "upgraded, and looking for a leader with the new release"
+        }
+    }
+
+    fn pause_reason(&self, noun: &str) -> String {
+        let converting = self.upgrade.nodes_at(UpgradeStage::Converting);
+        if !converting.is_empty() {
+            return format!("{} converting the data", subject(noun, &converting));
+        }
+        let copying = self.upgrade.nodes_at(UpgradeStage::Copying);
+        if !copying.is_empty() {
+            return format!("{} copying the converted data", subject(noun, &copying));
+        }
+        if !self.upgrade.nodes_at(UpgradeStage::AwaitingCopies).is_empty() {
+            return "a majority must confirm the converted data".into();
+        }
+
+        let upgraded = self.upgraded_voters();
+        if upgraded >= self.majority() {
+            return format!("the upgraded {noun}s are electing a leader");
+        }
+        format!(
+            "{} with the new release, and {}",
+            share_up(upgraded, self.voters(), self.voter_noun(noun)),
+            self.need()
+        )
     }
 
     fn count(&self, noun: &str) -> String {
@@ -116,10 +179,27 @@ impl Health {
     }
 
     fn shortage(&self, noun: &str) -> String {
-        let up = self.nodes.iter().filter(|node| node.votes && node.state != NodeState::Down).count();
-        let noun = if self.voters() == self.nodes.len() { noun } else { "voter" };
+        let is_missing = |state| matches!(state, NodeState::Down | NodeState::OldRelease);
+        let up = self.nodes.iter().filter(|node| node.votes && !is_missing(node.state)).count();
+        format!("{}, and {}", share_up(up, self.voters(), self.voter_noun(noun)), self.need())
+    }
+
+    fn voter_noun<'a>(&self, noun: &'a str) -> &'a str {
+        if self.voters() == self.nodes.len() { noun } else { "voter" }
+    }
+
+    fn need(&self) -> String {
         let verb = if self.majority() == 1 { "is" } else { "are" };
-        format!("{}, and {} {verb} needed", share_up(up, self.voters(), noun), self.majority())
+        format!("{} {verb} needed", self.majority())
+    }
+}
+
+/// Begins a sentence about some nodes, such as `node 2 is` or `nodes 1, 2 and 3 are`.
+fn subject(noun: &str, numbers: &[u64]) -> String {
+    let numbers: Vec<String> = numbers.iter().map(u64::to_string).collect();
+    match numbers.split_last() {
+        Some((last, others)) if !others.is_empty() => format!("{noun}s {} and {last} are", others.join(", ")),
+        _ => format!("{noun} {} is", numbers.concat()),
     }
 }
 

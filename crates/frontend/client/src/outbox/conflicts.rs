@@ -13,7 +13,7 @@ use crate::{Client, ClientError, Reason};
 pub(crate) async fn check_no_newer_work(client: &Client, item: &Queued) -> Result<(), ClientError> {
     let attempts = match list_attempts(client, item).await {
         // Ignore permanent errors here, because submitting the item will report the same error.
-        Err(error) if !error.is_transient() && !error.is_unknown_call() => return Ok(()),
+        Err(error) if !error.is_transient() => return Ok(()),
         attempts => attempts?,
     };
     let same = attempts.iter().rfind(|attempt| has_same_content(attempt, item));

@@ -149,7 +149,7 @@ impl Queued {
 pub fn is_cluster_unavailable(error: &ClientError) -> bool {
     match error {
         ClientError::Unreachable { reason, .. } => reason != Reason::Untrusted.as_str(),
-        ClientError::OutcomeUnknown { .. } | ClientError::UnknownCall { .. } => true,
+        ClientError::OutcomeUnknown { .. } => true,
         _ => false,
     }
 }

@@ -25,9 +25,6 @@ pub enum Part {
 
 /// Tells a student what to do about an attempt whose score is withheld.
 const WITHHELD_ADVICE: &str = "Fix that and submit again, if you can. Otherwise your grade comes from the staff.";
-/// Stands in for the reason, which servers before 0.8 keep from students.
-const UNREADABLE_ADVICE: &str =
-    "Your instructor was notified. If your code prints debugging output or exits early, fix that and submit again.";
 
 /// Fetches the check for one of a user's attempts. An empty `user` means the caller, and an `attempt` of 0 means the
 /// latest attempt.
@@ -93,10 +90,7 @@ pub fn score(report: &v1::CheckReport) -> String {
 
 /// Tells a student what happens to an attempt whose score is withheld. A run of the public tests is no attempt.
 pub fn advice(check: &v1::Check) -> Option<&'static str> {
-    if !check.unreadable {
-        return None;
-    }
-    if check.failure.is_empty() { Some(UNREADABLE_ADVICE) } else { (check.attempt > 0).then_some(WITHHELD_ADVICE) }
+    (check.unreadable && check.attempt > 0).then_some(WITHHELD_ADVICE)
 }
 
 /// Splits a check's result into parts, in display order. If several failed tests have the same output, such as a

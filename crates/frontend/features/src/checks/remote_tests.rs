@@ -31,13 +31,8 @@ impl RemoteRun {
         let request = v1::BeginPublicRunRequest { course, assignment: slug, files: declare(&files, &|_| {}).await? };
         // Call the client directly, so that the session doesn't record this request for a later retry. Repeating the
         // command should start a new test run instead of resuming this one.
-        let begun = session.client().call(request).await.map_err(|error| {
-            if error.is_unknown_call() {
-                let message = "the server is too old to run tests without a submission; submit your work to test it";
-                return Error::refused(Code::FailedPrecondition, Reason::WrongState, message);
-            }
-            error.with_advice("nothing was submitted; try again later")
-        })?;
+        let begun = session.client().call(request).await;
+        let begun = begun.map_err(|error| error.with_advice("nothing was submitted; try again later"))?;
         Ok(Self { assignment: assignment.clone(), files, upload: begun.upload.unwrap_or_default() })
     }
 

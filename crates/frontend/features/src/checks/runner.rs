@@ -10,9 +10,9 @@ use lectern_proto::v1;
 use lectern_session::{Error, Result};
 
 const PROGRAM: &str = "lectern-runner";
-/// Stands for `verify --record-tests`. An older runner ignores the variable, but would refuse the option.
+/// Stands for `verify --record-tests`.
 pub const RECORD_TESTS_VARIABLE: &str = "LECTERN_RECORD_TESTS";
-/// Stands for `try --trace`. An older runner ignores the variable, but would refuse the option.
+/// Stands for `try --trace`.
 pub const TRACE_VARIABLE: &str = "LECTERN_TRACE";
 
 /// The options that say how to run a folder's tests.

@@ -1,12 +1,12 @@
 //! Filters a command's list by course section, such as one lab group.
 //!
-//! The filtering is done by the client, so it works for every list and with older servers.
+//! The filtering is done by the client, so it works for every list.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use clap::Args;
 use lectern_client::{Code, Reason};
-use lectern_proto::{Release, v1};
+use lectern_proto::v1;
 use lectern_session::args::AssignmentRef;
 use lectern_session::{Error, Result, Session};
 use lectern_text as text;
@@ -140,16 +140,6 @@ impl SectionArg {
     pub fn empty_message(&self, otherwise: &'static str) -> &'static str {
         if self.section.is_some() { "Nothing in this section." } else { otherwise }
     }
-}
-
-/// Fails if the server is too old (before version 0.3) to restrict an assignment or announcement to certain sections.
-/// Such a server would ignore the restriction, and show the content to the whole course.
-pub async fn require_audiences(session: &Session) -> Result<()> {
-    if session.supports(Release::V0_3).await? {
-        return Ok(());
-    }
-    let message = "choosing sections needs a server of version 0.3 or later";
-    Err(Error::refused(Code::FailedPrecondition, Reason::WrongState, message))
 }
 
 /// Describes which sections something is for, such as `for Lab 101, Lab 102`. Returns `None` if `sections` is empty,

@@ -364,15 +364,16 @@ mod tests {
 
     #[test]
     fn shows_own_attempts_and_late_policy() {
-        let late = v1::LatePolicy { deduct: 1_000, interval: v1::LateInterval::Day.into(), floor: 0 };
+        let steps = vec![v1::LateStep { deduct: 1_000, every_seconds: 86_400, ..Default::default() }];
+        let rule = Some(v1::LateRule { steps, allowance: "late-days".into(), ..Default::default() });
+        let late_terms = Some(v1::LateTerms { rule, payers: vec![v1::LatePayer::default()], ..Default::default() });
         let mine = v1::MySubmissionState {
             attempts_used: 1,
             allowed_attempts: 3,
-            late_policy: Some(late),
             late_days_left: Some(2),
             ..Default::default()
         };
-        let shown = describe(&assignment(mine), "homework", 0);
+        let shown = describe(&v1::Assignment { late_terms, ..assignment(mine) }, "homework", 0);
         assert!(shown.contains("\nAttempts 1 of 3 used\nGroup    homework\n"), "{shown}");
         assert!(shown.contains("\nLate     2 late days left, then 10% off per day or part of a day\n"), "{shown}");
         let for_staff = describe(&v1::Assignment { mine: None, ..assignment(mine) }, "", 0);

@@ -89,7 +89,7 @@ mod tests {
         }
     }
 
-    /// Older servers, and tests that were set before, have no list.
+    /// Tests that were set before release 0.8.0 have no list.
     #[test]
     fn without_a_list_only_a_renamed_file_is_named() {
         let unlisted = assignment(&[]);

@@ -252,7 +252,7 @@ fn is_project(details: &v1::Assignment, unpacked: &[Unpacked]) -> bool {
 
 impl WorkFolder {
     /// Takes the assignment's current state into account. A clone's `.lectern.toml` is part of a commit, so it can't
-    /// say what only newer servers accept.
+    /// follow later changes.
     pub fn refresh(&mut self, details: &v1::Assignment) {
         self.starter.files_alone &= !is_project(details, &[]);
     }
@@ -442,7 +442,7 @@ mod tests {
 
         let code = ["main.py", "lib/a.py", "lib/b.py"];
         assert_eq!(select(code, "main.py", true), (3, true));
-        assert_eq!(select(code, "main.py", false), (1, false), "an older server takes no folders");
+        assert_eq!(select(code, "main.py", false), (1, false), "the assignment takes no folders");
 
         let data = ["main.py", "data/a.csv", "data/b.csv"];
         assert_eq!(select(data, "main.py", true), (1, false));

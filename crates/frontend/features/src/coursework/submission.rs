@@ -12,7 +12,7 @@ use crate::courses::material;
 use crate::coursework::transfer;
 use crate::deadlines::lateness;
 use crate::grading::rubric;
-use crate::grading::score_parts::{self, ScoreParts};
+use crate::grading::score_parts::ScoreParts;
 use crate::json;
 
 /// Fetches an attempt by `user`, or by the caller if `user` is empty. Attempt 0 selects the attempt that counts.
@@ -199,7 +199,7 @@ pub fn describe(submission: &v1::Submission) -> String {
             text::points(grade.points_possible)
         ));
         lines.extend(ScoreParts::of_grade(grade).sentence());
-        lines.extend(rubric::describe_marks(&grade.marks, score_parts::adjustment(grade)));
+        lines.extend(rubric::describe_marks(&grade.marks, grade.adjustment));
         if !grade.feedback.is_empty() {
             lines.push(text::clean_body(&grade.feedback));
         }

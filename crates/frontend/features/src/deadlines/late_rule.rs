@@ -136,9 +136,7 @@ pub fn describe_extensions(rule: &v1::LateRule) -> Option<String> {
 /// Describes what late work costs the student, such as `2 late days left, then 10% off per day or part of a day`.
 pub fn describe_for_student(assignment: &v1::Assignment) -> Option<String> {
     let mine = assignment.mine?;
-    let Some(terms) = &assignment.late_terms else {
-        return lateness::describe_penalty(mine.late_policy, mine.late_days_left);
-    };
+    let terms = assignment.late_terms.as_ref()?;
     let rule = terms.rule.as_ref().filter(|_| !terms.payers.is_empty())?;
     describe_cost(rule, mine.late_days_left.map(|left| format!("{} left", units(left, &rule.allowance))))
 }

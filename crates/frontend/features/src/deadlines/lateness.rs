@@ -49,19 +49,8 @@ pub fn penalty_warning(assignment: &AssignmentRef, response: &v1::GetAssignmentR
         return None;
     }
     let (at, ago) = (text::time(due), text::relative_time(due, response.now_ms));
-    if found.late_terms.is_some() {
-        let cost = late_rule::cost_at(found, response.now_ms, "Submitting now")?;
-        return Some(format!("{assignment} was due {at} ({ago}). {cost}"));
-    }
-    // A cluster below feature level 10 doesn't send `late_terms`, so describe its late policy instead of the exact
-    // cost.
-    let has_late_days = mine.late_days_left.is_some_and(|days| days > 0);
-    if !has_late_days && mine.late_policy.is_none_or(|policy| policy.deduct == 0) {
-        return None;
-    }
-    let consequence = if has_late_days { "uses late days" } else { "costs points" };
-    let cost = describe_penalty(mine.late_policy, mine.late_days_left)?;
-    Some(format!("{assignment} was due {at} ({ago}). Submitting now {consequence}: {cost}."))
+    let cost = late_rule::cost_at(found, response.now_ms, "Submitting now")?;
+    Some(format!("{assignment} was due {at} ({ago}). {cost}"))
 }
 
 #[cfg(test)]
@@ -91,30 +80,26 @@ mod tests {
 
     #[test]
     fn warns_only_when_penalty_applies() {
-        let late = v1::LatePolicy { deduct: 1_000, interval: v1::LateInterval::Day.into(), floor: 0 };
-        let mine = v1::MySubmissionState {
-            due_at_ms: Some(1_000),
-            late_policy: Some(late),
-            late_days_left: Some(3),
-            ..Default::default()
+        let steps = vec![v1::LateStep { deduct: 1_000, ..Default::default() }];
+        let rule = v1::LateRule { steps, allowance: "late-days".into(), ..Default::default() };
+        let warning_for = |mine, rule: &v1::LateRule, late_days| {
+            let payers = vec![v1::LatePayer { student: None, units: late_days }];
+            let late_terms = Some(v1::LateTerms { rule: Some(rule.clone()), payers, ..Default::default() });
+            let settings = Some(v1::AssignmentSettings { points_possible: 100_000, ..Default::default() });
+            let assignment = Some(v1::Assignment { mine: Some(mine), late_terms, settings, ..Default::default() });
+            penalty_warning(&"cs101/lab2".parse().unwrap(), &v1::GetAssignmentResponse { assignment, now_ms: 9_000 })
         };
-        let warning_for = |mine: v1::MySubmissionState, now_ms| {
-            let assignment = Some(v1::Assignment { mine: Some(mine), ..Default::default() });
-            penalty_warning(&"cs101/lab2".parse().unwrap(), &v1::GetAssignmentResponse { assignment, now_ms })
-        };
-        let question = warning_for(mine, 7_200_000).expect("a warning about spending a late day");
-        assert!(
-            question.contains("uses late days: 3 late days left, then 10% off per day or part of a day."),
-            "{question}"
-        );
-        let without_days = v1::MySubmissionState { late_days_left: Some(0), ..mine };
-        assert!(warning_for(without_days, 7_200_000).unwrap().contains("costs points"));
-        let free = v1::MySubmissionState { late_policy: None, late_days_left: None, ..mine };
-        let closed = v1::MySubmissionState { lock_at_ms: Some(2_000), ..mine };
-        let on_time = v1::MySubmissionState { submitted_at_ms: Some(500), ..mine };
-        assert_eq!(
-            [warning_for(mine, 500), warning_for(free, 9_000), warning_for(closed, 9_000), warning_for(on_time, 9_000)],
-            [const { None }; 4]
-        );
+
+        let late = v1::MySubmissionState { due_at_ms: Some(1_000), ..Default::default() };
+        assert!(warning_for(late, &rule, Some(3)).unwrap().contains("uses 1 late day (you have 3)."));
+        assert!(warning_for(late, &rule, Some(0)).unwrap().contains("costs up to 1 of 10 points."));
+        assert_eq!(warning_for(late, &v1::LateRule::default(), None), None);
+
+        let early = v1::MySubmissionState { due_at_ms: Some(10_000), ..late };
+        let closed = v1::MySubmissionState { lock_at_ms: Some(2_000), ..late };
+        let on_time = v1::MySubmissionState { submitted_at_ms: Some(500), ..late };
+        for mine in [early, closed, on_time] {
+            assert_eq!(warning_for(mine, &rule, Some(3)), None);
+        }
     }
 }

@@ -282,9 +282,9 @@ impl Lines {
     }
 }
 
-/// Returns true if a group's weight affects the course grade. Older servers don't say, so it is assumed to.
+/// Returns true if a group's weight affects the course grade.
 pub fn applies_weight(usage: GroupUse) -> bool {
-    matches!(usage, GroupUse::Total | GroupUse::Unspecified)
+    usage == GroupUse::Total
 }
 
 /// Returns a formula on one line, cleaned for the terminal.

@@ -19,7 +19,7 @@ pub async fn fetch(course: &str, assignment: &str, user: &str, session: &Session
     Ok(session.call(request).await?.scores)
 }
 
-/// Fetches the explanation of one score. Older servers have none.
+/// Fetches the explanation of one score. Returns `None` if the caller may not see it.
 pub async fn try_fetch(
     assignment: &AssignmentRef,
     user: &str,

@@ -101,7 +101,7 @@ pub fn feedback_sections(grade: &v1::Grade) -> Vec<(String, String)> {
         sections.push((heading, mark.comment.clone()));
     }
 
-    let adjustment = super::score_parts::adjustment(grade);
+    let adjustment = grade.adjustment;
     if adjustment != 0 {
         sections.push((format!("**Adjustment** {}", escape_markdown(&format_adjustment(adjustment))), String::new()));
     }

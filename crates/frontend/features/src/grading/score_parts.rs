@@ -75,13 +75,6 @@ impl fmt::Display for ScoreParts {
     }
 }
 
-/// Returns what the grader added to the rubric scores, without the curve.
-pub fn adjustment(grade: &v1::Grade) -> i64 {
-    // Servers of version 0.5 add the curve to it, and send no raw score.
-    let includes_curve = grade.raw_score.is_none() && !grade.marks.is_empty();
-    if includes_curve { grade.adjustment - grade.curve_points } else { grade.adjustment }
-}
-
 #[cfg(test)]
 mod tests {
     use lectern_proto::POINT;
@@ -105,15 +98,5 @@ mod tests {
         assert_eq!(sentence(grade(70, 0, 0)), None);
 
         assert_eq!(ScoreParts::of_grade(&grade(78, 0, 8)).with_score(), "78 (raw score 70, curve +8)");
-    }
-
-    #[test]
-    fn adjustment_omits_curve_on_any_server() {
-        let marked = v1::Grade { marks: vec![v1::CriterionMark::default()], ..grade(77, 0, 5) };
-        let from_0_5 = v1::Grade { adjustment: 7 * POINT, ..marked.clone() };
-        let from_0_6 = v1::Grade { adjustment: 2 * POINT, raw_score: Some(72 * POINT), ..marked };
-
-        assert_eq!([adjustment(&from_0_5), adjustment(&from_0_6)], [2 * POINT; 2]);
-        assert_eq!(adjustment(&grade(75, 0, 5)), 0, "a typed score has no adjustment");
     }
 }

@@ -2,7 +2,7 @@
 //! students who ask the same question.
 
 use clap::Args;
-use lectern_client::{ClientError, Code, Reason};
+use lectern_client::{Code, Reason};
 use lectern_proto::v1;
 use lectern_session::args::{NumberedArg, ScopeArg};
 use lectern_session::{Error, Result, Session, input};
@@ -56,7 +56,7 @@ pub async fn publish(args: PublishArgs, session: &Session) -> Result<()> {
     if answer.trim().is_empty() {
         return Err(Error::usage("the answer is empty; nothing was published"));
     }
-    let thread = check_published(session.call(request(course, assignment, question, answer.clone())).await?)?;
+    let thread = session.call(request(course, assignment, question, answer.clone())).await?.thread.unwrap_or_default();
     session.show(json::thread(&thread), || {
         let (course, number, answer) = (&thread.course_slug, thread.number, text::clean_body(answer.trim()));
         let note = super::threads::exam_note(&thread).map(|note| format!("\n\n{note}")).unwrap_or_default();
@@ -64,8 +64,7 @@ pub async fn publish(args: PublishArgs, session: &Session) -> Result<()> {
     })
 }
 
-/// Builds the request that publishes an answer. An older server ignores the answer. The request therefore sets no
-/// visibility, so that the question stays private on such a server.
+/// Builds the request that publishes an answer.
 pub fn request(course: String, assignment: String, question: String, answer: String) -> v1::CreateThreadRequest {
     v1::CreateThreadRequest {
         course,
@@ -75,20 +74,6 @@ pub fn request(course: String, assignment: String, question: String, answer: Str
         answer,
         ..Default::default()
     }
-}
-
-/// Returns the new thread. Fails if the server ignored the answer, which happens on servers that are too old to publish
-/// answers.
-pub fn check_published(response: v1::CreateThreadResponse) -> std::result::Result<v1::Thread, ClientError> {
-    let thread = response.thread.unwrap_or_default();
-    if thread.published {
-        return Ok(thread);
-    }
-    let message = format!(
-        "the server can't publish answers until it is upgraded; only the question was saved, for the staff, as {}/{}",
-        thread.course_slug, thread.number
-    );
-    Err(ClientError::refused(Code::FailedPrecondition, Reason::WrongState, message))
 }
 
 /// Returns the thread's last visible answer that was written or endorsed by staff.
@@ -128,13 +113,5 @@ mod tests {
         assert_eq!(find_name(&zoe, &["Why?", "Hi Zoë, it ends."]).as_deref(), Some("Zoë"));
         assert_eq!(find_name(&zoe, &["See /home/z.adel/a.py"]).as_deref(), Some("z.adel"));
         assert_eq!(find_name(&zoe, &["In Adelaide, de facto."]), None);
-    }
-
-    #[test]
-    fn fails_if_server_ignores_answer() {
-        let response =
-            |published| v1::CreateThreadResponse { thread: Some(v1::Thread { published, ..Default::default() }) };
-        assert!(check_published(response(true)).is_ok());
-        assert!(check_published(response(false)).unwrap_err().is_refused_for(Reason::WrongState));
     }
 }

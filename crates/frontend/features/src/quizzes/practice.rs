@@ -162,7 +162,7 @@ pub fn question_json(asked: &v1::PracticeQuestion) -> Value {
     })
 }
 
-/// Describes a practice question's difficulty. Older servers don't send it.
+/// Describes a practice question's difficulty.
 pub fn describe_difficulty(asked: &v1::PracticeQuestion) -> Option<String> {
     let reason = if asked.no_harder { ", no harder than your previous question" } else { "" };
     (asked.difficulty > 0).then(|| format!("difficulty {} of 5{reason}", asked.difficulty))

@@ -14,7 +14,7 @@ const MAX_DOTS: usize = 9;
 pub fn health_style(health: &Health, ctx: &RenderContext) -> Style {
     match health.condition {
         _ if health.is_whole() => ctx.theme.good,
-        Condition::Working | Condition::Electing => ctx.theme.warn,
+        Condition::Working | Condition::Electing | Condition::Upgrading => ctx.theme.warn,
         _ => ctx.theme.bad,
     }
 }
@@ -45,7 +45,11 @@ pub(super) fn dot(state: NodeState, ctx: &RenderContext) -> Span<'static> {
     let (up, down) = if ctx.glyphs == Glyphs::ASCII { ("*", "o") } else { ("●", "○") };
     let style = match state {
         NodeState::Leader | NodeState::Follower | NodeState::Spare => ctx.theme.good,
-        NodeState::Waiting | NodeState::Behind | NodeState::Connecting => ctx.theme.warn,
+        NodeState::Waiting
+        | NodeState::Behind
+        | NodeState::Connecting
+        | NodeState::Upgrading
+        | NodeState::OldRelease => ctx.theme.warn,
         NodeState::Stalled | NodeState::CutOff | NodeState::NoAnswer | NodeState::Down => ctx.theme.bad,
     };
     Span::styled(if state.is_up() { up } else { down }, style)
@@ -63,6 +67,7 @@ pub(crate) fn title_indicators(health: &Health, ctx: &RenderContext) -> [Line<'s
         Condition::Electing => "electing a leader".into(),
         Condition::Blocked => "no leader".into(),
         Condition::Stalled => "stalled".into(),
+        Condition::Upgrading => "upgrading".into(),
         Condition::NoMajority => format!("only {up} of {all} servers"),
         Condition::Partitioned => "no majority".into(),
         Condition::Offline => "offline".into(),
@@ -73,7 +78,11 @@ pub(crate) fn title_indicators(health: &Health, ctx: &RenderContext) -> [Line<'s
         let keeps_label = up == 0
             || matches!(
                 health.condition,
-                Condition::Stalled | Condition::Blocked | Condition::DisksFull | Condition::PacketsLost
+                Condition::Stalled
+                    | Condition::Blocked
+                    | Condition::Upgrading
+                    | Condition::DisksFull
+                    | Condition::PacketsLost
             );
         let short = if keeps_label { label.clone() } else { format!("{up}/{all} up") };
         return [Span::styled(label, style).into(), Span::styled(short, style).into()];

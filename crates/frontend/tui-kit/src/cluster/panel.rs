@@ -170,6 +170,7 @@ impl Panel<'_> {
         let row = |server: &NodeHealth| {
             let style = match server.state {
                 NodeState::Leader => ctx.theme.accent,
+                state if state.is_held_by_upgrade() => ctx.theme.warn,
                 state if !state.is_up() => ctx.theme.bad,
                 _ => ctx.theme.text,
             };

@@ -1,7 +1,7 @@
 //! Gets the cluster's status for the header and the dashboard.
 //!
 //! The header's status comes with the watch's heartbeats, which cost no call. An app only polls while the dashboard is
-//! open, or while no heartbeat brings a status: during an outage, before signing in, and with an older server.
+//! open, or while no heartbeat brings a status: during an outage, and before signing in.
 
 use std::hash::{BuildHasher as _, RandomState};
 use std::time::Duration;

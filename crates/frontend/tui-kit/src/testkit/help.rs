@@ -47,10 +47,9 @@ pub fn check_help(mut program: Command, help: &Help) {
     }
 }
 
-/// Asserts that the program still accepts every subcommand and option of the releases in the folder `released`.
+/// Asserts that the program still accepts every subcommand and option of the last release in the folder `released`.
 pub fn check_released_commands(program: &Command, released: &Path) {
-    let folders = released.read_dir().expect("the folder exists").flatten();
-    let rows: String = folders.filter_map(|it| std::fs::read_to_string(it.path().join("commands.tsv")).ok()).collect();
+    let rows = released_table(released, "commands.tsv");
     let prefix = format!("{}\t", program.get_name());
     let mut rows: BTreeSet<&str> = rows.lines().filter_map(|row| row.strip_prefix(&prefix)).collect();
     assert!(!rows.is_empty(), "no released commands were found");
@@ -59,6 +58,13 @@ pub fn check_released_commands(program: &Command, released: &Path) {
     assert!(!accepts(&mut program, "\t--never-released\t"), "an unknown option goes unnoticed");
     rows.retain(|row| !accepts(&mut program, row));
     assert!(rows.is_empty(), "these are gone: {rows:#?}");
+}
+
+/// Reads a table that only the last release in the folder `released` has.
+pub(super) fn released_table(released: &Path, name: &str) -> String {
+    let mut folders = released.read_dir().expect("the folder exists").flatten();
+    let table = folders.find_map(|folder| std::fs::read_to_string(folder.path().join(name)).ok());
+    table.unwrap_or_else(|| panic!("no release has {name}"))
 }
 
 /// Tries a row of `commands.tsv`, which has a subcommand, an option, and `value` if the option takes one.

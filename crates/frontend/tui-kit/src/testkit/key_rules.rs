@@ -64,33 +64,29 @@ pub(super) fn violations(scope: &Scope) -> Vec<String> {
     found
 }
 
-/// Asserts that a `keys.toml` with all keys of a release still loads, and binds each key to the same action.
+/// Asserts that a `keys.toml` with all keys of the last release still loads, and binds each key to the same action.
 /// `released` is the folder of the releases, and `program` a name such as `lectern-student`.
 pub fn check_released_keys(program: &str, scopes: &'static [Scope], released: &Path) {
-    let folders = released.read_dir().expect("the folder exists").flatten();
-    let tables: Vec<_> = folders.filter_map(|it| std::fs::read_to_string(it.path().join("keys.tsv")).ok()).collect();
-    assert!(!tables.is_empty(), "no released keys were found");
-    for table in &tables {
-        let mut bindings = BTreeMap::new();
-        for row in table.lines() {
-            let [owner, group, action, keys] = row.split('\t').collect::<Vec<_>>()[..] else { panic!("bad row {row}") };
-            if owner == program {
-                bindings.insert((group, action), keys.split(' ').collect::<Vec<_>>());
-            }
+    let table = super::help::released_table(released, "keys.tsv");
+    let mut bindings = BTreeMap::new();
+    for row in table.lines() {
+        let [owner, group, action, keys] = row.split('\t').collect::<Vec<_>>()[..] else { panic!("bad row {row}") };
+        if owner == program {
+            bindings.insert((group, action), keys.split(' ').collect::<Vec<_>>());
         }
-        assert!(!bindings.is_empty(), "{program} has no released keys");
-        let mut file = String::new();
-        for ((group, action), keys) in &bindings {
-            let _ = writeln!(file, "{group}.{action} = {keys:?}");
-        }
-        let keymap = Keymap::new(scopes, &file).unwrap_or_else(|error| panic!("{error}"));
-        for scope in scopes {
-            let actions = scope.all_groups().flat_map(|group| group.actions.iter().map(move |it| (group.name, it)));
-            for (group, action) in actions {
-                for key in bindings.get(&(group, action.name)).into_iter().flatten() {
-                    let chord: Chord = key.parse().expect("the keymap has parsed it");
-                    assert_eq!(keymap.action(scope, chord), Some(action), "`{key}` on {}", scope.name);
-                }
+    }
+    assert!(!bindings.is_empty(), "{program} has no released keys");
+    let mut file = String::new();
+    for ((group, action), keys) in &bindings {
+        let _ = writeln!(file, "{group}.{action} = {keys:?}");
+    }
+    let keymap = Keymap::new(scopes, &file).unwrap_or_else(|error| panic!("{error}"));
+    for scope in scopes {
+        let actions = scope.all_groups().flat_map(|group| group.actions.iter().map(move |it| (group.name, it)));
+        for (group, action) in actions {
+            for key in bindings.get(&(group, action.name)).into_iter().flatten() {
+                let chord: Chord = key.parse().expect("the keymap has parsed it");
+                assert_eq!(keymap.action(scope, chord), Some(action), "`{key}` on {}", scope.name);
             }
         }
     }

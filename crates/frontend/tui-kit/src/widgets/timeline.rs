@@ -29,7 +29,7 @@ pub fn mark(state: NodeState) -> Option<u64> {
     match state {
         NodeState::Leader => Some(LEADER),
         NodeState::Follower | NodeState::Spare | NodeState::Behind => Some(FOLLOWER),
-        NodeState::Waiting | NodeState::Connecting => Some(WAITING),
+        NodeState::Waiting | NodeState::Connecting | NodeState::Upgrading | NodeState::OldRelease => Some(WAITING),
         NodeState::Stalled => Some(STALLED),
         NodeState::CutOff => Some(CUT_OFF),
         NodeState::Down => Some(DOWN),

@@ -12,7 +12,7 @@ use lectern_proto::v1::{CourseState, EnrollmentType, ThreadVisibility};
 
 use crate::access::{enrollment, sections};
 use crate::store::prelude::*;
-use crate::store::{Store, StoreExt, StoreResult, levels, lookup, tables};
+use crate::store::{Store, StoreExt, StoreResult, lookup, tables};
 
 /// A student named in the title of a similarity case.
 struct Subject<'a> {
@@ -45,7 +45,7 @@ pub(crate) fn may_read(
 ) -> StoreResult<Option<bool>> {
     let Some([first, second]) = subjects(thread) else { return Ok(None) };
     let opening = store.get(tables::ThreadMessages, (&thread.thread_id, 1))?;
-    if store.is_below(levels::PRIVATE_CASES)? || !opening.is_some_and(|message| message.from_staff) {
+    if !opening.is_some_and(|message| message.from_staff) {
         return Ok(None);
     }
     Ok(Some(admin || (sees(store, thread, user_id, &first)? && sees(store, thread, user_id, &second)?)))

@@ -82,16 +82,6 @@ fn access_depends_on_current_sections() {
 }
 
 #[test]
-fn existing_case_is_restricted_after_upgrade() {
-    let mut class = class();
-    class.world.set_feature_level(9);
-    let case = open(&mut class, "ines", "ada and bob");
-    class.by("tom").reply(case, "I agree.").expect("release 0.2.0 accepts the reply");
-    class.world.raise_feature_level(levels::PRIVATE_CASES);
-    assert!(!reads(&class, "tom", case));
-}
-
-#[test]
 fn case_title_can_name_students_by_anonymous_number() {
     let mut class = class();
     let assignment = lookup::assignment(&class.world.store, class.course_id(), "hw1").unwrap().unwrap();

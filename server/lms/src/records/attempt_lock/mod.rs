@@ -15,7 +15,7 @@ use crate::records::dates::EffectiveDates;
 use crate::records::quizzes::quiz;
 use crate::records::{anonymous, dates, effective_attempt, extension, grade, team, team_dates, timed};
 use crate::store::prelude::*;
-use crate::store::{Order, Store, StoreExt, StoreResult, levels, limits, tables};
+use crate::store::{Order, Store, StoreExt, StoreResult, limits, tables};
 
 /// The reason why a student can no longer choose which attempt counts for their grade.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -34,7 +34,7 @@ pub(crate) fn of(
     user_id: &UserId,
     now_ms: i64,
 ) -> StoreResult<Option<Lock>> {
-    if store.is_below(levels::ATTEMPT_LOCK)? || quiz::is_quiz(assignment) {
+    if quiz::is_quiz(assignment) {
         return Ok(None);
     }
     if !posted_grades(store, assignment, user_id)?.is_empty() {
@@ -148,15 +148,10 @@ pub(crate) fn holds(
 }
 
 /// Returns true if an update to an assignment postpones its due or closing date.
-pub(crate) fn update_extends(
-    store: &dyn Store,
-    before: &AssignmentRecord,
-    after: &AssignmentRecord,
-    now_ms: i64,
-) -> StoreResult<bool> {
+pub(crate) fn update_extends(before: &AssignmentRecord, after: &AssignmentRecord, now_ms: i64) -> bool {
     let deadlines =
         |assignment: &AssignmentRecord| dates::configured_due_and_lock(assignment, &OverrideSettings::default());
-    Ok(store.is_at_least(levels::ATTEMPT_LOCK)? && is_postponed(deadlines(before), deadlines(after), now_ms))
+    is_postponed(deadlines(before), deadlines(after), now_ms)
 }
 
 /// Returns true if a change to an extension postpones a deadline or grants more attempts. `user_id` is empty for a
@@ -169,9 +164,6 @@ pub(crate) fn override_extends(
     after: OverrideSettings,
     now_ms: i64,
 ) -> StoreResult<bool> {
-    if store.is_below(levels::ATTEMPT_LOCK)? {
-        return Ok(false);
-    }
     let sections = if user_id.is_empty() {
         OverrideSettings::default()
     } else {
@@ -205,7 +197,7 @@ fn posted_grades(store: &dyn Store, assignment: &AssignmentRecord, user_id: &Use
 fn final_grades(store: &dyn Store, assignment: &AssignmentRecord, user_id: &UserId) -> StoreResult<Vec<GradeRecord>> {
     let post_manually = assignment.settings.as_ref().is_some_and(|settings| settings.post_manually);
     // Work within a student's own time always counts, even if the staff post early or reopen after posting.
-    if !post_manually || quiz::has_clock(assignment) || store.is_below(levels::ATTEMPT_LOCK)? {
+    if !post_manually || quiz::has_clock(assignment) {
         return Ok(Vec::new());
     }
     let mut grades = posted_grades(store, assignment, user_id)?;

@@ -91,16 +91,6 @@ fn staff_can_choose_attempt_after_posting() {
 }
 
 #[test]
-fn attempt_choice_stays_unlocked_at_feature_level_9() {
-    let mut checked = two_attempts(graded());
-    checked.class.world.set_feature_level(9);
-    post(&mut checked.class, &[], false);
-    assert_eq!(choose(&mut checked.class, "tom", "ada", 1).unwrap_err(), "WRONG_ROLE");
-    assert!(!choose(&mut checked.class, "ada", "", 1).unwrap().locked);
-    assert_eq!(resubmit(&mut checked, "7"), Some((7, 3)));
-}
-
-#[test]
 fn resubmitting_does_not_change_posted_checker_grade() {
     let mut checked = two_attempts(graded());
     post(&mut checked.class, &[], false);

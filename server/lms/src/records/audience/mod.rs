@@ -16,7 +16,7 @@ use crate::records::gradebook_rows::{Cell, CellContext, Row};
 use crate::records::quizzes::{attempt, quiz};
 use crate::records::{dates, extension, timed};
 use crate::store::prelude::*;
-use crate::store::{Store, StoreExt, StoreResult, levels, tables};
+use crate::store::{Store, StoreExt, StoreResult, tables};
 
 /// Whether an assignment applies to a student, based on the student's sections.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -90,7 +90,7 @@ pub(crate) fn is_shown(
         return Ok(true);
     }
     let mut cell = Row::read(store, assignment.course_id(), student.user_id())?.cell(assignment.number);
-    if !cell.posted && store.is_at_least(levels::REACH)? {
+    if !cell.posted {
         cell.score = None;
     }
     Ok(status(store, assignment, student, cell)? != Status::NotAssigned)
@@ -209,11 +209,10 @@ fn sections_when_due<'a>(
     if student.former_sections.last().is_some_and(|former| former.until_ms > published_at_ms) {
         let inherited = extension::inherited(store, assignment, student.user_id())?;
         let mut due_ms = dates::configured_due_and_lock(assignment, &inherited).0;
-        if store.is_at_least(levels::V0_4)? {
-            // The student's own due date may be earlier than that of their section.
-            let own = extension::of_student(store, assignment, student.user_id())?;
-            due_ms = due_ms.into_iter().chain(dates::configured_due_and_lock(assignment, &own).0).min();
-        }
+
+        // The student's own due date may be earlier than that of their section.
+        let own = extension::of_student(store, assignment, student.user_id())?;
+        due_ms = due_ms.into_iter().chain(dates::configured_due_and_lock(assignment, &own).0).min();
         if let Some(clock) = timed::clock(store, assignment, student.user_id())? {
             // Timed work is due when the student's own time ends.
             due_ms = due_ms.into_iter().chain(clock.completed_at_ms).min();

@@ -7,7 +7,6 @@ use crate::requests::course::{calendar, home};
 use crate::requests::coursework::assignments;
 use crate::requests::grading::grades;
 use crate::requests::messages::{announcements, notifications};
-use crate::store::levels;
 use crate::store::prelude::*;
 
 /// Returns a class with ada in section A and bob in section B. Missing work gets 0. The assignment `lab` is for A.
@@ -162,13 +161,6 @@ fn submission_list_names_an_excused_section() {
     let rows = class.ask("ines", &request).unwrap().submissions;
     let excused = rows.into_iter().filter(|row| row.excused).map(|row| row.submitter.unwrap().username);
     assert_eq!(excused.collect::<Vec<_>>(), ["ada"]);
-}
-
-#[test]
-fn excusing_section_is_refused_at_older_feature_level() {
-    let (mut class, _) = class();
-    class.world.set_feature_level(levels::AUDIENCES - 1);
-    assert_eq!(excuse(&mut class, "A").unwrap_err(), "INVALID_ARGUMENT");
 }
 
 #[test]

@@ -6,7 +6,7 @@ use lectern_proto::v1::{self, CheckerSettings};
 
 use crate::records::file;
 use crate::store::prelude::*;
-use crate::store::{Store, StoreExt, StoreResult, levels, tables};
+use crate::store::{Store, StoreExt, StoreResult, tables};
 
 /// Returns the assignment's checker, or `None` if it has never had one.
 pub(crate) fn of(store: &dyn Store, assignment: &AssignmentRecord) -> StoreResult<Option<CheckerRecord>> {
@@ -90,16 +90,6 @@ pub(crate) fn runner_file_ids(
     Ok([file_ids(store, assignment_id, record)?, approved_file_ids(store, assignment_id, record)?].concat())
 }
 
-/// Returns true if older runners must not run this version, because it has an image or an inherited approval. They
-/// would ignore the image, or give network access to files that nobody approved.
-pub(crate) fn needs_new_runner(
-    store: &dyn Store,
-    assignment_id: &AssignmentId,
-    record: &CheckerVersionRecord,
-) -> StoreResult<bool> {
-    Ok(!settings(record).image.is_empty() || version(store, assignment_id, record.bundle)?.approved_bundle != 0)
-}
-
 /// Converts a checker version to the form sent to runners. That form omits users and timestamps.
 pub(crate) fn to_runner(
     store: &dyn Store,
@@ -109,8 +99,7 @@ pub(crate) fn to_runner(
 ) -> StoreResult<v1::Checker> {
     let assignment_id = assignment.id();
     let mut files = file::file_refs(store, &file_ids(store, assignment_id, version)?)?;
-    let has_samples = store.is_at_least(levels::PREPARATION)?;
-    let samples = files.iter().position(|file| has_samples && file.name == CHECKER_SAMPLES).map(|at| files.remove(at));
+    let samples = files.iter().position(|file| file.name == CHECKER_SAMPLES).map(|at| files.remove(at));
     Ok(v1::Checker {
         course_slug: course_slug.into(),
         assignment_slug: assignment.slug.clone(),

@@ -9,14 +9,12 @@ use crate::records::checks::{checker, queue};
 use crate::records::file;
 use crate::store::prelude::*;
 use crate::store::tables::{self, Key, Table};
-use crate::store::{Order, Store, StoreExt, StoreResult, levels, lookup};
+use crate::store::{Order, Store, StoreExt, StoreResult, lookup};
 
 /// How long a run of the public tests counts towards the user's daily quota.
 pub(crate) const QUOTA_WINDOW_MS: i64 = 24 * 60 * 60 * 1000;
 /// The maximum number of rows to count in each queue when calculating a run's position.
 const MAX_COUNTED: usize = 1_000;
-/// The maximum number of queue rows to scan for a run that an older runner (without image support) can handle.
-const MAX_SKIPPED: usize = 50;
 
 /// Looks up a run by id.
 pub(crate) fn find(store: &dyn Store, run_id: &str) -> StoreResult<Option<PublicRunRecord>> {
@@ -46,29 +44,19 @@ pub(crate) fn per_day(settings: &CheckerSettings) -> u32 {
     settings.runs_per_day.unwrap_or(DEFAULT_RUNS_PER_DAY)
 }
 
-/// Returns the run that has waited longest. `prepares` is false for older runners, which don't support images. For
-/// them, runs that need an image are skipped.
-pub(crate) fn next(store: &dyn Store, prepares: bool) -> StoreResult<Option<PublicRunRecord>> {
-    let limit = if prepares { 1 } else { MAX_SKIPPED };
-    for (key, _) in store.range(Table::PublicRunQueue, &[], None, Order::Ascending, limit)? {
-        let (_, run_id) = tables::PublicRunQueue.parts(&key);
-        let Some(run) = find(store, run_id)? else { continue };
-        let record = store.get(tables::Checkers, run.assignment_id())?.unwrap_or_default();
-        if prepares || checker::settings(&checker::newest(store, &record)?).image.is_empty() {
-            return Ok(Some(run));
-        }
-    }
-    Ok(None)
+/// Returns the run that has waited longest.
+pub(crate) fn next(store: &dyn Store) -> StoreResult<Option<PublicRunRecord>> {
+    let Some((key, _)) = store.range(Table::PublicRunQueue, &[], None, Order::Ascending, 1)?.pop() else {
+        return Ok(None);
+    };
+    let (_, run_id) = tables::PublicRunQueue.parts(&key);
+    find(store, run_id)
 }
 
 /// Returns the number of checks and other public runs that are queued ahead of `run`.
 pub(crate) fn count_ahead(store: &dyn Store, run: &PublicRunRecord) -> StoreResult<u32> {
     let own = tables::PublicRunQueue.key(queue_key(run));
-    let checks = if store.is_at_least(levels::V0_7)? {
-        queue::count_newest(store, MAX_COUNTED)?
-    } else {
-        store.range(Table::CheckQueue, &[], None, Order::Ascending, MAX_COUNTED)?.len()
-    };
+    let checks = queue::count_newest(store, MAX_COUNTED)?;
     let runs = store.range(Table::PublicRunQueue, &[], Some(&own[..]), Order::Ascending, MAX_COUNTED)?.len();
     Ok(u32::try_from(checks + runs).unwrap_or(u32::MAX))
 }

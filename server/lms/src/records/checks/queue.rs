@@ -82,11 +82,9 @@ pub(crate) enum Next {
 }
 
 /// Returns the next check. Checks for which `skip` returns true are left for other runners. Reads at most `row_budget`
-/// rows, and reduces the budget by the number of rows read. `prepares` is false for older runners, which don't support
-/// images or inherited approvals.
+/// rows, and reduces the budget by the number of rows read.
 pub(crate) fn next(
     store: &dyn Store,
-    prepares: bool,
     skip: impl Fn(&CheckRecord) -> bool,
     row_budget: &mut usize,
 ) -> StoreResult<Option<Next>> {
@@ -96,7 +94,7 @@ pub(crate) fn next(
         // Start after the course that was served last, then wrap around.
         let middle = prefix_end(&tables::CheckQueue.prefix((class, &*last_course_id))).unwrap_or_else(|| end.clone());
         for (from, to) in [(&middle, &end), (&begin, &middle)] {
-            if let Some(found) = next_between(store, (from, to), prepares, &skip, row_budget)? {
+            if let Some(found) = next_between(store, (from, to), &skip, row_budget)? {
                 return Ok(Some(found));
             }
         }
@@ -107,12 +105,11 @@ pub(crate) fn next(
 /// Returns the next check that is a student's newest attempt. The arguments are those of [`next`].
 pub(crate) fn next_newest(
     store: &dyn Store,
-    prepares: bool,
     skip: impl Fn(&CheckRecord) -> bool,
     mut row_budget: usize,
 ) -> StoreResult<Option<Next>> {
     for lane in newest_lanes(store)? {
-        if let Some(found) = next_between(store, (&lane.start, &lane.end), prepares, &skip, &mut row_budget)? {
+        if let Some(found) = next_between(store, (&lane.start, &lane.end), &skip, &mut row_budget)? {
             return Ok(Some(found));
         }
     }
@@ -147,7 +144,6 @@ fn newest_lanes(store: &dyn Store) -> StoreResult<Vec<Range<Vec<u8>>>> {
 fn next_between(
     store: &dyn Store,
     (from, to): (&[u8], &[u8]),
-    prepares: bool,
     skip: &impl Fn(&CheckRecord) -> bool,
     row_budget: &mut usize,
 ) -> StoreResult<Option<Next>> {
@@ -165,7 +161,7 @@ fn next_between(
                 if checker::is_held_back(&checker_record, &version) {
                     return Ok(Some(Next::HeldBack(check)));
                 }
-                if !skip(&check) && (prepares || !checker::needs_new_runner(store, check.assignment_id(), &version)?) {
+                if !skip(&check) {
                     return Ok(Some(Next::Ready(check)));
                 }
             }

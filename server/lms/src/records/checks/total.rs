@@ -4,17 +4,12 @@
 //! result stores the total that applied when the result arrived. A new total therefore changes existing grades only
 //! after a rerun.
 
-use std::collections::BTreeSet;
-
 use lectern_proto::internal::v1::{CheckRecord, CheckerVersionRecord};
 use lectern_proto::v1::TotalSource;
 
-use crate::records::checks::{check, checker};
+use crate::records::checks::checker;
 use crate::store::prelude::*;
-use crate::store::{Order, Store, StoreExt, StoreResult, tables};
-
-/// The maximum number of attempts to scan when looking for results that were stored before totals were recorded.
-const MAX_ATTEMPTS_SEARCHED: usize = 20_000;
+use crate::store::{Store, StoreResult};
 
 /// Returns the total for a check's score: the 10 in "7 out of 10".
 pub(crate) fn of_check(check: &CheckRecord) -> i64 {
@@ -41,19 +36,5 @@ pub(crate) fn largest_max_score(
     assignment_id: &AssignmentId,
     version: &CheckerVersionRecord,
 ) -> StoreResult<i64> {
-    if let Some(largest) = checker::version(store, assignment_id, version.bundle)?.largest_max_score {
-        return Ok(largest);
-    }
-    // Below feature level 10, the highest maximum score wasn't recorded, so find it by scanning the results.
-    let prefix = assignment_id;
-    let versions = store.records(tables::CheckerVersions, prefix, None, Order::Ascending, usize::MAX)?;
-    let same_files: BTreeSet<u32> =
-        versions.iter().filter(|(_, other)| other.bundle == version.bundle).map(|(_, other)| other.version).collect();
-    let mut largest = 0;
-    for row in store.scan(tables::CheckedAttempts, prefix, MAX_ATTEMPTS_SEARCHED)? {
-        if let Some(check) = check(store, &row.check_id)?.filter(|check| same_files.contains(&check.version)) {
-            largest = largest.max(check.max_score);
-        }
-    }
-    Ok(largest)
+    Ok(checker::version(store, assignment_id, version.bundle)?.largest_max_score())
 }

@@ -6,7 +6,7 @@ use lectern_proto::v1::{CheckScores, CheckState, Counted, CountsBecause};
 use crate::records::checks::{check, checker, of_attempt};
 use crate::records::grade;
 use crate::store::prelude::*;
-use crate::store::{Store, StoreExt, StoreResult, levels, tables};
+use crate::store::{Store, StoreExt, StoreResult, tables};
 
 /// Returns true if a runner has withheld the check's score, because the run says nothing about the work.
 pub(crate) fn is_withheld(check: &CheckRecord) -> bool {
@@ -22,7 +22,7 @@ pub(crate) fn forfeits_points_for_submitting(
     attempt: u32,
 ) -> StoreResult<bool> {
     let gives_points = assignment.settings.as_ref().is_some_and(|settings| settings.points_for_submitting);
-    if !gives_points || !store.is_at_least(levels::WITHHELD_SCORES)? {
+    if !gives_points {
         return Ok(false);
     }
     Ok(grading_check(store, assignment, user_id, attempt)?.is_some_and(|check| is_withheld(&check)))

@@ -6,9 +6,9 @@
 //! Rows don't store anything that depends on the clock or on dates, such as whether work is missing.
 
 use lectern_grading::Mark;
-use lectern_proto::internal::v1::{GradeRecord, GradebookRowRecord, SubmissionRecord};
+use lectern_proto::internal::v1::{GradeRecord, GradebookRowRecord};
 
-use crate::records::{grade, lateness};
+use crate::records::grade;
 use crate::store::prelude::*;
 use crate::store::tables::{self, Table};
 use crate::store::{Store, StoreError, StoreExt, StoreResult};
@@ -43,7 +43,7 @@ pub(crate) struct Cell {
     pub wants_late_days: bool,
     /// Whether the work is late, but its late days make it count as on time.
     pub paid_on_time: bool,
-    /// Whether the score is for missing work. Never set for a grade from below feature level 10.
+    /// Whether the score is for missing work. Never set for a grade from before release 0.3.
     pub missing: bool,
     pub attempts: u32,
     pub graded_attempt: u32,
@@ -100,12 +100,6 @@ impl Cell {
     pub(crate) fn clear_grade(&mut self) {
         *self = Self { score: None, posted: false, late_waived: false, graded_attempt: 0, grade_revision: 0, ..*self };
         (self.frozen, self.missing) = (false, false);
-    }
-
-    /// Updates the cell from the attempt that counts.
-    pub(crate) fn set_counted_attempt(&mut self, submission: &SubmissionRecord) {
-        self.late = lateness::is_late(submission);
-        self.late_days = submission.late_days;
     }
 }
 

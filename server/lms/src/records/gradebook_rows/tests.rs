@@ -41,7 +41,8 @@ fn expected_cell(store: &dyn Store, assignment_id: &str, user_id: &str) -> Cell 
     let effective = effective_attempt::of(store, AssignmentId::new(assignment_id), UserId::new(user_id)).unwrap();
     cell.attempts = effective.attempts;
     if let Some(counted) = effective.submission {
-        cell.set_counted_attempt(&counted);
+        cell.late = crate::records::lateness::is_late(&counted);
+        cell.late_days = counted.late_days;
         cell.needs_grading = store.contains(tables::NeedsGrading, key).unwrap();
     }
     cell

@@ -1,7 +1,7 @@
 //! Applies a course's late policy: how many late days a submission spends, and how much is deducted from its grade.
 //!
-//! The functions that spend days and calculate deductions apply below feature level 10 (`rules/level9/`). From that level,
-//! `rules/settle/` derives both.
+//! `rules/settle/` derives both for a grade. The functions here that spend days and calculate deductions serve the ranking
+//! of test results, and grades from before release 0.3.
 
 use lectern_grading::late::{self, HOUR_MS, LateRule};
 use lectern_proto::internal::v1::{AssignmentRecord, GradeRecord, JudgementRecord, SubmissionRecord, Words};

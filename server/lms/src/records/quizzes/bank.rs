@@ -10,7 +10,7 @@ use crate::access::actor::CourseAccess;
 use crate::store::phrases::because;
 use crate::store::prelude::*;
 use crate::store::refusal::Result;
-use crate::store::{Store, StoreExt, StoreResult, levels, tables};
+use crate::store::{Store, StoreExt, StoreResult, tables};
 
 /// Returns whether a question has the given topic and difficulty. An empty topic or a difficulty of 0 matches any
 /// question.
@@ -27,12 +27,10 @@ pub(crate) fn is_in_pool(item: &ItemRecord, pool: &ItemPool) -> bool {
 
 /// Returns the topics of a question that count for mastery. An import gives both `loops` and `python/loops`. They are one
 /// subject, so an answer isn't shared between them.
-pub(crate) fn mastery_topics(store: &dyn Store, topics: &[String]) -> StoreResult<Vec<String>> {
+pub(crate) fn mastery_topics(topics: &[String]) -> Vec<String> {
     let mut counted = topics.to_vec();
-    if store.is_at_least(levels::V0_6)? {
-        counted.retain(|topic| !topics.iter().any(|name| topic.ends_with(&format!("/{name}"))));
-    }
-    Ok(counted)
+    counted.retain(|topic| !topics.iter().any(|name| topic.ends_with(&format!("/{name}"))));
+    counted
 }
 
 /// Returns the question with the given number in the course's question bank.

@@ -74,7 +74,7 @@ mod tests {
     use crate::testing::World;
 
     fn draw(index: u64, user_id: &str) -> Vec<u32> {
-        let context = Context { index, term: 3, now_ms: 0, unconfirmed_at_ms: None, feature_level: 0 };
+        let context = Context { index, term: 3, now_ms: 0, unconfirmed_at_ms: None };
         Draw::new(&MemoryStore::default(), &context, AssignmentId::new("quiz"), UserId::new(user_id), 1)
             .unwrap()
             .choose((1..=10).collect(), 4)
@@ -94,7 +94,7 @@ mod tests {
         let mut draw_with = |salt: u8| -> Vec<u32> {
             let (key_id, public_key, salt) = ("k".into(), vec![1; 32], vec![salt; 32]);
             world.send("", SetReceiptKey { key_id, public_key, salt, ..SetReceiptKey::default() }).unwrap();
-            let context = Context { index: 7, term: 3, now_ms: 0, unconfirmed_at_ms: None, feature_level: 0 };
+            let context = Context { index: 7, term: 3, now_ms: 0, unconfirmed_at_ms: None };
             Draw::new(&world.store, &context, AssignmentId::new("quiz"), UserId::new("ada"), 1)
                 .unwrap()
                 .choose((1..=20).collect(), 20)

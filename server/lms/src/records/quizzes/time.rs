@@ -7,7 +7,7 @@ use crate::records::dates::{self, EffectiveDates};
 use crate::records::extension;
 use crate::records::quizzes::quiz;
 use crate::store::prelude::*;
-use crate::store::{Store, StoreExt, StoreResult, levels, tables};
+use crate::store::{Store, StoreExt, StoreResult, tables};
 
 /// Returns when an attempt ends, or `None` if it has no deadline. The attempt ends at the time limit or the closing
 /// date, whichever comes first. Extra time and outages postpone the end. A reopened attempt has its own time instead.
@@ -102,7 +102,6 @@ pub(crate) fn submitted_at(
 ) -> StoreResult<i64> {
     let was_left_open = attempt.timed_out
         && attempt.continuation.is_none()
-        && store.is_at_least(levels::V0_4)?
         && dates_for_lateness(store, course, assignment, attempt, ended_ms)?.is_late(ended_ms);
     Ok(if was_left_open { last_answer_ms(attempt).min(ended_ms) } else { ended_ms })
 }

@@ -9,7 +9,7 @@ use lectern_proto::v1::{self, Criterion, Scoring};
 use crate::records::marking;
 use crate::records::quizzes::{bank, quiz};
 use crate::store::prelude::*;
-use crate::store::{Store, StoreExt, StoreResult, levels, tables};
+use crate::store::{Store, StoreExt, StoreResult, tables};
 
 /// Returns a quiz attempt if it has written answers for a person to grade.
 pub(crate) fn attempt(
@@ -18,7 +18,7 @@ pub(crate) fn attempt(
     user_id: &UserId,
     attempt: u32,
 ) -> StoreResult<Option<QuizAttemptRecord>> {
-    if attempt == 0 || !quiz::is_quiz(assignment) || store.is_below(levels::WRITTEN_ANSWERS)? {
+    if attempt == 0 || !quiz::is_quiz(assignment) {
         return Ok(None);
     }
     let record = store.get(tables::QuizAttempts, (assignment.id(), user_id, attempt))?;

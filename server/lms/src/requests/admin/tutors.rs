@@ -26,7 +26,7 @@ use crate::rules::quizzes::exams;
 use crate::store::phrases::because;
 use crate::store::prelude::*;
 use crate::store::refusal::{Result, refuse};
-use crate::store::{Order, StoreExt, levels, lookup, tables, validate};
+use crate::store::{Order, StoreExt, lookup, tables, validate};
 
 /// The maximum number of tutors that `list_tutors` returns.
 const MAX_TUTORS: usize = 64;
@@ -132,11 +132,11 @@ pub fn prepare_answer(view: &View<'_>, request: &PrepareAnswerRequest) -> Result
         announcements: announcements::list_announcements(view, &announcements_request)?.announcements,
         staff_answers: threads::staff_answers::for_tutor(view, &access, &assignments.assignments)?,
         total: if access.is_student() { grades::list_my_grades(view, &grades_request)?.total } else { None },
-        records_confidence: view.store.is_at_least(levels::ADAPTIVE_TUTOR)?,
+        records_confidence: true,
         mistakes: quizzes::practice::mistakes::for_tutor(view, &access)?,
         now_ms: view.now_ms,
         tutor_mode: access.course.tutor_mode,
-        records_topic: view.store.is_at_least(levels::V0_5)?,
+        records_topic: true,
         own_work: threads::own_work::for_tutor(view, &access, &assignments.assignments, assignment.as_ref())?,
         thread,
         mastery: Some(quizzes::list_mastery(view, &mastery_request)?),

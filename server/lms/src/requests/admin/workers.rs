@@ -99,7 +99,9 @@ fn worker_status(store: &dyn Store, record: UserRecord, now_ms: i64) -> Result<O
         let latest = processes.into_iter().max_by_key(|process| process.seen_at_ms);
         if let Some(process) = latest.filter(|process| process.seen_at_ms + leases::REASSIGN_AFTER_MS > now_ms) {
             status.running = true;
-            status.pause_reason = process.pause.map(|pause| pause.reason).unwrap_or_default();
+            let pause = process.pause.unwrap_or_default();
+            status.pause_reason = pause.reason;
+            status.has_other_format = pause.has_other_format;
         }
     }
     Ok(Some(status))

@@ -21,7 +21,7 @@ use crate::rules::stored_files;
 use crate::store::phrases::because;
 use crate::store::prelude::*;
 use crate::store::refusal::{Result, refuse};
-use crate::store::{Store, StoreExt, StoreResult, levels, tables};
+use crate::store::{Store, StoreExt, StoreResult, tables};
 
 /// The maximum total size of a public run's files. These files don't count towards storage quotas, so they can't use up
 /// the space that a student needs for submissions.
@@ -191,13 +191,8 @@ fn leased(store: &dyn Store, runner_id: &UserId) -> StoreResult<Vec<PublicRunRec
 ///
 /// To leave room for submissions, public runs fill at most half of a process's slots. They never take the last idle
 /// slot, unless the process has only one slot in total.
-pub(super) fn next_for(
-    view: &View<'_>,
-    process: &str,
-    prepares: bool,
-    free: usize,
-) -> StoreResult<Option<PublicRunRecord>> {
-    let Some(next) = public_run::next(view.store, prepares)? else { return Ok(None) };
+pub(super) fn next_for(view: &View<'_>, process: &str, free: usize) -> StoreResult<Option<PublicRunRecord>> {
+    let Some(next) = public_run::next(view.store)? else { return Ok(None) };
     let has_room = free > count_runs(view, process)? && (free > 1 || count_checks(view, process)? == 0);
     Ok(has_room.then_some(next))
 }
@@ -206,13 +201,8 @@ pub(super) fn next_for(
 ///
 /// It may take the last of the `free` slots, which wouldn't stay idle anyway. Public runs still stop at half of the
 /// process's slots, because a superseded attempt may be the one that counts.
-pub(super) fn next_overtaking(
-    view: &View<'_>,
-    process: &str,
-    prepares: bool,
-    free: usize,
-) -> StoreResult<Option<PublicRunRecord>> {
-    let Some(next) = public_run::next(view.store, prepares)? else { return Ok(None) };
+pub(super) fn next_overtaking(view: &View<'_>, process: &str, free: usize) -> StoreResult<Option<PublicRunRecord>> {
+    let Some(next) = public_run::next(view.store)? else { return Ok(None) };
     let has_room = free + count_checks(view, process)? > count_runs(view, process)?;
     Ok(has_room.then_some(next))
 }
@@ -234,10 +224,10 @@ fn count_checks(view: &View<'_>, process: &str) -> StoreResult<usize> {
 }
 
 /// Leases waiting public runs to a runner process that has `free` idle slots.
-pub(super) fn lease(tx: &mut Tx<'_, '_>, process: &str, prepares: bool, free: usize) -> StoreResult<Vec<CheckLease>> {
+pub(super) fn lease(tx: &mut Tx<'_, '_>, process: &str, free: usize) -> StoreResult<Vec<CheckLease>> {
     let mut granted = Vec::new();
     for _ in 0..free {
-        let Some(run) = next_for(&tx.view(), process, prepares, free - granted.len())? else { break };
+        let Some(run) = next_for(&tx.view(), process, free - granted.len())? else { break };
         granted.extend(public_runs::grant(tx, run, process)?);
     }
     Ok(granted)
@@ -265,7 +255,7 @@ pub(super) fn record_report(tx: &mut Tx<'_, '_>, request: &v1::ReportCheckReques
     }
 
     let failure = report::truncate_reason(&request.failure);
-    if request.unreadable && request.report.is_none() && tx.is_at_least(levels::V0_7) {
+    if request.unreadable && request.report.is_none() {
         public_runs::end_unreadable(tx, run, failure)?;
     } else {
         public_runs::end_lease(tx, run, request.report.as_ref(), failure)?;

@@ -18,7 +18,7 @@ use crate::store::paging::PAGE_BYTES;
 use crate::store::phrases::because;
 use crate::store::prelude::*;
 use crate::store::refusal::{Result, refuse};
-use crate::store::{Order, Store, StoreExt, StoreResult, levels, lookup, tables, validate};
+use crate::store::{Order, Store, StoreExt, StoreResult, lookup, tables, validate};
 
 /// The maximum number of checks leased in one request.
 const MAX_LEASES_PER_REQUEST: usize = 16;
@@ -65,15 +65,15 @@ pub fn lease_needs_write(view: &View<'_>, request: &v1::LeaseChecksRequest, idem
     {
         return Ok(true);
     }
-    let has_capacity = request.most > 0 && runner.check_ids.len() < MAX_LEASES_PER_ACCOUNT;
+    let has_capacity = request.pause.is_none() && request.most > 0 && runner.check_ids.len() < MAX_LEASES_PER_ACCOUNT;
     let alive = processes_seen_since(view.store, view.now_ms - leases::REASSIGN_AFTER_MS)?;
     let (should_skip, mut scan_budget) =
         (|check: &CheckRecord| should_leave_to_others(check, &request.process, &alive), MAX_ROWS_SCANNED);
     let free = MAX_LEASES_PER_REQUEST.min(request.most as usize);
     Ok(has_capacity
-        && (queue::next(view.store, request.prepares, should_skip, &mut scan_budget)?.is_some()
+        && (queue::next(view.store, should_skip, &mut scan_budget)?.is_some()
             || (request.prepares && !trials::waiting(view.store, &alive, view.now_ms)?.is_empty())
-            || public_runs::next_for(view, &request.process, request.prepares, free)?.is_some()))
+            || public_runs::next_for(view, &request.process, free)?.is_some()))
 }
 
 /// Leases queued checks to a runner. Each lease expires after a limited time.
@@ -82,11 +82,11 @@ pub(crate) fn lease_checks(tx: &mut Tx<'_, '_>, request: &v1::LeaseChecksRequest
     let process = validate::line("process", &request.process)?;
     leases::forget_processes(tx, &request.ended)?;
     public_runs::forget_processes(tx, &request.ended)?;
-    let has_pauses = tx.is_at_least(levels::RUNNER_PAUSES);
-    let pause = request.pause.as_ref().filter(|_| has_pauses).map(|pause| RunnerPauseRecord {
+    let pause = request.pause.as_ref().map(|pause| RunnerPauseRecord {
         reason: report::truncate_reason(&pause.reason).into(),
         remaining_ms: pause.remaining_ms,
         runner_user_id: tx.actor.user_id().into(),
+        has_other_format: pause.has_other_format,
     });
     let is_paused = pause.is_some();
     let runner = leases::record_poll(tx, &process, pause)?;
@@ -103,28 +103,20 @@ pub(crate) fn lease_checks(tx: &mut Tx<'_, '_>, request: &v1::LeaseChecksRequest
     if request.prepares && max_leases > 0 {
         waiting_trials = trials::waiting(&*tx.store, &alive, tx.now_ms())?;
     }
-    // Before release 0.6, the oldest trial went ahead of every course's checks.
-    if tx.is_below(levels::V0_6)
-        && let Some(oldest) = std::mem::take(&mut waiting_trials).into_iter().next()
-    {
-        granted.extend(trials::lease(tx, oldest, &process)?);
-    }
 
     let should_skip = |check: &CheckRecord| should_leave_to_others(check, &process, &alive);
     while granted.len() < max_leases && bytes < PAGE_BYTES {
-        let mut next = queue::next(&*tx.store, request.prepares, should_skip, &mut scan_budget)?;
+        let mut next = queue::next(&*tx.store, should_skip, &mut scan_budget)?;
         if let Some(trial) = trials::take_turn(tx, &mut waiting_trials, next.as_ref())? {
             granted.extend(trials::lease(tx, trial, &process)?);
             continue;
         }
 
         // A student is waiting for a public run, so only the newest attempts of other courses go before it.
-        if tx.is_at_least(levels::V0_7)
-            && matches!(&next, Some(Next::Ready(check)) if !queue::is_newest(check))
-            && let Some(run) =
-                public_runs::next_overtaking(&tx.view(), &process, request.prepares, max_leases - granted.len())?
+        if matches!(&next, Some(Next::Ready(check)) if !queue::is_newest(check))
+            && let Some(run) = public_runs::next_overtaking(&tx.view(), &process, max_leases - granted.len())?
         {
-            next = queue::next_newest(&*tx.store, request.prepares, should_skip, MAX_ROWS_SCANNED)?;
+            next = queue::next_newest(&*tx.store, should_skip, MAX_ROWS_SCANNED)?;
             if next.is_none() {
                 granted.extend(grant_run(tx, run, &process)?);
                 continue;
@@ -145,7 +137,7 @@ pub(crate) fn lease_checks(tx: &mut Tx<'_, '_>, request: &v1::LeaseChecksRequest
     }
     // With no check left, runs of the public tests get some of the idle slots.
     if granted.is_empty() && scan_budget > 0 {
-        granted = public_runs::lease(tx, &process, request.prepares, max_leases)?;
+        granted = public_runs::lease(tx, &process, max_leases)?;
     }
     let wait_ms = if granted.is_empty() { POLL_INTERVAL_MS } else { 0 };
     Ok(v1::LeaseChecksResponse { leases: granted, wait_ms })
@@ -206,8 +198,7 @@ pub(crate) fn paused(view: &View<'_>) -> StoreResult<Vec<v1::PausedRunner>> {
 pub(crate) fn report_check(tx: &mut Tx<'_, '_>, request: &v1::ReportCheckRequest) -> Result<v1::ReportCheckResponse> {
     tx.actor.require_runner()?;
     let (report, failure) = (request.report.as_ref(), &*request.failure);
-    let has_trial = request.trial.is_some() && tx.is_at_least(levels::PREPARATION);
-    if report.is_none() && failure.is_empty() && !has_trial {
+    if report.is_none() && failure.is_empty() && request.trial.is_none() {
         return refuse(because::no_outcome());
     }
     if let Some(report) = report {
@@ -226,11 +217,11 @@ pub(crate) fn report_check(tx: &mut Tx<'_, '_>, request: &v1::ReportCheckRequest
         return Ok(v1::ReportCheckResponse { accepted });
     }
 
-    let errors = if tx.is_at_least(levels::V0_5) { report::truncate_errors(&request.compiler_errors) } else { "" };
+    let errors = report::truncate_errors(&request.compiler_errors);
     let failed = CheckTryRecord {
         reason: report::truncate_reason(failure).into(),
         compiler_errors: errors.into(),
-        unreadable: request.unreadable && tx.is_at_least(levels::V0_7),
+        unreadable: request.unreadable,
         ..CheckTryRecord::default()
     };
     match report {

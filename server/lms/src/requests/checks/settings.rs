@@ -14,13 +14,13 @@ use crate::records::section_view::SectionView;
 use crate::records::{anonymous, assignment, file, rubric};
 use crate::requests::checks::{public_runs, reruns, runners};
 use crate::requests::coursework::uploads;
-use crate::rules::checks::leases::max_check_seconds;
+use crate::rules::checks::leases::MAX_CHECK_SECONDS;
 use crate::rules::checks::{approval, bundle, storage, totals, trials, walk};
 use crate::rules::{audit, stored_files, unknown_fields};
 use crate::store::phrases::{Value, audit_messages, because};
 use crate::store::prelude::*;
 use crate::store::refusal::{Result, check_revision, refuse};
-use crate::store::{Store, StoreResult, levels, lookup, paging, tables, validate};
+use crate::store::{Store, StoreResult, lookup, paging, tables, validate};
 
 /// The maximum number of tests (given by name, number or tag) that one rubric criterion can list.
 const MAX_TESTS_PER_CRITERION: usize = 200;
@@ -57,7 +57,7 @@ pub(crate) fn set_checker(tx: &mut Tx<'_, '_>, request: &v1::SetCheckerRequest) 
         }
     };
     let approves = access.admin && request.settings.as_ref().is_some_and(|settings| settings.setup_approved);
-    if approves && tx.is_at_least(levels::PUBLIC_RUNS) {
+    if approves {
         checker.approved_public_digest = public_runs::digest(&*tx.store, &checker)?;
     }
     if request.stopped.is_none() {
@@ -142,7 +142,6 @@ fn save_settings(
     let mut settings = validate_settings(&*tx.store, assignment, wanted)?;
     // A library in the image might read the metadata.
     settings.reads_metadata |= !settings.image.is_empty();
-    settings.reads_metadata &= tx.is_at_least(levels::CHECK_CONTRACTS);
     settings.has_setup |= has_setup(&*tx.store, &file_ids)?;
     let has_same_image = settings.image == checker::settings(&last).image;
     let is_approved =
@@ -177,8 +176,7 @@ fn save_settings(
     let previous = before.filter(|before| !before.removed).map(|_| &last);
     let totals::Total { points: total, source: total_source } =
         totals::for_version(tx, assignment, previous, request, has_same_files)?;
-    let has_totals = tx.is_at_least(levels::CHECKER_TOTALS);
-    let sets_total = has_totals && request.total.or(request.solution_max_score).is_some();
+    let sets_total = request.total.or(request.solution_max_score).is_some();
     if wanted.upload_id.is_empty()
         && !sets_total
         && !checker_record.removed
@@ -193,7 +191,7 @@ fn save_settings(
         return Ok((checker_record, change(&version.version)));
     }
     let version = last.version + 1;
-    let has_digest = has_new_files && tx.is_at_least(levels::PREPARATION) && request.setup_digest.len() <= 64;
+    let has_digest = has_new_files && request.setup_digest.len() <= 64;
     let record = CheckerVersionRecord {
         version,
         settings: Some(settings),
@@ -204,7 +202,7 @@ fn save_settings(
         set_by_user_id: tx.actor.user_id().into(),
         total,
         total_source: total_source.into(),
-        largest_max_score: (has_new_files && has_totals).then_some(0),
+        largest_max_score: has_new_files.then_some(0),
         pinned_image: if has_same_image { last.pinned_image.clone() } else { String::new() },
         setup_digest: if has_digest { request.setup_digest.clone() } else { Vec::new() },
         approved_bundle,
@@ -247,12 +245,10 @@ fn validate_settings(
     {
         return refuse(because::nothing_to_check(&slug));
     }
-    let max_seconds = max_check_seconds(store.feature_level()?);
-    if wanted.limits.is_some_and(|limits| limits.wall_seconds > max_seconds) {
-        return refuse(because::check_takes_too_long(&max_seconds));
+    if wanted.limits.is_some_and(|limits| limits.wall_seconds > MAX_CHECK_SECONDS) {
+        return refuse(because::check_takes_too_long(&MAX_CHECK_SECONDS));
     }
-    let history = wanted.history && store.is_at_least(levels::GIT_HISTORY)?;
-    if history && anonymous::is_active(assignment) {
+    if wanted.history && anonymous::is_active(assignment) {
         return refuse(because::anonymous_tests_read_history(&slug));
     }
     let scores = match CheckScores::try_from(wanted.scores) {
@@ -263,10 +259,9 @@ fn validate_settings(
     if scores == CheckScores::Criteria {
         check_criteria(store, assignment, wanted)?;
     }
-    let image = if store.is_at_least(levels::PREPARATION)? { &*wanted.image } else { "" };
-    let image = validate::optional_line("image", image)?;
+    let image = validate::optional_line("image", &wanted.image)?;
     let criteria = if scores == CheckScores::Criteria { wanted.criteria.clone() } else { Vec::new() };
-    Ok(CheckerSettings { upload_id: String::new(), scores: scores.into(), criteria, history, image, ..wanted.clone() })
+    Ok(CheckerSettings { upload_id: String::new(), scores: scores.into(), criteria, image, ..wanted.clone() })
 }
 
 fn check_criteria(store: &dyn Store, assignment: &AssignmentRecord, wanted: &CheckerSettings) -> Result<()> {
@@ -301,7 +296,7 @@ fn check_criteria(store: &dyn Store, assignment: &AssignmentRecord, wanted: &Che
 pub fn get_checker(view: &View<'_>, request: &v1::GetCheckerRequest) -> Result<v1::GetCheckerResponse> {
     let access = CourseAccess::open(view.store, view.actor, &request.course)?;
     let assignment = assignment::open(view.store, &access, &request.assignment)?;
-    let has_trials = access.is_staff() && view.store.is_at_least(levels::PREPARATION)?;
+    let has_trials = access.is_staff();
     let Some(record) = checker::of(view.store, &assignment)?.filter(|checker| !checker.removed) else {
         return Ok(v1::GetCheckerResponse { has_trials, ..v1::GetCheckerResponse::default() });
     };
@@ -357,12 +352,10 @@ pub(super) fn to_proto(
     if access.is_staff() {
         let set_by = Some(lookup::person(store, newest.set_by_user_id())?);
         let mut checker = v1::Checker { stopped: record.stopped, set_at_ms: newest.set_at_ms, set_by, ..full };
-        if store.is_at_least(levels::CHECKER_TOTALS)? {
-            checker.largest_max_score = total::largest_max_score(store, assignment.id(), &newest)?;
-            checker.total = total::of_version(&newest, checker.largest_max_score);
-            checker.set_total_source(total::source(&newest));
-            checker.blocked_by_rubric = assignment.rubric && checker::settings(&newest).scores() == CheckScores::Grade;
-        }
+        checker.largest_max_score = total::largest_max_score(store, assignment.id(), &newest)?;
+        checker.total = total::of_version(&newest, checker.largest_max_score);
+        checker.set_total_source(total::source(&newest));
+        checker.blocked_by_rubric = assignment.rubric && checker::settings(&newest).scores() == CheckScores::Grade;
         return Ok(checker);
     }
     let CheckerSettings { limits, results_per_day, best_counts, history, runs_per_day, image, .. } =

@@ -158,7 +158,6 @@ mod tests {
 
     use super::*;
     use crate::fixture::{Class, HOUR_MS, cs101};
-    use crate::store::levels;
 
     /// 19 January and 19 July 2031, at 23:59:59 UTC.
     const WINTER_MS: i64 = 1_926_633_599_000;
@@ -213,12 +212,6 @@ mod tests {
         let mut class = class();
         assert_eq!(change_zone(&mut class, "America/Los_Angeles", false), 0);
         assert_eq!(dates(&class), [WINTER_MS, SUMMER_MS, WINTER_MS].map(Some));
-    }
-
-    #[test]
-    fn keeping_local_times_requires_feature_level() {
-        assert_eq!(levels::required_level(&request("UTC", true)), levels::KEEP_TIMES);
-        assert_eq!(levels::required_level(&request("UTC", false)), levels::FLOOR);
     }
 
     /// The dates come from the contract, so a new one can't be forgotten.

@@ -8,15 +8,15 @@ use crate::access::context::{Audience, Tx, View};
 use crate::records::attempt_lock::{self, Lock};
 use crate::records::effective_attempt::{self, EffectiveAttempt};
 use crate::records::quizzes::quiz;
-use crate::records::{anonymous, assignment, grade, queue, submission, team};
+use crate::records::{anonymous, assignment, queue, submission, team};
 use crate::requests::grading::rubrics;
-use crate::rules::{anonymity, audit, late_cost, level9, what_counts};
+use crate::rules::{anonymity, audit, late_cost, what_counts};
 use crate::store::paging::{self, PageRequest};
-use crate::store::phrases::{audit_messages, because};
+use crate::store::phrases::because;
 use crate::store::prelude::*;
 use crate::store::refusal::Result;
 use crate::store::tables::{self, Table};
-use crate::store::{Order, Store, StoreExt, decode, levels, lookup, validate};
+use crate::store::{Order, Store, StoreExt, decode, lookup, validate};
 
 /// Returns a single attempt. Students can get their own attempts, and staff can get any student's.
 pub fn get_submission(view: &View<'_>, request: &v1::GetSubmissionRequest) -> Result<v1::GetSubmissionResponse> {
@@ -113,7 +113,7 @@ pub(crate) fn choose_attempt(
     tx: &mut Tx<'_, '_>,
     request: &v1::ChooseAttemptRequest,
 ) -> Result<v1::ChooseAttemptResponse> {
-    let by_staff = !request.user.is_empty() && tx.is_at_least(levels::ATTEMPT_LOCK);
+    let by_staff = !request.user.is_empty();
     let access = tx.course(&request.course, if by_staff { Role::Staff } else { Role::Student })?;
     let assignment = assignment::open(&*tx.store, &access, &request.assignment)?;
     if quiz::is_quiz(&assignment) {
@@ -157,7 +157,7 @@ fn chosen_with(
     let attempt =
         if choice.attempt == 0 { submission::attempts_used(store, assignment_id, user_id)? } else { choice.attempt };
     let team = team::member_ids(store, assignment_id, user_id)?;
-    let reaches_authors = choice.by == ChosenBy::Staff && store.is_at_least(levels::REACH)?;
+    let reaches_authors = choice.by == ChosenBy::Staff;
     let mut others = Vec::new();
     for other in team::co_submitters(store, assignment_id, user_id, attempt)? {
         let applies = if reaches_authors {
@@ -203,9 +203,6 @@ fn choose(
 ) -> Result<Counted> {
     let record = choice_record(tx, assignment, user_id, choice)?;
     let (before, after) = what_counts::choose(tx, assignment, user_id, record)?;
-    if tx.is_below(levels::DERIVED_GRADES) {
-        recalculate_late_deduction(tx, access, assignment, user_id, &after)?;
-    }
     let username = lookup::person(&*tx.store, user_id)?.username;
     let entry = audit::Entry {
         course_id: access.course.id(),
@@ -219,31 +216,6 @@ fn choose(
     let audience = Audience::UserAndStaff(user_id.into());
     tx.event(EventKind::Submission, access.course.id(), &assignment.assignment_id, audience);
     Ok(after.counted)
-}
-
-/// Below feature level 10, recalculates the late deduction when a previously graded attempt counts again.
-///
-/// `as_graded` holds the number of late days that the attempt used when it was graded. The student's available late
-/// days may have changed since then, so the grade is updated to match the late days that the attempt uses now.
-fn recalculate_late_deduction(
-    tx: &mut Tx<'_, '_>,
-    access: &CourseAccess,
-    assignment: &AssignmentRecord,
-    user_id: &UserId,
-    as_graded: &EffectiveAttempt,
-) -> Result<()> {
-    let current = effective_attempt::of(&*tx.store, assignment.id(), user_id)?;
-    if current == *as_graded {
-        return Ok(());
-    }
-    let grade = grade::grade(&*tx.store, assignment.id(), user_id)?;
-    match grade.filter(|grade| grade.attempt == current.counted.attempt && !grade.late_waived) {
-        Some(grade) => {
-            let reason = audit_messages::by_the_late_days_left();
-            level9::grading::enter_again(tx, &access.course, assignment, &grade, "grade.late-days", &reason)
-        }
-        None => Ok(()),
-    }
 }
 
 /// Returns the record to store for a choice of attempt. Returns `None` if the latest attempt counts and no record is

@@ -15,7 +15,7 @@ use crate::rules::usage;
 use crate::store::phrases::because;
 use crate::store::prelude::*;
 use crate::store::refusal::{Result, refuse};
-use crate::store::{Store, StoreExt, StoreResult, levels, tables};
+use crate::store::{Store, StoreExt, StoreResult, tables};
 
 /// Returns the id of the assignment that a new announcement corrects, or an empty string if `name` is empty.
 pub(super) fn resolve(store: &dyn Store, access: &CourseAccess, name: &str) -> Result<String> {
@@ -80,7 +80,7 @@ pub(crate) fn announce_edit(
     before: &AssignmentRecord,
     after: &AssignmentRecord,
 ) -> Result<()> {
-    if tx.is_below(levels::V0_6) || !quiz::has_clock(after) || !attempt::has_any(&*tx.store, after.id())? {
+    if !quiz::has_clock(after) || !attempt::has_any(&*tx.store, after.id())? {
         return Ok(());
     }
 
@@ -111,7 +111,6 @@ mod tests {
     use lectern_proto::v1;
 
     use crate::fixture::{Class, HOUR_MS, RunResult, cs101, on};
-    use crate::store::levels;
 
     /// Returns a class with the timed assignment `exam`, which ada has started.
     fn class() -> Class {
@@ -217,14 +216,6 @@ mod tests {
             class.send("ines", request).unwrap();
         }
         assert_eq!(corrections(&class, "ada"), ["The starter files have changed."]);
-    }
-
-    #[test]
-    fn release_0_5_posts_nothing_for_an_edit() {
-        let mut class = class();
-        class.world.set_feature_level(levels::V0_5);
-        edit_task(&mut class, "Sort a list.");
-        assert!(corrections(&class, "ines").is_empty());
     }
 
     /// A timed assignment hides its task even without `exam`.

@@ -9,10 +9,9 @@ use lectern_proto::v1::{ImportAction, ImportRow};
 pub(crate) use lectern_spreadsheet::Line;
 use lectern_spreadsheet::{line_at, split};
 
-use crate::access::context::Tx;
 use crate::store::phrases::{Value, because, rows};
 use crate::store::refusal::{Refusal, Result, bad_row, refuse, truncate_values};
-use crate::store::{levels, limits, phrases};
+use crate::store::{limits, phrases};
 
 /// The accepted names of a column: the canonical name, followed by any aliases.
 pub(crate) type Column = &'static [&'static str];
@@ -71,17 +70,7 @@ pub(crate) fn refused_row(problem: &RowProblem) -> ImportedRow {
 
 /// Renders the rows for a preview's response.
 pub(crate) fn preview_rows(rows: &[ImportedRow]) -> Vec<ImportRow> {
-    rows.iter().map(|row| phrases::import_row(row, phrases::render)).collect()
-}
-
-/// Renders the rows for a command's response. At feature level [`levels::PHRASES`] and above, stores the rows in the
-/// command's outcome instead, and returns an empty list.
-pub(crate) fn response_rows(tx: &mut Tx<'_, '_>, rows: Vec<ImportedRow>) -> Vec<ImportRow> {
-    if tx.is_at_least(levels::PHRASES) {
-        tx.rows = rows;
-        return Vec::new();
-    }
-    rows.iter().map(|row| phrases::import_row(row, phrases::render_legacy)).collect()
+    rows.iter().map(phrases::import_row).collect()
 }
 
 /// Splits a file into its non-blank lines, starting with the header. `file` is the name to show in messages.

@@ -16,7 +16,7 @@ use crate::requests::people::sis::{self, Column, Row, Sheet};
 use crate::store::phrases::{Value, names, rows};
 use crate::store::prelude::*;
 use crate::store::refusal::{Failure, Result, bad_row};
-use crate::store::{Store, levels, paging, phrases, tables, validate};
+use crate::store::{Store, paging, phrases, tables, validate};
 
 /// The file name shown in messages.
 pub(crate) const FILE: &str = "users.csv";
@@ -32,7 +32,6 @@ const COLUMNS: &[Column] = &[
     &["password"],
     SORTABLE_NAME,
 ];
-/// This column is ignored if the cluster's feature level is below [`levels::SORTABLE_NAMES`].
 const SORTABLE_NAME: Column = &["sortable_name"];
 /// The maximum number of accounts that are searched for an email address.
 const MAX_SEARCHED_ACCOUNTS: usize = 100_000;
@@ -98,17 +97,13 @@ impl PlannedUsers {
 
 /// Parses the file and plans each row. If `partial` is true, the SIS id is optional.
 pub(crate) fn plan(store: &dyn Store, csv: &[u8], partial: bool) -> Result<PlannedUsers> {
-    let has_sortable = store.is_at_least(levels::SORTABLE_NAMES)?;
-    let columns = if has_sortable { COLUMNS } else { &COLUMNS[..COLUMNS.len() - 1] };
-    let sheet = sis::import(&FILE, csv, columns)?;
+    let sheet = sis::import(&FILE, csv, COLUMNS)?;
     sheet.require(&FILE, &required_columns(&sheet))?;
     let mut people = PlannedUsers::default();
     for row in &sheet.rows {
         let mut problems: Vec<Words> = row.problem.iter().cloned().collect();
         let mut user = read_user(row, partial, &mut problems)?;
-        if has_sortable {
-            user.sortable_name = ok_or_record(sortable_name(row), &mut problems)?.unwrap_or_default();
-        }
+        user.sortable_name = ok_or_record(sortable_name(row), &mut problems)?.unwrap_or_default();
         people.index_next_row(&user, &mut problems);
         let subject = if user.username.is_empty() { user.sis_user_id.clone() } else { user.username.clone() };
         let (account_match, mut message) = if problems.is_empty() {
@@ -132,7 +127,7 @@ pub(crate) fn plan(store: &dyn Store, csv: &[u8], partial: bool) -> Result<Plann
 pub(crate) fn check_second_account(store: &dyn Store, people: &mut PlannedUsers, by_hand: bool) -> Result<()> {
     let [person] = people.users.as_mut_slice() else { return Ok(()) };
     let AccountMatch::New(user) = &person.account_match else { return Ok(()) };
-    if !user.sis_user_id.is_empty() || user.email.is_empty() || store.is_below(levels::V0_5)? {
+    if !user.sis_user_id.is_empty() || user.email.is_empty() {
         return Ok(());
     }
 
@@ -147,8 +142,7 @@ pub(crate) fn check_second_account(store: &dyn Store, people: &mut PlannedUsers,
         return Ok(());
     }
 
-    // Release 0.5 took every such file for a person who is added by hand.
-    if by_hand || store.is_below(levels::V0_6)? {
+    if by_hand {
         person.message = rows::email_has_account(&user.email);
         person.account_match = AccountMatch::Conflict;
         people.problems.push(bad_row(person.line, &*person.subject, person.message.clone()));
@@ -268,13 +262,11 @@ fn match_account(store: &dyn Store, row: &Row, user: User, problems: &mut Vec<Wo
             known
         }
     };
-    if store.is_at_least(levels::SAME_PERSON)? {
-        if problems.is_empty() {
-            problems.extend(misleading_column(store, &user, &known)?.map(|column| rows::other_person(&column)));
-        }
-        if !problems.is_empty() {
-            return Ok((AccountMatch::Conflict, Words::default()));
-        }
+    if problems.is_empty() {
+        problems.extend(misleading_column(store, &user, &known)?.map(|column| rows::other_person(&column)));
+    }
+    if !problems.is_empty() {
+        return Ok((AccountMatch::Conflict, Words::default()));
     }
     let account = known.user.clone().unwrap_or_default();
     if account.state() == UserState::Deleted && wants_active {
@@ -313,9 +305,7 @@ fn misleading_column(store: &dyn Store, row: &User, record: &UserRecord) -> Resu
 
 /// Returns true if a row that matches the account `user_id` also has the login of another account.
 pub(crate) fn is_login_of_another(store: &dyn Store, login: &str, user_id: &UserId) -> Result<bool> {
-    Ok(!login.is_empty()
-        && store.is_at_least(levels::SAME_PERSON)?
-        && account::by_username(store, login)?.is_some_and(|other| id_of(&other) != user_id))
+    Ok(!login.is_empty() && account::by_username(store, login)?.is_some_and(|other| id_of(&other) != user_id))
 }
 
 fn id_of(record: &UserRecord) -> &str {

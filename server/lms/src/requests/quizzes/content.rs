@@ -1,13 +1,12 @@
 //! Validates and normalizes a question's content.
 
-use lectern_grading::decimal::Decimal;
 use lectern_grading::scientific;
 use lectern_proto::v1::{ItemContent, ItemKind, NumericAnswer};
 
 use crate::records::quizzes::score;
 use crate::store::phrases::{because, names};
 use crate::store::refusal::{Result, refuse};
-use crate::store::{levels, validate};
+use crate::store::validate;
 
 /// The maximum size of a question's prompt.
 const MAX_PROMPT_BYTES: usize = 16 * 1024;
@@ -25,7 +24,7 @@ pub(crate) const MAX_DIFFICULTY: u32 = 5;
 ///
 /// Fields that don't apply to the question's kind are rejected. If they were dropped silently, the author's text would
 /// be lost.
-pub(crate) fn check(content: &ItemContent, feature_level: u32) -> Result<ItemContent> {
+pub(crate) fn check(content: &ItemContent) -> Result<ItemContent> {
     let mut content = content.clone();
     content.prompt = content.prompt.trim().to_owned();
     if content.prompt.is_empty() {
@@ -48,7 +47,7 @@ pub(crate) fn check(content: &ItemContent, feature_level: u32) -> Result<ItemCon
     check_kind(&content)?;
     check_options(&mut content)?;
     check_weights(&content)?;
-    check_numbers(&mut content.numbers, feature_level)?;
+    check_numbers(&mut content.numbers)?;
     check_accepted(&mut content)?;
     Ok(content)
 }
@@ -132,7 +131,7 @@ fn check_options(content: &mut ItemContent) -> Result<()> {
 /// Checks that the options' weights agree with which options are right.
 fn check_weights(content: &ItemContent) -> Result<()> {
     const FULL: i64 = score::FULL_WEIGHT;
-    if !levels::has_weights(content) {
+    if content.options.iter().all(|option| option.weight == 0) {
         return Ok(());
     }
     for option in &content.options {
@@ -150,21 +149,12 @@ fn check_weights(content: &ItemContent) -> Result<()> {
     Ok(())
 }
 
-/// Returns a number as it is stored, or `None` if the text is no number.
-pub(crate) fn normalize_number(text: &str, feature_level: u32) -> Option<String> {
-    if feature_level >= levels::SCIENTIFIC_NUMBERS {
-        scientific::normalize(text)
-    } else {
-        Decimal::parse(text).map(|number| number.to_string())
-    }
-}
-
-fn check_numbers(numbers: &mut [NumericAnswer], feature_level: u32) -> Result<()> {
+fn check_numbers(numbers: &mut [NumericAnswer]) -> Result<()> {
     if numbers.len() > MAX_ACCEPTED_ANSWERS {
         return refuse(because::too_many_numbers(&MAX_ACCEPTED_ANSWERS));
     }
     for number in numbers {
-        let Some(value) = normalize_number(&number.value, feature_level) else {
+        let Some(value) = scientific::normalize(&number.value) else {
             let value = &number.value;
             return refuse(because::bad_number(&value));
         };
@@ -173,8 +163,7 @@ fn check_numbers(numbers: &mut [NumericAnswer], feature_level: u32) -> Result<()
             number.tolerance.clear();
             continue;
         }
-        let Some(tolerance) = normalize_number(&number.tolerance, feature_level).filter(|it| !it.starts_with('-'))
-        else {
+        let Some(tolerance) = scientific::normalize(&number.tolerance).filter(|it| !it.starts_with('-')) else {
             let tolerance = &number.tolerance;
             return refuse(because::bad_tolerance(&tolerance));
         };

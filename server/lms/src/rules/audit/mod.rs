@@ -46,8 +46,7 @@ pub(crate) fn write_with_hidden_student(
 ) {
     let audit_id = tx.ids.next_id();
     let [(subject, subject_words), (before, before_words), (after, after_words), (reason, reason_words)] =
-        [entry.subject, entry.before, entry.after, entry.reason]
-            .map(|value| phrases::to_stored(value.to_words(), tx.context.feature_level));
+        [entry.subject, entry.before, entry.after, entry.reason].map(|value| phrases::to_stored(value.to_words()));
     let scope = if entry.course_id.is_empty() { CourseId::NONE } else { entry.course_id };
     let record = AuditRecord {
         audit_id: audit_id.clone(),

@@ -11,7 +11,7 @@ use crate::access::context::Tx;
 use crate::records::checks::checker;
 use crate::rules::checks::bundle;
 use crate::store::prelude::*;
-use crate::store::{Order, StoreExt, StoreResult, levels, tables};
+use crate::store::{Order, StoreExt, StoreResult, tables};
 
 /// Checks whether newly uploaded tests can inherit the approval of an earlier upload. Returns the version of that
 /// earlier upload, or 0 if they can't.
@@ -22,8 +22,7 @@ pub(crate) fn inheritable(
     request: &SetCheckerRequest,
 ) -> StoreResult<u32> {
     let former = checker::version(&*tx.store, assignment_id, last.bundle)?;
-    let is_kept = tx.is_at_least(levels::PREPARATION)
-        && checker::settings(last).setup_approved
+    let is_kept = checker::settings(last).setup_approved
         && !former.file_ids.is_empty()
         && !former.setup_digest.is_empty()
         && former.setup_digest == request.setup_digest;

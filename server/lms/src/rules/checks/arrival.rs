@@ -1,29 +1,24 @@
 //! Queues the check for a newly submitted attempt.
 
 use lectern_proto::internal::v1::{AssignmentRecord, CheckRecord, CheckedAttemptRecord, SubmissionRecord};
-use lectern_proto::v1::{CheckState, Counted, CountsBecause};
+use lectern_proto::v1::CheckState;
 
 use crate::access::context::Tx;
-use crate::records::checks::{best, check, checker, has_ended, queue};
+use crate::records::checks::{check, checker, has_ended, queue};
 use crate::records::quizzes::quiz;
-use crate::records::{effective_attempt, submission};
+use crate::records::submission;
 use crate::rules::checks::{outcome, storage};
-use crate::rules::level9::what_counts;
 use crate::store::prelude::*;
-use crate::store::{Order, StoreExt, StoreResult, levels, tables};
+use crate::store::{Order, StoreExt, StoreResult, tables};
 
 /// Queues a check for a newly stored attempt, if the assignment has a checker.
-///
-/// Returns `counted`. Below feature level 10, returns the attempt with the best result instead, if the checker is set to
-/// count that one.
 pub(crate) fn queue_check(
     tx: &mut Tx<'_, '_>,
     assignment: &AssignmentRecord,
     submission: &SubmissionRecord,
-    counted: Counted,
-) -> StoreResult<Counted> {
+) -> StoreResult<()> {
     let checker = checker::of(&*tx.store, assignment)?.filter(|checker| !checker.removed);
-    let Some(checker) = checker.filter(|_| !quiz::is_quiz(assignment)) else { return Ok(counted) };
+    let Some(checker) = checker.filter(|_| !quiz::is_quiz(assignment)) else { return Ok(()) };
     let version = checker::newest(&*tx.store, &checker)?;
     let (assignment_id, user_id) = (assignment.id(), submission::user_of(submission.submitter.as_ref()));
     let before = storage::find_or_create(tx, &version, submission, false)?;
@@ -40,16 +35,7 @@ pub(crate) fn queue_check(
     if has_ended(&check) {
         outcome::deliver(tx, &check.check_id, user_id);
     }
-    if counted.because() == CountsBecause::Chosen || tx.is_at_least(levels::DERIVED_GRADES) {
-        return Ok(counted);
-    }
-    match best::attempt(&*tx.store, assignment_id, user_id)? {
-        Some(attempt) => {
-            what_counts::keep_quiz_attempt(tx, assignment, user_id, attempt)?;
-            Ok(effective_attempt::of(&*tx.store, assignment_id, user_id)?.counted)
-        }
-        None => Ok(counted),
-    }
+    Ok(())
 }
 
 /// Returns the waiting checks of the two previous attempts, newest first. Stops at the first check that isn't waiting.

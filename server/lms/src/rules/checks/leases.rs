@@ -13,11 +13,11 @@ use crate::records::dates;
 use crate::rules::checks::{outcome, storage};
 use crate::rules::schedule;
 use crate::store::prelude::*;
-use crate::store::{Order, StoreExt, StoreResult, levels, tables};
+use crate::store::{Order, StoreExt, StoreResult, tables};
 
 /// The maximum duration of a check, in seconds.
-const MAX_CHECK_SECONDS: u32 = 2_400;
-/// The maximum duration of a public run, and of a check below feature level 10, in seconds.
+pub(crate) const MAX_CHECK_SECONDS: u32 = 2_400;
+/// The maximum duration of a public run, in seconds.
 const MAX_WALL_SECONDS: u32 = 600;
 /// Extra lease time for downloading the files and sending the report.
 const MARGIN_SECONDS: u32 = 120;
@@ -40,14 +40,9 @@ pub(super) fn lease_duration_ms() -> i64 {
     i64::from(MAX_WALL_SECONDS + MARGIN_SECONDS) * 1000
 }
 
-/// Returns the maximum duration of a check at a feature level, in seconds.
-pub(crate) fn max_check_seconds(feature_level: u32) -> u32 {
-    if feature_level >= levels::CHECK_CONTRACTS { MAX_CHECK_SECONDS } else { MAX_WALL_SECONDS }
-}
-
 /// Returns the end of a check's lease that is granted now.
 fn check_lease_end_ms(tx: &Tx<'_, '_>) -> i64 {
-    tx.now_ms() + i64::from(max_check_seconds(tx.context.feature_level) + MARGIN_SECONDS) * 1000
+    tx.now_ms() + i64::from(MAX_CHECK_SECONDS + MARGIN_SECONDS) * 1000
 }
 
 /// Records that a runner process has asked for work. Returns the updated record of the runner's account.
@@ -134,8 +129,7 @@ pub(crate) fn expire_if_due(tx: &mut Tx<'_, '_>, entry: &ScheduledLeaseEnd) -> S
     let Some(lease) = check.lease.clone().filter(|lease| lease.lease_id == entry.lease_id) else { return Ok(()) };
     let end_ms = dates::after_outages(&*tx.store, lease.ends_at_ms)?;
     if end_ms >= tx.now_ms() && is_holder_alive(tx, &lease)? {
-        // Release 0.6 looked again after a fixed time, so it could notice a dead runner two minutes late.
-        let next_ms = if tx.is_at_least(levels::V0_7) { end_ms.min(holder_lost_at_ms(tx, &lease)?) } else { end_ms };
+        let next_ms = end_ms.min(holder_lost_at_ms(tx, &lease)?);
         schedule_expiry(tx, &check, &lease, next_ms);
         return Ok(());
     }

@@ -10,7 +10,6 @@ use crate::records::{grade, marking, rubric};
 use crate::rules::checks::scores::{self, Work};
 use crate::rules::rubrics::score;
 use crate::rules::{anonymity, audit};
-use crate::store::levels;
 use crate::store::prelude::*;
 use crate::store::refusal::Result;
 
@@ -69,13 +68,13 @@ fn update_grade(
         Some(before) if score::is_from_marking(Some(before), marking) => {
             // If the tests no longer score every criterion, the sum of the others is no grade.
             let (_, was_complete) = score::total(rubric, old_marking);
-            let lost_criterion = tx.is_at_least(levels::V0_4) && was_complete && !is_complete;
+            let lost_criterion = was_complete && !is_complete;
             if grade::is_machine_graded(before) && (is_empty || lost_criterion) {
                 scores::withdraw(tx, work)?;
                 return Ok(false);
             }
 
-            let old_total = if tx.is_at_least(levels::V0_4) { score::total_of(before) } else { before.entered_score };
+            let old_total = score::total_of(before);
             if !is_empty && total != old_total {
                 save_total(tx, work, total, marking, Some(before))?;
             }
@@ -104,7 +103,7 @@ fn save_total(
     let rubric_grade = if score::is_from_marking(before, marking) { before } else { None };
     let feedback = match rubric_grade {
         Some(grade) => grade.feedback.clone(),
-        None if marking.feedback.is_empty() => scores::comment(tx, before).cloned().unwrap_or_default(),
+        None if marking.feedback.is_empty() => scores::comment(before).cloned().unwrap_or_default(),
         None => marking.feedback.clone(),
     };
     let grader_user_id = match rubric_grade {

@@ -15,7 +15,7 @@ use crate::rules::settle::Cause;
 use crate::rules::{schedule, settle, usage};
 use crate::store::prelude::*;
 use crate::store::refusal::Result;
-use crate::store::{Order, Store as _, StoreExt, StoreResult, levels, lookup, tables};
+use crate::store::{Order, Store as _, StoreExt, StoreResult, lookup, tables};
 
 /// The maximum number of attempts that one job delivers an outcome to.
 const BATCH: usize = 50;
@@ -39,7 +39,7 @@ pub(crate) fn finish(tx: &mut Tx<'_, '_>, before: &CheckRecord, report: Option<&
         tx.put(tables::CheckReports, &check.check_id, &record);
     } else {
         check.set_state(CheckState::Failed);
-        if tx.is_at_least(levels::CHECKER_TOTALS) && check.attempts > 0 {
+        if check.attempts > 0 {
             storage::notify_instructors(tx, &check, |checker| checker.failed_at_ms = check.ended_at_ms)?;
         }
     }

@@ -23,7 +23,7 @@ use crate::rules::checks::leases;
 use crate::rules::{help_queue, schedule, stored_files};
 use crate::store::keys::Parts as _;
 use crate::store::prelude::*;
-use crate::store::{StoreExt, StoreResult, levels, tables};
+use crate::store::{StoreExt, StoreResult, tables};
 
 /// How long a public run may stay in the uploading or waiting state, and how long its result is kept.
 const STATE_TIMEOUT_MS: i64 = 10 * 60 * 1000;
@@ -100,7 +100,7 @@ pub(crate) fn grant(tx: &mut Tx<'_, '_>, mut run: PublicRunRecord, process: &str
         return Ok(None);
     }
     (lease.lease, lease.ends_at_ms) = (tx.ids.next_id(), tx.now_ms() + leases::lease_duration_ms());
-    lease.wants_traces = tx.is_at_least(levels::V0_6);
+    lease.wants_traces = true;
     run.tries += 1;
     run.lease = Some(CheckLeaseRecord {
         lease_id: lease.lease.clone(),

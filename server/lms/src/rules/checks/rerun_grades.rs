@@ -15,7 +15,7 @@ use crate::rules::{grading, saved_grades};
 use crate::store::phrases::audit_messages;
 use crate::store::prelude::*;
 use crate::store::refusal::Result;
-use crate::store::{Store, levels, lookup};
+use crate::store::{Store, lookup};
 
 /// Grades the rerun's result. Returns the earlier grade, if an undo needs it.
 pub(super) fn apply(
@@ -32,14 +32,11 @@ pub(super) fn apply(
     };
 
     scores::update_grade(tx, course, assignment, user_id, Occasion::Rerun)?;
-    if tx.is_below(levels::V0_4) {
-        return Ok(None);
-    }
 
     let after = grade::grade(&*tx.store, assignment.id(), user_id)?;
     let is_needed = match &before {
         // The rerun has completed a rubric that a person began.
-        None => tx.is_at_least(levels::V0_5) && after.as_ref().map(Origin::of) == Some(Origin::Rubric),
+        None => after.as_ref().map(Origin::of) == Some(Origin::Rubric),
         // The earlier result can't bring back the curves of a removed grade.
         Some(grade) if follows_result => grade.curved.is_some() && after.is_none(),
         // A frozen grade that outlasted the rerun must outlast its undo too.

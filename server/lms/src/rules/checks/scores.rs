@@ -9,20 +9,20 @@ use lectern_grading::{points, test_names};
 use lectern_proto::internal::v1::{
     AssignmentRecord, CheckRecord, CheckerVersionRecord, CourseRecord, GradeRecord, Words,
 };
-use lectern_proto::v1::{CheckScores, CheckState, CountsBecause, EventKind, PersonRef, TestResult, TotalSource};
+use lectern_proto::v1::{CheckScores, CheckState, EventKind, PersonRef, TestResult, TotalSource};
 
 use crate::access::context::{Audience, Tx};
 use crate::records::assignment::points_possible;
-use crate::records::checks::{best, check, checker, of_attempt, share, total};
+use crate::records::checks::{check, checker, of_attempt, share, total};
 use crate::records::{curves, effective_attempt, grade, marking, rubric};
 use crate::rules::checks::marks;
 use crate::rules::grading::{self, NewGrade};
 use crate::rules::settle::Cause;
-use crate::rules::{anonymity, audit, counts, level9, settle, usage};
+use crate::rules::{anonymity, audit, counts, settle, usage};
 use crate::store::phrases::audit_messages;
 use crate::store::prelude::*;
 use crate::store::refusal::Result;
-use crate::store::{Store, StoreExt, StoreResult, levels, lookup, tables};
+use crate::store::{Store, StoreExt, StoreResult, lookup, tables};
 
 /// The student's attempt whose grade is being updated.
 pub(crate) struct Work<'a> {
@@ -67,7 +67,7 @@ pub(crate) fn restore_grade(
     assignment: &AssignmentRecord,
     user_id: &UserId,
 ) -> Result<()> {
-    if !assignment.checker || tx.is_below(levels::V0_4) {
+    if !assignment.checker {
         return Ok(());
     }
 
@@ -93,7 +93,7 @@ pub(crate) fn update_grade(
     let assignment_id = assignment.id();
     let before = grade::grade(&*tx.store, assignment_id, user_id)?;
     let mut attempt = counted_attempt(tx, assignment, user_id)?;
-    let is_rerun = matches!(occasion, Occasion::Rerun) && tx.is_at_least(levels::V0_4);
+    let is_rerun = matches!(occasion, Occasion::Rerun);
     if is_rerun
         && share::of_result(&*tx.store, assignment, user_id, attempt)?.is_none()
         && let Some(before) = &before
@@ -159,10 +159,6 @@ pub(super) fn update_superseded_total(
     assignment: &AssignmentRecord,
     user_id: &UserId,
 ) -> Result<()> {
-    if tx.is_below(levels::V0_4) {
-        return Ok(());
-    }
-
     let counted = effective_attempt::attempt(&*tx.store, assignment.id(), user_id)?;
     let Some(total) = grade::grade(&*tx.store, assignment.id(), user_id)? else { return Ok(()) };
     let attempt = total.attempt;
@@ -181,25 +177,8 @@ pub(super) fn update_superseded_total(
 /// reselects the attempt and stores the selection.
 fn counted_attempt(tx: &mut Tx<'_, '_>, assignment: &AssignmentRecord, user_id: &UserId) -> Result<u32> {
     let assignment_id = assignment.id();
-    if tx.is_at_least(levels::DERIVED_GRADES) {
-        settle::work_changed(tx, assignment, user_id, Cause::Rules)?;
-        return Ok(effective_attempt::attempt(&*tx.store, assignment_id, user_id)?);
-    }
-
-    let current = effective_attempt::of(&*tx.store, assignment_id, user_id)?;
-    let is_best = best::attempt(&*tx.store, assignment_id, user_id)?.is_some();
-    let should_reselect = match current.counted.because() {
-        CountsBecause::Chosen => false,
-        CountsBecause::Kept => true,
-        _ => is_best,
-    };
-
-    if !should_reselect {
-        return Ok(current.counted.attempt);
-    }
-
-    let record = effective_attempt::select_automatically(&*tx.store, assignment_id, user_id, &current, 0)?;
-    Ok(level9::what_counts::set_counted(tx, assignment, user_id, record)?.1.counted.attempt)
+    settle::work_changed(tx, assignment, user_id, Cause::Rules)?;
+    Ok(effective_attempt::attempt(&*tx.store, assignment_id, user_id)?)
 }
 
 /// Returns an attempt's rubric total, or `None` unless its tests alone score every criterion.
@@ -262,13 +241,12 @@ fn criterion_points(
     let report = store.get(tables::CheckReports, &result.check_id)?;
     let tests = report.and_then(|report| report.report).unwrap_or_default().tests;
     let rubric = rubric::record(store, assignment)?;
-    let has_patterns = store.is_at_least(levels::V0_5)?;
 
     let mut given = BTreeMap::new();
     for criterion in &rubric.criteria {
         let Some(mapping) = settings.criteria.iter().find(|it| it.criterion == criterion.key) else { continue };
 
-        let selected: Vec<_> = mapping.tests.iter().map(|name| select_tests(&tests, name, has_patterns)).collect();
+        let selected: Vec<_> = mapping.tests.iter().map(|name| select_tests(&tests, name)).collect();
         if has_total && selected.iter().any(Vec::is_empty) {
             continue;
         }
@@ -288,12 +266,12 @@ fn criterion_points(
 }
 
 /// Returns the indices of the tests with this name, number or tag. If there are none, `name` is taken as a pattern.
-fn select_tests(tests: &[TestResult], name: &str, has_patterns: bool) -> Vec<usize> {
+fn select_tests(tests: &[TestResult], name: &str) -> Vec<usize> {
     let labels = |index: usize| tests[index].tags.iter().chain([&tests[index].number]).map(String::as_str);
 
     let is_named = |&index: &usize| tests[index].name == name || labels(index).any(|label| label == name);
     let named: Vec<usize> = (0..tests.len()).filter(is_named).collect();
-    if !named.is_empty() || !has_patterns {
+    if !named.is_empty() {
         return named;
     }
 
@@ -322,13 +300,13 @@ fn set_grade(tx: &mut Tx<'_, '_>, work: &Work<'_>, score: Option<i64>, is_partia
 
     let given = NewGrade {
         score,
-        feedback: comment(tx, before.as_ref()).cloned().unwrap_or_default(),
+        feedback: comment(before.as_ref()).cloned().unwrap_or_default(),
         attempt: work.attempt,
         waive_late: false,
         grader_user_id: String::new(),
         adjusted_by_user_id: String::new(),
         by_rubric: false,
-        is_individual: before.as_ref().is_some_and(|it| it.own) && tx.is_at_least(levels::V0_4),
+        is_individual: before.as_ref().is_some_and(|it| it.own),
         may_post: true,
         action: "grade.check",
         reason: &work.reason,
@@ -336,16 +314,12 @@ fn set_grade(tx: &mut Tx<'_, '_>, work: &Work<'_>, score: Option<i64>, is_partia
     };
     grading::enter(tx, work.course, assignment, &work.student, given, before.as_ref())?;
 
-    let is_superseded = tx.is_at_least(levels::V0_4)
-        && effective_attempt::attempt(&*tx.store, assignment.id(), user_id)? != work.attempt;
+    let is_superseded = effective_attempt::attempt(&*tx.store, assignment.id(), user_id)? != work.attempt;
     Ok(counts::set_needs_grading(tx, assignment, user_id, is_partial || is_superseded)?)
 }
 
 /// Returns the feedback that a person added to an automatic score. It outlasts new test results.
-pub(super) fn comment<'g>(tx: &Tx<'_, '_>, before: Option<&'g GradeRecord>) -> Option<&'g String> {
-    if tx.is_below(levels::V0_4) {
-        return None;
-    }
+pub(super) fn comment(before: Option<&GradeRecord>) -> Option<&String> {
     before.filter(|it| it.attempt > 0).map(|it| &it.feedback)
 }
 
@@ -367,7 +341,7 @@ pub(crate) fn withdraw(tx: &mut Tx<'_, '_>, work: &Work<'_>) -> Result<()> {
     }
 
     anonymity::write_audit(tx, assignment, student.user_id(), entry)?;
-    if let Some(comment) = comment(tx, before.as_ref()) {
+    if let Some(comment) = comment(before.as_ref()) {
         usage::free_text(tx, course.id(), None, comment.len())?;
     }
 
@@ -375,9 +349,7 @@ pub(crate) fn withdraw(tx: &mut Tx<'_, '_>, work: &Work<'_>) -> Result<()> {
     let student_id = student.user_id.clone();
     let audience = if was_posted { Audience::UserAndStaff(student_id) } else { Audience::StaffOf(student_id) };
     tx.event(EventKind::Grade, course.id(), &assignment.assignment_id, audience);
-    if tx.is_at_least(levels::DERIVED_GRADES) {
-        settle::work_changed(tx, assignment, student.user_id(), Cause::Rules)?;
-    }
+    settle::work_changed(tx, assignment, student.user_id(), Cause::Rules)?;
     if let Some(before) = &before {
         settle::pass_on_curves(tx, course, assignment, before)?;
     }

@@ -11,7 +11,7 @@ use crate::rules::checks::storage;
 use crate::store::phrases::because;
 use crate::store::prelude::*;
 use crate::store::refusal::{Result, refuse};
-use crate::store::{StoreResult, levels, limits, lookup, tables};
+use crate::store::{StoreResult, limits, lookup, tables};
 
 /// The total of a checker version, and where it comes from.
 pub(crate) struct Total {
@@ -27,10 +27,6 @@ pub(crate) fn for_version(
     request: &SetCheckerRequest,
     has_same_files: bool,
 ) -> Result<Total> {
-    if tx.is_below(levels::CHECKER_TOTALS) {
-        return Ok(Total { points: 0, source: TotalSource::Unspecified });
-    }
-
     let is_valid = |total: &i64| (1..=limits::MAX_POINTS).contains(total);
     if !request.total.iter().chain(&request.solution_max_score).all(is_valid) {
         return refuse(because::bad_checker_total(&points::format(limits::MAX_POINTS)));
@@ -70,10 +66,6 @@ pub(crate) fn for_version(
 /// Records the maximum score that a new result reports. Returns the total for that result, such as the 10 in "7 out of
 /// 10".
 pub(crate) fn for_result(tx: &mut Tx<'_, '_>, check: &CheckRecord) -> StoreResult<i64> {
-    if tx.is_below(levels::CHECKER_TOTALS) {
-        return Ok(0);
-    }
-
     let assignment_id = check.assignment_id();
     let version = checker::version(&*tx.store, assignment_id, check.version)?;
     let largest_before = total::largest_max_score(&*tx.store, assignment_id, &version)?;
@@ -90,7 +82,7 @@ pub(crate) fn for_result(tx: &mut Tx<'_, '_>, check: &CheckRecord) -> StoreResul
     let total_before = total::of_version(&version, largest_before);
     let total = total::of_version(&version, largest);
     let is_graded = checker::settings(&version).scores() == CheckScores::Grade;
-    if tx.is_at_least(levels::V0_6) && is_graded && 0 < total && total < check.score {
+    if is_graded && 0 < total && total < check.score {
         notify_exceeded(tx, check, Notify::Once)?;
     }
 

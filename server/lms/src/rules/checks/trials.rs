@@ -13,7 +13,7 @@ use crate::records::checks::checker;
 use crate::records::checks::queue::{self, Next};
 use crate::rules::checks::{approval, leases};
 use crate::store::prelude::*;
-use crate::store::{Store, StoreExt, StoreResult, levels, lookup, tables};
+use crate::store::{Store, StoreExt, StoreResult, lookup, tables};
 
 /// The maximum number of queued trials. If the queue is full, the oldest trial is dropped.
 const MAX_WAITING: usize = 200;
@@ -31,9 +31,6 @@ const MAX_STUDENT_FILES: usize = 50;
 /// Queues a trial run of the checker's newest version, unless the checker was removed or still needs approval. The
 /// caller must store the updated `record`.
 pub(crate) fn restart(tx: &mut Tx<'_, '_>, record: &mut CheckerRecord) -> StoreResult<()> {
-    if tx.is_below(levels::PREPARATION) {
-        return Ok(());
-    }
     dequeue(tx, record.assignment_id())?;
     (record.trial, record.trial_lease, record.trial_tries) = (None, None, 0);
     if record.removed || checker::needs_approval(&checker::settings(&checker::newest(&*tx.store, record)?)) {
@@ -160,10 +157,9 @@ fn finish(tx: &mut Tx<'_, '_>, mut record: CheckerRecord, result: &Trial) -> Sto
         tx.put(tables::CheckerVersions, (&assignment_id, version.version), &version);
     }
     let state = if result.problems.is_empty() { CheckState::Checked } else { CheckState::Failed };
-    let kept_files = if tx.is_at_least(levels::WITHHELD_SCORES) { MAX_STUDENT_FILES } else { 0 };
     record.trial_lease = None;
     record.trial = Some(Trial {
-        student_files: result.student_files.iter().take(kept_files).map(limit).collect(),
+        student_files: result.student_files.iter().take(MAX_STUDENT_FILES).map(limit).collect(),
         state: state.into(),
         problems: result.problems.iter().take(MAX_FINDINGS).map(limit).collect(),
         notes: result.notes.iter().take(MAX_FINDINGS).map(limit).collect(),

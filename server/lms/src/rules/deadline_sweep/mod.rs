@@ -3,7 +3,7 @@
 //!
 //! Every operation that changes dates calls this module with the affected students. Examples are an extension, a new
 //! due date, a longer grace period, and a move to another section or team. These students then get a
-//! recalculation (`settle/batches/`), or a sweep below feature level 10.
+//! recalculation (`settle/batches/`).
 //!
 //! A *sweep* is a scheduled job that visits an assignment's students in bounded batches. One is scheduled for the
 //! moment when work can first be missing.
@@ -19,10 +19,10 @@ use lectern_proto::v1::CourseState;
 use crate::access::context::Tx;
 use crate::records::{assignment, assignment_counts, dates, policy, team};
 use crate::rules::settle::{self, batches};
-use crate::rules::{level9, missing, schedule};
+use crate::rules::{missing, schedule};
 use crate::store::prelude::*;
 use crate::store::refusal::Result;
-use crate::store::{Store as _, StoreExt, StoreResult, levels, tables};
+use crate::store::{Store as _, StoreExt, StoreResult, tables};
 
 /// The maximum number of students per batch.
 pub(crate) const BATCH: usize = 250;
@@ -49,21 +49,8 @@ pub(crate) fn sweep_assignment(
         _ => None,
     };
 
-    if tx.is_at_least(levels::DERIVED_GRADES) {
-        let assignment_ids = vec![assignment.assignment_id.clone()];
-        return settle::rules_changed(tx, assignment.course_id(), assignment_ids, students.as_ref());
-    }
-
-    let mut sweep = sweep_of_all(assignment);
-    if let Some(students) = students {
-        // In a sweep, an empty list would mean everybody.
-        if students.is_empty() {
-            return Ok(());
-        }
-        sweep.user_ids = students.into_iter().map(String::from).collect();
-    }
-    schedule_batch(tx, tx.now_ms(), sweep);
-    Ok(())
+    let assignment_ids = vec![assignment.assignment_id.clone()];
+    settle::rules_changed(tx, assignment.course_id(), assignment_ids, students.as_ref())
 }
 
 /// Returns true if other dates for the assignment could change a grade.
@@ -75,7 +62,7 @@ fn dates_affect_grades(tx: &Tx<'_, '_>, assignment: &AssignmentRecord) -> StoreR
 
     // A preview must also show the work that becomes missing.
     let policy = policy::read(&*tx.store, assignment.course_id())?.policy.unwrap_or_default();
-    Ok(tx.is_at_least(levels::DERIVED_GRADES) && policy.missing_percent.is_some())
+    Ok(policy.missing_percent.is_some())
 }
 
 /// Returns `students`, their current teammates, and those with whom they have submitted the assignment.
@@ -87,9 +74,7 @@ fn with_teammates(
     let mut user_ids = BTreeSet::new();
     for user_id in students {
         user_ids.extend(team::member_ids(&*tx.store, assignment.id(), user_id)?);
-        if tx.is_at_least(levels::V0_4) {
-            user_ids.extend(team::co_authors(&*tx.store, assignment.id(), user_id)?);
-        }
+        user_ids.extend(team::co_authors(&*tx.store, assignment.id(), user_id)?);
     }
     Ok(user_ids)
 }
@@ -156,9 +141,7 @@ pub(crate) fn run(tx: &mut Tx<'_, '_>, due_at_ms: i64, sweep: &ScheduledRecheck)
     }
 
     // An outage may have moved the due date. Even if everybody has submitted, a student can still join before it.
-    if tx.is_at_least(levels::V0_7)
-        && let Some(due_ms) = assignment.settings.as_ref().and_then(|settings| settings.due_at_ms)
-    {
+    if let Some(due_ms) = assignment.settings.as_ref().and_then(|settings| settings.due_at_ms) {
         let moved_ms = dates::after_outages(&*tx.store, due_ms)?;
         if moved_ms > due_ms.max(tx.now_ms()) {
             missing::schedule_sweep(tx, &assignment, Some(moved_ms))?;
@@ -167,11 +150,7 @@ pub(crate) fn run(tx: &mut Tx<'_, '_>, due_at_ms: i64, sweep: &ScheduledRecheck)
 
     let size = tx.store.batch_size(BATCH);
     let batch = batches::next_students(&*tx.store, sweep.course_id(), &sweep.user_ids, sweep.after_user_id(), size)?;
-    let progress = if tx.is_at_least(levels::DERIVED_GRADES) {
-        batches::settle_students(tx, &recalculation(sweep), &batch, MAX_WORK)?
-    } else {
-        level9::deadline_sweep::run(tx, &course, &assignment, &batch)?
-    };
+    let progress = batches::settle_students(tx, &recalculation(sweep), &batch, MAX_WORK)?;
 
     if let Some(last) = progress.resume_after(&batch, size) {
         let rest = ScheduledRecheck { after_user_id: last.into(), ..sweep.clone() };

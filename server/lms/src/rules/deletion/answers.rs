@@ -30,7 +30,7 @@ use crate::store::phrases::because;
 use crate::store::prelude::*;
 use crate::store::refusal::Reason;
 use crate::store::tables::Table;
-use crate::store::{Order, Store, StoreExt, StoreResult, levels, tables};
+use crate::store::{Order, Store, StoreExt, StoreResult, tables};
 
 /// The number of stored responses that the redaction job reads per batch.
 const BATCH: usize = 1_000;
@@ -46,9 +46,6 @@ const SCHEDULE_ID: &[u8] = b"answers";
 ///
 /// `index` is the log index of the erasure or deletion.
 pub(crate) fn begin(tx: &mut Tx<'_, '_>, user_id: &UserId, course_ids: Vec<String>, index: u64) -> StoreResult<()> {
-    if tx.is_below(levels::COMPLETE_DELETION) {
-        return Ok(());
-    }
     let entry = tx.store.get(tables::Schedule, (schedule::LOW_PRIORITY, SCHEDULE_ID))?;
     let mut job = match entry.and_then(|entry| entry.what) {
         Some(What::Redaction(job)) => job,
@@ -92,8 +89,7 @@ pub(crate) fn run(tx: &mut Tx<'_, '_>, job: ScheduledRedaction) -> StoreResult<u
     let after = Some(&*after_key).filter(|key| !key.is_empty());
     let rows = tx.store.records(tables::Idempotency, (), after, Order::Ascending, BATCH)?;
     let (count, last) = (rows.len(), rows.last().map(|(key, _)| key.clone()));
-    let refusal =
-        encode_outcome(outcome::Result::Refusal(because::answer_deleted().to_record(tx.context.feature_level)));
+    let refusal = encode_outcome(outcome::Result::Refusal(because::answer_deleted().to_proto()));
     for (key, record) in rows {
         if record.index >= subjects.before_index || record.outcome == refusal {
             continue;
@@ -220,7 +216,7 @@ fn may_quote(
     if words.flat_map(|word| word.windows(ID_BYTES)).any(|id| has_id(&subjects.user_ids, id)) {
         return Ok(true);
     }
-    // Refusals have no course id, and neither do records from before feature level 10. A record without a course id may
+    // Refusals have no course id, and neither do records from before release 0.3. A record without a course id may
     // be about any of the caller's courses.
     let course_ids = if record.course_id.is_empty() {
         enrollment::courses_of(store, caller_id, usize::MAX)?

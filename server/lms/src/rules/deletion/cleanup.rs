@@ -1,4 +1,4 @@
-//! Redoes the deletions that earlier releases left incomplete. Runs once, when the cluster reaches feature level 10.
+//! Redoes the deletions that earlier releases left incomplete. The first migration starts this job.
 //!
 //! Those releases kept the threads and drafts of deleted courses. They also kept the attempts that an erased person had
 //! made before joining a team, and they never purged the disks.
@@ -19,11 +19,6 @@ use crate::store::{Order, StoreExt, StoreResult, lookup, tables};
 
 /// The number of courses or audit entries that one step reads.
 const BATCH: usize = 200;
-
-/// Starts the cleanup.
-pub(crate) fn begin(tx: &mut Tx<'_, '_>) {
-    reschedule(tx, ScheduledCleanup::default());
-}
 
 fn reschedule(tx: &mut Tx<'_, '_>, job: ScheduledCleanup) {
     schedule::at(tx, schedule::LOW_PRIORITY, b"cleanup", ScheduleRecord { what: Some(What::Cleanup(job)) });

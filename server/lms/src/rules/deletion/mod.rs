@@ -15,7 +15,6 @@ use lectern_proto::internal::v1::{ScheduleRecord, ScheduledDeletion};
 use lectern_proto::v1::EventKind;
 
 use crate::access::context::{Audience, Tx};
-use crate::records::submission;
 use crate::rules::audit::{self, Entry};
 use crate::rules::{disk_purge, schedule};
 use crate::store::keys::Parts as _;
@@ -23,7 +22,7 @@ use crate::store::phrases::audit_messages;
 use crate::store::prelude::*;
 use crate::store::refusal::Result;
 use crate::store::tables::{self, Table};
-use crate::store::{Order, StoreExt, StoreResult, levels, lookup};
+use crate::store::{Order, StoreExt, StoreResult, lookup};
 
 /// The number of rows and chunks after which one job stops deleting.
 const BATCH: usize = 200;
@@ -62,8 +61,7 @@ const COURSE_TABLES: &[Table] = &[
     Table::BulkChanges,
     Table::Usage,
 ];
-/// Additional tables whose keys start with an assignment id. At feature level [`levels::COMPLETE_DELETION`] and above,
-/// their rows are deleted when the course is deleted.
+/// Additional tables whose keys start with an assignment id. Their rows are deleted when the course is deleted.
 const MORE_OF_ASSIGNMENT: &[Table] = &[
     Table::Overrides,
     Table::RemovedGrades,
@@ -72,8 +70,7 @@ const MORE_OF_ASSIGNMENT: &[Table] = &[
     Table::GradersOf,
     Table::GradingHolds,
 ];
-/// Additional tables whose keys start with a course id. At feature level [`levels::COMPLETE_DELETION`] and above, their
-/// rows are deleted when the course is deleted.
+/// Additional tables whose keys start with a course id. Their rows are deleted when the course is deleted.
 const MORE_OF_COURSE: &[Table] = &[
     Table::Announcements,
     Table::RoomCodes,
@@ -84,12 +81,16 @@ const MORE_OF_COURSE: &[Table] = &[
     Table::TeamSets,
     Table::StudentAllowances,
 ];
-/// Tables from feature level [`levels::LATE_RULES`] whose keys start with a course id and a student id.
-const STUDENT_TABLES: &[Table] = &[Table::PendingTimeRequests, Table::TimeRequests, Table::RunQuotas];
-/// Tables from feature level [`levels::PRACTICE_ROUNDS`] whose keys start with a course id and a student id.
-const ROUND_TABLES: &[Table] = &[Table::TopicPractice];
-/// Tables from feature level [`levels::HELP_QUEUE`] whose keys start with a course id. Tickets go with their threads.
-const HELP_TABLES: &[Table] = &[Table::HelpQueues, Table::TestAnswers];
+/// The last tables to visit whose keys start with a course id. A stored deletion holds its position in these lists, so
+/// add new tables here, at the end. Help tickets go with their threads.
+const LAST_OF_COURSE: &[Table] = &[
+    Table::PendingTimeRequests,
+    Table::TimeRequests,
+    Table::RunQuotas,
+    Table::TopicPractice,
+    Table::HelpQueues,
+    Table::TestAnswers,
+];
 /// Tables whose keys start with a user id.
 const USER_TABLES: &[Table] = &[
     Table::ItemsSeen,
@@ -145,7 +146,7 @@ fn schedule_batch(tx: &mut Tx<'_, '_>, deletion: ScheduledDeletion) {
 pub(crate) fn run_batch(tx: &mut Tx<'_, '_>, deletion: &ScheduledDeletion) -> Result<usize> {
     let (mut cursor, mut work) = (deletion.clone(), 0);
     let is_first_step = cursor.assignment_id.is_empty() && !cursor.in_course && !cursor.course_id.is_empty();
-    if is_first_step && tx.is_at_least(levels::COMPLETE_DELETION) {
+    if is_first_step {
         work += rows::expire_uploads(tx, &cursor)?;
     }
     while work < BATCH {
@@ -171,12 +172,9 @@ fn step(tx: &mut Tx<'_, '_>, cursor: &mut ScheduledDeletion) -> Result<Option<us
         }
         _ => return next_assignment(tx, cursor).map(Some),
     };
-    let more = if cursor.with_grades && tx.is_at_least(levels::COMPLETE_DELETION) { more } else { &[] };
-    let newer = if cursor.in_course && tx.is_at_least(levels::COMPLETE_DELETION) { STUDENT_TABLES } else { &[] };
-    let rounds = if cursor.in_course && tx.is_at_least(levels::PRACTICE_ROUNDS) { ROUND_TABLES } else { &[] };
-    let help = if cursor.in_course && tx.is_at_least(levels::HELP_QUEUE) { HELP_TABLES } else { &[] };
-    let Some(&table) = tables.iter().chain(more).chain(newer).chain(rounds).chain(help).nth(cursor.table as usize)
-    else {
+    let more = if cursor.with_grades { more } else { &[] };
+    let last = if cursor.in_course { LAST_OF_COURSE } else { &[] };
+    let Some(&table) = tables.iter().chain(more).chain(last).nth(cursor.table as usize) else {
         return if is_at_assignment { next_assignment(tx, cursor).map(Some) } else { Ok(None) };
     };
     if cursor.in_course && !rows::includes_course_table(cursor, table) {
@@ -210,29 +208,13 @@ fn next_assignment(tx: &mut Tx<'_, '_>, at: &mut ScheduledDeletion) -> Result<us
     let after = (!at.assignment_id.is_empty()).then(|| tables::Assignments.key((at.course_id(), at.assignment_id())));
     let next = tx.store.records(tables::Assignments, at.course_id(), after.as_deref(), Order::Ascending, 1)?;
     (at.table, at.after_key) = (0, Vec::new());
-    match next.into_iter().next() {
-        Some((_, assignment)) => {
-            at.assignment_id = assignment.assignment_id;
-            if tx.is_at_least(levels::COMPLETE_DELETION) {
-                return Ok(rows::draft_of_solo_team(tx, at)?);
-            }
-            if is_team_work(tx, at)? {
-                at.table = u32::try_from(ASSIGNMENT_TABLES.len()).unwrap_or(u32::MAX);
-            }
-        }
-        None => at.in_course = true,
-    }
-    Ok(0)
-}
+    let Some((_, assignment)) = next.into_iter().next() else {
+        at.in_course = true;
+        return Ok(0);
+    };
 
-/// Returns true if the person's latest attempt was submitted by a team. In that case, feature levels below
-/// [`levels::COMPLETE_DELETION`] keep all of the person's attempts.
-fn is_team_work(tx: &Tx<'_, '_>, cursor: &ScheduledDeletion) -> StoreResult<bool> {
-    if cursor.user_id.is_empty() {
-        return Ok(false);
-    }
-    let latest = submission::latest(&*tx.store, cursor.assignment_id(), cursor.user_id())?;
-    Ok(latest.is_some_and(|latest| latest.member_user_ids.len() > 1))
+    at.assignment_id = assignment.assignment_id;
+    Ok(rows::draft_of_solo_team(tx, at)?)
 }
 
 /// Finishes a deletion: tells clients to reload the course's threads, and writes an audit entry.

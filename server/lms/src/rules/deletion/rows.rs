@@ -19,7 +19,7 @@ use crate::store::keys::{ID_BYTES, Parts as _};
 use crate::store::prelude::*;
 use crate::store::refusal::Result;
 use crate::store::tables::{self, Table};
-use crate::store::{Order, StoreExt, StoreResult, decode, levels, limits};
+use crate::store::{Order, StoreExt, StoreResult, decode, limits};
 
 /// The offset of the student id in a key of the `Accesses` table. The student id comes after the course, the day and
 /// the reader.
@@ -59,7 +59,7 @@ pub(super) fn delete(
     key: &[u8],
     value: &[u8],
 ) -> Result<usize> {
-    if tx.is_at_least(levels::COMPLETE_DELETION) && is_team_work(tx, cursor, table, key, value)? {
+    if is_team_work(tx, cursor, table, key, value)? {
         return Ok(0);
     }
     let work = match table {
@@ -115,7 +115,7 @@ pub(super) fn delete(
         // Also delete the saved grades from before the bulk change.
         Table::BulkChanges => tx.delete_prefix(tables::BulkGrades, tables::BulkChanges.parts(key).1)?,
         Table::TeamSets => return Ok(teams(tx, key, decode(table, value)?)?),
-        Table::Enrollments if cursor.with_grades && tx.is_at_least(levels::COMPLETE_DELETION) => {
+        Table::Enrollments if cursor.with_grades => {
             let user_id = user_at(key, ID_BYTES);
             return Ok(delete_read_markers(tx, cursor.course_id(), user_id)?
                 + announcement_reads(tx, cursor.course_id(), user_id)?);
@@ -278,7 +278,7 @@ fn remove_reasons(tx: &mut Tx<'_, '_>, submission: &SubmissionRecord) -> Result<
     for user_id in submission.member_user_ids().filter(|_| submission.words_of_user_id.is_empty()) {
         let key = (submission.assignment_id(), user_id, submission.attempt);
         if let Some(mut copy) = tx.store.get(tables::Submissions, key)?
-            && team::remove_reason(&*tx.store, &mut copy)?
+            && team::remove_reason(&mut copy)
         {
             tx.put(tables::Submissions, key, &copy);
             removed += 1;

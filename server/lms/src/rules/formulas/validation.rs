@@ -18,7 +18,7 @@ use crate::records::outline::StoredOutline;
 use crate::store::phrases::because;
 use crate::store::prelude::*;
 use crate::store::refusal::{Refusal, Result, refuse};
-use crate::store::{Store, levels, validate};
+use crate::store::{Store, validate};
 
 /// The maximum size of a formula in bytes. The parser has a lower limit in characters.
 const MAX_FORMULA_BYTES: usize = 4 * formula::MAX_LENGTH;
@@ -31,10 +31,6 @@ pub(crate) fn check_policy(
     before: &GradingPolicy,
     after: &mut GradingPolicy,
 ) -> Result<()> {
-    if store.is_below(levels::FORMULAS)? {
-        return Ok(());
-    }
-
     for column in &mut after.columns {
         column.name = validate::line("name", &column.name)?;
         column.formula = trimmed(&column.formula)?;
@@ -127,10 +123,6 @@ pub(crate) fn check_prerequisite(
 
 /// Refuses to delete the assignment or group with the given id if a formula names it.
 pub(crate) fn check_deletion(store: &dyn Store, course_id: &CourseId, id: &str) -> Result<()> {
-    if store.is_below(levels::FORMULAS)? {
-        return Ok(());
-    }
-
     let mut course = StoredOutline::read(store, course_id)?;
     let old_problems = course.problems();
     course.groups.retain(|group| group.group_id != id);

@@ -3,7 +3,7 @@
 //! A command's outcome is stored under its user and idempotency key, in the same batch as its changes. Long texts are
 //! left out, because a retry carries them again (`recorded_texts/`).
 
-use lectern_proto::internal::v1::{Command, IdempotencyRecord, Outcome, OutcomeRoundRecord, outcome};
+use lectern_proto::internal::v1::{Command, IdempotencyRecord, Outcome, outcome};
 use prost::Message;
 
 use crate::access::actor::Actor;
@@ -14,7 +14,7 @@ use crate::store::overlay::Overlay;
 use crate::store::phrases::because;
 use crate::store::refusal::{self, refuse};
 use crate::store::tables::{self, Table};
-use crate::store::{Order, Store, StoreError, StoreExt, decode, encode, levels};
+use crate::store::{Order, Store, StoreError, StoreExt, decode, encode};
 
 /// The number of log entries between two sweeps for expired records.
 const SWEEP_EVERY: u64 = 64;
@@ -71,9 +71,7 @@ pub fn record(
         }
         None => outcome.encode_to_vec(),
     };
-    let mut course_ids = events.iter().map(|event| &event.course_id);
-    let course_id =
-        if context.is_at_least(levels::COMPLETE_DELETION) { course_ids.find(|id| !id.is_empty()) } else { None };
+    let course_id = events.iter().map(|event| &event.course_id).find(|id| !id.is_empty());
     let record = IdempotencyRecord {
         course_id: course_id.cloned().unwrap_or_default(),
         request_hash: command.request_hash.clone(),
@@ -82,14 +80,6 @@ pub fn record(
         outcome,
     };
     store.put(tables::Idempotency, tables::Idempotency.key((actor.user_id(), key.as_bytes())), encode(&record));
-    if levels::is_below_floor(context.feature_level) {
-        // The first release also indexed records by time, but only until a new cluster's feature level had been raised.
-        store.put(
-            tables::IdempotencyByTime,
-            tables::IdempotencyByTime.key((context.now_ms, actor.user_id(), key.as_bytes())),
-            Vec::new(),
-        );
-    }
     // Scanning costs more than deleting, so only sweep occasionally.
     if context.index.is_multiple_of(SWEEP_EVERY) {
         delete_expired(store, context.now_ms)?;
@@ -102,13 +92,7 @@ pub fn record(
 /// A round scans the table from the first key to the last. Rounds are separated by a pause of half of `IDEMPOTENCY_MS`.
 /// Scanning each record a few times is cheaper than maintaining an index by time.
 pub fn delete_expired(store: &mut Overlay<'_>, now_ms: i64) -> Result<(), StoreError> {
-    // Match the first release, which only ran rounds once the cluster had reached the `FLOOR` feature level.
-    if levels::is_below_floor(store.feature_level()?) {
-        return Ok(());
-    }
-    let round = store.get(tables::OutcomeRounds, ROUND_KEY)?;
-    let mut round =
-        round.unwrap_or_else(|| OutcomeRoundRecord { listed_until_ms: now_ms, ..OutcomeRoundRecord::default() });
+    let mut round = store.get(tables::OutcomeRounds, ROUND_KEY)?.unwrap_or_default();
     let is_between_rounds = round.after.is_empty();
     if is_between_rounds && now_ms < round.next_at_ms {
         return Ok(());
@@ -123,13 +107,9 @@ pub fn delete_expired(store: &mut Overlay<'_>, now_ms: i64) -> Result<(), StoreE
     }
     for (key, record) in rows {
         let IdempotencyRecord { at_ms, .. } = decode(Table::Idempotency, &record)?;
-        if at_ms >= now_ms - IDEMPOTENCY_MS {
-            continue;
+        if at_ms < now_ms - IDEMPOTENCY_MS {
+            store.delete(tables::Idempotency, key);
         }
-        if at_ms <= round.listed_until_ms {
-            store.delete(tables::IdempotencyByTime, [&*tables::IdempotencyByTime.prefix(at_ms), &key].concat());
-        }
-        store.delete(tables::Idempotency, key);
     }
     store.put(tables::OutcomeRounds, tables::OutcomeRounds.key(ROUND_KEY), encode(&round));
     Ok(())

@@ -3,7 +3,6 @@ use lectern_proto::internal::v1::{Advance, outcome};
 use lectern_proto::v1::{AccountRights, CreateUserRequest, UpdateUserRequest, UserState};
 
 use super::*;
-use crate::store::prelude::*;
 use crate::testing::World;
 
 fn world() -> World {
@@ -83,28 +82,6 @@ fn periodic_sweep_deletes_expired_records() {
     }
     let left = usize::try_from(SWEEP_EVERY).unwrap();
     assert_eq!(world.store.len(Table::Idempotency), left);
-}
-
-/// Runs `SWEEP_EVERY` commands with distinct keys, which triggers exactly one sweep.
-fn sweep(world: &mut World, name: &str) {
-    for n in 0..SWEEP_EVERY {
-        world.run_with_key("root", &format!("{name}{n}"), create(&format!("{name}{n}")));
-    }
-}
-
-/// The first release also indexed records by time.
-#[test]
-fn expired_rows_are_deleted_from_legacy_time_index() {
-    let mut world = world();
-    world.run_with_key("root", "k", create("listed"));
-    let root = crate::store::lookup::user(&world.store, "root").unwrap().unwrap().user.unwrap().user_id;
-    let key = tables::IdempotencyByTime.key((world.now_ms, UserId::new(&root), b"k"));
-    world.store.commit(vec![crate::Change { table: Table::IdempotencyByTime, key, value: Some(Vec::new()) }]);
-    sweep(&mut world, "old");
-    assert_eq!((world.store.len(Table::Idempotency), world.store.len(Table::IdempotencyByTime)), (65, 1));
-    world.now_ms += IDEMPOTENCY_MS + 1;
-    sweep(&mut world, "young");
-    assert_eq!((world.store.len(Table::Idempotency), world.store.len(Table::IdempotencyByTime)), (64, 0));
 }
 
 /// Rounds are separated by a pause of half of `IDEMPOTENCY_MS`.

@@ -20,7 +20,7 @@ use crate::rules::{audit, deadline_sweep};
 use crate::store::phrases::audit_messages;
 use crate::store::prelude::*;
 use crate::store::refusal::Result;
-use crate::store::{Store, StoreExt, StoreResult, levels, tables};
+use crate::store::{Store, StoreExt, StoreResult, tables};
 
 /// How often to recheck students who are still taking a quiz.
 const QUIZ_RECHECK_MS: i64 = 60_000;
@@ -59,10 +59,6 @@ pub(crate) fn schedule_check(
 
 /// Checks a student and their team at once, because an upload has ended without giving them an attempt.
 pub(crate) fn upload_ended(tx: &mut Tx<'_, '_>, assignment: &AssignmentRecord, user_id: &UserId) -> Result<()> {
-    if tx.is_below(levels::V0_7) {
-        return Ok(());
-    }
-
     let ended_ms = tx.now_ms() - 1;
     for member in team::member_ids(&*tx.store, assignment.id(), user_id)? {
         schedule_check(tx, assignment, &member, ended_ms)?;
@@ -141,7 +137,7 @@ fn was_away_when_due(
     user_id: &UserId,
 ) -> StoreResult<bool> {
     let enrollment = enrollment::find(store, assignment.course_id(), user_id)?.unwrap_or_default();
-    if let Some(overdue_ms) = overdue_at_ms(store, assignment, dates)?
+    if let Some(overdue_ms) = overdue_at_ms(assignment, dates)
         && absence::was_away(&enrollment, overdue_ms)
     {
         return Ok(true);
@@ -158,19 +154,16 @@ pub(crate) fn is_moved_into_absence(
     user_id: &UserId,
 ) -> StoreResult<bool> {
     let enrollment = enrollment::find(store, assignment.course_id(), user_id)?.unwrap_or_default();
-    let Some(overdue_ms) = overdue_at_ms(store, assignment, dates)? else { return Ok(false) };
-    Ok(absence::was_surely_away(&enrollment, overdue_ms) && store.is_at_least(levels::V0_4)?)
+    let Some(overdue_ms) = overdue_at_ms(assignment, dates) else { return Ok(false) };
+    Ok(absence::was_surely_away(&enrollment, overdue_ms))
 }
 
 /// Returns when the work became overdue. Staff can publish work after its due date, and it is then overdue at once.
-fn overdue_at_ms(store: &dyn Store, assignment: &AssignmentRecord, dates: &EffectiveDates) -> StoreResult<Option<i64>> {
-    let Some(due_ms) = dates.due_at_ms else { return Ok(None) };
-    let grace_end_ms = due_ms.saturating_add(dates.grace_ms);
+fn overdue_at_ms(assignment: &AssignmentRecord, dates: &EffectiveDates) -> Option<i64> {
+    let grace_end_ms = dates.due_at_ms?.saturating_add(dates.grace_ms);
 
-    // Below feature level 11, moving the due date into the past counts like publishing.
-    let moved_at_ms = if store.is_at_least(levels::V0_4)? { None } else { assignment.due_moved_at_ms };
-    let set_at_ms = moved_at_ms.max(assignment.published_at_ms).unwrap_or(assignment.created_at_ms);
-    Ok(Some(grace_end_ms.max(set_at_ms)))
+    let set_at_ms = assignment.published_at_ms.unwrap_or(assignment.created_at_ms);
+    Some(grace_end_ms.max(set_at_ms))
 }
 
 /// Returns the time at which to recheck students who are taking a quiz.

@@ -12,7 +12,7 @@ use crate::records::checks::checker;
 use crate::rules::{schedule, starter_versions, stored_files};
 use crate::store::keys::Parts as _;
 use crate::store::prelude::*;
-use crate::store::{Order, Store, StoreExt, StoreResult, levels, tables};
+use crate::store::{Order, Store, StoreExt, StoreResult, tables};
 
 /// The number of a deleted material's openings that one command deletes.
 pub(crate) const OPENINGS_PER_BATCH: usize = 250;
@@ -29,7 +29,7 @@ pub(crate) fn delete_openings(
     for (key, _) in rows {
         tx.delete_row(tables::MaterialsOpened, key);
     }
-    if count == limit && tx.is_at_least(levels::BATCHED_OPENINGS) {
+    if count == limit {
         let purge =
             ScheduledPurge { course_id: course_id.into(), material_id: material_id.into(), after_key: Vec::new() };
         schedule_batch(tx, purge);

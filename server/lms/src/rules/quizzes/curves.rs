@@ -1,6 +1,6 @@
 //! Keeps the points of a curve when a written answer of the quiz is scored again.
 //!
-//! This is for curves from feature level 11. Later ones are in `records/curves.rs`.
+//! This is for curves that release 0.4 stored. Later ones are in `records/curves.rs`.
 
 use lectern_proto::internal::v1::{AssignmentRecord, GradeRecord, QuizCurveRecord};
 

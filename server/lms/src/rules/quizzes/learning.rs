@@ -12,7 +12,7 @@ use crate::records::coursework::push_result;
 use crate::records::mastery::{self, Answer, Fixed, Learner, Mastery, Practised, Style, UpdateScope};
 use crate::records::quizzes::{bank, beliefs};
 use crate::store::prelude::*;
-use crate::store::{Store, StoreExt, StoreResult, levels, tables};
+use crate::store::{Store, StoreExt, StoreResult, tables};
 
 /// An answer that counts towards a student's mastery.
 pub(crate) struct CountedAnswer {
@@ -63,9 +63,8 @@ pub(crate) fn learn(
     let mut stored: LearnerRecord = tx.store.get(tables::Learners, learner_key)?.unwrap_or_default();
     let mut learner = beliefs::learner(&stored);
     let mut topic_states: BTreeMap<String, TopicState> = BTreeMap::new();
-    let keeps_results = tx.is_at_least(levels::TUTOR_CHAT);
     for answer in answers {
-        let topics = bank::mastery_topics(&*tx.store, &answer.topics)?;
+        let topics = bank::mastery_topics(&answer.topics);
         let answer = &CountedAnswer { item_id: answer.item_id.clone(), topics, ..*answer };
 
         for topic in &answer.topics {
@@ -73,11 +72,9 @@ pub(crate) fn learn(
                 topic_states.insert(topic.clone(), read_topic_state(&*tx.store, course_id, user_id, topic)?);
             }
         }
-        if keeps_results {
-            push_result(&mut stored.latest_results, answer.right);
-            for state in topic_states.values_mut().filter(|state| answer.topics.contains(&state.skill.topic)) {
-                push_result(&mut state.skill.latest_results, answer.right);
-            }
+        push_result(&mut stored.latest_results, answer.right);
+        for state in topic_states.values_mut().filter(|state| answer.topics.contains(&state.skill.topic)) {
+            push_result(&mut state.skill.latest_results, answer.right);
         }
         let item_key = &*answer.item_id;
         let belief = tx.store.get(tables::ItemBeliefs, item_key)?;

@@ -12,12 +12,10 @@ use crate::records::quizzes::{bank, results, score};
 use crate::rules::quizzes::learning::{self, CountedAnswer};
 use crate::store::prelude::*;
 use crate::store::refusal::Result;
-use crate::store::{Order, StoreExt, StoreResult, levels, lookup, tables};
+use crate::store::{Order, StoreExt, StoreResult, lookup, tables};
 
 /// The maximum number of pending mastery updates that one command applies.
 const MAX_LESSONS_APPLIED: usize = 5;
-/// The maximum number of pending mastery updates that one command reads below [`levels::ADAPTIVE_TUTOR`].
-const MAX_LESSONS_SCANNED: usize = 20;
 
 /// Updates the student's mastery from a submitted and scored attempt. If scores are hidden, saves the update for later.
 pub(crate) fn record_attempt(
@@ -63,10 +61,8 @@ pub(crate) fn mark_seen(tx: &mut Tx<'_, '_>, user_id: &UserId, item_id: &str) ->
 ///
 /// Reads at most one update for each quiz that hides its scores, so such quizzes can't block the others.
 pub(crate) fn apply_pending_lessons(tx: &mut Tx<'_, '_>, user_id: &UserId) -> Result<()> {
-    let skips_hidden = tx.is_at_least(levels::ADAPTIVE_TUTOR);
-    let max_scanned = if skips_hidden { usize::MAX } else { MAX_LESSONS_SCANNED };
     let (mut after, mut applied): (Option<Vec<u8>>, usize) = (None, 0);
-    for _ in 0..max_scanned {
+    loop {
         let mut next = tx.store.records(tables::Lessons, user_id, after.as_deref(), Order::Ascending, 1)?;
         let Some((key, lesson)) = next.pop().filter(|_| applied < MAX_LESSONS_APPLIED) else { break };
         after = Some(key.clone());
@@ -83,7 +79,7 @@ pub(crate) fn apply_pending_lessons(tx: &mut Tx<'_, '_>, user_id: &UserId) -> Re
             apply_lesson(tx, &attempt, &lesson)?;
             tx.delete_row(tables::Lessons, key);
             applied += 1;
-        } else if skips_hidden {
+        } else {
             // The key ends with the attempt's number.
             after = Some(tables::Lessons.key((user_id, tables::Lessons.parts(&key).1, u32::MAX)));
         }

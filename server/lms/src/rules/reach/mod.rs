@@ -23,7 +23,7 @@ use crate::store::phrases::because;
 use crate::store::prelude::*;
 use crate::store::refusal::{Failure, Result, refuse};
 use crate::store::tables::{self, Table};
-use crate::store::{Order, Store, StoreExt, StoreResult, decode, levels, limits, lookup};
+use crate::store::{Order, Store, StoreExt, StoreResult, decode, limits, lookup};
 
 /// Whose coursework a row is, and which ids its key starts with.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -115,9 +115,6 @@ impl Permit {
         course: &str,
         handle: impl FnOnce(&mut Tx<'_, '_>) -> Result<T>,
     ) -> Result<T> {
-        if tx.is_below(levels::REACH) {
-            return handle(tx);
-        }
         let access = if course.is_empty() { None } else { Self::open_course(tx, course)? };
         let permit = Self { rules, access, earlier: tx.store.running.clone() };
         let response = handle(tx)?;

@@ -55,8 +55,6 @@ fn limited_ta_changes_only_assignments_of_own_sections() {
         assert_eq!(class.delete_work("tom", slug).is_ok(), is_own, "{slug}");
     }
     assert_eq!(class.create_work("tom", "extra", |_| {}).unwrap_err(), "WRONG_ROLE");
-    class.world.set_feature_level(10);
-    class.create_work("tom", "extra", |_| {}).unwrap();
 }
 
 #[test]
@@ -118,29 +116,25 @@ fn anonymous_work_withholds_balances_from_tas() {
 
 #[test]
 fn teammate_does_not_read_the_reason() {
-    for level in [10, levels::NEWEST] {
-        let mut class = Class::new();
-        class.world.set_feature_level(level);
-        class.team_up();
-        class.submit_as_team("hw");
-        let request = v1::SubmitForStudentRequest {
-            user: "bob".into(),
-            text: "our words".into(),
-            reason: "in hospital".into(),
-            ..on("hw")
-        };
-        class.send("ines", request).unwrap();
-        class.world.set_feature_level(levels::NEWEST);
-        let store = &class.world.store;
-        let id = lookup::assignment(store, class.course_id(), "hw").unwrap().unwrap().assignment_id;
-        let read = |user_id: &String| {
-            team::with_text(
-                store,
-                submission::latest(store, AssignmentId::new(&id), UserId::new(user_id)).unwrap().unwrap(),
-            )
-        };
-        assert_eq!([&class.ada, &class.bob].map(|it| read(it).unwrap().by_staff.unwrap().reason), ["", "in hospital"]);
-    }
+    let mut class = Class::new();
+    class.team_up();
+    class.submit_as_team("hw");
+    let request = v1::SubmitForStudentRequest {
+        user: "bob".into(),
+        text: "our words".into(),
+        reason: "in hospital".into(),
+        ..on("hw")
+    };
+    class.send("ines", request).unwrap();
+    let store = &class.world.store;
+    let id = lookup::assignment(store, class.course_id(), "hw").unwrap().unwrap().assignment_id;
+    let read = |user_id: &String| {
+        team::with_text(
+            store,
+            submission::latest(store, AssignmentId::new(&id), UserId::new(user_id)).unwrap().unwrap(),
+        )
+    };
+    assert_eq!([&class.ada, &class.bob].map(|it| read(it).unwrap().by_staff.unwrap().reason), ["", "in hospital"]);
 }
 
 #[test]

@@ -10,13 +10,10 @@ use lectern_proto::internal::v1::{UploadChunkRecord, UploadRecord};
 use crate::access::context::Tx;
 use crate::records::{file, submission};
 use crate::store::prelude::*;
-use crate::store::{StoreExt, StoreResult, levels, limits, tables};
+use crate::store::{StoreExt, StoreResult, limits, tables};
 
 /// Adds the chunks of unchanged files to a submission's new session, and returns the updated session.
 pub(crate) fn add_to(tx: &mut Tx<'_, '_>, mut session: UploadRecord) -> StoreResult<UploadRecord> {
-    if tx.is_below(levels::REUSED_FILES) {
-        return Ok(session);
-    }
     let Some(previous) = submission::latest(&*tx.store, session.assignment_id(), session.user_id())? else {
         return Ok(session);
     };

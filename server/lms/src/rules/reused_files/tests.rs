@@ -3,7 +3,6 @@ use lectern_proto::v1::{self, SubmissionType};
 
 use crate::fixture::{Class, HOUR_MS};
 use crate::fixture_files::{bytes, chunk, declare};
-use crate::store::levels;
 use crate::store::tables::Table;
 
 const FILES: &[(&str, &[u8])] = &[("a", b"one"), ("b", b"two")];
@@ -87,13 +86,4 @@ fn withdrawn_pledge_leaves_earlier_attempt_whole() {
     class.advance(0);
     assert_eq!(class.world.store.len(Table::ChunkHolds), 2);
     assert_eq!(read(&class, "ada", &first.files[0]).unwrap(), b"one");
-}
-
-#[test]
-fn earlier_level_reuses_nothing() {
-    let mut class = class();
-    class.world.set_feature_level(levels::REUSED_FILES - 1);
-    class.submit_files("ada", "hw1", FILES).unwrap();
-    let pledge = class.pledge("ada", "hw1", FILES).unwrap();
-    assert_eq!(missing(&class, "ada", &pledge), [1, 1]);
 }

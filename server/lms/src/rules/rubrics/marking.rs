@@ -6,7 +6,6 @@ use lectern_proto::v1;
 use crate::access::context::Tx;
 use crate::records::{grade, marking, rubric, team};
 use crate::rules::rubrics::score;
-use crate::store::levels;
 use crate::store::prelude::*;
 use crate::store::refusal::Result;
 
@@ -56,7 +55,7 @@ pub(crate) fn adjust_to_grade(tx: &mut Tx<'_, '_>, assignment: &AssignmentRecord
     let rubric = rubric::record(&*tx.store, assignment)?;
     let Some(before) = marking::read(&*tx.store, assignment, grade.user_id(), grade.attempt)? else { return Ok(true) };
     let (sum, complete) = score::total(&rubric, &before);
-    let total = if tx.is_at_least(levels::V0_4) { score::total_of(grade) } else { grade.entered_score };
+    let total = score::total_of(grade);
 
     let marking = MarkingRecord {
         adjustment: total - sum,
@@ -82,7 +81,7 @@ pub(crate) fn follow_waiver(
     before: Option<&GradeRecord>,
     after: Option<&GradeRecord>,
 ) -> Result<()> {
-    if tx.is_below(levels::V0_4) || !assignment.rubric {
+    if !assignment.rubric {
         return Ok(());
     }
 
@@ -110,7 +109,7 @@ pub(crate) fn rejoin_team(
     user_id: &UserId,
     attempt: u32,
 ) -> Result<()> {
-    if tx.is_below(levels::V0_4) || !assignment.rubric {
+    if !assignment.rubric {
         return Ok(());
     }
 
@@ -119,7 +118,7 @@ pub(crate) fn rejoin_team(
     for teammate in team::co_submitters(&*tx.store, assignment.id(), user_id, attempt)? {
         let grade = grade::grade(&*tx.store, assignment.id(), &teammate)?;
         // Once a former teammate is graded for later work, their scores for this attempt are no longer kept up to date.
-        if tx.is_at_least(levels::STALE_TEAM_MARKS) && grade.as_ref().is_some_and(|grade| grade.attempt > attempt) {
+        if grade.as_ref().is_some_and(|grade| grade.attempt > attempt) {
             continue;
         }
         if grade.is_none_or(|grade| !grade.own) {

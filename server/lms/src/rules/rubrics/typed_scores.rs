@@ -14,7 +14,7 @@ use crate::rules::rubrics::{rescoring, score};
 use crate::rules::settle::{self, Cause};
 use crate::store::prelude::*;
 use crate::store::refusal::Result;
-use crate::store::{Store, levels, limits, lookup, paging, tables};
+use crate::store::{Store, limits, lookup, paging, tables};
 
 /// A typed grade, and its score out of the new points.
 pub(crate) struct Scaled {
@@ -109,7 +109,7 @@ pub(crate) fn save(
     let reason = rescoring::reason(&*tx.store, job)?;
     for Scaled { before, score, curved } in grades {
         if before.points_possible.is_none() {
-            // A grade from below feature level 10 doesn't record its points, and keeps its deduction.
+            // A grade from before release 0.3 doesn't record its points, and keeps its deduction.
             let frozen = Some(FrozenRecord::default());
             let dated = GradeRecord { points_possible: job.former_points, frozen, ..before.clone() };
             settle::put_grade(tx, assignment, Some(before), &dated, Cause::Details)?;
@@ -125,9 +125,7 @@ pub(crate) fn save(
             unscaled: None,
             ..curves::with_raw_score(before.clone(), *score, curved.clone())
         };
-        if tx.is_at_least(levels::V0_7)
-            && let Some(former) = job.former_points
-        {
+        if let Some(former) = job.former_points {
             curves::scale_dropped(&mut scaled, former, points_possible(assignment));
         }
 

@@ -78,7 +78,7 @@ fn falls(before: &GradeRecord, after: Option<&GradeRecord>) -> bool {
         return false;
     }
 
-    // A grade from below feature level 10 doesn't record its points possible. `student.rs` knows them, and guards it.
+    // A grade from before release 0.3 doesn't record its points possible. `student.rs` knows them, and guards it.
     let Some(mut possible_before) = before.points_possible else { return false };
     let Some(possible) = after.points_possible else { return false };
 

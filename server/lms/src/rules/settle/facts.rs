@@ -26,7 +26,7 @@ use crate::rules::missing::{self, Verdict};
 use crate::rules::settle::Cause;
 use crate::store::prelude::*;
 use crate::store::refusal::Result;
-use crate::store::{Order, Store, StoreExt, StoreResult, levels, limits, tables};
+use crate::store::{Order, Store, StoreExt, StoreResult, limits, tables};
 
 /// The event that starts the recalculation of a student's grade.
 pub(super) enum Trigger<'a> {
@@ -74,12 +74,6 @@ pub(super) struct RuleChange {
 pub(super) struct Rules<'a> {
     pub course: &'a CourseRecord,
     pub policy: GradingPolicy,
-    /// Whether the cluster has reached [`levels::V0_4`].
-    pub is_v0_4: bool,
-    /// Whether the cluster has reached [`levels::V0_5`].
-    pub is_v0_5: bool,
-    /// Whether the cluster has reached [`levels::V0_7`].
-    pub is_v0_7: bool,
     calendar: OnceCell<Calendar>,
     allowances: OnceCell<Book>,
     assignments: OnceCell<Vec<AssignmentRecord>>,
@@ -91,9 +85,6 @@ impl<'a> Rules<'a> {
         Ok(Self {
             course,
             policy,
-            is_v0_4: store.is_at_least(levels::V0_4)?,
-            is_v0_5: store.is_at_least(levels::V0_5)?,
-            is_v0_7: store.is_at_least(levels::V0_7)?,
             calendar: OnceCell::new(),
             allowances: OnceCell::new(),
             assignments: OnceCell::new(),
@@ -180,9 +171,9 @@ impl<'a> Facts<'a> {
             awaits_answers: false,
             recheck_at_ms: None,
         };
-        facts.curved = facts.current_curves(store)?;
+        facts.curved = facts.current_curves();
 
-        let checker = facts.checker(store, rules, user_id)?;
+        let checker = facts.checker(store, user_id)?;
         let mut best_counts = false;
         if let Some(checker) = &checker {
             let newest = checker::newest(store, checker)?;
@@ -198,8 +189,7 @@ impl<'a> Facts<'a> {
             possible: points_possible(assignment),
             excused: cell.excused || audience::is_exempt(store, assignment, user_id)?,
             points_for_submitting: assignment.settings.as_ref().is_some_and(|it| it.points_for_submitting),
-            frees_unused_units: store.is_at_least(levels::TRUE_BALANCES)?,
-            given: facts.given_score(store, rules, user_id)?,
+            given: facts.given_score(store, user_id)?,
             curves: curves::to_apply(facts.curved.as_ref()),
             ..Work::default()
         };
@@ -207,21 +197,20 @@ impl<'a> Facts<'a> {
 
         if is_quiz {
             let replace_person = matches!(trigger, Trigger::Work { replace_person: true, .. });
-            facts.add_quiz(store, rules, user_id, replace_person, &mut work)?;
+            facts.add_quiz(store, user_id, replace_person, &mut work)?;
         } else {
             work.selection = facts.selection(&work, best_counts);
             // A deadline's sweep can overtake the job that ends the counting of the best attempt.
             let overtakes_rule = matches!(trigger, Trigger::Refresh)
                 && !best_counts
-                && facts.counted.is_some_and(|counted| counted.kept)
-                && store.is_at_least(levels::V0_7)?;
+                && facts.counted.is_some_and(|counted| counted.kept);
             let may_switch = overtakes_rule || facts.may_switch_result(trigger);
             let reads_results = checker.is_some_and(|checker| !checker.stopped) && may_switch;
             if reads_results && work.given.is_some_and(|given| matches!(given.raw, Raw::Share(..))) {
                 work.results = Some(Source::Tests);
             }
             if best_counts || work.results.is_some() {
-                facts.add_test_results(store, rules, user_id, &mut work)?;
+                facts.add_test_results(store, user_id, &mut work)?;
             }
             if reads_results {
                 facts.follow_rubric_tests(store, user_id, &mut work)?;
@@ -252,7 +241,7 @@ impl<'a> Facts<'a> {
     }
 
     /// Returns the checker whose results apply to the student.
-    fn checker(&self, store: &dyn Store, rules: &Rules<'_>, user_id: &UserId) -> Result<Option<CheckerRecord>> {
+    fn checker(&self, store: &dyn Store, user_id: &UserId) -> Result<Option<CheckerRecord>> {
         let Some(checker) = checker::of(store, self.assignment)? else { return Ok(None) };
         if !checker.removed {
             return Ok(Some(checker));
@@ -260,7 +249,7 @@ impl<'a> Facts<'a> {
 
         // Removing the tests changes no score, so their results still apply until the student submits again.
         let is_tested = of_attempt(store, self.assignment.id(), user_id, self.cell.attempts)?.is_some();
-        Ok(if rules.is_v0_4 && is_tested { Some(checker) } else { None })
+        Ok(if is_tested { Some(checker) } else { None })
     }
 
     /// Returns true if another attempt's test result may become the score.
@@ -273,29 +262,23 @@ impl<'a> Facts<'a> {
     }
 
     /// Returns the grade's curves, with the points that its raw score is now out of.
-    fn current_curves(&self, store: &dyn Store) -> StoreResult<Option<CurvedRecord>> {
-        let Some(grade) = self.record() else { return Ok(None) };
-        let Some(mut curved) = grade.curved.clone() else { return Ok(None) };
+    fn current_curves(&self) -> Option<CurvedRecord> {
+        let grade = self.record()?;
+        let mut curved = grade.curved.clone()?;
 
-        let keeps_points = self.source(grade) == Source::Quiz || grade::is_typed(store, self.assignment, grade)?;
+        let keeps_points = self.source(grade) == Source::Quiz || grade::is_typed(self.assignment, grade);
         if !keeps_points {
             curved.out_of = points_possible(self.assignment);
         }
-        Ok(Some(curved))
+        Some(curved)
     }
 
     /// Adds each attempt's test result to `work`.
-    fn add_test_results(
-        &self,
-        store: &dyn Store,
-        rules: &Rules<'_>,
-        user_id: &UserId,
-        work: &mut Work,
-    ) -> StoreResult<()> {
+    fn add_test_results(&self, store: &dyn Store, user_id: &UserId, work: &mut Work) -> StoreResult<()> {
         for attempt in &mut work.attempts {
             let result = share::of_result(store, self.assignment, user_id, attempt.number)?;
             attempt.result = result.map(|(score, total)| Raw::Share(score, total));
-            if rules.is_v0_4 && work.results.is_some() {
+            if work.results.is_some() {
                 attempt.is_ungraded = share::of_grade(store, self.assignment, user_id, attempt.number)?.is_none();
             }
         }
@@ -392,7 +375,7 @@ impl<'a> Facts<'a> {
 
     /// Returns the score that a person or the tests gave. Ignores automatic scores (e.g. for missing work), because
     /// they are outputs of the derivation, not inputs.
-    fn given_score(&self, store: &dyn Store, rules: &Rules<'_>, user_id: &UserId) -> StoreResult<Option<Given>> {
+    fn given_score(&self, store: &dyn Store, user_id: &UserId) -> StoreResult<Option<Given>> {
         let Some(grade) = self.record().filter(|grade| !grade.automatic) else { return Ok(None) };
         let source = self.source(grade);
         let given = |raw| Some(Given { source, attempt: grade.attempt, raw, waived: grade.late_waived });
@@ -411,8 +394,7 @@ impl<'a> Facts<'a> {
 
         // A score of the tests keeps its share even if their result is no longer used, as after a rubric was added.
         let mut raw_score = curves::raw_score(grade);
-        if rules.is_v0_4
-            && source == Source::Tests
+        if source == Source::Tests
             && let Some(former) = grade.points_possible
         {
             raw_score = points::share(raw_score, former, points_possible(self.assignment)).unwrap_or(raw_score);
@@ -489,7 +471,7 @@ impl<'a> Facts<'a> {
     fn add_quiz(
         &mut self,
         store: &dyn Store,
-        rules: &Rules<'_>,
+
         user_id: &UserId,
         replace_person: bool,
         work: &mut Work,
@@ -511,22 +493,20 @@ impl<'a> Facts<'a> {
                 continue;
             }
 
-            if rules.is_v0_4
-                && let Some(due_ms) = submitted.due_ms.as_mut()
-            {
+            if let Some(due_ms) = submitted.due_ms.as_mut() {
                 *due_ms += time::continued_for_ms(store, &taken)?;
             }
 
             let marking = written::marking(store, &taken)?;
             submitted.result = Some(Raw::Points(taken.score));
             submitted.waived = marking.waive_late;
-            if marking.overall_revision > 0 || !rules.is_v0_4 {
+            if marking.overall_revision > 0 {
                 self.quiz_feedback.insert(taken.attempt, marking.feedback);
             }
 
             if written::unmarked_count(&taken) > 0 {
                 unscored.push(taken.attempt);
-                if rules.is_v0_4 && marking.marks.is_empty() {
+                if marking.marks.is_empty() {
                     never_scored.push(taken.attempt);
                 }
             }
@@ -538,8 +518,7 @@ impl<'a> Facts<'a> {
 
         let selection = match keep {
             KeepScore::Latest => Selection::Last,
-            KeepScore::Average if rules.is_v0_4 => Selection::Mean,
-            KeepScore::Average => Selection::MeanAsLast,
+            KeepScore::Average => Selection::Mean,
             KeepScore::Highest | KeepScore::Unspecified => Selection::FirstBest,
         };
 
@@ -549,7 +528,7 @@ impl<'a> Facts<'a> {
             let is_scored = |it: &&Attempt| it.number < next && it.result.is_some() && !unscored.contains(&it.number);
             let attempts = work.attempts.iter().filter(is_scored).copied().collect();
             let so_far = Work { attempts, selection, results: Some(Source::Quiz), given: None, ..work.clone() };
-            let earlier = if rules.is_v0_4 { score_so_far(so_far, stored) } else { stored };
+            let earlier = score_so_far(so_far, stored);
 
             work.selection = Selection::Chosen(next);
             work.given = work.given.or(earlier);
@@ -581,7 +560,7 @@ impl<'a> Facts<'a> {
     fn add_missing(&mut self, view: &View<'_>, rules: &Rules<'_>, user_id: &UserId, work: &mut Work) -> Result<()> {
         let Some(settings) = &self.assignment.settings else { return Ok(()) };
         let mut by_policy = rules.policy.missing_percent.map(|percent| percent_to_score(percent, work.possible));
-        if by_policy > Some(0) && rules.is_v0_4 && group::is_bonus(view.store, self.assignment)? {
+        if by_policy > Some(0) && group::is_bonus(view.store, self.assignment)? {
             // The policy softens the loss for required work. Skipping optional work loses nothing.
             by_policy = Some(0);
         }
@@ -594,7 +573,7 @@ impl<'a> Facts<'a> {
                 by_policy = None;
             }
 
-            let former = if rules.is_v0_4 { grade.points_possible } else { None };
+            let former = grade.points_possible;
             let scaled = former.and_then(|former| points::share(grade.entered_score, former, work.possible));
             // A score out of 0 points has no share to scale.
             let least = if former == Some(0) { by_policy.unwrap_or(0) } else { 0 };

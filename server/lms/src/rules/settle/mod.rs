@@ -1,4 +1,4 @@
-//! Calculates and stores grades. From feature level 10 on, this is the only module that writes grades.
+//! Calculates and stores grades. This is the only module that writes grades.
 //!
 //! A command stores its *facts*, such as an attempt or an entered score, and then calls this module to *settle* the
 //! student's work. Settling derives the grades from the facts and the current rules (`lectern_grading::derive`), and
@@ -21,8 +21,8 @@ mod student;
 mod team_limits;
 mod write;
 
-use lectern_grading::derive::{self, Score, Source, Work};
-use lectern_proto::internal::v1::{AssignmentRecord, CourseRecord, FrozenRecord, GradeRecord, ScheduledRecalculation};
+use lectern_grading::derive::{Score, Source, Work};
+use lectern_proto::internal::v1::{AssignmentRecord, CourseRecord, GradeRecord, ScheduledRecalculation};
 use lectern_proto::v1::ScoreStep;
 
 use crate::access::context::{Tx, View};
@@ -32,7 +32,7 @@ use crate::records::origin::Origin;
 use crate::records::{curves, grade};
 use crate::store::prelude::*;
 use crate::store::refusal::Result;
-use crate::store::{StoreExt, levels, tables};
+use crate::store::{StoreExt, tables};
 
 pub(crate) use batches::{late_rules_changed, points_changed, refunds_changed, rules_changed};
 pub(crate) use cause::Cause;
@@ -55,7 +55,7 @@ pub(crate) fn enter(
     let user_id = record.user_id().to_owned();
     let is_retake = assignment.settings.as_ref().is_some_and(|settings| settings.retake.is_some());
     let mut is_charged = false;
-    if is_retake && tx.is_at_least(levels::V0_4) {
+    if is_retake {
         let stored = grade::grade(&*tx.store, assignment.id(), &user_id)?;
         is_charged = !cause.is_person() && stored.is_some_and(|grade| grade.by_rubric);
     }
@@ -98,7 +98,7 @@ pub(crate) fn pass_on_curves(
     assignment: &AssignmentRecord,
     removed: &GradeRecord,
 ) -> Result<()> {
-    if removed.curved.is_none() || tx.is_below(levels::CURVED_POINTS_FOR_SUBMITTING) {
+    if removed.curved.is_none() {
         return Ok(());
     }
 
@@ -147,7 +147,7 @@ fn settle_one(
     let student = Student::read(&tx.view(), &rules, &mut TeamLimits::default(), user_id, &[assignment], trigger)?;
 
     // A new total for the same attempt moves no late days. Settling the team would price totals of the old rubric.
-    let is_rescored = rules.is_v0_4 && student.cells.iter().any(Facts::rescores_same_attempt);
+    let is_rescored = student.cells.iter().any(Facts::rescores_same_attempt);
     if student.affects_teammates(assignment) && !is_rescored {
         // Queue a recalculation for this student only. `batches::take` later adds one for the teammates.
         let assignment_ids = vec![assignment.assignment_id.clone()];
@@ -158,33 +158,6 @@ fn settle_one(
     let mut summary = Summary::default();
     write::student(tx, course, student, &mut summary)?;
     summary.finish(tx, course)
-}
-
-/// Freezes a grade at its current value if the new rubric total `score` would lower the grade. Returns true in that
-/// case. Only feature level 10 needs this; from level 11 on, [`enter`] does it.
-pub(crate) fn freeze_if_lower(
-    tx: &mut Tx<'_, '_>,
-    course: &CourseRecord,
-    assignment: &AssignmentRecord,
-    before: &GradeRecord,
-    score: i64,
-) -> Result<bool> {
-    let rescored = GradeRecord { entered_score: score, ..before.clone() };
-    let Some(Tried { work, score: after }) = try_score(&tx.view(), course, assignment, &rescored, Cause::Rules)? else {
-        return Ok(false);
-    };
-
-    let stored = Score { entered: before.entered_score, deducted: before.points_deducted, ..after };
-    let former_points = before.points_possible.unwrap_or(work.possible);
-    if !derive::falls((stored, former_points), (Some(after), work.possible)) {
-        return Ok(false);
-    }
-
-    let frozen = Some(FrozenRecord { rubric_score: Some(score), ..write::frozen_mark(tx, before) });
-    let after = GradeRecord { frozen, points_possible: Some(work.possible), ..before.clone() };
-    put_grade(tx, assignment, Some(before), &after, Cause::Rules)?;
-    write::report_grade(tx, course, assignment, Some(before), Some(&after), false)?;
-    Ok(true)
 }
 
 /// Returns the grade that would result from entering `record`, without storing it. Returns `None` if the student would
@@ -237,7 +210,7 @@ pub(crate) fn apply_curves(
     // A frozen grade may keep a penalty that the late rule no longer takes, for example after an extension. The rule
     // then protects nothing from a downward curve. Both numbers are rounded, so they may differ in the last digit.
     let keeps_old_penalty = grade.frozen.is_some() && score.deducted > work.deduction(&score) + 1;
-    if keeps_old_penalty && view.store.is_at_least(levels::CURVES_ON_FROZEN_PENALTIES)? {
+    if keeps_old_penalty {
         score.curved = curves::min_score_after(&grade, score.deducted) - score.points();
         return Ok(curves::with_score(grade, &score));
     }
@@ -264,8 +237,7 @@ pub(crate) fn score_before_deduction(
     let max = grade::max_score(assignment);
     let with_frozen_deduction = work.frozen.map(|frozen| points + frozen.deducted).filter(|entered| *entered <= max);
     let mut by_rules = work.entered_for(&score, points, max);
-    if view.store.is_at_least(levels::V0_4)?
-        && with_frozen_deduction.is_some()
+    if with_frozen_deduction.is_some()
         && let Some(entered_score) = by_rules
     {
         // A frozen grade may hold late days that the rules no longer give it, so try the score.
@@ -314,7 +286,7 @@ pub(crate) fn units_for_new_attempt(
 ) -> Result<Option<u32>> {
     let cell = Row::read(view.store, course.id(), user_id)?.cell(assignment.number);
     let moves_units = (cell.frozen && (cell.late || cell.late_days > 0)) || (cell.late && cell.late_waived);
-    if !moves_units || view.store.is_below(levels::V0_4)? {
+    if !moves_units {
         return Ok(None);
     }
 
@@ -341,7 +313,7 @@ pub(crate) fn team_limit_for_new_attempt(
         has_frozen |= row.cells().any(|(_, cell)| cell.frozen && (cell.late || cell.late_days > 0));
     }
 
-    if !has_frozen || view.store.is_below(levels::V0_4)? {
+    if !has_frozen {
         return Ok(None);
     }
 

@@ -26,7 +26,7 @@ enum Guard {
     Frozen,
     /// The grade is posted or frozen, and gets a new score. That must not bring in rules that nobody agreed to.
     Rescored,
-    /// The grade must not change: it was stored below feature level 10, and no rule has changed.
+    /// The grade must not change: it was stored before release 0.3, and no rule has changed.
     Fixed,
 }
 
@@ -43,7 +43,6 @@ pub(super) struct Student<'a> {
     pub causes: Vec<Cause>,
     /// Whether the score that is being entered was turned down, because its cause may not lower the grade.
     pub keeps_stored: bool,
-    rules: &'a Rules<'a>,
     guards: Vec<Guard>,
     /// Each assignment's points possible at the time when its grade was stored.
     former_points: Vec<i64>,
@@ -60,11 +59,11 @@ struct Entry<'a> {
 
 impl Entry<'_> {
     /// Returns true if the work spends, holds or wants allowance units.
-    fn involves_bank(&self, rules: &Rules<'_>) -> bool {
+    fn involves_bank(&self) -> bool {
         let Facts { assignment, cell, .. } = &self.facts;
         let is_retake = assignment.settings.as_ref().is_some_and(|settings| settings.retake.is_some());
         // Work that wanted units may have reserved them for a superseded attempt, without spending any.
-        let had_claim = rules.is_v0_4 && cell.wants_late_days;
+        let had_claim = cell.wants_late_days;
         is_retake || had_claim || cell.late_days > 0 || self.work.wants_units()
     }
 
@@ -108,7 +107,7 @@ impl<'a> Student<'a> {
         }
 
         let mut bank = Bank::new();
-        if all.iter().any(|entry| entry.involves_bank(rules)) {
+        if all.iter().any(Entry::involves_bank) {
             bank = rules.bank(view.store, user_id)?;
             let has_units = bank.values().any(|units| *units > 0);
             let competes = |number: u32, cell: Cell| {
@@ -147,7 +146,6 @@ impl<'a> Student<'a> {
             new_work,
             causes: Vec::new(),
             keeps_stored: false,
-            rules,
             guards: Vec::new(),
             former_points: Vec::new(),
             bank,
@@ -165,7 +163,7 @@ impl<'a> Student<'a> {
             }
 
             student.former_points.push(former_points);
-            student.guards.push(guard(rules, &facts, &work, trigger, is_target));
+            student.guards.push(guard(&facts, &work, trigger, is_target));
             student.causes.push(trigger.cause(is_target));
             student.cells.push(facts);
             student.works.push(work);
@@ -205,7 +203,7 @@ impl<'a> Student<'a> {
         let is_guarded = |at: &usize| matches!(self.guards[*at], Guard::Posted | Guard::Frozen);
         let guarded = (0..self.works.len()).filter(is_guarded);
         let frozen: Vec<usize> = guarded.filter(|at| self.works[*at].frozen.is_some()).collect();
-        if !self.rules.is_v0_7 || frozen.len() < 2 {
+        if frozen.len() < 2 {
             return outcomes;
         }
 
@@ -234,7 +232,7 @@ impl<'a> Student<'a> {
         // Grades that stay frozen come first, because the late days that they leave may save the others.
         let mut posted = self.falling(Guard::Posted, outcomes);
         let was_frozen = |at: &usize| self.cells[*at].cell.frozen;
-        if self.rules.is_v0_4 && posted.iter().any(was_frozen) {
+        if posted.iter().any(was_frozen) {
             posted.retain(was_frozen);
         }
         posted
@@ -280,8 +278,7 @@ impl<'a> Student<'a> {
 
     /// Returns true if ending a freeze would spend more late days on an attempt that earns no points even with them.
     fn thaws_for_nothing(&self, at: usize, stored: &Score, new: &Score) -> bool {
-        self.rules.is_v0_5
-            && self.cells[at].cell.frozen
+        self.cells[at].cell.frozen
             && !matches!(self.causes[at], Cause::Consent)
             && new.attempt == stored.attempt
             && new.units > stored.units
@@ -317,10 +314,6 @@ impl<'a> Student<'a> {
 
     /// Returns the score of a frozen grade whose test or quiz result has just risen. It keeps its deduction.
     fn raised_score(&self, at: usize, outcome: &Outcome) -> Option<Score> {
-        if !self.rules.is_v0_4 {
-            return None;
-        }
-
         let stored = self.cells[at].stored_score()?;
         let new = outcome.score?;
         let is_same_work = self.cells[at].assignment.number == self.new_work
@@ -351,7 +344,7 @@ impl<'a> Student<'a> {
 
     /// Returns the former points possible of the grade at index `at`, if they have just changed and it must not fall.
     pub(super) fn protected_points(&self, at: usize) -> Option<i64> {
-        let is_protected = self.rules.is_v0_4 && self.guards[at] != Guard::Free;
+        let is_protected = self.guards[at] != Guard::Free;
         let former = self.former_points[at];
         if is_protected && former != self.works[at].possible { Some(former) } else { None }
     }
@@ -370,7 +363,7 @@ impl<'a> Student<'a> {
         others.flat_map(|work| &work.attempts).any(|it| it.max_units.is_some() && Some(it.submitted_ms) >= since_ms)
     }
 
-    /// Returns true if the grade at index `at` was stored before feature level 10 and must not be changed.
+    /// Returns true if the grade at index `at` was stored before release 0.3 and must not be changed.
     pub(super) fn is_fixed(&self, at: usize) -> bool {
         self.guards[at] == Guard::Fixed
     }
@@ -407,8 +400,7 @@ impl<'a> Student<'a> {
         let facts = &self.cells[at];
         let former = self.former_points[at];
         let possible = self.works[at].possible;
-        self.rules.is_v0_4
-            && facts.assignment.rubric
+        facts.assignment.rubric
             && former != possible
             && former.min(possible) > 0
             && facts.stored_score().is_some_and(|stored| stored.source != Source::Quiz)
@@ -461,7 +453,7 @@ impl<'a> Student<'a> {
     }
 }
 
-fn guard(rules: &Rules<'_>, facts: &Facts<'_>, work: &Work, trigger: &Trigger<'_>, is_target: bool) -> Guard {
+fn guard(facts: &Facts<'_>, work: &Work, trigger: &Trigger<'_>, is_target: bool) -> Guard {
     let Some(grade) = &facts.grade else { return Guard::Free };
     let is_old = grade.points_possible.is_none();
     let posted = |cause: Cause| if grade.posted && !cause.may_lower() { Guard::Posted } else { Guard::Free };
@@ -472,11 +464,9 @@ fn guard(rules: &Rules<'_>, facts: &Facts<'_>, work: &Work, trigger: &Trigger<'_
         Trigger::Given(..) | Trigger::Work { .. } if is_target && Origin::of(grade) == Origin::Missing => Guard::Free,
         Trigger::Given(..) if is_target => {
             let is_protected = (grade.posted || grade.frozen.is_some()) && cause != Cause::Undo;
-            if is_protected && rules.is_v0_4 { Guard::Rescored } else { Guard::Free }
+            if is_protected { Guard::Rescored } else { Guard::Free }
         }
-        Trigger::Work { replace_person: true, cause: Cause::Grader }
-            if is_target && rules.is_v0_4 && grade.frozen.is_some() =>
-        {
+        Trigger::Work { replace_person: true, cause: Cause::Grader } if is_target && grade.frozen.is_some() => {
             Guard::Rescored
         }
         Trigger::Work { .. } if is_target && (grade.automatic || work.given.is_none()) => posted(cause),
@@ -486,7 +476,7 @@ fn guard(rules: &Rules<'_>, facts: &Facts<'_>, work: &Work, trigger: &Trigger<'_
             let is_frozen = grade.frozen.is_some_and(|frozen| lower_since.is_none_or(|since| frozen.index < since));
 
             // A curve above what the late rule allows is frozen too. Taking it away needs consent, even before posting.
-            let keeps_curve = rules.is_v0_4 && !grade.adjusted_by_user_id.is_empty() && !cause.may_lower();
+            let keeps_curve = !grade.adjusted_by_user_id.is_empty() && !cause.may_lower();
             let is_released = unfreeze && is_target && !keeps_curve;
             if (is_old || is_frozen) && !is_released { Guard::Frozen } else { posted(cause) }
         }

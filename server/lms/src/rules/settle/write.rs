@@ -23,7 +23,7 @@ use crate::store::phrases::{Value, audit_messages};
 use crate::store::prelude::*;
 use crate::store::refusal::Result;
 use crate::store::tables::Table;
-use crate::store::{Order, StoreResult, decode, levels, lookup, tables};
+use crate::store::{Order, StoreResult, decode, lookup, tables};
 
 /// Stores a grade without recalculating it, and updates the grading counts and the gradebook. If the score changed, the
 /// caller is responsible for the recalculation. If `cause` doesn't allow the change, the stored score stays.
@@ -48,10 +48,6 @@ fn admit(
     after: Option<&GradeRecord>,
     cause: Cause,
 ) -> StoreResult<bool> {
-    if tx.is_below(levels::V0_4) {
-        return Ok(true);
-    }
-
     let Some(before) = before else { return Ok(true) };
     let verdict = cause.judge(before, after);
     if verdict == Verdict::Freeze {
@@ -95,9 +91,7 @@ pub(crate) fn remove_grade(
     if !admit(tx, assignment, before, None, cause)? {
         return Ok(false);
     }
-    if tx.is_at_least(levels::V0_4)
-        && let Some(before) = before
-    {
+    if let Some(before) = before {
         for file_id in &before.feedback_file_ids {
             stored_files::delete_file(tx, file_id)?;
         }
@@ -260,8 +254,7 @@ impl<'a> Writer<'_, 'a> {
         let is_automatic = score.is_some_and(|score| matches!(score.source, Source::Quiz | Source::Submitting));
 
         // Taking back the points for submitting leaves the written answers to be scored.
-        let lost_score = tx.is_at_least(levels::V0_4)
-            && score.is_none()
+        let lost_score = score.is_none()
             && facts.grade.as_ref().is_some_and(|grade| grade.automatic && grade.attempt == self.outcome.counted);
 
         let needs_grading = if facts.awaits_answers && (self.is_new_work || self.is_switched() || lost_score) {
@@ -409,10 +402,10 @@ impl<'a> Writer<'_, 'a> {
         if let Some(before) = &self.facts.grade
             && self.is_same_grade(before, score, feedback)
         {
-            return self.recalculated_record(tx, before, score);
+            return Ok(self.recalculated_record(tx, before, score));
         }
 
-        let feedback = feedback.or_else(|| self.comment(tx)).cloned().unwrap_or_default();
+        let feedback = feedback.or_else(|| self.comment()).cloned().unwrap_or_default();
         let automatic = self.automatic_record(tx, score.source, feedback)?;
         let mut after = self.with_score(automatic, score);
         if self.work.frozen.is_some()
@@ -473,7 +466,7 @@ impl<'a> Writer<'_, 'a> {
     }
 
     /// Builds the record for a stored grade under the current rules.
-    fn recalculated_record(&self, tx: &Tx<'_, '_>, before: &GradeRecord, score: Score) -> Result<GradeRecord> {
+    fn recalculated_record(&self, tx: &Tx<'_, '_>, before: &GradeRecord, score: Score) -> GradeRecord {
         let mut after = self.with_score(before.clone(), score);
         if self.work.frozen.is_some() {
             // If the frozen score was scaled, remember the rubric's total behind it.
@@ -485,7 +478,7 @@ impl<'a> Writer<'_, 'a> {
 
             after.frozen = Some(mark);
         }
-        after.unscaled = self.unscaled(tx, before, &after)?;
+        after.unscaled = self.unscaled(before, &after);
 
         let is_changed = before.entered_score != after.entered_score
             || before.points_deducted != after.points_deducted
@@ -500,14 +493,14 @@ impl<'a> Writer<'_, 'a> {
             after.graded_at_ms = tx.now_ms();
         }
 
-        Ok(after)
+        after
     }
 
     /// Returns the points that a typed score was meant for, for as long as it waits to be scaled to other points.
-    fn unscaled(&self, tx: &Tx<'_, '_>, before: &GradeRecord, after: &GradeRecord) -> Result<Option<UnscaledRecord>> {
+    fn unscaled(&self, before: &GradeRecord, after: &GradeRecord) -> Option<UnscaledRecord> {
         let is_agreed = self.cause == Cause::Consent && after.frozen.is_none();
         let unscaled = if let Some(points_possible) = self.protected_points
-            && grade::is_typed(&*tx.store, self.facts.assignment, before)?
+            && grade::is_typed(self.facts.assignment, before)
         {
             before.unscaled.or(Some(UnscaledRecord { points_possible, points_deducted: before.points_deducted }))
         } else if is_agreed || after.points_deducted > before.points_deducted {
@@ -516,15 +509,11 @@ impl<'a> Writer<'_, 'a> {
             before.unscaled
         };
 
-        Ok(unscaled.filter(|it| it.points_possible != self.work.possible))
+        unscaled.filter(|it| it.points_possible != self.work.possible)
     }
 
     /// Returns the feedback that outlasts a new automatic score. Feedback on written answers stays with its attempt.
-    fn comment(&self, tx: &Tx<'_, '_>) -> Option<&String> {
-        if tx.is_below(levels::V0_4) {
-            return None;
-        }
-
+    fn comment(&self) -> Option<&String> {
         let before = self.facts.grade.as_ref()?;
         if before.attempt == 0 || self.facts.quiz_feedback.contains_key(&before.attempt) {
             return None;
@@ -562,8 +551,8 @@ impl<'a> Writer<'_, 'a> {
     }
 }
 
-/// Returns the mark that freezes this grade. An already frozen grade keeps its mark, and a grade from below feature
-/// level 10 gets the log index 0.
+/// Returns the mark that freezes this grade. An already frozen grade keeps its mark, and a grade from before
+/// release 0.3 gets the log index 0.
 pub(super) fn frozen_mark(tx: &Tx<'_, '_>, grade: &GradeRecord) -> FrozenRecord {
     let index = if grade.points_possible.is_some() { tx.context.index } else { 0 };
     grade.frozen.unwrap_or(FrozenRecord { index, rubric_score: None })

@@ -12,7 +12,6 @@ use prost::{Message, Name};
 use prost_reflect::{DescriptorPool, DynamicMessage, FieldDescriptor, Kind, ReflectMessage as _, Value};
 
 use crate::access::context::Tx;
-use crate::store::levels;
 use crate::store::phrases::because;
 use crate::store::refusal::{Result, refuse};
 
@@ -54,7 +53,7 @@ struct Unknown<'a>(&'a [String]);
 
 impl<'a> Unknown<'a> {
     fn of(tx: &'a Tx<'_, '_>) -> Self {
-        Self(if tx.is_at_least(levels::KEEP_UNKNOWN_FIELDS) { tx.unknown_fields.as_slice() } else { &[] })
+        Self(&tx.unknown_fields)
     }
 
     fn keep<M: Name + Default>(self, sent: &M, stored: &M) -> Result<M> {

@@ -241,15 +241,14 @@ fn handlers_keep_all_fields() {
 
 #[test]
 fn only_fields_unknown_to_client_are_preserved() {
-    for (level, release, bonus) in [(10, "0.1.0", true), (10, "0.2.0", false), (9, "0.1.0", false)] {
+    for (release, bonus) in [("0.1.0", true), ("0.2.0", false)] {
         let mut class = Class::new();
-        class.world.set_feature_level(level);
         create_group(&mut class);
         let path = "/lectern.v1.GradingService/UpdateAssignmentGroup";
         class.world.unknown_fields = contract::unknown_fields(path, Some(release)).unwrap();
         let sent = v1::AssignmentGroupSettings { name: "More".into(), ..Default::default() };
         let expected = v1::AssignmentGroupSettings { bonus, ..sent.clone() };
-        assert_eq!(update_group(&mut class, sent), expected, "{release} at level {level}");
+        assert_eq!(update_group(&mut class, sent), expected, "{release} ");
     }
 }
 

@@ -106,7 +106,7 @@ type ProbeFn = fn(&dyn Store, i64) -> StoreResult<i64>;
 struct Entry {
     result: Arc<dyn Any + Send + Sync>,
     reads: Reads,
-    feature_level: u32,
+
     /// The latest index at which the result is known to be right.
     index: AtomicU64,
     bytes: usize,
@@ -153,12 +153,11 @@ impl Memos {
         })
     }
 
-    fn get<T: Memo>(&self, store: &dyn Store, key: &[u8], feature_level: u32, applied: u64) -> Option<Arc<T>> {
+    fn get<T: Memo>(&self, store: &dyn Store, key: &[u8], applied: u64) -> Option<Arc<T>> {
         let key = (TypeId::of::<T>(), key.to_vec());
         let entry = Arc::clone(self.entries.lock().unwrap_or_else(PoisonError::into_inner).by_key.get(&key)?);
         let index = entry.index.load(atomic::Ordering::SeqCst).min(applied);
-        if entry.feature_level != feature_level
-            || !self.is_unchanged_after(&entry.reads.scopes, index)
+        if !self.is_unchanged_after(&entry.reads.scopes, index)
             || !self.are_probes_right(&entry.reads.probes, index, store)
         {
             return None;
@@ -168,7 +167,7 @@ impl Memos {
         Arc::clone(&entry.result).downcast().ok()
     }
 
-    fn insert<T: Memo>(&self, key: &[u8], result: Arc<T>, mut reads: Reads, feature_level: u32, applied: u64) {
+    fn insert<T: Memo>(&self, key: &[u8], result: Arc<T>, mut reads: Reads, applied: u64) {
         let Reads { scopes, probes } = &mut reads;
         scopes.sort_unstable();
         scopes.dedup();
@@ -180,7 +179,7 @@ impl Memos {
             return;
         }
         let bytes = ENTRY_BYTES + result.bytes() + size_of_val(scopes.as_slice()) + size_of_val(probes.as_slice());
-        let entry = Entry { result, reads, feature_level, index: AtomicU64::new(applied), bytes };
+        let entry = Entry { result, reads, index: AtomicU64::new(applied), bytes };
         let mut entries = self.entries.lock().unwrap_or_else(PoisonError::into_inner);
         let replaced = entries.by_key.put((TypeId::of::<T>(), key.to_vec()), Arc::new(entry));
         entries.bytes = entries.bytes + bytes - replaced.map_or(0, |entry| entry.bytes);
@@ -203,16 +202,15 @@ pub(crate) fn remember<T: Memo>(
     calculate: impl FnOnce(&dyn Store) -> Result<T>,
 ) -> Result<Arc<T>> {
     let Some((memos, applied)) = store.memos() else { return calculate(store).map(Arc::new) };
-    let feature_level = store.feature_level()?;
-    if let Some(result) = memos.get::<T>(store, key, feature_level, applied)
+    if let Some(result) = memos.get::<T>(store, key, applied)
         && is_usable(&result)
     {
         return Ok(result);
     }
-    let tracker = Tracker { store, feature_level, reads: RefCell::new(Some(Reads::default())) };
+    let tracker = Tracker { store, reads: RefCell::new(Some(Reads::default())) };
     let result = Arc::new(calculate(&tracker)?);
     if let Some(reads) = tracker.reads.into_inner() {
-        memos.insert(key, Arc::clone(&result), reads, feature_level, applied);
+        memos.insert(key, Arc::clone(&result), reads, applied);
     }
     Ok(result)
 }
@@ -238,7 +236,7 @@ pub(crate) fn depend_on(store: &dyn Store, table: Table, prefix: &[u8]) {
 /// A store that notes what is read from it.
 pub struct Tracker<'a> {
     store: &'a dyn Store,
-    feature_level: u32,
+
     /// `None` once an untracked table was read.
     reads: RefCell<Option<Reads>>,
 }
@@ -270,10 +268,6 @@ impl Store for Tracker<'_> {
     fn range(&self, table: Table, from: &[u8], to: Option<&[u8]>, order: Order, limit: usize) -> StoreResult<Rows> {
         self.note(table, from, |prefix| to.zip(prefix_end(prefix)).is_some_and(|(to, end)| to <= end.as_slice()));
         self.store.range(table, from, to, order, limit)
-    }
-
-    fn feature_level(&self) -> StoreResult<u32> {
-        Ok(self.feature_level)
     }
 
     fn tracker(&self) -> Option<&Tracker<'_>> {

@@ -62,25 +62,24 @@ fn untracked_table_is_read_every_time() {
 fn older_snapshot_neither_gets_nor_leaves_a_result() {
     let memos = Memos::default();
     let insert = |rows, applied| {
-        memos.insert(b"", Arc::new(Count(rows)), threads(), 1, applied);
+        memos.insert(b"", Arc::new(Count(rows)), threads(), applied);
     };
-    let get = |applied| memos.get::<Count>(&MemoryStore::default(), b"", 1, applied).map(|count| count.0);
+    let get = |applied| memos.get::<Count>(&MemoryStore::default(), b"", applied).map(|count| count.0);
     memos.before_write(&[row(Table::Threads, NO_ID, 1)], 5);
     insert(1, 5);
     insert(0, 4);
     assert_eq!([get(4), get(5), get(6)], [None, Some(1), Some(1)]);
-    assert!(memos.get::<Count>(&MemoryStore::default(), b"", 2, 6).is_none(), "the feature level has changed");
 }
 
 #[test]
 fn forgotten_change_still_invalidates() {
     let memos = Memos::default();
-    memos.insert(b"", Arc::new(Count(0)), threads(), 1, 1);
+    memos.insert(b"", Arc::new(Count(0)), threads(), 1);
     memos.before_write(&[row(Table::Threads, NO_ID, 1)], 2);
     let others: Vec<Change> = (0..SCOPES_PER_GENERATION).map(|id| row(Table::Items, &format!("{id:026}"), 1)).collect();
     memos.before_write(&others, 3);
     memos.before_write(&others, 4);
-    assert!(memos.get::<Count>(&MemoryStore::default(), b"", 1, 4).is_none());
+    assert!(memos.get::<Count>(&MemoryStore::default(), b"", 4).is_none());
 }
 
 /// Every failover records an outage. If that outdated all homes, a whole class would be calculated again at once.

@@ -8,7 +8,7 @@ use std::collections::{BTreeMap, VecDeque};
 use std::ops::Bound;
 
 use crate::store::tables::Table;
-use crate::store::{DecodeShared, Order, Rows, SharedRecord, Store, StoreError, StoreResult, levels, lookup};
+use crate::store::{DecodeShared, Order, Rows, SharedRecord, Store, StoreError, StoreResult, lookup};
 
 /// A write or deletion of one key.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -34,21 +34,14 @@ pub struct Overlay<'a> {
     pub(crate) running: Layer,
     /// The bytes hashed into a command's digest. This is a field so that its allocation can be reused.
     pub(crate) digest_input: Vec<u8>,
-    /// Cleared when the cluster's record changes.
-    cluster: Cell<Option<ClusterFields>>,
-}
-
-/// The fields of the cluster's record that every command reads.
-#[derive(Clone, Copy)]
-struct ClusterFields {
-    feature_level: u32,
-    now_ms: i64,
+    /// The cluster time, which every command reads. Cleared when the cluster's record changes.
+    now_ms: Cell<Option<i64>>,
 }
 
 impl<'a> Overlay<'a> {
     /// Creates an empty overlay on top of `base`.
     pub fn new(base: &'a dyn Store) -> Self {
-        Self { base, kept: Layer::new(), running: Layer::new(), digest_input: Vec::new(), cluster: Cell::default() }
+        Self { base, kept: Layer::new(), running: Layer::new(), digest_input: Vec::new(), now_ms: Cell::default() }
     }
 
     /// Sets a key in the running layer.
@@ -63,14 +56,14 @@ impl<'a> Overlay<'a> {
 
     pub(crate) fn change(&mut self, table: Table, key: Vec<u8>, value: Option<Vec<u8>>) {
         if table == Table::Cluster {
-            self.cluster.set(None);
+            self.now_ms.set(None);
         }
         self.running.entry(table).or_default().insert(key, value);
     }
 
     /// Undoes the running command's change to a key. A row that the command created then leaves no tombstone.
     pub(crate) fn revert(&mut self, table: Table, key: &[u8]) {
-        debug_assert_ne!(table, Table::Cluster, "the cached fields would be stale");
+        debug_assert_ne!(table, Table::Cluster, "the cached time would be stale");
         if let Some(rows) = self.running.get_mut(&table) {
             rows.remove(key);
         }
@@ -79,14 +72,14 @@ impl<'a> Overlay<'a> {
     /// Drops the running layer.
     pub fn discard(&mut self) {
         self.running.clear();
-        self.cluster.set(None);
+        self.now_ms.set(None);
     }
 
     /// Merges the running layer into the kept layer. Returns the BLAKE3 digest of the running layer's changes, hashed
     /// in key order.
     ///
-    /// The digest feeds the replicas' hash chain. `feature_level` determines how chunks are hashed.
-    pub fn keep(&mut self, feature_level: u32) -> [u8; 32] {
+    /// The digest feeds the replicas' hash chain.
+    pub fn keep(&mut self) -> [u8; 32] {
         // Collect the input and hash it in one call. Hashing many small pieces is several times slower.
         self.digest_input.clear();
         for (table, rows) in std::mem::take(&mut self.running) {
@@ -97,7 +90,7 @@ impl<'a> Overlay<'a> {
                 self.digest_input.push(u8::from(value.is_some()));
                 match &value {
                     // A chunk's key is already the digest of its contents, so only add the length.
-                    Some(chunk) if table == Table::Chunks && feature_level >= levels::CHUNKS_BY_DIGEST => {
+                    Some(chunk) if table == Table::Chunks => {
                         self.digest_input.extend((chunk.len() as u64).to_be_bytes());
                     }
                     Some(value) => append_length_prefixed(&mut self.digest_input, value),
@@ -118,18 +111,13 @@ impl<'a> Overlay<'a> {
 
     /// Returns the cluster time of the latest command.
     pub(crate) fn now_ms(&self) -> StoreResult<i64> {
-        Ok(self.cluster_fields()?.now_ms)
-    }
-
-    fn cluster_fields(&self) -> StoreResult<ClusterFields> {
-        if let Some(cached) = self.cluster.get() {
+        if let Some(cached) = self.now_ms.get() {
             return Ok(cached);
         }
 
-        let cluster = lookup::cluster(self)?;
-        let fields = ClusterFields { feature_level: cluster.feature_level, now_ms: cluster.now_ms };
-        self.cluster.set(Some(fields));
-        Ok(fields)
+        let now_ms = lookup::cluster(self)?.now_ms;
+        self.now_ms.set(Some(now_ms));
+        Ok(now_ms)
     }
 
     /// Returns the latest change to a key, from the running command or an earlier one.
@@ -265,10 +253,6 @@ impl Store for Overlay<'_> {
             });
         }
         Ok(rows)
-    }
-
-    fn feature_level(&self) -> Result<u32, StoreError> {
-        Ok(self.cluster_fields()?.feature_level)
     }
 
     fn batch_size(&self, usual: usize) -> usize {

@@ -2,8 +2,8 @@ use lectern_proto::internal::v1::ClusterRecord;
 use proptest::prelude::*;
 
 use super::*;
+use crate::store::encode;
 use crate::store::memory::MemoryStore;
-use crate::store::{encode, levels};
 
 /// An operation on the tables.
 #[derive(Clone, Debug)]
@@ -66,7 +66,7 @@ proptest! {
                     model.commit(vec![change(table, &key, None)]);
                 }
                 Step::Keep => {
-                    overlay.keep(levels::NEWEST);
+                    overlay.keep();
                     kept = model.clone();
                 }
                 Step::Discard => {
@@ -104,7 +104,7 @@ fn digest_depends_on_changes_not_their_order() {
                 None => overlay.delete(*table, key.to_vec()),
             }
         }
-        overlay.keep(levels::NEWEST)
+        overlay.keep()
     };
     let (a, b): (&[u8], &[u8]) = (b"a", b"b");
     let one = digest(&[(Table::Users, a, Some(b)), (Table::Users, b, None)]);
@@ -121,34 +121,32 @@ fn digest_depends_on_changes_not_their_order() {
 }
 
 #[test]
-fn cached_feature_level_follows_cluster_record() {
+fn cached_time_follows_cluster_record() {
     let store = MemoryStore::default();
     let mut overlay = Overlay::new(&store);
-    let raise = |overlay: &mut Overlay<'_>, feature_level: u32| {
-        let record = ClusterRecord { feature_level, ..ClusterRecord::default() };
+    let set_time = |overlay: &mut Overlay<'_>, now_ms: i64| {
+        let record = ClusterRecord { now_ms, ..ClusterRecord::default() };
         overlay.put(Table::Cluster, lookup::CLUSTER_KEY.into(), encode(&record));
     };
-    assert_eq!(overlay.feature_level(), Ok(0));
-    raise(&mut overlay, 7);
-    assert_eq!(overlay.feature_level(), Ok(7));
-    overlay.keep(levels::NEWEST);
-    raise(&mut overlay, 8);
-    assert_eq!(overlay.feature_level(), Ok(8));
+    assert_eq!(overlay.now_ms(), Ok(0));
+    set_time(&mut overlay, 7);
+    assert_eq!(overlay.now_ms(), Ok(7));
+    overlay.keep();
+    set_time(&mut overlay, 8);
+    assert_eq!(overlay.now_ms(), Ok(8));
     overlay.discard();
-    assert_eq!(overlay.feature_level(), Ok(7));
+    assert_eq!(overlay.now_ms(), Ok(7));
 }
 
 #[test]
-fn chunks_are_hashed_by_digest_at_newer_levels() {
+fn chunks_are_hashed_by_digest() {
     let store = MemoryStore::default();
-    let digest = |level: u32, key: &[u8], chunk: &[u8]| {
+    let digest = |key: &[u8], chunk: &[u8]| {
         let mut overlay = Overlay::new(&store);
         overlay.put(Table::Chunks, key.to_vec(), chunk.to_vec());
-        overlay.keep(level)
+        overlay.keep()
     };
-    let [before, now] = [levels::CHUNKS_BY_DIGEST - 1, levels::CHUNKS_BY_DIGEST];
-    assert_ne!(digest(before, b"a", b"one"), digest(before, b"a", b"two"));
-    assert_eq!(digest(now, b"a", b"one"), digest(now, b"a", b"two"), "only the chunk's key is hashed");
-    assert_ne!(digest(now, b"a", b"one"), digest(now, b"b", b"one"));
-    assert_ne!(digest(now, b"a", b"one"), digest(now, b"a", b"three"));
+    assert_eq!(digest(b"a", b"one"), digest(b"a", b"two"), "only the chunk's key is hashed");
+    assert_ne!(digest(b"a", b"one"), digest(b"b", b"one"));
+    assert_ne!(digest(b"a", b"one"), digest(b"a", b"three"));
 }

@@ -25,6 +25,7 @@ phrases! {
     for_missing_work(students): "for missing work: {students}";
     nothing_submitted_when_due(): "nothing was submitted by the due date";
     not_missing_now(): "by the current dates it was not missing";
+    #[expect(dead_code, reason = "stored audit entries name it")]
     late_work_accepted(): "the late work was accepted and needs a grade";
     work_submitted(): "the work was submitted";
     by_the_current_rules(): "by the current rules";
@@ -34,6 +35,7 @@ phrases! {
     key_of_version(version): "the answer key of version {version}";
     scaled_from(points): "scaled from {points} points";
     by_the_current_due_date(): "by the current due date";
+    #[expect(dead_code, reason = "stored audit entries name it")]
     by_the_late_days_left(): "by the late days that were left when this attempt was chosen again";
     other_text(title): "{title} (another text)";
     dates(unlock, due, lock): "opens: {unlock}, due: {due}, closes: {lock}";
@@ -167,6 +169,8 @@ phrases! {
     cluster_time(): "the cluster's time";
     backup(backup_id): "backup {backup_id}";
     cluster(cluster_id): "cluster {cluster_id}";
+    log_entry(index, command): "entry {index} ({command})";
+    refused_in_upgrade(reason): "logged before the upgrade, and refused after it with {reason}";
     imported_from_file(assignments): "imported from a file: {assignments}";
     scores_cleared(assignment): "{assignment}: cleared";
     undone(change): "undone: {change}";

@@ -84,8 +84,8 @@ macro_rules! refusals {
 /// Defines message templates for use inside other messages or records. Each entry becomes a function that takes the
 /// placeholder values and returns `Words`.
 macro_rules! phrases {
-    ($($name:ident($($value:ident),*): $says:literal $(, $advice:literal)?;)*) => {
-        $(pub(crate) fn $name($($value: &dyn $crate::store::phrases::Value),*) -> lectern_proto::internal::v1::Words {
+    ($($(#[$attribute:meta])* $name:ident($($value:ident),*): $says:literal $(, $advice:literal)?;)*) => {
+        $($(#[$attribute])* pub(crate) fn $name($($value: &dyn $crate::store::phrases::Value),*) -> lectern_proto::internal::v1::Words {
             $crate::store::phrases::phrase(stringify!($name), &[$($value),*])
         })*
 

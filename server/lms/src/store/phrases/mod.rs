@@ -1,7 +1,7 @@
 //! Messages for users. A message isn't stored as a finished sentence. It is stored as a *phrase*: the name of a
 //! template, plus the values for its placeholders.
 //!
-//! The node that answers a request renders the sentence, so the wording can change without a new feature level. Phrase
+//! The node that answers a request renders the sentence, so the wording can change without a new format. Phrase
 //! names and the order of their values are part of the replicated state, and must never change.
 //!
 //! | file | contents |
@@ -10,7 +10,6 @@
 //! | `rows.rs` | errors and results for the rows of an imported file |
 //! | `audit_messages.rs` | subjects, values and reasons in the audit log, and descriptions of changes |
 //! | `names.rs` | display names of states, roles and fields |
-//! | `released.tsv` | the first release's sentences, which are part of the state and must never change |
 //!
 //! In a sentence template, `{name}` inserts a value. `{size byte}` inserts a count with its noun: `1 byte`, `2 bytes`.
 
@@ -21,22 +20,12 @@ pub(crate) mod because;
 pub(crate) mod names;
 pub(crate) mod rows;
 
-use std::collections::BTreeMap;
-use std::sync::LazyLock;
-
 use lectern_proto::internal::v1::{ImportRows, ImportedRow, Refusal, RowProblem, Words};
 use lectern_proto::v1::ImportRow;
 use prost::Message;
 
-use crate::store::levels;
 pub(crate) use crate::store::phrases::catalog::{Phrase, phrase};
 pub use crate::store::phrases::catalog::{Value, count};
-
-/// The first release's sentence templates, by phrase name.
-static LEGACY_TEMPLATES: LazyLock<BTreeMap<&str, &str>> =
-    LazyLock::new(|| include_str!("released.tsv").lines().filter_map(|line| line.split_once('\t')).collect());
-/// The first release truncated refusal messages to this many bytes.
-const MAX_LEGACY_MESSAGE_BYTES: usize = 1_000;
 
 /// A refusal rendered as text.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -65,29 +54,22 @@ pub fn row_message(row: &RowProblem) -> String {
 /// Renders the messages for `rows` and appends the rows to an encoded import response.
 pub fn append_import_rows(mut response: Vec<u8>, rows: &[ImportedRow]) -> Vec<u8> {
     // All import responses use the same field number for their rows, and Protobuf allows fields in any order.
-    let rows = rows.iter().map(|row| import_row(row, render)).collect();
+    let rows = rows.iter().map(import_row).collect();
     response.extend(ImportRows { rows }.encode_to_vec());
     response
 }
 
-/// Converts an imported row to its API form, using `render_fn` to produce its message.
-pub(crate) fn import_row(row: &ImportedRow, render_fn: fn(&Words) -> String) -> ImportRow {
-    let message = row.words.as_ref().map(render_fn).unwrap_or_default();
+/// Converts an imported row to its API form.
+pub(crate) fn import_row(row: &ImportedRow) -> ImportRow {
+    let message = row.words.as_ref().map(render).unwrap_or_default();
     ImportRow { line: row.line, action: row.action, subject: row.subject.clone(), message }
 }
 
 /// Converts `words` to the two fields of a stored record: plain text and phrase (template name and values). Only one of
 /// the two is set.
-///
-/// At feature level `PHRASES` and above, the phrase is stored. At lower levels, the phrase is rendered as plain text in
-/// the first release's wording.
-pub(crate) fn to_stored(words: Words, feature_level: u32) -> (String, Option<Words>) {
+pub(crate) fn to_stored(words: Words) -> (String, Option<Words>) {
     let is_text = words.phrase.is_empty() && words.values.is_empty();
-    if feature_level >= levels::PHRASES && !is_text {
-        (String::new(), Some(words))
-    } else {
-        (render_legacy(&words), None)
-    }
+    if is_text { (words.text, None) } else { (String::new(), Some(words)) }
 }
 
 /// Renders a stored record's `words`, or returns its plain `text` if it has no `words`.
@@ -117,7 +99,7 @@ pub(crate) fn map(words: &Words, change: &dyn Fn(&str) -> String) -> Words {
 /// Renders `words` as text in this release's wording.
 pub(crate) fn render(words: &Words) -> String {
     if words.phrase.is_empty() {
-        return render_plain(words, render);
+        return render_plain(words);
     }
     let Some(phrase) = catalog::find(&words.phrase) else {
         // The template is from a newer release. Fall back to showing its name and values.
@@ -129,27 +111,11 @@ pub(crate) fn render(words: &Words) -> String {
     if advice.is_empty() { description } else { format!("{description}; {advice}") }
 }
 
-/// Renders `words` in the first release's wording.
-///
-/// Below [`PHRASES`](levels::PHRASES), the result is stored in the replicated state, so it must never change.
-pub(crate) fn render_legacy(words: &Words) -> String {
-    const PLACEHOLDERS: &[&str] = &["0", "1", "2", "3", "4", "5", "6", "7"];
-    if words.phrase.is_empty() {
-        return render_plain(words, render_legacy);
-    }
-    let Some(text) = LEGACY_TEMPLATES.get(&*words.phrase) else { return render(words) };
-    let mut text = catalog::fill(text, PLACEHOLDERS, &words.values, render_legacy);
-    if text.len() > MAX_LEGACY_MESSAGE_BYTES && because::all().any(|phrase| phrase.name == words.phrase) {
-        text.truncate(text.floor_char_boundary(MAX_LEGACY_MESSAGE_BYTES));
-    }
-    text
-}
-
-fn render_plain(words: &Words, render_fn: fn(&Words) -> String) -> String {
+fn render_plain(words: &Words) -> String {
     if words.values.is_empty() {
         return words.text.clone();
     }
-    words.values.iter().map(render_fn).collect::<Vec<_>>().join(&words.text)
+    words.values.iter().map(render).collect::<Vec<_>>().join(&words.text)
 }
 
 #[cfg(test)]

@@ -26,20 +26,6 @@ fn all_phrases_are_well_formed() {
     }
 }
 
-/// `released.tsv` holds the first release's templates. Each one must still have a catalog entry, and that entry must
-/// have all the values that the old template uses.
-#[test]
-fn released_templates_match_catalog() {
-    for line in include_str!("released.tsv").lines() {
-        let (name, text) = line.split_once('\t').expect("a name and a sentence");
-        let phrase = catalog::find(name).unwrap_or_else(|| panic!("{name} is in the state, and no phrase any more"));
-        for placeholder in placeholders(text) {
-            let placeholder: usize = placeholder.parse().expect("a placeholder is a numeric index");
-            assert!(placeholder < phrase.values.len(), "{name} has no value {placeholder}");
-        }
-    }
-}
-
 /// A stored refusal has no message text. The responding node renders the text from the template and its values.
 #[test]
 fn refusal_renders_message_and_advice() {
@@ -48,7 +34,6 @@ fn refusal_renders_message_and_advice() {
     let Sentence { message, advice } = sentence(&refusal);
     assert_eq!(message, format!("the comment has 1 byte; {advice}"));
     assert_eq!(advice, "shorten it to at most 7");
-    assert_eq!(render_legacy(refusal.words.as_ref().unwrap()), "the comment has 1 byte; at most 7 fit: shorten it");
 }
 
 /// The first release stored finished messages instead of template names and values.
@@ -71,33 +56,21 @@ fn unknown_phrase_shows_name_and_values() {
     assert_eq!(render(&words), "no such badge: gold, 3");
 }
 
-/// At feature level `PHRASES` and above, row errors are stored as template names with values. Below that level, they
-/// are stored as plain text.
 #[test]
-fn row_error_format_depends_on_feature_level() {
+fn row_errors_are_stored_as_phrases() {
     let problem = joined("; ", vec![rows::no_user_id(), because::empty(&"full_name").words]);
     let refusal =
         Refusal { rows: vec![bad_row(2, "ada", problem.clone())], ..because::bad_rows(&1_usize, &2_u64, &problem) };
-    let stored = refusal.to_record(crate::store::levels::PHRASES);
+    let stored = refusal.to_proto();
     assert_eq!((&*stored.message, &*stored.rows[0].message), ("", ""));
     assert_eq!(row_message(&stored.rows[0]), "user_id is empty; full_name is empty");
-    let legacy = refusal.to_record(crate::store::levels::FLOOR);
-    let expected = "1 bad row, nothing was imported; correct the file and import it again (line 2: user_id is empty; full_name is empty)";
-    assert_eq!((&*legacy.message, legacy.words), (expected, None));
-    assert_eq!(
-        (&*legacy.rows[0].message, legacy.rows[0].words.as_ref()),
-        ("user_id is empty; full_name is empty", None)
-    );
 }
 
-/// The current format truncates each value. The first release's format truncates the whole message instead.
 #[test]
 fn long_values_in_refusal_are_truncated() {
     let refusal = because::no_account(&"é".repeat(2_000));
     let stored = refusal.to_proto().words.unwrap();
     assert!(stored.values[0].text.len() <= 500);
-    let released = refusal.to_record(crate::store::levels::FLOOR).message;
-    assert_eq!(released, format!("no account `{}", "é".repeat(494)));
     assert_eq!(Refusal::new(Reason::NotFound, "gone").to_proto().words.unwrap().text, "gone");
 }
 

@@ -8,7 +8,7 @@ use crate::requests::admin::own_records;
 use crate::requests::coursework::files;
 use crate::rules::disk_purge;
 use crate::store::tables::ALL_TABLES;
-use crate::store::{Order, StoreExt, levels};
+use crate::store::{Order, StoreExt};
 use crate::tests::leaks::scene::Scene;
 use crate::tests::leaks::{BOB_SECRETS, GRADER_SECRETS, QUIZ_SECRETS, STAFF_SECRETS, contains};
 use Export::{Derived, Listed, Separately, Unneeded, Withheld};
@@ -92,7 +92,7 @@ const POLICY: &[(Fate, Fate, Export, &[Table])] = &[
     (Kept, Kept, Unneeded, &[Recalculations]),
     // Cluster-wide settings and state.
     (Kept, Kept, Unneeded, &[Cluster, Outages, ReceiptKeys, Tutors, OutcomeRounds, CheckRunners, Retention]),
-    (Kept, Kept, Unneeded, &[Mailing, Gates, DiskPurge, FullDisks]),
+    (Kept, Kept, Unneeded, &[Mailing, Gates, DiskPurge, FullDisks, RefusedCommands]),
 ];
 
 /// Returns the texts that bob wrote, and the texts that the staff wrote about his work.
@@ -151,11 +151,9 @@ fn export(class: &Class, who: &str) -> (Vec<v1::OwnRecord>, usize) {
     unreachable!()
 }
 
-/// Returns a class at the given feature level, in which Ada first submitted alone, and then submitted again in a team
-/// with Bob.
-fn class_with_late_team(level: u32) -> Class {
+/// Returns a class  in which Ada first submitted alone, and then submitted again in a team with Bob.
+fn class_with_late_team() -> Class {
     let mut class = Class::new();
-    class.world.set_feature_level(level);
     class.send("ines", v1::CreateTeamSetRequest { name: "labs".into(), ..cs101() }).unwrap();
     let sets = class.world.store.records(crate::store::tables::TeamSets, (), None, Order::Ascending, 1).unwrap();
     let set_id = sets[0].1.set_id.clone();
@@ -223,7 +221,7 @@ fn deleting_course_empties_tables_whose_policy_is_delete() {
 
 #[test]
 fn erasure_deletes_attempts_made_before_joining_team() {
-    let mut class = class_with_late_team(levels::NEWEST);
+    let mut class = class_with_late_team();
     erase(&mut class, "ada", true);
     class.advance(0);
     assert_gone(&class, &["words-of-ada-alone", "draft-of-ada-alone"]);
@@ -233,7 +231,7 @@ fn erasure_deletes_attempts_made_before_joining_team() {
 
 #[test]
 fn erasing_only_team_member_deletes_team_draft() {
-    let mut class = class_with_late_team(levels::NEWEST);
+    let mut class = class_with_late_team();
     let (team_set, members) = ("labs".into(), vec!["ada".into()]);
     let team = v1::SetTeamRequest { team_set, team: "Alpha".into(), members, base_revision: None, ..cs101() };
     class.send("ines", team).unwrap();
@@ -242,45 +240,54 @@ fn erasing_only_team_member_deletes_team_draft() {
     assert_gone(&class, &["draft-of-the-team"]);
 }
 
-/// Below feature level 10, an erasure must behave as in release 0.2.0, which left some work behind. Raising the feature
-/// level deletes that work.
-#[test]
-fn earlier_erasures_are_completed_after_upgrade() {
-    let mut class = class_with_late_team(levels::COMPLETE_DELETION - 1);
-    class.submit("bob", "lab", "more-words-of-the-team", "").unwrap();
-    class.assignment("essay", 10, |_| {});
-    class.submit("bob", "essay", "kept-essay-of-bob", "").unwrap();
-    erase(&mut class, "ada", true);
-    erase(&mut class, "bob", false);
-    class.advance(2 * HOUR_MS);
-    assert_eq!(tables_with(&class, "words-of-ada-alone"), [Submissions].into());
-    assert_eq!(disk_purge::requested_index(&class.world.store), Ok(0));
-    class.world.raise_feature_level(levels::COMPLETE_DELETION);
-    class.advance(0);
-    assert_gone(&class, &["words-of-ada-alone"]);
-    assert_eq!(tables_with(&class, "kept-essay-of-bob"), [Submissions].into(), "erasing bob kept his work");
-    class.advance(HOUR_MS);
-    assert_ne!(disk_purge::requested_index(&class.world.store), Ok(0));
-}
-
 /// A course without submissions can be deleted without `--with-work`.
 #[test]
 fn deleting_course_without_submissions_deletes_threads() {
-    for level in [levels::COMPLETE_DELETION - 1, levels::COMPLETE_DELETION] {
-        let mut class = Class::new();
-        class.world.set_feature_level(level);
-        class.assignment("hw1", 10, |_| {});
-        class.world.run_with_key("ada", "key", ask("title-of-ada"));
-        class.by("ada").save_draft("hw1", "draft-of-ada").unwrap();
-        set_state(&mut class, CourseState::Deleted, false);
-        class.advance(0);
-        if level < levels::COMPLETE_DELETION {
-            assert_eq!(tables_with(&class, "title-of-ada"), [Threads, Idempotency].into());
-            class.world.raise_feature_level(levels::COMPLETE_DELETION);
-            class.advance(0);
-        }
-        assert_gone(&class, &["title-of-ada", "draft-of-ada"]);
-    }
+    let mut class = Class::new();
+    class.assignment("hw1", 10, |_| {});
+    class.world.run_with_key("ada", "key", ask("title-of-ada"));
+    class.by("ada").save_draft("hw1", "draft-of-ada").unwrap();
+    set_state(&mut class, CourseState::Deleted, false);
+    class.advance(0);
+    assert_gone(&class, &["title-of-ada", "draft-of-ada"]);
+}
+
+/// Release 0.2.0 kept the attempts that an erased person had made before joining a team, and never purged the disks.
+#[test]
+fn conversion_completes_old_erasures() {
+    let mut class = class_with_late_team();
+    class.assignment("essay", 10, |_| {});
+    class.submit("bob", "essay", "kept-essay-of-bob", "").unwrap();
+    let submissions = class.world.store.prefix(Submissions, &[], None, Order::Ascending, usize::MAX).unwrap();
+    let (key, value) = submissions.into_iter().find(|(_, value)| contains(value, "words-of-ada-alone")).unwrap();
+    erase(&mut class, "ada", true);
+    erase(&mut class, "bob", false);
+    class.advance(0);
+    class.advance(2 * HOUR_MS);
+    class.put_raw(Submissions, key, value);
+    let last_purge = disk_purge::requested_index(&class.world.store).unwrap();
+
+    class.world.convert_from(9);
+    class.advance(0);
+    assert_gone(&class, &["words-of-ada-alone"]);
+    assert_eq!(tables_with(&class, "kept-essay-of-bob"), [Submissions].into(), "erasing bob kept his work");
+
+    class.advance(HOUR_MS);
+    assert!(disk_purge::requested_index(&class.world.store).unwrap() > last_purge);
+}
+
+/// Release 0.2.0 kept the threads and drafts of a deleted course.
+#[test]
+fn conversion_completes_old_deletions_of_courses() {
+    let mut class = Class::new();
+    class.assignment("hw1", 10, |_| {});
+    class.world.run_with_key("ada", "", ask("title-of-ada"));
+    class.by("ada").save_draft("hw1", "draft-of-ada").unwrap();
+    class.set_course_state(CourseState::Deleted);
+
+    class.world.convert_from(9);
+    class.advance(0);
+    assert_gone(&class, &["title-of-ada", "draft-of-ada"]);
 }
 
 #[test]
@@ -365,7 +372,7 @@ fn posted_feedback_is_included_in_export() {
 
 #[test]
 fn export_has_own_and_team_drafts() {
-    let class = class_with_late_team(levels::NEWEST);
+    let class = class_with_late_team();
     let [ada, bob] = ["ada", "bob"].map(|who| format!("{:?}", export(&class, who)));
     assert!(ada.contains("draft-of-ada-alone") && ada.contains("draft-of-the-team") && ada.contains("Alpha"));
     assert!(!bob.contains("of-ada-alone"));
@@ -390,11 +397,10 @@ fn export_splits_long_texts_into_pages() {
 }
 
 /// Deleting course `hist1` must not redact another course's idempotency record just because it mentions `hist1.txt`.
-/// This could happen because records from before the upgrade have no course id.
+/// This could happen because records from before release 0.3 have no course id.
 #[test]
-fn upgrade_keeps_idempotency_records_of_undeleted_courses() {
+fn deletion_keeps_idempotency_records_of_other_courses() {
     let mut class = Class::new();
-    class.world.set_feature_level(levels::COMPLETE_DELETION - 1);
     class.world.enroll(&class.other_course_id, &class.ada, v1::EnrollmentType::Student);
     class.assignment("hw1", 10, |settings| settings.submission_types.push(v1::SubmissionType::Files.into()));
     let files = vec![declare("hist1.txt", b"bytes")];
@@ -404,10 +410,16 @@ fn upgrade_keeps_idempotency_records_of_undeleted_courses() {
     let answers = run_all(&mut class);
     assert!(answers.iter().all(|answer| matches!(answer.result, Some(outcome::Result::Response(_)))));
 
+    for (key, mut record) in
+        class.world.store.records(crate::store::tables::Idempotency, (), None, Order::Ascending, usize::MAX).unwrap()
+    {
+        record.course_id.clear();
+        class.put(Idempotency, key, &record);
+    }
+
     let state = Some(CourseState::Deleted.into());
     let delete = v1::UpdateCourseRequest { course: "hist1".into(), state, ..Default::default() };
     class.send("root", delete).unwrap();
-    class.world.raise_feature_level(levels::COMPLETE_DELETION);
     class.advance(0);
     assert_eq!(run_all(&mut class), answers);
 }
@@ -418,7 +430,7 @@ fn retried_submission_succeeds_after_teammate_is_erased() {
     let small = v1::PledgeRequest { files: vec![declare("a", b"more")], content, ..on("lab") };
 
     for body in [submit_body("lab", "more", ""), Body::Pledge(small)] {
-        let mut class = class_with_late_team(levels::NEWEST);
+        let mut class = class_with_late_team();
         class.world.run_with_key("ada", "submit", body.clone());
         assert!(tables_with(&class, "Name of bob").contains(&Idempotency));
 
@@ -456,7 +468,7 @@ fn several_erasures_share_one_scan_of_idempotency_records() {
 
 #[test]
 fn erasure_keeps_draft_of_former_teammate() {
-    let mut class = class_with_late_team(levels::NEWEST);
+    let mut class = class_with_late_team();
     class.by("bob").save_draft("lab", "draft-of-bob").unwrap();
     let (team_set, members) = ("labs".into(), vec!["ada".into()]);
     let team = v1::SetTeamRequest { team_set, team: "Alpha".into(), members, base_revision: None, ..cs101() };

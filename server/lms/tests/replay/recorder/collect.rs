@@ -16,7 +16,7 @@ use std::{env, ptr, thread};
 use lectern_proto::internal::v1::{Command, command::Body};
 use prost::Message;
 
-use crate::{ALL_TABLES, Applied, ApplyError, Order, Overlay, Store, Table, levels};
+use crate::{ALL_TABLES, Applied, ApplyError, Order, Overlay, Store, Table};
 
 /// Larger cases would dominate the size of the replay.
 const MAX_CASE_BYTES: usize = 400_000;
@@ -77,24 +77,16 @@ fn has_new_branch(mut branches: &[u64], mut taken: &[u64]) -> bool {
     false
 }
 
-/// Returns the feature level to record.
-pub fn level() -> u32 {
-    env::var("REPLAY_LEVEL").unwrap().parse().unwrap()
-}
-
 /// Applies a command, and appends it to the file `REPLAY_CASES` if it takes a new branch.
 pub fn apply(index: u64, term: u64, command: &[u8], store: &mut Overlay<'_>) -> Result<Applied, ApplyError> {
     let test = thread::current().name().unwrap().to_owned();
-    if store.feature_level()? != level() || CORPUS.lock().unwrap().oversized_test == test {
+    if CORPUS.lock().unwrap().oversized_test == test {
         return crate::apply::apply(index, term, command, store);
     }
 
     let (applied, branches) = with_coverage(|| crate::apply::apply(index, term, command, store));
     let applied = applied?;
     let body = Command::decode(command).unwrap().body.unwrap();
-    if levels::required_level(&body) > level() || matches!(body, Body::RaiseFeatureLevel(_)) {
-        return Ok(applied);
-    }
 
     let kind = store.kept.contains_key(&Table::Grades).then(|| discriminant(&body));
     let mut corpus = CORPUS.lock().unwrap();

@@ -1,5 +1,5 @@
 //! Applies the cases on standard input, and writes a replay to standard output. `scripts/record-replay` builds this
-//! program as an example of the release that it records. `../README.md` describes the format.
+//! program as an example of the commit that it records. `../README.md` describes the format.
 
 mod state;
 

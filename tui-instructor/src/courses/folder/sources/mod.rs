@@ -21,7 +21,6 @@ use lectern_features::checks::runner::ProjectArgs;
 use lectern_files::scratch::Scratch;
 use lectern_platform::fs::change_mode;
 use lectern_proto::v1;
-use lectern_session::args::AssignmentRef;
 use lectern_session::{Error, Result, Session, output};
 use lectern_text as text;
 use serde_json::{Value, json};
@@ -131,8 +130,7 @@ impl SourceTests {
 
     /// Uploads the tests, and makes `request` set them. Returns warnings.
     pub async fn upload(&self, request: &mut v1::SetCheckerRequest, session: &Session) -> Result<Vec<String>> {
-        let found = autograding::get(&AssignmentRef::new(&request.course, &request.assignment), session).await?;
-        let samples = Samples::pack(self.args.solution.as_deref(), None)?.filter(|_| found.has_trials);
+        let samples = Samples::pack(self.args.solution.as_deref(), None)?;
         request.solution_max_score = self.max_score;
         request.settings.get_or_insert_default().setup_approved = self.args.allow_setup;
 

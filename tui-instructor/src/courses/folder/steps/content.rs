@@ -32,8 +32,7 @@ impl Planner<'_> {
             .collect()
     }
 
-    /// Returns the revision to send when updating a module or material. Returns `None` for an older server, which
-    /// doesn't track these revisions.
+    /// Returns the revision to send when updating a module or material. Returns `None` without a merge base.
     fn base_revision(&mut self, part: &PartId) -> Option<u64> {
         self.live.base.is_some().then_some(self.next_revision(part))
     }

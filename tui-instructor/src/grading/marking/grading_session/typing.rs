@@ -6,7 +6,7 @@ use lectern_tui_kit::remote::Remote;
 use super::GradingSession;
 use crate::app::model::WorkRef;
 use crate::grading::keep_curve;
-use crate::grading::marking::save::{GradeInput, ParsedGrade, Save, SaveState, entered_score};
+use crate::grading::marking::save::{GradeInput, ParsedGrade, Save, SaveState};
 use crate::grading::marking::sheet::Sheet;
 
 impl GradingSession {
@@ -121,7 +121,7 @@ impl GradingSession {
         }
         match (self.pending_grade(work_ref), self.grades.get(work_ref)) {
             (Some(parsed), _) => points(parsed.score),
-            (None, Some(grade)) => points(entered_score(grade)),
+            (None, Some(grade)) => points(grade.raw_score()),
             (None, None) => String::new(),
         }
     }

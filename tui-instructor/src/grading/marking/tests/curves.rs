@@ -9,10 +9,10 @@ use crate::app::Instructor;
 use crate::tests::fake::{Fake, event, grade_from_request, person};
 use crate::tests::keys;
 
-/// Opens a student with a raw score of 6 and a curve of 2. An older server sends no `raw_score`.
-fn open_curved(raw_score: Option<i64>) -> (Harness<Instructor>, Fake) {
+/// Opens a student with a raw score of 6 and a curve of 2.
+fn open_curved() -> (Harness<Instructor>, Fake) {
     let request = v1::SetGradeRequest { score: 8 * POINT, attempt: 1, base_revision: 4, ..Default::default() };
-    let grade = v1::Grade { curve_points: 2 * POINT, raw_score, ..grade_from_request(&request) };
+    let grade = v1::Grade { curve_points: 2 * POINT, raw_score: Some(6 * POINT), ..grade_from_request(&request) };
     let row = v1::SubmissionSummary { submitter: Some(person(0)), grade: Some(grade), ..Default::default() };
 
     let (mut program, mut fake) = open_grading();
@@ -29,7 +29,7 @@ fn saved(fake: &Fake) -> Vec<(i64, bool)> {
 #[test]
 fn new_score_asks_about_the_curve() {
     for (answer, expected) in [("y", vec![(7, true)]), ("n", vec![(7, false)]), ("enter esc", vec![])] {
-        let (mut program, mut fake) = open_curved(Some(6 * POINT));
+        let (mut program, mut fake) = open_curved();
         keys(&mut program, &mut fake, "7 enter");
         program.assert_shows("The score is 8 (raw score 6, curve +2).");
 
@@ -40,7 +40,7 @@ fn new_score_asks_about_the_curve() {
 
 #[test]
 fn extra_credit_is_confirmed_before_the_curve() {
-    let (mut program, mut fake) = open_curved(Some(6 * POINT));
+    let (mut program, mut fake) = open_curved();
     keys(&mut program, &mut fake, "1 2 enter y");
     program.assert_shows("Keep the curve for");
 
@@ -50,16 +50,7 @@ fn extra_credit_is_confirmed_before_the_curve() {
 
 #[test]
 fn feedback_repeats_a_score_that_keeps_the_curve() {
-    for (raw_score, sent) in [(Some(6 * POINT), 6), (None, 8)] {
-        let (mut program, mut fake) = open_curved(raw_score);
-        keys(&mut program, &mut fake, "f O K ctrl-s");
-        assert_eq!(saved(&fake), [(sent, raw_score.is_some())]);
-    }
-}
-
-#[test]
-fn older_server_is_not_asked_to_keep_the_curve() {
-    let (mut program, mut fake) = open_curved(None);
-    keys(&mut program, &mut fake, "7 enter");
-    assert_eq!(saved(&fake), [(7, false)]);
+    let (mut program, mut fake) = open_curved();
+    keys(&mut program, &mut fake, "f O K ctrl-s");
+    assert_eq!(saved(&fake), [(6, true)]);
 }

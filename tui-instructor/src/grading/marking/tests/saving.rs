@@ -281,7 +281,10 @@ fn quitting_waits_for_pending_saves() {
 
 /// Returns the first student as another grader has graded them, at revision 5.
 fn graded_by_another() -> v1::SubmissionSummary {
-    let theirs = v1::Grade { score: 3 * POINT, revision: 5, ..grade_from_request(&v1::SetGradeRequest::default()) };
+    let theirs = v1::Grade {
+        revision: 5,
+        ..grade_from_request(&v1::SetGradeRequest { score: 3 * POINT, ..Default::default() })
+    };
     v1::SubmissionSummary { submitter: Some(person(0)), grade: Some(theirs), ..Default::default() }
 }
 

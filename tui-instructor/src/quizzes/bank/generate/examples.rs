@@ -38,7 +38,7 @@ struct Run {
     difficulty: u32,
     steps: Vec<String>,
     case_sensitive: bool,
-    /// The runs with other inputs. A runner of release 0.7 makes none.
+    /// The runs with other inputs. A variant has none of its own.
     #[serde(default)]
     variants: Vec<Run>,
 }
@@ -51,11 +51,7 @@ pub(super) async fn questions(language: &Language, examples: &[Example]) -> Resu
     fs::write(&file, codes.to_string()).map_err(|error| Error::io(&file, error))?;
 
     let mut command = runner::command("questions", None);
-    command.arg(&file);
-    // A runner of release 0.7 knows only Python, and has no such option.
-    if language != PYTHON {
-        command.args(["--language", language.name]);
-    }
+    command.arg(&file).args(["--language", language.name]);
 
     let ran = match runner::capture(command).await {
         Err(Error::TestsNotRun { obstacle: TestObstacle::NoRunner, .. }) => {
@@ -64,7 +60,7 @@ pub(super) async fn questions(language: &Language, examples: &[Example]) -> Resu
         ran => ran?,
     };
     if ran.status.code() == Some(2) {
-        return without_runner(language, examples, "this needs lectern-runner 0.7 or newer");
+        return without_runner(language, examples, "the installed lectern-runner is too old; install the new one");
     }
     if !ran.status.success() {
         let errors = String::from_utf8_lossy(&ran.stderr);
@@ -83,8 +79,7 @@ pub(super) async fn questions(language: &Language, examples: &[Example]) -> Resu
     Ok(examples.iter().zip(verdicts).map(convert).collect())
 }
 
-/// Fails for Python, and skips another language's examples, so that such a course still gets its questions on prose
-/// without an error, as it did with release 0.7.
+/// Fails for Python, and skips another language's examples, so that such a course still gets its questions on prose.
 fn without_runner(language: &Language, examples: &[Example], problem: &str) -> Result<Vec<Attempt>> {
     if language == PYTHON {
         return Err(Error::environment(problem));

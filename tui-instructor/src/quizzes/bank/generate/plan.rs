@@ -3,11 +3,9 @@
 use std::collections::BTreeSet;
 
 use lectern_client::{Code, Reason};
-use lectern_course_folder::settings::Requirement;
 use lectern_features::courses::material::{Library, Materials, is_page};
 use lectern_markdown::{Section, sections};
 use lectern_material_text::Format;
-use lectern_proto::Release;
 use lectern_proto::v1::{self, EventKind, MaterialKind};
 use lectern_session::{Error, Query, Result, Session};
 
@@ -15,7 +13,6 @@ use super::examples::Example;
 use super::languages::{LANGUAGES, Language};
 use super::progress::Progress;
 use super::{Input, Origin, Step, prose, read_bank};
-use crate::rule_change;
 
 const PAGES_PER_CALL: u32 = 100;
 const MAX_HEADING_CHARS: usize = 120;
@@ -35,7 +32,6 @@ impl Query for Plan {
     const EVENTS: &[EventKind] = &[];
 
     async fn run(&self, session: &Session) -> Result<Progress> {
-        rule_change::require(&Requirement::new(Release::V0_7, "generating practice questions"), session).await?;
         let bank = read_bank(&self.course, session).await?;
         let known: BTreeSet<String> = bank.into_iter().filter_map(|item| Some(item.content?.source?.key)).collect();
 

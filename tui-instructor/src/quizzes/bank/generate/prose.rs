@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use lectern_markdown::Section;
 use lectern_proto::v1;
-use lectern_session::{Error, Result, Session};
+use lectern_session::{Result, Session};
 
 use super::{Origin, Skip, key_of};
 
@@ -76,10 +76,8 @@ impl Passage {
             ..Default::default()
         };
         match session.client().draft_items(&request).await?.next().await {
-            Ok(Some(v1::DraftedItem { item: Some(item), on_passage: true })) => {
-                Ok(Ok(self.origin.complete(self.key.clone(), item)))
-            }
-            Ok(_) => Err(Error::environment("this needs lectern-tutor 0.7 or newer")),
+            Ok(Some(v1::DraftedItem { item: Some(item), .. })) => Ok(Ok(self.origin.complete(self.key.clone(), item))),
+            Ok(_) => Ok(Err(Skip::Unusable)),
             Err(error) if error.reason() == "NO_DRAFT" => Ok(Err(Skip::Unusable)),
             Err(error) => Err(error),
         }

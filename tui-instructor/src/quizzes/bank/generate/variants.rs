@@ -5,7 +5,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use lectern_proto::{Release, v1};
+use lectern_proto::v1;
 use lectern_session::{Result, Session};
 
 use super::{Generated, key, read_bank, save_drafts};
@@ -13,12 +13,8 @@ use super::{Generated, key, read_bank, save_drafts};
 /// A question's variants are saved in one call, so that an interruption leaves it with all of them or none.
 const FAMILIES_PER_CALL: usize = 100;
 
-/// Saves the variants that the question bank lacks, and returns their numbers. An older server gets none.
+/// Saves the variants that the question bank lacks, and returns their numbers.
 pub(super) async fn save(course: &str, generated: &[Generated], session: &Session) -> Result<Vec<u32>> {
-    if !session.supports(Release::V0_8).await? {
-        return Ok(Vec::new());
-    }
-
     let bank = read_bank(course, session).await?;
     let mut numbers = Vec::new();
     for families in missing(generated, &bank).chunks(FAMILIES_PER_CALL) {

@@ -154,7 +154,7 @@ fn column_kind(row: &v1::GradebookRow, column: usize) -> ColumnKind {
 }
 
 /// Returns true if no work is still to come. Until then, the final grade is too low, because it counts future work as
-/// 0. Servers before 0.3 don't set `is_final`, so the cells are checked too.
+/// 0. The server only looks at dates, so the cells are checked too.
 fn is_final(row: &v1::GradebookRow) -> bool {
     row.is_final
         || row.total.as_ref().is_some_and(|total| !total.override_label.is_empty())

@@ -9,7 +9,7 @@ use lectern_proto::v1::{
     ConnectFailure, FileObstacle, GetStatusResponse, Member, MemberStanding, NodeStatus, Stall, StallCause,
 };
 
-use super::{CONNECTING_SECONDS, Cluster, Condition, Health, NodeHealth, NodeState, PeerLink};
+use super::{CONNECTING_SECONDS, Cluster, Condition, Health, NodeHealth, NodeState, PeerLink, Upgrade};
 
 /// A new leader has not heard from anybody yet, so a shorter silence means nothing.
 const MAX_SILENCE_MS: u64 = 2_000;
@@ -30,13 +30,17 @@ pub(super) enum Witness {
 }
 
 pub(super) fn health(cluster: &Cluster, witness: Witness) -> Health {
-    let mut facts = Facts { cluster, voters: cluster.voters(), running: BTreeSet::new() };
-    facts.running = cluster.nodes.keys().copied().filter(|node| facts.runs(*node)).collect();
+    let upgrade = Upgrade::of(&cluster.views);
+    let mut facts = Facts { cluster, upgrade: &upgrade, voters: cluster.voters(), running: BTreeSet::new() };
+    let takes_part = |node: &u64| facts.runs(*node) && !facts.is_upgrading(*node) && !facts.is_left_behind(*node);
+    facts.running = cluster.nodes.keys().copied().filter(takes_part).collect();
     let leader = facts.leader();
 
     let assess = |&number: &u64| {
         let state = match leader {
             _ if cluster.reachable() == 0 => NodeState::NoAnswer,
+            _ if facts.is_upgrading(number) => NodeState::Upgrading,
+            _ if facts.is_left_behind(number) => NodeState::OldRelease,
             _ if !facts.running.contains(&number) => NodeState::Down,
             _ if witness == Witness::Itself && facts.own(number).is_none() => NodeState::NoAnswer,
             _ if facts.has_hung_disk(number) => NodeState::Stalled,
@@ -55,7 +59,7 @@ pub(super) fn health(cluster: &Cluster, witness: Witness) -> Health {
     let failure_tolerance = if has_quorum { spare } else { 0 };
     let sees_no_leader = witness == Witness::Itself && leader.is_none() && condition != Condition::Offline;
     let may_be_cut_off = sees_no_leader && facts.is_majority(|voter| facts.may_run_unseen(voter));
-    Health { condition, leader, nodes, links, failure_tolerance, may_be_cut_off }
+    Health { condition, leader, nodes, links, failure_tolerance, may_be_cut_off, upgrade }
 }
 
 /// Counts the voters that could carry on after a failure. One that is behind can't store new entries yet.
@@ -77,7 +81,9 @@ fn usable_voters(nodes: &[NodeHealth], links: &[PeerLink]) -> usize {
 
 struct Facts<'a> {
     cluster: &'a Cluster,
+    upgrade: &'a Upgrade,
     voters: BTreeSet<u64>,
+    /// The nodes that run, except those that an upgrade holds back.
     running: BTreeSet<u64>,
 }
 
@@ -97,7 +103,7 @@ impl Facts<'_> {
         }
 
         if !self.is_majority(|voter| self.running.contains(&voter)) {
-            Condition::NoMajority
+            if self.upgrade.stages.is_empty() { Condition::NoMajority } else { Condition::Upgrading }
         } else if !self.voters.iter().any(|voter| self.reaches_majority(*voter)) {
             Condition::Partitioned
         } else if !self.voters.iter().any(|voter| self.can_lead(*voter)) {
@@ -112,12 +118,19 @@ impl Facts<'_> {
     /// Returns the newest leader that anybody names. Nodes still name one for a moment after it has failed.
     fn leader(&self) -> Option<u64> {
         let views = &self.cluster.views;
-        let of_members = self.cluster.nodes.keys().filter_map(|node| views.get(node));
-        let newest = of_members.filter(|view| view.leader_id != 0).max_by_key(|view| view.term);
+        let of_running = self.running.iter().filter_map(|node| views.get(node));
+        let newest = of_running.filter(|view| view.leader_id != 0).max_by_key(|view| view.term);
         let leader = self.cluster.leader.or(newest.map(|view| view.leader_id))?;
 
         let is_backed = self.is_majority(|voter| self.are_linked(leader, voter) && self.accepts(voter, leader));
         (is_backed && self.accepts(leader, leader)).then_some(leader)
+    }
+
+    /// Returns true if the node has the old format, and too few voters still have it to form a majority.
+    fn is_left_behind(&self, node: u64) -> bool {
+        let old_nodes = &self.upgrade.old_nodes;
+        let may_be_old = |voter| old_nodes.contains(&voter) || (self.own(voter).is_none() && self.runs(voter));
+        old_nodes.contains(&node) && !self.is_majority(may_be_old)
     }
 
     fn state_under(&self, leader: u64, node: u64) -> NodeState {
@@ -204,6 +217,10 @@ impl Facts<'_> {
     /// Returns what `observer` says about `node`.
     fn seen(&self, observer: u64, node: u64) -> Option<&NodeStatus> {
         self.cluster.views.get(&observer)?.nodes.iter().find(|peer| peer.node_id == node)
+    }
+
+    fn is_upgrading(&self, node: u64) -> bool {
+        self.upgrade.stages.contains_key(&node)
     }
 
     fn runs(&self, node: u64) -> bool {

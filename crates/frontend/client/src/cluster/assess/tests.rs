@@ -1,4 +1,4 @@
-use lectern_proto::v1::{LeadershipChange, Membership};
+use lectern_proto::v1::{LeadershipChange, Membership, UpgradeStage};
 
 use super::*;
 
@@ -62,6 +62,91 @@ fn tells_crashes_from_partitions() {
     assert_eq!(story(&views(3, 1, &[2, 3], &[])), "no_majority: waiting, down, down");
     assert_eq!(story(&views(3, 0, &[2], &isolated)), "partitioned: cut off, down, cut off");
     assert_eq!(story(&[]), "offline: ");
+}
+
+/// Returns the responses during an upgrade. `upgraded` has the nodes with the new format, and their stages.
+fn upgrade_views(size: u64, leader: u64, down: &[u64], upgraded: &[(u64, UpgradeStage)]) -> Vec<GetStatusResponse> {
+    let stage_of = |node: u64| upgraded.iter().find(|(number, _)| *number == node).map(|(_, stage)| *stage);
+    let pairs = (1..=size).flat_map(|one| (one + 1..=size).map(move |other| [one, other]));
+    let across: Vec<_> = pairs.filter(|[one, other]| stage_of(*one).is_some() != stage_of(*other).is_some()).collect();
+
+    let mut views = views(size, leader, down, &across);
+    for view in &mut views {
+        view.feature_level = 15;
+        let Some(stage) = stage_of(own(view).node_id) else { continue };
+        own(view).set_upgrade_stage(stage);
+        if matches!(stage, UpgradeStage::Unspecified | UpgradeStage::AwaitingCopies) {
+            view.feature_level = 16;
+        }
+        for peer in &mut view.nodes {
+            peer.has_other_format = stage_of(peer.node_id).is_none();
+        }
+    }
+    views
+}
+
+#[test]
+fn says_what_an_upgrade_waits_for() {
+    use UpgradeStage::{AwaitingCopies, AwaitingMajority, Converting, Copying, Unspecified as Done};
+    let steps = [
+        (
+            upgrade_views(3, 1, &[], &[(3, AwaitingMajority)]),
+            "working: leader, follower, upgrading",
+            "2 of 3 nodes are up. One more failure stops submissions. Node 3 is upgraded and waiting. Upgrading the \
+             next voter begins the pause.",
+        ),
+        (
+            upgrade_views(3, 0, &[2], &[(3, AwaitingMajority)]),
+            "upgrading: old release, down, upgrading",
+            "Paused for an upgrade: 1 of 3 nodes is up with the new release, and 2 are needed. Nobody can submit.",
+        ),
+        (
+            upgrade_views(3, 0, &[], &[(2, AwaitingMajority), (3, AwaitingMajority)]),
+            "upgrading: old release, upgrading, upgrading",
+            "Paused for an upgrade: the upgraded nodes are electing a leader. Nobody can submit.",
+        ),
+        (
+            upgrade_views(3, 2, &[], &[(2, Converting), (3, Copying)]),
+            "upgrading: old release, upgrading, upgrading",
+            "Paused for an upgrade: node 2 is converting the data. Nobody can submit.",
+        ),
+        (
+            upgrade_views(3, 2, &[], &[(2, AwaitingCopies), (3, Copying)]),
+            "upgrading: old release, upgrading, upgrading",
+            "Paused for an upgrade: node 3 is copying the converted data. Nobody can submit.",
+        ),
+        (
+            upgrade_views(3, 2, &[], &[(2, Done), (3, Done)]),
+            "working: old release, leader, follower",
+            "2 of 3 nodes are up. One more failure stops submissions. Node 1 is still on the old release, and can't \
+             take part.",
+        ),
+        (
+            upgrade_views(3, 2, &[], &[(1, Copying), (2, Done), (3, Done)]),
+            "working: upgrading, leader, follower",
+            "2 of 3 nodes are up. One more failure stops submissions. Node 1 is copying the converted data.",
+        ),
+        (
+            upgrade_views(5, 1, &[], &[(5, AwaitingMajority)]),
+            "working: leader, follower, follower, follower, upgrading",
+            "4 of 5 nodes are up. Submissions continue if one more fails. Node 5 is upgraded and waiting. 1 more can \
+             be upgraded before the pause.",
+        ),
+        (
+            upgrade_views(5, 1, &[], &[(4, AwaitingMajority), (5, AwaitingMajority)]),
+            "working: leader, follower, follower, upgrading, upgrading",
+            "3 of 5 nodes are up. One more failure stops submissions. Nodes 4 and 5 are upgraded and waiting. \
+             Upgrading the next voter begins the pause.",
+        ),
+    ];
+    for (views, states, words) in steps {
+        let cluster = Cluster::from_views(&views);
+        let health = cluster.health();
+        assert_eq!(describe(&health), states);
+        assert_eq!([vec![health.summary("node")], health.upgrade_sentences()].concat().join(" "), words);
+        assert_eq!(cluster.leader.is_some(), health.can_submit(), "{states}");
+        assert!(!health.has_broken_link() && cluster.broken_links.is_empty(), "{states}");
+    }
 }
 
 #[test]

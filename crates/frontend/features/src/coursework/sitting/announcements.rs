@@ -2,7 +2,6 @@
 
 use std::cmp::Reverse;
 
-use lectern_proto::Release;
 use lectern_proto::v1::{self, EventKind};
 use lectern_session::{Query, Result, Session};
 use prost::Message as _;
@@ -13,25 +12,20 @@ use crate::messages::threads::AnnouncementList;
 
 /// How many of a course's newest announcements are read.
 const LIMIT: usize = 50;
-/// An older server has no corrections, so its latecomers see the announcements from this long before their start.
-const OLD_SERVER_LEAD_MS: i64 = 60 * 60_000;
 
 /// A course's newest announcements, including the corrections that the caller may read.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Announcements {
     /// The announcements.
     pub all: Vec<v1::Announcement>,
-    /// True if the server can't tie an announcement to an exam.
-    pub is_from_old_server: bool,
 }
 
 impl Announcements {
     /// Returns the sitting's corrections, and what the whole course was told since it started. The one that was posted
     /// or edited last comes first.
     pub fn during(&self, sitting: &Sitting) -> Vec<&v1::Announcement> {
-        let lead_ms = if self.is_from_old_server && sitting.is_pressing { OLD_SERVER_LEAD_MS } else { 0 };
         let is_shown = |it: &&v1::Announcement| match it.assignment_slug.as_str() {
-            "" => changed_at_ms(it) >= sitting.started_at_ms - lead_ms,
+            "" => changed_at_ms(it) >= sitting.started_at_ms,
             corrected => corrected == sitting.assignment,
         };
 
@@ -44,7 +38,7 @@ impl Announcements {
     pub(super) async fn saved(course: &str, session: &Session) -> Self {
         let Some(bytes) = offline::read(session, &copy_name(course)).await else { return Self::default() };
         let all = v1::ListAnnouncementsResponse::decode(&*bytes).unwrap_or_default().announcements;
-        Self { all, is_from_old_server: false }
+        Self { all }
     }
 }
 
@@ -79,8 +73,7 @@ impl Query for LatestAnnouncements {
         let list = v1::ListAnnouncementsResponse { announcements, ..Default::default() };
         offline::save(session, &copy_name(&self.0), list.encode_to_vec()).await;
 
-        let is_from_old_server = matches!(session.supports(Release::V0_6).await, Ok(false));
-        Ok(Announcements { all: list.announcements, is_from_old_server })
+        Ok(Announcements { all: list.announcements })
     }
 }
 
@@ -105,12 +98,9 @@ mod tests {
         ];
         let sitting =
             Sitting { assignment: "midterm".into(), is_pressing: true, started_at_ms: 10, ..Sitting::default() };
-        let titles = |is_from_old_server| {
-            let announcements = Announcements { all: all.clone(), is_from_old_server };
-            announcements.during(&sitting).into_iter().map(|it| it.title.clone()).collect::<Vec<_>>()
-        };
+        let announcements = Announcements { all };
+        let titles: Vec<_> = announcements.during(&sitting).into_iter().map(|it| it.title.clone()).collect();
 
-        assert_eq!(titles(false), ["edited", "during", "first sitting"]);
-        assert!(titles(true).iter().any(|title| title == "just before"));
+        assert_eq!(titles, ["edited", "during", "first sitting"]);
     }
 }

@@ -155,11 +155,7 @@ mod tests {
             assignment_slug: "midterm".into(),
             ..Default::default()
         };
-        describe(
-            &sitting,
-            &Announcements { all: bodies.iter().map(correction).collect(), ..Default::default() },
-            now_ms,
-        )
+        describe(&sitting, &Announcements { all: bodies.iter().map(correction).collect() }, now_ms)
     }
 
     #[test]

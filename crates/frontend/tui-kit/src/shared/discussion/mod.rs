@@ -16,7 +16,6 @@ mod write;
 use std::path::Path;
 
 use lectern_client::{ClientError, Code, Reason, new_key};
-use lectern_features::messages::published;
 use lectern_features::messages::threads::AnnouncementList;
 use lectern_proto::v1;
 use lectern_proto::v1::EventKind;
@@ -159,7 +158,6 @@ impl Query for Audiences {
     const EVENTS: &[EventKind] = &[];
 
     async fn run(&self, session: &Session) -> Result<Self::Output, ClientError> {
-        lectern_features::courses::section::require_audiences(session).await?;
         let sections = session.call(v1::ListSectionsRequest { course: self.course.clone() }).await?.sections;
         Ok(sections.into_iter().filter(|section| section.students > 0).map(|section| section.name).collect())
     }
@@ -332,11 +330,8 @@ async fn save_draft<P: SharedScreens>(file: &Path, key: &str, change: &Change, r
 async fn call_change(session: &Session, key: &str, change: Change) -> Result<ChangeResult, ClientError> {
     let client = session.client();
     Ok(match change {
-        Change::Ask(request) => {
+        Change::Ask(request) | Change::Publish { request, .. } => {
             ChangeResult::Thread(client.call_with_key(key, request).await?.thread.unwrap_or_default())
-        }
-        Change::Publish { request, .. } => {
-            ChangeResult::Thread(published::check_published(client.call_with_key(key, request).await?)?)
         }
         Change::AskRegrade(request) => {
             ChangeResult::Thread(client.call_with_key(key, request).await?.thread.unwrap_or_default())

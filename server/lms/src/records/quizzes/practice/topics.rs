@@ -35,7 +35,7 @@ impl PracticeTopics {
                 continue;
             }
 
-            let mut names = bank::mastery_topics(view.store, &item.topics)?;
+            let mut names = bank::mastery_topics(&item.topics);
             if names.is_empty() {
                 names.push(String::new());
             }
@@ -63,7 +63,7 @@ impl PracticeTopics {
     /// Finds the topic that a student means by `text`, which must be in lower case.
     ///
     /// An exact match wins. Otherwise it is the topic with the fewest words among those that have all of the text's.
-    /// Apply uses this, so a change needs a feature level.
+    /// Apply uses this, so a change needs a new format.
     pub(crate) fn find(&self, text: &str) -> Option<&PracticeTopic> {
         // An imported `python/loops` is filed under `loops`.
         let short_name = text.rsplit('/').next().filter(|name| !name.is_empty());

@@ -1,6 +1,6 @@
 //! Adds up the scores of an attempt's questions. Doesn't read the store.
 
-pub(crate) use lectern_grading::quiz::{FULL_WEIGHT, TypedAnswer, mark, normalize_text, round_half_up};
+pub(crate) use lectern_grading::quiz::{FULL_WEIGHT, mark, normalize_text, round_half_up};
 use lectern_proto::internal::v1::{AttemptQuestionRecord, QuizAttemptRecord};
 use lectern_proto::v1::Answer;
 

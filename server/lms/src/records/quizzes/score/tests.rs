@@ -5,12 +5,8 @@ use lectern_proto::v1::{ItemContent, ItemKind, ItemRegrade, NumericAnswer, Regra
 use super::*;
 use crate::requests::quizzes::fixture::{chosen, item, typed};
 
-fn typed_answer(text: &str) -> TypedAnswer<'_> {
-    TypedAnswer { text, with_lookalikes: true }
-}
-
 fn score_answer(kind: ItemKind, answer: &Answer, regrades: &[&ItemRegrade]) -> (i64, bool) {
-    let mark = mark(&item(kind), &answer.chosen, typed_answer(&answer.text), 3 * POINT, regrades);
+    let mark = mark(&item(kind), &answer.chosen, &answer.text, 3 * POINT, regrades);
     (mark.score, mark.right)
 }
 
@@ -40,7 +36,7 @@ fn each_wrong_choice_cancels_a_right_choice() {
         assert_eq!(score_answer(ItemKind::Choices, &chosen(answer), &[]), (score, score == 30_000), "{answer:?}");
     }
     let all_or_nothing = ItemContent { partial_credit: false, ..item(ItemKind::Choices) };
-    assert_eq!(mark(&all_or_nothing, &[1], typed_answer(""), 3 * POINT, &[]).score, 0);
+    assert_eq!(mark(&all_or_nothing, &[1], "", 3 * POINT, &[]).score, 0);
 }
 
 #[test]
@@ -63,7 +59,7 @@ fn accepts_numbers_within_tolerance() {
 fn accepts_thousands_separators() {
     let thousand = NumericAnswer { value: "1000".into(), ..Default::default() };
     let item = ItemContent { numbers: vec![thousand], ..item(ItemKind::Numeric) };
-    let is_right = |typed| mark(&item, &[], typed_answer(typed), POINT, &[]).right;
+    let is_right = |typed| mark(&item, &[], typed, POINT, &[]).right;
     for text in ["1000", "1,000", "1 000", "1,000.0", "1.000,0"] {
         assert!(is_right(text), "{text}");
     }
@@ -87,10 +83,8 @@ fn typographic_quotes_and_dashes_are_treated_as_ascii() {
         ("1914–1918", "1914-1918"),
         ("D’Arcy", "D’Arcy"),
     ] {
-        assert!(mark(&accepted(stored), &[], typed_answer(typed), POINT, &[]).right, "{stored}: {typed}");
+        assert!(mark(&accepted(stored), &[], typed, POINT, &[]).right, "{stored}: {typed}");
     }
-    let older = TypedAnswer { with_lookalikes: false, ..typed_answer("D'Arcy") };
-    assert!(!mark(&accepted("D’Arcy"), &[], older, POINT, &[]).right, "the older comparison distinguishes apostrophes");
 }
 
 #[test]
@@ -103,8 +97,8 @@ fn case_counts_only_if_the_question_says_so() {
     for (typed, right) in
         [(" TREE ", true), ("tree", false), ("Élan x", true), ("élan x", false), ("Oak", true), ("oak", false)]
     {
-        assert_eq!(mark(&exact, &[], typed_answer(typed), POINT, &[&regrade]).right, right, "{typed}");
-        assert!(mark(&lenient, &[], typed_answer(typed), POINT, &[&regrade]).right, "{typed}");
+        assert_eq!(mark(&exact, &[], typed, POINT, &[&regrade]).right, right, "{typed}");
+        assert!(mark(&lenient, &[], typed, POINT, &[&regrade]).right, "{typed}");
     }
 }
 
@@ -112,7 +106,7 @@ fn case_counts_only_if_the_question_says_so() {
 fn wildcards_match_only_if_enabled() {
     let is_right = |accepted: &str, typed: &str, wildcards: bool| {
         let item = ItemContent { accepted: vec![accepted.into()], wildcards, ..item(ItemKind::ShortText) };
-        mark(&item, &[], typed_answer(typed), POINT, &[]).right
+        mark(&item, &[], typed, POINT, &[]).right
     };
     for (accepted, typed, right) in [
         ("*ice*breaker*", "An ICE-breaker, of course", true),
@@ -156,7 +150,7 @@ fn regrade_gives_full_points_or_drops_question() {
     let everyone = ItemRegrade { rule: RegradeRule::FullPoints.into(), ..Default::default() };
     assert_eq!(score_answer(ItemKind::Choice, &Answer::default(), &[&everyone]), (3 * POINT, true));
     let drop = ItemRegrade { rule: RegradeRule::Drop.into(), ..Default::default() };
-    let mark = mark(&item(ItemKind::Choice), &[2], typed_answer(""), 3 * POINT, &[&drop]);
+    let mark = mark(&item(ItemKind::Choice), &[2], "", 3 * POINT, &[&drop]);
     assert_eq!(mark, Mark { score: 0, right: false, dropped: true });
 }
 
@@ -187,7 +181,7 @@ mod properties {
             kind in 1..6_i32, options in proptest::collection::vec(0..9_u32, 0..6), text in "\\PC{0,12}", points in 0..1_000_000_i64
         ) {
             let item = item(ItemKind::try_from(kind).unwrap());
-            let mark = mark(&item, &options, typed_answer(&text), points, &[]);
+            let mark = mark(&item, &options, &text, points, &[]);
             prop_assert!((0..=points).contains(&mark.score));
             prop_assert!(!mark.right || mark.score == points);
         }
@@ -211,7 +205,7 @@ fn weighted(kind: ItemKind, weights: [i64; 4]) -> ItemContent {
 
 #[test]
 fn score_is_sum_of_chosen_weights() {
-    let score = |content: &ItemContent, answer: &[u32]| mark(content, answer, typed_answer(""), POINT, &[]).score;
+    let score = |content: &ItemContent, answer: &[u32]| mark(content, answer, "", POINT, &[]).score;
     let choices = weighted(ItemKind::Choices, [750_000, -1_000_000, 250_000, 0]);
     for (answer, expected) in [(&[1_u32][..], 7_500), (&[1, 3, 4], POINT), (&[1, 2, 3], 0), (&[2], 0)] {
         assert_eq!(score(&choices, answer), expected, "{answer:?}");
@@ -219,5 +213,5 @@ fn score_is_sum_of_chosen_weights() {
     let choice = weighted(ItemKind::Choice, [250_000, 0, 0, 0]);
     assert_eq!([1, 2, 3].map(|option| score(&choice, &[option])), [2_500, POINT, 0]);
     let rounded = weighted(ItemKind::Choices, [666_666, 0, 333_333, 0]);
-    assert!(mark(&rounded, &[1, 3], typed_answer(""), POINT, &[]).right);
+    assert!(mark(&rounded, &[1, 3], "", POINT, &[]).right);
 }

@@ -24,11 +24,8 @@ use crate::store::paging::{self, PageRequest};
 use crate::store::phrases::{Value, audit_messages, because, names};
 use crate::store::prelude::*;
 use crate::store::refusal::{Failure, Result, refuse};
-use crate::store::{Order, Store, StoreExt, levels, phrases, tables, validate};
+use crate::store::{Order, Store, StoreExt, phrases, tables, validate};
 
-/// The minimum feature level of a new cluster. The first release created each cluster at this level, and raised the
-/// cluster's level afterwards.
-const FIRST_FEATURE_LEVEL: u32 = 1;
 /// The lifetime of the first administrator's code, in milliseconds: 30 days.
 const BOOTSTRAP_CODE_LIFETIME_MS: i64 = 30 * 24 * 60 * 60 * 1000;
 
@@ -43,7 +40,8 @@ pub(crate) fn found_cluster(tx: &mut Tx<'_, '_>, request: &FoundCluster) -> Resu
     }
     let cluster = ClusterRecord {
         cluster_id: request.cluster_id.clone(),
-        feature_level: before.feature_level.max(FIRST_FEATURE_LEVEL),
+        feature_level: lectern_proto::FORMAT,
+        last_migration: tables::LAST_MIGRATION,
         now_ms: before.now_ms,
         founded_at_ms: tx.now_ms(),
     };
@@ -185,7 +183,7 @@ pub(crate) fn update_user(tx: &mut Tx<'_, '_>, request: &UpdateUserRequest) -> R
     }
     record.user = Some(user.clone());
     let is_promoted = user.rights.unwrap_or_default().admin && !before.rights.unwrap_or_default().admin;
-    if is_promoted && record.ever_activated && tx.is_at_least(levels::ACCOUNT_LINKS) {
+    if is_promoted && record.ever_activated {
         record.was_promoted = true;
         if link::has_old(&record) {
             identities::secure(tx, &mut record, &audit_messages::became_administrator())?;

@@ -4,7 +4,6 @@ use lectern_proto::v1::{EnrollmentType, ListAuditRequest};
 use super::*;
 use crate::fixture::RunResult;
 use crate::records::account::{by_sis_id, by_username};
-use crate::store::levels;
 use crate::testing::World;
 
 const ADMIN: AccountRights =
@@ -38,11 +37,8 @@ fn bootstrap_invites_first_admin_once() {
     let mut world = World::new();
     assert_eq!(world.send("", bootstrap_command()), Ok(()));
     let cluster = lookup::cluster(&world.store).unwrap();
-    assert_eq!(
-        (cluster.cluster_id.as_str(), cluster.feature_level),
-        ("c1", levels::NEWEST),
-        "the feature level is unchanged"
-    );
+    assert_eq!(cluster.cluster_id, "c1");
+    assert_eq!(crate::migrations::is_current(&world.store), Ok(true));
     assert_eq!(cluster.founded_at_ms, world.now_ms);
     let record = by_username(&world.store, "ROOT").unwrap().unwrap();
     assert_eq!(record.code_hash, [7; 32]);
@@ -280,7 +276,6 @@ fn admin_changes_username() {
     let mut world = world();
     let rename =
         |user: &str, to: &str| UpdateUserRequest { user: user.into(), username: Some(to.into()), ..Default::default() };
-    assert_eq!(levels::required_level(&Body::UpdateUser(rename("ada", "dan"))), levels::USERNAME_CHANGES);
     assert_eq!(run_update(&mut world, "ada", rename("ada", "dan")), Err("WRONG_ROLE".into()));
     assert_eq!(run_update(&mut world, "root", rename("ada", "Root")), Err("DUPLICATE_NAME".into()));
     assert_eq!(run_update(&mut world, "root", rename("ada", "d n")), Err("INVALID_ARGUMENT".into()));

@@ -25,7 +25,7 @@ use crate::store::keys::{NO_ID, Parts as _};
 use crate::store::phrases::{audit_messages, names};
 use crate::store::prelude::*;
 use crate::store::refusal::Result;
-use crate::store::{Order, StoreExt, levels, limits, phrases, tables, validate};
+use crate::store::{Order, StoreExt, limits, phrases, tables, validate};
 
 /// The number of audit entries processed in one batch.
 const BATCH_SIZE: usize = 200;
@@ -165,7 +165,7 @@ pub(crate) fn run_batch(tx: &mut Tx<'_, '_>, erasure: &ScheduledErasure) -> Resu
             reason_words: redact_phrase(&entry.reason_words),
             ..entry.clone()
         };
-        let is_link = tx.is_at_least(levels::ACCOUNT_LINKS) && LINKS.contains(&&*entry.action);
+        let is_link = LINKS.contains(&&*entry.action);
         if changed.subject == erasure.by && (is_link || RENAME_ACTIONS.contains(&&*entry.action)) {
             (changed.before, changed.after) = (String::new(), String::new());
         }

@@ -1,7 +1,7 @@
 use super::*;
 use crate::fixture::RunResult;
+use crate::store::Order;
 use crate::store::tables::Table;
-use crate::store::{Order, levels};
 use crate::testing::{World, token};
 use lectern_proto::internal::v1::command::Body;
 use lectern_proto::internal::v1::{Advance, IssueToken, SetPassword, SignInWithClaims, SignInWithSshKey};
@@ -171,13 +171,10 @@ fn password_change_or_erasure_removes_keys() {
 }
 
 #[test]
-fn ssh_keys_require_gate_and_feature_level() {
+fn ssh_keys_require_gate() {
     let mut fixture = Fixture::new();
     let sign_in = SignInWithSshKey { fingerprint: fixture.fingerprint.clone(), new_token_id: token("key") };
     assert_eq!(fixture.world.send("", sign_in), Err("WRONG_ROLE".into()));
-    for body in [add_key(KEY), Body::AddGate(AddGate::default())] {
-        assert_eq!(levels::required_level(&body), levels::SSH);
-    }
 }
 
 /// If an account is linked to an identity provider, the account's ssh keys stop working when its latest sign-in with

@@ -90,22 +90,6 @@ pub(super) fn padded_sis_id(store: &dyn Store, id: &str) -> Result<Option<String
     Ok(found.pop().filter(|_| found.is_empty()))
 }
 
-/// Like [`find`], but uses the rules from before feature level 10: a matching SIS id always wins.
-pub(super) fn find_at_level_9(store: &dyn Store, claims: &SignInWithClaims) -> Result<Option<UserRecord>> {
-    let by_id = if claims.sis_user_id.is_empty() { None } else { account::by_sis_id(store, &claims.sis_user_id)? };
-    let record = if let Some(record) = by_id {
-        record
-    } else {
-        let Some(record) = account::by_username(store, &claims.username)? else { return Ok(None) };
-        require_username_suffices(&user(&record), claims)?;
-        record
-    };
-    if link::find(&record, &claims.provider).is_some() {
-        return refuse(because::account_of_another(&user(&record).username));
-    }
-    Ok(Some(record))
-}
-
 /// Refuses a sign-in that matches two accounts. This happens if the person is already linked to the account `record`,
 /// and an administrator has also linked their username to another account.
 ///

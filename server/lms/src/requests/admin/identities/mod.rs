@@ -26,7 +26,7 @@ use crate::rules::audit::{self, Entry};
 use crate::store::phrases::{Value, audit_messages, because};
 use crate::store::prelude::*;
 use crate::store::refusal::{Result, refuse};
-use crate::store::{Store, StoreExt, levels, tables, validate};
+use crate::store::{Store, StoreExt, tables, validate};
 
 /// Signs in a person whom a provider has verified. Their first sign-in links the account to the provider, and also
 /// activates an invited account.
@@ -44,21 +44,15 @@ pub(crate) fn sign_in_with_claims(tx: &mut Tx<'_, '_>, claims: &SignInWithClaims
     if !matches!(user.state(), UserState::Invited | UserState::Active) {
         return refuse(because::this_account_is(&state_label(user.state())));
     }
-    if tx.is_at_least(levels::ACCOUNT_LINKS) {
-        matching::check_pending_link(tx.store, &record, claims)?;
-        matching::check_old_link(&record, claims)?;
-        end_earlier_access(tx, &mut record, &mut user, claims)?;
-    } else if can_remove_password(tx.store, &record)? {
-        clear_password(&mut record);
-    }
+    matching::check_pending_link(tx.store, &record, claims)?;
+    matching::check_old_link(&record, claims)?;
+    end_earlier_access(tx, &mut record, &mut user, claims)?;
     fill_missing_fields(tx, &mut user, claims)?;
     let old_user = before.user.clone().unwrap_or_default();
     if let Some(identity) = record.identities.iter_mut().find(|identity| identity.provider == claims.provider) {
         identity.valid_until_ms = tx.now_ms().saturating_add(claims.token_lifetime_ms);
         sync_course_creator_right(identity, &mut user, claims);
-        if tx.is_at_least(levels::ACCOUNT_LINKS) {
-            record_sign_in(identity, &old_user, &user, claims);
-        }
+        record_sign_in(identity, &old_user, &user, claims);
     }
     link::lift_blocks(&mut record, &claims.provider);
     accounts::write_audit(tx, &old_user, &user, &audit_messages::from_provider(&claims.provider));
@@ -96,9 +90,7 @@ pub fn normalize_username(text: &str) -> Option<String> {
 
 /// Replaces the provider's SIS id with the roster's, if they differ only in leading zeros.
 fn with_roster_sis_id<'a>(tx: &Tx<'_, '_>, claims: &'a SignInWithClaims) -> Result<Cow<'a, SignInWithClaims>> {
-    if tx.is_at_least(levels::PROVIDER_CLAIMS)
-        && let Some(sis_user_id) = matching::padded_sis_id(&*tx.store, &claims.sis_user_id)?
-    {
+    if let Some(sis_user_id) = matching::padded_sis_id(&*tx.store, &claims.sis_user_id)? {
         return Ok(Cow::Owned(SignInWithClaims { sis_user_id, ..claims.clone() }));
     }
     Ok(Cow::Borrowed(claims))
@@ -107,27 +99,21 @@ fn with_roster_sis_id<'a>(tx: &Tx<'_, '_>, claims: &'a SignInWithClaims) -> Resu
 /// Finds and links the account of a person whose subject (their id at the provider) isn't linked yet. If the person has
 /// no account and the claims allow creating one, creates an account.
 fn link_first_match(tx: &mut Tx<'_, '_>, claims: &SignInWithClaims) -> Result<UserRecord> {
-    let found = if tx.is_at_least(levels::SAME_PERSON) {
-        ownership::find(tx, claims)?
-    } else if tx.is_at_least(levels::ACCOUNT_LINKS) {
-        matching::find(tx.store, claims, None)?
-    } else {
-        matching::find_at_level_9(tx.store, claims)?
-    };
-    let mut record = match found {
+    let mut record = match ownership::find(tx, claims)? {
         Some(record) => record,
         None if claims.create_unknown => create(tx, claims)?,
         None => return refuse(because::nobody_added_you(&claims.username)),
     };
     let pending = take_link(tx, &mut record, &claims.provider)?.unwrap_or_default();
-    let mut identity = Identity { provider: claims.provider.clone(), subject: claims.subject.clone(), ..pending };
-    let mut after = claims.provider.clone();
-    if tx.is_at_least(levels::ACCOUNT_LINKS) {
-        identity.username = link::provider_username(&claims.username);
-        identity.linked_at_ms = tx.now_ms();
-        identity.secured = false;
-        after = link::describe(&identity);
-    }
+    let identity = Identity {
+        provider: claims.provider.clone(),
+        subject: claims.subject.clone(),
+        username: link::provider_username(&claims.username),
+        linked_at_ms: tx.now_ms(),
+        secured: false,
+        ..pending
+    };
+    let after = link::describe(&identity);
     put_link(tx, &mut record, identity);
     let username = record.user.clone().unwrap_or_default().username;
     audit::write(tx, Entry { action: "account.link", subject: &username, after: &after, ..Entry::default() });
@@ -137,7 +123,7 @@ fn link_first_match(tx: &mut Tx<'_, '_>, claims: &SignInWithClaims) -> Result<Us
 
 fn create(tx: &mut Tx<'_, '_>, claims: &SignInWithClaims) -> Result<UserRecord> {
     let username = account::validate_username(&claims.username)?;
-    if tx.is_at_least(levels::ACCOUNT_LINKS) && tx.store.contains(tables::UsersByName, &username)? {
+    if tx.store.contains(tables::UsersByName, &username)? {
         return refuse(because::account_of_another(&username));
     }
     let name = validate::line("name", &claims.name).unwrap_or_else(|_| username.clone());

@@ -2,10 +2,12 @@ use super::*;
 use crate::fixture::{RunResult, cs101};
 use crate::requests::admin::ssh_keys;
 use crate::store::tables::Table;
-use crate::store::{Store, encode, levels};
+use crate::store::{Store, encode};
 use crate::testing::{World, token};
 use lectern_proto::internal::v1::command::Body;
-use lectern_proto::internal::v1::{ActivateAccount, Advance, IssueToken, SetCodes, SignInWithClaims, UserCode};
+use lectern_proto::internal::v1::{
+    ActivateAccount, Advance, IssueToken, SetCodes, SignInWithClaims, TokenRecord, UserCode,
+};
 use lectern_proto::v1::{AccountRights, EnrollmentType, LinkState, User};
 
 const DAY_MS: i64 = 24 * 60 * 60 * 1000;
@@ -121,12 +123,41 @@ impl Campus {
         assert_eq!(self.sign_in(claims), Err("WRONG_STATE".into()));
     }
 
-    /// Signs in as release 0.2.0 did, then upgrades the cluster.
-    fn sign_in_at_level_9(&mut self, session: &str, claims: SignInWithClaims) -> String {
-        self.world.set_feature_level(9);
-        let username = self.sign_in_as(session, claims).unwrap();
-        self.world.raise_feature_level(levels::NEWEST);
-        username
+    /// Stores what a first sign-in left in release 0.2.0: a bare link to the account with that SIS id, and a session.
+    fn add_old_link(&mut self, session: &str, claims: SignInWithClaims) {
+        let mut record = account::by_sis_id(&self.world.store, &claims.sis_user_id).unwrap().unwrap();
+        let user = record.user.as_mut().unwrap();
+        user.set_state(v1::UserState::Active);
+        if user.email.is_empty() {
+            user.email = claims.email;
+        }
+        let user_id = user.id().to_owned();
+
+        let expires_at_ms = self.world.now_ms + DAY_MS;
+        let identity = Identity {
+            provider: claims.provider,
+            subject: claims.subject,
+            valid_until_ms: expires_at_ms,
+            ..Identity::default()
+        };
+        let (table, key) = link::index_row(&identity).unwrap();
+        self.world.put(table, &key, user_id.to_string().into_bytes());
+
+        record.identities.push(identity);
+        record.ever_activated = true;
+        record.password_hash.clear();
+        self.world.put(tables::Users, &user_id, encode(&record));
+
+        let token_id = token(session);
+        let stored = TokenRecord {
+            token_id: token_id.clone(),
+            user_id: user_id.to_string(),
+            expires_at_ms,
+            sign_in: true,
+            ..TokenRecord::default()
+        };
+        self.world.put(tables::Tokens, &token_id, encode(&stored));
+        self.world.put(tables::TokensByUser, (&user_id, &token_id), Vec::new());
     }
 
     fn link(&mut self, user: &str, subject: &str, username: &str) -> RunResult<()> {
@@ -395,7 +426,7 @@ fn invalid_requests_to_link_account_are_refused() {
 }
 
 #[test]
-fn commands_require_an_admin_and_feature_level_10() {
+fn commands_require_an_admin() {
     let mut campus = Campus::new();
     for body in [
         Body::LinkAccount(v1::LinkAccountRequest::default()),
@@ -404,7 +435,6 @@ fn commands_require_an_admin_and_feature_level_10() {
         Body::UnlinkProvider(v1::UnlinkProviderRequest::default()),
         Body::SignOutAccounts(v1::SignOutAccountsRequest::default()),
     ] {
-        assert_eq!(levels::required_level(&body), 10);
         assert_eq!(campus.world.run::<()>("ines", body), Err("WRONG_ROLE".into()));
     }
     let listed = campus.world.ask("ines", &v1::ListLinksRequest::default());
@@ -428,7 +458,7 @@ fn relinking_accepts_new_user_ids_from_provider() {
 #[test]
 fn relinking_moves_legacy_accounts_to_new_provider() {
     let mut campus = Campus::new();
-    campus.sign_in_at_level_9("laptop", person("a.smith", "4711"));
+    campus.add_old_link("laptop", person("a.smith", "4711"));
     let moved = at_issuer(person("a.smith", "4711"));
     campus.assert_refused(moved.clone());
     assert_eq!(campus.relink("ldap", &moved.provider), 1);
@@ -442,7 +472,7 @@ fn sis_id_cannot_relink_admin_or_ambiguous_account() {
         [|campus| campus.update("alma", promote()), |campus| campus.create("a.smith", "")];
     for event in events {
         let mut campus = Campus::new();
-        campus.sign_in_at_level_9("laptop", person("a.smith", "4711"));
+        campus.add_old_link("laptop", person("a.smith", "4711"));
         event(&mut campus);
         campus.relink("", "ldap");
         let claims = with_new_subject(person("a.smith", "4711"));
@@ -493,7 +523,7 @@ fn previous_holder_of_legacy_account_is_signed_out() {
     for event in events {
         let mut campus = Campus::new();
         campus.take_over("alma");
-        campus.sign_in_at_level_9("owner", person("alma", "4711"));
+        campus.add_old_link("owner", person("alma", "4711"));
         assert_eq!((campus.states(), campus.access("holder")), (vec![LinkState::Old], [true; 3]));
         event(&mut campus);
         assert_eq!((campus.states(), campus.access("holder")), (vec![LinkState::Active], [false; 3]));
@@ -504,7 +534,7 @@ fn previous_holder_of_legacy_account_is_signed_out() {
 #[test]
 fn upgrade_keeps_passwordless_accounts_signed_in() {
     let mut campus = Campus::new();
-    campus.sign_in_at_level_9("owner", person("a.smith", "4711"));
+    campus.add_old_link("owner", person("a.smith", "4711"));
     campus.add_token_and_key("owner");
     campus.sign_in(person("a.smith", "4711")).unwrap();
     assert_eq!(campus.access("owner"), [true; 3]);
@@ -514,7 +544,7 @@ fn upgrade_keeps_passwordless_accounts_signed_in() {
 fn correcting_sis_id_invalidates_wrong_legacy_account_link() {
     let mut campus = Campus::new();
     campus.take_over("alma");
-    assert_eq!(campus.sign_in_at_level_9("otto", person("otto", "4711")), "alma");
+    campus.add_old_link("otto", person("otto", "4711"));
     campus.update("alma", v1::UpdateUserRequest { sis_user_id: Some("4712".into()), ..Default::default() });
     campus.assert_refused(person("otto", "4711"));
 }
@@ -524,11 +554,11 @@ fn correcting_sis_id_invalidates_wrong_legacy_account_link() {
 fn legacy_link_without_sis_id_requires_matching_username() {
     let mut campus = Campus::new();
     campus.create("bob", "4712");
-    campus.sign_in_at_level_9("bob", person("bob", "4712"));
+    campus.add_old_link("bob", person("bob", "4712"));
     assert_eq!(campus.sign_in(person("bob", "")).unwrap(), "bob");
 
     let mut campus = Campus::new();
-    campus.sign_in_at_level_9("laptop", person("a.smith", "4711"));
+    campus.add_old_link("laptop", person("a.smith", "4711"));
     campus.assert_refused(person("a.smith", ""));
     campus.link("alma", "", "a.smith").unwrap();
     assert_eq!(campus.sign_in(person("a.smith", "")).unwrap(), "alma");
@@ -539,23 +569,10 @@ fn legacy_link_without_sis_id_requires_matching_username() {
 #[test]
 fn wrong_email_is_replaced_when_account_owner_signs_in() {
     let mut campus = Campus::new();
-    campus.sign_in_at_level_9("otto", person("otto", "4711"));
+    campus.add_old_link("otto", person("otto", "4711"));
     campus.unlink("alma").unwrap();
     campus.sign_in(person("alma", "4711")).unwrap();
     assert_eq!(campus.user("alma").email, "alma@uni.example");
-}
-
-#[test]
-fn feature_level_9_omits_newer_identity_fields() {
-    let mut campus = Campus::new();
-    campus.take_over("alma");
-    campus.world.set_feature_level(9);
-    campus.sign_in(person("alma", "4711")).unwrap();
-    campus.update("alma", promote());
-    let record = campus.record("alma");
-    let (provider, subject, valid_until_ms) = ("ldap".into(), "uuid-alma".into(), campus.world.now_ms + DAY_MS);
-    assert_eq!(record.identities, [Identity { provider, subject, valid_until_ms, ..Identity::default() }]);
-    assert_eq!((record.was_promoted, campus.audit("account.link")), (false, vec![">ldap".to_owned()]));
 }
 
 #[test]
@@ -584,8 +601,6 @@ fn username_alone_opens_no_account_in_use() {
         campus.assert_refused(named(name, person("ines", "")));
     }
     assert_eq!(campus.access("holder"), [true; 3]);
-    campus.world.set_feature_level(10);
-    assert_eq!(campus.sign_in(named("Nora Sample", person("ines", ""))).unwrap(), "ines");
 }
 
 #[test]

@@ -7,9 +7,9 @@ use crate::fixture::{Class, RunResult, cs101, on};
 use crate::requests::quizzes::fixture::{Exam, add_items, chosen, item};
 use crate::restore::{RestoreParams, start_new_cluster};
 use crate::rules::usage;
+use crate::store::Order;
 use crate::store::overlay::Overlay;
 use crate::store::tables::Table;
-use crate::store::{Order, levels};
 
 const DAY_MS: i64 = 24 * 60 * 60 * 1000;
 /// The tables that hold only students' work and activity.
@@ -178,7 +178,7 @@ fn expired_work_is_deleted_again_after_restore() {
     let restored = RestoreParams { cluster_id: "NEW", backup_id: "B", audit_id: &audit_id, index: class.world.index };
     let mut overlay = Overlay::new(&class.world.store);
     start_new_cluster(&mut overlay, restored).unwrap();
-    overlay.keep(levels::NEWEST);
+    overlay.keep();
     let changes = overlay.into_changes();
     class.world.store.commit(changes);
     class.end_outage(200 * DAY_MS);

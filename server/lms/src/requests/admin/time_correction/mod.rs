@@ -14,13 +14,12 @@ use lectern_proto::internal::v1::{
 use crate::access::context::Tx;
 use crate::records::{assignment, dates, submission};
 use crate::rules::checks::leases;
-use crate::rules::level9::{lateness_recalc, what_counts};
 use crate::rules::{audit, deadline_sweep, full_disks, missing, outage, schedule, settle};
 use crate::store::keys::Parts as _;
 use crate::store::phrases::audit_messages;
 use crate::store::prelude::*;
 use crate::store::refusal::Result;
-use crate::store::{Order, StoreExt, StoreResult, levels, limits, lookup, tables};
+use crate::store::{Order, StoreExt, StoreResult, limits, lookup, tables};
 
 /// The number of submissions that one scheduled job processes.
 const SUBMISSIONS_PER_BATCH: usize = 500;
@@ -84,12 +83,7 @@ fn correct_submissions(tx: &mut Tx<'_, '_>, entry: &ScheduledTimeMark) -> Result
         let course = tx.store.get(tables::Courses, &course_id)?;
         let assignment = tx.store.get(tables::Assignments, (&course_id, &assignment_id))?;
         let (Some(course), Some(assignment)) = (course, assignment) else { continue };
-        if tx.is_at_least(levels::DERIVED_GRADES) {
-            settle::rules_changed_now(tx, &course, &assignment, &user_id)?;
-        } else {
-            lateness_recalc::reduce_lateness(tx, &course, &assignment, &user_id)?;
-            what_counts::reevaluate(tx, &assignment, &user_id)?;
-        }
+        settle::rules_changed_now(tx, &course, &assignment, &user_id)?;
     }
     // Clear the `late` flags so that receipts are correct. This must come last, because the loop above needs the old
     // flags to restore grades and late days.

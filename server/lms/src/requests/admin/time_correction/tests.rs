@@ -1,6 +1,5 @@
 use super::*;
 use crate::fixture::{Class, HOUR_MS, on};
-use crate::store::levels;
 use lectern_proto::internal::v1::{Advance, GradeRecord, OutageRecord};
 use lectern_proto::v1::{GetSubmissionRequest, GradingPolicy, ListAuditRequest, Submission};
 
@@ -34,16 +33,6 @@ fn submission_records_unconfirmed_clock_time() {
     class.world.unconfirmed_at_ms = 0;
     class.by("ada").submit("hw1", "work").unwrap();
     assert_eq!(times(&class, 2), (confirmed_ms, None));
-}
-
-#[test]
-fn unconfirmed_time_is_ignored_below_required_feature_level() {
-    let mut class = Class::new();
-    class.assignment("hw1", 10, |_| {});
-    class.world.set_feature_level(levels::CONFIRMED_TIME - 1);
-    class.world.unconfirmed_at_ms = class.world.now_ms + HOUR_MS;
-    class.by("ada").submit("hw1", "work").unwrap();
-    assert_eq!(times(&class, 1).1, None);
 }
 
 #[test]

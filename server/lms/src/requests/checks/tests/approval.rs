@@ -52,12 +52,11 @@ fn new_tests_inherit_approval_if_setup_is_unchanged() {
 }
 
 #[test]
-fn old_runner_skips_checker_with_inherited_approval() {
+fn runner_may_read_the_files_of_an_inherited_approval() {
     let mut checked = CheckFixture::without_checker();
     upload(&mut checked, "root", b"first", b"setup");
     upload(&mut checked, "ines", b"second", b"setup");
     checked.submit("ada", "7");
-    assert!(checked.lease("rita", 1).is_empty());
     assert!(lease(&mut checked).unwrap().trial);
     let tests = lease(&mut checked).unwrap().checker.unwrap();
     assert!(

@@ -9,7 +9,6 @@ use crate::fixture_files::declare;
 use crate::requests::checks::fixture::{CheckFixture, graded, report, report_of, test};
 use crate::requests::checks::tests::public::upload;
 use crate::requests::coursework::files;
-use crate::store::levels;
 use crate::store::tables::{self, Table};
 
 const WORK: &[(&str, &[u8])] = &[("src/main.py", b"work")];
@@ -121,17 +120,14 @@ fn lease_in_turn(checked: &mut CheckFixture) -> Vec<String> {
 
 #[test]
 fn public_run_overtakes_superseded_attempts() {
-    for (level, ahead, order) in [(levels::V0_7, 1, &["new", "run", "old"][..]), (levels::V0_6, 2, &["new", "old"])] {
-        let mut checked = fixture(None);
-        checked.class.world.set_feature_level(level);
-        checked.submit("bob", "old");
-        checked.submit("bob", "new");
-        queue(&mut checked, "ada");
+    let mut checked = fixture(None);
+    checked.submit("bob", "old");
+    checked.submit("bob", "new");
+    queue(&mut checked, "ada");
 
-        assert_eq!(get(&checked, "ada").unwrap().check.unwrap().before, ahead);
-        assert_eq!(checked.checker("ines").queue.unwrap().length, 3);
-        assert_eq!(lease_in_turn(&mut checked), order);
-    }
+    assert_eq!(get(&checked, "ada").unwrap().check.unwrap().before, 1);
+    assert_eq!(checked.checker("ines").queue.unwrap().length, 3);
+    assert_eq!(lease_in_turn(&mut checked), ["new", "run", "old"]);
 }
 
 #[test]
@@ -189,9 +185,6 @@ fn public_run_is_refused_if_tests_are_unavailable() {
     let later_ms = checked.class.world.now_ms + HOUR_MS;
     checked.class.change_settings("hw1", |settings| settings.unlock_at_ms = Some(later_ms));
     assert_eq!(begin(&mut checked, "ada").unwrap_err(), "NOT_FOUND");
-    let settings = Some(CheckerSettings { runs_per_day: Some(0), ..graded() });
-    let set = Body::SetChecker(v1::SetCheckerRequest { settings, ..Default::default() });
-    assert_eq!(levels::required_level(&set), levels::PUBLIC_RUNS);
 }
 
 #[test]
@@ -246,15 +239,6 @@ fn new_public_tests_need_new_approval() {
     let upload_id = upload(&mut checked, &[("tests.zip", b"all"), (PUBLIC_TESTS, b"other")]);
     checked.change("ines", CheckerSettings { upload_id, ..approved }).unwrap();
     assert!(!is_approved(&mut checked));
-}
-
-#[test]
-fn old_runner_skips_run_that_needs_image() {
-    let mut checked = fixture(None);
-    checked.change("root", CheckerSettings { image: "python:3".into(), setup_approved: true, ..graded() }).unwrap();
-    assert_eq!(checked.checker("ada").checker.unwrap().settings.unwrap().image, "python:3");
-    queue(&mut checked, "ada");
-    assert!(checked.lease("robin", 1).is_empty());
 }
 
 /// A runner repeats its request if the response was lost.

@@ -5,7 +5,6 @@ use lectern_proto::v1;
 
 use crate::requests::checks::fixture::{CheckFixture, graded, report};
 use crate::rules::checks::leases::{PROCESS_TIMEOUT_MS, REASSIGN_AFTER_MS};
-use crate::store::levels;
 
 #[test]
 fn check_is_retried_after_all_runners_fail() {
@@ -32,19 +31,16 @@ fn retry_does_not_wait_for_lost_runner() {
 
 #[test]
 fn lease_expires_from_the_last_heartbeat() {
-    for (level, waiting) in [(levels::V0_7, 1), (levels::V0_6, 0)] {
-        let mut checked = CheckFixture::new(graded());
-        checked.class.world.set_feature_level(level);
-        checked.submit("ada", "7");
-        checked.lease("robin", 1);
-        checked.class.advance(10_000);
-        checked.lease("robin", 0);
+    let mut checked = CheckFixture::new(graded());
+    checked.submit("ada", "7");
+    checked.lease("robin", 1);
+    checked.class.advance(10_000);
+    checked.lease("robin", 0);
 
-        checked.class.advance(REASSIGN_AFTER_MS - 1_000);
-        assert_eq!(checked.counts(), [0, 1, 0, 0]);
-        checked.class.advance(2_000);
-        assert_eq!(checked.counts()[0], waiting, "at level {level}");
-    }
+    checked.class.advance(REASSIGN_AFTER_MS - 1_000);
+    assert_eq!(checked.counts(), [0, 1, 0, 0]);
+    checked.class.advance(2_000);
+    assert_eq!(checked.counts()[0], 1);
 }
 
 /// The end of a runner process can only be reported by the account that the process ran under.
@@ -65,7 +61,7 @@ fn leases_of_ended_process_are_released_immediately() {
 }
 
 fn pause_request(runner: &str) -> Body {
-    let pause = Some(v1::RunnerPause { reason: "no sandbox".into(), remaining_ms: 600_000 });
+    let pause = Some(v1::RunnerPause { reason: "no sandbox".into(), remaining_ms: 600_000, has_other_format: false });
     Body::LeaseChecks(v1::LeaseChecksRequest {
         process: format!("process of {runner}"),
         most: 1,
@@ -103,10 +99,4 @@ fn retries_do_not_wait_for_paused_runner() {
     let lease = checked.lease("robin", 1).remove(0);
     checked.fail("robin", &lease);
     assert_eq!(checked.lease("robin", 1).len(), 1);
-}
-
-#[test]
-fn pausing_a_runner_requires_feature_level_10() {
-    assert_eq!(levels::required_level(&pause_request("rita")), 10);
-    assert_eq!(levels::required_level(&Body::LeaseChecks(v1::LeaseChecksRequest::default())), 9);
 }

@@ -3,11 +3,9 @@
 use crate::fixture::{RunResult, on};
 use crate::requests::checks::fixture::{CheckFixture, graded, report_of, test};
 use crate::requests::grading::rubrics::fixture::criterion;
-use crate::store::levels::{self, CHECKER_TOTALS};
 use crate::store::prelude::*;
 use crate::store::{StoreExt, tables};
 use lectern_proto::POINT;
-use lectern_proto::internal::v1::command::Body;
 use lectern_proto::v1::{
     self, CheckScores, CheckerSettings, CriterionTests, NotificationKind, RerunAction, Scoring, TestResult,
     TestVisibility, TotalSource,
@@ -176,60 +174,6 @@ fn later_grades_are_withheld_once_score_exceeds_total() {
 }
 
 #[test]
-fn old_checker_uses_largest_reported_maximum_as_total() {
-    let mut checked = CheckFixture::without_checker();
-    checked.class.world.set_feature_level(CHECKER_TOTALS - 1);
-    let saved = checked.set_total(graded(), None, Some(7)).unwrap();
-    assert_eq!((saved.total, saved.total_source()), (0, TotalSource::Unspecified));
-    assert_eq!(checked.grade_for(vec![scored("all", 20, 40)]), Some(5));
-    assert_eq!(checked.grade_for(vec![scored("exists", 4, 4)]), Some(10));
-
-    // Starting a checker recalculates all its grades.
-    checked.class.world.raise_feature_level(CHECKER_TOTALS);
-    checked.set_stopped(false);
-    assert_eq!(checked.score(&checked.class.ada), Some((10, 2)));
-    assert_eq!(checked.grade_for(vec![scored("exists", 4, 4)]), Some(1));
-    assert_eq!(checked.set(graded()).unwrap().total, 40 * POINT);
-}
-
-#[test]
-fn saving_and_rerunning_old_checker_repairs_its_grades() {
-    let mut checked = CheckFixture::without_checker();
-    checked.class.world.set_feature_level(CHECKER_TOTALS - 1);
-    checked.set(graded()).unwrap();
-    assert_eq!(checked.grade_for(vec![scored("all", 20, 40)]), Some(5));
-    assert_eq!(checked.grade_for(vec![scored("exists", 4, 4)]), Some(10));
-
-    checked.class.world.raise_feature_level(CHECKER_TOTALS);
-    checked.change("ines", graded()).unwrap();
-    checked.rerun(RerunAction::Start).unwrap();
-    let lease = checked.lease("robin", 1).remove(0);
-    checked.report("robin", &lease, report_of(vec![scored("exists", 4, 4)]));
-    checked.rerun(RerunAction::Apply).unwrap();
-    assert_eq!(checked.score(&checked.class.ada), Some((1, 2)));
-}
-
-#[test]
-fn new_tests_discard_total_reported_by_old_tests() {
-    let mut checked = CheckFixture::without_checker();
-    checked.class.world.set_feature_level(CHECKER_TOTALS - 1);
-    checked.set(graded()).unwrap();
-    assert_eq!(checked.grade_for(vec![scored("all", 50, 100)]), Some(5));
-
-    checked.class.world.raise_feature_level(CHECKER_TOTALS);
-    let upload_id = checked.class.upload("ines", &[("tests.zip", b"other tests")]);
-    let saved = checked.change("ines", CheckerSettings { upload_id, ..graded() }).unwrap();
-    assert_eq!(saved.total_source(), TotalSource::Assignment);
-    assert_eq!(checked.grade_for(vec![scored("all", 10, 10)]), Some(10));
-}
-
-#[test]
-fn setting_checker_total_requires_feature_level() {
-    let request = v1::SetCheckerRequest { total: Some(POINT), ..Default::default() };
-    assert_eq!(levels::required_level(&Body::SetChecker(request)), CHECKER_TOTALS);
-}
-
-#[test]
 fn checker_cannot_set_grade_that_bypasses_rubric() {
     let mut checked = CheckFixture::new(graded());
     checked.set_rubric(&[("tests", 6), ("style", 4)]);
@@ -256,62 +200,46 @@ fn missing_tests_prevent_full_points_for_rubric_criterion() {
 
 #[test]
 fn criterion_takes_patterns() {
-    for (names, level, expected) in [
-        (&["test_*"][..], levels::V0_5, Some(5)),
-        (&["*", "test_a"], levels::V0_5, Some(8)),
-        (&["test_*", "tset_*"], levels::V0_5, None),
-        (&["test_*"], levels::V0_4, None),
-    ] {
+    for (names, expected) in [(&["test_*"][..], Some(5)), (&["*", "test_a"], Some(8)), (&["test_*", "tset_*"], None)] {
         let mut checked = CheckFixture::without_checker();
-        checked.class.world.set_feature_level(level);
         checked.set_rubric(&[("tests", 10)]);
         checked.set_total(filling(names), Some(5), None).unwrap();
 
         let tests = vec![scored("test_a", 1, 1), scored("B::test_b[1]", 0, 1), scored("style", 3, 3)];
-        assert_eq!(checked.grade_for(tests), expected, "{names:?} at level {level}");
+        assert_eq!(checked.grade_for(tests), expected, "{names:?} ");
     }
 }
 
 #[test]
 fn student_sees_only_compiler_errors() {
-    for (level, expected) in [(levels::V0_5, "a.c:1: error"), (levels::V0_4, "")] {
-        let mut checked = CheckFixture::new(graded());
-        checked.class.world.set_feature_level(level);
-        checked.submit("ada", "7");
+    let mut checked = CheckFixture::new(graded());
+    checked.submit("ada", "7");
 
-        let v1::CheckLease { check_id, lease, .. } = checked.lease("robin", 1).remove(0);
-        let failed = v1::ReportCheckRequest { check_id, lease, failure: "secret".into(), ..Default::default() };
-        checked
-            .class
-            .send("robin", v1::ReportCheckRequest { compiler_errors: "a.c:1: error".into(), ..failed })
-            .unwrap();
-        checked.class.advance(0);
+    let v1::CheckLease { check_id, lease, .. } = checked.lease("robin", 1).remove(0);
+    let failed = v1::ReportCheckRequest { check_id, lease, failure: "secret".into(), ..Default::default() };
+    checked.class.send("robin", v1::ReportCheckRequest { compiler_errors: "a.c:1: error".into(), ..failed }).unwrap();
+    checked.class.advance(0);
 
-        let seen = checked.check("ada", "").unwrap();
-        assert_eq!((&*seen.compiler_errors, &*seen.failure), (expected, ""));
-        assert_eq!(checked.score(&checked.class.ada), None);
-    }
+    let seen = checked.check("ada", "").unwrap();
+    assert_eq!((&*seen.compiler_errors, &*seen.failure), ("a.c:1: error", ""));
+    assert_eq!(checked.score(&checked.class.ada), None);
 }
 
 #[test]
 fn unreadable_result_goes_to_staff_at_once() {
-    for (level, is_final) in [(levels::V0_7, true), (levels::V0_6, false)] {
-        let mut checked = CheckFixture::new(graded());
-        checked.class.world.set_feature_level(level);
-        checked.submit("ada", "7");
+    let mut checked = CheckFixture::new(graded());
+    checked.submit("ada", "7");
 
-        let v1::CheckLease { check_id, lease, .. } = checked.lease("robin", 1).remove(0);
-        let failed =
-            v1::ReportCheckRequest { check_id, lease, failure: "Cut off.\nsecret".into(), ..Default::default() };
-        checked.class.send("robin", v1::ReportCheckRequest { unreadable: true, ..failed }).unwrap();
-        checked.class.advance(0);
+    let v1::CheckLease { check_id, lease, .. } = checked.lease("robin", 1).remove(0);
+    let failed = v1::ReportCheckRequest { check_id, lease, failure: "Cut off.\nsecret".into(), ..Default::default() };
+    checked.class.send("robin", v1::ReportCheckRequest { unreadable: true, ..failed }).unwrap();
+    checked.class.advance(0);
 
-        let seen = checked.check("ada", "").unwrap();
-        assert_eq!((seen.unreadable, &*seen.failure), (is_final, if is_final { "Cut off." } else { "" }));
-        assert_eq!(checked.is_notified("ines", NotificationKind::CheckFailed), is_final);
-        assert_eq!(checked.lease("robin", 1).is_empty(), is_final);
-        assert_eq!(checked.score(&checked.class.ada), None);
-    }
+    let seen = checked.check("ada", "").unwrap();
+    assert_eq!((seen.unreadable, &*seen.failure), (true, "Cut off."));
+    assert!(checked.is_notified("ines", NotificationKind::CheckFailed));
+    assert!(checked.lease("robin", 1).is_empty());
+    assert_eq!(checked.score(&checked.class.ada), None);
 }
 
 #[test]

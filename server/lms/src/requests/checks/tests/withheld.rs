@@ -4,7 +4,6 @@ use lectern_proto::v1::{self, CheckLease, CheckerSettings, RerunAction, Trial};
 
 use crate::fixture::on;
 use crate::requests::checks::fixture::{CheckFixture, graded};
-use crate::store::levels;
 
 fn submit_untestable(checked: &mut CheckFixture, who: &str) {
     checked.submit(who, "renamed");
@@ -69,18 +68,15 @@ fn earlier_score_stays_until_a_later_attempt_has_one() {
 /// Bob's files equal Ada's, so his attempt shares a check that has already ended.
 #[test]
 fn points_for_submitting_are_taken_back() {
-    for (level, score, queued) in [(levels::WITHHELD_SCORES, None, 2), (levels::V0_7, Some((10, 1)), 0)] {
-        let mut checked = with_points_for_submitting();
-        checked.class.world.set_feature_level(level);
-        submit_untestable(&mut checked, "ada");
-        submit_untestable(&mut checked, "bob");
+    let mut checked = with_points_for_submitting();
+    submit_untestable(&mut checked, "ada");
+    submit_untestable(&mut checked, "bob");
 
-        assert_eq!([checked.score(&checked.class.ada), checked.score(&checked.class.bob)], [score; 2]);
-        assert_eq!(waiting(&checked), (vec!["ada".into(), "bob".into()], queued));
+    assert_eq!([checked.score(&checked.class.ada), checked.score(&checked.class.bob)], [None; 2]);
+    assert_eq!(waiting(&checked), (vec!["ada".into(), "bob".into()], 2));
 
-        checked.submit("ada", "7");
-        assert_eq!(checked.score(&checked.class.ada), Some((10, 2)));
-    }
+    checked.submit("ada", "7");
+    assert_eq!(checked.score(&checked.class.ada), Some((10, 2)));
 }
 
 #[test]
@@ -103,20 +99,17 @@ fn rerun_scores_withheld_work() {
 
 #[test]
 fn student_learns_only_file_names_that_the_task_has() {
-    for (level, expected) in [(levels::WITHHELD_SCORES, &["hours.py"][..]), (levels::V0_7, &[])] {
-        let mut checked = CheckFixture::new(graded());
-        checked.class.world.set_feature_level(level);
-        let task = "Write hours.py. Don't use my_secret.py.<!-- secret.py -->";
-        checked.class.by("ines").update_assignment("hw1", |it| it.description = task.into()).unwrap();
+    let mut checked = CheckFixture::new(graded());
+    let task = "Write hours.py. Don't use my_secret.py.<!-- secret.py -->";
+    checked.class.by("ines").update_assignment("hw1", |it| it.description = task.into()).unwrap();
 
-        let ask = v1::LeaseChecksRequest { process: "new".into(), most: 1, prepares: true, ..Default::default() };
-        let CheckLease { check_id, lease, .. } = checked.class.send("robin", ask).unwrap().leases.remove(0);
-        let trial = Trial { student_files: vec!["src/hours.py".into(), "secret.py".into()], ..Trial::default() };
-        let request = v1::ReportCheckRequest { check_id, lease, trial: Some(trial), ..Default::default() };
-        checked.class.send("robin", request).unwrap();
+    let ask = v1::LeaseChecksRequest { process: "new".into(), most: 1, prepares: true, ..Default::default() };
+    let CheckLease { check_id, lease, .. } = checked.class.send("robin", ask).unwrap().leases.remove(0);
+    let trial = Trial { student_files: vec!["src/hours.py".into(), "secret.py".into()], ..Trial::default() };
+    let request = v1::ReportCheckRequest { check_id, lease, trial: Some(trial), ..Default::default() };
+    checked.class.send("robin", request).unwrap();
 
-        assert_eq!(checked.class.view_of("ada").assignment("hw1").unwrap().expected_files, expected);
-    }
+    assert_eq!(checked.class.view_of("ada").assignment("hw1").unwrap().expected_files, ["hours.py"]);
 }
 
 #[test]

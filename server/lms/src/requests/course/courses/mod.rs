@@ -30,7 +30,7 @@ use crate::store::phrases::{Value, audit_messages, because, names};
 use crate::store::prelude::*;
 use crate::store::refusal::{Result, check_revision, refuse};
 use crate::store::tables::{self, Table};
-use crate::store::{Order, Store, StoreExt, decode, levels, limits, lookup, validate};
+use crate::store::{Order, Store, StoreExt, decode, limits, lookup, validate};
 
 /// The maximum grace period after a due date: one day.
 const MAX_GRACE_SECONDS: u32 = 24 * 60 * 60;
@@ -159,23 +159,19 @@ pub(crate) fn update_course(tx: &mut Tx<'_, '_>, request: &UpdateCourseRequest) 
         if course.state() == CourseState::Deleted {
             tx.delete(tables::CoursesBySlug, &course.slug);
             purge::begin(tx, course.id());
-            // A course without submissions and grades can still have threads and drafts.
-            if request.with_work || tx.is_at_least(levels::COMPLETE_DELETION) {
-                deletion::begin(tx, &Scope::Everybody { course_id: course.id(), with_grades: true });
-                let index = tx.context.index;
-                deletion::answers::begin(tx, UserId::EMPTY, vec![course.course_id.clone()], index)?;
-            }
+            // Even a course without submissions and grades can have threads and drafts.
+            deletion::begin(tx, &Scope::Everybody { course_id: course.id(), with_grades: true });
+            let index = tx.context.index;
+            deletion::answers::begin(tx, UserId::EMPTY, vec![course.course_id.clone()], index)?;
         }
         tx.event(EventKind::Course, course.id(), &course.course_id, Audience::Course);
         write_audit(tx, &before, &course);
-        let is_stricter = course.grace_seconds < before.grace_seconds && tx.is_at_least(levels::DERIVED_GRADES);
         // Deadlines that passed while the course was completed have had no effect yet.
-        let is_reopened = (before.state(), course.state()) == (CourseState::Completed, CourseState::Available)
-            && tx.is_at_least(levels::V0_4);
+        let is_reopened = (before.state(), course.state()) == (CourseState::Completed, CourseState::Available);
         if is_reopened {
             missing::schedule_all_sweeps(tx, course.id())?;
         }
-        if course.grace_seconds > before.grace_seconds || is_stricter {
+        if course.grace_seconds != before.grace_seconds {
             deadline_sweep::sweep_assignments(tx, course.id(), None, |_| true)?;
         } else if course.time_zone != before.time_zone {
             settle::late_rules_changed(tx, course.id(), None)?;

@@ -28,7 +28,7 @@ use crate::store::phrases::because;
 use crate::store::prelude::*;
 use crate::store::refusal::{Failure, Result, check_revision, refuse};
 use crate::store::tables::{self, Keyed, Prefix};
-use crate::store::{Order, Store, StoreExt, StoreResult, ids, levels, limits, validate};
+use crate::store::{Order, Store, StoreExt, StoreResult, ids, limits, validate};
 
 pub use openings::list_openings;
 pub(crate) use openings::mark_opened;
@@ -67,13 +67,13 @@ pub(crate) fn update_module(
     let course_id = access.course.id();
     let mut module =
         find_module(&*tx.store, course_id, &request.module_id)?.ok_or_else(|| no_module(&request.module_id))?;
-    module.revision = next_revision(tx, request.base_revision, module.revision, &module.name)?;
+    module.revision = next_revision(request.base_revision, module.revision, &module.name)?;
     if let Some(name) = &request.name {
         module.name = validate::line("name", name)?;
     }
     module.position = request.position.unwrap_or(module.position);
     if let Some(date) = request.release_at_ms {
-        let was_held_back = module.release_at_ms.is_some() && records_releases(tx, &access);
+        let was_held_back = module.release_at_ms.is_some() && records_releases(&access);
         module.release_at_ms = parse_release_date(date)?;
         module.released_by_hand = (module.released_by_hand || was_held_back) && module.release_at_ms.is_none();
     }
@@ -160,7 +160,7 @@ pub(crate) fn update_material(
     let access = tx.course(&request.course, Role::Staff)?;
     let course_id = access.course.id();
     let mut material = find(&*tx.store, course_id, &request.material)?.ok_or_else(|| no_material(&request.material))?;
-    material.revision = next_revision(tx, request.base_revision, material.revision, &material.slug)?;
+    material.revision = next_revision(request.base_revision, material.revision, &material.slug)?;
     let had_date = material.release_at_ms.is_some();
     let was_hidden = !released_with_module(&tx.view(), &material)?;
     if let Some(title) = &request.title {
@@ -176,7 +176,7 @@ pub(crate) fn update_material(
     }
     if material.release_at_ms.is_some() {
         material.released_by_hand = false;
-    } else if (had_date || was_hidden) && records_releases(tx, &access) {
+    } else if (had_date || was_hidden) && records_releases(&access) {
         material.released_by_hand |= released_with_module(&tx.view(), &material)?;
     }
     if let Some(upload_id) = &request.upload_id {
@@ -201,9 +201,7 @@ pub(crate) fn delete_material(
     stored_files::delete_file(tx, &material.file_id)?;
     tx.delete(tables::Materials, (course_id, id));
     tx.delete(tables::MaterialsBySlug, (course_id, &material.slug));
-    let is_batched = tx.is_at_least(levels::BATCHED_OPENINGS);
-    let opened = material.opened_count as usize;
-    purge::delete_openings(tx, course_id, id, if is_batched { purge::OPENINGS_PER_BATCH } else { opened })?;
+    purge::delete_openings(tx, course_id, id, purge::OPENINGS_PER_BATCH)?;
     let audience = audience(tx, &material)?;
     tx.event(EventKind::Material, course_id, id, audience);
     Ok(v1::DeleteMaterialResponse {})
@@ -266,7 +264,7 @@ pub(crate) fn released_after(
     let dated = release_times(view, access)?.into_iter();
     let mut released = Vec::new();
     for (material, at_ms) in dated.filter(|(_, at_ms)| since_ms < *at_ms && *at_ms <= view.now_ms) {
-        if pictures::key_of(view.store, &material)?.is_none() || view.store.is_below(levels::HIDDEN_MATERIAL)? {
+        if pictures::key_of(view.store, &material)?.is_none() {
             released.push((material, at_ms));
         }
     }
@@ -421,17 +419,14 @@ where
 }
 
 /// Checks the revision that an update of a module or material is based on. Returns the revision after the update.
-fn next_revision(tx: &Tx<'_, '_>, base: Option<u64>, current: u64, name: &str) -> Result<u64> {
-    if tx.is_below(levels::COURSE_FOLDERS) {
-        return Ok(current);
-    }
+fn next_revision(base: Option<u64>, current: u64, name: &str) -> Result<u64> {
     check_revision(base, current, || Ok(because::material_changed(&name)))?;
     Ok(current + 1)
 }
 
 /// Returns true if clearing a date counts as a release by hand. Before a course is published, it is only preparation.
-fn records_releases(tx: &Tx<'_, '_>, access: &CourseAccess) -> bool {
-    tx.is_at_least(levels::HIDDEN_MATERIAL) && access.course.state() != v1::CourseState::Unpublished
+fn records_releases(access: &CourseAccess) -> bool {
+    access.course.state() != v1::CourseState::Unpublished
 }
 
 /// Validates the release date in an update request. A value of 0 clears the date.

@@ -40,7 +40,7 @@ use crate::store::phrases::{Value, audit_messages, because};
 use crate::store::prelude::*;
 use crate::store::refusal::{Result, check_revision, refuse};
 use crate::store::tables::{self, Table};
-use crate::store::{Order, Store, StoreExt, StoreResult, decode, levels, limits, validate};
+use crate::store::{Order, Store, StoreExt, StoreResult, decode, limits, validate};
 
 /// Creates an assignment, which can be published or unpublished.
 pub(crate) fn create_assignment(
@@ -83,7 +83,7 @@ pub(crate) fn create_assignment(
         ..AssignmentRecord::default()
     };
     record_publish_time(tx, None, &mut assignment);
-    if !access.is_instructor() && tx.is_at_least(levels::REACH) {
+    if !access.is_instructor() {
         // New points change everybody's course grade, so instructors must be able to see who added them.
         let entry = audit::Entry {
             course_id,
@@ -140,12 +140,8 @@ pub(crate) fn update_assignment(
     if assignment::is_published(&before) && dates_of(&before) != dates_of(&assignment) {
         assignment.dates_moved_at_ms = Some(tx.now_ms());
     }
-    if attempt_lock::update_extends(&*tx.store, &before, &assignment, tx.now_ms())? {
+    if attempt_lock::update_extends(&before, &assignment, tx.now_ms()) {
         assignment.extended_at_ms = Some(tx.now_ms());
-    }
-    let had_passed = due_of(&before).is_some_and(|due| due < tx.now_ms());
-    if due_of(&before) != due_of(&assignment) && !had_passed {
-        assignment.due_moved_at_ms = Some(tx.now_ms());
     }
     record_publish_time(tx, Some(&before), &mut assignment);
     if let Some(upload_id) = &request.attachments_upload_id {
@@ -555,7 +551,7 @@ fn to_proto_with(
     let admission = if mine.is_some() { admission::of(view.store, &assignment, view.actor.user_id())? } else { None };
     let content_hidden = dates.is_some_and(|dates| !dates.shows_content(view.now_ms));
     let names_hidden = access.is_staff() && anonymous::is_active(&assignment);
-    let after_outage = if access.is_staff() && view.store.is_at_least(levels::OUTAGE_NOTICES)? {
+    let after_outage = if access.is_staff() {
         dates::moved_by_outages(view.store, &assignment, &v1::OverrideSettings::default())?
     } else {
         None
@@ -584,9 +580,8 @@ fn to_proto_with(
     } else {
         team::visible_team(view.store, access, assignment.id(), view.actor.user_id())?
     };
-    let feature_level = view.store.feature_level()?;
     Ok(v1::Assignment {
-        takes_folders: settings.as_ref().is_some_and(|it| takes_folders(it, feature_level)),
+        takes_folders: settings.as_ref().is_some_and(takes_folders),
         team_set: team::set_name(view.store, access.course.id(), team_set)?,
         team,
         attachments: file::file_refs(view.store, &attachments)?,

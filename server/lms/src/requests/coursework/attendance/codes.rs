@@ -16,7 +16,7 @@ use crate::store::phrases::{audit_messages, because};
 use crate::store::prelude::*;
 use crate::store::refusal::{Result, refuse};
 use crate::store::tables::Prefix;
-use crate::store::{Order, Store, StoreExt, StoreResult, levels, tables};
+use crate::store::{Order, Store, StoreExt, StoreResult, tables};
 
 /// How long a code works by default. A short lifetime makes it harder to share the code with absent students.
 const DEFAULT_SECONDS: u32 = 5 * 60;
@@ -61,8 +61,7 @@ pub(crate) fn open_room_code(
     };
     let is_for_guests =
         assignment::is_meeting(&assignment) && !(access.is_limited() && score > points_possible(&assignment));
-    let members_only = !admits_guests(&*tx.store, &access, &assignment)?
-        || (section_id.is_some() && !is_for_guests && tx.is_at_least(levels::REACH));
+    let members_only = !admits_guests(&access, &assignment) || (section_id.is_some() && !is_for_guests);
     let key = (course_id, assignment.id(), section_id.as_deref().unwrap_or(NO_ID));
     let record = RoomCodeRecord {
         assignment_id: assignment.assignment_id.clone(),
@@ -117,7 +116,7 @@ pub(crate) fn close_room_code(
             && grade::grade(store, assignment_id, user_id)?.is_none()
             && effective_attempt::attempt(store, assignment_id, user_id)? == 0
             && !extension::in_effect(store, &assignment, user_id)?.excused
-            && (tx.is_below(levels::V0_4) || !times.was_away(store, &assignment, &student)?);
+            && !times.was_away(store, &assignment, &student)?;
         if was_expected {
             let mark = CheckInRecord { section_id: section_id.clone().unwrap_or_default(), ..CheckInRecord::default() };
             let grader_id = tx.actor.user_id().to_owned();
@@ -146,7 +145,7 @@ pub(crate) fn check_in(tx: &mut Tx<'_, '_>, request: &v1::CheckInRequest) -> Res
         Some(before) if repeated => before,
         Some(before) if !is_absence(&before) => return refuse(because::graded_before_check_in(&assignment.slug)),
         // A curve has given the absence a score, which only a person may replace.
-        Some(before) if before.check_in.is_some() && before.entered_score > 0 && tx.is_at_least(levels::V0_4) => {
+        Some(before) if before.check_in.is_some() && before.entered_score > 0 => {
             return refuse(because::graded_before_check_in(&assignment.slug));
         }
         // Staff marked the student absent after the code was created, so the student isn't in the room. A code can only

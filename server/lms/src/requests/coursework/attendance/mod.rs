@@ -18,7 +18,7 @@ use crate::access::{enrollment, sections};
 use crate::records::assignment::{self, points_possible};
 use crate::records::missed_work::MeetingTimes;
 use crate::records::quizzes::quiz;
-use crate::records::{anonymous, audience, dates, effective_attempt, extension, grade, late_terms};
+use crate::records::{anonymous, audience, effective_attempt, extension, grade, late_terms};
 use crate::rules::checks::scores;
 use crate::rules::grading::{self, NewGrade};
 use crate::rules::settle::Cause;
@@ -27,7 +27,7 @@ use crate::store::paging::{self, PageRequest};
 use crate::store::phrases::{audit_messages, because};
 use crate::store::prelude::*;
 use crate::store::refusal::{Result, refuse};
-use crate::store::{Order, Store, StoreResult, levels, limits, lookup, tables};
+use crate::store::{Order, Store, StoreResult, limits, lookup, tables};
 
 pub(crate) use codes::{check_in, close_room_code, open_room_code};
 
@@ -38,7 +38,7 @@ pub fn list_attendance(view: &View<'_>, request: &v1::ListAttendanceRequest) -> 
     access.require_staff()?;
     let assignment = open_meeting(view.store, &access, &request.assignment)?;
     let section_id = sections::resolve_optional(view.store, &access.course, &request.section)?;
-    let has_guests = admits_guests(view.store, &access, &assignment)?;
+    let has_guests = admits_guests(&access, &assignment);
     let times = MeetingTimes::read(view.store, &assignment)?;
     let page = PageRequest::new(request.page_size, &request.page_token)?;
     let rows = (tables::Enrollments, access.course.id(), Order::Ascending);
@@ -88,7 +88,7 @@ pub(crate) fn mark_attendance(
         let username = lookup::person(&*tx.store, student.user_id())?.username;
         let before = grade::grade(&*tx.store, assignment.id(), student.user_id())?;
         if !access.sees(&student) {
-            if score > points_possible(&assignment) && tx.is_at_least(levels::REACH) {
+            if score > points_possible(&assignment) {
                 return refuse(because::extra_credit_for_guest(&username));
             }
             if room_id.is_empty() {
@@ -148,18 +148,13 @@ fn assists_in(access: &CourseAccess, section_id: &str) -> bool {
 }
 
 /// Returns true if the caller may give this assignment's points to students of any section.
-fn admits_guests(store: &dyn Store, access: &CourseAccess, assignment: &AssignmentRecord) -> StoreResult<bool> {
-    let is_meeting = if store.is_at_least(levels::REACH)? {
-        assignment::is_meeting(assignment)
-    } else {
-        !assignment.settings.as_ref().is_some_and(dates::takes_submissions)
-    };
-    Ok(!access.is_limited() || is_meeting)
+fn admits_guests(access: &CourseAccess, assignment: &AssignmentRecord) -> bool {
+    !access.is_limited() || assignment::is_meeting(assignment)
 }
 
 /// Returns true if a student can attend. Being a guest gives nobody an assignment that is only for other sections.
 fn can_attend(store: &dyn Store, assignment: &AssignmentRecord, student: &EnrollmentRecord) -> StoreResult<bool> {
-    Ok(store.is_below(levels::REACH)? || audience::includes(store, assignment, student.user_id())?)
+    audience::includes(store, assignment, student.user_id())
 }
 
 /// Looks up a student by name. The student must be visible to the caller, unless the caller may check in guests from
@@ -173,8 +168,7 @@ fn find_attendee(
     if let Some(user) = lookup::user(store, name)?.and_then(|record| record.user)
         && let Some(student) = enrollment::find(store, access.course.id(), user.id())?
         && enrollment::is_graded_student(&student)
-        && (access.sees(&student)
-            || (admits_guests(store, access, assignment)? && can_attend(store, assignment, &student)?))
+        && (access.sees(&student) || (admits_guests(access, assignment) && can_attend(store, assignment, &student)?))
     {
         return Ok(student);
     }

@@ -20,7 +20,7 @@ use crate::store::phrases::{because, names};
 use crate::store::prelude::*;
 use crate::store::refusal::{Result, refuse};
 use crate::store::tables::{self, Table};
-use crate::store::{Order, Store, StoreExt, StoreResult, decode, levels, limits, lookup, validate};
+use crate::store::{Order, Store, StoreExt, StoreResult, decode, limits, lookup, validate};
 
 /// Saves a revision of the caller's draft.
 pub(crate) fn save_draft(tx: &mut Tx<'_, '_>, request: &v1::SaveDraftRequest) -> Result<v1::SaveDraftResponse> {
@@ -64,8 +64,7 @@ pub(crate) fn save_draft(tx: &mut Tx<'_, '_>, request: &v1::SaveDraftRequest) ->
     tx.put(tables::DraftRevisions, (&assignment_id, &owner, revision.revision), &revision);
     tx.put(tables::Drafts, head_key, &head);
     if let Some(team) = &team {
-        let stays_open = tx.is_at_least(levels::JOIN_AFTER_DRAFT);
-        team_work::mark_started(tx, &assignment_id, team, stays_open)?;
+        team_work::mark_started(tx, &assignment_id, team, true)?;
     }
     for member in team.map_or_else(|| vec![user_id.into()], |team| team.member_user_ids) {
         tx.event(EventKind::Draft, access.course.id(), &assignment_id, Audience::User(member));

@@ -12,7 +12,7 @@ use crate::store::paging::PAGE_BYTES;
 use crate::store::phrases::because;
 use crate::store::prelude::*;
 use crate::store::refusal::{Result, refuse};
-use crate::store::{StoreExt, StoreResult, levels, tables};
+use crate::store::{StoreExt, StoreResult, tables};
 
 /// Returns a page of a student's attempts, newest first, and the versions of the starter files. A page ends early at an
 /// attempt that has git packs.
@@ -20,9 +20,6 @@ pub fn get_history(view: &View<'_>, request: &v1::GetHistoryRequest) -> Result<v
     let access = CourseAccess::open(view.store, view.actor, &request.course)?;
     let assignment = assignment::open(view.store, &access, &request.assignment)?;
     let user_id = submission::resolve_user_for_assignment(view, &access, &assignment, &request.user)?;
-    if view.store.is_below(levels::GIT_HISTORY)? {
-        return refuse(because::history_needs_upgrade());
-    }
     if anonymous::hides_identity(view, &assignment, &user_id) {
         return refuse(because::anonymous_history(&assignment.slug));
     }

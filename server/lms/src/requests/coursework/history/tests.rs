@@ -1,4 +1,3 @@
-use lectern_proto::internal::v1::command::Body;
 use lectern_proto::v1::{CheckerSettings, CourseState, NotificationKind, SubmissionType};
 
 use super::*;
@@ -259,18 +258,15 @@ fn runner_gets_git_history_only_if_enabled() {
 }
 
 #[test]
-fn file_modes_require_feature_level_10() {
-    for level in [9, 10] {
-        let mut checked = CheckFixture::new(graded());
-        checked.class.world.set_feature_level(level);
-        checked.class.submit_files("bob", "hw1", &[WORK]).unwrap();
-        let program = v1::FileDeclaration { executable: true, ..declare(WORK.0, WORK.1) };
-        let pledge = checked.class.pledge_declared("ada", "hw1", vec![program]).unwrap();
-        checked.class.send_chunks("ada", pledge.upload.as_ref().unwrap(), &[WORK]);
-        let submission = checked.class.submit("ada", "hw1", "", &pledge.pledge_id).unwrap().submission.unwrap();
-        assert_eq!(submission.files[0].executable, level == 10);
-        assert_eq!(checked.lease("robin", 9).len(), if level == 10 { 2 } else { 1 }, "a mode can change the result");
-    }
+fn file_mode_is_kept() {
+    let mut checked = CheckFixture::new(graded());
+    checked.class.submit_files("bob", "hw1", &[WORK]).unwrap();
+    let program = v1::FileDeclaration { executable: true, ..declare(WORK.0, WORK.1) };
+    let pledge = checked.class.pledge_declared("ada", "hw1", vec![program]).unwrap();
+    checked.class.send_chunks("ada", pledge.upload.as_ref().unwrap(), &[WORK]);
+    let submission = checked.class.submit("ada", "hw1", "", &pledge.pledge_id).unwrap().submission.unwrap();
+    assert!(submission.files[0].executable);
+    assert_eq!(checked.lease("robin", 9).len(), 2, "a mode can change the result");
 }
 
 #[test]
@@ -386,16 +382,4 @@ fn starter_files_are_hidden_until_assignment_opens() {
     assert!(history(&class, "ada").starters.is_empty());
     class.advance(HOUR_MS);
     assert_eq!((history(&class, "ada").starters.len(), is_notified(&class, "ada")), (1, false));
-}
-
-#[test]
-fn feature_level_9_stores_no_git_history() {
-    let mut class = class();
-    class.world.set_feature_level(9);
-    update(&mut class, Some("one"), |_| {}).unwrap();
-    update(&mut class, Some("two"), |_| {}).unwrap();
-    assert_eq!([Table::Files, Table::StarterVersions].map(|table| class.world.store.len(table)), [1, 0]);
-    assert_eq!(history_before(&class, "ada", "", 0).unwrap_err(), "WRONG_STATE");
-    let pledge = v1::PledgeRequest { push: Some(v1::GitPush::default()), ..Default::default() };
-    assert_eq!(levels::required_level(&Body::Pledge(pledge)), 10);
 }

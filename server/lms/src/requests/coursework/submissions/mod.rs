@@ -33,7 +33,7 @@ use crate::store::phrases::{because, names};
 use crate::store::prelude::*;
 use crate::store::refusal::{Result, refuse};
 use crate::store::tables;
-use crate::store::{StoreExt, StoreResult, levels, limits, validate};
+use crate::store::{StoreExt, StoreResult, limits, validate};
 
 pub(crate) use by_staff::submit_for_student;
 
@@ -58,7 +58,7 @@ pub(crate) fn pledge(tx: &mut Tx<'_, '_>, request: &v1::PledgeRequest) -> Result
     require_unlocked(&target, now_ms)?;
     admission::require_to_submit(&*tx.store, &target.assignment, tx.actor.user_id())?;
     require_attempts_left(tx, &target)?;
-    require_files(tx, &target, request.directory)?;
+    require_files(&target, request.directory)?;
     check_files(&target, &request.files)?;
     for (field, digest) in [("text_digest", &request.text_digest), ("comment_digest", &request.comment_digest)] {
         if !matches!(digest.len(), 0 | blake3::OUT_LEN) {
@@ -78,7 +78,7 @@ pub(crate) fn pledge(tx: &mut Tx<'_, '_>, request: &v1::PledgeRequest) -> Result
             files: &request.files,
         },
     )?;
-    let content = if tx.is_at_least(levels::V0_5) && request.push.is_none() { request.content.as_ref() } else { None };
+    let content = if request.push.is_none() { request.content.as_ref() } else { None };
     let session = if content.is_some() { session } else { reused_files::add_to(tx, session)? };
     let session = pushes::add(tx, &target.access.course, session, request.push.as_ref())?;
     let pledge = PledgeRecord {
@@ -264,8 +264,8 @@ fn require_attempts_left(tx: &Tx<'_, '_>, target: &SubmissionTarget) -> Result<(
     Err(because::no_attempts_left(&used, &allowed, &slug).with("used", used).with("allowed", allowed).into())
 }
 
-fn require_files(tx: &Tx<'_, '_>, target: &SubmissionTarget, is_directory: bool) -> Result<()> {
-    if is_directory && takes_folders(target.settings(), tx.context.feature_level) {
+fn require_files(target: &SubmissionTarget, is_directory: bool) -> Result<()> {
+    if is_directory && takes_folders(target.settings()) {
         return Ok(());
     }
     require_type(target, if is_directory { SubmissionType::Directory } else { SubmissionType::Files })

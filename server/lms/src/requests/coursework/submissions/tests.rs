@@ -197,9 +197,7 @@ fn enforces_submission_type_and_file_limits() {
         directory: true,
         ..on("hw1")
     };
-    assert!(class.send("bob", directory.clone()).is_ok());
-    class.world.set_feature_level(crate::store::levels::V0_4);
-    assert_eq!(class.send("ada", directory).unwrap_err(), "WRONG_TYPE");
+    assert!(class.send("bob", directory).is_ok());
 }
 
 #[test]

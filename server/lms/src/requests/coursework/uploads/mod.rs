@@ -26,7 +26,7 @@ use crate::rules::{schedule, stored_files, usage};
 use crate::store::phrases::because;
 use crate::store::prelude::*;
 use crate::store::refusal::{Failure, Result, refuse};
-use crate::store::{Store, StoreExt, StoreResult, levels, limits, tables};
+use crate::store::{Store, StoreExt, StoreResult, limits, tables};
 
 /// The parameters of a new session.
 pub(crate) struct NewSession<'a> {
@@ -54,7 +54,7 @@ pub(crate) fn open_session(tx: &mut Tx<'_, '_>, params: &NewSession<'_>) -> Resu
         assignment_id: params.assignment_id.into(),
         pledge_id: params.pledge_id.into(),
         stored_chunks: vec![0; params.files.len()],
-        files: check_declarations(params.files, params.directory, tx.context.feature_level)?,
+        files: check_declarations(params.files, params.directory)?,
         push: None,
         created_at_ms: tx.now_ms(),
         expires_at_ms: tx.now_ms() + limits::UPLOAD_WINDOW_MS,
@@ -93,9 +93,8 @@ pub(crate) fn put_chunk(tx: &mut Tx<'_, '_>, request: &v1::PutChunkRequest) -> R
         data: request.data.clone(),
         digest: request.digest.clone(),
     };
-    let more = if tx.is_at_least(levels::PACKED_CHUNKS) { &request.more[..] } else { &[] };
     let mut has_changed = false;
-    for chunk in std::iter::once(&first).chain(more) {
+    for chunk in std::iter::once(&first).chain(&request.more) {
         has_changed |= add_chunk(tx, &mut session, chunk)?;
     }
     if has_changed {
@@ -120,7 +119,7 @@ pub(crate) fn put_whole_files(tx: &mut Tx<'_, '_>, session: &mut UploadRecord, f
         let digest = declaration.digest.clone();
         let chunk = v1::PackedChunk { file_index, chunk_index: 0, data: data.clone(), digest };
         check_chunk(declaration, &chunk, false)?;
-        store_chunk(tx, session, &chunk)?;
+        store_chunk(tx, session, &chunk);
         session.stored_chunks[file_index as usize] += 1;
     }
     Ok(())
@@ -145,7 +144,7 @@ fn add_chunk(tx: &mut Tx<'_, '_>, session: &mut UploadRecord, chunk: &v1::Packed
         None => {
             session.stored_chunks[file_index] += 1;
             extend_session(tx, session)?;
-            store_chunk(tx, session, chunk)?;
+            store_chunk(tx, session, chunk);
             Ok(true)
         }
     }
@@ -218,7 +217,7 @@ fn require_role(tx: &Tx<'_, '_>, session: &UploadRecord) -> Result<()> {
     }
 }
 
-fn check_declarations(files: &[FileDeclaration], directory: bool, level: u32) -> Result<Vec<FileDeclaration>> {
+fn check_declarations(files: &[FileDeclaration], directory: bool) -> Result<Vec<FileDeclaration>> {
     if files.is_empty() {
         return refuse(because::no_files());
     }
@@ -241,12 +240,7 @@ fn check_declarations(files: &[FileDeclaration], directory: bool, level: u32) ->
         return Err(because::upload_too_large(&total, &limit).with("limit", limit).with("actual", total).into());
     }
     let checked = names.into_iter().zip(files);
-    let has_modes = level >= levels::GIT_HISTORY;
-    let declare = |(name, file): (String, &FileDeclaration)| FileDeclaration {
-        name,
-        executable: file.executable && has_modes,
-        ..file.clone()
-    };
+    let declare = |(name, file): (String, &FileDeclaration)| FileDeclaration { name, ..file.clone() };
     Ok(checked.map(declare).collect())
 }
 
@@ -296,7 +290,7 @@ fn extend_session(tx: &mut Tx<'_, '_>, session: &mut UploadRecord) -> StoreResul
     Ok(())
 }
 
-fn store_chunk(tx: &mut Tx<'_, '_>, session: &UploadRecord, request: &v1::PackedChunk) -> StoreResult<()> {
+fn store_chunk(tx: &mut Tx<'_, '_>, session: &UploadRecord, request: &v1::PackedChunk) {
     let chunk = UploadChunkRecord {
         digest: request.digest.clone(),
         chaining_value: chaining_value(request.chunk_index, &request.data).to_vec(),
@@ -305,10 +299,7 @@ fn store_chunk(tx: &mut Tx<'_, '_>, session: &UploadRecord, request: &v1::Packed
     tx.put(tables::UploadChunks, (&session.upload_id, request.file_index, request.chunk_index), &chunk);
     tx.put_raw(tables::ChunkHolds, (&chunk.digest, &session.upload_id), Vec::new());
     // The stored copy may be damaged, and new work must not depend on it.
-    if tx.is_at_least(levels::PACKED_CHUNKS) || !tx.store.contains(tables::Chunks, &chunk.digest)? {
-        tx.put_raw(tables::Chunks, &chunk.digest, request.data.to_vec());
-    }
-    Ok(())
+    tx.put_raw(tables::Chunks, &chunk.digest, request.data.to_vec());
 }
 
 #[cfg(test)]

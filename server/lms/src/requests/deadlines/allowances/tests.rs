@@ -8,7 +8,6 @@ use crate::fixture::{Class, HOUR_MS, RunResult, cs101, on};
 use crate::fixture_late::rule;
 use crate::records::late_terms;
 use crate::requests::quizzes::fixture::Exam;
-use crate::store::levels;
 
 fn give(class: &mut Class, who: &str, allowance: &str, units: i32) -> RunResult<v1::GiveUnitsResponse> {
     class.send(who, v1::GiveUnitsRequest { user: "ada".into(), allowance: allowance.into(), units, ..cs101() })
@@ -193,7 +192,6 @@ fn only_instructors_can_set_late_rules() {
         v1::AssignmentSettings { late_rule: Some(rule(&[])), ..class.seen_by("tom", "hw1").settings.unwrap() };
     let settings = Some(settings);
     let update = Body::UpdateAssignment(v1::UpdateAssignmentRequest { settings, revision: 1, ..on("hw1") });
-    assert_eq!(levels::required_level(&update), levels::LATE_RULES);
     assert!(class.world.run::<v1::UpdateAssignmentResponse>("tom", update.clone()).is_err());
     class.world.run::<v1::UpdateAssignmentResponse>("ines", update).unwrap();
 }

@@ -25,7 +25,7 @@ use crate::store::phrases::because;
 use crate::store::prelude::*;
 use crate::store::refusal::{Result, refuse};
 use crate::store::tables::{self, Key, Table};
-use crate::store::{Order, Store, StoreExt, StoreResult, levels, lookup, validate};
+use crate::store::{Order, Store, StoreExt, StoreResult, lookup, validate};
 
 /// The maximum size of a student's reason or an instructor's answer.
 const MAX_TEXT_BYTES: usize = 2_000;
@@ -205,9 +205,7 @@ fn pay(
     let (course_id, user_id) = (assignment.course_id(), record.user_id());
     let units = if rule.costs_per_day { record.seconds.div_ceil(DAY_SECONDS) } else { 1 };
     let mut payers = BTreeSet::from([user_id.to_owned()]);
-    if tx.is_at_least(levels::V0_4) {
-        payers.extend(late_terms::submitters(&*tx.store, assignment, user_id)?);
-    }
+    payers.extend(late_terms::submitters(&*tx.store, assignment, user_id)?);
     let book = Book::open(&*tx.store, course_id, policy)?;
     for payer in &payers {
         if book.account(&*tx.store, payer)?.left(&rule.allowance, None).unwrap_or(0) < units {

@@ -26,7 +26,7 @@ use crate::store::phrases::{Value, audit_messages, because, names};
 use crate::store::prelude::*;
 use crate::store::refusal::{Result, check_revision, refuse};
 use crate::store::tables;
-use crate::store::{Order, Store, StoreExt, StoreResult, levels, lookup, phrases, validate};
+use crate::store::{Order, Store, StoreExt, StoreResult, lookup, phrases, validate};
 
 /// The maximum number of attempts that an override may add.
 const MAX_EXTRA_ATTEMPTS: u32 = 1_000;
@@ -54,9 +54,6 @@ pub(crate) fn save_override(
     require_revision(request.base_revision, before.as_ref())?;
     let stored = before.as_ref().and_then(|before| before.settings.as_ref());
     let settings = unknown_fields::keep(tx, &request.settings.unwrap_or_default(), stored)?;
-    if settings.excused && matches!(target, Target::Section(_)) && tx.is_below(levels::AUDIENCES) {
-        return refuse(because::sections_are_not_excused());
-    }
     validate_settings(&assignment, &settings)?;
     write(tx, access, assignment, &target, settings, &reason)
 }
@@ -106,8 +103,7 @@ fn write(
     let dates_changed = dates_of(&old) != dates_of(&settings);
     let extends =
         attempt_lock::override_extends(&*tx.store, &assignment, target.user_id(), old, settings, tx.now_ms())?;
-    let [due_is_later, lock_is_later] =
-        extension::gives_more_time(&*tx.store, &assignment, before.as_ref(), &settings)?;
+    let [due_is_later, lock_is_later] = extension::gives_more_time(&assignment, before.as_ref(), &settings);
     let record = OverrideRecord {
         due_is_later,
         lock_is_later,
@@ -336,9 +332,7 @@ fn to_proto(store: &dyn Store, assignment: &AssignmentRecord, record: OverrideRe
 
 /// Returns a student's quiz time limit, including all extra time. Returns 0 if `user_id` is empty or there is no limit.
 fn time_limit_seconds(store: &dyn Store, assignment: &AssignmentRecord, user_id: &UserId) -> StoreResult<u32> {
-    // Responses are stored with their idempotency key, so they are part of the state. Below feature level
-    // `EXTRA_TIME_ADDS_UP`, the response must therefore match the response of older releases.
-    if user_id.is_empty() || !quiz::has_clock(assignment) || store.is_below(levels::EXTRA_TIME_ADDS_UP)? {
+    if user_id.is_empty() || !quiz::has_clock(assignment) {
         return Ok(0);
     }
     let limit = quiz::time_limit_seconds(store, assignment)?.unwrap_or(0);

@@ -1,9 +1,6 @@
-use lectern_proto::internal::v1::command::Body;
-
 use super::*;
 use crate::fixture::{Class, HOUR_MS, RunResult, cs101, on};
 use crate::requests::grading::audit;
-use crate::store::levels;
 use crate::store::tables::Table;
 
 fn at(ms: i64) -> OverriddenDate {
@@ -181,7 +178,6 @@ fn latest_section_due_date_wins() {
         more_sections: vec!["Lab A".into(), "Lab B".into()],
         ..cs101()
     };
-    assert_eq!(levels::required_level(&Body::UpdateEnrollment(both.clone())), levels::SECTIONS);
     class.send("ines", both).unwrap();
     assert_eq!(state(&class, "ada").due_at_ms, Some(now_ms + HOUR_MS));
     for (section, hours) in [("Lab A", 4), ("Lab B", 3)] {

@@ -9,9 +9,9 @@ use crate::access::context::{Audience, Tx, View};
 use crate::records::{anonymous, assignment, effective_attempt, git_history, lateness, submission, team_dates};
 use crate::requests::coursework::submissions;
 use crate::rules::new_attempt::Work;
-use crate::rules::{anonymity, audit, counts, level9, pushes, stored_files, team_work, usage};
+use crate::rules::{anonymity, audit, counts, pushes, stored_files, team_work, usage};
 use crate::store::paging::{self, PageRequest};
-use crate::store::phrases::{audit_messages, because, names};
+use crate::store::phrases::{because, names};
 use crate::store::prelude::*;
 use crate::store::refusal::{Result, refuse};
 use crate::store::tables::{self, Table};
@@ -198,11 +198,8 @@ fn accept(
     record: &ExtensionRequestRecord,
 ) -> Result<(SubmissionRecord, Counted)> {
     let user_id = submission::user_of(record.submitter.as_ref());
-    let (team_id, member_user_ids) = match &record.team_id {
-        Some(team_id) => (team_id.clone(), record.member_user_ids.clone()),
-        // Requests stored by older releases have no team recorded, so use the student's current team.
-        None => team_work::start_team_of(tx, assignment, user_id, record.offered_at_ms)?,
-    };
+    let team_id = record.team_id().to_owned();
+    let member_user_ids = record.member_user_ids.clone();
     let dates = team_dates::Dates::of(&*tx.store, &access.course, assignment, user_id)?;
     let dates = dates.for_authors(&*tx.store, &access.course, assignment, &team_id, &member_user_ids)?;
     stored_files::reassign(tx, &record.file_ids, FileUse::Submission, &assignment.assignment_id)?;
@@ -237,12 +234,7 @@ fn accept(
     };
     require_newest(&*tx.store, &submission)?;
     submission.member_user_ids = members_without_newer(&*tx.store, &submission)?;
-    let (submission, counted) = team_work::submit_for_recorded_team(tx, assignment, submission)?;
-    let members = submission.member_user_ids().filter(|member| *member != user_id);
-    let user_ids: Vec<&UserId> = members.chain([user_id]).collect();
-    // Remove the scores for missing work. From feature level 10, storing the submission has already done so.
-    level9::missing::remove_scores(tx, &access.course, assignment, &user_ids, &audit_messages::late_work_accepted())?;
-    Ok((submission, counted))
+    team_work::submit_for_recorded_team(tx, assignment, submission)
 }
 
 /// Refuses the late work if the student has a newer submission that would count instead.

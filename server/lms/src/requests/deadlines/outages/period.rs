@@ -11,7 +11,7 @@ use crate::records::dates::{self, OUTAGE_CREDIT_MS};
 use crate::store::phrases::{audit_messages, because};
 use crate::store::prelude::*;
 use crate::store::refusal::{Result, refuse};
-use crate::store::{Order, Store, StoreExt, StoreResult, levels, tables};
+use crate::store::{Order, Store, StoreExt, StoreResult, tables};
 
 /// The longest period that an instructor can state (four weeks).
 const MAX_STATED_MS: i64 = 28 * 24 * 60 * 60 * 1000;
@@ -54,9 +54,6 @@ impl Period {
     /// period that it overlaps, so that correcting its times doesn't give the extra time twice.
     pub(super) fn history_key(&self, store: &dyn Store, course_id: &CourseId) -> StoreResult<i64> {
         let own = self.outage;
-        if !store.is_at_least(levels::V0_7)? {
-            return Ok(own.started_at_ms);
-        }
 
         let overlaps =
             |other: OutageRecord| other.started_at_ms < own.ended_at_ms && own.started_at_ms < other.ended_at_ms;

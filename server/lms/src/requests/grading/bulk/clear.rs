@@ -97,7 +97,7 @@ fn typed_grades(
         }
 
         if !named.own {
-            for user_id in team::graded_with(view.store, access, assignment, named.user_id(), named.attempt)? {
+            for user_id in team::graded_with(view.store, assignment, named.user_id(), named.attempt)? {
                 if let Some(theirs) = grade::grade(view.store, assignment.id(), &user_id)?
                     && theirs.attempt == named.attempt
                     && is_typed(view.store, assignment, &theirs)?
@@ -114,7 +114,7 @@ fn typed_grades(
 /// Returns true for a typed score or total, for a regraded quiz, and for the total of a rubric that was removed since.
 fn is_typed(store: &dyn Store, assignment: &AssignmentRecord, grade: &GradeRecord) -> StoreResult<bool> {
     Ok(Origin::of(grade) == Origin::Typed
-        || grade::is_typed(store, assignment, grade)?
+        || grade::is_typed(assignment, grade)
         || adjustment::is_regraded(store, assignment, grade)?)
 }
 

@@ -15,7 +15,7 @@ use crate::rules::saved_grades;
 use crate::rules::settle::{self, Cause};
 use crate::store::prelude::*;
 use crate::store::refusal::Result;
-use crate::store::{StoreExt, levels, limits, paging, tables};
+use crate::store::{StoreExt, limits, paging, tables};
 
 /// A grade that gains or loses a curve without effect on today's score, for example because it is at the cap. It counts
 /// as unchanged, and keeps its revision.
@@ -97,9 +97,7 @@ pub(super) fn plan_removing(
         after.restored_revision = uncurved.restored_revision.or(uncurved.given_revision).or(Some(uncurved.revision));
         after.own = uncurved.own;
         after.from_file = uncurved.from_file;
-        if view.store.is_at_least(levels::V0_7)? {
-            restore_dropped(view, &mut after, &uncurved)?;
-        }
+        restore_dropped(view, &mut after, &uncurved)?;
     }
     add_change(view, plan, before, after)?;
     Ok(Removal::Planned)

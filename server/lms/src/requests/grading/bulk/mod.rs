@@ -18,6 +18,7 @@ mod left_out;
 mod like_class;
 mod new_curve;
 mod notes;
+mod old_grades;
 mod plan;
 mod preview;
 pub(crate) mod rule;
@@ -36,7 +37,7 @@ use crate::rules::typed_score;
 use crate::store::phrases::because;
 use crate::store::prelude::*;
 use crate::store::refusal::{Result, refuse};
-use crate::store::{Store, levels, phrases, validate};
+use crate::store::{Store, validate};
 
 pub use history::list_grade_changes;
 pub use notes::list_score_notes;
@@ -54,14 +55,11 @@ pub(crate) fn change_grades(
     tx: &mut Tx<'_, '_>,
     request: &v1::ChangeGradesRequest,
 ) -> Result<v1::ChangeGradesResponse> {
-    if tx.is_at_least(levels::V0_4) && request.preview {
-        return preview::preview_plan(&tx.view(), request, phrases::render_legacy);
+    if request.preview {
+        return preview::preview_plan(&tx.view(), request);
     }
 
     let mut plan = build_plan(&tx.view(), request)?;
-    if request.preview {
-        return Ok(preview::to_response(&plan, &*tx.store, phrases::render_legacy)?);
-    }
 
     preview::require_matches_preview(&*tx.store, &plan, &request.plan)?;
     let reason = validate::optional_line("reason", &request.reason)?;

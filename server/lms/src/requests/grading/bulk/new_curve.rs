@@ -14,7 +14,7 @@ use crate::records::{curves, grade};
 use crate::rules::{class_curves, settle};
 use crate::store::prelude::*;
 use crate::store::refusal::Result;
-use crate::store::{StoreExt, levels, tables};
+use crate::store::{StoreExt, tables};
 
 /// A curve that an instructor has asked for.
 pub(super) struct NewCurve<'a> {
@@ -70,7 +70,7 @@ impl NewCurve<'_> {
     ) -> Result<()> {
         let fixed = FixedCurve { max_score: fixed.max_score.min(grade::max_score(&plan.assignments[0])), ..fixed };
         let mut curved = curves::of_grade(&before);
-        let record = curves::with_effect(self.to_record(view, curved.out_of)?, fixed);
+        let record = curves::with_effect(self.to_record(view, curved.out_of), fixed);
 
         let mut after = before.clone();
         let mut adds_points = false;
@@ -112,7 +112,7 @@ impl NewCurve<'_> {
     }
 
     /// Returns the record without its effect. Its `change_id` is filled in when the grade is written.
-    fn to_record(&self, view: &View<'_>, out_of: i64) -> Result<CurveRecord> {
+    fn to_record(&self, view: &View<'_>, out_of: i64) -> CurveRecord {
         let mut record = CurveRecord {
             out_of,
             is_for_class: self.is_for_class,
@@ -121,15 +121,13 @@ impl NewCurve<'_> {
             except_user_ids: self.left_out.user_ids.clone(),
             ..CurveRecord::default()
         };
-        if !self.section_id.is_empty() && view.store.is_at_least(levels::CURVE_AUDIENCE)? {
+        if !self.section_id.is_empty() {
             record.given_at_ms = view.now_ms;
         }
-        if view.store.is_at_least(levels::V0_7)?
-            && let Rule::Mean(target) = self.rule
-        {
+        if let Rule::Mean(target) = self.rule {
             record.target_mean = target;
         }
-        Ok(record)
+        record
     }
 
     /// Forgets that a corrected score dropped this curve. Clearing that score would otherwise bring it back twice.

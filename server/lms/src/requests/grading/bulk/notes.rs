@@ -18,7 +18,7 @@ use crate::rules::{calculated_score, settle};
 use crate::store::phrases::{self, rows};
 use crate::store::prelude::*;
 use crate::store::refusal::Result;
-use crate::store::{StoreExt, levels, limits, paging, tables};
+use crate::store::{StoreExt, limits, paging, tables};
 
 /// Lists the notes on an assignment's scores, or on one student's. Requires staff.
 pub fn list_score_notes(view: &View<'_>, request: &v1::ListScoreNotesRequest) -> Result<v1::ListScoreNotesResponse> {
@@ -240,7 +240,7 @@ pub(super) fn annotate_import(view: &View<'_>, plan: &Plan, preview: &mut [v1::G
         }
 
         let assignment = &plan.assignments[change.assignment];
-        if grade::is_far_above_maximum(assignment, after) && view.store.is_at_least(levels::HIGH_SCORE_NOTES)? {
+        if grade::is_far_above_maximum(assignment, after) {
             notes.push(rows::far_above_maximum(&points::format(points_possible(assignment))));
         }
 

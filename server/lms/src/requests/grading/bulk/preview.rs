@@ -1,7 +1,6 @@
 //! Previews a bulk grade change, and checks that a confirmed change still matches its preview.
 
 use lectern_grading::points;
-use lectern_proto::internal::v1::Words;
 use lectern_proto::v1;
 use lectern_proto::v1::change_grades_request::What;
 
@@ -12,33 +11,27 @@ use crate::requests::grading::recalculation::catch_up;
 use crate::store::phrases::{because, rows};
 use crate::store::prelude::*;
 use crate::store::refusal::{Result, refuse};
-use crate::store::{Store, StoreResult, levels, lookup, phrases};
+use crate::store::{Store, StoreResult, lookup, phrases};
 
 /// The error for a stale preview lists at most this many recently changed grades.
 const MAX_LISTED_CONFLICTS: usize = 5;
 
 /// Previews the effect of `change_grades` without changing anything.
 pub fn preview_grades(view: &View<'_>, request: &v1::ChangeGradesRequest) -> Result<v1::ChangeGradesResponse> {
-    catch_up::before_preview(view, &request.course, |view| preview_plan(view, request, phrases::render))
+    catch_up::before_preview(view, &request.course, |view| preview_plan(view, request))
 }
 
-pub(super) fn preview_plan(
-    view: &View<'_>,
-    request: &v1::ChangeGradesRequest,
-    format_reason: fn(&Words) -> String,
-) -> Result<v1::ChangeGradesResponse> {
+pub(super) fn preview_plan(view: &View<'_>, request: &v1::ChangeGradesRequest) -> Result<v1::ChangeGradesResponse> {
     let plan = build_plan(view, request)?;
-    let mut response = to_response(&plan, view.store, format_reason)?;
-    if view.store.is_at_least(levels::V0_5)? && matches!(request.what, Some(What::Csv(_))) {
+    let mut response = to_response(&plan, view.store)?;
+    if matches!(request.what, Some(What::Csv(_))) {
         notes::annotate_import(view, &plan, &mut response.changes)?;
     }
 
-    if view.store.is_at_least(levels::V0_6)? {
-        response.missing_work = count(plan.missing_work);
-        response.already_curved = count(plan.already_curved);
-        response.curves_replaced = count(plan.replaced_curves.len());
-        response.curves_removed = count(plan.changes.iter().filter(|change| change.removes_curves()).count());
-    }
+    response.missing_work = count(plan.missing_work);
+    response.already_curved = count(plan.already_curved);
+    response.curves_replaced = count(plan.replaced_curves.len());
+    response.curves_removed = count(plan.changes.iter().filter(|change| change.removes_curves()).count());
 
     let mut unseen = Vec::new();
     for change in &plan.changes {
@@ -55,11 +48,7 @@ pub(super) fn preview_plan(
 }
 
 /// Lists the plan's changes, followed by the grades that it skips.
-pub(super) fn to_response(
-    plan: &Plan,
-    store: &dyn Store,
-    format_reason: fn(&Words) -> String,
-) -> StoreResult<v1::ChangeGradesResponse> {
+pub(super) fn to_response(plan: &Plan, store: &dyn Store) -> StoreResult<v1::ChangeGradesResponse> {
     let slug = |assignment: usize| plan.assignments[assignment].slug.clone();
     let is_excused = |it: &Change| grade::is_excused(store, &plan.assignments[it.assignment], &it.user_id);
     let excused: Vec<bool> = plan.changes.iter().map(is_excused).collect::<StoreResult<_>>()?;
@@ -81,7 +70,7 @@ pub(super) fn to_response(
         assignment_slug: slug(skipped.assignment),
         before: skipped.score,
         after: skipped.score,
-        kept: format_reason(&skipped.reason),
+        kept: phrases::render(&skipped.reason),
         excused: false,
         note: String::new(),
     });

@@ -24,7 +24,7 @@ use crate::store::phrases;
 use crate::store::phrases::{Value, audit_messages, because, names};
 use crate::store::prelude::*;
 use crate::store::refusal::{Result, refuse};
-use crate::store::{StoreExt, levels, limits, paging, tables, validate};
+use crate::store::{StoreExt, limits, paging, tables, validate};
 
 /// The name of a rule in the audit trail.
 pub(super) const ACTION: &str = "grade.adjust";
@@ -109,8 +109,7 @@ fn students(
     let mut user_ids: Vec<String> = Vec::new();
     if named.is_empty() {
         paging::each(view.store, tables::Enrollments, access.course.id(), limits::STUDENTS_COUNTED, |it| {
-            if absence::follows_class(view.store, &it)?
-                && access.sees(&it)
+            if access.sees(&it)
                 && section_id.as_ref().is_none_or(|id| sections::contains(&it, id))
                 && (with_excused || !is_left_out(view, assignment, &it)?)
             {
@@ -190,7 +189,7 @@ fn curve(view: &View<'_>, plan: &mut Plan, students: Vec<Student>, how: Rule, ru
         });
     };
 
-    if view.store.is_at_least(levels::BONUS_GROUPS)? && matches!(how, Rule::Mean(_)) {
+    if matches!(how, Rule::Mean(_)) {
         // Record the actual mean. Rounding and capping at the maximum points can make it differ from the requested
         // mean.
         let class_after: Vec<i64> = class.iter().map(|score| fixed.apply(*score)).chain(settled).collect();
@@ -226,19 +225,13 @@ fn curve(view: &View<'_>, plan: &mut Plan, students: Vec<Student>, how: Rule, ru
             grade::check_score(&assignment, score)?;
         }
 
-        if view.store.is_at_least(levels::V0_5)? && kept_curves::can_keep(&before) {
+        if kept_curves::can_keep(&before) {
             new_curve.plan(view, plan, before, fixed, is_repeat)?;
             continue;
         }
 
-        let after = if view.store.is_at_least(levels::V0_4)? {
-            let entered = fixed.apply(before.entered_score);
-            curved(view, plan, &before, &curve, Target { score, entered })?
-        } else if is_changed {
-            curved_at_level_10(view, plan, &before, score)?
-        } else {
-            before.clone()
-        };
+        let entered = fixed.apply(before.entered_score);
+        let after = curved(view, plan, &before, &curve, Target { score, entered })?;
 
         if (after.entered_score, after.points_deducted) == (before.entered_score, before.points_deducted) {
             plan.unchanged += 1;
@@ -310,18 +303,6 @@ fn curved(view: &View<'_>, plan: &Plan, before: &GradeRecord, curve: &Curve, tar
     Ok(GradeRecord { by_rubric: before.by_rubric && !is_floor, quiz_curve, ..after })
 }
 
-/// Curves one grade below feature level 11: searches for an entered score that leaves `score` after the deduction. If
-/// there is none, freezes the grade with its current deduction.
-fn curved_at_level_10(view: &View<'_>, plan: &Plan, before: &GradeRecord, score: i64) -> Result<GradeRecord> {
-    let mut after = GradeRecord { entered_score: score + before.points_deducted, ..before.clone() };
-    if grade::follows_rules(before) && before.attempt > 0 && is_late(view, before)? {
-        let found = settle::score_before_deduction(view, &plan.access.course, &plan.assignments[0], before, score)?;
-        after.frozen = found.is_none().then(FrozenRecord::default);
-        after.entered_score = found.unwrap_or(after.entered_score);
-    }
-    Ok(GradeRecord { points_deducted: after.entered_score - score, ..after })
-}
-
 /// Returns true if the graded attempt was late according to its receipt.
 fn is_late(view: &View<'_>, grade: &GradeRecord) -> Result<bool> {
     let key = (grade.assignment_id(), grade.user_id(), grade.attempt);
@@ -334,7 +315,7 @@ fn scale(view: &View<'_>, plan: &mut Plan, students: Vec<Student>, former: i64) 
     let scale = |score| points::share(score, former, points_possible(&assignment)).unwrap_or(i64::MAX);
     for Student { user_id, grade, .. } in students {
         let Some(before) = grade else { continue };
-        if !grade::is_typed(view.store, &assignment, &before)? {
+        if !grade::is_typed(&assignment, &before) {
             continue;
         }
 
@@ -349,9 +330,7 @@ fn scale(view: &View<'_>, plan: &mut Plan, students: Vec<Student>, former: i64) 
         let curved = curves::scaled(&before, former, points_possible(&assignment));
         let unpriced = GradeRecord { points_deducted: 0, quiz_curve: None, ..before.clone() };
         let mut after = curves::with_raw_score(unpriced, entered_score, curved);
-        if view.store.is_at_least(levels::V0_7)? {
-            curves::scale_dropped(&mut after, former, points_possible(&assignment));
-        }
+        curves::scale_dropped(&mut after, former, points_possible(&assignment));
         if is_late(view, &before)? {
             let priced = settle::derived(view, &plan.access.course, &assignment, after.clone(), Cause::Grader)?;
             after.frozen = priced.as_ref().map_or(before.frozen, |priced| priced.frozen);

@@ -6,7 +6,7 @@
 //! If everyone who submitted together gets the same score, that score remains the team's grade. Grading the team again
 //! then replaces the score for all members. If the scores differ, each score becomes an individual grade, and later
 //! team grades don't change it. The preview lists the team members that the file or rule leaves out.
-//! From feature level 11, `rules/team_files.rs` has the last word on the scores of a file.
+//! `rules/team_files.rs` has the last word on the scores of a file.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -34,7 +34,7 @@ pub(crate) fn mark_individual_grades(view: &View<'_>, plan: &mut Plan) -> Result
         let at = change.assignment;
         let assignment = &plan.assignments[change.assignment];
         let user_id = &change.user_id;
-        for other in team::graded_with(view.store, &plan.access, assignment, user_id, grade.attempt)? {
+        for other in team::graded_with(view.store, assignment, user_id, grade.attempt)? {
             if !team::enrollment_matches(view.store, assignment.course_id(), &other, enrollment::is_graded_student)? {
                 continue;
             }

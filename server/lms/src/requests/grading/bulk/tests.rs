@@ -77,7 +77,7 @@ fn problems(class: &Class, request: &ChangeGradesRequest) -> Vec<String> {
     match class.world.query_raw("ines", |view| preview_grades(view, request)) {
         Err(crate::store::refusal::Failure::Refused(refusal)) if refusal.reason == Reason::BadRows => {
             let rows = refusal.rows.into_iter();
-            rows.map(|row| format!("{} {}: {}", row.line, row.subject, phrases::row_message(&row))).collect()
+            rows.map(|row| format!("{} {}: {}", row.line, row.subject, crate::phrases::row_message(&row))).collect()
         }
         other => panic!("{other:?}"),
     }

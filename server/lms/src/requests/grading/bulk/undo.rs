@@ -10,9 +10,10 @@ use lectern_proto::internal::v1::{
 
 use crate::access::actor::CourseAccess;
 use crate::access::context::View;
-use crate::records::{anonymous, grade, lateness, team};
-use crate::requests::grading::bulk::{Change, MAX_CHANGES, NewGrade, Plan, SkippedGrade, clear, excuses, kept_curves};
-use crate::rules::level9::quiz_grade;
+use crate::records::{anonymous, grade, team};
+use crate::requests::grading::bulk::{
+    Change, MAX_CHANGES, NewGrade, Plan, SkippedGrade, clear, excuses, kept_curves, old_grades,
+};
 use crate::rules::quizzes::adjustment;
 use crate::rules::rubrics::typed_scores;
 use crate::rules::settle::Cause;
@@ -21,7 +22,7 @@ use crate::store::phrases::{Value, audit_messages, because, rows};
 use crate::store::prelude::*;
 use crate::store::refusal::{Result, refuse};
 use crate::store::tables::{self, Table};
-use crate::store::{Order, StoreExt, decode, levels, lookup};
+use crate::store::{Order, StoreExt, decode, lookup};
 
 pub(crate) fn plan(view: &View<'_>, access: CourseAccess, change_id: &str) -> Result<Plan> {
     let course_id = access.course.id().to_owned();
@@ -56,7 +57,7 @@ pub(crate) fn plan(view: &View<'_>, access: CourseAccess, change_id: &str) -> Re
         }
     }
 
-    if is_curve && view.store.is_at_least(levels::V0_7)? {
+    if is_curve {
         kept_curves::plan_removing_copies(view, &mut plan, change_id)?;
     }
 
@@ -93,9 +94,7 @@ fn plan_restore(
     let was_frozen = saved.before.as_ref().is_some_and(|before| before.frozen.is_some());
     let has_thawed = was_frozen && current.as_ref().is_some_and(|now| now.frozen.is_none());
     // Nor can a frozen score be calculated again, because its rules are gone.
-    let has_moved = was_frozen
-        && saved.before.as_ref().map(grade::score) != current.as_ref().map(grade::score)
-        && view.store.is_at_least(levels::V0_7)?;
+    let has_moved = was_frozen && saved.before.as_ref().map(grade::score) != current.as_ref().map(grade::score);
     // Missing work keeps no curve, but the score for its make-up may have got a copy.
     let has_copy = current.as_ref().is_some_and(|now| kept_curves::has_copy(now, &undone.change_id));
     let removes_curve = (saved.added_curve || has_copy) && !(is_untouched && (has_thawed || has_moved));
@@ -106,8 +105,7 @@ fn plan_restore(
         }
     }
 
-    let loses_feedback = view.store.is_at_least(levels::V0_4)?
-        && saved.before.is_none()
+    let loses_feedback = saved.before.is_none()
         && current.as_ref().is_some_and(|now| !now.feedback.is_empty() || !now.feedback_file_ids.is_empty());
     if loses_feedback || removes_curve || !is_untouched {
         let score = current.as_ref().map(grade::score);
@@ -126,9 +124,7 @@ fn plan_restore(
     let cleared_feedback = saved.before.as_ref().map(|it| it.feedback.clone()).unwrap_or_default();
     let mut saved_grade = saved.before;
     if let Some(grade) = &mut saved_grade {
-        if view.store.is_at_least(levels::V0_7)? {
-            typed_scores::catch_up(assignment, grade, current.as_ref());
-        }
+        typed_scores::catch_up(assignment, grade, current.as_ref());
 
         let curves_changed = kept_curves::catch_up(view, undone, grade, current.as_ref())?;
         if curves_changed {
@@ -138,7 +134,7 @@ fn plan_restore(
 
     let restored = match saved_grade {
         Some(before) if before.points_possible.is_none() => {
-            Some(refresh_old_grade(view, assignment, before, current.as_ref())?)
+            Some(old_grades::refresh(view.store, assignment, before, current.as_ref())?)
         }
 
         // If a change of the grading rules has frozen the grade since, keep it frozen. Undoing a bulk change doesn't
@@ -174,7 +170,7 @@ fn plan_restore(
 /// Returns true if the saved grade was that of a team with a member whom the caller sees. Clearing reaches such grades.
 fn was_shared_with_visible(view: &View<'_>, access: &CourseAccess, saved: &BulkGradeRecord) -> Result<bool> {
     let Some(grade) = &saved.before else { return Ok(false) };
-    if view.store.is_below(levels::V0_5)? || grade.own {
+    if grade.own {
         return Ok(false);
     }
 
@@ -204,10 +200,6 @@ fn refresh(
     saved: GradeRecord,
     current: Option<&GradeRecord>,
 ) -> Result<Option<GradeRecord>> {
-    if view.store.is_below(levels::V0_4)? {
-        return settle::derived(view, course, assignment, saved, Cause::Grader);
-    }
-
     let derived = settle::derived(view, course, assignment, saved.clone(), Cause::Undo)?;
     let falls = derived.as_ref().is_some_and(|it| {
         (it.attempt, it.points_possible) == (saved.attempt, saved.points_possible)
@@ -218,26 +210,4 @@ fn refresh(
     }
 
     Ok(derived)
-}
-
-/// Updates a grade that was saved below feature level 10, to reflect later changes to its quiz or due date.
-fn refresh_old_grade(
-    view: &View<'_>,
-    assignment: &AssignmentRecord,
-    mut before: GradeRecord,
-    current: Option<&GradeRecord>,
-) -> Result<GradeRecord> {
-    if before.automatic && before.attempt > 0 {
-        before = quiz_grade::refreshed_grade(view.store, assignment, before)?;
-    }
-
-    before.points_deducted = lateness::recalculated_deduction(view.store, assignment, &before)?;
-    // Late days may have reduced the late deduction since the bulk change. Keep the smaller of the old and the current
-    // deduction. The smaller deduction must also survive if an earlier bulk change is undone next.
-    if let Some(now) = current.filter(|now| now.given_revision.is_some()) {
-        before.points_deducted = before.points_deducted.min(now.points_deducted);
-        before.given_revision = before.given_revision.or(Some(before.revision));
-    }
-
-    Ok(before)
 }

@@ -15,11 +15,11 @@ use crate::rules::checks::scores;
 use crate::rules::quizzes::adjustment;
 use crate::rules::rubrics::marking;
 use crate::rules::settle::{Cause, batches};
-use crate::rules::{anonymity, audit, counts, deadline_sweep, saved_grades, settle, team_files, usage};
+use crate::rules::{anonymity, audit, counts, saved_grades, settle, team_files, usage};
 use crate::store::phrases::audit_messages;
 use crate::store::prelude::*;
 use crate::store::refusal::Result;
-use crate::store::{Order, Store, StoreExt, StoreResult, levels, phrases, tables};
+use crate::store::{Order, Store, StoreExt, StoreResult, phrases, tables};
 
 /// Applies the plan and returns the id of the new bulk change.
 pub(super) fn apply_plan(tx: &mut Tx<'_, '_>, plan: Plan, reason: &str) -> Result<String> {
@@ -27,9 +27,7 @@ pub(super) fn apply_plan(tx: &mut Tx<'_, '_>, plan: Plan, reason: &str) -> Resul
     let course_id = plan.access.course.id().to_owned();
     let prior_event_count = tx.events.len();
     let grades = count(plan.changes.len() + plan.excuses.len());
-    if tx.is_at_least(levels::DERIVED_GRADES) {
-        queue_recalculation(tx, &plan)?;
-    }
+    queue_recalculation(tx, &plan)?;
 
     kept_curves::write_quiet_changes(tx, &plan, &change_id)?;
     let mut posted_changes = Vec::new();
@@ -60,18 +58,11 @@ pub(super) fn apply_plan(tx: &mut Tx<'_, '_>, plan: Plan, reason: &str) -> Resul
     tx.event(EventKind::Audit, &course_id, "", Audience::Staff);
 
     if let Some(undone) = plan.undoes {
-        if tx.is_below(levels::DERIVED_GRADES) {
-            // The undo may have restored an automatic score for work that is no longer missing.
-            for assignment in &plan.assignments {
-                deadline_sweep::sweep_assignment(tx, assignment, None)?;
-            }
-        }
-
         let undone = BulkChangeRecord { undone_at_ms: Some(tx.now_ms()), ..undone };
         tx.put(tables::BulkChanges, (&course_id, &undone.change_id), &undone);
     }
 
-    let (what, what_words) = phrases::to_stored(plan.description, tx.context.feature_level);
+    let (what, what_words) = phrases::to_stored(plan.description);
     let record = BulkChangeRecord {
         change_id: change_id.clone(),
         at_ms: tx.now_ms(),
@@ -161,7 +152,7 @@ fn write_grade(tx: &mut Tx<'_, '_>, plan: &Plan, change: &Change, change_id: &st
         _ => old_bytes,
     };
 
-    if tx.is_at_least(levels::V0_5) && old_bytes != new_bytes {
+    if old_bytes != new_bytes {
         usage::free_text(tx, assignment.course_id(), None, old_bytes)?;
         usage::add_text(tx, assignment.course_id(), None, new_bytes)?;
     }
@@ -230,20 +221,20 @@ fn complete_record(
         record.given_at_ms = None;
 
         // A frozen curve must stay marked as an adjustment, or a recalculation would take it away.
-        if tx.is_below(levels::V0_4) || planned.frozen.is_none() {
+        if planned.frozen.is_none() {
             record.adjusted_by_user_id.clear();
         }
     }
 
     // A frozen score may have been scaled, so its distance from the rubric's total is no adjustment.
-    let is_held = tx.is_at_least(levels::V0_4) && before.and_then(|it| it.frozen?.rubric_score).is_some();
+    let is_held = before.and_then(|it| it.frozen?.rubric_score).is_some();
     let was_rubric_graded = before.is_some_and(|it| it.by_rubric && it.attempt == planned.attempt);
     if was_rubric_graded && (!planned.by_rubric || is_held) {
         marking::keep_feedback(tx, assignment, planned)?;
     }
 
     record.by_rubric = was_rubric_graded && planned.by_rubric && assignment.rubric && !is_held;
-    record.typed_total = tx.is_at_least(levels::V0_4) && record.by_rubric;
+    record.typed_total = record.by_rubric;
 
     if !planned.automatic {
         record.member_user_ids =
@@ -260,9 +251,7 @@ fn store(
     mut grade: GradeRecord,
     cause: Cause,
 ) -> Result<GradeRecord> {
-    if tx.is_at_least(levels::DERIVED_GRADES) {
-        mark_as_derived(&*tx.store, assignment, change, &mut grade)?;
-    }
+    mark_as_derived(&*tx.store, assignment, change, &mut grade)?;
 
     let counted = effective_attempt::attempt(&*tx.store, assignment.id(), &change.user_id)?;
     let is_complete = marking::adjust_to_grade(tx, assignment, &grade)?;
@@ -312,8 +301,7 @@ fn queue_recalculation(tx: &mut Tx<'_, '_>, plan: &Plan) -> StoreResult<()> {
     for change in &plan.changes {
         let assignment = &plan.assignments[change.assignment];
         let cell = Row::read(&*tx.store, assignment.course_id(), &change.user_id)?.cell(assignment.number);
-        let may_thaw = cell.frozen && tx.is_at_least(levels::V0_4);
-        if is_undo || may_thaw || is_retake(assignment) || cell.late || cell.wants_late_days {
+        if is_undo || cell.frozen || is_retake(assignment) || cell.late || cell.wants_late_days {
             students.insert(change.user_id.clone());
         }
     }
@@ -330,14 +318,13 @@ fn queue_recalculation(tx: &mut Tx<'_, '_>, plan: &Plan) -> StoreResult<()> {
 
     // An undo also takes back the late days that the change passed on to other work. If it removes the grade of a
     // retake, the refund can go to any work.
-    let restores_units = is_undo && tx.is_at_least(levels::V0_4);
-    if restores_units && plan.assignments.iter().any(is_retake) {
+    if is_undo && plan.assignments.iter().any(is_retake) {
         settle::late_rules_changed(tx, plan.access.course.id(), Some(&students))?;
     }
 
     let job = ScheduledRecalculation {
         assignment_ids,
-        lower: restores_units,
+        lower: is_undo,
         scores_only: !is_undo,
         ..batches::job(plan.access.course.id())
     };

@@ -60,8 +60,7 @@ fn finish_upload(tx: &mut Tx<'_, '_>, assignment: &AssignmentRecord, row: &v1::S
     }
     let session = uploads::course_session(tx, assignment.course_id(), &row.upload_id)?;
 
-    // Ignore the `executable` flag. Below feature level 10, the upload session doesn't store the flag, and older nodes
-    // can't read it from the request.
+    // The `executable` flag means nothing for feedback, so a difference in it is no reason to refuse.
     let without_mode = |file: &FileDeclaration| FileDeclaration { executable: false, ..file.clone() };
     let uploaded = session.files.iter().map(without_mode);
     let declared = row.files.iter().map(without_mode);

@@ -21,7 +21,7 @@ use crate::rules::{preview, settle, team_files};
 use crate::store::phrases::because;
 use crate::store::prelude::*;
 use crate::store::refusal::{Failure, Refusal, Result, bad_row, refuse};
-use crate::store::{StoreExt, levels, limits, tables, validate};
+use crate::store::{StoreExt, limits, tables, validate};
 
 pub(crate) use files::{is_visible_to_staff, is_visible_to_student};
 
@@ -142,7 +142,7 @@ impl Batch<'_> {
         let feedback = row.feedback.as_deref().unwrap_or(current_feedback);
 
         let keeps_score = match stored {
-            Some(stored) => repeats_score(tx, row, stored)?,
+            Some(stored) => repeats_score(row, stored),
             None => false,
         };
         let keeps_feedback = stored.is_some_and(|stored| stored.feedback == feedback);
@@ -166,10 +166,7 @@ impl Batch<'_> {
             only_this_student: tx.store.contains(tables::TeamAssignments, assignment.id())?,
             keep_curve: self.keep_curve,
         };
-        let mut after = if tx.is_at_least(levels::V0_4)
-            && keeps_score
-            && let Some(stored) = stored
-        {
+        let mut after = if keeps_score && let Some(stored) = stored {
             Some(self.save_feedback_only(tx, &student, &request, stored)?)
         } else {
             self.save_grade(tx, student.user_id(), &request, stored)?
@@ -240,17 +237,13 @@ impl Batch<'_> {
 }
 
 /// Returns true if `row` leaves the stored score as it is.
-fn repeats_score(tx: &Tx<'_, '_>, row: &v1::StudentFeedback, stored: &GradeRecord) -> Result<bool> {
+fn repeats_score(row: &v1::StudentFeedback, stored: &GradeRecord) -> bool {
     // A downloaded folder has each score with its curves, so an unedited row must not get them again.
     let score = row.score.unwrap_or(stored.entered_score);
     let typed = TypedScore { score, attempt: row.attempt, keep_curve: false };
-    let is_repeated = typed.repeats(&*tx.store, stored)?;
+    let is_repeated = typed.repeats(stored);
 
-    // Up to release 0.3, any row turned an automatic score into a typed one.
-    if tx.is_below(levels::V0_4) {
-        return Ok(is_repeated && !stored.automatic);
-    }
-    Ok(is_repeated || row.score.is_none())
+    is_repeated || row.score.is_none()
 }
 
 /// Makes a student's new grade the team's grade, unless a teammate has another score. Returns true if it did.

@@ -54,7 +54,6 @@ fn preview_matches_saved_result() {
     assert!(again.changes.iter().all(|change| !change.changed), "repeating the request changes nothing: {again:?}");
 }
 
-/// Below feature level 10, an upload session doesn't store whether its files are executable.
 #[test]
 fn file_mode_need_not_match_upload() {
     let mut class = class();

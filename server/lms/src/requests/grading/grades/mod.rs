@@ -24,7 +24,6 @@ use crate::access::actor::Role;
 use crate::access::context::Tx;
 use crate::records::{anonymous, grade, late_terms};
 use crate::rules::team_grades::TeamGrade;
-use crate::store::levels;
 use crate::store::prelude::*;
 use crate::store::refusal::Result;
 
@@ -59,10 +58,7 @@ pub(crate) fn set_grade_with_reason(
     let mut response = v1::SetGradeResponse { grade: Some(grade), ..v1::SetGradeResponse::default() };
     for teammate in &saved.teammates {
         response.also.push(anonymous::person(&tx.view(), &assignment, teammate.user_id())?);
-        // Responses are stored in the replicated state, so leave out this field for as long as older nodes do.
-        if tx.is_at_least(levels::DERIVED_GRADES) {
-            response.also_scores.push(grade::score(teammate));
-        }
+        response.also_scores.push(grade::score(teammate));
     }
     Ok(response)
 }

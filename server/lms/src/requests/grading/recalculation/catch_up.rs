@@ -19,7 +19,7 @@ use crate::rules::settle::batches::{self, Consent};
 use crate::rules::{deadline_sweep, preview};
 use crate::store::prelude::*;
 use crate::store::refusal::{Failure, Result};
-use crate::store::{Order, levels, tables};
+use crate::store::{Order, tables};
 
 /// The most work that one command takes over, in the units of scheduled jobs. It is about 1,000 grades, because
 /// submissions wait meanwhile. What remains goes on in batches, and freezes a grade when in doubt.
@@ -83,10 +83,6 @@ pub(crate) fn before_preview<T>(
 
 /// Runs the course's pending jobs, up to [`MAX_WORK`].
 fn run_jobs(tx: &mut Tx<'_, '_>, course: &str, purpose: Purpose) -> Result<()> {
-    if tx.is_below(levels::V0_4) {
-        return Ok(());
-    }
-
     let access = match tx.course(course, Role::Staff) {
         Ok(access) => access,
         // The command's handler decides whether to refuse.

@@ -181,7 +181,7 @@ impl Column {
         }
 
         let Some(grade) = grade::grade(store, self.assignment.id(), user_id)? else { return Ok(false) };
-        Ok(grade::is_typed(store, &self.assignment, &grade)?)
+        Ok(grade::is_typed(&self.assignment, &grade))
     }
 
     /// Returns whether a score rises or falls. If the work becomes missing, the score counts as falling.

@@ -8,18 +8,13 @@ use crate::access::context::View;
 use crate::records::gradebook_rows::Row;
 use crate::records::{anonymous, assignment, submission};
 use crate::rules::settle;
-use crate::store::levels;
-use crate::store::phrases::because;
 use crate::store::prelude::*;
-use crate::store::refusal::{Result, refuse};
+use crate::store::refusal::Result;
 
 /// Explains a student's scores. Students get only their own posted scores. While an assignment is graded anonymously,
 /// staff must specify the assignment and identify the student by anonymous number.
 pub fn explain_scores(view: &View<'_>, request: &v1::ExplainScoresRequest) -> Result<v1::ExplainScoresResponse> {
     let access = CourseAccess::open_own(view.store, view.actor, &request.course)?;
-    if view.store.is_below(levels::DERIVED_GRADES)? {
-        return refuse(because::no_preview_yet());
-    }
 
     let Subject { user_id, assignments } = Subject::of(view, &access, request)?;
     let row = Row::read(view.store, access.course.id(), &user_id)?;

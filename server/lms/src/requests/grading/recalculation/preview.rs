@@ -32,7 +32,7 @@ use crate::store::phrases::because;
 use crate::store::prelude::*;
 use crate::store::refusal::{Result, refuse};
 use crate::store::tables::{self, Table};
-use crate::store::{Order, decode, levels};
+use crate::store::{Order, decode};
 
 /// The number of enrolments per page. Callers can't choose it: with a very small page, the counts of changed scores
 /// would reveal whose anonymously graded score changed.
@@ -73,9 +73,6 @@ pub fn preview_rule_changes(
 fn preview_page(view: &View<'_>, request: &v1::PreviewRuleChangesRequest) -> Result<v1::PreviewRuleChangesResponse> {
     let access = CourseAccess::open(view.store, view.actor, &request.course)?;
     access.require_staff()?;
-    if view.store.is_below(levels::DERIVED_GRADES)? {
-        return refuse(because::no_preview_yet());
-    }
     if request.changes.len() > MAX_CHANGES {
         return refuse(because::too_many_rule_changes(&MAX_CHANGES));
     }

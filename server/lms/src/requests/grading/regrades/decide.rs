@@ -8,13 +8,13 @@ use super::new_score::{self, NewScore};
 use super::{affected_students, assignee, granted, is_active, put_open};
 use crate::access::actor::{CourseAccess, Role};
 use crate::access::context::{Tx, View};
-use crate::records::{assignment, curves, grade};
+use crate::records::{assignment, grade};
 use crate::requests::messages::threads;
 use crate::rules::audit;
 use crate::store::phrases::{audit_messages, because, names};
 use crate::store::prelude::*;
 use crate::store::refusal::{Result, refuse};
-use crate::store::{levels, lookup, tables};
+use crate::store::{lookup, tables};
 
 /// Grants or denies a regrade request. Only the assignee or an instructor can decide.
 ///
@@ -29,7 +29,6 @@ pub(crate) fn decide_regrade(
     threads::check_message(&request.body)?;
     let assignment = assignment::open(&*tx.store, &access, &thread.assignment_id)?;
 
-    let before = grade::grade(&*tx.store, assignment.id(), thread.author_user_id())?;
     if let Some(score) = NewScore::of(request)? {
         new_score::set(tx, &access, &assignment, &thread, score, request)?;
     }
@@ -40,22 +39,9 @@ pub(crate) fn decide_regrade(
         return refuse(because::same_score(&points::format(score_after)));
     }
 
-    // In release 0.5, a typed score always dropped the curves, so even a higher raw score could lower the grade.
-    if tx.is_below(levels::V0_6)
-        && let Some(before) = &before
-        && curves::added_points(before) > 0
-        && request.entered_score.is_some_and(|raw_score| raw_score >= curves::raw_score(before))
-        && score_after < grade::score(before)
-    {
-        return refuse(because::regrade_loses_curve(
-            &points::format(grade::score(before)),
-            &points::format(score_after),
-        ));
-    }
-
     let outcome = if request.grant { RegradeOutcome::Granted } else { RegradeOutcome::Denied };
     resolve(tx, &mut thread, outcome, score_after)?;
-    if request.grant && tx.is_at_least(levels::REGRADED_RAW_SCORES) {
+    if request.grant {
         granted::record_raw_scores(&*tx.store, &assignment, &mut thread)?;
     }
 

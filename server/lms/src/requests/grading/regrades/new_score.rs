@@ -10,13 +10,9 @@ use crate::requests::grading::grades;
 use crate::rules::quizzes::adjustment;
 use crate::rules::settle::{self, Cause};
 use crate::rules::team_grades::{self, TeamGrade};
-use crate::store::levels;
 use crate::store::phrases::{audit_messages, because};
 use crate::store::prelude::*;
 use crate::store::refusal::{Result, refuse};
-
-/// A score so high that no floor limits its late deduction.
-const ABOVE_ANY_FLOOR: i64 = i64::MAX / 2;
 
 /// The score in a decision.
 #[derive(Clone, Copy)]
@@ -81,16 +77,15 @@ pub(super) fn set(
     };
 
     let replaces_curves = matches!(new_score, NewScore::Net(_));
-    if tx.is_at_least(levels::V0_6) && !replaces_curves {
+    if !replaces_curves {
         request.keep_curve |= needs_curves(tx, &access.course, assignment, thread, &grade, &request)?;
     }
 
-    if tx.is_at_least(levels::DERIVED_GRADES)
-        && !grade.own
+    if !grade.own
         && let NewScore::Net(net) = new_score
     {
         let student = anonymous::student_by_name(&tx.view(), access, assignment, &request.user)?;
-        let limit = Some(teammate_limit(tx, assignment, net));
+        let limit = Some(teammate_limit(assignment, net));
         let team_grade =
             TeamGrade { access, assignment, request: &request, reason: Some(&reason), limit, replaces_curves };
         team_grade.set(tx, &student)?;
@@ -98,9 +93,7 @@ pub(super) fn set(
         grades::set_grade_with_reason(tx, &request, Some(&reason), replaces_curves)?;
     }
 
-    if tx.is_at_least(levels::V0_7) {
-        adjustment::absorb_typed_total(tx, assignment, thread.author_user_id())?;
-    }
+    adjustment::absorb_typed_total(tx, assignment, thread.author_user_id())?;
     Ok(())
 }
 
@@ -130,11 +123,7 @@ fn needs_curves(
 ///
 /// The raw score was raised to make up for the requester's deduction. That must not become extra credit for a teammate
 /// with a smaller deduction.
-fn teammate_limit(tx: &Tx<'_, '_>, assignment: &AssignmentRecord, net: i64) -> i64 {
-    // Release 0.3 gave no teammate more than the requester.
-    if tx.is_below(levels::V0_4) {
-        return net.max(0);
-    }
+fn teammate_limit(assignment: &AssignmentRecord, net: i64) -> i64 {
     net.max(assignment::points_possible(assignment))
 }
 
@@ -147,17 +136,5 @@ fn raw_score_for(
     net: i64,
 ) -> Result<Option<i64>> {
     grade::check_score(assignment, net)?;
-    if tx.is_at_least(levels::DERIVED_GRADES) {
-        return settle::score_before_deduction(&tx.view(), course, assignment, grade, net);
-    }
-
-    // Scores at or below the policy's floor have no deduction. Any other score needs the full deduction added.
-    let deduction =
-        |raw| grade::late_deduction(&*tx.store, assignment, grade.user_id(), grade.attempt, grade.late_waived, raw);
-    let raw = if deduction(net)? == 0 { net } else { net + deduction(ABOVE_ANY_FLOOR)? };
-
-    if raw > grade::max_score(assignment) {
-        return Ok(None);
-    }
-    Ok(Some(raw))
+    settle::score_before_deduction(&tx.view(), course, assignment, grade, net)
 }

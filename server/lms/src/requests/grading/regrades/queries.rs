@@ -12,7 +12,7 @@ use crate::requests::messages::threads;
 use crate::store::paging::{self, PageRequest};
 use crate::store::prelude::*;
 use crate::store::refusal::Result;
-use crate::store::{Order, StoreExt, levels, lookup, tables};
+use crate::store::{Order, StoreExt, lookup, tables};
 
 /// The maximum number of open requests to count per course.
 const MAX_COUNTED: usize = 1_000;
@@ -108,14 +108,10 @@ pub(crate) fn to_proto(view: &View<'_>, access: &CourseAccess, thread: &ThreadRe
         if is_resolved {
             proto.score_after = Some(member.score_after);
         }
-        if view.store.is_at_least(levels::DERIVED_GRADES)?
-            && let Some(grade) = &grade
-        {
+        if let Some(grade) = &grade {
             proto.entered_score = Some(grade::score(grade) + grade.points_deducted);
             proto.points_deducted = grade.points_deducted;
-            if view.store.is_at_least(levels::V0_6)? {
-                proto.curve_points = curves::added_points(grade);
-            }
+            proto.curve_points = curves::added_points(grade);
         }
     }
 

@@ -10,7 +10,6 @@ use crate::fixture::{Class, HOUR_MS, RunResult, cs101, on};
 use crate::fixture_files::declare;
 use crate::requests::checks::fixture::{CheckFixture, report_of, test};
 use crate::requests::coursework::files;
-use crate::store::levels;
 use crate::store::prelude::*;
 use crate::store::tables::Table;
 
@@ -133,7 +132,7 @@ fn answer(class: &mut Class, name: &str, text: &str) -> RunResult<v1::SetTestAns
 }
 
 #[test]
-fn each_write_needs_its_role_and_level() {
+fn each_write_needs_its_role() {
     let closes_at_ms = class_in_line().world.now_ms + HOUR_MS;
     let answer =
         v1::SetTestAnswerRequest { test: "a".into(), text: "b".into(), always_visible: Some(true), ..on("hw") };
@@ -158,7 +157,6 @@ fn each_write_needs_its_role_and_level() {
         };
         let callers = ["ada", "dee", "eve", "tom", "ines", "root"].into_iter();
         assert_eq!(callers.filter(succeeds).collect::<Vec<_>>(), allowed, "{body:?}");
-        assert_eq!(levels::required_level(&body), levels::HELP_QUEUE);
     }
 }
 

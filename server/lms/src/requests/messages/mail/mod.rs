@@ -17,7 +17,7 @@ use crate::store::phrases::because;
 use crate::store::prelude::*;
 use crate::store::refusal::{Result, refuse};
 use crate::store::tables::{self, Table};
-use crate::store::{Order, Store, StoreExt, StoreResult, decode, levels, lookup};
+use crate::store::{Order, Store, StoreExt, StoreResult, decode, lookup};
 
 pub use emails::{Email, MailTask, Request, Topic, emails, reminders, tasks};
 
@@ -27,16 +27,14 @@ pub(crate) fn set_mail_settings(
     request: &v1::SetMailSettingsRequest,
 ) -> Result<v1::SetMailSettingsResponse> {
     let user_id = tx.actor.user()?.id().to_owned();
-    let knows_all_kinds = tx.is_at_least(levels::MORE_MAIL);
-    let known: &[MailKind] = if knows_all_kinds { &mail::KINDS } else { &mail::LEVEL_9_KINDS };
-    if request.kinds().any(|kind| kind == MailKind::Unspecified) || request.kinds.len() > known.len() {
+    if request.kinds().any(|kind| kind == MailKind::Unspecified) || request.kinds.len() > mail::KINDS.len() {
         return refuse(because::no_such_mail());
     }
     let before = mail::person(&*tx.store, &user_id)?;
     let is_named = |kind: MailKind| request.kinds.is_empty() || request.kinds().any(|named| named == kind);
     let is_off = |kind: &MailKind| if is_named(*kind) { request.off } else { mail::is_off(&before, *kind) };
-    let off = known.iter().copied().filter(is_off).map(Into::into).collect();
-    let mut person = MailPersonRecord { off, knows_all_kinds, ..before };
+    let off = mail::KINDS.into_iter().filter(is_off).map(Into::into).collect();
+    let mut person = MailPersonRecord { off, ..before };
     if !request.off {
         // Turning mail on also retries an address that the mail server refused.
         person.refused_address.clear();
@@ -106,12 +104,8 @@ pub(crate) fn reset_refused_addresses(
     let mut count = 0;
     for (key, person) in tx.store.records(tables::MailPeople, &*prefix, None, Order::Ascending, usize::MAX)? {
         if !person.refused_address.is_empty() {
-            let MailPersonRecord { off, knows_all_kinds, .. } = person;
-            tx.put(
-                tables::MailPeople,
-                tables::MailPeople.parts(&key),
-                &MailPersonRecord { off, knows_all_kinds, ..MailPersonRecord::default() },
-            );
+            let cleared = MailPersonRecord { off: person.off, ..MailPersonRecord::default() };
+            tx.put(tables::MailPeople, tables::MailPeople.parts(&key), &cleared);
             count += 1;
         }
     }

@@ -287,23 +287,6 @@ fn late_work_is_mailed_to_instructor_then_student() {
     assert_eq!(topics(&class), ["ada Decided(LateWork)"]);
 }
 
-/// A user who ran `mail off` before the upgrade wanted no mail at all.
-#[test]
-fn old_opt_out_covers_new_kinds() {
-    let mut class = class();
-    let off = mail::LEVEL_9_KINDS.map(Into::into).into();
-    class.put(
-        Table::MailPeople,
-        tables::MailPeople.key(UserId::new(&class.ada)),
-        &MailPersonRecord { off, ..MailPersonRecord::default() },
-    );
-    announce(&mut class);
-    assert_eq!(topics(&class), ["bob Announcement"]);
-    let on = v1::SetMailSettingsRequest { kinds: vec![MailKind::Announcement.into()], off: false };
-    let set = class.send("ada", on).unwrap();
-    assert_eq!((set.settings.unwrap().off.len(), topics(&class).len()), (7, 2));
-}
-
 #[test]
 fn admin_resets_refused_addresses() {
     let mut class = class();

@@ -9,7 +9,7 @@ use crate::requests::course::search::{self, DocumentId};
 use crate::requests::grading::regrades;
 use crate::store::prelude::*;
 use crate::store::refusal::Result;
-use crate::store::{Order, StoreExt, StoreResult, levels, tables};
+use crate::store::{Order, StoreExt, StoreResult, tables};
 
 /// How many of a thread's latest messages are searched for a question or answer to send an email about.
 const MAX_MESSAGES_SEARCHED: usize = 20;
@@ -23,9 +23,6 @@ pub(super) fn emails(ctx: &TaskContext<'_>, thread_id: &str) -> Result<Batch> {
     let thread = ctx.store.get(tables::Threads, (course_id, number))?.unwrap_or_default();
     let rows = ctx.store.records(tables::ThreadMessages, thread_id, None, Order::Descending, MAX_MESSAGES_SEARCHED)?;
     let messages: Vec<ThreadMessageRecord> = rows.into_iter().map(|(_, message)| message).collect();
-    if ctx.store.is_below(levels::MORE_MAIL)? {
-        return Ok((answer_email(ctx, &thread, &messages)?.into_iter().collect(), None));
-    }
     let (mut emails, next) = staff_emails(ctx, &thread, &messages)?;
     if next.is_none() {
         let decided = thread.regrade.as_ref().filter(|regrade| is_decided(regrade));

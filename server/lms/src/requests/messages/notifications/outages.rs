@@ -9,13 +9,12 @@ use crate::access::context::View;
 use crate::records::dates::{self, OUTAGE_CREDIT_MS};
 use crate::records::{assignment, extension, timed};
 use crate::requests::deadlines::outages::touched::{self, TouchedDates};
-use crate::store::levels;
 use crate::store::prelude::*;
 use crate::store::refusal::Result;
 
 /// Returns a notification for each period after which the caller, as an instructor, could extend dates.
 pub(super) fn for_instructor(view: &View<'_>, access: &CourseAccess) -> Result<Vec<Notification>> {
-    if view.store.is_below(levels::OUTAGE_NOTICES)? || !access.is_instructor() || access.require_open().is_err() {
+    if !access.is_instructor() || access.require_open().is_err() {
         return Ok(Vec::new());
     }
 
@@ -29,7 +28,6 @@ fn notification(access: &CourseAccess, touched: &TouchedDates) -> Notification {
     Notification {
         id: format!("{}-{}-{}", id_prefix(NotificationKind::Outage), access.course.course_id, outage.started_at_ms),
         kind: NotificationKind::Outage.into(),
-        // Apps before release 0.8 don't know this kind. They show only the title, and open the assignment.
         title: format!("{cause}: {}", assignment::title(&touched.first)),
         at_ms: outage.ended_at_ms,
         count: touched.count,
@@ -44,9 +42,6 @@ pub(super) fn for_student(
     access: &CourseAccess,
     assignment: &AssignmentRecord,
 ) -> Result<Option<Notification>> {
-    if view.store.is_below(levels::OUTAGE_NOTICES)? {
-        return Ok(None);
-    }
     let Some(since_ms) = fresh::since_ms(view, access) else { return Ok(None) };
 
     let user_id = view.actor.user_id();

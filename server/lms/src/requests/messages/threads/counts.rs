@@ -112,7 +112,7 @@ pub(crate) fn counts_listing(
         }
         counts.open_threads += u32::from(waits_for_staff(thread));
         let last_read = match marks.first() {
-            _ if is_others_chat(view, thread)? => thread.message_count,
+            _ if is_others_chat(view, thread) => thread.message_count,
             Some((number, mark)) if *number == thread.number => *mark,
             _ => 0,
         };

@@ -19,7 +19,7 @@ use crate::store::memo::{self, Memo};
 use crate::store::phrases::because;
 use crate::store::prelude::*;
 use crate::store::refusal::{Result, refuse};
-use crate::store::{Store, StoreExt, levels, lookup, tables};
+use crate::store::{Store, StoreExt, lookup, tables};
 
 /// What exams hide from one caller in one course. They hide nothing from its staff.
 #[derive(Default)]
@@ -35,10 +35,6 @@ pub(super) struct ExamGuard {
 impl ExamGuard {
     /// Reads the guard for all threads of a course.
     pub(super) fn for_course(view: &View<'_>, access: &CourseAccess) -> Result<Self> {
-        if view.store.is_below(levels::V0_6)? {
-            return Ok(Self::default());
-        }
-
         let course_id = access.course.id();
         let known = memo::remember(view.store, course_id.as_bytes(), |_| true, |it| CourseExams::read(it, course_id))?;
         Self::new(view, access, &known.0)
@@ -46,10 +42,6 @@ impl ExamGuard {
 
     /// Reads the guard for one thread, without reading the course's other assignments.
     pub(super) fn for_thread(view: &View<'_>, access: &CourseAccess, thread: &ThreadRecord) -> Result<Self> {
-        if view.store.is_below(levels::V0_6)? {
-            return Ok(Self::default());
-        }
-
         let mut exam = None;
         if thread.visibility() == ThreadVisibility::Course
             && !thread.assignment_id.is_empty()
@@ -188,7 +180,7 @@ pub(super) fn check_question(
     request: &v1::CreateThreadRequest,
 ) -> Result<String> {
     let user_id = tx.actor.user_id();
-    if tx.is_below(levels::V0_6) || access.is_staff() || request.asked_of() == AskedOf::Tutor {
+    if access.is_staff() || request.asked_of() == AskedOf::Tutor {
         exams::require_no_running_exam(&*tx.store, user_id)?;
         return Ok(request.assignment.clone());
     }
@@ -207,7 +199,7 @@ pub(super) fn check_question(
 
 /// Refuses a reply during the caller's exam, unless an [`ExamGuard`] already limits the threads that they can open.
 pub(super) fn check_reply(tx: &Tx<'_, '_>, access: &CourseAccess) -> Result<()> {
-    if tx.is_below(levels::V0_6) || access.is_staff() {
+    if access.is_staff() {
         exams::require_no_running_exam(&*tx.store, tx.actor.user_id())?;
     }
     Ok(())

@@ -44,7 +44,7 @@ use crate::store::phrases::because;
 use crate::store::prelude::*;
 use crate::store::refusal::{Result, refuse};
 use crate::store::tables;
-use crate::store::{Order, Store, StoreExt, StoreResult, levels, limits, lookup, validate};
+use crate::store::{Order, Store, StoreExt, StoreResult, limits, lookup, validate};
 
 pub(crate) use counts::{counts, counts_listing};
 pub use difficulties::get_difficulties;
@@ -352,14 +352,14 @@ fn set_read(tx: &mut Tx<'_, '_>, thread: &ThreadRecord, through: u32) {
 
 /// Returns the number of the last message that counts as read by the caller.
 fn last_read(view: &View<'_>, thread: &ThreadRecord) -> Result<u32> {
-    if is_others_chat(view, thread)? { Ok(thread.message_count) } else { read_mark(view, thread) }
+    if is_others_chat(view, thread) { Ok(thread.message_count) } else { read_mark(view, thread) }
 }
 
 /// Returns true for somebody else's chat with the tutor. It counts as read until the student asks for a person or an
 /// answer needs approval.
-fn is_others_chat(view: &View<'_>, thread: &ThreadRecord) -> StoreResult<bool> {
+fn is_others_chat(view: &View<'_>, thread: &ThreadRecord) -> bool {
     let is_chat = thread.asked_of() == AskedOf::Tutor && !waits_for_staff(thread);
-    Ok(is_chat && !is_asker(thread, view.actor.user_id()) && view.store.is_at_least(levels::TUTOR_CHAT)?)
+    is_chat && !is_asker(thread, view.actor.user_id())
 }
 
 fn read_mark(view: &View<'_>, thread: &ThreadRecord) -> Result<u32> {

@@ -32,7 +32,7 @@ use crate::store::phrases::{Value, audit_messages, because};
 use crate::store::prelude::*;
 use crate::store::refusal::{Result, refuse};
 use crate::store::tables::{self, Table};
-use crate::store::{Order, Store, StoreError, StoreExt, decode, levels, limits, lookup, validate};
+use crate::store::{Order, Store, StoreError, StoreExt, decode, limits, lookup, validate};
 
 /// Enrols a user in a course, or re-enrols a user who has left it.
 pub(crate) fn enroll(tx: &mut Tx<'_, '_>, request: &EnrollRequest) -> Result<EnrollResponse> {
@@ -152,7 +152,7 @@ pub(crate) fn write(
     if before.is_some_and(|before| before.extra_time_percent != after.extra_time_percent) {
         on_extra_time_changed(tx, after.course_id(), &student)?;
     }
-    if before.is_some_and(|before| enrollment::leaves_or_returns(before, after, tx.context.feature_level)) {
+    if before.is_some_and(|before| enrollment::leaves_or_returns(before, after)) {
         on_membership_changed(tx, after.course_id(), &student)?;
     }
     Ok(())
@@ -234,11 +234,9 @@ pub(crate) fn write_record(
         table: Table::Courses,
         problem: format!("no course {} for an enrolment", after.course_id),
     })?;
-    let tracked = if tx.is_at_least(levels::V0_4) { before } else { None };
     let after = &EnrollmentRecord {
-        back_at_ms: returned_at_ms(tx, before, after),
         former_sections: former_sections(tx, &course, before, after),
-        absences: tracked.map(|before| absence::after_change(before, after, tx.now_ms())).unwrap_or_default(),
+        absences: before.map(|before| absence::after_change(before, after, tx.now_ms())).unwrap_or_default(),
         ..after.clone()
     };
     match (before.is_some_and(enrollment::is_current_student), enrollment::is_current_student(after)) {
@@ -265,9 +263,9 @@ fn former_sections(
     const KEPT: usize = 8;
     let Some(before) = before else { return Vec::new() };
     let mut changes = before.former_sections.clone();
-    let has_history = tx.is_at_least(levels::V0_4) && before.r#type() == EnrollmentType::Student;
+    let has_history = before.r#type() == EnrollmentType::Student;
     let is_moved = (has_history || enrollment::is_current_student(before)) && sections_differ(before, after);
-    if is_moved && tx.is_at_least(levels::DERIVED_GRADES) {
+    if is_moved {
         let section_ids = [&before.section_id].into_iter().chain(&before.more_section_ids).cloned().collect();
         // Placing a student in their first section, or in one more, completes the roster and is not a move.
         let is_left = |id: &String| *id != course.default_section_id && !sections::contains(after, id);
@@ -275,13 +273,6 @@ fn former_sections(
         changes.push(FormerSectionsRecord { section_ids, until_ms: tx.now_ms(), keeps_dates });
     }
     changes.split_off(changes.len().saturating_sub(KEPT))
-}
-
-/// Returns when the user last returned to being a student, after having left the course or held another role.
-fn returned_at_ms(tx: &Tx<'_, '_>, before: Option<&EnrollmentRecord>, after: &EnrollmentRecord) -> Option<i64> {
-    let was_not_student = before.is_some_and(|before| !enrollment::is_current_student(before));
-    let is_returning = was_not_student && enrollment::is_current_student(after);
-    if is_returning { Some(tx.now_ms()) } else { before.and_then(|before| before.back_at_ms) }
 }
 
 fn write_audit(

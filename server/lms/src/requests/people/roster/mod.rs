@@ -32,7 +32,7 @@ use crate::rules::unknown_fields;
 use crate::store::phrases::{Value, audit_messages, rows};
 use crate::store::prelude::*;
 use crate::store::refusal::{Result, bad_row};
-use crate::store::{Store, levels, phrases, tables};
+use crate::store::{Store, phrases, tables};
 
 /// The file name to show in messages.
 const FILE: &str = "enrollments.csv";
@@ -53,8 +53,9 @@ const NON_PARTIAL_COLUMNS: usize = COLUMNS.len() - 1;
 /// Creates an account in the invited state for each new person in `users.csv`.
 pub(crate) fn import_users(tx: &mut Tx<'_, '_>, request: &ImportUsersRequest) -> Result<ImportUsersResponse> {
     let people = plan_users(tx.store, &tx.actor, request)?;
-    let rows = sis::response_rows(tx, people.rows());
-    let response = people.response(rows);
+    // The outcome holds the rows, and the node that answers renders them.
+    tx.rows = people.rows();
+    let response = people.response(Vec::new());
     if request.preview {
         return Ok(response);
     }
@@ -79,9 +80,8 @@ pub fn preview_users(view: &View<'_>, request: &ImportUsersRequest) -> Result<Im
 
 fn plan_users(store: &dyn Store, actor: &Actor, request: &ImportUsersRequest) -> Result<PlannedUsers> {
     actor.require_admin()?;
-    let partial = request.partial && store.is_at_least(levels::SECTIONS)?;
-    let people = sis_users::plan(store, &request.csv, partial)?;
-    if !partial && !people.problems.is_empty() {
+    let people = sis_users::plan(store, &request.csv, request.partial)?;
+    if !request.partial && !people.problems.is_empty() {
         return Err(sis::bad_rows(people.problems).into());
     }
     Ok(people)
@@ -106,8 +106,9 @@ fn count(rows: usize) -> u32 {
 /// Enrols people in a course, and invites those who have no account yet.
 pub(crate) fn import_roster(tx: &mut Tx<'_, '_>, request: &ImportRosterRequest) -> Result<ImportRosterResponse> {
     let plan = plan_roster(tx.store, &tx.actor, request)?;
-    let rows = sis::response_rows(tx, plan.rows());
-    let response = plan.response(rows);
+    // The outcome holds the rows, and the node that answers renders them.
+    tx.rows = plan.rows();
+    let response = plan.response(Vec::new());
     if request.preview {
         return Ok(response);
     }
@@ -260,21 +261,20 @@ fn plan_roster(store: &dyn Store, actor: &Actor, request: &ImportRosterRequest) 
     let access = CourseAccess::open(store, actor, &request.course)?;
     access.require_instructor()?;
     access.require_open()?;
-    let partial = request.partial && store.is_at_least(levels::SECTIONS)?;
     let mut people = match &request.users_csv[..] {
         [] => PlannedUsers::default(),
-        users => sis_users::plan(store, users, partial)?,
+        users => sis_users::plan(store, users, request.partial)?,
     };
     sis_users::check_second_account(store, &mut people, request.by_hand)?;
 
-    let columns = if partial { COLUMNS } else { &COLUMNS[..NON_PARTIAL_COLUMNS] };
+    let columns = if request.partial { COLUMNS } else { &COLUMNS[..NON_PARTIAL_COLUMNS] };
     let sheet = sis::import(&FILE, &request.enrollments_csv, columns)?;
     let id_column = if sheet.missing.contains(&"user_login_id") { "user_id" } else { "user_login_id" };
     sheet.require(&FILE, &[id_column, "role"])?;
     // A partial import reports bad `users.csv` rows in its results for that file, so don't repeat those problems here.
-    let user_problems = people.problems.iter().filter(|_| !partial).cloned();
+    let user_problems = people.problems.iter().filter(|_| !request.partial).cloned();
     let mut problems: Vec<RowProblem> = user_problems.map(|it| with_file_name(sis_users::FILE, it)).collect();
-    let mut planner = Planner::new(store, &access.course, &people, partial)?;
+    let mut planner = Planner::new(store, &access.course, &people, request.partial)?;
     let mut members = Vec::with_capacity(sheet.rows.len());
     for row in &sheet.rows {
         let mut row_problems: Vec<Words> = row.problem.iter().cloned().collect();
@@ -287,7 +287,7 @@ fn plan_roster(store: &dyn Store, actor: &Actor, request: &ImportRosterRequest) 
             problems.push(with_file_name(FILE, bad_row(row.line, subject, phrases::joined("; ", row_problems))));
         }
     }
-    if partial {
+    if request.partial {
         planner.merge_rows(&mut members);
     } else {
         skip_outdated_rows(&mut members);
@@ -295,7 +295,7 @@ fn plan_roster(store: &dyn Store, actor: &Actor, request: &ImportRosterRequest) 
     let instructor_problems = last_instructor_problems(store, &access.course, &members)?;
     members.retain(|member| !instructor_problems.iter().any(|row| row.line == member.line));
     problems.extend(instructor_problems);
-    if !partial && !problems.is_empty() {
+    if !request.partial && !problems.is_empty() {
         return Err(sis::bad_rows(problems).into());
     }
     planner.check_section_limit(&members)?;
@@ -329,8 +329,7 @@ fn with_file_name(file: &str, problem: RowProblem) -> RowProblem {
 /// instructor.
 fn last_instructor_problems(store: &dyn Store, course: &CourseRecord, members: &[Member]) -> Result<Vec<RowProblem>> {
     // A person can have several rows, of which all but one are skipped. A skipped row changes nothing.
-    let counts_skipped_rows = store.is_below(levels::LAST_INSTRUCTOR)?;
-    let members = members.iter().filter(|member| counts_skipped_rows || member.action != ImportAction::Unchanged);
+    let members = members.iter().filter(|member| member.action != ImportAction::Unchanged);
     let teaches_after =
         |member: &Member| member.kind == EnrollmentType::Instructor && member.state == EnrollmentState::Active;
     let removed: BTreeMap<&str, &Member> = members
@@ -390,7 +389,7 @@ fn apply_plan(tx: &mut Tx<'_, '_>, plan: Plan) -> Result<()> {
         enrollments::write_record(tx, member.before.as_ref(), &after, &audit_messages::roster_imported())?;
         if let Some(before) = &member.before {
             moved |= enrollments::sections_differ(before, &after);
-            if enrollment::leaves_or_returns(before, &after, tx.context.feature_level) {
+            if enrollment::leaves_or_returns(before, &after) {
                 came_or_left.insert(after.user_id().to_owned());
             }
         }

@@ -14,7 +14,7 @@ use crate::requests::people::sis_users::{self, AccountMatch, PlannedUsers, ok_or
 use crate::store::phrases::rows;
 use crate::store::prelude::*;
 use crate::store::refusal::Result;
-use crate::store::{Store, levels, phrases, validate};
+use crate::store::{Store, phrases, validate};
 
 /// Validates the rows of `enrollments.csv` and decides what each one changes. Only reads from the store.
 pub(crate) struct Planner<'a> {
@@ -176,7 +176,7 @@ impl<'a> Planner<'a> {
             });
         }
         if let Some(record) = account::by_username(self.store, name)?
-            && !self.is_somebody_else(&record, login)?
+            && !is_somebody_else(&record, login)
         {
             return Ok(Some(Account::Known(Box::new(record))));
         }
@@ -191,7 +191,7 @@ impl<'a> Planner<'a> {
     /// comes with a login is an id.
     fn find_described(&self, user_id: &str, login: &str) -> Result<Option<usize>> {
         let name = if user_id.is_empty() { login } else { user_id };
-        if login.is_empty() || self.store.is_below(levels::IDS_AND_USERNAMES)? {
+        if login.is_empty() {
             return Ok(self.people.find(name));
         }
 
@@ -202,18 +202,6 @@ impl<'a> Planner<'a> {
         }
         let by_sis_id = self.people.by_sis_id.get(user_id).copied();
         Ok(by_sis_id.or(self.people.find(user_id).filter(|index| by_login == Some(*index))))
-    }
-
-    /// Returns true if a row's id equals this account's username, but the row's login is neither its username nor its
-    /// email address.
-    fn is_somebody_else(&self, record: &UserRecord, login: &str) -> Result<bool> {
-        let user = record.user.clone().unwrap_or_default();
-        let is_theirs = [&user.username, &user.email].iter().any(|own| own.eq_ignore_ascii_case(login));
-        let is_unknown_address = user.email.is_empty() && login.contains('@');
-        Ok(!login.is_empty()
-            && !is_theirs
-            && !is_unknown_address
-            && self.store.is_at_least(levels::IDS_AND_USERNAMES)?)
     }
 
     fn note_duplicate(&mut self, account: &Account, line: u64, problems: &mut Vec<Words>) {
@@ -426,4 +414,13 @@ fn parse_bool(cell: &str, problems: &mut Vec<Words>) -> Option<bool> {
             None
         }
     }
+}
+
+/// Returns true if a row's id equals this account's username, but the row's login is neither its username nor its
+/// email address.
+fn is_somebody_else(record: &UserRecord, login: &str) -> bool {
+    let user = record.user.clone().unwrap_or_default();
+    let is_theirs = [&user.username, &user.email].iter().any(|own| own.eq_ignore_ascii_case(login));
+    let is_unknown_address = user.email.is_empty() && login.contains('@');
+    !login.is_empty() && !is_theirs && !is_unknown_address
 }

@@ -322,9 +322,6 @@ fn partial_import_skips_and_reports_bad_rows() {
     let users = "user_id,login_id,full_name\ns1,bob,Bob\ns2,=x,Eve\n,carl,Carl\n";
     let enrollments = "user_id,role\ns1,student\ns2,student\nnobody,student\ncarl,student\nines,student\nada,dean\n";
     let request = partial_roster(enrollments, users);
-    world.set_feature_level(levels::SECTIONS - 1);
-    assert_eq!(import(&mut world, &request).unwrap_err().reason, "BAD_ROWS", "older feature levels reject these rows");
-    world.set_feature_level(levels::NEWEST);
     let preview = world.query("ines", |view| preview_roster(view, &request)).unwrap();
     let response = import(&mut world, &request).unwrap();
     assert_eq!(response, preview);
@@ -409,34 +406,26 @@ fn gradebook_uses_imported_surnames() {
     assert!(csv(&world).contains("\"Márquez, Gabriel\""));
 }
 
-/// Since feature level `levels::PHRASES`, the command's outcome stores the rows as structured messages. Below that
-/// level, the response holds the rows as rendered text.
 #[test]
-fn stored_row_format_depends_on_feature_level() {
-    for (level, is_text) in [(levels::PHRASES, false), (levels::FLOOR, true)] {
-        let mut world = world();
-        world.set_feature_level(level);
-        let body = || Body::ImportRoster(roster(ROSTER, USERS));
-        let first = world.run_with_key("ines", "key", body());
-        assert_eq!(world.run_with_key("ines", "key", body()), first, "a retry returns the same response");
-        let Some(outcome::Result::Response(bytes)) = &first.result else { panic!("{first:?}") };
-        assert_eq!(ImportRosterResponse::decode(&**bytes).unwrap().rows.is_empty(), !is_text);
-        assert_eq!(first.rows.is_empty(), is_text);
-        let response = decode_outcome::<ImportRosterResponse>(first).unwrap();
-        assert!(response.rows.iter().any(|row| row.message == "will be enrolled as student"), "{response:?}");
-    }
+fn outcome_stores_rows_beside_the_response() {
+    let mut world = world();
+    let body = || Body::ImportRoster(roster(ROSTER, USERS));
+    let first = world.run_with_key("ines", "key", body());
+    assert_eq!(world.run_with_key("ines", "key", body()), first, "a retry returns the same response");
+    let Some(outcome::Result::Response(bytes)) = &first.result else { panic!("{first:?}") };
+    assert!(ImportRosterResponse::decode(&**bytes).unwrap().rows.is_empty());
+    assert!(!first.rows.is_empty());
+    let response = decode_outcome::<ImportRosterResponse>(first).unwrap();
+    assert!(response.rows.iter().any(|row| row.message == "will be enrolled as student"), "{response:?}");
 }
 
 /// Tom stays a TA, because his existing role wins. His other row must not count as a new instructor.
 #[test]
 fn skipped_row_does_not_replace_last_instructor() {
     let rows = "user_id,role,status\nines,teacher,deleted\ntom,ta,active\ntom,teacher,active\n";
-    for (level, action) in [(9, ImportAction::Delete), (levels::LAST_INSTRUCTOR, ImportAction::Refused)] {
-        let mut world = world();
-        world.set_feature_level(level);
-        let response = import(&mut world, &ImportRosterRequest { partial: true, ..roster(rows, "") }).unwrap();
-        assert_eq!(response.rows[0].action(), action, "level {level}");
-    }
+    let mut world = world();
+    let response = import(&mut world, &ImportRosterRequest { partial: true, ..roster(rows, "") }).unwrap();
+    assert_eq!(response.rows[0].action(), ImportAction::Refused);
 }
 
 /// Each of these rows would make the TA tom a student, and leave the real student out.
@@ -451,19 +440,15 @@ fn refuses_row_that_matches_somebody_else() {
         let users = format!("user_id,login_id,full_name,email\n{person}\n");
         let enrollments = format!("user_id,login_id,role\n{enrollment},student\n");
         let request = ImportRosterRequest { partial: true, ..roster(&enrollments, &users) };
-        for (level, action) in [(levels::SAME_PERSON, ImportAction::Refused), (10, ImportAction::Update)] {
-            let mut world = world();
-            world.set_feature_level(level);
-            let rows = import(&mut world, &request).unwrap().rows;
-            assert_eq!(rows.last().unwrap().action(), action, "{person} at level {level}");
-        }
+        let mut world = world();
+        let rows = import(&mut world, &request).unwrap().rows;
+        assert_eq!(rows.last().unwrap().action(), ImportAction::Refused, "{person}");
     }
 }
 
 /// Imports a file of one row twice, with the same email address and two usernames. Returns the second account's row.
-fn import_second_account(level: u32, by_hand: bool) -> lectern_proto::v1::ImportRow {
+fn import_second_account(by_hand: bool) -> lectern_proto::v1::ImportRow {
     let mut world = world();
-    world.set_feature_level(level);
     let mut add = |login: &str, email: &str| {
         let users = format!("user_id,login_id,full_name,email\n,{login},Jo March,{email}\n");
         let enrollments = format!("user_id,login_id,role\n,{login},student\n");
@@ -477,17 +462,14 @@ fn import_second_account(level: u32, by_hand: bool) -> lectern_proto::v1::Import
 
 #[test]
 fn adding_by_hand_makes_no_second_account() {
-    assert_eq!(import_second_account(levels::V0_6, true).action(), ImportAction::Refused);
-    assert_eq!(import_second_account(levels::V0_5, false).action(), ImportAction::Refused);
+    assert_eq!(import_second_account(true).action(), ImportAction::Refused);
 }
 
 #[test]
 fn file_of_one_row_may_repeat_a_known_email() {
-    let row = import_second_account(levels::V0_6, false);
+    let row = import_second_account(false);
     assert_eq!(row.action(), ImportAction::Create);
     assert!(row.message.contains("already has an account under another username"), "{row:?}");
-
-    assert_eq!(import_second_account(levels::SAME_PERSON, false).action(), ImportAction::Create);
 }
 
 #[test]

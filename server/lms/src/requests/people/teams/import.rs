@@ -17,7 +17,7 @@ use crate::requests::people::teams::sets::{get_or_create_team, move_members, sat
 use crate::store::phrases::{audit_messages, because, names, rows};
 use crate::store::prelude::*;
 use crate::store::refusal::{Failure, Result, bad_row, refuse};
-use crate::store::{Store, levels, validate};
+use crate::store::{Store, validate};
 
 const COLUMNS: &[Column] =
     &[&["team", "group", "team_name", "group_name"], &["user_id"], &["login_id", "user_login_id"]];
@@ -36,7 +36,9 @@ struct Plan {
 /// Assigns students to the teams given in the file. Students who aren't listed keep their teams.
 pub(crate) fn import_teams(tx: &mut Tx<'_, '_>, request: &v1::ImportTeamsRequest) -> Result<v1::ImportTeamsResponse> {
     let plan = plan(tx.store, &tx.actor, request)?;
-    let response = v1::ImportTeamsResponse { rows: sis::response_rows(tx, plan.rows), ..plan.response };
+    // The outcome holds the rows, and the node that answers renders them.
+    tx.rows = plan.rows;
+    let response = plan.response;
     if request.preview {
         return Ok(response);
     }
@@ -106,8 +108,7 @@ fn plan(store: &dyn Store, actor: &Actor, request: &v1::ImportTeamsRequest) -> R
         };
         problems.push(bad_row(row.line, &**name, problem));
     }
-    let is_partial = request.partial && store.is_at_least(levels::SECTIONS)?;
-    if !is_partial && !problems.is_empty() {
+    if !request.partial && !problems.is_empty() {
         return Err(sis::bad_rows(problems).into());
     }
     let unchanged = saturating_u32(imported.len() - moves.len());
@@ -121,7 +122,6 @@ fn plan(store: &dyn Store, actor: &Actor, request: &v1::ImportTeamsRequest) -> R
 /// Looks up a student of the course by SIS id, or by login if the row has no id. Either column may hold the other kind.
 fn find_student(store: &dyn Store, access: &CourseAccess, user_id: &str, login: &str) -> Result<v1::PersonRef> {
     if user_id.is_empty()
-        && store.is_at_least(levels::IDS_AND_USERNAMES)?
         && let Some(student) = enrollment::find_student(store, access, login)?
     {
         return Ok(student);

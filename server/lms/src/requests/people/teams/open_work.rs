@@ -16,7 +16,7 @@ use crate::requests::deadlines::extensions;
 use crate::store::phrases::because;
 use crate::store::prelude::*;
 use crate::store::refusal::{Result, refuse};
-use crate::store::{Order, Store, StoreExt, StoreResult, levels, limits, lookup, tables};
+use crate::store::{Order, Store, StoreExt, StoreResult, limits, lookup, tables};
 
 /// The work that is not due yet before a change of teams, and the students' dates for it.
 pub(super) struct OpenWork(Vec<(AssignmentRecord, Vec<(UserIdBuf, OverrideSettings)>)>);
@@ -31,9 +31,6 @@ impl OpenWork {
     ) -> Result<Self> {
         let store: &dyn Store = &*tx.store;
         let mut all = Vec::new();
-        if store.is_below(levels::V0_4)? {
-            return Ok(Self(all));
-        }
         let takes_work = |it: &AssignmentRecord| it.settings.as_ref().is_some_and(dates::takes_submissions);
         for assignment in assignment::published_assignments(store, course.id())? {
             if !filter(&assignment) || !takes_work(&assignment) {

@@ -18,7 +18,7 @@ use crate::store::paging::{self, PageRequest};
 use crate::store::phrases::{Value, audit_messages, because, names};
 use crate::store::prelude::*;
 use crate::store::refusal::{Result, check_revision, refuse};
-use crate::store::{Order, Store, StoreExt, StoreResult, levels, limits, lookup, tables, validate};
+use crate::store::{Order, Store, StoreExt, StoreResult, limits, lookup, tables, validate};
 
 /// Creates an empty team set.
 pub(crate) fn create_team_set(
@@ -370,9 +370,7 @@ pub(crate) fn move_members(
             Some(team) => {
                 team.member_user_ids.push(user_id.clone());
                 team.member_user_ids.sort();
-                if tx.is_at_least(levels::V0_4) {
-                    team.joins.push(TeamJoin { user_id: user_id.clone(), at_ms: tx.now_ms() });
-                }
+                team.joins.push(TeamJoin { user_id: user_id.clone(), at_ms: tx.now_ms() });
                 tx.put_raw(tables::TeamsByMember, key, team.team_id.clone().into_bytes());
             }
             None => tx.delete(tables::TeamsByMember, key),

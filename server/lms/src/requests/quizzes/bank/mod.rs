@@ -17,12 +17,12 @@ use crate::store::paging::{self, PageRequest};
 use crate::store::phrases::{audit_messages, because};
 use crate::store::prelude::*;
 use crate::store::refusal::{Failure, Reason, Refusal, Result, bad_row, refuse};
-use crate::store::{Order, Store, StoreExt, StoreResult, levels, limits, tables};
+use crate::store::{Order, Store, StoreExt, StoreResult, limits, tables};
 
 /// Adds questions to the question bank. If any question is invalid, none is added.
 pub(crate) fn create_items(tx: &mut Tx<'_, '_>, request: &v1::CreateItemsRequest) -> Result<v1::CreateItemsResponse> {
     let access = tx.course(&request.course, Role::Staff)?;
-    let contents = validate_items(&*tx.store, &access.course, &request.items, tx.context.feature_level)?;
+    let contents = validate_items(&*tx.store, &access.course, &request.items)?;
     let first_number = access.course.last_item_number + 1;
     let bytes = contents.iter().map(Message::encoded_len).sum();
     usage::charge_text(tx, &access.course, None, bytes)?;
@@ -54,16 +54,7 @@ pub(crate) fn create_items(tx: &mut Tx<'_, '_>, request: &v1::CreateItemsRequest
 pub fn check_items(view: &View<'_>, request: &v1::CheckItemsRequest) -> Result<v1::CheckItemsResponse> {
     let access = CourseAccess::open(view.store, view.actor, &request.course)?;
     access.require_staff()?;
-    let mut items = validate_items(view.store, &access.course, &request.items, view.store.feature_level()?)?;
-    if view.store.is_below(levels::OPTION_WEIGHTS)? {
-        // Drop the weights as an older node would, so that the questions can still be imported.
-        items.iter_mut().flat_map(|item| &mut item.options).for_each(|option| option.weight = 0);
-    }
-    if view.store.is_below(levels::V0_6)? {
-        for item in &mut items {
-            item.case_sensitive = false;
-        }
-    }
+    let items = validate_items(view.store, &access.course, &request.items)?;
     Ok(v1::CheckItemsResponse { items })
 }
 
@@ -77,7 +68,7 @@ pub(crate) fn update_item(tx: &mut Tx<'_, '_>, request: &v1::UpdateItemRequest) 
     }
     let stored = bank::version(&*tx.store, &item.item_id, item.version)?;
     let content = unknown_fields::keep(tx, &request.content.clone().unwrap_or_default(), Some(&stored))?;
-    let mut content = content::check(&content, tx.context.feature_level)?;
+    let mut content = content::check(&content)?;
     variants::keep_original(&item, &mut content)?;
     usage::charge_text(tx, &access.course, None, content.encoded_len())?;
     let entry = audit::Entry {
@@ -90,7 +81,7 @@ pub(crate) fn update_item(tx: &mut Tx<'_, '_>, request: &v1::UpdateItemRequest) 
     };
     audit::write(tx, entry);
     tx.event(EventKind::Quiz, item.course_id(), &item.item_id, Audience::Staff);
-    let is_corrected = tx.is_at_least(levels::DERIVED_GRADES) && regrade::is_other_key(&stored, &content);
+    let is_corrected = regrade::is_other_key(&stored, &content);
     let old_key_quizzes = if is_corrected { quizzes_that_asked(&*tx.store, &item)? } else { Vec::new() };
     Ok(v1::UpdateItemResponse { version: put_version(tx, item, content), old_key_quizzes })
 }
@@ -181,12 +172,7 @@ pub fn list_items(view: &View<'_>, request: &v1::ListItemsRequest) -> Result<v1:
 }
 
 /// Validates and normalizes new questions. On failure, the refusal lists every invalid question.
-fn validate_items(
-    store: &dyn Store,
-    course: &CourseRecord,
-    items: &[ItemContent],
-    feature_level: u32,
-) -> Result<Vec<ItemContent>> {
+fn validate_items(store: &dyn Store, course: &CourseRecord, items: &[ItemContent]) -> Result<Vec<ItemContent>> {
     if items.is_empty() {
         return refuse(because::no_questions_given());
     }
@@ -197,7 +183,7 @@ fn validate_items(
     let (mut contents, mut problems) = (Vec::new(), Vec::new());
     let mut families = variants::Families::new(store, course);
     for (content, position) in items.iter().zip(1..) {
-        match families.add(content).and_then(|()| content::check(content, feature_level)) {
+        match families.add(content).and_then(|()| content::check(content)) {
             Ok(content) => contents.push(content),
             Err(Failure::Refused(refusal)) => {
                 let subject: String = content.prompt.chars().take(60).collect();

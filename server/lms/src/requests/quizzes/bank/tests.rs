@@ -144,7 +144,7 @@ fn rejects_contradictory_weights() {
     let is_valid = |kind, weights: [i64; 4]| {
         let mut weighted = crate::requests::quizzes::fixture::item(kind);
         weighted.options.iter_mut().zip(weights).for_each(|(option, weight)| option.weight = weight);
-        content::check(&weighted, crate::levels::NEWEST).is_ok()
+        content::check(&weighted).is_ok()
     };
     assert!(is_valid(Choices, [750_000, -1_000_000, 250_000, 0]));
     assert!(!is_valid(Choices, [750_000, 250_000, 0, 0]));
@@ -153,10 +153,8 @@ fn rejects_contradictory_weights() {
 }
 
 #[test]
-fn tiny_answers_need_their_feature_level() {
+fn tiny_answer_is_stored_in_scientific_notation() {
     let mut question = item(ItemKind::Numeric);
     question.numbers[0].value = "16e-20".into();
-    let level = crate::levels::SCIENTIFIC_NUMBERS;
-    assert_eq!(content::check(&question, level).unwrap().numbers[0].value, "1.6e-19");
-    assert!(content::check(&question, level - 1).is_err());
+    assert_eq!(content::check(&question).unwrap().numbers[0].value, "1.6e-19");
 }

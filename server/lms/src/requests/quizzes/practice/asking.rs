@@ -13,13 +13,13 @@ use crate::records::quizzes::practice::{Day, Family, Progress};
 use crate::records::quizzes::reserved_items::ReservedItems;
 use crate::records::quizzes::{attempt, bank, results, score};
 use crate::requests::quizzes::content;
-use crate::requests::quizzes::practice::{before_rounds, mistakes, rounds, views};
+use crate::requests::quizzes::practice::{mistakes, rounds, views};
 use crate::rules::quizzes::learning::{self, CountedAnswer};
 use crate::rules::quizzes::{exams, quiz_evidence};
 use crate::store::phrases::because;
 use crate::store::prelude::*;
 use crate::store::refusal::{Result, refuse};
-use crate::store::{Store, StoreExt, StoreResult, levels, tables};
+use crate::store::{Store, StoreExt, StoreResult, tables};
 
 /// What a student who asks for a question gets.
 pub(super) enum Next {
@@ -47,11 +47,7 @@ pub(crate) fn practise(tx: &mut Tx<'_, '_>, request: &v1::PractiseRequest) -> Re
     let before: Option<PracticeRecord> = tx.store.get(tables::Practice, key)?;
     let number = before.as_ref().map_or(1, |before| before.number + 1);
     let mut draw = Draw::new(&*tx.store, &tx.context, course.id(), &user_id, number)?;
-    let next = if tx.is_at_least(levels::PRACTICE_ROUNDS) {
-        rounds::next(&tx.view(), &course, &topic, before.as_ref(), &mut draw)?
-    } else {
-        before_rounds::next(&tx.view(), &course, &topic, before.as_ref(), &mut draw)?
-    };
+    let next = rounds::next(&tx.view(), &course, &topic, before.as_ref(), &mut draw)?;
 
     let before = before.unwrap_or_default();
     let Pick { item, round, retry } = match next {
@@ -70,11 +66,11 @@ pub(crate) fn practise(tx: &mut Tx<'_, '_>, request: &v1::PractiseRequest) -> Re
         version: item.version,
         order,
         done: false,
-        seen_before: bank::last_seen_ms(&*tx.store, &user_id, &item.item_id)?.is_some(),
         item_id: item.item_id,
         missed_difficulty: before.missed_difficulty,
         round,
         retry: retry.into(),
+        ..PracticeRecord::default()
     };
     tx.put(tables::Practice, key, &record);
     Ok(v1::PractiseResponse { question: Some(to_proto(&tx.view(), &course, &record)?) })
@@ -103,12 +99,11 @@ pub(crate) fn answer_practice(
 
     let family = read_family(&tx.view(), &course, item)?;
     let content = asked_content(&*tx.store, &asked, &family)?;
-    let question = mark(tx, &asked, &content, request.answer.clone().unwrap_or_default())?;
+    let question = mark(&asked, &content, request.answer.clone().unwrap_or_default())?;
     let is_answered = score::is_answered(question.answer.as_ref());
 
     let is_first = quiz_evidence::mark_seen(tx, &user_id, &asked.item_id)?.is_none();
-    let counts = if tx.is_at_least(levels::PRACTICE_ROUNDS) { family.counts(asked.item) } else { is_first };
-    let counted = is_answered && counts;
+    let counted = is_answered && family.counts(asked.item);
     if counted {
         let scope = if is_first { UpdateScope::All } else { UpdateScope::StudentOnly };
         let answer = CountedAnswer { scope, ..CountedAnswer::new(&asked.item_id, &content, question.right) };
@@ -120,13 +115,12 @@ pub(crate) fn answer_practice(
 
     rounds::record_answer(tx, &course, &family, &mut asked, question.right)?;
     asked.done = true;
-    asked.missed_difficulty =
-        if !question.right && tx.is_at_least(levels::ADAPTIVE_TUTOR) { content.difficulty } else { 0 };
+    asked.missed_difficulty = if question.right { 0 } else { content.difficulty };
     tx.put(tables::Practice, key, &asked);
 
     let view = tx.view();
     let progress = Progress::read(&view, &course, &user_id)?;
-    let topics = bank::mastery_topics(view.store, &content.topics)?;
+    let topics = bank::mastery_topics(&content.topics);
     let mut response = v1::AnswerPracticeResponse {
         result: Some(results::result(&content, &question, true)),
         counted,
@@ -141,19 +135,13 @@ pub(crate) fn answer_practice(
 }
 
 /// Validates and scores an answer.
-fn mark(
-    tx: &Tx<'_, '_>,
-    asked: &PracticeRecord,
-    content: &ItemContent,
-    answer: v1::Answer,
-) -> Result<AttemptQuestionRecord> {
+fn mark(asked: &PracticeRecord, content: &ItemContent, answer: v1::Answer) -> Result<AttemptQuestionRecord> {
     let mut question = AttemptQuestionRecord { order: asked.order.clone(), ..AttemptQuestionRecord::default() };
     attempt::check_answer(content.kind(), &question, &answer)?;
 
     let text = answer.text.clone();
     question.answer = Some(answer);
-    let typed = score::TypedAnswer { text: &text, with_lookalikes: tx.is_at_least(levels::TYPED_ANSWERS) };
-    question.right = score::mark(content, &score::chosen_positions(&question), typed, 0, &[]).right;
+    question.right = score::mark(content, &score::chosen_positions(&question), &text, 0, &[]).right;
     Ok(question)
 }
 
@@ -213,13 +201,9 @@ fn to_proto(view: &View<'_>, course: &CourseRecord, asked: &PracticeRecord) -> R
             case_sensitive,
             ..v1::Question::default()
         }),
-        topics: bank::mastery_topics(store, &topics)?,
-        seen_before: if store.is_at_least(levels::PRACTICE_ROUNDS)? {
-            !family.counts(asked.item)
-        } else {
-            asked.seen_before
-        },
-        difficulty: if store.is_at_least(levels::ADAPTIVE_TUTOR)? { difficulty } else { 0 },
+        topics: bank::mastery_topics(&topics),
+        seen_before: !family.counts(asked.item),
+        difficulty,
         no_harder: (1..=asked.missed_difficulty).contains(&difficulty),
         round,
         retry: asked.retry,

@@ -42,7 +42,7 @@ pub(super) fn best_item(
     let store = view.store;
     let user_id = view.actor.user_id();
     for Offer { item, .. } in &mut offers {
-        item.topics = bank::mastery_topics(store, &item.topics)?;
+        item.topics = bank::mastery_topics(&item.topics);
     }
 
     let learner: LearnerRecord = store.get(tables::Learners, (course_id, user_id))?.unwrap_or_default();

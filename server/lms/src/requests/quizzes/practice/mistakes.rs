@@ -12,7 +12,7 @@ use crate::records::quizzes::reserved_items::ReservedItems;
 use crate::records::quizzes::{bank, score};
 use crate::store::prelude::*;
 use crate::store::refusal::Result;
-use crate::store::{Order, StoreExt, levels, tables};
+use crate::store::{Order, StoreExt, tables};
 
 const MISTAKES_PER_TOPIC: usize = 3;
 const MAX_ANSWER_BYTES: usize = 100;
@@ -27,9 +27,6 @@ pub(super) fn record(
     content: &ItemContent,
     answered: &AttemptQuestionRecord,
 ) -> Result<()> {
-    if tx.is_below(levels::TUTOR_CHAT) {
-        return Ok(());
-    }
     let user_id = tx.actor.user_id().to_owned();
     for topic in &content.topics {
         let key = (family.original().course_id(), &*user_id, &**topic);

@@ -20,7 +20,6 @@
 //!   attempts (`LessonRecord`).
 
 pub(crate) mod asking;
-mod before_rounds;
 mod fit;
 pub(crate) mod mistakes;
 pub(crate) mod release;

@@ -11,7 +11,7 @@ use crate::requests::quizzes::bank::end_draft;
 use crate::store::phrases::because;
 use crate::store::prelude::*;
 use crate::store::refusal::{Result, refuse};
-use crate::store::{Order, StoreExt as _, levels, limits, tables};
+use crate::store::{Order, StoreExt as _, limits, tables};
 
 /// Releases questions for practice, or withdraws them. An original takes its variants along.
 pub(crate) fn release_items(
@@ -22,8 +22,7 @@ pub(crate) fn release_items(
     if request.items.is_empty() {
         return refuse(because::no_questions_to_release());
     }
-    let most =
-        if tx.is_at_least(levels::QUESTION_VARIANTS) { limits::ITEMS_PER_COURSE } else { limits::PRACTICE_ITEMS };
+    let most = limits::ITEMS_PER_COURSE;
     if request.items.len() > most {
         return refuse(because::too_many_to_release(&most));
     }
@@ -59,17 +58,15 @@ pub(crate) fn release_items(
         return refuse(because::too_much_practice(&limit));
     }
 
-    let mut available = None;
-    if tx.is_at_least(levels::V0_6) {
-        let mut count = 0;
-        for (key, _) in &released {
-            if let Some(item) = bank::read(&*tx.store, course_id, tables::PracticeItems.parts(key).1)? {
-                count += u32::from(held.allows_practice(&*tx.store, &item)?);
-            }
+    let mut available = 0;
+    for (key, _) in &released {
+        if let Some(item) = bank::read(&*tx.store, course_id, tables::PracticeItems.parts(key).1)? {
+            available += u32::from(held.allows_practice(&*tx.store, &item)?);
         }
-        available = Some(count);
     }
-    Ok(v1::ReleaseItemsResponse { released: u32::try_from(released.len()).unwrap_or(u32::MAX), held_back, available })
+
+    let released = u32::try_from(released.len()).unwrap_or(u32::MAX);
+    Ok(v1::ReleaseItemsResponse { released, held_back, available: Some(available) })
 }
 
 /// Approves a practice draft if the request says so. Approving any other draft could change a quiz.

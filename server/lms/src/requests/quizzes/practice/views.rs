@@ -20,7 +20,7 @@ use crate::rules::quizzes::learning::{adjust_topic_stats, percent, style};
 use crate::store::paging::{self, PageRequest};
 use crate::store::prelude::*;
 use crate::store::refusal::Result;
-use crate::store::{Order, Store, StoreExt, StoreResult, levels, limits, tables};
+use crate::store::{Order, Store, StoreExt, StoreResult, limits, tables};
 
 /// The maximum number of a course's topics to scan.
 const MAX_TOPICS_SCANNED: usize = 5_000;
@@ -61,7 +61,7 @@ pub fn list_mastery(view: &View<'_>, request: &v1::ListMasteryRequest) -> Result
         ..Default::default()
     };
 
-    if request.with_practice && view.store.is_at_least(levels::PRACTICE_ROUNDS)? {
+    if request.with_practice {
         let topics = PracticeTopics::read(view, &access.course, &ReservedItems::read(view, &access.course)?)?;
         for topic in topics.all() {
             response.practice_topics.push(practice_topic(&progress, topic)?);

@@ -22,7 +22,7 @@ use crate::store::paging::{self, PageRequest};
 use crate::store::phrases::{audit_messages, because};
 use crate::store::prelude::*;
 use crate::store::refusal::{Refusal, Result, refuse};
-use crate::store::{Order, Store, StoreExt, levels, limits, lookup, tables, validate};
+use crate::store::{Order, Store, StoreExt, limits, lookup, tables, validate};
 
 /// The maximum time that one command can give to an attempt (one week).
 const MAX_SECONDS: u32 = 7 * 24 * 60 * 60;
@@ -89,14 +89,13 @@ pub(crate) fn end_quiz_attempts(
     let quiz = open_to_proctor(&*tx.store, &access, &request.assignment)?;
     let reason = validate::optional_line("reason", &request.reason)?;
     let selected = Selected::named(&*tx.store, &access, &request.users)?;
-    let is_final = request.no_more_attempts && tx.is_at_least(levels::V0_7);
     // A timed assignment has only one clock, so there is nothing to bar.
-    let bars = is_final && !timed::is_timed(&quiz);
+    let bars = request.no_more_attempts && !timed::is_timed(&quiz);
 
     let mut examinees = Vec::new();
     for student in &selected.students {
         let latest = attempt::latest(&*tx.store, quiz.assignment_id(), student.user_id())?;
-        let Some(mut latest) = latest.filter(|it| is_final || attempt::is_in_progress(it)) else {
+        let Some(mut latest) = latest.filter(|it| request.no_more_attempts || attempt::is_in_progress(it)) else {
             let username = lookup::person(&*tx.store, student.user_id())?.username;
             return refuse(because::no_attempt_to_end(&username, &quiz.slug));
         };
@@ -234,13 +233,7 @@ fn continue_attempt(
 
     let submission = store.get(tables::Submissions, (quiz.id(), user_id, ended.attempt))?;
     // An attempt that was left open can count as submitted before it ended.
-    let submitted_ms = if tx.is_at_least(levels::V0_4)
-        && let Some(submission) = &submission
-    {
-        submission.submitted_at_ms
-    } else {
-        ended_ms
-    };
+    let submitted_ms = if let Some(submission) = &submission { submission.submitted_at_ms } else { ended_ms };
     let due_at_ms = submission.and_then(|it| it.eased.map_or(it.due_at_ms, |eased| eased.due_at_ms));
     continuation.overdue_ms = due_at_ms.map(|due_ms| submitted_ms - due_ms);
 
@@ -386,8 +379,7 @@ fn examinee(
         shown.set_state(if latest.timed_out { ExamineeState::TimedOut } else { ExamineeState::Submitted });
         shown.ends_at_ms = latest.completed_at_ms;
         shown.sees_results = can_see_results(view, access, quiz, user_id)?;
-        // Commands record this message, so older nodes must produce the same bytes.
-        shown.can_start_again = store.is_at_least(levels::V0_7)? && can_start_again(view, access, quiz, &latest)?;
+        shown.can_start_again = can_start_again(view, access, quiz, &latest)?;
     }
     let count = |number: usize| u32::try_from(number).unwrap_or(u32::MAX);
     Ok(v1::Examinee {

@@ -21,12 +21,12 @@ use crate::records::grade;
 use crate::records::quizzes::{attempt, bank, quiz, written};
 use crate::requests::quizzes::content;
 use crate::rules::quizzes::{attempt_record, completion};
-use crate::rules::settle::Cause;
+use crate::rules::settle::{self, Cause};
 use crate::rules::{audit, counts, schedule};
 use crate::store::phrases::{Value, audit_messages, because, names};
 use crate::store::prelude::*;
 use crate::store::refusal::{Result, refuse};
-use crate::store::{Order, Store as _, StoreExt, levels, limits, lookup, phrases, tables, validate};
+use crate::store::{Order, Store as _, StoreExt, limits, lookup, phrases, tables, validate};
 
 /// The maximum number of attempts to rescore in one Raft log entry.
 const BATCH_SIZE: usize = 200;
@@ -104,7 +104,7 @@ fn regrade_question(
     let item = regrade.item;
 
     let before = audit_text(&quiz::regrades_of(quiz, item));
-    record_regrade(quiz, regrade, tx.is_at_least(levels::V0_4));
+    record_regrade(quiz, regrade);
     let after = audit_text(&quiz::regrades_of(quiz, item));
     Ok(Change { subject: audit_messages::question(&place, &item), before, after, topic_questions: 0 })
 }
@@ -136,7 +136,7 @@ fn regrade_topic(
 
     for item in &items {
         let regrade = ItemRegrade { item: item.number, version: 0, ..regrade.clone() };
-        record_regrade(quiz, validate_regrade(tx, course, regrade)?, true);
+        record_regrade(quiz, validate_regrade(tx, course, regrade)?);
     }
 
     let after = match rule {
@@ -179,10 +179,7 @@ fn score_batch(
     let size = tx.store.batch_size(BATCH_SIZE);
     let mut rows = tx.store.records(tables::QuizAttempts, prefix, after, Order::Ascending, size)?;
     let more = rows.len() == size;
-    if tx.is_at_least(levels::V0_4)
-        && more
-        && let Some((key, last)) = rows.last()
-    {
+    if more && let Some((key, last)) = rows.last() {
         // Finish the last student. A grade from half of their rescored attempts could rise, and then be frozen there.
         let prefix = (assignment.id(), last.user_id());
         let rest =
@@ -208,7 +205,7 @@ fn score_batch(
         }
     }
     for user_id in users {
-        completion::update_grade(tx, assignment, quiz, UserId::new(&user_id), Cause::of_rules(batch.lower))?;
+        settle::work_changed(tx, assignment, UserId::new(&user_id), Cause::of_rules(batch.lower))?;
         let grade = grade::grade(&*tx.store, assignment.id(), UserId::new(&user_id))?;
         if grade.is_some_and(|grade| !grade.automatic) {
             // The regrade doesn't change a manually set grade, so a grader needs to review that grade.
@@ -267,10 +264,9 @@ fn validate_regrade(tx: &Tx<'_, '_>, course: &CourseRecord, regrade: ItemRegrade
     }
     if rule != RegradeRule::AlsoRight {
         let has_no_answers = regrade.options.is_empty() && regrade.text.is_empty();
-        let version = if tx.is_at_least(levels::V0_4) { item.version } else { 0 };
         return match rule {
             RegradeRule::Unspecified => refuse(because::no_regrade_rule()),
-            _ if has_no_answers => Ok(ItemRegrade { version, ..regrade }),
+            _ if has_no_answers => Ok(ItemRegrade { version: item.version, ..regrade }),
             _ => refuse(because::answers_without_also_right()),
         };
     }
@@ -284,9 +280,7 @@ fn validate_regrade(tx: &Tx<'_, '_>, course: &CourseRecord, regrade: ItemRegrade
         ItemKind::Ordering => because::one_right_order(),
         ItemKind::Essay => because::essay_regrade(),
         _ if typed && text.is_empty() => because::no_text_also_right(),
-        ItemKind::Numeric if content::normalize_number(&text, tx.context.feature_level).is_none() => {
-            because::number_also_right()
-        }
+        ItemKind::Numeric if lectern_grading::scientific::normalize(&text).is_none() => because::number_also_right(),
         _ if typed && !regrade.options.is_empty() => because::regraded_answer_is_typed(),
         _ if !typed && (regrade.options.is_empty() || !options_exist) => because::no_option_also_right(),
         _ if !typed && !text.is_empty() => because::regraded_answer_is_chosen(),
@@ -298,14 +292,11 @@ fn validate_regrade(tx: &Tx<'_, '_>, course: &CourseRecord, regrade: ItemRegrade
 
 /// Adds a regrade to the quiz. A question has a key and a rule, and a regrade replaces one of them. Accepted answers add
 /// up. `None` takes back the rule, or the key if there is no rule.
-///
-/// Unless `keeps_key_apart` is set, as it is from feature level 11, only `AlsoRight` keeps any earlier regrade.
-fn record_regrade(quiz: &mut QuizRecord, regrade: ItemRegrade, keeps_key_apart: bool) {
+fn record_regrade(quiz: &mut QuizRecord, regrade: ItemRegrade) {
     let is_key = |it: &ItemRegrade| it.rule() == RegradeRule::NewKey;
     let has_rule = quiz.regrades.iter().any(|it| it.item == regrade.item && !is_key(it));
     let stays = |old: &ItemRegrade| match regrade.rule() {
         RegradeRule::AlsoRight => is_key(old) || old.rule() == RegradeRule::AlsoRight,
-        _ if !keeps_key_apart => false,
         RegradeRule::NewKey => !is_key(old),
         RegradeRule::None => is_key(old) && has_rule,
         _ => is_key(old),

@@ -1,11 +1,9 @@
 use lectern_proto::POINT;
-use lectern_proto::internal::v1::command::Body;
 use lectern_proto::v1::{GradingPolicy, OverrideSettings, SubmissionType};
 
 use super::*;
 use crate::fixture::{Class, HOUR_MS, RunResult, cs101, on};
 use crate::requests::results::gradebook;
-use crate::store::levels;
 
 fn policy(columns: &[(&str, &str)], rows: &[&str]) -> GradingPolicy {
     let column =
@@ -148,21 +146,6 @@ fn unmet_prerequisite_blocks_quiz_attempt() {
     });
     let started = class.send("ada", v1::StartQuizAttemptRequest { ..on("quiz") });
     assert_eq!(started.unwrap_err(), "NOT_ADMITTED");
-}
-
-#[test]
-fn formulas_require_feature_level() {
-    let settings = Some(v1::AssignmentSettings { prerequisite: "1".into(), ..Default::default() });
-    let admitted = Some(OverrideSettings { admitted: true, ..OverrideSettings::default() });
-    let policy = Some(policy(&[("a", "1")], &[]));
-    for body in [
-        Body::UpdateGradingPolicy(v1::UpdateGradingPolicyRequest { policy, ..Default::default() }),
-        Body::CreateAssignment(v1::CreateAssignmentRequest { settings: settings.clone(), ..Default::default() }),
-        Body::UpdateAssignment(v1::UpdateAssignmentRequest { settings, ..Default::default() }),
-        Body::SetOverride(v1::SetOverrideRequest { settings: admitted, ..Default::default() }),
-    ] {
-        assert_eq!(levels::required_level(&body), levels::FORMULAS);
-    }
 }
 
 fn book(class: &Class) -> v1::GetGradebookResponse {
@@ -318,15 +301,13 @@ fn upgrade_corrects_running_courses_and_says_so() {
         [(CourseState::Available, "C", "70.00 A to 70.00 C"), (CourseState::Completed, "A", "")]
     {
         let mut class = Class::new();
-        class.world.set_feature_level(10);
         class.move_to("bob", "B");
         add(&mut class, "", "hw", true);
         class.create_work("ines", "exam-b", |it| it.sections = vec!["B".into()]).unwrap();
         class.set_policy(policy(&[], &["A: points >= 90", "C"])).unwrap();
         class.give_points("hw", "ada", 70);
         class.set_course_state(state);
-        assert_eq!(total(&class).final_level, "A");
-        class.world.raise_feature_level(levels::BOUND_FORMULAS);
+        class.world.convert_from(10);
         class.advance(1);
         assert_eq!(total(&class).final_level, label);
         assert_eq!(book(&class).rows.iter().map(|row| &*row.correction).collect::<Vec<_>>(), [correction, ""]);

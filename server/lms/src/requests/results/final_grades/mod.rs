@@ -17,7 +17,7 @@ use crate::rules::audit;
 use crate::store::phrases::{Value as _, audit_messages, because};
 use crate::store::prelude::*;
 use crate::store::refusal::{Result, check_revision, refuse};
-use crate::store::{levels, phrases, tables, validate};
+use crate::store::{phrases, tables, validate};
 
 /// The highest allowed override: 1000 %, in hundredths of a percent.
 const MAX_PERCENT: i64 = 100_000;
@@ -31,7 +31,7 @@ pub(crate) fn set_final_grade(
     let access = tx.course(&request.course, Role::Instructor)?;
     let reason = validate::optional_line("reason", &request.reason)?;
     let student = enrollment::require_student(&*tx.store, &access, &request.user)?;
-    let grade = validate_grade(tx, request)?;
+    let grade = validate_grade(request)?;
     let course_id = access.course.id();
     let before = final_grade::read(&*tx.store, course_id, student.user_id())?.unwrap_or_default();
     check_revision(request.base_revision, before.revision, || {
@@ -55,14 +55,11 @@ pub(crate) fn set_final_grade(
 }
 
 /// Returns the requested grade as a record without a revision.
-fn validate_grade(tx: &Tx<'_, '_>, request: &v1::SetFinalGradeRequest) -> Result<FinalGradeRecord> {
+fn validate_grade(request: &v1::SetFinalGradeRequest) -> Result<FinalGradeRecord> {
     if request.percent.is_some_and(|percent| !(0..=MAX_PERCENT).contains(&percent)) {
         return refuse(because::bad_final_grade());
     }
     let record = FinalGradeRecord { percent: request.percent, ..FinalGradeRecord::default() };
-    if tx.is_below(levels::FINAL_LABELS) {
-        return Ok(record);
-    }
     let given = [request.percent.is_some(), !request.label.is_empty(), !request.levels.is_empty()];
     if given.into_iter().filter(|is_given| *is_given).count() > 1 {
         return refuse(because::several_final_grades());

@@ -1,4 +1,3 @@
-use lectern_proto::internal::v1::command::Body;
 use lectern_proto::v1::CourseState;
 
 use super::*;
@@ -96,12 +95,5 @@ fn rejects_invalid_grades() {
     let both = v1::SetFinalGradeRequest { percent: Some(0), ..label("I") };
     for request in [both, label(" "), label("a\nb"), label(&"x".repeat(21)), pass_from(0)] {
         assert_eq!(set_first(&mut Class::new(), request.clone()).unwrap_err(), "INVALID_ARGUMENT", "{request:?}");
-    }
-}
-
-#[test]
-fn labels_require_feature_level() {
-    for request in [label("I"), pass_from(5_000)] {
-        assert_eq!(levels::required_level(&Body::SetFinalGrade(request)), levels::FINAL_LABELS);
     }
 }

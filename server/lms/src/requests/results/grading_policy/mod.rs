@@ -15,7 +15,7 @@ use crate::rules::{audit, formulas, missing, settle, unknown_fields};
 use crate::store::phrases::{audit_messages, because};
 use crate::store::prelude::*;
 use crate::store::refusal::{Result, check_revision, refuse};
-use crate::store::{levels, phrases, tables, validate};
+use crate::store::{phrases, tables, validate};
 
 /// Returns a course's grading policy and assignment groups. Everyone in the course can read them.
 pub fn get_grading_policy(
@@ -94,7 +94,7 @@ pub(crate) fn update_grading_policy(
     if has_new_formulas {
         formulas::bind(tx, course_id, Occasion::Saved)?;
     }
-    if is_missing_changed || tx.is_below(levels::DERIVED_GRADES) {
+    if is_missing_changed {
         missing::schedule_all_sweeps(tx, course_id)?;
     }
     tx.event(EventKind::Grading, course_id, course_id, Audience::Course);

@@ -14,7 +14,7 @@ use crate::rules::{audit, formulas, settle, unknown_fields};
 use crate::store::phrases::{audit_messages, because};
 use crate::store::prelude::*;
 use crate::store::refusal::{Result, check_revision, refuse};
-use crate::store::{Store, StoreExt, levels, limits, lookup, paging, phrases, tables, validate};
+use crate::store::{Store, StoreExt, limits, lookup, paging, phrases, tables, validate};
 
 /// A weight of 100 %, in hundredths of a percent.
 const FULL_WEIGHT: u32 = 10_000;
@@ -64,7 +64,7 @@ pub(crate) fn update_assignment_group(
     let late_rule = |group: &AssignmentGroup| group.settings.as_ref().and_then(|settings| settings.late_rule.clone());
     // Missing bonus work gets no points.
     let is_bonus = |group: &AssignmentGroup| group.settings.as_ref().is_some_and(|settings| settings.bonus);
-    let changes_missing_work = is_bonus(&before) != is_bonus(&group) && tx.is_at_least(levels::V0_4);
+    let changes_missing_work = is_bonus(&before) != is_bonus(&group);
     if late_rule(&before) != late_rule(&group) || changes_missing_work {
         let members = assignment::published_assignments(&*tx.store, course_id)?.into_iter();
         let members = members.filter(|it| assignment::group_id(it) == group.group_id).map(|it| it.assignment_id);

@@ -6,10 +6,10 @@ use lectern_proto::internal::v1::{
 
 use crate::access::context::Tx;
 use crate::records::checks::{checker, of_attempt};
-use crate::records::{absence, effective_attempt};
+use crate::records::effective_attempt;
 use crate::rules::checks::{removal, rerun, storage};
 use crate::store::prelude::*;
-use crate::store::{Order, StoreExt, StoreResult, levels, limits, tables};
+use crate::store::{Order, StoreExt, StoreResult, limits, tables};
 
 /// Queues a check of the student's counted attempt, using the rerun's checker version.
 pub(super) fn visit(
@@ -19,9 +19,6 @@ pub(super) fn visit(
     student: &EnrollmentRecord,
 ) -> StoreResult<()> {
     let Some(rerun) = &checker.rerun else { return Ok(()) };
-    if !absence::follows_class(&*tx.store, student)? {
-        return Ok(());
-    }
 
     let assignment_id = assignment.id();
     let user_id = student.user_id();
@@ -29,7 +26,7 @@ pub(super) fn visit(
     let version = checker::version(&*tx.store, assignment_id, rerun.version)?;
 
     // If the best result counts, any attempt may become the best, so all are checked.
-    if tx.is_at_least(levels::V0_4) && checker::settings(&version).best_counts {
+    if checker::settings(&version).best_counts {
         let prefix = (assignment_id, user_id);
         let rows = tx.store.records(tables::Submissions, prefix, None, Order::Descending, limits::ATTEMPTS_SCANNED)?;
         for (_, other) in rows {

@@ -8,9 +8,9 @@ use crate::records::{grade, marking, rubric};
 use crate::rules::checks::{scores, storage};
 use crate::rules::rubrics::score;
 use crate::rules::settle;
+use crate::store::StoreResult;
 use crate::store::prelude::*;
 use crate::store::refusal::Result;
-use crate::store::{StoreResult, levels};
 
 /// Returns an attempt's checks to the queue, and updates the student's grade.
 pub(super) fn visit(
@@ -26,11 +26,9 @@ pub(super) fn visit(
     unpark(tx, &row.check_id)?;
 
     // Changing the checker's settings counts as a rule change, so it must not lower a posted grade.
-    if tx.is_at_least(levels::DERIVED_GRADES) {
-        apply_current_rules(tx, course, assignment, user_id)?;
-        if is_protected(tx, assignment, user_id)? {
-            return Ok(());
-        }
+    apply_current_rules(tx, course, assignment, user_id)?;
+    if is_protected(tx, assignment, user_id)? {
+        return Ok(());
     }
 
     scores::update_grade(tx, course, assignment, user_id, scores::Occasion::Review)
@@ -55,8 +53,7 @@ fn apply_current_rules(
     let Some(grade) = grade::grade(&*tx.store, assignment.id(), user_id)? else { return Ok(()) };
 
     // A person's frozen grade stays, but another attempt may count now.
-    let may_switch_attempt = tx.is_at_least(levels::V0_4) && grade.frozen.is_some();
-    if grade::is_by_checker(&grade) || may_switch_attempt {
+    if grade::is_by_checker(&grade) || grade.frozen.is_some() {
         settle::rules_changed_now(tx, course, assignment, user_id)?;
     }
     Ok(())
@@ -68,7 +65,7 @@ fn is_protected(tx: &Tx<'_, '_>, assignment: &AssignmentRecord, user_id: &UserId
     if grade.frozen.is_some() {
         return Ok(true);
     }
-    Ok(tx.is_at_least(levels::V0_4) && is_above_rubric(tx, assignment, &grade)?)
+    Ok(is_above_rubric(tx, assignment, &grade)?)
 }
 
 /// Returns true if the points for submitting are still posted, although an edit of the rubric has completed its scores.

@@ -116,14 +116,10 @@ fn extra_minutes_are_added_to_accommodation() {
     const MINUTE_MS: i64 = 60_000;
     let minutes = |count: u32| OverrideSettings { extra_seconds: count * 60, ..Default::default() };
     let mut exam = Exam::new();
-    exam.class.world.set_feature_level(9);
     set_extra_time_percent(&mut exam, 50).unwrap();
     let started_ms = exam.start("ada").unwrap().now_ms;
     let limit = |exam: &Exam| (exam.attempt("ada", "", 1).unwrap().ends_at_ms.unwrap() - started_ms) / MINUTE_MS;
     exam.set_override("ada", minutes(10));
-    assert_eq!(limit(&exam), 45, "release 0.2.0 takes the larger");
-
-    exam.class.world.raise_feature_level(crate::store::levels::EXTRA_TIME_ADDS_UP);
     assert_eq!(limit(&exam), 55);
     let slug = exam.quiz("ada").slug;
     exam.class.add_section("Room 2", &slug, minutes(5));

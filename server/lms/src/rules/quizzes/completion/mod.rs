@@ -20,14 +20,13 @@ use crate::records::curves::raw_score;
 use crate::records::quizzes::{attempt, quiz, regrade, score, time, written};
 use crate::records::submission::{by_user, text_digest};
 use crate::records::{effective_attempt, grade, timed};
-use crate::rules::level9::quiz_grade;
 use crate::rules::new_attempt::add_attempt;
 use crate::rules::quizzes::{attempt_record, curves, exams, quiz_evidence};
 use crate::rules::settle::Cause;
 use crate::rules::{counts, missing, settle, usage};
 use crate::store::prelude::*;
 use crate::store::refusal::Result;
-use crate::store::{Store, StoreResult, levels, tables};
+use crate::store::{Store, StoreResult, tables};
 
 /// Completes an attempt. The completion time is `ends_at_ms` or the current time, whichever is earlier.
 pub(crate) fn complete(
@@ -63,7 +62,7 @@ pub(crate) fn complete(
 
     submit(tx, course, assignment, &attempt, ended)?;
     let cause = if may_lower(&quiz, &attempt) { Cause::Attempt } else { Cause::Rules };
-    update_grade(tx, assignment, &quiz, attempt.user_id(), cause)?;
+    settle::work_changed(tx, assignment, attempt.user_id(), cause)?;
     quiz_evidence::record_attempt(tx, course, assignment, &attempt)?;
     attempt_record::notify(tx, &attempt);
     Ok(attempt)
@@ -78,15 +77,13 @@ fn may_lower(quiz: &QuizRecord, attempt: &QuizAttemptRecord) -> bool {
 
 /// Scores every question of an attempt, and sets the attempt's total score.
 pub(crate) fn score_attempt(store: &dyn Store, quiz: &QuizRecord, attempt: &mut QuizAttemptRecord) -> StoreResult<()> {
-    let with_lookalikes = store.is_at_least(levels::TYPED_ANSWERS)?;
     for question in &mut attempt.questions {
         let (item, keyed) = regrade::answer_key(store, quiz, question)?;
         let text = question.answer.as_ref().map_or("", |answer| &answer.text);
         let regrades = regrade::of_question(store, quiz, &keyed, &item)?;
         let regrades: Vec<_> = regrades.iter().filter(|it| covers_version(it, question.version)).collect();
 
-        let typed = score::TypedAnswer { text, with_lookalikes };
-        let mark = score::mark(&item, &score::chosen_positions(&keyed), typed, question.points, &regrades);
+        let mark = score::mark(&item, &score::chosen_positions(&keyed), text, question.points, &regrades);
         question.score = mark.score;
         question.right = mark.right;
         question.dropped = mark.dropped;
@@ -124,13 +121,7 @@ pub(crate) fn rescore_attempt(
     grade::check_score(assignment, attempt.score)?;
     attempt_record::put(tx, &attempt);
 
-    if tx.is_at_least(levels::V0_4) {
-        settle_answers(tx, assignment, &quiz, &attempt, cause)?;
-    } else if tx.is_at_least(levels::DERIVED_GRADES) {
-        settle::answers_scored(tx, assignment, attempt.user_id(), cause)?;
-    } else {
-        quiz_grade::enter(tx, assignment, &quiz, attempt.user_id(), true)?;
-    }
+    settle_answers(tx, assignment, &quiz, &attempt, cause)?;
 
     attempt_record::notify(tx, &attempt);
     Ok(attempt)
@@ -216,22 +207,6 @@ fn format_answers(questions: &[AttemptQuestionRecord]) -> String {
         lines.extend([number.to_string().as_str(), ". ", &text, "\n"]);
     }
     lines
-}
-
-/// Updates a student's grade from their completed attempts, unless the grade was set by hand. A posted grade falls only
-/// if `cause` allows it.
-pub(crate) fn update_grade(
-    tx: &mut Tx<'_, '_>,
-    assignment: &AssignmentRecord,
-    quiz: &QuizRecord,
-    user_id: &UserId,
-    cause: Cause,
-) -> Result<()> {
-    if tx.is_at_least(levels::DERIVED_GRADES) {
-        settle::work_changed(tx, assignment, user_id, cause)
-    } else {
-        quiz_grade::update_grade(tx, assignment, quiz, user_id)
-    }
 }
 
 #[cfg(test)]

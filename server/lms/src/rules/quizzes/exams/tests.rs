@@ -73,18 +73,6 @@ fn exam_closes_forums_of_other_courses() {
     assert_eq!(exam.class.ask("ada", &request).unwrap_err(), "EXAM_RUNNING");
 }
 
-#[test]
-fn release_0_5_allows_reading_but_no_question() {
-    let mut exam = exam();
-    exam.class.world.set_feature_level(crate::store::levels::V0_5);
-    let earlier_thread = ask(&mut exam, "ada", AskedOf::Instructor).unwrap();
-
-    exam.start("ada").unwrap();
-    assert_eq!(ask(&mut exam, "ada", AskedOf::Instructor), Err("EXAM_RUNNING".into()));
-    assert_eq!(exam.class.by("ada").reply(earlier_thread, "So.").map(drop), Err("EXAM_RUNNING".into()));
-    assert!(exam.class.by("ada").mark_thread_read(earlier_thread).is_ok());
-}
-
 /// Teammates can read a team's draft, and other students can see a team's name. Either could leak an exam question.
 #[test]
 fn student_cannot_save_team_draft_or_join_team_during_exam() {

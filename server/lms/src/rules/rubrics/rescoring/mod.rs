@@ -18,7 +18,7 @@ use crate::rules::{checks, schedule, settle};
 use crate::store::phrases::audit_messages;
 use crate::store::prelude::*;
 use crate::store::refusal::Result;
-use crate::store::{Order, Store, StoreExt, levels, lookup, tables};
+use crate::store::{Order, Store, StoreExt, lookup, tables};
 
 /// The maximum number of markings per batch.
 const BATCH: usize = 200;
@@ -129,9 +129,8 @@ fn rescore(
     }
 
     let mut marking = follow_criteria(rubric, before, job);
-    let is_v0_4 = tx.is_at_least(levels::V0_4);
     let has_typed_total = grade.as_ref().is_some_and(|it| it.typed_total && it.attempt == marking.attempt);
-    if is_v0_4 && !has_typed_total {
+    if !has_typed_total {
         checks::marks::rescale(tx, assignment, rubric, &mut marking)?;
     }
 
@@ -162,14 +161,7 @@ fn rescore(
     }
 
     let score = (points + marking.adjustment).clamp(0, grade::max_score(assignment));
-    let mut grade_changes = match rubric_grade {
-        None => true,
-        Some(grade) if is_v0_4 => score::total_of(grade) != score,
-        Some(grade) if tx.is_at_least(levels::DERIVED_GRADES) => {
-            changes_at_level_10(tx, course, assignment, grade, score, job.lower)?
-        }
-        Some(grade) => changes_at_level_9(&*tx.store, assignment, &marking, grade, score)?,
-    };
+    let mut grade_changes = rubric_grade.is_none_or(|grade| score::total_of(grade) != score);
 
     if grade_changes {
         let student = lookup::person(&*tx.store, marking.user_id())?;
@@ -205,42 +197,8 @@ fn rescore(
     Ok(grade_changes)
 }
 
-/// Returns true if the new total replaces the grade. Freezes a posted grade instead if it would fall without consent.
-fn changes_at_level_10(
-    tx: &mut Tx<'_, '_>,
-    course: &CourseRecord,
-    assignment: &AssignmentRecord,
-    grade: &GradeRecord,
-    total: i64,
-    may_lower: bool,
-) -> Result<bool> {
-    let is_rescored = grade.entered_score != total || grade.frozen.is_some_and(|it| it.rubric_score.is_some());
-    if !is_rescored {
-        return Ok(false);
-    }
-    if !grade.posted || may_lower {
-        return Ok(true);
-    }
-
-    let is_frozen = settle::freeze_if_lower(tx, course, assignment, grade, total)?;
-    Ok(!is_frozen)
-}
-
-/// Returns true if the total is new, or its late deduction is smaller. Rewording a rubric must not cost points.
-fn changes_at_level_9(
-    store: &dyn Store,
-    assignment: &AssignmentRecord,
-    marking: &MarkingRecord,
-    grade: &GradeRecord,
-    total: i64,
-) -> Result<bool> {
-    let deducted =
-        grade::late_deduction(store, assignment, marking.user_id(), marking.attempt, marking.waive_late, total)?;
-    Ok(grade.entered_score != total || grade.points_deducted > deducted)
-}
-
-/// Returns true if the marking scored every criterion of the former rubric. Only jobs from [`levels::V0_4`] on
-/// know that rubric.
+/// Returns true if the marking scored every criterion of the former rubric. A job that release 0.3 or earlier
+/// stored doesn't know that rubric.
 fn was_complete(marking: &MarkingRecord, job: &ScheduledRescore) -> bool {
     !job.former_criteria.is_empty() && job.former_criteria.iter().all(|it| score::mark_of(marking, &it.key).is_some())
 }

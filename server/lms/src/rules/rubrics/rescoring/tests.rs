@@ -93,11 +93,10 @@ fn curve_leaves_partly_scored_work_queued() {
 fn preview_of_undo_shows_who_changed_rubric() {
     let mut fixture = RubricFixture::new();
     fixture.mark_all("ada");
-    // A later curve would be removed although the rubric has changed.
-    fixture.class.world.set_feature_level(crate::store::levels::V0_4);
-    let curved = fixture.class.curve("hw1", 1);
+    let file = v1::change_grades_request::What::Csv("student,score\nada,1\n".into());
+    let imported = fixture.class.change_grades("hw1", file).change_id;
     fixture.set("root", criteria()[..2].to_vec(), 1).unwrap();
-    let undo = v1::ChangeGradesRequest { what: Some(v1::change_grades_request::What::Undo(curved)), ..cs101() };
+    let undo = v1::ChangeGradesRequest { what: Some(v1::change_grades_request::What::Undo(imported)), ..cs101() };
     let preview =
         fixture.class.world.query("ines", |view| crate::requests::grading::bulk::preview_grades(view, &undo)).unwrap();
     let change = &preview.changes[0];

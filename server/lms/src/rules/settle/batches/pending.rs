@@ -10,7 +10,7 @@ use crate::records::allowances;
 use crate::rules::settle::team_limits;
 use crate::store::prelude::*;
 use crate::store::refusal::Result;
-use crate::store::{StoreExt, StoreResult, levels, limits, tables};
+use crate::store::{StoreExt, StoreResult, limits, tables};
 
 /// Queues a recalculation of some assignments. If `students` is `None`, it covers the whole course.
 pub(crate) fn rules_changed(
@@ -41,10 +41,6 @@ pub(crate) fn refunds_changed(
     assignment: &AssignmentRecord,
     students: Option<&BTreeSet<UserIdBuf>>,
 ) -> StoreResult<()> {
-    if tx.is_below(levels::TRUE_BALANCES) {
-        return Ok(());
-    }
-
     let payers = allowances::payers(&*tx.store, assignment, students)?;
     late_rules_changed(tx, assignment.course_id(), Some(&payers))
 }
@@ -68,14 +64,13 @@ pub(crate) fn job(course_id: &CourseId) -> ScheduledRecalculation {
     ScheduledRecalculation { course_id: course_id.into(), ..ScheduledRecalculation::default() }
 }
 
-/// Queues a recalculation to start at the end of the command. Does nothing below feature level 10 or in a completed
-/// course.
+/// Queues a recalculation to start at the end of the command. Does nothing in a completed course.
 pub(crate) fn queue(
     tx: &mut Tx<'_, '_>,
     mut job: ScheduledRecalculation,
     students: Option<&BTreeSet<UserIdBuf>>,
 ) -> StoreResult<()> {
-    if tx.is_below(levels::DERIVED_GRADES) || students.is_some_and(BTreeSet::is_empty) {
+    if students.is_some_and(BTreeSet::is_empty) {
         return Ok(());
     }
 

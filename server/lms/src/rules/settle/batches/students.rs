@@ -8,7 +8,7 @@ use lectern_proto::v1::CourseState;
 use crate::access::context::Tx;
 use crate::access::enrollment;
 use crate::records::gradebook_rows::{Cell, Row};
-use crate::records::{absence, anonymous, assignment, dates};
+use crate::records::{anonymous, assignment, dates};
 use crate::rules::settle::facts::{RuleChange, Rules, Trigger};
 use crate::rules::settle::student::Student;
 use crate::rules::settle::team_limits::TeamLimits;
@@ -166,7 +166,7 @@ impl<'a> Targets<'a> {
     ) -> Result<Self> {
         let mut targets = Self { user_id: student.user_id(), assignments: Vec::new(), work: 0 };
         let is_listed = job.user_ids.is_empty() || job.user_ids.binary_search(&student.user_id).is_ok();
-        if !is_listed || !absence::follows_class(store, student)? {
+        if !is_listed {
             return Ok(targets);
         }
 

@@ -23,7 +23,7 @@ fn due_in(class: &Class, hours: i64) -> v1::OverrideSettings {
 
 #[test]
 fn rules_scaling_and_curves_reach_student_who_is_away() {
-    let mut class = late_class(11);
+    let mut class = late_class();
     set_state(&mut class, EnrollmentState::Inactive);
     let points = update(&class, "hw1", false, |it| it.points_possible = 10 * POINT);
     for request in
@@ -37,7 +37,7 @@ fn rules_scaling_and_curves_reach_student_who_is_away() {
 
 #[test]
 fn curve_does_not_depend_on_student_who_left() {
-    let mut class = late_class(11);
+    let mut class = late_class();
     set_grade(&mut class, "hw1", "bob", 1, 70, false);
     set_state(&mut class, EnrollmentState::Inactive);
     send(&mut class, rule(How::Highest(60 * POINT)));

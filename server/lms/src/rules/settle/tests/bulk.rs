@@ -42,7 +42,7 @@ fn of_ada(class: &Class) -> [(i64, bool); 2] {
 
 #[test]
 fn exported_scores_are_imported_before_deductions() {
-    let mut class = late_class(11);
+    let mut class = late_class();
     let csv = "student,name,score,late deduction (read only)\nada,Ada,90,20\nbob,Bob,70,20\n";
     let response = class.change_grades("hw1", What::Csv(csv.into()));
     assert_eq!((response.unchanged, both(&class)), (1, [(70, false), (50, false)]));
@@ -69,7 +69,7 @@ fn preview_and_undo_follow_freed_late_day() {
 
 #[test]
 fn undo_survives_feedback_and_stricter_rule() {
-    let mut class = late_class(11);
+    let mut class = late_class();
     let undo = What::Undo(class.change_grades("hw1", file(95)).change_id);
     comment(&mut class, "hw1", "ada", "Well done.");
     class.set_policy(daily(50, 0)).unwrap();

@@ -9,7 +9,6 @@ use super::clearing::{notes, points};
 use super::repeated_curves::{exam, run_script};
 use crate::fixture::{Class, RunResult, cs101, on};
 use crate::rules::settle::fixture::set_grade;
-use crate::store::levels;
 
 const LIKE_CLASS: How = How::LikeClass(true);
 
@@ -21,7 +20,7 @@ fn curve(class: &mut Class, how: How, section: &str, users: &[&str]) -> RunResul
 
 #[test]
 fn make_up_gets_the_factor_once_and_loses_it_with_the_class() {
-    let mut class = exam(levels::V0_7);
+    let mut class = exam();
     set_grade(&mut class, "hw1", "ada", 0, 80, false);
     assert_eq!(curve(&mut class, LIKE_CLASS, "", &[]).unwrap_err(), "WRONG_STATE");
     let original = curve(&mut class, How::Highest(100 * POINT), "", &[]).unwrap().change_id;
@@ -39,7 +38,7 @@ fn make_up_gets_the_factor_once_and_loses_it_with_the_class() {
 
 #[test]
 fn missed_curve_is_reported_and_copied_in_order() {
-    let mut class = exam(levels::V0_7);
+    let mut class = exam();
     run_script(&mut class, 60, &[How::Add(5 * POINT)]);
     run_script(&mut class, 70, &[How::Highest(90 * POINT)]);
     assert_eq!(notes(&class, "hw1", "bob"), [(ScoreNoteKind::CurvedDifferently, 90)]);
@@ -52,7 +51,7 @@ fn missed_curve_is_reported_and_copied_in_order() {
 
 #[test]
 fn score_curved_by_hand_gets_a_copy_only_by_name() {
-    let mut class = exam(levels::V0_7);
+    let mut class = exam();
     run_script(&mut class, 60, &[How::Add(5 * POINT)]);
     run_script(&mut class, 70, &[]);
     curve(&mut class, How::Add(5 * POINT), "", &["bob"]).unwrap();
@@ -64,7 +63,7 @@ fn score_curved_by_hand_gets_a_copy_only_by_name() {
 
 #[test]
 fn section_is_measured_and_compared_alone() {
-    let mut class = exam(levels::V0_7);
+    let mut class = exam();
     class.send("ines", v1::CreateSectionRequest { name: "B".into(), ..cs101() }).unwrap();
     class.add_student("cyd");
     class.move_to("bob", "B");
@@ -85,7 +84,7 @@ fn section_is_measured_and_compared_alone() {
 #[test]
 fn curve_without_some_scores_is_still_the_classes() {
     for (bob, skip_zeros, except_users) in [(0, true, Vec::new()), (20, false, vec!["bob".to_owned()])] {
-        let mut class = exam(levels::CURVE_AUDIENCE);
+        let mut class = exam();
         class.add_student("cyd");
         run_script(&mut class, bob, &[]);
 
@@ -109,7 +108,7 @@ fn curve_without_some_scores_is_still_the_classes() {
 
 #[test]
 fn skipped_zero_that_is_made_up_lacks_the_curve() {
-    let mut class = exam(levels::CURVE_AUDIENCE);
+    let mut class = exam();
     run_script(&mut class, 0, &[]);
     let rule = v1::GradeRule { how: Some(How::Add(5 * POINT)), skip_zeros: true, ..Default::default() };
     class.change_grades("hw1", What::Rule(rule));
@@ -120,7 +119,7 @@ fn skipped_zero_that_is_made_up_lacks_the_curve() {
 
 #[test]
 fn section_curve_does_not_follow_a_move() {
-    let mut class = exam(levels::CURVE_AUDIENCE);
+    let mut class = exam();
     class.add_student("cyd");
     for (section, user) in [("A", "ada"), ("B", "bob"), ("C", "cyd")] {
         class.send("ines", v1::CreateSectionRequest { name: section.into(), ..cs101() }).unwrap();

@@ -12,7 +12,6 @@ use crate::requests::quizzes::fixture::{Exam, chosen, settings, single};
 use crate::rules::settle::fixture::{
     apply, comment, daily, mark, new_policy, new_rubric, rerun, score, send, set_grade, stored,
 };
-use crate::store::levels;
 
 pub(super) fn clear(user: &str) -> What {
     What::Clear(v1::ClearScores { users: vec![user.into()], base_revision: None })
@@ -68,7 +67,7 @@ fn undo_replaces_later_score_unless_typed() {
 
 #[test]
 fn undo_scales_frozen_score_to_new_rubric() {
-    let mut class = late_class(levels::V0_7);
+    let mut class = late_class();
     apply(&mut class, |class| new_policy(class, daily(40, 0), false));
     assert_eq!(score(&class, "hw1", "ada"), Some((70, true)));
     let change_id = class.change_grades("hw1", clear("ada")).change_id;
@@ -131,18 +130,14 @@ fn rubric_returns_with_adjustment_and_late_penalty() {
 
 #[test]
 fn clearing_every_criterion_leaves_no_grade() {
-    for (level, expected) in [(levels::V0_4, Some(0)), (levels::V0_5, None)] {
-        let (mut checked, _) = rubric_by_tests();
-        checked.submit("ada", "0");
-        let class = &mut checked.class;
-        class.world.set_feature_level(level);
-        mark(class, "hw1", "tests", 8, "");
+    let (mut checked, _) = rubric_by_tests();
+    checked.submit("ada", "0");
+    let class = &mut checked.class;
+    mark(class, "hw1", "tests", 8, "");
 
-        let marks =
-            vec![v1::MarkChange { criterion: "tests".into(), clear: true, base_revision: 1, ..Default::default() }];
-        class.send("ines", v1::SetMarksRequest { user: "ada".into(), attempt: 1, marks, ..on("hw1") }).unwrap();
-        assert_eq!(points(class, "ada"), expected);
-    }
+    let marks = vec![v1::MarkChange { criterion: "tests".into(), clear: true, base_revision: 1, ..Default::default() }];
+    class.send("ines", v1::SetMarksRequest { user: "ada".into(), attempt: 1, marks, ..on("hw1") }).unwrap();
+    assert_eq!(points(class, "ada"), None);
 }
 
 #[test]
@@ -182,7 +177,7 @@ fn refuses_calculated_absent_and_stale_scores() {
 
 #[test]
 fn raw_import_ends_only_an_imports_waiver() {
-    let mut class = late_class(levels::V0_5);
+    let mut class = late_class();
     set_grade(&mut class, "hw1", "bob", 1, 90, true);
     let file = What::Csv("student,score\nada,80\nbob,80\n".into());
     class.change_grades("hw1", file.clone());

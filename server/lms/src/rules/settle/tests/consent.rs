@@ -17,15 +17,15 @@ use lectern_proto::v1::grade_rule::How;
 use lectern_proto::{POINT, v1};
 
 /// Returns a class in which Ada's 90 minus 20 is frozen, because the rules would deduct 50.
-fn frozen_class(level: u32) -> Class {
-    let mut class = late_class(level);
+fn frozen_class() -> Class {
+    let mut class = late_class();
     class.set_policy(daily(50, 0)).unwrap();
     class
 }
 
 #[test]
 fn every_write_checks_its_cause() {
-    let class = late_class(11);
+    let class = late_class();
     let hw1 = assignment(&class, "hw1");
     let before = stored(&class, "hw1", "ada").unwrap();
     let lower = GradeRecord { entered_score: 30 * POINT, ..before.clone() };
@@ -53,7 +53,7 @@ fn every_write_checks_its_cause() {
 
 #[test]
 fn frozen_grade_keeps_its_deduction() {
-    let mut class = frozen_class(11);
+    let mut class = frozen_class();
     comment(&mut class, "hw1", "ada", "Well done.");
     assert_eq!(both(&class)[0], (70, true));
     for given in [95, 80] {
@@ -64,17 +64,9 @@ fn frozen_grade_keeps_its_deduction() {
     assert_eq!(both(&class)[0], (30, false));
 }
 
-/// Nodes of version 0.3 do this, so every node must until the level is raised.
-#[test]
-fn new_score_unfreezes_at_feature_level_10() {
-    let mut class = frozen_class(10);
-    comment(&mut class, "hw1", "ada", "Well done.");
-    assert_eq!(both(&class)[0], (40, false));
-}
-
 #[test]
 fn regrade_of_frozen_grade_gives_the_granted_score() {
-    let mut class = frozen_class(11);
+    let mut class = frozen_class();
     let ask = v1::RequestRegradeRequest { body: "Why?".into(), ..on("hw1") };
     class.send("ada", ask).unwrap();
     let decide = v1::DecideRegradeRequest {
@@ -92,7 +84,7 @@ fn regrade_of_frozen_grade_gives_the_granted_score() {
 #[test]
 fn scaling_keeps_share_of_posted_grade() {
     for points in [10, 90, 1_000] {
-        for (mut class, is_frozen) in [(late_class(11), false), (frozen_class(11), true)] {
+        for (mut class, is_frozen) in [(late_class(), false), (frozen_class(), true)] {
             let request = update(&class, "hw1", false, |it| it.points_possible = points * POINT);
             send(&mut class, request);
             send(&mut class, rule(How::ScaleFrom(100 * POINT)));
@@ -150,7 +142,7 @@ fn unrelated_results_leave_grade_frozen() {
 #[ignore = "slow"]
 fn consent_covers_all_batches_of_its_own_change_only() {
     for (lower, expected) in [([true, false], (60, true)), ([false, true], (70, true))] {
-        let mut class = large_class(11, 260);
+        let mut class = large_class(260);
         for (percent, lower) in [30, 40].into_iter().zip(lower) {
             let request = new_policy(&class, daily(percent, 0), lower);
             send(&mut class, request);
@@ -163,7 +155,7 @@ fn consent_covers_all_batches_of_its_own_change_only() {
 #[test]
 #[ignore = "slow"]
 fn smaller_rubric_reaches_late_work_in_every_batch() {
-    let mut class = large_class(11, 210);
+    let mut class = large_class(210);
     let rubric = |points| {
         let mut all = criterion("all", points, v1::Scoring::One, &[points]);
         all.levels[0].key = "full".into();

@@ -3,10 +3,10 @@
 use lectern_proto::POINT;
 use lectern_proto::v1::change_grades_request::What;
 use lectern_proto::v1::grade_rule::How;
-use lectern_proto::v1::{self, GradingPolicy, ScoreNoteKind};
+use lectern_proto::v1::{self, ScoreNoteKind};
 
 use super::clearing::{clear, notes, points};
-use super::{both, late_class, on, rubric_by_tests, rule};
+use super::{both, late_class, rubric_by_tests, rule};
 use crate::fixture::{Class, HOUR_MS};
 use crate::records::grade;
 use crate::requests::checks::fixture::{CheckFixture, graded};
@@ -14,7 +14,6 @@ use crate::requests::grading::rubrics::fixture::criterion;
 use crate::rules::settle::fixture::{
     apply, daily, mark, new_policy, new_rubric, post, rerun, score, send, set_grade, stored, update,
 };
-use crate::store::levels;
 
 fn tested(result: &str) -> CheckFixture {
     let mut checked = CheckFixture::new(graded());
@@ -39,44 +38,8 @@ fn rerun_reaches_curved_score() {
 }
 
 #[test]
-fn curve_from_older_release_stays_typed() {
-    let mut checked = tested("5");
-    checked.class.world.set_feature_level(levels::V0_4);
-    checked.class.curve("hw1", 1);
-    checked.class.world.raise_feature_level(levels::V0_5);
-
-    rerun(&mut checked, graded(), 8);
-    assert_eq!(points(&checked.class, "ada"), Some(6));
-    assert_eq!(notes(&checked.class, "hw1", ""), [(ScoreNoteKind::Typed, 8)]);
-}
-
-#[test]
-fn immediate_result_is_as_released() {
-    let curves = [
-        How::Add(5 * POINT),
-        How::Add(-3 * POINT),
-        How::Highest(100 * POINT),
-        How::Mean(30 * POINT),
-        How::AtLeast(60 * POINT),
-    ];
-    for steps in ["deduct=20", "deduct=100", "cap=40", "deduct=70,floor=30"] {
-        for how in curves {
-            let scores_at = |level| {
-                let mut class = late_class(level);
-                let late_rule = Some(crate::fixture_late::rule(&[("steps", steps)]));
-                apply(&mut class, |class| new_policy(class, GradingPolicy { late_rule, ..daily(20, 0) }, true));
-                set_grade(&mut class, "hw1", "bob", 1, 75, true);
-                send(&mut class, rule(how));
-                ["ada", "bob"].map(|user| grade::score(&stored(&class, "hw1", user).unwrap()))
-            };
-            assert_eq!(scores_at(levels::V0_5), scores_at(levels::V0_4), "{steps} {how:?}");
-        }
-    }
-}
-
-#[test]
 fn factor_applies_again_after_extension_or_waiver() {
-    let mut class = late_class(levels::V0_5);
+    let mut class = late_class();
     send(&mut class, rule(How::Highest(77 * POINT)));
     set_grade(&mut class, "hw1", "bob", 1, 97, true);
     assert_eq!(both(&class), [(77, false), (99, false)]);
@@ -88,7 +51,7 @@ fn factor_applies_again_after_extension_or_waiver() {
 
 #[test]
 fn posted_curved_score_needs_consent_to_fall() {
-    let mut class = late_class(levels::V0_5);
+    let mut class = late_class();
     class.curve("hw1", 5);
     apply(&mut class, |class| new_policy(class, daily(50, 0), false));
     assert_eq!(both(&class), [(75, true), (45, false)]);
@@ -162,7 +125,7 @@ fn curve_is_scaled_with_its_score() {
 fn restoring_points_restores_curved_late_score() {
     for how in [How::Highest(77 * POINT), How::Highest(35 * POINT), How::AtLeast(75 * POINT)] {
         for later_percent in [20, 50] {
-            let mut class = late_class(levels::V0_5);
+            let mut class = late_class();
             send(&mut class, rule(how));
             apply(&mut class, |class| new_policy(class, daily(later_percent, 0), false));
             let before = grade::score(&stored(&class, "hw1", "ada").unwrap());
@@ -180,7 +143,7 @@ fn restoring_points_restores_curved_late_score() {
 
 #[test]
 fn undo_restores_freeze_that_curve_ended() {
-    let mut class = late_class(levels::V0_5);
+    let mut class = late_class();
     apply(&mut class, |class| new_policy(class, daily(50, 0), false));
     let floor = What::Rule(v1::GradeRule { how: Some(How::AtLeast(80 * POINT)), ..Default::default() });
     let change_id = class.change_grades("hw1", floor).change_id;
@@ -202,74 +165,42 @@ fn undone_import_brings_back_no_undone_curve() {
     assert_eq!(points(class, "ada"), Some(5));
 }
 
-#[test]
-fn release_0_5_refuses_regrade_that_loses_curve() {
-    let mut class = Class::new();
-    class.world.set_feature_level(levels::V0_5);
-    class.assignment("hw1", 10, |settings| settings.post_manually = false);
-    class.submit("ada", "hw1", "my work", "").unwrap();
-    set_grade(&mut class, "hw1", "ada", 1, 5, false);
-    class.curve("hw1", 3);
-    class.send("ada", v1::RequestRegradeRequest { body: "See part 2.".into(), ..on("hw1") }).unwrap();
-    let grant = |raw_score: i64| v1::DecideRegradeRequest {
-        course: "cs101".into(),
-        number: 1,
-        grant: true,
-        body: "You are right.".into(),
-        entered_score: Some(raw_score * POINT),
-        grade_revision: 2,
-        ..Default::default()
-    };
-
-    assert!(class.send("ines", grant(6)).is_err());
-    assert_eq!(points(&class, "ada"), Some(8));
-
-    class.send("ines", grant(9)).unwrap();
-    assert_eq!(points(&class, "ada"), Some(9));
-}
-
 /// A curve that gave back part of the penalty would take less after an extension than before it.
 #[test]
 fn downward_curve_keeps_outdated_penalty_of_frozen_grade() {
-    for (level, expected) in [(levels::V0_7, 140), (levels::CURVES_ON_FROZEN_PENALTIES, 134)] {
-        let mut class = Class::new();
-        class.world.set_feature_level(level);
-        class.assignment("hw1", 100, |_| {});
-        class.set_policy(daily(20, 0)).unwrap();
-        class.advance(3 * HOUR_MS);
-        class.submit("ada", "hw1", "late", "").unwrap();
+    let mut class = Class::new();
+    class.assignment("hw1", 100, |_| {});
+    class.set_policy(daily(20, 0)).unwrap();
+    class.advance(3 * HOUR_MS);
+    class.submit("ada", "hw1", "late", "").unwrap();
 
-        let works = || criterion("works", 100, v1::Scoring::One, &[]);
-        let request = new_rubric(&class, vec![works()]);
-        send(&mut class, request);
-        mark(&mut class, "hw1", "works", 90, "");
-        post(&mut class, "hw1");
+    let works = || criterion("works", 100, v1::Scoring::One, &[]);
+    let request = new_rubric(&class, vec![works()]);
+    send(&mut class, request);
+    mark(&mut class, "hw1", "works", 90, "");
+    post(&mut class, "hw1");
 
-        // The new criterion halves Ada's share, so her grade is frozen at 140 of 200.
-        let request = new_rubric(&class, vec![works(), criterion("style", 100, v1::Scoring::One, &[])]);
-        send(&mut class, request);
-        let due_at_ms = Some(class.world.now_ms);
-        apply(&mut class, |class| update(class, "hw1", false, |it| it.due_at_ms = due_at_ms));
-        assert_eq!(score(&class, "hw1", "ada"), Some((140, true)));
+    // The new criterion halves Ada's share, so her grade is frozen at 140 of 200.
+    let request = new_rubric(&class, vec![works(), criterion("style", 100, v1::Scoring::One, &[])]);
+    send(&mut class, request);
+    let due_at_ms = Some(class.world.now_ms);
+    apply(&mut class, |class| update(class, "hw1", false, |it| it.due_at_ms = due_at_ms));
+    assert_eq!(score(&class, "hw1", "ada"), Some((140, true)));
 
-        send(&mut class, rule(How::Add(-6 * POINT)));
-        assert_eq!(score(&class, "hw1", "ada"), Some((expected, true)), "level {level}");
-    }
+    send(&mut class, rule(How::Add(-6 * POINT)));
+    assert_eq!(score(&class, "hw1", "ada"), Some((134, true)));
 }
 
 #[test]
 fn points_for_submitting_keep_curve_of_undone_rerun() {
-    for (level, expected) in [(levels::V0_7, 10), (levels::CURVED_POINTS_FOR_SUBMITTING, 11)] {
-        let mut checked = CheckFixture::without_checker();
-        checked.class.world.set_feature_level(level);
-        apply(&mut checked.class, |class| update(class, "hw1", false, |it| it.points_for_submitting = true));
-        checked.submit("ada", "5");
+    let mut checked = CheckFixture::without_checker();
+    apply(&mut checked.class, |class| update(class, "hw1", false, |it| it.points_for_submitting = true));
+    checked.submit("ada", "5");
 
-        rerun(&mut checked, graded(), 8);
-        checked.class.curve("hw1", 1);
-        assert_eq!(points(&checked.class, "ada"), Some(9));
+    rerun(&mut checked, graded(), 8);
+    checked.class.curve("hw1", 1);
+    assert_eq!(points(&checked.class, "ada"), Some(9));
 
-        checked.rerun(v1::RerunAction::Undo).unwrap();
-        assert_eq!(points(&checked.class, "ada"), Some(expected), "level {level}");
-    }
+    checked.rerun(v1::RerunAction::Undo).unwrap();
+    assert_eq!(points(&checked.class, "ada"), Some(11));
 }

@@ -15,7 +15,6 @@ mod typed_curves;
 mod warnings;
 
 use lectern_proto::POINT;
-use lectern_proto::internal::v1::{ScheduleRecord, ScheduledRecheck, schedule_record};
 use lectern_proto::v1::change_grades_request::What;
 use lectern_proto::v1::grade_rule::How;
 use lectern_proto::v1::rule_change::Request;
@@ -29,15 +28,13 @@ use crate::records::{dates, recalculation};
 use crate::requests::checks::fixture::{CheckFixture, graded, report};
 use crate::requests::grading::rubrics::fixture::{RubricFixture, criteria, criterion};
 use crate::requests::quizzes::fixture::{Exam, chosen, item};
+use crate::store::lookup;
 use crate::store::prelude::*;
-use crate::store::tables::Table;
-use crate::store::{lookup, tables};
 
 /// Returns a class in which Ada and Bob submitted `hw1` a day late, with a deduction of 20 % per day. Both have 90
 /// points minus a deduction of 20. Only Ada's grade is posted.
-pub(super) fn late_class(level: u32) -> Class {
+pub(super) fn late_class() -> Class {
     let mut class = Class::new();
-    class.world.set_feature_level(level);
     class.assignment("hw1", 100, |_| {});
     class.set_policy(daily(20, 0)).unwrap();
     class.advance(3 * HOUR_MS);
@@ -68,7 +65,7 @@ fn steps(class: &Class, who: &str, user: &str) -> RunResult<Vec<(ScoreStepKind, 
 
 #[test]
 fn milder_late_policy_raises_existing_grades() {
-    let mut class = late_class(10);
+    let mut class = late_class();
     let level = |name: &str, from| v1::GradingLevel { name: name.into(), from };
     let levels = vec![level("B", 8_000), level("F", 0)];
     class.set_policy(GradingPolicy { levels: levels.clone(), ..daily(20, 0) }).unwrap();
@@ -81,7 +78,7 @@ fn milder_late_policy_raises_existing_grades() {
 #[test]
 fn posted_grade_is_lowered_only_if_allowed() {
     for (lower, ada, counts) in [(false, (70, true), (1, 0, 1)), (true, (60, false), (2, 1, 0))] {
-        let mut class = late_class(10);
+        let mut class = late_class();
         let preview = apply(&mut class, |class| new_policy(class, daily(30, 0), lower));
         assert_eq!((preview.down, preview.posted_down, preview.frozen), counts);
         assert_eq!(both(&class), [ada, (60, false)]);
@@ -100,68 +97,11 @@ fn only_some_changes_unfreeze_grade() {
         (|class| drop(apply(class, |_| rule(How::Add(5 * POINT)))), (75, true)),
     ];
     for (at, (change, expected)) in changes.into_iter().enumerate() {
-        let mut class = late_class(11);
+        let mut class = late_class();
         class.set_policy(daily(30, 0)).unwrap();
         change(&mut class);
         assert_eq!(both(&class)[0], expected, "change {at}");
     }
-}
-
-#[test]
-fn raising_feature_level_leaves_grades_unchanged() {
-    for (percent, recalculated) in [(5, 85), (30, 60)] {
-        let mut class = late_class(9);
-        class.set_policy(daily(percent, 0)).unwrap();
-        class.world.raise_feature_level(10);
-        let before = caches(&class)[0].clone();
-        // Trigger both kinds of automatic recalculation: a scheduled recheck of all students, and new submissions,
-        // which recalculate the student's late work.
-        let hw1 = assignment(&class, "hw1");
-        let (course_id, assignment_id) = (hw1.course_id, hw1.assignment_id);
-        let sweep = schedule_record::What::Recheck(ScheduledRecheck { course_id, assignment_id, ..Default::default() });
-        class.put(
-            Table::Schedule,
-            tables::Schedule.key((class.world.now_ms, b"sweep")),
-            &ScheduleRecord { what: Some(sweep) },
-        );
-        class.advance(0);
-        class.assignment("hw2", 10, |it| it.due_at_ms = Some(0));
-        class.submit("ada", "hw2", "late", "").unwrap();
-        class.submit("ada", "hw1", "again", "").unwrap();
-        class.advance(HOUR_MS);
-        assert_eq!(caches(&class)[0], before);
-        apply(&mut class, |_| recalculate(true));
-        assert_eq!(both(&class), [(recalculated, false); 2]);
-    }
-}
-
-#[test]
-fn stricter_policy_freezes_grades_from_feature_level_9() {
-    let mut class = late_class(9);
-    class.world.raise_feature_level(10);
-    assert_eq!(apply(&mut class, |class| new_policy(class, daily(30, 0), true)).frozen, 2);
-    assert_eq!(both(&class), [(70, true); 2]);
-    apply(&mut class, |class| new_policy(class, daily(5, 0), false));
-    assert_eq!(both(&class), [(85, false); 2]);
-}
-
-/// Hashes the rows that the code in `level9/` writes. If the hash changes, old and new nodes would diverge.
-#[test]
-fn grading_at_feature_level_9_matches_recorded_hash() {
-    let mut class = late_class(9);
-    class.assignment("hw2", 10, |it| it.post_manually = false);
-    class.set_policy(GradingPolicy { missing_percent: Some(0), ..daily(5, 2) }).unwrap();
-    class.advance(30 * HOUR_MS);
-    class.submit("ada", "hw2", "late", "").unwrap();
-    set_grade(&mut class, "hw2", "ada", 1, 9, false);
-    let curve = class.curve("hw1", 1);
-    class.postpone("hw1", class.world.now_ms);
-    class.change_grades("hw1", What::Undo(curve));
-    class.set_override("hw2", "bob", v1::OverrideSettings { excused: true, ..Default::default() });
-    class.advance(0);
-    let rows = caches(&class).concat();
-    let bytes: Vec<u8> = rows.into_iter().flat_map(|(key, value)| [key, value].concat()).collect();
-    assert_eq!(&blake3::hash(&bytes).to_hex()[..16], "36e62b60b66492e6");
 }
 
 #[test]
@@ -189,7 +129,7 @@ fn refunded_late_days_apply_to_other_work() {
 
 #[test]
 fn manually_entered_scores_can_be_scaled() {
-    let mut class = late_class(10);
+    let mut class = late_class();
     let points = update(&class, "hw1", false, |it| it.points_possible = 1_000 * POINT);
     let alone = preview(&class, std::slice::from_ref(&points));
     assert_eq!((alone.typed_scores, alone.down), (2, 2));
@@ -208,7 +148,7 @@ fn manually_entered_scores_can_be_scaled() {
 /// If the late policy has a minimum score, the size of the deduction depends on the entered score.
 #[test]
 fn curving_late_work_gives_the_previewed_score() {
-    let mut class = late_class(10);
+    let mut class = late_class();
     let mut policy = daily(50, 0);
     policy.late.as_mut().unwrap().floor = 6_000;
     apply(&mut class, |class| new_policy(class, policy, true));
@@ -325,7 +265,7 @@ fn switching_quiz_to_average_score_recalculates_grade() {
 
 #[test]
 fn granting_late_day_raises_grade_as_previewed() {
-    let mut class = late_class(10);
+    let mut class = late_class();
     let request = v1::GiveUnitsRequest {
         user: "ada".into(),
         allowance: lectern_grading::late_rule::LATE_DAYS.into(),
@@ -338,7 +278,7 @@ fn granting_late_day_raises_grade_as_previewed() {
 
 #[test]
 fn importing_section_change_raises_grade_as_previewed() {
-    let mut class = late_class(10);
+    let mut class = late_class();
     let due = Some(v1::OverriddenDate { at_ms: Some(class.world.now_ms + HOUR_MS) });
     class.add_section("Evening", "hw1", v1::OverrideSettings { due, ..Default::default() });
     let enrollments_csv = b"course_id,user_id,role,section_id,status\ncs101,sis-ada,student,Evening,active\n".to_vec();
@@ -487,8 +427,8 @@ fn points_for_submitting_are_awarded_automatically() {
 }
 
 /// Returns `late_class` with `more` students. Each has a posted grade of 90 points minus a deduction of 20.
-pub(super) fn large_class(level: u32, more: usize) -> Class {
-    let mut class = late_class(level);
+pub(super) fn large_class(more: usize) -> Class {
+    let mut class = late_class();
     for at in 0..more {
         let name = format!("s{at}");
         class.add_student(&name);
@@ -502,7 +442,7 @@ pub(super) fn large_class(level: u32, more: usize) -> Class {
 #[test]
 #[ignore = "slow"]
 fn large_course_is_recalculated_in_batches() {
-    let mut class = large_class(10, 600);
+    let mut class = large_class(600);
     let is_pending = |it: &Class| recalculation::is_pending(&it.world.store, it.course_id(), it.world.now_ms).unwrap();
     let request = new_policy(&class, daily(30, 0), true);
     assert_eq!(preview(&class, std::slice::from_ref(&request)).down, 602);
@@ -515,18 +455,18 @@ fn large_course_is_recalculated_in_batches() {
     class.advance(0);
     assert_eq!((is_pending(&class), score(&class, "hw1", "s599")), (false, Some((60, false))));
 
-    // The first policy change may lower posted grades, but a second one made during its recalculation may not.
+    // The first policy change may lower posted grades, so its recalculation ends before a second one that may not.
     let request = new_policy(&class, daily(31, 0), true);
     send(&mut class, request);
     class.set_policy(daily(90, 0)).unwrap();
     class.advance(0);
-    assert_eq!(score(&class, "hw1", "s599"), Some((60, true)));
+    assert_eq!(score(&class, "hw1", "s599"), Some((59, true)));
 }
 
 #[test]
 fn students_get_explanations_only_for_own_posted_scores() {
     use ScoreStepKind::{Deducted, Frozen, Given, Late, Result};
-    let mut class = late_class(10);
+    let mut class = late_class();
     class.set_policy(daily(30, 0)).unwrap();
     assert_eq!(steps(&class, "ada", "").unwrap(), [(Given, 90), (Late, 0), (Deducted, 20), (Frozen, 60), (Result, 70)]);
     assert_eq!(steps(&class, "tom", "bob").unwrap(), [(Given, 90), (Late, 0), (Deducted, 30), (Result, 60)]);
@@ -536,7 +476,7 @@ fn students_get_explanations_only_for_own_posted_scores() {
 
 #[test]
 fn anonymous_grading_hides_individual_scores_in_preview() {
-    let mut class = late_class(10);
+    let mut class = late_class();
     class.change_settings("hw1", |it| it.anonymous_grading = true);
     let preview = preview(&class, &[new_policy(&class, daily(5, 0), false)]);
     assert_eq!((preview.up, preview.scores, preview.letters), (2, Vec::new(), 0));
@@ -545,7 +485,7 @@ fn anonymous_grading_hides_individual_scores_in_preview() {
 
 #[test]
 fn students_and_assistants_cannot_preview_rule_changes() {
-    let class = late_class(10);
+    let class = late_class();
     let changes = vec![v1::RuleChange { request: Some(recalculate(true)) }];
     let request = v1::PreviewRuleChangesRequest { changes, ..cs101() };
     for who in ["ada", "tom"] {

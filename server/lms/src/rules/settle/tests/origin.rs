@@ -105,18 +105,15 @@ fn comment_or_raise_on_essay_keeps_higher_typed_score() {
 
 #[test]
 fn each_attempt_of_averaged_quiz_pays_for_itself() {
-    for (level, expected) in [(10, POINT), (11, 3 * POINT / 2)] {
-        let mut exam = Exam::new();
-        exam.class.world.set_feature_level(level);
-        exam.set(v1::QuizSettings { keep: v1::KeepScore::Average.into(), ..settings(vec![single(1)]) }).unwrap();
-        exam.change_assignment(|it| it.lock_at_ms = None);
-        exam.class.set_policy(daily(50, 0)).unwrap();
-        exam.take("ada", &[chosen(&[2])]);
-        exam.advance_time(3 * HOUR_MS);
-        exam.take("ada", &[chosen(&[2])]);
-        let grade = stored(&exam.class, "q1", "ada").unwrap();
-        assert_eq!(grade.entered_score - grade.points_deducted, expected);
-    }
+    let mut exam = Exam::new();
+    exam.set(v1::QuizSettings { keep: v1::KeepScore::Average.into(), ..settings(vec![single(1)]) }).unwrap();
+    exam.change_assignment(|it| it.lock_at_ms = None);
+    exam.class.set_policy(daily(50, 0)).unwrap();
+    exam.take("ada", &[chosen(&[2])]);
+    exam.advance_time(3 * HOUR_MS);
+    exam.take("ada", &[chosen(&[2])]);
+    let grade = stored(&exam.class, "q1", "ada").unwrap();
+    assert_eq!(grade.entered_score - grade.points_deducted, 3 * POINT / 2);
 }
 
 #[test]

@@ -10,7 +10,7 @@ use super::{both, late_class, rule};
 use crate::fixture::Class;
 use crate::records::grade;
 use crate::rules::settle::fixture::{send, set_grade, stored};
-use crate::store::levels;
+use crate::store::tables;
 
 const CURVES: [How; 5] = [
     How::Add(5 * POINT),
@@ -20,9 +20,8 @@ const CURVES: [How; 5] = [
     How::AtLeast(72 * POINT),
 ];
 
-pub(super) fn exam(level: u32) -> Class {
+pub(super) fn exam() -> Class {
     let mut class = Class::new();
-    class.world.set_feature_level(level);
     class.assignment("hw1", 100, |settings| settings.post_manually = false);
     class
 }
@@ -37,39 +36,38 @@ pub(super) fn run_script(class: &mut Class, bob: i64, curves: &[How]) -> [i64; 2
 }
 
 #[test]
-fn scripts_give_the_results_of_release_0_5() {
+fn rerun_script_gives_the_results_of_a_first_run() {
     let pairs = CURVES.into_iter().flat_map(|first| CURVES.map(|second| vec![first, second]));
     for curves in CURVES.map(|how| vec![how]).into_iter().chain(pairs) {
-        let mut old = exam(levels::V0_5);
-        let mut new = exam(levels::V0_7);
+        let mut class = exam();
         for bob in [60, 60, 70, 88] {
-            assert_eq!(run_script(&mut new, bob, &curves), run_script(&mut old, bob, &curves), "{curves:?} {bob}");
+            assert_eq!(run_script(&mut class, bob, &curves), run_script(&mut exam(), bob, &curves), "{curves:?} {bob}");
         }
     }
 }
 
+/// Curves from before release 0.7.0 don't record the mean that their factor was chosen for.
 #[test]
-fn curve_of_release_0_6_is_replaced_too() {
-    for how in CURVES {
-        let mut class = exam(levels::V0_6);
-        run_script(&mut class, 60, &[how]);
-        class.world.set_feature_level(levels::V0_7);
+fn curve_without_its_target_is_replaced_too() {
+    let curve = [How::Mean(80 * POINT)];
+    let mut class = exam();
+    run_script(&mut class, 60, &curve);
+    class.world.edit_all(tables::Grades, |grade| grade.curved.as_mut().unwrap().curves[0].target_mean = 0);
 
-        let [ada, bob] = run_script(&mut class, 70, &[how]);
-        assert_eq!(ada, bob, "{how:?}");
-    }
+    let [ada, bob] = run_script(&mut class, 70, &curve);
+    assert_eq!(ada, bob);
 }
 
 #[test]
 fn different_curves_add_up() {
-    let mut class = exam(levels::V0_7);
+    let mut class = exam();
     run_script(&mut class, 60, &[How::Add(5 * POINT)]);
     assert_eq!(run_script(&mut class, 70, &[How::Add(2 * POINT)]), [77 * POINT, 72 * POINT]);
 }
 
 #[test]
 fn undo_brings_the_replaced_curve_back() {
-    let mut class = exam(levels::V0_7);
+    let mut class = exam();
     run_script(&mut class, 60, &[]);
     let first = class.curve("hw1", 5);
     run_script(&mut class, 70, &[]);
@@ -83,7 +81,7 @@ fn undo_brings_the_replaced_curve_back() {
 
 #[test]
 fn waiver_makes_no_curve_replaceable() {
-    let mut class = late_class(levels::V0_7);
+    let mut class = late_class();
     class.curve("hw1", 2);
     set_grade(&mut class, "hw1", "ada", 1, 90, true);
     class.curve("hw1", 2);
@@ -108,7 +106,7 @@ fn left_out_score_loses_the_replaced_curve() {
     let without_zeros = GradeRule { skip_zeros: true, ..add.clone() };
     let without_bob = GradeRule { except_users: vec!["bob".into()], ..add };
     for rule in [without_zeros, without_bob] {
-        let mut class = exam(levels::CURVE_AUDIENCE);
+        let mut class = exam();
         run_script(&mut class, 0, &[]);
         let first = class.curve("hw1", 10);
         run_script(&mut class, 0, &[]);
@@ -125,7 +123,7 @@ fn left_out_score_loses_the_replaced_curve() {
 
 #[test]
 fn repeated_curve_keeps_the_zero_that_it_made() {
-    let mut class = exam(levels::CURVE_AUDIENCE);
+    let mut class = exam();
     for _ in 0..2 {
         run_script(&mut class, 3, &[]);
         let rule = GradeRule { how: Some(How::Add(-3 * POINT)), skip_zeros: true, ..GradeRule::default() };

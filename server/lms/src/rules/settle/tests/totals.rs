@@ -5,7 +5,6 @@ use lectern_proto::v1::rule_change::Request;
 
 use crate::fixture::{Class, cs101, on};
 use crate::rules::settle::fixture::update;
-use crate::store::levels;
 
 /// Ada has 85 and Bob has 60 of 100 points. A second assignment is still ungraded.
 fn graded_class() -> Class {
@@ -61,7 +60,6 @@ fn limited_assistant_sees_only_their_section() {
     class.move_to("ada", "A");
     class.limit_to("tom", &["A"]);
 
-    // Later levels refuse a change that reaches other sections.
-    class.world.set_feature_level(levels::REACH - 1);
-    assert_eq!(totals(&class, "tom", Request::DeleteAssignment(on("exam"))), ["ada final Some(4250) Some(8500)"]);
+    class.create_work("ines", "lab", |it| it.sections = vec!["A".into()]).unwrap();
+    assert_eq!(totals(&class, "tom", Request::DeleteAssignment(on("lab"))), ["ada final Some(2833) Some(4250)"]);
 }

@@ -12,7 +12,6 @@ use crate::records::origin::Origin;
 use crate::requests::checks::fixture::{CheckFixture, graded};
 use crate::requests::grading::bulk::preview_grades;
 use crate::rules::settle::fixture::{send, set_grade, stored, update};
-use crate::store::levels;
 
 #[derive(Clone, Copy, Debug, PartialEq)]
 enum Route {
@@ -26,9 +25,8 @@ enum Route {
 const ROUTES: [Route; 5] = [Route::Set, Route::Upload, Route::Import, Route::RawImport, Route::ExportedImport];
 
 /// Returns a class in which Ada has a posted raw score of 70, curved by 8.
-fn curved_class(level: u32) -> Class {
+fn curved_class() -> Class {
     let mut class = Class::new();
-    class.world.set_feature_level(level);
     class.assignment("hw1", 100, |settings| settings.post_manually = false);
     class.submit("ada", "hw1", "my work", "").unwrap();
     set_grade(&mut class, "hw1", "ada", 1, 70, false);
@@ -81,7 +79,7 @@ fn give(class: &mut Class, route: Route, points: i64, keep_curve: bool) {
 fn all_routes_agree() {
     for route in ROUTES {
         for (typed, keep_curve, expected) in [(70, false, 78), (70, true, 78), (73, false, 73), (73, true, 81)] {
-            let mut class = curved_class(levels::V0_6);
+            let mut class = curved_class();
             give(&mut class, route, typed, keep_curve);
             assert_eq!(points(&class, "ada"), Some(expected), "{route:?} {typed} {keep_curve}");
         }
@@ -91,13 +89,11 @@ fn all_routes_agree() {
 #[test]
 fn same_curve_replaces_one_that_survived_its_raw_score() {
     for route in ROUTES {
-        for (level, keep_curve, expected) in
-            [(levels::V0_7, false, 78), (levels::V0_7, true, 86), (levels::V0_6, false, 86)]
-        {
-            let mut class = curved_class(level);
+        for (keep_curve, expected) in [(false, 78), (true, 86)] {
+            let mut class = curved_class();
             give(&mut class, route, 70, keep_curve);
             class.curve("hw1", 8);
-            assert_eq!(points(&class, "ada"), Some(expected), "{route:?} {level} {keep_curve}");
+            assert_eq!(points(&class, "ada"), Some(expected), "{route:?}  {keep_curve}");
 
             class.curve("hw1", 8);
             assert_eq!(points(&class, "ada"), Some(expected + 8), "a further curve adds up");
@@ -142,20 +138,11 @@ fn repeated_mean_counts_curved_missing_work_once() {
     }
 }
 
-#[test]
-fn release_0_5_removes_curve_from_repeated_score() {
-    for route in ROUTES {
-        let mut class = curved_class(levels::V0_5);
-        give(&mut class, route, 70, false);
-        assert_eq!(points(&class, "ada"), Some(if route == Route::RawImport { 78 } else { 70 }), "{route:?}");
-    }
-}
-
 /// Lectern's files hold curved scores, so only a typed score gets the curve on top of that number.
 #[test]
 fn unedited_export_is_not_curved_twice() {
     for route in ROUTES {
-        let mut class = curved_class(levels::V0_6);
+        let mut class = curved_class();
         give(&mut class, route, 78, true);
 
         assert_eq!(points(&class, "ada"), Some(if route == Route::Set { 86 } else { 78 }), "{route:?}");
@@ -164,7 +151,7 @@ fn unedited_export_is_not_curved_twice() {
 
 #[test]
 fn only_scaling_the_scores_scales_a_curve() {
-    let mut class = curved_class(levels::V0_7);
+    let mut class = curved_class();
     let halve = update(&class, "hw1", true, |settings| settings.points_possible = 50 * POINT);
     send(&mut class, halve);
     give(&mut class, Route::Set, 71, true);
@@ -178,7 +165,7 @@ fn only_scaling_the_scores_scales_a_curve() {
 
 #[test]
 fn forgotten_flag_brings_curve_back() {
-    let mut class = curved_class(levels::V0_6);
+    let mut class = curved_class();
     give(&mut class, Route::Set, 73, false);
     give(&mut class, Route::Set, 73, false);
     give(&mut class, Route::Import, 73, true);
@@ -223,7 +210,7 @@ fn feedback_with_raw_score_leaves_it_automatic() {
 
 #[test]
 fn same_number_for_another_attempt_is_a_new_score() {
-    let mut class = curved_class(levels::V0_6);
+    let mut class = curved_class();
     class.submit("ada", "hw1", "better work", "").unwrap();
 
     set_grade(&mut class, "hw1", "ada", 2, 70, false);
@@ -234,7 +221,7 @@ fn same_number_for_another_attempt_is_a_new_score() {
 #[test]
 fn curve_applies_after_late_penalty_or_waiver() {
     let late = || {
-        let mut class = late_class(levels::V0_6);
+        let mut class = late_class();
         send(&mut class, rule(How::Highest(77 * POINT)));
         class
     };
@@ -288,7 +275,7 @@ fn feedback_with_flag_curves_no_teammate_twice() {
 
 /// Lets Ada request a regrade of her curved score, and returns the class with a grant that has no score yet.
 fn disputed() -> (Class, v1::DecideRegradeRequest) {
-    let mut class = curved_class(levels::V0_6);
+    let mut class = curved_class();
     class.send("ada", v1::RequestRegradeRequest { body: "See part 2.".into(), ..on("hw1") }).unwrap();
 
     let grant = v1::DecideRegradeRequest {
@@ -326,7 +313,7 @@ fn regrade_to_final_score_gives_exactly_that() {
 
 #[test]
 fn import_preview_says_what_happens_to_curves() {
-    let class = curved_class(levels::V0_6);
+    let class = curved_class();
     let previewed = |points, keep_curve| {
         let response = preview(&class, &import_request(&format!("student,score\nada,{points}\n"), keep_curve));
         (response.curves_removed, response.changes[0].clone())
@@ -344,7 +331,7 @@ fn import_preview_says_what_happens_to_curves() {
 
 #[test]
 fn curve_preview_counts_missing_work_and_earlier_curves() {
-    let mut class = curved_class(levels::V0_6);
+    let mut class = curved_class();
     let counts = |class: &Class, users: &[&str]| {
         let users = users.iter().map(|&user| user.to_owned()).collect();
         let rule = v1::GradeRule { how: Some(How::Add(POINT)), users, ..Default::default() };

@@ -11,7 +11,6 @@ use super::repeated_curves::exam;
 use super::rubric_by_tests;
 use crate::fixture::{Class, RunResult, cs101, on};
 use crate::rules::settle::fixture::{mark, post, set_grade};
-use crate::store::levels;
 
 /// Previews a 4 for Ada. Returns each warning's kind, and whether it is about her.
 fn preview(class: &Class, who: &str) -> RunResult<Vec<(Kind, bool)>> {
@@ -116,7 +115,7 @@ fn import_warns_of_any_fall_and_of_percentages() {
 /// The curve keeps the score above the granted one, so only the raw score shows the loss.
 #[test]
 fn lost_regrade_is_named_beneath_a_curve() {
-    let mut class = exam(levels::REGRADED_RAW_SCORES);
+    let mut class = exam();
     set_grade(&mut class, "hw1", "ada", 0, 60, false);
     class.send("ada", v1::RequestRegradeRequest { body: "See part 2.".into(), ..on("hw1") }).unwrap();
     let grant = v1::DecideRegradeRequest {
@@ -143,7 +142,7 @@ fn lost_regrade_is_named_beneath_a_curve() {
 /// The file holds the curved 65, which is above the granted raw score of 63.
 #[test]
 fn outdated_curved_score_loses_the_regrade() {
-    let mut class = exam(levels::REGRADED_RAW_SCORES);
+    let mut class = exam();
     set_grade(&mut class, "hw1", "ada", 0, 60, false);
     class.change_grades("hw1", What::Rule(v1::GradeRule { how: Some(How::Add(5 * POINT)), ..Default::default() }));
     class.send("ada", v1::RequestRegradeRequest { body: "See part 2.".into(), ..on("hw1") }).unwrap();

@@ -5,8 +5,6 @@ refusals! {
         "name the work by its number in the list, such as `{prefix}4821`";
     anonymous_receipt(slug) WrongState: "`{slug}` is graded anonymously, and a receipt names its student",
         "ask again when the grades are posted";
-    no_preview_yet() WrongState: "the server is being upgraded, and can't preview or explain grades yet",
-        "try again when all nodes run the new release";
     unknown_rule_change() InvalidArgument: "this server can't preview one of the changes";
     too_many_rule_changes(most) InvalidArgument: "a preview takes at most {most} changes";
     too_many_to_recalculate(most) InvalidArgument: "at most {most} students can be named",
@@ -75,9 +73,6 @@ refusals! {
         "change the rubric instead";
     empty_grade_file() BadRows: "the file is empty";
     no_grade_change() InvalidArgument: "the grade change is missing", "give a file, a rule, or a change to undo";
-    regrade_loses_curve(before, after) InvalidArgument:
-        "this score replaces the curve too, so the grade would fall from {before} to {after}",
-        "give a score that includes the curve, or correct the rubric scores instead";
     final_score_with_curve() InvalidArgument: "a curve can't be added to a final score", "give the raw score instead";
     nobody_to_clear() InvalidArgument: "the student is missing", "name the students whose scores to clear";
     no_score_to_clear(name, assignment) NotFound: "{name} has no score for {assignment}";

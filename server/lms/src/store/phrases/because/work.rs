@@ -52,7 +52,6 @@ refusals! {
         "{oldest} to {latest} are kept";
     bad_commit_id() InvalidArgument: "a commit id has 40 or 64 lower-case hexadecimal digits";
     push_is_behind() StaleRevision: "newer work was submitted during this push", "run `git pull --no-rebase`, then push again";
-    history_needs_upgrade() WrongState: "the server stores git history once all its nodes are upgraded";
     anonymous_history(slug) WrongRole: "`{slug}` is graded anonymously, and commits contain names",
         "post its grades first";
     anonymous_tests_read_history(slug) WrongState:
@@ -75,8 +74,6 @@ refusals! {
     extension_for_nobody() InvalidArgument: "the student or the section is missing", "name who the extension is for";
     extension_for_both() InvalidArgument: "both a student and a section are named", "name one of them";
     no_section_in_roster(name, course) NotFound: "{course} has no section `{name}`", "look at the roster for the names";
-    sections_are_not_excused() InvalidArgument: "a section can be excused once all nodes run release 0.3.0",
-        "excuse its students one by one";
     too_many_extra_attempts(most) InvalidArgument: "at most {most} attempts can be added";
     too_much_quiz_time() InvalidArgument: "at most a week can be added to the time of a quiz";
     extra_time_is_for_quizzes() InvalidArgument: "only quizzes and timed assignments have extra time",

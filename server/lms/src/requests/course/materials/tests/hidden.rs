@@ -147,8 +147,6 @@ fn students_download_pages_without_comments() {
         assert_eq!(open(&class, "ada"), files::Download { file: listed, content: files::Content::Redacted });
         assert_eq!(class.world.query("ada", |view| files::read_redacted(view, &stored.file_id)).unwrap(), b"Count. ");
         assert_eq!(open(&class, "tom").file, stored);
-        class.world.set_feature_level(levels::HIDDEN_MATERIAL - 1);
-        assert_eq!(open(&class, "ada").file, stored, "older nodes serve the stored file");
     }
 }
 
@@ -187,9 +185,6 @@ fn release_by_hand_is_recorded() {
         class.send("ines", request).unwrap().material.unwrap().released_by_hand
     };
     assert_eq!([0, soon, 0, 0, soon].map(|at| release(&mut class, at)), [false, false, true, true, false]);
-    class.world.set_feature_level(levels::HIDDEN_MATERIAL - 1);
-    assert!(!release(&mut class, 0));
-    class.world.set_feature_level(levels::HIDDEN_MATERIAL);
     class.set_course_state(CourseState::Unpublished);
     assert_eq!([soon, 0].map(|at| release(&mut class, at)), [false, false], "the term hasn't begun");
 }

@@ -227,13 +227,3 @@ fn refuses_update_of_stale_revision() {
     assert_eq!(send().unwrap().module.unwrap().revision, 1);
     assert_eq!(send().unwrap_err(), "STALE_REVISION");
 }
-
-/// Release 0.2.0 has no revisions for materials, and old and new nodes must store identical records.
-#[test]
-fn has_no_revisions_below_level_10() {
-    let mut class = Class::new();
-    class.world.set_feature_level(levels::COURSE_FOLDERS - 1);
-    create(&mut class, "a.md", |_| {}).unwrap();
-    let request = v1::UpdateMaterialRequest { material: "a".into(), position: Some(7), ..Default::default() };
-    assert_eq!(update(&mut class, request).unwrap().revision, 0);
-}

@@ -103,7 +103,7 @@ fn store_upload(
     }
     let session = uploads::course_session(tx, target.assignment.course_id(), &request.upload_id)?;
     let directory = request.directory || session.files.iter().any(|file| file.name.contains('/'));
-    require_files(tx, target, directory)?;
+    require_files(target, directory)?;
     check_files(target, &session.files)?;
     let mut file_ids = Vec::new();
     for file in stored_files::finish_upload(tx, &session, FileUse::Submission, &target.assignment.assignment_id)? {

@@ -1,11 +1,10 @@
-use lectern_proto::internal::v1::command::Body;
 use lectern_proto::v1;
 
 use super::super::tests::class;
 use crate::fixture::{Class, HOUR_MS, on};
 use crate::fixture_files::declare;
 use crate::store::tables::{ALL_TABLES, Table};
-use crate::store::{Order, Store as _, levels};
+use crate::store::{Order, Store as _};
 
 const FILES: &[(&str, &[u8])] = &[("a", b"same"), ("b", b"same"), ("c", b"other"), ("empty", b"")];
 
@@ -63,16 +62,4 @@ fn rejects_content_that_was_not_pledged() {
     assert_eq!(refusal(|it| it.files[2].clear()), "CHUNKS_MISSING");
     assert_eq!(refusal(|it| it.files.push("more".into())), "INVALID_ARGUMENT");
     assert_eq!([Table::Submissions, Table::Uploads, Table::Chunks].map(|table| rows(&class, table)), [0; 3]);
-}
-
-#[test]
-fn content_is_ignored_below_its_level() {
-    assert_eq!(levels::required_level(&Body::Pledge(request())), levels::V0_5);
-
-    let mut class = class();
-    class.world.set_feature_level(levels::V0_4);
-    let response = class.send("ada", request()).unwrap();
-
-    assert_eq!(response.submitted, None);
-    assert!(response.pledge.unwrap().upload.is_some());
 }

@@ -3,7 +3,6 @@
 use lectern_proto::v1::{MissedDateKind, Notification, NotificationKind};
 
 use super::*;
-use crate::store::levels;
 
 const MINUTE_MS: i64 = 60_000;
 
@@ -108,16 +107,6 @@ fn staff_see_the_date_that_applies() {
     let due_at_ms = class.view_of("ada").assignment("hw1").unwrap().mine.unwrap().due_at_ms;
     assert_eq!(seen.after_outage, Some(v1::DatesAfterOutage { due_at_ms, lock_at_ms: None }));
     assert_eq!(class.view_of("tom").assignment("hw2").unwrap().after_outage, None);
-}
-
-/// Marking everything as read stores a row for each notification, and an update's answer holds the assignment.
-#[test]
-fn nobody_is_told_during_a_rolling_upgrade() {
-    let (mut class, _) = class();
-    class.world.set_feature_level(levels::OUTAGE_NOTICES - 1);
-
-    assert_eq!((needs(&class, "ines"), moved_dates(&class, "ada")), (vec![], vec![]));
-    assert_eq!(class.view_of("ines").assignment("hw1").unwrap().after_outage, None);
 }
 
 #[test]

@@ -71,7 +71,7 @@ impl Reader<'_> {
                 continue;
             }
 
-            if lower == DEDUCTION_COLUMN && self.is_v0_4 {
+            if lower == DEDUCTION_COLUMN {
                 if self.score_kind == ScoreKind::Final {
                     self.score_kind = ScoreKind::Exported;
                 }

@@ -26,10 +26,10 @@ use crate::access::context::View;
 use crate::records::{anonymous, assignment};
 use crate::requests::grading::bulk::{Plan, check_change_limit, excuses, find_assignment};
 use crate::requests::people::sis::{self, Line};
+use crate::store::phrases;
 use crate::store::phrases::{audit_messages, because, names, rows};
 use crate::store::prelude::*;
 use crate::store::refusal::{Result, bad_row};
-use crate::store::{levels, phrases};
 
 /// The first cell of the Canvas row that lists each assignment's maximum points.
 const POINTS_POSSIBLE_LABEL: &str = "points possible";
@@ -129,7 +129,6 @@ fn plan_scores(view: &View<'_>, access: CourseAccess, request: &ChangeGradesRequ
 
     let mut reader = Reader {
         view,
-        is_v0_4: view.store.is_at_least(levels::V0_4)?,
         score_kind: if request.raw_scores { ScoreKind::Raw } else { ScoreKind::Final },
         keep_curve: request.keep_curve,
         problems: Vec::new(),
@@ -162,8 +161,6 @@ fn plan_scores(view: &View<'_>, access: CourseAccess, request: &ChangeGradesRequ
 /// Reads a file and collects its problems, so that one refusal can list them all.
 struct Reader<'a> {
     view: &'a View<'a>,
-    /// Whether the cluster has reached [`levels::V0_4`].
-    is_v0_4: bool,
     score_kind: ScoreKind,
     /// Whether a grade's curves apply to its new score.
     keep_curve: bool,
@@ -179,7 +176,7 @@ impl Reader<'_> {
 
     /// Adds the changes in one row to the plan, or records what is wrong with the row.
     fn read_row(&mut self, plan: &mut Plan, columns: &Columns, row: &Line, width: usize) -> Result<()> {
-        let is_named = self.is_v0_4 && !row.cells.iter().any(|cell| anonymous::is_anonymous_username(cell));
+        let is_named = !row.cells.iter().any(|cell| anonymous::is_anonymous_username(cell));
         let is_blank = |cell: &String| cell.is_empty() || (is_named && cell.eq_ignore_ascii_case("ex"));
         let has_scores =
             columns.scores.iter().any(|column| row.cells.get(column.position).is_some_and(|cell| !is_blank(cell)));

@@ -14,7 +14,7 @@ use crate::rules::typed_score::TypedScore;
 use crate::rules::{calculated_score, team_files};
 use crate::store::prelude::*;
 use crate::store::refusal::Result;
-use crate::store::{StoreExt, levels, tables};
+use crate::store::{StoreExt, tables};
 
 /// Who has waived the late penalty of an attempt.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -60,7 +60,7 @@ impl Reader<'_> {
             }
 
             grade.late_waived = true;
-            if waived_by != WaivedBy::Grader && self.view.store.is_at_least(levels::V0_5)? {
+            if waived_by != WaivedBy::Grader {
                 grade.replaced.get_or_insert_default().waived_by_import = true;
             }
         }
@@ -84,14 +84,11 @@ impl Reader<'_> {
         let mut replaced = calculated_score::replaced(store, assignment, user_id, attempt, before)?;
 
         let before = before.cloned().unwrap_or_default();
-        let kept = typed.kept_curves(store, assignment, &before)?;
+        let kept = typed.kept_curves(&before);
         let curved = kept.map(|kept| kept.take_from(&mut replaced));
 
         // A check-in would replace a score that is still marked as an absence, and a 0 doesn't mean present.
-        let mut check_in = before.check_in.clone();
-        if self.is_v0_4 {
-            check_in = check_in.filter(|mark| mark.present && score > 0);
-        }
+        let check_in = before.check_in.clone().filter(|mark| mark.present && score > 0);
 
         let grade = GradeRecord {
             user_id: user_id.into(),
@@ -112,11 +109,6 @@ impl Reader<'_> {
 
     /// Returns true if the late penalty may apply to an imported score.
     fn may_deduct(&self, waived_by: WaivedBy) -> bool {
-        // Up to release 0.3, every imported score was final.
-        if !self.is_v0_4 {
-            return false;
-        }
-
         match waived_by {
             WaivedBy::Nobody => true,
             // Raw scores correct an earlier import of the same file as final scores, so they end its waivers.
@@ -136,7 +128,6 @@ impl Reader<'_> {
         before: Option<&GradeRecord>,
     ) -> Result<u32> {
         let attempt = match before {
-            Some(before) if !self.is_v0_4 => before.attempt,
             Some(before) if before.attempt > 0 && self.score_kind == ScoreKind::Final => before.attempt,
             _ => effective_attempt::attempt(self.view.store, assignment.id(), user_id)?,
         };

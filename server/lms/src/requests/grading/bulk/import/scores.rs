@@ -10,7 +10,6 @@ use crate::requests::grading::bulk::{Change, NewGrade, Plan, SkippedGrade};
 use crate::requests::people::sis::Line;
 use crate::requests::people::sis_users::ok_or_record;
 use crate::rules::typed_score::TypedScore;
-use crate::store::levels;
 use crate::store::phrases::rows;
 use crate::store::prelude::*;
 use crate::store::refusal::Result;
@@ -37,7 +36,7 @@ impl Reader<'_> {
             }
 
             let slug = &assignment.slug;
-            let is_excuse = self.is_v0_4 && cell.eq_ignore_ascii_case("ex");
+            let is_excuse = cell.eq_ignore_ascii_case("ex");
             if !by_number && !is_excuse && anonymous::is_active(&assignment) {
                 errors.push(rows::anonymous(&slug));
                 continue;
@@ -77,7 +76,7 @@ impl Reader<'_> {
                 plan.reentered.push((column.assignment, user_id.to_owned()));
             }
             if let Some(stored) = &before
-                && (is_current || self.is_unchanged(stored, score)?)
+                && (is_current || self.is_unchanged(stored, score))
             {
                 plan.unchanged += 1;
                 if self.keep_curve && self.is_with_curves(stored, score) {
@@ -111,19 +110,17 @@ impl Reader<'_> {
     }
 
     /// Returns true if the file's score is the stored one in another form than the gradebook shows.
-    fn is_unchanged(&self, stored: &GradeRecord, score: i64) -> Result<bool> {
-        Ok(match self.score_kind {
+    fn is_unchanged(&self, stored: &GradeRecord, score: i64) -> bool {
+        match self.score_kind {
             ScoreKind::Final => {
                 let uncurved = grade::score(stored) - curves::added_points(stored);
-                stored.curved.is_some() && score == uncurved && self.view.store.is_at_least(levels::V0_6)?
+                stored.curved.is_some() && score == uncurved
             }
-            ScoreKind::Exported => {
-                TypedScore { score, attempt: stored.attempt, keep_curve: false }.repeats(self.view.store, stored)?
-            }
+            ScoreKind::Exported => TypedScore { score, attempt: stored.attempt, keep_curve: false }.repeats(stored),
             // The same number now gets the late penalty that an import of final scores waived.
             ScoreKind::Raw if is_waived_by_import(stored) => false,
             ScoreKind::Raw => score == curves::raw_score(stored) || score == stored.entered_score,
-        })
+        }
     }
 
     /// Returns true if the file has a curved grade's score from before the curves, and doesn't ask to keep them.

@@ -1,8 +1,5 @@
-use lectern_proto::internal::v1::command::Body;
-
 use super::*;
 use crate::fixture::{Class, RunResult, on};
-use crate::store::levels;
 
 /// Creates a class in which Ada has submitted a two-line text that isn't graded yet.
 fn class() -> Class {
@@ -95,6 +92,4 @@ fn notebook_comment_has_cell_and_line() {
     );
     let nowhere = v1::CommentOnLineRequest { cell: 1, ..on_line(1, "no cell", "") };
     assert!(comment(&mut class, "tom", nowhere).is_err());
-    let needed = |cell| levels::required_level(&Body::CommentOnLine(in_cell(cell, 1, "a")));
-    assert_eq!((needed(0), needed(1)), (levels::FLOOR, levels::CELLS_AND_EXTRA_TIME));
 }

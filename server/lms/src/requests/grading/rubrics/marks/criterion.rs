@@ -9,7 +9,7 @@ use crate::rules::rubrics::score;
 use crate::store::phrases::{because, names};
 use crate::store::prelude::*;
 use crate::store::refusal::{Refusal, Result, refuse};
-use crate::store::{Store, StoreResult, levels, limits, lookup, validate};
+use crate::store::{Store, StoreResult, limits, lookup, validate};
 
 /// Validates one change and applies it to the marking.
 pub(super) fn apply_change(
@@ -47,8 +47,7 @@ pub(super) fn apply_change(
     score::recalculate(criterion, &mut mark);
 
     // Editing only the comment doesn't make the caller the criterion's grader.
-    if tx.is_at_least(levels::V0_4)
-        && let Some(old) = before
+    if let Some(old) = before
         && old.comment != mark.comment
         && has_same_score(old, &mark)
     {

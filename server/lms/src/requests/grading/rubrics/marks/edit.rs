@@ -18,7 +18,7 @@ use crate::rules::{anonymity, audit};
 use crate::store::phrases::because;
 use crate::store::prelude::*;
 use crate::store::refusal::{Result, check_revision, refuse};
-use crate::store::{levels, limits, validate};
+use crate::store::{limits, validate};
 
 /// Applies the request's marks to `student` only, ignoring teammates and `request.user`.
 pub(super) fn mark_one(
@@ -79,7 +79,7 @@ pub(super) fn mark_one(
     }
 
     let has_new_feedback = feedback != overall_feedback(&unedited, grade.as_ref());
-    let cause = cause_of(tx, &unedited, &marking, has_new_feedback);
+    let cause = cause_of(&unedited, &marking, has_new_feedback);
 
     if cause == Cause::Details
         && let Some(grade) = &mut grade
@@ -139,8 +139,7 @@ fn update_grade(
     let follows_marks = score::is_from_marking(grade, marking);
     let is_scored = rubric.criteria.iter().any(|criterion| score::mark_of(marking, &criterion.key).is_some());
 
-    if tx.is_at_least(levels::V0_5)
-        && follows_marks
+    if follows_marks
         && !is_scored
         && details.cause == Cause::Grader
         && let Some(grade) = grade
@@ -177,10 +176,10 @@ fn update_grade(
 }
 
 /// Returns the cause of an edit to a marking: whether it changed only words, only raised scores, or did anything else.
-fn cause_of(tx: &Tx<'_, '_>, before: &MarkingRecord, after: &MarkingRecord, has_new_feedback: bool) -> Cause {
+fn cause_of(before: &MarkingRecord, after: &MarkingRecord, has_new_feedback: bool) -> Cause {
     let old = |mark: &MarkRecord| score::mark_of(before, &mark.criterion);
     let same_criteria = after.marks.iter().all(|mark| old(mark).is_some() != mark.cleared);
-    if tx.is_below(levels::V0_4) || !same_criteria || (before.waive_late && !after.waive_late) {
+    if !same_criteria || (before.waive_late && !after.waive_late) {
         return Cause::Grader;
     }
 

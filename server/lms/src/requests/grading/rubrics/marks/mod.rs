@@ -15,7 +15,6 @@ use crate::rules::team_grades;
 use crate::store::phrases::because;
 use crate::store::prelude::*;
 use crate::store::refusal::{Result, refuse};
-use crate::store::{Store, levels};
 
 use edit::mark_one;
 pub use queries::{criterion_grader, get_marking};
@@ -28,7 +27,7 @@ pub(crate) fn set_marks(tx: &mut Tx<'_, '_>, request: &v1::SetMarksRequest) -> R
     let assignment = grade::gradable_assignment(&*tx.store, &access, &request.assignment)?;
     // Call `require_marks` before looking up the student. Refusals are recorded, and a different order could produce a
     // different refusal, so the order must not change.
-    require_marks(&*tx.store, &assignment, request)?;
+    require_marks(&assignment, request)?;
 
     let student = anonymous::student_by_name(&tx.view(), &access, &assignment, &request.user)?;
     let edited = marking::read(&*tx.store, &assignment, student.user_id(), request.attempt)?;
@@ -37,11 +36,8 @@ pub(crate) fn set_marks(tx: &mut Tx<'_, '_>, request: &v1::SetMarksRequest) -> R
     let attempt = response.marking.as_ref().map_or(0, |marking| marking.attempt);
     let user_id = student.user_id().to_owned();
     let has_individual_grade = grade::grade(&*tx.store, assignment.id(), &user_id)?.is_some_and(|grade| grade.own);
-    let teammates = if has_individual_grade {
-        Vec::new()
-    } else {
-        team::graded_with(&*tx.store, &access, &assignment, &user_id, attempt)?
-    };
+    let teammates =
+        if has_individual_grade { Vec::new() } else { team::graded_with(&*tx.store, &assignment, &user_id, attempt)? };
 
     for teammate in teammates {
         let teammate_marking = marking::read(&*tx.store, &assignment, &teammate, attempt)?.unwrap_or_default();
@@ -54,9 +50,7 @@ pub(crate) fn set_marks(tx: &mut Tx<'_, '_>, request: &v1::SetMarksRequest) -> R
         if let Some(overall) = &mut teammate_request.overall {
             overall.base_revision = teammate_marking.overall_revision;
         }
-        if tx.is_at_least(levels::V0_4)
-            && let Some(edited) = edited.as_ref()
-        {
+        if let Some(edited) = edited.as_ref() {
             keep_differences(&mut teammate_request, edited, &teammate_marking);
         }
 
@@ -81,9 +75,8 @@ fn keep_differences(request: &mut v1::SetMarksRequest, edited: &MarkingRecord, t
 }
 
 /// Refuses the request if the assignment has nothing to mark, or if the request has no changes.
-fn require_marks(store: &dyn Store, assignment: &AssignmentRecord, request: &v1::SetMarksRequest) -> Result<()> {
-    let has_answers = quiz::is_quiz(assignment) && store.is_at_least(levels::WRITTEN_ANSWERS)?;
-    if !assignment.rubric && !has_answers {
+fn require_marks(assignment: &AssignmentRecord, request: &v1::SetMarksRequest) -> Result<()> {
+    if !assignment.rubric && !quiz::is_quiz(assignment) {
         return refuse(because::no_rubric(&assignment.slug));
     }
     if request.marks.is_empty() && request.overall.is_none() {

@@ -149,8 +149,6 @@ fn rejects_invalid_marks_with_explanation() {
     assert_eq!(fixture.mark("tom", "ada", &[]).unwrap_err(), "INVALID_ARGUMENT");
 }
 
-/// Older releases validate the request before they look up the student. This release must keep that order, so that all
-/// nodes give the same refusal.
 #[test]
 fn validates_request_before_student_lookup() {
     let mut fixture = RubricFixture::new();

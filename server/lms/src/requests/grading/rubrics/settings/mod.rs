@@ -12,11 +12,11 @@ use crate::records::assignment::{self, points_possible};
 use crate::records::quizzes::quiz;
 use crate::records::rubric;
 use crate::rules::rubrics::{rescoring, typed_scores};
-use crate::rules::{audit, settle, unknown_fields};
+use crate::rules::{audit, unknown_fields};
 use crate::store::phrases::{because, names};
 use crate::store::prelude::*;
 use crate::store::refusal::{Result, check_revision, refuse};
-use crate::store::{StoreExt, levels, tables, validate};
+use crate::store::{StoreExt, tables, validate};
 
 /// Sets an assignment's rubric, updates its points to match, and starts rescoring the existing marks.
 pub(crate) fn set_rubric(tx: &mut Tx<'_, '_>, request: &v1::SetRubricRequest) -> Result<v1::SetRubricResponse> {
@@ -57,13 +57,7 @@ pub(crate) fn set_rubric(tx: &mut Tx<'_, '_>, request: &v1::SetRubricRequest) ->
     };
     tx.put(tables::Rubrics, assignment.id(), &rubric);
 
-    let mut former_points = sync_assignment(tx, &mut assignment, &rubric)?;
-    // Release 0.3 recalculated here. Later releases leave it to the rescoring job.
-    if tx.is_below(levels::V0_4)
-        && let Some(former_points) = former_points.take()
-    {
-        settle::points_changed(tx, &assignment, former_points)?;
-    }
+    let former_points = sync_assignment(tx, &mut assignment, &rubric)?;
 
     let rescore = ScheduledRescore {
         course_id: assignment.course_id.clone(),
@@ -74,7 +68,7 @@ pub(crate) fn set_rubric(tx: &mut Tx<'_, '_>, request: &v1::SetRubricRequest) ->
         revision: rubric.revision,
         lower: request.lower,
         former_points,
-        former_criteria: if tx.is_at_least(levels::V0_4) { keys_and_points(before.criteria) } else { Vec::new() },
+        former_criteria: keys_and_points(before.criteria),
     };
     let scaled = scale_typed_scores(tx, &access, &assignment, &rescore)?;
     let rescored = rescoring::rescore_batch(tx, &access.course, &assignment, &rubric, &rescore)?;

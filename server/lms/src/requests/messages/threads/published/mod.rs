@@ -17,7 +17,7 @@ use crate::requests::messages::threads::{add_message, check_message};
 use crate::store::phrases::because;
 use crate::store::prelude::*;
 use crate::store::refusal::{Result, refuse};
-use crate::store::{Store, StoreExt, StoreResult, levels, limits, lookup, tables, validate};
+use crate::store::{Store, StoreExt, StoreResult, limits, lookup, tables, validate};
 
 /// The message number of the published answer within its thread.
 const ANSWER_NUMBER: u32 = 2;
@@ -31,7 +31,7 @@ const MAX_OFFERED_BYTES: usize = 1024 * 1024;
 /// Returns true if the request publishes an answer. Refuses the request if the caller isn't staff or the answer is
 /// invalid.
 pub(super) fn is_requested(tx: &mut Tx<'_, '_>, request: &v1::CreateThreadRequest) -> Result<bool> {
-    if request.answer.is_empty() || tx.is_below(levels::PUBLISHED_ANSWERS) {
+    if request.answer.is_empty() {
         return Ok(false);
     }
     tx.course(&request.course, Role::Staff)?;
@@ -115,9 +115,6 @@ pub(super) fn check_reuse(
     answer: &mut v1::TutorAnswer,
     body: &str,
 ) -> Result<()> {
-    if tx.is_below(levels::PUBLISHED_ANSWERS) {
-        answer.published_thread = 0;
-    }
     let number = answer.published_thread;
     if number == 0 {
         return Ok(());

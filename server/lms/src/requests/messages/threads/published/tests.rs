@@ -2,7 +2,6 @@ use lectern_proto::v1::{AccountRights, AskedOf, TutorEnd};
 
 use super::*;
 use crate::fixture::{Class, RunResult, cs101};
-use crate::store::levels;
 
 const ANSWER_TEXT: &str = "When its condition is false.";
 
@@ -112,13 +111,4 @@ fn reused_answer_must_contain_published_text() {
     assert_eq!(reuse(&mut class, 2, "Never.").unwrap_err(), "WRONG_STATE");
     assert_eq!(reuse(&mut class, 1, ANSWER_TEXT).unwrap_err(), "WRONG_STATE");
     assert_eq!(reuse(&mut class, 2, &format!("The staff say: {ANSWER_TEXT}")), Ok(2));
-}
-
-#[test]
-fn publishing_is_ignored_below_required_feature_level() {
-    let mut class = class();
-    class.world.set_feature_level(levels::FLOOR);
-    let thread = create(&mut class, "ines", request()).unwrap();
-    assert_eq!((thread.published, thread.message_count, thread.visibility()), (false, 1, ThreadVisibility::Private));
-    assert_eq!(reuse(&mut class, 2, ANSWER_TEXT), Ok(0));
 }

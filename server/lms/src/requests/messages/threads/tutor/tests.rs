@@ -1,5 +1,3 @@
-use lectern_proto::internal::v1::command::Body;
-use lectern_proto::internal::v1::outcome;
 use lectern_proto::v1::{AccountRights, Citation};
 
 use super::*;
@@ -297,18 +295,6 @@ fn hiding_tutor_answer_reopens_question_for_staff() {
     assert_eq!((get(&class, "ada").unwrap().messages.len(), get(&class, "ines").unwrap().messages.len()), (1, 2));
     assert_eq!(endorse(&mut class, "tom", 2, false).unwrap_err(), "WRONG_STATE");
     assert_eq!(answer(&mut class, "owl", request(2, TutorEnd::Answered)).unwrap_err(), "NOT_FOUND");
-}
-
-/// Below feature level `PHRASES`, refusals must be recorded with the first release's exact text.
-#[test]
-fn old_feature_level_keeps_original_refusal_text() {
-    let mut class = class();
-    class.world.set_feature_level(crate::store::levels::FLOOR);
-    ask(&mut class, "ada", ThreadVisibility::Private).unwrap();
-    let request = v1::EndorseAnswerRequest { number: 1, message: 1, ..cs101() };
-    let outcome = class.world.run_with_key("tom", "key", Body::EndorseAnswer(request));
-    let Some(outcome::Result::Refusal(refusal)) = outcome.result else { panic!("{outcome:?}") };
-    assert_eq!(refusal.message, "message 1 of cs101/1 is no answer of the tutor or of a student");
 }
 
 #[test]

@@ -6,7 +6,7 @@ use crate::requests::checks::fixture::{CheckFixture, report_of, test};
 use crate::requests::quizzes::fixture::{Exam, add_items, chosen, item, settings, single, typed};
 use crate::store::prelude::*;
 use crate::store::tables::Table;
-use crate::store::{StoreExt, levels, tables};
+use crate::store::{StoreExt, tables};
 use lectern_proto::internal::v1::{LessonRecord, QuizAttemptRecord, TopicRecord};
 use lectern_proto::v1::{self, Answer, ItemContent, ItemKind, ItemPool, QuizEntry, ResultsWhen, TopicMastery};
 
@@ -245,9 +245,9 @@ fn deferred_answers_are_applied_at_next_quiz_submission() {
     assert_eq!(answers, [1]);
 }
 
-/// Gives Ada 25 pending mastery updates for a quiz that never shows its scores. Then reveals her score in another quiz,
-/// starts a practice question and returns her mastery.
-fn mastery_behind_hidden_scores(feature_level: u32) -> Vec<TopicMastery> {
+/// Ada has 25 pending mastery updates for a quiz that never shows its scores, and one for a quiz that does.
+#[test]
+fn permanently_hidden_scores_do_not_block_mastery() {
     let mut exam = with_hidden_scores();
     let ada = exam.class.ada.clone();
     let never = exam.class.assignment("never", 0, |_| {});
@@ -265,15 +265,8 @@ fn mastery_behind_hidden_scores(feature_level: u32) -> Vec<TopicMastery> {
     exam.change_assignment(|it| it.post_manually = false);
     add_items(&mut exam.class, items(1, "trees")).unwrap();
     release(&mut exam.class, "tom", &[6]).unwrap();
-    exam.class.world.set_feature_level(feature_level);
     next(&mut exam.class, "ada", "").unwrap();
-    mastery(&exam.class, "ada", "").unwrap()
-}
-
-#[test]
-fn permanently_hidden_scores_do_not_block_mastery() {
-    assert_eq!(mastery_behind_hidden_scores(levels::ADAPTIVE_TUTOR).len(), 1);
-    assert_eq!(mastery_behind_hidden_scores(levels::ADAPTIVE_TUTOR - 1), [], "as in release 0.2");
+    assert_eq!(mastery(&exam.class, "ada", "").unwrap().len(), 1);
 }
 
 #[test]
@@ -351,23 +344,6 @@ fn release_all_difficulties(class: &mut Class) {
 }
 
 #[test]
-fn practice_before_rounds_gets_no_harder_after_wrong_answer() {
-    let mut class = Class::new();
-    class.world.set_feature_level(levels::PRACTICE_ROUNDS - 1);
-    release_all_difficulties(&mut class);
-    let mut before = next(&mut class, "ada", "").unwrap();
-    assert!(!before.no_harder);
-    for _ in 0..8 {
-        practise(&mut class, "ada", false);
-        let question = next(&mut class, "ada", "").unwrap();
-        assert!(question.no_harder && question.difficulty <= before.difficulty, "{question:?} after {before:?}");
-        before = question;
-    }
-    practise(&mut class, "ada", true);
-    assert!(!next(&mut class, "ada", "").unwrap().no_harder);
-}
-
-#[test]
 fn practice_falls_back_to_easiest_harder_question() {
     let mut class = Class::new();
     let graded = [items(1, "loops"), items(2, "trees")].concat().into_iter().zip([1, 5, 3]);
@@ -396,12 +372,10 @@ fn first_page(class: &Class, who: &str, page_size: u32) -> v1::ListMasteryRespon
 
 #[test]
 fn posted_grade_affects_mastery() {
-    let mut class = graded_class();
+    let class = graded_class();
     let percent = |class: &Class, who: &str| mastery(class, who, "").unwrap()[0].percent;
     assert_eq!((percent(&class, "ada"), percent(&class, "bob")), (Some(21), Some(86)));
     assert_eq!(mastery(&class, "tom", "ada"), mastery(&class, "ada", ""));
-    class.world.set_feature_level(levels::ADAPTIVE_TUTOR - 1);
-    assert_eq!(mastery(&class, "ada", "").unwrap(), []);
 }
 
 #[test]
@@ -471,15 +445,17 @@ fn practice_keeps_chosen_explanation_style() {
 #[test]
 fn three_wrong_answers_outweigh_good_homework() {
     use v1::ExplanationStyle::{Hints, WorkedExample};
-    for (level, expected) in [(levels::TUTOR_CHAT - 1, Hints), (levels::TUTOR_CHAT, WorkedExample)] {
-        let mut class = graded_class();
-        class.world.set_feature_level(level);
-        add_items(&mut class, items(10, "loops")).unwrap();
-        release(&mut class, "tom", &(1..=10).collect::<Vec<_>>()).unwrap();
-        let styles =
-            [false, false, false, true, true].map(|right| practise(&mut class, "bob", right).topics[0].style());
-        assert_eq!(styles[1..], [Hints, expected, expected, Hints], "level {level}");
-    }
+    let mut class = graded_class();
+    add_items(&mut class, items(10, "loops")).unwrap();
+    release(&mut class, "tom", &(1..=10).collect::<Vec<_>>()).unwrap();
+
+    // A missed question comes back, but its second answer doesn't count.
+    let style_after = |right| {
+        let counted = (0..10).map(|_| practise(&mut class, "bob", right)).find(|answered| answered.counted);
+        counted.unwrap().topics[0].style()
+    };
+    let styles = [false, false, false, true, true].map(style_after);
+    assert_eq!(styles[1..], [Hints, WorkedExample, WorkedExample, Hints]);
 }
 
 #[test]

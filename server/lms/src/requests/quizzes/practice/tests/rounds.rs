@@ -168,14 +168,17 @@ fn questions_without_a_topic_come_last() {
 }
 
 #[test]
-fn question_asked_before_the_upgrade_can_be_answered() {
+fn question_stored_without_a_round_can_be_answered() {
     let mut class = class();
-    class.world.set_feature_level(levels::PRACTICE_ROUNDS - 1);
-    let asked = next(&mut class, "ada", "").unwrap();
-    class.world.set_feature_level(levels::PRACTICE_ROUNDS);
+    next(&mut class, "ada", "").unwrap();
+    let (key, mut record) =
+        class.world.store.records(tables::Practice, (), None, crate::Order::Ascending, 1).unwrap().remove(0);
+    record.round = None;
+    class.put(Table::Practice, key, &record);
 
     let turns = play(&mut class, "", &[true, true]);
 
-    assert_eq!((&turns[0].asked, turns[0].answered.counted), (&asked, true));
+    assert!(turns[0].asked.round.is_none());
+    assert!(turns[0].answered.counted);
     assert!(turns[1].asked.round.is_some());
 }

@@ -1,0 +1,144 @@
+//! Tests that a conversion changes no score, and no grade of a completed course.
+
+use lectern_proto::POINT;
+use lectern_proto::v1::change_grades_request::What;
+use lectern_proto::v1::{self, CourseState, GradingPolicy, LateInterval, NotificationKind};
+
+use crate::fixture::{Class, HOUR_MS, cs101};
+use crate::store::tables;
+
+/// Returns a class in which Ada has 70% of the regular points, and twice the points of a bonus group that weighs 10%.
+fn class_with_bonus() -> Class {
+    let mut class = Class::new();
+    class.create_group("exams", 100);
+    let bonus = v1::AssignmentGroupSettings { name: "Extra".into(), weight: 1_000, bonus: true, ..Default::default() };
+    let request = v1::CreateAssignmentGroupRequest { slug: "extra".into(), settings: Some(bonus), ..cs101() };
+    class.send("ines", request).unwrap();
+
+    for (slug, group, points) in [("exam", "exams", 70), ("puzzle", "extra", 200)] {
+        class.create_work("ines", slug, |settings| settings.group = group.into()).unwrap();
+        class.give_points(slug, "ada", points);
+    }
+    class
+}
+
+fn adas_row(class: &Class) -> v1::GradebookRow {
+    class.view_of("ines").gradebook().unwrap().rows.remove(0)
+}
+
+fn is_told_of_corrections(class: &Class) -> bool {
+    let notifications = class.view_of("ines").notifications().unwrap();
+    notifications.iter().any(|it| it.kind() == NotificationKind::GradesCorrected)
+}
+
+/// In release 0.3.0, a bonus group could add more than its weight.
+#[test]
+fn completed_course_keeps_its_course_grades() {
+    for (format, percent) in [(10, 9_000), (11, 8_000)] {
+        let mut class = class_with_bonus();
+        class.set_course_state(CourseState::Completed);
+
+        class.world.convert_from(format);
+        class.advance(0);
+        assert_eq!(adas_row(&class).total.unwrap().r#final, Some(percent), "format {format}");
+        assert!(!is_told_of_corrections(&class));
+    }
+}
+
+#[test]
+fn running_course_is_told_of_corrected_course_grades() {
+    let mut class = class_with_bonus();
+
+    class.world.convert_from(10);
+    class.advance(0);
+    let row = adas_row(&class);
+    assert_eq!(row.total.unwrap().r#final, Some(8_000));
+    assert!(row.correction.starts_with("90.00") && row.correction.contains("to 80.00"), "{}", row.correction);
+    assert!(is_told_of_corrections(&class));
+}
+
+fn late_policy(percent_per_day: u32) -> GradingPolicy {
+    let late = v1::LatePolicy { deduct: percent_per_day * 100, interval: LateInterval::Day.into(), floor: 0 };
+    GradingPolicy { late: Some(late), ..GradingPolicy::default() }
+}
+
+/// Returns a class in which Ada got 90 points for work that was a day late, and lost 20 of them.
+fn class_with_late_work() -> Class {
+    let mut class = Class::new();
+    class.assignment("hw1", 100, |settings| settings.post_manually = false);
+    class.set_policy(late_policy(20)).unwrap();
+    class.advance(2 * HOUR_MS);
+    class.submit("ada", "hw1", "late", "").unwrap();
+    class.by("ines").grade_attempt("hw1", "ada", 1, 90).unwrap();
+    class
+}
+
+/// Gives the grades the shape of release 0.2.0, in which a new late policy only applied to new grades. Converts them.
+fn convert_old_grades(class: &mut Class, percent_per_day: u32) {
+    class.world.edit_all(tables::GradingPolicies, |record| record.policy = Some(late_policy(percent_per_day)));
+    class.world.edit_all(tables::Grades, |grade| grade.points_possible = None);
+    class.world.edit_all(tables::BulkGrades, |saved| saved.before.as_mut().unwrap().points_possible = None);
+    class.world.convert_from(9);
+    class.advance(0);
+}
+
+/// Returns Ada's score in whole points, and whether it is shown as frozen.
+fn adas_score(class: &Class) -> (i64, bool) {
+    let cell = adas_row(class).cells.remove(0);
+    (cell.score.unwrap() / POINT, cell.frozen)
+}
+
+#[test]
+fn old_grade_stays_until_the_instructor_recalculates() {
+    for (percent_per_day, recalculated) in [(5, 85), (30, 60)] {
+        let mut class = class_with_late_work();
+        convert_old_grades(&mut class, percent_per_day);
+        assert_eq!(adas_score(&class), (70, false));
+
+        class.submit("ada", "hw1", "again", "").unwrap();
+        class.advance(HOUR_MS);
+        assert_eq!(adas_score(&class), (70, false));
+
+        class.send("ines", v1::RecalculateGradesRequest { lower: true, ..cs101() }).unwrap();
+        assert_eq!(adas_score(&class), (recalculated, false));
+    }
+}
+
+#[test]
+fn stricter_policy_freezes_an_old_grade_even_if_it_is_hidden() {
+    let mut class = class_with_late_work();
+    class.by("ines").hide_grades("hw1").unwrap();
+    convert_old_grades(&mut class, 20);
+
+    class.set_policy(late_policy(30)).unwrap();
+    assert_eq!(adas_score(&class), (70, true));
+}
+
+#[test]
+fn old_bulk_change_can_be_undone() {
+    let mut class = class_with_late_work();
+    let change_id = class.curve("hw1", 5);
+    class.world.edit_all(tables::Grades, |grade| grade.curved = None);
+    class.world.edit_all(tables::BulkGrades, |saved| saved.added_curve = false);
+    convert_old_grades(&mut class, 20);
+    assert_eq!(adas_score(&class), (75, false));
+
+    class.change_grades("hw1", What::Undo(change_id));
+    assert_eq!(adas_score(&class), (70, false));
+}
+
+#[test]
+fn accepted_late_work_removes_an_old_score_for_missing_work() {
+    let mut class = Class::new();
+    let lock_at_ms = Some(class.world.now_ms + HOUR_MS);
+    class.assignment("hw1", 10, |settings| settings.lock_at_ms = lock_at_ms);
+    class.set_policy(GradingPolicy { missing_percent: Some(0), ..GradingPolicy::default() }).unwrap();
+    class.advance(2 * HOUR_MS);
+    class.world.edit_all(tables::Grades, |grade| grade.points_possible = None);
+    class.world.convert_from(9);
+    assert_eq!(adas_score(&class), (0, false));
+
+    let request = class.submit("ada", "hw1", "was ill", "").unwrap().extension_request.unwrap();
+    class.by("ines").accept_late_work(request.request_id).unwrap();
+    assert_eq!(adas_row(&class).cells[0].score, None);
+}
