@@ -12,12 +12,13 @@ use std::collections::BTreeSet;
 
 use lectern_proto::internal::v1::schedule_record::What;
 use lectern_proto::internal::v1::{
-    HelpQueueRecord, ScheduleRecord, ScheduledHelp, TicketChange, TicketRecord, TicketStatus,
+    AssignmentRecord, CheckRecord, HelpQueueRecord, ScheduleRecord, ScheduledHelp, TicketChange, TicketRecord,
+    TicketStatus,
 };
-use lectern_proto::v1::{EventKind, TicketState};
+use lectern_proto::v1::{CheckReport, EventKind, TestVisibility, TicketState};
 
 use crate::access::context::{Audience, Tx};
-use crate::records::help_queue::{self, LINGER_MS, Line, work};
+use crate::records::help_queue::{self, LINGER_MS, Line, answers, work};
 use crate::rules::checks::public_runs;
 use crate::rules::schedule;
 use crate::store::prelude::*;
@@ -159,6 +160,33 @@ pub(crate) fn delete(tx: &mut Tx<'_, '_>, course_id: &CourseId, number: u64, use
     } else if help_queue::is_member(&ticket, user_id) {
         ticket.teammate_user_ids.retain(|id| id != user_id);
         put(tx, &ticket);
+    }
+    Ok(())
+}
+
+/// Treats the tests of all answers as hidden. The server can't read new test files, so it must wait for a result.
+pub(crate) fn hide_answers(tx: &mut Tx<'_, '_>, assignment: &AssignmentRecord) -> StoreResult<()> {
+    for mut answer in answers::all(&*tx.store, assignment.course_id(), assignment.id())? {
+        answer.always_visible = false;
+        tx.put(tables::TestAnswers, (assignment.course_id(), assignment.id(), answer.test.as_str()), &answer);
+    }
+    Ok(())
+}
+
+/// Copies the visibility of a new result's tests to their answers.
+pub(crate) fn update_answers(tx: &mut Tx<'_, '_>, check: &CheckRecord, report: &CheckReport) -> StoreResult<()> {
+    let all = answers::all(&*tx.store, check.course_id(), check.assignment_id())?;
+    if all.is_empty() || !answers::has_current_tests(&*tx.store, check.assignment_id(), check.version)? {
+        return Ok(());
+    }
+
+    for mut answer in all {
+        let Some(test) = report.tests.iter().find(|test| test.name == answer.test) else { continue };
+        let always_visible = test.visibility() == TestVisibility::Visible;
+        if answer.always_visible != always_visible {
+            answer.always_visible = always_visible;
+            tx.put(tables::TestAnswers, (check.course_id(), check.assignment_id(), answer.test.as_str()), &answer);
+        }
     }
     Ok(())
 }

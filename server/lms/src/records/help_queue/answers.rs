@@ -18,6 +18,12 @@ pub(crate) fn all(
     store.scan(tables::TestAnswers, (course_id, assignment_id), MAX_ANSWERS)
 }
 
+/// Returns true if a checker version has today's test files. An older result may show a test that is now hidden.
+pub(crate) fn has_current_tests(store: &dyn Store, assignment_id: &AssignmentId, version: u32) -> StoreResult<bool> {
+    let checker = store.get(tables::Checkers, assignment_id)?.unwrap_or_default();
+    Ok(version >= checker.files_changed_in_version)
+}
+
 pub(crate) fn to_proto(store: &dyn Store, answer: TestAnswerRecord) -> StoreResult<v1::TestAnswer> {
     Ok(v1::TestAnswer {
         author: Some(lookup::person(store, answer.author_user_id())?),

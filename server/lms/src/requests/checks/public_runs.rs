@@ -160,7 +160,7 @@ fn to_proto(view: &View<'_>, access: &CourseAccess, mut run: PublicRunRecord) ->
             let mut report = run.report.take().unwrap_or_default();
             let max_score = report.max_score;
             check.hidden_tests = reader.redact(&mut report, max_score);
-            answers::add_to_report(view, run.course_id(), run.assignment_id(), &mut report)?;
+            answers::add_to_report(view, run.course_id(), run.assignment_id(), &mut report, true)?;
             check.report = Some(report);
         }
         CheckState::Running | CheckState::Unspecified => {}

@@ -7,6 +7,7 @@ use crate::access::actor::CourseAccess;
 use crate::access::context::View;
 use crate::records::checks::shown::{self, Reader};
 use crate::records::checks::{check, checker, of_attempt, parse_attempt_key, queue, total, unscored};
+use crate::records::help_queue::answers::has_current_tests;
 use crate::records::{anonymous, assignment, submission};
 use crate::requests::messages::help_queue::answers;
 use crate::store::paging::{self, PageRequest};
@@ -52,7 +53,8 @@ pub fn get_check(view: &View<'_>, request: &v1::GetCheckRequest) -> Result<v1::G
                 let mut report = report.and_then(|report| report.report).unwrap_or_default();
                 shown.hidden_tests = reader.redact(&mut report, total::of_check(&record));
                 if !reader.is_grader {
-                    answers::add_to_report(view, assignment.course_id(), assignment.id(), &mut report)?;
+                    let is_current = has_current_tests(view.store, assignment.id(), record.version)?;
+                    answers::add_to_report(view, assignment.course_id(), assignment.id(), &mut report, is_current)?;
                 }
                 shown.report = Some(report);
             }

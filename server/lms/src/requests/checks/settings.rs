@@ -16,7 +16,7 @@ use crate::requests::checks::{public_runs, reruns, runners};
 use crate::requests::coursework::uploads;
 use crate::rules::checks::leases::MAX_CHECK_SECONDS;
 use crate::rules::checks::{approval, bundle, storage, totals, trials, walk};
-use crate::rules::{audit, stored_files, unknown_fields};
+use crate::rules::{audit, help_queue, stored_files, unknown_fields};
 use crate::store::phrases::{Value, audit_messages, because};
 use crate::store::prelude::*;
 use crate::store::refusal::{Result, check_revision, refuse};
@@ -168,7 +168,7 @@ fn save_settings(
     settings.setup_approved = approved;
     let image = settings.image.clone();
     let with_old_approval = CheckerSettings { setup_approved: is_approved, ..settings.clone() };
-    let checker_record = before.cloned().unwrap_or_else(|| CheckerRecord {
+    let mut checker_record = before.cloned().unwrap_or_else(|| CheckerRecord {
         course_id: assignment.course_id.clone(),
         assignment_id: assignment_id.into(),
         ..CheckerRecord::default()
@@ -212,6 +212,10 @@ fn save_settings(
         bundle::hold_approved(tx, assignment_id, approved_bundle)?;
     }
     approval::set(tx, assignment_id, (record.bundle, &image), approved)?;
+    if !has_same_files {
+        checker_record.files_changed_in_version = version;
+        help_queue::hide_answers(tx, assignment)?;
+    }
     Ok((
         CheckerRecord { version, removed: false, total_exceeded_at_ms: None, ..checker_record },
         audit_messages::version(&version),

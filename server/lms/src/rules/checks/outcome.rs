@@ -12,7 +12,7 @@ use crate::records::checks::{check, of_attempt, parse_attempt_key, unscored};
 use crate::records::effective_attempt;
 use crate::rules::checks::{bundle, leases, rerun, scores, storage, totals};
 use crate::rules::settle::Cause;
-use crate::rules::{schedule, settle, usage};
+use crate::rules::{help_queue, schedule, settle, usage};
 use crate::store::prelude::*;
 use crate::store::refusal::Result;
 use crate::store::{Order, Store as _, StoreExt, StoreResult, lookup, tables};
@@ -37,6 +37,7 @@ pub(crate) fn finish(tx: &mut Tx<'_, '_>, before: &CheckRecord, report: Option<&
         let record = CheckReportRecord { report: Some(report.clone()) };
         usage::add_text(tx, check.course_id(), None, record.encoded_len())?;
         tx.put(tables::CheckReports, &check.check_id, &record);
+        help_queue::update_answers(tx, &check, report)?;
     } else {
         check.set_state(CheckState::Failed);
         if check.attempts > 0 {

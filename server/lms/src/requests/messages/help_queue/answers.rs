@@ -7,9 +7,9 @@ use lectern_proto::v1::{self, CheckReport, EventKind, TestVisibility};
 use crate::access::actor::{CourseAccess, Role};
 use crate::access::context::{Audience, Tx, View};
 use crate::records::assignment;
-use crate::records::checks::public_run;
+use crate::records::checks::{self, public_run};
 use crate::records::help_queue::answers::{self, MAX_ANSWERS};
-use crate::records::help_queue::{self, Line};
+use crate::records::help_queue::{self, Line, work};
 use crate::rules::help_queue as changes;
 use crate::rules::quizzes::exams;
 use crate::store::phrases::because;
@@ -79,9 +79,12 @@ fn new_answer(
         return refuse(because::too_many_test_answers(&MAX_ANSWERS, &assignment.slug));
     }
 
-    let found = find_test(&tx.view(), assignment, line, &request.test)?.map(|it| it == TestVisibility::Visible);
-    let Some(always_visible) = found.or(request.always_visible).or(earlier.map(|it| it.always_visible)) else {
-        return refuse(because::no_test_in_results(&request.test, &assignment.slug));
+    let known = request.always_visible.or(earlier.map(|it| it.always_visible));
+    let always_visible = match (find_test(&tx.view(), assignment, line, &request.test)?, known) {
+        (Found::Current(visibility), _) => visibility == TestVisibility::Visible,
+        (_, Some(known)) => known,
+        (Found::Outdated, None) => false,
+        (Found::Nowhere, None) => return refuse(because::no_test_in_results(&request.test, &assignment.slug)),
     };
     Ok(TestAnswerRecord {
         test: request.test.clone(),
@@ -92,14 +95,17 @@ fn new_answer(
     })
 }
 
-/// Returns a test's visibility. The server knows tests only from their results, so this searches those of the tickets
-/// that name the test, and then those of other submissions.
-fn find_test(
-    view: &View<'_>,
-    assignment: &AssignmentRecord,
-    line: &Line,
-    name: &str,
-) -> StoreResult<Option<TestVisibility>> {
+/// Which results have a test.
+enum Found {
+    Current(TestVisibility),
+    /// Only results of earlier test files.
+    Outdated,
+    Nowhere,
+}
+
+/// Looks for a test's visibility. The server knows tests only from their results, so this searches those of the
+/// tickets that name the test, and then those of other submissions.
+fn find_test(view: &View<'_>, assignment: &AssignmentRecord, line: &Line, name: &str) -> StoreResult<Found> {
     let store = view.store;
     let visibility_in =
         |report: Option<CheckReport>| Some(report?.tests.iter().find(|it| it.name == name)?.visibility());
@@ -110,18 +116,22 @@ fn find_test(
     let mut attempts = Vec::new();
     for ticket in naming.take(MAX_SEARCHED) {
         if let Some(visibility) = visibility_in(public_run::find(store, &ticket.run_id)?.and_then(|run| run.report)) {
-            return Ok(Some(visibility));
+            return Ok(Found::Current(visibility));
         }
         attempts.extend(store.get(tables::CheckedAttempts, (assignment.id(), ticket.user_id(), ticket.attempt))?);
     }
 
     let others = store.records(tables::CheckedAttempts, assignment.id(), None, Order::Descending, MAX_SEARCHED)?;
+    let mut found = Found::Nowhere;
     for attempt in attempts.into_iter().chain(others.into_iter().map(|(_, attempt)| attempt)) {
-        if let Some(visibility) = visibility_in(report_of(store, &attempt.check_id)?) {
-            return Ok(Some(visibility));
+        let Some(visibility) = visibility_in(report_of(store, &attempt.check_id)?) else { continue };
+        let version = checks::check(store, &attempt.check_id)?.unwrap_or_default().version;
+        if answers::has_current_tests(store, assignment.id(), version)? {
+            return Ok(Found::Current(visibility));
         }
+        found = Found::Outdated;
     }
-    Ok(None)
+    Ok(found)
 }
 
 fn report_of(store: &dyn Store, check_id: &str) -> StoreResult<Option<CheckReport>> {
@@ -133,7 +143,7 @@ pub fn list_test_answers(view: &View<'_>, request: &v1::ListTestAnswersRequest) 
     let access = CourseAccess::open(view.store, view.actor, &request.course)?;
     let assignment = assignment::open(view.store, &access, &request.assignment)?;
     if !access.is_staff() {
-        let answers = for_student(view, &access, &assignment, &[], &request.failed_tests)?;
+        let answers = for_student(view, &access, &assignment, &v1::Check::default(), &request.failed_tests)?;
         return Ok(v1::ListTestAnswersResponse { answers });
     }
 
@@ -141,34 +151,46 @@ pub fn list_test_answers(view: &View<'_>, request: &v1::ListTestAnswersRequest) 
     Ok(v1::ListTestAnswersResponse { answers: to_protos(view.store, all)? })
 }
 
-/// Returns the answers to the tests that the calling student has `seen` fail in a result from the server, and to those
-/// that they have `named`. Naming a hidden test reveals nothing.
+/// Returns the answers to the tests that fail in a result that the calling student has `seen`, and to those that they
+/// have `named`. Naming a hidden test reveals nothing.
 pub(super) fn for_student(
     view: &View<'_>,
     access: &CourseAccess,
     assignment: &AssignmentRecord,
-    seen: &[String],
+    seen: &v1::Check,
     named: &[String],
 ) -> Result<Vec<v1::TestAnswer>> {
     if !assignment::is_open_to(view, access, assignment)? {
         return Ok(Vec::new());
     }
 
+    let failing = work::failing_tests(seen);
+    let is_current = answers::has_current_tests(view.store, assignment.id(), seen.version)?;
     let mut found = outside_exam(view, assignment.course_id(), assignment.id())?;
-    found.retain(|it| seen.contains(&it.test) || (it.always_visible && named.contains(&it.test)));
+    found.retain(|it| {
+        if failing.contains(&it.test) {
+            it.always_visible || is_current
+        } else {
+            it.always_visible && named.contains(&it.test)
+        }
+    });
     to_protos(view.store, found)
 }
 
 /// Adds the answers to the hints of a report's failed tests. The report must have only what its student may see.
+///
+/// Unless the report is known to come from the current tests, it gets only the answers to always visible tests.
 pub(crate) fn add_to_report(
     view: &View<'_>,
     course_id: &CourseId,
     assignment_id: &AssignmentId,
     report: &mut CheckReport,
+    is_current: bool,
 ) -> Result<()> {
     if report.tests.iter().any(|test| !test.passed) {
-        let found = to_protos(view.store, outside_exam(view, course_id, assignment_id)?)?;
-        hint::add_answers(&mut report.tests, &found);
+        let mut found = outside_exam(view, course_id, assignment_id)?;
+        found.retain(|answer| is_current || answer.always_visible);
+        hint::add_answers(&mut report.tests, &to_protos(view.store, found)?);
     }
     Ok(())
 }

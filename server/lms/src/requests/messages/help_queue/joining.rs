@@ -57,9 +57,9 @@ pub fn preview_ticket(view: &View<'_>, request: &v1::PreviewTicketRequest) -> Re
         assignment: request.assignment.clone(),
         ..v1::GetCheckRequest::default()
     };
-    let seen_failing = work::failing_tests(&get_check(view, &latest)?.check.unwrap_or_default());
+    let seen = get_check(view, &latest)?.check.unwrap_or_default();
     let named = std::slice::from_ref(&request.test);
-    preview.answers = answers::for_student(view, &access, &assignment, &seen_failing, named)?;
+    preview.answers = answers::for_student(view, &access, &assignment, &seen, named)?;
     Ok(preview)
 }
 

@@ -498,6 +498,8 @@ fn answer_appears_where_its_test_fails() {
     assert_eq!(answer(&mut checked.class, "dya", "Divide.").unwrap_err(), "NOT_FOUND");
     answer(&mut checked.class, "day", "Divide\nby 1440.").unwrap();
     checked.set(CheckerSettings::default()).unwrap();
+    // This result shows that the new files still have `day` as a visible test.
+    submit_failing(&mut checked, "cy", "hour");
 
     let output = |checked: &CheckFixture, who| checked.check(who, "").unwrap().report.unwrap().tests.remove(1).output;
     assert_eq!(output(&checked, "ada"), format!("{}Divide by 1440.\n", hint::PREFIX));
@@ -509,6 +511,54 @@ fn answer_appears_where_its_test_fails() {
 
     answer(&mut checked.class, "day", "").unwrap();
     assert_eq!(output(&checked, "ada"), "");
+}
+
+#[test]
+fn answer_goes_when_its_test_is_hidden() {
+    let mut checked = class_with_tests(CheckerSettings::default());
+    submit_failing(&mut checked, "ada", "day");
+    answer(&mut checked.class, "day", "Divide.").unwrap();
+    checked.class.join_with("ada", on("hw1")).unwrap();
+    let routes = |checked: &CheckFixture| {
+        let class = &checked.class;
+        let named = v1::PreviewTicketRequest { test: "day".into(), ..on("hw1") };
+        let local_run = v1::ListTestAnswersRequest { failed_tests: vec!["day".into()], ..on("hw1") };
+        let responses = [
+            format!("{:?}", checked.check("ada", "")),
+            format!("{:?}", class.ask("ada", &v1::PreviewTicketRequest { ..on("hw1") })),
+            format!("{:?}", class.ask("ada", &v1::GetTicketRequest { number: 1, ..cs101() })),
+            format!("{:?}", class.ask("cy", &named)),
+            format!("{:?}", class.ask("cy", &local_run)),
+        ];
+        responses.map(|response| response.contains("Divide"))
+    };
+    assert_eq!(routes(&checked), [true; 5]);
+
+    checked.submit("bob", "tested with the old files");
+    let old_lease = checked.lease("robin", 1).remove(0);
+    checked.set(CheckerSettings::default()).unwrap();
+    assert_eq!(routes(&checked), [false; 5]);
+
+    assert!(checked.report("robin", &old_lease, report_of(vec![test("day", 0, TestVisibility::Visible)])));
+    answer(&mut checked.class, "day", "Divide again.").unwrap();
+    assert_eq!(routes(&checked), [false; 5], "old results prove nothing");
+
+    checked.submit("bob", "tested with the new files");
+    let lease = checked.lease("robin", 1).remove(0);
+    assert!(checked.report("robin", &lease, report_of(vec![test("day", 0, TestVisibility::Hidden)])));
+    assert_eq!(routes(&checked), [false; 5]);
+}
+
+#[test]
+fn same_test_files_keep_answers_visible() {
+    let mut checked = CheckFixture::new(CheckerSettings::default());
+    submit_failing(&mut checked, "ada", "day");
+    answer(&mut checked.class, "day", "Divide.").unwrap();
+
+    checked.set(CheckerSettings::default()).unwrap();
+
+    let local_run = v1::ListTestAnswersRequest { failed_tests: vec!["day".into()], ..on("hw1") };
+    assert_eq!(checked.class.ask("bob", &local_run).unwrap().answers.len(), 1);
 }
 
 #[test]

@@ -158,7 +158,7 @@ pub fn get_ticket(view: &View<'_>, request: &v1::GetTicketRequest) -> Result<v1:
         response.text = team::with_text(view.store, submission)?.text;
     }
     if let Some(report) = response.check.as_mut().and_then(|check| check.report.as_mut()) {
-        answers::add_to_report(view, ticket.course_id(), ticket.assignment_id(), report)?;
+        answers::add_to_report(view, ticket.course_id(), ticket.assignment_id(), report, false)?;
     }
     if ticket.attempt > 0 || !ticket.run_id.is_empty() {
         view.record_read(&access, ticket.assignment_id(), ticket.user_id());
