@@ -24,7 +24,7 @@ pub enum QueueCommand {
         course: CourseArg,
         /// The queue's place, if there are several.
         place: Option<String>,
-        /// Also remove those who are waiting.
+        /// Also remove those who are waiting. A TA removes only students of their own sections.
         #[arg(long)]
         clear: bool,
     },

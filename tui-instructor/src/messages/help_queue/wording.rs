@@ -113,12 +113,14 @@ pub fn undone(tickets: &[v1::Ticket]) -> String {
 /// Reports that a queue was closed.
 pub fn closed(done: &v1::CloseHelpQueueResponse) -> String {
     let queue = done.queue.clone().unwrap_or_default();
-    let rest = match (done.removed, queue.waiting) {
-        (0, 0) => String::new(),
-        (0, waiting) => format!(" {} still waiting.", text::count(waiting, "student is", "students are")),
-        (removed, _) => format!(" Removed {}.", text::count(removed, "student", "students")),
-    };
-    text::clean(&format!("Closed the queue in {}.{rest}", queue.place))
+    let mut sentences = vec![format!("Closed the queue in {}.", queue.place)];
+    if done.removed > 0 {
+        sentences.push(format!("Removed {}.", text::count(done.removed, "student", "students")));
+    }
+    if queue.waiting > 0 {
+        sentences.push(format!("{} still waiting.", text::count(queue.waiting, "student is", "students are")));
+    }
+    text::clean(&sentences.join(" "))
 }
 
 /// Reports that an answer was saved.

@@ -65,7 +65,7 @@ impl HelpQueueScreen {
     /// Returns an open queue, or else a closed one that can be cleared.
     fn queue_to_close(&self) -> Option<&v1::HelpQueue> {
         let found = self.rows.value()?;
-        let is_left = |ticket: &&v1::Ticket| ticket.state() != TicketState::Taken;
+        let is_left = |ticket: &&v1::Ticket| ticket.state() != TicketState::Taken && !ticket.restricted;
         let closed = || {
             let ticket = self.rows.selected().into_iter().chain(&found.tickets).find(is_left)?;
             found.queues.iter().find(|queue| queue.number == ticket.queue)
@@ -83,8 +83,10 @@ impl HelpQueueScreen {
                 yes: "close".into(),
             }
         } else {
+            let is_limited = self.rows.value().is_some_and(|found| found.tickets.iter().any(|it| it.restricted));
+            let who = if is_limited { "everybody of your sections" } else { "everybody" };
             Confirm {
-                question: format!("Remove everybody who still waits in {place}?"),
+                question: format!("Remove {who} who still waits in {place}?"),
                 consequence: "They are told that the queue has ended.".into(),
                 yes: "remove".into(),
             }

@@ -80,10 +80,13 @@ pub(crate) fn close_help_queue(
         changes::save_queue(tx, &queue);
     }
 
-    let mut removed = if request.clear { line.tickets } else { Vec::new() };
-    removed.retain(|ticket| ticket.queue == queue.number && help_queue::state(ticket) != TicketState::Taken);
-    for ticket in &mut removed {
-        changes::set_state_as_staff(tx, ticket, TicketState::Removed);
+    let mut removed = Vec::new();
+    for mut ticket in line.tickets {
+        let is_in_line = ticket.queue == queue.number && help_queue::state(&ticket) != TicketState::Taken;
+        if request.clear && is_in_line && work::is_open_to_staff(&tx.view(), &access, &ticket)? {
+            changes::set_state_as_staff(tx, &mut ticket, TicketState::Removed);
+            removed.push(ticket);
+        }
     }
     changes::save(tx, &mut removed)?;
 

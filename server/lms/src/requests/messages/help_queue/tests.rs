@@ -301,6 +301,19 @@ fn reopening_extends_the_same_queue() {
 }
 
 #[test]
+fn limited_ta_clears_only_own_sections() {
+    let mut class = class_in_line();
+    class.move_to("bob", "A");
+    class.limit_to("tom", &["A"]);
+
+    for removed in [1, 0] {
+        let closed = class.send("tom", v1::CloseHelpQueueRequest { clear: true, ..cs101() }).unwrap();
+        assert_eq!((closed.removed, closed.queue.unwrap().waiting), (removed, 2));
+    }
+    assert_eq!(class.line(), ["ada waiting 1", "cy waiting 2"]);
+}
+
+#[test]
 fn former_student_is_passed_over() {
     let mut class = class_in_line();
     class.by("ines").set_enrollment_state("ada", v1::EnrollmentState::Deleted).unwrap();
