@@ -422,8 +422,13 @@ fn hidden_tests_wait_for_the_last_student() {
 }
 
 #[test]
-fn posting_shows_no_hidden_test_while_the_clock_runs() {
+fn posting_shows_no_hidden_test_before_the_last_sitting() {
     let mut hall = Hall::new();
+    let date = |hour| Some(OverriddenDate { at_ms: Some(hall.time(hour, 0)) });
+    let afternoon = OverrideSettings { unlock: date(14), due: date(16), lock: date(16), ..Default::default() };
+    let make_up = OverrideSettings { unlock: date(18), due: date(20), lock: date(20), ..Default::default() };
+    hall.class.add_section("Afternoon", EXAM, afternoon);
+    hall.class.move_to("bob", "Afternoon");
     hall.add_tests();
     hall.class.world.person("robin", v1::AccountRights { runner: true, ..Default::default() });
     hall.at(10, 20).start("ada");
@@ -437,7 +442,14 @@ fn posting_shows_no_hidden_test_while_the_clock_runs() {
 
     let seen = |checks: &CheckFixture| checks.check("ada", "").unwrap().report.unwrap();
     assert!(seen(&checks).tests.is_empty(), "ada is still working");
-    checks.class.advance(61 * MINUTE_MS);
+    checks.class.advance(100 * MINUTE_MS);
+    assert!(seen(&checks).tests.is_empty(), "only the morning's sitting has closed");
+    checks.class.advance(4 * HOUR_MS + MINUTE_MS);
+    assert_eq!(seen(&checks).tests.len(), 1);
+
+    checks.class.set_override(EXAM, "cy", make_up);
+    assert!(seen(&checks).tests.is_empty(), "cy has a make-up date");
+    checks.class.advance(4 * HOUR_MS);
     assert_eq!(seen(&checks).tests.len(), 1);
 }
 

@@ -22,7 +22,7 @@ pub(crate) struct Reader {
     pub(crate) is_grader: bool,
     /// True if nobody in the course can submit any more.
     pub(crate) is_closed: bool,
-    /// True if the student's grade is posted, and their exam clock isn't running.
+    /// True if the student's grade is posted. An exam must also have closed for everybody.
     pub(crate) is_graded: bool,
 }
 
@@ -39,15 +39,11 @@ impl Reader {
         // An upload that started in time can still be finished or withdrawn. Keep the results hidden until the student
         // has finished or withdrawn it.
         let is_uploading = submission::is_uploading(view, assignment.id(), user_id)?;
-        // Posting for the class also posts the scores of students who can still submit to an exam.
-        let clock = timed::clock(view.store, assignment, user_id)?;
-        let is_working = clock.is_some_and(|clock| clock.completed_at_ms.is_none());
+        let is_closed = !is_grader && !is_uploading && quiz::is_closed_for_all(view, &access.course, assignment)?;
+        // An exam's grades can be posted before its last sitting, which has the same tests.
+        let awaits_sitting = timed::is_timed(assignment) && !is_closed;
 
-        Ok(Self {
-            is_grader,
-            is_closed: !is_grader && !is_uploading && quiz::is_closed_for_all(view, &access.course, assignment)?,
-            is_graded: !is_working && grade.is_some_and(|grade| grade.posted),
-        })
+        Ok(Self { is_grader, is_closed, is_graded: !awaits_sitting && grade.is_some_and(|grade| grade.posted) })
     }
 
     fn sees(self, visibility: TestVisibility) -> bool {

@@ -9,9 +9,11 @@ use crate::access::actor::CourseAccess;
 use crate::access::context::View;
 use crate::records::quizzes::{attempt, bank};
 use crate::records::{assignment, dates, extension, timed};
+use crate::store::memo::{self, Memo};
 use crate::store::phrases::because;
 use crate::store::prelude::*;
 use crate::store::refusal::{Result, refuse};
+use crate::store::tables::Table;
 use crate::store::{Store, StoreExt, StoreResult, limits, paging, tables};
 
 /// Looks up a quiz by name. Refuses if the caller can't see the assignment, or if it isn't a quiz.
@@ -131,12 +133,40 @@ pub(crate) fn is_closed_for_all(view: &View<'_>, course: &CourseRecord, assignme
     if !attempt::has_no_open_attempts(view.store, assignment.id())? {
         return Ok(false);
     }
-    for overrides in extension::of_assignment(view.store, assignment)?.values() {
-        if !dates::with_override(view.store, course, assignment, overrides)?.is_past_lock(view.now_ms) {
-            return Ok(false);
-        }
+
+    let calculate = |store: &dyn Store| -> Result<LastClosing> {
+        memo::depend_on(store, Table::Courses, course.id().as_bytes());
+        memo::depend_on(store, Table::Assignments, &tables::Assignments.key((course.id(), assignment.id())));
+        Ok(LastClosing(last_closes_at_ms(store, course, assignment)?))
+    };
+    let last = memo::remember(view.store, assignment.id().as_bytes(), |_| true, calculate)?;
+    Ok(view.now_ms > last.0)
+}
+
+/// A result of [`last_closes_at_ms`]. A node remembers it, because every read of a result needs it.
+struct LastClosing(i64);
+
+impl Memo for LastClosing {
+    fn bytes(&self) -> usize {
+        size_of::<Self>()
     }
-    Ok(true)
+}
+
+/// Returns the latest closing date of any student, or `i64::MAX` if somebody has none. Reads all extensions.
+pub(crate) fn last_closes_at_ms(
+    store: &dyn Store,
+    course: &CourseRecord,
+    assignment: &AssignmentRecord,
+) -> Result<i64> {
+    let usual = v1::OverrideSettings::default();
+    let extensions = extension::of_assignment(store, assignment)?;
+
+    let mut last_ms = 0;
+    for overrides in extensions.values().chain([&usual]) {
+        let closes_at_ms = dates::with_override(store, course, assignment, overrides)?.lock_at_ms;
+        last_ms = closes_at_ms.unwrap_or(i64::MAX).max(last_ms);
+    }
+    Ok(last_ms)
 }
 
 /// Returns the active regrades for the given question number.

@@ -13,7 +13,7 @@ use lectern_proto::v1::{self, AskedOf, CourseState, ThreadVisibility};
 use crate::access::actor::CourseAccess;
 use crate::access::context::{Tx, View};
 use crate::records::quizzes::{attempt, quiz};
-use crate::records::{assignment, dates, extension, timed};
+use crate::records::{assignment, timed};
 use crate::rules::quizzes::exams::{self, RunningExam};
 use crate::store::memo::{self, Memo};
 use crate::store::phrases::because;
@@ -139,13 +139,7 @@ impl Exam {
             return Ok(None);
         }
 
-        let usual = v1::OverrideSettings::default();
-        let extensions = extension::of_assignment(store, assignment)?;
-        let mut last_closes_at_ms = 0;
-        for overrides in extensions.values().chain([&usual]) {
-            let closes_at_ms = dates::with_override(store, course, assignment, overrides)?.lock_at_ms;
-            last_closes_at_ms = closes_at_ms.unwrap_or(i64::MAX).max(last_closes_at_ms);
-        }
+        let last_closes_at_ms = quiz::last_closes_at_ms(store, course, assignment)?;
         Ok(Some(Self { assignment_id: assignment.assignment_id.clone(), last_closes_at_ms }))
     }
 }
