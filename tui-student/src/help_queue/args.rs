@@ -60,7 +60,7 @@ pub struct JoinArgs {
     /// The failing test's name, or a part of it; by default the first that fails.
     #[arg(long)]
     pub test: Option<String>,
-    /// Ask the staff to check off your lab.
+    /// Ask the staff to check off your lab, if your instructor allows that.
     #[arg(long)]
     pub check_off: bool,
     /// Show the staff no code.

@@ -88,6 +88,10 @@ async fn join(args: JoinArgs, session: &Session) -> Result<()> {
     require_joinable(&topic.course, session).await?;
 
     let mut preview = topic.preview(session).await?;
+    if args.check_off && !preview.allows_check_off {
+        let message = format!("your instructor hasn't allowed check-offs for {}", topic.assignment_ref());
+        return Err(refusal(message).if_refused("join without --check-off"));
+    }
     if let Some(name) = &args.test {
         topic.test = full_name(name, &preview.failing_tests)?;
         if let Some(doubt) = wording::unknown_test(&topic.test, &preview) {

@@ -42,6 +42,8 @@ pub struct TicketForm {
     sharing: Live<Topic>,
     /// Whether there is a submission to share. The form shows its field only then.
     has_submission: Rc<Cell<bool>>,
+    /// Whether the assignment allows check-offs. The form shows that field only then.
+    allows_check_off: Rc<Cell<bool>>,
     files_question: Option<Choice>,
     sending: Ticket<()>,
     failure: Option<Failure>,
@@ -60,6 +62,8 @@ impl TicketForm {
         let has_test = !topic.test.is_empty();
         let has_submission = Rc::new(Cell::new(false));
         let shows_code = Rc::clone(&has_submission);
+        let allows_check_off = Rc::new(Cell::new(false));
+        let shows_check_off = Rc::clone(&allows_check_off);
 
         let mut form = Form::new([
             Field::choice("place", "Queue", places).shown_if(move |_| has_choice),
@@ -69,13 +73,12 @@ impl TicketForm {
                 .value(&topic.assignment)
                 .shown_if(move |_| !has_test),
             Field::toggle("code", "Share my submission").value("true").shown_if(move |_| shows_code.get()),
-            Field::toggle("check-off", "Check off my lab")
-                .shown_if(move |form| !has_test && !form.picked("assignment").is_empty()),
+            Field::toggle("check-off", "Check off my lab").shown_if(move |_| !has_test && shows_check_off.get()),
         ]);
         form.focus(if has_choice { "place" } else { "seat" });
 
         let purpose = if shows_queue { Purpose::JoinAndShow } else { Purpose::Join };
-        Self { sharing: Live::new(topic.clone()), has_submission, ..Self::new(purpose, topic, form) }
+        Self { sharing: Live::new(topic.clone()), has_submission, allows_check_off, ..Self::new(purpose, topic, form) }
     }
 
     /// Creates the form that corrects the seat.
@@ -91,6 +94,7 @@ impl TicketForm {
             form,
             sharing: Live::default(),
             has_submission: Rc::default(),
+            allows_check_off: Rc::default(),
             files_question: None,
             sending: Ticket::default(),
             failure: None,
@@ -136,7 +140,7 @@ impl TicketForm {
             place: self.form.choice("place").to_owned(),
             seat: self.form.text("seat"),
             question: self.form.text("question"),
-            check_off: self.form.toggle("check-off") && !self.topic.assignment.is_empty(),
+            check_off: self.form.toggle("check-off") && self.allows_check_off.get(),
             // The student has not been told of a submission that arrived after the preview.
             without_submission: files.is_empty() && !(self.has_submission.get() && self.form.toggle("code")),
             ..self.topic.to_request()
@@ -223,6 +227,7 @@ impl Screen<Student> for TicketForm {
 
     fn answered(&mut self, _cx: &mut Cx<'_, Student>) {
         self.has_submission.set(self.sharing.value().is_some_and(|it| it.preview.attempt > 0));
+        self.allows_check_off.set(self.sharing.value().is_some_and(|it| it.preview.allows_check_off));
         match self.sending.take() {
             Some(Ok(())) => self.form.mark_saved(),
             Some(Err(failure)) => self.failure = Some(failure),

@@ -53,7 +53,8 @@ fn queues(ticket: Option<&v1::Ticket>) -> v1::GetHelpQueueResponse {
 fn sharing() -> Sharing {
     let text = "Once you have counted the days, take them out of the total before you count the hours.";
     let answers = vec![v1::TestAnswer { test: "minutes: a day".into(), text: text.into(), ..Default::default() }];
-    let preview = v1::PreviewTicketResponse { attempt: 2, tutor_chats: 1, answers, ..Default::default() };
+    let preview =
+        v1::PreviewTicketResponse { attempt: 2, tutor_chats: 1, answers, allows_check_off: true, ..Default::default() };
     Sharing { preview, files: Vec::new() }
 }
 

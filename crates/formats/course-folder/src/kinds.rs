@@ -272,6 +272,9 @@ kind! {
         /// Whether submitting earns all points.
         #[serde(default, skip_serializing_if = "is_default")]
         points_for_submitting: bool,
+        /// Whether students can ask for a check-off in the help queue.
+        #[serde(default, skip_serializing_if = "is_default")]
+        check_off: bool,
         /// The formula that students must meet before they can submit.
         #[serde(default, skip_serializing_if = "is_default")]
         prerequisite: String,

@@ -93,6 +93,7 @@ fn homework() -> Assignment {
         topics: texts(&["loops"]),
         anonymous_grading: true,
         points_for_submitting: true,
+        check_off: true,
         prerequisite: "quiz1 > 0".into(),
         regrades_until: Some(DUE + 48 * HOUR),
         team_set: Some("labs".into()),

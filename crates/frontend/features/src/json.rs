@@ -215,6 +215,7 @@ pub fn assignment(assignment: &v1::Assignment) -> Value {
     value["time_limit_seconds"] = Some(settings.time_limit_seconds).filter(|seconds| *seconds > 0).into();
     value["access_code"] = json!(string_or_null(&settings.access_code));
     value["exam"] = settings.exam.into();
+    value["check_off"] = settings.check_off.into();
     value["after_outage"] = assignment
         .after_outage
         .map(|moved| json!({ "due_at": time(moved.due_at_ms), "lock_at": time(moved.lock_at_ms) }))

@@ -39,6 +39,11 @@ pub(crate) fn is_meeting(assignment: &AssignmentRecord) -> bool {
     assignment.settings.as_ref().is_some_and(|it| it.submission_types().all(|kind| kind == SubmissionType::None))
 }
 
+/// Returns true if students can ask for a check-off in the help queue.
+pub(crate) fn allows_check_off(assignment: &AssignmentRecord) -> bool {
+    assignment.settings.as_ref().is_some_and(|settings| settings.check_off)
+}
+
 /// Returns the assignment's maximum score.
 pub(crate) fn points_possible(assignment: &AssignmentRecord) -> i64 {
     assignment.settings.as_ref().map_or(0, |settings| settings.points_possible)

@@ -264,7 +264,7 @@ fn settings_fields(settings: &v1::AssignmentSettings, model: &Model, course: &st
     let is_new = settings.title.is_empty();
     let is_instructor = roles::is_instructor(course, model);
     let may_set = |name: &str| match name {
-        "sections" | "anonymous" | "prerequisite" => is_instructor,
+        "sections" | "anonymous" | "prerequisite" | "check_off" => is_instructor,
         "group" | "post_manually" => is_instructor || is_new,
         _ => true,
     };
@@ -275,7 +275,7 @@ fn settings_fields(settings: &v1::AssignmentSettings, model: &Model, course: &st
         &["opens", "closes", "attempts", "sections", "teams"],
         |name, field| {
             let field = match name {
-                "points" | "points_for_submitting" | "time_limit" | "access_code" | "exam" => {
+                "points" | "points_for_submitting" | "check_off" | "time_limit" | "access_code" | "exam" => {
                     field.shown_if(move |_| !is_quiz)
                 }
                 "types" => types_field(settings).shown_if(move |_| !is_quiz),

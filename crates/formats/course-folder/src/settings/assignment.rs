@@ -161,6 +161,13 @@ const ALL: &[Setting] = &[
         "whether submitting earns all points, less any late penalty. A grader's score replaces them",
     ),
     Setting::new(
+        "check_off",
+        "Check-offs",
+        Switch(|it| &mut it.check_off),
+        "whether students can ask in the help queue for a check-off, which gives all points",
+    )
+    .hint("students can ask for one in the help queue"),
+    Setting::new(
         "prerequisite",
         "Prerequisite",
         Formula(|it| &mut it.prerequisite),
@@ -297,6 +304,7 @@ impl Assignment {
             retake: settings.retake.map(|it| Units { allowance: it.allowance, units: it.units }),
             anonymous_grading: settings.anonymous_grading,
             points_for_submitting: settings.points_for_submitting,
+            check_off: settings.check_off,
             prerequisite: settings.prerequisite,
             regrades_until: settings.regrades_until_ms,
             team_set: Some(assignment.team_set.clone()).filter(|name| !name.is_empty()),
@@ -335,6 +343,7 @@ impl Assignment {
             prerequisite: self.prerequisite.clone(),
             regrades_until_ms: self.regrades_until,
             points_for_submitting: self.points_for_submitting,
+            check_off: self.check_off,
             time_limit_seconds: self.time_limit_seconds,
             access_code: self.access_code.clone(),
             exam: self.exam,

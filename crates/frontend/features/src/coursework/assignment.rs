@@ -265,6 +265,7 @@ fn summary_lines(assignment: &v1::Assignment, group: &str, now_ms: i64) -> Vec<S
         ("Code", non_empty(text::clean(&settings.access_code))),
         ("Regrade", date(settings.regrades_until_ms)),
         ("Grading", settings.points_for_submitting.then(|| "all points for submitting".into())),
+        ("Queue", settings.check_off.then(|| "students can ask for a check-off".into())),
         ("Late", late),
         ("Needs", non_empty(crate::grading::course_grade::one_line(&settings.prerequisite))),
         ("You are", assignment.admission.as_ref().map(crate::grading::course_grade::admission)),

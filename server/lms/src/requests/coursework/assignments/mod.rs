@@ -66,6 +66,9 @@ pub(crate) fn create_assignment(
     settings.sections = resolve_audience(&*tx.store, &access, &[], &settings.sections)?;
     settings.team_set = team::set_id(&*tx.store, &access.course, &settings.team_set)?;
     anonymous::check(&*tx.store, &access, None, &settings)?;
+    if settings.check_off {
+        access.require_instructor()?;
+    }
     formulas::check_prerequisite(&*tx.store, &access, &request.slug, None, &mut settings)?;
     let number = next_number(tx, course_id)?;
     let assignment_id = tx.ids.next_id();
@@ -132,6 +135,9 @@ pub(crate) fn update_assignment(
     }
     if assignment::group_id(&before) != settings.group {
         // The group determines the assignment's weight, which TAs can't change.
+        access.require_instructor()?;
+    }
+    if assignment::allows_check_off(&before) != settings.check_off {
         access.require_instructor()?;
     }
     let mut assignment = before.clone();

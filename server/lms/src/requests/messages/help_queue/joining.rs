@@ -45,6 +45,7 @@ pub fn preview_ticket(view: &View<'_>, request: &v1::PreviewTicketRequest) -> Re
         return Ok(preview);
     };
 
+    preview.allows_check_off = assignment::allows_check_off(&assignment);
     preview.anonymous = anonymous::is_active(&assignment);
     match runs_for_files(view, &access, &assignment) {
         Ok(runs_left) => preview.runs_left = runs_left,
@@ -105,6 +106,12 @@ pub(crate) fn join_help_queue(
     let assignment = named_assignment(&tx.view(), &access, &request.assignment)?;
     if assignment.is_none() && (request.check_off || !request.test.is_empty() || !request.run_id.is_empty()) {
         return refuse(because::ticket_needs_assignment());
+    }
+    if let Some(assignment) = &assignment
+        && request.check_off
+        && !assignment::allows_check_off(assignment)
+    {
+        return refuse(because::no_check_off(&assignment.slug));
     }
 
     let now_ms = tx.now_ms();

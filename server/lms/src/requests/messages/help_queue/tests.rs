@@ -314,6 +314,27 @@ fn limited_ta_clears_only_own_sections() {
 }
 
 #[test]
+fn check_off_needs_the_instructors_consent() {
+    let mut class = Class::new();
+    class.assignment("hw1", 10, |_| {});
+    class.open_queue("Lab C");
+    let join = v1::JoinHelpQueueRequest { check_off: true, ..on("hw1") };
+    let is_offered =
+        |class: &Class| class.ask("ada", &v1::PreviewTicketRequest { ..on("hw1") }).unwrap().allows_check_off;
+    assert!(!is_offered(&class));
+    assert_eq!(class.join_with("ada", join.clone()).unwrap_err(), "WRONG_STATE");
+    assert_eq!(class.by("tom").update_assignment("hw1", |it| it.check_off = true).unwrap_err(), "WRONG_ROLE");
+
+    class.by("ines").update_assignment("hw1", |it| it.check_off = true).unwrap();
+    assert!(is_offered(&class));
+    assert!(class.join_with("ada", join).unwrap().check_off);
+
+    class.by("ines").update_assignment("hw1", |it| it.check_off = false).unwrap();
+    assert!(!class.help_queue("tom").tickets[0].check_off);
+    assert_eq!(class.line(), ["ada waiting 1"]);
+}
+
+#[test]
 fn former_student_is_passed_over() {
     let mut class = class_in_line();
     class.by("ines").set_enrollment_state("ada", v1::EnrollmentState::Deleted).unwrap();

@@ -85,7 +85,6 @@ impl<'a> Presenter<'a> {
         }
 
         shown.seat.clone_from(&ticket.seat);
-        shown.check_off = ticket.check_off;
         shown.question = store.get(tables::ThreadMessages, (&ticket.thread_id, 1))?.unwrap_or_default().body;
         Ok(())
     }
@@ -99,6 +98,7 @@ impl<'a> Presenter<'a> {
             return Ok(());
         };
 
+        shown.check_off = ticket.check_off && assignment::allows_check_off(&assignment);
         shown.assignment_slug = assignment.slug;
         shown.tests = ticket.tests;
         if !ticket.run_id.is_empty() {

@@ -15,6 +15,8 @@ refusals! {
     not_in_help_queue(course) NotFound: "you are not in the help queue of `{course}`";
     ticket_needs_assignment() InvalidArgument: "a test, a check-off or files belong to an assignment",
         "name the assignment";
+    no_check_off(slug) WrongState: "your instructor hasn't allowed check-offs for `{slug}`",
+        "join without asking for one";
     anonymous_ticket(slug) WrongState: "`{slug}` is graded anonymously, so a ticket can't carry your work",
         "join without files";
     your_turn_has_come() WrongState: "it is your turn already", "leave the queue if you no longer need help";
