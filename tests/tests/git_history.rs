@@ -207,7 +207,7 @@ fn pull_merges_corrected_starter_files() {
         clone.commit("walk.py", WALK.replace("last", "mine"));
     }
     let merged = Some(WALK.replace("first", "corrected").replace("last", "mine"));
-    assert!(homework.correct(&[]).stderr.contains("--forget-starters"));
+    homework.correct(&[]);
     assert!(class.student.text_output(&["notification", "list"]).contains("starter files changed"));
     pulls.ok(&MERGE);
     assert_eq!(pulls.read("walk.py"), merged);
@@ -221,6 +221,43 @@ fn pull_merges_corrected_starter_files() {
     assert_eq!(pushes.read("walk.py"), merged);
     pushes.ok(&["push"]);
     assert!(!pushes.ok(&["fetch"]).contains("starter files"));
+}
+
+#[test]
+#[ignore = "slow"]
+fn replaced_starter_is_gone_unless_it_was_fetched() {
+    let class = Class::shared();
+    let homework = Homework::new(&class, "git-unfetched", &[]);
+    let newcomer = class.another_student("git-newcomer");
+    class.student.run(&["start", &homework.name, "--dir", &homework.path("started")]).ok();
+    homework.correct(&[]);
+
+    let has_old_file = |clone: Repository| clone.git(&["log", "--all", "--patch"]).ok().stdout.contains("first");
+    assert!(has_old_file(homework.clone_to("second-computer")));
+    assert!(!has_old_file(homework.clone_as(&newcomer, "new")));
+}
+
+#[test]
+#[ignore = "slow"]
+fn late_team_merges_clones_of_different_starters() {
+    let class = Class::with_nodes(1);
+    let bob = class.another_student("bob");
+    class.instructor.run(&["team", "create", "cs101", "pairs"]).ok();
+    let homework = Homework::new(&class, "git-late-team", &["--teams", "pairs"]);
+    let early = homework.clone_to("early");
+    homework.correct(&[]);
+    let late = homework.clone_as(&bob, "late");
+    early.commit("walk.py", WALK.replace("last", "mine"));
+    late.commit("b.py", "b");
+
+    class.instructor.run(&["team", "set", "cs101", "pairs", "Red", "ada", "bob"]).ok();
+    early.ok(&["push"]);
+    assert!(late.ok(&["fetch"]).contains("git pull --no-rebase origin starter"));
+    late.ok(&["pull", "--no-rebase", "origin", "starter"]);
+    late.ok(&MERGE);
+    late.ok(&["push"]);
+    early.ok(&["pull", "--ff-only"]);
+    assert_eq!(early.read("walk.py"), Some(WALK.replace("first", "corrected").replace("last", "mine")));
 }
 
 /// After `--forget-starters`, an existing clone is based on starter files that the server no longer has. The same

@@ -132,7 +132,7 @@ unanswered! {
     ActivateRequest SignOutRequest ChangePasswordRequest BeginUploadRequest WithdrawPledgeRequest ChooseAttemptRequest ListSubmissionsRequest SaveDraftRequest GetDraftRequest
     SubmitForStudentRequest
     ListDraftRevisionsRequest ListExtensionRequestsRequest DecideExtensionRequestRequest UpdateAnnouncementRequest
-    ListAnnouncementsRequest GetHistoryRequest GiveFeedbackRequest
+    ListAnnouncementsRequest GetHistoryRequest MarkStarterFetchedRequest GiveFeedbackRequest
 }
 
 impl Handler for v1::PreviewFeedbackRequest {
@@ -364,6 +364,7 @@ service!(SubmissionService {
     list_extension_requests: ListExtensionRequestsRequest => ListExtensionRequestsResponse,
     decide_extension_request: DecideExtensionRequestRequest => DecideExtensionRequestResponse,
     get_history: GetHistoryRequest => GetHistoryResponse,
+    mark_starter_fetched: MarkStarterFetchedRequest => MarkStarterFetchedResponse,
 });
 
 service!(AnnouncementService {

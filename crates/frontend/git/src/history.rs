@@ -1,7 +1,7 @@
 //! Reads a student's attempts and the versions of the starter files from the cluster.
 
 use lectern_client::Reason;
-use lectern_features::coursework::{assignment, timed, transfer};
+use lectern_features::coursework::{assignment, starter, timed, transfer};
 use lectern_proto::v1;
 use lectern_session::args::AssignmentRef;
 use lectern_session::{Error, Result, Session};
@@ -40,6 +40,11 @@ impl History {
             ));
         }
         Ok(Self { request, loaded })
+    }
+
+    /// Keeps these versions of the starter files in the caller's history. Call this before serving their commits.
+    pub async fn mark_fetched(&self, assignment: &AssignmentRef, session: &Session) {
+        starter::mark_fetched(assignment, &self.loaded, session).await;
     }
 
     /// Returns the newest attempt.

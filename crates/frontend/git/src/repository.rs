@@ -104,8 +104,13 @@ impl Repository {
 
     /// Creates a commit. The author is fixed, so the same arguments give the same id on every machine.
     pub fn commit(&self, tree: &str, parent: Option<&str>, at_ms: i64, message: &str) -> Result<String> {
+        self.commit_with_parents(tree, parent.as_slice(), at_ms, message)
+    }
+
+    /// Like [`Self::commit`], but can also create a merge commit.
+    pub fn commit_with_parents(&self, tree: &str, parents: &[&str], at_ms: i64, message: &str) -> Result<String> {
         let mut command = self.git(&["commit-tree", tree, "-m", message]);
-        command.args(parent.into_iter().flat_map(|parent| ["-p", parent]));
+        command.args(parents.iter().flat_map(|&parent| ["-p", parent]));
         for role in ["AUTHOR", "COMMITTER"] {
             command.env(format!("GIT_{role}_NAME"), "Lectern").env(format!("GIT_{role}_EMAIL"), EMAIL);
             command.env(format!("GIT_{role}_DATE"), format!("{} +0000", at_ms / 1000));

@@ -115,6 +115,7 @@ async fn serve_fetch(
     ready: impl FnOnce(),
 ) -> Result<()> {
     let history = History::read(assignment, "", 0, session).await?;
+    history.mark_fetched(assignment, session).await;
     let mut rebuild = Rebuild::new(repository, assignment, history, session);
     let starters = rebuild.starters().await?.to_vec();
     let (first_starter, starter) = (&starters[0], &starters[starters.len() - 1]);

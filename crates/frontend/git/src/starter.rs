@@ -1,6 +1,9 @@
 //! Builds the `starter` branch, which holds an assignment's starter files. The root commit adds the files, the next
 //! commit sets any executable bits, and each later update of the files adds another commit.
 //!
+//! A student's history begins with the first version that they fetched. Future teammates may have begun with another
+//! one, so in a team's assignment each update is a merge of the root that its version has in a new clone.
+//!
 //! The root commit must keep the id that release 0.2.0 gave it, because students' clones descend from it. Its files
 //! (including `.lectern.toml`), modes, author, date and message must therefore never change.
 
@@ -20,9 +23,11 @@ use crate::repository::{EMAIL, Repository, inherited_git, open, run};
 
 /// The maximum number of files that a suggested command names.
 const MAX_NAMED_FILES: usize = 10;
+/// The message of the commit for each later version.
+const UPDATE_MESSAGE: &str = "Update the starter files";
 
 /// Commits each version of the starter files, and returns the commit of each. An unchanged version has the same commit
-/// as the version before it.
+/// as the version before it, unless it has its own root.
 pub async fn build(
     repository: &Repository,
     assignment: &AssignmentRef,
@@ -44,7 +49,20 @@ pub async fn build(
         };
         let executables =
             starter::begin(&folder, assignment, &details, ForceArg::default(), session).await?.executables();
-        commits.push(commit_version(repository, assignment, &folder, &executables, version.since_ms, commits.last())?);
+        let commit = match commits.last() {
+            Some(parent) if version.has_own_root => {
+                let own = commit_version(repository, assignment, &folder, &executables, version.since_ms, None)?;
+                let tree = format!("{own}^{{tree}}");
+                repository.commit_with_parents(
+                    &tree,
+                    &[parent.as_str(), own.as_str()],
+                    version.since_ms,
+                    UPDATE_MESSAGE,
+                )?
+            }
+            parent => commit_version(repository, assignment, &folder, &executables, version.since_ms, parent)?,
+        };
+        commits.push(commit);
         previous = Some((folder, version));
     }
     // Delete the last folder right away. On the ssh server, temporary files take up memory.
@@ -88,7 +106,7 @@ fn commit_version(
     parent: Option<&String>,
 ) -> Result<String> {
     let (parent, message) = if let Some(parent) = parent {
-        (parent.clone(), "Update the starter files")
+        (parent.clone(), UPDATE_MESSAGE)
     } else {
         let tree = write_tree(repository, folder, &[])?;
         let root = repository.commit(&tree, None, at_ms, &format!("Starter files of {assignment}"))?;

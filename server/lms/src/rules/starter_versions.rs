@@ -1,5 +1,5 @@
 //! Keeps old versions of an assignment's starter files. Corrected files can then appear in git as a new commit on top
-//! of the one that students have already cloned.
+//! of the one that students have already cloned. Also records who has fetched which version.
 
 use std::collections::BTreeSet;
 
@@ -8,6 +8,7 @@ use lectern_proto::internal::v1::{AssignmentRecord, StarterVersionRecord};
 use crate::access::context::Tx;
 use crate::records::{assignment, starter};
 use crate::rules::stored_files;
+use crate::store::keys::time_value;
 use crate::store::prelude::*;
 use crate::store::{Store, StoreExt, StoreResult, tables};
 
@@ -25,17 +26,44 @@ pub(crate) fn update(
     if was_open && !starter::has_same_files(&*tx.store, &old, &new)? {
         after.starter_changed_at_ms = Some(tx.now_ms());
     }
+    let is_unchanged = starter::is_same(&*tx.store, &old, &new)?;
     if forget {
         unused.extend(delete_rows(tx, before.assignment_id())?);
-    } else if was_open && !(starter::is_same(&*tx.store, &old, &new)? && is_open(&*tx.store, after, tx.now_ms())?) {
+    } else if was_open && !(is_unchanged && is_open(&*tx.store, after, tx.now_ms())?) {
         // The old starter files are also saved if this update only hides the assignment. Once it is hidden, a later
         // update couldn't tell whether students ever saw them.
         save(tx, before.assignment_id(), old)?;
     }
+    if !is_unchanged {
+        after.starter_revision = revision_for(&*tx.store, after)?;
+    }
+
     let mut used: BTreeSet<_> = starter::replaced_file_ids(&*tx.store, before.assignment_id())?.into_iter().collect();
     used.extend(after.attachment_file_ids.iter().cloned());
     for file_id in unused.iter().filter(|id| !used.contains(*id)) {
         stored_files::delete_file(tx, file_id)?;
+    }
+    Ok(())
+}
+
+/// Returns the revision that identifies an assignment's changed starter files.
+fn revision_for(store: &dyn Store, assignment: &AssignmentRecord) -> StoreResult<u64> {
+    // The files of a hidden assignment can return to the version that students saw last.
+    if let Some((_, last)) = starter::replaced(store, assignment.id())?.pop()
+        && starter::is_same(store, &last, &starter::current(assignment))?
+    {
+        return Ok(last.revision);
+    }
+    Ok(assignment.revision)
+}
+
+/// Records that a student has fetched each version in their history. They keep those even if their team changes.
+pub(crate) fn mark_fetched(tx: &mut Tx<'_, '_>, assignment: &AssignmentRecord, user_id: &UserId) -> StoreResult<()> {
+    let now_ms = tx.now_ms();
+    let versions = starter::versions_of(&*tx.store, assignment, user_id)?;
+    for revision in starter::unfetched(&*tx.store, assignment, user_id, &versions)? {
+        let key = (assignment.course_id(), user_id, assignment.id(), revision);
+        tx.put_raw(tables::StarterFetches, key, time_value(now_ms));
     }
     Ok(())
 }
@@ -48,8 +76,8 @@ fn save(tx: &mut Tx<'_, '_>, assignment_id: &AssignmentId, version: StarterVersi
         Some((_, last)) if starter::is_same(&*tx.store, &last, &version)? => (count - 1, last),
         _ => (count, version),
     };
-    // Save at most `MAX_REPLACED` versions. A clone of an unsaved version still shares the earlier commits with the new
-    // git history.
+    // Save at most `MAX_REPLACED` versions. A clone of an unsaved version shares only the commits of saved versions
+    // with the new git history.
     if index < starter::MAX_REPLACED {
         let key = (assignment_id, u32::try_from(index).unwrap_or(u32::MAX));
         tx.put(tables::StarterVersions, key, &StarterVersionRecord { replaced_at_ms: tx.now_ms(), ..version });

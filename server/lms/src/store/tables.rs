@@ -288,6 +288,8 @@ tables! {
     Recalculations = 66: [COURSE, Id("recalculation_id")] => RecalculationRecord,
     /// Replaced versions of the attachments, numbered from 0.
     StarterVersions = 88: [ASSIGNMENT, U32("version")] => StarterVersionRecord,
+    /// When the student first fetched a version of the starter files.
+    StarterFetches = 89: [COURSE, USER, ASSIGNMENT, U64("revision")] => Raw(Time),
     JoinCodes = 150: [COURSE, U32("number")] => JoinCodeRecord,
     JoinCodesByHash = 151: [Secret("code_hash")] => Raw(Key JoinCodes),
     Terms = 152: [Id("term_id")] => TermRecord,

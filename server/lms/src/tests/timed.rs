@@ -400,6 +400,19 @@ fn exam_resumes_without_the_code_and_ends_by_itself() {
 }
 
 #[test]
+fn starting_counts_as_fetching_the_starter_files() {
+    let mut hall = Hall::new();
+    hall.at(10, 5).class.send("bob", v1::MarkStarterFetchedRequest { ..on(EXAM) }).unwrap();
+    hall.start("ada");
+    let history = |hall: &Hall, who| hall.class.ask(who, &v1::GetHistoryRequest { ..on(EXAM) }).unwrap();
+    assert!(!history(&hall, "ada").needs_fetch_mark);
+
+    hall.class.by("ines").update_assignment(EXAM, |it| it.allowed_extensions = vec!["py".into()]).unwrap();
+    hall.start("bob");
+    assert_eq!(["ada", "bob"].map(|who| history(&hall, who).starters.len()), [2, 1]);
+}
+
+#[test]
 fn hidden_tests_wait_for_the_last_student() {
     let mut hall = Hall::new();
     hall.add_tests();

@@ -49,8 +49,8 @@ pub enum AssignmentCommand {
         /// A file or folder to attach; may be given several times. Replaces the current attachments.
         #[arg(long = "attach")]
         attachments: Vec<PathBuf>,
-        /// Delete all earlier attachments, for example if they contain the solution. Otherwise `git clone` includes
-        /// them.
+        /// Delete all earlier attachments, for example if they contain the solution. Otherwise students who fetched
+        /// them can fetch them again.
         #[arg(long)]
         forget_starters: bool,
         /// The reason, for the audit log.

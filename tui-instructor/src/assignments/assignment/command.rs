@@ -5,7 +5,7 @@ use lectern_features::json;
 use lectern_features::quizzes::quiz;
 use lectern_proto::v1;
 use lectern_session::args::AssignmentRef;
-use lectern_session::{Change as _, Error, Query as _, Result, Session, output};
+use lectern_session::{Change as _, Error, Query as _, Result, Session};
 use serde_json::json;
 
 use super::args::{AssignmentCommand, SettingsArgs};
@@ -134,23 +134,7 @@ async fn warn_about_changes(hw: &AssignmentRef, before: &v1::Assignment, after: 
              once: assignment edit {hw} --starter DIR --attach FILE"
         ));
     }
-    if after.attachments != before.attachments {
-        note_earlier_starters(hw, session).await;
-    }
     if due_at_ms(after) != due_at_ms(before) {
         extensions::warn_overtaken_extensions(hw, due_at_ms(before), due_at_ms(after), session).await;
-    }
-}
-
-/// Tells the instructor if students can still get replaced attachments through git.
-async fn note_earlier_starters(assignment: &AssignmentRef, session: &Session) {
-    let AssignmentRef { course, assignment: slug } = assignment.clone();
-    let history = session.call(v1::GetHistoryRequest { course, assignment: slug, ..Default::default() }).await;
-    // The change is saved, so an error here must not fail the command.
-    if history.is_ok_and(|history| history.starters.len() > 1) {
-        output::note(&format!(
-            "note: The earlier files stay in the students' git history. If they contain the solution, run: \
-             assignment edit {assignment} --forget-starters"
-        ));
     }
 }

@@ -138,7 +138,7 @@ fn edit_fields(assignment: &v1::Assignment, main: &'static [&'static str], model
     fields.extend([starter_field(), files_field(&assignment.attachments)]);
     let has_files = !assignment.attachments.is_empty();
     if has_files {
-        fields.push(toggle("forget", "Forget earlier files", false).hint("otherwise students get them with git clone"));
+        fields.push(toggle("forget", "Forget earlier files", false).hint("also for students who fetched them"));
     }
     fields.push(reason());
     let due_at_ms = before.due_at_ms;

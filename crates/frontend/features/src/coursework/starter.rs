@@ -98,6 +98,16 @@ pub async fn begin(
     Ok(StarterDownloads { downloads, saved, unpacked })
 }
 
+/// Tells the server that the user is about to download the starter files in `history`, unless it knows that already.
+/// The server then keeps them in the user's history after they are replaced.
+pub async fn mark_fetched(assignment: &AssignmentRef, history: &v1::GetHistoryResponse, session: &Session) {
+    if history.needs_fetch_mark {
+        let AssignmentRef { course, assignment } = assignment.clone();
+        // The download must work even if the server takes no writes. The next fetch tries again.
+        let _ = session.call(v1::MarkStarterFetchedRequest { course, assignment }).await;
+    }
+}
+
 /// Saves the folder's path, so that [`locate`] finds it from anywhere.
 pub(super) async fn remember_folder(folder: &Path, assignment: &AssignmentRef, session: &Session) {
     let path = lectern_platform::fs::canonicalize(folder).ok();

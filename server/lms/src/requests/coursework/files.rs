@@ -6,7 +6,7 @@ use lectern_proto::{CHUNK_BYTES, PACKED_BYTES, PACKED_FILES, PUBLIC_TESTS, v1};
 use crate::access::actor::CourseAccess;
 use crate::access::context::View;
 use crate::records::help_queue::work;
-use crate::records::{anonymous, assignment, document, file, git_history};
+use crate::records::{anonymous, assignment, document, file, git_history, starter};
 use crate::requests::checks;
 use crate::requests::course::materials;
 use crate::requests::grading::feedback;
@@ -83,7 +83,8 @@ pub fn read_redacted(view: &View<'_>, file_id: &str) -> Result<Vec<u8>> {
 /// Returns a file's record if the caller may read the file. Everyone else gets `NOT_FOUND`.
 ///
 /// * A material's file is readable while the material is visible to the caller.
-/// * Attachments and public tests are readable once the assignment has opened for the caller.
+/// * Attachments and public tests are readable once the assignment has opened for the caller. A replaced
+///   attachment must also be in the caller's history of the starter files.
 /// * A student's work is readable by that student and by the staff who can see the student. A team's work is also
 ///   readable by members who joined later. Staff can't read a git pack while grading is anonymous.
 /// * The files of a ticket in the help queue are readable by the staff who can open that ticket.
@@ -124,8 +125,11 @@ pub fn open_file(view: &View<'_>, file_id: &str) -> Result<FileRecord> {
                 let assignment: Option<AssignmentRecord> =
                     lookup::assignment(view.store, file.course_id(), &file.used_by_id)?;
                 match assignment {
-                    Some(assignment) => assignment::is_open_to(view, &access, &assignment)?,
-                    None => false,
+                    Some(assignment) if assignment::is_open_to(view, &access, &assignment)? => {
+                        file.r#use() == FileUse::Checker
+                            || starter::has_file(view.store, &assignment, view.actor.user_id(), file_id)?
+                    }
+                    _ => false,
                 }
             }
             FileUse::Submission | FileUse::ExtensionRequest => {

@@ -90,6 +90,7 @@ const LAST_OF_COURSE: &[Table] = &[
     Table::TopicPractice,
     Table::HelpQueues,
     Table::TestAnswers,
+    Table::StarterFetches,
 ];
 /// Tables whose keys start with a user id.
 const USER_TABLES: &[Table] = &[

@@ -48,6 +48,7 @@ pub(super) fn is_keyed_by_user(table: Table) -> bool {
             | Table::TimeRequests
             | Table::PendingTimeRequests
             | Table::RunQuotas
+            | Table::StarterFetches
     )
 }
 

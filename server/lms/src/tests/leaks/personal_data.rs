@@ -63,7 +63,7 @@ const POLICY: &[(Fate, Fate, Export, &[Table])] = &[
     // Grades and related administrative records. Erasure deletes the feedback.
     (Kept, Deleted, Listed, &[Grades, FinalGrades, Overrides, Announcements, SavedComments]),
     (Kept, Deleted, Listed, &[StudentAllowances]),
-    (Deleted, Deleted, Listed, &[TimeRequests, LiveTickets, EndedTickets]),
+    (Deleted, Deleted, Listed, &[TimeRequests, LiveTickets, EndedTickets, StarterFetches]),
     (Kept, Deleted, Listed, &[TestAnswers]),
     (Deleted, Deleted, Derived, &[PendingTimeRequests, PublicRunQueue, RunQuotas]),
     (Deleted, Deleted, Separately, &[PublicRuns]),

@@ -80,7 +80,16 @@ pub async fn update(
         Missing::Leave | Missing::FromStarter => Vec::new(),
     };
     let lacks_digests = !is_new_folder && !folder.recorded.contains_key(WHOLE_SET);
-    let history = if lacks_digests || !submitted.is_empty() { history(name, session).await? } else { Vec::new() };
+    let needs_history = lacks_digests || !submitted.is_empty();
+    let gets_new_files = !details.attachments.is_empty() && folder.recorded.get(WHOLE_SET) != Some(&whole_set);
+    let mut history = Vec::new();
+    if needs_history || gets_new_files {
+        let found = read_history(name, session).await?;
+        starter::mark_fetched(name, &found, session).await;
+        if needs_history {
+            history = found.starters;
+        }
+    }
     restore_submitted(&folder, &submitted, &details.attachments, &history, session).await?;
 
     folder.prepare()?;
@@ -158,14 +167,14 @@ fn whole_set_digest(attachments: &[v1::FileRef]) -> String {
     text::hex(hasher.finalize().as_bytes())
 }
 
-/// Returns the versions of the starter files, or nothing if the server keeps none or won't tell.
-async fn history(name: &AssignmentRef, session: &Session) -> Result<Vec<v1::StarterVersion>> {
+/// Returns the student's history with its versions of the starter files. It is empty if the server won't tell.
+async fn read_history(name: &AssignmentRef, session: &Session) -> Result<v1::GetHistoryResponse> {
     let AssignmentRef { course, assignment } = name.clone();
     let request = v1::GetHistoryRequest { course, assignment, ..Default::default() };
     match session.call(request).await {
-        Ok(history) => Ok(history.starters),
+        Ok(history) => Ok(history),
         Err(error) if error.is_transient() => Err(error),
-        Err(_) => Ok(Vec::new()),
+        Err(_) => Ok(v1::GetHistoryResponse::default()),
     }
 }
 

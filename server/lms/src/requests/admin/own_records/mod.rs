@@ -50,6 +50,7 @@ pub(crate) const BY_COURSE_AND_PERSON: &[Table] = &[
     Table::Practice,
     Table::TopicPractice,
     Table::SavedComments,
+    Table::StarterFetches,
 ];
 /// Tables whose keys begin with a course id. All of the course's rows are scanned to find the caller's rows.
 pub(crate) const BY_COURSE: &[Table] = &[

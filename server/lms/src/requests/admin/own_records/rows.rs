@@ -170,6 +170,11 @@ fn of_course(view: &View<'_>, scope: &Scope, table: Table, key: &[u8], value: &[
             let material = view.store.get(tables::Materials, (course_id, material_id))?.unwrap_or_default();
             Some(Record::new("material_opened").text("material", material.slug).time("at", time_of(value)))
         }
+        Table::StarterFetches => {
+            let (_, _, assignment_id, _) = tables::StarterFetches.parts(key);
+            let record = Record::new("starter_fetched").text("assignment", slug(assignment_id.as_bytes()));
+            Some(record.time("at", time_of(value)))
+        }
         Table::Accesses if is_caller_at(STUDENT_OF_ACCESS) => {
             let (access, id) = (decode::<AccessRecord>(table, value)?, &key[STUDENT_OF_ACCESS + ID_BYTES..]);
             let record = Record::new("read_by_staff").text("assignment", slug(id)).time("at", access.first_at_ms);

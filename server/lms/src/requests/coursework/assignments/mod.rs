@@ -81,6 +81,7 @@ pub(crate) fn create_assignment(
         attachment_file_ids,
         created_at_ms: tx.now_ms(),
         revision: 1,
+        starter_revision: 1,
         assignment_id,
         number,
         ..AssignmentRecord::default()

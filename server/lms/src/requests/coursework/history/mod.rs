@@ -6,8 +6,9 @@ use lectern_proto::v1;
 use prost::Message as _;
 
 use crate::access::actor::CourseAccess;
-use crate::access::context::View;
+use crate::access::context::{Tx, View};
 use crate::records::{anonymous, assignment, file, git_history, starter, submission, team};
+use crate::rules::starter_versions;
 use crate::store::paging::PAGE_BYTES;
 use crate::store::phrases::because;
 use crate::store::prelude::*;
@@ -25,7 +26,14 @@ pub fn get_history(view: &View<'_>, request: &v1::GetHistoryRequest) -> Result<v
     }
     let mut response = v1::GetHistoryResponse::default();
     if request.before == 0 && assignment::is_open_to(view, &access, &assignment)? {
-        response.starters = starter::versions(view.store, &assignment)?;
+        let versions = if access.is_staff() && user_id == view.actor.user_id() {
+            starter::all_versions(view.store, &assignment)?
+        } else {
+            starter::versions_of(view.store, &assignment, &user_id)?
+        };
+        response.needs_fetch_mark =
+            !access.is_staff() && !starter::unfetched(view.store, &assignment, &user_id, &versions)?.is_empty();
+        response.starters = starter::to_protos(view.store, &assignment, versions)?;
     }
     let team = team::team_for_assignment(view.store, assignment.id(), &user_id)?;
     let is_of_team = |attempt: &SubmissionRecord| team.as_ref().is_some_and(|team| team.team_id == attempt.team_id);
@@ -51,6 +59,20 @@ pub fn get_history(view: &View<'_>, request: &v1::GetHistoryRequest) -> Result<v
         }
     }
     Ok(response)
+}
+
+/// Keeps the current starter files in the caller's history. Does nothing for staff, who get every version.
+pub(crate) fn mark_starter_fetched(
+    tx: &mut Tx<'_, '_>,
+    request: &v1::MarkStarterFetchedRequest,
+) -> Result<v1::MarkStarterFetchedResponse> {
+    let access = CourseAccess::open(&*tx.store, &tx.actor, &request.course)?;
+    let assignment = assignment::open(&*tx.store, &access, &request.assignment)?;
+    if !access.is_staff() && assignment::is_open_to(&tx.view(), &access, &assignment)? {
+        let user_id = tx.actor.user_id().to_owned();
+        starter_versions::mark_fetched(tx, &assignment, &user_id)?;
+    }
+    Ok(v1::MarkStarterFetchedResponse {})
 }
 
 /// Returns the student's attempt with this number, or the head of their history if the number is 0.

@@ -54,6 +54,25 @@ fn history(class: &Class, who: &str) -> v1::GetHistoryResponse {
     history_before(class, who, "", 0).unwrap()
 }
 
+fn fetch(class: &mut Class, who: &str) {
+    class.send(who, v1::MarkStarterFetchedRequest { ..on("hw1") }).unwrap();
+}
+
+/// Returns the size of the file in each starter version that `who` gets, or 0 for a version without files.
+fn starter_sizes(class: &Class, who: &str) -> Vec<u64> {
+    history(class, who).starters.iter().map(|it| it.files.first().map_or(0, |file| file.size)).collect()
+}
+
+/// Publishes `hw1` with a starter file of three bytes as its only version.
+fn publish_starter(class: &mut Class) {
+    update(class, None, |request| request.settings.as_mut().unwrap().published = false).unwrap();
+    let publish = |request: &mut v1::UpdateAssignmentRequest| {
+        request.settings.as_mut().unwrap().published = true;
+        request.forget_starters = true;
+    };
+    update(class, Some("one"), publish).unwrap();
+}
+
 /// Returns the file ids of the git packs in the latest attempt of `who`.
 fn packs(class: &Class, who: &str) -> Vec<String> {
     let git = history(class, who).attempts.remove(0).git.unwrap();
@@ -303,6 +322,7 @@ fn erasing_user_deletes_only_their_own_git_packs() {
 fn deleting_course_removes_git_packs_and_starter_files() {
     let mut class = team_class();
     update(&mut class, Some("one"), |_| {}).unwrap();
+    fetch(&mut class, "ada");
     update(&mut class, Some("two"), |_| {}).unwrap();
     push(&mut class, "ada", 1);
     let closes_at_ms = class.world.now_ms + HOUR_MS;
@@ -313,7 +333,8 @@ fn deleting_course_removes_git_packs_and_starter_files() {
         class.send("root", v1::UpdateCourseRequest { state: Some(state.into()), with_work, ..cs101() }).unwrap();
     }
     class.advance(1_000);
-    assert_eq!([Table::Files, Table::Chunks, Table::StarterVersions].map(|table| class.world.store.len(table)), [0; 3]);
+    let emptied = [Table::Files, Table::Chunks, Table::StarterVersions, Table::StarterFetches];
+    assert_eq!(emptied.map(|table| class.world.store.len(table)), [0; 4]);
 }
 
 #[test]
@@ -325,6 +346,7 @@ fn correcting_starter_files_keeps_earlier_version() {
     update(&mut class, Some("one"), |_| {}).unwrap();
     assert_eq!((history(&class, "ada").starters.len(), is_notified(&class, "ada")), (1, false));
 
+    fetch(&mut class, "ada");
     update(&mut class, Some("second"), |_| {}).unwrap();
     let starters = history(&class, "ada").starters;
     assert_eq!(starters.iter().map(|it| it.files[0].size).collect::<Vec<_>>(), [3, 6]);
@@ -336,6 +358,69 @@ fn correcting_starter_files_keeps_earlier_version() {
 }
 
 #[test]
+fn replaced_starter_is_only_for_those_who_fetched_it() {
+    let mut class = class();
+    publish_starter(&mut class);
+    assert_eq!(["ada", "tom"].map(|who| history(&class, who).needs_fetch_mark), [true, false]);
+    for who in ["ada", "ada", "tom"] {
+        fetch(&mut class, who);
+    }
+    assert_eq!((history(&class, "ada").needs_fetch_mark, class.world.store.len(Table::StarterFetches)), (false, 1));
+
+    update(&mut class, Some("solution"), |_| {}).unwrap();
+    fetch(&mut class, "bob");
+    let solution = history(&class, "bob").starters.remove(0).files.remove(0).file_id;
+    update(&mut class, Some("third"), |_| {}).unwrap();
+    fetch(&mut class, "carl");
+
+    let people = ["ada", "bob", "carl", "tom"];
+    assert_eq!(people.map(|who| starter_sizes(&class, who)), [vec![3, 5], vec![8, 5], vec![5], vec![3, 8, 5]]);
+    assert_eq!(people.map(|who| can_read(&class, who, &solution)), [false, true, false, true]);
+    assert_eq!(history_before(&class, "tom", "ada", 0).unwrap().starters, history(&class, "ada").starters);
+}
+
+#[test]
+fn teammates_share_their_starter_versions() {
+    let mut class = team_class();
+    publish_starter(&mut class);
+    fetch(&mut class, "ada");
+    update(&mut class, Some("second"), |_| {}).unwrap();
+
+    let starters = history(&class, "bob").starters;
+    assert_eq!(starters, history(&class, "ada").starters);
+    assert!(starters[1].has_own_root && can_read(&class, "bob", &starters[0].files[0].file_id));
+    assert_eq!(starter_sizes(&class, "carl"), [6]);
+
+    fetch(&mut class, "bob");
+    class.by("ines").set_team("labs", "Alpha", &["bob"]).unwrap();
+    assert_eq!(starter_sizes(&class, "bob"), [3, 6]);
+}
+
+/// The fixture's assignment has no `starter_revision`, like one that an earlier release stored.
+#[test]
+fn starter_of_earlier_release_counts_as_fetched() {
+    let mut class = class();
+    assert!(!history(&class, "ada").needs_fetch_mark);
+    update(&mut class, Some("solution"), |_| {}).unwrap();
+    update(&mut class, Some("third"), |_| {}).unwrap();
+
+    assert_eq!(starter_sizes(&class, "ada"), [0, 5]);
+}
+
+#[test]
+fn restored_starter_keeps_its_fetches() {
+    let mut class = class();
+    publish_starter(&mut class);
+    for (starter, published) in [("draft", false), ("one", true)] {
+        update(&mut class, Some(starter), |request| request.settings.as_mut().unwrap().published = published).unwrap();
+    }
+    fetch(&mut class, "ada");
+    update(&mut class, Some("second"), |_| {}).unwrap();
+
+    assert_eq!(starter_sizes(&class, "ada"), [3, 6]);
+}
+
+#[test]
 fn unpublishing_keeps_starter_files_that_students_saw() {
     let mut class = class();
     let publish = |class: &mut Class, starter: Option<&str>, published: bool| {
@@ -344,6 +429,7 @@ fn unpublishing_keeps_starter_files_that_students_saw() {
     let sizes = |class: &Class| history(class, "ada").starters.iter().map(|it| it.files[0].size).collect::<Vec<_>>();
     class.change_settings("hw1", |settings| settings.published = false);
     publish(&mut class, Some("one"), true);
+    fetch(&mut class, "ada");
     publish(&mut class, None, false);
     publish(&mut class, None, true);
     assert_eq!(sizes(&class), [3]);
@@ -362,6 +448,7 @@ fn starter_file_versions_include_assignment_settings() {
     let mut class = class();
     class.change_settings("hw1", |settings| settings.published = false);
     update(&mut class, Some("one"), |request| request.settings.as_mut().unwrap().published = true).unwrap();
+    fetch(&mut class, "ada");
     update(&mut class, None, |request| request.settings.as_mut().unwrap().allowed_extensions = vec!["py".into()])
         .unwrap();
     assert!(!is_notified(&class, "ada"));

@@ -12,8 +12,8 @@ use crate::records::quizzes::draw::Draw;
 use crate::records::quizzes::{attempt, bank, quiz, results, time};
 use crate::records::submission::resolve_user;
 use crate::records::{admission, dates, late_terms, timed};
-use crate::rules::late_cost;
 use crate::rules::quizzes::{attempt_record, closing, completion, reserve};
+use crate::rules::{late_cost, starter_versions};
 use crate::store::paging::{self, PageRequest};
 use crate::store::phrases::because;
 use crate::store::prelude::*;
@@ -110,6 +110,9 @@ fn start_timed(
     if !settings.access_code.is_empty() && settings.access_code != request.access_code.trim() {
         return refuse(because::wrong_access_code(&slug));
     }
+
+    // The whole class fetches the starter files next, and this saves a write for each student.
+    starter_versions::mark_fetched(tx, assignment, &user_id)?;
 
     let clock = QuizAttemptRecord {
         course_id: assignment.course_id.clone(),
