@@ -141,8 +141,7 @@ fn fits_a_quiz_exam() {
     guide.arrange_sittings();
 
     // Ending the exam must hold even if attempts remain.
-    let unlimited = guide.class.instructor.run_line("assignment edit cs101/midterm --attempts 0").ok().stderr;
-    assert!(unlimited.contains("unlimited attempts"), "{unlimited}");
+    guide.class.instructor.run_line("assignment edit cs101/midterm --attempts 0").ok();
     guide.proctor();
     guide.recover();
 

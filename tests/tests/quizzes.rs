@@ -180,6 +180,33 @@ fn exam_restrictions_are_enforced() {
 
 #[test]
 #[ignore = "slow"]
+fn quiz_that_becomes_an_exam_gets_one_attempt() {
+    let class = class_with_quiz(1, "");
+    let exam = class.instructor.text_output(&["quiz", "export", "cs101/quiz1"]).replace("exam = false\n", "");
+    class.instructor.write("exam.toml", format!("exam = true\n{exam}"));
+
+    for (line, attempts) in [
+        ("assignment edit cs101/quiz1 --exam", 1),
+        ("assignment edit cs101/quiz1 --attempts 0", 0),
+        // It is an exam already.
+        ("assignment edit cs101/quiz1 --exam", 0),
+        ("quiz edit cs101/quiz1 --file exam.toml", 0),
+        ("assignment edit cs101/quiz1 --exam false", 0),
+        ("quiz edit cs101/quiz1 --file exam.toml", 1),
+        ("assignment edit cs101/quiz1 --exam false --attempts 3", 3),
+        ("quiz edit cs101/quiz1 --file exam.toml", 3),
+    ] {
+        class.instructor.run_line(line).ok();
+        assert_eq!(
+            class.student.run_line("quiz show cs101/quiz1").json()["quiz"]["allowed_attempts"],
+            attempts,
+            "{line}"
+        );
+    }
+}
+
+#[test]
+#[ignore = "slow"]
 fn access_code_guesses_are_throttled() {
     let class = class_with_quiz(1, "exam = true\naccess_code = \"4711\"\ntime_limit = \"30m\"");
     let bob = class.another_student("bob");

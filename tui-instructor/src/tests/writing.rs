@@ -16,6 +16,7 @@ use crate::app::effects::{Effect, Message};
 use crate::app::model::AssignmentRef;
 use crate::app::program::Instructor;
 use crate::grading::rubrics::screen::RubricScreen;
+use crate::quizzes::quiz::exam::SaveRules;
 use crate::quizzes::quiz::screen::QuizScreen;
 
 /// Opens `screen` and answers all of its requests.
@@ -48,14 +49,14 @@ fn conflicting_quiz_edit_needs_second_save() {
     newer.quiz.revision = 4;
     program.answer_query::<crate::quizzes::quiz::Results>(Ok(newer));
     program.finish_kit(&editor, KitAnswer::Edited(Ok(text.replace("30m", "45m"))));
-    assert_eq!(program.last::<v1::SetQuizRequest>().base_revision, 3);
+    assert_eq!(program.last::<SaveRules>().request.base_revision, 3);
     let stale = Failure { reason: "STALE_REVISION".into(), ..Failure::local("somebody else changed it") };
-    program.answer_change::<v1::SetQuizRequest>(Err(stale));
+    program.answer_change::<SaveRules>(Err(stale));
     program.assert_shows("somebody else changed it");
     let (editor, text) = open_editor(&mut program);
     assert!(text.contains("45m"), "{text}");
     program.finish_kit(&editor, KitAnswer::Edited(Ok(text)));
-    assert_eq!(program.last::<v1::SetQuizRequest>().base_revision, 4);
+    assert_eq!(program.last::<SaveRules>().request.base_revision, 4);
 }
 
 /// Loads a thread with one tutor answer. `revision` is the number of staff corrections to that answer.

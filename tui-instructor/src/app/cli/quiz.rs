@@ -152,5 +152,5 @@ async fn assignment_settings(
 ) -> Result<v1::AssignmentSettings> {
     let course = course::get(&CourseArg::new(&hw.course), session).await?;
     let defaults = v1::AssignmentSettings { title: hw.assignment.clone(), published: true, ..quiz::default_settings() };
-    quiz::exam::apply_flags(args, &defaults, rules, &dates::zone(&course.time_zone)?)
+    quiz::exam::apply_flags(args, &defaults, rules, false, &dates::zone(&course.time_zone)?)
 }

@@ -106,7 +106,7 @@ async fn edited_settings(
     let found = quiz::get(hw, session).await?.quiz.unwrap_or_default();
     let before = found.settings.unwrap_or_default();
     let mut after = before.clone();
-    let settings = exam::apply_flags(args, &settings, &mut after, &zone)?;
+    let settings = exam::apply_flags(args, &settings, &mut after, before.exam, &zone)?;
     if after != before && found.revision == 0 {
         return Err(Error::usage(format!("{hw} has no questions yet; add them first, with `quiz edit {hw}`")));
     }

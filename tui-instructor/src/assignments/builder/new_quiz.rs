@@ -7,7 +7,7 @@ use lectern_session::args::AssignmentRef;
 use lectern_tui_kit::screen::Tone;
 use lectern_tui_kit::widgets::form::{Field, Form};
 
-use super::quiz::{RESULTS_WHEN, question_numbers, unlimited_exam};
+use super::quiz::{RESULTS_WHEN, question_numbers};
 use crate::app::distant_keys::{BUILD_IN_ASSIGNMENTS, PUBLISH_IN_ASSIGNMENTS};
 use crate::app::{Cx, Job, Model};
 use crate::assignments::assignment;
@@ -79,7 +79,6 @@ fn form(course: &str, selected: &SelectedQuestions, model: &Model) -> FormScreen
         }))
     })
     .zone(zone)
-    .confirm_if(|form| (form.toggle("exam") && number(form, "attempts") == 0).then(unlimited_exam))
     .note(
         format!("During an exam nobody can post, practise or ask the tutor. Press {BUILD_IN_ASSIGNMENTS} on the quiz to change its other settings."),
     )

@@ -5,14 +5,16 @@ use lectern_questions::{format_span, parse_span};
 use lectern_session::Change;
 use lectern_session::args::AssignmentRef;
 use lectern_text::format::points;
-use lectern_tui_kit::screen::{Confirm, Tone};
+use lectern_tui_kit::screen::Tone;
 use lectern_tui_kit::widgets::form::{Field, Form};
 
 use super::{AddQuestion, SaveQuestion};
 use crate::app::Job;
 use crate::assignments::blueprint::Blueprint;
+use crate::grading::score_notes;
 use crate::quizzes::bank::Update;
 use crate::quizzes::bank::form::{blank, question};
+use crate::quizzes::quiz::exam::SaveRules;
 use crate::ui::fields::{Choice, check_number, choice, chosen, number, split_names, toggle};
 use crate::ui::form::{FieldError, FormScreen};
 
@@ -47,11 +49,10 @@ pub fn rules(blueprint: &Blueprint) -> FormScreen {
         toggle("exam", "Exam", before.exam).hint("students cannot post, practise or ask the tutor meanwhile"),
         Field::text("code", "Access code").value(&before.access_code).hint("read out in the room; empty: none"),
     ]);
-    let attempts = blueprint.assignment.settings.as_ref().map_or(0, |settings| settings.allowed_attempts);
     let was_exam = before.exam;
     let blueprint = blueprint.clone();
     FormScreen::new("Rules of the quiz", "the changed rules", form, move |form| {
-        let change = blueprint.change_quiz(|settings| {
+        let request = blueprint.change_quiz(|settings| {
             settings.time_limit_seconds = parse_span(&form.text("time")).unwrap_or(0);
             settings.set_scores(chosen(form, "scores", &RESULTS_WHEN));
             settings.set_answers(chosen(form, "answers", &RESULTS_WHEN));
@@ -61,18 +62,10 @@ pub fn rules(blueprint: &Blueprint) -> FormScreen {
             settings.exam = form.toggle("exam");
             settings.access_code = form.text("code");
         });
-        Ok(Job::save(change).saying("Rules saved."))
+        Ok(Job::change(SaveRules { request, was_exam }, |(_, note), cx| {
+            cx.toast(Tone::Good, score_notes::append("Rules saved.".into(), note));
+        }))
     })
-    .confirm_if(move |form| (form.toggle("exam") && !was_exam && attempts == 0).then(unlimited_exam))
-}
-
-/// Returns the question to ask before a quiz with unlimited attempts becomes an exam.
-pub(super) fn unlimited_exam() -> Confirm {
-    Confirm {
-        question: "Save an exam with unlimited attempts?".into(),
-        consequence: "Students can start it again. To prevent that, set Attempts to 1 in its settings.".into(),
-        yes: "save".into(),
-    }
 }
 
 /// Builds the form for the random questions at `index`, or for new ones.

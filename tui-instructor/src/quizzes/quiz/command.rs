@@ -81,13 +81,20 @@ pub async fn edit(
         editor::edit(&text, session, |text| read_quiz(name, text).map(drop)).await?
     };
     let settings = read_quiz(name, &text)?;
+    let was_exam = before.settings.as_ref().is_some_and(|settings| settings.exam);
     let limit_before = before.settings.map_or(0, |settings| settings.time_limit_seconds);
     let limit_changed = settings.time_limit_seconds != limit_before;
     let request = super::set(quiz, settings.clone(), before.revision, reason);
     let Some(changed) = rule_change::apply(request, consent, session).await? else { return Ok(()) };
+    if settings.exam
+        && !was_exam
+        && let Some(note) = exam::limit_attempts(quiz, session).await?
+    {
+        session.note(&format!("{note} For more, run: assignment edit {quiz} --attempts N"));
+    }
     show(quiz, &changed, session)?;
     if settings.exam
-        && let Some(found) = assignment::get(quiz, session).await.or_warn("the exam's dates and attempts")
+        && let Some(found) = assignment::get(quiz, session).await.or_warn("the exam's dates")
     {
         exam::warn(quiz, &found.settings.unwrap_or_default(), &settings, session);
     }

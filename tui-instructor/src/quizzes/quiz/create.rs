@@ -110,7 +110,7 @@ pub async fn publish(quiz: &AssignmentRef, session: &Session) -> Result<()> {
 }
 
 /// Fetches the quiz's assignment settings, passes them through `update`, and saves the result.
-async fn update_assignment(
+pub(super) async fn update_assignment(
     quiz: &AssignmentRef,
     update: impl FnOnce(v1::AssignmentSettings) -> v1::AssignmentSettings,
     session: &Session,

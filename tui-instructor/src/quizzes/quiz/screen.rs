@@ -21,9 +21,11 @@ use lectern_tui_kit::{placeholders, text};
 use ratatui::layout::{Constraint, Layout, Rect};
 use ratatui::text::{Line, Span};
 
+use super::exam::SaveRules;
 use super::keys::{QUIZ_SCOPE, REGRADE_ITEM, SWITCH_RESULTS};
 use super::{Attempt, QuizResults, Results, draw_row, form, format_share, format_two_decimals, row_label};
 use crate::app::{Cx, Instructor, Job, Model, open};
+use crate::grading::score_notes;
 use crate::ui::detail::DetailScreen;
 use crate::ui::keys::{EDIT, EDIT_TOML, SECTION_FILTER};
 use crate::ui::labels;
@@ -256,8 +258,10 @@ impl Screen<Instructor> for QuizScreen {
                 return Ok(None);
             }
             let request = super::set(&self.hw, settings, before.revision, String::new());
-            Ok(Some(Job::change(request, |set, cx| {
-                cx.toast(Tone::Good, format!("The quiz is worth {}.", lectern_text::with_points(set.points_possible)));
+            let was_exam = before.settings.as_ref().is_some_and(|settings| settings.exam);
+            Ok(Some(Job::change(SaveRules { request, was_exam }, |(set, note), cx| {
+                let worth = format!("The quiz is worth {}.", lectern_text::with_points(set.points_possible));
+                cx.toast(Tone::Good, score_notes::append(worth, note));
             })))
         });
     }

@@ -2,6 +2,7 @@ use lectern_proto::{POINT, v1};
 use lectern_session::args::AssignmentRef;
 use lectern_tui_kit::testkit::Harness;
 
+use super::exam::SaveRules;
 use super::screen::QuizScreen;
 use super::{Attempt, Create, Results, format_share, format_two_decimals};
 use crate::app::Instructor;
@@ -24,6 +25,9 @@ pub fn answer(call: &mut Call<'_>, fake: &mut Fake) {
     call.change(|request: &v1::SetQuizRequest| v1::SetQuizResponse {
         revision: request.base_revision + 1,
         points_possible: 6 * POINT,
+    });
+    call.change(|rules: &SaveRules| {
+        (v1::SetQuizResponse { revision: rules.request.base_revision + 1, points_possible: 6 * POINT }, None)
     });
     call.change(|_: &WithNote<v1::RegradeItemRequest>| {
         (v1::RegradeItemResponse { changed: 2, ..Default::default() }, None)

@@ -37,6 +37,7 @@ impl Folder {
         }
         self.rename(Kind::Material, &keys);
         self.rename(Kind::Module, &self.module_keys(live, base));
+        self.keep_unlimited_exams(live, base);
         self.keep_longer_titles(live);
         self.keep_released(live, base);
     }

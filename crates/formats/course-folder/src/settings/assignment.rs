@@ -125,6 +125,7 @@ const ALL: &[Setting] = &[
     .stored_as("allowed_extensions"),
     Setting::new("attempts", "Attempts", Count(|it| &mut it.allowed_attempts), "how often a student can submit")
         .empty("no limit")
+        .default("no limit; 1 for a quiz exam")
         .hint("empty: any number")
         .stored_as("allowed_attempts"),
     Setting::new("max_file_bytes", "Largest file", Bytes(|it| &mut it.max_file_bytes), "the largest file, in bytes")

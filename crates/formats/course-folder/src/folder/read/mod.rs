@@ -328,6 +328,7 @@ impl Reader<'_> {
         if !self.problems.is_empty() {
             return Err(self.problems);
         }
+        exams::limit_attempts(&mut self.parts);
         let parts = Parts(std::mem::take(&mut self.parts));
         let mut course = parts.to_course().map_err(|fault| vec![self.locate(fault)])?;
         normalize(&mut course);
@@ -350,7 +351,6 @@ impl Reader<'_> {
         let sources = &self.folder.layout.sources;
         self.folder.warnings.extend(exposure::folded_solution_warning(&course, |slug| sources.contains_key(slug)));
         self.folder.warnings.extend(exposure::warnings(&course, self.commented));
-        self.folder.warnings.extend(exams::warning(&course));
         Ok(Folder { course, ..self.folder })
     }
 }

@@ -1,3 +1,4 @@
+mod exams;
 mod repository;
 
 use proptest::prelude::*;

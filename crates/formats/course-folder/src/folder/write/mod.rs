@@ -270,6 +270,9 @@ impl<'a> Renderer<'a> {
         if quiz.or(rubric).is_some() && !self.is_stated(&task, "points") {
             settings.shift_remove("points");
         }
+        if let Some(quiz) = quiz {
+            self.layout.write_attempts(&task, quiz, &mut settings);
+        }
         if let Some(checker) = self.find(Kind::Checker, key) {
             settings.insert("checker".into(), Value::Object(self.checker(checker, &directory)));
         }
