@@ -22,6 +22,7 @@ pub mod internal {
 pub mod contract;
 pub mod growth;
 pub mod hint;
+pub mod likeness;
 /// The build script's checks, included here so that their tests run.
 #[cfg(test)]
 #[allow(dead_code)]

@@ -85,3 +85,20 @@ fn never_matches_by_name_or_by_contradicting_ids() {
     assert_says(&campus.sync().json()["notes"], "their scores stay here: ada, kim2");
     assert_eq!(campus.gradebook(), ["hw1 of 10: kpark 1"]);
 }
+
+#[test]
+#[ignore = "slow"]
+fn id_with_another_name_and_address_is_a_conflict() {
+    let campus = Campus::linked(&["bob"]);
+    campus.run("roster add cs101 kim --name 'Kim Park' --email kim@example.org --sis-id s1").ok();
+    campus.moodle.site().people.push(Person { student_id: "s1".into(), ..Person::new("otto", Role::Student) });
+    let conflict = "kim here has their ID number, but another name";
+
+    let before = roster(&campus);
+    assert_says(&campus.run("sync roster cs101 --yes --remove-missing").json()["notes"], conflict);
+    assert_eq!(roster(&campus), before);
+
+    campus.post("hw1", &[("bob", "1"), ("kim", "2")]);
+    assert_says(&campus.sync().json()["notes"], conflict);
+    assert_eq!(campus.gradebook(), ["hw1 of 10: bob 1"]);
+}

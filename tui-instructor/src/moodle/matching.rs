@@ -1,9 +1,10 @@
-//! Finds out who in Moodle is who here, by student id and email address. Names are never compared, and anything
+//! Finds out who in Moodle is who here, by student id and email address. A name can only rule a match out. Anything
 //! doubtful is a conflict, because a wrong match shows somebody a classmate's grades.
 
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 
 use lectern_lti::Member;
+use lectern_proto::likeness::{self, Likeness};
 use lectern_proto::v1;
 
 const PRIVACY_WARNING: &str = "Moodle shares no email addresses, so people are matched only by their ID number. On the \
@@ -49,6 +50,10 @@ impl<'a> Matching<'a> {
 
         for (position, person) in people.iter().enumerate() {
             match claims.get(&position).map(Vec::as_slice) {
+                Some([member]) if is_somebody_else(member, person) => {
+                    let reason = format!("{} here has their ID number, but another name", username(person));
+                    matching.conflicts.push((*member, reason));
+                }
                 Some([member]) => matching.pairs.push((*member, person)),
                 Some(several) => {
                     let reason = format!("{} people in Moodle match {} here", several.len(), username(person));
@@ -75,6 +80,33 @@ fn candidates(by_id: &[usize], by_email: &[usize]) -> Vec<usize> {
         [position] if by_email.contains(position) => vec![*position],
         _ => by_id.iter().chain(by_email).copied().collect::<BTreeSet<_>>().into_iter().collect(),
     }
+}
+
+/// Returns true if only the id matches, and the name contradicts it. An id can be mistyped, or be a staff number too.
+fn is_somebody_else(member: &Member, person: &v1::Enrollment) -> bool {
+    let v1::PersonRef { username, name, .. } = person.person.clone().unwrap_or_default();
+    let here = v1::User { username, name, email: person.email.clone(), ..Default::default() };
+    let there = v1::User {
+        username: member.username.clone(),
+        name: member.name.clone(),
+        email: member.email.clone(),
+        ..Default::default()
+    };
+
+    let emails = likeness::of_emails(&here, &there);
+    if emails == Likeness::Same || is_called(member, &here.username) {
+        return false;
+    }
+    match likeness::of_names(&here, &there) {
+        Likeness::Same | Likeness::Unknown => false,
+        Likeness::Similar => emails == Likeness::Different,
+        Likeness::Different => true,
+    }
+}
+
+/// Returns true if `name` is the member's email address or username.
+pub fn is_called(member: &Member, name: &str) -> bool {
+    !name.is_empty() && (member.email.eq_ignore_ascii_case(name) || member.username.eq_ignore_ascii_case(name))
 }
 
 /// The positions of people, by a text in lower case.
@@ -157,6 +189,27 @@ mod tests {
         let twins = [("s1", "home@x"), ("s2", "home@x")];
         assert_eq!(matches(&[("s2", "home@x")], &twins), (vec!["0=1".into()], 0));
         assert_eq!(matches(&[("", "home@x")], &twins), (vec![], 1));
+    }
+
+    #[test]
+    fn id_alone_needs_a_fitting_name() {
+        let here = [v1::Enrollment {
+            person: Some(v1::PersonRef { username: "ada".into(), name: "Ada Núñez".into(), ..Default::default() }),
+            sis_user_id: "s1".into(),
+            email: "ada@x".into(),
+            ..Default::default()
+        }];
+        for (name, email, is_match) in [
+            ("NUNEZ, Ada", "new@x", true),
+            ("Ada King", "", true),
+            ("Otto Berg", "ada@x", true),
+            ("Otto Núñez", "otto@x", false),
+            ("Otto Berg", "", false),
+        ] {
+            let members =
+                [Member { student_id: "s1".into(), name: name.into(), email: email.into(), ..Member::default() }];
+            assert_eq!(Matching::new(&members, &here).conflicts.is_empty(), is_match, "{name} {email}");
+        }
     }
 
     #[test]

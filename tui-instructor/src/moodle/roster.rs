@@ -10,7 +10,7 @@ use lectern_session::{Change, Error, Query, Result, Session};
 use lectern_sis::{Enrollment, Note, People, Person, Role};
 use lectern_text as text;
 
-use super::matching::{self, Matching, is_student, username};
+use super::matching::{self, Matching, is_called, is_student, username};
 use super::{failed, link, list_names};
 use crate::app::Cx;
 use crate::people::roster::{latecomers, registrar};
@@ -227,10 +227,6 @@ fn note(message: String) -> Note {
 
 fn left_out(member: &Member, reason: &str) -> Note {
     Note { subject: matching::describe(member), left_out: true, ..note(reason.into()) }
-}
-
-fn is_called(member: &Member, name: &str) -> bool {
-    !name.is_empty() && (member.email.eq_ignore_ascii_case(name) || member.username.eq_ignore_ascii_case(name))
 }
 
 fn login(member: &Member) -> String {

@@ -36,7 +36,6 @@ pub(crate) mod late_settings;
 pub(crate) mod late_terms;
 pub(crate) mod late_work;
 pub(crate) mod lateness;
-pub(crate) mod likeness;
 pub(crate) mod line_comments;
 pub(crate) mod link;
 pub(crate) mod mail;

@@ -8,10 +8,10 @@
 use std::collections::BTreeMap;
 
 use lectern_proto::internal::v1::{ImportedRow, RowProblem, UserRecord, Words};
+use lectern_proto::likeness::{self, Likeness};
 use lectern_proto::v1::{ImportAction, User, UserState};
 
 use crate::records::account;
-use crate::records::likeness::{self, Likeness};
 use crate::requests::people::sis::{self, Column, Row, Sheet};
 use crate::store::phrases::{Value, names, rows};
 use crate::store::prelude::*;

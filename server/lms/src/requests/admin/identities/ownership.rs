@@ -4,11 +4,11 @@
 //! must agree. An administrator's link, or a sign-in to the account, needs no other facts.
 
 use lectern_proto::internal::v1::{SignInWithClaims, UserRecord};
+use lectern_proto::likeness::{self, Likeness};
 use lectern_proto::v1::User;
 
 use super::matching;
 use crate::access::context::Tx;
-use crate::records::likeness::{self, Likeness};
 use crate::records::{account, link};
 use crate::store::phrases::because;
 use crate::store::prelude::*;

@@ -1,24 +1,29 @@
-//! Compares an account with what an identity provider or an imported file says about a person.
+//! Compares an account with what an identity provider, an imported file or Moodle says about a person.
+//!
+//! Sign-ins and imports apply these rules, so changing them needs a new data format.
 
 use std::collections::BTreeSet;
 
-use lectern_proto::v1::User;
 use unicode_normalization::UnicodeNormalization as _;
 use unicode_normalization::char::is_combining_mark;
 
+use crate::v1::User;
+
 /// How two names or two email addresses compare.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Likeness {
+pub enum Likeness {
+    /// They are equal, apart from how they are written.
     Same,
     /// Two names share a word, as after a marriage, or by chance.
     Similar,
+    /// They have nothing in common.
     Different,
     /// One side has no value.
     Unknown,
 }
 
 /// Compares two people's names, ignoring case, accents, word order, and words such as a middle name that only one has.
-pub(crate) fn of_names(one: &User, other: &User) -> Likeness {
+pub fn of_names(one: &User, other: &User) -> Likeness {
     let (Some(one), Some(other)) = (name_words(one), name_words(other)) else { return Likeness::Unknown };
     let shared = one.intersection(&other).filter(|word| word.len() > 1).count();
     if one == other || (shared >= 2 && (one.is_subset(&other) || other.is_subset(&one))) {
@@ -31,7 +36,7 @@ pub(crate) fn of_names(one: &User, other: &User) -> Likeness {
 }
 
 /// Compares two people's email addresses.
-pub(crate) fn of_emails(one: &User, other: &User) -> Likeness {
+pub fn of_emails(one: &User, other: &User) -> Likeness {
     if one.email.is_empty() || other.email.is_empty() {
         Likeness::Unknown
     } else if one.email.eq_ignore_ascii_case(&other.email) {
