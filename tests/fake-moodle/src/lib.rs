@@ -7,6 +7,7 @@
 //! | a token, with a wrong key or a clock that is ahead | 400, with a sentence instead of an error code |
 //! | a token, with one service off | 200, with fewer scopes |
 //! | the roster | TAs are learners, suspended people are missing, and names are escaped for HTML |
+//! | the roster with a `limit` | each page begins at an offset |
 //! | a second column with the same `resourceId` | it is created |
 //! | a new maximum | scores are rescaled, and empty cells become 0 |
 //! | results with a `limit` | 404, with a web page |
@@ -152,6 +153,8 @@ pub enum Effect {
     Ignore,
     /// All tokens expire just before the request.
     ExpireTokens,
+    /// The person with this username is suspended just after the reply.
+    Suspend(String),
     /// The reply gets this `Link` header.
     Link(String),
 }

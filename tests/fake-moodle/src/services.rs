@@ -42,6 +42,10 @@ impl Site {
         set_header(&mut response, DATE, &date);
         match effect {
             Some(Effect::LoseReply) => return None,
+            Some(Effect::Suspend(username)) => {
+                let person = self.people.iter_mut().find(|person| person.username == username);
+                person.expect("the person exists").role = Role::Suspended;
+            }
             Some(Effect::Link(header)) => set_header(&mut response, LINK, &header),
             _ => {}
         }

@@ -13,7 +13,7 @@ fn roster(campus: &Campus) -> Vec<String> {
 
 #[test]
 #[ignore = "slow"]
-fn enrols_all_pages_or_nobody() {
+fn enrols_everybody_or_nobody() {
     let campus = Campus::linked(&["bob"]);
     campus.run("roster move cs101 bob 'Lab B'").ok();
     campus.run("roster add cs101 tom --role ta --name Tom --email tom@example.org").ok();
@@ -25,8 +25,8 @@ fn enrols_all_pages_or_nobody() {
     }
     let before = roster(&campus);
 
-    campus.moodle.site().fail("from=200", Effect::Status(503));
-    assert_says(&campus.run("sync roster cs101 --yes").refused(1, "MOODLE_REFUSED"), "503");
+    campus.moodle.site().fail("memberships", Effect::Status(500));
+    assert_says(&campus.run("sync roster cs101 --yes").refused(1, "MOODLE_REFUSED"), "500");
     assert_eq!(campus.run("sync roster cs101 --preview").json()["enrolled"], 227);
     campus.run("sync roster cs101").refused(2, "USAGE");
     campus.run("sync roster cs101 --yes --skip nobody@example.org").refused(2, "USAGE");
@@ -44,6 +44,17 @@ fn enrols_all_pages_or_nobody() {
     assert_eq!([&again["enrolled"], &again["removed"]], [0, 1]);
 }
 
+/// With pages, each later member would move up by one, and the first of the second page would be missed.
+#[test]
+#[ignore = "slow"]
+fn misses_nobody_if_a_member_leaves_meanwhile() {
+    let campus = Campus::linked(&["bob"]);
+    campus.moodle.site().people.extend((0..150).map(|number| Person::new(&format!("new{number}"), Role::Student)));
+
+    campus.moodle.site().fail("memberships", Effect::Suspend("bob".into()));
+    assert_eq!(campus.run("sync roster cs101 --preview").json()["enrolled"], 150);
+}
+
 #[test]
 #[ignore = "slow"]
 fn follows_no_link_to_another_site() {
@@ -51,7 +62,7 @@ fn follows_no_link_to_another_site() {
     let other = FakeMoodle::start();
     let other_origin = other.site().origin.clone();
 
-    for (target, problem) in [(format!("{other_origin}/page"), "another site"), ("?limit=100".into(), "never end")] {
+    for (target, problem) in [(format!("{other_origin}/page"), "another site"), ("memberships".into(), "never end")] {
         campus.moodle.site().fail("memberships", Effect::Link(format!("<{target}>; rel=\"next\"")));
         assert_says(&campus.run("sync roster cs101 --yes").refused(1, "MOODLE_REFUSED"), problem);
     }

@@ -65,10 +65,11 @@ impl Address {
         self.page("/mod/lti/token.php", None)
     }
 
-    pub(crate) fn members(&self, page_size: u32) -> Url {
+    /// The address has no `limit`. Moodle's pages are offsets, so it would skip a member if another leaves meanwhile.
+    pub(crate) fn members(&self) -> Url {
         let Self { course, tool, .. } = self;
         let path = format!("/mod/lti/services.php/CourseSection/{course}/bindings/{tool}/memberships");
-        self.page(&path, Some(&format!("limit={page_size}")))
+        self.page(&path, None)
     }
 
     pub(crate) fn columns(&self) -> Url {
@@ -172,8 +173,8 @@ mod tests {
         assert_eq!(address.to_string(), format!("{site}/coursetooledit.php?course=2&typeid=1"));
         assert_eq!(address.token().as_str(), format!("{site}/token.php"));
         assert_eq!(address.columns().as_str(), format!("{site}/services.php/2/lineitems?type_id=1"));
-        let members = format!("{site}/services.php/CourseSection/2/bindings/1/memberships?limit=7");
-        assert_eq!(address.members(7).as_str(), members);
+        let members = format!("{site}/services.php/CourseSection/2/bindings/1/memberships");
+        assert_eq!(address.members().as_str(), members);
     }
 
     #[test]
@@ -205,7 +206,7 @@ mod tests {
         fn accepted_address_round_trips_and_stays_on_its_site(site in r"(https?://)?[a-c1:@/\\.%2e#? é\[\]]{1,14}") {
             if let Ok(address) = at(&site) {
                 prop_assert_eq!(address.to_string().parse(), Ok(address.clone()));
-                for url in [address.token(), address.members(1), address.columns()] {
+                for url in [address.token(), address.members(), address.columns()] {
                     prop_assert!(address.is_same_origin(&url.as_str().parse().unwrap()));
                     prop_assert!(url.scheme() == "https" || address.is_loopback());
                 }

@@ -7,7 +7,6 @@ use serde::Deserialize;
 use crate::{Error, Moodle, json};
 
 const MEMBERSHIP_CONTAINER: &str = "application/vnd.ims.lti-nrps.v2.membershipcontainer+json";
-const PAGE_SIZE: u32 = 100;
 /// Moodle sends the role's short name, and the specification prefers the full one.
 const LEARNER: [&str; 2] = ["Learner", "http://purl.imsglobal.org/vocab/lis/v2/membership#Learner"];
 
@@ -73,7 +72,7 @@ struct Context {
 impl Moodle {
     /// Reads the whole roster. Moodle leaves out suspended people.
     pub async fn membership(&self) -> Result<Membership, Error> {
-        let pages: Vec<Page> = match self.pages(self.address.members(PAGE_SIZE), MEMBERSHIP_CONTAINER).await {
+        let pages: Vec<Page> = match self.pages(self.address.members(), MEMBERSHIP_CONTAINER).await {
             // The grade services answer 403 instead.
             Err(Error::Status { status: 404, reason }) if !reason.is_empty() => return Err(Error::OtherCourse),
             other => other?,
@@ -86,7 +85,7 @@ impl Moodle {
         }
         members.retain(|member| member.status.as_deref().is_none_or(|status| status == "Active"));
 
-        // If somebody enrols between two pages, a member moves to the next page and is listed twice.
+        // A site that sends pages anyway may list a member on two of them.
         let mut seen = HashSet::new();
         members.retain(|member| seen.insert(member.user_id.clone()));
         Ok(Membership { title, members })
