@@ -113,3 +113,20 @@ fn id_with_another_name_and_address_is_a_conflict() {
     assert_says(&campus.sync().json()["notes"], conflict);
     assert_eq!(campus.gradebook(), ["hw1 of 10: bob 1"]);
 }
+
+#[test]
+#[ignore = "slow"]
+fn removed_student_stays_out() {
+    let campus = Campus::linked(&["bob", "cleo"]);
+    campus.run("roster remove cs101 cleo").ok();
+    campus.moodle.site().people.push(Person::new("dan", Role::Student));
+
+    // Keeping cleo out must not keep ada, whom Moodle doesn't list, in.
+    let synced = campus.run("sync roster cs101 --yes --remove-missing").json();
+    assert_eq!([&synced["enrolled"], &synced["removed"]], [1, 1]);
+    assert_says(&synced["notes"], "removed here: cleo");
+    assert!(roster(&campus).iter().all(|member| !member.starts_with("cleo")));
+
+    campus.run("roster add cs101 cleo").ok();
+    assert_eq!(campus.run("sync roster cs101 --yes").json()["unchanged"], 3);
+}

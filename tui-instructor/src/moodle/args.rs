@@ -31,8 +31,8 @@ pub enum SyncCommand {
     },
     /// Enrol Moodle's new learners as students, after a preview.
     ///
-    /// People are matched by student id or email address. Roles and sections never change. Moodle lists teaching
-    /// assistants as learners, so add yours first.
+    /// People are matched by student id or email address. Roles and sections never change, and people whom you removed
+    /// stay out. Moodle lists teaching assistants as learners, so add yours first.
     Roster {
         /// The course, such as `cs101`.
         course: CourseArg,

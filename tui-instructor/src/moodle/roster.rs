@@ -1,6 +1,7 @@
 //! Enrols Moodle's new learners as students, through the server's roster import.
 //!
-//! People who are enrolled already are never part of the import, so their roles and sections can't change.
+//! People who are enrolled already are never part of the import, so their roles and sections can't change. Nor are
+//! people who were removed here.
 
 use std::collections::{BTreeMap, HashSet};
 
@@ -88,11 +89,13 @@ impl CompareRoster {
     pub async fn plan(&self, session: &Session) -> Result<RosterPlan> {
         let membership = link::connect(&self.course, session).await?.membership().await.map_err(failed)?;
         let people = Roster::of(&self.course).run(session).await?;
+        let removed = v1::ListEnrollmentsRequest { course: self.course.clone(), removed: true, ..Default::default() };
+        let removed = session.list(removed).await?;
         self.check_skipped(&membership.members)?;
 
         let matching = Matching::new(&membership.members, &people);
         let mut notes = notes_about_known_people(&matching);
-        let newcomers = self.newcomers(&matching, &people, &mut notes);
+        let newcomers = self.newcomers(&matching, &people, &removed, &mut notes);
         let leavers = self.leavers(&matching, &mut notes);
 
         let names = newcomers.iter().map(|member| matching::describe(member));
@@ -131,18 +134,22 @@ impl CompareRoster {
         &self,
         matching: &Matching<'a>,
         people: &[v1::Enrollment],
+        removed: &[v1::Enrollment],
         notes: &mut Vec<Note>,
     ) -> Vec<&'a Member> {
         let usernames: HashSet<&str> = people.iter().map(username).collect();
 
         let mut newcomers = Vec::new();
+        let mut still_removed = Vec::new();
         for &member in &matching.only_in_moodle {
             let login = login(member);
             if self.skip.iter().any(|name| is_called(member, name)) {
                 continue;
             }
 
-            if member.email.is_empty() {
+            if let Some(person) = removed.iter().find(|person| may_be(member, person)) {
+                still_removed.push(username(person));
+            } else if member.email.is_empty() {
                 notes.push(left_out(member, "Moodle shares no email address for this person"));
             } else if usernames.contains(&*login) {
                 // The server would take them for one person.
@@ -150,6 +157,15 @@ impl CompareRoster {
             } else {
                 newcomers.push(member);
             }
+        }
+
+        if !still_removed.is_empty() {
+            let learners = text::count(still_removed.len(), "learner stays", "learners stay");
+            let names = list_names(&still_removed);
+            let advice = format!("To enrol one again, run `roster add {} USERNAME`", self.course);
+            notes.push(note(format!(
+                "{learners} out, because they match people who were removed here: {names}. {advice}"
+            )));
         }
         newcomers
     }
@@ -227,6 +243,12 @@ fn note(message: String) -> Note {
 
 fn left_out(member: &Member, reason: &str) -> Note {
     Note { subject: matching::describe(member), left_out: true, ..note(reason.into()) }
+}
+
+/// Returns true if the two share an id, an address or a username, by which an import could take them for one person.
+fn may_be(member: &Member, person: &v1::Enrollment) -> bool {
+    let has_same_id = !member.student_id.is_empty() && member.student_id.eq_ignore_ascii_case(&person.sis_user_id);
+    has_same_id || is_called(member, &person.email) || is_called(member, username(person))
 }
 
 fn login(member: &Member) -> String {

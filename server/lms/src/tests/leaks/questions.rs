@@ -100,6 +100,7 @@ impl Scene {
         ask!(audit::list_audit, ListAuditRequest { course: course(), contains: "reason".into() });
         ask!(accesses::list_accesses, ListAccessesRequest { course: course() });
         ask!(enrollments::list_enrollments, ListEnrollmentsRequest { course: course() });
+        ask!(enrollments::list_enrollments, ListEnrollmentsRequest { course: course(), removed: true });
         ask!(assignments::list_assignments, ListAssignmentsRequest { course: course() });
         ask!(materials::list_modules, ListModulesRequest { course: course() });
         ask!(materials::list_materials, ListMaterialsRequest { course: course() });

@@ -384,16 +384,21 @@ fn extra_section_ids(
 ///
 /// Staff see all enrolments except deleted ones, including SIS ids and email addresses. A TA who is restricted to
 /// sections sees only the students in those sections. Students see only the names and roles of active members.
+/// Instructors can ask for the deleted enrolments instead.
 pub fn list_enrollments(view: &View<'_>, request: &ListEnrollmentsRequest) -> Result<ListEnrollmentsResponse> {
     let access = CourseAccess::open(view.store, view.actor, &request.course)?;
+    if request.removed {
+        access.require_instructor()?;
+    }
     let page = PageRequest::new(request.page_size, &request.page_token)?;
     let (staff, wanted) = (access.is_staff(), request.r#type());
     let contains = request.contains.to_lowercase();
     let pick = |_: &[u8], bytes: &[u8]| {
         let enrollment: EnrollmentRecord = decode(Table::Enrollments, bytes)?;
         let visible = match enrollment.state() {
+            EnrollmentState::Deleted => request.removed,
+            _ if request.removed => false,
             EnrollmentState::Active => true,
-            EnrollmentState::Deleted => false,
             _ => staff,
         };
         let of_wanted_type = wanted == EnrollmentType::Unspecified || wanted == enrollment.r#type();

@@ -195,6 +195,20 @@ fn page_token_does_not_leak_other_course() {
 }
 
 #[test]
+fn only_instructors_list_removed_people() {
+    let mut world = world();
+    add(&mut world, "ines", "bob", EnrollmentType::Student).unwrap();
+    change(&mut world, "ines", "bob", None, Some(EnrollmentState::Deleted)).unwrap();
+    let request = ListEnrollmentsRequest { removed: true, ..cs101() };
+
+    let removed = world.ask("ines", &request).unwrap().enrollments;
+    assert_eq!(removed.into_iter().map(|it| it.person.unwrap().username).collect::<Vec<_>>(), ["bob"]);
+    for by in ["tom", "ada"] {
+        assert_eq!(world.ask(by, &request).unwrap_err(), "WRONG_ROLE");
+    }
+}
+
+#[test]
 fn filters_members_by_partial_name() {
     let world = world();
     let found = |by: &str, contains: &str| {
