@@ -147,6 +147,8 @@ pub struct Fault {
 pub enum Effect {
     /// The request gets this status and a web page.
     Status(u16),
+    /// The request gets this status, and is told to wait this many seconds.
+    Busy(u16, u32),
     /// The request takes effect, but the connection breaks.
     LoseReply,
     /// The request is acknowledged, but has no effect.
@@ -214,7 +216,12 @@ impl Transport for FakeMoodle {
         let host = request.uri().host().unwrap_or_default().to_owned();
         let is_for_site = request.uri().to_string().starts_with(&format!("{}/", site.origin));
 
-        let response = if is_for_site { site.answer(&request) } else { None };
-        Box::pin(std::future::ready(response.ok_or(Error::Unreachable { host, cause: "no answer".into() })))
+        let cause = "no answer".into();
+        let reply = if is_for_site {
+            site.answer(&request).ok_or(Error::NoReply { host, cause })
+        } else {
+            Err(Error::Unreachable { host, cause })
+        };
+        Box::pin(std::future::ready(reply))
     }
 }

@@ -2,7 +2,7 @@
 
 use std::collections::HashMap;
 
-use http::header::{ACCEPT, AUTHORIZATION, CONTENT_TYPE, DATE, LINK};
+use http::header::{ACCEPT, AUTHORIZATION, CONTENT_TYPE, DATE, LINK, RETRY_AFTER};
 use http::{HeaderName, Method};
 use jiff::Timestamp;
 use jiff::fmt::rfc2822::DateTimePrinter;
@@ -32,7 +32,7 @@ impl Site {
             self.tokens.clear();
         }
         let mut response = match effect {
-            Some(Effect::Status(status)) => web_page(status),
+            Some(Effect::Status(status) | Effect::Busy(status, _)) => web_page(status),
             Some(Effect::Ignore) => Response::default(),
             _ => self.route(request),
         };
@@ -42,6 +42,7 @@ impl Site {
         set_header(&mut response, DATE, &date);
         match effect {
             Some(Effect::LoseReply) => return None,
+            Some(Effect::Busy(_, seconds)) => set_header(&mut response, RETRY_AFTER, &seconds.to_string()),
             Some(Effect::Suspend(username)) => {
                 let person = self.people.iter_mut().find(|person| person.username == username);
                 person.expect("the person exists").role = Role::Suspended;

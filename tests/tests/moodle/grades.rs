@@ -1,3 +1,5 @@
+use std::time::{Duration, Instant};
+
 use lectern_fake_moodle::{Effect, Person, Role};
 use serde_json::json;
 
@@ -36,13 +38,61 @@ fn lost_reply_and_new_title_leave_one_column() {
     campus.post("hw1", &[("bob", "7.5")]);
 
     campus.moodle.site().fail("resourceId", Effect::LoseReply);
-    assert_says(&campus.sync().refused(1, "MOODLE_UNREACHABLE"), "sync again");
-    assert_eq!(campus.gradebook(), ["hw1 of 10: "]);
+    campus.moodle.site().fail("/scores", Effect::LoseReply);
+    campus.sync().ok();
+    assert_eq!(campus.gradebook(), ["hw1 of 10: bob 7.5"]);
 
     campus.run("assignment edit cs101/hw1 --title Loops").ok();
     campus.sync().ok();
     assert_eq!(campus.gradebook(), ["Loops of 10: bob 7.5"]);
     campus.assert_up_to_date();
+}
+
+#[test]
+#[ignore = "slow"]
+fn waits_for_a_busy_site() {
+    let campus = Campus::linked(&["bob", "cleo"]);
+    campus.post("hw1", &[("bob", "8"), ("cleo", "9")]);
+    for (request, effect) in [
+        ("token.php", Effect::Busy(429, 0)),
+        ("memberships", Effect::Status(502)),
+        ("resourceId", Effect::Busy(503, 0)),
+        ("/results", Effect::Busy(504, 0)),
+        ("/scores", Effect::Busy(429, 4)),
+    ] {
+        campus.moodle.site().fail(request, effect);
+    }
+
+    let began = Instant::now();
+    campus.sync().ok();
+    assert!(began.elapsed() >= Duration::from_secs(5));
+    assert_eq!(campus.gradebook(), ["hw1 of 10: bob 8, cleo 9"]);
+    assert!(campus.moodle.site().faults.is_empty());
+}
+
+#[test]
+#[ignore = "slow"]
+fn gives_up_on_a_site_that_stays_busy() {
+    let campus = Campus::linked(&["bob"]);
+    campus.moodle.site().fail("memberships", Effect::Busy(503, 3600));
+    assert_says(&campus.sync().refused(1, "MOODLE_REFUSED"), "try again in 60 minutes");
+
+    for _ in 0..10 {
+        campus.moodle.site().fail("memberships", Effect::Busy(429, 0));
+    }
+    assert_says(&campus.sync().refused(1, "MOODLE_REFUSED"), "busy (status 429)");
+    assert_eq!(campus.moodle.site().faults.len(), 3);
+}
+
+#[test]
+#[ignore = "slow"]
+fn quotes_moodles_reason_for_a_refused_score() {
+    let campus = Campus::linked(&["bob"]);
+    campus.moodle.site().people[1].role = Role::Assistant;
+    campus.post("hw1", &[("bob", "8")]);
+
+    let result = campus.class.instructor.run_without_json(&["sync", "grades", "cs101", "--yes"]);
+    assert!(result.stdout.contains("hw1, bob: Moodle refused it (Incorrect score received)"), "{result:?}");
 }
 
 #[test]
@@ -62,7 +112,10 @@ fn bonus_is_capped_and_refused_cells_are_named() {
 
     let result = campus.class.instructor.run_without_json(&["sync", "grades", "cs101", "--yes"]);
     assert_eq!(result.code, 1);
-    assert!(result.stdout.contains("hw1, bob: Moodle could not save it; the cell may be locked."), "{result:?}");
+    assert!(
+        result.stdout.contains("hw1, bob: Moodle could not save it (Internal Server Error); the cell may"),
+        "{result:?}"
+    );
     assert!(result.stdout.contains("hw1, cleo: Moodle accepted it, but shows 5."), "{result:?}");
     assert_eq!(campus.gradebook(), ["hw1 of 10: bob 10, cleo 5, dan 3"]);
 }

@@ -24,7 +24,7 @@ const MAX_NAMES: usize = 20;
 /// Converts a failure to use Moodle. It is never transient, because that would blame Lectern's own server.
 #[expect(clippy::needless_pass_by_value, reason = "`map_err` passes the error by value")]
 fn failed(error: lectern_lti::Error) -> Error {
-    let is_unreachable = matches!(error, lectern_lti::Error::Unreachable { .. });
+    let is_unreachable = matches!(error, lectern_lti::Error::Unreachable { .. } | lectern_lti::Error::NoReply { .. });
     let reason = if is_unreachable { Reason::MoodleUnreachable } else { Reason::MoodleRefused };
     Error::rejected(reason, lectern_text::clean(&error.to_string()))
 }

@@ -9,6 +9,7 @@ use serde::de::DeserializeOwned;
 use tokio::sync::Mutex;
 use url::Url;
 
+use crate::retry::{Retries, unless_busy};
 use crate::token::Token;
 use crate::{Address, Error, PrivateKey, Request, Response, Transport, json, next_page};
 
@@ -41,8 +42,26 @@ impl Moodle {
         Ok(current.insert(self.request_token().await?).clone())
     }
 
-    /// Sends a request, and repeats it once if the token has expired. Returns the response whatever its status.
+    /// Sends a request that is safe to repeat, and repeats it while Moodle is busy or doesn't answer. Returns any other
+    /// response whatever its status.
     pub(crate) async fn send(
+        &self,
+        method: Method,
+        url: &Url,
+        media_type: &str,
+        body: &str,
+    ) -> Result<Response, Error> {
+        let mut retries = Retries::new();
+        loop {
+            match self.send_once(method.clone(), url, media_type, body).await {
+                Ok(response) => return Ok(response),
+                Err(error) => retries.wait(error).await?,
+            }
+        }
+    }
+
+    /// Sends a request so that it takes effect at most once. It is repeated only if the token has expired.
+    pub(crate) async fn send_once(
         &self,
         method: Method,
         url: &Url,
@@ -62,7 +81,7 @@ impl Moodle {
 
             let response = self.transport.send(request(method.clone(), url, &headers, body.into())?).await?;
             if response.status() != StatusCode::UNAUTHORIZED {
-                return Ok(response);
+                return unless_busy(response);
             }
             refused = Some(token);
         }

@@ -1,15 +1,33 @@
 //! What can go wrong, in words that tell a teacher what to change.
 
+use std::time::Duration;
+
 /// A failure to use Moodle.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
-    /// No reply arrived. A request that writes may have taken effect.
+    /// There was no connection, so nothing was sent.
     #[error("cannot reach Moodle at {host}: {cause}")]
     Unreachable {
         /// The site's host.
         host: String,
         /// What the network reported.
         cause: String,
+    },
+    /// The connection broke or timed out. A request that writes may have taken effect.
+    #[error("Moodle at {host} did not answer: {cause}")]
+    NoReply {
+        /// The site's host.
+        host: String,
+        /// What the network reported.
+        cause: String,
+    },
+    /// The site or its proxy is overloaded, or limits requests. A request that writes may have taken effect.
+    #[error("Moodle is busy (status {status}); try again {}", when(*.retry_after))]
+    Busy {
+        /// The HTTP status.
+        status: u16,
+        /// How long the site has asked to wait.
+        retry_after: Option<Duration>,
     },
     /// The site's certificate was rejected, so nothing was sent.
     #[error(
@@ -89,6 +107,13 @@ pub enum Error {
     /// The operating system gave no random numbers.
     #[error("this computer provides no random numbers")]
     NoRandomness,
+}
+
+fn when(retry_after: Option<Duration>) -> String {
+    match retry_after.map(|pause| pause.as_secs().div_ceil(60)) {
+        Some(minutes) if minutes > 1 => format!("in {minutes} minutes"),
+        _ => "later".into(),
+    }
 }
 
 fn service_advice(grades: bool, members: bool) -> String {

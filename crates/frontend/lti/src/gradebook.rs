@@ -11,7 +11,8 @@ use serde_json::json;
 use url::Url;
 
 use crate::client::{parse, refusal};
-use crate::{Error, Moodle, json};
+use crate::retry::Retries;
+use crate::{Error, Moodle, Response, json};
 
 const LINE_ITEM: &str = "application/vnd.ims.lis.v2.lineitem+json";
 const LINE_ITEM_CONTAINER: &str = "application/vnd.ims.lis.v2.lineitemcontainer+json";
@@ -116,14 +117,14 @@ struct ResultRow {
 }
 
 /// Why Moodle didn't take one score. Other cells may still work.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum ScoreRefusal {
-    /// Moodle answers a score for a locked cell with an internal error.
-    #[error("Moodle could not save it; the cell may be locked")]
-    NotSaved,
-    /// The person has no role that gets grades.
-    #[error("Moodle gives this person no grades; check that they are a student there")]
-    NotGradable,
+    /// An internal error, with Moodle's reason. That is also its answer to a score for a locked cell.
+    #[error("Moodle could not save it ({0}); the cell may be locked")]
+    NotSaved(String),
+    /// A bad request, with Moodle's reason. That is also its answer if the person has no role that gets grades.
+    #[error("Moodle refused it ({0}); check that this person is a student there")]
+    Invalid(String),
     /// The cell's last change is dated later than the score.
     #[error("Moodle has a newer change of this cell; try again in a minute")]
     NewerChange,
@@ -138,7 +139,19 @@ impl Moodle {
 
     /// Creates a column. Repeating this creates a second one, so after a failure, list the columns first.
     pub async fn create_column(&self, settings: &ColumnSettings) -> Result<Column, Error> {
-        parse(&self.send(Method::POST, &self.address.columns(), LINE_ITEM, &settings.to_json()).await?)
+        let mut retries = Retries::new();
+        loop {
+            match self.send_once(Method::POST, &self.address.columns(), LINE_ITEM, &settings.to_json()).await {
+                Ok(response) => return parse(&response),
+                Err(error) => retries.wait(error).await?,
+            }
+
+            // The failed try may have created it.
+            let columns = self.columns().await?;
+            if let Some(column) = columns.into_iter().find(|it| it.settings.resource_id == settings.resource_id) {
+                return Ok(column);
+            }
+        }
     }
 
     /// Changes a column's name and maximum. With a new maximum, Moodle rescales the scores, and turns empty cells into
@@ -214,12 +227,18 @@ impl Moodle {
         let response = self.send(Method::POST, &column.url("/scores")?, SCORE, &body.to_string()).await?;
         match response.status() {
             status if status.is_success() => Ok(None),
-            StatusCode::BAD_REQUEST => Ok(Some(ScoreRefusal::NotGradable)),
+            StatusCode::BAD_REQUEST => Ok(Some(ScoreRefusal::Invalid(reason(&response)))),
             StatusCode::CONFLICT => Ok(Some(ScoreRefusal::NewerChange)),
-            StatusCode::INTERNAL_SERVER_ERROR => Ok(Some(ScoreRefusal::NotSaved)),
+            StatusCode::INTERNAL_SERVER_ERROR => Ok(Some(ScoreRefusal::NotSaved(reason(&response)))),
             _ => Err(refusal(&response)),
         }
     }
+}
+
+/// Returns Moodle's reason for an error, or the status if it gave none.
+fn reason(response: &Response) -> String {
+    let reason = json::reason(response, "reason");
+    if reason.is_empty() { format!("status {}", response.status().as_u16()) } else { reason }
 }
 
 #[cfg(test)]

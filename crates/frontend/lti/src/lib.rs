@@ -26,6 +26,7 @@ mod key;
 mod link_header;
 mod members;
 mod pem;
+mod retry;
 mod token;
 mod transport;
 

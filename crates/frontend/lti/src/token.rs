@@ -13,6 +13,7 @@ use tokio::time::Instant;
 use url::form_urlencoded;
 
 use crate::client::{Moodle, refusal, request};
+use crate::retry::unless_busy;
 use crate::{Error, Response, json};
 
 const GRADE_SCOPES: [&str; 3] = [
@@ -59,6 +60,7 @@ impl Moodle {
             .finish();
         let headers = [(CONTENT_TYPE, "application/x-www-form-urlencoded")];
         let response = self.transport.send(request(Method::POST, &self.address.token(), &headers, form)?).await?;
+        let response = unless_busy(response)?;
 
         let now = Timestamp::now();
         let seconds_ahead = seconds_ahead(now, &response);

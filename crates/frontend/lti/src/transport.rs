@@ -80,10 +80,15 @@ impl Transport for Network {
 fn explain(host: &str, error: &reqwest::Error) -> Error {
     let host = host.to_owned();
     let cause = root_cause(error);
-    match cause.downcast_ref() {
-        Some(rustls::Error::InvalidCertificate(problem)) => Error::Untrusted { host, cause: problem.to_string() },
-        _ if error.is_timeout() => Error::Unreachable { host, cause: "no answer in time".into() },
-        _ => Error::Unreachable { host, cause: cause.to_string() },
+    if let Some(rustls::Error::InvalidCertificate(problem)) = cause.downcast_ref() {
+        return Error::Untrusted { host, cause: problem.to_string() };
+    }
+
+    let cause = if error.is_timeout() { "timed out".into() } else { cause.to_string() };
+    if error.is_connect() || error.is_builder() {
+        Error::Unreachable { host, cause }
+    } else {
+        Error::NoReply { host, cause }
     }
 }
 
