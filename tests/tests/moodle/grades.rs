@@ -151,6 +151,38 @@ fn new_maximum_keeps_the_scores_of_inactive_and_suspended_students() {
 
 #[test]
 #[ignore = "slow"]
+fn repairs_every_cell_after_interrupted_changes_of_points() {
+    let campus = Campus::linked(&["bob", "cleo", "dan", "eva", "fay"]);
+    campus.post("hw1", &[("bob", "8"), ("cleo", "4.5"), ("eva", "5"), ("fay", "6")]);
+    campus.sync().ok();
+    for username in ["cleo", "dan", "eva"] {
+        campus.run(&format!("roster state cs101 {username} inactive")).ok();
+    }
+    campus.moodle.site().people.last_mut().unwrap().role = Role::Suspended;
+
+    for points in [20, 40] {
+        campus.run(&format!("assignment edit cs101/hw1 --points {points} --yes --lower")).ok();
+        // Moodle rescales the column, and then the run ends.
+        campus.moodle.site().fail("PUT /", Effect::LoseReply);
+        campus.moodle.site().fail("PUT /", Effect::Status(500));
+        assert_says(&campus.sync().refused(1, "MOODLE_REFUSED"), "sync again");
+    }
+    assert_eq!(campus.gradebook(), ["hw1 of 40: bob 32, cleo 18, dan 0, eva 20, fay 24"]);
+
+    campus.moodle.site().cell("hw1", "eva").score = Some(7.0);
+    let repair = json!({
+        "assignment": "hw1", "student": "dan", "moodle": "0", "lectern": null, "remark": "as before the new maximum",
+    });
+    assert!(campus.sync().json()["scores"].as_array().expect("a list").contains(&repair));
+    assert_eq!(campus.gradebook(), ["hw1 of 40: bob 8, cleo 4.5, eva 7, fay 6"]);
+
+    // A zero that the teacher types afterwards stays.
+    campus.moodle.site().cell("hw1", "dan").score = Some(0.0);
+    campus.assert_up_to_date();
+}
+
+#[test]
+#[ignore = "slow"]
 fn survives_a_slightly_wrong_clock_and_an_expired_token() {
     let campus = Campus::linked(&["bob", "cleo"]);
     campus.post("hw1", &[("bob", "8"), ("cleo", "9")]);

@@ -108,7 +108,8 @@ impl LinkFile {
     }
 }
 
-fn folder(session: &Session) -> PathBuf {
+/// Returns the folder that holds the links.
+pub fn folder(session: &Session) -> PathBuf {
     session.profiles().dirs().config.join(FOLDER)
 }
 

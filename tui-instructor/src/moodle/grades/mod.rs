@@ -2,6 +2,7 @@
 
 mod plan;
 mod send;
+mod snapshot;
 pub mod wording;
 
 use lectern_client::Reason;
@@ -16,6 +17,7 @@ use crate::grading::grades::waiting_tests;
 use crate::ui::records::{self, Roster};
 pub use plan::{ColumnPlan, Plan, ScoreChange};
 pub use send::Report;
+use snapshot::SnapshotFile;
 
 /// The differences between the posted grades and Lectern's columns in Moodle.
 #[derive(Clone, Debug, PartialEq)]
@@ -54,7 +56,14 @@ impl CompareGrades {
                 Some(column) => moodle.cells(column).await.map_err(failed)?,
                 None => lectern_lti::Cells::new(),
             };
-            plan.add_column(&book, position, existing, cells);
+            let file = existing.map(|column| SnapshotFile::of(column, session));
+            let earlier = file.as_ref().map(SnapshotFile::read).transpose()?.flatten();
+
+            let is_up_to_date = plan.add_column(&book, position, existing, &cells, earlier.as_ref());
+            // An outdated snapshot could later undo an edit in Moodle.
+            if is_up_to_date && let Some(file) = file {
+                file.remove()?;
+            }
         }
 
         plan.notes.extend(waiting_tests::read(&self.scope, &[], session).await?);
@@ -90,7 +99,7 @@ impl SendGrades {
             return Err(Error::rejected(Reason::StaleRevision, message));
         }
 
-        send::run(&plan, &moodle, progress).await.map_err(|error| match failed(error) {
+        send::run(&plan, &moodle, progress, session).await.map_err(|error| match error {
             Error::Rejected { reason, message } => {
                 Error::rejected(reason, format!("{message}. Some scores may have arrived; sync again to send the rest"))
             }

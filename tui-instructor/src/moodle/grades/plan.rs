@@ -1,11 +1,12 @@
 //! Works out what Moodle's columns should hold, and how they differ from that.
 
-use std::collections::{BTreeMap, HashMap, HashSet};
+use std::collections::{BTreeSet, HashMap, HashSet};
 
 use lectern_lti::{Cells, Column, ColumnSettings, Points};
 use lectern_proto::v1;
 use lectern_text as text;
 
+use super::snapshot::Snapshot;
 use crate::moodle::list_names;
 use crate::moodle::matching::{self, Matching, is_graded, is_student, username};
 
@@ -27,6 +28,8 @@ pub struct Plan {
     pub notes: Vec<String>,
     /// The Moodle ids of the matched students, by their usernames here.
     moodle_ids: HashMap<String, String>,
+    /// What to call Moodle's members, by their ids.
+    names: HashMap<String, String>,
 }
 
 /// One assignment's column.
@@ -38,11 +41,11 @@ pub struct ColumnPlan {
     /// The column in Moodle, unless it is new.
     pub existing: Option<Column>,
     /// The cells in Moodle before the sync.
-    pub cells: Cells,
+    pub snapshot: Snapshot,
     /// The cells that differ.
     pub changes: Vec<ScoreChange>,
-    /// The usernames of all matched students, by their Moodle ids.
-    pub usernames: BTreeMap<String, String>,
+    /// The Moodle ids of all matched students.
+    pub students: BTreeSet<String>,
 }
 
 /// A cell that differs.
@@ -80,7 +83,20 @@ impl ColumnPlan {
 impl Plan {
     pub(super) fn new(title: String, matching: &Matching<'_>) -> Self {
         let ids = matching.students().map(|(member, person)| (username(person).to_owned(), member.user_id.clone()));
-        Self { title, notes: notes_about_people(matching), moodle_ids: ids.collect(), ..Self::default() }
+        let known = matching.pairs.iter().map(|(member, person)| (member.user_id.clone(), username(person).to_owned()));
+        let others = matching.only_in_moodle.iter().map(|member| (member.user_id.clone(), matching::describe(member)));
+        Self {
+            title,
+            notes: notes_about_people(matching),
+            moodle_ids: ids.collect(),
+            names: known.chain(others).collect(),
+            ..Self::default()
+        }
+    }
+
+    /// Returns a person's username here, or else what Moodle has shared.
+    pub(super) fn name(&self, moodle_id: &str) -> String {
+        self.names.get(moodle_id).map_or_else(|| format!("Moodle's user {moodle_id}"), |name| text::clean(name))
     }
 
     pub fn is_empty(&self) -> bool {
@@ -121,14 +137,16 @@ impl Plan {
         }
     }
 
-    /// Compares the gradebook's column at `position` with its `cells` in Moodle.
+    /// Compares the gradebook's column at `position` with its `cells` in Moodle. Returns true if it was compared, and
+    /// nothing differs. `earlier` is the snapshot of an interrupted run.
     pub(super) fn add_column(
         &mut self,
         book: &v1::GetGradebookResponse,
         position: usize,
         existing: Option<&Column>,
-        cells: Cells,
-    ) {
+        cells: &Cells,
+        earlier: Option<&Snapshot>,
+    ) -> bool {
         let work = &book.columns[position];
         let grades =
             book.rows.iter().filter_map(|row| Some((&row.student.as_ref()?.username, row.cells.get(position)?)));
@@ -136,36 +154,55 @@ impl Plan {
             if existing.is_some() || grades.clone().any(|(_, grade)| grade.posted || grade.hidden) {
                 self.notes.push(format!("{} is left out, because {reason}.", work.slug));
             }
-            return;
+            return false;
         }
 
+        let old_maximum = existing.map(|column| column.settings.maximum).unwrap_or_default();
         let mut column = ColumnPlan {
             slug: work.slug.clone(),
             settings: settings(work),
             existing: existing.cloned(),
-            cells,
+            snapshot: Snapshot::new(cells, old_maximum, earlier),
             changes: Vec::new(),
-            usernames: BTreeMap::new(),
+            students: BTreeSet::new(),
         };
         for (username, grade) in grades {
-            self.compare_cell(&mut column, username, grade);
+            self.compare_cell(&mut column, cells, username, grade);
         }
+        self.restore_other_cells(&mut column);
         column.changes.sort_by(|a, b| a.username.cmp(&b.username));
 
         // Students would see a new column at once, so it waits for its first score.
-        if !column.changes.is_empty() || (existing.is_some() && column.changes_settings()) {
+        let differs = !column.changes.is_empty() || (existing.is_some() && column.changes_settings());
+        if differs {
             self.columns.push(column);
+        }
+        !differs
+    }
+
+    /// Adds the cells that an interrupted run has left rescaled, if they belong to no current student.
+    fn restore_other_cells(&self, column: &mut ColumnPlan) {
+        for (id, shown) in column.snapshot.rescaled() {
+            if !column.students.contains(id) {
+                column.changes.push(ScoreChange {
+                    moodle_id: id.to_owned(),
+                    username: self.name(id),
+                    before: Some(shown),
+                    after: column.snapshot.original(id),
+                    remark: "as before the new maximum",
+                });
+            }
         }
     }
 
-    fn compare_cell(&mut self, column: &mut ColumnPlan, username: &str, grade: &v1::GradebookCell) {
+    fn compare_cell(&mut self, column: &mut ColumnPlan, cells: &Cells, username: &str, grade: &v1::GradebookCell) {
         let Some(moodle_id) = self.moodle_ids.get(username) else { return };
-        column.usernames.insert(moodle_id.clone(), username.to_owned());
+        column.students.insert(moodle_id.clone());
         self.unposted += usize::from(grade.score.is_some() && !grade.posted && !grade.excused);
 
         let maximum = column.settings.maximum;
         let (after, remark) = score_to_send(grade, maximum);
-        let cell = column.cells.get(moodle_id).cloned().unwrap_or_default();
+        let cell = cells.get(moodle_id).cloned().unwrap_or_default();
         let will_be_rescaled = column.changes_maximum() && cell.score.is_some();
         if cell.holds(after, maximum) && !will_be_rescaled {
             self.up_to_date += usize::from(after.is_some());

@@ -4,9 +4,12 @@ use std::collections::BTreeMap;
 
 use futures_util::{StreamExt as _, stream};
 use lectern_lti::{Cells, Column, Error, Moodle, Points, ScoreRefusal};
+use lectern_session::Session;
 
+use super::snapshot::SnapshotFile;
 use super::wording::score;
 use super::{ColumnPlan, Plan};
+use crate::moodle::failed;
 
 /// Each cell is one request. This many at once hide the network's delay without burdening a campus's Moodle.
 const REQUESTS_AT_ONCE: usize = 4;
@@ -34,6 +37,7 @@ pub struct CellFailure {
 }
 
 struct Sender<'a> {
+    plan: &'a Plan,
     moodle: &'a Moodle,
     progress: &'a dyn Fn(usize, usize),
     done: usize,
@@ -41,16 +45,32 @@ struct Sender<'a> {
     report: Report,
 }
 
-pub(super) async fn run(plan: &Plan, moodle: &Moodle, progress: &dyn Fn(usize, usize)) -> Result<Report, Error> {
-    let mut sender = Sender { moodle, progress, done: 0, total: plan.scores(), report: Report::default() };
+pub(super) async fn run(
+    plan: &Plan,
+    moodle: &Moodle,
+    progress: &dyn Fn(usize, usize),
+    session: &Session,
+) -> lectern_session::Result<Report> {
+    let mut sender = Sender { plan, moodle, progress, done: 0, total: plan.scores(), report: Report::default() };
     for column in &plan.columns {
-        sender.sync_column(column).await?;
+        let file = column.existing.as_ref().map(|existing| SnapshotFile::of(existing, session));
+        if column.changes_maximum()
+            && let Some(file) = &file
+        {
+            file.write(&column.snapshot)?;
+        }
+
+        let is_restored = sender.sync_column(column).await.map_err(failed)?;
+        if is_restored && let Some(file) = &file {
+            file.remove()?;
+        }
     }
     Ok(sender.report)
 }
 
 impl Sender<'_> {
-    async fn sync_column(&mut self, plan: &ColumnPlan) -> Result<(), Error> {
+    /// Returns false if a later run still needs the column's snapshot.
+    async fn sync_column(&mut self, plan: &ColumnPlan) -> Result<bool, Error> {
         let column = match &plan.existing {
             None => self.moodle.create_column(&plan.settings).await?,
             Some(column) if plan.changes_settings() => self.moodle.edit_column(column, &plan.settings).await?,
@@ -70,17 +90,22 @@ impl Sender<'_> {
         let after = self.moodle.cells(&column).await?;
         let wrong = wrong_cells(&wanted, &after, plan);
         self.report.scores += plan.changes.iter().filter(|change| !wrong.contains_key(&*change.moodle_id)).count();
+
+        let mut is_restored = true;
         for id in wrong.into_keys() {
+            // A student's score is in the gradebook here, and a score that Moodle calls invalid will never arrive.
+            is_restored &= plan.students.contains(id) || matches!(refusals.get(id), Some(ScoreRefusal::Invalid(_)));
+
             let stored = score(after.get(id).and_then(|cell| cell.score));
             self.report.failures.push(CellFailure {
                 assignment: plan.slug.clone(),
-                student: plan.usernames.get(id).cloned().unwrap_or_else(|| format!("Moodle's user {id}")),
+                student: self.plan.name(id),
                 reason: refusals
                     .get(id)
                     .map_or_else(|| format!("Moodle accepted it, but shows {stored}"), ToString::to_string),
             });
         }
-        Ok(())
+        Ok(is_restored)
     }
 
     async fn send_scores<'a>(
@@ -110,7 +135,7 @@ impl Sender<'_> {
 fn cells_to_restore<'a>(plan: &ColumnPlan, rescaled: &'a Cells) -> Scores<'a> {
     let mut scores = Scores::new();
     for (id, cell) in rescaled {
-        let earlier = plan.cells.get(id).and_then(|cell| cell.score);
+        let earlier = plan.snapshot.original(id);
         // Rescaling turns an empty cell into 0. Any other score in it was entered meanwhile.
         if earlier.is_some() || cell.score == Some(Points(0)) {
             scores.insert(id, earlier);
