@@ -1,8 +1,8 @@
 //! Takes the roster from a Moodle course, and sends it the posted grades.
 //!
-//! All of this runs on the instructor's computer, and the server knows nothing of it. Each run compares both sides anew, so
-//! an interrupted one is resumed by running it again. Only the [`link`] is kept between runs, and a column's cells while its
-//! maximum changes.
+//! All of this runs on the instructor's computer, and the server knows nothing of it. Each run compares both sides
+//! anew, so an interrupted one is resumed by running it again. Only the [`link`] is kept between runs, and a column's
+//! cells while its maximum changes.
 
 pub mod args;
 pub mod command;

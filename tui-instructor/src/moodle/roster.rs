@@ -160,12 +160,10 @@ impl CompareRoster {
         }
 
         if !still_removed.is_empty() {
-            let learners = text::count(still_removed.len(), "learner stays", "learners stay");
+            let learners = text::count(still_removed.len(), "learner was", "learners were");
             let names = list_names(&still_removed);
             let advice = format!("To enrol one again, run `roster add {} USERNAME`", self.course);
-            notes.push(note(format!(
-                "{learners} out, because they match people who were removed here: {names}. {advice}"
-            )));
+            notes.push(note(format!("{learners} removed here: {names}. {advice}")));
         }
         newcomers
     }

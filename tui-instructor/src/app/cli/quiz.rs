@@ -28,7 +28,8 @@ pub enum QuizCommand {
     Read(ReadCommand),
     /// Create a quiz from a TOML file.
     ///
-    /// `quiz export` prints this format, and `quiz create --help` has an example.
+    /// `quiz export` prints this format, and `quiz create --help` has an example. An exam gets one attempt, unless you
+    /// give --attempts.
     #[command(after_long_help = EXAMPLE)]
     Create {
         /// The quiz, such as `cs101/quiz1`.

@@ -1,7 +1,7 @@
 //! Remembers a column's cells while its maximum changes.
 //!
-//! Moodle rescales the scores, and turns empty cells into zeros. Lectern knows what its current students should have, but
-//! for anybody else, only the snapshot does. It is a file beside the link, until those cells are restored.
+//! Moodle rescales the scores, and turns empty cells into zeros. Lectern knows what its current students should have,
+//! but for anybody else, only the snapshot does. It is a file beside the link, until those cells are restored.
 
 use std::collections::BTreeMap;
 use std::path::PathBuf;

@@ -1,8 +1,8 @@
 //! Gives a quiz the flags of a programming exam, limits a new exam to one attempt, and warns about unsuitable dates.
 //!
 //! A programming exam stores its time limit, access code and exam flag in the assignment. A quiz stores them with its
-//! questions. Only a quiz is limited to one attempt, because in a programming exam each submission is an attempt, and the
-//! clock starts only once anyway.
+//! questions. Only a quiz is limited to one attempt, because in a programming exam each submission is an attempt, and
+//! the clock starts only once anyway.
 
 use std::mem::take;
 
