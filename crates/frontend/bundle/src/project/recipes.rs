@@ -30,7 +30,8 @@ pub struct Recipe {
     pub fetch: &'static str,
     /// Compiles the dependencies. It runs once, and may fail, because it has only the starter code.
     pub precompile: &'static str,
-    /// Puts the prepared dependencies into the project, at the start of each run.
+    /// Puts the prepared dependencies into the project, at the start of each run. It deletes the tests that were
+    /// compiled with them, because some may be hidden.
     pub link: &'static str,
     /// Builds the submission and the tests.
     pub build: &'static str,
@@ -85,7 +86,9 @@ const CARGO: Recipe = Recipe {
     // Cargo compares the times of files. With the old date, the starter's build never passes for a student's.
     precompile: r#"cargo build --tests --keep-going || cargo build --tests
         mv target "$CACHE" && find "$CACHE/target" -exec touch -h -d 2010-01-01 {} +"#,
-    link: r#"rm -rf target; [ ! -d "$CACHE/target" ] || ln -s "$CACHE/target" target"#,
+    link: r#"rm -rf target; [ ! -d "$CACHE/target" ] || ln -s "$CACHE/target" target
+        rm -f target/debug/.fingerprint/*/output-test-*
+        [ ! -d target/debug/deps ] || find target/debug/deps -type f ! -name '*.*' -delete"#,
     build: "cargo test --tests --no-run",
     test: "cargo test --tests --no-fail-fast",
     single: r#"cargo test --tests --no-fail-fast -- --exact "$TEST""#,
@@ -104,6 +107,7 @@ const GO: Recipe = Recipe {
     fetch: "go mod download",
     // Go's cache is keyed by the content of files.
     precompile: "go test -exec true testing/quick; go test -exec true ./...",
+    link: r#"grep -rlsZF "$PWD" "$(go env GOCACHE)" | xargs -0 rm -f"#,
     // A package that doesn't build costs only its own tests.
     build: "go test -exec true ./... || true",
     test: "go test ./...",
