@@ -10,6 +10,7 @@ mod expected;
 mod first_tests;
 mod frameworks;
 mod hand_written;
+mod hidden_tests;
 mod images;
 mod invariance;
 mod isolation;

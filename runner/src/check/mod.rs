@@ -2,9 +2,11 @@
 //! outcome.
 //!
 //! Start reading at [`Runner::check`]. [`tools`] tells the runner's faults from the student's, and [`trace`] records
-//! what the code does in failed tests. `evidence.rs` withholds a score that isn't about the student's work.
+//! what the code does in failed tests. `evidence.rs` withholds a score that isn't about the student's work, and
+//! `feedback.rs` keeps hidden tests out of what students see.
 
 mod evidence;
+mod feedback;
 mod solution;
 pub(crate) mod tools;
 pub(crate) mod trace;
@@ -40,24 +42,29 @@ impl Runner {
         }
 
         let tools = Tools::probe(self, bundle, environment)?;
-        let mut stage = Workspace::new(self, bundle, environment, work, limits)?;
-        let history = work.history.map(|history| history::unpack(&mut stage, history)).transpose()?;
+        let (stage, history) = self.open_workspace(&tools, bundle, environment, work, limits)?;
         if history == Some(Unpacked::NoGit) {
             let reason = "The runner has no `git`, which the history needs. Install it in a setup.sh.".into();
             return Ok(Outcome::Failed { reason, output: String::new() });
         }
-        tools.add_stand_ins(&mut stage)?;
-        // The JUnit driver sets its own limits, and its preparation has proved that nothing is missing.
-        let is_junit = bundle.contract == Contract::Junit;
-        if !is_junit && !tools.lacks("java") {
-            java::limit_heap(&mut stage)?;
-        }
 
         let outcome = bundle.contract.check(&stage)?;
-        let outcome = if is_junit { outcome } else { tools.verify(&stage, outcome, work)? };
+        // The preparation of JUnit tests has proved that nothing is missing.
+        let outcome = if bundle.contract == Contract::Junit { outcome } else { tools.verify(&stage, outcome, work)? };
         let outcome = self.confirm_with_solution(outcome, bundle, environment, work, limits, stage.time_left())?;
         Ok(match outcome {
             Outcome::Checked(mut report) => {
+                report.remove_escapes();
+                // The list of a project's own scores must not keep what `visibility.toml` says today.
+                if report.results.scores().is_none() {
+                    bundle.hidden_tests.apply(&mut report);
+                }
+                feedback::replace(&mut report, bundle, self.state(), &|redacted| {
+                    let work = Work { timeout: stage.time_left(), ..work.clone() };
+                    let (workspace, _) = self.open_workspace(&tools, redacted, environment, &work, limits)?;
+                    redacted.contract.check(&workspace)
+                })?;
+
                 if history == Some(Unpacked::Missing) {
                     report.output = format!("{NO_HISTORY}\n{}", report.output).trim_end().into();
                 }
@@ -72,20 +79,34 @@ impl Runner {
                 }
 
                 report.was_starved = stage.was_starved.get();
-                report.remove_escapes();
                 for test in report.tests.iter_mut().filter(|test| test.status == Status::Failed) {
                     test.output = stack_trace::shorten(&input_advice::add_to(&test.output));
                 }
                 report.output = input_advice::add_to(&report.output);
-                // The list of a project's own scores must not keep what `visibility.toml` says today.
-                if report.results.scores().is_none() {
-                    bundle.hidden_tests.apply(&mut report);
-                }
                 bundle.hints.add_to(&mut report.tests);
                 Outcome::Checked(report.truncate_outputs())
             }
             unscored => unscored,
         })
+    }
+
+    /// Returns a workspace that is ready for the tests, and what became of the git history if they read it.
+    fn open_workspace<'a>(
+        &'a self,
+        tools: &Tools,
+        bundle: &'a Bundle,
+        environment: &Environment,
+        work: &Work,
+        limits: &'a Limits,
+    ) -> Result<(Workspace<'a>, Option<Unpacked>)> {
+        let mut stage = Workspace::new(self, bundle, environment, work, limits)?;
+        let history = work.history.map(|history| history::unpack(&mut stage, history)).transpose()?;
+        tools.add_stand_ins(&mut stage)?;
+        // The JUnit driver sets its own limits.
+        if bundle.contract != Contract::Junit && !tools.lacks("java") {
+            java::limit_heap(&mut stage)?;
+        }
+        Ok((stage, history))
     }
 }
 

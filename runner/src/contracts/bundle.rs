@@ -4,7 +4,7 @@ use std::ffi::OsString;
 use std::fs::{self, File};
 use std::io::{self, Read as _};
 use std::path::{Path, PathBuf};
-use std::sync::OnceLock;
+use std::sync::{Arc, OnceLock};
 
 use lectern_bundle::discovery::UnitTests;
 use lectern_bundle::edition::Edition;
@@ -44,10 +44,10 @@ const MAX_SCRIPT_BYTES: u64 = 1 << 20;
 const METADATA_SIGNS: [&str; 3] = ["submission_meta", "SubmissionMetadata", "rate_limit"];
 
 /// The tests of an assignment, unpacked.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 #[allow(clippy::struct_excessive_bools, reason = "the findings are independent of each other")]
 pub struct Bundle {
-    scratch: ScratchDir,
+    scratch: Arc<ScratchDir>,
     folder: PathBuf,
     /// A digest of all file names and contents in the bundle.
     pub digest: String,
@@ -202,12 +202,19 @@ impl Bundle {
             starter_fingerprint: OnceLock::new(),
             contract,
             folder,
-            scratch,
+            scratch: Arc::new(scratch),
         };
         if bundle.plan.requirements && has_requirements {
             bundle.install_requirements(state)?;
         }
         Ok(bundle)
+    }
+
+    /// Returns the same bundle in a new folder, which lacks the files in `exclude`.
+    pub(crate) fn copy_without(&self, exclude: &[&str], state: &StateDir) -> Result<Self> {
+        let scratch = state.create_scratch()?;
+        state.copy(self.folder(), scratch.path(), true, exclude)?;
+        Ok(Self { folder: scratch.path().into(), scratch: Arc::new(scratch), ..self.clone() })
     }
 
     /// Returns the files that replace a student's copies in a project or beside unit tests, in order.

@@ -25,6 +25,7 @@ pub(crate) mod needs;
 pub(crate) mod project;
 pub(crate) mod pytest;
 mod pytest_batch;
+pub(crate) mod redaction;
 mod reports;
 mod size;
 pub(crate) mod student_files;

@@ -95,11 +95,10 @@ struct TestFile<'a> {
 fn test_files(bundle: &Bundle) -> impl Iterator<Item = TestFile<'_>> {
     let own = bundle.unit_tests.iter().map(|(source, functions)| TestFile { path: source.clone(), source, functions });
     let generated = bundle.doctests.iter().enumerate();
-    own.chain(generated.map(|(index, (source, functions))| TestFile {
-        path: doctests::test_file(index),
-        source,
-        functions,
-    }))
+    let generated =
+        generated.map(|(index, (source, functions))| TestFile { path: doctests::test_file(index), source, functions });
+    // In a redacted bundle, a file may have no tests left.
+    own.chain(generated).filter(|file| !file.functions.is_empty())
 }
 
 /// Runs each file of tests. The test functions share the checker's total.

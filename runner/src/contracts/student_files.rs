@@ -20,7 +20,7 @@ const MAX_FILES: usize = 50;
 const PRIVATE_WORDS: [&str; 8] = ["ref", "reference", "oracle", "hidden", "secret", "private", "answers", "expected"];
 
 /// The files that students write.
-#[derive(Debug, Default)]
+#[derive(Clone, Debug, Default)]
 pub struct StudentFiles {
     /// The files of the bundle that stand in if a submission lacks them.
     pub(crate) starter: BTreeSet<String>,

@@ -15,7 +15,7 @@ pub(crate) const HINTS_FILE: &str = "hints.toml";
 const MAX_HINT_CHARS: usize = 1_000;
 
 /// Hints by test name. A name such as `sort*` matches all tests whose names start with `sort`.
-#[derive(Debug, Default)]
+#[derive(Clone, Debug, Default)]
 pub(crate) struct Hints(BTreeMap<String, String>);
 
 impl Hints {

@@ -4,10 +4,10 @@ use lectern_features::checks::visibility;
 use lectern_grading::test_names;
 use lectern_session::Result;
 
-use crate::outcome::results::{BUILD_TEST, Report, Visibility};
+use crate::outcome::results::{BUILD_TEST, Report, Test, Visibility};
 
 /// When students see the tests that match each pattern.
-#[derive(Debug, Default)]
+#[derive(Clone, Debug, Default)]
 pub(crate) struct HiddenTests(Vec<(String, Visibility)>);
 
 impl HiddenTests {
@@ -19,27 +19,41 @@ impl HiddenTests {
         self.0.iter().map(|(pattern, _)| pattern.as_str())
     }
 
-    /// Hides tests, but never shows one that its script hides. A test's own name wins, then the longest pattern.
+    /// Hides tests, but never shows one that its script hides.
     pub(crate) fn apply(&self, report: &mut Report) {
         for test in report.tests.iter_mut().filter(|test| test.visibility == Visibility::Visible) {
-            // Students must learn that their work doesn't compile, even if `*` hides everything else.
-            let is_build = test.name == BUILD_TEST && test.max_score == 0;
-            let is_own_name = |pattern: &str| !pattern.contains('*') && test_names::matches(pattern, &test.name);
-            let rules = self.0.iter().filter(|(it, _)| is_own_name(it) || (!is_build && test.matches(it)));
-            let Some(&(_, visibility)) = rules.max_by_key(|(it, _)| (is_own_name(it), it.len())) else { continue };
-
-            test.visibility = visibility;
-            if visibility != Visibility::Visible {
+            test.visibility = self.visibility_of(test);
+            if test.visibility != Visibility::Visible {
                 report.log_visibility = None;
             }
         }
+    }
+
+    /// Returns true if a student who sees the tests with the visibility `shown` may see no case of this test.
+    pub(crate) fn is_hidden_from(&self, test: &Test, shown: Visibility) -> bool {
+        let is_shown = |visibility: Visibility| visibility == Visibility::Visible || visibility == shown;
+        let shows_case = |(pattern, visibility): &(String, Visibility)| {
+            let function = pattern.split_once('[').map(|(function, _)| function);
+            is_shown(*visibility) && function.is_some_and(|function| test_names::matches(function, &test.name))
+        };
+        !is_shown(self.visibility_of(test)) && !self.0.iter().any(shows_case)
+    }
+
+    /// A test's own name wins, then the longest pattern.
+    fn visibility_of(&self, test: &Test) -> Visibility {
+        // Students must learn that their work doesn't compile, even if `*` hides everything else.
+        let is_build = test.name == BUILD_TEST && test.max_score == 0;
+        let is_own_name = |pattern: &str| !pattern.contains('*') && test_names::matches(pattern, &test.name);
+        let rules = self.0.iter().filter(|(it, _)| is_own_name(it) || (!is_build && test.matches(it)));
+        let decisive = rules.max_by_key(|(it, _)| (is_own_name(it), it.len()));
+        decisive.map_or(Visibility::Visible, |(_, visibility)| *visibility)
     }
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::outcome::results::{Status, Test};
+    use crate::outcome::results::Status;
 
     #[test]
     fn most_specific_pattern_decides() {
@@ -52,6 +66,15 @@ mod tests {
         let found: Vec<_> = report.tests.iter().map(|test| test.visibility.name()).collect();
         assert_eq!(found, ["visible", "after_due_date", "visible", "hidden"]);
         assert_eq!(report.log_visibility, None);
+    }
+
+    #[test]
+    fn function_with_a_visible_case_is_not_hidden() {
+        let rules = HiddenTests::parse("'*' = 'after_due_date'\n'a[1]' = 'visible'").unwrap();
+        let is_hidden = |name: &str, shown| rules.is_hidden_from(&Test::new(name, 1, Status::Failed, ""), shown);
+
+        assert!(!is_hidden("a", Visibility::Visible) && !is_hidden("b", Visibility::AfterDueDate));
+        assert!(is_hidden("b", Visibility::Visible) && is_hidden("b", Visibility::AfterPublished));
     }
 
     #[test]

@@ -1,8 +1,8 @@
 //! Records what the student's Python code does in failed tests.
 //!
-//! Once the verdict is fixed, the failed tests that the student can see run again in a new workspace. There, Python
-//! loads the recorder through `sitecustomize.py`, however a test starts it. Each trace is then folded to its share of
-//! [`MAX_TRACE_BYTES`].
+//! Once the verdict is fixed, the failed tests that the student can see run again in a new workspace, without the
+//! hidden tests. There, Python loads the recorder through `sitecustomize.py`, however a test starts it. Each trace is
+//! then folded to its share of [`MAX_TRACE_BYTES`].
 
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -16,6 +16,7 @@ use serde::Serialize;
 use serde_json::json;
 
 use crate::contracts::bundle::Bundle;
+use crate::contracts::redaction::redact;
 use crate::contracts::wanted::Wanted;
 use crate::contracts::workspace::{Work, Workspace};
 use crate::contracts::{Contract, doctests, project};
@@ -79,8 +80,11 @@ impl Runner {
         };
         let recorded = match &bundle.contract {
             _ if files.is_empty() => Err(NoTrace::OtherLanguage),
-            _ if can_trace => Workspace::new(self, bundle, environment, work, limits)
-                .and_then(|workspace| record(workspace, &files, &wanted, &visible))
+            _ if can_trace => redact(bundle, Visibility::Visible, self.state())
+                .and_then(|redacted| {
+                    let bundle = redacted.as_ref().unwrap_or(bundle);
+                    record(Workspace::new(self, bundle, environment, work, limits)?, &files, &wanted, &visible)
+                })
                 .inspect_err(|error| tracing::warn!("the failed tests could not be traced: {error}"))
                 .map_err(|_| NoTrace::NothingRecorded),
             Contract::Junit | Contract::C => Err(NoTrace::OtherLanguage),

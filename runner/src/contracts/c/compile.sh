@@ -1,5 +1,6 @@
 #!/bin/bash
 # Compiles the C files in the working folder into /tmp/build/objects. The arguments are the tests' own C files.
+# Those with only hidden tests may be missing.
 #
 # Standard input has a line `edited PATH` or `unchanged PATH` for each starter file. An unchanged one may belong to a
 # later task, so it is left out if it doesn't compile. The script then succeeds, and prints that file's errors.
@@ -12,8 +13,8 @@ cat >/tmp/build/starter
 replaces_system_header() {
     local stem=$1
     shift
-    grep -qF -- "<$stem.h>" "$@" && return
-    [[ " ${*##*/}" =~ [\ _-]"$stem"[_.-] ]] && ! grep -qF -e "$stem.h\"" -e "$stem.c\"" -- "$@"
+    grep -qsF -- "<$stem.h>" "$@" && return
+    [[ " ${*##*/}" =~ [\ _-]"$stem"[_.-] ]] && ! grep -qsF -e "$stem.h\"" -e "$stem.c\"" -- "$@"
 }
 
 find . -name '*.h' -not -path '*/.*' | sort -r | while IFS= read -r header; do

@@ -44,7 +44,8 @@ pub fn check(workspace: &Workspace) -> Result<Outcome> {
     }
 
     let mut results = Results::default();
-    for (file, tests) in &bundle.unit_tests {
+    // In a redacted bundle, a file may have no tests left.
+    for (file, tests) in bundle.unit_tests.iter().filter(|(_, tests)| !tests.is_empty()) {
         let library = bundle.files.discovery.c_library(file);
         let arguments = [&[file.as_str()][..], link_options(library)].concat();
         let linked = run(workspace, include_str!("link.sh"), &arguments, include_str!("select.c"), None)?;
@@ -54,7 +55,8 @@ pub fn check(workspace: &Workspace) -> Result<Outcome> {
                 let reason = format!(
                     "{file} includes {header}, which the tests' folder lacks. Use a folder that holds both files."
                 );
-                return Ok(Outcome::Failed { reason, output });
+                // Students see the compiler's errors in an outcome's output, but these may quote a hidden test.
+                return Ok(Outcome::Failed { reason: format!("{reason}\n{output}"), output: String::new() });
             }
 
             // The test may need a starter file that was left out.

@@ -255,6 +255,15 @@ impl JobStep {
         }
     }
 
+    /// Returns the step's tests for editing.
+    pub fn graders_mut(&mut self) -> &mut [Grader] {
+        match &mut self.action {
+            Action::Run { .. } => &mut [],
+            Action::Grader(grader) => std::slice::from_mut(grader),
+            Action::List(list) => list,
+        }
+    }
+
     /// Fails if the step depends on something that only GitHub has.
     fn validate(&self, context: &Context) -> Parsed<()> {
         context.allows(&self.condition)?;

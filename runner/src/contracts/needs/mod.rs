@@ -106,7 +106,7 @@ static PYTHON_CALL: LazyLock<Regex> = LazyLock::new(|| {
 });
 
 /// A checker's system requirements, as found in its scripts.
-#[derive(Debug, Default)]
+#[derive(Clone, Debug, Default)]
 pub struct Needs {
     /// The programs that the scripts start, such as `gcc` or `/usr/bin/gcc`.
     pub programs: BTreeSet<String>,
