@@ -116,6 +116,8 @@ pub const MAX_FILE_BYTES: u64 = 100 * 1024 * 1024;
 
 /// The maximum number of files in one upload.
 pub const MAX_FILES: usize = 500;
+/// The most entries that each list of an assignment's `AttachmentNotes` keeps.
+pub const MAX_ATTACHMENT_NOTES: usize = 50;
 
 /// The maximum number of files in a `ReadFiles` call.
 pub const PACKED_FILES: usize = 256;

@@ -156,6 +156,16 @@ fn sandbox_knows_nothing_about_tests() {
     }
 }
 
+/// An upload there needs the gate's `Pass`, so a new route to students can't skip the gate.
+#[test]
+fn instructor_app_uploads_only_through_the_gate() {
+    for (file, code) in product_files("tui-instructor/src") {
+        let code = code.replace("gate::upload_declared", "");
+        let uploads = ["upload_declared", "upload_files", "BeginUploadRequest"].iter().any(|name| code.contains(name));
+        assert!(!uploads || file.starts_with("gate"), "{} uploads files itself", file.display());
+    }
+}
+
 #[test]
 fn finds_imported_modules() {
     let code =

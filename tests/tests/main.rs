@@ -23,6 +23,7 @@ mod failover;
 mod failpoints;
 mod faults;
 mod formats;
+mod gate;
 mod git_history;
 mod grades;
 mod grading_recipes;

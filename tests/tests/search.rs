@@ -146,17 +146,17 @@ fn index_catches_up_after_snapshot() {
 fn hidden_or_deleted_content_disappears_from_results_at_once() {
     let class = Class::with_nodes(1);
     let as_instructor = |args: &[&str]| class.instructor.run(args).json();
-    for name in ["hidden", "replaced", "removed"] {
+    for name in ["delayed", "replaced", "removed"] {
         let file = class.file(&format!("{name}.txt"), "The pivot is the median.");
         as_instructor(&["material", "add", "cs101", &file, "--title", name]);
     }
     class.assignment("withdrawn", &["--description", "Choose a pivot."]);
     as_instructor(&["announcement", "post", "cs101", "--title", "taken back", "--body", "The pivot is on Monday."]);
     as_instructor(&["thread", "ask", "cs101", "--title", "taken down", "--body", "The pivot is 42."]);
-    await_hits(&class.student, "pivot", &["hidden", "removed", "replaced", "taken back", "taken down", "withdrawn"]);
+    await_hits(&class.student, "pivot", &["delayed", "removed", "replaced", "taken back", "taken down", "withdrawn"]);
     as_instructor(&["thread", "hide", "cs101/1", "1"]);
-    assert_eq!(search_titles(&class.student, "pivot"), ["hidden", "removed", "replaced", "taken back", "withdrawn"]);
-    as_instructor(&["material", "update", "cs101/hidden", "--release", "+1d"]);
+    assert_eq!(search_titles(&class.student, "pivot"), ["delayed", "removed", "replaced", "taken back", "withdrawn"]);
+    as_instructor(&["material", "update", "cs101/delayed", "--release", "+1d"]);
     assert_eq!(search_titles(&class.student, "pivot"), ["removed", "replaced", "taken back", "withdrawn"]);
     let other = class.file("other.txt", "Nothing of that kind.");
     as_instructor(&["material", "update", "cs101/replaced", "--file", &other]);

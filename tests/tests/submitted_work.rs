@@ -147,7 +147,8 @@ fn submit_warns_about_ignored_and_junk_files() {
         stderr.contains("left out by .gitignore: data.csv, lib/ (1 file). To send that, too, add --no-ignore."),
         "{stderr}"
     );
-    assert!(stderr.contains("sent with your work: .env (may hold passwords), node_modules/ (1 file)."), "{stderr}");
+    assert!(stderr.contains("sent with your work: node_modules/ (1 file)."), "{stderr}");
+    assert!(stderr.contains("left out: .env (may hold passwords)."), "{stderr}");
 
     let submitted = class.student.run(&["submit", "cs101/geo", &folder, "--no-ignore", "--skip-junk"]).json();
     assert_eq!(names(&submitted["submission"]["files"]), [".gitignore", "data.csv", "lib/areas.py", "main.py"]);

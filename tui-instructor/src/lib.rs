@@ -14,6 +14,7 @@ mod assignments;
 mod autograding;
 mod courses;
 mod deadlines;
+mod gate;
 mod grading;
 mod home;
 mod messages;

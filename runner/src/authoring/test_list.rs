@@ -60,6 +60,16 @@ impl Runner {
         outcome
     }
 
+    /// Returns true if `work` passes every test. In a project that lists no tests, its own run lists them.
+    pub fn passes_all(&self, bundle: &Bundle, environment: &Environment, work: &Path, limits: &Limits) -> Result<bool> {
+        let outcome = if bundle.contract.project().is_some() && bundle.expected_tests().is_none() {
+            self.define_tests(&mut bundle.clone(), environment, (work, None), limits)?
+        } else {
+            self.check(bundle, environment, &Work::of(work), limits)?
+        };
+        Ok(crate::check::tools::is_full(&outcome, 0))
+    }
+
     /// Defines the tests of a project that lists none, by the run of the solution or else of the starter code. Fails if
     /// they can't give correct grades.
     pub fn define_project(

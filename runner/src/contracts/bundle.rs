@@ -15,8 +15,9 @@ use lectern_bundle::route::{Route, explain_no_tests};
 use lectern_bundle::test_files::{Layout, TestFiles};
 use lectern_bundle::test_rules::Rules;
 use lectern_bundle::{MAX_FILES, MAX_LIST_BYTES, REQUIREMENTS_FILE, VISIBILITY_FILE};
+use lectern_file_kind::Junk;
 use lectern_files::tar;
-use lectern_files::zip_file::{check_size, decode_entry_name, is_os_metadata};
+use lectern_files::zip_file::{check_size, decode_entry_name};
 use lectern_session::{Error, Result};
 use lectern_text::languages::is_code;
 use rustix::fs::FileType;
@@ -445,7 +446,7 @@ pub fn unpack(zip: &Path, into: &Path, state: &StateDir) -> Result<()> {
         if entry.is_dir()
             || name.ends_with('/')
             || entry.is_symlink()
-            || is_os_metadata(&name)
+            || Junk::System.matches(&name)
             || is_runner_guard(&name)
         {
             continue;

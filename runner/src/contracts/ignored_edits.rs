@@ -22,7 +22,7 @@ pub(crate) fn describe(workspace: &Workspace) -> String {
 
     let read = |folder: &Folder, path: &str| {
         let bytes = folder.read(path, MAX_TEXT_BYTES).ok()??;
-        (!names::is_compiled(&bytes)).then(|| String::from_utf8_lossy(&bytes).replace('\r', ""))
+        (!lectern_file_kind::is_compiled(&bytes)).then(|| String::from_utf8_lossy(&bytes).replace('\r', ""))
     };
     let differs = |path: &str, is_same: fn(&str, &str) -> bool| {
         read(&submitted, path).zip(read(&given, path)).is_some_and(|(own, given)| !is_same(&own, &given))

@@ -181,7 +181,7 @@ fn is_changed(folder: &Folder, own: &str, given: &str, bundle: &Bundle) -> bool 
 
 /// Returns false for notes, and for what tools leave behind.
 fn is_written(path: &str) -> bool {
-    let is_generated = |part: &str| part.starts_with('.') || part == "__pycache__" || names::is_built_folder(part);
+    let is_generated = |part: &str| part.starts_with('.') || names::is_built_folder(part);
     !names::is_documentation(path) && !names::is_leftover(path) && !path.split('/').any(is_generated)
 }
 

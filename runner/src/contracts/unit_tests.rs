@@ -212,7 +212,7 @@ fn uses_module(code: &str, path: &str) -> bool {
 
 fn is_solution(path: &str) -> bool {
     let top = path.split_once('/').map_or("", |(folder, _)| folder);
-    matches!(top, "solution" | "solutions" | ".meta") || path.ends_with("solution.c")
+    lectern_file_kind::is_solved_folder(top) || path.ends_with("solution.c")
 }
 
 /// Pairs each source file that was submitted without its folders with its place in the project. Left where it is, the

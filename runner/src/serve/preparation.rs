@@ -11,7 +11,7 @@ use lectern_runner::{
 };
 use lectern_session::Error;
 
-use super::worker::{Verdict, limits};
+use super::worker::Verdict;
 
 /// The folders in a checker's zip file of sample submissions.
 const SAMPLES: [&str; 2] = ["solution", "starter"];
@@ -38,7 +38,7 @@ pub struct PreparedBundle {
     has_own_list: bool,
 }
 
-/// Returns a key that covers everything that [`prepare`] depends on.
+/// Returns a key that covers everything that [`build`] depends on.
 pub fn cache_key(checker: &v1::Checker) -> Vec<u8> {
     let settings = checker.settings.clone().unwrap_or_default();
     let files = checker.files.iter().chain(&checker.samples).chain(&checker.approved_files);
@@ -50,7 +50,7 @@ pub fn cache_key(checker: &v1::Checker) -> Vec<u8> {
 
 /// Builds a checker's environment. If the tests were corrected after their approval, `approved` is the version that was
 /// approved, and only that version runs with network access.
-pub fn prepare(
+pub fn build(
     runner: &Runner,
     checker: &v1::Checker,
     tests: &TestFiles,
@@ -119,12 +119,7 @@ pub fn prepare(
         runner.prepare(&bundle, &system, &sample_folders(&samples)).map_err(failed)?
     };
 
-    let limits = limits(settings.limits.unwrap_or_default());
     let has_own_list = bundle.expected_tests().is_none();
-    runner
-        .define_project(&mut bundle, &environment, (solution.as_deref(), starter.as_deref()), &limits)
-        .map_err(failed)?;
-
     let can_be_approved = !settings.setup_approved || approved.is_some();
     Ok(PreparedBundle { bundle, environment, samples, can_be_approved, has_own_list })
 }
@@ -154,6 +149,12 @@ fn sample_folders(samples: &ScratchDir) -> Vec<PathBuf> {
 }
 
 impl PreparedBundle {
+    /// Lists the tests of a project that has no list yet. Fails if they can't give correct grades.
+    pub fn define(&mut self, runner: &Runner, limits: &Limits) -> Result<(), Error> {
+        let [solution, starter] = SAMPLES.map(|name| Some(self.samples.path().join(name)).filter(|it| it.is_dir()));
+        runner.define_project(&mut self.bundle, &self.environment, (solution.as_deref(), starter.as_deref()), limits)
+    }
+
     /// Returns the folder with the instructor's solution, if there is one.
     pub fn solution(&self) -> Option<PathBuf> {
         Some(self.samples.path().join(SAMPLES[0])).filter(|folder| folder.is_dir())

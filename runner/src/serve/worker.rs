@@ -10,6 +10,7 @@ use lectern_files::zip_file;
 use lectern_proto::{CHECKER_SAMPLES, PUBLIC_TESTS};
 use lectern_runner::{Bundle, History, Limits, MAX_WALL_TIME, Outcome, Runner, ScratchDir, Work, compiler_errors};
 use lectern_session::Error;
+use lectern_text::languages;
 use tokio::sync::OnceCell;
 
 use super::downloads::{self, Downloads};
@@ -135,7 +136,11 @@ impl Worker {
     /// Checks the leased submission.
     pub async fn check(&self, lease: &v1::CheckLease) -> Verdict {
         if lease.trial {
-            return self.trial(&lease.checker.clone().unwrap_or_default()).await;
+            let mut verdict = self.trial(&lease.checker.clone().unwrap_or_default()).await;
+            if let Verdict::Tried(trial) = &mut verdict {
+                trial.starter_passes = self.try_starter(lease).await.ok();
+            }
+            return verdict;
         }
         match self.try_check(lease).await {
             Err(Verdict::RunnerFailed(error)) => {
@@ -224,6 +229,16 @@ impl Worker {
     }
 
     async fn prepare(&self, checker: &v1::Checker) -> Result<Arc<PreparedBundle>, Verdict> {
+        let mut prepared = self.build(checker).await?;
+        let runner = Arc::clone(&self.runner);
+        let limits = limits_of(checker);
+        let defined =
+            tokio::task::spawn_blocking(move || prepared.define(&runner, &limits).map(|()| Arc::new(prepared)));
+        defined.await.map_err(runner_failure)?.map_err(|error| Verdict::TestsFailed(error.to_string()))
+    }
+
+    /// Downloads a checker's tests, and builds their environment.
+    async fn build(&self, checker: &v1::Checker) -> Result<PreparedBundle, Verdict> {
         let assignment = format!("{}/{}", checker.course_slug, checker.assignment_slug);
         tracing::info!("{assignment}: preparing version {} of the tests", checker.version);
         let tests = self.download_tests(&checker.files, checker.samples.as_ref()).await?;
@@ -233,8 +248,8 @@ impl Worker {
         let approved = if files.is_empty() { None } else { Some(self.download_tests(&files, samples.as_ref()).await?) };
         let (runner, checker) = (Arc::clone(&self.runner), checker.clone());
         let prepared =
-            tokio::task::spawn_blocking(move || preparation::prepare(&runner, &checker, &tests, approved.as_ref()));
-        prepared.await.map_err(runner_failure)?.map(Arc::new)
+            tokio::task::spawn_blocking(move || preparation::build(&runner, &checker, &tests, approved.as_ref()));
+        prepared.await.map_err(runner_failure)?
     }
 
     /// Downloads a bundle and its samples.
@@ -257,7 +272,7 @@ impl Worker {
 
     /// Tries a new checker, and returns the findings for its instructor.
     async fn trial(&self, checker: &v1::Checker) -> Verdict {
-        let limits = limits(checker.settings.as_ref().and_then(|settings| settings.limits).unwrap_or_default());
+        let limits = limits_of(checker);
         let criteria = checker.settings.iter().flat_map(|settings| &settings.criteria);
         let patterns: Vec<String> = criteria.flat_map(|criterion| criterion.tests.clone()).collect();
 
@@ -279,6 +294,45 @@ impl Worker {
             Err(other) => return other,
         };
         Verdict::Tried(Box::new(v1::Trial { problems: vec![problem], needs_approval, ..v1::Trial::default() }))
+    }
+
+    /// Returns true if the attachments in a trial's lease pass every test.
+    async fn try_starter(&self, lease: &v1::CheckLease) -> Result<bool, Verdict> {
+        let is_work = |name: &str| {
+            languages::of(name).is_some_and(|it| it.kind != languages::Kind::Data)
+                || zip_file::is_zip(name)
+                || name.to_lowercase().ends_with(".ipynb")
+        };
+        if !lease.files.iter().any(|file| is_work(&file.name)) {
+            return Ok(false);
+        }
+
+        // A project without a solution isn't prepared if its own files pass.
+        let checker = lease.checker.clone().unwrap_or_default();
+        let prepared = match self.cached(&checker) {
+            Some(prepared) => prepared,
+            None => Arc::new(self.build(&checker).await?),
+        };
+
+        let work = self.download_submission(lease).await?;
+        let zips: Vec<String> =
+            lease.files.iter().map(|it| it.name.clone()).filter(|it| zip_file::is_zip(it)).collect();
+        let runner = Arc::clone(&self.runner);
+        let passes = tokio::task::spawn_blocking(move || {
+            // The student app unpacks these too.
+            for zip in zips.iter().filter(|name| !name.contains('/')) {
+                let _ = zip_file::unpack(&work.path().join(zip), work.path(), false);
+            }
+            runner.passes_all(&prepared.bundle, &prepared.environment, work.path(), &limits_of(&checker))
+        });
+        passes.await.map_err(runner_failure)?.map_err(runner_failure)
+    }
+
+    /// Returns a checker's prepared bundle if it is in the cache.
+    fn cached(&self, checker: &v1::Checker) -> Option<Arc<PreparedBundle>> {
+        let key = preparation::cache_key(checker);
+        let cache = self.cache.lock().unwrap_or_else(PoisonError::into_inner);
+        cache.iter().find(|(entry_key, _)| *entry_key == key)?.1.get().cloned()
     }
 
     /// Downloads a submission into a scratch folder. Submitted text is written to a file, since Gradescope checkers
@@ -356,6 +410,10 @@ fn safe_relative_path(name: &str) -> Option<PathBuf> {
     let path = Path::new(name);
     let is_inside = !name.is_empty() && path.components().all(|part| matches!(part, Component::Normal(_)));
     is_inside.then(|| path.to_owned())
+}
+
+fn limits_of(checker: &v1::Checker) -> Limits {
+    limits(checker.settings.as_ref().and_then(|settings| settings.limits).unwrap_or_default())
 }
 
 /// Converts a checker's configured limits, using the default for any limit that is 0.

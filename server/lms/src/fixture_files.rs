@@ -42,6 +42,15 @@ impl Class {
         Ok(self.send(who, v1::BeginUploadRequest { files, ..cs101() })?.upload.unwrap())
     }
 
+    /// Uploads files whose names may be paths, and returns the upload id.
+    pub(crate) fn upload_directory(&mut self, who: &str, files: &[(&str, &[u8])]) -> String {
+        let declared = files.iter().map(|(name, data)| declare(name, data)).collect();
+        let request = v1::BeginUploadRequest { files: declared, directory: true, ..cs101() };
+        let upload = self.send(who, request).unwrap().upload.unwrap();
+        self.send_chunks(who, &upload, files);
+        upload.upload_id
+    }
+
     pub(crate) fn put_chunk(&mut self, who: &str, request: v1::PutChunkRequest) -> RunResult<u32> {
         Ok(self.send(who, request)?.missing_in_file)
     }

@@ -133,6 +133,7 @@ fn create_assignment(slug: String, unlock_at_ms: Option<i64>, due_at_ms: Option<
         slug,
         settings: Some(settings),
         attachments_upload_id,
+        attachment_notes: None,
     })
 }
 

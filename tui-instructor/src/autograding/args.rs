@@ -30,10 +30,12 @@ pub struct TestsArgs {
     /// Your repository, or another folder or zip with the tests; by default the current tests are kept.
     pub bundle: Option<PathBuf>,
     /// A zip or a folder with public tests. Students can read all its files, and run the tests with `test run`.
+    /// By default the current ones stay; `none` removes them.
     #[arg(long, value_name = "BUNDLE", requires = "bundle")]
     pub public: Option<PathBuf>,
     /// A folder with your solution. The tests are set only if it gets full points, with the same results in two runs.
-    /// In a project, or if a script writes TAP or XML, only the tests of this run count.
+    /// In a project, or if a script writes TAP or XML, only the tests of this run count. By default runners keep the
+    /// current one; `none` removes it.
     #[arg(long, value_name = "DIR", requires = "bundle")]
     pub solution: Option<PathBuf>,
     /// The starter code, or other wrong work. With --solution, the tests are set only if it misses some points.

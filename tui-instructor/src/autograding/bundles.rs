@@ -13,7 +13,8 @@ use lectern_client::private_file;
 use lectern_course_folder::StoredFile;
 use lectern_features::checks::visibility;
 use lectern_features::coursework::transfer;
-use lectern_files::zip_file::{check_size, decode_entry_name, is_os_metadata, is_zip};
+use lectern_file_kind::Junk;
+use lectern_files::zip_file::{check_size, decode_entry_name, is_zip};
 use lectern_proto::v1;
 use lectern_session::{Error, Result, Session};
 use lectern_text::format;
@@ -59,7 +60,7 @@ pub fn unpack(zip: &[u8], mut visit: impl FnMut(StoredFile, &[u8]) -> io::Result
         if entry.is_dir()
             || name.ends_with('/')
             || entry.is_symlink()
-            || is_os_metadata(&name)
+            || Junk::System.matches(&name)
             || is_runner_guard(&name)
         {
             continue;

@@ -21,8 +21,9 @@ use serde_json::{Value, json};
 use super::reruns::{POLL_INTERVAL, StartRerun, preview_rerun, rerun_request};
 use super::summary::{describe, describe_failure, format_rerun};
 use super::verify::verify;
-use super::{Check, Checks, approval, bundles, get, request, set_stopped, trial, upload};
+use super::{Check, Checks, approval, bundles, get, request, set_stopped, trial, upload_new};
 use crate::autograding::args::{CheckerCommand, TestsArgs};
+use crate::gate;
 use crate::grading::score_notes;
 use crate::rule_change;
 use crate::rule_change::args::PreviewArgs;
@@ -32,7 +33,7 @@ pub async fn run(command: CheckerCommand, session: &Session) -> Result<()> {
     match command {
         CheckerCommand::New(args) => new(&args, session).await,
         CheckerCommand::Set { assignment, tests, settings, reason, preview } => {
-            set(&assignment, &tests, &settings, reason.reason, preview, session).await
+            set(&assignment, tests, &settings, reason.reason, preview, session).await
         }
         CheckerCommand::Show { assignment } => show(&assignment, session).await,
         CheckerCommand::Approvals => approval::list(session).await,
@@ -102,7 +103,7 @@ pub(super) fn next_step(tests: &Path) -> String {
 
 async fn set(
     target: &AssignmentRef,
-    tests: &TestsArgs,
+    mut tests: TestsArgs,
     flags: &Flags<v1::Checker>,
     reason: String,
     preview: PreviewArgs,
@@ -114,6 +115,13 @@ async fn set(
         return Err(Error::usage(format!("{target} has no tests yet; name a zip or a folder with them")));
     }
     let before = found.checker.clone().unwrap_or_default();
+    let mut kept = before.clone();
+    if tests.public.take_if(|path| gate::is_none(path)).is_some() {
+        kept.files.clear();
+    }
+    if tests.solution.take_if(|path| gate::is_none(path)).is_some() {
+        kept.samples = None;
+    }
     let samples = Samples::pack(tests.solution.as_deref(), tests.starter.as_deref())?;
 
     let choices =
@@ -135,11 +143,11 @@ async fn set(
     let mut settings = wanted.settings.unwrap_or_default();
     // The server decides whether new files keep an earlier approval.
     settings.setup_approved = tests.allow_setup || (settings.setup_approved && bundle.is_none());
-    let solution_max_score = verify(tests, bundle.iter_mut().chain(&mut public).collect(), &settings).await?;
+    let solution_max_score = verify(&tests, bundle.iter_mut().chain(&mut public).collect(), &settings).await?;
     let mut request =
         v1::SetCheckerRequest { total, solution_max_score, ..request(target, Some(settings), before.version, reason) };
     if let Some(bundle) = &bundle
-        && let Some(warning) = upload(&mut request, bundle, public.as_ref(), samples.as_ref(), session).await?
+        && let Some(warning) = upload_new(&mut request, bundle, public.as_ref(), samples, &kept, session).await?
     {
         output::note(&format!("note: {warning}"));
     }
@@ -159,11 +167,6 @@ async fn set(
     let set = checker.settings.unwrap_or_default();
     for warning in bundle.iter().flat_map(|bundle| bundle.warnings(&set)) {
         output::note(&format!("note: {}", warning.replace("COURSE/ASSIGNMENT", &target.to_string())));
-    }
-    if bundle.is_some() && public.is_none() && before.files.iter().any(|file| file.name == PUBLIC_TESTS) {
-        output::note(
-            "note: The public tests were removed with the tests that they belonged to. Set them with --public.",
-        );
     }
     trial::wait(target, session).await?;
     show(target, session).await
@@ -195,6 +198,10 @@ async fn show(target: &AssignmentRef, session: &Session) -> Result<()> {
         Some(checker) => format!("{target}\n{}", describe(checker, &found).join("\n")),
         None => format!("{target} has no tests. Set them with: test set {target} BUNDLE"),
     })?;
+    if assignment::get(target, session).await.is_ok_and(|it| it.starter_held) {
+        session.note(&trial::held_remedy(target));
+    }
+
     let scores = found.checker.as_ref().and_then(|it| it.settings.as_ref()).map(v1::CheckerSettings::scores);
     if !session.is_json()
         && matches!(scores, Some(CheckScores::Grade | CheckScores::Criteria))

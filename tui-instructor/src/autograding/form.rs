@@ -97,9 +97,6 @@ fn tests_field(current: Option<&v1::Checker>) -> Field {
     let field = Field::paths("tests", "Tests");
     match current {
         None => field.required().hint("your repository, or another folder or zip with tests"),
-        Some(checker) if checker.files.iter().any(|file| file.name == lectern_proto::PUBLIC_TESTS) => {
-            field.hint("empty: they stay. New ones remove the public tests")
-        }
         Some(_) => field.hint("a zip or a folder; empty: they stay"),
     }
 }

@@ -6,6 +6,7 @@ pub mod bundles;
 pub mod command;
 mod form;
 pub mod keys;
+mod public;
 pub mod rerun;
 pub mod reruns;
 pub mod results;
@@ -21,11 +22,14 @@ use std::sync::Arc;
 
 use lectern_bundle::preparation::Samples;
 use lectern_bundle::{Bundle, Choices};
-use lectern_features::coursework::transfer;
+use lectern_client::LocalFile;
+use lectern_files::scratch::Scratch;
 use lectern_proto::PUBLIC_TESTS;
 use lectern_proto::v1::{self, EventKind};
 use lectern_session::args::AssignmentRef;
 use lectern_session::{Change, Error, Query, Result, Session};
+
+use crate::gate::{self, Pass};
 
 /// An assignment's tests, their queue and their runners.
 #[derive(Clone, Debug, PartialEq)]
@@ -122,21 +126,45 @@ pub fn rerun_note(before: &v1::Checker, settings: Option<&v1::CheckerSettings>) 
         .then(|| format!("Existing results keep the old criteria. To change them: test rerun {target}"))
 }
 
-/// Uploads tests, and makes `request` set them. Returns a warning if the total may then be wrong.
-pub async fn upload(
+/// Uploads tests through the gate, and makes `request` set them. Without `public` tests or `samples`, those of `kept`
+/// stay. Returns a warning if the total may then be wrong.
+pub async fn upload_new(
     request: &mut v1::SetCheckerRequest,
     bundle: &Bundle,
     public: Option<&Bundle>,
+    samples: Option<Samples>,
+    kept: &v1::Checker,
+    session: &Session,
+) -> Result<Option<String>> {
+    let scratch = Scratch::new()?;
+    let stored = kept.files.iter().find(|file| file.name == PUBLIC_TESTS && public.is_none()).cloned();
+    let file = public.map(Bundle::public_file).or(gate::download(stored.as_slice(), &scratch, session).await?.pop());
+    let stored = kept.samples.clone().filter(|_| samples.is_none());
+    let stored = gate::download(stored.as_slice(), &scratch, session).await?.pop();
+    let samples = samples.or(stored.map(|file| Samples::existing(&file.path)));
+
+    let hw = AssignmentRef::new(&request.course, &request.assignment);
+    let pass = Box::pin(public::clear(&hw, bundle, file.as_ref(), public.is_some(), session)).await?;
+    upload(request, bundle, file, samples.as_ref(), pass, session).await
+}
+
+/// Uploads tests that have passed the gate, and makes `request` set them. Returns a warning if the total may then be
+/// wrong.
+pub async fn upload(
+    request: &mut v1::SetCheckerRequest,
+    bundle: &Bundle,
+    public: Option<LocalFile>,
     samples: Option<&Samples>,
+    pass: Pass,
     session: &Session,
 ) -> Result<Option<String>> {
     let mut files = vec![bundle.file()?];
-    files.extend(public.map(Bundle::public_file));
+    files.extend(public);
     files.extend(samples.map(Samples::file));
     request.setup_digest.clone_from(&bundle.setup_digest);
     request.setup_digest.extend(samples.map(Samples::setup_digest).transpose()?.unwrap_or_default());
     let settings = request.settings.get_or_insert_default();
-    settings.upload_id = transfer::upload_named(&request.course, &files, session).await?;
+    settings.upload_id = gate::upload(&request.course, "tests", &files, pass, session).await?;
     settings.has_setup = bundle.has_setup;
     settings.reads_metadata = bundle.reads_metadata;
     bundle.propose_total(request, session).await
@@ -162,17 +190,17 @@ impl Change for SetTests {
             let found = get(&AssignmentRef::new(&request.course, &request.assignment), session).await?;
             let Some(tests) = tests else { return Ok((request, None, None)) };
 
-            let stored = found.checker.unwrap_or_default().files;
-            let graded = stored.iter().find(|file| file.name != PUBLIC_TESTS);
+            let stored = found.checker.unwrap_or_default();
+            let graded = stored.files.iter().find(|file| file.name != PUBLIC_TESTS);
             let choices = Box::pin(bundles::with_earlier_plan(choices, graded, session)).await?;
             let open = tokio::task::spawn_blocking(move || {
                 let samples = Samples::pack(choices.solution.as_deref(), choices.starter.as_deref())?;
                 Ok::<_, Error>((bundles::open(&tests, &choices)?, samples))
             });
             let (mut bundle, samples) = open.await.map_err(|error| Error::internal(error.to_string()))??;
-            bundle.keep_rules(&stored, None)?;
+            bundle.keep_rules(&stored.files, None)?;
 
-            let about_total = upload(&mut request, &bundle, None, samples.as_ref(), session).await?;
+            let about_total = upload_new(&mut request, &bundle, None, samples, &stored, session).await?;
             Ok((request, about_total, Some(Arc::new(bundle))))
         };
 

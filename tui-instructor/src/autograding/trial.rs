@@ -4,6 +4,7 @@
 use std::time::{Duration, Instant};
 
 use lectern_bundle::protection::correct_note;
+use lectern_features::coursework::assignment;
 use lectern_features::json;
 use lectern_proto::v1::{self, CheckState};
 use lectern_session::args::AssignmentRef;
@@ -39,6 +40,32 @@ pub async fn wait(target: &AssignmentRef, session: &Session) -> Result<()> {
         progress.set_message("A runner is trying the tests");
         tokio::time::sleep(POLL_INTERVAL).await;
     }
+}
+
+/// Says why an assignment's starter code is held back, and how to release it.
+pub fn held_remedy(target: &AssignmentRef) -> String {
+    format!(
+        "The starter code of {target} passes every test, so it is held back from students. If it is the solution, \
+         replace it. If that is intended, as in a refactoring exercise, confirm it: assignment edit {target} \
+         --starter-passes true. In a course folder, that is `starter_passes = true`."
+    )
+}
+
+/// Waits briefly for the trial run of an assignment's starter code. If that is held back, tells the user and
+/// returns true.
+pub async fn note_if_held(target: &AssignmentRef, session: &Session) -> bool {
+    // The change is saved, so an error here must not fail the command.
+    let Ok(found) = assignment::get(target, session).await else { return false };
+    if !found.has_checker || found.attachments.is_empty() || session.screen().is_some() {
+        return found.starter_held;
+    }
+
+    let _ = wait(target, session).await;
+    let is_held = assignment::get(target, session).await.is_ok_and(|found| found.starter_held);
+    if is_held {
+        session.note(&held_remedy(target));
+    }
+    is_held
 }
 
 /// Describes a checker's container image, its approval status, and any problems that its trial run found.

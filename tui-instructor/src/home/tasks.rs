@@ -10,11 +10,14 @@ use ratatui::text::{Line, Span};
 
 use crate::app::Model;
 use crate::app::{Cx, open};
+use crate::assignments::assignment::reference;
+use crate::autograding::trial;
 use crate::deadlines::outages::extending::ExtendScreen;
 use crate::grading::marking::queue::QueueScreen;
 use crate::messages::help_queue::screen::queue::HelpQueueScreen;
 use crate::requests::Counts;
 use crate::requests::screen::Filter;
+use crate::ui::detail::DetailScreen;
 use crate::ui::roles;
 
 /// The user is reminded to publish an assignment if it is due within this time.
@@ -41,6 +44,7 @@ pub struct Task {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 enum Kind {
     Outage,
+    HeldStarter,
     HelpQueue,
     Requests,
     Threads,
@@ -55,7 +59,7 @@ impl Task {
         let role = match self.kind {
             Kind::Outage => roles::senders_of::<v1::ExtendForOutageRequest>,
             Kind::Post => roles::senders_of::<v1::PostGradesRequest>,
-            Kind::Publish => roles::assignment_editors,
+            Kind::HeldStarter | Kind::Publish => roles::assignment_editors,
             Kind::HelpQueue | Kind::Requests | Kind::Threads | Kind::Grade => return true,
         };
         let assignment = self.assignment.as_ref().map_or("", |it| &it.slug);
@@ -75,6 +79,7 @@ impl Task {
         match self.kind {
             Kind::Outage if self.outage().is_some_and(|outage| outage.disks_full) => "full disks".into(),
             Kind::Outage => "outage".into(),
+            Kind::HeldStarter => "starter held".into(),
             Kind::HelpQueue => format!("{} waiting for help", self.count),
             Kind::Requests => self.requests.label(),
             Kind::Threads => text::count(self.count, "open thread"),
@@ -100,6 +105,14 @@ impl Task {
             (Kind::HelpQueue, _) => cx.push(HelpQueueScreen::new(course)),
             (Kind::Requests, _) => open::requests(course, Filter::YOURS, cx),
             (Kind::Threads, _) => open::unanswered_threads(course, cx),
+            (Kind::HeldStarter, Some(assignment)) => {
+                let hw = reference(&assignment);
+                cx.push(DetailScreen::new(
+                    "Starter code held back",
+                    vec![("Of", hw.to_string())],
+                    trial::held_remedy(&hw),
+                ));
+            }
             (Kind::Grade, Some(assignment)) => cx.push(QueueScreen::new(assignment).ungraded_only()),
             (Kind::Post, Some(assignment)) => cx.push(QueueScreen::new(assignment).unposted_only()),
             _ => open::course(course, cx),
@@ -136,6 +149,7 @@ pub fn of_course(
         let Some(settings) = &assignment.settings else { continue };
         let counts = assignment.counts.unwrap_or_default();
         let due_in_ms = settings.due_at_ms.map(|due| due - now_ms);
+        add(Kind::HeldStarter, u32::from(assignment.starter_held), Some(assignment));
         if !settings.published {
             let is_near = due_in_ms.is_some_and(|ms| (0..=PUBLISH_WITHIN_MS).contains(&ms));
             add(Kind::Publish, u32::from(is_near), Some(assignment));

@@ -12,6 +12,7 @@ pub async fn run(command: AssignmentCommand, session: &Session) -> Result<()> {
         AssignmentCommand::Fetch { assignment, into } => {
             let found = assignment::get(&assignment, session).await?;
             timed::require_started(&assignment, &found)?;
+            assignment::require_starter(&found)?;
             if !into.force.force {
                 let advice = format!(
                     "to get corrected files and keep your work: lectern-student start {assignment} --dir {}",

@@ -30,7 +30,7 @@ pub const ADD_DRAFT: Action =
 pub const NOTE: Action = Action::new("note", &["e"], "note", "Write a note to the grader.").in_bar();
 /// Toggles whether the submission includes junk such as `node_modules`.
 pub const TOGGLE_JUNK: Action =
-    Action::new("junk", &["."], "junk files", "Leave out or include `node_modules`, caches and files with passwords.");
+    Action::new("junk", &["."], "junk files", "Leave out or include `node_modules`, caches and editors' files.");
 /// The actions on the submission screen.
 pub const SUBMISSION: Group =
     Group { name: "hand-in", title: "Submitting", actions: &[SUBMIT, ADD_FILES, ADD_DRAFT, NOTE, TOGGLE_JUNK] };

@@ -142,10 +142,14 @@ pub struct AcceptedAttempt {
 /// Collects the files at `paths`, which is a list of files or a single directory. The returned flag is true for a
 /// directory.
 fn collect(paths: &[PathBuf]) -> Result<(Walk, bool), Error> {
-    if let [path] = paths
-        && path.is_dir()
-    {
+    if let Some(path) = folder::directory_among(paths)? {
         let mut walk = walk_directory(path)?;
+        folder::add_named(&mut walk, path, paths)?;
+        let passwords = folder::leave_out_passwords(&mut walk.files, paths);
+        let skip =
+            |name| Skipped { path: path.join(name), reason: "may hold passwords; choose it too to send it".into() };
+        walk.skipped.extend(passwords.into_iter().map(skip));
+
         // Ignore errors in the folder's `.lectern.toml`. They must not prevent a submission.
         if path.join(STARTER_FILE).is_file()
             && let Ok(Some(started)) = starter::find(path)

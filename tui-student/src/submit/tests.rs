@@ -356,18 +356,18 @@ fn submits_selected_directory_not_its_parent() {
         .take(|effect| *effect == Effect::ScanFiles(vec!["/home/zoe/p2".into()]))
         .expect("the selected directory is scanned");
     let file = |name: &str| PickedFile { name: name.into(), size: 9 };
-    let files = vec![file(".env"), file("main.py"), file("node_modules/a.js")];
+    let files = vec![file("main.py"), file("node_modules/a.js")];
     let junk = lectern_features::coursework::folder::find_junk(files.iter().map(|file| &*file.name));
     let skipped = vec!["measurements.csv, by .gitignore".into()];
     let picked = PickedFiles { files, directory: true, skipped, junk, largest_folder_hint: None };
     harness.finish(&scan, vec![Message::LookedAt(Ok(picked))]);
     harness.assert_shows("/home/zoe/p2");
     harness.assert_shows("left out: measurements.csv, by .gitignore");
-    harness.assert_shows("left out: .env (may hold passwords), node_modules/ (1 file)");
+    harness.assert_shows("left out: node_modules/ (1 file)");
     harness.keys("ctrl-s");
     harness.assert_shows("a directory with 1 file");
     harness.keys("n . ctrl-s");
-    harness.assert_shows("a directory with 3 files");
+    harness.assert_shows("a directory with 2 files");
     harness.keys("y");
     assert!(harness.effects().any(|effect| matches!(effect, Effect::Submit(offer) if offer.with_junk)));
 }

@@ -130,6 +130,7 @@ fn starter_files_text(found: &v1::Assignment, saved: usize) -> String {
     match (found.mine.and_then(|mine| mine.unlock_at_ms), saved) {
         (Some(at_ms), _) if found.content_hidden => format!("The assignment opens {}.", text::time(at_ms)),
         _ if found.content_hidden => "The assignment is not open yet.".into(),
+        _ if found.starter_held => "New starter files are held back until the staff have checked them.".into(),
         _ if found.attachments.is_empty() => "There are no starter files.".into(),
         (_, 0) => "It already has the starter files.".into(),
         _ => format!("{} saved.", text::count(saved, "starter file was", "starter files were")),

@@ -84,7 +84,7 @@ pub async fn watch(path: &Path, known: Option<Vec<WorkFile>>) -> Result<Vec<Work
 fn list(path: &Path) -> Result<Vec<WorkFile>> {
     let found = walk_directory(path)?.files;
     let junk = folder::find_junk(found.iter().map(|file| &*file.name));
-    let own = found.iter().filter(|file| !folder::is_junk(&junk, &file.name) && !starter::is_editor_file(&file.name));
+    let own = found.iter().filter(|file| !folder::is_junk(&junk, &file.name));
     let stat = |file: &LocalFile| {
         let metadata = std::fs::metadata(&file.path).ok()?;
         Some(WorkFile { name: file.name.clone(), size: metadata.len(), modified: metadata.modified().ok()? })

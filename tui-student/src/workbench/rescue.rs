@@ -97,6 +97,6 @@ pub(super) fn is_contained(local: &[&v1::FileDeclaration], stored: &[v1::FileRef
 
 /// Returns true if no file was added, changed or deleted. An editor's swap file may have been submitted by hand.
 pub(super) fn is_same_work(local: &[&v1::FileDeclaration], stored: &[v1::FileRef]) -> bool {
-    let stored_count = stored.iter().filter(|file| !starter::is_editor_file(&file.name)).count();
+    let stored_count = stored.iter().filter(|file| !lectern_file_kind::Junk::Editor.matches(&file.name)).count();
     local.len() == stored_count && is_contained(local, stored)
 }

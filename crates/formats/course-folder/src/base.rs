@@ -156,6 +156,13 @@ impl Base {
         }
     }
 
+    /// Records a value that was applied to a part which the folder no longer has.
+    pub fn set_value(&mut self, id: &PartId, field: &str, value: &Value) {
+        let Some(entry) = self.entries.get_mut(&id.name()) else { return };
+        entry.fields.retain(|recorded| recorded.name != field);
+        entry.fields.extend(digest(value).map(|digest| BaseField { name: field.into(), digest }));
+    }
+
     /// Removes the entries whose recorded server id differs from the current one in `ids`. The id changes when somebody
     /// deletes a part and creates a new one with the same key.
     pub fn forget_replaced(&mut self, ids: &Ids) {

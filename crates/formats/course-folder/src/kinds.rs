@@ -275,6 +275,9 @@ kind! {
         /// Whether students can ask for a check-off in the help queue.
         #[serde(default, skip_serializing_if = "is_default")]
         check_off: bool,
+        /// Whether the starter code may pass all tests.
+        #[serde(default, skip_serializing_if = "is_default")]
+        starter_passes: bool,
         /// The formula that students must meet before they can submit.
         #[serde(default, skip_serializing_if = "is_default")]
         prerequisite: String,

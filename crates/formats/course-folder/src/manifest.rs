@@ -18,6 +18,9 @@ pub struct Manifest {
     pub format: String,
     pub version: u32,
     pub entries: Vec<Entry>,
+    /// The modules and materials that were hidden until the staff released them, such as `material:solution1`.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub released_by_hand: Vec<String>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -2,13 +2,13 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use lectern_file_kind::is_clutter;
 use lectern_grading::quiz::normalize_text;
 use lectern_grading::{late_rule, results, rubric, scientific};
 use lectern_proto::{DEFAULT_COURSE_QUOTA, DEFAULT_GRACE_SECONDS, DEFAULT_STUDENT_QUOTA, v1};
 use unicode_normalization::UnicodeNormalization as _;
 
 use crate::course::Course;
-use crate::folder::is_junk;
 use crate::keys;
 use crate::kinds::{About, Assignment, Item, Policy, Quiz, Rubric, StoredFile};
 
@@ -151,7 +151,7 @@ fn criteria(it: &mut Rubric) -> Option<i64> {
 }
 
 fn files(files: &mut Vec<StoredFile>) {
-    files.retain(|file| !is_junk(&file.name));
+    files.retain(|file| !is_clutter(&file.name));
     for file in files.iter_mut() {
         file.name = file.name.nfc().collect();
     }

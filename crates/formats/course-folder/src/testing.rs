@@ -94,6 +94,7 @@ fn homework() -> Assignment {
         anonymous_grading: true,
         points_for_submitting: true,
         check_off: true,
+        starter_passes: true,
         prerequisite: "quiz1 > 0".into(),
         regrades_until: Some(DUE + 48 * HOUR),
         team_set: Some("labs".into()),

@@ -27,6 +27,7 @@ pub struct Writer<W: Write + Seek> {
     paths: BTreeSet<String>,
     /// The files whose content hasn't been added yet, by digest.
     missing: BTreeMap<String, Vec<Missing>>,
+    released_by_hand: Vec<String>,
 }
 
 struct Missing {
@@ -39,8 +40,13 @@ impl<W: Write + Seek> Writer<W> {
     /// Starts an archive and writes the text files of the course's folder. The caller must then add the files that
     /// [`Self::missing_files`] returns.
     pub fn new(output: W, course: &Course) -> Result<Self> {
-        let mut writer =
-            Self { zip: ZipWriter::new(output), entries: Vec::new(), paths: BTreeSet::new(), missing: BTreeMap::new() };
+        let mut writer = Self {
+            zip: ZipWriter::new(output),
+            entries: Vec::new(),
+            paths: BTreeSet::new(),
+            missing: BTreeMap::new(),
+            released_by_hand: Vec::new(),
+        };
         for (path, content) in folder::write(course)? {
             match content {
                 Content::Text(text) => writer.add(path, text.as_bytes(), false)?,
@@ -113,12 +119,22 @@ impl<W: Write + Seek> Writer<W> {
         Ok(())
     }
 
+    /// Notes the modules and materials that were hidden until the staff released them. An import hides them again.
+    pub fn set_released_by_hand(&mut self, parts: &BTreeSet<crate::PartId>) {
+        self.released_by_hand = parts.iter().map(crate::PartId::name).collect();
+    }
+
     /// Writes the manifest and returns the underlying writer. The archive is invalid until this is called.
     pub fn finish(mut self) -> Result<W> {
         if let Some(file) = self.missing_files().pop() {
             return Err(Problem::new(file.name, "its content was not added to the archive"));
         }
-        let manifest = Manifest { format: FORMAT.into(), version: VERSION, entries: std::mem::take(&mut self.entries) };
+        let manifest = Manifest {
+            format: FORMAT.into(),
+            version: VERSION,
+            entries: std::mem::take(&mut self.entries),
+            released_by_hand: std::mem::take(&mut self.released_by_hand),
+        };
         let text = serde_json::to_vec_pretty(&manifest).map_err(|error| Problem::new(MANIFEST, error.to_string()))?;
         self.add(MANIFEST.to_owned(), &text, false)?;
         Ok(self.zip.finish().map_err(std::io::Error::from)?)

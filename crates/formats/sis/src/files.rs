@@ -198,8 +198,7 @@ fn extract_tables(mut archive: ZipArchive<Cursor<&[u8]>>) -> Option<Vec<File>> {
         let name = path.rsplit('/').next().unwrap_or_default().to_owned();
         let is_table =
             [".csv", ".txt", ".tsv", ".xlsx", ".xls", ".ods"].iter().any(|end| name.to_lowercase().ends_with(end));
-        // Also skip macOS's metadata files (`._NAME`) and Excel's lock files (`~$NAME`).
-        if !is_table || name.starts_with(['.', '~']) || path.starts_with("__MACOSX/") {
+        if !is_table || name.starts_with('.') || lectern_file_kind::is_clutter(&path) {
             continue;
         }
         let mut bytes = Vec::new();

@@ -5,9 +5,10 @@ use std::fs::{self, File};
 use std::io::{self, Write as _};
 use std::path::{Path, PathBuf};
 
+use lectern_file_kind::Junk;
 use lectern_files::line_ends;
 use lectern_files::scratch::Scratch;
-use lectern_files::zip_file::{decode_entry_name, is_os_metadata};
+use lectern_files::zip_file::decode_entry_name;
 use lectern_session::{Error, Result};
 use zip::write::SimpleFileOptions;
 use zip::{ZipArchive, ZipWriter};
@@ -168,7 +169,7 @@ pub(crate) fn list_files(archive: &mut ZipArchive<File>) -> zip::result::ZipResu
     for index in 0..archive.len() {
         let entry = archive.by_index_raw(index)?;
         let name = decode_entry_name(entry.name_raw());
-        if !entry.is_dir() && !is_os_metadata(&name) && !is_runner_guard(&name) {
+        if !entry.is_dir() && !Junk::System.matches(&name) && !is_runner_guard(&name) {
             files.push((index, name));
         }
     }

@@ -60,6 +60,7 @@ pub const MAX_FILES: usize = 50_000;
 
 /// What an instructor gives beside the tests.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[allow(clippy::struct_excessive_bools, reason = "the choices are independent of each other")]
 pub struct Choices {
     /// The command that builds a project. An empty one removes an earlier choice.
     pub build: Option<String>,
@@ -79,6 +80,8 @@ pub struct Choices {
     pub earlier_edition: Option<Edition>,
     /// True if the tests that these replace were a script.
     pub was_script: bool,
+    /// True if unit tests keep even a folder of solutions, because they must stay equal to a course folder's.
+    pub is_exact: bool,
 }
 
 /// A zip file with an assignment's tests.
@@ -135,6 +138,11 @@ impl Bundle {
             (None, _) => None,
         };
 
+        let mut unused_solutions = Edits::new();
+        if project.is_none() && restored.is_some() && !choices.is_exact {
+            unused_solutions = solution::unused_solutions(&zip.path, &contents)?;
+        }
+
         let mut comparison = Comparison::default();
         if let (Some(solution), Some(restored)) = (choices.solution.as_deref(), &restored) {
             let folders = Folders { bundle: path, solution, starter: choices.starter.as_deref() };
@@ -158,14 +166,17 @@ impl Bundle {
         } else if project.is_some() {
             plan.helpers.clone_from(&comparison.helpers);
             plan.solved.clone_from(&comparison.solved);
-        } else if let Some(restored) =
+        } else if let Some(mut restored) =
             restored.filter(|_| !comparison.helpers.is_empty() && !contents.files.is_listed())
         {
             // Older runners run these tests too, and they know this file.
+            restored.retain(|path| !unused_solutions.contains_key(*path));
             let list =
                 contents.files.list_of(restored.into_iter().chain(comparison.helpers.iter().map(String::as_str)));
             edits.insert(LIST_FILE.into(), Some(list.into()));
         }
+        comparison.left_out.extend(unused_solutions.keys().cloned());
+        edits.extend(unused_solutions);
         if plan != contents.plan {
             edits.insert(PLAN_FILE.into(), Some(plan.to_text().into()));
         }
@@ -251,7 +262,7 @@ impl Bundle {
         (self.route.is_some() && self.is_guarded) || !self.comparison.helpers.is_empty()
     }
 
-    /// Returns the files in a project's folders of solutions, which were taken out although no solution was given.
+    /// Returns the files that were taken out only because they are in a folder of solutions.
     pub fn left_out(&self) -> &[String] {
         &self.comparison.left_out
     }

@@ -10,7 +10,8 @@ use std::io::{Read, Seek};
 use std::path::Path;
 
 use lectern_client::LocalFile;
-use lectern_files::zip_file::{decode_entry_name, is_os_metadata};
+use lectern_file_kind::Junk;
+use lectern_files::zip_file::decode_entry_name;
 use lectern_session::{Error, Result};
 use zip::ZipArchive;
 
@@ -86,7 +87,7 @@ pub fn entries(zip: impl Read + Seek) -> Result<Vec<Entry>> {
     for index in 0..archive.len() {
         let file = archive.by_index(index).map_err(|error| unreadable(&error))?;
         let mut entry = Entry { name: decode_entry_name(file.name_raw()), size: file.size(), text: String::new() };
-        if file.is_dir() || is_os_metadata(&entry.name) || is_runner_guard(&entry.name) {
+        if file.is_dir() || Junk::System.matches(&entry.name) || is_runner_guard(&entry.name) {
             continue;
         }
         if entry.is_script() || entry.is_manifest() || entry.is_project_manifest() || entry.file_name() == PLAN_FILE {
@@ -148,6 +149,11 @@ impl Samples {
         }
         let (zip, _) = Zip::pack("work.zip", &folders, Built::Skip)?;
         Ok(Some(Self(zip)))
+    }
+
+    /// Refers to samples that are zipped already.
+    pub fn existing(zip: &Path) -> Self {
+        Self(Zip::existing(zip))
     }
 
     /// Returns the zip file for uploading.

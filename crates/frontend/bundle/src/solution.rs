@@ -8,6 +8,7 @@ use std::fs::{self, File};
 use std::io::{self, Read as _};
 use std::path::{Path, PathBuf};
 
+use lectern_file_kind::is_solved_folder;
 use lectern_session::{Error, Result};
 use lectern_text::languages;
 use zip::ZipArchive;
@@ -59,7 +60,7 @@ impl Sample {
         let mut added = Vec::new();
         for name in self.files.keys().map(String::as_str).filter(|name| !given.contains(name)) {
             let is_other = project.ignores(name) || names::is_documentation(name) || names::is_leftover(name);
-            if !is_other && !names::is_compiled(&self.read(name)?.unwrap_or_default()) {
+            if !is_other && !lectern_file_kind::is_compiled(&self.read(name)?.unwrap_or_default()) {
                 added.push(name);
             }
         }
@@ -121,7 +122,7 @@ fn compare_files(
         let is_as = |sample: &Sample| Ok::<_, Error>(sample.read(&name)?.map(|other| is_same(&content, &other)));
         let is_as_solution = is_as(solution)?;
         let is_as_starter = starter.map(is_as).transpose()?.flatten();
-        let is_compiled = names::is_compiled(&content);
+        let is_compiled = lectern_file_kind::is_compiled(&content);
 
         let text = String::from_utf8_lossy(&content);
         let uses_added = !names::is_documentation(&name) && added.iter().any(|added| uses(&name, &text, added));
@@ -213,6 +214,41 @@ impl Comparison {
 pub(crate) fn without_solutions(contents: &Contents) -> Edits {
     let paths = contents.files.paths().filter(|path| names::is_in_solutions(path) && !contents.files.is_students(path));
     paths.map(|path| (path.to_owned(), None)).collect()
+}
+
+/// Returns the edits that take the folders of solutions out of unit tests, where students' code could import them.
+/// They stay if another file refers to them, because tests may compare with a solution.
+pub(crate) fn unused_solutions(zip: &Path, contents: &Contents) -> Result<Edits> {
+    let edits = without_solutions(contents);
+    let folders: BTreeSet<&str> =
+        edits.keys().flat_map(|path| path.split('/')).filter(|it| is_solved_folder(it)).collect();
+    if folders.is_empty() {
+        return Ok(edits);
+    }
+
+    let unreadable = |error: zip::result::ZipError| Error::io(zip, io::Error::other(error));
+    let mut archive = ZipArchive::new(File::open(zip).map_err(|error| Error::io(zip, error))?).map_err(unreadable)?;
+    for (index, name) in list_files(&mut archive).map_err(unreadable)? {
+        if edits.contains_key(&name) || names::is_documentation(&name) {
+            continue;
+        }
+        let entry = archive.by_index(index).map_err(unreadable)?;
+        let text = io::read_to_string(entry.take(crate::MAX_LIST_BYTES)).unwrap_or_default();
+        if folders.iter().any(|folder| refers_to(&text, folder)) {
+            return Ok(Edits::new());
+        }
+    }
+    Ok(edits)
+}
+
+/// Returns true if code names a folder in a path, a string or an import, and not only in a sentence.
+fn refers_to(code: &str, folder: &str) -> bool {
+    code.match_indices(folder).any(|(at, _)| {
+        let after = &code[at + folder.len()..];
+        let is_member = after.strip_prefix('.').is_some_and(|rest| rest.starts_with(char::is_alphabetic));
+        let is_command = ["import ", "from ", "cd ", "-C "].iter().any(|word| code[..at].ends_with(word));
+        is_member || is_command || after.starts_with(['/', '"', '\''])
+    })
 }
 
 /// Returns the path of `inner` in the folder `outer`, with a slash at its end.

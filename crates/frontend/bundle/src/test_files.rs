@@ -3,6 +3,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use lectern_file_kind::Junk;
 use lectern_session::{Error, Result};
 use lectern_text as text;
 
@@ -53,7 +54,7 @@ impl TestFiles {
             self.read_list(text);
         }
         let is_foreign =
-            |part: &str| part.starts_with('.') || ["__pycache__", "node_modules", "site-packages"].contains(&part);
+            |part: &str| part.starts_with('.') || Junk::Cache.is_folder(part) || Junk::Packages.is_folder(part);
         if WITHHELD_FILES.contains(&path) || path == "setup.sh" {
             return;
         }

@@ -122,6 +122,10 @@ impl Bundle {
             ));
         }
 
+        if !self.left_out().is_empty() {
+            notes.push(format!("Left out, because they seem to be solutions: {}.", name_some(self.left_out())));
+        }
+
         notes.extend(self.unused_command_note());
         notes.extend(self.whole_program_note());
         notes.extend(self.decorator_note());
@@ -206,9 +210,6 @@ impl Bundle {
         let restored: Vec<&str> = project.restored.iter().map(String::as_str).collect();
         if !restored.is_empty() {
             notes.push(format!("These files replace a student's copies: {}.", name_some(&restored)));
-        }
-        if !self.left_out().is_empty() {
-            notes.push(format!("Left out, because they seem to be solutions: {}.", name_some(self.left_out())));
         }
 
         let given = self.contents.files.paths().filter(|path| !project.restored.contains(*path));

@@ -216,6 +216,8 @@ pub fn assignment(assignment: &v1::Assignment) -> Value {
     value["access_code"] = json!(string_or_null(&settings.access_code));
     value["exam"] = settings.exam.into();
     value["check_off"] = settings.check_off.into();
+    value["starter_passes"] = settings.starter_passes.into();
+    value["starter_held"] = assignment.starter_held.into();
     value["after_outage"] = assignment
         .after_outage
         .map(|moved| json!({ "due_at": time(moved.due_at_ms), "lock_at": time(moved.lock_at_ms) }))

@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use std::io::{self, Cursor, Read};
 
 use flate2::read::MultiGzDecoder;
+use lectern_file_kind::Junk;
 use lectern_text as text;
 use zip::ZipArchive;
 
@@ -87,7 +88,7 @@ fn zip_entries(bytes: &[u8]) -> io::Result<Vec<Entry>> {
     for at in 0..archive.len() {
         let file = archive.by_index_raw(at)?;
         let name = zip_file::decode_entry_name(file.name_raw());
-        if !zip_file::is_os_metadata(&name) {
+        if !Junk::System.matches(&name) {
             let is_dir = file.is_dir() || name.ends_with('/');
             entries.push(entry(name, (!is_dir).then(|| file.size())));
         }

@@ -6,6 +6,7 @@ use std::io::{self, BufReader, Read, Seek as _};
 use std::path::Path;
 
 use flate2::read::MultiGzDecoder;
+use lectern_file_kind::Junk;
 use lectern_session::{Error, Result, output};
 use lectern_text as text;
 use tar::{Archive, Entry, EntryType};
@@ -76,7 +77,7 @@ fn write_entry(entry: &mut Entry<'_, impl Read>, into: &Path, names: &mut LocalN
     let name = zip_file::decode_entry_name(&entry.path_bytes());
     let is_directory = kind.is_dir() || name.ends_with('/');
     let is_git_metadata = name.split('/').any(|part| part == ".git");
-    if is_directory || is_git_metadata || kind.is_pax_global_extensions() || zip_file::is_os_metadata(&name) {
+    if is_directory || is_git_metadata || kind.is_pax_global_extensions() || Junk::System.matches(&name) {
         return Ok(());
     }
     let mut local_path = |name: &str| into.join(names.choose(name));

@@ -9,6 +9,7 @@ use std::path::Path;
 
 use encoding_rs::{SHIFT_JIS, WINDOWS_1252};
 use lectern_encoding::code_page_850;
+use lectern_file_kind::Junk;
 use lectern_session::{Error, Result};
 use lectern_text as text;
 use unicode_normalization::UnicodeNormalization as _;
@@ -48,12 +49,6 @@ pub fn decode_entry_name(raw: &[u8]) -> String {
         Err(_) => decode_shift_jis(raw).unwrap_or_else(|| decode_western(raw)),
     };
     name.replace('\\', "/").nfc().collect()
-}
-
-/// Returns true if the path is a metadata file created by macOS Finder or Windows Explorer.
-pub fn is_os_metadata(name: &str) -> bool {
-    name.split('/').any(|part| part == "__MACOSX" || part.starts_with("._"))
-        || matches!(name.rsplit('/').next(), Some(".DS_Store" | "Thumbs.db" | "desktop.ini"))
 }
 
 /// Decodes a name as Shift-JIS. Returns `None` unless the result has two Japanese characters in a row. One Japanese
@@ -119,7 +114,7 @@ pub fn unpack(zip: &Path, into: &Path, replace: bool) -> Result<Vec<Unpacked>> {
     for index in 0..archive.len() {
         let mut entry = archive.by_index(index).map_err(to_error)?;
         let name = decode_entry_name(entry.name_raw());
-        if entry.is_dir() || name.ends_with('/') || entry.is_symlink() || is_os_metadata(&name) {
+        if entry.is_dir() || name.ends_with('/') || entry.is_symlink() || Junk::System.matches(&name) {
             continue;
         }
         let is_executable = entry.unix_mode().is_some_and(|mode| mode & 0o100 != 0);

@@ -32,6 +32,7 @@ impl History {
                 let message = format!("{assignment} has a time limit; start it first: {program} start {assignment}");
                 return Err(Error::rejected(Reason::NotUnlocked, message));
             }
+            assignment::require_starter(&found)?;
 
             let opens = text::optional_time(found.mine.and_then(|mine| mine.unlock_at_ms));
             return Err(Error::rejected(

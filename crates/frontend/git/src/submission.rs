@@ -1,12 +1,14 @@
 //! Submits a pushed commit and reports the outcome to the user.
 
+use std::collections::BTreeSet;
 use std::path::Path;
 use std::time::Duration;
 
 use lectern_client::{LocalFile, NewPush, NewSubmission, Reason, STARTER_FILE, Stage, submit_work_once};
 use lectern_features::coursework::assignment::{accepted, accepts, accepts_file};
-use lectern_features::coursework::{missing_files, receipt, starter, submission};
+use lectern_features::coursework::{folder, missing_files, receipt, starter, submission};
 use lectern_features::deadlines::lateness;
+use lectern_file_kind::Junk;
 use lectern_proto::MAX_FILE_BYTES;
 use lectern_proto::v1::{self, SubmissionType};
 use lectern_session::args::AssignmentRef;
@@ -15,7 +17,7 @@ use lectern_text as text;
 
 use crate::history::COMMENT_PREFIX;
 use crate::pre_receive::Connection;
-use crate::repository::inherited_git;
+use crate::repository::{inherited_git, run};
 use crate::{checks, commit, pack, verdict};
 
 /// The directory inside the temporary repository that the commit's files are exported to.
@@ -47,6 +49,8 @@ pub async fn submit(push: &Push<'_>, connection: &Connection, session: &Session)
         return Err(Error::rejected(Reason::WrongState, format!("{warning} To submit it late: git push -o late")));
     }
     let (files, directory) = export_files(push, &found, &connection.earlier_starters)?;
+    let added = added_paths(commit)?;
+    let has_old_password = require_no_new_password(push, &files, &added, &found, connection)?;
     if let Some(warning) = missing_files::warning(&found, files.iter().map(|file| file.name.as_str())) {
         output::note(&format!("warning: {warning}"));
     }
@@ -57,7 +61,7 @@ pub async fn submit(push: &Push<'_>, connection: &Connection, session: &Session)
         files,
         directory,
         text: String::new(),
-        push: Some(pack_history(push, connection)),
+        push: Some(pack_history(push, connection, has_old_password)),
     };
     let on_stage = |stage: Stage<'_>| match stage {
         Stage::JournalFailed(problem) => output::note(&format!("warning: {problem}")),
@@ -118,13 +122,51 @@ fn export_files(
     Ok((files, directory))
 }
 
+/// Returns the paths that any of the pushed commits adds.
+fn added_paths(commit: &str) -> Result<BTreeSet<String>> {
+    let options = ["-c", "-z", "--format=", "--name-only", "--no-renames", "--diff-filter=A"];
+    let names = run(inherited_git(&["log"]).args(options).args([commit, "--not", "--all"]))?;
+    Ok(names.split(['\0', '\n']).map(str::to_owned).collect())
+}
+
+/// Refuses a push that adds a file with passwords, because nobody could delete that attempt. Returns true if such a
+/// file is only in the history, which then must not be stored.
+fn require_no_new_password(
+    push: &Push<'_>,
+    files: &[LocalFile],
+    added: &BTreeSet<String>,
+    found: &v1::Assignment,
+    connection: &Connection,
+) -> Result<bool> {
+    let starters = found.attachments.iter().map(|file| &file.name);
+    let starters: BTreeSet<&String> =
+        starters.chain(connection.earlier_starters.iter().map(|(name, _)| name)).collect();
+    let is_new = |name: &String| added.contains(name) && !starters.contains(name);
+
+    let Some(file) = files.iter().find(|file| is_new(&file.name) && folder::holds_passwords(file)) else {
+        return Ok(added.iter().any(|name| is_new(name) && Junk::Password.matches(name)));
+    };
+    let name = text::clean(&file.name);
+    Err(Error::local_file(format!(
+        "this push adds {name}, which may hold passwords. List it in .gitignore, run `git rm --cached {name}` and \
+         `git commit --amend`, then push again. To send the rest at once: lectern-student submit {} .",
+        push.assignment
+    )))
+}
+
 /// Packs the commit's history. A history that can't be stored is left out, and never prevents the submission.
-fn pack_history(push: &Push<'_>, connection: &Connection) -> NewPush {
+fn pack_history(push: &Push<'_>, connection: &Connection, has_password: bool) -> NewPush {
     let (base_attempt, base) =
         connection.main.base.as_ref().map_or((0, None), |(attempt, commit)| (*attempt, Some(&**commit)));
-    let packed = pack::write(inherited_git(&[]), push.commit, base, Path::new(PACK_FILE), MAX_FILE_BYTES);
-    let pack =
-        packed.inspect_err(|reason| note_no_history(reason)).ok().map(|()| LocalFile::named(PACK_FILE, PACK_FILE));
+    let mut pack = None;
+    if has_password {
+        note_no_history("it has a file that may hold passwords");
+    } else if let Err(reason) = pack::write(inherited_git(&[]), push.commit, base, Path::new(PACK_FILE), MAX_FILE_BYTES)
+    {
+        note_no_history(&reason);
+    } else {
+        pack = Some(LocalFile::named(PACK_FILE, PACK_FILE));
+    }
     NewPush { commit: push.commit.into(), follows: connection.follows.clone(), pack, base_attempt, master: push.master }
 }
 

@@ -10,6 +10,7 @@ use std::sync::LazyLock;
 
 use fancy_regex::Regex;
 use lectern_bundle::project::Project;
+use lectern_file_kind::Junk;
 use rustix::fs::FileType;
 
 use crate::contracts::{Contract, autolab};
@@ -17,8 +18,6 @@ use crate::sandbox::safe_folder::Folder;
 
 /// The size of the largest script that is read.
 const MAX_SCRIPT_BYTES: u64 = 1 << 20;
-/// Folders that aren't scanned, because they contain third-party scripts.
-const SKIPPED_FOLDERS: [&str; 3] = [".git", "node_modules", "site-packages"];
 /// Words that can come before a command's name. They may be followed by options and numbers.
 const PREFIXES: [&str; 18] = [
     "if", "then", "elif", "else", "while", "until", "do", "!", "{", "time", "exec", "command", "env", "timeout",
@@ -193,12 +192,17 @@ impl Needs {
     }
 }
 
+/// Returns true for a folder that isn't scanned, because its scripts are a third party's.
+fn has_foreign_scripts(folder: &str) -> bool {
+    Junk::Cache.is_folder(folder) || Junk::Packages.is_folder(folder)
+}
+
 /// Collects the text of a folder's scripts, keyed by file name. Files that aren't scripts get an empty text.
 fn read_scripts(folder: &Folder, files: &mut BTreeMap<String, String>) -> io::Result<()> {
     for entry in folder.entries()? {
         let name = entry.name.to_string_lossy().into_owned();
         match entry.kind {
-            FileType::Directory if !SKIPPED_FOLDERS.contains(&&*name) => {
+            FileType::Directory if !has_foreign_scripts(&name) => {
                 read_scripts(&folder.open_folder(&entry.name)?, files)?;
             }
             FileType::RegularFile => {
@@ -215,7 +219,7 @@ fn read_archived_scripts(archive: File, files: &mut BTreeMap<String, String>) ->
     for entry in tar::Archive::new(archive).entries_with_seek()? {
         let entry = entry?;
         let path = entry.path()?.to_string_lossy().into_owned();
-        if entry.header().entry_type().is_file() && !path.split('/').any(|part| SKIPPED_FOLDERS.contains(&part)) {
+        if entry.header().entry_type().is_file() && !path.split('/').any(has_foreign_scripts) {
             add_file(files, file_name(&path).into(), entry);
         }
     }

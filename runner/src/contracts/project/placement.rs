@@ -6,7 +6,7 @@ use std::io::{self, Read as _};
 use std::path::Path;
 use std::time::{Duration, SystemTime};
 
-use lectern_bundle::project::{Project, inline_tests, names};
+use lectern_bundle::project::{Project, inline_tests};
 use lectern_bundle::protection::WITHHELD_FILES;
 use lectern_session::{Error, Result};
 use rustix::fs::FileType;
@@ -142,7 +142,8 @@ pub(super) fn has_compiled_files(bundle: &Bundle) -> bool {
 
 fn is_compiled(folder: &Folder, name: &str) -> bool {
     let mut start = Vec::new();
-    folder.open_file(name).and_then(|file| file.take(8).read_to_end(&mut start)).is_ok() && names::is_compiled(&start)
+    folder.open_file(name).and_then(|file| file.take(8).read_to_end(&mut start)).is_ok()
+        && lectern_file_kind::is_compiled(&start)
 }
 
 fn set_age(path: &Path, age: Duration) -> Result<()> {

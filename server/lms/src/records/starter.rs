@@ -87,6 +87,18 @@ fn is_fetched<'a>(
     Ok(false)
 }
 
+/// Returns true if the current starter files pass all tests, and nobody has said that they may. Files from before
+/// fetches were recorded stay released.
+pub(crate) fn is_held(assignment: &AssignmentRecord) -> bool {
+    let may_pass = assignment.settings.as_ref().is_some_and(|settings| settings.starter_passes);
+    assignment.starter_is_solved && !may_pass && assignment.starter_revision != 0
+}
+
+/// Returns true if the current starter files are held back from a student. Whoever has them already keeps them.
+pub(crate) fn is_held_from(store: &dyn Store, assignment: &AssignmentRecord, user_id: &UserId) -> StoreResult<bool> {
+    Ok(is_held(assignment) && !is_fetched(store, assignment, assignment.starter_revision, [user_id])?)
+}
+
 /// Returns true if a file is a current starter file, or belongs to a replaced version in the student's history.
 pub(crate) fn has_file(
     store: &dyn Store,
@@ -95,7 +107,7 @@ pub(crate) fn has_file(
     file_id: &str,
 ) -> StoreResult<bool> {
     if assignment.attachment_file_ids.iter().any(|id| id == file_id) {
-        return Ok(true);
+        return Ok(!is_held_from(store, assignment, user_id)?);
     }
 
     let team = team::member_ids(store, assignment.id(), user_id)?;
@@ -136,7 +148,8 @@ pub(crate) fn all_versions(store: &dyn Store, assignment: &AssignmentRecord) -> 
     Ok(versions)
 }
 
-/// Returns the replaced versions that a student or their teammates have fetched, and then the current one.
+/// Returns the replaced versions that a student or their teammates have fetched, and then the current one unless
+/// it is held back.
 pub(crate) fn versions_of(
     store: &dyn Store,
     assignment: &AssignmentRecord,
@@ -152,7 +165,9 @@ pub(crate) fn versions_of(
             versions.push(version);
         }
     }
-    versions.extend(latest);
+    if !is_held_from(store, assignment, user_id)? {
+        versions.extend(latest);
+    }
     Ok(versions)
 }
 

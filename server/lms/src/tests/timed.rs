@@ -4,7 +4,6 @@ use lectern_proto::v1::{self, AssignmentSettings, OverriddenDate, OverrideSettin
 use lectern_proto::{POINT, PUBLIC_TESTS, contract};
 
 use crate::fixture::{Class, HOUR_MS, RunResult, cs101, on};
-use crate::fixture_files::declare;
 use crate::requests::checks::fixture::{CheckFixture, graded, report_of, test};
 use crate::requests::coursework::files::open_file;
 
@@ -58,12 +57,9 @@ impl Hall {
 
     fn add_tests(&mut self) {
         let files: [(&str, &[u8]); 2] = [("tests.zip", b"all"), (PUBLIC_TESTS, b"some")];
-        let declared = files.iter().map(|(name, data)| declare(name, data)).collect();
-        let request = v1::BeginUploadRequest { files: declared, directory: true, ..cs101() };
-        let upload = self.class.send("ines", request).unwrap().upload.unwrap();
-        self.class.send_chunks("ines", &upload, &files);
+        let upload_id = self.class.upload_directory("ines", &files);
 
-        let settings = Some(v1::CheckerSettings { upload_id: upload.upload_id, ..graded() });
+        let settings = Some(v1::CheckerSettings { upload_id, ..graded() });
         self.class.send("ines", v1::SetCheckerRequest { settings, ..on(EXAM) }).unwrap();
     }
 

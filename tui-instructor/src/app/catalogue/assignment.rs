@@ -10,6 +10,7 @@ use super::{Entry, refuse, with, with_assignment};
 use crate::app::places::{PROCTORED, QUIZ};
 use crate::app::{Cx, Instructor};
 use crate::assignments::assignment::keys::{self as list, ASSIGNMENTS_SCOPE};
+use crate::assignments::assignment::student_files::StudentFiles;
 use crate::assignments::assignment::{self, batch};
 use crate::assignments::attendance::keys::ATTENDANCE_SCOPE;
 use crate::assignments::attendance::screen::AttendanceScreen;
@@ -117,6 +118,12 @@ pub const ENTRIES: &[Entry] = &[
         .words("student view, view as a student, preview an assignment, what students see, rehearse")
         .command("assignment show {}")
         .keys(&[REHEARSE]),
+    Entry::new("Show what students get", ANY, |it, cx| {
+        let hw = it.hw();
+        with(StudentFiles(hw.clone()), cx, move |listing, cx| cx.push(listing.screen(&hw)));
+    })
+    .words("which files can students read, withheld files, is the solution hidden, starter code is held back, leak")
+    .command("assignment files {}"),
     Entry::new("Try a quiz", Needs::assignment(QUIZ), rehearse)
         .words("preview a quiz, take a quiz as a student, rehearse")
         .command("quiz try {}")
@@ -236,7 +243,7 @@ pub const ENTRIES: &[Entry] = &[
         .words(
             "detect cheating, who copied, students copied code from each other, similar submissions, similarity \
              report, compare submissions, academic integrity, collusion, jplag, moss, turnitin, catch cheaters, \
-             plagiarised, plagiarized, duplicate submissions",
+             plagiarised, plagiarized, duplicate submissions, identical code",
         )
         .command("similar check {}")
         .covers(&["similar show", "similar case"])

@@ -27,7 +27,8 @@ pub enum AssignmentCommand {
         /// The new assignment's settings.
         #[command(flatten)]
         settings: SettingsArgs,
-        /// A folder of starter code. Its files are placed directly in each student's folder.
+        /// A folder of starter code. Its files are placed directly in each student's folder, except for solutions and
+        /// hidden tests. To hand out one of those, name it with --attach.
         #[arg(long, value_name = "DIR")]
         starter: Option<PathBuf>,
         /// A file or folder to attach; may be given several times. A folder keeps its name.
@@ -42,11 +43,11 @@ pub enum AssignmentCommand {
         /// The settings to change.
         #[command(flatten)]
         settings: SettingsArgs,
-        /// A folder of starter code. Its files replace all attachments, and are placed directly in each student's
-        /// folder.
+        /// A folder of starter code, or `none`. It replaces the current starter code, and the attached handouts stay.
         #[arg(long, value_name = "DIR")]
         starter: Option<PathBuf>,
-        /// A file or folder to attach; may be given several times. Replaces the current attachments.
+        /// A file or folder to attach; may be given several times. It replaces the one with the same name, and
+        /// `none` removes all handouts.
         #[arg(long = "attach")]
         attachments: Vec<PathBuf>,
         /// Delete all earlier attachments, for example if they contain the solution. Otherwise students who fetched
@@ -82,6 +83,11 @@ pub enum AssignmentCommand {
         /// Whether students can see the copies.
         #[arg(long, default_value_t = false, action = clap::ArgAction::Set)]
         published: bool,
+    },
+    /// List what students can read of an assignment, and what is withheld and why.
+    Files {
+        /// The assignment, such as `cs101/hw3`.
+        assignment: AssignmentRef,
     },
     /// Show an assignment's submissions per day and its most failed tests.
     Activity {

@@ -14,6 +14,7 @@ use super::{
     Assignments, Attachments, Create, Update, activity, course_zone, default_settings, delete, due_at_ms, reference,
     update,
 };
+use crate::autograding::trial;
 use crate::deadlines::extensions;
 use crate::messages::reminders;
 use crate::quizzes::quiz::{exam, set};
@@ -48,8 +49,11 @@ pub async fn run(command: AssignmentCommand, session: &Session) -> Result<()> {
             let request = v1::UpdateAssignmentRequest { forget_starters, ..request };
             let update = Update { request, attachments: Attachments { starter, files: attachments } };
 
-            let Some(changed) = update.send(consent, scale, session).await? else { return Ok(()) };
+            let Some(mut changed) = update.send(consent, scale, session).await? else { return Ok(()) };
             warn_about_changes(&hw, &current, &changed, session).await;
+            if changed.attachments != current.attachments {
+                changed.starter_held = trial::note_if_held(&hw, session).await;
+            }
             if let Some(quiz) = quiz {
                 save_quiz(&changed, quiz, reason.reason, session).await?;
             }
@@ -71,6 +75,7 @@ pub async fn run(command: AssignmentCommand, session: &Session) -> Result<()> {
             let value = json::list("assignments", created.iter().map(json::assignment).collect());
             session.show(value, || duplicate::describe(&created, published))
         }
+        AssignmentCommand::Files { assignment } => super::student_files::show(assignment, session).await,
         AssignmentCommand::Activity { assignment } => activity::show(&assignment, session).await,
         AssignmentCommand::Remind { assignment, section } => {
             reminders::command::run(&assignment, section.as_deref(), session).await
@@ -129,10 +134,7 @@ async fn save_quiz(assignment: &v1::Assignment, edit: QuizEdit, reason: String, 
 
 async fn warn_about_changes(hw: &AssignmentRef, before: &v1::Assignment, after: &v1::Assignment, session: &Session) {
     if let Some(names) = super::removed_files(before, after) {
-        session.note(&format!(
-            "warning: removed {names}, because new files replace all attachments. To keep them, give all files at \
-             once: assignment edit {hw} --starter DIR --attach FILE"
-        ));
+        session.note(&format!("Removed {names}."));
     }
     if due_at_ms(after) != due_at_ms(before) {
         extensions::warn_overtaken_extensions(hw, due_at_ms(before), due_at_ms(after), session).await;

@@ -5,7 +5,7 @@ use std::ops::Range;
 
 use jiff::Span;
 use jiff::tz::TimeZone;
-use lectern_client::{Code, Destination, LocalFile, Reason};
+use lectern_client::{Code, LocalFile, Reason};
 use lectern_course_folder::settings::dates;
 use lectern_course_folder::{MAX_SLUG_CHARS, MAX_TITLE_BYTES};
 use lectern_features::coursework::assignment;
@@ -17,8 +17,10 @@ use lectern_session::args::AssignmentRef;
 use lectern_session::{Change, Error, Query as _, Result, Session};
 use lectern_text as text;
 
+use super::attachments::Uploaded;
 use super::{Assignments, course_zone, create_with_settings};
 use crate::courses::course::is_only_assistant;
+use crate::gate::{self, File, Gate, Pass};
 
 /// The maximum number of copies: one for each week of a year.
 const MAX_COPIES: u32 = 52;
@@ -240,6 +242,8 @@ fn with_progress(mut error: Error, slug: &str, finished: usize) -> Error {
 struct Template {
     settings: v1::AssignmentSettings,
     attachments: Vec<LocalFile>,
+    notes: v1::AttachmentNotes,
+    pass: Pass,
     criteria: Vec<v1::Criterion>,
     quiz: Option<v1::QuizSettings>,
     checker: Option<v1::Checker>,
@@ -268,9 +272,37 @@ impl Template {
         let mut section_extensions: Vec<v1::Override> = session.list(request).await?;
         section_extensions.retain(|extension| !extension.section.is_empty());
         section_extensions.retain(|extension| recurring_settings(extension) != v1::OverrideSettings::default());
-        let attachments = download(&found.attachments, "attachment", scratch, session).await?;
-        let test_files = download(&stored_tests, "test", scratch, session).await?;
-        Ok(Self { settings, attachments, criteria, quiz: quiz_settings, checker, test_files, section_extensions })
+        let mut attachments = gate::download(&found.attachments, scratch, session).await?;
+        let test_files = gate::download(&stored_tests, scratch, session).await?;
+
+        // The original may have got its solution after it closed.
+        let tests = File::read_all(&test_files)?;
+        let to = gate::Destination { assignment: Some(&source.assignment), from_ms: None };
+        let mut review = Gate::default().review(&File::read_all(&attachments)?, to)?;
+        review.accept_harmless();
+        review.accept(|objection| objection.is_needed_stub(&settings.description, &tests));
+        let withheld = review.withhold(|_| true);
+        if !withheld.is_empty() {
+            session.note(&format!("Left out of the copy: {}.", gate::describe(&withheld)));
+        }
+        attachments.retain(|file| withheld.iter().all(|objection| objection.file != file.name));
+
+        let mut notes = found.attachment_notes.unwrap_or_default();
+        notes
+            .withheld
+            .extend(withheld.into_iter().map(|it| v1::WithheldFile { name: it.file, reason: it.finding.reason }));
+        let pass = review.pass(|_| String::new())?;
+        Ok(Self {
+            settings,
+            attachments,
+            notes,
+            pass,
+            criteria,
+            quiz: quiz_settings,
+            checker,
+            test_files,
+            section_extensions,
+        })
     }
 
     /// Refuses a TA before anything is created, because the server would refuse them halfway through a copy.
@@ -289,8 +321,8 @@ impl Template {
     }
 
     async fn create(&self, copy: &AssignmentRef, settings: v1::AssignmentSettings, session: &Session) -> Result<()> {
-        let upload_id = upload(copy, "attachments", &self.attachments, session).await?;
-        create_with_settings(copy, settings, upload_id, session).await?;
+        let id = gate::upload(&copy.course, &copy.assignment, &self.attachments, self.pass, session).await?;
+        create_with_settings(copy, settings, Uploaded { id, notes: self.notes.clone() }, session).await?;
         if !self.criteria.is_empty() {
             let AssignmentRef { course, assignment } = copy.clone();
             let criteria = self.criteria.clone();
@@ -300,7 +332,7 @@ impl Template {
             crate::quizzes::quiz::set_initial_questions(copy, settings, false, session).await?;
         }
         if let Some(checker) = &self.checker {
-            let upload_id = upload(copy, "tests", &self.test_files, session).await?;
+            let upload_id = gate::upload(&copy.course, &copy.assignment, &self.test_files, self.pass, session).await?;
             // Don't copy the approval of the tests' setup script, because only an administrator may give it.
             let settings = v1::CheckerSettings {
                 upload_id,
@@ -322,30 +354,6 @@ impl Template {
         }
         Ok(())
     }
-}
-
-/// Downloads files into `scratch`. Their local names start with `prefix`, so that several calls can share the folder.
-async fn download(files: &[v1::FileRef], prefix: &str, scratch: &Scratch, session: &Session) -> Result<Vec<LocalFile>> {
-    let mut local = Vec::new();
-    for file in files {
-        let path = scratch.path().join(format!("{prefix}-{}", local.len()));
-        lectern_client::save(session.client(), file, &Destination::at(&path)?, false, &|_| {}).await?;
-        if file.executable {
-            lectern_client::make_executable(&path)?;
-        }
-        local.push(LocalFile { path, name: file.name.clone() });
-    }
-    Ok(local)
-}
-
-/// Uploads files and returns the upload's id, or an empty string if there are no files.
-async fn upload(copy: &AssignmentRef, purpose: &str, files: &[LocalFile], session: &Session) -> Result<String> {
-    if files.is_empty() {
-        return Ok(String::new());
-    }
-    // Each copy needs an upload of its own, although the files are the same.
-    let upload = lectern_client::upload_files(session.client(), &copy.course, files, &|_| {});
-    session.once(format!("{purpose} of {copy}"), upload).await
 }
 
 #[cfg(test)]

@@ -4,7 +4,7 @@ use lectern_course_folder::settings::check_date_order;
 use lectern_proto::v1::{self, SubmissionType};
 use lectern_questions::parse_span;
 use lectern_tui_kit::render_context::RenderContext;
-use lectern_tui_kit::screen::{Confirm, Tone};
+use lectern_tui_kit::screen::Tone;
 use lectern_tui_kit::text;
 use lectern_tui_kit::widgets::form::{Field, Form, Kind};
 use ratatui::text::Line;
@@ -110,7 +110,8 @@ fn create_from(course: &str, defaults: v1::AssignmentSettings, model: &Model) ->
             } else {
                 &format!(" as a draft. Press {PUBLISH} when students should see it")
             };
-            cx.toast(Tone::Good, format!("Created {}{next}.", assignment.slug));
+            let withheld = withheld_note(&assignment).unwrap_or_default();
+            cx.toast(Tone::Good, format!("Created {}{next}.{withheld}", assignment.slug));
             open::builder_at_new_question(&reference(&assignment), cx);
         }))
     })
@@ -144,7 +145,6 @@ fn edit_fields(assignment: &v1::Assignment, main: &'static [&'static str], model
     let due_at_ms = before.due_at_ms;
     let is_quiz = is_quiz(&before);
     let current = assignment.clone();
-    let attached = assignment.attachments.clone();
     let title = format!("Settings of {}", assignment.slug);
 
     // The closing date moves with the due date, which must not happen out of sight.
@@ -163,11 +163,12 @@ fn edit_fields(assignment: &v1::Assignment, main: &'static [&'static str], model
         };
         let current = current.clone();
         Ok(Job::change(Update { request, attachments: attachments(form)? }, move |changed, cx| {
-            let saved = format!("Settings of {} saved.", current.slug);
-            match changed.and_then(|changed| super::removed_files(&current, &changed)) {
-                Some(names) => cx.toast(Tone::Plain, format!("{saved} Removed {names}.")),
-                None => cx.toast(Tone::Good, saved),
-            }
+            let changed = changed.unwrap_or_else(|| current.clone());
+            let removed = super::removed_files(&current, &changed).map(|names| format!(" Removed {names}."));
+            let withheld = withheld_note(&changed).filter(|_| changed.attachments != current.attachments);
+            let notes: String = removed.into_iter().chain(withheld).collect();
+            let tone = if notes.is_empty() { Tone::Good } else { Tone::Plain };
+            cx.toast(tone, format!("Settings of {} saved.{notes}", current.slug));
         }))
     })
     .file_fields(&["attachments", "starter"])
@@ -176,10 +177,7 @@ fn edit_fields(assignment: &v1::Assignment, main: &'static [&'static str], model
     })
     .zone(zone_of(&assignment.course_slug, model))
     .preview(move |form, width, ctx| student_view(form, is_quiz, width, ctx))
-    .confirm_if(move |form| {
-        let earlier = earlier_date(form, "due", due_at_ms).filter(|_| form.text("due").starts_with('+'));
-        earlier.or_else(|| replacing_files(form, &attached))
-    })
+    .confirm_if(move |form| earlier_date(form, "due", due_at_ms).filter(|_| form.text("due").starts_with('+')))
     .note("Students with an extension keep their own dates.")
 }
 
@@ -204,21 +202,12 @@ fn student_view(form: &Form, is_quiz: bool, width: u16, ctx: &RenderContext) -> 
     lines
 }
 
-/// Returns a question if the form has new files, which would replace the attached ones.
-fn replacing_files(form: &Form, attached: &[v1::FileRef]) -> Option<Confirm> {
-    const MAX_NAMES: usize = 5;
-
-    if attached.is_empty() || (form.paths("attachments").is_empty() && form.paths("starter").is_empty()) {
-        return None;
-    }
-    let names: Vec<String> = attached.iter().take(MAX_NAMES).map(|file| lectern_text::clean(&file.name)).collect();
-    let more =
-        if attached.len() > MAX_NAMES { format!(" and {} more", attached.len() - MAX_NAMES) } else { String::new() };
-    Some(Confirm {
-        question: "Replace all attachments?".into(),
-        consequence: format!("Students get only the new files, in place of {}{more}.", names.join(", ")),
-        yes: "replace".into(),
-    })
+/// Returns a sentence about the files that were withheld from students, with a space before it.
+fn withheld_note(assignment: &v1::Assignment) -> Option<String> {
+    let withheld = &assignment.attachment_notes.as_ref()?.withheld;
+    let first = withheld.first()?;
+    let more = if withheld.len() > 1 { format!(" and {} more", withheld.len() - 1) } else { String::new() };
+    Some(text::clean(&format!(" Withheld {} ({}){more}.", first.name, first.reason)))
 }
 
 /// Reads the settings. If a time limit lacks its closing date, the error is shown where that date is typed.
@@ -275,9 +264,13 @@ fn settings_fields(settings: &v1::AssignmentSettings, model: &Model, course: &st
         &["opens", "closes", "attempts", "sections", "teams"],
         |name, field| {
             let field = match name {
-                "points" | "points_for_submitting" | "check_off" | "time_limit" | "access_code" | "exam" => {
-                    field.shown_if(move |_| !is_quiz)
-                }
+                "points"
+                | "points_for_submitting"
+                | "starter_passes"
+                | "check_off"
+                | "time_limit"
+                | "access_code"
+                | "exam" => field.shown_if(move |_| !is_quiz),
                 "types" => types_field(settings).shown_if(move |_| !is_quiz),
                 "teams" => Field::picker(name, "Teams", Kind::TeamSets.of(course))
                     .value(&settings.team_set)
@@ -304,19 +297,13 @@ fn attachments(form: &Form) -> Result<Attachments, FieldError> {
     Ok(Attachments { starter, files: form.paths("attachments") })
 }
 
-/// Builds the attachments field. Any files entered replace the current attachments.
 fn files_field(attached: &[v1::FileRef]) -> Field {
-    let names: Vec<&str> = attached.iter().map(|file| &*file.name).collect();
-    let hint = if names.is_empty() {
-        "to attach, separated by spaces".into()
-    } else {
-        format!("replace {}; empty: keep them", names.join(", "))
-    };
+    let hint = if attached.is_empty() { "to attach, separated by spaces" } else { "to add or replace; others stay" };
     Field::paths("attachments", "Files").hint(hint)
 }
 
 fn starter_field() -> Field {
-    Field::paths("starter", "Starter folder").hint("students start with its files; they replace all attachments")
+    Field::paths("starter", "Starter folder").hint("students start with its files, except solutions and hidden tests")
 }
 
 /// Reads a form's fields `unlock`, `due` and `lock`, and checks that the dates are in that order.

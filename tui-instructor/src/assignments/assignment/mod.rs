@@ -2,12 +2,14 @@
 
 pub mod activity;
 pub mod args;
+pub mod attachments;
 pub mod batch;
 pub mod command;
 pub mod duplicate;
 pub mod form;
 pub mod keys;
 pub mod screen;
+pub mod student_files;
 #[cfg(test)]
 pub mod tests;
 mod writes;
@@ -20,7 +22,8 @@ use lectern_session::{Query, Result, Session};
 
 use crate::ui::records;
 pub use crate::ui::records::{Assignment, is_on_paper};
-pub use writes::{Attachments, Create, Excuse, Several, Update, create_with_settings, delete, update};
+pub use attachments::Attachments;
+pub use writes::{Create, Excuse, Several, Update, create_with_settings, delete, update};
 
 /// A course's assignments, in the order of their due dates.
 #[derive(Clone, Debug, PartialEq)]

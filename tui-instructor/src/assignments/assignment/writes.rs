@@ -1,66 +1,14 @@
 //! The changes to assignments, and those that forms make for several students or assignments at once.
 
-use std::path::PathBuf;
-
-use lectern_client::LocalFile;
-use lectern_features::coursework::{assignment, folder, transfer};
+use lectern_features::coursework::assignment;
 use lectern_proto::v1;
 use lectern_session::args::AssignmentRef;
 use lectern_session::{Change, Error, Result, Session};
 use lectern_tui_kit::remote::Failure;
 
-use crate::courses::materials::marked_solutions;
+use super::attachments::{Attachments, Uploaded};
 use crate::deadlines::extensions;
 use crate::rule_change::{self, ConsentArgs};
-
-/// The local files that become an assignment's attachments.
-#[derive(Clone, Debug, Default, PartialEq)]
-pub struct Attachments {
-    /// The folder of starter code.
-    pub starter: Option<PathBuf>,
-    /// Other files and folders.
-    pub files: Vec<PathBuf>,
-}
-
-impl Attachments {
-    /// Returns the upload's id, or `None` if there is nothing to upload. `existing` is the assignment's slug, unless it
-    /// is new.
-    async fn upload(&self, course: &str, existing: Option<&str>, session: &Session) -> Result<Option<String>> {
-        if *self == Self::default() {
-            return Ok(None);
-        }
-        let (mut files, left_out) = folder::collect_attachments(self.starter.as_deref(), &self.files)?;
-        for note in left_out {
-            session.note(&note);
-        }
-
-        let mut marked: Vec<LocalFile> =
-            files.iter().filter(|it| marked_solutions::is_marked(&it.path)).cloned().collect();
-        let mut attached = Vec::new();
-        if let Some(slug) = existing.filter(|_| !marked.is_empty()) {
-            attached = assignment::get(&AssignmentRef::new(course, slug), session).await?.attachments;
-        }
-        let withheld = self.withhold(&mut marked, &attached);
-        files.retain(|file| !withheld.contains(&file.name) || self.files.contains(&file.path));
-        if files.is_empty() {
-            return Err(Error::local_file(format!(
-                "every file has solution markers: {}. Give students the version that nbgrader or Otter makes for them",
-                withheld.join(", ")
-            )));
-        }
-
-        let published: Vec<String> = marked.into_iter().map(|file| file.name).collect();
-        marked_solutions::warn(&published, &withheld, session).await?;
-        transfer::upload_named(course, &files, session).await.map(Some)
-    }
-
-    /// Removes from `marked` the new files that came with a folder, and returns their names.
-    fn withhold(&self, marked: &mut Vec<LocalFile>, attached: &[v1::FileRef]) -> Vec<String> {
-        let is_wanted =
-            |file: &LocalFile| self.files.contains(&file.path) || attached.iter().any(|it| it.name == file.name);
-        marked.extract_if(.., |file| !is_wanted(file)).map(|file| file.name).collect()
-    }
-}
 
 /// Creates an assignment.
 #[derive(Clone, Debug, PartialEq)]
@@ -77,8 +25,8 @@ impl Change for Create {
     type Output = v1::Assignment;
 
     async fn apply(self, session: &Session) -> Result<v1::Assignment> {
-        let upload_id = self.attachments.upload(&self.hw.course, None, session).await?.unwrap_or_default();
-        create_with_settings(&self.hw, self.settings, upload_id, session).await
+        let uploaded = Box::pin(self.attachments.upload(&self.hw, self.settings.unlock_at_ms, None, session)).await?;
+        create_with_settings(&self.hw, self.settings, uploaded.unwrap_or_default(), session).await
     }
 }
 
@@ -86,14 +34,15 @@ impl Change for Create {
 pub async fn create_with_settings(
     assignment: &AssignmentRef,
     settings: v1::AssignmentSettings,
-    attachments_upload_id: String,
+    attachments: Uploaded,
     session: &Session,
 ) -> Result<v1::Assignment> {
     let request = v1::CreateAssignmentRequest {
         course: assignment.course.clone(),
         slug: assignment.assignment.clone(),
         settings: Some(settings),
-        attachments_upload_id,
+        attachments_upload_id: attachments.id,
+        attachment_notes: Some(attachments.notes).filter(|notes| *notes != v1::AttachmentNotes::default()),
     };
     Ok(session.call(request).await?.assignment.unwrap_or_default())
 }
@@ -116,7 +65,7 @@ pub fn update(
     }
 }
 
-/// Saves an assignment's settings, and replaces its attachments if there are new ones.
+/// Saves an assignment's settings, and replaces the attachments that it names.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Update {
     /// The request, without an upload.
@@ -133,9 +82,13 @@ impl Update {
         scale: bool,
         session: &Session,
     ) -> Result<Option<v1::Assignment>> {
-        if !consent.dry_run {
-            let slug = Some(self.request.assignment.as_str());
-            self.request.attachments_upload_id = self.attachments.upload(&self.request.course, slug, session).await?;
+        if !consent.dry_run && self.attachments != Attachments::default() {
+            let hw = AssignmentRef::new(&self.request.course, &self.request.assignment);
+            let current = session.once("attachments", assignment::get(&hw, session)).await?;
+            let opens_at_ms = self.request.settings.as_ref().and_then(|settings| settings.unlock_at_ms);
+            let uploaded = Box::pin(self.attachments.upload(&hw, opens_at_ms, Some(&current), session)).await?;
+            (self.request.attachments_upload_id, self.request.attachment_notes) =
+                uploaded.map(|it| (it.id, it.notes)).unzip();
         }
         let responses = rule_change::apply_all(vec![self.request], consent, scale, session).await?;
         Ok(responses.map(|mut all| all.pop().and_then(|it| it.assignment).unwrap_or_default()))
@@ -198,24 +151,5 @@ impl Change for Excuse {
     async fn apply(self, session: &Session) -> Result<()> {
         let users: Vec<&str> = self.users.iter().map(String::as_str).collect();
         Box::pin(extensions::excuse(&self.hw, &users, &self.reason, session)).await
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn withholds_only_new_marked_files_of_a_folder() {
-        let attachments = Attachments { starter: Some("starter".into()), files: vec!["named.py".into()] };
-        let mut marked = vec![
-            LocalFile::named("starter/new.py", "new.py"),
-            LocalFile::named("starter/old.py", "old.py"),
-            LocalFile::named("named.py", "named.py"),
-        ];
-        let attached = [v1::FileRef { name: "old.py".into(), ..Default::default() }];
-
-        assert_eq!(attachments.withhold(&mut marked, &attached), ["new.py"]);
-        assert_eq!(marked.len(), 2);
     }
 }

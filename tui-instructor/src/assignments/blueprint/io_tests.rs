@@ -156,7 +156,7 @@ impl WriteTests {
         let bundle = pack(tests.iter(), &scratch.path().join("all"))?;
         let public = tests.iter().filter(|test| test.is_public);
         let public = public.clone().next().map(|_| pack(public, &scratch.path().join("public"))).transpose()?;
-        autograding::upload(&mut request, &bundle, public.as_ref(), None, session).await?;
+        autograding::upload_new(&mut request, &bundle, public.as_ref(), None, &v1::Checker::default(), session).await?;
         Ok(request)
     }
 }
@@ -165,7 +165,7 @@ impl Change for WriteTests {
     type Output = v1::SetCheckerResponse;
 
     async fn apply(self, session: &Session) -> Result<Self::Output> {
-        let request = session.once("upload the tests", self.upload(session)).await?;
+        let request = session.once("upload the tests", Box::pin(self.upload(session))).await?;
         session.call(request).await
     }
 }

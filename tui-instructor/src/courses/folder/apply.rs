@@ -20,7 +20,7 @@ use super::git::{AppliedCommit, Checkout, Missing};
 use super::live::{self, Live};
 use super::report::{self, Direction, Reporter};
 use super::steps::{Options, Step};
-use super::{create, invalid, sources};
+use super::{create, invalid, screening, sources};
 use crate::courses::folder::args::{ApplyCourseArgs, FolderArgs, PlanCourseArgs};
 use crate::rule_change::{self, Impact};
 
@@ -33,12 +33,14 @@ const ALL: &str = "all";
 pub async fn check(dir: &Path, session: &Session) -> Result<()> {
     let mut directory = Directory::open(dir)?;
     directory.require_acceptable(dir, |_| true)?;
-    let drafts = directory.folder.draft_warnings(&Course::default());
-    directory.folder.warnings.extend(drafts);
+    let hidden = directory.folder.hidden_notes(&Course::default());
+    directory.folder.warnings.extend(hidden.into_iter().chain(directory.folder.comments_note.take()));
 
     let course = &directory.folder.course;
     let slugs: BTreeSet<String> = course.checkers.iter().map(|checker| checker.assignment.clone()).collect();
-    engine::check_tests(course, &slugs, &mut directory.files()?, session).await?;
+    let mut files = directory.files()?;
+    engine::check_tests(course, &slugs, &mut files, session).await?;
+    Box::pin(screening::clear(course, &Live::empty(course)?, &mut files, session)).await?;
     directory.warn(session);
     let (slug, contents) = (&course.about.slug, report::contents(&Parts::of(course).map_err(invalid)?));
     session.show(json!({"course": slug, "holds": contents, "warnings": directory.folder.warnings}), || {
@@ -50,6 +52,7 @@ pub async fn check(dir: &Path, session: &Session) -> Result<()> {
 /// Runs `course plan`, which shows what `course apply` would change.
 pub async fn plan(args: &PlanCourseArgs, session: &Session) -> Result<()> {
     let mut directory = Directory::open_for(&args.folder.dir, args.folder.course.as_deref(), session).await?;
+    directory.folder.warnings.extend(directory.folder.comments_note.take());
     directory.warn(session);
     let mut files = directory.files()?;
     let review = Box::pin(Review::new(args, &mut directory, &mut files, session)).await?;
@@ -274,7 +277,7 @@ struct Review {
     impact: Option<Impact>,
     /// The effect on grades if the user added `--lower`. Only set if some grades are kept from falling without it.
     lowered: Option<Impact>,
-    /// The warnings about drafts and solutions.
+    /// Names the drafts and solutions that are hidden.
     warnings: Vec<String>,
     /// The folder's sources, by their assignments' keys.
     sources: BTreeMap<String, AssignmentSource>,
@@ -297,7 +300,7 @@ impl Review {
             Box::pin(Live::read(&slug, &wanted.course, true, session)).await?
         };
         directory.follow(&live);
-        let warnings = directory.release_warnings(&live.course);
+        let warnings = directory.folder.hidden_notes(&live.course);
         let pulled = Pulled::new(&args.folder.dir, &live.course_id, session);
         let wanted = Wanted { pulled: pulled.read()?, ..directory.wanted(Some(&slug)) };
         let base = live.base.clone().unwrap_or_default();
@@ -308,6 +311,9 @@ impl Review {
             None => BTreeSet::new(),
         };
         check_overwrite(&comparison, &args.folder)?;
+        if !args.folder.delete {
+            comparison.hide_removed_materials()?;
+        }
 
         let sorted = sort(&comparison.differences, &args.folder);
         let options = Options { lower: args.lower, scale: args.scale, reason: "applied from the course's folder" };
@@ -315,7 +321,7 @@ impl Review {
         // produce misleading errors, which would disappear once the conflicts are resolved.
         let chosen = if sorted.conflicts.is_empty() { sorted.changes } else { Vec::new() };
         directory.require_acceptable(&args.folder.dir, |part| is_new || chosen.iter().any(|it| it.part == *part))?;
-        let plan = comparison.plan(&wanted, &chosen, options)?;
+        let plan = comparison.plan(&wanted, &chosen, options, files, session).await?;
         engine::check_tests(&wanted.course, &plan.uploaded_tests(), files, session).await?;
 
         let writes: Vec<Request> = plan.steps.iter().filter_map(Step::to_rule_change).collect();

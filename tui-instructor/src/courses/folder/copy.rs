@@ -18,7 +18,7 @@ use super::engine::Wanted;
 use super::files::Files;
 use super::first_day::FirstDay;
 use super::live::Live;
-use super::{Listener, invalid};
+use super::{Listener, invalid, screening};
 use crate::ui::dates;
 use crate::ui::import::Preview;
 
@@ -86,26 +86,28 @@ pub async fn run(args: &CopyCourseArgs, session: &Session) -> Result<()> {
 
 /// Works out the new due dates, and which parts of the course a copy would create. Changes nothing.
 async fn dry_run(options: &CopyOptions, session: &Session) -> Result<(Summary, Outcome)> {
-    let (source, wanted, summary) = prepare(options, session).await?;
+    let (source, wanted, _, summary) = prepare(options, session).await?;
     let (seed, quiet) = (seed(&source, options), Listener { note: &|_| {}, progress: &|_| {} });
     let made = create::preview(&create_options(options, &seed, quiet), &wanted, session).await?;
     Ok((summary, made))
 }
 
-/// Reads the original course. Returns the original, the planned copy, and how they differ.
-async fn prepare(options: &CopyOptions, session: &Session) -> Result<(Live, Wanted, Summary)> {
+/// Reads the original course. Returns the original, the planned copy, its files, and how the two differ.
+async fn prepare(options: &CopyOptions, session: &Session) -> Result<(Live, Wanted, Files, Summary)> {
     let source = Box::pin(Live::read(&options.from, &Course::default(), true, session)).await?;
     // Build the copy from `parts`, which omits the quizzes' access codes. The copy needs new codes, because last term's
     // students know the old ones.
     let (mut course, zone) = apply_options(options, source.parts.to_course().map_err(invalid)?)?;
     normalize(&mut course);
-    let first_day = FirstDay::prepare(&mut course, &source);
+    let mut files = Files::new(source.places.clone())?;
+    let withheld = Box::pin(screening::withhold(&mut course, &source, &mut files, session)).await?;
+    let first_day = FirstDay::prepare(&mut course, &source, withheld);
     let summary =
         Summary { due: due_dates(&source.course, &course), zone, first_day, lost_regrades: lost_regrades(&source) };
     let mut original = source.course.clone();
     original.about.slug.clone_from(&options.to);
     let original = Some(Parts::of(&original).map_err(invalid)?);
-    Ok((source, Wanted { course, original, ..Wanted::default() }, summary))
+    Ok((source, Wanted { course, original, ..Wanted::default() }, files, summary))
 }
 
 /// What a copy would hold: a row for each due date, and rows about the first day.
@@ -153,8 +155,8 @@ async fn copy_with_listener(
     listener: Listener<'_>,
     session: &Session,
 ) -> Result<(Summary, Outcome)> {
-    let (source, wanted, summary) = prepare(options, session).await?;
-    let (seed, mut files) = (seed(&source, options), Files::new(source.places.clone())?);
+    let (source, wanted, mut files, summary) = prepare(options, session).await?;
+    let seed = seed(&source, options);
     let how = create_options(options, &seed, listener);
     let before = create::course(&how, &wanted.course, session).await?;
     let made = Box::pin(create::contents(&how, before, &wanted, &mut files, session)).await?;

@@ -136,7 +136,7 @@ pub async fn contents(
     session: &Session,
 ) -> Result<Outcome> {
     let comparison = compare(wanted, read(options, before, wanted, session).await?)?;
-    let plan = comparison.plan(wanted, &split(before, &comparison).0, Options::default())?;
+    let plan = comparison.plan(wanted, &split(before, &comparison).0, Options::default(), files, session).await?;
     Box::pin(comparison.run(wanted, &plan, files, options.listener, session)).await?;
     Ok(outcome(before, &comparison))
 }

@@ -5,8 +5,8 @@ use std::io;
 use std::path::{Component, Path, PathBuf};
 
 use lectern_client::{private_file, read_regular, walk_directory};
+use lectern_course_folder::PartId;
 use lectern_course_folder::folder::{self, COURSE_FILE, Folder, Source, Today};
-use lectern_course_folder::{Course, PartId};
 use lectern_files::line_ends::{converted_files, to_lf};
 use lectern_platform::System;
 use lectern_platform::fs::{canonicalize, is_executable};
@@ -198,13 +198,6 @@ impl Directory {
         warn(&self.folder.warnings, session);
     }
 
-    /// Returns the warnings about drafts and solutions, given the course that the server has.
-    pub fn release_warnings(&self, live: &Course) -> Vec<String> {
-        let mut warnings = self.folder.draft_warnings(live);
-        warnings.extend(self.folder.solution_warning(live));
-        warnings
-    }
-
     /// Returns true if this file was found when the folder was read. Files that git ignores don't count.
     pub fn has(&self, name: &str) -> bool {
         self.paths.by_name.contains_key(name)
@@ -222,6 +215,8 @@ impl Directory {
 
         let mut files = Files::new(places)?;
         files.sources.clone_from(self.folder.sources());
+        files.named.clone_from(&self.folder.named);
+        files.named_tasks.clone_from(&self.folder.named_tasks);
         Ok(files)
     }
 

@@ -7,8 +7,8 @@
 use std::collections::BTreeSet;
 
 use lectern_client::Reason;
-use lectern_course_folder::merge::{self, Difference, History};
-use lectern_course_folder::{Base, Course, Fault, Kind, PartId, Parts, normalize};
+use lectern_course_folder::merge::{self, Detail, Difference, History, Side};
+use lectern_course_folder::{Base, Course, Fault, Kind, NEVER, PartId, Parts, normalize};
 use lectern_files::scratch::Scratch;
 use lectern_session::{Error, Result, Session};
 
@@ -16,7 +16,11 @@ use super::files::Files;
 use super::live::{Live, save_base};
 use super::sources::{self, SourceTests};
 use super::steps::{self, Options, Step};
-use super::{Listener, invalid, send};
+use super::{Listener, invalid, screening, send};
+use crate::gate::Pass;
+
+/// The field with a material's release date.
+const RELEASE: &str = "release_at";
 
 /// The desired state of a course, read from a folder, an archive or another course.
 #[derive(Clone, Default)]
@@ -49,6 +53,8 @@ pub struct Comparison {
 pub struct Plan {
     target: Parts,
     pub steps: Vec<Step>,
+    /// Shows that students may get what the steps upload.
+    pass: Pass,
 }
 
 impl Comparison {
@@ -91,8 +97,39 @@ impl Comparison {
         Ok((course, parts))
     }
 
-    /// Works out the calls that apply the `chosen` differences to the live course.
-    pub fn plan(&self, wanted: &Wanted, chosen: &[&Difference], options: Options) -> Result<Plan> {
+    /// Adds the differences that hide the materials which the folder no longer has. If such a file comes back, so does
+    /// its date.
+    pub fn hide_removed_materials(&mut self) -> Result<()> {
+        let never = jiff::Timestamp::from_millisecond(NEVER).map_err(|error| Error::internal(error.to_string()))?;
+        let never = serde_json::Value::from(never.to_string());
+
+        let live = self.live.parts.by_id();
+        let mut hidden = Vec::new();
+        for Difference { part, detail, side } in &self.differences {
+            let is_removed = part.kind == Kind::Material && *detail == Detail::OnlyOnServer && *side != Side::Server;
+            let Some(stored) = live.get(part).filter(|_| is_removed) else { continue };
+            let server = stored.get(RELEASE).clone();
+            if server != never {
+                self.base.set_value(part, RELEASE, &never);
+                let detail = Detail::Field { name: RELEASE.into(), folder: never.clone(), server };
+                hidden.push(Difference { part: part.clone(), detail, side: Side::Folder });
+            }
+        }
+        self.differences.extend(hidden);
+        self.differences.sort_by_key(|difference| difference.part.kind);
+        Ok(())
+    }
+
+    /// Works out the calls that apply the `chosen` differences to the live course. Fails if they would give students a
+    /// file that they must not get.
+    pub async fn plan(
+        &self,
+        wanted: &Wanted,
+        chosen: &[&Difference],
+        options: Options,
+        files: &mut Files,
+        session: &Session,
+    ) -> Result<Plan> {
         let (mut course, target) = self.merge(chosen)?;
         // Merging drops the quizzes' access codes, so copy them back from `wanted`. Only course archives in format
         // version 1 contain such codes.
@@ -106,7 +143,9 @@ impl Comparison {
                 code.clone_from(given);
             }
         }
-        Ok(Plan { steps: steps::plan(&course, &target, &self.live, options)?, target })
+        let steps = steps::plan(&course, &target, &self.live, options)?;
+        let pass = Box::pin(screening::clear(&course, &self.live, files, session)).await?;
+        Ok(Plan { target, steps, pass })
     }
 
     /// Sends the plan's API calls to the server. Also updates the course's merge base, if one was read from the server.
@@ -118,15 +157,14 @@ impl Comparison {
         listener: Listener<'_>,
         session: &Session,
     ) -> Result<()> {
-        files.add(&self.live.places);
         Box::pin(sources::record(&plan.steps, files, false, session)).await?;
         let Some(stored) = &self.live.base else {
-            return send::run(&plan.steps, &self.live, files, listener, session).await;
+            return send::run(&plan.steps, plan.pass, &self.live, files, listener, session).await;
         };
         let (slug, mut begun) = (&wanted.course.about.slug, self.base.clone());
         begun.begin(&plan.target, &self.live.parts);
         save_base(slug, &begun, stored, session).await?;
-        let result = send::run(&plan.steps, &self.live, files, listener, session).await;
+        let result = send::run(&plan.steps, plan.pass, &self.live, files, listener, session).await;
         if result.as_ref().is_err_and(Error::is_transient) {
             return result;
         }

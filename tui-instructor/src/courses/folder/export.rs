@@ -67,6 +67,7 @@ fn create_private(path: &Path) -> Result<File> {
 
 async fn write(args: &ExportCourseArgs, found: &Live, path: &Path, session: &Session) -> Result<()> {
     let mut archive = Writer::new(BufWriter::new(create_private(path)?), &found.course).map_err(invalid)?;
+    archive.set_released_by_hand(&found.released_by_hand);
     if !args.folder_only {
         archive.json_files(&found.course).map_err(invalid)?;
     }

@@ -1,6 +1,6 @@
 //! Fetches the contents of a course's files from a folder, an archive or the server.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fs::{self, File};
 use std::io::BufReader;
 use std::path::{Path, PathBuf};
@@ -44,6 +44,10 @@ pub struct Files {
     pub sources: BTreeMap<String, AssignmentSource>,
     /// The sources' tests that are ready for uploading, by their assignments' keys.
     pub recorded: BTreeMap<String, SourceTests>,
+    /// The digests of the files that the gate needn't look at, because the instructor has named them or it has already.
+    pub named: BTreeSet<String>,
+    /// The paths of the READMEs that the instructor has named.
+    pub named_tasks: BTreeSet<String>,
     scratch: Scratch,
 }
 
@@ -54,6 +58,8 @@ impl Files {
             archive: None,
             sources: BTreeMap::new(),
             recorded: BTreeMap::new(),
+            named: BTreeSet::new(),
+            named_tasks: BTreeSet::new(),
             scratch: Scratch::new()?,
         })
     }
@@ -127,7 +133,7 @@ impl Files {
         // The temporary path would mean nothing to the user.
         let shown = path.display().to_string();
         // Only the directory's own plan can ask for newer rules.
-        let choices = Choices { earlier_edition: Some(Edition::V0_6), ..Choices::default() };
+        let choices = Choices { earlier_edition: Some(Edition::V0_6), is_exact: true, ..Choices::default() };
         let bundle = bundles::open(path, &choices);
         let bundle = bundle.map_err(|error| Error::local_file(error.to_string().replace(&shown, "the directory")))?;
 

@@ -6,6 +6,7 @@ use lectern_course_folder::{Course, Kind, NEVER, PartId};
 use serde_json::{Value, json};
 
 use super::live::Live;
+use crate::gate::Objection;
 
 /// The modules, materials and assignments of a copy that have no date to shift.
 #[derive(Default)]
@@ -14,12 +15,14 @@ pub struct FirstDay {
     hidden: Vec<PartId>,
     /// Those that students can read as soon as the copy is published.
     visible: Vec<PartId>,
+    /// The solutions that are hidden or left out, each with its material's or assignment's key.
+    withheld: Vec<(String, Objection)>,
 }
 
 impl FirstDay {
     /// Hides the parts of `copy` that were released by hand in `source`, and lists what stays visible.
-    pub fn prepare(copy: &mut Course, source: &Live) -> Self {
-        let mut day = Self::default();
+    pub fn prepare(copy: &mut Course, source: &Live, withheld: Vec<(String, Objection)>) -> Self {
+        let mut day = Self { withheld, ..Self::default() };
         let modules = copy.modules.iter_mut().map(|it| (PartId::new(Kind::Module, &it.key), &mut it.release_at));
         let materials = copy.materials.iter_mut().map(|it| (PartId::new(Kind::Material, &it.slug), &mut it.release_at));
         for (part, release_at) in modules.chain(materials).filter(|(part, _)| source.released_by_hand.contains(part)) {
@@ -47,13 +50,16 @@ impl FirstDay {
                 "assignments": keys(parts, Kind::Assignment),
             })
         };
-        json!({"hidden": list(&self.hidden), "visible": list(&self.visible)})
+        json!({"hidden": list(&self.hidden), "visible": list(&self.visible), "withheld": withheld_json(&self.withheld)})
     }
 
     /// Returns each part's key with its state, for the preview screen.
     pub fn rows(&self) -> impl Iterator<Item = (String, String)> {
         let hidden = self.hidden.iter().map(|it| (it.key.clone(), "hidden again; it was released by hand".to_owned()));
-        hidden.chain(self.visible.iter().map(|it| (it.key.clone(), "visible from the first day".to_owned())))
+        let withheld = self.withheld.iter().map(|(key, it)| (key.clone(), format!("withheld: {}", describe_one(it))));
+        hidden
+            .chain(withheld)
+            .chain(self.visible.iter().map(|it| (it.key.clone(), "visible from the first day".to_owned())))
     }
 
     /// Returns a paragraph for each list that isn't empty. `course` is the copy's slug.
@@ -62,6 +68,7 @@ impl FirstDay {
         if !self.hidden.is_empty() {
             paragraphs.push(format!("Released by hand last time, so hidden again:\n{}", lines(&self.hidden)));
         }
+        paragraphs.extend(describe_withheld(&self.withheld));
         if !self.visible.is_empty() {
             paragraphs.push(format!(
                 "Visible from the first day:\n{}\nTo hide a material: material update {course}/NAME --release never",
@@ -70,6 +77,22 @@ impl FirstDay {
         }
         paragraphs
     }
+}
+
+fn describe_one(objection: &Objection) -> String {
+    crate::gate::describe(std::slice::from_ref(objection))
+}
+
+/// Returns a paragraph about the solutions that a new course keeps from its students, if there are any.
+pub fn describe_withheld(withheld: &[(String, Objection)]) -> Option<String> {
+    let lines: Vec<String> = withheld.iter().map(|(key, it)| format!("  {key}: {}", describe_one(it))).collect();
+    (!lines.is_empty())
+        .then(|| format!("Withheld, so that no solution is there on the first day:\n{}", lines.join("\n")))
+}
+
+/// Returns the lines of [`describe_withheld`] as JSON.
+pub fn withheld_json(withheld: &[(String, Objection)]) -> Value {
+    withheld.iter().map(|(key, it)| json!({"key": key, "name": it.finding.path, "reason": it.finding.reason})).collect()
 }
 
 fn keys(parts: &[PartId], kind: Kind) -> Vec<&str> {

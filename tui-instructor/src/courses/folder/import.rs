@@ -4,7 +4,7 @@
 use std::fs::File;
 use std::io::BufReader;
 
-use lectern_course_folder::{Archive, Parts};
+use lectern_course_folder::{Archive, Kind, NEVER, PartId, Parts};
 use lectern_session::{Error, Result, Session};
 use serde_json::json;
 
@@ -12,7 +12,9 @@ use super::args::ImportCourseArgs;
 use super::create::{self, CreateOptions, IfExisting};
 use super::engine::Wanted;
 use super::files::Files;
-use super::{invalid, report};
+use super::first_day::{describe_withheld, withheld_json};
+use super::live::Live;
+use super::{invalid, report, screening};
 
 pub async fn run(args: &ImportCourseArgs, session: &Session) -> Result<()> {
     let file = File::open(&args.file).map_err(|error| Error::io(&args.file, error))?;
@@ -38,8 +40,19 @@ pub async fn run(args: &ImportCourseArgs, session: &Session) -> Result<()> {
     if let Some(slug) = &args.slug {
         course.about.slug.clone_from(slug);
     }
-    let (seed, wanted) = (archive.digest(), Wanted { course, ..Wanted::default() });
+
+    let modules = course.modules.iter_mut().map(|it| (PartId::new(Kind::Module, &it.key), &mut it.release_at));
+    let materials = course.materials.iter_mut().map(|it| (PartId::new(Kind::Material, &it.slug), &mut it.release_at));
+    let mut hidden = Vec::new();
+    for (part, release_at) in modules.chain(materials).filter(|(part, _)| archive.was_released_by_hand(part)) {
+        *release_at = Some(NEVER);
+        hidden.push(part.key);
+    }
+
+    let seed = archive.digest();
     let mut files = Files::of_archive(archive)?;
+    let withheld = Box::pin(screening::withhold(&mut course, &Live::default(), &mut files, session)).await?;
+    let wanted = Wanted { course, ..Wanted::default() };
     let outcome = super::with_listener(session, async |listener| {
         let existing = if args.add { IfExisting::Add } else { IfExisting::Refuse };
         let options = CreateOptions { instructor: args.instructor.as_str(), existing, seed: &seed, listener };
@@ -48,14 +61,20 @@ pub async fn run(args: &ImportCourseArgs, session: &Session) -> Result<()> {
     })
     .await?;
     let slug = &wanted.course.about.slug;
-    let value =
-        json!({"course": slug, "made": outcome.made, "left_out": records, "differences": outcome.differences_json});
+    let value = json!({
+        "course": slug, "made": outcome.made, "left_out": records, "differences": outcome.differences_json,
+        "hidden": hidden, "withheld": withheld_json(&withheld),
+    });
     session.show(value, || {
         let made = if outcome.made.is_empty() {
             "nothing to import".into()
         } else {
             format!("created {}", outcome.made.join(", "))
         };
-        format!("{slug}: {made}. To show it to students: course publish {slug}{left_out}{}", outcome.differences_text())
+        let end = format!("{slug}: {made}. To show it to students: course publish {slug}{left_out}");
+        let hidden =
+            (!hidden.is_empty()).then(|| format!("Released by hand last time, so hidden again: {}", hidden.join(", ")));
+        let paragraphs: Vec<String> = hidden.into_iter().chain(describe_withheld(&withheld)).chain([end]).collect();
+        paragraphs.join("\n\n") + &outcome.differences_text()
     })
 }

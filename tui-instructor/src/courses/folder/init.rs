@@ -103,7 +103,9 @@ fn propose(listing: &Listing, folder: &Folder) -> Vec<Proposal> {
 
     // A public repository keeps its solutions out of git.
     let mut ignored_solutions = Vec::new();
-    for directory in listing.ignored.iter().filter(|name| name.ends_with('/') && folder::names_solution(name)) {
+    for directory in
+        listing.ignored.iter().filter(|name| name.ends_with('/') && lectern_file_kind::names_solution(name))
+    {
         let files = walk_directory(&listing.root.join(directory)).unwrap_or_default().files;
         ignored_solutions.extend(files.into_iter().map(|file| format!("{directory}{}", file.name)));
     }

@@ -11,9 +11,9 @@ use serde_json::json;
 
 use super::create::{self, CreateOptions, IfExisting};
 use super::directory::{Directory, warn};
-use super::engine;
 use super::journal::{ExistingCourse, Journal};
 use super::live::{self, Live};
+use super::{engine, screening};
 use crate::people::roster::registrar;
 use crate::ui::import_rows;
 
@@ -35,12 +35,16 @@ pub async fn run(dir: &Path, session: &Session) -> Result<()> {
         }
     }
     directory.warn(session);
-    warn(&directory.release_warnings(&on_server), session);
+    warn(&directory.folder.hidden_notes(&on_server), session);
     let (wanted, people, mut files) = (directory.wanted(None), &directory.folder.people, directory.files()?);
     let slug = wanted.course.about.slug.clone();
     let with_tests: BTreeSet<String> =
         wanted.course.checkers.iter().map(|checker| checker.assignment.clone()).collect();
     engine::check_tests(&wanted.course, &with_tests, &mut files, session).await?;
+    if on_server == Course::default() {
+        // Otherwise a refusal would leave an empty course behind.
+        Box::pin(screening::clear(&wanted.course, &Live::empty(&wanted.course)?, &mut files, session)).await?;
+    }
     let table = |name: &String| {
         if !Path::new(name).components().all(|part| matches!(part, Component::Normal(_))) {
             return Err(Error::local_file(format!("{name} is outside the course's folder")));

@@ -33,6 +33,7 @@ mod old_keys;
 mod order;
 mod pull;
 mod report;
+mod screening;
 mod send;
 mod sources;
 mod steps;

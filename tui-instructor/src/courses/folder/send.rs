@@ -6,7 +6,7 @@ use std::path::Path;
 use std::sync::atomic::{AtomicUsize, Ordering};
 
 use futures_util::future::join_all;
-use lectern_client::{Code, LocalFile, Reason, upload_declared};
+use lectern_client::{Code, LocalFile, Reason};
 use lectern_course_folder::{Kind, StoredFile};
 use lectern_files::scratch::Scratch;
 use lectern_proto::{PUBLIC_TESTS, v1};
@@ -21,7 +21,8 @@ use super::old_keys::OldKeys;
 use super::order::{self, Waits};
 use super::steps::{Step, Write};
 use super::test_notes::TestNotes;
-use crate::autograding::{self, bundles};
+use crate::autograding::{self, bundles, trial};
+use crate::gate::{self, Pass};
 
 const NEEDS_APPROVAL: &str = "Nothing is tested until an administrator reads the tests with `test review \
                               COURSE/ASSIGNMENT`, and approves them with `test approve`.";
@@ -31,6 +32,7 @@ const NEEDS_APPROVAL: &str = "Nothing is tested until an administrator reads the
 /// Independent steps run side by side only in an empty course that students can't see yet.
 pub async fn run(
     steps: &[Step],
+    pass: Pass,
     live: &Live,
     files: &mut Files,
     listener: Listener<'_>,
@@ -44,6 +46,8 @@ pub async fn run(
     }
     let sender = Sender {
         course: live.course.about.slug.clone(),
+        is_published: live.is_published,
+        pass,
         module_ids: Mutex::new(module_ids),
         files: Mutex::new(files),
         old_keys: Mutex::default(),
@@ -61,6 +65,11 @@ pub async fn run(
     }
     let results = join_all(running).await;
 
+    for step in
+        steps.iter().filter(|step| starts_trial(step) && !sender.is_published && results.iter().all(Result::is_ok))
+    {
+        Box::pin(trial::note_if_held(&AssignmentRef::new(&sender.course, &step.part.key), session)).await;
+    }
     for note in sender.test_notes.lock().await.lines(&sender.course) {
         (listener.note)(&note);
     }
@@ -77,6 +86,11 @@ fn with_part(mut error: Error, step: &Step) -> Error {
     error
 }
 
+/// Returns true if a runner tries the assignment's starter code after this step.
+fn starts_trial(step: &Step) -> bool {
+    step.files.is_some() && matches!(step.write, Write::SetChecker(_) | Write::UpdateAssignment(_))
+}
+
 fn asks_approval(write: &Write) -> bool {
     let Write::SetChecker(request) = write else { return false };
     request.settings.as_ref().is_some_and(|settings| settings.has_setup && settings.setup_approved)
@@ -84,6 +98,8 @@ fn asks_approval(write: &Write) -> bool {
 
 struct Sender<'a> {
     course: String,
+    is_published: bool,
+    pass: Pass,
     /// Maps each module's key in the course files to the module's id on the server.
     module_ids: Mutex<BTreeMap<String, String>>,
     files: Mutex<&'a mut Files>,
@@ -134,7 +150,7 @@ impl Sender<'_> {
             let recorded = self.files.lock().await.recorded.remove(&step.part.key);
             match recorded {
                 Some(recorded) => {
-                    let warnings = Box::pin(recorded.upload(request, self.session)).await?;
+                    let warnings = Box::pin(recorded.upload(request, self.pass, self.session)).await?;
                     self.warn(&request.assignment, warnings).await;
                 }
                 None => self.upload_tests(request, tests, &step.public).await?,
@@ -145,8 +161,14 @@ impl Sender<'_> {
             None => String::new(),
         };
         match &mut write {
-            Write::CreateAssignment(it) => it.attachments_upload_id = upload_id.unwrap_or_default(),
-            Write::UpdateAssignment(it) => it.attachments_upload_id = upload_id,
+            Write::CreateAssignment(it) => {
+                it.attachments_upload_id = upload_id.unwrap_or_default();
+                it.attachment_notes = self.attachment_notes(step).await;
+            }
+            Write::UpdateAssignment(it) => {
+                it.attachments_upload_id = upload_id;
+                it.attachment_notes = self.attachment_notes(step).await;
+            }
             Write::CreateMaterial(it) => (it.module_id, it.upload_id) = (module_id, upload_id.unwrap_or_default()),
             Write::UpdateMaterial(it) => (it.module_id, it.upload_id) = (Some(module_id), upload_id),
             Write::UpdateModule(it) => it.module_id = module_id,
@@ -156,6 +178,10 @@ impl Sender<'_> {
         self.send(step, write).await?;
         if asks_approval {
             Box::pin(self.check_approval(&step.part.key)).await?;
+        }
+        // A later step may publish the assignment.
+        if self.is_published && starts_trial(step) {
+            Box::pin(trial::note_if_held(&AssignmentRef::new(&self.course, &step.part.key), self.session)).await;
         }
         if let Some(note) = &step.note {
             (self.listener.note)(note);
@@ -202,6 +228,18 @@ impl Sender<'_> {
             other => other.send(session).await?,
         }
         Ok(())
+    }
+
+    /// Lists the files of an assignment's source that students don't get.
+    async fn attachment_notes(&self, step: &Step) -> Option<v1::AttachmentNotes> {
+        let files = self.files.lock().await;
+        let source = files.sources.get(&step.part.key).filter(|_| step.files.is_some())?;
+        let names = source.withheld.iter().map(|file| &file.name).chain(&source.left_out);
+        let withheld = names.take(lectern_proto::MAX_ATTACHMENT_NOTES).map(|name| {
+            let reason = lectern_file_kind::Kind::of_name(name, lectern_file_kind::Place::Project).reason();
+            v1::WithheldFile { name: name.clone(), reason: reason.unwrap_or("the course folder keeps it back").into() }
+        });
+        Some(v1::AttachmentNotes { withheld: withheld.collect(), handouts: Vec::new() })
     }
 
     async fn copy(&self, files: &[StoredFile]) -> Result<(Scratch, Vec<LocalFile>)> {
@@ -277,11 +315,8 @@ impl Sender<'_> {
     }
 
     async fn upload(&self, local: &[LocalFile], files: &[StoredFile]) -> Result<String> {
-        if files.is_empty() {
-            return Ok(String::new());
-        }
         let declarations: Vec<v1::FileDeclaration> = files.iter().map(declaration).collect();
-        upload_declared(self.session.client(), &self.course, local, declarations, self.listener.progress).await
+        gate::upload_declared(&self.course, local, declarations, self.pass, self.listener.progress, self.session).await
     }
 }
 

@@ -29,7 +29,7 @@ pub enum MaterialCommand {
         /// The module's name or id.
         #[arg(long, default_value = "")]
         module: String,
-        /// When the material becomes visible to students; `never` hides it.
+        /// When the material becomes visible to students; `never` hides it. Without this, a solution is hidden.
         #[arg(long)]
         release: Option<String>,
     },

@@ -13,6 +13,13 @@ use crate::ui::fields::{changed, changed_date, check_number};
 use crate::ui::form::FormScreen;
 use crate::ui::import::one_path;
 
+const WITHHELD: &str = "It looks like a solution, so it is hidden until you edit its release date.";
+
+/// Returns true if a saved material is hidden, although the user has asked for another date.
+fn is_withheld(material: &v1::Material, typed_ms: Option<i64>) -> bool {
+    material.release_at_ms == Some(lectern_proto::NEVER) && material.release_at_ms != typed_ms
+}
+
 fn module_field(modules: &[v1::Module]) -> Field {
     let none = (String::new(), "no module".to_owned());
     let options = modules.iter().map(|module| (module.module_id.clone(), module.name.clone()));
@@ -41,13 +48,18 @@ pub fn add(course: &str, modules: &[v1::Module], zone: TimeZone) -> FormScreen {
             upload_id: String::new(),
             release_at_ms: form.date("release"),
         };
+        let typed_ms = request.release_at_ms;
         let module = modules.iter().find(|module| module.module_id == request.module_id);
         let release_ms = request.release_at_ms.max(module.and_then(|module| module.release_at_ms));
         let course = course.clone();
         let zone = course_zone.clone();
         Ok(Job::change(Add { file, request }, move |material, cx| {
             let state = cx.model.home_course(&course).map(v1::HomeCourse::state).unwrap_or_default();
-            let visibility = describe_visibility(release_ms, state, cx.now_ms, &zone);
+            let visibility = if is_withheld(&material, typed_ms) {
+                WITHHELD.into()
+            } else {
+                describe_visibility(release_ms, state, cx.now_ms, &zone)
+            };
             cx.toast(Tone::Good, format!("Added \"{}\". {visibility}", text::clean(&material.title)));
         }))
     })
@@ -94,7 +106,13 @@ pub(super) fn edit(course: &str, material: &v1::Material, modules: &[v1::Module]
             base_revision: None,
         };
         let file = if form.text("file").is_empty() { None } else { Some(one_path(form, "file")?) };
-        Ok(Job::save(Update { file, request }).saying(format!("{} saved.", before.slug)))
+        let typed_ms = request.release_at_ms.or(before.release_at_ms);
+        Ok(Job::change(Update { file, request }, move |material, cx| {
+            if is_withheld(&material, typed_ms) {
+                return cx.toast(Tone::Plain, format!("{} saved. {WITHHELD}", material.slug));
+            }
+            cx.toast(Tone::Good, format!("{} saved.", material.slug));
+        }))
     })
     .zone(zone)
     .file_fields(&["file"])

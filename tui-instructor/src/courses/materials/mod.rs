@@ -4,7 +4,6 @@ pub mod args;
 pub mod command;
 pub mod form;
 pub mod keys;
-pub mod marked_solutions;
 pub mod module_args;
 pub mod openings;
 pub mod screen;
@@ -13,13 +12,18 @@ pub mod tests;
 
 use std::path::{Path, PathBuf};
 
+use lectern_bundle::VISIBILITY_FILE;
+use lectern_client::LocalFile;
 use lectern_course_folder::title_from;
-use lectern_features::courses::material::{path_of, replacement};
-use lectern_features::coursework::transfer;
+use lectern_features::courses::material::{self, path_of, replacement};
+use lectern_proto::NEVER;
 use lectern_proto::v1::{self, EventKind};
 use lectern_questions::{key_from, read_text};
 use lectern_session::args::AssignmentRef;
 use lectern_session::{Change, Error, Query, Result, Session};
+
+use crate::gate::hidden_tests::may_have_tests;
+use crate::gate::{self, Destination, File, Gate};
 
 /// Shown in place of an empty list of [`Openings`].
 const NO_OPENINGS: &str = "No student has opened it yet.";
@@ -94,8 +98,8 @@ impl Change for Add {
         if request.title.is_empty() {
             request.title = title_of(&file);
         }
-        warn_about_markers(&file, session).await?;
-        request.upload_id = transfer::upload(&request.course, &[file], session).await?;
+        let file = LocalFile::new(file)?;
+        request.upload_id = Box::pin(upload(&request.course, file, None, &mut request.release_at_ms, session)).await?;
         Ok(session.call(request).await?.material.unwrap_or_default())
     }
 }
@@ -115,19 +119,56 @@ impl Change for Update {
     async fn apply(self, session: &Session) -> Result<Self::Output> {
         let Self { file, mut request } = self;
         if let Some(path) = file {
-            warn_about_markers(&path, session).await?;
-            let file = replacement(&AssignmentRef::new(&request.course, &request.material), &path, session).await?;
-            request.upload_id = Some(transfer::upload_named(&request.course, &[file], session).await?);
+            let name = AssignmentRef::new(&request.course, &request.material);
+            let file = replacement(&name, &path, session).await?;
+            let old = material::get(&name, session).await?;
+            let uploaded = Box::pin(upload(&request.course, file, Some(&old), &mut request.release_at_ms, session));
+            request.upload_id = Some(uploaded.await?);
         }
         Ok(session.call(request).await?.material.unwrap_or_default())
     }
 }
 
-async fn warn_about_markers(file: &Path, session: &Session) -> Result<()> {
-    if !marked_solutions::is_marked(file) {
-        return Ok(());
+/// Uploads a material's file, which may replace that of `old`. If it looks like a solution, this hides the material,
+/// unless the instructor has given it a release date.
+async fn upload(
+    course: &str,
+    file: LocalFile,
+    old: Option<&v1::Material>,
+    release_at_ms: &mut Option<i64>,
+    session: &Session,
+) -> Result<String> {
+    let files = [file];
+    let is_dated = release_at_ms.is_some() || old.is_some_and(|old| old.release_at_ms > Some(lectern_text::now_ms()));
+    let contents = if is_dated { Vec::new() } else { File::read_all(&with_surroundings(&files[0]))? };
+
+    let gate = Gate::of_course(course, None, &contents, session).await?;
+    let mut review = gate.review(&contents, Destination { assignment: None, from_ms: None })?;
+    review.accept_harmless();
+    review.accept(|it| {
+        it.finding.is_by_name && old.is_some_and(|old| path_of(old) == files[0].name && it.finding.path == it.file)
+    });
+
+    let withheld = review.withhold(|_| true);
+    if !withheld.is_empty() {
+        *release_at_ms = Some(NEVER);
+        let secret = gate::describe(&withheld);
+        session.note(&format!(
+            "Hidden from students: {secret}. To show it, use `material edit --release` with a date, or `none`."
+        ));
     }
-    marked_solutions::warn(&[file.display().to_string()], &[], session).await
+    gate::upload(course, "material", &files, review.pass(|_| String::new())?, session).await
+}
+
+/// Returns a material's file with what its folder says about it: the folder's name, and the rules that hide its tests.
+fn with_surroundings(file: &LocalFile) -> Vec<LocalFile> {
+    let folder = file.path.parent().and_then(Path::file_name).unwrap_or_default().to_string_lossy();
+    let is_solved = lectern_file_kind::is_solved_folder(&folder.to_lowercase());
+    let name = if is_solved { format!("{folder}/{}", file.name) } else { file.name.clone() };
+
+    let rules = file.path.with_file_name(VISIBILITY_FILE);
+    let rules = (may_have_tests(&file.name) && rules.is_file()).then(|| LocalFile::named(rules, VISIBILITY_FILE));
+    std::iter::once(LocalFile::named(&file.path, &name)).chain(rules).collect()
 }
 
 fn delete(course: &str, material: &str) -> v1::DeleteMaterialRequest {

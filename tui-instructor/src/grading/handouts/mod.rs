@@ -116,11 +116,12 @@ fn is_archive(file: &v1::FileRef) -> bool {
 
 /// Returns true for the files that tools write, such as `.gitignore`, `.idea/misc.xml` and `Main.class`.
 pub fn is_from_tool(path: &str) -> bool {
-    const NAMES: [&str; 8] =
-        ["__MACOSX", "__pycache__", "gradlew", "gradlew.bat", "mvnw", "mvnw.cmd", "node_modules", "target"];
+    const WRAPPERS: [&str; 4] = ["gradlew", "gradlew.bat", "mvnw", "mvnw.cmd"];
     let extension = path.rsplit_once('.').map_or("", |(_, extension)| extension);
-    matches!(extension, "class" | "iml" | "jar" | "lock" | "o" | "pyc")
-        || path.split('/').any(|name| name.starts_with('.') || NAMES.contains(&name))
+    matches!(extension, "iml" | "jar" | "lock")
+        || path.split('/').any(|name| name.starts_with('.') || name == "target" || WRAPPERS.contains(&name))
+        || lectern_file_kind::is_clutter(path)
+        || lectern_file_kind::is_leftover(path)
 }
 
 /// Sorts a submission's files for a grader: the student's own work comes first.

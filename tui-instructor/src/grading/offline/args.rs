@@ -35,6 +35,10 @@ pub struct UploadFeedbackArgs {
     /// Take each changed score as a raw score, and apply the student's curve to it. Without this, it replaces the curve.
     #[arg(long)]
     pub keep_curve: bool,
+    /// Give students the feedback files with this name, although they look like a solution or a hidden test. May be
+    /// given several times.
+    #[arg(long, value_name = "NAME")]
+    pub hand_out: Vec<String>,
     /// Only show what would be saved.
     #[arg(long)]
     pub preview: bool,

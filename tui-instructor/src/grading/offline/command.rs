@@ -6,11 +6,12 @@
 
 use std::collections::BTreeMap;
 
+use lectern_client::LocalFile;
 use lectern_client::{BadRow, Code, Reason};
-use lectern_features::coursework::transfer;
 use lectern_features::grading::score_parts::ScoreParts;
 use lectern_features::json;
 use lectern_proto::v1;
+use lectern_session::args::AssignmentRef;
 use lectern_session::{Error, Result, Session, output};
 use lectern_text as text;
 use serde_json::{Value, json};
@@ -18,6 +19,7 @@ use serde_json::{Value, json};
 use super::sheet::Baseline;
 use super::written::{EditedFeedback, FolderFeedback, read_feedback};
 use super::{FetchedState, Layout};
+use crate::gate::{self, Destination, File, Gate, Pass};
 use crate::grading::grades::EXCUSED_NOTE;
 use crate::grading::offline::args::{FeedbackCommand, UploadFeedbackArgs};
 
@@ -41,10 +43,11 @@ pub async fn run(command: FeedbackCommand, session: &Session) -> Result<()> {
         }
         previewed => previewed?,
     };
+    let pass = Box::pin(clear(&args, &edited, session)).await?;
     if args.preview {
         return show(&[previewed.changes, untouched].concat(), &previewed.other_changes, true, session);
     }
-    let saved = save(&args, edited, previewed.changes, session).await?;
+    let saved = save(&args, edited, previewed.changes, pass, session).await?;
     if let Some(folder) = &mut folder {
         // Record the state of unchanged feedback too. An interrupted upload may have saved that feedback on the server
         // without recording it in the folder.
@@ -58,6 +61,24 @@ pub async fn run(command: FeedbackCommand, session: &Session) -> Result<()> {
     }
     let saved: Vec<v1::FeedbackChange> = saved.into_iter().map(|(_, change)| change).collect();
     show(&[saved, untouched].concat(), &previewed.other_changes, false, session)
+}
+
+/// Fails if a feedback file is a solution or a hidden test that the instructor hasn't named.
+async fn clear(args: &UploadFeedbackArgs, edited: &[EditedFeedback], session: &Session) -> Result<Pass> {
+    let AssignmentRef { course, assignment } = &args.assignment;
+    let mut local: Vec<LocalFile> = edited.iter().flat_map(|it| it.files.clone()).collect();
+    local.retain(|file| !args.hand_out.contains(&file.name));
+    local.sort_by(|a, b| a.name.cmp(&b.name));
+    let files = File::read_all(&local)?;
+
+    let gate = Gate::of_course(course, Some(assignment), &files, session).await?;
+    // Feedback is no starter code, so the assignment's own solution counts too.
+    let to = Destination { assignment: Some(""), from_ms: None };
+    let mut review = gate.review(&files, to)?;
+    review.accept_harmless();
+    // That is what the task calls the student's own file, which has come back with the grader's notes.
+    review.accept(|it| it.may_be_stub && it.file.to_lowercase().starts_with("solution."));
+    review.pass(|first| format!("Remove it from the feedback, or add --hand-out {}", first.file))
 }
 
 fn request(args: &UploadFeedbackArgs, students: Vec<v1::StudentFeedback>) -> v1::GiveFeedbackRequest {
@@ -170,6 +191,7 @@ async fn save(
     args: &UploadFeedbackArgs,
     edited: Vec<EditedFeedback>,
     previewed: Vec<v1::FeedbackChange>,
+    pass: Pass,
     session: &Session,
 ) -> Result<Vec<(String, v1::FeedbackChange)>> {
     let (mut changes, mut to_save) = (Vec::new(), Vec::new());
@@ -193,7 +215,7 @@ async fn save(
             let mut row = edited.row.clone();
             if has_upload(&edited, &change) {
                 let course = &args.assignment.course;
-                row.upload_id = transfer::upload_named(course, &edited.files, session).await?;
+                row.upload_id = gate::upload(course, &row.user, &edited.files, pass, session).await?;
             }
             rows.push(row);
         }

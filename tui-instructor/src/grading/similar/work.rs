@@ -2,9 +2,9 @@
 
 use std::collections::BTreeSet;
 
-use lectern_course_folder::folder::suggests_answers;
 use lectern_features::courses::material::{Library, Materials};
 use lectern_features::coursework::assignment;
+use lectern_file_kind::{Kind, Place};
 use lectern_proto::v1;
 use lectern_session::args::AssignmentRef;
 use lectern_session::{Error, Query as _, Result, Session};
@@ -112,7 +112,7 @@ fn released_before(Library { modules, materials }: Library, at_ms: i64) -> Vec<v
         .into_iter()
         .filter(was_released)
         .filter_map(|it| it.file)
-        .filter(|it| !suggests_answers(&it.name))
+        .filter(|it| !Kind::of_name(&it.name, Place::Materials).is_secret())
         .collect()
 }
 

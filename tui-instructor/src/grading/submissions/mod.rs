@@ -10,12 +10,13 @@ pub mod tests;
 use std::path::PathBuf;
 
 use lectern_client::LocalFile;
-use lectern_features::coursework::{folder, transfer};
+use lectern_features::coursework::folder;
 use lectern_proto::v1::{self, EventKind};
 use lectern_session::args::AssignmentRef;
 use lectern_session::{Change, Query, Result, Session};
 use lectern_text as text;
 
+use crate::gate::{self, Pass};
 use crate::ui::records::summaries;
 
 /// A summary, for each student, of the attempt that counts.
@@ -54,7 +55,11 @@ impl Change for SubmitForStudent {
     async fn apply(self, session: &Session) -> Result<Self::Output> {
         let (files, directory) = match &*self.paths {
             [] => (None, false),
-            [path] if path.is_dir() => (Some(folder::collect_attachments(Some(path), &[])?.0), true),
+            [path] if path.is_dir() => {
+                let mut files = folder::collect_attachments(Some(path), &[])?.0;
+                folder::leave_out_passwords(&mut files, &[]);
+                (Some(files), true)
+            }
             paths => (Some(folder::collect_attachments(None, paths)?.0), false),
         };
         submit_files(v1::SubmitForStudentRequest { directory, ..self.request }, files, session).await
@@ -67,7 +72,7 @@ async fn submit_files(
     session: &Session,
 ) -> Result<v1::SubmitForStudentResponse> {
     if let Some(files) = files {
-        request.upload_id = transfer::upload_named(&request.course, &files, session).await?;
+        request.upload_id = gate::upload(&request.course, "work", &files, Pass::NOT_FOR_STUDENTS, session).await?;
     }
     session.call(request).await
 }

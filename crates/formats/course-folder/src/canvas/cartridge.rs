@@ -96,7 +96,7 @@ impl<R: Read + Seek> Cartridge<R> {
             // Canvas writes file names in UTF-8, but doesn't set the zip's UTF-8 flag, so decode the raw bytes.
             let path = String::from_utf8_lossy(file.name_raw()).replace('\\', "/");
             total = total.saturating_add(file.size());
-            if !(path.ends_with('/') || path.starts_with("__MACOSX/") || file_name(&path) == ".DS_Store") {
+            if !(path.ends_with('/') || lectern_file_kind::Junk::System.matches(&path)) {
                 all.push((path, Entry { index, size: file.size(), is_read: false }));
             }
         }

@@ -34,20 +34,6 @@ fn has_comments(text: &str) -> bool {
     without_comments(text).len() < text.len()
 }
 
-/// Returns true if a task has a folded part whose summary calls it a solution.
-fn has_folded_solution(task: &str) -> bool {
-    let lower = task.to_lowercase();
-    let mut summaries = lower.split("<summary").skip(1).filter_map(|rest| rest.split_once("</summary>"));
-    summaries.any(|(summary, _)| summary.contains("solution"))
-}
-
-/// Warns about READMEs that have become tasks together with their folded solutions.
-pub(super) fn folded_solution_warning(course: &Course, is_source: impl Fn(&str) -> bool) -> Option<String> {
-    let tasks = course.assignments.iter().filter(|it| is_source(&it.slug) && has_folded_solution(&it.description));
-    let slugs: Vec<String> = tasks.map(|it| it.slug.clone()).collect();
-    (!slugs.is_empty()).then(|| format!("students can read the folded solution in the task of {}", name_some(&slugs)))
-}
-
 /// Lists the first names, and counts the rest.
 pub(super) fn name_some(names: &[String]) -> String {
     let (first, rest) = names.split_at(names.len().min(MAX_NAMES));
@@ -55,14 +41,16 @@ pub(super) fn name_some(names: &[String]) -> String {
     first.join(", ") + &more
 }
 
-/// Returns the warnings for a course. `commented` lists the files that [`hands_out_comments`] found.
-pub(super) fn warnings(course: &Course, mut commented: Vec<String>) -> Vec<String> {
-    let mut warnings = Vec::new();
+/// Names the texts whose comments students can read. `commented` lists the files that [`hands_out_comments`] found.
+pub(super) fn comments_note(course: &Course, mut commented: Vec<String>) -> Option<String> {
     let questions = course.items.iter().filter(|item| item.content().is_ok_and(|it| has_comments(&it.prompt)));
     commented.extend(questions.map(|item| format!("question {}", item.key)));
-    if !commented.is_empty() {
-        warnings.push(format!("students can read the <!-- comments --> in {}", name_some(&commented)));
-    }
+    (!commented.is_empty()).then(|| format!("students can read the <!-- comments --> in {}", name_some(&commented)))
+}
+
+/// Warns about the pictures that the server can't tell apart.
+pub(super) fn picture_warnings(course: &Course) -> Vec<String> {
+    let mut warnings = Vec::new();
     let mut pictures: BTreeMap<String, Vec<&str>> = BTreeMap::new();
     for material in course.materials.iter().filter(|it| is_picture(&it.file.name)) {
         pictures.entry(path_key(&material.file.name)).or_default().push(&material.slug);
@@ -98,11 +86,9 @@ mod tests {
         ]
         .map(|(path, text)| (path.into(), text.into()))
         .into();
-        let warnings = read(&mut files, &Today::default()).unwrap().warnings;
-        assert!(
-            warnings[0].ends_with("in materials/lab.Rmd, assignments/a/starter/README.md, question why"),
-            "{warnings:?}"
-        );
-        assert!(warnings[1].starts_with("the pictures solved, tree share"), "{warnings:?}");
+        let folder = read(&mut files, &Today::default()).unwrap();
+        let note = folder.comments_note.unwrap();
+        assert!(note.ends_with("in materials/lab.Rmd, assignments/a/starter/README.md, question why"), "{note}");
+        assert!(folder.warnings[0].starts_with("the pictures solved, tree share"), "{:?}", folder.warnings);
     }
 }

@@ -39,7 +39,7 @@ impl Folder {
         self.rename(Kind::Module, &self.module_keys(live, base));
         self.keep_unlimited_exams(live, base);
         self.keep_longer_titles(live);
-        self.keep_released(live, base);
+        self.keep_released(live);
     }
 
     /// Keeps a title that told a material from its namesakes, so that changing one of them doesn't change the others.

@@ -15,7 +15,6 @@ mod exposure;
 mod follow;
 mod legacy;
 mod links;
-mod markers;
 mod naming;
 mod pages;
 mod read;
@@ -30,6 +29,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::io;
 
 use jiff::tz::TimeZone;
+use lectern_file_kind::{Finding, is_clutter};
 use serde::Deserialize;
 
 use crate::check::is_safe_path;
@@ -37,13 +37,12 @@ use crate::course::Course;
 use crate::kinds::StoredFile;
 use crate::parts::PartId;
 
-pub use markers::has_solution_markers;
 pub(crate) use read::load_zone;
 pub use read::read;
 pub use save::save;
 pub use schema::{NO_VALUE, describe_value, setting_name};
-pub use selection::{Suggestion, suggest, suggest_without, suggests_answers};
-pub use sources::{AssignmentSource, bare_name, is_leftover, names_solution, parse_stamp, would_change_source};
+pub use selection::{Suggestion, suggest, suggest_without};
+pub use sources::{AssignmentSource, parse_stamp, would_change_source};
 pub use write::{leave_out, update, write};
 
 /// The file that makes a directory a course folder.
@@ -129,6 +128,12 @@ pub struct Folder {
     pub people: People,
     /// Likely mistakes that don't make the course invalid.
     pub warnings: Vec<String>,
+    /// Names the files that students get with their HTML comments.
+    pub comments_note: Option<String>,
+    /// The digests of the files that the instructor has named, so that students get them whatever they look like.
+    pub named: BTreeSet<String>,
+    /// The paths of the READMEs that the instructor has named in the same way.
+    pub named_tasks: BTreeSet<String>,
     /// The parts that the server would refuse, each with a message that names the file and line.
     pub refusals: Vec<(PartId, String)>,
     /// True if the folder is in the legacy format of Lectern 0.1 and 0.2, which has no `format` setting. Such a folder
@@ -147,12 +152,12 @@ impl Folder {
     pub fn holds(&self, path: &str) -> bool {
         let places = &self.layout.places;
         if places.contains(path) {
-            return !places.is_private(path) && !is_junk(path) && places.role(path) != Some(sources::Role::LeftOut);
+            return !places.is_private(path) && !is_clutter(path) && places.role(path) != Some(sources::Role::LeftOut);
         }
 
         let is_solution =
             path.starts_with(ASSIGNMENTS) && path.split('/').nth(2).is_some_and(|it| it.starts_with("solution"));
-        let is_own = is_course_path(path) && !path.starts_with(MATERIALS) && !is_solution && !is_junk(path);
+        let is_own = is_course_path(path) && !path.starts_with(MATERIALS) && !is_solution && !is_clutter(path);
         is_own || self.layout.selection.has(path) || self.layout.materials.values().any(|it| it.path == path)
     }
 }
@@ -200,8 +205,6 @@ struct Layout {
     module_tables: BTreeMap<String, bool>,
     /// The key that a material or module has in the folder, if it has another on the server.
     local_keys: BTreeMap<PartId, String>,
-    /// The digests of the files that have solution markers.
-    marked: BTreeSet<String>,
     /// The sources, by their assignments' keys.
     sources: BTreeMap<String, AssignmentSource>,
     places: sources::Places,
@@ -224,6 +227,8 @@ struct PlacedMaterial {
     titles: Option<titles::Titles>,
     states_key: bool,
     states_path: bool,
+    /// Why students shouldn't get it without a `release`.
+    secret: Option<Finding>,
     hold: Option<drafts::Hold>,
     /// The release date that it has because of its `hold`, and that no setting needs to state.
     implied_release: Option<i64>,
@@ -295,16 +300,6 @@ pub fn is_course_path(path: &str) -> bool {
     let is_known =
         path == COURSE_FILE || path == SYLLABUS || [MATERIALS, ASSIGNMENTS, QUESTIONS, ANNOUNCEMENTS].iter().any(is_in);
     is_known && is_safe_path(path)
-}
-
-/// Returns true for the files that editors, interpreters and file managers leave behind.
-pub fn is_junk(path: &str) -> bool {
-    path.split('/').any(|name| {
-        matches!(name, ".git" | "__pycache__" | "__MACOSX" | ".DS_Store" | "Thumbs.db" | ".ipynb_checkpoints")
-            || name.starts_with("._")
-            || name.ends_with('~')
-            || (name.starts_with('.') && extension(name) == "swp")
-    })
 }
 
 /// Returns the digest that the file at `path` has in the course. A page is stored without its front matter.

@@ -3,37 +3,16 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use globset::{GlobBuilder, GlobMatcher};
+use lectern_file_kind::{Junk, Kind, Place};
 use lectern_markdown::{Format, is_index, is_picture};
 
-use super::{
-    ANNOUNCEMENTS, ASSIGNMENTS, COURSE_FILE, MATERIALS, QUESTIONS, SYLLABUS, extension, is_course_path, is_junk,
-};
+use super::{ANNOUNCEMENTS, ASSIGNMENTS, COURSE_FILE, MATERIALS, QUESTIONS, SYLLABUS, extension, is_course_path};
 use crate::check::is_safe_path;
 
-/// Words in the names of files that students probably shouldn't get.
-const PRIVATE_WORDS: [&str; 17] = [
-    "answer",
-    "autograder",
-    "autograding",
-    "exam",
-    "final",
-    "grade",
-    "grading",
-    "hidden",
-    "instructor",
-    "key",
-    "midterm",
-    "private",
-    "secret",
-    "sol",
-    "soln",
-    "solution",
-    "solved",
-];
 /// The entries that leave out names with "solution", such as `SquareSolution.java`, but not the word "resolution".
 const NO_SOLUTIONS: [&str; 2] = ["!solution*", "!*{[!e],[!r]e,[a-z]re}solution*"];
 /// Directories that hold a site's machinery.
-const TOOL_DIRECTORIES: [&str; 7] = ["node_modules", "renv", "site_libs", "themes", "vendor", "venv", "website"];
+const TOOL_DIRECTORIES: [&str; 5] = ["renv", "site_libs", "themes", "vendor", "website"];
 
 /// The directories of a Jekyll site that start with `_`, but are no collections of pages.
 const NOT_COLLECTIONS: [&str; 8] =
@@ -55,7 +34,7 @@ pub(super) fn prefixes(path: &str) -> impl Iterator<Item = &str> {
 }
 
 fn is_visible(path: &str) -> bool {
-    !is_junk(path) && !path.split('/').any(|name| name.starts_with('.'))
+    !lectern_file_kind::is_clutter(path) && !path.split('/').any(|name| name.starts_with('.'))
 }
 
 impl Selection {
@@ -158,19 +137,13 @@ fn is_numbered(name: &str) -> bool {
     }
 }
 
-/// Returns true if the name of a file, or of a directory above it, suggests solutions or an exam.
-pub fn suggests_answers(path: &str) -> bool {
-    prefixes(path).any(looks_private)
-}
-
-fn looks_private(path: &str) -> bool {
-    let name = super::file_name(path).to_lowercase();
-    let mut words = name.split(|c: char| !c.is_alphabetic()).map(|word| word.strip_suffix('s').unwrap_or(word));
-    words.any(|word| {
-        PRIVATE_WORDS.contains(&word)
-            || word.starts_with("instructor")
-            || (word.contains("solution") && !word.starts_with("resolution"))
-    })
+/// Returns the file or the directory above it whose name suggests solutions or an exam.
+fn private_prefix(path: &str) -> Option<&str> {
+    let is_secret = |path: &str| Kind::of_name(path, Place::Materials).is_secret();
+    if !is_secret(path) {
+        return None;
+    }
+    prefixes(path).find(|prefix| *prefix == path || is_secret(&format!("{prefix}/x")))
 }
 
 /// Chooses the directories that hold documents or pictures, and the documents at the top.
@@ -178,7 +151,7 @@ pub fn suggest(paths: &[String]) -> Suggestion {
     let mut suggestion = Suggestion::default();
     let mut by_top: BTreeMap<&str, Vec<&str>> = BTreeMap::new();
     for path in paths.iter().filter(|path| is_visible(path) && is_safe_path(path) && *path != SYLLABUS) {
-        match prefixes(path).find(|prefix| looks_private(prefix)) {
+        match private_prefix(path) {
             Some(private) => _ = suggestion.private.insert(private.into()),
             None => by_top.entry(prefixes(path).next().unwrap_or(path)).or_default().push(path),
         }
@@ -188,7 +161,9 @@ pub fn suggest(paths: &[String]) -> Suggestion {
     let is_jekyll = paths.iter().any(|path| path == "_config.yml");
     for (top, files) in tops {
         let may_be_collection = is_jekyll && !NOT_COLLECTIONS.contains(&top);
-        let is_tool = (top.starts_with('_') && !may_be_collection) || TOOL_DIRECTORIES.contains(&top);
+        let is_tool = (top.starts_with('_') && !may_be_collection)
+            || TOOL_DIRECTORIES.contains(&top)
+            || Junk::Packages.is_folder(top);
         let is_own = is_course_path(files[0]) && top != "materials";
         let documents: Vec<&str> = files.iter().copied().filter(|path| is_document(path)).collect();
         let nested: Vec<&str> = documents.iter().filter_map(|it| prefixes(it).nth(1).filter(|dir| dir != it)).collect();

@@ -27,6 +27,7 @@ pub struct Archive<R> {
     course: Course,
     digest: blake3::Hash,
     records: BTreeSet<String>,
+    released_by_hand: Vec<String>,
     entries: BTreeMap<String, Entry>,
     /// Where the content of each of the course's files is, by digest.
     contents: BTreeMap<String, Location>,
@@ -48,7 +49,10 @@ impl<R: Read + Seek> Archive<R> {
         }
         let text = read_all(&mut zip, MANIFEST, MAX_JSON_BYTES)?;
         let digest = blake3::hash(&text);
-        let (version, entries) = parse_manifest(&text)?;
+        let mut manifest: Manifest =
+            serde_json::from_slice(&text).map_err(|it| Problem::new(MANIFEST, it.to_string()))?;
+        let released_by_hand = std::mem::take(&mut manifest.released_by_hand);
+        let (version, entries) = check_manifest(manifest)?;
         let names: Vec<String> = file_names(&zip)?;
         if let Some(unlisted) = names.iter().find(|name| *name != MANIFEST && !entries.contains_key(&**name)) {
             return Err(Problem::new(
@@ -82,12 +86,17 @@ impl<R: Read + Seek> Archive<R> {
             (folder.course, folder.contents)
         };
         let records = entries.keys().filter_map(|path| record_kind(path)).collect();
-        Ok(Self { zip, course, digest, records, entries, contents })
+        Ok(Self { zip, course, digest, records, released_by_hand, entries, contents })
     }
 
     /// Returns the course in the archive.
     pub fn course(&self) -> &Course {
         &self.course
+    }
+
+    /// Returns true if a module or material was hidden until the staff released it.
+    pub fn was_released_by_hand(&self, part: &crate::PartId) -> bool {
+        self.released_by_hand.contains(&part.name())
     }
 
     /// Returns the kinds of records in the archive, such as `people`, `grades` and `work`. Records are never imported.
@@ -160,9 +169,8 @@ fn missing_file(file: &StoredFile) -> Problem {
 }
 
 /// Parses and validates the manifest. Returns the archive's version, and its entries by path.
-fn parse_manifest(text: &[u8]) -> Result<(u32, BTreeMap<String, Entry>)> {
+fn check_manifest(manifest: Manifest) -> Result<(u32, BTreeMap<String, Entry>)> {
     let bad = |message: String| Problem::new(MANIFEST, message);
-    let manifest: Manifest = serde_json::from_slice(text).map_err(|error| bad(error.to_string()))?;
     if manifest.format != FORMAT {
         return Err(bad(format!("this is an archive of another kind: {}", escape_name(&manifest.format))));
     }

@@ -169,6 +169,13 @@ const ALL: &[Setting] = &[
     )
     .hint("students can ask for one in the help queue"),
     Setting::new(
+        "starter_passes",
+        "Starter passes",
+        Switch(|it| &mut it.starter_passes),
+        "whether the starter code may pass all tests, as in a refactoring exercise. Otherwise it is then held back",
+    )
+    .hint("it may pass all tests, as when refactoring"),
+    Setting::new(
         "prerequisite",
         "Prerequisite",
         Formula(|it| &mut it.prerequisite),
@@ -306,6 +313,7 @@ impl Assignment {
             anonymous_grading: settings.anonymous_grading,
             points_for_submitting: settings.points_for_submitting,
             check_off: settings.check_off,
+            starter_passes: settings.starter_passes,
             prerequisite: settings.prerequisite,
             regrades_until: settings.regrades_until_ms,
             team_set: Some(assignment.team_set.clone()).filter(|name| !name.is_empty()),
@@ -345,6 +353,7 @@ impl Assignment {
             regrades_until_ms: self.regrades_until,
             points_for_submitting: self.points_for_submitting,
             check_off: self.check_off,
+            starter_passes: self.starter_passes,
             time_limit_seconds: self.time_limit_seconds,
             access_code: self.access_code.clone(),
             exam: self.exam,

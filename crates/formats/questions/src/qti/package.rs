@@ -50,7 +50,7 @@ impl<R: Read + Seek> Package<R> {
         }
         let names = zip.file_names().filter_map(|name| Some(name.ok()?.into_owned()));
         let mut names: Vec<String> =
-            names.filter(|name| !name.starts_with("__MACOSX/") && !name.ends_with('/')).collect();
+            names.filter(|name| !lectern_file_kind::is_clutter(name) && !name.ends_with('/')).collect();
         names.sort_unstable();
         let mut by_suffix = names.clone();
         by_suffix.sort_unstable_by(|one, other| one.bytes().rev().cmp(other.bytes().rev()));

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 
+use lectern_file_kind::{Junk, is_clutter, is_solved_folder};
 use lectern_grading::test_names::matches_wildcards;
 
 use super::Recipe;
@@ -58,22 +59,8 @@ const TEST_PLACES: [&str; 13] = [
 ];
 
 /// The files that are only for people, or for their editors and repositories.
-const DOCUMENTATION: [&str; 14] = [
-    "*.md",
-    "*.pdf",
-    "README*",
-    "LICENSE*",
-    ".git*",
-    ".github/",
-    ".editorconfig",
-    ".DS_Store",
-    ".devcontainer/",
-    ".idea/",
-    ".vscode/",
-    "__pycache__/",
-    ".pytest_cache/",
-    ".mypy_cache/",
-];
+const DOCUMENTATION: [&str; 9] =
+    ["*.md", "*.pdf", "README*", "LICENSE*", ".git*", ".github/", ".editorconfig", ".devcontainer/", ".vscode/"];
 
 /// Returns true if a path has a file or folder that matches one of the patterns. A folder's pattern ends with a slash.
 fn matches_any(patterns: &[&str], path: &str) -> bool {
@@ -116,12 +103,12 @@ pub fn is_lock_file(path: &str) -> bool {
 /// Returns true for a file that a run, a build or an editor leaves behind.
 pub fn is_leftover(path: &str) -> bool {
     let is_output = matches_any(&["*.log", "*.out", "*.gc*", "build/", "coverage/", "dist/"], path);
-    is_output || is_lock_file(path) || matches_any(&[".*", "*~", "*.bak", "*.orig", "*.tmp"], path)
+    is_output || is_lock_file(path) || matches_any(&[".*", "*.bak", "*.orig", "*.tmp"], path) || is_clutter(path)
 }
 
-/// Returns true for a README, a licence or other notes.
+/// Returns true for a README, a licence, or the notes of a person or an editor.
 pub fn is_documentation(path: &str) -> bool {
-    matches_any(&DOCUMENTATION, path)
+    matches_any(&DOCUMENTATION, path) || is_clutter(path) || Junk::Settings.matches(path)
 }
 
 /// Returns true for names such as `check.sh` and `run_tests.py`. A command that starts such a file runs tests.
@@ -136,18 +123,12 @@ pub(super) fn is_test_script(path: &str) -> bool {
 
 /// Returns true if a file is in a folder where courses keep their solutions.
 pub fn is_in_solutions(path: &str) -> bool {
-    matches_any(&["solution/", "solutions/", ".meta/"], path)
+    path.rsplit('/').skip(1).any(is_solved_folder)
 }
 
 /// Returns true if a folder with this name holds only downloads or the results of a build.
 pub fn is_built_folder(name: &str) -> bool {
-    matches!(name, "node_modules" | "target" | ".venv" | ".gradle")
-}
-
-/// Returns true if a file that starts with these bytes is a compiled program, object file or library.
-pub fn is_compiled(start: &[u8]) -> bool {
-    const MAGIC_NUMBERS: [&[u8]; 4] = [b"\x7fELF", b"!<arch>\n", b"\xcf\xfa\xed\xfe", b"\xca\xfe\xba\xbe"];
-    MAGIC_NUMBERS.iter().any(|magic| start.starts_with(magic))
+    name == "target" || Junk::Packages.is_folder(name)
 }
 
 pub(crate) fn stem(path: &str) -> &str {

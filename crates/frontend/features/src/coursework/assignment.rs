@@ -266,6 +266,8 @@ fn summary_lines(assignment: &v1::Assignment, group: &str, now_ms: i64) -> Vec<S
         ("Regrade", date(settings.regrades_until_ms)),
         ("Grading", settings.points_for_submitting.then(|| "all points for submitting".into())),
         ("Queue", settings.check_off.then(|| "students can ask for a check-off".into())),
+        ("Starter", settings.starter_passes.then(|| "may pass all tests".into())),
+        ("Starter", assignment.starter_held.then(|| "held back until the staff have checked it".into())),
         ("Late", late),
         ("Needs", non_empty(crate::grading::course_grade::one_line(&settings.prerequisite))),
         ("You are", assignment.admission.as_ref().map(crate::grading::course_grade::admission)),
@@ -295,6 +297,17 @@ fn summary_lines(assignment: &v1::Assignment, group: &str, now_ms: i64) -> Vec<S
     let (title, points) = (text::clean(&settings.title), text::with_points(settings.points_possible));
     let title = format!("{}/{} – {title} ({points})", assignment.course_slug, assignment.slug);
     std::iter::once(title).chain(rows).collect()
+}
+
+/// Fails if the starter code is held back from the caller.
+pub fn require_starter(assignment: &v1::Assignment) -> Result<()> {
+    if !assignment.starter_held || !assignment.attachments.is_empty() {
+        return Ok(());
+    }
+    let name = format!("{}/{}", assignment.course_slug, assignment.slug);
+    let message =
+        format!("the starter code of {name} is held back until the staff have checked it. Tell your instructor");
+    Err(lectern_session::Error::rejected(lectern_client::Reason::NotUnlocked, message))
 }
 
 fn attempts(assignment: &v1::Assignment, settings: &v1::AssignmentSettings) -> Option<String> {

@@ -5,40 +5,27 @@
 //! passwords. The user is told about both cases before anything is uploaded.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::fs::File;
+use std::io::Read as _;
 use std::path::{Path, PathBuf};
 
 use clap::Args;
 use lectern_client::{Ignored, LocalFile, Walk, walk_directory, walk_whole_directory};
-use lectern_files::zip_file;
+use lectern_file_kind::{Junk as Sort, is_private_key};
 use lectern_proto::v1;
 use lectern_session::{Error, Result, Session, input, output};
 use lectern_text as text;
 
 use crate::coursework::assignment::accepts_file;
 
-/// Folders that tools generate. All files inside them count as junk.
-const GENERATED_DIRS: [&str; 12] = [
-    "node_modules",
-    ".venv",
-    "__pycache__",
-    ".ipynb_checkpoints",
-    ".mypy_cache",
-    ".pytest_cache",
-    ".ruff_cache",
-    ".tox",
-    ".gradle",
-    ".idea",
-    ".vs",
-    "__MACOSX",
-];
+/// The sorts of junk that are rarely part of a student's work. A build may be.
+const SUBMISSION_JUNK: [Sort; 5] = [Sort::System, Sort::Editor, Sort::Cache, Sort::Settings, Sort::Packages];
 /// VS Code's settings. They are junk in a submission, but the staff may hand them out with the starter files.
 const SETTINGS_DIR: &str = ".vscode";
 /// A folder that contains one of these files is generated: it is a Python virtual environment or a cache directory.
 const GENERATED_DIR_MARKERS: [&str; 2] = ["pyvenv.cfg", "CACHEDIR.TAG"];
-/// Names of files that usually contain passwords or keys.
-const SECRET_FILES: [&str; 5] = [".env", ".netrc", ".pypirc", "id_rsa", "id_ed25519"];
-/// Extensions that mark a `.env.*` file as an example without real secrets.
-const EXAMPLE_EXTENSIONS: [&str; 4] = ["example", "sample", "template", "dist"];
+/// Enough of a file to see the first line of a private key.
+const KEY_HEADER_BYTES: u64 = 64;
 /// The maximum number of names listed in a message. The rest are summarised as "and N more".
 const MAX_LISTED_NAMES: usize = 5;
 
@@ -48,30 +35,30 @@ pub struct FolderArgs {
     /// Also send files that the folder's ignore rules exclude.
     #[arg(long)]
     pub no_ignore: bool,
-    /// Leave out files that are usually not your work: `node_modules`, `.venv`, caches, editors' settings, and files
-    /// with passwords such as .env. `submit` also leaves out file types that the assignment doesn't accept.
+    /// Leave out files that are usually not your work: `node_modules`, `.venv`, caches and editors' settings. `submit`
+    /// also leaves out file types that the assignment doesn't accept.
     #[arg(long)]
     pub skip_junk: bool,
+    /// The paths that the user has typed. A file with passwords is sent only if it is among them.
+    #[arg(skip)]
+    pub named: Vec<PathBuf>,
 }
 
-/// A file or folder that probably isn't the user's own work, such as a cache or a password file.
+/// A file or folder that probably isn't the user's own work, such as a cache.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Junk {
     /// The path relative to the uploaded folder. A folder's path ends with `/`.
     pub name: String,
     /// The number of files in this entry.
     pub files: usize,
-    /// Whether the file may contain passwords.
-    pub is_secret: bool,
 }
 
 impl Junk {
     fn describe(&self) -> String {
-        match (self.is_secret, self.name.ends_with('/')) {
-            (true, _) => format!("{} (may hold passwords)", self.name),
-            (false, true) => format!("{} ({})", self.name, text::count(self.files, "file", "files")),
-            (false, false) => self.name.clone(),
+        if self.name.ends_with('/') {
+            return format!("{} ({})", self.name, text::count(self.files, "file", "files"));
         }
+        self.name.clone()
     }
 }
 
@@ -84,18 +71,23 @@ pub fn is_junk(junk: &[Junk], name: &str) -> bool {
 
 /// Returns gitignore patterns for the files that editors and other tools leave in a folder.
 pub fn ignore_patterns() -> Vec<String> {
-    let folders = GENERATED_DIRS.into_iter().chain([SETTINGS_DIR]).map(|folder| format!("{folder}/"));
-    folders.chain([".DS_Store", ".*.sw[pox]", "*~", "~$*", ".#*", "\\#*#"].map(str::to_owned)).collect()
+    let mut patterns = lectern_file_kind::ignore_patterns(&SUBMISSION_JUNK);
+    patterns.push(format!("{SETTINGS_DIR}/"));
+    patterns
 }
 
-/// Formats junk entries as a list, such as `node_modules/ (2 files), .env (may hold passwords)`.
+/// Formats junk entries as a list, such as `node_modules/ (2 files), .DS_Store`.
 pub fn describe_junk(junk: &[Junk]) -> String {
     join_names(junk.iter().map(Junk::describe))
 }
 
 /// Finds the junk among the given relative file paths. The files in a generated folder are grouped into one entry.
 pub fn find_junk<'a>(names: impl Iterator<Item = &'a str> + Clone) -> Vec<Junk> {
-    find_junk_in(names, |dir| dir == SETTINGS_DIR || GENERATED_DIRS.contains(&dir))
+    find_junk_in(names, |dir| dir == SETTINGS_DIR || is_generated(dir))
+}
+
+fn is_generated(folder: &str) -> bool {
+    SUBMISSION_JUNK.iter().any(|sort| sort.is_folder(folder))
 }
 
 fn find_junk_in<'a>(names: impl Iterator<Item = &'a str> + Clone, is_generated: fn(&str) -> bool) -> Vec<Junk> {
@@ -111,33 +103,68 @@ fn find_junk_in<'a>(names: impl Iterator<Item = &'a str> + Clone, is_generated: 
         let generated_dir = folders
             .into_iter()
             .find(|folder| marked_dirs.contains(folder) || folder.rsplit('/').next().is_some_and(is_generated));
-        let is_secret = generated_dir.is_none() && is_secret(name.rsplit('/').next().unwrap_or(name));
         let entry_name = generated_dir.map_or_else(|| name.to_owned(), |folder| format!("{folder}/"));
-        if generated_dir.is_some() || is_secret || zip_file::is_os_metadata(name) {
-            found.entry(entry_name).or_insert((0, is_secret)).0 += 1;
+        if generated_dir.is_some() || lectern_file_kind::is_clutter(name) {
+            *found.entry(entry_name).or_default() += 1;
         }
     }
-    found.into_iter().map(|(name, (files, is_secret))| Junk { name, files, is_secret }).collect()
+    found.into_iter().map(|(name, files)| Junk { name, files }).collect()
 }
 
-fn is_secret(file: &str) -> bool {
-    let is_example = || file.rsplit('.').next().is_some_and(|ending| EXAMPLE_EXTENSIONS.contains(&ending));
-    SECRET_FILES.contains(&file) || (file.starts_with(".env.") && !is_example())
+/// Returns true for a file such as `.env`, or a private key. Nobody can take it out of a submission later.
+pub fn holds_passwords(file: &LocalFile) -> bool {
+    if Sort::Password.matches(&file.name) {
+        return true;
+    }
+
+    // If the file can't be read, its upload reports that.
+    let mut start = Vec::new();
+    let read = File::open(&file.path).and_then(|opened| opened.take(KEY_HEADER_BYTES).read_to_end(&mut start));
+    read.is_ok() && is_private_key(&file.name, &start)
+}
+
+/// Takes the files with passwords out of a folder's `files`, unless they are among the `named` paths. Returns their
+/// names.
+pub fn leave_out_passwords(files: &mut Vec<LocalFile>, named: &[PathBuf]) -> Vec<String> {
+    let named: Vec<PathBuf> = named.iter().filter_map(|path| path.canonicalize().ok()).collect();
+    let is_named = |file: &LocalFile| file.path.canonicalize().is_ok_and(|path| named.contains(&path));
+    files.extract_if(.., |file| holds_passwords(file) && !is_named(file)).map(|file| file.name).collect()
+}
+
+/// Adds the `named` files of a directory to its listing, even if its ignore rules exclude them.
+pub fn add_named(walk: &mut Walk, directory: &Path, named: &[PathBuf]) -> Result<()> {
+    let real = |path: &Path| path.canonicalize().map_err(|error| Error::io(path, error));
+    let root = real(directory)?;
+
+    for path in named.iter().filter(|path| path.is_file()) {
+        let path = real(path)?;
+        let Ok(inside) = path.strip_prefix(&root) else { continue };
+        let file = LocalFile::named(&path, &inside.to_string_lossy().replace(std::path::MAIN_SEPARATOR, "/"));
+        walk.ignored.retain(|ignored| ignored.name != file.name);
+        if let Err(at) = walk.files.binary_search_by(|listed| listed.name.cmp(&file.name)) {
+            walk.files.insert(at, file);
+        }
+    }
+    Ok(())
+}
+
+/// Returns the directory among `paths`, or `None` if they are all files. Other paths must be files inside it.
+pub fn directory_among(paths: &[PathBuf]) -> Result<Option<&Path>> {
+    let Some(directory) = paths.iter().find(|path| path.is_dir()) else { return Ok(None) };
+    let root = directory.canonicalize().map_err(|error| Error::io(directory, error))?;
+    let is_inside = |path: &PathBuf| path.is_file() && path.canonicalize().is_ok_and(|path| path.starts_with(&root));
+    if paths.iter().all(|path| path == directory || is_inside(path)) {
+        return Ok(Some(directory));
+    }
+    Err(Error::usage(format!("{} is a directory: name files, or one directory alone", directory.display())))
 }
 
 /// Collects the files to submit from `paths`, which must be a list of files or a single directory. The returned flag is
 /// true if `paths` was a directory.
 pub fn collect(paths: &[PathBuf], args: &FolderArgs, session: &Session) -> Result<(Vec<LocalFile>, bool)> {
-    if let [path] = paths
-        && path.is_dir()
-    {
-        return Ok((collect_directory(path, &[], args, session)?, true));
-    }
-    if let Some(directory) = paths.iter().find(|path| path.is_dir()) {
-        return Err(Error::usage(format!(
-            "{} is a directory: name files, or one directory alone",
-            directory.display()
-        )));
+    if let Some(directory) = directory_among(paths)? {
+        let args = FolderArgs { named: paths.to_vec(), ..args.clone() };
+        return Ok((collect_directory(directory, &[], &args, session)?, true));
     }
     let files: Result<Vec<LocalFile>> = paths.iter().map(LocalFile::new).collect();
     Ok((files?, false))
@@ -151,8 +178,9 @@ pub fn collect_directory(
     args: &FolderArgs,
     session: &Session,
 ) -> Result<Vec<LocalFile>> {
-    let Walk { mut files, skipped, ignored } =
-        if args.no_ignore { walk_whole_directory(directory)? } else { walk_directory(directory)? };
+    let mut walk = if args.no_ignore { walk_whole_directory(directory)? } else { walk_directory(directory)? };
+    add_named(&mut walk, directory, &args.named)?;
+    let Walk { mut files, skipped, ignored } = walk;
     for left_out in skipped {
         output::note(&format!("left out: {} ({})", left_out.path.display(), left_out.reason));
     }
@@ -170,6 +198,14 @@ pub fn collect_directory(
     let junk = find_junk(files.iter().map(|file| &*file.name));
     if !junk.is_empty() && should_skip_junk(&junk, args, session)? {
         files.retain(|file| !is_junk(&junk, &file.name));
+    }
+    for name in leave_out_passwords(&mut files, &args.named) {
+        let path = directory.join(&name);
+        output::note(&format!(
+            "left out: {name} (may hold passwords). To send it, end the command with: {} {}",
+            directory.display(),
+            path.display()
+        ));
     }
     if files.is_empty() {
         return Err(Error::local_file(format!("{} contains no files to submit", directory.display())));
@@ -270,7 +306,7 @@ pub fn collect_attachments(starter: Option<&Path>, paths: &[PathBuf]) -> Result<
             .filter(|_| keeps_name)
             .map(|name| format!("{}/", name.to_string_lossy()));
         let walk = walk_directory(path)?;
-        let junk = find_junk_in(walk.files.iter().map(|file| &*file.name), |dir| GENERATED_DIRS.contains(&dir));
+        let junk = find_junk_in(walk.files.iter().map(|file| &*file.name), is_generated);
         let skipped = walk.skipped.iter().map(|skipped| format!("{}: {}", skipped.path.display(), skipped.reason));
         let left_out =
             skipped.chain(walk.ignored.iter().map(Ignored::to_string)).chain(junk.iter().map(Junk::describe));
@@ -301,7 +337,7 @@ mod tests {
     }
 
     #[test]
-    fn detects_generated_and_secret_files() {
+    fn detects_generated_files() {
         let found = junk_labels(&[
             "web/node_modules/a/index.js",
             "web/node_modules/b.js",
@@ -309,23 +345,27 @@ mod tests {
             "env/lib/site.py",
             "target/CACHEDIR.TAG",
             "target/release/a",
-            ".env",
-            "api/.env.local",
-            ".env.example",
             ".DS_Store",
             "src/main.rs",
             "lib/areas.py",
             "target.txt",
         ]);
-        let expected = [
-            ".DS_Store",
-            ".env (may hold passwords)",
-            "api/.env.local (may hold passwords)",
-            "env/ (2 files)",
-            "target/ (2 files)",
-            "web/node_modules/ (2 files)",
-        ];
+        let expected = [".DS_Store", "env/ (2 files)", "target/ (2 files)", "web/node_modules/ (2 files)"];
         assert_eq!(found, expected);
+    }
+
+    #[test]
+    fn passwords_are_sent_only_by_name() {
+        let root = tempfile::tempdir().unwrap();
+        let key = "-----BEGIN PRIVATE KEY-----\n";
+        for (name, text) in [(".env", ""), (".env.local", ""), (".env.example", ""), ("a.pem", key), ("b.pem", "")] {
+            fs::write(root.path().join(name), text).unwrap();
+        }
+        let named = [root.path().to_owned(), root.path().join("./.env.local")];
+        let mut files = walk_directory(directory_among(&named).unwrap().unwrap()).unwrap().files;
+
+        assert_eq!(leave_out_passwords(&mut files, &named), [".env", "a.pem"]);
+        assert_eq!(files.len(), 3);
     }
 
     #[test]
@@ -378,7 +418,7 @@ mod tests {
 
     proptest! {
         #[test]
-        fn junk_entries_never_overlap(names in prop::collection::btree_set("(a|node_modules|.env|pyvenv.cfg)(/(b|.venv|.env)){0,3}", 0..12)) {
+        fn junk_entries_never_overlap(names in prop::collection::btree_set("(a|node_modules|a~|pyvenv.cfg)(/(b|.venv|a~)){0,3}", 0..12)) {
             let found = find_junk(names.iter().map(|name| &**name));
             for name in &names {
                 prop_assert!(found.iter().filter(|junk| is_junk(std::slice::from_ref(*junk), name)).count() <= 1, "{name}: {found:?}");

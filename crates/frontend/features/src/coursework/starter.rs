@@ -270,7 +270,7 @@ impl WorkFolder {
     /// Returns true for an editor's temporary file, and for a starter file that is never submitted.
     pub fn leaves_out(&self, file: &LocalFile) -> bool {
         self.starter.not_taken.contains(&file.name)
-            || is_editor_file(&file.name)
+            || lectern_file_kind::Junk::Editor.matches(&file.name)
             || self.starter.should_omit(file, true)
     }
 
@@ -279,8 +279,7 @@ impl WorkFolder {
         let mut files = walk_directory(&self.folder)?.files;
         let junk = folder::find_junk(files.iter().map(|file| &*file.name));
         files.retain(|file| !self.starter.not_taken.contains(&file.name) && !folder::is_junk(&junk, &file.name));
-        // An open editor keeps swap and backup files beside the work.
-        files.retain(|file| !is_editor_file(&file.name));
+        folder::leave_out_passwords(&mut files, &[]);
         Ok(self.starter.without_starter_files(files))
     }
 
@@ -344,18 +343,6 @@ impl StarterFile {
         // submitted.
         is_omittable && self.given.get(&file.name).is_some_and(|given| hex_digest(&file.path).as_ref() == Some(given))
     }
-}
-
-/// Returns true for a swap, lock or backup file of vim, emacs, nano or Microsoft Office.
-pub fn is_editor_file(name: &str) -> bool {
-    let name = name.rsplit('/').next().unwrap_or(name);
-    let is_swap =
-        name.starts_with('.') && name.rsplit('.').next().is_some_and(|end| matches!(end, "swp" | "swo" | "swx"));
-    is_swap
-        || name.ends_with('~')
-        || name.starts_with("~$")
-        || name.starts_with(".#")
-        || (name.starts_with('#') && name.ends_with('#'))
 }
 
 /// Returns a file's digest in hexadecimal, or `None` if the file can't be read.

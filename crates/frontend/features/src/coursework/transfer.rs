@@ -1,11 +1,8 @@
-//! File transfers: submitting work, uploading course files, and downloading.
+//! File transfers: submitting work and downloading.
 
 use std::path::{Path, PathBuf};
 
-use lectern_client::{
-    Destination, LocalFile, NewSubmission, Saved, SmallFiles, Stage, SubmitOutcome, declare, submit_work,
-    upload_declared,
-};
+use lectern_client::{Destination, NewSubmission, Saved, SmallFiles, Stage, SubmitOutcome, submit_work};
 use lectern_files::safe_filename;
 use lectern_files::safe_filename::LocalNames;
 use lectern_platform::System;
@@ -43,27 +40,6 @@ pub fn progress_callback(bar: &Bar, as_json: bool) -> impl Fn(Stage<'_>) + Send 
         Stage::Uploading(progress) => bar.update(progress),
         Stage::Submitting => bar.set_label("Submitting"),
     }
-}
-
-/// Uploads files to a course, for example as a material or as attachments. Returns the id of the upload.
-pub async fn upload(course: &str, paths: &[PathBuf], session: &Session) -> Result<String> {
-    let files: Result<Vec<LocalFile>> = paths.iter().map(LocalFile::new).collect();
-    upload_named(course, &files?, session).await
-}
-
-/// Uploads files for a course under the given names, which may differ from their local names. Returns the id of the
-/// upload.
-pub async fn upload_named(course: &str, files: &[LocalFile], session: &Session) -> Result<String> {
-    session.require_token()?;
-    let declarations = declare(files, &|_| {}).await?;
-    let bar = Bar::of("Uploading", session);
-    let progress = |progress| bar.update(progress);
-    let upload = upload_declared(session.client(), course, files, declarations.clone(), &progress);
-    let uploaded = session.once(format!("upload {course} {declarations:?}"), upload).await;
-    bar.finish();
-    let id = uploaded?;
-    session.record_upload(&id, &declarations);
-    Ok(id)
 }
 
 /// A file on the server, and the local path to download it to.

@@ -11,7 +11,7 @@ use crate::access::context::{Audience, Tx, View};
 use crate::records::assignment_settings::accepts_type;
 use crate::records::checks::{self, checker, total};
 use crate::records::section_view::SectionView;
-use crate::records::{anonymous, assignment, file, rubric};
+use crate::records::{anonymous, assignment, file, rubric, starter};
 use crate::requests::checks::{public_runs, reruns, runners};
 use crate::requests::coursework::uploads;
 use crate::rules::checks::leases::MAX_CHECK_SECONDS;
@@ -373,7 +373,9 @@ pub(super) fn to_proto(
         image,
         ..CheckerSettings::default()
     };
-    let is_open = assignment::is_open_to(view, access, assignment)?;
+    // The public tests of a project include its starter code.
+    let is_open = assignment::is_open_to(view, access, assignment)?
+        && !starter::is_held_from(store, assignment, view.actor.user_id())?;
     let files = full.files.into_iter().filter(|file| is_open && file.name == PUBLIC_TESTS).collect();
     Ok(v1::Checker {
         stopped: record.stopped,

@@ -126,8 +126,11 @@ pub fn open_file(view: &View<'_>, file_id: &str) -> Result<FileRecord> {
                     lookup::assignment(view.store, file.course_id(), &file.used_by_id)?;
                 match assignment {
                     Some(assignment) if assignment::is_open_to(view, &access, &assignment)? => {
-                        file.r#use() == FileUse::Checker
-                            || starter::has_file(view.store, &assignment, view.actor.user_id(), file_id)?
+                        let user_id = view.actor.user_id();
+                        match file.r#use() {
+                            FileUse::Checker => !starter::is_held_from(view.store, &assignment, user_id)?,
+                            _ => starter::has_file(view.store, &assignment, user_id, file_id)?,
+                        }
                     }
                     _ => false,
                 }

@@ -1,16 +1,18 @@
 //! Trial runs. A runner tries each new checker version once, without a submission, and reports what it finds.
+//! It also tests the assignment's attachments, which are held back if they pass (`records/starter.rs`).
 //!
 //! A trial takes its course's turn in the queue. Within the course, it runs before the checks of submissions, because it
 //! prepares the tests and pins their container image. A trial may take an hour, so the runner gets a long lease on it.
 //! The lease ends early if the runner process is gone.
 
 use lectern_proto::PUBLIC_TESTS;
-use lectern_proto::internal::v1::{CheckLeaseRecord, CheckerRecord, FileRecord, FileUse};
+use lectern_proto::internal::v1::{AssignmentRecord, CheckLeaseRecord, CheckerRecord, FileRecord, FileUse};
 use lectern_proto::v1::{CheckLease, CheckState, Checker, EventKind, ReportCheckRequest, Trial};
 
 use crate::access::context::{Audience, Tx, View};
 use crate::records::checks::checker;
 use crate::records::checks::queue::{self, Next};
+use crate::records::{assignment, file};
 use crate::rules::checks::{approval, leases};
 use crate::store::prelude::*;
 use crate::store::{Store, StoreExt, StoreResult, lookup, tables};
@@ -43,6 +45,38 @@ pub(crate) fn restart(tx: &mut Tx<'_, '_>, record: &mut CheckerRecord) -> StoreR
         }
         all.trial_assignment_ids.push(record.assignment_id.clone());
     })
+}
+
+/// Queues a trial run of an assignment's new attachments. Those that were held back stay so until it has a result.
+pub(crate) fn try_new_starter(tx: &mut Tx<'_, '_>, assignment: &mut AssignmentRecord) -> StoreResult<()> {
+    let mut is_tried = false;
+    if let Some(mut record) = checker::of(&*tx.store, assignment)?.filter(|record| record.trial.is_some()) {
+        restart(tx, &mut record)?;
+        is_tried = record.trial.is_some();
+        tx.put(tables::Checkers, assignment.id(), &record);
+    }
+    assignment.starter_is_solved &= is_tried && !assignment.attachment_file_ids.is_empty();
+    Ok(())
+}
+
+fn assignment_of(store: &dyn Store, record: &CheckerRecord) -> StoreResult<AssignmentRecord> {
+    Ok(lookup::assignment(store, record.course_id(), &record.assignment_id)?.unwrap_or_default())
+}
+
+/// Stores whether an assignment's attachments pass all tests.
+fn record_starter(tx: &mut Tx<'_, '_>, record: &CheckerRecord, passes: bool) -> StoreResult<()> {
+    let mut assignment = assignment_of(&*tx.store, record)?;
+    let is_solved = passes && !assignment.attachment_file_ids.is_empty();
+    if assignment.starter_is_solved == is_solved {
+        return Ok(());
+    }
+
+    assignment.starter_is_solved = is_solved;
+    tx.put(tables::Assignments, (assignment.course_id(), assignment.id()), &assignment);
+    if assignment::is_published(&assignment) {
+        tx.event(EventKind::Assignment, assignment.course_id(), &assignment.assignment_id, Audience::Course);
+    }
+    Ok(())
 }
 
 fn queued(store: &dyn Store) -> StoreResult<Vec<String>> {
@@ -106,6 +140,7 @@ pub(crate) fn lease(tx: &mut Tx<'_, '_>, mut record: CheckerRecord, process: &st
         ends_at_ms: tx.now_ms() + LEASE_MS,
         checker: Some(tests),
         trial: true,
+        files: file::file_refs(&*tx.store, &assignment_of(&*tx.store, &record)?.attachment_file_ids)?,
         ..CheckLease::default()
     };
     record.trial_tries += 1;
@@ -123,7 +158,7 @@ pub(crate) fn lease(tx: &mut Tx<'_, '_>, mut record: CheckerRecord, process: &st
 /// Returns the tests that a checker's trial runs.
 pub(crate) fn tests(store: &dyn Store, record: &CheckerRecord) -> StoreResult<Checker> {
     let course = store.get(tables::Courses, record.course_id())?.unwrap_or_default();
-    let assignment = lookup::assignment(store, record.course_id(), &record.assignment_id)?.unwrap_or_default();
+    let assignment = assignment_of(store, record)?;
     let mut tests = checker::to_runner(store, &course.slug, &assignment, &checker::newest(store, record)?)?;
     tests.files.retain(|file| file.name != PUBLIC_TESTS);
     Ok(tests)
@@ -165,7 +200,11 @@ fn finish(tx: &mut Tx<'_, '_>, mut record: CheckerRecord, result: &Trial) -> Sto
         notes: result.notes.iter().take(MAX_FINDINGS).map(limit).collect(),
         needs_approval: result.needs_approval,
         pinned_image: version.pinned_image.clone(),
+        starter_passes: result.starter_passes,
     });
+    if let Some(passes) = result.starter_passes {
+        record_starter(tx, &record, passes)?;
+    }
     dequeue(tx, &assignment_id)?;
     if result.needs_approval {
         let course = tx.store.get(tables::Courses, record.course_id())?.unwrap_or_default();
@@ -181,12 +220,15 @@ fn finish(tx: &mut Tx<'_, '_>, mut record: CheckerRecord, result: &Trial) -> Sto
 
 /// Returns true if the calling runner has leased a trial that needs the file.
 pub(crate) fn needs_file(view: &View<'_>, file: &FileRecord) -> StoreResult<bool> {
-    if file.r#use() != FileUse::Checker {
+    if !matches!(file.r#use(), FileUse::Checker | FileUse::Attachment) {
         return Ok(false);
     }
     let record = view.store.get(tables::Checkers, AssignmentId::new(&file.used_by_id))?.unwrap_or_default();
     if record.trial_lease.as_ref().is_none_or(|lease| lease.runner_user_id != view.actor.user_id()) {
         return Ok(false);
+    }
+    if file.r#use() == FileUse::Attachment {
+        return Ok(assignment_of(view.store, &record)?.attachment_file_ids.contains(&file.file_id));
     }
     let version = checker::newest(view.store, &record)?;
     Ok(checker::runner_file_ids(view.store, record.assignment_id(), &version)?.contains(&file.file_id))

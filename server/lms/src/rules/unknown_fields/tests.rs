@@ -52,6 +52,7 @@ const ADDITIONS: [&str; 8] = [
 /// Newer fields that an older client can safely omit, each with the reason why that erases nothing.
 const EXEMPT: &[(&str, &str)] = &[
     ("SetCheckerRequest.setup_digest", "describes the uploaded files"),
+    ("UpdateAssignmentRequest.attachment_notes", "describes the uploaded files"),
     ("ChangeGradesRequest.clear", "another kind of change"),
     ("ChangeGradesRequest.excuses", "only adds excuses"),
     ("ChangeGradesRequest.keep_curve", "an option of the action"),

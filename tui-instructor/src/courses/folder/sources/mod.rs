@@ -2,7 +2,6 @@
 //!
 //! The tests are made as `test set --solution` makes them. `proposal/` finds the sources for `course init`.
 
-mod hidden_tests;
 mod passed;
 pub mod proposal;
 
@@ -31,6 +30,7 @@ use super::steps::{Step, Write};
 use crate::autograding::args::TestsArgs;
 use crate::autograding::verify::verify;
 use crate::autograding::{self, bundles};
+use crate::gate::{File, Pass, hidden_tests};
 
 const NOT_TRIED: &str = "The tests were not tried, because task.md has no `solution`. If they lack a package or a file, \
                          correct work gets 0. Add a solution before you post grades.";
@@ -56,7 +56,7 @@ pub struct SourceTests {
     /// What `test set` would be given for these tests.
     args: TestsArgs,
     /// The code that students get.
-    given: Vec<hidden_tests::GivenFile>,
+    given: Vec<File>,
     /// What the solution's run showed the tests to be worth.
     max_score: Option<i64>,
     _scratch: Scratch,
@@ -71,7 +71,9 @@ impl SourceTests {
         let solution = (!source.solution.is_empty()).then(|| scratch.path().join("solution"));
 
         let starter = read_all(&source.starter, files, session).await?;
-        let given = hidden_tests::given_files(&starter);
+        let code = starter.iter().filter(|(file, _)| text::languages::is_code(&file.name));
+        let given: Vec<File> =
+            code.map(|(file, content)| File { name: file.name.clone(), content: content.clone() }).collect();
         pack(read_all(&source.tests(), files, session).await?, &graded_zip)?;
         if let Some(zip) = &public_zip {
             pack(starter, zip)?;
@@ -129,13 +131,18 @@ impl SourceTests {
     }
 
     /// Uploads the tests, and makes `request` set them. Returns warnings.
-    pub async fn upload(&self, request: &mut v1::SetCheckerRequest, session: &Session) -> Result<Vec<String>> {
+    pub async fn upload(
+        &self,
+        request: &mut v1::SetCheckerRequest,
+        pass: Pass,
+        session: &Session,
+    ) -> Result<Vec<String>> {
         let samples = Samples::pack(self.args.solution.as_deref(), None)?;
         request.solution_max_score = self.max_score;
         request.settings.get_or_insert_default().setup_approved = self.args.allow_setup;
 
-        let about_total =
-            autograding::upload(request, &self.graded, self.public.as_ref(), samples.as_ref(), session).await?;
+        let public = self.public.as_ref().map(Bundle::public_file);
+        let about_total = autograding::upload(request, &self.graded, public, samples.as_ref(), pass, session).await?;
         let mut warnings = self.graded.warnings(request.settings.get_or_insert_default());
         if self.args.solution.is_none() {
             warnings.push(NOT_TRIED.into());

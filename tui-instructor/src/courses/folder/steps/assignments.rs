@@ -106,7 +106,7 @@ impl Planner<'_> {
             course: self.course.clone(),
             slug: slug.clone(),
             settings: Some(settings),
-            attachments_upload_id: String::new(),
+            ..Default::default()
         };
         self.push(&part, Write::CreateAssignment(request)).files =
             has_new_files.then(|| assignment.attachments.clone());

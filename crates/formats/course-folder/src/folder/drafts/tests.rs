@@ -1,7 +1,7 @@
 use super::*;
 use crate::folder::tests::{HEADER, Memory, memory, open, problems};
 use crate::folder::{COURSE_FILE, update};
-use crate::{Ids, Parts};
+use crate::{Base, Ids, Parts};
 
 /// 2027-01-15.
 const NOW_MS: i64 = 1_800_000_000_000;
@@ -25,6 +25,10 @@ fn read(files: &[(&str, &str)]) -> Folder {
 
 fn visible(files: &[(&str, &str)]) -> Vec<String> {
     read(files).course.materials.into_iter().filter(|it| it.release_at.is_none()).map(|it| it.file.name).collect()
+}
+
+fn releases(folder: &Folder) -> Vec<Option<i64>> {
+    folder.course.materials.iter().map(|it| it.release_at).collect()
 }
 
 fn applied(course: &Course) -> Base {
@@ -131,15 +135,14 @@ fn follows_quarto() {
 }
 
 #[test]
-fn visible_page_stays_visible() {
+fn released_page_is_hidden_as_a_draft() {
     let live = read(&[("a.md", "# A")]).course;
     let mut folder = read(&[("a.md", DRAFT), ("b.md", DRAFT)]);
     folder.follow(&live, &applied(&live));
-    assert_eq!(folder.course.materials.iter().map(|it| it.release_at).collect::<Vec<_>>(), [None, Some(NEVER)]);
 
-    let warnings = folder.draft_warnings(&live);
-    assert_eq!(warnings[0], "hidden from students because of `draft: true`: b.md");
-    assert!(warnings[1].contains("still visible despite `draft: true`: a.md"), "{warnings:?}");
+    assert_eq!(releases(&folder), [Some(NEVER), Some(NEVER)]);
+    assert_eq!(folder.hidden_notes(&live), ["hidden from students because of `draft: true`: a.md, b.md"]);
+    assert!(folder.hidden_notes(&folder.course).is_empty());
 }
 
 #[test]
@@ -163,46 +166,56 @@ fn pull_writes_no_release_for_a_draft() {
     assert!(written.contains("Edited") && !written.contains("never"), "{written}");
 }
 
-#[test]
-fn warns_once_about_a_new_solution() {
-    let folder = read(&[("w1/solution2.py", ""), ("w1/answers.md", DRAFT), ("w1/resolution.md", "")]);
-    assert!(folder.solution_warning(&Course::default()).unwrap().contains("answers: w1/solution2.py. To"));
-    assert_eq!(folder.solution_warning(&folder.course), None);
-}
-
 const MASTER: &str = "### BEGIN SOLUTION\nreturn 1\n### END SOLUTION";
 
 #[test]
-fn new_file_with_solution_markers_is_hidden() {
-    let folder = read(&[("source/a.py", MASTER), ("source/b.py", "# YOUR CODE HERE")]);
+fn solution_is_hidden_until_it_has_a_release() {
+    let files = [
+        ("a.py", MASTER),
+        ("b.py", "# YOUR CODE HERE"),
+        ("hw1_key.md", "+++\nrelease = 2020-01-01\n+++\n![](hw1_key.png)"),
+        ("hw1_key.png", "shown"),
+        ("hw2_key.png", "alone"),
+        ("resolution.md", ""),
+    ];
+    let folder = read(&files);
 
-    assert_eq!(folder.course.materials.iter().map(|it| it.release_at).collect::<Vec<_>>(), [Some(NEVER), None]);
-    assert_eq!(
-        folder.draft_warnings(&Course::default()),
-        ["hidden from students because of solution markers: source/a.py"]
-    );
+    assert_eq!(visible(&files), ["b.py", "hw1_key.png", "resolution.md"]);
+    assert_eq!(releases(&folder).iter().filter(|release| **release == Some(NEVER)).count(), 2);
+    let notes = folder.hidden_notes(&Course::default());
+    assert!(notes[0].ends_with("because it has solution markers: a.py"), "{notes:?}");
 }
 
 #[test]
-fn released_solution_stays_visible() {
+fn solution_does_not_replace_a_released_file() {
     let live = read(&[("a.py", "")]).course;
     let mut folder = read(&[("a.py", MASTER)]);
     folder.follow(&live, &applied(&live));
 
-    assert_eq!(folder.course.materials[0].release_at, None);
-    assert!(folder.draft_warnings(&live)[0].contains("still visible despite solution markers: a.py"));
+    assert_eq!(releases(&folder), [Some(NEVER)]);
 }
 
 #[test]
-fn named_solution_and_starter_code_get_one_warning() {
-    let task = "+++\ntitle = 'A'\npoints = 1\n+++\n";
-    let mut files =
-        memory(&[("a.py", MASTER), ("assignments/hw/task.md", task), ("assignments/hw/starter/b.py", MASTER)]);
+fn released_solution_stays_released() {
+    let mut live = read(&[("a.py", MASTER), ("solution.py", "1")]).course;
+    for material in &mut live.materials {
+        material.release_at = None;
+    }
+    let mut folder = read(&[("a.py", MASTER), ("solution.py", "2")]);
+    folder.follow(&live, &applied(&live));
+
+    assert_eq!(releases(&folder), [None, None]);
+    assert!(folder.hidden_notes(&live).is_empty());
+}
+
+#[test]
+fn folder_records_the_files_that_it_names() {
+    let task = "+++\ntitle = 'A'\npoints = 1\nwithhold = ['!b.py']\n+++\n";
+    let starter = [("assignments/hw/starter/b.py", "b"), ("assignments/hw/starter/c.py", "c")];
+    let mut files = memory(&[("a.py", MASTER), ("assignments/hw/task.md", task), starter[0], starter[1]]);
     files.insert(COURSE_FILE.into(), format!("{HEADER}content = ['a.py']").into());
     let folder = read_at(files, NOW_MS).unwrap();
 
-    assert_eq!(folder.course.materials[0].release_at, None);
-    let warning = "students will get the solutions that are marked in a.py, b.py of hw";
-    assert_eq!(folder.draft_warnings(&Course::default()), [warning]);
-    assert!(folder.draft_warnings(&folder.course).is_empty());
+    assert_eq!(releases(&folder), [None]);
+    assert_eq!(folder.named, [MASTER, "b"].map(|text| crate::StoredFile::of("", text.as_bytes()).digest).into());
 }

@@ -7,7 +7,7 @@ use serde_json::{Value, json};
 
 use super::{Reader, Table, assignment_rank, sort_parts, store};
 use crate::course::Course;
-use crate::folder::sources::{self, Declaration};
+use crate::folder::sources::{self, Declaration, Withhold};
 use crate::folder::{ASSIGNMENTS, PUBLIC_TESTS, QUIZ, RUBRIC, STARTER, TASK, TESTS, file_name, schema};
 use crate::keys::key_of_name;
 use crate::kinds::{Rubric, StoredFile};
@@ -91,7 +91,7 @@ impl Reader<'_> {
             }
             self.fill_from_source(&mut part, declaration, &task)?;
         } else {
-            part.set("attachments", self.files(&format!("{directory}{STARTER}"))?);
+            part.set("attachments", self.files(&format!("{directory}{STARTER}"), &task)?);
         }
         self.warn_about_unused(directory, &names, &part);
         self.folder.layout.paths.insert(part.id.clone(), directory.into());
@@ -180,11 +180,15 @@ impl Reader<'_> {
     }
 
     /// Returns the files below a directory, named by their paths within it.
-    fn files(&mut self, directory: &str) -> Result<Value> {
+    fn files(&mut self, directory: &str, task: &Table) -> Result<Value> {
+        let withhold = Withhold::parse(&task.fields).map_err(|it| self.problem(task, it.setting, it.message))?;
         let mut files = Vec::new();
         for path in self.paths_in(directory) {
             let bytes = self.content(&path, false)?;
             let file = store(&mut self.folder, &path, &path[directory.len()..], &bytes, 0);
+            if withhold.hands_out(&file.name) {
+                self.folder.named.insert(file.digest.clone());
+            }
             files.push(StoredFile { executable: self.source.is_executable(&path), ..file });
         }
         Ok(json!(files))
@@ -218,8 +222,8 @@ impl Reader<'_> {
         let table = self.table(task, "checker")?;
         let defaults = schema::defaults(Kind::Checker, table.fields.contains_key("criteria"));
         let mut part = self.part(PartId::new(Kind::Checker, key), &table, &["public"], defaults)?;
-        let tests = self.files(&format!("{directory}{TESTS}"))?;
-        let public = self.files(&format!("{directory}{PUBLIC_TESTS}"))?;
+        let tests = self.files(&format!("{directory}{TESTS}"), task)?;
+        let public = self.files(&format!("{directory}{PUBLIC_TESTS}"), task)?;
         let public = match table.fields.get("public") {
             None | Some(Value::Bool(false)) => public,
             Some(Value::Bool(true)) if public == json!([]) => tests.clone(),

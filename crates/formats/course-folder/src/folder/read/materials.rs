@@ -2,7 +2,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use lectern_markdown::{Format, markdown_cells};
+use lectern_file_kind::{Place, find_secret};
+use lectern_markdown::{Format, is_picture, linked_path, markdown_cells};
 use serde_json::json;
 
 use super::{Reader, Table, sort_parts, store};
@@ -157,6 +158,7 @@ impl Reader<'_> {
             titles: titles.filter(|_| !table.fields.contains_key("title")),
             states_key: stated_key.is_some(),
             states_path: stated_path.is_some(),
+            secret: find_secret(material_path(path), &bytes, Place::Materials),
             hold: None,
             implied_release: None,
         };
@@ -171,6 +173,20 @@ impl Reader<'_> {
         self.folder.layout.listed_materials.extend(is_listed.then(|| key.clone()));
         self.folder.layout.materials.insert(key, placed);
         self.add(part, &table)
+    }
+
+    /// Forgets what was found in the materials that `content` names, and in the pictures that a text shows. Such a
+    /// picture waits for its text.
+    pub(super) fn accept_named_materials(&mut self) {
+        let linked: BTreeSet<String> = self.links.iter().map(|link| linked_path(&link.page, &link.target)).collect();
+        let layout = &mut self.folder.layout;
+        for placed in layout.materials.values_mut() {
+            let is_shown = is_picture(&placed.path) && linked.contains(&linked_path("", &placed.file.name));
+            if is_shown || layout.selection.names(&placed.path) {
+                placed.secret = None;
+                self.folder.named.insert(placed.file.digest.clone());
+            }
+        }
     }
 
     /// Finds the directories that are modules.

@@ -15,8 +15,7 @@ use serde_json::Value;
 use super::document::{self, Lines};
 use super::links::{self, Link};
 use super::{
-    COURSE_FILE, FORMAT, Folder, Location, Original, SYLLABUS, Source, Today, exams, exposure, is_junk, legacy, pages,
-    schema,
+    COURSE_FILE, FORMAT, Folder, Location, Original, SYLLABUS, Source, Today, exams, exposure, legacy, pages, schema,
 };
 use crate::check::{self, is_safe_path};
 use crate::kinds::StoredFile;
@@ -45,7 +44,7 @@ const COURSE_LISTS: [&str; 13] = [
 /// Reads a folder. Fails with at least one problem if the folder is invalid.
 pub fn read(source: &mut dyn Source, today: &Today) -> std::result::Result<Folder, Vec<Problem>> {
     let mut reader = Reader {
-        paths: source.paths().into_iter().filter(|path| !is_junk(path)).collect(),
+        paths: source.paths().into_iter().filter(|path| !lectern_file_kind::is_clutter(path)).collect(),
         source,
         today,
         zone: TimeZone::UTC,
@@ -72,6 +71,7 @@ pub fn read(source: &mut dyn Source, today: &Today) -> std::result::Result<Folde
     reader.questions();
     reader.attempt(|reader| reader.assignments(&root));
     reader.announcements();
+    reader.accept_named_materials();
     reader.finish()
 }
 
@@ -346,11 +346,8 @@ impl Reader<'_> {
         let unselected = self.paths.iter().filter(|_| self.folder.has_content_setting());
         let left_out = unselected.map(|path| lectern_markdown::path_key(path)).collect();
         self.folder.warnings.extend(links::warnings(&self.links, &course, &left_out));
-        let copied_solutions = self.copied_solution_warnings(&course);
-        self.folder.warnings.extend(copied_solutions);
-        let sources = &self.folder.layout.sources;
-        self.folder.warnings.extend(exposure::folded_solution_warning(&course, |slug| sources.contains_key(slug)));
-        self.folder.warnings.extend(exposure::warnings(&course, self.commented));
+        self.folder.warnings.extend(exposure::picture_warnings(&course));
+        self.folder.comments_note = exposure::comments_note(&course, self.commented);
         Ok(Folder { course, ..self.folder })
     }
 }
@@ -382,9 +379,6 @@ pub(super) fn read_text(source: &mut dyn Source, path: &str) -> Result<String> {
 pub(super) fn store(folder: &mut Folder, path: &str, name: &str, bytes: &[u8], offset: usize) -> StoredFile {
     let file = StoredFile::of(name, &bytes[offset..]);
     folder.contents.insert(file.digest.clone(), Location { path: path.into(), offset });
-    if super::has_solution_markers(bytes) {
-        folder.layout.marked.insert(file.digest.clone());
-    }
     file
 }
 

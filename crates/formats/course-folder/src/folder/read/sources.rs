@@ -2,17 +2,15 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use lectern_file_kind::{
+    bare_name, has_solution_markers, has_test_word, is_clutter, is_compiled, is_data, is_in_solutions, is_leftover,
+    may_be_stub, names_solution,
+};
 use lectern_markdown::{Format, is_picture, linked_path, path_key};
 
 use super::{Reader, Table, read_file, read_text, store};
-use crate::folder::sources::{
-    BESIDE, Declaration, Role, SolutionPath, bare_name, common_directory, has_test_word, is_compiled, is_data,
-    is_in_solutions, is_leftover, is_within, may_be_stub, names_solution,
-};
-use crate::folder::{
-    ASSIGNMENTS, AssignmentSource, QUIZ, RUBRIC, TASK, document, exposure, file_name, has_solution_markers, is_junk,
-    links, pages,
-};
+use crate::folder::sources::{BESIDE, Declaration, Role, SolutionPath, common_directory, is_within};
+use crate::folder::{ASSIGNMENTS, AssignmentSource, QUIZ, RUBRIC, TASK, document, exposure, file_name, links, pages};
 use crate::keys::title_from;
 use crate::kinds::StoredFile;
 use crate::{Problem, Result};
@@ -86,9 +84,15 @@ impl Reader<'_> {
         let names: Vec<&str> = paths.keys().map(String::as_str).collect();
         let solution = self.solution(declaration, &names, task)?;
         for (name, path) in &paths {
-            let stated = self.folder.layout.places.stated_role(path).or(declaration.withholds(name).map(Role::stated));
+            let stated =
+                self.folder.layout.places.stated_role(path).or(declaration.withhold.decides(name).map(Role::stated));
             let solved = solution.get(name).filter(|_| may_be_stub(name, &names));
             self.source_file(path, name, stated, solved, &mut source)?;
+
+            let given = source.starter.last().filter(|file| file.name == *name);
+            if let Some(file) = given.filter(|_| declaration.withhold.hands_out(name)) {
+                self.folder.named.insert(file.digest.clone());
+            }
         }
         if let Some(directory) = &declaration.tests {
             source.withheld.extend(self.private_files(directory, "tests", task)?);
@@ -151,8 +155,9 @@ impl Reader<'_> {
         paths.extend(own.into_iter().map(|path| (path[directory.len() + 1..].to_owned(), path)));
 
         // A misspelled entry would hand out the file that it was meant to keep back.
-        let names: Vec<&str> = paths.keys().map(String::as_str).collect();
-        if let Some(entry) = declaration.unused_entry(&names) {
+        let mut names: Vec<&str> = paths.keys().map(String::as_str).collect();
+        names.extend(declaration.readme.as_deref().map(file_name));
+        if let Some(entry) = declaration.withhold.unused_entry(&names) {
             return Err(self.problem(
                 task,
                 "withhold",
@@ -240,6 +245,7 @@ impl Reader<'_> {
         let file = self.store_file(path, name, &bytes);
         if solved.is_some_and(|solved| solved.digest != file.digest) {
             role = Role::Starter;
+            self.folder.named.extend((!has_solution_markers(&bytes)).then(|| file.digest.clone()));
         }
         if stated.is_none() && role == Role::Starter && is_compiled(&bytes) {
             role = Role::LeftOut;
@@ -250,13 +256,6 @@ impl Reader<'_> {
             Role::Withheld => source.withheld.push(file),
             Role::Starter => {
                 self.require_no_link_to_secret(path)?;
-                if stated.is_none() && has_solution_markers(&bytes) {
-                    let message = format!(
-                        "students would get the solution or hidden tests that are marked in this file; take them out, \
-                         or add \"{name}\" to `withhold`"
-                    );
-                    return Err(Problem::new(path, message));
-                }
                 self.commented.extend(exposure::starter_has_comments(name, &bytes).then(|| path.to_owned()));
                 source.starter.push(file);
             }
@@ -291,7 +290,7 @@ impl Reader<'_> {
         let mut files = Vec::new();
         for found in &paths {
             let name = found.get(path.len() + 1..).unwrap_or(file_name(found));
-            if !is_junk(name) && !is_leftover(name) && !self.is_assignment_file(found, path) {
+            if !is_clutter(name) && !is_leftover(name) && !self.is_assignment_file(found, path) {
                 let bytes = self.source.read(found).map_err(|error| Problem::new(found, error.to_string()))?;
                 files.push(self.store_file(found, name, &bytes));
             }
@@ -368,7 +367,7 @@ impl Reader<'_> {
             return Ok(Task { title, ..Task::default() });
         }
 
-        if !table.fields.contains_key("readme") && declaration.withholds_by_name(file_name(path)) {
+        if !table.fields.contains_key("readme") && declaration.withhold.keeps_by_name(file_name(path)) {
             let message = format!(
                 "`withhold` names {path}, but it would be the task. Write the task in task.md, or name its file as `readme`"
             );
@@ -379,6 +378,10 @@ impl Reader<'_> {
         if has_solution_markers(&bytes) || self.folder.layout.places.is_private(path) {
             return Err(Problem::new(path, "this would be the task, but it has a solution or is a part of one"));
         }
+        if declaration.withhold.hands_out(file_name(path)) {
+            self.folder.named_tasks.insert(path.clone());
+        }
+
         let found = links::find(path, text[..front.len].lines().count() + 1, body);
         Ok(Task { title, text: body.into(), pictures: self.follow_links(path, found, source)? })
     }
@@ -419,28 +422,6 @@ impl Reader<'_> {
 
         let is_new = |picture: &StoredFile| source.starter.iter().all(|file| file.name != picture.name);
         Ok(pictures.into_values().filter(is_new).collect())
-    }
-
-    /// Names the materials and starter files that equal a solved file. A later project may build on an earlier one, so
-    /// that is no mistake.
-    pub(super) fn copied_solution_warnings(&self, course: &crate::Course) -> Vec<String> {
-        let mut warnings = Vec::new();
-        for (key, source) in &self.folder.layout.sources {
-            let solved = solved_digests(source);
-            let materials =
-                course.materials.iter().filter(|it| it.release_at.is_none() && solved.contains(&it.file.digest));
-            let mut copies: Vec<String> = materials.map(|it| it.file.name.clone()).collect();
-            for assignment in &course.assignments {
-                let files = assignment.attachments.iter().filter(|file| solved.contains(&file.digest));
-                copies.extend(files.map(|file| format!("{} of {}", file.name, assignment.slug)));
-            }
-
-            if !copies.is_empty() {
-                warnings
-                    .push(format!("students get a part of the solution of {key} in {}", exposure::name_some(&copies)));
-            }
-        }
-        warnings
     }
 }
 

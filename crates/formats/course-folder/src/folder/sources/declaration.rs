@@ -11,7 +11,7 @@ use crate::folder::selection::prefixes;
 use crate::folder::{ANNOUNCEMENTS, QUESTIONS, file_name};
 use crate::parts::Fields;
 
-/// The names of the settings. The others need the first.
+/// The names of the settings. All but the last need the first.
 pub(in crate::folder) const SETTINGS: [&str; 9] =
     ["source", "solution", "run", "build", "readme", "include", "beside", "tests", "withhold"];
 
@@ -83,14 +83,14 @@ pub(in crate::folder) struct Declaration {
     pub beside: Vec<String>,
     /// A directory with more files for the tests.
     pub tests: Option<String>,
-    withhold: Vec<Pattern>,
+    pub withhold: Withhold,
 }
 
 impl Declaration {
     /// Returns `None` for an assignment without a source.
     pub fn parse(settings: &Fields) -> Result<Option<Self>, Mistake> {
         let Some(path) = text(settings, "source")? else {
-            return match SETTINGS.into_iter().find(|name| settings.contains_key(*name)) {
+            return match SETTINGS.into_iter().find(|name| *name != "withhold" && settings.contains_key(*name)) {
                 Some(name) => {
                     Err(Mistake::new(name, "this needs a `source`, the directory with the assignment's files"))
                 }
@@ -107,26 +107,49 @@ impl Declaration {
             tests: text(settings, "tests")?.map(|path| nearby("tests", &path)).transpose()?,
             include: paths(settings, "include")?,
             beside: paths(settings, "beside")?,
-            withhold: texts(settings, "withhold")?.iter().map(|it| Pattern::parse(it)).collect::<Result<_, _>>()?,
+            withhold: Withhold::parse(settings)?,
         }))
+    }
+}
+
+/// The setting `withhold`. An entry keeps files from students, and one that starts with `!` hands them out.
+#[derive(Clone, Debug)]
+pub(in crate::folder) struct Withhold(Vec<Pattern>);
+
+impl Withhold {
+    pub fn parse(settings: &Fields) -> Result<Self, Mistake> {
+        let patterns: Vec<Pattern> =
+            texts(settings, "withhold")?.iter().map(|entry| Pattern::parse(entry)).collect::<Result<_, _>>()?;
+        if !settings.contains_key("source") && patterns.iter().any(|pattern| !pattern.entry.starts_with('!')) {
+            let advice =
+                "without a `source`, this only takes entries such as \"!name\". Keep other files out of starter/";
+            return Err(Mistake::new("withhold", advice));
+        }
+        Ok(Self(patterns))
+    }
+
+    /// Returns true if the instructor has chosen to hand out this very file.
+    pub fn hands_out(&self, name: &str) -> bool {
+        let pattern = self.0.iter().rev().find(|pattern| pattern.matches(name));
+        pattern.is_some_and(|pattern| pattern.entry.starts_with('!') && pattern.singles_out(name))
     }
 
     /// Returns whether `withhold` keeps a file from students, or `None` if it doesn't name it. The last match decides.
-    pub fn withholds(&self, name: &str) -> Option<bool> {
-        let pattern = self.withhold.iter().rev().find(|pattern| pattern.matches(name))?;
+    pub fn decides(&self, name: &str) -> Option<bool> {
+        let pattern = self.0.iter().rev().find(|pattern| pattern.matches(name))?;
         let is_withheld = !pattern.entry.starts_with('!');
         (is_withheld || Role::of(name) == Role::Starter || pattern.singles_out(name)).then_some(is_withheld)
     }
 
     /// Returns true if `withhold` keeps back a file at the top of the source by its very name, not by a wildcard.
-    pub fn withholds_by_name(&self, name: &str) -> bool {
-        let is_named = self.withhold.iter().any(|pattern| file_name(&pattern.entry).eq_ignore_ascii_case(name));
-        is_named && self.withholds(name) == Some(true)
+    pub fn keeps_by_name(&self, name: &str) -> bool {
+        let is_named = self.0.iter().any(|pattern| file_name(&pattern.entry).eq_ignore_ascii_case(name));
+        is_named && self.decides(name) == Some(true)
     }
 
     /// Returns an entry of `withhold` that matches none of the source's files.
     pub fn unused_entry(&self, names: &[&str]) -> Option<&str> {
-        let unused = self.withhold.iter().find(|pattern| !names.iter().any(|name| pattern.matches(name)));
+        let unused = self.0.iter().find(|pattern| !names.iter().any(|name| pattern.matches(name)));
         unused.map(|pattern| pattern.entry.as_str())
     }
 }

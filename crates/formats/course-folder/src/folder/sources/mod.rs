@@ -8,11 +8,10 @@ mod nesting;
 mod places;
 mod roles;
 
-pub(super) use declaration::{Declaration, SETTINGS, SolutionPath};
+pub(super) use declaration::{Declaration, SETTINGS, SolutionPath, Withhold};
 pub(super) use nesting::{BESIDE, common_directory, nest};
 pub(super) use places::{Places, is_within};
-pub(super) use roles::{Role, has_test_word, is_compiled, is_data, is_in_solutions, may_be_stub};
-pub use roles::{bare_name, is_leftover, names_solution};
+pub(super) use roles::Role;
 
 use std::collections::BTreeMap;
 

@@ -1,6 +1,5 @@
 //! Gives a project that reaches other directories through `../` the layout that it has in the repository.
 
-use super::roles::GRADER_FILES;
 use super::{AssignmentSource, Declaration};
 use crate::folder::selection::prefixes;
 
@@ -28,7 +27,7 @@ pub(in crate::folder) fn nest(source: &mut AssignmentSource, declaration: &Decla
     for name in files.map(|file| &mut file.name).chain(&mut source.left_out) {
         if let Some(beside) = name.strip_prefix(BESIDE) {
             *name = beside.to_owned();
-        } else if !GRADER_FILES.contains(&name.as_str()) {
+        } else if !lectern_file_kind::is_grader_file(name) {
             *name = format!("{directory}/{name}");
         }
     }

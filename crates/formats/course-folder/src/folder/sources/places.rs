@@ -4,10 +4,11 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use lectern_file_kind::names_solution;
 use lectern_markdown::path_key;
 
 use super::Declaration;
-use super::roles::{Role, names_solution};
+use super::roles::Role;
 use crate::folder::selection::prefixes;
 use crate::folder::{QUESTIONS, Source};
 
@@ -77,7 +78,7 @@ impl Places {
 
     /// Returns the role that `withhold` gives a file. If assignments share a source, each withholds it for all.
     pub fn stated_role(&self, path: &str) -> Option<Role> {
-        let verdicts = self.owners(path).iter().filter_map(|owner| owner.withholds(name_in(owner, path)));
+        let verdicts = self.owners(path).iter().filter_map(|owner| owner.withhold.decides(name_in(owner, path)));
         verdicts.max().map(Role::stated)
     }
 

@@ -239,7 +239,6 @@ fn leaks_and_mistakes_are_refused() {
         ("withhold = ['best*']", &[], "`best*` in `withhold` matches no file"),
         ("readme = 'p1/TASK.md'", &[], "there is no file `p1/TASK.md`"),
         ("run = 'make'\nchecker = false", &[], "remove it or `checker = false`"),
-        ("", &[("p1/b.py", marked)], "p1/b.py: students would get the solution"),
         ("", &[("p1/README.md", marked)], "p1/README.md: this would be the task"),
         ("", &[("assignments/p1/starter/a.py", "")], "doesn't use assignments/p1/starter/"),
     ] {
@@ -288,12 +287,6 @@ fn links_hand_out_no_secrets() {
 
     let folder = read(&mut Linked(files, "p1/link.md", "notes.md"), &Today::default()).unwrap();
     assert!(handed_out(&folder).contains("link.md"));
-}
-
-#[test]
-fn copy_of_a_solution_elsewhere_is_named() {
-    let folder = open(&project("solution = 'mine'", &[("mine/add.py", SOLVED), ("week2/demo.py", SOLVED)]));
-    assert_eq!(folder.warnings, ["students get a part of the solution of p1 in week2/demo.py"]);
 }
 
 #[test]
@@ -356,12 +349,10 @@ fn pull_changes_only_the_task_file() {
 }
 
 #[test]
-fn folded_solution_in_a_readme_is_named() {
-    let warnings = |summary: &str| {
-        let readme = format!("# Adding\n\n<details>\n<summary>{summary}</summary>\n\nIts solution: a + b\n</details>");
-        open(&project("", &[("p1/README.md", &readme)])).warnings
-    };
+fn withhold_records_only_the_files_that_it_names() {
+    let more = [("p1/lab1_key.py", "key"), ("p1/src/a.py", "a")];
+    let folder = open(&project("withhold = ['!lab1_key.py', '!src/', '!README.md']", &more));
 
-    assert_eq!(warnings("Click For Solution"), ["students can read the folded solution in the task of p1"]);
-    assert_eq!(warnings("Hints"), [""; 0]);
+    assert_eq!(folder.named, [StoredFile::of("", b"key").digest].into());
+    assert_eq!(folder.named_tasks, ["p1/README.md".to_owned()].into());
 }

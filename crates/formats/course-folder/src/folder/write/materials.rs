@@ -6,7 +6,7 @@ use jiff::Timestamp;
 use serde_json::Value;
 
 use super::{Entry, Renderer, stored_file};
-use crate::folder::{MATERIALS, file_name, is_course_path, is_junk, material_path, naming, pages, stem};
+use crate::folder::{MATERIALS, file_name, is_course_path, material_path, naming, pages, stem};
 use crate::parts::{Fields, Kind, PartId};
 
 impl<'a> Renderer<'a> {
@@ -70,7 +70,7 @@ impl<'a> Renderer<'a> {
         let is_selected = self.layout.selection.has(name) && !self.layout.places.contains(name);
         let top = if is_selected && !is_course_path(name) { "" } else { MATERIALS };
         // The reader would skip a file that looks like junk, such as an editor's backup.
-        let name = if is_junk(name) { key } else { name };
+        let name = if lectern_file_kind::is_clutter(name) { key } else { name };
         self.free_path(|number| match number {
             1 => format!("{top}{name}"),
             2 => format!("{MATERIALS}{key}/{}", file_name(name)),

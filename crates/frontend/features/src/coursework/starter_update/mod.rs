@@ -71,9 +71,11 @@ pub async fn update(
     let whole_set = whole_set_digest(&details.attachments);
     let is_current = missing == Missing::Leave && folder.recorded.get(WHOLE_SET) == Some(&whole_set);
     // A hidden assignment lists no files, which doesn't mean that the staff removed them.
-    if is_current || (details.content_hidden && !is_new_folder) {
+    let is_held = crate::coursework::assignment::require_starter(details);
+    if is_current || ((details.content_hidden || is_held.is_err()) && !is_new_folder) {
         return Ok(Report { outcomes: folder.unmerged(), ..Report::default() });
     }
+    is_held?;
 
     let submitted = match missing {
         Missing::FromSubmission => submission::latest(name, session).await?.unwrap_or_default().files,

@@ -1,4 +1,5 @@
 mod approval;
+mod held_starter;
 mod metadata;
 mod privacy;
 mod public;

@@ -10,6 +10,7 @@
 
 use lectern_grading::points;
 use lectern_grading::results::Occasion;
+use lectern_proto::MAX_ATTACHMENT_NOTES;
 use lectern_proto::internal::v1::{AssignmentRecord, CourseRecord, FileUse, Words};
 use lectern_proto::v1::{self, EventKind, SubmissionType};
 
@@ -24,7 +25,7 @@ use crate::records::quizzes::{attempt, quiz};
 use crate::records::section_view::SectionView;
 use crate::records::{
     admission, anonymous, assignment, assignment_counts, attempt_lock, document, effective_attempt, file, group,
-    late_settings, late_work, lateness, policy, rubric, submission, team, timed,
+    late_settings, late_work, lateness, policy, rubric, starter, submission, team, timed,
 };
 use crate::requests::coursework::{drafts, uploads};
 use crate::requests::messages::corrections;
@@ -79,6 +80,7 @@ pub(crate) fn create_assignment(
         slug: request.slug.clone(),
         settings: Some(settings),
         attachment_file_ids,
+        attachment_notes: request.attachment_notes.as_ref().map(shortened),
         created_at_ms: tx.now_ms(),
         revision: 1,
         starter_revision: 1,
@@ -153,6 +155,8 @@ pub(crate) fn update_assignment(
     record_publish_time(tx, Some(&before), &mut assignment);
     if let Some(upload_id) = &request.attachments_upload_id {
         assignment.attachment_file_ids = take_attachments(tx, access.course.id(), upload_id, assignment.id())?;
+        assignment.attachment_notes = request.attachment_notes.as_ref().map(shortened);
+        checks::trials::try_new_starter(tx, &mut assignment)?;
     }
     corrections::announce_edit(tx, &access, &before, &assignment)?;
     starter_versions::update(tx, &before, &mut assignment, request.forget_starters)?;
@@ -464,6 +468,19 @@ fn take_attachments(
     Ok(files.into_iter().map(|file| file.file_id).collect())
 }
 
+/// Limits the size of the notes, because every list of assignments reads them.
+fn shortened(notes: &v1::AttachmentNotes) -> v1::AttachmentNotes {
+    const MAX_TEXT_BYTES: usize = 300;
+
+    let cut = |text: &String| text[..text.floor_char_boundary(MAX_TEXT_BYTES)].to_owned();
+    let withheld =
+        notes.withheld.iter().map(|file| v1::WithheldFile { name: cut(&file.name), reason: cut(&file.reason) });
+    v1::AttachmentNotes {
+        handouts: notes.handouts.iter().take(MAX_ATTACHMENT_NOTES).map(cut).collect(),
+        withheld: withheld.take(MAX_ATTACHMENT_NOTES).collect(),
+    }
+}
+
 fn audit_changes(
     tx: &mut Tx<'_, '_>,
     access: &CourseAccess,
@@ -563,6 +580,11 @@ fn to_proto_with(
     } else {
         None
     };
+    let starter_held = if access.is_staff() {
+        starter::is_held(&assignment)
+    } else {
+        !content_hidden && starter::is_held_from(view.store, &assignment, view.actor.user_id())?
+    };
     let mut settings = assignment.settings.take();
     let mut attachments = std::mem::take(&mut assignment.attachment_file_ids);
     if let Some(settings) = &mut settings {
@@ -574,6 +596,9 @@ fn to_proto_with(
         if !access.is_staff() || view.actor.is_delegated() {
             settings.access_code.clear();
         }
+    }
+    if starter_held && !access.is_staff() {
+        attachments.clear();
     }
     if content_hidden {
         attachments.clear();
@@ -610,6 +635,8 @@ fn to_proto_with(
         late_terms: None,
         after_outage,
         admission,
+        starter_held,
+        attachment_notes: assignment.attachment_notes.filter(|_| access.is_staff()),
     })
 }
 

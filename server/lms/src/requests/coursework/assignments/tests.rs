@@ -154,8 +154,10 @@ fn attachments_are_visible_only_if_assignment_is_visible() {
     );
     assert!(read(&class, "ada").is_ok());
     assert_eq!(read(&class, "eve").unwrap_err(), "NOT_FOUND");
+    class.send("ada", v1::MarkStarterFetchedRequest { ..on("hw1") }).unwrap();
     assert_eq!(update(&mut class, 3, settings(), Some(String::new())).unwrap().attachments, []);
-    assert!(read(&class, "ada").is_ok(), "earlier starter files stay readable");
+    assert!(read(&class, "ada").is_ok(), "she fetched it before it was removed");
+    assert_eq!(read(&class, "bob").unwrap_err(), "NOT_FOUND");
     update(&mut class, 4, AssignmentSettings { published: false, ..settings() }, None).unwrap();
     assert_eq!(read(&class, "ada").unwrap_err(), "NOT_FOUND");
 }

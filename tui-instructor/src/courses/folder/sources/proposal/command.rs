@@ -7,7 +7,7 @@ use lectern_bundle::edition::Edition;
 use lectern_bundle::plan::TestPlan;
 use lectern_bundle::route::Route;
 use lectern_bundle::test_files::TestFiles;
-use lectern_course_folder::folder::{is_leftover, names_solution};
+use lectern_file_kind::{is_leftover, names_solution};
 
 use super::projects::{Tree, name_of};
 use crate::courses::folder::sources::hidden_tests::is_test_code;

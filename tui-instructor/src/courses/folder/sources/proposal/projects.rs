@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use lectern_bundle::project::names::is_build_file;
-use lectern_course_folder::folder::{is_junk, is_leftover, names_solution};
+use lectern_file_kind::{is_clutter, is_leftover, names_solution};
 use lectern_text::languages;
 
 use super::STARTERS;
@@ -66,7 +66,7 @@ pub struct Tree<'a> {
 
 impl<'a> Tree<'a> {
     pub fn new(paths: &'a [String]) -> Self {
-        let paths: BTreeSet<&str> = paths.iter().map(String::as_str).filter(|path| !is_junk(path)).collect();
+        let paths: BTreeSet<&str> = paths.iter().map(String::as_str).filter(|path| !is_clutter(path)).collect();
         let mut tree = Self { paths: paths.clone(), files: BTreeMap::new(), subdirectories: BTreeMap::new() };
 
         for path in paths {

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use lectern_bundle::project::names::is_build_file;
-use lectern_course_folder::folder::names_solution;
+use lectern_file_kind::names_solution;
 
 use super::projects::{Tree, is_among, name_of, parent_of};
 use crate::courses::folder::sources::hidden_tests::is_test_code;

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use lectern_course_folder::folder::{bare_name, names_solution};
+use lectern_file_kind::{bare_name, names_solution};
 use lectern_text::languages;
 
 use super::projects::{Tree, name_of, parent_of};

@@ -1,4 +1,4 @@
-//! Recognises the master copies of nbgrader and Otter, from which those tools make the students' versions.
+//! Recognises the answers that a file marks itself, as the master copies of nbgrader and Otter do.
 //!
 //! This reads a file's raw text, so it works on source code, on a notebook's JSON and on its HTML alike.
 
@@ -49,6 +49,24 @@ fn has_marked_line(text: &str) -> bool {
         let has_code = !before.is_empty() && !before.ends_with('\n') && !before.ends_with("  \"");
         has_code && (after.is_empty() || LINE_ENDS.iter().any(|end| after.starts_with(end)))
     })
+}
+
+/// Returns true if a text has an HTML comment such as `<!-- Answer: 42 -->`, which a preview wouldn't show.
+pub fn has_commented_answer(content: &[u8]) -> bool {
+    let text = String::from_utf8_lossy(content);
+    let mut comments = text.split("<!--").skip(1).filter_map(|rest| rest.split_once("-->"));
+    comments.any(|(comment, _)| {
+        let Some((label, answer)) = comment.trim().split_once([':', '\n']) else { return false };
+        let is_labelled = matches!(label.trim().to_lowercase().as_str(), "answer" | "answers" | "solution");
+        is_labelled && !answer.lines().all(is_placeholder)
+    })
+}
+
+/// Returns true if a page has a folded part whose summary calls it a solution.
+pub fn has_folded_solution(page: &str) -> bool {
+    let lower = page.to_lowercase();
+    let mut summaries = lower.split("<summary").skip(1).filter_map(|rest| rest.split_once("</summary>"));
+    summaries.any(|(summary, _)| summary.contains("solution"))
 }
 
 #[cfg(test)]

@@ -1,23 +1,27 @@
 //! Finds the tests that are meant to be hidden, but are in a file that students get.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use lectern_bundle::discovery::test_name;
 use lectern_bundle::expected_tests::ExpectedTest;
 use lectern_bundle::test_files::{TestFiles, file_name};
 use lectern_bundle::{Bundle, VISIBILITY_FILE};
-use lectern_course_folder::StoredFile;
 use lectern_features::checks::visibility::{self, Visibility};
 use lectern_grading::test_names::{matches, matches_wildcards, selects};
 use lectern_session::{Error, Result};
 use lectern_text::{self as text, languages};
 
+use super::File;
+
 /// The values of Gradescope's `@visibility` that hide a test.
 const HIDING_VALUES: [&str; 3] = ["hidden", "after_due_date", "after_published"];
 const COMMENT_STARTS: [&str; 7] = ["# ", "//", "/*", "* ", "(*", "-- ", ";"];
 
-/// A starter file with code.
-pub struct GivenFile {
+/// The files that list the inputs and outputs of tests.
+const TEST_LISTS: [&str; 2] = ["autograding.json", "classroom.yml"];
+
+/// A file that can have tests.
+struct GivenFile {
     name: String,
     text: String,
 }
@@ -39,7 +43,7 @@ impl GivenFile {
 
     /// Rust keeps its tests beside the code.
     fn has_tests(&self) -> bool {
-        is_test_code(&self.name) || self.text.contains("#[test]")
+        is_test_code(&self.name) || TEST_LISTS.contains(&file_name(&self.name)) || self.text.contains("#[test]")
     }
 
     fn has_hiding_decorator(&self) -> bool {
@@ -50,15 +54,28 @@ impl GivenFile {
 
 /// Returns true for source code whose path says that it has tests.
 pub fn is_test_code(name: &str) -> bool {
-    let lower = name.to_lowercase();
-    languages::is_code(name) && ["test", "spec", "check", "grade"].iter().any(|word| lower.contains(word))
+    languages::is_code(name) && lectern_file_kind::has_test_word(name)
 }
 
-/// Returns the starter files that can have tests.
-pub fn given_files(starter: &[(StoredFile, Vec<u8>)]) -> Vec<GivenFile> {
-    let code = starter.iter().filter(|(file, _)| languages::is_code(&file.name));
-    code.map(|(file, bytes)| GivenFile { name: file.name.clone(), text: String::from_utf8_lossy(bytes).into() })
+/// Returns true for a file that is named like tests, or like the rules that hide them.
+pub fn may_have_tests(name: &str) -> bool {
+    is_test_code(name) || TEST_LISTS.contains(&file_name(name)) || file_name(name) == VISIBILITY_FILE
+}
+
+fn given_files(files: &[File]) -> Vec<GivenFile> {
+    let code = files.iter().filter(|file| languages::is_code(&file.name) || TEST_LISTS.contains(&file.base_name()));
+    code.map(|file| GivenFile { name: file.name.clone(), text: String::from_utf8_lossy(&file.content).into() })
         .collect()
+}
+
+/// Returns the name of each file with a test that is hidden by a decorator, or by a `visibility.toml` among the
+/// `files`. The value says what hides it.
+pub(super) fn find(files: &[File]) -> Result<BTreeMap<String, String>> {
+    let mut rules = Vec::new();
+    for file in files.iter().filter(|file| file.base_name() == VISIBILITY_FILE) {
+        rules.extend(visibility::parse(&String::from_utf8_lossy(&file.content))?);
+    }
+    Ok(find_exposed(&Rules(rules), &[], &given_files(files)))
 }
 
 /// The lines of a `visibility.toml`.
@@ -91,53 +108,56 @@ impl Rules {
 }
 
 /// Fails if one of the `given` files has a test that `bundle` hides.
-pub fn require_withheld(bundle: &Bundle, given: &[GivenFile]) -> Result<()> {
+pub fn require_withheld(bundle: &Bundle, given: &[File]) -> Result<()> {
     let rules = Rules(visibility::parse(&bundle.visibility)?);
     let recorded = bundle.plan().tests.as_ref().map_or(&[][..], |tests| &tests.0);
 
-    let Some((file, reason)) = find_exposed(&rules, recorded, given) else { return Ok(()) };
+    let Some((file, reason)) = find_exposed(&rules, recorded, &given_files(given)).pop_first() else { return Ok(()) };
     Err(Error::local_file(text::clean(&format!(
         "students would get {file}, but {reason}. Add that file to `withhold`, or move its hidden tests into a file that \
          is withheld"
     ))))
 }
 
-/// Returns a file with a hidden test, and what hides it. `recorded` has the tests of the solution's run.
-fn find_exposed<'a>(rules: &Rules, recorded: &[ExpectedTest], given: &'a [GivenFile]) -> Option<(&'a str, String)> {
+/// Returns the files with a hidden test, and what hides it. `recorded` has the tests of the solution's run.
+fn find_exposed(rules: &Rules, recorded: &[ExpectedTest], given: &[GivenFile]) -> BTreeMap<String, String> {
     let mut files = TestFiles::default();
     for file in given {
         files.add(&file.name, &file.text);
     }
     let unit_tests = files.discovery.tests().map(|(_, tests)| tests).unwrap_or_default();
 
+    let mut exposed = BTreeMap::new();
     for file in given {
-        if file.has_hiding_decorator() {
-            return Some((&file.name, "a `@visibility` in it hides a test".into()));
-        }
-
-        let ids = unit_tests.get(&file.name);
-        if ids.is_none() && !file.has_tests() {
-            continue;
-        }
-
-        let names = file.possible_names();
-        let is_here = |test: &&ExpectedTest| names.contains(test.name.rsplit([':', '/']).next().unwrap_or_default());
-        let here: Vec<&ExpectedTest> = recorded.iter().filter(is_here).collect();
-        if let Some(test) = here.iter().find(|test| HIDING_VALUES.contains(&test.visibility.as_str())) {
-            return Some((&file.name, format!("your own scores hide its `{}`", test.name)));
-        }
-
-        let hidden = if let Some(ids) = ids {
-            ids.iter().map(|id| test_name(id)).find(|test| rules.hides(test, &file.name))
-        } else {
-            let known = here.iter().map(|test| test.name.as_str()).find(|test| rules.hides(test, ""));
-            known.or_else(|| rules.guess(file)).map(str::to_owned)
-        };
-        if let Some(test) = hidden {
-            return Some((&file.name, format!("{VISIBILITY_FILE} hides its `{test}`")));
-        }
+        let ids = unit_tests.get(&file.name).map(Vec::as_slice);
+        exposed.extend(what_hides(file, ids, rules, recorded).map(|reason| (file.name.clone(), reason)));
     }
-    None
+    exposed
+}
+
+/// Says what hides one of a file's tests, if anything does. `ids` are those of its unit tests.
+fn what_hides(file: &GivenFile, ids: Option<&[String]>, rules: &Rules, recorded: &[ExpectedTest]) -> Option<String> {
+    if file.has_hiding_decorator() {
+        return Some("a `@visibility` in it hides a test".into());
+    }
+    if ids.is_none() && !file.has_tests() {
+        return None;
+    }
+
+    let names = file.possible_names();
+    let is_here = |test: &&ExpectedTest| names.contains(test.name.rsplit([':', '/']).next().unwrap_or_default());
+    let here: Vec<&ExpectedTest> = recorded.iter().filter(is_here).collect();
+    if let Some(test) = here.iter().find(|test| HIDING_VALUES.contains(&test.visibility.as_str())) {
+        return Some(format!("your own scores hide its `{}`", test.name));
+    }
+
+    let hidden = if let Some(ids) = ids {
+        ids.iter().map(|id| test_name(id)).find(|test| rules.hides(test, &file.name))
+    } else {
+        let known = here.iter().map(|test| test.name.as_str()).find(|test| rules.hides(test, ""));
+        known.or_else(|| rules.guess(file)).map(str::to_owned)
+    };
+    Some(format!("{VISIBILITY_FILE} hides its `{}`", hidden?))
 }
 
 #[cfg(test)]
@@ -150,7 +170,7 @@ mod tests {
 
     fn is_exposed(rules: &str, recorded: &[ExpectedTest], (name, text): (&str, &str)) -> bool {
         let given = [GivenFile { name: name.into(), text: text.into() }];
-        find_exposed(&Rules(visibility::parse(rules).unwrap()), recorded, &given).is_some()
+        !find_exposed(&Rules(visibility::parse(rules).unwrap()), recorded, &given).is_empty()
     }
 
     fn recorded(visibility: &str) -> ExpectedTest {
@@ -167,6 +187,7 @@ mod tests {
             ("'tests::big*' = 'hidden'", RUST, true),
             ("'secret*' = 'hidden'", RUST, false),
             ("'*' = 'hidden'", JEST, true),
+            ("'big one' = 'hidden'", ("autograding.json", r#"{"tests": [{"name": "big one"}]}"#), true),
             ("'sum::adds big *' = 'hidden'", JEST, true),
             ("", ("test_a.py", "@visibility('hidden')\ndef test_a(): pass"), true),
             ("", ("test_a.py", "@visibility('visible')\ndef test_a(): pass"), false),
