@@ -215,3 +215,16 @@ fn apply_says_that_tests_need_approval() {
     let applied = repository.class.instructor.run(&["course", "apply", dir, "--yes", "--allow-setup"]);
     assert!(applied.code == 0 && applied.stderr.contains("`test review labs/lab1`"), "{}", applied.stderr);
 }
+
+#[test]
+#[ignore = "slow"]
+fn project_of_a_deleted_proposal_is_named() {
+    let repository = Repository::new();
+    let course = "format = 2\nslug = 'labs'\ntitle = 'Labs'\ntime_zone = 'UTC'\ncontent = ['**', '!/lab1']\n";
+    repository.write("course.toml", course);
+    let warnings = || repository.course("check", &[]).json()["warnings"].to_string();
+    assert!(!warnings().contains("no assignment uses"));
+
+    fs::remove_dir_all(repository.dir.join("assignments")).unwrap();
+    assert!(warnings().contains("leaves out lab1, which no assignment uses"));
+}

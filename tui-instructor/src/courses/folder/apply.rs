@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
 use lectern_client::{Code, Reason};
+use lectern_course_folder::folder::Folder;
 use lectern_course_folder::folder::{AssignmentSource, would_change_source};
 use lectern_course_folder::merge::{Detail, Difference, Side};
 use lectern_course_folder::{Assignment, Base, Course, Kind, Parts, Rename, Uncommitted};
@@ -34,7 +35,8 @@ pub async fn check(dir: &Path, session: &Session) -> Result<()> {
     let mut directory = Directory::open(dir)?;
     directory.require_acceptable(dir, |_| true)?;
     let hidden = directory.folder.hidden_notes(&Course::default());
-    directory.folder.warnings.extend(hidden.into_iter().chain(directory.folder.comments_note.take()));
+    directory.folder.warnings.extend(hidden);
+    add_reminders(dir, &mut directory.folder)?;
 
     let course = &directory.folder.course;
     let slugs: BTreeSet<String> = course.checkers.iter().map(|checker| checker.assignment.clone()).collect();
@@ -49,10 +51,17 @@ pub async fn check(dir: &Path, session: &Session) -> Result<()> {
     })
 }
 
+/// Adds the warnings about what may well be intended, which `course apply` doesn't repeat every time.
+fn add_reminders(dir: &Path, folder: &mut Folder) -> Result<()> {
+    let unused = super::init::deleted_proposals_note(dir, folder)?;
+    folder.warnings.extend(folder.comments_note.take().into_iter().chain(unused));
+    Ok(())
+}
+
 /// Runs `course plan`, which shows what `course apply` would change.
 pub async fn plan(args: &PlanCourseArgs, session: &Session) -> Result<()> {
     let mut directory = Directory::open_for(&args.folder.dir, args.folder.course.as_deref(), session).await?;
-    directory.folder.warnings.extend(directory.folder.comments_note.take());
+    add_reminders(&args.folder.dir, &mut directory.folder)?;
     directory.warn(session);
     let mut files = directory.files()?;
     let review = Box::pin(Review::new(args, &mut directory, &mut files, session)).await?;

@@ -116,6 +116,22 @@ fn propose(listing: &Listing, folder: &Folder) -> Vec<Proposal> {
     proposal::propose(&Repository { paths: &paths, ignored_solutions: &ignored_solutions, read: &read }, is_used, keys)
 }
 
+/// Names the projects that `content` still leaves out, although their proposed assignments were deleted.
+pub(super) fn deleted_proposals_note(dir: &Path, folder: &Folder) -> Result<Option<String>> {
+    if !folder.has_content_setting() {
+        return Ok(None);
+    }
+
+    let proposals = propose(&Listing::read(dir)?, folder);
+    let unused: Vec<&str> = proposals.iter().map(|it| &*it.directory).filter(|path| folder.excludes(path)).collect();
+    Ok((!unused.is_empty()).then(|| {
+        format!(
+            "`content` leaves out {}, which no assignment uses. To make materials of that, delete its `!` entry",
+            unused.join(", ")
+        )
+    }))
+}
+
 /// Adds proposals to an existing course folder.
 fn add_assignments(dir: &Path, session: &Session) -> Result<()> {
     let folder = Directory::open(dir)?.folder;

@@ -148,6 +148,11 @@ impl Folder {
         !self.layout.selection.is_empty()
     }
 
+    /// Returns true if `content` has an entry that leaves out exactly this path, as `course init` writes for a project.
+    pub fn excludes(&self, path: &str) -> bool {
+        self.layout.selection.excludes(path)
+    }
+
     /// Returns true if a file at `path` would be read as part of the course.
     pub fn holds(&self, path: &str) -> bool {
         let places = &self.layout.places;

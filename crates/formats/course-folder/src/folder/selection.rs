@@ -82,6 +82,11 @@ impl Selection {
         self.included.iter().any(|glob| glob.glob().glob() == path)
     }
 
+    /// Returns true if an entry leaves out exactly this path.
+    pub(super) fn excludes(&self, path: &str) -> bool {
+        self.excluded.iter().any(|glob| glob.glob().glob() == globset::escape(path))
+    }
+
     /// Returns the directory that is the file's module.
     pub(super) fn module<'a>(&self, path: &'a str) -> Option<&'a str> {
         self.entry(path).map(|(_, matched)| matched).filter(|matched| *matched != path && *matched != "materials")
