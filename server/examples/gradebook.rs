@@ -81,7 +81,8 @@ fn main() -> Result<(), Box<dyn Error>> {
 }
 
 fn gradebook_page(view: &View<'_>, page_token: &str) -> v1::GetGradebookResponse {
-    let request = v1::GetGradebookRequest { course: "cs101".into(), page_size: 500, page_token: page_token.into() };
+    let page_token = page_token.into();
+    let request = v1::GetGradebookRequest { course: "cs101".into(), page_size: 500, page_token, ..Default::default() };
     gradebook::get_gradebook(view, &request).expect("staff have access")
 }
 

@@ -22,8 +22,8 @@ const DECLARED: &[(Table, &[u32])] = &[
     (Table::Cluster, &[2, 5]),
     // `cleanup` and `grade_review`
     (Table::Schedule, &[1061, 1480]),
-    // `keeps_level_10`
-    (Table::GradingPolicies, &[1481]),
+    // `keeps_level_10` and `keeps_level_15`
+    (Table::GradingPolicies, &[1481, 2620]),
     // `largest_max_score`
     (Table::CheckerVersions, &[1022]),
     // `off` and the former `knows_all_kinds`
@@ -35,6 +35,15 @@ const DECLARED: &[(Table, &[u32])] = &[
     (Table::Enrollments, &[503, 1460]),
     // `team_id` and `member_user_ids`
     (Table::ExtensionRequests, &[15, 16]),
+    // `by_rubric`; the former `curved`, `replaced`, `typed_total` and `quiz_curve`; the fields that replace them
+    (Table::Grades, &[400, 1200, 1201, 1460, 1540, 2400, 2401, 2403]),
+    (Table::Curves, &[1]),
+    // `adjustment` and the former `granted_points`
+    (Table::Markings, &[6, 1400]),
+    // `before`, and the former `replaced_curve` and `granted`
+    (Table::BulkGrades, &[1, 1400, 1401]),
+    // `rerun`
+    (Table::CheckedAttempts, &[4]),
     // `began` and `only_drafts`
     (Table::Teams, &[4, 255]),
 ];

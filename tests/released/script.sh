@@ -278,6 +278,7 @@ step export-posted emmy gradebook export cs1 --like moodle.csv --posted-only --c
 # The end of the term
 step choose-after-posting ada submission choose cs1/hw 1
 step roster-remove emmy roster remove cs1 dan
+for student in ada bob cleo gus hal; do as emmy grade final cs1 "$student" I >/dev/null; done
 step course-complete emmy course complete cs1
 step course-delete admin course delete imported --yes
 

@@ -148,8 +148,10 @@ fn plan_shows_whose_grades_change() {
     }
 
     example.edit(TASK, "points = 10", "points = 20");
-    example.course("apply", &["--yes"]).refused(REFUSED, "LOWERS_GRADES");
-    example.course("apply", &["--yes", "--scale"]).ok();
+    example.course("apply", &["--yes", "--lower"]).refused(REFUSED, "NEEDS_CHOICE");
+    example.course("apply", &["--yes", "--keep-points"]).refused(REFUSED, "LOWERS_GRADES");
+    let scaled = example.course("apply", &["--yes", "--scale"]).ok();
+    assert!(!scaled.stderr.contains("10 of 20"), "{}", scaled.stderr);
     assert_eq!(example.run("submission list demo/hw1")["submissions"][0]["grade"]["score"], "20");
 
     // The plan must predict the effect of a group and an assignment that don't exist on the server yet.

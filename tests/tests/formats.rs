@@ -43,7 +43,7 @@ fn imported_rubric_scores_are_exported_to_canvas() {
 
     let head = "Student,ID,SIS Login ID,Section,by-criterion (731)\nPoints Possible,,,,25.00\n";
     let canvas = class.file("by-criterion/canvas.csv", format!("{head}Ada,9001,ada,A,\n"));
-    run(&["gradebook", "export", "cs101", "--like", &canvas, "--output", &canvas, "--force"]);
+    run(&["gradebook", "export", "cs101", "--like", &canvas, "--unposted", "--output", &canvas, "--force"]);
     assert_eq!(fs::read_to_string(&canvas).expect("the output file is readable"), format!("{head}Ada,9001,ada,A,19\n"));
 }
 
@@ -62,11 +62,10 @@ fn export_for_moodle_names_and_caps_a_bonus() {
         (file.trim_end().rsplit(',').next().unwrap_or_default().to_owned(), report["unacceptable"].as_u64())
     };
 
-    assert_eq!(export(&[]), ("11".to_owned(), Some(1)));
-    assert_eq!(export(&["--cap"]), ("10".to_owned(), Some(0)));
-    assert_eq!(export(&["--posted-only"]), ("-".to_owned(), Some(0)));
+    assert_eq!(export(&[]), ("-".to_owned(), Some(0)));
+    assert_eq!(export(&["--unposted"]), ("11".to_owned(), Some(1)));
     run(&["grade", "post", "cs101/with-bonus"]);
-    assert_eq!(export(&["--posted-only", "--cap"]), ("10".to_owned(), Some(0)));
+    assert_eq!(export(&["--cap"]), ("10".to_owned(), Some(0)));
 }
 
 #[test]

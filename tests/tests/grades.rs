@@ -66,7 +66,7 @@ fn csv_grade_import_matches_preview() {
     let done = class.instructor.run(&["grade", "import", "cs101", &file]).json();
     assert_eq!(done["changes"], preview["changes"]);
     // The totals are updated too: 25.5 of 30 points is 85%.
-    let saved = changed.replace(",23.33,,,70.00", ",85.00,,,85.00");
+    let saved = changed.replace(",23.33,,,70.00", ",85.00,,,85.00").replace("hw1=7 hw2=", "hw1=7.5 hw2=18");
     assert_eq!(class.instructor.run(&["gradebook", "export", "cs101"]).stdout, saved);
 
     let bad = class.file("bad.csv", "student,score\nada,=1+1\nnobody,3\n");
@@ -77,11 +77,12 @@ fn csv_grade_import_matches_preview() {
     assert!(registrar.starts_with("sis_user_id,login_id,full_name,section,final_score,final_grade\n"), "{registrar}");
     assert!(registrar.lines().any(|line| line.starts_with("sis-ada,ada,") && line.contains("85.00")), "{registrar}");
     class.student.run_with_input(&["submit", HW, "--text", "-"], "better").ok();
-    for args in [["gradebook", "registrar", "cs101"], ["gradebook", "export", "cs101"], ["course", "complete", "cs101"]]
-    {
-        let stderr = class.instructor.run(&args).ok().stderr;
-        assert!(stderr.contains("hw1 (1 to grade"), "{stderr}");
+    for args in [["gradebook", "registrar", "cs101"], ["course", "complete", "cs101"]] {
+        let refused = class.instructor.run(&args).refused(1, "WRONG_STATE").to_string();
+        assert!(refused.contains("Not graded yet: hw1 (ada)"), "{refused}");
     }
+    let stderr = class.instructor.run(&["gradebook", "export", "cs101"]).ok().stderr;
+    assert!(stderr.contains("Not graded yet: hw1 (ada)"), "{stderr}");
     class.cluster.assert_none_stopped();
 }
 
@@ -229,7 +230,10 @@ fn import_warns_only_about_surprises() {
         class.instructor.run(&["grade", "import", "cs101", &sheet]).ok().stderr
     };
 
-    assert!(import(96).contains("warning: hw1: the score is well above the maximum of 50, up to 96."));
+    let percentages = class.file("percentages.csv", "student,hw1\nada,96\n");
+    class.instructor.run(&["grade", "import", "cs101", &percentages]).refused(1, "NEEDS_CHOICE");
+    assert_eq!(class.instructor.run(&["grade", "import", "cs101", &percentages, "--extra-credit"]).ok().stderr, "");
+
     assert!(import(20).starts_with("warning: ada, hw1: "));
     assert!(import(21).starts_with("note: ada, hw1: 21 replaces the typed 20."));
 
@@ -237,9 +241,10 @@ fn import_warns_only_about_surprises() {
     class.student.run(&["regrade", "request", HW, "--body", "See page 2."]).ok();
     assert!(run("regrade grant cs101/1 --given 30 --body Agreed.").stderr.starts_with("note: "));
 
-    assert!(import(21).contains("the posted 30 falls to 21, which takes back the granted regrade 1."));
+    assert_eq!(import(21), "", "a repeated cell changes nothing");
+    assert!(import(22).contains("the posted 30 falls to 22, which takes back the granted regrade 1."));
     let report = run("--json gradebook final cs101").stdout;
-    assert!(report.contains("Lower than a granted regrade: ada (hw1, 21 instead of 30)."), "{report}");
+    assert!(report.contains("Lower than a granted regrade: ada (hw1, 22 instead of 30)."), "{report}");
 }
 
 /// Each command that a warning names is run as printed.
@@ -263,7 +268,7 @@ fn score_warning_names_a_working_undo() {
     };
 
     assert_eq!(run("--json grade set cs101/hw1 ada 0"), "");
-    assert_undone("grade mark cs101/hw1 ada works=70", "70 replaces the typed 0");
+    assert!(run("grade mark cs101/hw1 ada works=70").contains("To use them: grade clear cs101/hw1 ada"));
 
     run("grade clear cs101/hw1 ada");
     assert_undone("grade mark cs101/hw1 ada works=60 --adjustment -1", "70 falls to 59");
@@ -271,7 +276,7 @@ fn score_warning_names_a_working_undo() {
     assert_undone("grade curve cs101/hw1 --add -2", "70 falls to 68");
 
     run("grade curve cs101/hw1 --add 8");
-    assert_undone("grade set cs101/hw1 ada 79", "which would give 87");
+    assert_undone("grade set cs101/hw1 ada 79 --final", "the typed 79 overrides the calculated 78");
     assert_undone("extend set cs101/hw1 --student ada --excused true --reason ill", "78 no longer counts");
 
     run("assignment edit cs101/hw1 --due 2020-01-01");

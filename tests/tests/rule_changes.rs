@@ -40,6 +40,7 @@ fn scripted_rule_change_needs_flag_to_lower_grades() {
     let shown = class.student.text_output(&["grade", "show", "cs101/hw1"]);
     assert!(shown.contains("Raw score 90.") && shown.contains("late: 1 day at 20%. 70 of 100."), "{shown}");
 
+    class.instructor.run_line("assignment update cs101/hw1 --points 10").refused(1, "NEEDS_CHOICE");
     class.instructor.run_line("assignment update cs101/hw1 --points 10 --scale").ok();
     assert_eq!(cell(&class, "hw1"), ("7".into(), false));
 
@@ -47,6 +48,40 @@ fn scripted_rule_change_needs_flag_to_lower_grades() {
     let granted = class.instructor.text_output(&["regrade", "grant", "cs101/1", "--given", "10", "--body", "Yes."]);
     assert!(granted.contains("Raw score 10, late penalty 2"), "{granted}");
     assert_eq!(cell(&class, "hw1").0, "8");
+}
+
+#[test]
+#[ignore = "slow"]
+fn import_of_late_work_needs_raw_or_final() {
+    let class = graded_class();
+    class.instructor.run_line("policy set cs101 --late-percent 10 --late-every day --lower").ok();
+    let sheet = class.file("sheet.csv", "student,hw1\nada,85\n");
+    let import = |options: &[&str]| class.instructor.run(&[&["grade", "import", "cs101", &sheet], options].concat());
+
+    import(&[]).refused(1, "NEEDS_CHOICE");
+    assert_eq!(cell(&class, "hw1").0, "80");
+
+    import(&["--raw"]).ok();
+    assert_eq!(cell(&class, "hw1").0, "75");
+
+    import(&["--final"]).ok();
+    assert_eq!(cell(&class, "hw1").0, "85");
+}
+
+#[test]
+#[ignore = "slow"]
+fn old_exports_keep_newer_scores() {
+    let class = graded_class();
+    class.instructor.run_line("policy set cs101 --late-percent 10 --late-every day --lower").ok();
+    class.instructor.run_line("grade export cs101/hw1 --output hw1.xlsx").ok();
+    class.instructor.run_line("gradebook export cs101 --output all.csv").ok();
+    class.instructor.run_line("grade set cs101/hw1 ada 95 --reason recounted").ok();
+
+    for line in ["grade import cs101/hw1 hw1.xlsx", "grade import cs101 all.csv", "grade import cs101/hw1 all.csv"] {
+        let done = class.instructor.run_line(line).json();
+        assert_eq!((&done["changed"], &done["unchanged"]), (&0.into(), &1.into()), "{line}");
+    }
+    assert_eq!(cell(&class, "hw1").0, "85");
 }
 
 #[test]
@@ -104,7 +139,7 @@ fn correcting_answer_key_regrades_attempts() {
 
 #[test]
 #[ignore = "slow"]
-fn registrar_export_warns_about_unfinished_work() {
+fn registrar_export_is_refused_while_work_is_unfinished() {
     let class = Class::with_nodes(1);
     class.another_student("bob");
     class.assignment("project", &["--due", "2020-01-01"]);
@@ -115,10 +150,8 @@ fn registrar_export_warns_about_unfinished_work() {
     ] {
         class.instructor.run_line(line).ok();
     }
-    let export = class.instructor.run_line("gradebook registrar cs101").ok();
-    for warning in ["Open extensions: ada (project until", "project (1 hidden)"] {
-        assert!(export.stderr.contains(warning), "{}", export.stderr);
-    }
+    let refused = class.instructor.run_line("gradebook registrar cs101").refused(1, "WRONG_STATE").to_string();
+    assert!(refused.contains("Not due yet: project (ada)"), "{refused}");
 
     assert_eq!(class.instructor.run_line("grade post cs101 --all").json()["changed"], 1);
     class.instructor.run_line("grade final cs101 ada I").ok();

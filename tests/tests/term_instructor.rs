@@ -438,6 +438,6 @@ fn complete_and_export_course(class: &mut Class, [_, _, carl]: &[Person; 3]) {
     // Skip the two header rows: column names and possible points.
     let student_rows: Vec<&str> = grades.lines().skip(2).collect();
     assert_eq!(student_rows.len(), GRADES.len(), "{grades}");
-    assert!(student_rows.iter().zip(GRADES).all(|(line, end)| line.ends_with(end)), "{grades}");
+    assert!(student_rows.iter().zip(GRADES).all(|(line, end)| line.contains(&format!("{end},"))), "{grades}");
     via_restarted.run_line("grade set cs101/hw1 ada 1").refused(1, "WRONG_STATE");
 }

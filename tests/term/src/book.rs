@@ -9,7 +9,7 @@ use lectern_grading::curve::CENT;
 use lectern_grading::points;
 use lectern_lms::Table;
 use lectern_proto::internal::v1::{
-    AssignmentRecord, EnrollmentRecord, GradeRecord, MarkingRecord, SubmissionRecord, TeamRecord,
+    AssignmentRecord, CurvesRecord, EnrollmentRecord, GradeRecord, MarkingRecord, SubmissionRecord, TeamRecord,
 };
 use lectern_proto::v1::{AssignmentSettings, EnrollmentState, EnrollmentType, SubmissionType};
 
@@ -28,8 +28,8 @@ pub(crate) struct Cell {
 pub(crate) enum Origin {
     Typed,
     Rubric,
-    /// A total that a person typed over rubric scores.
-    TypedTotal,
+    /// A regrade that a correction can raise further.
+    Minimum,
     Tests,
     /// A quiz, or the points for submitting.
     Automatic,
@@ -92,8 +92,8 @@ impl Grade {
         let origin = match record {
             GradeRecord { automatic: true, attempt: 0, .. } => Origin::Missing,
             GradeRecord { automatic: true, .. } => Origin::Automatic,
-            GradeRecord { by_rubric: true, typed_total: false, .. } => Origin::Rubric,
-            GradeRecord { by_rubric: true, .. } => Origin::TypedTotal,
+            GradeRecord { by_rubric: true, .. } => Origin::Rubric,
+            GradeRecord { minimum: Some(_), .. } => Origin::Minimum,
             GradeRecord { check_in: Some(_), .. } => Origin::Attendance,
             _ if record.grader_user_id.is_empty()
                 && (record.adjusted_by_user_id.is_empty() || record.restored_revision.is_some()) =>
@@ -105,7 +105,7 @@ impl Grade {
         Self {
             score: record.entered_score - record.points_deducted,
             entered: record.entered_score,
-            curved: record.curved.as_ref().map_or(0, |it| it.points),
+            curved: record.curve_points,
             possible,
             attempt: record.attempt,
             origin,
@@ -128,6 +128,13 @@ impl Grade {
         }
         let gap = self.score * other.possible - other.score * self.possible;
         (gap / (2 * self.possible.max(other.possible))).cmp(&0)
+    }
+}
+
+impl Term {
+    pub(crate) fn has_curves(&self, assignment: Name) -> bool {
+        let Some(id) = self.book().assignments.get(assignment).map(|it| it.assignment_id.clone()) else { return false };
+        !self.records::<CurvesRecord>(Table::Curves, &[&self.ids.course, &id]).is_empty()
     }
 }
 

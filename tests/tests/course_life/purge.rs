@@ -160,6 +160,9 @@ fn purge_removes_deleted_text_from_all_files() {
     assert_eq!(files_with(&download, &word("classmate large")).len(), 1, "the rewritten file is intact");
 
     // Deleting the course also deletes the classmate's work, but not their account.
+    for username in ["ada", &classmate.username] {
+        class.instructor.run(&["grade", "final", "cs101", username, "I"]).ok();
+    }
     class.instructor.run(&["course", "complete", "cs101"]).ok();
     class.admin.run(&["course", "delete", "cs101", "--with-work", "--yes"]).ok();
     assert_eq!(class.cluster.run_as_operator(&["purge"]).json()["done"], true);

@@ -128,7 +128,7 @@ fn new_maximum_keeps_scores_and_empty_cells() {
     campus.post("hw1", &[("bob", "8"), ("cleo", "0")]);
     campus.sync().ok();
 
-    campus.run("assignment edit cs101/hw1 --points 20 --yes --lower").ok();
+    campus.run("assignment edit cs101/hw1 --points 20 --keep-points --yes --lower").ok();
     campus.sync().ok();
     assert_eq!(campus.gradebook(), ["hw1 of 20: bob 8, cleo 0"]);
     campus.assert_up_to_date();
@@ -143,7 +143,7 @@ fn new_maximum_keeps_the_scores_of_inactive_and_suspended_students() {
 
     campus.run("roster state cs101 cleo inactive").ok();
     campus.moodle.site().people.last_mut().unwrap().role = Role::Suspended;
-    campus.run("assignment edit cs101/hw1 --points 20 --yes --lower").ok();
+    campus.run("assignment edit cs101/hw1 --points 20 --keep-points --yes --lower").ok();
     campus.sync().ok();
     assert_eq!(campus.gradebook(), ["hw1 of 20: bob 8, cleo 4.5, dan 5"]);
     campus.assert_up_to_date();
@@ -161,7 +161,7 @@ fn repairs_every_cell_after_interrupted_changes_of_points() {
     campus.moodle.site().people.last_mut().unwrap().role = Role::Suspended;
 
     for points in [20, 40] {
-        campus.run(&format!("assignment edit cs101/hw1 --points {points} --yes --lower")).ok();
+        campus.run(&format!("assignment edit cs101/hw1 --points {points} --keep-points --yes --lower")).ok();
         // Moodle rescales the column, and then the run ends.
         campus.moodle.site().fail("PUT /", Effect::LoseReply);
         campus.moodle.site().fail("PUT /", Effect::Status(500));

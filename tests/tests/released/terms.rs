@@ -28,6 +28,9 @@ fn assert_same_answers(release: Release, instructor: &Person) {
 
         if let Some(name) = file.strip_suffix(".sha256") {
             assert_eq!(download(instructor, &args, name), expected, "the files that students submitted for {name}");
+        } else if command.starts_with("gradebook registrar") && is_unfinished(instructor, args[2]) {
+            // The course's exported gradebook has the same final grades, and is compared.
+            instructor.run(&args).refused(1, "WRONG_STATE");
         } else {
             let now = instructor.text_output(&args);
             collect_differences(&parse(&expected, file), &parse(&now, file), file, &mut found);
@@ -36,6 +39,10 @@ fn assert_same_answers(release: Release, instructor: &Person) {
 
     found.retain(|difference| !is_corrected(release, difference));
     assert!(found.is_empty(), "{} differences: {:#?}", found.len(), &found[..found.len().min(10)]);
+}
+
+fn is_unfinished(instructor: &Person, course: &str) -> bool {
+    instructor.run(&["gradebook", "final", course]).json()["is_finished"] == false
 }
 
 /// Downloads submissions into the folder `name`, and returns the files' digests as `sha256sum` prints them.

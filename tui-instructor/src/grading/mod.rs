@@ -5,7 +5,6 @@ pub mod comments;
 pub mod graders;
 pub mod grades;
 pub mod handouts;
-pub mod keep_curve;
 pub mod marking;
 pub mod offline;
 pub mod regrades;

@@ -15,7 +15,7 @@ use lectern_tui_kit::program::Reply;
 use serde_json::json;
 
 use crate::rule_change::args::{ConsentArgs, ImportArgs};
-use crate::rule_change::{self, Consent, Impact, Plan, RuleWrite, User, undo};
+use crate::rule_change::{self, Consent, Impact, Plan, RuleWrite, Scaling, User, scaling, undo, writes};
 use crate::ui::records;
 
 /// Returns the error for a change that the user declined.
@@ -31,25 +31,23 @@ pub async fn apply<Q: Call + RuleWrite>(
     args: ConsentArgs,
     session: &Session,
 ) -> Result<Option<Q::Response>> {
-    Ok(apply_all(vec![request], args, false, session).await?.and_then(|mut responses| responses.pop()))
+    Ok(apply_all(vec![request], args, Scaling::Undecided, session).await?.and_then(|mut responses| responses.pop()))
 }
 
-/// Like [`apply`], for several writes to one course. If `scale` is set and an assignment's points change, the scores
-/// that graders typed are scaled to match.
+/// Like [`apply`], for several writes to one course.
 pub async fn apply_all<Q: Call + RuleWrite>(
     requests: Vec<Q>,
     args: ConsentArgs,
-    scale: bool,
+    scaling: Scaling,
     session: &Session,
 ) -> Result<Option<Vec<Q::Response>>> {
     let writes: Vec<Request> = requests.iter().map(RuleWrite::to_request).collect();
-    let Some(plan) = Box::pin(confirm(&writes, args, scale, session)).await? else { return Ok(None) };
+    let Some(plan) = Box::pin(confirm(&writes, args, scaling, session)).await? else { return Ok(None) };
     let mut responses = Vec::new();
-    for mut request in requests {
-        request.set_lower(plan.lower);
-        responses.push(send_as_is(request, session).await.map_err(|error| advise_on_scaling(error, &plan))?);
+    for write in plan.complete(&writes) {
+        responses.push(session.call_unreviewed(&writes::encode(&write)).await?.into_message::<Q>());
     }
-    finish(&writes, &plan, session).await?;
+    finish(&writes, &plan, session);
     Ok(Some(responses))
 }
 
@@ -58,29 +56,13 @@ pub async fn send_as_is<Q: Call>(request: Q, session: &Session) -> Result<Q::Res
     Ok(session.call_unreviewed(&EncodedCall::new(&request)).await?.into_message::<Q>())
 }
 
-/// Scales the typed scores if the user chose that, and prints the effect of the writes, which have been sent.
-pub(super) async fn finish(writes: &[Request], plan: &Plan, session: &Session) -> Result<()> {
-    let mut notes = notes(writes, plan);
-    if let Some(scaling) = &plan.scaling {
-        let scaled = send_as_is(scaling.clone(), session).await.map_err(|error| advise_on_scaling(error, plan))?;
-        notes.extend(undo::of_scaling(scaling, &scaled.change_id));
-    }
+/// Prints the effect of the writes, which have been sent.
+pub(super) fn finish(writes: &[Request], plan: &Plan, session: &Session) {
     if !session.is_json() || plan.impact.as_ref().is_some_and(Impact::needs_warning) {
-        for note in notes {
+        for note in notes(writes, plan) {
             session.note(&note);
         }
     }
-    Ok(())
-}
-
-/// Tells the user how to finish an interrupted change of points. Repeating the command isn't enough: once the points
-/// have changed, it finds nothing to scale.
-pub(super) fn advise_on_scaling(error: Error, plan: &Plan) -> Error {
-    let Some(v1::ChangeGradesRequest { course, assignment, .. }) = &plan.scaling else { return error };
-    error.with_advice(format!(
-        "repeat it, then check the scores. If they were not scaled, run \
-         `grade curve {course}/{assignment} --scale-from OLD_POINTS --reason TEXT`"
-    ))
 }
 
 /// Previews how an import affects grades, and asks for confirmation if needed. Records in `request` whether grades may
@@ -88,7 +70,7 @@ pub(super) fn advise_on_scaling(error: Error, plan: &Plan) -> Error {
 pub async fn confirm_import(request: &mut impl RuleWrite, args: ImportArgs, session: &Session) -> Result<bool> {
     let writes = [request.to_request()];
     let consent = ConsentArgs { dry_run: false, lower: args.lower, yes: args.yes || args.preview };
-    let Some(plan) = Box::pin(confirm(&writes, consent, false, session)).await? else { return Ok(false) };
+    let Some(plan) = Box::pin(confirm(&writes, consent, Scaling::Undecided, session)).await? else { return Ok(false) };
     request.set_lower(plan.lower);
     if args.preview {
         note_impact(&writes[0], plan.impact, session);
@@ -130,15 +112,23 @@ pub fn user(args: ConsentArgs, session: &Session) -> User<'_> {
 pub(super) async fn confirm(
     writes: &[Request],
     args: ConsentArgs,
-    scale: bool,
+    scaling: Scaling,
     session: &Session,
 ) -> Result<Option<Plan>> {
-    if session.is_json() && !args.dry_run && !scale {
-        let impact = preview_for_warning(writes, args.lower, session).await?.filter(Impact::needs_warning);
+    if session.is_json() && !args.dry_run && scaling != Scaling::Scale {
+        let impact = preview_for_warning(writes, args.lower, session).await?;
+        if scaling == Scaling::Undecided
+            && let Some(impact) = &impact
+            && scaling::new_points(writes, impact, session).await?.is_some()
+        {
+            return Err(Scaling::refusal(impact.typed_scores));
+        }
+
+        let impact = impact.filter(Impact::needs_warning);
         let undo = undo::advice(writes, impact.as_ref(), session).await;
         return Ok(Some(Plan { lower: args.lower, impact, undo, ..Plan::default() }));
     }
-    let consent = Consent { lower: args.lower, scale };
+    let consent = Consent { lower: args.lower, scaling };
     let user = user(args, session);
     let review = async {
         let plan = rule_change::review(writes, consent, &user, session).await?;
@@ -152,7 +142,7 @@ pub(super) async fn confirm(
         Some(impact) if args.dry_run => {
             let mut lowered = None;
             if impact.frozen > 0 && !args.lower {
-                let consent = Consent { lower: true, scale };
+                let consent = Consent { lower: true, scaling };
                 lowered =
                     rule_change::review(writes, consent, &User::Absent, session).await?.and_then(|plan| plan.impact);
             }
@@ -160,21 +150,17 @@ pub(super) async fn confirm(
             session.show(value, || {
                 let mut lines = vec![impact.describe(usize::MAX)];
                 lines.extend(lowered.map(|lowered| format!("With --lower: {}.", lowered.summary())));
-                if plan.unscaled_from.is_some() {
-                    let scores = text::count(
-                        impact.typed_scores,
-                        "typed score keeps its number",
-                        "typed scores keep their numbers",
-                    );
-                    lines.push(format!("{scores}. Add --scale to follow the points."));
+                if plan.scaling == Some(Scaling::Undecided) {
+                    lines.push(Scaling::options(impact.typed_scores));
                 }
                 lines.push("Nothing was changed.".into());
                 lines.join("\n")
             })?;
             Ok(None)
         }
+        Some(impact) if plan.scaling == Some(Scaling::Undecided) => Err(Scaling::refusal(impact.typed_scores)),
         impact => {
-            let undo = undo::advice(writes, impact.as_ref(), session).await;
+            let undo = undo::advice(&plan.complete(writes), impact.as_ref(), session).await;
             Ok(Some(Plan { undo, ..plan }))
         }
     }
@@ -198,20 +184,14 @@ fn notes(writes: &[Request], plan: &Plan) -> Vec<String> {
     if !impact.is_empty() && !plan.is_confirmed {
         notes.push(impact.report());
     }
-    if plan.scaling.is_none() {
-        notes.extend_from_slice(&plan.undo);
+    if plan.scaling == Some(Scaling::Scale) {
+        notes.push(format!("Scaled {}.", text::count(impact.typed_scores, "typed score", "typed scores")));
     }
+    notes.extend_from_slice(&plan.undo);
     if impact.frozen > 0 {
         let frozen = text::count(impact.frozen, "grade is", "grades are");
         notes.push(format!(
             "{frozen} frozen above what the rules give.\nTo apply the rules: grade recalculate {course} --lower"
-        ));
-    }
-    if let (Some(from), Request::UpdateAssignment(update)) = (plan.unscaled_from, first) {
-        let (scores, from) = (text::count(impact.typed_scores, "score was", "scores were"), text::points(from));
-        notes.push(format!(
-            "{scores} typed out of {from} points. To scale them: grade curve {course}/{} --scale-from {from} --reason TEXT",
-            update.assignment
         ));
     }
     notes
@@ -230,9 +210,10 @@ pub async fn recalculate(
     let mut request = v1::RecalculateGradesRequest { course: course.clone(), assignment, users, reason, lower: false };
     let writes = [request.to_request()];
     let plan = if args.dry_run || !session.is_json() {
-        confirm(&writes, args, false, session).await?
+        confirm(&writes, args, Scaling::Undecided, session).await?
     } else {
-        rule_change::review(&writes, Consent { lower: args.lower, scale: false }, &User::Absent, session).await?
+        rule_change::review(&writes, Consent { lower: args.lower, ..Consent::default() }, &User::Absent, session)
+            .await?
     };
     let Some(plan) = plan else { return Ok(()) };
     let impact = plan.impact.unwrap_or_default();
@@ -246,21 +227,4 @@ pub async fn recalculate(
         0 => format!("Recalculated: {}.", impact.summary()),
         _ => format!("Recalculated: {}. To lower the frozen grades, add --lower.", impact.summary()),
     })
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn interrupted_change_of_points_says_how_to_scale_scores() {
-        let advice = |scaling| {
-            let lost = Error::OutcomeUnknown { key: Some("key".into()), message: String::new(), advice: None };
-            advise_on_scaling(lost, &Plan { scaling, ..Plan::default() }).advice()
-        };
-        let scaling =
-            v1::ChangeGradesRequest { course: "cs101".into(), assignment: "hw1".into(), ..Default::default() };
-        assert!(advice(Some(scaling)).contains("grade curve cs101/hw1 --scale-from"));
-        assert!(!advice(None).contains("grade curve"));
-    }
 }

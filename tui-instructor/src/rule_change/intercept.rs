@@ -8,8 +8,8 @@ use lectern_proto::v1::rule_change::Request;
 use lectern_proto::v1::{self, RerunAction};
 use lectern_session::{Error, Result, Review, Session};
 
-use super::command::{advise_on_scaling, cancelled, confirm, finish, preview_for_warning};
-use super::{ConsentArgs, Plan, scores, undo, writes};
+use super::command::{cancelled, confirm, finish, preview_for_warning};
+use super::{ConsentArgs, Plan, Scaling, scores, undo, writes};
 
 /// Takes over the call if `request` can change grades. This is the [reviewer](lectern_session::Reviewer) of all the
 /// program's sessions.
@@ -32,10 +32,10 @@ pub fn intercept<'a>(request: &dyn Any, session: &'a Session) -> Option<Review<'
 async fn review_and_send(write: Request, session: &Session) -> Result<AnyResponse> {
     let plan = if session.screen().is_some() { ask(&write, session).await? } else { warning(&write, session).await? };
 
-    let call = writes::encode(&writes::with_lower(&write, plan.lower));
-    let response = session.call_unreviewed(&call).await.map_err(|error| advise_on_scaling(error, &plan))?;
+    let completed = plan.complete(&[write]);
+    let response = session.call_unreviewed(&writes::encode(&completed[0])).await?;
 
-    finish(&[write], &plan, session).await?;
+    finish(&completed, &plan, session);
     Ok(response)
 }
 
@@ -47,7 +47,7 @@ async fn ask(write: &Request, session: &Session) -> Result<Plan> {
     }
 
     let consent = ConsentArgs { lower, ..ConsentArgs::default() };
-    confirm(std::slice::from_ref(write), consent, false, session).await?.ok_or_else(cancelled)
+    confirm(std::slice::from_ref(write), consent, Scaling::Undecided, session).await?.ok_or_else(cancelled)
 }
 
 /// Finds the effect that a subcommand warns about. It doesn't ask, because it has no `--yes` for scripts.

@@ -13,25 +13,21 @@ mod intercept;
 pub mod keys;
 mod question;
 mod review;
+mod scaling;
 mod scores;
 pub mod screen;
 mod undo;
 mod writes;
 
-use lectern_features::coursework::assignment;
-use lectern_proto::v1;
-use lectern_proto::v1::change_grades_request::What;
-use lectern_proto::v1::grade_rule::How;
 use lectern_proto::v1::rule_change::Request;
-use lectern_session::args::AssignmentRef;
 use lectern_session::{Result, Session};
-use lectern_text as text;
 
 pub use args::{ConsentArgs, ImportArgs};
 pub use command::{apply, apply_all, cancelled, confirm_import, send_as_is, user};
 pub use impact::{Impact, preview};
 pub use intercept::intercept;
 pub use question::{Answer, Prompt, Question, User};
+pub use scaling::Scaling;
 pub use scores::ScoreReview;
 pub use writes::{RuleWrite, course};
 
@@ -40,8 +36,8 @@ pub use writes::{RuleWrite, course};
 pub struct Consent {
     /// Whether the change may lower grades that students can already see.
     pub lower: bool,
-    /// Whether to scale manually entered scores when an assignment's maximum points change.
-    pub scale: bool,
+    /// What becomes of typed scores if an assignment's points change.
+    pub scaling: Scaling,
 }
 
 /// The user's decisions on how to apply a change to the grading rules.
@@ -49,18 +45,25 @@ pub struct Consent {
 pub struct Plan {
     /// Whether the change may lower grades that students can already see.
     pub lower: bool,
-    /// The request that scales manually entered scores to the assignment's new maximum points. It is sent after the
-    /// assignment is updated.
-    pub scaling: Option<v1::ChangeGradesRequest>,
-    /// The assignment's previous maximum points. Only set if the maximum changes and the manually entered scores are
-    /// left unscaled.
-    pub unscaled_from: Option<i64>,
+    /// What becomes of typed scores. `None` unless an assignment that has some gets new points.
+    pub scaling: Option<Scaling>,
     /// The effect on grades. `None` if there was no preview.
     pub impact: Option<Impact>,
     /// Whether the user has seen and confirmed the effect on grades.
     pub is_confirmed: bool,
     /// How to bring back the scores that fall or stop counting.
     pub undo: Vec<String>,
+}
+
+impl Plan {
+    /// Returns the writes with the user's decisions filled in.
+    fn complete(&self, writes: &[Request]) -> Vec<Request> {
+        let mut completed: Vec<Request> = writes.iter().map(|write| writes::with_lower(write, self.lower)).collect();
+        if let [Request::UpdateAssignment(update)] = &mut completed[..] {
+            update.scale_scores |= self.scaling == Some(Scaling::Scale);
+        }
+        completed
+    }
 }
 
 /// Previews how the writes affect grades, and asks the user to confirm them. Returns `None` if the user cancels.
@@ -71,16 +74,18 @@ pub async fn review(writes: &[Request], consent: Consent, user: &User<'_>, sessi
     let mut impact = preview(writes, consent.lower, session).await?;
     let mut writes = writes.to_vec();
 
-    if let Some((scaling, from, to)) = scaling(&writes, &impact, session).await? {
-        let question = Question::scale(impact.typed_scores, from, to);
-        match if consent.scale { Answer::Yes } else { user.ask(question).await? } {
-            Answer::Cancel => return Ok(None),
-            Answer::No => plan.unscaled_from = Some(from),
-            Answer::Yes => {
-                writes.push(Request::ChangeGrades(scaling.clone()));
-                impact = preview(&writes, consent.lower, session).await?;
-                plan.scaling = Some(scaling);
-            }
+    if let Some((from, to)) = scaling::new_points(&writes, &impact, session).await? {
+        plan.scaling = Some(consent.scaling);
+        if consent.scaling == Scaling::Undecided && user.is_present() {
+            plan.scaling = match user.ask(Question::scale(impact.typed_scores, from, to)).await? {
+                Answer::Cancel => return Ok(None),
+                Answer::No => Some(Scaling::KeepPoints),
+                Answer::Yes => Some(Scaling::Scale),
+            };
+        }
+        if plan.scaling == Some(Scaling::Scale) {
+            writes = plan.complete(&writes);
+            impact = preview(&writes, consent.lower, session).await?;
         }
     }
 
@@ -114,29 +119,9 @@ fn needs_confirmation(impact: &Impact, writes: &[Request], user: &User<'_>) -> b
     hides_scores || impact.is_caused_by(writes) && (counts_percentages || impact.changes_scores() || impact.letters > 0)
 }
 
-/// If `writes` is a single update that changes an assignment's maximum points, and the assignment has manually entered
-/// scores, builds the request that scales those scores. Returns `(request, old maximum, new maximum)`.
-async fn scaling(
-    writes: &[Request],
-    impact: &Impact,
-    session: &Session,
-) -> Result<Option<(v1::ChangeGradesRequest, i64, i64)>> {
-    let ([Request::UpdateAssignment(update)], 1..) = (writes, impact.typed_scores) else { return Ok(None) };
-    let target = AssignmentRef { course: update.course.clone(), assignment: update.assignment.clone() };
-    let from = assignment::get(&target, session).await?.settings.unwrap_or_default().points_possible;
-    let to = update.settings.as_ref().map_or(0, |settings| settings.points_possible);
-    let request = v1::ChangeGradesRequest {
-        course: target.course,
-        assignment: target.assignment,
-        what: Some(What::Rule(v1::GradeRule { how: Some(How::ScaleFrom(from)), ..Default::default() })),
-        reason: format!("the points changed from {} to {}", text::points(from), text::points(to)),
-        ..Default::default()
-    };
-    Ok((from > 0 && to > 0 && from != to).then_some((request, from, to)))
-}
-
 #[cfg(test)]
 mod tests {
+    use lectern_proto::v1;
     use lectern_tui_kit::program::{Feed, Reply};
     use lectern_tui_kit::remote::RequestId;
 

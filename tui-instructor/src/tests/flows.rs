@@ -320,12 +320,12 @@ fn warns_when_course_storage_is_nearly_full() {
 
 /// The warning appears when completing the course or exporting final grades, but not when exporting the gradebook.
 #[test]
-fn finalizing_grades_warns_about_ungraded_work() {
+fn finalizing_grades_warns_about_unscored_work() {
     for pressed in ["enter S right ctrl-s", "enter 6 R"] {
-        start_and_press(pressed).0.assert_shows("hw1 (4 to grade");
+        start_and_press(pressed).0.assert_shows("hw1 (4 without a grade");
     }
     start_and_press("enter 6 R").0.assert_shows("decided");
-    start_and_press("enter 6 E").0.assert_hides("hw1 (4 to grade");
+    start_and_press("enter 6 E").0.assert_hides("hw1 (4 without a grade");
 }
 
 #[test]

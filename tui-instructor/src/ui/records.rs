@@ -49,6 +49,7 @@ impl Query for GradebookPage {
                 course: self.course.clone(),
                 page_size: PAGE_SIZE,
                 page_token: self.token.clone(),
+                with_unfinished: false,
             })
             .await
     }
@@ -57,10 +58,20 @@ impl Query for GradebookPage {
 /// Fetches all pages of the gradebook. Starts over if an assignment is published or changed while the pages are being
 /// fetched.
 pub async fn gradebook(course: &str, session: &Session) -> Result<v1::GetGradebookResponse> {
+    all_pages(&v1::GetGradebookRequest { course: course.into(), ..Default::default() }, session).await
+}
+
+/// Fetches the whole gradebook, with what is unfinished about each final grade.
+pub async fn gradebook_with_unfinished(course: &str, session: &Session) -> Result<v1::GetGradebookResponse> {
+    let request = v1::GetGradebookRequest { course: course.into(), with_unfinished: true, ..Default::default() };
+    all_pages(&request, session).await
+}
+
+async fn all_pages(first: &v1::GetGradebookRequest, session: &Session) -> Result<v1::GetGradebookResponse> {
     let mut book = v1::GetGradebookResponse::default();
     loop {
         let page_token = std::mem::take(&mut book.next_page_token);
-        let request = v1::GetGradebookRequest { course: course.into(), page_token, ..Default::default() };
+        let request = v1::GetGradebookRequest { page_token, ..first.clone() };
         let mut page = session.call(request).await?;
         if !has_same_columns(&book, &page) {
             book = v1::GetGradebookResponse::default();

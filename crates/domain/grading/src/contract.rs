@@ -44,11 +44,6 @@ impl<'a> Outline<'a> {
         Self { groups, assignments: assignments.to_vec(), ..Self::default() }
     }
 
-    /// Builds the grading plan for the published assignments.
-    pub fn plan(&self) -> Plan {
-        plan(self.groups, self.published()).with_edition(self.edition)
-    }
-
     pub(crate) fn published(&self) -> impl Iterator<Item = AssignmentInfo<'a>> {
         self.assignments.iter().copied().filter(|it| !self.drafts.contains(it.assignment_id))
     }

@@ -5,6 +5,7 @@ use num_rational::Ratio;
 
 use crate::drops::{self, Counted};
 use crate::points::POINT;
+use crate::pooled_drops::{self, Pool};
 use crate::{Edition, Percent};
 
 /// A weight of 100 %.
@@ -74,6 +75,8 @@ pub struct Course {
     pub current: Option<Percent>,
     /// The final grade, which counts ungraded work as 0. `None` if no work counts.
     pub r#final: Option<Percent>,
+    /// The totals of each group if it drops what is best for its own percentage.
+    pub(crate) groups_alone: Vec<GroupTotals>,
     /// The current grade before rounding.
     pub(crate) exact_current: Share,
     /// The final grade before rounding.
@@ -91,51 +94,139 @@ impl Share {
     fn rounded(&self) -> Option<Percent> {
         Percent::from_fraction(&self.numerator, &self.denominator)
     }
+
+    fn exceeds(&self, other: &Self) -> bool {
+        &self.numerator * &other.denominator > &other.numerator * &self.denominator
+    }
+}
+
+/// How the totals are calculated.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(crate) struct Method {
+    pub edition: Edition,
+    /// Whether a course without weights drops what is best for its total.
+    pub pools_drops: bool,
+}
+
+impl Method {
+    pub const CURRENT: Self = Self { edition: Edition::Current, pools_drops: true };
+}
+
+/// Which of the two course grades is calculated.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Kind {
+    Current,
+    Final,
+}
+
+impl GroupTotals {
+    fn of(&self, kind: Kind) -> &Tally {
+        if kind == Kind::Final { &self.r#final } else { &self.current }
+    }
+
+    fn set(&mut self, kind: Kind, tally: Tally) {
+        match kind {
+            Kind::Current => self.current = tally,
+            Kind::Final => self.r#final = tally,
+        }
+    }
 }
 
 impl Course {
     /// Calculates a student's totals from their results in each group.
     pub fn calculate(groups: &[Group]) -> Self {
-        Self::calculate_as(groups, Edition::Current)
+        Self::calculate_as(groups, Method::CURRENT)
     }
 
-    pub(crate) fn calculate_as(groups: &[Group], edition: Edition) -> Self {
-        let totals: Vec<GroupTotals> = groups
-            .iter()
-            .map(|group| GroupTotals { current: tally(group, false, edition), r#final: tally(group, true, edition) })
-            .collect();
+    pub(crate) fn calculate_as(groups: &[Group], method: Method) -> Self {
+        let alone = |group: &Group| GroupTotals {
+            current: tally_alone(group, Kind::Current, method.edition),
+            r#final: tally_alone(group, Kind::Final, method.edition),
+        };
+        let groups_alone: Vec<GroupTotals> = groups.iter().map(alone).collect();
         let rules: Vec<Rules> = groups.iter().map(|group| group.rules).collect();
-        let total = if edition == Edition::Level10 { level10_total } else { total };
-        let exact_current = total(&rules, &totals, |group| &group.current);
-        let exact_final = total(&rules, &totals, |group| &group.r#final);
-        let (current, r#final) = (exact_current.rounded(), exact_final.rounded());
-        Self { groups: totals, current, r#final, exact_current, exact_final }
+
+        let mut totals = groups_alone.clone();
+        let is_weighted = rules.iter().any(|rules| rules.weight > 0 && !rules.bonus);
+        let has_drops = rules.iter().any(|rules| rules.drop_lowest > 0 || rules.drop_highest > 0);
+        if method.pools_drops && has_drops && !is_weighted {
+            for kind in [Kind::Current, Kind::Final] {
+                totals = with_best_drops(groups, &rules, &totals, kind);
+            }
+        }
+
+        let total = if method.edition == Edition::Level10 { level10_total } else { total };
+        let exact_current = total(&rules, &totals, Kind::Current);
+        let exact_final = total(&rules, &totals, Kind::Final);
+        let current = exact_current.rounded();
+        let r#final = exact_final.rounded();
+        Self { groups: totals, current, r#final, groups_alone, exact_current, exact_final }
     }
 }
 
-/// Sums a group's scores after applying its drop rules. Ungraded work is skipped unless `ungraded_as_zero` is set.
-fn tally(group: &Group, ungraded_as_zero: bool, edition: Edition) -> Tally {
-    let counts = |work: &Work| !work.excused && (ungraded_as_zero || work.score.is_some());
-    let indexes: Vec<usize> = (0..group.work.len()).filter(|at| counts(&group.work[*at])).collect();
-    let counted: Vec<Counted> = indexes
-        .iter()
-        .map(|at| {
-            let Work { possible, score, never_drop, .. } = group.work[*at];
-            Counted { score: score.unwrap_or(0), possible, never_drop }
+impl Group {
+    /// Returns the work that counts before any is dropped, with its indexes in [`Self::work`].
+    fn counted(&self, kind: Kind) -> impl Iterator<Item = (usize, Counted)> {
+        let counts = move |work: &Work| !work.excused && (kind == Kind::Final || work.score.is_some());
+        self.work.iter().enumerate().filter(move |(_, work)| counts(work)).map(|(at, work)| {
+            let Work { possible, score, never_drop, .. } = *work;
+            (at, Counted { score: score.unwrap_or(0), possible, never_drop })
         })
-        .collect();
-    let Rules { drop_lowest, drop_highest, .. } = group.rules;
-    let choose = if edition == Edition::Level10 { drops::dropped } else { drops::dropped_jointly };
-    let dropped = choose(&counted, drop_lowest as usize, drop_highest as usize);
-    let mut tally = Tally::default();
-    for (at, work) in counted.iter().enumerate() {
-        if dropped.binary_search(&at).is_err() {
-            tally.score += work.score;
-            tally.possible += work.possible;
+    }
+
+    fn pool(&self, kind: Kind) -> Pool {
+        Pool {
+            works: self.counted(kind).map(|(_, work)| work).collect(),
+            lowest: self.rules.drop_lowest as usize,
+            highest: self.rules.drop_highest as usize,
+            is_bonus: self.rules.bonus,
         }
     }
-    tally.dropped = dropped.into_iter().map(|at| indexes[at]).collect();
-    tally
+
+    /// Sums the work that counts. `dropped` holds positions among that work, in ascending order.
+    fn tally(&self, kind: Kind, dropped: &[usize]) -> Tally {
+        let mut tally = Tally::default();
+        for (position, (at, work)) in self.counted(kind).enumerate() {
+            if dropped.binary_search(&position).is_ok() {
+                tally.dropped.push(at);
+            } else {
+                tally.score += work.score;
+                tally.possible += work.possible;
+            }
+        }
+        tally
+    }
+}
+
+/// Sums a group's scores after the drops that are best for its own percentage.
+fn tally_alone(group: &Group, kind: Kind, edition: Edition) -> Tally {
+    let Pool { works, lowest, highest, .. } = group.pool(kind);
+    let choose = if edition == Edition::Level10 { drops::dropped } else { drops::dropped_jointly };
+    group.tally(kind, &choose(&works, lowest, highest))
+}
+
+/// Returns `totals` with the drops that are best for the total of a course without weights.
+fn with_best_drops(groups: &[Group], rules: &[Rules], totals: &[GroupTotals], kind: Kind) -> Vec<GroupTotals> {
+    let (pooled, bonuses): (Vec<usize>, Vec<usize>) = (0..groups.len()).partition(|at| rules[*at].weight == 0);
+    let pools: Vec<Pool> = pooled.iter().map(|at| groups[*at].pool(kind)).collect();
+    let choose = |extra_credit: i64| {
+        let mut totals = totals.to_vec();
+        for (&at, dropped) in pooled.iter().zip(pooled_drops::dropped(&pools, extra_credit)) {
+            totals[at].set(kind, groups[at].tally(kind, &dropped));
+        }
+        totals
+    };
+    let without_bonus = choose(0);
+
+    // A bonus for work without points adds those points, unless that is more than its weight.
+    let tallies = bonuses.iter().map(|at| totals[*at].of(kind));
+    let extra_credit: i64 = tallies.filter(|tally| tally.possible == 0).map(|tally| tally.score).sum();
+    if extra_credit == 0 {
+        return without_bonus;
+    }
+    let with_bonus = choose(extra_credit);
+    let is_better = total(rules, &with_bonus, kind).exceeds(&total(rules, &without_bonus, kind));
+    if is_better { with_bonus } else { without_bonus }
 }
 
 /// The exact sum of weight · score / possible over several groups. The denominator is the product of the groups'
@@ -167,9 +258,9 @@ impl WeightedSum {
 /// Full marks in a bonus group add its weight, and higher scores add no more. If the regular weights sum to more than
 /// 100 %, the bonus is scaled down like them. In a course without weights, a bonus without a weight adds its points.
 /// In a course with weights, if all of a bonus group's work is worth 0 points, each point adds one percentage point.
-fn total(rules: &[Rules], groups: &[GroupTotals], tally: fn(&GroupTotals) -> &Tally) -> Share {
+fn total(rules: &[Rules], groups: &[GroupTotals], kind: Kind) -> Share {
     let bonuses = rules.iter().zip(groups).filter(|(rules, _)| rules.bonus && rules.weight > 0);
-    let groups = || rules.iter().zip(groups.iter().map(tally));
+    let groups = || rules.iter().zip(groups.iter().map(|group| group.of(kind)));
     let regular = || groups().filter(|(rules, _)| !rules.bonus);
     let regular_weight: u64 = regular().map(|(rules, _)| u64::from(rules.weight)).sum();
     let regular_points: i64 = regular().map(|(_, tally)| tally.possible).sum();
@@ -182,7 +273,7 @@ fn total(rules: &[Rules], groups: &[GroupTotals], tally: fn(&GroupTotals) -> &Ta
         Share { numerator: sum.numerator, denominator: sum.denominator * sum.total_weight }
     };
     for (rules, group) in bonuses {
-        let tally = tally(group);
+        let tally = group.of(kind);
         let most = Ratio::new(u128::from(rules.weight), regular_weight.max(FULL_WEIGHT).into());
         let earned = match tally.possible {
             0 if regular_weight == 0 && regular_points > 0 => {
@@ -200,8 +291,8 @@ fn total(rules: &[Rules], groups: &[GroupTotals], tally: fn(&GroupTotals) -> &Ta
 }
 
 /// The course percentage of [`Edition::Level10`], in which a bonus can add more than its weight.
-fn level10_total(rules: &[Rules], groups: &[GroupTotals], tally: fn(&GroupTotals) -> &Tally) -> Share {
-    let groups = || rules.iter().zip(groups.iter().map(tally));
+fn level10_total(rules: &[Rules], groups: &[GroupTotals], kind: Kind) -> Share {
+    let groups = || rules.iter().zip(groups.iter().map(|group| group.of(kind)));
     let regular_weight: u64 = rules.iter().filter(|rules| !rules.bonus).map(|rules| u64::from(rules.weight)).sum();
     if regular_weight == 0 {
         let possible = |(rules, tally): (&Rules, &Tally)| if rules.bonus { 0 } else { tally.possible };
@@ -328,19 +419,21 @@ mod tests {
     }
 
     #[test]
-    fn drops_are_chosen_per_group() {
-        let exam = group(0, 0, vec![work(Some(100), 100)]);
-        let homework = |second| group(0, 1, vec![work(Some(9), 10), work(Some(second), 100)]);
-        assert_eq!(totals(&[homework(89), exam.clone()]).0, "99.09", "9/10 is kept");
-        assert_eq!(totals(&[homework(91), exam.clone()]).0, "95.50", "91/100 is kept, and counts for more");
-        // With weights, a higher score never lowers the total.
-        let weighted = |second| {
-            [
-                Group { rules: Rules { weight: 1, ..homework(second).rules }, ..homework(second) },
-                Group { rules: Rules { weight: 1, ..exam.rules }, ..exam.clone() },
-            ]
+    fn drops_without_weights_maximise_the_total() {
+        let course = |small| {
+            [group(0, 1, vec![work(Some(small), 10), work(Some(85), 100)]), group(0, 0, vec![work(Some(50), 100)])]
         };
-        assert_eq!((totals(&weighted(89)).0, totals(&weighted(91)).0), ("95.00".into(), "95.50".into()));
+        assert_eq!(totals(&course(8)), both("67.50", "67.50"));
+        assert_eq!(totals(&course(9)), both("67.50", "67.50"), "9 of 10 is dropped, although it beats 85 of 100");
+
+        let earlier = Method { edition: Edition::Level15, pools_drops: false };
+        assert_eq!(Course::calculate_as(&course(9), earlier).r#final, Some(Percent(5_364)));
+    }
+
+    #[test]
+    fn drops_with_weights_maximise_the_group() {
+        let homework = group(50, 1, vec![work(Some(9), 10), work(Some(85), 100)]);
+        assert_eq!(totals(&[homework, group(50, 0, vec![work(Some(50), 100)])]), both("70.00", "70.00"));
     }
 
     #[test]
@@ -431,14 +524,18 @@ mod tests {
             mut groups in prop::collection::vec(any_group(), 1..4),
             more in 1_i64..20,
             place: prop::sample::Index,
+            has_weights: bool,
+            has_bonus: bool,
         ) {
-            // Without weights, a group's share of the total depends on which work is dropped. To keep the share fixed,
-            // make every assignment in the group worth the same number of points.
-            if groups.len() > 1 && groups.iter().all(|group| group.rules.weight == 0) {
-                for group in groups.iter_mut().filter(|group| group.rules.drop_lowest + group.rules.drop_highest > 0) {
-                    let alike = group.work.first().map_or(0, |work| work.possible);
-                    group.work.iter_mut().for_each(|work| work.possible = alike);
+            if !has_weights {
+                for group in &mut groups {
+                    group.rules.weight = 0;
                 }
+            }
+            if groups.len() > 1 {
+                groups[0].rules.bonus = has_bonus;
+                // See `with_best_drops` for a weighted bonus of work without points.
+                groups[0].work.retain(|work| !has_bonus || work.possible > 0);
             }
             let before = Course::calculate(&groups);
             let scored: Vec<&mut Work> =

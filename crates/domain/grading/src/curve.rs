@@ -29,6 +29,8 @@ pub struct Curve {
     pub max_score: Option<i64>,
     /// Scaled scores are rounded to a multiple of this value, which must be at least 1.
     pub step: i64,
+    /// Whether a score of 0 is neither measured nor changed.
+    pub skips_zeros: bool,
 }
 
 /// The default rounding step for scaled scores: a hundredth of a point.
@@ -43,12 +45,11 @@ impl Curve {
 
     /// Measures the curve on the scores of `class`. Returns `None` if it scales, and there is no score above 0.
     pub fn fix(&self, class: &[i64]) -> Option<FixedCurve> {
-        self.fix_beside(class, &[])
-    }
+        let mut class = class.to_vec();
+        if self.skips_zeros {
+            class.retain(|score| *score != 0);
+        }
 
-    /// Like [`Curve::fix`], but the mean also includes the `settled` scores, which the curve won't change.
-    pub fn fix_beside(&self, class: &[i64], settled: &[i64]) -> Option<FixedCurve> {
-        let sum = |scores: &[i64]| scores.iter().copied().try_fold(0, i64::checked_add);
         let factor = |numerator: i64, denominator: i64| {
             (denominator != 0).then_some(Effect::Factor { numerator, denominator, step: self.step })
         };
@@ -57,13 +58,13 @@ impl Curve {
             Rule::AtLeast(min_score) => Effect::AtLeast(min_score),
             Rule::Highest(target) => factor(target, *class.iter().max()?)?,
             Rule::Mean(target) => {
-                let count = i64::try_from(class.len() + settled.len()).ok()?;
-                let wanted = target.checked_mul(count)? - sum(settled)?;
-                factor(wanted.max(0), sum(class)?)?
+                let count = i64::try_from(class.len()).ok()?;
+                let sum = class.iter().copied().try_fold(0, i64::checked_add)?;
+                factor(target.checked_mul(count)?, sum)?
             }
         };
 
-        Some(FixedCurve { effect, max_score: self.max_score.unwrap_or(i64::MAX) })
+        Some(FixedCurve { effect, max_score: self.max_score.unwrap_or(i64::MAX), skips_zeros: self.skips_zeros })
     }
 }
 
@@ -74,6 +75,8 @@ pub struct FixedCurve {
     pub effect: Effect,
     /// No score is raised above this.
     pub max_score: i64,
+    /// Whether a score of 0 stays 0.
+    pub skips_zeros: bool,
 }
 
 /// What a curve does to one score.
@@ -97,6 +100,10 @@ pub enum Effect {
 impl FixedCurve {
     /// Returns the curved score.
     pub fn apply(&self, score: i64) -> i64 {
+        if self.skips_zeros && score == 0 {
+            return 0;
+        }
+
         let curved = match self.effect {
             Effect::Add(points) => score.saturating_add(points).max(0),
             Effect::AtLeast(min_score) => score.max(min_score),
@@ -118,7 +125,7 @@ impl FixedCurve {
                 Effect::Factor { numerator, denominator, step: scale(step) }
             }
         };
-        Self { effect, max_score: scale(self.max_score) }
+        Self { effect, max_score: scale(self.max_score), ..self }
     }
 }
 
@@ -137,7 +144,7 @@ mod tests {
     use super::*;
 
     fn curve(rule: Rule) -> Curve {
-        Curve { rule, max_score: None, step: CENT }
+        Curve { rule, max_score: None, step: CENT, skips_zeros: false }
     }
 
     #[test]
@@ -149,6 +156,13 @@ mod tests {
         assert_eq!(after(Rule::AtLeast(5 * POINT)), [5 * POINT, 5 * POINT, 8 * POINT]);
         assert_eq!(after(Rule::Highest(10 * POINT)), [0, 5 * POINT, 10 * POINT]);
         assert_eq!(after(Rule::Mean(5 * POINT)), [0, 5 * POINT, 10 * POINT]);
+    }
+
+    #[test]
+    fn skipped_zero_is_neither_measured_nor_changed() {
+        let after = |rule| Curve { skips_zeros: true, ..curve(rule) }.apply(&[0, 4 * POINT, 8 * POINT]).unwrap();
+        assert_eq!(after(Rule::Mean(9 * POINT)), [0, 6 * POINT, 12 * POINT]);
+        assert_eq!(after(Rule::Add(POINT)), [0, 5 * POINT, 9 * POINT]);
     }
 
     #[test]

@@ -17,16 +17,15 @@ pub enum Doubt {
     Frozen,
     /// Nobody could type this score today. It was given before the assignment's points were reduced.
     NotScaled,
-    /// The score is provisional: the student has several attempts, and the one that counts needs grading.
+    /// The score is provisional: the student has several attempts, and the one that counts needs grading. The
+    /// registrar's file is refused until then.
     UngradedAttempt,
     /// A typed score is below what the autograder, quiz or rubric gives.
     BelowCalculated,
     /// A lower score has replaced that of a granted regrade request.
     LostRegrade,
-    /// The class has a curve, and this score has none.
+    /// The score skips a curve of the class.
     NotCurved,
-    /// The class's curves would give another score.
-    CurvedDifferently,
     /// A recalculation would give another score.
     Outdated,
     /// An adjustment takes the score above the assignment's points. It may repeat credit that was given since.
@@ -49,7 +48,6 @@ impl Doubt {
             Self::BelowCalculated => "below_calculated",
             Self::LostRegrade => "lost_regrade",
             Self::NotCurved => "not_curved",
-            Self::CurvedDifferently => "curved_differently",
             Self::Outdated => "outdated",
             Self::AboveFullMarks => "above_full_marks",
             Self::LeftOutOfTeam => "left_out_of_team",
@@ -74,8 +72,7 @@ impl Doubt {
     pub fn of_note(note: &v1::ScoreNote) -> Option<Self> {
         match note.kind() {
             ScoreNoteKind::Typed if note.score < note.calculated => Some(Self::BelowCalculated),
-            ScoreNoteKind::NotCurved | ScoreNoteKind::CurveRemoved => Some(Self::NotCurved),
-            ScoreNoteKind::CurvedDifferently => Some(Self::CurvedDifferently),
+            ScoreNoteKind::NotCurved => Some(Self::NotCurved),
             ScoreNoteKind::LostRegrade => Some(Self::LostRegrade),
             ScoreNoteKind::Outdated => Some(Self::Outdated),
             ScoreNoteKind::AboveFullMarks => Some(Self::AboveFullMarks),

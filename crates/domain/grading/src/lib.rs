@@ -19,7 +19,8 @@
 //! * The *current* grade only counts graded work. The *final* grade counts ungraded work as 0. Neither counts excused
 //!   work.
 //! * A group first drops its lowest scores, then its highest. Each step drops the set that maximises (or, for the
-//!   highest, minimises) the remaining Σ score / Σ possible ([`drops`]).
+//!   highest, minimises) the remaining Σ score / Σ possible ([`drops`]). In a course without weights, those sums are
+//!   over all groups.
 //! * A curve adjusts a set of scores by a single rule ([`curve`]).
 //! * Students' numeric answers are exact decimals ([`decimal`]).
 //! * Work with 0 possible points is extra credit. Its score is added and never dropped.
@@ -46,6 +47,7 @@ pub mod late_text;
 mod percent;
 pub mod plan;
 pub mod points;
+mod pooled_drops;
 pub mod quiz;
 pub mod results;
 pub mod rubric;

@@ -1,7 +1,6 @@
 //! A course's grading structure, built once and reused to calculate each student's totals.
 
-use crate::Edition;
-use crate::course::{Course, Group, Rules, Work};
+use crate::course::{Course, Group, Method, Rules, Work};
 
 /// How an assignment counts towards the course grade.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -52,7 +51,7 @@ pub struct Plan {
     groups: Vec<Group>,
     /// For each assignment, the index of its group and its index within that group.
     positions: Vec<(usize, usize)>,
-    edition: Edition,
+    method: Method,
 }
 
 /// A student's totals, and which of their assignments were dropped.
@@ -82,11 +81,11 @@ impl Plan {
                 (at, groups[at].work.len() - 1)
             })
             .collect();
-        Self { groups, positions, edition: Edition::Current }
+        Self { groups, positions, method: Method::CURRENT }
     }
 
-    pub(crate) fn with_edition(self, edition: Edition) -> Self {
-        Self { edition, ..self }
+    pub(crate) fn with_method(self, method: Method) -> Self {
+        Self { method, ..self }
     }
 
     /// Calculates a student's totals. Panics unless `marks` has exactly one entry per assignment.
@@ -96,7 +95,7 @@ impl Plan {
             let work = &mut self.groups[*group].work[*at];
             (work.score, work.excused) = (mark.score, mark.excused);
         }
-        let course = Course::calculate_as(&self.groups, self.edition);
+        let course = Course::calculate_as(&self.groups, self.method);
         let dropped = |is_final: bool| {
             self.positions
                 .iter()

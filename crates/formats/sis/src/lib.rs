@@ -24,8 +24,9 @@ mod unread;
 
 pub use files::{File, FileError, Note};
 pub use grades::{
-    Assignment, Course, Criterion, CriterionScores, DEDUCTION_COLUMN, Eligibility, Excuse, FillOptions, Filled, Grades,
-    Score, Student, fill_grades, read_grades,
+    Assignment, CellName, Course, Criterion, CriterionScores, CurrentCells, DEDUCTION_COLUMN, EXPORTED_COLUMN,
+    Eligibility, Excuse, FillOptions, Filled, Grades, RAW_SCORE_COLUMN, Score, Student, exported_cell, fill_grades,
+    is_export, mark_gradebook, read_edited_grades, read_grades,
 };
 pub use people::{People, Person, read_people};
 pub use roster::{Enrollment, Role, Roster, SectionColumn, read_roster, read_roster_with_sections};

@@ -48,6 +48,7 @@ reasons! {
     MoodleIncomplete = "MOODLE_INCOMPLETE",
     MoodleRefused = "MOODLE_REFUSED",
     MoodleUnreachable = "MOODLE_UNREACHABLE",
+    NeedsChoice = "NEEDS_CHOICE",
     NewerWork = "NEWER_WORK",
     NoAttemptsLeft = "NO_ATTEMPTS_LEFT",
     NoDates = "NO_DATES",

@@ -362,7 +362,7 @@ fn string_or_null(name: &str) -> Value {
 /// Converts a student's current and final course grade to JSON.
 pub fn total(total: Option<&v1::CourseTotal>) -> Value {
     let total = total.cloned().unwrap_or_default();
-    json!({
+    let mut value = json!({
         "current": percent(total.current), "current_level": string_or_null(&total.current_level),
         "final": percent(total.r#final), "final_level": string_or_null(&total.final_level), "override": percent(total.r#override),
         "problem": string_or_null(&total.problem), "is_score": total.is_score,
@@ -372,7 +372,12 @@ pub fn total(total: Option<&v1::CourseTotal>) -> Value {
         })),
         "unmet_excuses": total.unmet_excuses, "empty_groups": total.empty_groups,
         "override_revision": total.override_revision, "override_label": string_or_null(&total.override_label),
-    })
+    });
+    if let Some(posted) = &total.posted {
+        value["posted"] =
+            json!({"current": percent(posted.current), "current_level": string_or_null(&posted.current_level)});
+    }
+    value
 }
 
 /// Converts a student's totals for one assignment group to JSON.

@@ -23,7 +23,7 @@
 //! * A grade from before format 10 has no `points_possible`, and only follows the rules once somebody changes them
 //!   (`rules/settle/student.rs`). A frozen grade can't stand in for it: that is marked in the gradebook, and rises by
 //!   itself.
-//! * A course that was completed before format 11 keeps that calculation of course grades (`Edition::Level10`).
+//! * The job of the eighth migration needs the earlier calculations of course grades (`lectern_grading::Edition`).
 
 mod m001_redo_deletions;
 mod m002_review_course_grades;
@@ -32,6 +32,8 @@ mod m004_mail_kinds;
 mod m005_drop_time_index;
 mod m006_absences;
 mod m007_late_work_teams;
+mod m008_store_course_grades;
+mod m009_curves_and_typed_scores;
 mod old_log;
 mod rows;
 mod too_old;
@@ -56,6 +58,8 @@ const MIGRATIONS: [Migration; LAST as usize] = [
     m005_drop_time_index::run,
     m006_absences::run,
     m007_late_work_teams::run,
+    m008_store_course_grades::run,
+    m009_curves_and_typed_scores::run,
 ];
 
 /// Returns false if the state lacks a migration, or has an older format. The state of a cluster that hasn't been

@@ -50,27 +50,39 @@ pub(super) fn update<M: Message + Default>(
     change: impl FnOnce(&mut M),
 ) -> StoreResult<()> {
     let stored = store.value(table, key)?.unwrap_or_else(|| vec![RECORD_FORMAT]);
-    let mut record: M = decode(table, &stored)?;
+    let body = stored.get(1..).unwrap_or_default();
+    let edited = edit(table, body, |record: &mut M| {
+        change(record);
+        Ok(())
+    })?;
+
+    if edited != body {
+        store.put(table, key.to_vec(), [&[RECORD_FORMAT], &*edited].concat());
+    }
+    Ok(())
+}
+
+/// Does to an encoded message what [`update`] does to a row. Use it for a message that is nested in a row of `table`.
+pub(super) fn edit<M: Message + Default>(
+    table: Table,
+    message: &[u8],
+    change: impl FnOnce(&mut M) -> StoreResult<()>,
+) -> StoreResult<Vec<u8>> {
+    let mut record: M = decode(table, &[&[RECORD_FORMAT], message].concat())?;
     let before = record.encode_to_vec();
-    change(&mut record);
+    change(&mut record)?;
     let after = record.encode_to_vec();
     if after == before {
-        return Ok(());
+        return Ok(message.to_vec());
     }
 
     let new_fields = split(table, &after)?;
     let old_fields = split(table, &before)?;
-    let mut fields = split(table, &stored[1..])?;
+    let mut fields = split(table, message)?;
     fields.retain(|field| old_fields.iter().chain(&new_fields).all(|own| own.number != field.number));
     fields.extend(new_fields);
     fields.sort_by_key(|field| field.number);
-
-    let mut value = vec![RECORD_FORMAT];
-    for field in fields {
-        value.extend_from_slice(field.bytes);
-    }
-    store.put(table, key.to_vec(), value);
-    Ok(())
+    Ok(fields.iter().flat_map(|field| field.bytes).copied().collect())
 }
 
 /// One field of an encoded message.

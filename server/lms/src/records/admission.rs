@@ -1,8 +1,8 @@
 //! Checks assignment prerequisites. A prerequisite is a condition on a student's posted grades. A student who meets it
 //! is *admitted*, and may submit the assignment.
 
+use lectern_grading::Mark;
 use lectern_grading::results::Prerequisite;
-use lectern_grading::{Edition, Mark};
 use lectern_proto::internal::v1::AssignmentRecord;
 use lectern_proto::v1::{Admission, ConditionState};
 
@@ -44,9 +44,6 @@ impl<'a> Admissions<'a> {
 
     /// Checks the calling student, who knows which anonymous work they have submitted.
     fn own(&mut self, store: &dyn Store, user_id: &UserId) -> Result<Admission> {
-        if self.ledger.edition == Edition::Level10 {
-            return self.of(store, user_id);
-        }
         let row = self.ledger.row(store, self.assignment.course_id(), user_id)?;
         let marks: Vec<Mark> = self.ledger.assignments.iter().map(|it| row.cell(it.number).mark(true)).collect();
         self.decide(store, user_id, &marks)

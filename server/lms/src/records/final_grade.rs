@@ -1,4 +1,4 @@
-//! Final grades that the staff set by hand.
+//! Final grades that the staff set by hand. The same record holds the stored grades of a completed course.
 
 use lectern_grading::results::{CourseGrade, Standing};
 use lectern_proto::internal::v1::FinalGradeRecord;
@@ -14,7 +14,7 @@ pub(crate) fn read(store: &dyn Store, course_id: &CourseId, user_id: &UserId) ->
     store.get(tables::FinalGrades, (course_id, user_id))
 }
 
-/// Returns true unless the record only holds the revision of a removed grade.
+/// Returns true if the record holds a grade that the staff set.
 pub(crate) fn is_set(record: &FinalGradeRecord) -> bool {
     record.percent.is_some() || !record.label.is_empty() || !record.levels.is_empty()
 }

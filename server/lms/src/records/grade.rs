@@ -109,6 +109,9 @@ pub(crate) fn is_machine_graded(record: &GradeRecord) -> bool {
 /// Returns whether the score is a plain number, because a person typed it or its rubric was removed. Such a score isn't
 /// rescaled automatically when the assignment's points change.
 pub(crate) fn is_typed(assignment: &AssignmentRecord, record: &GradeRecord) -> bool {
+    if record.minimum.is_some() && (assignment.rubric || assignment.checker) {
+        return false;
+    }
     if record.by_rubric { !assignment.rubric } else { Origin::of(record) == Origin::Typed }
 }
 

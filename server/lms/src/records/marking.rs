@@ -3,6 +3,7 @@
 use lectern_proto::internal::v1::{AssignmentRecord, GradeRecord, MarkRecord, MarkingRecord, RubricRecord};
 use lectern_proto::v1::{self, Criterion};
 
+use crate::records::origin::Origin;
 use crate::records::quizzes::written;
 use crate::records::{curves, rubric};
 use crate::store::prelude::*;
@@ -44,28 +45,52 @@ pub(crate) fn marked_criteria(
     Ok(marks.into_iter().filter(|mark| !mark.cleared).map(|mark| mark.criterion).collect())
 }
 
-/// Returns a `Grade` with only the parts of the score set: raw score, marks, adjustment and curve. A grade that was entered as a
-/// single score has no marks and no adjustment.
-pub(crate) fn of_grade(store: &dyn Store, assignment: &AssignmentRecord, grade: &GradeRecord) -> Result<v1::Grade> {
-    let curve_points = curves::added_points(grade);
-    let plain = v1::Grade { curve_points, raw_score: Some(curves::raw_score(grade)), ..v1::Grade::default() };
+/// Returns true if a grade is the sum of its rubric scores, although a criterion is unscored.
+pub(crate) fn lacks_criterion(
+    store: &dyn Store,
+    assignment: &AssignmentRecord,
+    grade: &GradeRecord,
+) -> StoreResult<bool> {
+    if !assignment.rubric || !grade.by_rubric {
+        return Ok(false);
+    }
 
-    let rubric;
-    let marking;
-    if grade.automatic
+    let scored = marked_criteria(store, assignment, grade.user_id(), grade.attempt)?;
+    Ok(rubric::record(store, assignment)?.criteria.iter().any(|criterion| !scored.contains(&criterion.key)))
+}
+
+/// Returns a `Grade` with only the parts of the score set: raw score, marks, adjustment and curve. A typed score has marks
+/// only if they are complete, and its adjustment is then its distance from their sum.
+pub(crate) fn of_grade(store: &dyn Store, assignment: &AssignmentRecord, grade: &GradeRecord) -> Result<v1::Grade> {
+    let raw_score = curves::raw_score(grade);
+    let plain = v1::Grade { curve_points: grade.curve_points, raw_score: Some(raw_score), ..v1::Grade::default() };
+
+    if (grade.automatic || grade.minimum.is_some())
         && let Some(answers) = written::attempt(store, assignment, grade.user_id(), grade.attempt)?
     {
-        rubric = written::criteria(store, &answers)?;
-        marking = written::marking(store, &answers)?;
-    } else if assignment.rubric && grade.by_rubric {
-        rubric = rubric::record(store, assignment)?;
-        marking = read(store, assignment, grade.user_id(), grade.attempt)?.unwrap_or_default();
-    } else {
+        let marking = written::marking(store, &answers)?;
+        let marks = in_rubric_order(store, &written::criteria(store, &answers)?, &marking, false)?;
+        let granted = if grade.automatic { 0 } else { raw_score - answers.score };
+        return Ok(v1::Grade { marks, adjustment: marking.adjustment + granted, ..plain });
+    }
+
+    let is_typed = Origin::of(grade) == Origin::Typed;
+    if !assignment.rubric || !(grade.by_rubric || is_typed) {
         return Ok(plain);
     }
 
+    let rubric = rubric::record(store, assignment)?;
+    let marking = read(store, assignment, grade.user_id(), grade.attempt)?.unwrap_or_default();
     let marks = in_rubric_order(store, &rubric, &marking, false)?;
-    Ok(v1::Grade { marks, adjustment: marking.adjustment, ..plain })
+    if !is_typed {
+        return Ok(v1::Grade { marks, adjustment: marking.adjustment, ..plain });
+    }
+    if marks.len() < rubric.criteria.len() {
+        return Ok(plain);
+    }
+
+    let adjustment = raw_score - marks.iter().map(|mark| mark.points).sum::<i64>();
+    Ok(v1::Grade { marks, adjustment, ..plain })
 }
 
 pub(crate) fn read(

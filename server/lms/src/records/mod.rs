@@ -46,6 +46,7 @@ pub(crate) mod missed_work;
 pub(crate) mod origin;
 pub(crate) mod outline;
 pub(crate) mod policy;
+pub(crate) mod posted_grade;
 pub(crate) mod queue;
 pub(crate) mod quizzes;
 pub(crate) mod recalculation;

@@ -5,7 +5,7 @@ use lectern_proto::internal::v1::GradeRecord;
 /// The origin of a score. It is read from the record's fields, so grades of every release have one.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Origin {
-    /// A person set the number: by typing, importing or taking attendance, or by curving before release 0.5.
+    /// A person set the number: by typing, importing, regrading or taking attendance.
     Typed,
     /// The total of a rubric in which a person scored or adjusted something.
     Rubric,
@@ -29,8 +29,8 @@ impl Origin {
         let is_adjusted =
             !grade.adjusted_by_user_id.is_empty() && !grade.by_rubric && grade.restored_revision.is_none();
         match (!grade.grader_user_id.is_empty() || is_adjusted, grade.by_rubric) {
-            (true, true) if !grade.typed_total => Self::Rubric,
-            (true, _) => Self::Typed,
+            (true, true) => Self::Rubric,
+            (true, false) => Self::Typed,
             (false, true) => Self::RubricByTests,
             (false, false) => Self::Tests,
         }

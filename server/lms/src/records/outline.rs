@@ -20,6 +20,7 @@ pub(crate) struct StoredOutline {
     /// All assignments, including unpublished ones, oldest first and without their descriptions.
     pub assignments: Vec<AssignmentRecord>,
     pub bindings: Option<FormulaBindings>,
+    /// The calculation of course grades. It is an earlier one only until an upgrade has stored the course's grades.
     pub edition: Edition,
 }
 
@@ -34,12 +35,19 @@ impl StoredOutline {
             Ok(())
         })?;
         let record = policy::read(store, course_id)?;
+        let edition = if record.keeps_level_10 {
+            Edition::Level10
+        } else if record.keeps_level_15 {
+            Edition::Level15
+        } else {
+            Edition::Current
+        };
         let mut course = Self {
             policy: record.policy.unwrap_or_default(),
             groups: group::list(store, course_id)?,
             assignments,
             bindings: record.bindings,
-            edition: if record.keeps_level_10 { Edition::Level10 } else { Edition::Current },
+            edition,
         };
         // After an upgrade, a job stores the bindings. Until it has run, reads must already give the same grades.
         if course.bindings.is_none() {
@@ -53,8 +61,7 @@ impl StoredOutline {
         let has_formulas = !self.policy.columns.is_empty()
             || !self.policy.results.is_empty()
             || self.assignments.iter().any(|it| !admission::prerequisite(it).is_empty());
-        let is_bound = has_formulas && self.edition == Edition::Current;
-        self.bindings = is_bound.then(|| results::bind(&self.policy, &self.outline(), occasion));
+        self.bindings = has_formulas.then(|| results::bind(&self.policy, &self.outline(), occasion));
     }
 
     pub(crate) fn outline(&self) -> Outline<'_> {
@@ -66,7 +73,7 @@ impl StoredOutline {
             drafts: drafts.map(|it| &*it.assignment_id).collect(),
             prerequisites: prerequisites.filter(|(_, formula)| !formula.is_empty()).collect(),
             bindings: self.bindings.clone().unwrap_or_default(),
-            edition: self.edition,
+            edition: Edition::Current,
         }
     }
 }

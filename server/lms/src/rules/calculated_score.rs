@@ -1,63 +1,36 @@
 //! Finds the score that a rubric, the tests or a quiz give beneath a typed or imported score.
 
 use lectern_grading::points;
-use lectern_proto::internal::v1::{AssignmentRecord, CourseRecord, CurvedRecord, GradeRecord, ReplacedRecord};
+use lectern_proto::internal::v1::{AssignmentRecord, CourseRecord, GradeRecord, MarkingRecord};
+use lectern_proto::v1::KeepScore;
 
 use crate::access::context::View;
 use crate::records::assignment::points_possible;
 use crate::records::checks::{checker, share};
-use crate::records::origin::Origin;
-use crate::records::{curves, effective_attempt, grade, marking, rubric};
+use crate::records::quizzes::{quiz, written};
+use crate::records::{effective_attempt, grade, marking, rubric};
 use crate::rules::checks::scores;
-use crate::rules::class_curves;
 use crate::rules::rubrics::score;
 use crate::rules::settle::{self, Cause};
 use crate::store::prelude::*;
 use crate::store::refusal::Result;
-use crate::store::{Store, StoreResult};
+use crate::store::{Store, StoreExt, tables};
 
-/// Returns what a score that is typed for `attempt` replaces, or `None` if there is nothing to remember.
-pub(crate) fn replaced(
-    store: &dyn Store,
-    assignment: &AssignmentRecord,
-    user_id: &UserId,
-    attempt: u32,
-    before: Option<&GradeRecord>,
-) -> StoreResult<Option<ReplacedRecord>> {
-    let mut replaced = ReplacedRecord { curved: before.and_then(curves_beneath), ..ReplacedRecord::default() };
-    if assignment.rubric
-        && let Some(marking) = marking::read(store, assignment, user_id, attempt)?
-    {
-        replaced.adjustment = marking.adjustment;
-        replaced.waive_late = marking.waive_late;
+/// Returns the raw score that the rubric, the tests or the quiz give the graded attempt. An average of attempts has none.
+pub(crate) fn raw_score(store: &dyn Store, assignment: &AssignmentRecord, grade: &GradeRecord) -> Result<Option<i64>> {
+    if !quiz::is_quiz(assignment) {
+        let found = of_attempt(store, assignment, grade, grade.attempt)?;
+        return Ok(found.map(|it| it.entered_score));
     }
 
-    // An earlier typed score has already overwritten these values in the marking.
-    if let Some(typed) = before
-        && Origin::of(typed) == Origin::Typed
-        && typed.attempt == attempt
-    {
-        let earlier = typed.replaced.clone().unwrap_or_default();
-        replaced.waive_late = earlier.waive_late;
-        if typed.by_rubric {
-            replaced.adjustment = earlier.adjustment;
-        }
+    let settings = quiz::read(store, assignment)?.and_then(|quiz| quiz.settings).unwrap_or_default();
+    let for_submitting = assignment.settings.as_ref().is_some_and(|it| it.points_for_submitting);
+    if settings.keep() == KeepScore::Average || for_submitting {
+        return Ok(None);
     }
 
-    Ok(if replaced == ReplacedRecord::default() { None } else { Some(replaced) })
-}
-
-/// Returns the curves that the grade would have if nobody had typed a score.
-fn curves_beneath(grade: &GradeRecord) -> Option<CurvedRecord> {
-    let Some(mut dropped) = grade.replaced.clone().and_then(|replaced| replaced.curved) else {
-        return grade.curved.clone();
-    };
-
-    // A later curve for this student alone makes up for the dropped ones.
-    if let Some(later) = curves::only(grade.curved.as_ref(), class_curves::is_shared) {
-        dropped.curves.extend(later.curves);
-    }
-    Some(dropped)
+    let taken = store.get(tables::QuizAttempts, (assignment.id(), grade.user_id(), grade.attempt))?;
+    Ok(taken.filter(|it| written::unmarked_count(it) == 0).map(|it| it.score))
 }
 
 /// Returns the grade that the student would have without the score in `typed`, or `None` if their work would be ungraded
@@ -83,44 +56,55 @@ pub(crate) fn beneath(
         None => GradeRecord { automatic: true, ..GradeRecord::default() },
     };
 
-    let raw_score = found.entered_score.clamp(0, grade::max_score(assignment));
     let found = GradeRecord { user_id: typed.user_id.clone(), ..found };
-    let found = curves::with_raw_score(found, raw_score, curves_beneath(typed));
     settle::derived(view, course, assignment, found, Cause::Grader)
 }
 
-/// Returns the raw score that the rubric or the tests give one attempt.
+/// Returns the raw score and the waiver that one attempt has from the rubric or the tests.
 fn of_attempt(
     store: &dyn Store,
     assignment: &AssignmentRecord,
     typed: &GradeRecord,
     attempt: u32,
 ) -> Result<Option<GradeRecord>> {
+    let user_id = typed.user_id();
     let has_tests = checker::of(store, assignment)?.is_some_and(|checker| !checker.stopped);
-    if assignment.rubric {
-        return of_rubric(store, assignment, typed, attempt, has_tests);
-    }
-    if !has_tests {
-        return Ok(None);
-    }
+    let marking = marking::read(store, assignment, user_id, attempt)?;
+    let marking = marking.unwrap_or_else(|| marking::new_marking(assignment, user_id, attempt, None));
 
-    let result = share::of_grade(store, assignment, typed.user_id(), attempt)?;
-    let scaled = result.and_then(|(earned, total)| points::share(earned, total, points_possible(assignment)));
-    Ok(scaled.map(|entered_score| GradeRecord { entered_score, attempt, ..GradeRecord::default() }))
+    let raw_score = if assignment.rubric {
+        rubric_total(store, assignment, &marking, has_tests)?
+    } else if has_tests {
+        let result = share::of_grade(store, assignment, user_id, attempt)?;
+        result.and_then(|(earned, total)| points::share(earned, total, points_possible(assignment)))
+    } else {
+        None
+    };
+    let Some(raw_score) = raw_score else { return Ok(None) };
+
+    let waiver_ends = typed.waived_by_final && typed.attempt == attempt;
+    Ok(Some(GradeRecord {
+        entered_score: raw_score.clamp(0, grade::max_score(assignment)),
+        attempt,
+        late_waived: marking.waive_late && !waiver_ends,
+        grader_user_id: if assignment.rubric { score::last_grader(&marking) } else { String::new() },
+        by_rubric: assignment.rubric,
+        ..GradeRecord::default()
+    }))
 }
 
-/// Returns the rubric's total for one attempt, if every criterion has a score.
-fn of_rubric(
+/// Returns the rubric's total, if every criterion has a score.
+fn rubric_total(
     store: &dyn Store,
     assignment: &AssignmentRecord,
-    typed: &GradeRecord,
-    attempt: u32,
+    marking: &MarkingRecord,
     has_tests: bool,
-) -> Result<Option<GradeRecord>> {
-    let user_id = typed.user_id();
-    let marking = marking::read(store, assignment, user_id, attempt)?.unwrap_or_default();
-    // Tests don't update the marks beneath a typed total, so read their current result.
-    let by_tests = if has_tests { scores::points_by_criterion(store, assignment, user_id, attempt)? } else { None };
+) -> Result<Option<i64>> {
+    // Only the attempt that counts has its marks filled in, so read the tests' current result.
+    let mut by_tests = None;
+    if has_tests {
+        by_tests = scores::points_by_criterion(store, assignment, marking.user_id(), marking.attempt)?;
+    }
 
     let criteria = rubric::record(store, assignment)?.criteria;
     let (sum, is_complete) = lectern_grading::rubric::total(&criteria, |criterion| {
@@ -128,20 +112,8 @@ fn of_rubric(
             marking.marks.iter().any(|mark| mark.criterion == criterion.key && !mark.grader_user_id.is_empty());
         match &by_tests {
             Some(by_tests) if !is_by_person => by_tests.get(&criterion.key).copied(),
-            _ => score::mark_of(&marking, &criterion.key).map(|mark| mark.points),
+            _ => score::mark_of(marking, &criterion.key).map(|mark| mark.points),
         }
     });
-    if !is_complete {
-        return Ok(None);
-    }
-
-    let replaced = replaced(store, assignment, user_id, attempt, Some(typed))?.unwrap_or_default();
-    Ok(Some(GradeRecord {
-        entered_score: sum + replaced.adjustment,
-        attempt,
-        late_waived: replaced.waive_late,
-        grader_user_id: score::last_grader(&marking),
-        by_rubric: true,
-        ..GradeRecord::default()
-    }))
+    Ok(is_complete.then_some(sum + marking.adjustment))
 }

@@ -4,6 +4,7 @@ use lectern_proto::internal::v1::AssignmentRecord;
 
 use crate::access::context::Tx;
 use crate::records::gradebook_rows::{Cell, Row};
+use crate::rules::grade_review;
 use crate::store::prelude::*;
 use crate::store::{StoreResult, tables};
 
@@ -17,5 +18,5 @@ pub(crate) fn change(
     let row = Row::read(&*tx.store, assignment.course_id(), user_id)?;
     let record = row.with_updated_cell(assignment.number, update);
     tx.put(tables::GradebookRows, (assignment.course_id(), user_id), &record);
-    Ok(())
+    grade_review::score_changed(tx, assignment.course_id())
 }

@@ -1,24 +1,23 @@
 //! Sets single grades, including all side effects.
 
-use lectern_proto::internal::v1::{AssignmentRecord, CourseRecord, CurvedRecord, GradeRecord, ReplacedRecord, Words};
+use lectern_proto::internal::v1::{AssignmentRecord, CourseRecord, GradeRecord, MinimumRecord, Words};
 use lectern_proto::v1::{self, EventKind};
 
 use crate::access::actor::CourseAccess;
 use crate::access::context::{Audience, Tx};
+use crate::records::quizzes::quiz;
 use crate::records::{curves, effective_attempt, grade, late_terms, team};
 use crate::rules::feedback::{self, Feedback};
 use crate::rules::rubrics::marking;
 use crate::rules::settle::Cause;
-use crate::rules::typed_score::TypedScore;
-use crate::rules::{anonymity, audit, calculated_score, counts, settle, usage};
+use crate::rules::typed_score::{Meaning, TypedScore};
+use crate::rules::{anonymity, audit, counts, minimum, settle, usage, waiver};
 use crate::store::phrases::Value;
 use crate::store::prelude::*;
 use crate::store::refusal::Result;
 use crate::store::{limits, validate};
 
 /// Applies a `SetGrade` request to `student` only. Ignores the user named in the request, and doesn't grade teammates.
-///
-/// If `replaces_curves` is true, the score stands for a final one, so repeating the raw score doesn't keep the curves.
 pub(crate) fn set_one_grade(
     tx: &mut Tx<'_, '_>,
     access: &CourseAccess,
@@ -26,7 +25,7 @@ pub(crate) fn set_one_grade(
     student: &v1::PersonRef,
     request: &v1::SetGradeRequest,
     reason: Option<&Words>,
-    replaces_curves: bool,
+    meaning: Meaning,
 ) -> Result<GradeRecord> {
     grade::check_score(assignment, request.score)?;
     validate::body("feedback", &request.feedback, limits::BODY_BYTES)?;
@@ -39,81 +38,100 @@ pub(crate) fn set_one_grade(
 
     let reason: &dyn Value = reason.map_or(&given_reason, |reason| reason);
     let needs_grading = attempt != effective.counted.attempt;
+    let feedback = Feedback { course: &access.course, assignment, student, text: &request.feedback, reason };
+    let may_repeat = matches!(meaning, Meaning::Exact | Meaning::Regrade);
     if let Some(before) = &before
+        && may_repeat
         && feedback::is_alone(before, request)
     {
         counts::set_needs_grading(tx, assignment, student.user_id(), needs_grading)?;
 
         let from_file = before.from_file && before.own == request.only_this_student;
         let record = GradeRecord { own: request.only_this_student, from_file, ..before.clone() };
-        let feedback = Feedback { course: &access.course, assignment, student, text: &request.feedback, reason };
         return feedback.save(tx, &record);
     }
 
-    if before.as_ref().is_some_and(|it| it.own) && !request.only_this_student {
+    let rejoins_team = before.as_ref().is_some_and(|it| it.own) && !request.only_this_student;
+    if rejoins_team {
         marking::rejoin_team(tx, assignment, student.user_id(), attempt)?;
     }
 
-    // `SetGrade` can't change a waiver without repeating the score. That is no new score, so the curves stay.
-    let mut request = request.clone();
+    let mut typed = TypedScore::of(request);
     if let Some(before) = &before
-        && before.curved.is_some()
-        && changes_only_waiver(before, &request)
+        && may_repeat
+        && waiver::is_alone(before, request)
     {
-        request.score = curves::raw_score(before);
-        request.keep_curve = true;
+        if before.own == request.only_this_student && waiver::fits(&*tx.store, assignment, before)? {
+            return save_waiver(tx, &feedback, before, request.waive_late);
+        }
+        typed.score = curves::raw_score(before);
     }
 
-    let mut replaced = calculated_score::replaced(&*tx.store, assignment, student.user_id(), attempt, before.as_ref())?;
-    let mut curved = None;
-    if let Some(before) = &before
-        && (request.keep_curve || !replaces_curves)
-        && let Some(kept) = TypedScore::of(&request).kept_curves(before)
-    {
-        curved = Some(kept.take_from(&mut replaced));
+    let same_work = before.as_ref().filter(|before| before.attempt == attempt);
+    let mut facts = TypedFacts {
+        skipped_curve_ids: typed.skipped_curves(&*tx.store, assignment, student.user_id(), before.as_ref())?,
+        ..TypedFacts::default()
+    };
+    match (meaning, same_work) {
+        (Meaning::Final, _) => {
+            facts.skipped_curve_ids = curves::ids_for(&*tx.store, assignment, student.user_id())?;
+            facts.waived_by_final =
+                request.waive_late && same_work.is_none_or(|it| !it.late_waived || it.waived_by_final);
+        }
+        (Meaning::Regrade, Some(before)) if facts.skipped_curve_ids.is_empty() => {
+            facts.minimum = minimum::of_regrade(&*tx.store, assignment, before, typed.score)?;
+        }
+        _ => {}
     }
 
-    let by_rubric = marking::apply_total_score(tx, assignment, student.user_id(), attempt, &request)?;
     let given = NewGrade {
-        score: request.score,
+        score: typed.score,
         feedback: request.feedback.clone(),
         attempt,
         waive_late: request.waive_late,
         grader_user_id: tx.actor.user_id().into(),
         adjusted_by_user_id: String::new(),
-        by_rubric,
+        by_rubric: false,
         is_individual: request.only_this_student,
         may_post: true,
         action: "grade.set",
         reason,
         cause: Cause::Grader,
     };
+    let record = enter_typed(tx, &access.course, assignment, student, given, before.as_ref(), facts)?;
 
-    let kept = Kept { curved, replaced };
-    let mut record = enter_keeping(tx, &access.course, assignment, student, given, before.as_ref(), kept)?;
-    if by_rubric {
-        let typed = GradeRecord { typed_total: true, ..record.clone() };
-        settle::put_grade(tx, assignment, Some(&record), &typed, Cause::Grader)?;
-        record = typed;
+    marking::keep_feedback(tx, assignment, &record)?;
+    if !quiz::is_quiz(assignment) {
+        waiver::put(tx, assignment, &record, request.waive_late)?;
     }
-
     counts::set_needs_grading(tx, assignment, student.user_id(), needs_grading)?;
     Ok(record)
 }
 
-/// Returns true if `request` repeats the stored score including its curves, and begins or ends a waiver.
-pub(crate) fn changes_only_waiver(before: &GradeRecord, request: &v1::SetGradeRequest) -> bool {
-    request.score == before.entered_score
-        && !request.keep_curve
-        && request.attempt == before.attempt
-        && request.waive_late != before.late_waived
+/// Saves a waiver, and the feedback that came with it.
+fn save_waiver(
+    tx: &mut Tx<'_, '_>,
+    feedback: &Feedback<'_>,
+    before: &GradeRecord,
+    waive_late: bool,
+) -> Result<GradeRecord> {
+    let Feedback { course, assignment, student, reason, .. } = *feedback;
+    let mut before = before.clone();
+    if before.feedback != feedback.text {
+        before = feedback.save(tx, &before)?;
+    }
+
+    let after = waiver::set(tx, course, assignment, &before, waive_late)?;
+    Report { student, action: "grade.set", reason }.write(tx, course, assignment, Some(&before), &after)?;
+    Ok(after)
 }
 
-/// What a new grade keeps of the one that it replaces.
+/// The fields of a grade that only a typed score has.
 #[derive(Default)]
-struct Kept {
-    curved: Option<CurvedRecord>,
-    replaced: Option<ReplacedRecord>,
+struct TypedFacts {
+    skipped_curve_ids: Vec<String>,
+    minimum: Option<MinimumRecord>,
+    waived_by_final: bool,
 }
 
 /// A grade to enter, either from a grader or from an automatic change such as a rubric update.
@@ -142,7 +160,7 @@ pub(crate) struct NewGrade<'a> {
 /// Stores a grade, replacing `before`.
 ///
 /// Applies the late deduction, decides whether the grade is posted, updates the counts and the gradebook, writes an
-/// audit entry and emits an event. A score from a rubric or tests keeps the curves of `before`.
+/// audit entry and emits an event.
 pub(crate) fn enter(
     tx: &mut Tx<'_, '_>,
     course: &CourseRecord,
@@ -151,43 +169,27 @@ pub(crate) fn enter(
     new_grade: NewGrade<'_>,
     before: Option<&GradeRecord>,
 ) -> Result<GradeRecord> {
-    let mut kept = Kept::default();
-    if let Some(before) = before {
-        let is_from_tests = new_grade.grader_user_id.is_empty() && grade::is_machine_graded(before);
-        if new_grade.by_rubric || is_from_tests {
-            kept.curved.clone_from(&before.curved);
-        }
-
-        if keeps_typed_total(&new_grade, before) {
-            kept.replaced.clone_from(&before.replaced);
-        }
-    }
-
-    enter_keeping(tx, course, assignment, student, new_grade, before, kept)
+    enter_typed(tx, course, assignment, student, new_grade, before, TypedFacts::default())
 }
 
-/// Returns true if `new_grade` only recalculates a rubric total that a person typed.
-fn keeps_typed_total(new_grade: &NewGrade<'_>, before: &GradeRecord) -> bool {
-    !new_grade.cause.is_person() && before.typed_total && before.attempt == new_grade.attempt
-}
-
-fn enter_keeping(
+fn enter_typed(
     tx: &mut Tx<'_, '_>,
     course: &CourseRecord,
     assignment: &AssignmentRecord,
     student: &v1::PersonRef,
     new_grade: NewGrade<'_>,
     before: Option<&GradeRecord>,
-    kept: Kept,
+    facts: TypedFacts,
 ) -> Result<GradeRecord> {
-    let NewGrade { score, action, reason, cause, .. } = new_grade;
+    let NewGrade { action, reason, cause, .. } = new_grade;
     if before.is_none() && cause.is_person() {
         let graded = [(assignment, student.user_id())];
         late_terms::require_graded_retakes_paid(&*tx.store, assignment.course_id(), graded.into_iter())?;
     }
 
     let record = build_record(tx, assignment, student, new_grade, before)?;
-    let record = curves::with_raw_score(GradeRecord { replaced: kept.replaced, ..record }, score, kept.curved);
+    let TypedFacts { skipped_curve_ids, minimum, waived_by_final } = facts;
+    let record = GradeRecord { skipped_curve_ids, minimum, waived_by_final, ..record };
 
     let old_bytes = before.map_or(0, |grade| grade.feedback.len());
     let counted_bytes = record.feedback.len();
@@ -253,7 +255,6 @@ fn build_record(
 ) -> Result<GradeRecord> {
     // The previous record, if the grade is only being recalculated.
     let original = if new_grade.may_post { None } else { before };
-    let typed_total = before.is_some_and(|before| keeps_typed_total(&new_grade, before));
     let is_adjusted = original.is_some() || !new_grade.adjusted_by_user_id.is_empty();
     let (posted, posted_at_ms) = match original {
         Some(before) => (before.posted, before.posted_at_ms),
@@ -278,7 +279,7 @@ fn build_record(
         given_at_ms: if is_adjusted { before.map(grade::given_at_ms) } else { None },
         restored_revision: original.and_then(|before| before.restored_revision),
         by_rubric: new_grade.by_rubric,
-        typed_total,
+        imported_score: before.filter(|it| it.attempt == new_grade.attempt).and_then(|it| it.imported_score),
         own: new_grade.is_individual,
         from_file: original.is_some_and(|before| before.from_file),
         member_user_ids: team::members_for_grade(&*tx.store, assignment.id(), student.user_id(), new_grade.attempt)?,

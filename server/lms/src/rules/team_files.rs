@@ -51,7 +51,6 @@ pub(crate) fn regroup(
         let own = differs_from_team(&*tx.store, &before)?;
         if before.own && !own {
             marking::rejoin_team(tx, assignment, &member, before.attempt)?;
-            marking::adjust_to_grade(tx, assignment, &before)?;
         }
         if own != before.own {
             settle::put_grade(tx, assignment, Some(&before), &GradeRecord { own, ..before.clone() }, Cause::Details)?;
@@ -82,6 +81,6 @@ fn has_same_score(one: &GradeRecord, other: &GradeRecord) -> bool {
         return true;
     }
 
-    let are_curved = one.curved.is_some() && other.curved.is_some();
+    let are_curved = one.skipped_curve_ids.is_empty() && other.skipped_curve_ids.is_empty();
     are_curved && curves::raw_score(one) == curves::raw_score(other)
 }

@@ -1,6 +1,6 @@
 //! Grades a student together with the teammates who share the grade.
 //!
-//! Members' grades can differ, for example after a curve. Teammates therefore get only what the grader changed: feedback
+//! Members' grades can differ, for example after a late penalty. Teammates therefore get only what the grader changed: feedback
 //! leaves their scores alone, and a higher score lowers none of them.
 
 use lectern_proto::internal::v1::{AssignmentRecord, GradeRecord, Words};
@@ -10,8 +10,8 @@ use crate::access::actor::CourseAccess;
 use crate::access::context::{Tx, View};
 use crate::records::{anonymous, curves, grade, team};
 use crate::rules::settle::Cause;
-use crate::rules::typed_score::{self, TypedScore};
-use crate::rules::{feedback, grading, settle};
+use crate::rules::typed_score::{Meaning, TypedScore};
+use crate::rules::{feedback, grading, settle, waiver};
 use crate::store::prelude::*;
 use crate::store::refusal::Result;
 
@@ -24,8 +24,7 @@ pub(crate) struct TeamGrade<'a> {
     pub(crate) reason: Option<&'a Words>,
     /// The most that a teammate may get after their own late deduction.
     pub(crate) limit: Option<i64>,
-    /// Whether the score stands for a final one, which replaces the curves even if it repeats the raw score.
-    pub(crate) replaces_curves: bool,
+    pub(crate) meaning: Meaning,
 }
 
 /// The grades that [`TeamGrade::set`] has stored.
@@ -69,31 +68,23 @@ impl Raise {
 impl TeamGrade<'_> {
     /// Stores the grades of the student and their teammates.
     pub(crate) fn set(&self, tx: &mut Tx<'_, '_>, student: &v1::PersonRef) -> Result<SavedGrades> {
-        let Self { access, assignment, request, reason, replaces_curves, .. } = *self;
+        let Self { access, assignment, request, reason, meaning, .. } = *self;
         let before = grade::grade(&*tx.store, assignment.id(), student.user_id())?;
-        let record = grading::set_one_grade(tx, access, assignment, student, request, reason, replaces_curves)?;
+        let record = grading::set_one_grade(tx, access, assignment, student, request, reason, meaning)?;
         let mut saved = SavedGrades { student: record, teammates: Vec::new() };
-
-        let is_reentered = before.as_ref().is_some_and(|before| {
-            TypedScore::of(request).reenters_raw_score(before) && request.waive_late == before.late_waived
-        });
-        if is_reentered {
-            typed_score::mark_curves_replaceable(tx, assignment, student.user_id())?;
-        }
         if request.only_this_student {
             return Ok(saved);
         }
 
         let shared = before.filter(|before| !before.own && before.attempt == request.attempt);
+        let is_repeated = |shared| feedback::is_alone(shared, request) || waiver::is_alone(shared, request);
+        let is_new_score = meaning == Meaning::Exact && !shared.as_ref().is_some_and(is_repeated);
+        let meaning = if is_new_score { Meaning::Shared } else { meaning };
 
         for user_id in team::graded_with(&*tx.store, assignment, student.user_id(), saved.student.attempt)? {
-            if is_reentered {
-                typed_score::mark_curves_replaceable(tx, assignment, &user_id)?;
-            }
-
             let Some(request) = self.request_for(tx, &user_id, shared.as_ref())? else { continue };
             let teammate = teammate(&tx.view(), assignment, &user_id)?;
-            let theirs = grading::set_one_grade(tx, access, assignment, &teammate, &request, reason, replaces_curves)?;
+            let theirs = grading::set_one_grade(tx, access, assignment, &teammate, &request, reason, meaning)?;
             if access.sees_user(&*tx.store, &user_id)? {
                 saved.teammates.push(theirs);
             }
@@ -118,7 +109,7 @@ impl TeamGrade<'_> {
         if let Some(shared) = shared {
             let replaced = self.replaced_part(&request, shared);
             raise = Raise::of(&request, &replaced);
-            keeps_curves = shared.curved.is_some() && replaced.curved.is_none();
+            keeps_curves = self.is_before_curves(&request, shared) && shared.skipped_curve_ids.is_empty();
         }
 
         if raise.is_some()
@@ -135,25 +126,24 @@ impl TeamGrade<'_> {
         {
             keep_unedited_parts(&mut request, shared, theirs);
 
-            // A curve adds different points for each member, so a waiver repeats the teammate's own score.
-            if theirs.curved.is_some() && grading::changes_only_waiver(shared, self.request) {
+            // A waiver is no new score, so it repeats the teammate's own.
+            if self.meaning != Meaning::Final && waiver::is_alone(shared, self.request) {
                 if request.waive_late == theirs.late_waived {
                     return Ok(feedback_only(request, theirs));
                 }
-                return Ok(Some(v1::SetGradeRequest { score: theirs.entered_score, ..request }));
+                return Ok(Some(v1::SetGradeRequest { score: theirs.entered_score, keep_curve: false, ..request }));
             }
         }
 
         if let Some(shared) = shared
+            && self.meaning != Meaning::Final
             && feedback::is_alone(shared, self.request)
         {
             return Ok(theirs.and_then(|theirs| feedback_only(request, &theirs)));
         }
 
         // If the edited grade keeps its curves, so does a teammate with another raw score.
-        if keeps_curves && theirs.as_ref().is_some_and(|theirs| theirs.curved.is_some()) {
-            request.keep_curve = true;
-        }
+        request.keep_curve |= keeps_curves;
 
         if let Some(highest) = self.highest_raw_score(tx, user_id, &request)? {
             request.score = request.score.min(highest);
@@ -170,10 +160,14 @@ impl TeamGrade<'_> {
 
     /// Returns what to compare the score in `request` with: `grade`, without its curves if they stay.
     fn replaced_part(&self, request: &v1::SetGradeRequest, grade: &GradeRecord) -> GradeRecord {
-        if self.replaces_curves || TypedScore::of(request).kept_curves(grade).is_none() {
+        if !self.is_before_curves(request, grade) {
             return grade.clone();
         }
-        curves::with_raw_score(grade.clone(), curves::raw_score(grade), None)
+        curves::with_raw_score(grade.clone(), curves::raw_score(grade))
+    }
+
+    fn is_before_curves(&self, request: &v1::SetGradeRequest, grade: &GradeRecord) -> bool {
+        self.meaning != Meaning::Final && TypedScore::of(request).is_before_curves(grade)
     }
 
     /// Returns true if a teammate's grade is posted, is for another attempt, and is better than the new one would be.
@@ -182,7 +176,7 @@ impl TeamGrade<'_> {
             return Ok(false);
         }
 
-        let probe = probe(tx, theirs.user_id(), self.request);
+        let probe = probe(&tx.view(), self.assignment, theirs.user_id(), self.request)?;
         let new = settle::derived(&tx.view(), &self.access.course, self.assignment, probe, Cause::Grader)?;
         Ok(new.is_some_and(|new| grade::score(&new) < grade::score(theirs)))
     }
@@ -195,7 +189,7 @@ impl TeamGrade<'_> {
         request: &v1::SetGradeRequest,
     ) -> Result<Option<i64>> {
         let Some(limit) = self.limit else { return Ok(None) };
-        let probe = probe(tx, user_id, request);
+        let probe = probe(&tx.view(), self.assignment, user_id, request)?;
         settle::score_before_deduction(&tx.view(), &self.access.course, self.assignment, &probe, limit)
     }
 }
@@ -218,16 +212,22 @@ fn feedback_only(request: v1::SetGradeRequest, theirs: &GradeRecord) -> Option<v
     Some(v1::SetGradeRequest { score: theirs.entered_score, keep_curve: false, ..request })
 }
 
-/// Returns enough of the grade that `request` would give a student to calculate its late deduction.
-pub(crate) fn probe(tx: &Tx<'_, '_>, user_id: &UserId, request: &v1::SetGradeRequest) -> GradeRecord {
-    GradeRecord {
+/// Returns enough of the grade that `request` would give a student to calculate its late deduction and its curves.
+pub(crate) fn probe(
+    view: &View<'_>,
+    assignment: &AssignmentRecord,
+    user_id: &UserId,
+    request: &v1::SetGradeRequest,
+) -> Result<GradeRecord> {
+    Ok(GradeRecord {
         user_id: user_id.into(),
-        grader_user_id: tx.actor.user_id().into(),
+        grader_user_id: view.actor.user_id().into(),
         attempt: request.attempt,
         late_waived: request.waive_late,
         entered_score: request.score,
+        skipped_curve_ids: TypedScore::of(request).skipped_curves(view.store, assignment, user_id, None)?,
         ..GradeRecord::default()
-    }
+    })
 }
 
 /// Returns a teammate's real id, with the name that the caller may see. The teammate may have left the course.

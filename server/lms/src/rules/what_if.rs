@@ -12,7 +12,7 @@ use crate::access::actor::CourseAccess;
 use crate::access::context::{Tx, View};
 use crate::records::assignment::points_possible;
 use crate::records::course_totals::Ledger;
-use crate::records::{effective_attempt, final_grade, forecast, grade};
+use crate::records::{curves, effective_attempt, final_grade, forecast, grade};
 use crate::rules::preview;
 use crate::rules::settle::{self, Cause};
 use crate::store::phrases::because;
@@ -75,7 +75,10 @@ fn replace_posted(
         late_waived: posted.late_waived && posted.attempt == counted,
         grader_user_id: user_id.into(),
         automatic: false,
-        curved: None,
+        curve_points: 0,
+        // The score that it would become could reveal a curve that isn't posted yet.
+        skipped_curve_ids: curves::ids_for(&*tx.store, assignment, user_id)?,
+        minimum: None,
         revision: posted.revision + 1,
         ..posted
     };
@@ -119,12 +122,13 @@ fn totals(
         }
     }
 
-    let totals = ledger.totals(&marks);
-    let dropped = (0..marks.len()).filter(|index| totals.dropped[*index] && ledger.rules.applies_drops(*index));
+    let final_override = final_grade::visible(view.store, access, user_id)?;
+    let course_grade = ledger.grade(view.store, access.course.id(), user_id, &marks, final_override)?;
+    let dropped = ledger.assignments.iter().filter(|it| course_grade.dropped.contains(&it.number));
     Ok(v1::GradeProjection {
-        total: Some(ledger.total(&totals, final_grade::visible(view.store, access, user_id)?)),
-        group_totals: ledger.group_totals(&totals),
-        dropped: dropped.map(|index| ledger.assignments[index].slug.clone()).collect(),
+        dropped: dropped.map(|assignment| assignment.slug.clone()).collect(),
+        total: course_grade.total,
+        group_totals: course_grade.groups,
         after_deductions,
     })
 }

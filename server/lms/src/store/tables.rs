@@ -34,7 +34,7 @@ use crate::store::shapes::{Shape, ValueShape};
 use crate::store::typed_ids::{AssignmentId, CourseId, UserId};
 
 /// The number of the last migration in `migrations/`. The rows of a new cluster need none.
-pub const LAST_MIGRATION: u32 = 7;
+pub const LAST_MIGRATION: u32 = 9;
 
 /// A table, with the type of its keys.
 pub trait Keyed: Into<Table> + Copy {
@@ -309,6 +309,7 @@ tables! {
     BulkChanges = 172: [COURSE, Id("change_id")] => BulkChangeRecord,
     /// The grades as they were before the bulk change.
     BulkGrades = 173: [Id("change_id"), ASSIGNMENT, USER] => BulkGradeRecord,
+    Curves = 240: [COURSE, ASSIGNMENT] => CurvesRecord,
     /// The last revision of a grade that was removed.
     RemovedGrades = 174: [ASSIGNMENT, USER] => Raw(U64),
     OpenRegrades = 175: [COURSE, U64("number")] => OpenRegradeRecord,

@@ -23,9 +23,9 @@ impl Author {
         })
     }
 
-    /// Decides whether a new score asks to keep the curve, if the work has one.
+    /// Decides whether a new score asks for the curves. The apps do, unless it is final.
     fn keeps_curve(&mut self, term: &Term, cell: Cell) -> bool {
-        term.grade(cell).is_some_and(|it| it.curved != 0) && self.dice.chance(40)
+        term.has_curves(cell.assignment) && self.dice.chance(70)
     }
 
     pub(super) fn grade(&mut self, term: &Term) -> Option<()> {
@@ -56,6 +56,7 @@ impl Author {
                 waive_late: grade.is_some_and(|it| it.waived) != self.dice.chance(12),
                 only_this_student: term.is_team_work(assignment) && self.dice.chance(20),
                 keep_curve,
+                is_final: !keep_curve && self.dice.split("final").chance(10),
             }),
         };
         self.send_as_staff(body)
@@ -133,7 +134,9 @@ impl Author {
                 let what = What::Csv(format!("student,score\n{}", rows.concat()).into());
                 let raw_scores = self.dice.chance(30);
                 let keep_curve = self.keeps_curve(term, Cell { assignment, user });
-                return self.send_as_staff(command!(ChangeGrades { assignment, what, raw_scores, keep_curve }));
+                let may_be_raw = !raw_scores && self.dice.split("kind").chance(50);
+                let import = command!(ChangeGrades { assignment, what, raw_scores, may_be_raw, keep_curve });
+                return self.send_as_staff(import);
             }
             14.. => return self.clear_score(term),
             7 => How::Highest(score),
@@ -144,23 +147,22 @@ impl Author {
         };
         let users = Vec::from_iter(self.dice.chance(25).then(|| user.to_owned()));
         let mut dice = self.dice.split("audience");
-        let is_curved =
-            term.book().grades.iter().any(|(cell, grade)| cell.assignment == assignment && grade.curved != 0);
-        let how = if is_curved && dice.chance(30) { How::LikeClass(true) } else { how };
+        let how = if term.has_curves(assignment) && dice.chance(30) { How::LikeClass(true) } else { how };
         let section = if users.is_empty() && dice.chance(15) { dice.pick(&SECTIONS) } else { "" };
 
         let can_leave_out = users.is_empty() && !matches!(how, How::LikeClass(_) | How::Missing(_));
-        let skip_zeros = can_leave_out && dice.chance(15);
+        let skip_zeros = can_leave_out && dice.chance(60);
         let except_users = Vec::from_iter((can_leave_out && dice.chance(10)).then(|| user.to_owned()));
 
         let within_possible = self.dice.chance(40);
-        let what = What::Rule(message!(GradeRule { how, users, section, within_possible, skip_zeros, except_users }));
+        let again = dice.chance(20);
+        let what =
+            What::Rule(message!(GradeRule { how, users, section, within_possible, skip_zeros, except_users, again }));
         self.send(INSTRUCTOR, command!(ChangeGrades { assignment, what }))
     }
 
     fn clear_score(&mut self, term: &Term) -> Option<()> {
-        let is_typed =
-            |cell| term.grade(cell).is_some_and(|it| matches!(it.origin, Origin::Typed | Origin::TypedTotal));
+        let is_typed = |cell| term.grade(cell).is_some_and(|it| matches!(it.origin, Origin::Typed | Origin::Minimum));
         let Cell { assignment, user } = self.cell(term, is_typed)?;
         let what = What::Clear(message!(ClearScores { users: [user.to_owned()] }));
         self.send_as_staff(command!(ChangeGrades { assignment, what }))

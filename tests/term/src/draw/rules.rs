@@ -1,6 +1,7 @@
 //! Draws changes to the rules in the middle of a term.
 
 use lectern_proto::POINT;
+use lectern_proto::internal::v1::command::Body;
 use lectern_proto::v1::{change_grades_request::What, grade_rule::How};
 
 use super::syllabus::{GROUPS, WORK};
@@ -21,7 +22,7 @@ impl Author {
         let assignment = self.cell(term, |_| true)?.assignment;
         let former = term.settings(assignment)?.points_possible;
         let kind = self.dice.below(20);
-        let body = client::edit(term, assignment, false, |it| match kind {
+        let mut body = client::edit(term, assignment, false, |it| match kind {
             0..4 => it.points_possible = self.dice.pick(&[0, 10, 50, 50, 100, 100, 200]) * POINT,
             4 => it.points_for_submitting = !it.points_for_submitting,
             5 => it.post_manually = !it.post_manually,
@@ -50,6 +51,13 @@ impl Author {
                 it.due_at_ms = self.dice.chance(93).then_some(moved);
             }
         })?;
+        if let Body::UpdateAssignment(update) = &mut body
+            && kind == 0
+        {
+            update.scale_scores = true;
+            return self.send(INSTRUCTOR, body);
+        }
+
         self.send(INSTRUCTOR, body);
         let what = What::Rule(message!(GradeRule { how: How::ScaleFrom(former) }));
         (kind < 3).then(|| self.plan(INSTRUCTOR, command!(ChangeGrades { assignment, what })))

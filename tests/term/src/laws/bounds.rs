@@ -1,11 +1,11 @@
 //! A bonus adds at most its weight. An excuse keeps full marks full, or is reported. The best letter passes. Raising a
-//! score never lowers a weighted grade.
+//! score never lowers a grade.
 
 use lectern_grading::curve::CENT;
 use lectern_proto::POINT;
 use lectern_proto::v1::{DeductionBasis, change_grades_request::What, grade_rule::How};
 
-use super::moves::Total;
+use super::moves::{Total, UNPAIRED};
 use super::{Check, Event, Judge};
 use crate::book::{Cell, Origin};
 use crate::class::{INSTRUCTOR, Name};
@@ -140,18 +140,11 @@ fn raising(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     let old = event.after.total(user)?;
     let new = raised.total(user)?;
     let kind = if raised.grade(cell)?.score < grade.score { "the score falls" } else { "the total falls" };
-    let dropped = |term: &Term| {
-        term.groups().into_iter().filter_map(|it| it.settings).all(|it| it.weight == 0 || it.bonus).then_some(())?;
-        Some(term.row(user)?.cells.iter().map(|it| (it.dropped, it.dropped_in_final)).collect::<Vec<_>>())
-    };
     let loses_only_curve = (grade.score - grade.curved..grade.score).contains(&raised.grade(cell)?.score);
     let holds = (new.current >= old.current && new.last >= old.last)
         || (new.has_problem && judge.except(old.has_problem, "a course grade that can't be calculated has no value"))
         || judge.except(loses_only_curve, "a typed score replaces the curve, unless the grader keeps it")
-        || judge.except(
-            dropped(&event.after) != dropped(&raised),
-            "a group drops what is best for its own percentage, even in a course without weights",
-        );
+        || judge.except(new.is_unpaired, UNPAIRED);
     if raised.grade(cell)?.score < grade.score {
         judge.about(cell, [&event.after, &raised]);
     } else {
@@ -189,7 +182,7 @@ fn doubled_rubric(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     let term = &event.after;
     let cell = event.graded(judge)?;
     let assignment = cell.assignment;
-    let old = term.grade(cell).filter(|it| matches!(it.origin, Origin::Rubric | Origin::TypedTotal) && !it.frozen)?;
+    let old = term.grade(cell).filter(|it| matches!(it.origin, Origin::Rubric | Origin::Minimum) && !it.frozen)?;
     let mut criteria = read!(term, INSTRUCTOR, get_rubric { assignment })?.rubric?.criteria;
     criteria.first()?;
     for criterion in &mut criteria {

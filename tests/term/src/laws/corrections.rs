@@ -3,10 +3,10 @@
 use lectern_grading::curve::CENT;
 use lectern_lms::Table;
 use lectern_proto::POINT;
+use lectern_proto::internal::v1::QuizAttemptRecord;
 use lectern_proto::internal::v1::command::Body;
-use lectern_proto::internal::v1::{GradeRecord, QuizAttemptRecord};
 use lectern_proto::v1::change_grades_request::What;
-use lectern_proto::v1::{KeepScore, ScoreNoteKind, ScoreWarningKind as Kind};
+use lectern_proto::v1::{KeepScore, ScoreNoteKind};
 
 use super::{Check, Event, Judge, Law};
 use crate::book::{Cell, Grade, Origin};
@@ -28,12 +28,12 @@ fn changed(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<(Cell, Grade)> {
     Some((cell, event.after.grade(cell)?))
 }
 
-/// Gives two raw scores from one state, by one route. A plain `grade set` and imports replace curves, and are left out.
+/// Gives two raw scores from one state, by one route.
 fn higher_raw_score(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     let (cell, grade) = changed(event, judge)?;
     let Cell { assignment, user } = cell;
-    let route = judge.dice.pick(&["typed", "regrade", "regrade with its curve"]);
-    let keep_curve = route != "regrade";
+    let route = judge.dice.pick(&["typed", "regrade"]);
+    let keep_curve = true;
 
     let mut term = event.after.clone();
     let mut regrade = None;
@@ -55,17 +55,7 @@ fn higher_raw_score(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     let lower = term.with(give(low))?.grade(cell)?;
     let higher = term.with(give(low + POINT))?.grade(cell)?;
 
-    let with_lost_curve = |score: i64| {
-        let warning = term.warning_for(INSTRUCTOR, &client::complete(&term, INSTRUCTOR, give(score)), cell)?;
-        if warning.kind() == Kind::CurveRemoved { warning.unused_score } else { None }
-    };
-    // The higher score may lose a curve that adds points, or the lower score one that takes them away.
-    let is_warned = || {
-        !keep_curve
-            && (with_lost_curve(low + POINT) >= Some(lower.score)
-                || with_lost_curve(low).is_some_and(|curved| curved <= higher.score))
-    };
-    judge.expect(higher.score >= lower.score || is_warned(), route, (cell, grade, lower, higher));
+    judge.expect(higher.score >= lower.score, route, (cell, grade, lower, higher));
     Some(())
 }
 
@@ -193,13 +183,10 @@ fn only_surprises(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     Some(())
 }
 
-/// Returns true if the step costs a score its curve or regrade, leaves it curved unlike the class, excuses it, or
-/// sets marks against a score that somebody typed.
+/// Returns true if the step costs a score its regrade, excuses it, or sets marks against a score that somebody typed.
 fn loses_something(event: &Event<'_>, cell: Cell) -> bool {
     let Event { before, after, step, .. } = event;
     let (Some(old), new) = (before.grade(cell), after.grade(cell)) else { return false };
-    let has_curve =
-        |term: &Term| term.records_of::<GradeRecord>(Table::Grades, cell).iter().any(|it| it.curved.is_some());
     let is_excused = |term: &Term| {
         client::extension(term, cell.assignment, cell.user, "").and_then(|it| it.settings).is_some_and(|it| it.excused)
     };
@@ -217,15 +204,13 @@ fn loses_something(event: &Event<'_>, cell: Cell) -> bool {
             | Body::MarkAttendance(_)
             | Body::SetGrade(_)
     );
-    let was_typed = old.frozen || matches!(old.origin, Origin::Typed | Origin::TypedTotal | Origin::Attendance);
+    let was_typed = old.frozen || matches!(old.origin, Origin::Typed | Origin::Minimum | Origin::Attendance);
     let ignores_marks = matches!(step.body, Body::SetMarks(_)) && new.is_some_and(|new| new.raw() == old.raw());
 
-    (has_curve(before) && !has_curve(after))
-        || (is_excused(after) && !is_excused(before))
+    (is_excused(after) && !is_excused(before))
         || (was_typed && !gives_score)
         || ignores_marks
         || has_note(ScoreNoteKind::LostRegrade)
-        || (!step.fields["rule"].is_null() && has_note(ScoreNoteKind::CurvedDifferently))
 }
 
 /// Returns true if the step names this score, or a teammate's equal one. A bulk change may name the whole class.

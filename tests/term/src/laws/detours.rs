@@ -71,7 +71,7 @@ fn curved_essay(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     let term = &event.after;
     let cell = event.cell().filter(|it| term.takes(it.assignment, SubmissionType::Quiz))?;
     let old = term.grade(cell).filter(|it| it.origin == Origin::Automatic && !it.frozen)?;
-    let what = What::Rule(message!(GradeRule { how: How::Add(POINT) }));
+    let what = What::Rule(message!(GradeRule { how: How::Add(POINT), again: true }));
     let curved = term.with(command!(ChangeGrades { assignment: cell.assignment, what }))?;
     let added = curved.grade(cell).filter(|it| !it.frozen)?.entered - old.entered;
     let mut request = v1::SetMarksRequest { attempt: old.attempt, ..request.clone() };

@@ -85,7 +85,8 @@ fn scoring(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     let is_plain = |user| before.grade(Cell { assignment, user }).is_none_or(|it| !it.own && !it.waived && is_new(it));
     // The part of a grade that the new score replaces.
     let replaced = |it: Grade| if keep_curve { it.raw() } else { it.entered };
-    (!request.only_this_student && !request.waive_late && team.iter().copied().all(is_plain)).then_some(())?;
+    (!request.only_this_student && !request.waive_late && !request.is_final && team.iter().copied().all(is_plain))
+        .then_some(())?;
     // Raising one member's score doesn't ask to lower a teammate's, but naming that teammate does.
     let is_above = |user| {
         let posted = before.grade(Cell { assignment, user }).filter(|it| it.posted);
@@ -124,7 +125,7 @@ fn scoring(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
             points::format(score)
         );
         compare("import", before.with(command!(ChangeGrades { assignment, what: What::Csv(csv.into()), keep_curve })));
-        if score > 0 && old.is_none() {
+        if score > 0 && old.is_none() && (keep_curve || !before.has_curves(assignment)) {
             compare(
                 "attendance",
                 before.with(command!(MarkAttendance {

@@ -17,7 +17,13 @@ pub(super) struct Total {
     pub last: Option<i64>,
     pub letters: [String; 2],
     pub has_problem: bool,
+    /// Whether the formulas give no grade, because an assignment has no weight or a retake has no original.
+    pub is_unpaired: bool,
 }
+
+/// The exception for [`Total::is_unpaired`].
+pub(super) const UNPAIRED: &str =
+    "a formula gives no grade while an assignment lacks its weight, or a retake its original";
 
 impl Total {
     pub fn of(total: Option<&v1::CourseTotal>) -> Self {
@@ -27,6 +33,9 @@ impl Total {
             last: total.r#final,
             letters: [total.current_level, total.final_level],
             has_problem: !total.problem.is_empty(),
+            is_unpaired: ["more assignments than", "the work that it replaces"]
+                .iter()
+                .any(|it| total.problem.contains(it)),
         }
     }
 }

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use lectern_proto::v1::{AssignmentGroup, AssignmentSettings, SubmissionType};
 
-use super::moves::Total;
+use super::moves::{Total, UNPAIRED};
 use super::{Check, Event, Judge};
 use crate::book::Cell;
 use crate::class::{INSTRUCTOR, LIMITED_TA, Name, TA, TEAM_SET};
@@ -121,6 +121,9 @@ fn publishing(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     let kind = old.keys().next()?;
     let new = sums(&toggled, user)?;
     let is_lost = old.values().chain(new.values()).any(Option::is_none);
+    if judge.except(is_lost && (term.total(user)?.is_unpaired || toggled.total(user)?.is_unpaired), UNPAIRED) {
+        return None;
+    }
     let is_excused = term.row(user)?.cells.iter().any(|it| it.excused);
     if judge.except(
         is_lost && is_excused,
@@ -196,8 +199,10 @@ fn draft(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     for (group, _) in lone_assignments(term) {
         let submission_types = [SubmissionType::OnPaper as i32];
         let settings = message!(AssignmentSettings { title: "New", submission_types, group: group.clone() });
-        let new = column_values(&term.with(command!(CreateAssignment { slug: "spare", settings }))?, user)?;
-        let holds = old.iter().zip(&new).all(|(old, new)| old.is_none() || new.is_some());
+        let with_draft = term.with(command!(CreateAssignment { slug: "spare", settings }))?;
+        let new = column_values(&with_draft, user)?;
+        let holds = old.iter().zip(&new).all(|(old, new)| old.is_none() || new.is_some())
+            || judge.except(with_draft.total(user)?.is_unpaired, UNPAIRED);
         judge.expect(holds, "no value", (group, user, &old, &new));
     }
     Some(())

@@ -85,6 +85,7 @@ fn route(event: &Event<'_>) -> Option<&'static str> {
         Body::SetMarks(_) => "rubric",
         Body::DecideRegrade(_) => "regrade",
         Body::MarkAttendance(_) => "attendance",
+        Body::UpdateAssignment(it) if it.scale_scores => "curve",
         Body::ChangeGrades(it) => match it.what.as_ref()? {
             What::Csv(_) => "import",
             What::Rule(_) => "curve",
@@ -137,6 +138,11 @@ fn is_kept(judge: &mut Judge<'_>, terms: [&Term; 2], cell: Cell, route: &str, ca
             cause == "set_rubric" && new.is_some_and(|new| keeps_share(old, new)),
             "a person's score keeps its share when a rubric changes the points",
         )
+        || judge.except(is_half_scored(terms[1], cell, old), "a rubric has no total while a criterion lacks a score")
+        || judge.except(
+            old.origin == Origin::Minimum && new.is_some_and(|new| new.origin == Origin::Minimum),
+            "a regrade is a minimum, which keeps its share and follows a correction above it",
+        )
         || judge.except(
             route == "curve" && old.origin == Origin::Missing,
             "a score that a rule gave for missing work ends when the work is no longer missing",
@@ -147,6 +153,13 @@ fn is_kept(judge: &mut Judge<'_>, terms: [&Term; 2], cell: Cell, route: &str, ca
         );
     judge.about(cell, terms).expect(holds, &format!("{route} {:?}, then {cause}", old.origin), (cell, old, new));
     Some(())
+}
+
+/// Returns true if `old` was a rubric's total, and that rubric now has a criterion without a score.
+fn is_half_scored(term: &Term, cell: Cell, old: Grade) -> bool {
+    let user = client::alias(term, cell);
+    let found = read!(term, INSTRUCTOR, get_marking { assignment: cell.assignment, user, attempt: old.attempt });
+    old.origin == Origin::Rubric && found.and_then(|it| it.marking).is_some_and(|it| !it.complete)
 }
 
 /// Follows a person's score with everything that could replace it.

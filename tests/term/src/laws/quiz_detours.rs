@@ -1,5 +1,6 @@
 //! Checks of unfinished quiz attempts, and of several regrades of one question. Each belongs to one of the laws.
 
+use lectern_grading::contract;
 use lectern_lms::Table;
 use lectern_proto::internal::v1::{QuizAttemptRecord, command::Body};
 use lectern_proto::v1::{self, CourseState, RegradeRule};
@@ -53,7 +54,7 @@ fn left_open(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     Some(())
 }
 
-/// The registrar's file is exported before the course is completed.
+/// The registrar's file is exported before the course is completed, so completing must change no finished grade.
 fn completing(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     let complete = command!(UpdateCourse { state: CourseState::Completed as i32 });
     let term = match event.step.body {
@@ -62,12 +63,14 @@ fn completing(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
         _ => return None,
     };
     let completed = term.with(complete)?.later(1);
-    let warnings = term.gradebook().rule_warnings.clone();
-    let unannounced = term.later(1).differences(&completed).into_iter().find(|it| {
-        let is_named = warnings.iter().any(|warning| warning.starts_with(it.cell.assignment));
-        it.changes_score() && term.is_enrolled(it.cell.user) && !is_named
-    });
-    judge.expect(unannounced.is_none(), "score", unannounced);
+    let exported = read!(term.later(1), INSTRUCTOR, get_gradebook { with_unfinished: true })?;
+    let stored = completed.gradebook();
+
+    let final_grade = |row: &v1::GradebookRow| row.total.as_ref().and_then(contract::final_percent);
+    let rows = exported.rows.iter().zip(&stored.rows);
+    let changed = rows.filter(|(before, after)| final_grade(before) != final_grade(after));
+    let unannounced = changed.map(|(before, _)| before).find(|before| before.unfinished.is_empty());
+    judge.expect(unannounced.is_none(), "score", unannounced.map(|row| &row.student));
     Some(())
 }
 

@@ -92,6 +92,7 @@ fn stays_within_reach(event: &Event<'_>, judge: &mut Judge<'_>, who: Name, after
         Table::Overrides,
         Table::Quizzes,
         Table::Rubrics,
+        Table::Curves,
         Table::Checkers,
         Table::Courses,
     ];

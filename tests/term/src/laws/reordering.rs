@@ -13,10 +13,12 @@ use crate::term::Term;
 
 /// Returns what a step states, if it states a fact outright. Two steps commute if they state different facts.
 ///
-/// Other steps are relative to what they find: a curve to the scores, a postponement to the dates, a grade to the
-/// attempt that the grader saw.
+/// Other steps are relative to what they find: a curve or a scaling to the scores, a final score to the penalty, a
+/// postponement to the dates, a grade to the attempt that the grader saw.
 fn fact(step: &Step) -> Option<(&'static str, Option<&'static str>)> {
     let kind = match &step.body {
+        Body::SetGrade(it) if it.is_final => return None,
+        Body::UpdateAssignment(it) if it.scale_scores => return None,
         Body::SetGrade(_)
         | Body::GiveFeedback(_)
         | Body::SetMarks(_)
@@ -34,19 +36,10 @@ fn fact(step: &Step) -> Option<(&'static str, Option<&'static str>)> {
     Some((kind, step.assignment()))
 }
 
-/// Returns true if a step scores a rubric with a number, or builds on a typed total. The meaning of both depends on
-/// the criteria's points.
-fn types_points(term: &Term, step: &Step) -> bool {
+/// Returns true if a step scores a rubric with a number, whose meaning depends on the criteria's points.
+fn types_points(step: &Step) -> bool {
     let Body::SetMarks(request) = &step.body else { return false };
-    edits_typed_total(term, step)
-        || request.marks.iter().any(|it| it.points.is_some())
-        || request.overall.as_ref().is_some_and(|it| it.adjustment != 0)
-}
-
-fn edits_typed_total(term: &Term, step: &Step) -> bool {
-    let Body::SetMarks(request) = &step.body else { return false };
-    let grade = client::cell(&request.assignment, &request.user).and_then(|cell| term.grade(cell));
-    grade.is_some_and(|it| it.origin == Origin::TypedTotal)
+    request.marks.iter().any(|it| it.points.is_some()) || request.overall.as_ref().is_some_and(|it| it.adjustment != 0)
 }
 
 /// Returns true if a step types the score that the work already has automatically.
@@ -104,11 +97,8 @@ pub(super) fn compare(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     ) {
         return None;
     }
-    if is_same_work
-        && names == ["set_marks", "set_rubric"]
-        && [first, second].into_iter().any(|it| types_points(start, it))
-    {
-        let changes_scale = changes_scale([first, second], [start, &event.after])?;
+    if is_same_work && names == ["set_marks", "set_rubric"] && [first, second].into_iter().any(types_points) {
+        let changes_scale = changes_scale(first, [start, &event.after])?;
         if judge.except(changes_scale, "typed points are out of the rubric of their time") {
             return None;
         }
@@ -164,7 +154,7 @@ pub(super) fn compare(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
         }
     }
     let replaces_typed = one.differences(&other).iter().filter_map(|it| it.old.zip(it.new)).any(|(old, new)| {
-        old.origin != new.origin && [old, new].iter().any(|it| matches!(it.origin, Origin::Typed | Origin::TypedTotal))
+        old.origin != new.origin && [old, new].iter().any(|it| matches!(it.origin, Origin::Typed | Origin::Minimum))
     });
     if judge.except(
         ((names == ["set_marks", "set_rubric"] || names == ["report_check", "set_marks"]) && replaces_typed)
@@ -245,8 +235,7 @@ fn has_other_facts(judge: &mut Judge<'_>, [one, other]: [&Term; 2], cell: Cell, 
             (it.attempt, it.overall_revision, by_people.map(|mark| mark.marked_at_ms).max())
         };
         let markings: Vec<_> = term.records_of(lectern_lms::Table::Markings, cell).iter().map(edits).collect();
-        let grade =
-            term.grade(cell).filter(|it| matches!(it.origin, Origin::Typed | Origin::TypedTotal | Origin::Rubric));
+        let grade = term.grade(cell).filter(|it| matches!(it.origin, Origin::Typed | Origin::Minimum | Origin::Rubric));
         (grade.map(|it| it.attempt), markings)
     };
     // The due date decides whether a member who has left was still in the team.
@@ -286,14 +275,12 @@ fn closes_before_finish(start: &Term, change: &Step, finish: &Step) -> bool {
 }
 
 /// Returns true if the rubric that the steps type points for differs between the terms.
-fn changes_scale([first, second]: [&Step; 2], [start, end]: [&Term; 2]) -> Option<bool> {
+fn changes_scale(first: &Step, [start, end]: [&Term; 2]) -> Option<bool> {
     // 15 of 40 points and 15 of 60 are different facts. The law of bounds checks that they keep their share.
     let assignment = first.assignment()?;
-    // The distance of a typed total from the rubric's sum depends on the levels too.
-    let is_typed = [first, second].into_iter().any(|it| edits_typed_total(start, it));
     let scale = |term: &Term| {
         let criteria = read!(term, INSTRUCTOR, get_rubric { assignment })?.rubric?.criteria;
-        Some(criteria.into_iter().map(|it| (it.key, it.points, is_typed.then_some(it.levels))).collect::<Vec<_>>())
+        Some(criteria.into_iter().map(|it| (it.key, it.points)).collect::<Vec<_>>())
     };
     Some(scale(start) != scale(end))
 }

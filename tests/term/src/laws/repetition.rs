@@ -202,7 +202,8 @@ fn restore(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     before.differences(after).first()?;
     let back = match &step.body {
         Body::UpdateGradingPolicy(_) => command!(UpdateGradingPolicy { policy: before.policy(), lower: true }),
-        Body::UpdateAssignment(_) => client::edit(before, step.assignment()?, true, |_| {})?,
+        // Scaling changes the scores themselves, and has an undo of its own.
+        Body::UpdateAssignment(it) if !it.scale_scores => client::edit(before, step.assignment()?, true, |_| {})?,
         Body::GiveUnits(it) => step.with_field("units", -it.units)?,
         Body::SetOverride(it) => {
             let has_moved = |user| before.enrollment(user).is_some_and(|it| !it.former_sections.is_empty());

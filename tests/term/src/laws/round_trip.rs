@@ -66,7 +66,7 @@ fn settings(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     let term = &event.after;
     let assignment = event.assignment(judge)?;
     let is_excessive = term.book().grades.iter().any(|(cell, it)| {
-        cell.assignment == assignment && it.origin == Origin::TypedTotal && it.entered > 2 * it.possible
+        cell.assignment == assignment && it.origin == Origin::Minimum && it.entered > 2 * it.possible
     });
     if judge.except(is_excessive, "saving a rubric limits its totals to twice the points") {
         return None;

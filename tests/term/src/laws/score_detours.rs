@@ -2,9 +2,7 @@
 //! laws.
 
 use lectern_grading::points;
-use lectern_lms::Table;
 use lectern_proto::POINT;
-use lectern_proto::internal::v1::GradeRecord;
 use lectern_proto::internal::v1::command::Body;
 use lectern_proto::v1::change_grades_request::What;
 use lectern_proto::v1::grade_rule::How;
@@ -20,7 +18,10 @@ pub(super) const CHECKS: &[(Law, Check)] = &[
     (Law::EqualRoutes, Check::effect(100, "adding points before or after an extension", curve_and_extension)),
     (Law::EqualRoutes, Check::effect(50, "adding points before or after a correction", curve_and_correction)),
     (Law::Repetition, Check::effect(100, "repeating a raw score keeps its curve", repeated_raw_score)),
-    (Law::EqualRoutes, Check::effect(100, "a new score before or after a curve that it keeps", curve_and_new_score)),
+    (Law::EqualRoutes, Check::effect(100, "a new score before or after a curve", curve_and_new_score)),
+    (Law::EqualRoutes, Check::effect(100, "a first score before or after a curve", curve_and_first_score)),
+    (Law::Repetition, Check::effect(100, "repeating a curve changes nothing", repeated_curve)),
+    (Law::Origin, Check::effect(100, "marks leave a typed score alone", marks_beneath_typed)),
     (Law::Repetition, Check::effect(100, "clearing takes a typed score back", typed_and_cleared)),
     (Law::Bounds, Check::effect(100, "a typed score keeps its share of a rubric", typed_share)),
     (Law::Bounds, Check::effect(100, "an attempt that is no better spends no units", equal_attempt)),
@@ -74,16 +75,17 @@ fn curve_and_extension(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
 fn curve_and_correction(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     matches!(event.step.body, Body::RegradeItem(_) | Body::RerunChecks(_) | Body::SetMarks(_)).then_some(())?;
     let assignment = event.step.assignment()?;
-    let curve = command!(ChangeGrades { assignment, what: What::Rule(message!(GradeRule { how: How::Add(POINT) })) });
+    let curve = command!(ChangeGrades {
+        assignment,
+        what: What::Rule(message!(GradeRule { how: How::Add(POINT), again: true }))
+    });
     let corrected = event.before.after_step(event.step)?;
     let curved_first = event.before.with(curve.clone())?.after_step(event.step)?;
     let curved_last = corrected.with(curve)?;
 
     for change in event.before.differences(&corrected) {
         let Some((old, new)) = change.old.zip(change.new) else { continue };
-        if judge.except(old.origin == Origin::Missing, "a curve on a score for missing work ends with that score")
-            || judge.except(old.possible != new.possible, "a curve's points are out of the points of their time")
-        {
+        if judge.except(old.possible != new.possible, "a curve's points are out of the points of their time") {
             continue;
         }
 
@@ -155,10 +157,15 @@ fn curve_and_new_score(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
 
     // A fraction, so that it isn't the curved score.
     let score = curved.raw() + POINT / 8;
-    // On a grade without a curve, the option would bring back one that an earlier score has replaced.
-    let keep_curve = event.before.records_of::<GradeRecord>(Table::Grades, cell).pop()?.curved.is_some();
-    let typed =
-        command!(SetGrade { assignment, user, attempt, score, waive_late: waived, only_this_student: own, keep_curve });
+    let typed = command!(SetGrade {
+        assignment,
+        user,
+        attempt,
+        score,
+        waive_late: waived,
+        only_this_student: own,
+        keep_curve: true
+    });
     let typed_first = event.before.with(typed)?.after_step(event.step)?;
 
     let route = judge.dice.below(3);
@@ -170,6 +177,42 @@ fn curve_and_new_score(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
         &typed_first.grade(cell)?.score,
         &curved_first.grade(cell)?.score,
     );
+    Some(())
+}
+
+/// A make-up gets the curve that it would have got if it had been graded with the class.
+fn curve_and_first_score(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
+    event.step.fields["rule"]["add"].is_number().then_some(())?;
+    let assignment = event.step.assignment()?;
+    let user = event.student(judge)?;
+    let cell = Cell { assignment, user };
+    event.before.grade(cell).is_none().then_some(())?;
+
+    let typed = command!(SetGrade { assignment, user, score: 7 * POINT, only_this_student: true, keep_curve: true });
+    let typed_first = event.before.with(typed.clone())?.after_step(event.step)?;
+    let curved_first = event.after.with(typed)?;
+    judge.about(cell, [&typed_first, &curved_first]);
+    judge.equal("score", cell, &typed_first.grade(cell)?.score, &curved_first.grade(cell)?.score);
+    Some(())
+}
+
+fn repeated_curve(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
+    let Body::ChangeGrades(request) = &event.step.body else { return None };
+    let Some(What::Rule(rule)) = &request.what else { return None };
+    matches!(rule.how?, How::Add(_) | How::Highest(_) | How::Mean(_) | How::AtLeast(_)).then_some(())?;
+
+    let what = What::Rule(v1::GradeRule { again: false, ..rule.clone() });
+    let repeated = event.after.with(command!(ChangeGrades { assignment: event.step.assignment()?, what }))?;
+    judge.same_scores("curve", &event.after, &repeated);
+    Some(())
+}
+
+fn marks_beneath_typed(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
+    let Body::SetMarks(request) = &event.sent else { return None };
+    let cell = event.cell()?;
+    let old = event.before.grade(cell).filter(|it| it.origin == Origin::Typed && it.attempt == request.attempt)?;
+    let new = event.after.grade(cell).map(Grade::raw);
+    judge.about(cell, [&event.before, &event.after]).equal("raw score", (cell, old), &Some(old.raw()), &new);
     Some(())
 }
 
@@ -198,7 +241,7 @@ fn typed_share(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     matches!(event.step.body, Body::SetRubric(_)).then_some(())?;
     for change in event.before.differences(&event.after) {
         let Some((old, new)) = change.old.zip(change.new) else { continue };
-        let is_typed = matches!(old.origin, Origin::Typed | Origin::TypedTotal) && old.attempt == new.attempt;
+        let is_typed = matches!(old.origin, Origin::Typed | Origin::Minimum) && old.attempt == new.attempt;
         if is_typed && old.possible > 0 && new.possible > 0 {
             let holds = super::origin::keeps_share(old, new)
                 || judge.except(

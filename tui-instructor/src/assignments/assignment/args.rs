@@ -57,9 +57,12 @@ pub enum AssignmentCommand {
         /// The reason, for the audit log.
         #[command(flatten)]
         reason: ReasonArg,
-        /// If the points change, scale the scores that graders typed.
+        /// If the points change, scale typed scores: 8 of 10 becomes 16 of 20.
         #[arg(long, requires = "points")]
         scale: bool,
+        /// If the points change, keep typed scores: 8 of 10 becomes 8 of 20.
+        #[arg(long, requires = "points", conflicts_with = "scale")]
+        keep_points: bool,
         /// Whether to preview the change, and whether posted grades may fall.
         #[command(flatten)]
         consent: ConsentArgs,

@@ -19,6 +19,7 @@ use crate::deadlines::extensions;
 use crate::messages::reminders;
 use crate::quizzes::quiz::{exam, set};
 use crate::results::groups;
+use crate::rule_change::Scaling;
 use crate::ui::dates;
 
 pub async fn run(command: AssignmentCommand, session: &Session) -> Result<()> {
@@ -41,6 +42,7 @@ pub async fn run(command: AssignmentCommand, session: &Session) -> Result<()> {
             forget_starters,
             reason,
             scale,
+            keep_points,
             consent,
         } => {
             let current = assignment::get(&hw, session).await?;
@@ -49,7 +51,8 @@ pub async fn run(command: AssignmentCommand, session: &Session) -> Result<()> {
             let request = v1::UpdateAssignmentRequest { forget_starters, ..request };
             let update = Update { request, attachments: Attachments { starter, files: attachments } };
 
-            let Some(mut changed) = update.send(consent, scale, session).await? else { return Ok(()) };
+            let scaling = Scaling::of(scale, keep_points);
+            let Some(mut changed) = update.send(consent, scaling, session).await? else { return Ok(()) };
             warn_about_changes(&hw, &current, &changed, session).await;
             if changed.attachments != current.attachments {
                 changed.starter_held = trial::note_if_held(&hw, session).await;

@@ -8,7 +8,7 @@ use lectern_tui_kit::remote::Failure;
 
 use super::attachments::{Attachments, Uploaded};
 use crate::deadlines::extensions;
-use crate::rule_change::{self, ConsentArgs};
+use crate::rule_change::{self, ConsentArgs, Scaling};
 
 /// Creates an assignment.
 #[derive(Clone, Debug, PartialEq)]
@@ -75,11 +75,11 @@ pub struct Update {
 }
 
 impl Update {
-    /// Returns `None` after a dry run, or if the user cancels. With `scale`, typed scores follow a change of points.
+    /// Returns `None` after a dry run, or if the user cancels.
     pub async fn send(
         mut self,
         consent: ConsentArgs,
-        scale: bool,
+        scaling: Scaling,
         session: &Session,
     ) -> Result<Option<v1::Assignment>> {
         if !consent.dry_run && self.attachments != Attachments::default() {
@@ -90,7 +90,7 @@ impl Update {
             (self.request.attachments_upload_id, self.request.attachment_notes) =
                 uploaded.map(|it| (it.id, it.notes)).unzip();
         }
-        let responses = rule_change::apply_all(vec![self.request], consent, scale, session).await?;
+        let responses = rule_change::apply_all(vec![self.request], consent, scaling, session).await?;
         Ok(responses.map(|mut all| all.pop().and_then(|it| it.assignment).unwrap_or_default()))
     }
 }
@@ -99,7 +99,7 @@ impl Change for Update {
     type Output = Option<v1::Assignment>;
 
     async fn apply(self, session: &Session) -> Result<Self::Output> {
-        self.send(ConsentArgs::default(), false, session).await
+        self.send(ConsentArgs::default(), Scaling::Undecided, session).await
     }
 }
 

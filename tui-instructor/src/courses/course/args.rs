@@ -34,7 +34,8 @@ pub enum CourseCommand {
     },
     /// Complete a course.
     ///
-    /// It stays readable and can't be changed.
+    /// It stays readable and can't be changed. This is refused while a calculated final grade rests on something
+    /// unfinished, such as ungraded work. `gradebook final` lists that.
     Complete {
         /// The course, such as `cs101`.
         course: CourseArg,

@@ -16,7 +16,7 @@ use crate::courses::folder;
 use crate::courses::folder::convert;
 use crate::results::final_grades;
 use crate::rule_change;
-use crate::ui::{deleted_work, records};
+use crate::ui::deleted_work;
 
 pub async fn run(command: CourseCommand, session: &Session) -> Result<()> {
     match command {
@@ -25,8 +25,9 @@ pub async fn run(command: CourseCommand, session: &Session) -> Result<()> {
         CourseCommand::Publish { course } => set_state(&course, v1::CourseState::Available, session).await,
         CourseCommand::Unpublish { course } => set_state(&course, v1::CourseState::Unpublished, session).await,
         CourseCommand::Complete { course } => {
-            records::wait_for_recalculation(&course, session).await?;
-            final_grades::command::warn(&course, session).await?;
+            let report = final_grades::Report::settled(&course, session).await?;
+            report.require_finished(|_| true)?;
+            final_grades::command::warn(&report, &course);
             set_state(&course, v1::CourseState::Completed, session).await?;
             if !session.is_json() {
                 output::note(&format!("To change or post grades, reopen it: course publish {course}"));

@@ -11,6 +11,7 @@ use lectern_tui_kit::widgets::form::{Field, Form, Kind};
 use super::{Course, Create, SetState, time_zone};
 use crate::app::{Cx, Job, open};
 use crate::courses::folder::{CopyOptions, PreviewCopy};
+use crate::results::final_grades::Complete;
 use crate::results::final_grades::screen::FinalGradesScreen;
 use crate::ui::course_fields::check_slug;
 use crate::ui::fields::{Choice, choice, chosen, name_confirmation};
@@ -133,7 +134,7 @@ pub fn edit(course: &v1::Course) -> FormScreen {
             ..update_course_request(fields::read(form, &before)?, &edited)
         };
         let completes = request.state() == v1::CourseState::Completed;
-        Ok(Job::change(request, move |saved, cx| {
+        let then = move |saved: v1::UpdateCourseResponse, cx: &mut Cx<'_>| {
             let Some(course) = saved.course else { return };
             let moved = (saved.moved_dates > 0).then(|| format!(" {}", time_zone::moved_message(saved.moved_dates)));
             cx.toast(Tone::Good, format!("The settings of {} are saved.{}", course.slug, moved.unwrap_or_default()));
@@ -141,7 +142,8 @@ pub fn edit(course: &v1::Course) -> FormScreen {
                 cx.push(FinalGradesScreen::new(&course.slug));
             }
             cx.model.cache.courses.insert(course.slug.clone(), course);
-        }))
+        };
+        Ok(if completes { Job::change(Complete(request), then) } else { Job::change(request, then) })
     })
     .on_conflict(Course::of(&course.slug), |latest, _, _| Some(edit(&latest)));
     match describe_storage(course) {

@@ -23,7 +23,7 @@ use super::report::{self, Direction, Reporter};
 use super::steps::{Options, Step};
 use super::{create, invalid, screening, sources};
 use crate::courses::folder::args::{ApplyCourseArgs, FolderArgs, PlanCourseArgs};
-use crate::rule_change::{self, Impact};
+use crate::rule_change::{self, Impact, Scaling};
 
 /// The maximum number of writes whose effect on grades can be previewed at once. Each new question counts as one write.
 const MAX_PREVIEWED: usize = 1_000;
@@ -92,6 +92,10 @@ pub async fn apply(args: &ApplyCourseArgs, session: &Session) -> Result<()> {
         return Err(Error::refused(Code::FailedPrecondition, Reason::OldCheckout, message));
     }
     require_no_renames(&review.renames(&review.sorted(folder)), &review.comparison.live, args)?;
+    let scaling = Scaling::of(args.plan.scale, args.plan.keep_points);
+    if let Some(impact) = review.impact.as_ref().filter(|it| it.typed_scores > 0 && scaling == Scaling::Undecided) {
+        return Err(Scaling::refusal(impact.typed_scores));
+    }
     // Without `--lower`, the server normally keeps a posted grade at its old value instead of lowering it. It can't do
     // so if the assignment's points change, so refuse such a plan here.
     if let Some(impact) = review.impact.as_ref().filter(|impact| impact.posted_down > 0 && !args.plan.lower) {
@@ -100,7 +104,7 @@ pub async fn apply(args: &ApplyCourseArgs, session: &Session) -> Result<()> {
         return Err(Error::refused(Code::FailedPrecondition, Reason::LowersGrades, message));
     }
     if review.is_too_long {
-        require_safe_without_preview(&review.sorted(folder).changes, args.plan.lower)?;
+        require_safe_without_preview(&review.sorted(folder).changes, args.plan.lower, scaling)?;
     }
     if has_changes && !args.yes && !input::confirm(&format!("Apply these changes to {slug}?"))? {
         value["applied"] = false.into();
@@ -188,16 +192,19 @@ fn require_no_renames(renames: &[Rename], live: &Live, args: &ApplyCourseArgs) -
 
 /// Checks a plan that has too many changes for the server to preview. Fails if the plan does either of the following:
 ///
-/// * Changes an assignment's points without `--lower`. This could lower posted grades without consent.
+/// * Changes an assignment's points without `--lower` and a decision about typed scores. This could lower posted
+///   grades without consent.
 /// * Deletes an assignment. The server might refuse the deletion after earlier steps have already removed the
 ///   assignment's rubric, checker and extensions.
-fn require_safe_without_preview(changes: &[&Difference], lower: bool) -> Result<()> {
+fn require_safe_without_preview(changes: &[&Difference], lower: bool, scaling: Scaling) -> Result<()> {
     for change in changes.iter().filter(|it| it.part.kind == Kind::Assignment) {
         let key = &change.part.key;
         let advice = if change.detail == Detail::OnlyOnServer {
             format!("It deletes {key}. Apply it without --delete first, or delete fewer parts at once")
         } else if change.field() == Some("points") && !lower {
             format!("New points for {key} may lower posted grades. Apply them separately, or add --lower")
+        } else if change.field() == Some("points") && scaling == Scaling::Undecided {
+            format!("New points for {key} may affect typed scores. Add --scale or --keep-points")
         } else {
             continue;
         };
@@ -330,7 +337,7 @@ impl Review {
         // produce misleading errors, which would disappear once the conflicts are resolved.
         let chosen = if sorted.conflicts.is_empty() { sorted.changes } else { Vec::new() };
         directory.require_acceptable(&args.folder.dir, |part| is_new || chosen.iter().any(|it| it.part == *part))?;
-        let plan = comparison.plan(&wanted, &chosen, options, files, session).await?;
+        let mut plan = comparison.plan(&wanted, &chosen, options, files, session).await?;
         engine::check_tests(&wanted.course, &plan.uploaded_tests(), files, session).await?;
 
         let writes: Vec<Request> = plan.steps.iter().filter_map(Step::to_rule_change).collect();
@@ -343,6 +350,7 @@ impl Review {
                 lowered = Some(rule_change::preview(&writes, true, session).await?);
             }
         }
+        plan.is_effect_shown = impact.is_some();
 
         let checkout = Checkout::open(&args.folder.dir, &directory.folder)?;
         let base = &comparison.base;
@@ -484,10 +492,8 @@ impl Review {
         let mut lines =
             vec![if impact.is_empty() { "No grades change.".to_owned() } else { impact.describe(usize::MAX) }];
         lines.extend(self.lowered.as_ref().map(|lowered| format!("With --lower: {}.", lowered.summary())));
-        if impact.typed_scores > 0 && !args.scale {
-            let scores =
-                text::count(impact.typed_scores, "typed score keeps its number", "typed scores keep their numbers");
-            lines.push(format!("{scores}. Add --scale to follow the points."));
+        if impact.typed_scores > 0 && !args.scale && !args.keep_points {
+            lines.push(Scaling::options(impact.typed_scores));
         }
         Some(lines.join("\n"))
     }
@@ -503,7 +509,7 @@ mod tests {
     fn deleting_assignment_or_changing_points_needs_preview() {
         let is_safe = |detail: Detail, lower: bool| {
             let change = Difference { part: PartId::new(Kind::Assignment, "hw1"), detail, side: Side::Folder };
-            require_safe_without_preview(&[&change], lower).is_ok()
+            require_safe_without_preview(&[&change], lower, Scaling::Scale).is_ok()
         };
         let points = Detail::Field { name: "points".into(), folder: json!(20), server: json!(10) };
         assert!(is_safe(Detail::OnlyInFolder, false));

@@ -31,9 +31,12 @@ pub struct PlanCourseArgs {
     /// Let posted grades fall. Otherwise they are frozen, or the change is refused.
     #[arg(long)]
     pub lower: bool,
-    /// If an assignment's points change, scale its typed scores with them.
+    /// If an assignment's points change, scale typed scores: 8 of 10 becomes 16 of 20.
     #[arg(long)]
     pub scale: bool,
+    /// If an assignment's points change, keep typed scores: 8 of 10 becomes 8 of 20.
+    #[arg(long, conflicts_with = "scale")]
+    pub keep_points: bool,
 }
 
 /// The arguments of `course apply`.

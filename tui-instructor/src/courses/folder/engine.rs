@@ -54,7 +54,9 @@ pub struct Plan {
     target: Parts,
     pub steps: Vec<Step>,
     /// Shows that students may get what the steps upload.
-    pass: Pass,
+    pub pass: Pass,
+    /// Whether the user sees the effect of all steps on grades. Otherwise each step reports its own.
+    pub is_effect_shown: bool,
 }
 
 impl Comparison {
@@ -145,7 +147,7 @@ impl Comparison {
         }
         let steps = steps::plan(&course, &target, &self.live, options)?;
         let pass = Box::pin(screening::clear(&course, &self.live, files, session)).await?;
-        Ok(Plan { target, steps, pass })
+        Ok(Plan { target, steps, pass, is_effect_shown: false })
     }
 
     /// Sends the plan's API calls to the server. Also updates the course's merge base, if one was read from the server.
@@ -159,12 +161,12 @@ impl Comparison {
     ) -> Result<()> {
         Box::pin(sources::record(&plan.steps, files, false, session)).await?;
         let Some(stored) = &self.live.base else {
-            return send::run(&plan.steps, plan.pass, &self.live, files, listener, session).await;
+            return send::run(plan, &self.live, files, listener, session).await;
         };
         let (slug, mut begun) = (&wanted.course.about.slug, self.base.clone());
         begun.begin(&plan.target, &self.live.parts);
         save_base(slug, &begun, stored, session).await?;
-        let result = send::run(&plan.steps, plan.pass, &self.live, files, listener, session).await;
+        let result = send::run(plan, &self.live, files, listener, session).await;
         if result.as_ref().is_err_and(Error::is_transient) {
             return result;
         }

@@ -15,6 +15,7 @@ use lectern_session::{Error, Result, Session};
 use tokio::sync::{Mutex, SetOnce};
 
 use super::Listener;
+use super::engine::Plan;
 use super::files::Files;
 use super::live::Live;
 use super::old_keys::OldKeys;
@@ -30,14 +31,8 @@ const NEEDS_APPROVAL: &str = "Nothing is tested until an administrator reads the
 /// Runs the steps, and returns the error of the first that fails. All steps before that one are completed.
 ///
 /// Independent steps run side by side only in an empty course that students can't see yet.
-pub async fn run(
-    steps: &[Step],
-    pass: Pass,
-    live: &Live,
-    files: &mut Files,
-    listener: Listener<'_>,
-    session: &Session,
-) -> Result<()> {
+pub async fn run(plan: &Plan, live: &Live, files: &mut Files, listener: Listener<'_>, session: &Session) -> Result<()> {
+    let steps = &plan.steps;
     let mut module_ids = BTreeMap::new();
     for (part, id) in &live.ids {
         if part.kind == Kind::Module {
@@ -47,7 +42,8 @@ pub async fn run(
     let sender = Sender {
         course: live.course.about.slug.clone(),
         is_published: live.is_published,
-        pass,
+        pass: plan.pass,
+        is_effect_shown: plan.is_effect_shown,
         module_ids: Mutex::new(module_ids),
         files: Mutex::new(files),
         old_keys: Mutex::default(),
@@ -100,6 +96,7 @@ struct Sender<'a> {
     course: String,
     is_published: bool,
     pass: Pass,
+    is_effect_shown: bool,
     /// Maps each module's key in the course files to the module's id on the server.
     module_ids: Mutex<BTreeMap<String, String>>,
     files: Mutex<&'a mut Files>,
@@ -214,7 +211,7 @@ impl Sender<'_> {
                 let before = autograding::get(&target, session).await?.checker.unwrap_or_default();
                 let about_rerun = autograding::rerun_note(&before, request.settings.as_ref());
 
-                Write::SetChecker(request).send(session).await?;
+                Write::SetChecker(request).send(self.is_effect_shown, session).await?;
                 if let Some(text) = about_rerun {
                     note(&text);
                 }
@@ -225,7 +222,7 @@ impl Sender<'_> {
                 }
                 other => drop(other?),
             },
-            other => other.send(session).await?,
+            other => other.send(self.is_effect_shown, session).await?,
         }
         Ok(())
     }

@@ -16,6 +16,9 @@ pub enum BulkCommand {
     /// The file can be a gradebook from Lectern, Canvas, Moodle, Gradescope or nbgrader, or any file with a student
     /// column and a score column. Cells with errors are listed, and the other cells are imported.
     ///
+    /// A changed score that has a late penalty needs --raw or --final, and so does a curved score that you edited in an
+    /// export. Unedited cells of Lectern's own exports change nothing.
+    ///
     /// For one assignment, columns that are named after the rubric's criteria score those criteria.
     Import {
         /// An assignment, or a course if the file has a column for each assignment.
@@ -25,19 +28,19 @@ pub enum BulkCommand {
         /// Import nothing if a cell has an error.
         #[arg(long)]
         all_or_nothing: bool,
-        /// The file has raw scores, so apply the late penalty to them. By default, imported scores are final.
+        /// What the scores include.
+        #[command(flatten)]
+        scores: ScoreKindArgs,
+        /// Accept scores that are far above the assignment's points.
         #[arg(long)]
-        raw: bool,
-        /// Take each changed score as a raw score, and apply the student's curve to it. Without this, it replaces the curve.
-        #[arg(long)]
-        keep_curve: bool,
+        extra_credit: bool,
         /// The `--preview` and `--reason` options.
         #[command(flatten)]
         how: BulkChangeArgs,
     },
     /// Export an assignment's scores by criterion or question.
     ///
-    /// You can edit the file and read it with `grade import`. Columns that are marked `(read only)` are ignored. The
+    /// You can edit the file and read it with `grade import`. Leave the columns marked `(read only)` as they are. The
     /// scores are before late penalties, and the column `late deduction` tells the import so. They include curves,
     /// so a curved assignment also gets the column `raw score`.
     Export {
@@ -51,6 +54,8 @@ pub enum BulkCommand {
         force: ForceArg,
     },
     /// Curve the scores of an assignment.
+    ///
+    /// The curve also applies to later corrections and make-ups, until you undo it.
     Curve {
         /// The assignment, such as `cs101/hw3`.
         assignment: AssignmentRef,
@@ -94,6 +99,20 @@ pub enum BulkCommand {
     },
 }
 
+/// Says what an imported file's scores include.
+#[derive(Args, Debug)]
+pub struct ScoreKindArgs {
+    /// The file has raw scores, so apply late penalties and curves to them.
+    #[arg(long)]
+    pub raw: bool,
+    /// The file has final scores, which already include late penalties and curves.
+    #[arg(long = "final", conflicts_with = "raw")]
+    pub is_final: bool,
+    /// The scores are before curves.
+    #[arg(long, hide = true)]
+    pub keep_curve: bool,
+}
+
 /// Options shared by all bulk grade changes.
 #[derive(Args, Debug)]
 pub struct BulkChangeArgs {
@@ -107,6 +126,7 @@ pub struct BulkChangeArgs {
 
 /// A curve: how scores change, and for which students.
 #[derive(Args, Debug)]
+#[allow(clippy::struct_excessive_bools, reason = "each is an option")]
 pub struct RuleArgs {
     /// How the scores change.
     #[command(flatten)]
@@ -117,9 +137,15 @@ pub struct RuleArgs {
     /// Only the students of this section, for example after a harder sitting.
     #[arg(long, conflicts_with = "students", value_parser = clap::builder::NonEmptyStringValueParser::new())]
     pub section: Option<String>,
-    /// Leave out scores of 0. They neither count towards the mean nor change.
-    #[arg(long, conflicts_with_all = ["students", "missing", "scale_from", "like_class"])]
+    /// Curve scores of 0 too, and count them towards the mean. Missing work is never curved.
+    #[arg(long, conflicts_with_all = ["skip_zeros", "missing", "scale_from", "like_class"])]
+    pub with_zeros: bool,
+    /// Leave out scores of 0, which is the default except for `--at-least`.
+    #[arg(long, hide = true, conflicts_with_all = ["missing", "scale_from", "like_class"])]
     pub skip_zeros: bool,
+    /// Add the curve even if these students already have the same one.
+    #[arg(long, conflicts_with_all = ["missing", "scale_from", "like_class"])]
+    pub again: bool,
     /// Leave out this student, and curve the rest of the class; may be given several times.
     #[arg(long, value_name = "STUDENT", conflicts_with_all = ["students", "missing", "scale_from", "like_class"])]
     pub except: Vec<String>,
@@ -153,7 +179,7 @@ pub struct RuleKind {
     /// Scale the typed scores from this many points to the assignment's points.
     #[arg(long, value_name = "POINTS", value_parser = format::parse_points)]
     pub scale_from: Option<i64>,
-    /// Copy the class's curves to the scores that lack them, such as that of a make-up exam.
+    /// Curve the scores that were entered as final. With `--student`, also those that a curve left out.
     #[arg(long, conflicts_with_all = ["within_possible", "round_to"])]
     pub like_class: bool,
 }

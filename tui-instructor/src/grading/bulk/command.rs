@@ -10,9 +10,10 @@ use lectern_text as text;
 use lectern_text::format::rfc3339;
 use serde_json::json;
 
+use super::choices::{Choices, ScoreKind};
 use super::grade_file::{self, GradeImport};
 use super::{BulkChange, PastChanges};
-use crate::grading::bulk::args::{BulkChangeArgs, BulkCommand, RuleArgs};
+use crate::grading::bulk::args::{BulkChangeArgs, BulkCommand, RuleArgs, ScoreKindArgs};
 use crate::grading::bulk::criteria;
 use crate::grading::grades::{EXCUSED_NOTE, waiting_tests};
 use crate::ui::import_rows::{format_notes, notes_to_json};
@@ -21,10 +22,10 @@ use crate::ui::{import_rows, table_file};
 
 pub async fn run(command: BulkCommand, session: &Session) -> Result<()> {
     match command {
-        BulkCommand::Import { scope, file, all_or_nothing, raw, keep_curve, how } => {
+        BulkCommand::Import { scope, file, all_or_nothing, scores, extra_credit, how } => {
             let file = import_rows::read_file(&file)?;
             let import = grade_file::read(&file, (&scope.course, &scope.assignment), all_or_nothing, session).await?;
-            let import = GradeImport { raw_scores: raw, keep_curve, ..import };
+            let import = GradeImport { choices: choices(&scores, extra_credit), ..import };
             change_grades(scope.course, scope.assignment, import, how, session).await
         }
         BulkCommand::Export { assignment, output, force } => {
@@ -35,14 +36,7 @@ pub async fn run(command: BulkCommand, session: &Session) -> Result<()> {
         }
         BulkCommand::Curve { assignment, rule, how } => {
             let import = GradeImport::from(What::Rule(grade_rule(&rule)));
-            change_grades(assignment.course, assignment.assignment, import, how, session).await?;
-            if imitates_class_curve(&rule) {
-                session.note(
-                    "note: This curve is only for the named students, so a make-up can't copy it. To curve the class \
-                     without some scores, use --skip-zeros or --except instead.",
-                );
-            }
-            Ok(())
+            change_grades(assignment.course, assignment.assignment, import, how, session).await
         }
         BulkCommand::Clear { assignment, users, how } => {
             let clear = What::Clear(v1::ClearScores { users, base_revision: None });
@@ -62,6 +56,15 @@ pub async fn run(command: BulkCommand, session: &Session) -> Result<()> {
     }
 }
 
+fn choices(scores: &ScoreKindArgs, extra_credit: bool) -> Choices {
+    let kind = match (scores.raw, scores.is_final) {
+        (true, _) => ScoreKind::Raw,
+        (_, true) => ScoreKind::Final,
+        _ => ScoreKind::Unstated,
+    };
+    Choices { kind, keep_curve: scores.keep_curve, extra_credit }
+}
+
 fn grade_rule(args: &RuleArgs) -> v1::GradeRule {
     let kind = &args.kind;
     let how = [
@@ -73,21 +76,18 @@ fn grade_rule(args: &RuleArgs) -> v1::GradeRule {
         kind.scale_from.map(How::ScaleFrom),
         kind.like_class.then_some(How::LikeClass(true)),
     ];
+    let how = how.into_iter().flatten().next();
+
     v1::GradeRule {
-        how: how.into_iter().flatten().next(),
+        how,
         users: args.students.clone(),
         within_possible: args.within_possible,
         round_to: args.round_to.unwrap_or(0),
         section: args.section.clone().unwrap_or_default(),
-        skip_zeros: args.skip_zeros,
+        skip_zeros: args.skip_zeros || (!args.with_zeros && super::skips_zeros(how)),
+        again: args.again,
         except_users: args.except.clone(),
     }
-}
-
-/// Returns true if a curve for named students looks like an attempt to curve the class without some scores.
-fn imitates_class_curve(args: &RuleArgs) -> bool {
-    let is_measured = args.kind.mean.is_some() || args.kind.highest.is_some();
-    is_measured && args.students.len() > 1
 }
 
 /// Previews a bulk grade change, then applies exactly the previewed plan unless `--preview` was given. If the request
@@ -116,7 +116,7 @@ async fn change_grades(
         })).collect::<Vec<_>>(),
         "notes": notes_to_json(notes), "missing_work": response.missing_work,
         "already_curved": response.already_curved, "curves_removed": response.curves_removed,
-        "curves_replaced": response.curves_replaced,
+        "curves_replaced": response.curves_replaced, "repeated_curve": response.is_repeated_curve,
     });
     session.show(value, || {
         let rows = response.changes.iter().map(|row| {
@@ -138,7 +138,7 @@ async fn change_grades(
         });
         let columns = ["line", "student", "assignment", "before", "after", ""];
         let table = text::table(&columns, rows.chain(already_excused), "No scores change.");
-        let curve_notes = curve_notes(&response, preview).join("\n");
+        let curve_notes = curve_notes(&response).join("\n");
         let table = format!("{table}\n\n{}{curve_notes}", format_notes(notes)).trim_end().to_owned();
         let already_excused = if excuses.is_empty() { String::new() } else { format!(", {} excused", excuses.len()) };
         let totals = format!("{} changed, {} unchanged{already_excused}", response.changed, response.unchanged);
@@ -152,25 +152,23 @@ async fn change_grades(
     })
 }
 
-/// Says what a curve includes that may surprise, and how many curves an import removes.
-fn curve_notes(response: &v1::ChangeGradesResponse, is_preview: bool) -> Vec<String> {
+/// Says how a change meets the assignment's curves.
+fn curve_notes(response: &v1::ChangeGradesResponse) -> Vec<String> {
     let mut notes = Vec::new();
-    if response.missing_work > 0 {
-        let scores = text::count(response.missing_work, "score", "scores");
-        notes.push(format!("The curve includes {scores} for missing work. --skip-zeros leaves out zeros."));
+    if response.is_repeated_curve {
+        notes.push(
+            "This curve was given before. To add it once more, use --again. For somebody whom it left out, use \
+             --like-class --student."
+                .into(),
+        );
     }
     if response.already_curved > 0 {
         let scores = text::count(response.already_curved, "score was", "scores were");
         notes.push(format!("{scores} already curved. This curve applies on top."));
     }
-    if response.curves_replaced > 0 {
-        let scores = text::count(response.curves_replaced, "score was", "scores were");
-        notes.push(format!("{scores} entered again after the same curve. This curve replaces that one."));
-    }
     if response.curves_removed > 0 {
-        let scores = text::count(response.curves_removed, "score", "scores");
-        let remedy = if is_preview { "add --keep-curve" } else { "undo this, and import with --keep-curve" };
-        notes.push(format!("This removes the curve from {scores}. To keep it, {remedy}."));
+        let scores = text::count(response.curves_removed, "curved score is", "curved scores are");
+        notes.push(format!("{scores} replaced by a final one."));
     }
     notes
 }
@@ -210,14 +208,9 @@ mod tests {
     use super::*;
 
     #[test]
-    fn notes_count_missing_work_and_earlier_curves() {
-        let response = v1::ChangeGradesResponse { missing_work: 3, already_curved: 1, ..Default::default() };
-        let expected = [
-            "The curve includes 3 scores for missing work. --skip-zeros leaves out zeros.",
-            "1 score was already curved. This curve applies on top.",
-        ];
-
-        assert_eq!(curve_notes(&response, true), expected);
-        assert!(curve_notes(&v1::ChangeGradesResponse::default(), true).is_empty());
+    fn repeated_curve_names_the_option() {
+        let response = v1::ChangeGradesResponse { is_repeated_curve: true, ..Default::default() };
+        assert!(curve_notes(&response)[0].contains("--again"));
+        assert!(curve_notes(&v1::ChangeGradesResponse::default()).is_empty());
     }
 }

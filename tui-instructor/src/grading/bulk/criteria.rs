@@ -6,14 +6,18 @@
 use std::collections::BTreeMap;
 
 use lectern_client::{BadRow, Code, Reason};
+use lectern_features::courses::course;
 use lectern_features::coursework::assignment;
 use lectern_features::grading::score_parts::ScoreParts;
 use lectern_features::quizzes::quiz::is_quiz;
 use lectern_proto::v1;
 use lectern_proto::v1::score_write::Request;
-use lectern_session::args::AssignmentRef;
+use lectern_session::args::{AssignmentRef, CourseArg};
 use lectern_session::{Error, Query as _, Result, Session};
-use lectern_sis::{Criterion, CriterionScores, DEDUCTION_COLUMN, File, Note};
+use lectern_sis::{
+    CellName, Criterion, CriterionScores, CurrentCells, DEDUCTION_COLUMN, EXPORTED_COLUMN, File, Note,
+    RAW_SCORE_COLUMN, exported_cell,
+};
 use lectern_spreadsheet::{Table, to_csv};
 use lectern_text::{self as text, format};
 
@@ -284,10 +288,29 @@ async fn send_rows(
 
 /// Returns an assignment's scores as CSV, with a column for each criterion or question. `grade import` reads it.
 pub async fn export(name: &AssignmentRef, session: &Session) -> Result<Vec<u8>> {
+    let course_id = course::get(&CourseArg::new(&name.course), session).await?.course_id;
+    let (slug, table) = score_table(name, session).await?;
+    Ok(table.to_csv(&course_id, &slug))
+}
+
+/// Adds the cells that [`export`] would write now, and that a grader may edit.
+pub async fn add_current_cells(name: &AssignmentRef, current: &mut CurrentCells, session: &Session) -> Result<()> {
+    let (slug, table) = score_table(name, session).await?;
+    for (summary, scores) in &table.rows {
+        let Some(student) = &summary.submitter else { continue };
+        for (name, cell) in table.editable_cells(&slug, summary, scores) {
+            current.set(&student.user_id, name, cell);
+        }
+    }
+    Ok(())
+}
+
+/// Returns an assignment's slug and scores.
+async fn score_table(name: &AssignmentRef, session: &Session) -> Result<(String, ScoreTable)> {
     let assignment = assignment::get(name, session).await?;
     let table =
         if is_quiz(&assignment) { quiz_scores(name, session).await? } else { rubric_scores(name, session).await? };
-    Ok(table.to_csv())
+    Ok((assignment.slug, table))
 }
 
 async fn rubric_scores(name: &AssignmentRef, session: &Session) -> Result<ScoreTable> {
@@ -335,11 +358,27 @@ fn username(summary: &v1::SubmissionSummary) -> String {
 }
 
 impl ScoreTable {
+    /// Returns the cells of a row that an import reads.
+    fn editable_cells<'a>(
+        &'a self,
+        slug: &'a str,
+        summary: &v1::SubmissionSummary,
+        scores: &BTreeMap<String, i64>,
+    ) -> Vec<(CellName<'a>, String)> {
+        let cell = |points: Option<i64>| points.map(format::points).unwrap_or_default();
+        if self.columns.is_empty() {
+            return vec![(CellName::Entered(slug), cell(summary.grade.as_ref().map(|grade| grade.entered_score)))];
+        }
+
+        let editable = self.columns.iter().filter(|(_, is_editable)| *is_editable);
+        editable.map(|(it, _)| (CellName::Criterion(slug, &it.key), cell(scores.get(&it.key).copied()))).collect()
+    }
+
     /// Formats the table as CSV. The column `score` holds the total score before any late deduction. If there are columns
     /// for criteria or questions, the total is their sum, and is marked as read-only. Otherwise, if any work is
     /// late, a column shows the deductions, which tells an import that they still apply. `score` includes curves, so if
-    /// there are any, a last column has the raw scores.
-    fn to_csv(&self) -> Vec<u8> {
+    /// there are any, a further column has the raw scores.
+    fn to_csv(&self, course_id: &str, slug: &str) -> Vec<u8> {
         let read_only = |is_editable: bool| if is_editable { "" } else { READ_ONLY };
         let mut header = vec!["student".to_owned(), "name".to_owned()];
         header.extend(self.columns.iter().map(|(criterion, is_editable)| {
@@ -353,7 +392,8 @@ impl ScoreTable {
 
         let parts = |summary: &v1::SubmissionSummary| summary.grade.as_ref().map(ScoreParts::of_grade);
         let is_curved = self.rows.iter().any(|(summary, _)| parts(summary).is_some_and(|parts| parts.curve != 0));
-        header.extend(is_curved.then(|| format!("raw score{READ_ONLY}")));
+        header.extend(is_curved.then(|| RAW_SCORE_COLUMN.to_owned()));
+        header.push(EXPORTED_COLUMN.to_owned());
 
         let mut rows: Vec<Vec<String>> = Vec::new();
         for (summary, scores) in &self.rows {
@@ -363,7 +403,12 @@ impl ScoreTable {
             let points = points.chain(shows_deductions.then(|| deduction(summary)));
             let points = points.chain(is_curved.then(|| parts(summary).map(|parts| parts.raw_score)));
             let points = points.map(|points| points.map(format::points).unwrap_or_default());
-            rows.push([escape_cell(&person.username), escape_cell(&person.name)].into_iter().chain(points).collect());
+            let mut row = vec![escape_cell(&person.username), escape_cell(&person.name)];
+            row.extend(points);
+
+            let editable = self.editable_cells(slug, summary, scores);
+            row.push(exported_cell(course_id, editable.iter().map(|(name, cell)| (*name, cell.as_str()))));
+            rows.push(row);
         }
         rows.sort();
         rows.insert(0, header);
@@ -389,7 +434,7 @@ mod tests {
         let summary = v1::SubmissionSummary { submitter, grade, ..v1::SubmissionSummary::default() };
         let scores = [("q1".to_owned(), 7 * POINT), ("q3".to_owned(), 0)];
         let columns = criteria().into_iter().map(|criterion| (criterion, true)).collect();
-        let bytes = ScoreTable { columns, rows: vec![(summary, scores.clone().into())] }.to_csv();
+        let bytes = ScoreTable { columns, rows: vec![(summary, scores.clone().into())] }.to_csv("C1", "exam");
         let ada = Student { user_id: "u1".into(), username: "ada".into(), ..Student::default() };
         let course = Course { students: vec![ada], ..Course::default() };
         let exam = Assignment { slug: "exam".into(), criteria: criteria(), ..Assignment::default() };
@@ -402,8 +447,11 @@ mod tests {
     fn export_of_late_work_says_that_scores_are_before_deductions() {
         let grade = Some(v1::Grade { entered_score: 9 * POINT, points_deducted: 2 * POINT, ..v1::Grade::default() });
         let rows = vec![(v1::SubmissionSummary { grade, ..Default::default() }, BTreeMap::new())];
-        let csv = String::from_utf8(ScoreTable { columns: Vec::new(), rows }.to_csv()).unwrap();
-        assert_eq!(csv.lines().collect::<Vec<_>>(), ["student,name,score,late deduction (read only)", ",,9,2"]);
+        let csv = String::from_utf8(ScoreTable { columns: Vec::new(), rows }.to_csv("C1", "exam")).unwrap();
+        assert_eq!(
+            csv.lines().collect::<Vec<_>>(),
+            ["student,name,score,late deduction (read only),as exported (read only)", ",,9,2,C1 exam:score=9"]
+        );
     }
 
     #[test]
@@ -411,10 +459,13 @@ mod tests {
         let submitter = Some(v1::PersonRef { username: "ada".into(), ..v1::PersonRef::default() });
         let grade = Some(v1::Grade { entered_score: 9 * POINT, curve_points: 2 * POINT, ..v1::Grade::default() });
         let rows = vec![(v1::SubmissionSummary { submitter, grade, ..Default::default() }, BTreeMap::new())];
-        let bytes = ScoreTable { columns: Vec::new(), rows }.to_csv();
+        let bytes = ScoreTable { columns: Vec::new(), rows }.to_csv("C1", "exam");
 
         let csv = String::from_utf8(bytes.clone()).unwrap();
-        assert_eq!(csv.lines().collect::<Vec<_>>(), ["student,name,score,raw score (read only)", "ada,,9,7"]);
+        assert_eq!(
+            csv.lines().collect::<Vec<_>>(),
+            ["student,name,score,raw score (read only),as exported (read only)", "ada,,9,7,C1 exam:score=9"]
+        );
 
         let ada = Student { user_id: "u1".into(), username: "ada".into(), ..Student::default() };
         let course = Course { students: vec![ada], ..Course::default() };

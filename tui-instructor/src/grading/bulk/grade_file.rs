@@ -6,12 +6,17 @@ use std::collections::BTreeSet;
 use lectern_client::BadRow;
 use lectern_features::courses::course;
 use lectern_features::coursework::assignment;
+use lectern_grading::points;
 use lectern_proto::v1::change_grades_request::What;
 use lectern_proto::v1::{self, EnrollmentState, EnrollmentType};
 use lectern_session::args::{AssignmentRef, CourseArg};
 use lectern_session::{Error, Query as _, Result, Session};
-use lectern_sis::{Assignment, Course, Eligibility, Excuse, File, Grades, Note, Student, read_grades};
+use lectern_sis::{
+    Assignment, CellName, Course, CurrentCells, Eligibility, Excuse, File, Grades, Note, Student, is_export,
+    read_edited_grades,
+};
 
+use super::choices::{Choices, Layout};
 use super::criteria;
 use super::criteria::CriteriaImport;
 use crate::people::roster::Roster;
@@ -22,16 +27,16 @@ use crate::ui::{import_rows, records};
 pub struct GradeImport {
     /// The score changes to send to the server, or `None` if the file has no scores.
     pub what: Option<What>,
-    /// Whether the late penalty applies to the scores, whatever columns the file has.
-    pub raw_scores: bool,
-    /// Whether the curves of a grade apply to its new score.
-    pub keep_curve: bool,
+    /// What the user has said about the scores.
+    pub choices: Choices,
+    /// What the file's columns say about the scores.
+    pub layout: Layout,
     /// The changes to scores by criterion.
     pub criteria: CriteriaImport,
     /// Students who are marked as excused in the file, but aren't excused in the course yet.
     pub excuses: Vec<Excuse>,
-    /// How many of the excuses in the file are already in effect.
-    pub already_excused: u32,
+    /// How many cells aren't sent, because they are unedited or their excuses are already in effect.
+    pub unchanged: u32,
     /// Warnings about the file, including skipped cells.
     pub notes: Vec<Note>,
 }
@@ -52,8 +57,9 @@ pub async fn read(file: &File, scope: (&str, &str), all_or_nothing: bool, sessio
         let name = AssignmentRef { course: slug.to_owned(), assignment: assignment.to_owned() };
         named.criteria = criteria::importable(&name, info.is_quiz, file, session).await?;
     }
-    let Grades { mut csv, by_criterion, excuses, mut notes, .. } =
-        read_grades(file, &info.course, info.named.as_ref()).map_err(import_rows::bad_file)?;
+    let current = if is_export(file) { info.current_cells(session).await? } else { CurrentCells::default() };
+    let Grades { mut csv, before_deductions, may_include_curves, unedited, by_criterion, excuses, mut notes } =
+        read_edited_grades(file, &info.course, info.named.as_ref(), current).map_err(import_rows::bad_file)?;
     if !all_or_nothing && !csv.is_empty() {
         notes.extend(drop_refused_rows(&mut csv, scope, &file.name, session).await?);
     }
@@ -71,19 +77,18 @@ pub async fn read(file: &File, scope: (&str, &str), all_or_nothing: bool, sessio
         }));
     }
     let bad: Vec<BadRow> = notes.iter().filter(|note| note.left_out).map(import_rows::bad_row).collect();
-    let is_empty =
-        csv.is_empty() && excuses.is_empty() && in_effect.is_empty() && criteria == CriteriaImport::default();
+    let unchanged = u32::try_from(in_effect.len()).unwrap_or(u32::MAX).saturating_add(unedited);
+    let is_empty = csv.is_empty() && excuses.is_empty() && unchanged == 0 && criteria == CriteriaImport::default();
     if !bad.is_empty() && (all_or_nothing || is_empty) {
         return Err(import_rows::bad_rows(bad));
     }
-    let already = u32::try_from(in_effect.len()).unwrap_or(u32::MAX);
     Ok(GradeImport {
         what: (!csv.is_empty()).then_some(What::Csv(csv)),
-        raw_scores: false,
-        keep_curve: false,
+        choices: Choices::default(),
+        layout: Layout { before_deductions, may_include_curves },
         criteria,
         excuses,
-        already_excused: already,
+        unchanged,
         notes,
     })
 }
@@ -135,6 +140,7 @@ pub struct CourseInfo {
     /// The assignment that the file is for, if it is for only one.
     pub named: Option<Assignment>,
     pub book: v1::GetGradebookResponse,
+    course_id: String,
     is_quiz: bool,
     /// Who is already excused, as pairs of assignment short name and user id.
     excused: BTreeSet<(String, String)>,
@@ -217,7 +223,26 @@ impl CourseInfo {
         });
         let assignments = book.columns.iter().map(assignment).collect();
         let course = Course { slug: details.slug.clone(), assignments, students: students.collect() };
-        Self { course, named, book, is_quiz, excused, may_excuse: details.my_type() != EnrollmentType::Ta }
+        let may_excuse = details.my_type() != EnrollmentType::Ta;
+        Self { course, named, book, course_id: details.course_id.clone(), is_quiz, excused, may_excuse }
+    }
+
+    /// Returns the cells that `gradebook export` and the named assignment's `grade export` would write now.
+    async fn current_cells(&self, session: &Session) -> Result<CurrentCells> {
+        let mut current = CurrentCells::new(&self.course_id);
+        for row in &self.book.rows {
+            let Some(student) = &row.student else { continue };
+            for (column, cell) in self.book.columns.iter().zip(&row.cells) {
+                let text = if cell.excused { Some("EX".into()) } else { cell.score.map(points::format) };
+                current.set(&student.user_id, CellName::Shown(&column.slug), text.unwrap_or_default());
+            }
+        }
+
+        if let Some(named) = &self.named {
+            let name = AssignmentRef::new(&self.course.slug, &named.slug);
+            criteria::add_current_cells(&name, &mut current, session).await?;
+        }
+        Ok(current)
     }
 }
 

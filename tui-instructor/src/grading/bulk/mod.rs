@@ -1,6 +1,7 @@
 //! Changes to many grades at once: imports and curves, and undoing them.
 
 pub mod args;
+mod choices;
 pub mod command;
 pub mod criteria;
 pub mod grade_file;
@@ -11,11 +12,13 @@ pub mod screen;
 pub mod tests;
 
 use lectern_proto::v1::change_grades_request::What;
+use lectern_proto::v1::grade_rule::How;
 use lectern_proto::v1::score_write::Request;
 use lectern_proto::v1::{self, EventKind};
 use lectern_session::{Change, Error, Query, Result, Session};
 
 use crate::rule_change::ScoreReview;
+use choices::Controls;
 use grade_file::GradeImport;
 pub use preview::PreviewChange;
 
@@ -62,18 +65,27 @@ impl BulkChange {
             assignment: self.assignment.clone(),
             what: self.import.what.clone(),
             reason: self.reason.clone(),
-            raw_scores: self.import.raw_scores,
-            keep_curve: self.import.keep_curve,
             ..Default::default()
         };
+        if matches!(request.what, Some(What::Csv(_))) {
+            self.import.choices.add_to(&mut request);
+        }
         grade_file::add_excuses(&mut request, &self.import.excuses);
         request
     }
 
     /// Returns the request for [`BulkChange::planned`], and what would change.
     async fn plan(&self, session: &Session) -> Result<(v1::ChangeGradesRequest, v1::ChangeGradesResponse)> {
-        let (request, response) = plan_request(self.request(), session).await?;
+        let (request, response) = self.preview(session).await?;
         Ok((request, self.with_other_changes(response)))
+    }
+
+    /// Previews the request. Fails if an import needs a choice that the user hasn't made.
+    async fn preview(&self, session: &Session) -> Result<(v1::ChangeGradesRequest, v1::ChangeGradesResponse)> {
+        let (request, response) = plan_request(self.request(), session).await?;
+        let controls = if session.screen().is_some() { Controls::Form } else { Controls::Options };
+        self.import.choices.require_made(self.import.layout, &response.changes, controls)?;
+        Ok((request, response))
     }
 
     /// Makes the change without a preview for the user. The response lists each changed grade.
@@ -84,7 +96,7 @@ impl BulkChange {
             let mut previewed = None;
             let mut review = None;
             let prepare = async || {
-                let (planned, preview) = plan_request(request.clone(), session).await?;
+                let (planned, preview) = self.preview(session).await?;
                 previewed = Some(preview);
                 // A subcommand's `call_once` goes past the session's reviewer.
                 if session.screen().is_none() {
@@ -105,7 +117,7 @@ impl BulkChange {
     }
 
     fn with_other_changes(&self, mut response: v1::ChangeGradesResponse) -> v1::ChangeGradesResponse {
-        response.unchanged += self.import.already_excused;
+        response.unchanged += self.import.unchanged;
         self.import.criteria.add_to(&mut response);
         response
     }
@@ -125,6 +137,11 @@ impl Change for BulkChange {
         criteria::apply(&self.import.criteria, &self.reason, session).await?;
         Ok(self.with_other_changes(response))
     }
+}
+
+/// Returns true if a rule leaves a score of 0 alone by default. A 0 usually marks a no-show or copying.
+fn skips_zeros(how: Option<How>) -> bool {
+    matches!(how, Some(How::Add(_) | How::Highest(_) | How::Mean(_)))
 }
 
 /// Previews a request, and returns it with the preview's plan.

@@ -34,8 +34,7 @@ impl Query for PreviewChange {
         if let Some(path) = &self.file {
             let file = import_rows::read_file(path)?;
             change.import = grade_file::read(&file, (&change.course, &change.assignment), false, session).await?;
-            change.import.raw_scores = self.change.import.raw_scores;
-            change.import.keep_curve = self.change.import.keep_curve;
+            change.import.choices = self.change.import.choices;
         }
         let (planned, response) = change.plan(session).await?;
         let rows = response.changes.iter().map(grade_row).chain(change.import.excuses.iter().map(excuse_row)).collect();
@@ -68,9 +67,8 @@ impl Import for BulkChange {
 
 fn counts(response: &v1::ChangeGradesResponse) -> Counts {
     let about_curves = [
-        (response.missing_work, "with missing work"),
         (response.already_curved, "already curved"),
-        (response.curves_replaced, "with the same curve replaced"),
+        (u32::from(response.is_repeated_curve), "curve given before, and not added again"),
         (response.curves_removed, "no longer curved"),
     ];
 

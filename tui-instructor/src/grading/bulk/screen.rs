@@ -13,6 +13,7 @@ use lectern_tui_kit::widgets::live_table::LiveTable;
 use lectern_tui_kit::widgets::table::{Column, Table, Width};
 use ratatui::text::Line;
 
+use super::choices::{Choices, ScoreKind};
 use super::grade_file::GradeImport;
 use super::keys::CHANGES_SCOPE;
 use super::{BulkChange, PastChanges, PreviewChange};
@@ -33,20 +34,23 @@ pub fn import(course: &str) -> FormScreen {
         reason(),
         Field::picker("assignment", "Assignment", Kind::Assignments.of(course))
             .hint("only if the file has one column of scores, or one per criterion"),
-        Field::toggle("raw", "Raw scores").hint("the late penalty applies to them; otherwise they are final"),
-        Field::toggle("curve", "Keep curves").hint("apply them to changed scores too"),
+        Field::choice("kind", "Scores are", [("", "ask if unclear"), ("raw", "raw"), ("final", "final")])
+            .hint("raw scores get late penalties and curves; final scores already include them"),
+        Field::toggle("extra", "Extra credit").hint("accept scores that are far above the maximum"),
     ]);
     let course = course.to_owned();
     FormScreen::new(format!("Import grades of {course}"), "this", form, move |form| {
+        let kind = match form.choice("kind") {
+            "raw" => ScoreKind::Raw,
+            "final" => ScoreKind::Final,
+            _ => ScoreKind::Unstated,
+        };
+        let choices = Choices { kind, keep_curve: false, extra_credit: form.toggle("extra") };
         let change = BulkChange {
             course: course.clone(),
             assignment: form.text("assignment"),
             reason: form.text("reason"),
-            import: GradeImport {
-                raw_scores: form.toggle("raw"),
-                keep_curve: form.toggle("curve"),
-                ..GradeImport::default()
-            },
+            import: GradeImport { choices, ..GradeImport::default() },
             ..BulkChange::default()
         };
         Ok(preview(PreviewChange { change, file: Some(one_path(form, "file")?) }))
@@ -74,9 +78,9 @@ pub fn curve(hw: &AssignmentRef, points_possible: i64) -> FormScreen {
     };
     let mut fields: Vec<Field> = RULES.iter().map(rule).collect();
     fields.extend([
-        Field::toggle("like", "Like the class").hint("copies its curves to the scores that lack them"),
+        Field::toggle("like", "Like the class").hint("curves the scores that were entered as final"),
         Field::picker("section", "Section", Kind::Sections.of(&hw.course)).hint("empty: everybody"),
-        Field::toggle("zeros", "Skip zeros").hint("they neither count towards the mean nor change"),
+        Field::toggle("zeros", "With zeros").hint("curves scores of 0 too, but not missing work"),
         Field::picker("except", "Except", Kind::Students.of(&hw.course)).several(&[]).hint("students to leave out"),
         Field::toggle("within", format!("At most {}", points(points_possible))).value("true").suggested(),
         Field::text("round", "Round to").value("0.01").suggested().check(|typed| parse_points(typed).map(drop)),
@@ -97,7 +101,7 @@ pub fn curve(hw: &AssignmentRef, points_possible: i64) -> FormScreen {
         let rule = v1::GradeRule {
             how: Some(how),
             section: form.text("section"),
-            skip_zeros: form.toggle("zeros"),
+            skip_zeros: !form.toggle("zeros") && super::skips_zeros(Some(how)),
             except_users: form.picked("except"),
             within_possible: form.toggle("within"),
             round_to: if step.is_empty() { 0 } else { parse_points(&step).map_err(|why| refusal("round", &why))? },

@@ -15,9 +15,12 @@ pub struct SetGradeArgs {
     pub assignment: AssignmentRef,
     /// Username or id.
     pub user: String,
-    /// The score before any late penalty, such as 87.5.
-    #[arg(value_parser = format::parse_points)]
-    pub score: i64,
+    /// The raw score, before any late penalty or curve, such as 87.5. Not needed with `--waive-late`.
+    #[arg(value_parser = format::parse_points, required_unless_present = "waive_late")]
+    pub score: Option<i64>,
+    /// Take the score as the result after the late penalty and the curves.
+    #[arg(long = "final", requires = "score", conflicts_with = "keep_curve")]
+    pub is_final: bool,
     /// A comment for the student; `-` for standard input.
     #[arg(long, conflicts_with = "feedback_file")]
     pub feedback: Option<String>,
@@ -30,8 +33,8 @@ pub struct SetGradeArgs {
     /// Whether to waive the late penalty; by default unchanged.
     #[arg(long)]
     pub waive_late: Option<bool>,
-    /// Apply the student's curve to the new score. Without this, a different score replaces the curve too.
-    #[arg(long)]
+    /// Apply the curves, even to a score that repeats a final one.
+    #[arg(long, hide = true)]
     pub keep_curve: bool,
     /// For teams: whether the grade applies only to this student; by default unchanged. An individual grade is kept
     /// when the team is graded again.

@@ -23,6 +23,7 @@ pub async fn set(args: SetGradeArgs, session: &Session) -> Result<()> {
         assignment,
         user,
         score,
+        is_final,
         feedback,
         feedback_file,
         attempt,
@@ -34,14 +35,25 @@ pub async fn set(args: SetGradeArgs, session: &Session) -> Result<()> {
     } = args;
 
     let (latest, current) = current_attempt_and_grade(&assignment, &user, session).await?;
-    let kept = set_score(&assignment, &user, score, graded_attempt(attempt, latest, &user)?, current.clone());
+    let (score, attempt) = match (score, &current) {
+        (Some(score), _) => (score, graded_attempt(attempt, latest, &user)?),
+        (None, Some(grade)) if attempt.is_none_or(|attempt| attempt == grade.attempt) => {
+            (grade.raw_score(), grade.attempt)
+        }
+        (None, _) => {
+            return Err(Error::usage(format!("this work of {user} has no score yet; give one with the waiver")));
+        }
+    };
+
+    let kept = set_score(&assignment, &user, score, attempt, current.clone());
     let request = v1::SetGradeRequest {
         feedback: feedback_text(feedback, feedback_file)?.unwrap_or(kept.feedback),
         base_revision: base.unwrap_or(kept.base_revision),
         reason: reason.reason,
         waive_late: waive_late.unwrap_or(kept.waive_late),
         only_this_student: only.unwrap_or(kept.only_this_student),
-        keep_curve,
+        keep_curve: keep_curve || (kept.keep_curve && !is_final),
+        is_final,
         ..kept
     };
     save(request, current.as_ref(), session).await?;

@@ -122,6 +122,7 @@ pub fn set_score(
     attempt: u32,
     current: Option<v1::Grade>,
 ) -> v1::SetGradeRequest {
+    let keep_curve = is_new_score(current.as_ref(), score, attempt);
     let current = current.unwrap_or_default();
     v1::SetGradeRequest {
         course: hw.course.clone(),
@@ -134,8 +135,17 @@ pub fn set_score(
         only_this_student: current.own,
         feedback: current.feedback,
         reason: String::new(),
-        keep_curve: false,
+        keep_curve,
+        is_final: false,
     }
+}
+
+/// Returns false if `score` repeats the raw score of `current`. A new score gets the curves, and a repeated one stays as
+/// it is, even if it was final.
+pub fn is_new_score(current: Option<&v1::Grade>, score: i64, attempt: u32) -> bool {
+    let Some(current) = current else { return true };
+    let is_for_missing_work = current.automatic && current.attempt == 0;
+    is_for_missing_work || current.attempt != attempt || current.raw_score() != score
 }
 
 /// Posts or hides the grades of `users`. An empty list means all students.

@@ -16,8 +16,6 @@ pub struct GradeInput {
     pub alone: Option<bool>,
     /// Whether the late deduction is waived, or `None` if it wasn't edited.
     pub waived: Option<bool>,
-    /// Whether the grade's curve applies to the typed score, or `None` if the grader hasn't said.
-    pub keep_curve: Option<bool>,
     /// The attempt shown when typing began, or `None` if the submission wasn't loaded yet.
     pub attempt: Option<u32>,
     /// The grade's revision when typing began. If `None`, the save is based on the newest known revision.
@@ -60,17 +58,12 @@ pub struct ParsedGrade {
     pub individual: bool,
     /// Whether the late deduction is waived.
     pub waived: bool,
-    /// Whether the grade's curve applies to the score.
-    pub keep_curve: bool,
 }
 
 impl GradeInput {
     /// Fills in the input from a grade that was already sent. Any field that was edited since then keeps its edited
     /// value.
     pub fn restore(&mut self, sent: ParsedGrade) {
-        if self.score.is_none() && sent.keep_curve {
-            self.keep_curve = Some(true);
-        }
         self.score.get_or_insert_with(|| points(sent.score));
         self.feedback.get_or_insert(sent.feedback);
         self.alone.get_or_insert(sent.individual);
@@ -92,10 +85,9 @@ impl Save {
     }
 
     pub fn sent_grade(&self) -> ParsedGrade {
-        let v1::SetGradeRequest {
-            score, attempt, only_this_student: individual, waive_late: waived, keep_curve, ..
-        } = self.request;
-        ParsedGrade { score, feedback: self.request.feedback.clone(), attempt, individual, waived, keep_curve }
+        let v1::SetGradeRequest { score, attempt, only_this_student: individual, waive_late: waived, .. } =
+            self.request;
+        ParsedGrade { score, feedback: self.request.feedback.clone(), attempt, individual, waived }
     }
 }
 

@@ -32,8 +32,8 @@ pub struct UploadFeedbackArgs {
     /// Save the other students if some have errors. By default, nothing is saved then.
     #[arg(long)]
     pub skip_bad_rows: bool,
-    /// Take each changed score as a raw score, and apply the student's curve to it. Without this, it replaces the curve.
-    #[arg(long)]
+    /// Apply the curves to each changed score, which is the default.
+    #[arg(long, hide = true)]
     pub keep_curve: bool,
     /// Give students the feedback files with this name, although they look like a solution or a hidden test. May be
     /// given several times.

@@ -87,7 +87,7 @@ fn request(args: &UploadFeedbackArgs, students: Vec<v1::StudentFeedback>) -> v1:
         assignment: args.assignment.assignment.clone(),
         students,
         reason: args.reason.reason.clone(),
-        keep_curve: args.keep_curve,
+        keep_curve: true,
     }
 }
 
@@ -196,7 +196,7 @@ async fn save(
 ) -> Result<Vec<(String, v1::FeedbackChange)>> {
     let (mut changes, mut to_save) = (Vec::new(), Vec::new());
     for (edited, change) in edited.into_iter().zip(previewed) {
-        if change.changed || reenters_raw_score(&edited.row, &change) {
+        if change.changed {
             to_save.push((edited, change));
         } else {
             changes.push((edited.row.user, change));
@@ -223,13 +223,6 @@ async fn save(
         changes.extend(names.into_iter().zip(session.call(request(args, rows)).await?.changes));
     }
     Ok(changes)
-}
-
-/// Returns true if `row` repeats the raw score of a curved grade. That changes no score, but the server must learn of
-/// it, so that repeating the curve replaces the first one.
-fn reenters_raw_score(row: &v1::StudentFeedback, change: &v1::FeedbackChange) -> bool {
-    let before = change.before.as_ref().map(ScoreParts::of_grade);
-    before.is_some_and(|before| before.curve != 0 && row.score == Some(before.raw_score))
 }
 
 /// Prints the changes, either as a preview or as saved. `others` are the scores that gain or lose late days.
@@ -265,22 +258,8 @@ fn show(changes: &[v1::FeedbackChange], others: &[v1::GradeChange], preview: boo
         let table = text::table(&["student", "score", "", "feedback", "files"], rows, "");
         let head = if preview { "Nothing was saved yet. To save:" } else { "Saved:" };
         let others: String = others.iter().map(describe_other).collect();
-        let curves = curve_advice(&changes, preview);
-        format!("{table}\n\n{others}{curves}{head} {}; {same} unchanged.", text::count(count, "student", "students"))
+        format!("{table}\n\n{others}{head} {}; {same} unchanged.", text::count(count, "student", "students"))
     })
-}
-
-/// Returns a line that says how to keep the curves that the new scores replace. It is empty if they replace none.
-fn curve_advice(changes: &[&v1::FeedbackChange], is_preview: bool) -> String {
-    let is_curved = |grade: Option<&v1::Grade>| grade.is_some_and(|grade| grade.curve_points != 0);
-    let removed = changes.iter().filter(|it| is_curved(it.before.as_ref()) && !is_curved(it.after.as_ref())).count();
-    if removed == 0 {
-        return String::new();
-    }
-
-    let scores = text::count(removed, "score", "scores");
-    let remedy = if is_preview { "To keep it, add --keep-curve" } else { "`grade set --keep-curve` brings it back" };
-    format!("This removes the curve from {scores}. {remedy}.\n")
 }
 
 /// Returns a line about other work that gains or loses late days.
@@ -297,7 +276,7 @@ fn other_to_json(change: &v1::GradeChange) -> Value {
     })
 }
 
-/// Returns notes on a new score: whether it is for another attempt, its parts, and the curved score that it replaces.
+/// Returns notes on a new score: whether it is for another attempt, and its parts.
 fn remarks(before: Option<&v1::Grade>, after: &v1::Grade) -> String {
     let mut remarks = Vec::new();
     if let Some(before) = before
@@ -309,12 +288,6 @@ fn remarks(before: Option<&v1::Grade>, after: &v1::Grade) -> String {
     let parts = ScoreParts::of_grade(after);
     if !parts.is_plain() {
         remarks.push(parts.to_string());
-    }
-    if let Some(before) = before.map(ScoreParts::of_grade)
-        && before.curve != 0
-        && parts.curve == 0
-    {
-        remarks.push(format!("replaces {}", before.with_score()));
     }
 
     if after.excused {
@@ -361,20 +334,6 @@ mod tests {
         );
         assert_eq!(remarks(Some(&grade(0, 0)), &grade(1, 0)), "");
         assert_eq!(remarks(None, &grade(1, 0)), "");
-
-        let curved = v1::Grade { curve_points: POINT, ..grade(1, 0) };
-        assert_eq!(remarks(Some(&curved), &grade(1, 0)), "replaces 9 (raw score 8, curve +1)");
-    }
-
-    #[test]
-    fn removed_curve_comes_with_advice() {
-        let before = Some(v1::Grade { curve_points: POINT, ..v1::Grade::default() });
-        let removing = v1::FeedbackChange { before, after: Some(v1::Grade::default()), ..Default::default() };
-        let keeping = v1::FeedbackChange { after: removing.before.clone(), ..removing.clone() };
-
-        let advice = curve_advice(&[&removing, &keeping], true);
-        assert_eq!(advice, "This removes the curve from 1 score. To keep it, add --keep-curve.\n");
-        assert_eq!(curve_advice(&[&keeping], true), "");
     }
 
     #[test]

@@ -210,7 +210,7 @@ fn change_warnings(row: &v1::SubmissionSummary, before: FetchedState, baseline: 
     });
     let is_in_sheet = baseline == Some(&Baseline::from_grade(row.grade.as_ref()));
     let graded = row.grade.as_ref().filter(|grade| grade.revision != before.revision && !is_in_sheet).map(|grade| {
-        let score = text::points(grade.entered_score);
+        let score = text::points(grade.entered_score - grade.curve_points);
         format!("was graded in the meantime ({score}); your score in {GRADES} would replace that grade")
     });
     resubmitted.into_iter().chain(graded).collect()

@@ -8,6 +8,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
 use lectern_features::courses::mirror_dir::MirrorDir;
+use lectern_features::grading::score_parts::ScoreParts;
 use lectern_proto::v1;
 use lectern_session::{Error, Result, input, output};
 use lectern_sis::{describe_unread, unread_columns};
@@ -74,7 +75,7 @@ impl Baseline {
     /// Returns the cell values for a grade, or empty cells if there is no grade.
     pub fn from_grade(grade: Option<&v1::Grade>) -> Self {
         Self {
-            score: grade.map(|grade| format::points(grade.entered_score)).unwrap_or_default(),
+            score: grade.map(|grade| format::points(ScoreParts::of_grade(grade).raw_score)).unwrap_or_default(),
             feedback: grade.map(|grade| grade.feedback.clone()).unwrap_or_default(),
         }
     }

@@ -29,15 +29,14 @@ pub enum RegradeCommand {
     Grant {
         /// The request, such as `cs101/12`.
         request: NumberedArg,
-        /// The new score before any late penalty, as in `grade set`. Not needed if you changed the grade already.
+        /// The new raw score. If a correction later gives more, that counts. Not needed if you changed the grade already.
         #[arg(long, value_name = "SCORE", value_parser = format::parse_points, conflicts_with = "score")]
         given: Option<i64>,
-        /// The new score after any late penalty.
+        /// The new score after the late penalty and the curves.
         #[arg(long, value_parser = format::parse_points)]
         score: Option<i64>,
-        /// Apply the student's curve to the raw score in `--given`. The curve also stays if a higher raw score wouldn't
-        /// raise the grade without it.
-        #[arg(long, requires = "given", conflicts_with = "score")]
+        /// Apply the curves to the raw score in `--given`, which is the default.
+        #[arg(long, hide = true, requires = "given", conflicts_with = "score")]
         keep_curve: bool,
         /// A message to the student.
         #[command(flatten)]

@@ -14,8 +14,8 @@ pub async fn run(command: RegradeCommand, session: &Session) -> Result<()> {
         RegradeCommand::List { course, open, mine, section } => {
             regrade::list(&course, open, mine, regrade::INSTRUCTORS, &section, session).await
         }
-        RegradeCommand::Grant { request, given, score, keep_curve, body } => {
-            let decision = Decision { grant: true, body: body.read()?, entered_score: given, score, keep_curve };
+        RegradeCommand::Grant { request, given, score, keep_curve: _, body } => {
+            let decision = Decision { grant: true, body: body.read()?, entered_score: given, score };
             decide(&request, decision, session).await
         }
         RegradeCommand::Deny { request, body } => {

@@ -19,16 +19,8 @@ use crate::ui::labels;
 pub(super) fn decision_form(thread: &v1::Thread, regrade: &v1::Regrade, grant: bool) -> FormScreen {
     let who = labels::name(thread.author.as_ref());
     let mut fields = Vec::new();
-    let is_curved = grant && regrade.curve_points != 0;
     if grant {
         fields.push(Field::points("score", "New score").required().hint(score_hint(regrade)));
-    }
-    if is_curved {
-        fields.push(
-            Field::toggle("curve", "Keep the curve")
-                .value("true")
-                .hint("it stays anyway if the grade wouldn't rise without it"),
-        );
     }
     fields.push(Field::body("body", "Reply").required().hint("for the student").rows(2));
     let (course, number, current) = (thread.course_slug.clone(), thread.number, regrade.clone());
@@ -45,13 +37,7 @@ pub(super) fn decision_form(thread: &v1::Thread, regrade: &v1::Regrade, grant: b
             } else {
                 None
             };
-            let decision = Decision {
-                grant,
-                body: form.text("body"),
-                entered_score: score,
-                score: None,
-                keep_curve: is_curved && form.toggle("curve"),
-            };
+            let decision = Decision { grant, body: form.text("body"), entered_score: score, score: None };
             let change = Decide { course: course.clone(), number, current: current.clone(), decision };
             Ok(Job::change(WithNote { change, hw: hw.clone(), user: user.clone() }, |(thread, note), cx| {
                 let regrade = thread.regrade.unwrap_or_default();

@@ -43,8 +43,6 @@ pub struct Decision {
     pub entered_score: Option<i64>,
     /// The new score after any late deduction.
     pub score: Option<i64>,
-    /// Whether the grade's curves apply to the new score.
-    pub keep_curve: bool,
 }
 
 /// Grants or declines a regrade request, unless the grade has changed since `current` was read.
@@ -64,10 +62,10 @@ impl Change for Decide {
     type Output = v1::Thread;
 
     async fn apply(self, session: &Session) -> Result<v1::Thread> {
-        let Self { course, number, current, decision: Decision { grant, body, entered_score, score, keep_curve } } =
-            self;
+        let Self { course, number, current, decision: Decision { grant, body, entered_score, score } } = self;
 
         let grade_revision = current.grade_revision;
+        let keep_curve = entered_score.is_some();
         let request =
             v1::DecideRegradeRequest { course, number, grant, body, score, grade_revision, entered_score, keep_curve };
         Ok(session.call(request).await?.thread.unwrap_or_default())

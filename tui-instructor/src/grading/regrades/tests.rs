@@ -72,7 +72,7 @@ fn reading_requests_changes_no_grade() {
 }
 
 #[test]
-fn grant_offers_to_keep_the_curve() {
+fn grant_shows_the_raw_score() {
     let (mut program, mut fake) = start_and_press("");
     let mut threads = regrades();
     for regrade in threads.iter_mut().filter_map(|it| it.regrade.as_mut()) {
@@ -83,9 +83,8 @@ fn grant_offers_to_keep_the_curve() {
 
     program.keys("y 8");
     program.assert_shows("raw score 6, curve +1");
-    program.assert_shows("Keep the curve");
 
-    program.keys("tab tab O K ctrl-s");
+    program.keys("tab O K ctrl-s");
     let decision = program.last::<WithNote<Decide>>().change.decision;
-    assert_eq!((decision.entered_score, decision.keep_curve), (Some(8 * POINT), true));
+    assert_eq!(decision.entered_score, Some(8 * POINT));
 }

@@ -86,13 +86,6 @@ fn describe_for_grader(notes: &[v1::ScoreNote]) -> Option<String> {
     let describe = |note: &v1::ScoreNote| {
         let name = username(note);
         match note.kind() {
-            ScoreNoteKind::NotCurved => Some(format!(
-                "The class was curved earlier. {name}'s score is not curved. \
-                 `grade curve --like-class --student {name}` curves it."
-            )),
-            ScoreNoteKind::CurveRemoved => {
-                Some(format!("{name}'s score is no longer curved. `grade set --keep-curve` brings the curve back."))
-            }
             ScoreNoteKind::AboveFullMarks => Some(format!("An adjustment takes {name}'s score above full marks.")),
             ScoreNoteKind::Individual => {
                 Some(format!("{name} keeps an individual score of {}.", text::points(note.score)))

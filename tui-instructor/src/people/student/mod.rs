@@ -7,7 +7,7 @@ pub mod screen;
 pub mod tests;
 
 use lectern_features::deadlines::late_rule::balances;
-use lectern_features::grading::course_grade::current_grade;
+use lectern_features::grading::course_grade::both_current_grades;
 use lectern_proto::v1;
 use lectern_proto::v1::EventKind;
 use lectern_questions::format_span;
@@ -147,7 +147,7 @@ impl StudentReport {
         let email = if member.email == username { String::new() } else { member.email.clone() };
         let identity = [username, id, section_fact(member), email];
         let standing = [
-            self.total.current.map(|_| format!("Current grade {} with hidden scores", current_grade(&self.total))),
+            self.total.current.map(|_| format!("Current grade {}", both_current_grades(&self.total))),
             Some(balances(&self.allowances)).filter(|left| !left.is_empty()).map(|left| format!("{left} left")),
             (member.extra_time_percent > 0).then(|| format!("{}% extra time in quizzes", member.extra_time_percent)),
         ];

@@ -136,7 +136,14 @@ impl Update {
         let quizzes = &response.old_key_quizzes;
         let consent = ConsentArgs { lower: self.lower, ..ConsentArgs::default() };
         if self.regrade || rule_change::user(consent, session).ask(Question::regrade(quizzes)).await? == Answer::Yes {
-            return match rule_change::apply_all(regrades(&self.request, response), consent, false, session).await {
+            return match rule_change::apply_all(
+                regrades(&self.request, response),
+                consent,
+                rule_change::Scaling::Undecided,
+                session,
+            )
+            .await
+            {
                 // On a screen, cancelling is an error. Here it only declines the regrade, since the question is saved.
                 Err(error) if error.has_reason(lectern_client::Reason::Cancelled) => Ok(false),
                 regraded => Ok(regraded?.is_some()),

@@ -1,7 +1,7 @@
 //! Runs the subcommands for the end of term: `gradebook final`, `grade final` and `grade post --all`.
 
 use lectern_features::courses::section::SectionArg;
-use lectern_features::grading::course_grade::{current_grade, final_grade};
+use lectern_features::grading::course_grade::{current_grade, final_grade, with_unposted};
 use lectern_features::json;
 use lectern_grading::contract;
 use lectern_proto::v1;
@@ -17,25 +17,32 @@ use crate::grading::grades::command::may_post;
 use crate::grading::grades::{above_total, open_work, waiting_tests};
 use crate::results::policy;
 
-/// Shows each student's final grade, and warns about anything unfinished, such as unposted grades or open extensions.
+/// Shows each student's final grade, what is unfinished, and the warnings.
 pub async fn show(course: &CourseArg, section: &SectionArg, session: &Session) -> Result<()> {
     let mut report = FinalGrades { course: course.to_string() }.run(session).await?;
     report.students = section.filter(&course.to_string(), std::mem::take(&mut report.students), session).await?;
-    let warnings = report.warnings.iter().map(|it| json!({"kind": it.kind, "message": it.message}));
+    let warnings = report.unfinished.iter().chain(&report.warnings);
+    let warnings = warnings.map(|it| json!({"kind": it.kind, "message": it.message}));
     let value = json!({
         "students": report.students.iter().map(student_json).collect::<Vec<_>>(),
         "warnings": warnings.collect::<Vec<_>>(),
         "hidden_grades": report.hidden,
+        "is_finished": report.unfinished.is_empty(),
     });
     session.show(value, || {
-        let head = [keep("username"), spare("student"), spare("current"), keep("final"), cut("notes")];
+        let has_unposted = report.students.iter().any(|student| student.total.posted.is_some());
+        let mut head = vec![keep("username"), spare("student"), spare("current")];
+        head.extend(has_unposted.then(|| spare("with unposted")));
+        head.extend([keep("final"), cut("notes")]);
         let rows = report.students.iter().map(|student| {
-            let current = current_grade(&student.total);
-            let (username, name) = (student.person.username.clone(), student.person.name.clone());
-            vec![username, name, current, final_grade(&student.total), student.notes.join("; ")]
+            let Student { person, total, notes, .. } = student;
+            let mut row = vec![person.username.clone(), person.name.clone(), current_grade(total)];
+            row.extend(has_unposted.then(|| with_unposted(total).unwrap_or_default()));
+            row.extend([final_grade(total), notes.join("; ")]);
+            row
         });
         let table = text::table(&head, rows, "This course has no students yet.");
-        let warnings = describe_warnings(&report, course).unwrap_or_else(|| "All grading is finished.".into());
+        let warnings = describe_warnings(&report, course).unwrap_or_else(|| "The final grades are ready.".into());
         format!("{}\n\n{warnings}", table.trim_end())
     })
 }
@@ -61,13 +68,11 @@ fn describe_warnings(report: &Report, course: &CourseArg) -> Option<String> {
     })
 }
 
-/// Warns on standard error if the course's grades aren't final yet, for example because some are unposted.
-pub async fn warn(course: &CourseArg, session: &Session) -> Result<()> {
-    let report = FinalGrades { course: course.to_string() }.run(session).await?;
-    if let Some(warnings) = describe_warnings(&report, course) {
+/// Prints the report's warnings on standard error.
+pub fn warn(report: &Report, course: &CourseArg) {
+    if let Some(warnings) = describe_warnings(report, course) {
         output::note(&format!("{warnings}\nTo see each student's grade: gradebook final {course}"));
     }
-    Ok(())
 }
 
 /// Posts the hidden grades of all of a course's assignments.

@@ -9,6 +9,7 @@ pub mod screen;
 mod teams;
 #[cfg(test)]
 pub mod tests;
+mod unfinished;
 mod warnings;
 
 use lectern_proto::v1::{self, EventKind};
@@ -18,7 +19,6 @@ use lectern_text as text;
 
 use crate::grading::grades::posting_warnings;
 use crate::grading::{grades, score_notes};
-use crate::results::policy::Policy;
 use crate::ui::records::{self, GradebookPage};
 pub use report::{Report, Sources, Student};
 use report::{hidden_grades, is_being_graded_anonymously, tested_to_post};
@@ -46,9 +46,8 @@ impl Query for FinalGrades {
     async fn run(&self, session: &Session) -> Result<Self::Output> {
         let course = &self.course;
         let waiting = grades::waiting_tests::read(&AssignmentRef::new(course, ""), &[], session).await?;
-        let book = records::gradebook(course, session).await?;
+        let book = records::gradebook_with_unfinished(course, session).await?;
         let assignments = list_assignments(course, session).await?;
-        let policy = Policy::of(course).run(session).await?.policy;
         let home = session.call(v1::GetHomeRequest {}).await?;
         let home = home.courses.iter().find(|it| it.slug == *course || it.course_id == *course);
         let request = v1::ListTimeRequestsRequest { course: course.clone(), pending_only: true, ..Default::default() };
@@ -64,11 +63,9 @@ impl Query for FinalGrades {
         let above_total = posting_warnings::read(course, &tested, &[], grades::above_total::warning, session).await?;
         let open_work = posting_warnings::read(course, &tested, &[], grades::open_work::warning, session).await?;
 
-        let policy = policy.as_ref();
         let sources = Sources {
             book: &book,
             assignments: &assignments,
-            policy,
             home,
             time_requests,
             notes: &notes,
@@ -79,6 +76,27 @@ impl Query for FinalGrades {
             report.warnings.insert(0, warnings::Warning { kind: grades::waiting_tests::KIND, message });
         }
         Ok(report)
+    }
+}
+
+impl Report {
+    /// Reads the report once all rule changes have reached the grades.
+    pub async fn settled(course: &str, session: &Session) -> Result<Self> {
+        records::wait_for_recalculation(course, session).await?;
+        FinalGrades { course: course.into() }.run(session).await
+    }
+}
+
+/// Completes a course, unless a final grade rests on something unfinished. The request may change other settings too.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Complete(pub v1::UpdateCourseRequest);
+
+impl Change for Complete {
+    type Output = v1::UpdateCourseResponse;
+
+    async fn apply(self, session: &Session) -> Result<Self::Output> {
+        Report::settled(&self.0.course, session).await?.require_finished(|_| true)?;
+        session.call(self.0).await
     }
 }
 

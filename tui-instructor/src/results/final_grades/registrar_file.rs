@@ -9,7 +9,7 @@ use lectern_session::{Error, Query, Result, Session};
 use lectern_sis::{Person, read_people};
 use lectern_text as text;
 
-use super::FinalGrades;
+use super::Report;
 use crate::people::roster::Roster;
 use crate::ui::import::Preview;
 use crate::ui::import_rows::{bad_file, read_file};
@@ -17,7 +17,7 @@ use crate::ui::private_files::SaveFile;
 use crate::ui::records;
 use crate::ui::table_file::{Export, escape_cell};
 
-/// The registrar's file without the students who have no SIS id, and a warning of unfinished work.
+/// The registrar's file without the students who have no SIS id, and the end-of-term warnings.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Exported {
     /// The course's slug.
@@ -29,9 +29,9 @@ impl Query for Exported {
     const EVENTS: &[EventKind] = &[];
 
     async fn run(&self, session: &Session) -> Result<Self::Output> {
-        records::wait_for_recalculation(&self.course, session).await?;
-        let exported = export(&self.course, true, session).await?;
-        Ok((exported, FinalGrades { course: self.course.clone() }.run(session).await?.summary(" ")))
+        let report = Report::settled(&self.course, session).await?;
+        let exported = export(&self.course, &report, true, session).await?;
+        Ok((exported, report.summary(" ")))
     }
 }
 
@@ -53,7 +53,8 @@ impl Query for Completed {
     const EVENTS: &[EventKind] = &[];
 
     async fn run(&self, session: &Session) -> Result<Self::Output> {
-        let file = build(&self.course, self.list.as_deref(), self.without_others, session).await?;
+        let report = Report::settled(&self.course, session).await?;
+        let file = build(&self.course, &report, self.list.as_deref(), self.without_others, session).await?;
         let change = SaveFile { path: self.path.clone(), bytes: Export::FinalGrades.encode(&file.csv, &self.path)? };
         let row = |(subject, id): (String, Option<String>)| {
             let (action, message) = match id {
@@ -70,23 +71,35 @@ impl Query for Completed {
     }
 }
 
-/// Fetches the server's file. Fails if a student has no SIS id, unless `without_others` is set.
-pub async fn export(course: &str, without_others: bool, session: &Session) -> Result<v1::GetFinalGradesResponse> {
-    session.call(v1::GetFinalGradesRequest { course: course.into(), without_others }).await
+/// Fetches the server's file. Fails if a grade in it is unfinished, or if a student has no SIS id and `without_others`
+/// is not set.
+pub async fn export(
+    course: &str,
+    report: &Report,
+    without_others: bool,
+    session: &Session,
+) -> Result<v1::GetFinalGradesResponse> {
+    let exported = session.call(v1::GetFinalGradesRequest { course: course.into(), without_others }).await?;
+    report.require_finished(|student| !student.sis_user_id.is_empty())?;
+    Ok(exported)
 }
 
 /// The file, and what happened to each student without a SIS id.
+#[derive(Default)]
 pub struct RegistrarFile {
     pub csv: Vec<u8>,
     /// The number of students in the file.
     pub students: u32,
     /// The name of each student without a SIS id, with the id from the list. Those without one are left out.
     pub others: Vec<(String, Option<String>)>,
+    /// The usernames of those who got an id from the list.
+    listed: Vec<String>,
 }
 
 /// Builds the file. Fails if a student has no id in `list` either, unless `without_others` is set.
 pub async fn build(
     course: &str,
+    report: &Report,
     list: Option<&Path>,
     without_others: bool,
     session: &Session,
@@ -95,11 +108,13 @@ pub async fn build(
         Some(path) => read_people(&[read_file(path)?]).map_err(bad_file)?.people,
         None => Vec::new(),
     };
-    let exported = export(course, true, session).await?;
+    let exported = export(course, report, true, session).await?;
     let book = records::gradebook(course, session).await?;
     let members = Roster::of(course).run(session).await?;
-    let mut file = RegistrarFile { csv: exported.csv, students: exported.students, others: Vec::new() };
+    let mut file = RegistrarFile { csv: exported.csv, students: exported.students, ..RegistrarFile::default() };
     file.add_others(&book.rows, &members, &people)?;
+    report.require_finished(|student| file.listed.contains(&student.person.username))?;
+
     let missing: Vec<&str> = file.others.iter().filter(|(_, id)| id.is_none()).map(|(name, _)| &**name).collect();
     if !missing.is_empty() && !without_others {
         let names = text::clean(&missing.join(", "));
@@ -127,6 +142,7 @@ impl RegistrarFile {
                 return Err(Error::usage(format!("the grade of {username} cannot be calculated; see `grade explain`")));
             }
             used.push(id);
+            self.listed.push(student.username.clone());
             let sections: Vec<&str> =
                 [&row.section].into_iter().chain(&row.more_sections).map(String::as_str).collect();
             let mut cells = [id, &student.username, &student.name, &sections.join(", ")].map(escape_cell).to_vec();
@@ -181,7 +197,7 @@ mod tests {
         let bytes = format!("user_id,login_id,full_name,email\n{list}").into_bytes();
         let people = read_people(&[File { name: "list.csv".into(), bytes }]).unwrap().people;
         let csv = b"sis_user_id,login_id,full_name,section,final_score,final_grade\n".to_vec();
-        let mut file = RegistrarFile { csv, students: 0, others: Vec::new() };
+        let mut file = RegistrarFile { csv, ..RegistrarFile::default() };
         file.add_others(&rows, &[ada], &people).map(|()| file)
     }
 

@@ -7,8 +7,10 @@
 use lectern_features::courses::section::{InSection, Section};
 use lectern_grading::{contract, timed};
 use lectern_proto::v1;
+use lectern_session::Result;
 use lectern_text as text;
 
+use super::unfinished;
 use super::warnings::{self, Warning};
 use crate::grading::grades::waiting_tests;
 
@@ -17,7 +19,9 @@ use crate::grading::grades::waiting_tests;
 pub struct Report {
     /// The students, sorted by username.
     pub students: Vec<Student>,
-    /// Warnings about anything unfinished, such as ungraded work or open extensions.
+    /// What blocks the registrar's file and the completion of the course, such as ungraded work.
+    pub unfinished: Vec<Warning>,
+    /// What the staff should check, although it blocks nothing.
     pub warnings: Vec<Warning>,
     /// The number of grades that students can't see yet.
     pub hidden: u32,
@@ -40,6 +44,8 @@ pub struct Student {
     pub total: v1::CourseTotal,
     /// Why the final grade may still change or differ from the current one, such as `hw3 to grade`.
     pub notes: Vec<String>,
+    /// What must be finished before the final grade can be reported.
+    pub unfinished: Vec<v1::Unfinished>,
 }
 
 impl InSection for Student {
@@ -67,8 +73,6 @@ pub struct Sources<'a> {
     /// All of the course's assignments. The report uses their grade counts for anonymously graded and unpublished
     /// assignments, whose grades the gradebook leaves out.
     pub assignments: &'a [v1::Assignment],
-    /// The grading policy, whose formulas may name unpublished assignments.
-    pub policy: Option<&'a v1::GradingPolicy>,
     /// The course's entry on the home screen. It provides the numbers of pending regrade and late-work requests.
     pub home: Option<&'a v1::HomeCourse>,
     /// The number of undecided requests for an extension.
@@ -85,6 +89,7 @@ impl Sources<'_> {
         let mut students: Vec<Student> = self.book.rows.iter().map(|row| self.student(row)).collect();
         students.sort_by(|a, b| a.person.username.cmp(&b.person.username));
         Report {
+            unfinished: unfinished::describe(&students.iter().collect::<Vec<_>>()),
             students,
             warnings: warnings::all(self),
             hidden: self.assignments.iter().map(hidden_grades).sum(),
@@ -128,7 +133,13 @@ impl Sources<'_> {
         if row.sis_user_id.is_empty() {
             notes.push("no SIS id".into());
         }
-        Student { person: row.student.clone().unwrap_or_default(), sis_user_id: row.sis_user_id.clone(), total, notes }
+        Student {
+            person: row.student.clone().unwrap_or_default(),
+            sis_user_id: row.sis_user_id.clone(),
+            total,
+            notes,
+            unfinished: row.unfinished.clone(),
+        }
     }
 
     /// Returns why the student's work in gradebook column `index` needs attention, if it does. Returns `None` for
@@ -155,7 +166,7 @@ impl Sources<'_> {
     }
 
     /// Describes an extension, such as `hw3 until 2026-12-01 23:59 CET`.
-    pub(super) fn describe_extension(&self, extension: &v1::OpenExtension) -> String {
+    fn describe_extension(&self, extension: &v1::OpenExtension) -> String {
         let slug = self.book.columns.get(extension.column as usize).map_or("", |column| &*column.slug);
         match extension.until_ms {
             Some(until_ms) => format!("{slug} until {}", text::time(until_ms)),
@@ -171,9 +182,15 @@ impl Report {
         Some(warning.message.clone())
     }
 
-    /// Joins the warnings with `separator`. Returns `None` if nothing is unfinished.
+    /// Fails if the final grade of a student for whom `is_reported` holds rests on something unfinished.
+    pub fn require_finished(&self, is_reported: impl Fn(&Student) -> bool) -> Result<()> {
+        let students: Vec<&Student> = self.students.iter().filter(|student| is_reported(student)).collect();
+        unfinished::require_none(&students)
+    }
+
+    /// Joins what is unfinished and the warnings with `separator`. Returns `None` if there is neither.
     pub fn summary(&self, separator: &str) -> Option<String> {
-        let sentences: Vec<&str> = self.warnings.iter().map(|warning| &*warning.message).collect();
+        let sentences: Vec<&str> = self.unfinished.iter().chain(&self.warnings).map(|it| &*it.message).collect();
         (!sentences.is_empty()).then(|| sentences.join(separator))
     }
 }

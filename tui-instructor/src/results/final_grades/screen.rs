@@ -1,6 +1,6 @@
 //! The final grades screen: the grade that the registrar will get for each student, and the unfinished work.
 
-use lectern_features::grading::course_grade::{current_grade, final_grade};
+use lectern_features::grading::course_grade::{current_grade, final_grade, with_unposted};
 use lectern_tui_kit::action::{Action, OPEN, Scope};
 use lectern_tui_kit::operation::{LiveData, Ticket};
 use lectern_tui_kit::previews::{ListShape, Previews};
@@ -34,8 +34,8 @@ use crate::ui::private_files::save_as;
 use crate::ui::section_filter::SectionFilter;
 use crate::ui::table_file::Export;
 
-fn unfinished_warning() -> String {
-    format!("Some grades are not final yet. Press {FINAL_GRADES_IN_GRADEBOOK} in the gradebook to see why.")
+fn warnings_hint() -> String {
+    format!("There are warnings. Press {FINAL_GRADES_IN_GRADEBOOK} in the gradebook to see them.")
 }
 
 /// Lists a course's final grades below the warnings about unfinished work.
@@ -83,7 +83,7 @@ pub fn export(course: &str, cx: &mut Cx<'_>) -> Ticket<()> {
     let course = course.to_owned();
     cx.fetch_then(Exported { course: course.clone() }, move |result, cx| match result {
         Ok((exported, warning)) if exported.others > 0 => {
-            cx.push(missing_ids_form(&course, exported.others).warning(warning.map(|_| unfinished_warning())));
+            cx.push(missing_ids_form(&course, exported.others).warning(warning.map(|_| warnings_hint())));
         }
         Ok((exported, warning)) => {
             let name = format!("final-{course}.csv");
@@ -185,7 +185,7 @@ impl Screen<Instructor> for FinalGradesScreen {
             EXPORT_FINAL_GRADES => self.exporting = export(&self.course, cx),
             WARNINGS => {
                 if let Some(report) = self.list.value() {
-                    let body = report.summary("\n\n").unwrap_or_else(|| "All grading is finished.".into());
+                    let body = report.summary("\n\n").unwrap_or_else(|| "The final grades are ready.".into());
                     cx.push(DetailScreen::new("Warnings", Vec::new(), body));
                 }
             }
@@ -212,7 +212,8 @@ impl Screen<Instructor> for FinalGradesScreen {
 
     fn view(&self, model: &Model, area: Rect, canvas: &mut Canvas<'_>) {
         // The warnings and notes need the width. Each warning may take two rows.
-        let rows = self.list.value().map_or(0, |report| report.students.len() + 2 * report.warnings.len() + 1);
+        let rows = |report: &Report| report.students.len() + 2 * (report.unfinished.len() + report.warnings.len()) + 1;
+        let rows = self.list.value().map_or(0, rows);
         let area = self.previews.view(ListShape::rows(rows).full_width(), model, area, canvas, |pane| {
             Some(previews::student(&self.course, &self.list.selected()?.person, pane))
         });
@@ -224,12 +225,13 @@ impl Screen<Instructor> for FinalGradesScreen {
         // Try wrapping the warnings first. If they then take more than half of the height, cut each to one line.
         for is_wrapped in [true, false] {
             lines.clear();
-            for warning in &report.warnings {
+            let unfinished = report.unfinished.iter().map(|it| (it, theme.bad));
+            for (warning, style) in unfinished.chain(report.warnings.iter().map(|it| (it, theme.warn))) {
                 let message = text::clean(&warning.message);
                 if is_wrapped {
-                    lines.extend(text::wrapped(&message, content.width, theme.warn));
+                    lines.extend(text::wrapped(&message, content.width, style));
                 } else {
-                    lines.push(Line::styled(message, theme.warn));
+                    lines.push(Line::styled(message, style));
                 }
             }
             if lines.len() <= usize::from(content.height / 2) {
@@ -237,7 +239,7 @@ impl Screen<Instructor> for FinalGradesScreen {
             }
         }
         if lines.is_empty() {
-            lines.push(Line::styled("All grading is finished.", theme.good));
+            lines.push(Line::styled("The final grades are ready.", theme.good));
         }
         let table = canvas.header(content, lines);
         self.list.table().view(table, canvas, true);
@@ -252,6 +254,10 @@ fn columns() -> Vec<Column<Student>> {
         .min_width(16),
         Column::new("current", Width::Fixed(13), |it: &Student, ctx| {
             Line::styled(current_grade(&it.total), ctx.theme.dim)
+        })
+        .drop_order(3),
+        Column::new("with unposted", Width::Fixed(13), |it: &Student, ctx| {
+            Line::styled(with_unposted(&it.total).unwrap_or_default(), ctx.theme.dim)
         })
         .drop_order(2),
         Column::new("final", Width::Fixed(15), |it: &Student, _| Line::raw(final_grade(&it.total))),

@@ -1,14 +1,14 @@
-//! Builds the end-of-term warnings, for example about ungraded work or undecided regrade requests.
+//! Builds the end-of-term warnings, for example about unposted grades or undecided regrade requests.
 
 use std::collections::BTreeSet;
 
 use lectern_features::grading::course_grade;
+use lectern_grading::contract;
 use lectern_grading::doubts::{self, Doubt};
-use lectern_grading::{contract, formula};
 use lectern_proto::v1;
 use lectern_text as text;
 
-use super::report::{Sources, Unfinished, hidden_grades};
+use super::report::{Sources, Unfinished};
 use super::teams;
 use crate::grading::score_notes;
 use crate::people::teams::latecomers::{self, Latecomer};
@@ -16,10 +16,10 @@ use crate::people::teams::latecomers::{self, Latecomer};
 /// The maximum number of students or assignments that a warning lists by name. For the rest, it only gives a count.
 const MAX_NAMED: usize = 8;
 
-/// A warning about one kind of problem, such as ungraded work.
+/// A warning about one kind of problem, such as unposted grades.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Warning {
-    /// A stable name for scripts, such as `open_extensions`.
+    /// A stable name for scripts, such as `not_counted`.
     pub kind: &'static str,
     /// A sentence that names the students or assignments.
     pub message: String,
@@ -60,9 +60,8 @@ fn find(sources: &Sources<'_>) -> Vec<Warning> {
             "The export is blocked, because these grades cannot be calculated",
             not_calculable(sources.book),
         ),
-        ("rules", "Check the grading rules", sources.book.rule_warnings.iter().map(|it| text::clean(it)).collect()),
-        ("unmet_excuses", "Excused, but the formulas don't make up for it", students(sources.book, unmet_excuses)),
-        ("corrected", "Corrected by the upgrade to version 0.4", students(sources.book, |row| row.correction.clone())),
+        ("rules", "Check the grading rules", rule_warnings(sources.book)),
+        ("corrected", "Corrected by the upgrade", students(sources.book, |row| row.correction.clone())),
         (
             "skipped_by_move",
             "Changed sections, and got neither section's work",
@@ -78,9 +77,7 @@ fn find(sources: &Sources<'_>) -> Vec<Warning> {
             "No work, although a teammate has submitted",
             latecomers::find(sources.team_work).iter().map(Latecomer::label).collect(),
         ),
-        of_notes(Doubt::CurvedDifferently, "Curved differently from the class"),
         (Doubt::UnequalTeam.name(), "Teammates have different raw scores", teams::unequal(sources.team_work)),
-        of_cells(Doubt::UngradedAttempt, "Has a score, but the attempt that counts needs grading"),
         of_notes(Doubt::AboveFullMarks, "Adjusted above full marks"),
         of_cells(Doubt::NotScaled, "More than twice the assignment's points"),
         (
@@ -88,25 +85,19 @@ fn find(sources: &Sources<'_>) -> Vec<Warning> {
             "A formula uses a group in which these students have no work",
             students(sources.book, |row| doubts::groups_without_work(sources.book, row).join(", ")),
         ),
-        ("open_extensions", "Open extensions", open_extensions(sources)),
-        ("not_graded_or_posted", "Not graded or not posted yet", not_graded_or_posted(sources)),
-        ("not_due", "Not due yet, and counted as 0", not_due(sources)),
+        ("not_graded_or_posted", "Not scored or not posted", not_scored_or_posted(sources)),
         ("not_counted", "Not counted in the grade", not_counted(sources)),
         (Doubt::Frozen.name(), "Frozen above what the rules give", frozen(sources.book)),
         of_notes(Doubt::Outdated, "Not what the late rules give now"),
         ("undecided", "Not decided yet", undecided(sources)),
-        (
-            "differs",
-            "Work without a score counts as 0, so the final grade differs from the current one",
-            differences(sources.book),
-        ),
+        ("differs", "Work without a score counts as 0, which lowers these grades", differences(sources.book)),
     ];
     let lists = lists.into_iter().filter(|(.., items)| !items.is_empty());
     let lists = lists.map(|(kind, heading, items)| Warning { kind, message: format!("{heading}: {}.", join(&items)) });
     recalculating.into_iter().chain(lists).collect()
 }
 
-fn join(items: &[String]) -> String {
+pub(super) fn join(items: &[String]) -> String {
     match items.split_at_checked(MAX_NAMED) {
         Some((named, rest)) if !rest.is_empty() => format!("{} and {} more", named.join(", "), rest.len()),
         _ => items.join(", "),
@@ -151,8 +142,14 @@ fn both_scores(slug: &str, note: &v1::ScoreNote) -> String {
     format!("{slug}, {} instead of {}", text::points(note.score), text::points(note.calculated))
 }
 
-fn unmet_excuses(row: &v1::GradebookRow) -> String {
-    row.total.as_ref().map(|total| total.unmet_excuses.join(", ")).unwrap_or_default()
+/// Leaves out the warnings about groups that are already listed as unfinished.
+fn rule_warnings(book: &v1::GetGradebookResponse) -> Vec<String> {
+    let unfinished = book.rows.iter().flat_map(|row| &row.unfinished);
+    let unpublished = unfinished.filter(|it| it.kind() == v1::UnfinishedKind::Unpublished);
+    let listed: BTreeSet<&str> = unpublished.map(|it| &*it.slug).collect();
+
+    let is_listed = |warning: &str| warning.split_once(" (").is_some_and(|(slug, _)| listed.contains(slug));
+    book.rule_warnings.iter().filter(|it| !is_listed(it)).map(|it| text::clean(it)).collect()
 }
 
 fn not_calculable(book: &v1::GetGradebookResponse) -> Vec<String> {
@@ -163,67 +160,27 @@ fn not_calculable(book: &v1::GetGradebookResponse) -> Vec<String> {
     book.rows.iter().filter_map(describe).collect()
 }
 
-fn open_extensions(sources: &Sources<'_>) -> Vec<String> {
-    let describe = |row: &v1::GradebookRow| {
-        let extensions: Vec<String> = row.open_extensions.iter().map(|it| sources.describe_extension(it)).collect();
-        format!("{} ({})", username(row), extensions.join(", "))
-    };
-    sources.book.rows.iter().filter(|row| !row.open_extensions.is_empty()).map(describe).collect()
-}
-
 /// Counts the students whose work in a column is in the given state.
 fn count(sources: &Sources<'_>, index: usize, kind: Unfinished) -> usize {
     sources.book.rows.iter().filter(|row| sources.unfinished(row, index) == Some(kind)).count()
 }
 
-fn not_graded_or_posted(sources: &Sources<'_>) -> Vec<String> {
+fn not_scored_or_posted(sources: &Sources<'_>) -> Vec<String> {
     let describe = |(index, column): (usize, &v1::GradebookColumn)| {
         let count = |kind| count(sources, index, kind);
-        let cells = || sources.book.rows.iter().filter_map(|row| row.cells.get(index));
-        let assignment = sources.assignments.iter().find(|it| it.assignment_id == column.assignment_id);
-        let counts = match assignment.filter(|_| cells().any(|cell| cell.hidden)) {
-            Some(it) => [it.counts.unwrap_or_default().needs_grading as usize, 0, hidden_grades(it) as usize],
-            // If nobody has done the work, the assignment was probably left in the course by mistake. Count missing
-            // work as ungraded, so that the warning mentions the assignment.
-            None if cells().all(|cell| cell.score.is_none() && !cell.needs_grading) => {
-                [0, count(Unfinished::NoGrade) + count(Unfinished::Missing), 0]
-            }
-            None => [Unfinished::ToGrade, Unfinished::NoGrade, Unfinished::Hidden].map(count),
-        };
-        let parts = counts.into_iter().zip(["to grade", "without a grade", "hidden"]).filter(|(count, _)| *count > 0);
+        let mut cells = sources.book.rows.iter().filter_map(|row| row.cells.get(index));
+        let mut unscored = count(Unfinished::NoGrade);
+        // If nobody has done the work, the assignment was probably left in the course by mistake.
+        if cells.all(|cell| cell.score.is_none() && !cell.needs_grading) {
+            unscored += count(Unfinished::Missing);
+        }
+
+        let counts = [(unscored, "without a grade"), (count(Unfinished::Hidden), "hidden")];
+        let parts = counts.into_iter().filter(|(count, _)| *count > 0);
         let parts: Vec<String> = parts.map(|(count, label)| format!("{count} {label}")).collect();
         (!parts.is_empty()).then(|| format!("{} ({})", column.slug, parts.join(", ")))
     };
     sources.book.columns.iter().enumerate().filter_map(describe).collect()
-}
-
-fn not_due(sources: &Sources<'_>) -> Vec<String> {
-    let describe = |(index, column): (usize, &v1::GradebookColumn)| {
-        let rows = sources.book.rows.iter().filter(|row| sources.unfinished(row, index) == Some(Unfinished::NotDue));
-        let usernames: Vec<&str> = rows.map(username).collect();
-        match usernames.len() {
-            0 => None,
-            1..=3 => Some(format!("{} ({})", column.slug, usernames.join(", "))),
-            count => Some(format!("{} ({count} students)", column.slug)),
-        }
-    };
-    let unpublished = sources.assignments.iter().filter(|it| {
-        it.settings.as_ref().is_some_and(|settings| !settings.published) && is_in_formula(sources, &it.slug)
-    });
-    let unpublished = unpublished.map(|it| format!("{} (in a formula, but not published)", it.slug));
-    sources.book.columns.iter().enumerate().filter_map(describe).chain(unpublished).collect()
-}
-
-/// Returns true if any formula in the grading policy refers to the assignment. Checks both the calculated columns and
-/// the result table's conditions.
-fn is_in_formula(sources: &Sources<'_>, slug: &str) -> bool {
-    let (Some(policy), book) = (sources.policy, sources.book) else { return false };
-    let has_work = |group: &v1::AssignmentGroup| book.columns.iter().any(|column| column.group_id == group.group_id);
-    let is_shadowed = policy.columns.iter().any(|column| column.name == slug)
-        || book.groups.iter().any(|group| group.slug == slug && has_work(group));
-    let conditions = policy.results.iter().map(|row| &row.condition);
-    let mut formulas = policy.columns.iter().map(|column| &column.formula).chain(conditions);
-    formulas.any(|it| formula::names_assignment(it, slug, is_shadowed))
 }
 
 /// Returns the slugs of the assignments that don't count towards the course grade because they are in no assignment
@@ -297,14 +254,15 @@ fn undecided(sources: &Sources<'_>) -> Vec<String> {
 fn differences(book: &v1::GetGradebookResponse) -> Vec<String> {
     let describe = |row: &v1::GradebookRow| {
         let total = row.total.as_ref().filter(|total| total.current.is_some() && !contract::is_set_by_hand(total))?;
-        if contract::is_not_calculable(total) {
+        if contract::is_not_calculable(total) || !row.unfinished.is_empty() {
             return None;
         }
         let (current, r#final) = if total.final_level.is_empty() || total.current_level.is_empty() {
             if total.current == total.r#final {
                 return None;
             }
-            (course_grade::current_grade(total), course_grade::final_grade(total))
+            let current = course_grade::with_unposted(total).unwrap_or_else(|| course_grade::current_grade(total));
+            (current, course_grade::final_grade(total))
         } else {
             (text::clean(&total.current_level), text::clean(&total.final_level))
         };

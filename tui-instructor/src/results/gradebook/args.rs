@@ -13,7 +13,8 @@ use super::fill::FillArgs;
 pub enum GradebookCommand {
     /// Show the gradebook.
     ///
-    /// Parentheses mark a hidden score, * a dropped one, and ! a frozen one.
+    /// Parentheses mark a hidden score, * a dropped one, and ! a frozen one. The current grade is what the student
+    /// sees.
     Show {
         /// The course, such as `cs101`.
         course: CourseArg,
@@ -23,7 +24,8 @@ pub enum GradebookCommand {
     },
     /// Show mean, median, quartiles and a histogram.
     ///
-    /// An assignment's statistics use its scores. A course's statistics use the current grades.
+    /// An assignment's statistics use its scores. A course's statistics use the current grades with unposted
+    /// scores.
     Statistics {
         /// A course or an assignment.
         scope: ScopeArg,
@@ -33,8 +35,8 @@ pub enum GradebookCommand {
     /// `Current Score` counts graded work only. `Final Score` and `Final Grade` are the same as in `gradebook
     /// registrar`. `Override Score` is a final grade that was set by hand.
     ///
-    /// To take grades back to Canvas or Moodle, export its gradebook and give that file as --like. The command names
-    /// each score that the other system would refuse or skip.
+    /// To take grades back to Canvas or Moodle, export its gradebook and give that file as --like. Only posted scores
+    /// are filled in. The command names each score that the other system would refuse or skip.
     Export {
         /// The course, such as `cs101`.
         course: CourseArg,
@@ -59,8 +61,8 @@ pub enum GradebookCommand {
     },
     /// Show the grades that the registrar will get, and unfinished work.
     ///
-    /// Warns of hidden grades, ungraded work, open extensions and work that counts for nothing. `grade post COURSE
-    /// --all` posts the hidden grades.
+    /// Lists what blocks the registrar's file, such as ungraded work, and warns of hidden grades and work that counts
+    /// for nothing. `grade post COURSE --all` posts the hidden grades.
     Final {
         /// The course, such as `cs101`.
         course: CourseArg,
@@ -70,7 +72,8 @@ pub enum GradebookCommand {
     },
     /// Export final grades for the registrar.
     ///
-    /// The file has a row for each student, with their SIS id. The warnings are those of `gradebook final`.
+    /// The file has a row for each student, with their SIS id. It is refused while a calculated grade rests on
+    /// something unfinished, such as ungraded work. `gradebook final` lists that.
     Registrar {
         /// The course, such as `cs101`.
         course: CourseArg,

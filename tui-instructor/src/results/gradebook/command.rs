@@ -4,7 +4,7 @@ use std::path::Path;
 
 use lectern_features::courses::section::{Section, SectionArg};
 use lectern_features::grading::course_grade;
-use lectern_features::grading::course_grade::{current_grade, final_grade};
+use lectern_features::grading::course_grade::{current_grade, final_grade, with_unposted};
 use lectern_features::json;
 use lectern_grading::Percent;
 use lectern_proto::v1;
@@ -17,7 +17,7 @@ use serde_json::json;
 use super::fill::{Fill, FilledExport};
 use super::{GradebookCsv, Statistics};
 use crate::results::final_grades;
-use crate::results::final_grades::registrar_file;
+use crate::results::final_grades::{FinalGrades, Report, registrar_file};
 use crate::results::gradebook::args::GradebookCommand;
 use crate::ui::import_rows::{format_notes, notes_to_json};
 use crate::ui::table_file::Export;
@@ -46,17 +46,21 @@ pub async fn run(command: GradebookCommand, session: &Session) -> Result<()> {
             if let Some(section) = section {
                 csv = keep_section(&csv, &section)?;
             }
-            final_grades::command::warn(&course, session).await?;
+            let report = FinalGrades { course: course.to_string() }.run(session).await?;
+            final_grades::command::warn(&report, &course);
             table_file::write(Export::Gradebook, &csv, destination, output.as_deref(), force, session)
         }
         GradebookCommand::Registrar { course, output, ids, without_others, force } => {
             let destination = table_file::destination(output.as_deref(), force)?;
-            records::wait_for_recalculation(&course, session).await?;
+            let report = Report::settled(&course, session).await?;
             let csv = match ids.as_deref() {
-                None => registrar_file::export(&course, without_others, session).await.map_err(suggest_id_options)?.csv,
-                list => registrar_file::build(&course, list, without_others, session).await?.csv,
+                None => {
+                    let exported = registrar_file::export(&course, &report, without_others, session).await;
+                    exported.map_err(suggest_id_options)?.csv
+                }
+                list => registrar_file::build(&course, &report, list, without_others, session).await?.csv,
             };
-            final_grades::command::warn(&course, session).await?;
+            final_grades::command::warn(&report, &course);
             table_file::write(Export::FinalGrades, &csv, destination, output.as_deref(), force, session)
         }
     }
@@ -135,7 +139,10 @@ pub async fn show(course: &str, section: &SectionArg, session: &Session) -> Resu
         head.extend(columns.iter().map(|column| cut(&column.slug)));
         head.extend(groups.iter().map(|group| cut(&group.slug)));
         head.extend(calculated_columns.iter().map(|name| cut(name)));
-        head.extend([cut("current"), cut("final")]);
+        let has_unposted = rows.iter().any(|row| row.total.as_ref().is_some_and(|total| total.posted.is_some()));
+        head.push(cut("current"));
+        head.extend(has_unposted.then(|| cut("with unposted")));
+        head.push(cut("final"));
         let lines = rows.iter().map(|row| {
             let student = row.student.clone().unwrap_or_default();
             let mut line = vec![student.username, student.name];
@@ -147,6 +154,7 @@ pub async fn show(course: &str, section: &SectionArg, session: &Session) -> Resu
             let total = row.total.clone().unwrap_or_default();
             line.extend(row.calculated.iter().map(|it| it.value.map_or_else(|| "error".into(), course_grade::rounded)));
             line.push(current_grade(&total));
+            line.extend(has_unposted.then(|| with_unposted(&total).unwrap_or_default()));
             line.push(final_grade(&total));
             line
         });

@@ -49,13 +49,17 @@ pub struct Fill {
 }
 
 /// The options for filling in an export of Canvas or Moodle.
+#[allow(clippy::struct_excessive_bools, reason = "independent options")]
 #[derive(Args, Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct FillArgs {
     /// Keep each score between 0 and the maximum, as Moodle requires.
     #[arg(long, requires = "like")]
     pub cap: bool,
-    /// Leave out the scores that are not posted.
+    /// Fill in unposted scores too. Students may see them after the upload.
     #[arg(long, requires = "like")]
+    pub unposted: bool,
+    /// Leave out unposted scores, which is the default.
+    #[arg(long, requires = "like", conflicts_with = "unposted", hide = true)]
     pub posted_only: bool,
     /// Append a column for each graded assignment that Canvas's file lacks.
     #[arg(long, requires = "like")]
@@ -93,7 +97,7 @@ impl Fill {
 
         let (mut scores, mut unposted) = scores(&info.book);
         unposted.retain(|(slug, _)| info.named.as_ref().is_none_or(|named| named.slug == *slug));
-        if options.posted_only {
+        if !options.unposted {
             scores.retain(|key, _| !unposted.contains(key));
         }
         let how = FillOptions { cap: options.cap, add_columns: options.add_columns };
@@ -110,7 +114,9 @@ impl Fill {
         let Filled { written, unacceptable, mut notes, .. } = filled;
         let about_workbook =
             is_workbook.then(|| "Canvas and Moodle import only CSV; for them, name the new file .csv".into());
-        let remarks = [waiting, describe_unposted(&unposted, &written, options.posted_only), about_workbook];
+        let left_out = (!options.unposted && !unposted.is_empty())
+            .then(|| format!("{} not posted, and left out", text::count(unposted.len(), "score is", "scores are")));
+        let remarks = [waiting, left_out, about_workbook];
         notes.extend(remarks.into_iter().flatten().map(|message| Note {
             file: file.name.clone(),
             message,
@@ -118,19 +124,6 @@ impl Fill {
         }));
         Ok(FilledExport { bytes, scores: written.len(), unacceptable, notes })
     }
-}
-
-/// Says how many unposted scores were left out, or else how many were written.
-fn describe_unposted(unposted: &BTreeSet<CellKey>, written: &BTreeSet<CellKey>, posted_only: bool) -> Option<String> {
-    let (count, fate) = if posted_only {
-        (unposted.len(), "and left out")
-    } else {
-        (
-            written.intersection(unposted).count(),
-            "but students may see the upload. --posted-only leaves such scores out",
-        )
-    };
-    (count > 0).then(|| format!("{} not posted here, {fate}", text::count(count, "score is", "scores are")))
 }
 
 /// An assignment's short name and a student's user id.

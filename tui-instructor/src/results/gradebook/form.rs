@@ -14,7 +14,7 @@ pub fn export_like(course: &str) -> FormScreen {
         Field::picker("assignment", "Assignment", Kind::Assignments.of(course))
             .hint("only if the file has one column of scores"),
         Field::toggle("cap", "Cap scores").hint("Moodle accepts no score above the maximum"),
-        Field::toggle("posted", "Posted only").hint("leaves out the scores that students can't see here"),
+        Field::toggle("unposted", "Unposted too").hint("students may see these scores after the upload"),
         Field::toggle("columns", "Add columns").hint("for the assignments that Canvas's file lacks"),
     ]);
     let course = course.to_owned();
@@ -23,8 +23,9 @@ pub fn export_like(course: &str) -> FormScreen {
         let (course, assignment) = (course.clone(), form.text("assignment"));
         let options = FillArgs {
             cap: form.toggle("cap"),
-            posted_only: form.toggle("posted"),
+            unposted: form.toggle("unposted"),
             add_columns: form.toggle("columns"),
+            ..FillArgs::default()
         };
         Ok(preview(Fill { course, assignment, like, path, options }))
     })

@@ -11,9 +11,10 @@ pub mod statistics;
 #[cfg(test)]
 pub mod tests;
 
+use lectern_features::courses::course;
 use lectern_proto::v1::change_grades_request::What;
 use lectern_proto::v1::{self, EventKind};
-use lectern_session::args::AssignmentRef;
+use lectern_session::args::{AssignmentRef, CourseArg};
 use lectern_session::{Change, Error, Query, Result, Session};
 use lectern_tui_kit::action::BACK;
 
@@ -21,7 +22,7 @@ use crate::app::distant_keys::CHANGES_IN_GRADEBOOK;
 use crate::app::model::WorkRef;
 use crate::deadlines::extensions;
 use crate::grading::bulk::{BulkChange, criteria};
-use crate::grading::{grades, keep_curve, score_notes};
+use crate::grading::{grades, score_notes};
 use crate::ui::records;
 
 /// The reason in the audit trail when the user excuses a student by typing `ex` into a cell.
@@ -50,7 +51,9 @@ impl Query for GradebookCsv {
     async fn run(&self, session: &Session) -> Result<Self::Output> {
         records::wait_for_recalculation(&self.course, session).await?;
         let waiting_tests = grades::waiting_tests::read(&AssignmentRef::new(&self.course, ""), &[], session).await?;
-        Ok(GradeTable { csv: session.client().export_gradebook(&self.course).await?, waiting_tests })
+        let course_id = course::get(&CourseArg::new(&self.course), session).await?.course_id;
+        let csv = session.client().export_gradebook(&self.course).await?;
+        Ok(GradeTable { csv: lectern_sis::mark_gradebook(&csv, &course_id), waiting_tests })
     }
 }
 
@@ -118,14 +121,12 @@ pub enum SetCell {
 pub struct TypedScore {
     /// The student and the assignment.
     pub work_ref: WorkRef,
-    /// The score before any late deduction.
+    /// The raw score.
     pub score: i64,
     /// The grade's revision when typing began.
     pub base_revision: u64,
     /// The student's number of attempts when typing began.
     pub attempts: u32,
-    /// Whether the grade's curve applies to the score, or `None` if the user hasn't said.
-    pub keep_curve: Option<bool>,
 }
 
 /// The result of [`SetCell`].
@@ -135,8 +136,6 @@ pub struct SavedCell {
     pub grade: Option<v1::Grade>,
     /// Whether the student was excused.
     pub is_excuse: bool,
-    /// The score, if it wasn't saved because the user must first say whether to keep the curve of `grade`.
-    pub awaits_choice: Option<TypedScore>,
     /// The number of teammates who got the same score.
     pub teammates: usize,
     /// Something to point out to the grader.
@@ -173,7 +172,7 @@ async fn clear_score(work_ref: WorkRef, base_revision: u64, session: &Session) -
 }
 
 async fn set_score(typed: TypedScore, session: &Session) -> Result<SavedCell> {
-    let TypedScore { work_ref: WorkRef { hw, user }, score, base_revision, attempts, keep_curve } = typed.clone();
+    let TypedScore { work_ref: WorkRef { hw, user }, score, base_revision, attempts } = typed;
     let (attempt, grade) = grades::current_attempt_and_grade(&hw, &user, session).await?;
     if attempt > attempts {
         return Err(Error::usage("the student has just submitted new work"));
@@ -183,13 +182,9 @@ async fn set_score(typed: TypedScore, session: &Session) -> Result<SavedCell> {
     let is_set = |it: &v1::Grade| it.revision > base_revision && it.raw_score() == score && it.attempt == attempt;
     let saved = match &grade {
         Some(current) if is_set(current) => v1::SetGradeResponse { grade, ..Default::default() },
-        Some(current) if keep_curve.is_none() && keep_curve::needs_choice(current, score, attempt) => {
-            return Ok(SavedCell { grade, awaits_choice: Some(typed), ..SavedCell::default() });
-        }
         _ => {
             let request = grades::set_score(&hw, &user, score, attempt, grade);
-            let keep_curve = keep_curve == Some(true);
-            session.call(v1::SetGradeRequest { base_revision, keep_curve, ..request }).await?
+            session.call(v1::SetGradeRequest { base_revision, ..request }).await?
         }
     };
 

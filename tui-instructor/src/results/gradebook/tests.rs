@@ -88,32 +88,6 @@ fn typed_score_above_maximum_needs_confirming() {
 }
 
 #[test]
-fn score_over_curved_one_waits_for_an_answer() {
-    let grade = v1::Grade { entered_score: 8 * POINT, curve_points: 2 * POINT, ..Default::default() };
-    let ask = |change: &SetCell| {
-        let SetCell::Score(typed) = change else { panic!("no score: {change:?}") };
-        SavedCell { grade: Some(grade.clone()), awaits_choice: Some(typed.clone()), ..SavedCell::default() }
-    };
-
-    for (answer, expected) in [("y", Some(true)), ("n", Some(false)), ("esc", None)] {
-        let (mut program, mut fake) = start_and_press("enter 6 e 7");
-        program.keys("enter");
-        program.serve_with(&mut fake, |call| call.change(ask));
-
-        // Somebody who types the next score without looking up answers nothing.
-        keys(&mut program, &mut fake, "9 enter");
-        program.assert_shows("Keep the curve for Ada Lovelace?");
-
-        keys(&mut program, &mut fake, answer);
-        let SetCell::Score(typed) = program.last::<SetCell>() else { panic!("no score") };
-        assert_eq!((typed.score, typed.keep_curve), (7 * POINT, expected));
-        if expected.is_none() {
-            program.assert_shows("7?");
-        }
-    }
-}
-
-#[test]
 fn typing_ex_as_score_excuses_student() {
     let (program, _) = start_and_press("enter 6 e q enter");
     program.assert_shows("Type a score such as 7.5");
@@ -214,7 +188,7 @@ fn export_form_offers_the_options_of_the_command() {
     program.type_text("canvas.csv");
     program.keys("tab tab tab space tab space tab space ctrl-s");
     let Fill { options, .. } = program.last();
-    assert!(options.cap && options.posted_only && options.add_columns, "{options:?}");
+    assert!(options.cap && options.unposted && options.add_columns, "{options:?}");
 }
 
 /// Each page is shown as it arrives. A grade change reloads only the visible page, and an enrolment change reloads all

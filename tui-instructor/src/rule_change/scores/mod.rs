@@ -95,6 +95,10 @@ impl ScoreReview {
             // The write decides the outcome. It may resume an earlier attempt, after which its preview is refused.
             Err(_) => v1::PreviewScoreWriteResponse::default(),
         };
+        // An import has already been refused without the user's consent to such scores.
+        if matches!(write, Request::ChangeGrades(_)) {
+            found.high_scores.clear();
+        }
         report::sort(&mut found.warnings);
         Ok(Self { write, found })
     }
@@ -174,14 +178,9 @@ impl ScoreReview {
 
         let kind = warning.kind();
         let is_intended = match &self.write {
-            Request::ChangeGrades(change) if matches!(change.what, Some(What::Clear(_))) => kind != Kind::CurveRemoved,
             // Other bulk changes have a preview of their own, which lists each score.
-            Request::ChangeGrades(_) => return kind == Kind::CurvedDifferently,
-            // These screens have asked whether to keep the curve.
-            Request::SetGrade(_) | Request::DecideRegrade(_) if kind == Kind::CurveRemoved => {
-                return !self.is_on_screen(warning);
-            }
-            Request::DecideRegrade(_) => true,
+            Request::ChangeGrades(change) if !matches!(change.what, Some(What::Clear(_))) => return false,
+            Request::ChangeGrades(_) | Request::DecideRegrade(_) => true,
             Request::SetGrade(_) | Request::MarkAttendance(_) => kind != Kind::HidesCalculated,
             Request::SetMarks(_) => kind == Kind::Lowered,
             _ => false,

@@ -19,6 +19,9 @@ pub fn describe_change(warning: &v1::ScoreWarning) -> String {
     let typed = describe_typed(&before);
     let newly_typed = warning.after.as_ref().map(describe_typed).unwrap_or_default();
 
+    let is_raw = warning.after.as_ref().is_none_or(|grade| grade.score == raw_score(grade));
+    let total = if is_raw { unused.clone() } else { format!("a raw score of {unused}") };
+
     let change = match warning.kind() {
         Kind::Excused => format!("the score of {unused} no longer counts"),
         _ if warning.after.is_none() => format!("the {state} {old} is removed"),
@@ -28,12 +31,10 @@ pub fn describe_change(warning: &v1::ScoreWarning) -> String {
         Kind::ReplacesTyped if warning.was_typed => format!("{new} replaces {typed}"),
         Kind::ReplacesTyped => format!("{new} replaces the frozen {old}"),
         Kind::HidesCalculated => format!("{newly_typed} overrides the calculated {old}"),
-        Kind::MarksUnused if warning.was_typed => format!("{newly_typed} stays, although these scores give {unused}"),
-        Kind::MarksUnused => format!("the grade stays {new}, although these scores give {unused}"),
-        Kind::CurveRemoved => format!("{new} replaces {old} and its curve, which would give {unused}"),
-        Kind::CurvedDifferently => format!("{old} becomes {new}, but the class's curves give equal work {unused}"),
+        Kind::MarksUnused if warning.was_typed => format!("{newly_typed} stays, although these scores give {total}"),
+        Kind::MarksUnused => format!("the grade stays {new}, although these scores give {total}"),
         Kind::Lowered => format!("the {state} {old} falls to {new}"),
-        Kind::Unspecified => format!("{old} becomes {new}"),
+        Kind::Unspecified | Kind::CurveRemoved | Kind::CurvedDifferently => format!("{old} becomes {new}"),
     };
     let change = if ends_freeze(warning) { format!("{change}, and the freeze ends") } else { change };
     match warning.lost_regrade {
@@ -87,23 +88,8 @@ pub(super) fn raw_score(grade: &v1::Grade) -> i64 {
 pub(super) fn remedy(course: &str, warning: &v1::ScoreWarning) -> Option<String> {
     let assignment = format!("{course}/{}", warning.assignment_slug);
     let user = username(warning);
-    let after = warning.after.as_ref()?;
 
     match warning.kind() {
-        // The new score is outdated, and may already contain the curve.
-        Kind::CurveRemoved if warning.lost_regrade > 0 => None,
-        Kind::CurveRemoved if is_by_person(after) => Some(format!(
-            "To keep the curve: grade set {assignment} {user} {}{} --keep-curve",
-            text::points(raw_score(after)),
-            attempt_option(after)
-        )),
-        // The score probably has one curve too many, which `--like-class` doesn't remove.
-        Kind::CurvedDifferently if after.score > warning.unused_score() => {
-            Some(format!("To see its curves: grade explain {assignment} {user}"))
-        }
-        Kind::CurveRemoved | Kind::CurvedDifferently => {
-            Some(format!("To add missing curves: grade curve {assignment} --like-class --student {user}"))
-        }
         Kind::MarksUnused if warning.was_typed => Some(format!("To use them: grade clear {assignment} {user}")),
         Kind::MarksUnused => Some(format!("To see why: grade explain {assignment} {user}")),
         Kind::Lowered if only_loses_late_days(warning) => {
@@ -132,13 +118,11 @@ pub(super) fn undo(course: &str, warning: &v1::ScoreWarning) -> Option<String> {
         _ if ends_freeze(warning) => {
             let before = warning.before.as_ref()?;
             let score = text::points(before.score);
-            return Some(format!("grade set {work} {score}{} --waive-late true --only true", attempt_option(before)));
+            return Some(format!("grade set {work} {score}{} --final --only true", attempt_option(before)));
         }
         // Typing the same raw score again would not bring the late days back.
         Kind::Lowered if only_loses_late_days(warning) => return None,
-        Kind::HidesCalculated | Kind::CurveRemoved
-            if warning.after.as_ref().is_some_and(is_by_person) && !warning.was_typed =>
-        {
+        Kind::HidesCalculated if warning.after.as_ref().is_some_and(is_by_person) && !warning.was_typed => {
             return Some(format!("grade clear {work}"));
         }
         _ => {}
@@ -155,10 +139,12 @@ pub(super) fn undo(course: &str, warning: &v1::ScoreWarning) -> Option<String> {
     }
 
     let after = warning.after.clone().unwrap_or_default();
-    let mut words = vec![format!("grade set {work} {}{attempt}", text::points(raw_score(before)))];
-    if before.curve_points != 0 {
-        words.push("--keep-curve".into());
-    }
+    let was_final = before.curve_points == 0 && after.curve_points != 0 && before.score > 0;
+    let mut words = if was_final {
+        vec![format!("grade set {work} {}{attempt} --final", text::points(before.score))]
+    } else {
+        vec![format!("grade set {work} {}{attempt}", text::points(raw_score(before)))]
+    };
     if before.late_waived != after.late_waived {
         words.push(format!("--waive-late {}", before.late_waived));
     }
@@ -192,26 +178,22 @@ mod tests {
     use super::*;
 
     #[test]
+    fn final_score_returns_as_final() {
+        let grade = |score, curve| {
+            let score = score * POINT;
+            Some(v1::Grade { score, entered_score: score, curve_points: curve * POINT, ..Default::default() })
+        };
+        let kind = Kind::Lowered.into();
+        let warning = v1::ScoreWarning { kind, before: grade(77, 0), after: grade(71, 10), ..Default::default() };
+        assert!(undo("cs101", &warning).unwrap().ends_with(" 77 --final"));
+    }
+
+    #[test]
     fn late_penalty_is_not_called_typed() {
         let grade =
             |score, raw| Some(v1::Grade { score: score * POINT, entered_score: raw * POINT, ..Default::default() });
         let kind = Kind::HidesCalculated.into();
         let warning = v1::ScoreWarning { kind, before: grade(90, 100), after: grade(85, 95), ..Default::default() };
         assert_eq!(describe_change(&warning), "85 (raw score 95) overrides the calculated 90");
-    }
-
-    #[test]
-    fn extra_curve_is_not_called_missing() {
-        for (score, command) in [(75, "--like-class"), (85, "grade explain")] {
-            let warning = v1::ScoreWarning {
-                kind: Kind::CurvedDifferently.into(),
-                after: Some(v1::Grade { score: score * POINT, ..Default::default() }),
-                unused_score: Some(80 * POINT),
-                ..Default::default()
-            };
-
-            let advice = remedy("cs101", &warning).unwrap();
-            assert!(advice.contains(command), "{advice}");
-        }
     }
 }

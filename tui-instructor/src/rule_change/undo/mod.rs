@@ -5,8 +5,6 @@ mod settings;
 
 use lectern_features::grading::rubric;
 use lectern_features::quizzes::quiz;
-use lectern_proto::v1::change_grades_request::What;
-use lectern_proto::v1::grade_rule::How;
 use lectern_proto::v1::rule_change::Request;
 use lectern_proto::v1::{self, RegradeRule};
 use lectern_session::args::AssignmentRef;
@@ -51,18 +49,6 @@ pub(super) fn without_command(write: &Request) -> String {
             super::course(write)
         ),
     }
-}
-
-/// Says how to undo a change of points together with `scaling`, which became the bulk change `change_id`.
-pub(super) fn of_scaling(scaling: &v1::ChangeGradesRequest, change_id: &str) -> Option<String> {
-    let v1::ChangeGradesRequest { course, assignment, what, .. } = scaling;
-    let Some(What::Rule(v1::GradeRule { how: Some(How::ScaleFrom(from)), .. })) = what else { return None };
-
-    let edit = format!("assignment edit {course}/{assignment} --points {} --lower", lectern_text::points(*from));
-    if change_id.is_empty() {
-        return Some(format!("To undo this: {edit}"));
-    }
-    Some(format!("Scaled the typed scores. To undo this, run both:\n  grade undo {course} {change_id}\n  {edit}"))
 }
 
 async fn commands(write: &Request, session: &Session) -> Result<Vec<Line>> {

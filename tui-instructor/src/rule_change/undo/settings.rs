@@ -24,7 +24,10 @@ pub(super) async fn of_assignment(request: &v1::UpdateAssignmentRequest, session
         old.group = groups.into_iter().find(|it| it.group_id == old.group).unwrap_or_default().slug;
     }
 
-    let edit = Line::new("assignment edit", &target).settings(&new, &old);
+    let mut edit = Line::new("assignment edit", &target).settings(&new, &old);
+    if old.points_possible != new.points_possible {
+        edit = edit.map(|line| line.word(if request.scale_scores { "--scale" } else { "--keep-points" }));
+    }
     let late = restore_late_rule(&target, new.late_rule.as_ref(), old.late_rule.as_ref());
     Ok(edit.into_iter().chain(late).map(Line::reason).collect())
 }

@@ -5,7 +5,7 @@
 //!
 //! * An attempt's due date is the current due date or the due date on its receipt, whichever is later.
 //! * A grader's score overrides test and quiz results, which override the points for submitting and for missing work.
-//! * Curves apply last, to what the late penalty leaves.
+//! * Curves apply last, to what the late penalty leaves. They leave missing work alone.
 //! * Only the attempt that counts spends allowance units, such as late days. Frozen grades reserve their units first.
 //!   The other assignments then spend units in the order of submission.
 //!
@@ -326,6 +326,10 @@ impl Work {
 
     /// Returns `score` with what the curves add to it after its deduction.
     pub fn apply_curves(&self, score: Score) -> Score {
+        if score.source == Source::Missing {
+            return score;
+        }
+
         let uncurved = score.entered - score.deducted;
         let mut points = uncurved;
         let mut on_time = score.entered;

@@ -85,13 +85,13 @@ impl Catalog {
                 group.members.push(catalog.assignments.len());
                 group.all.push(catalog.assignments.len());
                 catalog.assignments.push(assignment);
-            } else if outline.edition == Edition::Current {
+            } else if outline.edition != Edition::Level10 {
                 group.all.push(catalog.published + drafts.len());
                 drafts.push(assignment);
             }
         }
         catalog.assignments.append(&mut drafts);
-        if outline.edition == Edition::Current {
+        if outline.edition != Edition::Level10 {
             catalog.bindings.clone_from(&outline.bindings);
         }
         catalog.set_lists();

@@ -141,6 +141,8 @@ pub(crate) enum Pairing {
     /// The argument has a single item, which is used for every item of the result.
     Repeat,
     ByPosition,
+    /// The argument has fewer items than the group that it is paired with by position, so the result has no value.
+    TooShort,
     /// For each item of the result, the position in the argument of the assignment with the matching name (`redo1` for
     /// `hw1`). If there is no match, the value 0 is used.
     ByName(Vec<Option<usize>>),

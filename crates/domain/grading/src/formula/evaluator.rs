@@ -33,6 +33,10 @@ pub(crate) enum Failure {
     NoWork,
     /// The formula needs a value from a list, but the `best` function dropped all of the list's items.
     EmptyList,
+    /// A group has more assignments than the list that gives them their places, such as a list of weights.
+    NoPlace,
+    /// The student has a score for the given retake, but the work that it replaces is only for other students.
+    NoOriginal(usize),
     DivisionByZero,
     TooLarge,
     /// The given column doesn't compile.
@@ -46,6 +50,8 @@ pub(crate) enum Failure {
 pub(crate) enum Mode {
     /// Ungraded work is left out of percentages, and its score is unknown.
     Current,
+    /// Ungraded work is left out of percentages, and adds nothing to anything else.
+    GradedParts,
     /// Ungraded work counts as 0.
     Final,
 }
@@ -57,23 +63,40 @@ pub(crate) struct Evaluator<'a> {
     mode: Mode,
     total: OnceCell<Item>,
     columns: Vec<Vec<Item>>,
+    /// In [`Mode::GradedParts`], the evaluator that knows which conditions depend on ungraded work.
+    current: Option<&'a Evaluator<'a>>,
 }
 
 impl<'a> Evaluator<'a> {
     /// Calculates all columns.
     pub fn new(program: &'a Program, totals: &'a Totals, mode: Mode) -> Self {
-        Self { program, totals, mode, total: OnceCell::new(), columns: Vec::new() }.with_columns(None)
+        Self { program, totals, mode, total: OnceCell::new(), columns: Vec::new(), current: None }.with_columns(None)
+    }
+
+    /// Calculates all columns in [`Mode::GradedParts`]. `self` must be in [`Mode::Current`], and `totals` must have
+    /// scores for the same work.
+    pub fn graded_parts<'b>(&'b self, totals: &'b Totals) -> Evaluator<'b> {
+        let evaluator = Evaluator {
+            program: self.program,
+            totals,
+            mode: Mode::GradedParts,
+            total: OnceCell::new(),
+            columns: Vec::new(),
+            current: Some(self),
+        };
+        evaluator.with_columns(None)
     }
 
     /// Calculates all columns for a student whose course grade was overridden with `value`. If `score` is the index of
     /// a column, `value` replaces that column. Otherwise it replaces the course total.
     pub fn with_override(program: &'a Program, totals: &'a Totals, score: Option<usize>, value: Number) -> Self {
         let total = if score.is_some() { OnceCell::new() } else { OnceCell::from(Ok(value)) };
-        let evaluator = Self { program, totals, mode: Mode::Final, total, columns: Vec::new() };
+        let evaluator = Self { program, totals, mode: Mode::Final, total, columns: Vec::new(), current: None };
         evaluator.with_columns(score.map(|score| (score, value)))
     }
 
-    fn with_columns(mut self, fixed: Option<(usize, Number)>) -> Self {
+    /// Calculates all columns. `fixed` gives one column's index, and the value that replaces its formula.
+    pub fn with_columns(mut self, fixed: Option<(usize, Number)>) -> Self {
         let program = self.program;
         self.columns = vec![Vec::new(); program.columns.len()];
         for &index in &program.order {
@@ -97,7 +120,9 @@ impl<'a> Evaluator<'a> {
     /// Returns the course percentage, unrounded.
     pub fn total(&self) -> Item {
         *self.total.get_or_init(|| match self.mode {
-            Mode::Current => Number::from_share(&self.totals.course.exact_current).ok_or(Failure::Open),
+            Mode::Current | Mode::GradedParts => {
+                Number::from_share(&self.totals.course.exact_current).map_or_else(|| self.open(), Ok)
+            }
             Mode::Final => Number::from_share(&self.totals.course.exact_final).ok_or(Failure::NoWork),
         })
     }
@@ -150,6 +175,11 @@ impl<'a> Evaluator<'a> {
                 items.map(|item| if is_list { item } else { required(item) }).collect()
             }
             Op::List => node.arguments.iter().flat_map(|argument| self.items(argument)).collect(),
+            // A hurdle such as `if(final >= 40, total, 0)` isn't failed before the exam is graded.
+            Op::Each(ItemOp::If, _) if node.shape.items.len() == 1 && self.is_undecided(&node.arguments[0]) => {
+                let branches = node.arguments[1..].iter().map(|branch| self.single(branch));
+                vec![branches.max_by_key(|item| item.ok()).unwrap_or(Err(Failure::Open))]
+            }
             Op::Each(op, _) => {
                 let mut items = Vec::with_capacity(node.shape.items.len());
                 self.for_each_pair(node, |arguments| items.push(apply(*op, arguments)));
@@ -171,6 +201,10 @@ impl<'a> Evaluator<'a> {
                 items
             }
         }
+    }
+
+    fn is_undecided(&self, condition: &Node) -> bool {
+        self.current.is_some_and(|current| current.single(condition) == Err(Failure::Open))
     }
 
     /// Calculates an argument of a function such as `max`, which can do without work that is for other students.
@@ -200,11 +234,17 @@ impl<'a> Evaluator<'a> {
             arguments.extend(values.iter().zip(pairings).map(|(items, pairing)| match pairing {
                 Pairing::Repeat => items[0],
                 Pairing::ByPosition => items.get(position).copied().unwrap_or_else(|| self.open()),
+                Pairing::TooShort => Err(Failure::NoPlace),
                 Pairing::ByName(partners) => match partners.get(position) {
                     Some(partner) => partner.map_or(Ok(Number::ZERO), |partner| items[partner]),
                     None => self.open(),
                 },
             }));
+            if arguments.contains(&Err(Failure::NoPlace)) {
+                arguments.fill(Err(Failure::NoPlace));
+            } else if let Some(retake) = self.retake_without_original(node, position) {
+                arguments.fill(Err(Failure::NoOriginal(retake)));
+            }
             if has_places {
                 arguments.iter_mut().filter(|item| self.is_draft(**item)).for_each(|item| *item = self.open());
             }
@@ -220,11 +260,36 @@ impl<'a> Evaluator<'a> {
         }
     }
 
+    /// In `max(hw, redo)`, returns the retake at `position` if the student earned points in it, but doesn't have its
+    /// homework. Neither counting nor ignoring those points is safe.
+    fn retake_without_original(&self, node: &Node, position: usize) -> Option<usize> {
+        let catalog = &self.program.catalog;
+        let Op::Each(ItemOp::Max, pairings) = &node.op else { return None };
+        if catalog.edition != Edition::Current {
+            return None;
+        }
+
+        let mut assignments = node.arguments.iter().zip(pairings).map(|pair| group_member_at(position, pair));
+        let original = assignments.next()??;
+        if !self.totals.marks.get(original)?.not_assigned {
+            return None;
+        }
+
+        // Two groups with one assignment each may be the exams of two sections.
+        let is_in_series = |at: usize| catalog.groups[catalog.assignments[at].group].all.len() > 1;
+        let has_points = |at: usize| self.totals.marks.get(at).is_some_and(|it| !it.excused && it.score > Some(0));
+        assignments.flatten().find(|&retake| {
+            self.program.are_partners(original, retake)
+                && (is_in_series(original) || is_in_series(retake))
+                && has_points(retake)
+        })
+    }
+
     fn operand(&self, op: ItemOp, (argument, pairing): (&Node, &Pairing)) -> Vec<Item> {
         let is_by_name = matches!(pairing, Pairing::ByName(_));
         let mut items = if op == ItemOp::Max { self.alternatives(argument) } else { self.items(argument) };
         // The first assignment of a series leaves its list like any later one.
-        if is_by_name && self.program.catalog.edition == Edition::Current {
+        if is_by_name && self.program.catalog.edition != Edition::Level10 {
             match items[..] {
                 [Err(Failure::Excused(at))] if argument.shape.items[0] == Some(at) => items[0] = Err(Failure::Left(at)),
                 [Err(Failure::NotAssigned(at))] if argument.shape.items[0] == Some(at) => {
@@ -236,9 +301,9 @@ impl<'a> Evaluator<'a> {
         items
     }
 
-    /// Returns the value of ungraded work: 0 for the final grade, and unknown for the current grade.
+    /// Returns the value of ungraded work: unknown for the current grade, and otherwise 0.
     fn open(&self) -> Item {
-        if self.mode == Mode::Final { Ok(Number::ZERO) } else { Err(Failure::Open) }
+        if self.mode == Mode::Current { Err(Failure::Open) } else { Ok(Number::ZERO) }
     }
 
     fn read(&self, fact: Fact, assignment: usize) -> Item {
@@ -264,20 +329,24 @@ impl<'a> Evaluator<'a> {
         if self.mode == Mode::Final { &totals.r#final } else { &totals.current }
     }
 
+    /// Returns a group's percentage after the drops that are best for it, which need not be those of the total.
     fn group_percent(&self, group: usize) -> Item {
-        let Tally { score, possible, .. } = self.tally(group);
-        Number::fraction(100 * i128::from(*score), (*possible).into()).ok_or_else(|| {
-            let members = &self.program.catalog.groups[group].members;
-            let mut own = members.iter().filter(|at| !self.totals.marks[**at].not_assigned).peekable();
-            if own.peek().is_none() {
-                return Failure::NotAssigned(members[0]);
-            }
-            match (self.mode, own.find(|at| self.totals.marks[**at].excused)) {
-                (Mode::Current, _) => Failure::Open,
-                (Mode::Final, Some(assignment)) => Failure::Excused(*assignment),
-                (Mode::Final, None) => Failure::DivisionByZero,
-            }
-        })
+        let totals = &self.totals.course.groups_alone[group];
+        let Tally { score, possible, .. } = if self.mode == Mode::Final { &totals.r#final } else { &totals.current };
+        if let Some(percent) = Number::fraction(100 * i128::from(*score), (*possible).into()) {
+            return Ok(percent);
+        }
+
+        let members = &self.program.catalog.groups[group].members;
+        let mut own = members.iter().filter(|at| !self.totals.marks[**at].not_assigned).peekable();
+        if own.peek().is_none() {
+            return Err(Failure::NotAssigned(members[0]));
+        }
+        match (self.mode, own.find(|at| self.totals.marks[**at].excused)) {
+            (Mode::Current | Mode::GradedParts, _) => self.open(),
+            (Mode::Final, Some(assignment)) => Err(Failure::Excused(*assignment)),
+            (Mode::Final, None) => Err(Failure::DivisionByZero),
+        }
     }
 
     /// Returns the course total in points. Excused work is credited at the student's course percentage. Otherwise, an
@@ -297,7 +366,7 @@ impl<'a> Evaluator<'a> {
             let excused = group.members.iter().filter(|at| self.totals.marks[**at].is_excused());
             let mut points: i64 = excused.map(|at| catalog.assignments[*at].possible).sum();
             let tally = &self.totals.course.groups[index].r#final;
-            if catalog.edition == Edition::Current && points > 0 && tally.dropped.len() < group.drops {
+            if catalog.edition != Edition::Level10 && points > 0 && tally.dropped.len() < group.drops {
                 // Too few scores are left to drop, so the excused work only fills up what the group is worth.
                 points = points.min(self.worth(group) - tally.possible).max(0);
             }
@@ -319,6 +388,15 @@ impl<'a> Evaluator<'a> {
     }
 }
 
+/// Returns the assignment that a group contributes to one `position` of an item-by-item operation.
+fn group_member_at(position: usize, (argument, pairing): (&Node, &Pairing)) -> Option<usize> {
+    match pairing {
+        Pairing::Repeat if argument.shape.is_group => argument.shape.items[0],
+        Pairing::ByName(partners) => argument.shape.items[(*partners.get(position)?)?],
+        _ => None,
+    }
+}
+
 /// Replaces the arguments at one `position` that don't exist for the student. Such a partner is 0 like any missing
 /// partner, and `max` chooses among the others. If the student has none of the paired assignments, the item stays absent.
 fn replace_absent(op: ItemOp, pairings: &[Pairing], position: usize, arguments: &mut [Item]) {
@@ -335,7 +413,7 @@ fn replace_absent(op: ItemOp, pairings: &[Pairing], position: usize, arguments: 
         match pairing {
             Pairing::ByName(_) if has_partner => *item = Ok(Number::ZERO),
             Pairing::Repeat => *item = other.unwrap_or(required(*item)),
-            Pairing::ByName(_) | Pairing::ByPosition => {}
+            Pairing::ByName(_) | Pairing::ByPosition | Pairing::TooShort => {}
         }
     }
 }

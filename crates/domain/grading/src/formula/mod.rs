@@ -63,18 +63,3 @@ pub fn rename(formula: &str, old: &str, new: &str) -> String {
     }
     renamed
 }
-
-/// Returns true if a formula names the assignment `slug`. If `is_shadowed`, a column or group has that name too, so
-/// only `assignment.SLUG` counts.
-pub fn names_assignment(formula: &str, slug: &str, is_shadowed: bool) -> bool {
-    let tokens = lexer::tokenize(formula).unwrap_or_default();
-    tokens.iter().enumerate().any(|(index, (token, _))| {
-        let is_call = matches!(tokens.get(index + 1), Some((lexer::Token::Symbol("("), _)));
-        match *token {
-            lexer::Token::Assignment(name) => name == slug,
-            lexer::Token::Quoted(name) => name == slug && !is_shadowed,
-            lexer::Token::Word(name) => name == slug && !is_shadowed && !is_call && !RESERVED.contains(&name),
-            lexer::Token::Number(_) | lexer::Token::Symbol(_) => false,
-        }
-    })
-}

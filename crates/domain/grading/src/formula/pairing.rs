@@ -56,8 +56,7 @@ impl Program {
                 self.pairs.repeated.extend(shape.items[0].filter(|_| shape.is_group && result.is_group));
                 Pairing::Repeat
             } else {
-                self.add_by_position(&mut result, argument)?;
-                Pairing::ByPosition
+                self.add_by_position(&mut result, argument)?
             });
         }
         if result.items.is_empty() {
@@ -92,35 +91,37 @@ impl Program {
         Ok(())
     }
 
-    /// Pairs a list with `result` by position. A group is cut or padded to the list's length.
-    fn add_by_position(&mut self, result: &mut Shape, argument: &Node) -> Result<(), FormulaError> {
+    /// Pairs a list with `result` by position. A group that is too short is padded to the list's length.
+    fn add_by_position(&mut self, result: &mut Shape, argument: &Node) -> Result<Pairing, FormulaError> {
         let shape = &argument.shape;
         if result.items.is_empty() {
             *result = Shape { is_condition: false, has_unpublished: false, ..shape.clone() };
-            return Ok(());
+            return Ok(Pairing::ByPosition);
         }
         let items = result.items.len();
         let places = shape.items.len();
         result.groups.extend(&shape.groups);
         self.pairs.positional.extend(&result.groups);
         if items == places || shape.can_grow_to(items) {
-            return Ok(());
+            return Ok(Pairing::ByPosition);
         }
         if !result.can_grow_to(places) {
             self.pairs.misfits.insert(Misfit { groups: result.groups.clone(), items, places });
-            if !(result.is_group && (items == 1 || self.is_lenient()) && self.catalog.edition == Edition::Current) {
+            if !(result.is_group && (items == 1 || self.is_lenient()) && self.catalog.edition != Edition::Level10) {
                 return Err(ErrorKind::Lengths(places, items).at(argument.span.clone()));
             }
         }
         result.items.resize(places, None);
         result.has_unpublished |= items < places;
         self.has_unpublished |= items < places;
-        Ok(())
+
+        let is_too_short = items > places && self.catalog.edition == Edition::Current;
+        Ok(if is_too_short { Pairing::TooShort } else { Pairing::ByPosition })
     }
 
     /// Returns true if lists may be incomplete, because some of their assignments are still to come.
     fn is_lenient(&self) -> bool {
-        self.catalog.edition == Edition::Current && !self.catalog.is_complete
+        self.catalog.edition != Edition::Level10 && !self.catalog.is_complete
     }
 
     /// A group with one assignment, such as the final exam, is normally combined with every item of the other lists. It
@@ -172,10 +173,10 @@ impl Program {
             .any(|&member| member != assignment && self.are_partners(assignment, member))
     }
 
-    fn are_partners(&self, first: usize, second: usize) -> bool {
+    pub(super) fn are_partners(&self, first: usize, second: usize) -> bool {
         match self.catalog.edition {
             Edition::Level10 => self.catalog.assignments[first].key == self.catalog.assignments[second].key,
-            Edition::Current => {
+            Edition::Level15 | Edition::Current => {
                 first == second || self.pairs.partners.contains(&(first.min(second), first.max(second)))
             }
         }

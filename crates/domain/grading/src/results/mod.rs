@@ -2,16 +2,17 @@
 //! scheme.
 //!
 //! The *final* grade counts ungraded work as 0. The *current* grade leaves ungraded work out of percentages. If a
-//! formula needs the score of such work, as in `max(exam, retake)`, there is no current grade, because no guess at the
-//! score would be fair.
+//! formula needs the score of such work, as in `max(exam, retake)`, the current grade comes from its other parts.
 
 mod bindings;
 mod check;
+mod current;
 mod explain;
 mod notes;
 mod standing;
 #[cfg(test)]
 mod tests;
+mod unpublished;
 mod usage;
 
 use lectern_proto::v1::{
@@ -26,6 +27,7 @@ pub use self::explain::{OpenWork, Prerequisite};
 pub use self::standing::{Standing, standings};
 use self::usage::Usage;
 use crate::contract::{self, AssignmentInfo, Outline};
+use crate::course::Method;
 use crate::formula::{Catalog, Evaluator, Failure, Formula, Item, Mode, Named, Number, Program};
 use crate::points::POINT;
 use crate::{Edition, Mark, Percent, Plan, Scheme, Totals};
@@ -46,7 +48,7 @@ pub struct CourseRules {
     score: Option<usize>,
     show_points: bool,
     usage: Usage,
-    /// The course's plan, if excuses have to be checked against formulas.
+    /// The course's plan, if formulas have to be tried with other scores.
     plan: Option<Plan>,
 }
 
@@ -87,7 +89,16 @@ impl CourseRules {
     pub fn of(policy: &GradingPolicy, outline: &Outline<'_>) -> Self {
         let rules = Self::compile(policy, Catalog::new(outline, false));
         let has_formulas = rules.score.is_some() || !policy.results.is_empty();
-        Self { plan: (has_formulas && outline.edition == Edition::Current).then(|| outline.plan()), ..rules }
+        Self { plan: (has_formulas && outline.edition != Edition::Level10).then(|| rules.plan(outline)), ..rules }
+    }
+
+    /// Builds the grading plan that goes with these rules. If the course grade ignores the total, each group drops what
+    /// is best for its own percentage.
+    pub fn plan(&self, outline: &Outline<'_>) -> Plan {
+        let uses_total = self.usage.groups.contains(&GroupUse::Total);
+        let pools_drops = uses_total && outline.edition == Edition::Current;
+        contract::plan(outline.groups, outline.published())
+            .with_method(Method { edition: outline.edition, pools_drops })
     }
 
     fn compile(policy: &GradingPolicy, mut catalog: Catalog) -> Self {
@@ -173,7 +184,7 @@ impl CourseRules {
         let r#final = Evaluator::new(&self.program, totals, Mode::Final);
         // If all work is graded, the current and the final values are the same.
         let has_open_work = self.program.has_unpublished || totals.marks.iter().any(Mark::is_open);
-        let current = has_open_work.then(|| Evaluator::new(&self.program, totals, Mode::Current));
+        let current = has_open_work.then(|| self.current_evaluator(totals));
         let current = current.as_ref().unwrap_or(&r#final);
         let (current_score, final_score) = (self.score(current, totals), self.score(&r#final, totals));
         let overridden = final_override.map(|percent| {
@@ -213,6 +224,20 @@ impl CourseRules {
         let current_standing = current_row.ok().map(|row| self.standing(row, &total.current_level));
         let final_standing = row.ok().map(|row| self.standing(row, &total.final_level));
         CourseGrade { total, columns, current_standing, final_standing }
+    }
+
+    /// Calculates the columns for the current grade. If `score` needs ungraded work, it comes from its graded parts.
+    fn current_evaluator<'a>(&'a self, totals: &'a Totals) -> Evaluator<'a> {
+        let current = Evaluator::new(&self.program, totals, Mode::Current);
+        let Some(index) = self.score else { return current };
+        if current.column(index)[0] != Err(Failure::Open) || self.program.catalog.edition != Edition::Current {
+            return current;
+        }
+
+        match self.score_from_graded_work(&current, totals) {
+            Some(score) => current.with_columns(Some((index, score))),
+            None => current,
+        }
     }
 
     /// The scheme's best letter passes, whatever scale the scheme is on.
@@ -287,7 +312,7 @@ impl CourseRules {
     /// Converts the current and the final course percentage to points. If the assignment groups have no weights, the
     /// result is simply the sum of the scores. If a formula uses `points`, the final points are that number.
     fn point_totals(&self, current: &Evaluator<'_>, r#final: &Evaluator<'_>) -> PointTotals {
-        let is_credited = self.program.reads_points && self.program.catalog.edition == Edition::Current;
+        let is_credited = self.program.reads_points && self.program.catalog.edition != Edition::Level10;
         let credited = if is_credited { r#final.credited() } else { 0 };
         let [(current, current_possible), (r#final, final_possible)] = [current, r#final].map(|evaluator| {
             let possible = evaluator.possible() + if evaluator.mode() == Mode::Final { credited } else { 0 };
@@ -301,7 +326,7 @@ impl CourseRules {
     fn score(&self, evaluator: &Evaluator<'_>, totals: &Totals) -> Result<Percent, Failure> {
         match (self.score, evaluator.mode()) {
             (Some(index), _) => evaluator.column(index)[0]?.to_fixed(100).map(Percent).ok_or(Failure::TooLarge),
-            (None, Mode::Current) => totals.course.current.ok_or(Failure::Open),
+            (None, Mode::Current | Mode::GradedParts) => totals.course.current.ok_or(Failure::Open),
             (None, Mode::Final) => totals.course.r#final.ok_or(Failure::NoWork),
         }
     }
@@ -319,10 +344,18 @@ impl CourseRules {
                 // The condition depends on ungraded work, such as a future exam. Assume that it will be met, so that
                 // the student still sees a current letter grade.
                 Err(Failure::Open) if row.label == Label::Letter => return Ok(index),
+                Err(Failure::Open) if self.is_hurdle(index) => {}
                 Err(failure) => return Err(failure),
             }
         }
         Err(Failure::InvalidCondition)
+    }
+
+    /// Returns true if a row names a way to fail, and the students who avoid it get the scheme's letter.
+    fn is_hurdle(&self, index: usize) -> bool {
+        self.program.catalog.edition == Edition::Current
+            && self.rows[index].standing == Standing::Fails
+            && self.rows[index..].iter().any(|row| row.label == Label::Letter)
     }
 
     fn row_label(
@@ -363,6 +396,11 @@ impl CourseRules {
             }
             Failure::Open | Failure::NoWork => "no work counts".into(),
             Failure::EmptyList => "a list is empty".into(),
+            Failure::NoPlace => "a group has more assignments than its list in a formula has items".into(),
+            Failure::NoOriginal(index) => {
+                let slug = self.program.catalog.slug(index);
+                format!("{slug} has a score, but the work that it replaces is not assigned to the student")
+            }
             Failure::DivisionByZero => "division by zero".into(),
             Failure::TooLarge => "a number is too large".into(),
             Failure::InvalidColumn(index) => {

@@ -73,7 +73,9 @@ impl Course {
 
     fn compile(&self) -> (CourseRules, Plan) {
         let infos = self.infos();
-        (CourseRules::new(&self.policy, &self.groups, &infos), contract::plan(&self.groups, infos.into_iter()))
+        let rules = CourseRules::new(&self.policy, &self.groups, &infos);
+        let plan = rules.plan(&Outline::new(&self.groups, &infos));
+        (rules, plan)
     }
 
     fn grade(&self, final_override: Option<Percent>) -> CourseGrade {
@@ -255,7 +257,71 @@ fn score_column_replaces_total() {
     let grade = |total: CourseTotal| (total.current, total.r#final, total.final_level);
     assert_eq!(grade(course("100", "20")), (Some(6_000), Some(6_000), "C".into()));
     assert_eq!(grade(course("20", "95")), (Some(9_500), Some(9_500), "A".into()));
-    assert_eq!(grade(course("80", "-")), (None, Some(4_000), "F".into()));
+    assert_eq!(grade(course("80", "-")), (Some(8_000), Some(4_000), "F".into()));
+}
+
+#[test]
+fn current_grade_comes_from_the_parts_with_scores() {
+    let course = || {
+        let course = Course::default().group("hw", 0, 10, "9 9 - -").group("mid", 0, 100, "60");
+        course.group("final", 0, 100, "-").group("sitting", 0, 50, "20 - -").group("extra", 0, 5, "-").letters()
+    };
+    for (formula, expected) in [
+        ("0.4 * percent(hw) + 0.3 * mid + 0.3 * final", Some(7_714)),
+        ("0.4 * percent(hw) + 0.6 * final", Some(9_000)),
+        ("0.4 * percent(hw) + 0.6 * percent(final)", Some(9_000)),
+        ("0.4 * percent(hw) + 0.3 * mid + 0.3 * unpublished", Some(7_714)),
+        ("0.5 * mid + max(sitting1, 0.9 * sitting2, 0.8 * sitting3)", Some(5_000)),
+        ("10 * mean(best(3, hw))", Some(9_000)),
+        ("0.5 * mid + 0.5 * final + extra", Some(6_000)),
+        ("20 + 0.4 * mid + 0.4 * final", Some(6_800)),
+        ("if(final >= 40, mean(mid, final), 0)", Some(6_000)),
+        ("4 * mid + 6 * final", Some(60_000)),
+        // Nothing that counts has a score, or the scale is unknown.
+        ("10 + 0.9 * final", None),
+        ("4 * mid + 6 * unpublished", None),
+    ] {
+        assert_eq!(course().column("score", formula).total().current, expected, "{formula}");
+    }
+}
+
+#[test]
+fn open_hurdle_leaves_the_current_letter() {
+    let course = Course::default().group("mid", 0, 100, "85").group("final", 0, 100, "-").letters();
+    let total = course.column("score", "mean(mid, final)").table(&["F: final < 40", "{letter}"]).total();
+    assert_eq!((&*total.current_level, &*total.final_level), ("B", "F"));
+}
+
+#[test]
+fn group_percentage_has_the_drops_that_are_best_for_it() {
+    let mut course = Course::default().group("hw", 0, 10, "9 85").group("exam", 0, 100, "50");
+    course.assignments[1].2 = 100 * POINT;
+    course.groups[0].settings.as_mut().unwrap().drop_lowest = 1;
+    assert_eq!(course.eval("[percent(hw), total]"), "90 67.5");
+    assert_eq!(course.explain().groups[0].dropped, ["hw1"]);
+
+    let course = course.column("score", "mean(percent(hw), exam)");
+    assert_eq!(course.explain().groups[0].dropped, ["hw2"]);
+}
+
+#[test]
+fn assignment_without_a_weight_blocks_the_grade() {
+    let course =
+        Course::default().group("essay", 0, 100, "70 EX 70 90").column("score", "sum(essay * [0.2, 0.3, 0.5])");
+    let total = course.total();
+    assert_eq!((total.current, total.r#final), (None, None));
+    assert!(total.problem.contains("more assignments"), "{}", total.problem);
+}
+
+#[test]
+fn retake_of_another_sections_work_blocks_the_grade() {
+    let total = |retakes| {
+        let course = Course::default().group("hw", 0, 10, "8 NA").group("redo", 0, 10, retakes);
+        course.column("score", "sum(max(hw, redo))").total()
+    };
+    assert_eq!(total("9 0").r#final, Some(900));
+    assert_eq!(total("9 7").r#final, None);
+    assert!(total("9 7").problem.starts_with("redo2 has a score"));
 }
 
 #[test]

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use lectern_spreadsheet::{Line, Lines, fold, normalize_width, unescape_formula};
 
-use super::Reader;
+use super::{Reader, exported};
 use crate::by_cells::{self, IdColumns, IdKind};
 use crate::files::FileError;
 use crate::translations;
@@ -133,6 +133,8 @@ pub(super) struct Columns {
     pub assignment_name: Option<usize>,
     /// The column with nbgrader's submission time.
     pub timestamp: Option<usize>,
+    /// The column in which Lectern's export repeats each row's scores.
+    pub exported: Option<usize>,
 }
 
 impl Columns {
@@ -215,6 +217,7 @@ impl Reader<'_> {
             id_kinds: names.iter().enumerate().filter_map(|(at, name)| Some((at, id_kind(name)?))).collect(),
             assignment_name: find(&["assignment"]).filter(|_| find(&POSSIBLE).is_some() && find(&SCORES).is_some()),
             timestamp: find(&["timestamp"]),
+            exported: exported::find_column(&names),
             ..Columns::default()
         };
         self.identify_students(header, &names, rows, &mut columns)?;

@@ -2,10 +2,10 @@
 
 use lectern_spreadsheet::{Line, Number};
 
-use super::Reader;
 use super::columns::Columns;
 use super::people::label;
 use super::rows::is_blank_score;
+use super::{CellName, Reader};
 
 /// A criterion of a rubric, such as one question of an exam.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -40,9 +40,16 @@ impl Reader<'_> {
         if columns.criteria.is_empty() {
             return false;
         }
+        let criteria = self.criteria;
+        let assignment = self.assignments[0];
+        let mut edited = Vec::new();
         let (mut scores, mut problems) = (Vec::new(), Vec::new());
         for (at, criterion) in columns.criteria.iter().filter(|(at, _)| !is_blank_score(row.cell(*at))) {
-            let (cell, criterion) = (row.cell(*at), &self.criteria[*criterion]);
+            let (cell, criterion) = (row.cell(*at), &criteria[*criterion]);
+            if self.should_import(columns, row, student_id, CellName::Criterion(&assignment.slug, &criterion.key), cell)
+            {
+                edited.push(&criterion.key);
+            }
             match self.numbers.read(cell, Some(criterion.possible)) {
                 Ok(score) if score.value <= criterion.possible => scores.push((criterion.key.clone(), score.value)),
                 Ok(score) => {
@@ -64,6 +71,9 @@ impl Reader<'_> {
                 return false;
             }
         }
+
+        scores.retain(|(key, _)| edited.contains(&key));
+        problems.retain(|(key, _)| edited.contains(key));
         for (key, problem) in problems {
             self.notes.add_skipped(row.line, &format!("{} {key}", label(columns, row)), problem);
         }

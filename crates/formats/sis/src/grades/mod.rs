@@ -5,6 +5,7 @@
 
 mod columns;
 mod criteria;
+mod exported;
 mod fill;
 mod identity;
 mod people;
@@ -14,12 +15,15 @@ use lectern_spreadsheet::{NumberFormat, Table, fold, to_csv_preserving_lines};
 
 use crate::files::{File, FileError, Note, Notes, Sheet};
 pub use criteria::{Criterion, CriterionScores};
+pub use exported::{CellName, CurrentCells, EXPORTED_COLUMN, exported_cell, is_export, mark_gradebook};
 pub use fill::{FillOptions, Filled, Score, fill_grades};
 pub(crate) use people::StudentIndex;
 use rows::StudentScores;
 
-/// The header that marks a file's scores as before late deductions. The scores of any other file are final.
+/// The header that marks a file's scores as before late deductions.
 pub const DEDUCTION_COLUMN: &str = "late deduction (read only)";
+/// The header of the raw scores in an export whose scores include curves.
+pub const RAW_SCORE_COLUMN: &str = "raw score (read only)";
 
 /// An assignment that grades can be imported for.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -95,6 +99,10 @@ pub struct Grades {
     pub csv: Vec<u8>,
     /// Whether the file has [`DEDUCTION_COLUMN`]. If so, `csv` has it too.
     pub before_deductions: bool,
+    /// Whether the file is an export, whose scores included any curves before somebody edited them.
+    pub may_include_curves: bool,
+    /// The number of an export's cells that are left out, because they repeat the exported or the current score.
+    pub unedited: u32,
     /// The scores by criterion. These students have no score in `csv`.
     pub by_criterion: Vec<CriterionScores>,
     /// The students and assignments that the file marks as excused.
@@ -106,8 +114,18 @@ pub struct Grades {
 /// Reads grades from a file. If `only` is given, reads the grades for that one assignment. Otherwise reads the grades
 /// for every assignment that has a column in the file.
 pub fn read_grades(file: &File, course: &Course, only: Option<&Assignment>) -> Result<Grades, FileError> {
+    read_edited_grades(file, course, only, CurrentCells::default())
+}
+
+/// Like [`read_grades`], but takes only the edited cells from one of this course's exports.
+pub fn read_edited_grades(
+    file: &File,
+    course: &Course,
+    only: Option<&Assignment>,
+    current: CurrentCells,
+) -> Result<Grades, FileError> {
     let sheet = open(file, course, only)?;
-    let mut reader = Reader::new(&sheet, course, only);
+    let mut reader = Reader { current, ..Reader::new(&sheet, course, only) };
     let (header, rows) = reader.take_header(sheet.lines.clone());
     let columns = reader.detect_columns(&header, &rows)?;
     let unread = reader.describe_unread_columns(&header, &columns, &rows);
@@ -119,8 +137,9 @@ pub fn read_grades(file: &File, course: &Course, only: Option<&Assignment>) -> R
         reader.notes.add_once(0, &message);
     }
 
-    let before_deductions = header.cells.iter().any(|cell| fold(cell) == fold(DEDUCTION_COLUMN));
-    Ok(reader.finish(student_scores, before_deductions))
+    let has_column = |name| header.cells.iter().any(|cell| fold(cell) == fold(name));
+    let may_include_curves = columns.exported.is_some() || columns.canvas_id.is_some() || has_column(RAW_SCORE_COLUMN);
+    Ok(Grades { may_include_curves, ..reader.finish(student_scores, has_column(DEDUCTION_COLUMN)) })
 }
 
 /// Reads a table of grades. In a workbook, picks the first sheet with columns for students and scores.
@@ -150,6 +169,8 @@ struct Reader<'a> {
     people: StudentIndex<'a>,
     /// The line number of the first score that was rounded, and the total count of rounded scores.
     rounded: Option<(u64, usize)>,
+    current: CurrentCells,
+    unedited: u32,
 }
 
 impl<'a> Reader<'a> {
@@ -170,6 +191,8 @@ impl<'a> Reader<'a> {
             excuses: Vec::new(),
             people: StudentIndex::new(course),
             rounded: None,
+            current: CurrentCells::default(),
+            unedited: 0,
         }
     }
 
@@ -195,6 +218,8 @@ impl<'a> Reader<'a> {
         Grades {
             csv,
             before_deductions,
+            may_include_curves: false,
+            unedited: self.unedited,
             by_criterion: self.by_criterion,
             excuses: self.excuses,
             notes: self.notes.notes,

@@ -6,7 +6,7 @@ use lectern_spreadsheet::{Line, Lines, Number, fold, unescape_formula};
 
 use super::columns::Columns;
 use super::people::{label, name};
-use super::{Assignment, Eligibility, Excuse, Reader};
+use super::{Assignment, CellName, Eligibility, Excuse, Reader};
 
 /// The prefix of the numbers that replace students' names in anonymous grading.
 const ANONYMOUS_PREFIX: &str = "anon~";
@@ -194,8 +194,8 @@ impl Reader<'_> {
         None
     }
 
-    /// Parses the score in a cell. Returns `None` if the cell is blank, excused or invalid. Records excused work, and
-    /// adds a note for an invalid score.
+    /// Parses the score in a cell. Returns `None` if the cell is blank, unedited, excused or invalid. Records excused
+    /// work, and adds a note for an invalid score.
     fn score(
         &mut self,
         row: &Line,
@@ -208,7 +208,14 @@ impl Reader<'_> {
         if is_blank_score(cell) {
             return None;
         }
+
         let target = self.assignments[assignment];
+        for name in [CellName::Shown(&target.slug), CellName::Entered(&target.slug)] {
+            if !self.should_import(columns, row, student_id, name, cell) {
+                return None;
+            }
+        }
+
         let subject = format!("{} {}", label(columns, row), target.slug);
         if target.anonymous && !is_excuse(cell) && (columns.scores.len() > 1 || columns.assignment_name.is_some()) {
             self.notes.add_skipped(
@@ -275,7 +282,7 @@ pub(super) fn has_student(columns: &Columns, row: &Line) -> bool {
     ids.any(|id| !id.is_empty()) || !matches!(&*fold(&name(columns, row)), "" | "points possible")
 }
 
-fn is_excuse(cell: &str) -> bool {
+pub(super) fn is_excuse(cell: &str) -> bool {
     matches!(&*fold(cell), "ex" | "excused")
 }
 

@@ -39,8 +39,33 @@ pub enum LineKind {
     Condition(ConditionState),
 }
 
-/// Formats the current grade, such as `87.5% (B+)` or `175 of 200 points (B+)`.
+/// Formats the current grade that the student sees, such as `87.5% (B+)` or `175 of 200 points (B+)`.
 pub fn current_grade(total: &v1::CourseTotal) -> String {
+    format_current(&posted_only(total))
+}
+
+/// Formats the current grade as it will be once all scores are posted, if that is another one.
+pub fn with_unposted(total: &v1::CourseTotal) -> Option<String> {
+    total.posted.is_some().then(|| format_current(total))
+}
+
+/// Formats the current grade, followed by the staff's figure if unposted scores make it differ.
+pub fn both_current_grades(total: &v1::CourseTotal) -> String {
+    let current = current_grade(total);
+    match with_unposted(total) {
+        Some(unposted) if current == "–" => format!("none yet, or {unposted} with unposted scores"),
+        Some(unposted) => format!("{current}, or {unposted} with unposted scores"),
+        None => current,
+    }
+}
+
+/// Returns `total` with the current grade that the student sees.
+pub fn posted_only(total: &v1::CourseTotal) -> v1::CourseTotal {
+    let Some(v1::PostedGrade { current, current_level, points }) = total.posted.clone() else { return total.clone() };
+    v1::CourseTotal { current, current_level, points, posted: None, ..total.clone() }
+}
+
+fn format_current(total: &v1::CourseTotal) -> String {
     let points = total.points.map(|points| (points.current, points.current_possible));
     with_label(number(total, total.current, points), &total.current_level)
 }
@@ -98,6 +123,8 @@ fn value(value: Option<&v1::CalculatedValue>) -> String {
     }
 }
 
+const STORED_GRADE: &str = "This grade was stored when the course was completed. An earlier release calculated it.";
+
 /// Explains a course grade. Lists the grade, the conditions for it and for the next better grade, the remaining work,
 /// the calculated gradebook columns and the assignment groups.
 pub fn explain(explanation: &v1::ExplainCourseGradeResponse) -> Vec<Line> {
@@ -112,10 +139,17 @@ pub fn explain(explanation: &v1::ExplainCourseGradeResponse) -> Vec<Line> {
     };
     lines.heading(format!("Final grade: {}{remark}", final_grade(&total)));
     if is_open && (total.current.is_some() || !total.current_level.is_empty()) {
-        lines.push(0, LineKind::Plain, format!("Current grade: {}, from graded work only", current_grade(&total)));
+        lines.push(
+            0,
+            LineKind::Plain,
+            format!("Current grade: {}, from graded work only", both_current_grades(&total)),
+        );
     }
     for caveat in caveats(&total) {
         lines.push(0, LineKind::Plain, caveat);
+    }
+    if explanation.from_earlier_release {
+        lines.push(0, LineKind::Plain, STORED_GRADE.into());
     }
     lines.conditions(explanation, |_| true);
     if is_open {
@@ -131,12 +165,12 @@ pub fn explain(explanation: &v1::ExplainCourseGradeResponse) -> Vec<Line> {
 pub fn explain_during_term(explanation: &v1::ExplainCourseGradeResponse) -> Vec<Line> {
     let total = explanation.total.clone().unwrap_or_default();
     let is_settled = explanation.open.is_empty() || explanation.completed || contract::is_set_by_hand(&total);
-    if is_settled || !total.problem.is_empty() {
+    if is_settled || explanation.from_earlier_release || !total.problem.is_empty() {
         return explain(explanation);
     }
     let mut lines = Lines::default();
     if total.current.is_some() || !total.current_level.is_empty() {
-        lines.heading(format!("Current grade: {}", current_grade(&total)));
+        lines.heading(format!("Current grade: {}", both_current_grades(&total)));
         lines.push(0, LineKind::Plain, "It counts graded work only. Open work doesn't lower it.".into());
     } else {
         lines.heading("No current grade yet".into());
@@ -431,6 +465,15 @@ mod tests {
             let lines = explain(&v1::ExplainCourseGradeResponse { groups: vec![labs], ..Default::default() });
             assert_eq!(lines.last().unwrap().text, expected);
         }
+    }
+
+    #[test]
+    fn current_grade_is_what_the_student_sees() {
+        let staff = v1::CourseTotal { current: Some(6_000), ..Default::default() };
+        assert_eq!(both_current_grades(&staff), "60%");
+
+        let posted = Some(v1::PostedGrade { current: Some(10_000), ..Default::default() });
+        assert_eq!(both_current_grades(&v1::CourseTotal { posted, ..staff }), "100%, or 60% with unposted scores");
     }
 
     #[test]

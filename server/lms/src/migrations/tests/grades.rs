@@ -1,11 +1,13 @@
 //! Tests that a conversion changes no score, and no grade of a completed course.
 
+use lectern_grading::Percent;
 use lectern_proto::POINT;
 use lectern_proto::v1::change_grades_request::What;
 use lectern_proto::v1::{self, CourseState, GradingPolicy, LateInterval, NotificationKind};
 
-use crate::fixture::{Class, HOUR_MS, cs101};
-use crate::store::tables;
+use crate::fixture::{Class, HOUR_MS, cs101, on};
+use crate::requests::results::gradebook;
+use crate::store::{StoreExt, tables};
 
 /// Returns a class in which Ada has 70% of the regular points, and twice the points of a bonus group that weighs 10%.
 fn class_with_bonus() -> Class {
@@ -54,6 +56,136 @@ fn running_course_is_told_of_corrected_course_grades() {
     let row = adas_row(&class);
     assert_eq!(row.total.unwrap().r#final, Some(8_000));
     assert!(row.correction.starts_with("90.00") && row.correction.contains("to 80.00"), "{}", row.correction);
+    assert!(is_told_of_corrections(&class));
+}
+
+/// Returns a class in which Ada has 67.5%. Release 0.8.0 dropped her 85 of 100 instead of her 9 of 10, and gave 53.64%.
+fn class_with_drop() -> Class {
+    let mut class = Class::new();
+    let homework = v1::AssignmentGroupSettings { name: "Homework".into(), drop_lowest: 1, ..Default::default() };
+    let request = v1::CreateAssignmentGroupRequest { slug: "hw".into(), settings: Some(homework), ..cs101() };
+    class.send("ines", request).unwrap();
+
+    for (slug, group, possible, points) in [("small", "hw", 10, 9), ("big", "hw", 100, 85), ("exam", "", 100, 50)] {
+        let created = class.create_work("ines", slug, |settings| {
+            settings.group = group.into();
+            settings.points_possible = possible * POINT;
+        });
+        created.unwrap();
+        class.give_points(slug, "ada", points);
+    }
+    class
+}
+
+/// Completes a course as release 0.8.0 did, which stored no grades. Converts it.
+fn complete_and_convert(class: &mut Class) {
+    class.set_course_state(CourseState::Completed);
+    class.world.convert_from(15);
+}
+
+/// Checks that every reader gives Ada this final percentage.
+#[track_caller]
+fn assert_final_grade(class: &Class, percent: i64) {
+    assert_eq!(adas_row(class).total.unwrap().r#final, Some(percent), "gradebook");
+
+    let own = class.ask("ada", &v1::ListMyGradesRequest { ..cs101() }).unwrap();
+    assert_eq!(own.total.unwrap().r#final, Some(percent), "her grades");
+
+    let explained = class.ask("ada", &v1::ExplainCourseGradeRequest { ..cs101() }).unwrap();
+    assert_eq!(explained.total.unwrap().r#final, Some(percent), "her explanation");
+
+    let page = class.world.query("ines", |view| {
+        let header = gradebook::csv_header(view, "cs101")?;
+        gradebook::csv_page(view, "cs101", &header, None)
+    });
+    let csv = String::from_utf8(page.unwrap().0).unwrap();
+    assert!(csv.contains(&format!(",{0},{0},", Percent(percent))), "{csv}");
+}
+
+#[test]
+fn completed_course_stores_the_grades_of_the_earlier_release() {
+    let mut class = class_with_drop();
+    complete_and_convert(&mut class);
+    assert_final_grade(&class, 5_364);
+
+    class.advance(0);
+    let policy = class.world.store.scan(tables::GradingPolicies, (), 1).unwrap().remove(0);
+    assert!(!policy.keeps_level_15);
+    assert_final_grade(&class, 5_364);
+
+    let row = adas_row(&class);
+    assert_eq!(row.cells.iter().map(|cell| cell.dropped_in_final).collect::<Vec<_>>(), [false, true, false]);
+    assert_eq!((row.final_score, row.final_possible), (59 * POINT, 110 * POINT));
+    assert!(!is_told_of_corrections(&class));
+
+    let explained = class.ask("ada", &v1::ExplainCourseGradeRequest { ..cs101() }).unwrap();
+    assert!(explained.from_earlier_release && explained.groups.is_empty());
+}
+
+#[test]
+fn reopened_course_keeps_a_grade_until_its_scores_change() {
+    let mut class = class_with_drop();
+    complete_and_convert(&mut class);
+    class.advance(0);
+
+    class.by("ines").set_course_state(CourseState::Available).unwrap();
+    class.give_points("exam", "bob", 70);
+    assert_final_grade(&class, 5_364);
+
+    class.by("ines").set_course_state(CourseState::Completed).unwrap();
+    class.advance(0);
+    assert_final_grade(&class, 5_364);
+
+    class.by("ines").set_course_state(CourseState::Available).unwrap();
+    let base_revision = adas_row(&class).cells[2].grade_revision;
+    let request = v1::SetGradeRequest { user: "ada".into(), score: 55 * POINT, base_revision, ..on("exam") };
+    class.send("ines", request).unwrap();
+    assert_final_grade(&class, 7_000);
+}
+
+#[test]
+fn reopened_course_keeps_its_grades_until_the_rules_change() {
+    let mut class = class_with_drop();
+    complete_and_convert(&mut class);
+    class.advance(0);
+    class.by("ines").set_course_state(CourseState::Available).unwrap();
+
+    class.set_policy(late_policy(10)).unwrap();
+    assert_final_grade(&class, 5_364);
+
+    let levels = vec![v1::GradingLevel { name: "P".into(), from: 0 }];
+    class.set_policy(GradingPolicy { levels, ..GradingPolicy::default() }).unwrap();
+    assert_final_grade(&class, 6_750);
+}
+
+/// Editing the stored grades stands in for a later release that calculates them differently.
+#[test]
+fn completing_a_course_stores_its_grades() {
+    let mut class = class_with_drop();
+    let request = v1::SetFinalGradeRequest { user: "ada".into(), label: "I".into(), ..cs101() };
+    class.send("ines", request).unwrap();
+    class.by("ines").set_course_state(CourseState::Completed).unwrap();
+    class.advance(0);
+
+    class.world.edit_all(tables::FinalGrades, |record| {
+        for grade in &mut record.stored {
+            grade.total.as_mut().unwrap().r#final = Some(1_234);
+        }
+    });
+    let total = adas_row(&class).total.unwrap();
+    assert_eq!((total.r#final, &*total.final_level, total.override_revision), (Some(1_234), "I", 1));
+}
+
+#[test]
+fn running_course_is_told_of_other_drops() {
+    let mut class = class_with_drop();
+
+    class.world.convert_from(15);
+    class.advance(0);
+    assert_final_grade(&class, 6_750);
+    let rows = class.view_of("ines").gradebook().unwrap().rows;
+    let corrections: Vec<&str> = rows.iter().map(|row| &*row.correction).filter(|it| !it.is_empty()).collect();
+    assert_eq!(corrections, ["53.64 to 67.50"]);
     assert!(is_told_of_corrections(&class));
 }
 
@@ -117,9 +249,8 @@ fn stricter_policy_freezes_an_old_grade_even_if_it_is_hidden() {
 #[test]
 fn old_bulk_change_can_be_undone() {
     let mut class = class_with_late_work();
-    let change_id = class.curve("hw1", 5);
-    class.world.edit_all(tables::Grades, |grade| grade.curved = None);
-    class.world.edit_all(tables::BulkGrades, |saved| saved.added_curve = false);
+    let csv = "student,score,late deduction (read only)\nada,95,\n";
+    let change_id = class.change_grades("hw1", What::Csv(csv.into())).change_id;
     convert_old_grades(&mut class, 20);
     assert_eq!(adas_score(&class), (75, false));
 

@@ -105,7 +105,7 @@ fn new_format_or_new_migration_alone_takes_one_step() {
 #[test]
 fn jobs_start_only_for_the_formats_that_need_them() {
     // The class has two running courses to review.
-    for (format, jobs) in [(8, 3), (9, 3), (10, 2), (11, 0), (15, 0)] {
+    for (format, jobs) in [(8, 3), (9, 3), (10, 2), (11, 2), (15, 2)] {
         let mut world = Class::new().world;
         world.convert_from(format);
         assert_eq!(world.store.len(Table::Schedule), jobs, "format {format}");

@@ -32,9 +32,6 @@ pub(crate) fn fill(tx: &mut Tx<'_, '_>, work: &Work<'_>, points_by_criterion: &B
 
     let rubric = rubric::record(&*tx.store, assignment)?;
     let before = grade::grade(&*tx.store, assignment.id(), user_id)?;
-    if before.as_ref().is_some_and(|before| before.typed_total && before.attempt == work.attempt) {
-        return Ok(());
-    }
 
     let old_marking = match &stored {
         Some(stored) => stored.clone(),

@@ -37,8 +37,8 @@ pub(super) fn apply(
     let is_needed = match &before {
         // The rerun has completed a rubric that a person began.
         None => after.as_ref().map(Origin::of) == Some(Origin::Rubric),
-        // The earlier result can't bring back the curves of a removed grade.
-        Some(grade) if follows_result => grade.curved.is_some() && after.is_none(),
+        // The earlier result would get the curves that this grade skips.
+        Some(grade) if follows_result => !grade.skipped_curve_ids.is_empty() && before != after,
         // A frozen grade that outlasted the rerun must outlast its undo too.
         Some(grade) => grade.frozen.is_some() || before != after,
     };

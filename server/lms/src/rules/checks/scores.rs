@@ -18,7 +18,7 @@ use crate::records::{curves, effective_attempt, grade, marking, rubric};
 use crate::rules::checks::marks;
 use crate::rules::grading::{self, NewGrade};
 use crate::rules::settle::Cause;
-use crate::rules::{anonymity, audit, counts, settle, usage};
+use crate::rules::{anonymity, audit, counts, minimum, settle, usage};
 use crate::store::phrases::audit_messages;
 use crate::store::prelude::*;
 use crate::store::refusal::Result;
@@ -132,10 +132,12 @@ pub(crate) fn update_grade(
         && let Some(result) = result_for(CheckScores::Criteria)
     {
         let by_criterion = criterion_points(&*tx.store, assignment, &version, result)?;
-        return marks::fill(tx, &work, &by_criterion);
+        marks::fill(tx, &work, &by_criterion)?;
+        return minimum::follow(tx, course, assignment, user_id, work.cause);
     }
 
     marks::fill(tx, &work, &BTreeMap::new())?;
+    minimum::follow(tx, course, assignment, user_id, work.cause)?;
     let Some(result) = result_for(CheckScores::Grade) else { return set_grade(tx, &work, None, false) };
 
     // Results recorded before checkers had fixed totals keep their existing grades.
@@ -298,11 +300,12 @@ fn set_grade(tx: &mut Tx<'_, '_>, work: &Work<'_>, score: Option<i64>, is_partia
         return Ok(());
     }
 
+    let marking = marking::read(&*tx.store, assignment, user_id, work.attempt)?;
     let given = NewGrade {
         score,
         feedback: comment(before.as_ref()).cloned().unwrap_or_default(),
         attempt: work.attempt,
-        waive_late: false,
+        waive_late: marking.is_some_and(|marking| marking.waive_late),
         grader_user_id: String::new(),
         adjusted_by_user_id: String::new(),
         by_rubric: false,
@@ -349,9 +352,5 @@ pub(crate) fn withdraw(tx: &mut Tx<'_, '_>, work: &Work<'_>) -> Result<()> {
     let student_id = student.user_id.clone();
     let audience = if was_posted { Audience::UserAndStaff(student_id) } else { Audience::StaffOf(student_id) };
     tx.event(EventKind::Grade, course.id(), &assignment.assignment_id, audience);
-    settle::work_changed(tx, assignment, student.user_id(), Cause::Rules)?;
-    if let Some(before) = &before {
-        settle::pass_on_curves(tx, course, assignment, before)?;
-    }
-    Ok(())
+    settle::work_changed(tx, assignment, student.user_id(), Cause::Rules)
 }

@@ -91,6 +91,7 @@ const LAST_OF_COURSE: &[Table] = &[
     Table::HelpQueues,
     Table::TestAnswers,
     Table::StarterFetches,
+    Table::Curves,
 ];
 /// Tables whose keys start with a user id.
 const USER_TABLES: &[Table] = &[

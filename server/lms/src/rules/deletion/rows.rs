@@ -30,7 +30,9 @@ const ATTEMPT_KEY_BYTES: usize = 2 * ID_BYTES + size_of::<u32>();
 /// Returns true if this deletion applies to `table`, which must be keyed by course.
 pub(super) fn includes_course_table(cursor: &ScheduledDeletion, table: Table) -> bool {
     match table {
-        Table::GradebookRows | Table::FinalGrades | Table::BulkChanges | Table::TestAnswers => cursor.with_grades,
+        Table::GradebookRows | Table::FinalGrades | Table::BulkChanges | Table::Curves | Table::TestAnswers => {
+            cursor.with_grades
+        }
         // Course-wide statistics and counters are only deleted when the work of the whole course is deleted.
         Table::Topics | Table::Enrollments | Table::Usage | Table::HelpQueues => cursor.user_id.is_empty(),
         _ => true,

@@ -207,21 +207,18 @@ fn excusing_or_postponing_removes_score() {
 
 #[test]
 fn extension_removes_score_set_by_bulk_rule() {
-    let by_hand = {
-        let mut class = Class::new();
-        let hw1 = class.assignment("hw1", 10, |_| {});
-        advance_time(&mut class, 2 * HOUR_MS);
-        (class, hw1)
-    };
-    for ((mut class, hw1), how) in [(class_with_missing_work(), How::Add(POINT)), (by_hand, How::Missing(POINT))] {
-        class.change_grades("hw1", What::Rule(v1::GradeRule { how: Some(how), ..v1::GradeRule::default() }));
-        assert_eq!(grade(&class, &hw1, &class.ada).unwrap().entered_score, POINT);
-        let later = due_in(&class, HOUR_MS);
-        class.set_override("hw1", "ada", later);
-        advance_time(&mut class, 0);
-        assert_eq!(grade(&class, &hw1, &class.ada), None, "{how:?}");
-        assert!(grade(&class, &hw1, &class.bob).is_some(), "{how:?}");
-    }
+    let mut class = Class::new();
+    let hw1 = class.assignment("hw1", 10, |_| {});
+    advance_time(&mut class, 2 * HOUR_MS);
+    class
+        .change_grades("hw1", What::Rule(v1::GradeRule { how: Some(How::Missing(POINT)), ..v1::GradeRule::default() }));
+    assert_eq!(grade(&class, &hw1, &class.ada).unwrap().entered_score, POINT);
+
+    let later = due_in(&class, HOUR_MS);
+    class.set_override("hw1", "ada", later);
+    advance_time(&mut class, 0);
+    assert_eq!(grade(&class, &hw1, &class.ada), None);
+    assert!(grade(&class, &hw1, &class.bob).is_some());
 }
 
 /// Covers two ways to join a section that has a later due date: being moved there, and re-enrolling there.

@@ -1,10 +1,8 @@
 //! The lifecycle of quiz attempts: how they end, how they are scored, and how they affect mastery.
 
-pub(crate) mod adjustment;
 pub(crate) mod attempt_record;
 pub(crate) mod closing;
 pub(crate) mod completion;
-pub(crate) mod curves;
 pub(crate) mod exams;
 pub(crate) mod learning;
 pub(crate) mod quiz_evidence;

@@ -55,7 +55,7 @@ fn owner(table: Table) -> Option<Owner> {
         Table::Assignments | Table::Quizzes => Owner::Assignment,
         Table::Rubrics => Owner::AssignmentPart,
         Table::Items => Owner::Question,
-        Table::AssignmentGroups | Table::GradingPolicies => Owner::Class,
+        Table::AssignmentGroups | Table::GradingPolicies | Table::Curves => Owner::Class,
         _ => return None,
     })
 }

@@ -1,103 +1,23 @@
 //! Updates the rubric marking when a grade changes by another route, such as a typed total.
 
 use lectern_proto::internal::v1::{AssignmentRecord, GradeRecord, MarkingRecord};
-use lectern_proto::v1;
 
 use crate::access::context::Tx;
-use crate::records::{grade, marking, rubric, team};
+use crate::records::{grade, marking, team};
 use crate::rules::rubrics::score;
 use crate::store::prelude::*;
 use crate::store::refusal::Result;
 
-/// Updates the marking after a grader sets a total score directly.
-///
-/// If every criterion is scored, the difference between the grader's score and the rubric total is stored as an
-/// adjustment. Returns true in that case, meaning that the grade is still calculated from the rubric.
-pub(crate) fn apply_total_score(
-    tx: &mut Tx<'_, '_>,
-    assignment: &AssignmentRecord,
-    user_id: &UserId,
-    attempt: u32,
-    request: &v1::SetGradeRequest,
-) -> Result<bool> {
-    if !assignment.rubric {
-        return Ok(false);
-    }
-
-    let rubric = rubric::record(&*tx.store, assignment)?;
-    let stored = marking::read(&*tx.store, assignment, user_id, attempt)?;
-    let mut marking = stored.clone().unwrap_or_else(|| marking::new_marking(assignment, user_id, attempt, None));
-    let (sum, complete) = score::total(&rubric, &marking);
-
-    marking.overall_revision += 1;
-    marking.waive_late = request.waive_late;
-    if complete {
-        marking.adjustment = request.score - sum;
-        marking.feedback.clear();
-    } else {
-        marking.feedback.clone_from(&request.feedback);
-    }
-
-    score::put(tx, stored.as_ref(), &marking)?;
-    Ok(complete)
-}
-
-/// Updates the marking after a bulk change (an import, a curve or an undo) has set a rubric-based grade. The difference
-/// between the grade and the sum of the marks is stored as the adjustment, so that later changes to the marks still
-/// update the grade.
-///
-/// Returns false if a criterion is still unmarked. In that case, the submission still needs grading.
-pub(crate) fn adjust_to_grade(tx: &mut Tx<'_, '_>, assignment: &AssignmentRecord, grade: &GradeRecord) -> Result<bool> {
-    if !assignment.rubric || !grade.by_rubric {
-        return Ok(true);
-    }
-
-    let rubric = rubric::record(&*tx.store, assignment)?;
-    let Some(before) = marking::read(&*tx.store, assignment, grade.user_id(), grade.attempt)? else { return Ok(true) };
-    let (sum, complete) = score::total(&rubric, &before);
-    let total = score::total_of(grade);
-
-    let marking = MarkingRecord {
-        adjustment: total - sum,
-        waive_late: grade.late_waived,
-        overall_revision: before.overall_revision + 1,
-        ..before.clone()
-    };
-    score::put(tx, Some(&before), &marking)?;
-    Ok(complete)
-}
-
-/// Copies a grade's feedback to its marking, because the grade no longer follows the rubric scores.
+/// Copies a grade's feedback to its marking, because the grade is no longer the rubric's total.
 pub(crate) fn keep_feedback(tx: &mut Tx<'_, '_>, assignment: &AssignmentRecord, grade: &GradeRecord) -> Result<()> {
     let Some(stored) = marking::read(&*tx.store, assignment, grade.user_id(), grade.attempt)? else { return Ok(()) };
-    let marking = MarkingRecord { feedback: grade.feedback.clone(), ..stored.clone() };
+    if stored.feedback == grade.feedback {
+        return Ok(());
+    }
+
+    let overall_revision = stored.overall_revision + 1;
+    let marking = MarkingRecord { feedback: grade.feedback.clone(), overall_revision, ..stored.clone() };
     Ok(score::put(tx, Some(&stored), &marking)?)
-}
-
-/// Passes a waiver that a bulk change begins or ends on to the marking, whose total would otherwise undo that.
-pub(crate) fn follow_waiver(
-    tx: &mut Tx<'_, '_>,
-    assignment: &AssignmentRecord,
-    before: Option<&GradeRecord>,
-    after: Option<&GradeRecord>,
-) -> Result<()> {
-    if !assignment.rubric {
-        return Ok(());
-    }
-
-    let Some(grade) = after.or(before) else { return Ok(()) };
-    let was_waived = before.is_some_and(|before| before.late_waived && before.attempt == grade.attempt);
-    let waive_late = after.is_some_and(|after| after.late_waived);
-    if waive_late == was_waived {
-        return Ok(());
-    }
-
-    let Some(stored) = marking::read(&*tx.store, assignment, grade.user_id(), grade.attempt)? else { return Ok(()) };
-    if stored.waive_late != waive_late {
-        let marking = MarkingRecord { waive_late, overall_revision: stored.overall_revision + 1, ..stored.clone() };
-        score::put(tx, Some(&stored), &marking)?;
-    }
-    Ok(())
 }
 
 /// Gives a team one set of rubric scores again, because the individual grade of `user_id` is about to become the team's.

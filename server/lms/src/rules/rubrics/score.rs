@@ -7,6 +7,7 @@ use lectern_proto::internal::v1::{
 use lectern_proto::v1::{Criterion, EventKind, PersonRef, Scoring};
 
 use crate::access::context::{Audience, Tx};
+use crate::records::origin::Origin;
 use crate::records::{curves, effective_attempt, grade};
 use crate::rules::grading::{self, NewGrade};
 use crate::rules::settle::Cause;
@@ -66,7 +67,8 @@ pub(crate) fn total_of(grade: &GradeRecord) -> i64 {
 
 /// Returns true if a complete marking may set the grade.
 ///
-/// A marking for another attempt must not replace the grade of the attempt that counts.
+/// A typed score stands until somebody clears it. A marking for another attempt must not replace the grade of the attempt
+/// that counts.
 pub(crate) fn may_set_grade(
     store: &dyn Store,
     marking: &MarkingRecord,
@@ -74,7 +76,7 @@ pub(crate) fn may_set_grade(
 ) -> StoreResult<bool> {
     let Some(grade) = grade else { return Ok(true) };
     if grade.attempt == marking.attempt {
-        return Ok(true);
+        return Ok(Origin::of(grade) != Origin::Typed);
     }
 
     let counted = effective_attempt::attempt(store, marking.assignment_id(), marking.user_id())?;
@@ -155,8 +157,7 @@ pub(crate) fn remove_grade(tx: &mut Tx<'_, '_>, details: &GradeDetails<'_>, befo
     let audience =
         if before.posted { Audience::UserAndStaff(user_id.into()) } else { Audience::StaffOf(user_id.into()) };
     tx.event(EventKind::Grade, course.id(), &assignment.assignment_id, audience);
-    settle::grade_removed(tx, assignment, user_id)?;
-    settle::pass_on_curves(tx, course, assignment, before)
+    settle::grade_removed(tx, assignment, user_id)
 }
 
 /// Keeps the work in the grading queue until the marking is complete. Only affects the attempt that counts.

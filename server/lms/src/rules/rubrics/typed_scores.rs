@@ -1,9 +1,7 @@
 //! Scales the scores that people typed or imported when a rubric changes the assignment's points.
 
 use lectern_grading::points;
-use lectern_proto::internal::v1::{
-    AssignmentRecord, CourseRecord, CurvedRecord, FrozenRecord, GradeRecord, ScheduledRescore,
-};
+use lectern_proto::internal::v1::{AssignmentRecord, CourseRecord, FrozenRecord, GradeRecord, ScheduledRescore};
 
 use crate::access::context::Tx;
 use crate::records::assignment::points_possible;
@@ -20,7 +18,6 @@ use crate::store::{Store, limits, lookup, paging, tables};
 pub(crate) struct Scaled {
     before: GradeRecord,
     score: i64,
-    curved: Option<CurvedRecord>,
 }
 
 /// Returns the typed grades that need another score to keep their share, now that the points are no longer `former`.
@@ -53,13 +50,12 @@ fn scale(assignment: &AssignmentRecord, before: GradeRecord, former: i64) -> Opt
 
     let total = score::total_of(&before);
     let scaled = points::share(total, former, possible)?;
-    if scaled == total && before.curved.is_none() {
+    if scaled == total && before.curve_points == 0 {
         return None;
     }
 
     let score = scaled.min(grade::max_score(assignment));
-    let curved = curves::scaled(&before, former, possible);
-    Some(Scaled { before, score, curved })
+    Some(Scaled { before, score })
 }
 
 /// Scales a saved grade that an undo brings back, if the rubric has changed the points in the meantime.
@@ -69,17 +65,13 @@ pub(crate) fn catch_up(assignment: &AssignmentRecord, saved: &mut GradeRecord, c
     if !assignment.rubric || possible <= 0 || possible == former {
         return;
     }
-    let Some(Scaled { before, score, curved }) = scale(assignment, saved.clone(), former) else { return };
+    let Some(Scaled { before, score }) = scale(assignment, saved.clone(), former) else { return };
 
     // The restored grade inherits a freeze from the one that it replaces.
     let returns_frozen = before.frozen.is_some() || current.is_some_and(|now| now.frozen.is_some());
-    let scaled = if returns_frozen {
-        scale_frozen(before, former, possible)
-    } else {
-        curves::with_raw_score(before, score, curved)
-    };
+    let scaled =
+        if returns_frozen { scale_frozen(before, former, possible) } else { curves::with_raw_score(before, score) };
     *saved = GradeRecord { unscaled: None, ..scaled };
-    curves::scale_dropped(saved, former, possible);
 }
 
 /// Scales a frozen grade. No rule recalculates it, so its late penalty and what its curves add are scaled too.
@@ -87,12 +79,11 @@ fn scale_frozen(grade: GradeRecord, former: i64, possible: i64) -> GradeRecord {
     // A curve can be negative.
     let share = |value: i64| points::share(value.abs(), former, possible).map_or(value, |it| it * value.signum());
 
-    let curved = curves::scaled(&grade, former, possible);
     GradeRecord {
         entered_score: share(grade.entered_score),
         points_deducted: share(grade.points_deducted),
         points_possible: Some(possible),
-        curved: curved.map(|curved| CurvedRecord { points: share(curved.points), ..curved }),
+        curve_points: share(grade.curve_points),
         frozen: grade.frozen.map(|mark| FrozenRecord { rubric_score: mark.rubric_score.map(share), ..mark }),
         ..grade
     }
@@ -107,7 +98,7 @@ pub(crate) fn save(
     job: &ScheduledRescore,
 ) -> Result<()> {
     let reason = rescoring::reason(&*tx.store, job)?;
-    for Scaled { before, score, curved } in grades {
+    for Scaled { before, score } in grades {
         if before.points_possible.is_none() {
             // A grade from before release 0.3 doesn't record its points, and keeps its deduction.
             let frozen = Some(FrozenRecord::default());
@@ -115,7 +106,7 @@ pub(crate) fn save(
             settle::put_grade(tx, assignment, Some(before), &dated, Cause::Details)?;
         }
 
-        let mut scaled = GradeRecord {
+        let scaled = GradeRecord {
             revision: before.revision + 1,
             given_revision: None,
             restored_revision: None,
@@ -123,11 +114,8 @@ pub(crate) fn save(
             given_at_ms: Some(grade::given_at_ms(before)),
             adjusted_by_user_id: job.actor_user_id.clone(),
             unscaled: None,
-            ..curves::with_raw_score(before.clone(), *score, curved.clone())
+            ..curves::with_raw_score(before.clone(), *score)
         };
-        if let Some(former) = job.former_points {
-            curves::scale_dropped(&mut scaled, former, points_possible(assignment));
-        }
 
         let after = settle::enter(tx, course, assignment, scaled, Cause::of_rules(job.lower))?;
         let student = lookup::person(&*tx.store, before.user_id())?;

@@ -3,8 +3,8 @@
 use lectern_grading::derive::{self, Score, Source};
 use lectern_proto::internal::v1::GradeRecord;
 
+use crate::records::grade;
 use crate::records::origin::Origin;
-use crate::records::{curves, grade};
 
 /// The cause of a change to a grade.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -94,7 +94,11 @@ fn falls(before: &GradeRecord, after: Option<&GradeRecord>) -> bool {
 
     let mut stored = score(before);
     if let Some(deducted) = grade::unscaled_deduction(before, possible) {
-        stored.entered = curves::min_score_after(before, deducted) + deducted;
+        // What a curve adds depends on the deduction. `student.rs` knows the curves, and guards this grade too.
+        if before.curve_points != 0 {
+            return false;
+        }
+
         stored.deducted = deducted;
         possible_before = possible;
     }

@@ -1,7 +1,8 @@
 //! Reads everything that determines one student's grade for one assignment: attempts, scores and grading rules.
 
-use std::cell::OnceCell;
+use std::cell::{OnceCell, RefCell};
 use std::collections::BTreeMap;
+use std::rc::Rc;
 
 use lectern_grading::calendar::Calendar;
 use lectern_grading::derive::{self, Attempt, Bank, Given, Raw, Score, Selection, Source, Work};
@@ -9,7 +10,7 @@ use lectern_grading::late::percent_to_score;
 use lectern_grading::late_rule::Rule;
 use lectern_grading::points;
 use lectern_proto::internal::v1::{
-    AssignmentRecord, CheckerRecord, CountedRecord, CourseRecord, CurvedRecord, GradeRecord, SubmissionRecord,
+    AssignmentRecord, CheckerRecord, CountedRecord, CourseRecord, CurvesRecord, GradeRecord, SubmissionRecord,
 };
 use lectern_proto::v1::{ChosenBy, GradingPolicy, KeepScore};
 
@@ -20,8 +21,9 @@ use crate::records::checks::{checker, of_attempt, share, unscored};
 use crate::records::gradebook_rows::Cell;
 use crate::records::origin::Origin;
 use crate::records::quizzes::{attempt, quiz, time, written};
-use crate::records::{audience, curves, dates, grade, group, late_rules, policy, team_dates};
+use crate::records::{audience, curves, dates, grade, group, late_rules, marking, policy, team_dates};
 use crate::rules::checks::scores;
+use crate::rules::minimum;
 use crate::rules::missing::{self, Verdict};
 use crate::rules::settle::Cause;
 use crate::store::prelude::*;
@@ -77,6 +79,8 @@ pub(super) struct Rules<'a> {
     calendar: OnceCell<Calendar>,
     allowances: OnceCell<Book>,
     assignments: OnceCell<Vec<AssignmentRecord>>,
+    /// By the assignment's number.
+    curves: RefCell<BTreeMap<u32, Rc<CurvesRecord>>>,
 }
 
 impl<'a> Rules<'a> {
@@ -88,6 +92,7 @@ impl<'a> Rules<'a> {
             calendar: OnceCell::new(),
             allowances: OnceCell::new(),
             assignments: OnceCell::new(),
+            curves: RefCell::default(),
         })
     }
 
@@ -111,6 +116,16 @@ impl<'a> Rules<'a> {
         self.allowances.get_or_init(|| book).for_late_work(store, user_id)
     }
 
+    fn curves(&self, store: &dyn Store, assignment: &AssignmentRecord) -> StoreResult<Rc<CurvesRecord>> {
+        if let Some(record) = self.curves.borrow().get(&assignment.number) {
+            return Ok(Rc::clone(record));
+        }
+
+        let record = Rc::new(curves::read(store, assignment)?);
+        self.curves.borrow_mut().insert(assignment.number, Rc::clone(&record));
+        Ok(record)
+    }
+
     fn late_rule(&self, store: &dyn Store, assignment: &AssignmentRecord) -> StoreResult<Rule> {
         let calendar = self.calendar.get_or_init(|| late_rules::calendar(self.course, &self.policy)).clone();
         Ok(Rule { settings: late_rules::settings(store, &self.policy, assignment)?, calendar })
@@ -124,8 +139,8 @@ pub(super) struct Facts<'a> {
     pub grade: Option<GradeRecord>,
     /// The grade that is being entered, if any. It replaces the stored `grade`.
     pub given: Option<GradeRecord>,
-    /// The curves of the given or stored grade.
-    pub curved: Option<CurvedRecord>,
+    /// The curves that the given or stored grade skips.
+    pub skipped_curve_ids: Vec<String>,
     /// What curves add to the stored grade, after the deduction of [`Self::stored_score`].
     stored_curve_points: i64,
     pub counted: Option<CountedRecord>,
@@ -163,7 +178,7 @@ impl<'a> Facts<'a> {
             cell,
             grade: store.get(tables::Grades, key)?,
             given: if let Trigger::Given(record, _) = trigger { Some((*record).clone()) } else { None },
-            curved: None,
+            skipped_curve_ids: Vec::new(),
             stored_curve_points: 0,
             counted: store.get(tables::Counted, key)?,
             submissions: BTreeMap::new(),
@@ -171,7 +186,7 @@ impl<'a> Facts<'a> {
             awaits_answers: false,
             recheck_at_ms: None,
         };
-        facts.curved = facts.current_curves();
+        facts.skipped_curve_ids = facts.record().map(|it| it.skipped_curve_ids.clone()).unwrap_or_default();
 
         let checker = facts.checker(store, user_id)?;
         let mut best_counts = false;
@@ -190,7 +205,6 @@ impl<'a> Facts<'a> {
             excused: cell.excused || audience::is_exempt(store, assignment, user_id)?,
             points_for_submitting: assignment.settings.as_ref().is_some_and(|it| it.points_for_submitting),
             given: facts.given_score(store, user_id)?,
-            curves: curves::to_apply(facts.curved.as_ref()),
             ..Work::default()
         };
         facts.add_attempts(store, rules, user_id, &mut work)?;
@@ -221,23 +235,24 @@ impl<'a> Facts<'a> {
             facts.add_missing(view, rules, user_id, &mut work)?;
         }
 
-        facts.stored_curve_points = facts.curve_points(&work);
+        let record = rules.curves(store, assignment)?;
+        work.curves = curves::to_apply(&record, assignment, user_id, &facts.skipped_curve_ids);
+        facts.stored_curve_points = facts.curve_points(&record, &work);
         Ok(Reading { facts, work })
     }
 
     /// Returns what curves add to the stored grade. Curves apply after the deduction, so if an earlier deduction returns
     /// with the points possible, they are applied anew.
-    fn curve_points(&self, work: &Work) -> i64 {
+    fn curve_points(&self, record: &CurvesRecord, work: &Work) -> i64 {
         let Some(grade) = &self.grade else { return 0 };
-        if grade.curved.is_some()
-            && grade::unscaled_deduction(grade, work.possible).is_some()
+        if grade::unscaled_deduction(grade, work.possible).is_some()
             && let Some(stored) = self.stored_score()
         {
-            let stored_work = Work { curves: curves::to_apply(grade.curved.as_ref()), ..work.clone() };
-            return stored_work.apply_curves(stored).curved;
+            let curves = curves::to_apply(record, self.assignment, grade.user_id(), &grade.skipped_curve_ids);
+            return Work { curves, ..work.clone() }.apply_curves(stored).curved;
         }
 
-        curves::added_points(grade)
+        grade.curve_points
     }
 
     /// Returns the checker whose results apply to the student.
@@ -259,18 +274,6 @@ impl<'a> Facts<'a> {
     fn may_switch_result(&self, trigger: &Trigger<'_>) -> bool {
         let is_frozen = self.given.is_none() && self.grade.as_ref().is_some_and(|grade| grade.frozen.is_some());
         is_frozen || matches!(trigger, Trigger::Rules(_))
-    }
-
-    /// Returns the grade's curves, with the points that its raw score is now out of.
-    fn current_curves(&self) -> Option<CurvedRecord> {
-        let grade = self.record()?;
-        let mut curved = grade.curved.clone()?;
-
-        let keeps_points = self.source(grade) == Source::Quiz || grade::is_typed(self.assignment, grade);
-        if !keeps_points {
-            curved.out_of = points_possible(self.assignment);
-        }
-        Some(curved)
     }
 
     /// Adds each attempt's test result to `work`.
@@ -380,6 +383,10 @@ impl<'a> Facts<'a> {
         let source = self.source(grade);
         let given = |raw| Some(Given { source, attempt: grade.attempt, raw, waived: grade.late_waived });
 
+        if let Some(minimum) = grade.minimum {
+            return Ok(given(Raw::Points(minimum::raw_score(minimum, self.assignment))));
+        }
+
         if source == Source::Tests
             && let Some((score, total)) = share::of_grade(store, self.assignment, user_id, grade.attempt)?
         {
@@ -422,12 +429,20 @@ impl<'a> Facts<'a> {
                 None => None,
             };
 
+            // A rubric's total and a quiz's result bring their own waivers.
+            let mut waived = false;
+            if submission.late && !self.assignment.rubric && !quiz::is_quiz(self.assignment) {
+                let marking = marking::read(store, self.assignment, user_id, submission.attempt)?;
+                waived = marking.is_some_and(|marking| marking.waive_late);
+            }
+
             work.attempts.push(Attempt {
                 number: submission.attempt,
                 submitted_ms: submission.submitted_at_ms,
                 receipt_due_ms: submission.due_at_ms,
                 receipt_late: submission.late,
                 due_ms,
+                waived,
                 is_withheld: unscored::forfeits_points_for_submitting(
                     store,
                     self.assignment,
@@ -538,8 +553,8 @@ impl<'a> Facts<'a> {
 
         work.results = Some(Source::Quiz);
         work.selection = selection;
-        if replace_person {
-            work.given = None;
+        if replace_person && work.given.take().is_some() {
+            self.skipped_curve_ids.clear();
         }
         Ok(())
     }
@@ -555,8 +570,8 @@ impl<'a> Facts<'a> {
         Some(Given { source: Source::Quiz, attempt: grade.attempt, raw, waived: grade.late_waived })
     }
 
-    /// Sets the score for missing work in `work`. It comes from the grading policy, unless a bulk grade change (e.g. a
-    /// curve) has adjusted it.
+    /// Sets the score for missing work in `work`. It comes from the grading policy, unless a bulk grade change has
+    /// set it.
     fn add_missing(&mut self, view: &View<'_>, rules: &Rules<'_>, user_id: &UserId, work: &mut Work) -> Result<()> {
         let Some(settings) = &self.assignment.settings else { return Ok(()) };
         let mut by_policy = rules.policy.missing_percent.map(|percent| percent_to_score(percent, work.possible));

@@ -3,7 +3,7 @@
 //! A command stores its *facts*, such as an attempt or an entered score, and then calls this module to *settle* the
 //! student's work. Settling derives the grades from the facts and the current rules (`lectern_grading::derive`), and
 //! writes any differences. The attempt that counts, each attempt's lateness and the gradebook row are caches of that
-//! result. The grade record is both: its raw score and curves are facts, and the rest is derived.
+//! result. The grade record is both: its raw score is a fact, and the rest is derived.
 //!
 //! Every change has a [`Cause`]. A rule change only lowers a posted grade if the command explicitly allows it (gives
 //! *consent*). Otherwise the grade is *frozen* at its current value.
@@ -22,7 +22,7 @@ mod team_limits;
 mod write;
 
 use lectern_grading::derive::{Score, Source, Work};
-use lectern_proto::internal::v1::{AssignmentRecord, CourseRecord, GradeRecord, ScheduledRecalculation};
+use lectern_proto::internal::v1::{AssignmentRecord, CourseRecord, CurvesRecord, GradeRecord, ScheduledRecalculation};
 use lectern_proto::v1::ScoreStep;
 
 use crate::access::context::{Tx, View};
@@ -91,30 +91,8 @@ pub(crate) fn grade_removed(tx: &mut Tx<'_, '_>, assignment: &AssignmentRecord, 
     work_changed(tx, assignment, user_id, Cause::Rules)
 }
 
-/// Passes the curves of a `removed` score on to the points for submitting, if these have taken its place.
-pub(crate) fn pass_on_curves(
-    tx: &mut Tx<'_, '_>,
-    course: &CourseRecord,
-    assignment: &AssignmentRecord,
-    removed: &GradeRecord,
-) -> Result<()> {
-    if removed.curved.is_none() {
-        return Ok(());
-    }
-
-    let Some(successor) = grade::grade(&*tx.store, assignment.id(), removed.user_id())? else { return Ok(()) };
-    if Origin::of(&successor) != Origin::Attempt {
-        return Ok(());
-    }
-
-    let revised = GradeRecord { revision: successor.revision + 1, ..successor.clone() };
-    let curved = curves::with_raw_score(revised, curves::raw_score(&successor), removed.curved.clone());
-    let curved = apply_curves(&tx.view(), course, assignment, curved)?;
-    Ok(put_grade(tx, assignment, Some(&successor), &curved, Cause::Grader)?)
-}
-
-/// Updates a quiz grade after a person has scored written answers. The quiz's score replaces any manually entered
-/// score.
+/// Updates a quiz grade after a person has scored written answers. The quiz's score replaces a typed score, so the
+/// caller must check that this is for an earlier attempt.
 pub(crate) fn answers_scored(
     tx: &mut Tx<'_, '_>,
     assignment: &AssignmentRecord,
@@ -180,13 +158,20 @@ pub(crate) fn derived(
     Ok(Some(record))
 }
 
-/// Returns `grade` with its curves applied anew, without storing it. Its raw score and its late penalty stay.
+/// Returns `grade` with these curves applied anew, without storing it. Its raw score and its late penalty stay.
 pub(crate) fn apply_curves(
     view: &View<'_>,
     course: &CourseRecord,
     assignment: &AssignmentRecord,
+    record: &CurvesRecord,
     grade: GradeRecord,
 ) -> Result<GradeRecord> {
+    let to_apply = curves::to_apply(record, assignment, grade.user_id(), &grade.skipped_curve_ids);
+    if to_apply.is_empty() || Origin::of(&grade) == Origin::Missing {
+        let raw_score = curves::raw_score(&grade);
+        return Ok(curves::with_raw_score(grade, raw_score));
+    }
+
     let mut work = Work::default();
     let mut score = Score {
         source: Source::Person,
@@ -211,11 +196,11 @@ pub(crate) fn apply_curves(
     // then protects nothing from a downward curve. Both numbers are rounded, so they may differ in the last digit.
     let keeps_old_penalty = grade.frozen.is_some() && score.deducted > work.deduction(&score) + 1;
     if keeps_old_penalty {
-        score.curved = curves::min_score_after(&grade, score.deducted) - score.points();
+        score.curved = to_apply.iter().fold(score.points(), |points, curve| curve.apply(points)) - score.points();
         return Ok(curves::with_score(grade, &score));
     }
 
-    work.curves = curves::to_apply(grade.curved.as_ref());
+    work.curves = to_apply;
     Ok(curves::with_score(grade, &work.apply_curves(score)))
 }
 
@@ -228,8 +213,14 @@ pub(crate) fn score_before_deduction(
     grade: &GradeRecord,
     points: i64,
 ) -> Result<Option<i64>> {
-    let typed =
-        GradeRecord { automatic: false, curved: None, grader_user_id: view.actor.user_id().into(), ..grade.clone() };
+    let typed = GradeRecord {
+        automatic: false,
+        curve_points: 0,
+        skipped_curve_ids: curves::ids_for(view.store, assignment, grade.user_id())?,
+        minimum: None,
+        grader_user_id: view.actor.user_id().into(),
+        ..grade.clone()
+    };
     let Some(Tried { work, score }) = try_score(view, course, assignment, &typed, Cause::Grader)? else {
         return Ok(None);
     };

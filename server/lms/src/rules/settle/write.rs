@@ -424,7 +424,7 @@ impl<'a> Writer<'_, 'a> {
             late_waived: score.waived,
             points_possible: Some(self.work.possible),
             frozen: None,
-            curved: self.facts.curved.clone(),
+            skipped_curve_ids: self.facts.skipped_curve_ids.clone(),
             ..record
         };
         curves::with_score(record, &score)

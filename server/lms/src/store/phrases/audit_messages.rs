@@ -33,6 +33,7 @@ phrases! {
     posted_may_fall(): "posted grades may fall";
     posted_stay(): "no posted grade falls";
     key_of_version(version): "the answer key of version {version}";
+    with_new_points(scaling): "{scaling}, with new points";
     scaled_from(points): "scaled from {points} points";
     by_the_current_due_date(): "by the current due date";
     #[expect(dead_code, reason = "stored audit entries name it")]

@@ -75,15 +75,14 @@ phrases! {
     changed_since_by(who): "changed since then by {who}";
     no_longer_excused(): "no longer excused";
     excused_again(): "excused again";
-    late_but_final(): "late, but imported as final, not raw";
     late_penalty_taken(points): "late penalty {points}";
-    far_above_maximum(points): "above the maximum of {points}";
     left_out_of_curve(): "left out";
-    curve_removed(): "curve removed";
-    curve_kept(points): "raw score {points}, curve kept";
-    already_with_curve(): "same as the curved score; if it is a raw score, use `grade set --keep-curve`";
-    has_other_curve(): "has a curve that the class doesn't have";
-    not_curved(): "not curved, unlike the class";
+    curve_kept(points): "raw score {points}, curved";
+    already_with_curve(): "same as the curved score; if it is a raw score, use `grade set`";
+    points_changed_since(): "the points have changed since; enter the score again";
+    imported_differently(): "already imported with another option; undo that import first";
+    imported_before(): "as in the last import, and changed since";
+    not_curved(): "final, so not curved";
     individual_score(): "individual score";
     changed_alone(who): "handed in with {who}, who is changed alone";
 }

@@ -70,7 +70,7 @@ const POLICY: &[(Fate, Fate, Export, &[Table])] = &[
     (Kept, Deleted, Separately, &[Teams]),
     (Kept, Deleted, Derived, &[GradebookRows, RemovedGrades, TeamsByName, TeamsByMember, Topics]),
     (Kept, Deleted, Withheld, &[BulkChanges, BulkGrades, AnonymousNumbers, AnonymousPeople, OutageExtensions]),
-    (Kept, Deleted, Withheld, &[GradersOf, GradingHolds, GraderShares]),
+    (Kept, Deleted, Withheld, &[GradersOf, GradingHolds, GraderShares, Curves]),
     // Accounts. Erasure replaces the names in `Users`, `UsersByName` and `Audit`.
     (Deleted, Kept, Listed, &[MailPeople]),
     (Deleted, Kept, Separately, &[Tokens, SshKeys]),

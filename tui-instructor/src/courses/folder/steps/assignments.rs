@@ -2,9 +2,6 @@
 
 use lectern_course_folder::{Assignment, Checker, Kind, NEW_ACCESS_CODE, PartId, Quiz};
 use lectern_proto::v1;
-use lectern_proto::v1::change_grades_request::What;
-use lectern_proto::v1::grade_rule::How;
-use lectern_text as text;
 
 use super::{Planned, Planner, Write};
 
@@ -95,9 +92,7 @@ impl Planner<'_> {
         let part = PartId::new(Kind::Assignment, slug);
         let has_new_files = self.differs_in(&part, "attachments");
         if current.is_some() {
-            let points = settings.points_possible;
             self.update(assignment, settings, has_new_files);
-            self.scale(&part, before.points_possible, points);
             return Ok(());
         }
         self.settings.insert(slug.clone(), settings.clone());
@@ -127,6 +122,7 @@ impl Planner<'_> {
             return;
         }
         let part = PartId::new(Kind::Assignment, &assignment.slug);
+        let has_new_points = before.is_some_and(|before| before.points_possible != settings.points_possible);
         let request = v1::UpdateAssignmentRequest {
             course: self.course.clone(),
             assignment: assignment.slug.clone(),
@@ -134,26 +130,11 @@ impl Planner<'_> {
             reason: self.options.reason.into(),
             revision: self.next_revision(&part),
             lower: self.options.lower,
+            scale_scores: self.options.scale && has_new_points,
             ..Default::default()
         };
         self.push(&part, Write::UpdateAssignment(request)).files =
             has_new_files.then(|| assignment.attachments.clone());
-    }
-
-    /// Scales manually entered scores when an assignment's maximum points change, so that 8/10 becomes 16/20. Does
-    /// nothing unless the user asked for scaling.
-    fn scale(&mut self, part: &PartId, from: i64, to: i64) {
-        if !self.options.scale || from == to || from == 0 || to == 0 {
-            return;
-        }
-        let request = v1::ChangeGradesRequest {
-            course: self.course.clone(),
-            assignment: part.key.clone(),
-            what: Some(What::Rule(v1::GradeRule { how: Some(How::ScaleFrom(from)), ..Default::default() })),
-            reason: format!("the points changed from {} to {}", text::points(from), text::points(to)),
-            ..Default::default()
-        };
-        self.push(part, Write::ChangeGrades(request));
     }
 
     /// Returns the maximum points that an assignment should have once all changes are made.

@@ -18,6 +18,7 @@ use lectern_proto::{DEFAULT_COURSE_QUOTA, DEFAULT_GRACE_SECONDS, DEFAULT_STUDENT
 use lectern_session::{Error, Result, Session};
 
 use super::live::Live;
+use crate::rule_change::send_as_is;
 
 /// The length of the filler text that is sent instead of an assignment's description when previewing grade changes.
 const PREVIEW_TEXT_BYTES: usize = 400;
@@ -42,9 +43,11 @@ macro_rules! writes {
                 }
             }
 
-            /// Makes the call, and discards the response.
-            pub async fn send(self, session: &Session) -> Result<()> {
+            /// Makes the call, and discards the response. If the whole plan's effect on grades `is_shown` already, that
+            /// of this step is not.
+            pub async fn send(self, is_shown: bool, session: &Session) -> Result<()> {
                 match self {
+                    $(Self::$rule(request) if is_shown => Box::pin(send_as_is(request, session)).await.map(drop),)*
                     $(Self::$rule(request) => Box::pin(session.call(request)).await.map(drop),)*
                     $(Self::$other(request) => Box::pin(session.call(request)).await.map(drop),)*
                 }
@@ -56,7 +59,6 @@ macro_rules! writes {
 writes! {
     rules {
         ArchiveItem, ArchiveItemRequest;
-        ChangeGrades, ChangeGradesRequest;
         CreateAssignment, CreateAssignmentRequest;
         CreateAssignmentGroup, CreateAssignmentGroupRequest;
         CreateItems, CreateItemsRequest;

@@ -27,6 +27,18 @@ fn names(steps: &[Step]) -> Vec<String> {
     steps.iter().map(|step| format!("{:?}", step.write).split('(').next().unwrap().to_owned()).collect()
 }
 
+/// An interruption between two steps would leave the scores unscaled for good.
+#[test]
+fn new_points_and_scaling_are_one_step() {
+    let worth =
+        |points: u32| course("", &[("assignments/a/task.md", &format!("+++\ntitle = 'A'\npoints = {points}\n+++\n"))]);
+    let target = worth(20);
+    let options = Options { scale: true, ..Options::default() };
+
+    let steps = plan(&target, &Parts::of(&target).unwrap(), &live(worth(10)), options).unwrap();
+    assert!(matches!(&steps[..], [Step { write: Write::UpdateAssignment(update), .. }] if update.scale_scores));
+}
+
 #[test]
 fn new_quiz_is_published_after_its_questions_are_set() {
     let quiz = "access_code = true\n[[entry]]\nitem = 'why'\n";

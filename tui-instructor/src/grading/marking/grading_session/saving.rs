@@ -8,6 +8,7 @@ use lectern_tui_kit::remote::Failure;
 use super::GradingSession;
 use crate::app::effects::Effect;
 use crate::app::model::{AssignmentRef, WorkRef};
+use crate::grading::grades;
 use crate::grading::marking::save::{ParsedGrade, Save, SaveState};
 
 impl GradingSession {
@@ -44,19 +45,10 @@ impl GradingSession {
         if !self.is_rubric_loaded(&work_ref.hw) {
             return Err("Not saved yet: the rubric is not loaded.".into());
         }
-        if self.score_awaiting_curve_choice(work_ref).is_some() {
-            return Err("Not saved yet: say whether to keep the curve.".into());
-        }
-        // Feedback that replaces a queued save must not lose that save's answer.
-        let keeps_queued_curve = input.score.is_none() && self.pending_grade(work_ref).is_some_and(|it| it.keep_curve);
-        // Without the option, the server would take feedback for a raw score that was entered again.
-        let repeats_curved_score = self.pending_grade(work_ref).is_none()
-            && self.grades.get(work_ref).is_some_and(|it| it.curve_points != 0 && it.raw_score == Some(score));
-        let keep_curve = input.keep_curve.unwrap_or(keeps_queued_curve || repeats_curved_score);
 
         let base_revision = input.seen.unwrap_or_else(|| self.revision(work_ref));
         let (individual, waived) = (self.is_individual(work_ref), self.is_waived(work_ref));
-        let parsed = ParsedGrade { score, feedback: self.feedback(work_ref), attempt, individual, waived, keep_curve };
+        let parsed = ParsedGrade { score, feedback: self.feedback(work_ref), attempt, individual, waived };
         self.inputs.remove(work_ref);
         if let Some(save) = self.saves.get_mut(work_ref).filter(|save| save.is_in_flight()) {
             save.next = (save.sent_grade() != parsed).then_some(parsed);
@@ -80,7 +72,8 @@ impl GradingSession {
             reason: String::new(),
             waive_late: parsed.waived,
             only_this_student: parsed.individual,
-            keep_curve: parsed.keep_curve,
+            keep_curve: grades::is_new_score(self.grades.get(work_ref), parsed.score, parsed.attempt),
+            is_final: false,
         };
         let key = lectern_client::new_key();
         let save = Save { key: key.clone(), request: request.clone(), state: SaveState::Pending, next: None };

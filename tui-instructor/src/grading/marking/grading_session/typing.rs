@@ -1,11 +1,10 @@
 //! Records typed scores and feedback, and decides which values to display.
 
-use lectern_text::format::{parse_points, points};
+use lectern_text::format::points;
 use lectern_tui_kit::remote::Remote;
 
 use super::GradingSession;
 use crate::app::model::WorkRef;
-use crate::grading::keep_curve;
 use crate::grading::marking::save::{GradeInput, ParsedGrade, Save, SaveState};
 use crate::grading::marking::sheet::Sheet;
 
@@ -37,27 +36,7 @@ impl GradingSession {
 
     /// Sets the typed score.
     pub fn type_score(&mut self, work_ref: &WorkRef, score: String) {
-        let input = self.input_mut(work_ref);
-        input.score = Some(score);
-        input.keep_curve = None;
-    }
-
-    /// Records whether the grade's curve applies to the typed score.
-    pub fn choose_curve(&mut self, work_ref: &WorkRef, keep_curve: bool) {
-        self.input_mut(work_ref).keep_curve = Some(keep_curve);
-    }
-
-    /// Returns the score to save, if it would replace a curve and the grader has yet to say whether it should.
-    pub fn score_awaiting_curve_choice(&self, work_ref: &WorkRef) -> Option<i64> {
-        let input = self.inputs.get(work_ref)?;
-        let repeats_sent_score = input.score.is_none() && self.pending_grade(work_ref).is_some();
-        if input.keep_curve.is_some() || repeats_sent_score {
-            return None;
-        }
-
-        let score = parse_points(self.score(work_ref).trim()).ok()?;
-        let attempt = input.attempt.or_else(|| self.shown_attempt(work_ref))?;
-        keep_curve::needs_choice(self.grades.get(work_ref)?, score, attempt).then_some(score)
+        self.input_mut(work_ref).score = Some(score);
     }
 
     /// Toggles whether the grade applies to this student only or to their whole team.

@@ -34,7 +34,7 @@ use lectern_tui_kit::operation::{Live, LiveData, Query as _};
 use lectern_tui_kit::program::{KitAnswer, concerns};
 use lectern_tui_kit::remote::{Remote, RequestId};
 use lectern_tui_kit::render_context::Canvas;
-use lectern_tui_kit::screen::{Choice, Confirm, KitWork, Screen, Tone};
+use lectern_tui_kit::screen::{Confirm, KitWork, Screen, Tone};
 use lectern_tui_kit::selection::Selection;
 use lectern_tui_kit::shared::{self, material};
 use lectern_tui_kit::widgets::editor::Editor;
@@ -119,8 +119,6 @@ pub struct GradingScreen {
     /// The open dialog that asks to confirm a score above the maximum, and the action to perform once the user
     /// confirms.
     extra_credit_question: Option<(RequestId, Action)>,
-    /// The open dialog that asks whether to keep the curve, and the action to perform once the user answers.
-    curve_question: Option<(Choice, Action)>,
 }
 
 impl GradingScreen {
@@ -154,7 +152,6 @@ impl GradingScreen {
             saver: material::Saver::default(),
             revert_request: RequestId::default(),
             extra_credit_question: None,
-            curve_question: None,
         }
     }
 
@@ -412,7 +409,7 @@ impl Screen<Instructor> for GradingScreen {
         if *action == NEXT && self.is_choosing_line && self.selected_line.is_some() {
             return self.act(&COMMENT, cx);
         }
-        if self.saver.act(action) || self.ask_about_extra_credit(action, cx) || self.ask_about_curve(action, cx) {
+        if self.saver.act(action) || self.ask_about_extra_credit(action, cx) {
             return true;
         }
         match *action {
@@ -623,13 +620,6 @@ impl Screen<Instructor> for GradingScreen {
     fn confirmed(&mut self, request: RequestId, cx: &mut Cx<'_>) {
         self.saver.confirmed(request, cx);
         if let Some((_, action)) = self.extra_credit_question.take_if(|(asked, _)| *asked == request) {
-            self.save_confirmed(&action, cx);
-        }
-        if let Some((question, action)) = self.curve_question
-            && let Some(keep_curve) = question.answer(request)
-        {
-            self.curve_question = None;
-            cx.model.grading.choose_curve(&self.work_ref(), keep_curve);
             self.save_confirmed(&action, cx);
         }
         if request == self.revert_request {

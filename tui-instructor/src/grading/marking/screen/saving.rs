@@ -8,7 +8,6 @@ use super::{GradingScreen, labels};
 use crate::app::effects::Effect;
 use crate::app::model::Model;
 use crate::app::program::Cx;
-use crate::grading::keep_curve;
 use crate::grading::marking::effects::persist_drafts;
 use crate::grading::marking::grading_session::GradeState;
 use crate::grading::marking::keys::{
@@ -53,24 +52,6 @@ impl GradingScreen {
             || (*action == BACK && !self.writing && self.selected_line.is_none())
     }
 
-    /// Asks before `action` saves a score in place of a curved one. Returns true if the action must not run now.
-    pub(super) fn ask_about_curve(&mut self, action: &Action, cx: &mut Cx<'_>) -> bool {
-        let work_ref = self.work_ref();
-        // A refused score is only resent if the grader saves explicitly.
-        let is_refused = cx.model.grading.grade_state(&work_ref) == GradeState::Failed;
-        if !self.saves_grade(action) || (is_refused && *action != SAVE) {
-            return false;
-        }
-
-        let Some(score) = cx.model.grading.score_awaiting_curve_choice(&work_ref) else { return false };
-        let grade = cx.model.grading.grade(&work_ref).cloned().unwrap_or_default();
-
-        // If the grader cancels, the next digit starts a new score.
-        self.marking.end_number();
-        self.curve_question = Some((keep_curve::ask(&self.student_name(), &grade, score, cx), *action));
-        true
-    }
-
     /// Asks before `action` saves a typed score above the maximum, and refuses a score that is too high for extra
     /// credit. Returns true if the action must not run now.
     pub(super) fn ask_about_extra_credit(&mut self, action: &Action, cx: &mut Cx<'_>) -> bool {
@@ -93,10 +74,6 @@ impl GradingScreen {
 
     /// Saves the confirmed score, and performs the action that was waiting.
     pub(super) fn save_confirmed(&mut self, action: &Action, cx: &mut Cx<'_>) {
-        if self.ask_about_curve(action, cx) {
-            return;
-        }
-
         self.save_grade(cx);
         if !cx.model.grading.is_typed(&self.work_ref()) && !self.act(action, cx) {
             cx.pop();

@@ -1,4 +1,4 @@
-//! Tests that a typed score replaces a curve only if the grader says so.
+//! Tests that a typed score gets the curves.
 
 use lectern_proto::{POINT, v1};
 use lectern_tui_kit::testkit::Harness;
@@ -27,30 +27,16 @@ fn saved(fake: &Fake) -> Vec<(i64, bool)> {
 }
 
 #[test]
-fn new_score_asks_about_the_curve() {
-    for (answer, expected) in [("y", vec![(7, true)]), ("n", vec![(7, false)]), ("enter esc", vec![])] {
-        let (mut program, mut fake) = open_curved();
-        keys(&mut program, &mut fake, "7 enter");
-        program.assert_shows("The score is 8 (raw score 6, curve +2).");
-
-        keys(&mut program, &mut fake, answer);
-        assert_eq!(saved(&fake), expected, "{answer}");
-    }
-}
-
-#[test]
-fn extra_credit_is_confirmed_before_the_curve() {
+fn new_score_gets_the_curve() {
     let (mut program, mut fake) = open_curved();
-    keys(&mut program, &mut fake, "1 2 enter y");
-    program.assert_shows("Keep the curve for");
-
-    keys(&mut program, &mut fake, "y");
-    assert_eq!(saved(&fake), [(12, true)]);
+    keys(&mut program, &mut fake, "7 enter");
+    assert_eq!(saved(&fake), [(7, true)]);
 }
 
+/// Asking for the curves would add them to a final score.
 #[test]
-fn feedback_repeats_a_score_that_keeps_the_curve() {
+fn feedback_repeats_the_raw_score() {
     let (mut program, mut fake) = open_curved();
     keys(&mut program, &mut fake, "f O K ctrl-s");
-    assert_eq!(saved(&fake), [(6, true)]);
+    assert_eq!(saved(&fake), [(6, false)]);
 }

@@ -8,10 +8,10 @@ use lectern_tui_kit::testkit::Harness;
 
 use super::registrar_file::{Completed, Exported};
 use super::report::exams_to_post;
-use super::{FinalGrades, PostAll, Posted, Report, SetFinalGrade, Sources, Total};
+use super::{Complete, FinalGrades, PostAll, Posted, Report, SetFinalGrade, Sources, Total};
 use crate::app::Instructor;
 use crate::grading::grades::running_exams::StillWorking;
-use crate::tests::fake::data::{assignments, gradebook, home};
+use crate::tests::fake::data::{assignments, course, gradebook, home};
 use crate::tests::fake::{Call, Fake};
 use crate::tests::{keys, start_and_press};
 
@@ -23,6 +23,10 @@ pub fn answer(call: &mut Call<'_>, fake: &mut Fake) {
     });
     call.change(|_: &PostAll| Posted { changed: 3, skipped: Vec::new() });
     call.accept::<SetFinalGrade>();
+    call.change(|Complete(request): &Complete| v1::UpdateCourseResponse {
+        course: Some(v1::Course { state: request.state().into(), ..course() }),
+        ..Default::default()
+    });
 }
 
 fn report(fake: &Fake) -> Report {
@@ -33,7 +37,6 @@ fn report(fake: &Fake) -> Report {
     Sources {
         book: &book,
         assignments: &assignments(),
-        policy: None,
         home: home(true).courses.first(),
         time_requests: 0,
         notes: &[],
@@ -118,6 +121,15 @@ fn refused_export_is_shown_in_full() {
     program.assert_shows("No file for the registrar yet");
 }
 
+#[test]
+fn refused_completion_names_the_unfinished_work() {
+    let (mut program, _) = start_and_press("enter S right");
+    program.keys("ctrl-s");
+    let refusal = "1 final grade is unfinished.\nNot graded yet: essay (bob). Grade the work.";
+    program.answer_change::<Complete>(Err(Failure::local(refusal)));
+    program.assert_shows("Not graded yet: essay (bob). Grade the work.");
+}
+
 /// Saves a final grade from the gradebook, although somebody else has changed the student's total to `theirs`.
 fn save_with_conflict(theirs: v1::CourseTotal) -> (Harness<Instructor>, Fake) {
     let (mut program, fake) = start_and_press("enter 6 M shift-tab");
@@ -148,10 +160,10 @@ fn form_refreshes_calculated_grade() {
 }
 
 #[test]
-fn export_of_final_grades_warns_about_ungraded_work() {
+fn export_of_final_grades_warns_about_unscored_work() {
     let (mut program, mut fake) = start_and_press("enter 6 R");
-    program.assert_shows("Not graded or not posted yet: hw1 (4 to grade");
+    program.assert_shows("Not scored or not posted: hw1 (4 without a grade");
     keys(&mut program, &mut fake, "ctrl-s");
     program.assert_shows("Saved as final-cs101.csv");
-    program.assert_shows("hw1 (4 to grade");
+    program.assert_shows("Not scored or not posted");
 }

@@ -1,6 +1,6 @@
 use lectern_proto::v1::{self, GradebookCell as Cell};
 
-use crate::results::final_grades::Sources;
+use crate::results::final_grades::{Report, Sources};
 
 fn posted() -> Cell {
     Cell { score: Some(9), posted: true, ..Cell::default() }
@@ -22,21 +22,22 @@ fn book(cell: Cell) -> v1::GetGradebookResponse {
     }
 }
 
+fn report(book: &v1::GetGradebookResponse) -> Report {
+    Sources { book, assignments: &[], home: None, time_requests: 0, notes: &[], team_work: &[] }.report()
+}
+
 fn summary(book: &v1::GetGradebookResponse) -> String {
-    Sources { book, assignments: &[], policy: None, home: None, time_requests: 0, notes: &[], team_work: &[] }
-        .report()
-        .summary(" ")
-        .unwrap_or_default()
+    report(book).summary(" ").unwrap_or_default()
+}
+
+fn unfinished(kind: v1::UnfinishedKind, slug: &str) -> v1::Unfinished {
+    v1::Unfinished { kind: kind.into(), slug: slug.into() }
 }
 
 #[test]
-fn report_warns_of_ungraded_or_unposted_work() {
-    for (cell, expected) in [
-        (Cell { needs_grading: true, ..Cell::default() }, "1 to grade"),
-        (Cell::default(), "1 without a grade"),
-        (Cell { posted: false, ..posted() }, "1 hidden"),
-    ] {
-        assert_eq!(summary(&book(cell)), format!("Not graded or not posted yet: exam ({expected})."));
+fn report_warns_of_unscored_or_unposted_work() {
+    for (cell, expected) in [(Cell::default(), "1 without a grade"), (Cell { posted: false, ..posted() }, "1 hidden")] {
+        assert_eq!(summary(&book(cell)), format!("Not scored or not posted: exam ({expected})."));
         assert_eq!(
             summary(&book(Cell { excused: true, score: cell.score.and(Some(0)), ..cell })),
             "",
@@ -52,16 +53,22 @@ fn report_warns_of_assignment_that_nobody_submitted() {
     let mut book = book(missing);
     assert_eq!(summary(&book), "");
     book.rows[1].cells = vec![missing];
-    assert_eq!(summary(&book), "Not graded or not posted yet: exam (2 without a grade).");
+    assert_eq!(summary(&book), "Not scored or not posted: exam (2 without a grade).");
 }
 
 #[test]
-fn report_lists_students_whose_deadline_has_not_passed() {
-    let mut book = book(Cell::default());
-    book.rows[0].not_due = vec![0];
-    assert_eq!(summary(&book), "Not due yet, and counted as 0: exam (ada).");
-    book.rows[0].open_extensions = vec![v1::OpenExtension { column: 0, until_ms: None }];
-    assert_eq!(summary(&book), "Open extensions: ada (exam without a date).");
+fn refusal_names_the_work_and_the_remedy() {
+    let mut book = book(posted());
+    book.rows[0].unfinished =
+        vec![unfinished(v1::UnfinishedKind::NotDue, "exam"), unfinished(v1::UnfinishedKind::Ungraded, "essay")];
+    let report = report(&book);
+
+    let expected = "1 final grade is unfinished.\n\
+                    Not graded yet: essay (ada). Grade the work.\n\
+                    Not due yet: exam (ada). Wait, move the date, or excuse the work.\n\
+                    You can also set a final grade by hand, such as I for Incomplete.";
+    assert_eq!(report.require_finished(|_| true).unwrap_err().to_string(), expected);
+    assert!(report.require_finished(|student| student.person.username == "bob").is_ok());
 }
 
 #[test]
@@ -82,7 +89,7 @@ fn report_warns_if_final_and_current_letter_grades_differ() {
         ..Default::default()
     };
     (book.rows[0].total, book.rows[1].total) = (Some(total("B-")), Some(total("B+")));
-    assert!(summary(&book).ends_with("the current one: ada (B- instead of B+)."), "{}", summary(&book));
+    assert!(summary(&book).ends_with("these grades: ada (B- instead of B+)."), "{}", summary(&book));
 }
 
 #[test]
@@ -102,7 +109,7 @@ fn report_warns_of_assignment_outside_weighted_groups() {
 }
 
 #[test]
-fn report_covers_anonymous_work_unpublished_work_and_open_requests() {
+fn report_covers_unpublished_work_and_open_requests() {
     let assignment = |id: &str, published| v1::Assignment {
         assignment_id: id.into(),
         slug: "old".into(),
@@ -116,54 +123,36 @@ fn report_covers_anonymous_work_unpublished_work_and_open_requests() {
     let report = Sources {
         book: &book,
         assignments: &assignments,
-        policy: None,
         home: Some(&home),
         time_requests: 1,
         notes: &[],
         team_work: &[],
     }
     .report();
-    let expected = "Not graded or not posted yet: exam (1 to grade, 2 hidden). \
-                    Not counted in the grade: old (not published). \
+    let expected = "Not counted in the grade: old (not published). \
                     Not decided yet: 2 regrade requests, 1 late-work request, 1 request for an extension.";
     assert_eq!((report.summary(" ").as_deref(), report.hidden), (Some(expected), 2));
 }
 
 #[test]
-fn report_warns_if_formula_uses_unpublished_assignment() {
-    let draft = |slug: &str| v1::Assignment {
-        slug: slug.into(),
-        settings: Some(v1::AssignmentSettings::default()),
-        ..Default::default()
-    };
-    let row = v1::ResultRow { label: "pass".into(), condition: "max(exam, retake) >= 5".into(), passes: None };
-    let policy = v1::GradingPolicy { results: vec![row], ..Default::default() };
-    let (book, assignments) = (book(posted()), [draft("retake"), draft("max"), draft("other")]);
-    let sources = Sources {
-        book: &book,
-        assignments: &assignments,
-        policy: Some(&policy),
-        home: None,
-        time_requests: 0,
-        notes: &[],
-        team_work: &[],
-    };
-    let expected = "Not due yet, and counted as 0: retake (in a formula, but not published).";
-    assert_eq!(sources.report().summary(" ").as_deref(), Some(expected));
+fn empty_group_is_listed_once() {
+    let mut book = book(posted());
+    book.rule_warnings = vec!["exams (has a weight but no published points, and is left out)".into()];
+    book.rows[0].unfinished = vec![unfinished(v1::UnfinishedKind::Unpublished, "exams")];
+    let report = report(&book);
+    assert_eq!((report.unfinished.len(), report.warnings), (1, Vec::new()));
 }
 
 #[test]
-fn report_lists_excuses_corrections_and_rules_that_do_not_fit() {
+fn report_lists_corrections_and_rules_that_do_not_fit() {
     let settings = Some(v1::AssignmentGroupSettings { weight: 500, bonus: true, ..Default::default() });
     let mut book = book(posted());
     book.groups = vec![v1::AssignmentGroup { group_id: "extra".into(), settings, ..Default::default() }];
     assert_eq!(summary(&book), "", "the weight of a bonus leaves other work counted");
     book.rule_warnings = vec!["exams (no work)".into()];
-    book.rows[0].total = Some(v1::CourseTotal { unmet_excuses: vec!["essay".into()], ..Default::default() });
     book.rows[1].correction = "70.00 A to 70.00 C".into();
     let expected = "Check the grading rules: exams (no work). \
-                    Excused, but the formulas don't make up for it: ada (essay). \
-                    Corrected by the upgrade to version 0.4: bob (70.00 A to 70.00 C).";
+                    Corrected by the upgrade: bob (70.00 A to 70.00 C).";
     assert_eq!(summary(&book), expected);
 }
 
@@ -194,16 +183,8 @@ fn lists_typed_scores_below_calculated_ones() {
     };
     let notes = [vec![note("ada", 60_000), note("bob", 90_000)]];
 
-    let report = Sources {
-        notes: &notes,
-        team_work: &[],
-        book: &book,
-        assignments: &[],
-        policy: None,
-        home: None,
-        time_requests: 0,
-    }
-    .report();
+    let report =
+        Sources { notes: &notes, team_work: &[], book: &book, assignments: &[], home: None, time_requests: 0 }.report();
     assert_eq!(
         report.warnings[0].message,
         "Typed below what the autograder, quiz or rubric gives: ada (quiz, 6 instead of 8)."
@@ -225,15 +206,7 @@ fn withdrawn_student_gets_no_warning() {
         ..Default::default()
     };
 
-    let sources = Sources {
-        notes: &[],
-        team_work: &[],
-        book: &book,
-        assignments: &[],
-        policy: None,
-        home: None,
-        time_requests: 0,
-    };
+    let sources = Sources { notes: &[], team_work: &[], book: &book, assignments: &[], home: None, time_requests: 0 };
     let expected = "Not enrolled at the time, and counted as 0: bob (quiz), cy (quiz).";
     assert_eq!(sources.report().warnings[0].message, expected);
 }

@@ -9,11 +9,13 @@ use lectern_tui_kit::text;
 use crate::ui::grid::{CellKind, GridCell, GridColumn, GridRow};
 use crate::ui::{labels, names};
 
-/// The number of columns before the calculated columns. These two columns hold the current grade and the final grade.
-pub const TOTAL_COLUMNS: usize = 2;
+/// The number of columns before the calculated columns. They hold the current grade that the student sees, the one with
+/// unposted scores where it differs, and the final grade.
+pub const TOTAL_COLUMNS: usize = 3;
 
 /// The index of the column with the current grade.
 pub const CURRENT_COLUMN: usize = 0;
+const UNPOSTED_COLUMN: usize = 1;
 
 /// 100 %, in hundredths of a percent.
 const HUNDRED_PERCENT: i64 = 10_000;
@@ -46,7 +48,7 @@ pub fn columns(page: &v1::GetGradebookResponse) -> Vec<GridColumn> {
         }
         _ => percent(title, is_hidden_while_empty),
     };
-    let totals = [total("current", false), total("final", true)];
+    let totals = [total("current", false), total("with unposted", true), total("final", true)];
     let calculated = page.calculated_columns.iter().map(|name| number(name, false));
     let groups = page.groups.iter().map(|group| match &*group.slug {
         slug @ ("current" | "final") => percent(&format!("{slug} group"), false),
@@ -80,7 +82,11 @@ impl GridRow for v1::GradebookRow {
     fn cell(&self, column: usize) -> GridCell {
         let total = self.total.clone().unwrap_or_default();
         match column_kind(self, column) {
-            ColumnKind::Current => total_cell(&total, self.value(column), &total.current_level),
+            ColumnKind::Current => {
+                let posted = course_grade::posted_only(&total);
+                total_cell(&posted, self.value(column), &posted.current_level)
+            }
+            ColumnKind::WithUnposted => total_cell(&total, self.value(column), &total.current_level),
             ColumnKind::Final if !total.override_label.is_empty() => {
                 GridCell { text: text::clean(&total.override_label), kind: CellKind::Plain }
             }
@@ -98,9 +104,13 @@ impl GridRow for v1::GradebookRow {
     fn value(&self, column: usize) -> Option<i64> {
         let total = self.total.as_ref();
         match column_kind(self, column) {
-            ColumnKind::Current => {
-                let (total, current) = (total?, total?.current?);
-                Some(total.points.map_or(current, |points| points.current))
+            ColumnKind::Current => match &total?.posted {
+                Some(posted) => current_value(posted.current, posted.points),
+                None => current_value(total?.current, total?.points),
+            },
+            ColumnKind::WithUnposted => {
+                let total = total.filter(|total| total.posted.is_some())?;
+                current_value(total.current, total.points)
             }
             ColumnKind::Final => {
                 let (total, percent) = (total?, total?.r#override.or(total?.r#final.filter(|_| is_final(self)))?);
@@ -120,20 +130,30 @@ impl GridRow for v1::GradebookRow {
     }
 
     /// Leaves a final grade out of the mean if a label, such as I (Incomplete) or W (Withdrawn), has replaced its
-    /// percentage.
+    /// percentage. Only some students have a grade with unposted scores, so that column has no mean.
     fn counts_in_mean(&self, column: usize) -> bool {
-        !matches!(column_kind(self, column), ColumnKind::Final)
-            || self.total.as_ref().is_none_or(|total| total.override_label.is_empty())
+        match column_kind(self, column) {
+            ColumnKind::Final => self.total.as_ref().is_none_or(|total| total.override_label.is_empty()),
+            ColumnKind::WithUnposted => false,
+            _ => true,
+        }
     }
 
     fn bar_percent(&self) -> Option<i64> {
-        self.total.as_ref().filter(|total| !total.is_score)?.current
+        let total = self.total.as_ref().filter(|total| !total.is_score)?;
+        total.posted.as_ref().map_or(total.current, |posted| posted.current)
     }
+}
+
+/// Returns a current grade in the course's unit.
+fn current_value(percent: Option<i64>, points: Option<v1::PointTotals>) -> Option<i64> {
+    percent.map(|percent| points.map_or(percent, |points| points.current))
 }
 
 /// The value that a gradebook column shows.
 enum ColumnKind {
     Current,
+    WithUnposted,
     Final,
     Calculated(usize),
     Group(usize),
@@ -145,6 +165,7 @@ fn column_kind(row: &v1::GradebookRow, column: usize) -> ColumnKind {
     let groups = row.groups.iter().take_while(|group| !group.group_id.is_empty()).count();
     match column.checked_sub(TOTAL_COLUMNS) {
         None if column == CURRENT_COLUMN => ColumnKind::Current,
+        None if column == UNPOSTED_COLUMN => ColumnKind::WithUnposted,
         None => ColumnKind::Final,
         Some(at) => match at.checked_sub(row.calculated.len()) {
             None => ColumnKind::Calculated(at),
@@ -213,12 +234,23 @@ mod tests {
     use super::*;
 
     #[test]
+    fn both_current_grades_are_shown_only_if_they_differ() {
+        let cells = |posted| {
+            let total = Some(v1::CourseTotal { current: Some(6_000), posted, ..Default::default() });
+            let row = v1::GradebookRow { total, ..Default::default() };
+            [CURRENT_COLUMN, UNPOSTED_COLUMN].map(|column| row.cell(column).text)
+        };
+        assert_eq!(cells(None), ["60%", "·"]);
+        assert_eq!(cells(Some(v1::PostedGrade { current: Some(10_000), ..Default::default() })), ["100%", "60%"]);
+    }
+
+    #[test]
     fn final_grade_mean_excludes_labelled_grades() {
         let row = |label: &str| v1::GradebookRow {
             total: Some(v1::CourseTotal { override_label: label.into(), ..Default::default() }),
             ..Default::default()
         };
-        assert!(!row("W").counts_in_mean(1));
-        assert!(row("W").counts_in_mean(0) && row("").counts_in_mean(1));
+        assert!(!row("W").counts_in_mean(2));
+        assert!(row("W").counts_in_mean(0) && row("").counts_in_mean(2));
     }
 }

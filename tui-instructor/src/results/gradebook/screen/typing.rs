@@ -12,7 +12,7 @@ use lectern_tui_kit::action::{Action, BACK, DOWN, UP};
 use lectern_tui_kit::operation::Ticket;
 use lectern_tui_kit::remote::{Failure, RequestId};
 use lectern_tui_kit::render_context::Canvas;
-use lectern_tui_kit::screen::{Choice, Tone, Unsaved};
+use lectern_tui_kit::screen::{Tone, Unsaved};
 use lectern_tui_kit::text;
 use lectern_tui_kit::widgets::Part as _;
 use lectern_tui_kit::widgets::line::LineInput;
@@ -23,7 +23,6 @@ use super::pages::Reload;
 use crate::app::distant_keys::OVERRIDE_IN_GRADEBOOK;
 use crate::app::model::{AssignmentRef, WorkRef};
 use crate::app::program::Cx;
-use crate::grading::keep_curve;
 use crate::results::gradebook::{SavedCell, SetCell, TypedScore};
 use crate::ui::grid::{CellKind, GridCell, GridRow as _};
 use crate::ui::keys::{LEFT, RIGHT};
@@ -68,8 +67,6 @@ struct Entry {
     /// A correction that was typed while the request was in flight. It is sent once the response arrives, because it
     /// must be based on the revision in that response.
     correction: Option<SetCell>,
-    /// The dialog that asks whether to keep the curve, and the score to send again with the answer.
-    curve_question: Option<(Choice, TypedScore)>,
 }
 
 impl Typing {
@@ -95,7 +92,7 @@ impl Typing {
         }
         let request = Some(cx.apply(change));
         self.entries.retain(|entry| entry.target.work_ref != target.work_ref);
-        self.entries.push(Entry { target, text, request, correction: None, curve_question: None });
+        self.entries.push(Entry { target, text, request, correction: None });
     }
 
     /// Removes `entries[at]` once its score is saved, and sends the queued correction, if any. Newer input for the same
@@ -116,19 +113,6 @@ impl Typing {
         if let Some(change) = correction {
             self.send(target, text, change, cx);
         }
-    }
-
-    /// Asks whether the score in `entries[at]` keeps the curve of `grade`. Until the user answers, it counts as refused.
-    fn ask_about_curve(&mut self, at: usize, grade: &v1::Grade, typed: TypedScore, cx: &mut Cx<'_>) {
-        let entry = &mut self.entries[at];
-        if let Some(correction) = entry.correction.take() {
-            entry.request = Some(cx.apply(correction));
-            return;
-        }
-
-        let name = labels::name(Some(&entry.target.student));
-        entry.request = None;
-        entry.curve_question = Some((keep_curve::ask(&name, grade, typed.score, cx), typed));
     }
 
     pub(super) fn refused_count(&self) -> usize {
@@ -269,7 +253,7 @@ impl GradebookSection {
                     }
                     let (work_ref, base_revision, attempts) =
                         (target.work_ref.clone(), target.revision, target.attempts);
-                    SetCell::Score(TypedScore { work_ref, score, base_revision, attempts, keep_curve: None })
+                    SetCell::Score(TypedScore { work_ref, score, base_revision, attempts })
                 }
                 Err(_) => return cx.toast(Tone::Bad, "Type a score such as 7.5, or ex to excuse the student."),
             };
@@ -281,20 +265,10 @@ impl GradebookSection {
         self.load_next_page(cx);
     }
 
-    /// Saves a score once the user has confirmed that it exceeds the maximum, or has said whether to keep the curve.
+    /// Saves a score once the user has confirmed that it exceeds the maximum.
     pub(super) fn confirm_score(&mut self, request: RequestId, cx: &mut Cx<'_>) {
         if let Some((_, step)) = self.typing.question.take_if(|(asked, _)| *asked == request) {
             self.save_and_move(step, true, cx);
-        }
-
-        for entry in &mut self.typing.entries {
-            if let Some((question, typed)) = &entry.curve_question
-                && let Some(keep_curve) = question.answer(request)
-            {
-                let typed = TypedScore { keep_curve: Some(keep_curve), ..typed.clone() };
-                entry.request = Some(cx.apply(SetCell::Score(typed)));
-                entry.curve_question = None;
-            }
         }
         self.show_typed();
     }
@@ -311,9 +285,6 @@ impl GradebookSection {
         let Target { work_ref, student, .. } = self.typing.entries[at].target.clone();
         let name = labels::name(Some(&student));
         match result {
-            Ok(SavedCell { grade: Some(grade), awaits_choice: Some(typed), .. }) => {
-                self.typing.ask_about_curve(at, &grade, typed, cx);
-            }
             Ok(saved) => {
                 self.typing.finish(at, &saved, cx);
                 self.update_cell(&work_ref, &name, &saved, cx);
@@ -387,7 +358,7 @@ impl GradebookSection {
         let label = match begun.map_or_else(|| self.selected_target(), Ok) {
             Ok(Target { work_ref, student, points_possible, .. }) => {
                 let (name, possible) = (labels::name(Some(&student)), text::points(points_possible));
-                format!("{name}, {} (of {possible}): ", work_ref.hw.assignment)
+                format!("{name}, {} (raw, of {possible}): ", work_ref.hw.assignment)
             }
             Err(reason) => format!("{} ", canvas.ctx.key_hint(&reason)),
         };

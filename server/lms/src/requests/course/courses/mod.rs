@@ -24,7 +24,7 @@ use crate::requests::people::enrollments;
 use crate::rules::audit::{self, Entry};
 use crate::rules::deletion::{self, Scope};
 use crate::rules::quizzes::closing;
-use crate::rules::{deadline_sweep, formulas, missing, preview, purge, retention, settle, usage};
+use crate::rules::{deadline_sweep, formulas, grade_review, missing, preview, purge, retention, settle, usage};
 use crate::store::paging::{self, PageRequest};
 use crate::store::phrases::{Value, audit_messages, because, names};
 use crate::store::prelude::*;
@@ -179,6 +179,7 @@ pub(crate) fn update_course(tx: &mut Tx<'_, '_>, request: &UpdateCourseRequest) 
         if course.state() == CourseState::Completed {
             closing::reschedule_completed_course(tx, &course)?;
             retention::schedule_deletion(tx, &course)?;
+            grade_review::store_grades(tx, course.id());
         }
     }
     let keeps_times =

@@ -84,9 +84,9 @@ impl Standing {
         let (course_id, user_id) = (access.course.id(), view.actor.user_id());
         let mut ledger = Ledger::open(view.store, course_id)?;
         let marks = grade::posted_marks(view.store, &ledger, course_id, user_id)?;
-        let totals = ledger.totals(&marks);
-        let (current_score, current_possible, ..) = course_totals::sums(&totals);
-        let total = ledger.total(&totals, None);
+        let course_grade = ledger.grade(view.store, course_id, user_id, &marks, None)?;
+        let (current_score, current_possible, ..) = course_totals::sums(&course_grade);
+        let total = course_grade.total.unwrap_or_default();
 
         let assignments = assignment::only_visible(view.store, access, ledger.assignments)?;
         let unread = notifications::unread(view, access, &assignments)?;

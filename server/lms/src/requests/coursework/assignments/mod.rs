@@ -8,6 +8,8 @@
 //! never adds lateness beyond that shown on a submission's receipt. An assignment with submissions or grades can't be
 //! deleted or unpublished.
 
+pub(crate) mod scaling;
+
 use lectern_grading::points;
 use lectern_grading::results::Occasion;
 use lectern_proto::MAX_ATTACHMENT_NOTES;
@@ -32,6 +34,7 @@ use crate::requests::messages::corrections;
 use crate::requests::people::teams;
 use crate::rules::late_cost::Terms;
 use crate::rules::quizzes::closing;
+use crate::rules::settle::batches::Consent;
 use crate::rules::{
     self, anonymity, audit, checks, deadline_sweep, formulas, missing, schedule, settle, starter_versions,
     stored_files, unknown_fields,
@@ -172,6 +175,9 @@ pub(crate) fn update_assignment(
     }
     recalculate(tx, &before, &assignment)?;
     closing::reschedule(tx, &access.course, &assignment, None)?;
+    if let Some(scaling) = scaling::request(&*tx.store, &before, request)? {
+        scaling::run(tx, &scaling, Consent::of(request.lower))?;
+    }
     Ok(v1::UpdateAssignmentResponse { assignment: Some(to_proto(&tx.view(), &access, assignment)?) })
 }
 

@@ -144,8 +144,8 @@ pub(crate) fn check_in(tx: &mut Tx<'_, '_>, request: &v1::CheckInRequest) -> Res
     let grade = match before {
         Some(before) if repeated => before,
         Some(before) if !is_absence(&before) => return refuse(because::graded_before_check_in(&assignment.slug)),
-        // A curve has given the absence a score, which only a person may replace.
-        Some(before) if before.check_in.is_some() && before.entered_score > 0 => {
+        // Only a person may replace an absence that has a score.
+        Some(before) if before.check_in.is_some() && before.entered_score > before.curve_points => {
             return refuse(because::graded_before_check_in(&assignment.slug));
         }
         // Staff marked the student absent after the code was created, so the student isn't in the room. A code can only

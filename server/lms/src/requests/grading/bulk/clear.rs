@@ -2,21 +2,19 @@
 
 use std::collections::BTreeMap;
 
-use lectern_proto::internal::v1::{
-    AssignmentRecord, BulkChangeRecord, CourseRecord, GradeRecord, GrantedPointsRecord, MarkingRecord,
-};
+use lectern_proto::internal::v1::{AssignmentRecord, BulkChangeRecord, CourseRecord, GradeRecord, MarkingRecord};
 use lectern_proto::v1::ClearScores;
 
 use crate::access::actor::CourseAccess;
 use crate::access::context::{Tx, View};
 use crate::records::origin::Origin;
+use crate::records::quizzes::quiz;
 use crate::records::{anonymous, curves, effective_attempt, grade, marking, team};
 use crate::requests::grading::bulk::{Change, NewGrade, Plan, find_assignment};
 use crate::rules::checks::scores;
-use crate::rules::quizzes::adjustment;
 use crate::rules::rubrics::{self, score};
 use crate::rules::settle::{self, Cause};
-use crate::rules::{calculated_score, counts, saved_grades};
+use crate::rules::{calculated_score, counts, saved_grades, waiver};
 use crate::store::phrases::{audit_messages, because};
 use crate::store::prelude::*;
 use crate::store::refusal::{Result, refuse};
@@ -33,19 +31,12 @@ pub(super) fn plan(view: &View<'_>, access: CourseAccess, assignment: &str, requ
 
     let typed = typed_grades(view, &access, &assignment, request)?;
     let mut changes = Vec::new();
-    let mut granted = BTreeMap::new();
     for (user_id, before) in &typed {
-        if adjustment::is_regraded(view.store, &assignment, before)? {
-            granted.insert(user_id.clone(), GrantedPointsRecord { attempt: before.attempt, points: 0 });
-        }
-
         let after = match team_grade(view.store, before)? {
             Some(shared) if !typed.contains_key(shared.user_id()) => {
                 share(view, &access.course, &assignment, shared, user_id)?
             }
-            _ => adjustment::with_granted(view, &assignment, user_id, granted.get(user_id).copied(), |view| {
-                calculated_score::beneath(view, &access.course, &assignment, before)
-            })?,
+            _ => calculated_score::beneath(view, &access.course, &assignment, before)?,
         };
 
         let student = anonymous::person(view, &assignment, user_id)?;
@@ -68,7 +59,7 @@ pub(super) fn plan(view: &View<'_>, access: CourseAccess, assignment: &str, requ
     changes.sort_by(|a, b| a.student.username.cmp(&b.student.username));
 
     let description = audit_messages::scores_cleared(&assignment.slug);
-    Ok(Plan { changes, granted, ..Plan::new(access, vec![assignment], "grade.clear", description) })
+    Ok(Plan { changes, ..Plan::new(access, vec![assignment], "grade.clear", description) })
 }
 
 /// Returns the grades to clear: those of the named students, and of the teammates who share them.
@@ -87,7 +78,7 @@ fn typed_grades(
         if let Some(base_revision) = request.base_revision {
             grade::check_revision(view.store, base_revision, Some(&named))?;
         }
-        if !is_typed(view.store, assignment, &named)? {
+        if !is_typed(assignment, &named) {
             let name = &student.username;
             return refuse(if named.by_rubric {
                 because::score_is_rubric_total(name)
@@ -100,7 +91,7 @@ fn typed_grades(
             for user_id in team::graded_with(view.store, assignment, named.user_id(), named.attempt)? {
                 if let Some(theirs) = grade::grade(view.store, assignment.id(), &user_id)?
                     && theirs.attempt == named.attempt
-                    && is_typed(view.store, assignment, &theirs)?
+                    && is_typed(assignment, &theirs)
                 {
                     grades.insert(user_id, theirs);
                 }
@@ -111,11 +102,9 @@ fn typed_grades(
     Ok(grades)
 }
 
-/// Returns true for a typed score or total, for a regraded quiz, and for the total of a rubric that was removed since.
-fn is_typed(store: &dyn Store, assignment: &AssignmentRecord, grade: &GradeRecord) -> StoreResult<bool> {
-    Ok(Origin::of(grade) == Origin::Typed
-        || grade::is_typed(assignment, grade)
-        || adjustment::is_regraded(store, assignment, grade)?)
+/// Returns true for a typed score, and for the total of a rubric that was removed since.
+fn is_typed(assignment: &AssignmentRecord, grade: &GradeRecord) -> bool {
+    Origin::of(grade) == Origin::Typed || grade::is_typed(assignment, grade)
 }
 
 /// If `individual` is for one team member only, returns the grade that a person gave the rest of the team.
@@ -146,10 +135,15 @@ fn share(
     user_id: &UserId,
 ) -> Result<Option<GradeRecord>> {
     let raw_score = score::total_of(&shared);
-    let curved = shared.curved.clone();
-    let copy =
-        GradeRecord { user_id: user_id.into(), frozen: None, given_revision: None, restored_revision: None, ..shared };
-    settle::derived(view, course, assignment, curves::with_raw_score(copy, raw_score, curved), Cause::Grader)
+    let copy = GradeRecord {
+        user_id: user_id.into(),
+        frozen: None,
+        imported_score: None,
+        given_revision: None,
+        restored_revision: None,
+        ..shared
+    };
+    settle::derived(view, course, assignment, curves::with_raw_score(copy, raw_score), Cause::Grader)
 }
 
 /// Returns true if `change` cleared scores, and no person has scored this work since. The cleared score would have
@@ -213,33 +207,27 @@ pub(super) fn write(
     grade::grade(&*tx.store, assignment.id(), user_id)
 }
 
-/// Gives the rubric scores the adjustment and the waiver that they had before the score was typed.
+/// Ends the waiver that a final score brought, and moves the feedback to a rubric's total that takes its place.
 fn restore_marking(
     tx: &mut Tx<'_, '_>,
     assignment: &AssignmentRecord,
     typed: &GradeRecord,
     planned: Option<&GradeRecord>,
 ) -> Result<()> {
-    if !assignment.rubric {
+    if typed.waived_by_final && !quiz::is_quiz(assignment) {
+        waiver::put(tx, assignment, typed, false)?;
+    }
+
+    let Some(stored) = marking::read(&*tx.store, assignment, typed.user_id(), typed.attempt)? else { return Ok(()) };
+    if !score::is_from_marking(planned, &stored) {
         return Ok(());
     }
-    let user_id = typed.user_id();
-    let Some(stored) = marking::read(&*tx.store, assignment, user_id, typed.attempt)? else { return Ok(()) };
 
-    let replaced = calculated_score::replaced(&*tx.store, assignment, user_id, typed.attempt, Some(typed))?;
-    let replaced = replaced.unwrap_or_default();
-    let mut restored = MarkingRecord {
-        adjustment: replaced.adjustment,
-        waive_late: replaced.waive_late,
+    let restored = MarkingRecord {
+        feedback: String::new(),
+        waive_late: planned.is_some_and(|total| total.late_waived),
         overall_revision: stored.overall_revision + 1,
         ..stored.clone()
     };
-    if let Some(total) = planned
-        && score::is_from_marking(planned, &stored)
-    {
-        restored.waive_late = total.late_waived;
-        restored.feedback.clear();
-    }
-
     Ok(score::put(tx, Some(&stored), &restored)?)
 }

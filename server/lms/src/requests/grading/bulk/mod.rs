@@ -9,14 +9,11 @@
 //! grades.
 
 mod clear;
+mod curves;
 mod effects;
 mod excuses;
 mod history;
 pub(crate) mod import;
-mod kept_curves;
-mod left_out;
-mod like_class;
-mod new_curve;
 mod notes;
 mod old_grades;
 mod plan;
@@ -33,7 +30,6 @@ use lectern_proto::v1::change_grades_request::What;
 use crate::access::actor::CourseAccess;
 use crate::access::context::{Tx, View};
 use crate::records::{grade, late_terms};
-use crate::rules::typed_score;
 use crate::store::phrases::because;
 use crate::store::prelude::*;
 use crate::store::refusal::{Result, refuse};
@@ -59,32 +55,24 @@ pub(crate) fn change_grades(
         return preview::preview_plan(&tx.view(), request);
     }
 
-    let mut plan = build_plan(&tx.view(), request)?;
+    let plan = build_plan(&tx.view(), request)?;
 
     preview::require_matches_preview(&*tx.store, &plan, &request.plan)?;
     let reason = validate::optional_line("reason", &request.reason)?;
 
     let changed = plan.changes.len();
     let unchanged = plan.unchanged;
-    let removes_curves = plan.undoes.is_some() && !plan.quiet_changes.is_empty();
-    let is_empty = changed == 0 && plan.excuses.is_empty() && !removes_curves;
+    let changes_curves = plan.curves.is_some();
+    let is_repeated_curve = plan.is_repeated_curve;
 
-    let reentered = std::mem::take(&mut plan.reentered);
-    let assignments = plan.assignments.clone();
-    let change_id = if is_empty {
-        kept_curves::renew(tx, &plan)?;
-        String::new()
-    } else {
-        apply_plan(tx, plan, &reason)?
-    };
-
-    for (index, user_id) in reentered {
-        typed_score::mark_curves_replaceable(tx, &assignments[index], &user_id)?;
-    }
+    let is_empty = changed == 0 && plan.excuses.is_empty() && !changes_curves;
+    let change_id = if is_empty { String::new() } else { apply_plan(tx, plan, &reason)? };
     Ok(v1::ChangeGradesResponse {
         changed: count(changed),
         unchanged: count(unchanged),
         change_id,
+        changes_curves,
+        is_repeated_curve,
         ..Default::default()
     })
 }
@@ -124,7 +112,7 @@ fn build_plan(view: &View<'_>, request: &v1::ChangeGradesRequest) -> Result<Plan
 /// Rejects a plan with more than `MAX_CHANGES` changes. An import also runs this check while it is still building the
 /// plan, because the complete plan for millions of cells wouldn't fit in memory.
 fn check_change_limit(plan: &Plan) -> Result<()> {
-    if plan.changes.len() + plan.quiet_changes.len() + plan.excuses.len() <= MAX_CHANGES {
+    if plan.changes.len() + plan.excuses.len() <= MAX_CHANGES {
         return Ok(());
     }
     refuse(because::too_many_grade_changes(&MAX_CHANGES))

@@ -1,7 +1,7 @@
 //! Points out scores that may surprise a grader, because a correction, a curve or the late penalty doesn't reach them.
 
 use lectern_grading::points;
-use lectern_proto::internal::v1::{AssignmentRecord, BulkChangeRecord, GradeRecord};
+use lectern_proto::internal::v1::{AssignmentRecord, CurvesRecord, GradeRecord};
 use lectern_proto::v1::{self, ScoreNoteKind};
 
 use crate::access::actor::CourseAccess;
@@ -11,9 +11,8 @@ use crate::records::gradebook_rows::Row;
 use crate::records::origin::Origin;
 use crate::records::quizzes::quiz;
 use crate::records::{anonymous, curves, former_students, grade, marking, team};
-use crate::requests::grading::bulk::{Plan, UNDO_HISTORY_LEN, find_assignment};
+use crate::requests::grading::bulk::{Plan, find_assignment};
 use crate::requests::grading::regrades::GrantedRegrade;
-use crate::rules::class_curves::ClassCurves;
 use crate::rules::{calculated_score, settle};
 use crate::store::phrases::{self, rows};
 use crate::store::prelude::*;
@@ -26,11 +25,9 @@ pub fn list_score_notes(view: &View<'_>, request: &v1::ListScoreNotesRequest) ->
     access.require_staff()?;
     let assignment = find_assignment(view.store, &access, &request.assignment)?;
 
-    let class = ClassCurves::read(view, &access, &assignment)?;
-    let change_ids = changes_in_effect(view, &assignment)?;
+    let curves = curves::read(view.store, &assignment)?;
     let has_regrades = !view.store.keys(tables::RegradesByStudent, assignment.id(), 1)?.is_empty();
-    let mut list =
-        NoteList { view, access: &access, assignment: &assignment, class, change_ids, has_regrades, notes: Vec::new() };
+    let mut list = NoteList { view, access: &access, assignment: &assignment, curves, has_regrades, notes: Vec::new() };
     if request.user.is_empty() {
         paging::each(view.store, tables::Grades, assignment.id(), limits::STUDENTS_COUNTED, |grade| {
             list.check(&grade)?;
@@ -53,9 +50,7 @@ struct NoteList<'a> {
     view: &'a View<'a>,
     access: &'a CourseAccess,
     assignment: &'a AssignmentRecord,
-    class: ClassCurves<'a>,
-    /// The recent bulk changes of this assignment that are still in effect.
-    change_ids: Vec<String>,
+    curves: CurvesRecord,
     /// False if nobody has asked for a regrade, which saves a lookup for each student.
     has_regrades: bool,
     notes: Vec<v1::ScoreNote>,
@@ -68,6 +63,7 @@ impl NoteList<'_> {
 
         let is_calculable = assignment.rubric || assignment.checker || quiz::is_quiz(assignment);
         if origin == Origin::Typed
+            && grade.minimum.is_none()
             && is_calculable
             && let Some(calculated) = calculated_score::beneath(self.view, &self.access.course, assignment, grade)?
             && (!calculated.automatic || quiz::is_quiz(assignment))
@@ -84,21 +80,17 @@ impl NoteList<'_> {
             self.add(grade, ScoreNoteKind::LostRegrade, regrade.score)?;
         }
 
-        if let Some(score) = self.class.other_score(grade)? {
-            self.add(grade, ScoreNoteKind::CurvedDifferently, score)?;
-        }
-        if grade.curved.is_some() || origin == Origin::Missing {
-            return Ok(());
-        }
-        if grade.replaced.as_ref().is_some_and(|replaced| replaced.curved.is_some()) {
-            self.add(grade, ScoreNoteKind::CurveRemoved, 0)?;
-        } else if self.class.covers(grade)? || self.has_lost_curve(grade)? {
-            self.add(grade, ScoreNoteKind::NotCurved, 0)?;
+        if !grade.skipped_curve_ids.is_empty() {
+            let unskipped = GradeRecord { skipped_curve_ids: Vec::new(), ..grade.clone() };
+            let curved = settle::apply_curves(self.view, &self.access.course, assignment, &self.curves, unskipped)?;
+            if curved.curve_points != grade.curve_points {
+                self.add(grade, ScoreNoteKind::NotCurved, grade::score(&curved))?;
+            }
         }
         Ok(())
     }
 
-    /// A regrade or a typed total is kept as an adjustment, so a later correction may give the same credit again.
+    /// A later correction may give the credit of an adjustment again.
     fn check_adjustment(&mut self, grade: &GradeRecord) -> Result<()> {
         let assignment = self.assignment;
         let is_quiz = Origin::of(grade) == Origin::Attempt && quiz::is_quiz(assignment);
@@ -117,22 +109,6 @@ impl NoteList<'_> {
             self.add(grade, ScoreNoteKind::AboveFullMarks, possible)?;
         }
         Ok(())
-    }
-
-    /// Returns true if a recent curve reached this work, although its calculated score has none. A curve ends if the
-    /// score is removed for a while, which can happen to the whole class at once.
-    fn has_lost_curve(&self, grade: &GradeRecord) -> Result<bool> {
-        if Origin::of(grade) == Origin::Typed {
-            return Ok(false);
-        }
-
-        for change_id in &self.change_ids {
-            let key = (change_id.as_str(), self.assignment.id(), grade.user_id());
-            if self.view.store.get(tables::BulkGrades, key)?.is_some_and(|saved| saved.added_curve) {
-                return Ok(true);
-            }
-        }
-        Ok(false)
     }
 
     /// Notes a score whose late days a recalculation would change. A frozen score can only rise, which happens if an
@@ -190,64 +166,29 @@ impl NoteList<'_> {
     }
 }
 
-/// Returns the ids of an assignment's recent bulk changes that no undo has reached. Undoing a curve also removes its
-/// copies, so the changes between a change and its undo are left out too.
-fn changes_in_effect(view: &View<'_>, assignment: &AssignmentRecord) -> Result<Vec<String>> {
-    let changes: Vec<BulkChangeRecord> =
-        view.store.scan(tables::BulkChanges, assignment.course_id(), UNDO_HISTORY_LEN)?;
-
-    let mut change_ids = Vec::new();
-    let mut last_undo_ms: Option<i64> = None;
-    for change in changes {
-        if view.store.keys(tables::BulkGrades, (change.change_id.as_str(), assignment.id()), 1)?.is_empty() {
-            continue;
-        }
-
-        last_undo_ms = last_undo_ms.max(change.undone_at_ms);
-        if last_undo_ms < Some(change.at_ms) {
-            change_ids.push(change.change_id);
-        }
-    }
-    Ok(change_ids)
-}
-
 /// Adds notes to the preview of an import, which starts with one row for each of the plan's changes.
-pub(super) fn annotate_import(view: &View<'_>, plan: &Plan, preview: &mut [v1::GradeChange]) -> Result<()> {
-    let mut curved = Vec::new();
-    for assignment in &plan.assignments {
-        curved.push(ClassCurves::read(view, &plan.access, assignment)?);
-    }
-
+pub(super) fn annotate_import(plan: &Plan, preview: &mut [v1::GradeChange]) {
     for (change, row) in plan.changes.iter().zip(preview) {
         let Some(after) = change.after.grade() else { continue };
-        let entered =
-            GradeRecord { user_id: change.user_id.to_string(), given_at_ms: Some(view.now_ms), ..after.clone() };
         let mut notes = Vec::new();
 
-        let is_waived_by_import = after.replaced.as_ref().is_some_and(|replaced| replaced.waived_by_import);
-        if plan.has_final_scores && (is_waived_by_import || after.points_deducted > 0) {
-            notes.push(rows::late_but_final());
-        } else if after.points_deducted > 0 {
+        if after.points_deducted > 0 {
             notes.push(rows::late_penalty_taken(&points::format(after.points_deducted)));
         }
 
-        if after.curved.is_some() {
+        if after.curve_points != 0 {
             notes.push(rows::curve_kept(&points::format(curves::raw_score(after))));
-        } else if change.removes_curves() {
-            notes.push(rows::curve_removed());
-        } else if curved[change.assignment].covers(&entered)? {
+        } else if !after.skipped_curve_ids.is_empty() {
             notes.push(rows::not_curved());
         }
 
-        let assignment = &plan.assignments[change.assignment];
-        if grade::is_far_above_maximum(assignment, after) {
-            notes.push(rows::far_above_maximum(&points::format(points_possible(assignment))));
-        }
+        row.late_penalty = after.points_deducted;
+        row.curve_points = after.curve_points;
+        row.far_above_maximum = grade::is_far_above_maximum(&plan.assignments[change.assignment], after);
 
         if after.own {
             notes.push(rows::individual_score());
         }
         row.note = notes.iter().map(phrases::render).collect::<Vec<_>>().join("; ");
     }
-    Ok(())
 }

@@ -1,13 +1,9 @@
 //! The plan of a bulk grade change: what happens to each grade, before anything is written.
 
-use std::collections::{BTreeMap, BTreeSet};
-
-use lectern_proto::internal::v1::{
-    AssignmentRecord, BulkChangeRecord, CurveRecord, GradeRecord, GrantedPointsRecord, Words,
-};
+use lectern_proto::internal::v1::{AssignmentRecord, BulkChangeRecord, CurvesRecord, GradeRecord, Words};
 use lectern_proto::v1::PersonRef;
 
-use super::{excuses, kept_curves};
+use super::excuses;
 use crate::access::actor::CourseAccess;
 use crate::records::{anonymous, grade};
 use crate::store::prelude::*;
@@ -28,10 +24,10 @@ pub(crate) struct Change {
 }
 
 impl Change {
-    /// Returns true if a new score takes the place of a curved one, and keeps none of its curves.
+    /// Returns true if a final score takes the place of a curved one.
     pub(super) fn removes_curves(&self) -> bool {
-        let was_curved = self.before.as_ref().is_some_and(|before| before.curved.is_some());
-        was_curved && matches!(&self.after, NewGrade::Grade(after) if after.curved.is_none())
+        let was_curved = self.before.as_ref().is_some_and(|before| before.curve_points != 0);
+        was_curved && matches!(&self.after, NewGrade::Grade(after) if !after.skipped_curve_ids.is_empty())
     }
 }
 
@@ -65,22 +61,13 @@ pub(crate) struct Plan {
     pub(crate) changes: Vec<Change>,
     pub(crate) skipped: Vec<SkippedGrade>,
     pub(super) excuses: excuses::Excuses,
-    pub(super) quiet_changes: Vec<kept_curves::QuietChange>,
-    /// Whether this is an import of scores to which no late penalty applies.
-    pub(super) has_final_scores: bool,
+    /// The new curves of the plan's only assignment, if they change.
+    pub(super) curves: Option<CurvesRecord>,
     pub(crate) unchanged: usize,
-    /// For a curve, how many of its scores are for missing work.
-    pub(super) missing_work: usize,
     /// For a curve, how many of its scores already have a curve.
     pub(super) already_curved: usize,
-    /// For a curve, the curve that it replaces on each student's grade.
-    pub(super) replaced_curves: BTreeMap<UserIdBuf, CurveRecord>,
-    /// For a curve, the students whom it leaves out, and who therefore only lose the curve that it replaces.
-    pub(super) uncurved: BTreeSet<UserIdBuf>,
-    /// For clearing a quiz's scores and undoing that, the points from regrades that each student has afterwards.
-    pub(super) granted: BTreeMap<UserIdBuf, GrantedPointsRecord>,
-    /// For an import, the curved grades whose raw scores it repeats. Each has an index into `assignments`.
-    pub(super) reentered: Vec<(usize, UserIdBuf)>,
+    /// True if a curve isn't added, because its students already have it.
+    pub(super) is_repeated_curve: bool,
     /// The action name for the audit trail, such as `grade.import`.
     pub(crate) action: &'static str,
     /// The description shown in the history of bulk changes.
@@ -103,26 +90,19 @@ impl Plan {
             changes: Vec::new(),
             skipped: Vec::new(),
             excuses: excuses::Excuses::new(),
-            quiet_changes: Vec::new(),
-            has_final_scores: false,
+            curves: None,
             unchanged: 0,
-            missing_work: 0,
             already_curved: 0,
-            replaced_curves: BTreeMap::new(),
-            uncurved: BTreeSet::new(),
-            granted: BTreeMap::new(),
-            reentered: Vec::new(),
+            is_repeated_curve: false,
             action,
             description,
             undoes: None,
         }
     }
 
-    /// Returns true if the caller must not see this change. Clearing a team's score, and undoing that, can reach a member
-    /// outside their sections.
+    /// Returns true if the caller must not see this change. A team's score can reach a member outside their sections.
     pub(super) fn hides(&self, store: &dyn Store, change: &Change) -> Result<bool> {
-        let reaches_team = self.undoes.is_some() || matches!(change.after, NewGrade::Cleared(_));
-        Ok(reaches_team && !self.access.sees_user(store, &change.user_id)?)
+        Ok(!self.access.sees_user(store, &change.user_id)?)
     }
 
     /// Returns a digest of the plan. Plans that make the same changes to the same grades have the same digest.

@@ -25,12 +25,12 @@ pub(super) fn preview_plan(view: &View<'_>, request: &v1::ChangeGradesRequest) -
     let plan = build_plan(view, request)?;
     let mut response = to_response(&plan, view.store)?;
     if matches!(request.what, Some(What::Csv(_))) {
-        notes::annotate_import(view, &plan, &mut response.changes)?;
+        notes::annotate_import(&plan, &mut response.changes);
     }
 
-    response.missing_work = count(plan.missing_work);
     response.already_curved = count(plan.already_curved);
-    response.curves_replaced = count(plan.replaced_curves.len());
+    response.changes_curves = plan.curves.is_some();
+    response.is_repeated_curve = plan.is_repeated_curve;
     response.curves_removed = count(plan.changes.iter().filter(|change| change.removes_curves()).count());
 
     let mut unseen = Vec::new();
@@ -60,8 +60,7 @@ pub(super) fn to_response(plan: &Plan, store: &dyn Store) -> StoreResult<v1::Cha
         assignment_slug: slug(change.assignment),
         before: change.before.as_ref().map(grade::score),
         after: change.after.score(),
-        kept: String::new(),
-        note: String::new(),
+        ..Default::default()
     });
 
     let skipped = plan.skipped.iter().map(|skipped| v1::GradeChange {
@@ -71,8 +70,7 @@ pub(super) fn to_response(plan: &Plan, store: &dyn Store) -> StoreResult<v1::Cha
         before: skipped.score,
         after: skipped.score,
         kept: phrases::render(&skipped.reason),
-        excused: false,
-        note: String::new(),
+        ..Default::default()
     });
 
     Ok(v1::ChangeGradesResponse {

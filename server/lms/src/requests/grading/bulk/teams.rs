@@ -1,7 +1,8 @@
 //! Handles team grades in bulk changes.
 //!
-//! An imported row applies to a single student. A rule that names students applies to each of them individually. A
-//! course-wide rule keeps a team's grade shared, even if the rule skips an excused member.
+//! An imported row applies to a single student, unless it is the first score of the team (`import/teams.rs`). A rule
+//! that names students applies to each of them individually. A course-wide rule keeps a team's grade shared, even if the
+//! rule skips an excused member.
 //!
 //! If everyone who submitted together gets the same score, that score remains the team's grade. Grading the team again
 //! then replaces the score for all members. If the scores differ, each score becomes an individual grade, and later
@@ -12,7 +13,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use crate::access::context::View;
 use crate::access::enrollment;
-use crate::records::{anonymous, grade, team};
+use crate::records::{anonymous, curves, grade, team};
 use crate::requests::grading::bulk::{NewGrade, Plan, SkippedGrade, rule};
 use crate::store::phrases::rows;
 use crate::store::prelude::*;
@@ -23,14 +24,14 @@ use crate::store::refusal::Result;
 pub(crate) fn mark_individual_grades(view: &View<'_>, plan: &mut Plan) -> Result<()> {
     let mut planned_scores: BTreeMap<(usize, String), i64> = BTreeMap::new();
     for change in &plan.changes {
-        if let NewGrade::Grade(grade) | NewGrade::Curved(grade) = &change.after {
-            planned_scores.insert((change.assignment, change.user_id.to_string()), grade.entered_score);
+        if let NewGrade::Grade(grade) = &change.after {
+            planned_scores.insert((change.assignment, change.user_id.to_string()), curves::raw_score(grade));
         }
     }
 
     let mut skipped_teammates = BTreeSet::new();
     for change in &mut plan.changes {
-        let (NewGrade::Grade(grade) | NewGrade::Curved(grade)) = &mut change.after else { continue };
+        let NewGrade::Grade(grade) = &mut change.after else { continue };
         let at = change.assignment;
         let assignment = &plan.assignments[change.assignment];
         let user_id = &change.user_id;
@@ -41,7 +42,7 @@ pub(crate) fn mark_individual_grades(view: &View<'_>, plan: &mut Plan) -> Result
 
             let theirs = grade::grade(view.store, assignment.id(), &other)?;
             let after = planned_scores.get(&(at, other.to_string())).copied();
-            if after.or(theirs.as_ref().map(|theirs| theirs.entered_score)) == Some(grade.entered_score) {
+            if after.or(theirs.as_ref().map(curves::raw_score)) == Some(curves::raw_score(grade)) {
                 continue;
             }
 

@@ -420,7 +420,7 @@ fn undoes_several_changes_in_reverse_order() {
     grade(&mut class, "tom", "ada", 4, 0).unwrap();
     let imported = change_as_previewed(&mut class, "ines", csv("student,hw1\nada,5\nbob,6\n"));
     let first = change_as_previewed(&mut class, "ines", rule(How::Add(POINT)));
-    let second = change_as_previewed(&mut class, "ines", rule(How::Add(POINT)));
+    let second = change_as_previewed(&mut class, "ines", rule(How::Add(2 * POINT)));
     for (applied, ada, bob) in [(second, 6, Some(7)), (first, 5, Some(6)), (imported, 4, None)] {
         change_as_previewed(&mut class, "ines", request("", What::Undo(applied.change_id)));
         let scores = ["ada", "bob"].map(|who| score(&class, who, "hw1").map(|score| score / POINT));
@@ -458,13 +458,13 @@ fn rejects_unauthorized_or_invalid_rules() {
 }
 
 #[test]
-fn curve_skips_excused_students() {
+fn excused_score_is_curved_but_not_measured() {
     let mut class = class();
     grade(&mut class, "tom", "ada", 4, 0).unwrap();
     grade(&mut class, "tom", "bob", 8, 0).unwrap();
     class.set_override("hw1", "bob", v1::OverrideSettings { excused: true, ..Default::default() });
     change_as_previewed(&mut class, "ines", rule(How::Mean(6 * POINT)));
-    assert_eq!((score(&class, "ada", "hw1"), score(&class, "bob", "hw1")), (Some(6 * POINT), Some(8 * POINT)));
+    assert_eq!((score(&class, "ada", "hw1"), score(&class, "bob", "hw1")), (Some(6 * POINT), Some(12 * POINT)));
 }
 
 #[test]
@@ -481,8 +481,8 @@ fn rule_only_affects_named_students() {
 fn undo_history_is_capped() {
     let mut class = class();
     grade(&mut class, "tom", "ada", 0, 0).unwrap();
-    for _ in 0..UNDO_HISTORY_LEN + 3 {
-        change(&mut class, "ines", rule(How::Add(POINT / 100))).unwrap();
+    for round in 0..UNDO_HISTORY_LEN + 3 {
+        change(&mut class, "ines", csv(&format!("student,hw1\nada,1.{round:02}\n"))).unwrap();
     }
     for (table, rows) in [(Table::BulkChanges, UNDO_HISTORY_LEN), (Table::BulkGrades, UNDO_HISTORY_LEN)] {
         assert_eq!(class.world.store.range(table, &[], None, Order::Ascending, usize::MAX).unwrap().len(), rows);
@@ -552,7 +552,7 @@ fn curve_keeps_team_grade_despite_excused_member() {
     class.set_override("lab", "bob", v1::OverrideSettings { excused: true, ..Default::default() });
     let rule = GradeRule { how: Some(How::Add(POINT)), ..GradeRule::default() };
     change_as_previewed(&mut class, "ines", request("lab", What::Rule(rule)));
-    assert_eq!((score(&class, "ada", "lab"), score(&class, "bob", "lab")), (Some(6 * POINT), Some(5 * POINT)));
+    assert_eq!((score(&class, "ada", "lab"), score(&class, "bob", "lab")), (Some(6 * POINT), Some(6 * POINT)));
     grade_team(&mut class, "bob", 8, 1);
     assert_eq!(score(&class, "ada", "lab"), Some(8 * POINT), "ada still receives the team grade");
 }

@@ -2,22 +2,23 @@
 //!
 //! Grades that someone has edited since the change are skipped. Automatic updates to the late deduction don't count as
 //! edits. Other undos don't count as edits either, so several changes can be undone in sequence. A curve is removed from
-//! every grade that still has it (`kept_curves.rs`), and a cleared score returns over any automatic one (`clear.rs`).
+//! the assignment (`curves/`), and a cleared score returns over any automatic one (`clear.rs`).
 
 use lectern_proto::internal::v1::{
-    AssignmentRecord, BulkChangeRecord, BulkGradeRecord, CourseRecord, FrozenRecord, GradeRecord,
+    AssignmentRecord, BulkChangeRecord, BulkGradeRecord, CourseRecord, FrozenRecord, GradeRecord, MarkRecord, Words,
 };
 
 use crate::access::actor::CourseAccess;
-use crate::access::context::View;
-use crate::records::{anonymous, grade, team};
+use crate::access::context::{Tx, View};
+use crate::records::assignment::points_possible;
+use crate::records::origin::Origin;
+use crate::records::{anonymous, grade, marking, team};
 use crate::requests::grading::bulk::{
-    Change, MAX_CHANGES, NewGrade, Plan, SkippedGrade, clear, excuses, kept_curves, old_grades,
+    Change, MAX_CHANGES, NewGrade, Plan, SkippedGrade, clear, curves, excuses, old_grades,
 };
-use crate::rules::quizzes::adjustment;
-use crate::rules::rubrics::typed_scores;
+use crate::rules::rubrics::{score, typed_scores};
 use crate::rules::settle::Cause;
-use crate::rules::{saved_grades, settle};
+use crate::rules::{calculated_score, saved_grades, settle};
 use crate::store::phrases::{Value, audit_messages, because, rows};
 use crate::store::prelude::*;
 use crate::store::refusal::{Result, refuse};
@@ -34,20 +35,23 @@ pub(crate) fn plan(view: &View<'_>, access: CourseAccess, change_id: &str) -> Re
         access.require_instructor()?;
     }
 
-    if record.undone_at_ms.is_some() {
+    // A curve is in effect again if its undo was undone.
+    if record.undone_at_ms.is_some() && curves::changed_by(view.store, &course_id, change_id)?.is_none() {
         return refuse(because::undone_already());
+    }
+
+    if record.what_words.as_ref().is_some_and(is_change_of_points) {
+        return refuse(because::scaled_with_points());
     }
 
     let description = audit_messages::undone(&record.what_words.clone().unwrap_or_else(|| record.what.to_words()));
     let mut plan = Plan::new(access, Vec::new(), "grade.undo", description);
-    let mut is_curve = false;
     for (key, bytes) in view.store.prefix(tables::BulkGrades, change_id, None, Order::Ascending, MAX_CHANGES)? {
         let (_, assignment_id, user_id) = tables::BulkGrades.parts(&key);
 
         // The assignment should always exist, since assignments with grades can't be deleted.
         let Some(assignment) = lookup::assignment(view.store, &course_id, assignment_id)? else { continue };
         let saved: BulkGradeRecord = decode(Table::BulkGrades, &bytes)?;
-        is_curve |= saved.added_curve;
         if let Some(was_excused) = saved.was_excused {
             excuses::plan_one(view, &mut plan, &assignment, user_id, was_excused)?;
         }
@@ -57,13 +61,26 @@ pub(crate) fn plan(view: &View<'_>, access: CourseAccess, change_id: &str) -> Re
         }
     }
 
-    if is_curve {
-        kept_curves::plan_removing_copies(view, &mut plan, change_id)?;
-    }
+    curves::plan_undo(view, &mut plan, &record)?;
 
     plan.changes.sort_by(|a, b| (a.assignment, &a.student.username).cmp(&(b.assignment, &b.student.username)));
     plan.undoes = Some(record);
     Ok(plan)
+}
+
+/// Notes that a scaling came with new points. Its undo would leave the former scores out of those points.
+pub(crate) fn mark_as_change_of_points(tx: &mut Tx<'_, '_>, course: &str, change_id: &str) -> Result<()> {
+    let course = lookup::course(&*tx.store, course)?.unwrap_or_default();
+    let Some(mut record) = tx.store.get(tables::BulkChanges, (course.id(), change_id))? else { return Ok(()) };
+
+    record.what_words = record.what_words.map(|words| audit_messages::with_new_points(&words));
+    tx.put(tables::BulkChanges, (course.id(), change_id), &record);
+    Ok(())
+}
+
+fn is_change_of_points(description: &Words) -> bool {
+    // A phrase's name never changes, so it identifies the kind of change.
+    description.phrase == audit_messages::with_new_points(&"").phrase
 }
 
 fn plan_restore(
@@ -90,24 +107,35 @@ fn plan_restore(
     let is_untouched = saved_grades::is_untouched(&saved, current.as_ref())
         || clear::is_still_cleared(view.store, undone, &plan.assignments[assignment_index], current.as_ref())?;
 
-    // A curve can end a freeze, by lifting what the rules give. Only the saved grade brings that freeze back.
-    let was_frozen = saved.before.as_ref().is_some_and(|before| before.frozen.is_some());
-    let has_thawed = was_frozen && current.as_ref().is_some_and(|now| now.frozen.is_none());
-    // Nor can a frozen score be calculated again, because its rules are gone.
-    let has_moved = was_frozen && saved.before.as_ref().map(grade::score) != current.as_ref().map(grade::score);
-    // Missing work keeps no curve, but the score for its make-up may have got a copy.
-    let has_copy = current.as_ref().is_some_and(|now| kept_curves::has_copy(now, &undone.change_id));
-    let removes_curve = (saved.added_curve || has_copy) && !(is_untouched && (has_thawed || has_moved));
-    if removes_curve && let Some(current) = &current {
-        let removal = kept_curves::plan_removing(view, plan, &undone.change_id, &saved, current.clone())?;
-        if removal == kept_curves::Removal::Planned {
-            return Ok(());
+    // An edited grade loses the curve together with the rest of the class.
+    if saved.added_curve && !is_untouched {
+        return Ok(());
+    }
+
+    // A scaling doesn't reach a cleared score, so nobody knows what it is worth out of other points.
+    let assignment = &plan.assignments[assignment_index];
+    let is_cleared = current.as_ref().is_none_or(|now| !grade::is_typed(assignment, now));
+    let has_other_points =
+        |before: &GradeRecord| before.points_possible.is_some_and(|it| it != points_possible(assignment));
+    if is_cleared
+        && !assignment.rubric
+        && saved.before.as_ref().is_some_and(|before| grade::is_typed(assignment, before) && has_other_points(before))
+    {
+        if is_visible {
+            let score = current.as_ref().map(grade::score);
+            plan.skipped.push(SkippedGrade {
+                student,
+                assignment: assignment_index,
+                score,
+                reason: rows::points_changed_since(),
+            });
         }
+        return Ok(());
     }
 
     let loses_feedback = saved.before.is_none()
         && current.as_ref().is_some_and(|now| !now.feedback.is_empty() || !now.feedback_file_ids.is_empty());
-    if loses_feedback || removes_curve || !is_untouched {
+    if loses_feedback || !is_untouched {
         let score = current.as_ref().map(grade::score);
         let reason = match current.as_ref().map(grade::changed_by) {
             None | Some("") => rows::changed_since(),
@@ -122,14 +150,10 @@ fn plan_restore(
     let course = &plan.access.course;
     let assignment = &plan.assignments[assignment_index];
     let cleared_feedback = saved.before.as_ref().map(|it| it.feedback.clone()).unwrap_or_default();
+    let marked_since = newer_total(view, course, assignment, saved.before.as_ref(), current.as_ref())?;
     let mut saved_grade = saved.before;
     if let Some(grade) = &mut saved_grade {
         typed_scores::catch_up(assignment, grade, current.as_ref());
-
-        let curves_changed = kept_curves::catch_up(view, undone, grade, current.as_ref())?;
-        if curves_changed {
-            *grade = settle::apply_curves(view, course, assignment, grade.clone())?;
-        }
     }
 
     let restored = match saved_grade {
@@ -141,21 +165,19 @@ fn plan_restore(
         // mean that the staff want the new rules applied.
         Some(before) if before.frozen.is_none() => match current.as_ref().and_then(|now| now.frozen) {
             Some(mark) => Some(GradeRecord { frozen: Some(FrozenRecord { rubric_score: None, ..mark }), ..before }),
-            None => adjustment::with_granted(view, assignment, user_id, saved.granted, |view| {
-                refresh(view, course, assignment, before, current.as_ref())
-            })?,
+            None => refresh(view, course, assignment, before, current.as_ref())?,
         },
         other => other,
     };
 
-    if let Some(granted) = saved.granted {
-        plan.granted.insert(user_id.to_owned(), granted);
-    }
-
-    let after = restored.map_or(NewGrade::Removed, |before| NewGrade::Restored {
-        grade: Box::new(with_details(before, current.as_ref(), cleared_feedback)),
-        late_days: saved.late_days,
-    });
+    let after = match (marked_since, restored) {
+        (Some(total), _) => total,
+        (None, None) => NewGrade::Removed,
+        (None, Some(before)) => NewGrade::Restored {
+            grade: Box::new(with_details(before, current.as_ref(), cleared_feedback)),
+            late_days: saved.late_days,
+        },
+    };
     plan.changes.push(Change {
         line: 0,
         user_id: user_id.into(),
@@ -165,6 +187,33 @@ fn plan_restore(
         after,
     });
     Ok(())
+}
+
+/// If the rubric was scored beneath the imported score, returns what it now gives in place of the `saved` grade.
+fn newer_total(
+    view: &View<'_>,
+    course: &CourseRecord,
+    assignment: &AssignmentRecord,
+    saved: Option<&GradeRecord>,
+    current: Option<&GradeRecord>,
+) -> Result<Option<NewGrade>> {
+    let is_typed = |grade: &GradeRecord| Origin::of(grade) == Origin::Typed;
+    let Some(imported) = current.filter(|current| is_typed(current)) else { return Ok(None) };
+    if !assignment.rubric || saved.is_some_and(|saved| is_typed(saved) || saved.attempt != imported.attempt) {
+        return Ok(None);
+    }
+
+    let marking = marking::read(view.store, assignment, imported.user_id(), imported.attempt)?.unwrap_or_default();
+    let is_marked_since =
+        |mark: &MarkRecord| !mark.grader_user_id.is_empty() && mark.marked_at_ms >= grade::given_at_ms(imported);
+    let saved_total = saved.filter(|saved| saved.by_rubric).map(score::total_of);
+    let total = calculated_score::raw_score(view.store, assignment, imported)?;
+    if total == saved_total || (total.is_none() && !marking.marks.iter().any(is_marked_since)) {
+        return Ok(None);
+    }
+
+    let beneath = calculated_score::beneath(view, course, assignment, imported)?;
+    Ok(Some(NewGrade::Cleared(beneath.map(Box::new))))
 }
 
 /// Returns true if the saved grade was that of a team with a member whom the caller sees. Clearing reaches such grades.

@@ -3,19 +3,18 @@
 use std::collections::BTreeSet;
 
 use lectern_proto::internal::v1::{
-    AssignmentRecord, BulkChangeRecord, FrozenRecord, GradeRecord, ScheduledRecalculation,
+    AssignmentRecord, BulkChangeRecord, CurvesRecord, FrozenRecord, GradeRecord, ScheduledRecalculation,
 };
 use lectern_proto::v1::EventKind;
 
-use super::{Change, MAX_CHANGES, NewGrade, Plan, UNDO_HISTORY_LEN, clear, count, excuses, kept_curves, rule};
+use super::{Change, MAX_CHANGES, NewGrade, Plan, UNDO_HISTORY_LEN, clear, count, curves, excuses, rule};
 use crate::access::context::{Audience, Tx};
 use crate::records::gradebook_rows::Row;
-use crate::records::{assignment, effective_attempt, grade, team};
+use crate::records::{self, assignment, effective_attempt, grade, team};
 use crate::rules::checks::scores;
-use crate::rules::quizzes::adjustment;
 use crate::rules::rubrics::marking;
 use crate::rules::settle::{Cause, batches};
-use crate::rules::{anonymity, audit, counts, saved_grades, settle, team_files, usage};
+use crate::rules::{anonymity, audit, counts, saved_grades, settle, team_files, usage, waiver};
 use crate::store::phrases::audit_messages;
 use crate::store::prelude::*;
 use crate::store::refusal::Result;
@@ -29,10 +28,15 @@ pub(super) fn apply_plan(tx: &mut Tx<'_, '_>, plan: Plan, reason: &str) -> Resul
     let grades = count(plan.changes.len() + plan.excuses.len());
     queue_recalculation(tx, &plan)?;
 
-    kept_curves::write_quiet_changes(tx, &plan, &change_id)?;
+    let replaced_curves = curves::write(tx, &plan, &change_id)?;
+    let mut current_curves = Vec::new();
+    for assignment in &plan.assignments {
+        current_curves.push(records::curves::read(&*tx.store, assignment)?);
+    }
+
     let mut posted_changes = Vec::new();
     for change in &plan.changes {
-        let after = apply_change(tx, &plan, change, &change_id, reason)?;
+        let after = apply_change(tx, &plan, change, &current_curves[change.assignment], &change_id, reason)?;
         if change.before.iter().chain(&after).any(|grade| grade.posted) {
             posted_changes.push(change);
         }
@@ -71,6 +75,7 @@ pub(super) fn apply_plan(tx: &mut Tx<'_, '_>, plan: Plan, reason: &str) -> Resul
         grades,
         undone_at_ms: None,
         what_words,
+        curves: replaced_curves,
     };
     tx.put(tables::BulkChanges, (&course_id, &change_id), &record);
     prune_history(tx, &course_id)?;
@@ -82,6 +87,7 @@ fn apply_change(
     tx: &mut Tx<'_, '_>,
     plan: &Plan,
     change: &Change,
+    current_curves: &CurvesRecord,
     change_id: &str,
     reason: &str,
 ) -> Result<Option<GradeRecord>> {
@@ -90,22 +96,17 @@ fn apply_change(
     let before = change.before.as_ref();
 
     let mut saved = saved_grades::save(tx, before)?;
-    if let Some(&granted) = plan.granted.get(&change.user_id) {
-        saved.granted = adjustment::replace_granted(tx, assignment, &change.user_id, granted)?;
-    }
-
-    let after = write_grade(tx, plan, change, change_id)?;
+    let after = write_grade(tx, plan, change, current_curves)?;
     saved.revision = after.as_ref().map_or(0, |grade| grade.revision);
-    saved.added_curve = matches!(change.after, NewGrade::Curved(_))
-        && plan.undoes.is_none()
-        && !plan.uncurved.contains(&change.user_id);
-    saved.replaced_curve = plan.replaced_curves.get(&change.user_id).cloned();
+    saved.added_curve = matches!(change.after, NewGrade::Curved(_));
     if matches!(change.after, NewGrade::Cleared(None)) {
         // The feedback goes with the grade, so an undo needs it too.
         saved.before = before.cloned();
     }
 
-    tx.put(tables::BulkGrades, (change_id, assignment.id(), &change.user_id), &saved);
+    if !follows_from_curves(change) {
+        tx.put(tables::BulkGrades, (change_id, assignment.id(), &change.user_id), &saved);
+    }
 
     // A curve holds back no test results, unlike a typed score.
     if plan.undoes.is_some() && !matches!(change.after, NewGrade::Curved(_)) {
@@ -124,6 +125,13 @@ fn apply_change(
     Ok(after)
 }
 
+/// Returns true if removing the curve gives the earlier grade again, so that an undo needn't save it. A curve can end a
+/// freeze, by lifting what the rules give.
+fn follows_from_curves(change: &Change) -> bool {
+    let (Some(before), NewGrade::Curved(after)) = (&change.before, &change.after) else { return false };
+    before.frozen.is_none() && before.skipped_curve_ids == after.skipped_curve_ids
+}
+
 /// Decides anew which imported scores are a team's. Grades that an undo has restored stay as they were.
 fn regroup_teams(tx: &mut Tx<'_, '_>, plan: &Plan) -> Result<()> {
     let mut restored: BTreeSet<(usize, UserIdBuf)> = BTreeSet::new();
@@ -139,7 +147,13 @@ fn regroup_teams(tx: &mut Tx<'_, '_>, plan: &Plan) -> Result<()> {
 }
 
 /// Writes or removes one grade. Returns the new grade, or `None` if it was removed.
-fn write_grade(tx: &mut Tx<'_, '_>, plan: &Plan, change: &Change, change_id: &str) -> Result<Option<GradeRecord>> {
+fn write_grade(
+    tx: &mut Tx<'_, '_>,
+    plan: &Plan,
+    change: &Change,
+    current_curves: &CurvesRecord,
+) -> Result<Option<GradeRecord>> {
+    let course = &plan.access.course;
     let assignment = &plan.assignments[change.assignment];
     let before = change.before.as_ref();
     let revision = grade::next_revision(&*tx.store, assignment.id(), &change.user_id, before)?;
@@ -160,11 +174,11 @@ fn write_grade(tx: &mut Tx<'_, '_>, plan: &Plan, change: &Change, change_id: &st
     let after = match &change.after {
         NewGrade::Curved(planned) => {
             let Some(before) = before else { return Ok(None) };
-            return kept_curves::write(tx, assignment, before, planned, change_id).map(Some);
+            return curves::write_grade(tx, assignment, before, planned).map(Some);
         }
         NewGrade::Cleared(planned) => {
             let Some(typed) = before else { return Ok(None) };
-            return clear::write(tx, &plan.access.course, assignment, typed, planned.as_deref());
+            return clear::write(tx, course, assignment, typed, planned.as_deref());
         }
         NewGrade::Removed => {
             settle::remove_grade(tx, assignment, &change.user_id, before, Cause::Undo)?;
@@ -178,19 +192,26 @@ fn write_grade(tx: &mut Tx<'_, '_>, plan: &Plan, change: &Change, change_id: &st
                 restored_revision: Some(grade.restored_revision.or(grade.given_revision).unwrap_or(grade.revision)),
                 ..(**grade).clone()
             };
+            let restored = settle::apply_curves(&tx.view(), course, assignment, current_curves, restored)?;
             Some(store(tx, assignment, change, restored, Cause::Undo)?)
         }
         NewGrade::Grade(planned) => {
-            let given = GradeRecord { revision, ..complete_record(tx, assignment, change, planned)? };
+            let mut given = GradeRecord { revision, ..complete_record(tx, assignment, change, planned)? };
+            if plan.action == rule::ACTION {
+                given = settle::apply_curves(&tx.view(), course, assignment, current_curves, given)?;
+            }
             Some(store(tx, assignment, change, given, Cause::Grader)?)
         }
     };
 
-    marking::follow_waiver(tx, assignment, before, after.as_ref())?;
+    if let Some(typed) = after.as_ref().filter(|after| !after.by_rubric && before.is_some_and(|it| it.by_rubric)) {
+        marking::keep_feedback(tx, assignment, typed)?;
+    }
+    waiver::follow_grade(tx, assignment, before, after.as_ref())?;
     Ok(after)
 }
 
-/// Fills in who gave a planned score and when, whether it is posted, and whether it still follows the rubric.
+/// Fills in who gave a planned score and when, and whether it is posted.
 fn complete_record(
     tx: &mut Tx<'_, '_>,
     assignment: &AssignmentRecord,
@@ -213,28 +234,15 @@ fn complete_record(
         unscaled: None,
         given_revision: None,
         restored_revision: None,
+        by_rubric: false,
         ..planned.clone()
     };
 
     if planned.grader_user_id.is_empty() && !planned.automatic {
         record.grader_user_id = tx.actor.user_id().into();
         record.given_at_ms = None;
-
-        // A frozen curve must stay marked as an adjustment, or a recalculation would take it away.
-        if planned.frozen.is_none() {
-            record.adjusted_by_user_id.clear();
-        }
+        record.adjusted_by_user_id.clear();
     }
-
-    // A frozen score may have been scaled, so its distance from the rubric's total is no adjustment.
-    let is_held = before.and_then(|it| it.frozen?.rubric_score).is_some();
-    let was_rubric_graded = before.is_some_and(|it| it.by_rubric && it.attempt == planned.attempt);
-    if was_rubric_graded && (!planned.by_rubric || is_held) {
-        marking::keep_feedback(tx, assignment, planned)?;
-    }
-
-    record.by_rubric = was_rubric_graded && planned.by_rubric && assignment.rubric && !is_held;
-    record.typed_total = record.by_rubric;
 
     if !planned.automatic {
         record.member_user_ids =
@@ -243,7 +251,7 @@ fn complete_record(
     Ok(record)
 }
 
-/// Stores a new or restored grade, and updates its rubric scores and the grading queue.
+/// Stores a new or restored grade, and updates the grading queue.
 fn store(
     tx: &mut Tx<'_, '_>,
     assignment: &AssignmentRecord,
@@ -254,7 +262,7 @@ fn store(
     mark_as_derived(&*tx.store, assignment, change, &mut grade)?;
 
     let counted = effective_attempt::attempt(&*tx.store, assignment.id(), &change.user_id)?;
-    let is_complete = marking::adjust_to_grade(tx, assignment, &grade)?;
+    let is_complete = !records::marking::lacks_criterion(&*tx.store, assignment, &grade)?;
     settle::put_grade(tx, assignment, change.before.as_ref(), &grade, cause)?;
     if let NewGrade::Restored { late_days, .. } = change.after {
         saved_grades::restore_late_days(tx, assignment, &grade, late_days)?;
@@ -301,6 +309,10 @@ fn queue_recalculation(tx: &mut Tx<'_, '_>, plan: &Plan) -> StoreResult<()> {
     for change in &plan.changes {
         let assignment = &plan.assignments[change.assignment];
         let cell = Row::read(&*tx.store, assignment.course_id(), &change.user_id)?.cell(assignment.number);
+        // A curve moves no late days.
+        if matches!(change.after, NewGrade::Curved(_)) && !cell.frozen {
+            continue;
+        }
         if is_undo || cell.frozen || is_retake(assignment) || cell.late || cell.wants_late_days {
             students.insert(change.user_id.clone());
         }
@@ -331,11 +343,16 @@ fn queue_recalculation(tx: &mut Tx<'_, '_>, plan: &Plan) -> StoreResult<()> {
     batches::queue(tx, job, Some(&students))
 }
 
-/// Deletes the course's oldest bulk change and its saved grades if the history exceeds `UNDO_HISTORY_LEN`.
+/// Deletes the course's oldest bulk change and its saved grades if the history exceeds `UNDO_HISTORY_LEN`. A curve
+/// stays, because only its undo removes it.
 fn prune_history(tx: &mut Tx<'_, '_>, course_id: &CourseId) -> StoreResult<()> {
     let newest = tx.store.prefix(tables::BulkChanges, course_id, None, Order::Descending, UNDO_HISTORY_LEN + 1)?;
     for (key, _) in newest.into_iter().skip(UNDO_HISTORY_LEN) {
         let (_, change_id) = tables::BulkChanges.parts(&key);
+        if curves::changed_by(&*tx.store, course_id, change_id)?.is_some() {
+            continue;
+        }
+
         for row in tx.store.keys(tables::BulkGrades, change_id, MAX_CHANGES)? {
             tx.delete_row(tables::BulkGrades, row);
         }

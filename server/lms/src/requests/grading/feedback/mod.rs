@@ -12,11 +12,11 @@ use lectern_proto::v1;
 
 use crate::access::actor::{CourseAccess, Role};
 use crate::access::context::{Tx, View};
-use crate::records::{anonymous, grade};
+use crate::records::{anonymous, curves, grade};
 use crate::requests::grading::grades;
 use crate::rules::feedback::Feedback;
 use crate::rules::settle::Cause;
-use crate::rules::typed_score::{self, TypedScore};
+use crate::rules::typed_score::TypedScore;
 use crate::rules::{preview, settle, team_files};
 use crate::store::phrases::because;
 use crate::store::prelude::*;
@@ -126,8 +126,6 @@ impl Batch<'_> {
             return refuse(because::named_twice());
         }
 
-        self.mark_if_reentered(tx, row, student.user_id())?;
-
         let shown = anonymous::person(&tx.view(), assignment, student.user_id())?;
         let stored = grade::grade(tx.store, assignment.id(), student.user_id())?;
         let stored = stored.as_ref();
@@ -142,7 +140,7 @@ impl Batch<'_> {
         let feedback = row.feedback.as_deref().unwrap_or(current_feedback);
 
         let keeps_score = match stored {
-            Some(stored) => repeats_score(row, stored),
+            Some(stored) => repeats_score(row, stored, self.keep_curve),
             None => false,
         };
         let keeps_feedback = stored.is_some_and(|stored| stored.feedback == feedback);
@@ -165,6 +163,7 @@ impl Batch<'_> {
             // The feedback folder has a row for each team member, so don't apply this grade to the whole team.
             only_this_student: tx.store.contains(tables::TeamAssignments, assignment.id())?,
             keep_curve: self.keep_curve,
+            is_final: false,
         };
         let mut after = if keeps_score && let Some(stored) = stored {
             Some(self.save_feedback_only(tx, &student, &request, stored)?)
@@ -179,18 +178,6 @@ impl Batch<'_> {
             };
         }
         Ok(v1::FeedbackChange { student: Some(shown), before, after, changed: true })
-    }
-
-    /// Makes the grade's curves replaceable if `row` repeats its raw score.
-    fn mark_if_reentered(&self, tx: &mut Tx<'_, '_>, row: &v1::StudentFeedback, user_id: &UserId) -> Result<()> {
-        let Some(score) = row.score else { return Ok(()) };
-        let typed = TypedScore { score, attempt: row.attempt, keep_curve: self.keep_curve };
-
-        let stored = grade::grade(tx.store, self.assignment.id(), user_id)?;
-        if stored.is_some_and(|stored| typed.reenters_raw_score(&stored)) {
-            typed_score::mark_curves_replaceable(tx, self.assignment, user_id)?;
-        }
-        Ok(())
     }
 
     /// Saves the feedback without the score, so that a score from a rubric, a quiz or tests doesn't become a typed one.
@@ -237,13 +224,12 @@ impl Batch<'_> {
 }
 
 /// Returns true if `row` leaves the stored score as it is.
-fn repeats_score(row: &v1::StudentFeedback, stored: &GradeRecord) -> bool {
-    // A downloaded folder has each score with its curves, so an unedited row must not get them again.
-    let score = row.score.unwrap_or(stored.entered_score);
-    let typed = TypedScore { score, attempt: row.attempt, keep_curve: false };
-    let is_repeated = typed.repeats(stored);
-
-    is_repeated || row.score.is_none()
+fn repeats_score(row: &v1::StudentFeedback, stored: &GradeRecord, keep_curve: bool) -> bool {
+    let Some(score) = row.score else { return true };
+    if keep_curve && score != curves::raw_score(stored) {
+        return false;
+    }
+    TypedScore { score, attempt: row.attempt, keep_curve: false }.repeats(stored)
 }
 
 /// Makes a student's new grade the team's grade, unless a teammate has another score. Returns true if it did.

@@ -17,32 +17,35 @@
 mod my_grades;
 pub(crate) mod posting;
 
-use lectern_proto::internal::v1::Words;
+use lectern_proto::internal::v1::{AssignmentRecord, CourseRecord, Words};
 use lectern_proto::v1;
 
 use crate::access::actor::Role;
-use crate::access::context::Tx;
+use crate::access::context::{Tx, View};
+use crate::records::assignment::points_possible;
 use crate::records::{anonymous, grade, late_terms};
-use crate::rules::team_grades::TeamGrade;
+use crate::rules::settle;
+use crate::rules::team_grades::{self, TeamGrade};
+use crate::rules::typed_score::Meaning;
+use crate::store::phrases::because;
 use crate::store::prelude::*;
-use crate::store::refusal::Result;
+use crate::store::refusal::{Result, refuse};
 
 pub use my_grades::list_my_grades;
 pub(crate) use posting::post_grades;
 
 /// Sets a student's grade, and that of the teammates who share it.
 pub(crate) fn set_grade(tx: &mut Tx<'_, '_>, request: &v1::SetGradeRequest) -> Result<v1::SetGradeResponse> {
-    set_grade_with_reason(tx, request, None, false)
+    let meaning = if request.is_final { Meaning::Final } else { Meaning::Exact };
+    set_grade_with_reason(tx, request, None, meaning)
 }
 
 /// Sets a grade. If the server supplies the `reason` argument, it replaces the reason in the request.
-///
-/// See [`TeamGrade`] for `replaces_curves`.
 pub(crate) fn set_grade_with_reason(
     tx: &mut Tx<'_, '_>,
     request: &v1::SetGradeRequest,
     reason: Option<&Words>,
-    replaces_curves: bool,
+    meaning: Meaning,
 ) -> Result<v1::SetGradeResponse> {
     let access = tx.course(&request.course, Role::Staff)?;
     let assignment = grade::gradable_assignment(tx.store, &access, &request.assignment)?;
@@ -50,8 +53,15 @@ pub(crate) fn set_grade_with_reason(
     let graded = [(&assignment, student.user_id())];
     late_terms::require_graded_retakes_paid(&*tx.store, assignment.course_id(), graded.into_iter())?;
 
-    let team_grade =
-        TeamGrade { access: &access, assignment: &assignment, request, reason, limit: None, replaces_curves };
+    let mut request = request.clone();
+    let mut limit = None;
+    if meaning == Meaning::Final {
+        // The raw score makes up for this student's penalty. That must not become extra credit for a teammate.
+        limit = Some(request.score.max(points_possible(&assignment)));
+        make_raw(&tx.view(), &access.course, &assignment, student.user_id(), &mut request)?;
+    }
+
+    let team_grade = TeamGrade { access: &access, assignment: &assignment, request: &request, reason, limit, meaning };
     let saved = team_grade.set(tx, &student)?;
 
     let grade = grade::to_proto(tx.store, &assignment, &saved.student)?;
@@ -61,6 +71,28 @@ pub(crate) fn set_grade_with_reason(
         response.also_scores.push(grade::score(teammate));
     }
     Ok(response)
+}
+
+/// Turns the final score in `request` into the raw score that leaves it after the late penalty. If no raw score is high
+/// enough, it waives the penalty instead.
+fn make_raw(
+    view: &View<'_>,
+    course: &CourseRecord,
+    assignment: &AssignmentRecord,
+    user_id: &UserId,
+    request: &mut v1::SetGradeRequest,
+) -> Result<()> {
+    if request.keep_curve {
+        return refuse(because::final_score_with_curve());
+    }
+    grade::check_score(assignment, request.score)?;
+
+    let probe = team_grades::probe(view, assignment, user_id, request)?;
+    match settle::score_before_deduction(view, course, assignment, &probe, request.score)? {
+        Some(raw_score) => request.score = raw_score,
+        None => request.waive_late = true,
+    }
+    Ok(())
 }
 
 #[cfg(test)]

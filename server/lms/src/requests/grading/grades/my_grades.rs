@@ -1,6 +1,5 @@
 //! Lists a student's own grades and totals.
 
-use lectern_grading::Edition;
 use lectern_proto::internal::v1::AssignmentRecord;
 use lectern_proto::v1::{self, WorkflowState};
 use prost::Message;
@@ -28,13 +27,14 @@ pub fn list_my_grades(view: &View<'_>, request: &v1::ListMyGradesRequest) -> Res
 
     let mut ledger = Ledger::open(view.store, course_id)?;
     let marks = grade::posted_marks(view.store, &ledger, course_id, user_id)?;
-    let totals = ledger.totals(&marks);
-    let (current_score, current_possible, ..) = course_totals::sums(&totals);
+    let final_override = final_grade::visible(view.store, &access, user_id)?;
+    let course_grade = ledger.grade(view.store, course_id, user_id, &marks, final_override)?;
+    let (current_score, current_possible, ..) = course_totals::sums(&course_grade);
     let mut response = v1::ListMyGradesResponse {
         current_score,
         current_possible,
-        group_totals: ledger.group_totals(&totals),
-        total: Some(ledger.total(&totals, final_grade::visible(view.store, &access, user_id)?)),
+        group_totals: course_grade.groups,
+        total: course_grade.total,
         late_days_left: lateness::late_days_left(view.store, course_id, user_id, &ledger.policy)?,
         ..v1::ListMyGradesResponse::default()
     };
@@ -56,8 +56,8 @@ pub fn list_my_grades(view: &View<'_>, request: &v1::ListMyGradesRequest) -> Res
 
         let grade = v1::MyGrade {
             excused: marks[index].excused,
-            dropped: totals.dropped[index] && ledger.rules.applies_drops(index),
-            dropped_in_final: totals.dropped_in_final[index] && ledger.rules.applies_drops(index),
+            dropped: course_grade.dropped.contains(&assignment.number),
+            dropped_in_final: course_grade.dropped_in_final.contains(&assignment.number),
             ..my_grade(view, &access, assignment)?
         };
         bytes += grade.encoded_len();
@@ -88,7 +88,6 @@ fn not_assigned(view: &View<'_>, access: &CourseAccess, ledger: &Ledger) -> Resu
             columns.push(v1::GradebookColumn {
                 assignment_id: assignment.assignment_id.clone(),
                 slug: assignment.slug.clone(),
-                points_possible: if ledger.edition == Edition::Level10 { points_possible(assignment) } else { 0 },
                 group_id: assignment::group_id(assignment).into(),
                 in_formula: true,
                 ..v1::GradebookColumn::default()

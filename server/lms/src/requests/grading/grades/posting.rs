@@ -7,8 +7,8 @@ use lectern_proto::v1::{self, EventKind};
 
 use crate::access::actor::{CourseAccess, Role};
 use crate::access::context::{Audience, Tx, View};
-use crate::records::anonymous;
 use crate::records::grade::{self, gradable_assignment};
+use crate::records::{anonymous, marking};
 use crate::rules::settle::Cause;
 use crate::rules::{anonymity, audit, settle};
 use crate::store::phrases::{audit_messages, because};
@@ -34,6 +34,11 @@ impl Action {
             Self::Post => !grade.posted,
             Self::Hide => grade.posted,
         }
+    }
+
+    /// A half-scored rubric has no total to post.
+    fn is_blocked(self, store: &dyn Store, assignment: &AssignmentRecord, grade: &GradeRecord) -> Result<bool> {
+        Ok(self == Self::Post && !grade.posted && marking::lacks_criterion(store, assignment, grade)?)
     }
 
     fn applied_to(self, grade: &GradeRecord, now_ms: i64) -> GradeRecord {
@@ -118,7 +123,7 @@ fn grades_to_change(
         let is_last_batch = rows.len() < BATCH;
 
         for (key, grade) in rows {
-            if action.changes(&grade) && chosen.len() < MAX_POSTED {
+            if action.changes(&grade) && chosen.len() < MAX_POSTED && !action.is_blocked(store, assignment, &grade)? {
                 chosen.insert(grade.user_id.clone(), grade);
             }
             after = Some(key);
@@ -131,7 +136,7 @@ fn grades_to_change(
 }
 
 /// Returns the named students' grades that the request would change, by user id. Refuses if a named user is not a
-/// student or has no grade.
+/// student, or has no finished grade.
 fn named_grades(
     view: &View<'_>,
     access: &CourseAccess,
@@ -149,6 +154,9 @@ fn named_grades(
         let Some(grade) = grade::grade(view.store, assignment.id(), student.user_id())? else {
             return refuse(because::nothing_to_post(&student.username, &assignment.slug));
         };
+        if action.is_blocked(view.store, assignment, &grade)? {
+            return refuse(because::rubric_is_half_scored(&student.username, &assignment.slug));
+        }
         if action.changes(&grade) {
             chosen.insert(student.user_id, grade);
         }

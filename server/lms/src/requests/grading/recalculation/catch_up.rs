@@ -69,6 +69,11 @@ pub(crate) fn before_command(tx: &mut Tx<'_, '_>, body: &Body) -> Result<()> {
     run_jobs(tx, course, purpose)
 }
 
+/// Runs the pending jobs between two steps of one command.
+pub(crate) fn before_next_step(tx: &mut Tx<'_, '_>, course: &str) -> Result<()> {
+    run_jobs(tx, course, Purpose::Other)
+}
+
 /// Runs a preview on the state that its command would start from.
 pub(crate) fn before_preview<T>(
     view: &View<'_>,

@@ -28,9 +28,8 @@ impl State<'_> {
     fn total(&mut self, student: &EnrollmentRecord, row: &Row) -> Result<v1::CourseTotal> {
         let posted_only = false;
         let marks = self.ledger.marks(row, posted_only);
-        let totals = self.ledger.totals(&marks);
         let final_grade = final_grade::read(self.store, student.course_id(), student.user_id())?;
-        Ok(self.ledger.total(&totals, final_grade))
+        Ok(self.ledger.total(self.store, student.course_id(), student.user_id(), &marks, final_grade)?)
     }
 }
 

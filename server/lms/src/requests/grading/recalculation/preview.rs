@@ -12,6 +12,7 @@ use super::comparison::Comparison;
 use crate::access::actor::CourseAccess;
 use crate::access::context::{Tx, View};
 use crate::access::enrollment;
+use crate::records::assignment;
 use crate::requests::checks;
 use crate::requests::course::courses;
 use crate::requests::coursework::assignments;
@@ -85,7 +86,9 @@ fn preview_page(view: &View<'_>, request: &v1::PreviewRuleChangesRequest) -> Res
 
     preview::run(view, |tx| {
         for change in &request.changes {
-            play(tx, &access, change, page)?;
+            for step in steps(tx, &access, change)? {
+                play(tx, &access, &step, page)?;
+            }
         }
 
         let mut comparison = Comparison::new(view.store, &*tx.store, course_id, &request.changes)?;
@@ -102,6 +105,22 @@ fn preview_page(view: &View<'_>, request: &v1::PreviewRuleChangesRequest) -> Res
         }
         Ok(response)
     })
+}
+
+/// Splits a change of points from its scaling. In between, the page's students must be recalculated, and the command
+/// itself would recalculate the first students of the course instead.
+fn steps(tx: &Tx<'_, '_>, access: &CourseAccess, change: &v1::RuleChange) -> Result<Vec<v1::RuleChange>> {
+    let update = match &change.request {
+        Some(Request::UpdateAssignment(update)) if update.scale_scores => update,
+        _ => return Ok(vec![change.clone()]),
+    };
+
+    let before = assignment::open(&*tx.store, access, &update.assignment)?;
+    let scaling = assignments::scaling::request(&*tx.store, &before, update)?;
+    let update = v1::UpdateAssignmentRequest { scale_scores: false, ..update.clone() };
+
+    let requests = [Some(Request::UpdateAssignment(update)), scaling.map(Request::ChangeGrades)];
+    Ok(requests.into_iter().flatten().map(|request| v1::RuleChange { request: Some(request) }).collect())
 }
 
 /// Makes one change as a command of its own, with all that follows from it for the students on `page`.

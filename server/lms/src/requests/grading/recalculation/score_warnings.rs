@@ -1,6 +1,6 @@
 //! Compares one student's grade before and after a write, and says what the write replaces, hides or lowers.
 
-use lectern_proto::internal::v1::{AssignmentRecord, CourseRecord, GradeRecord};
+use lectern_proto::internal::v1::{AssignmentRecord, GradeRecord};
 use lectern_proto::v1::{self, ScoreWarningKind as Kind};
 
 use crate::access::context::View;
@@ -8,10 +8,7 @@ use crate::records::origin::Origin;
 use crate::records::quizzes::{quiz, written};
 use crate::records::{anonymous, curves, effective_attempt, grade, marking, rubric, team};
 use crate::requests::grading::regrades::GrantedRegrade;
-use crate::rules::class_curves::ClassCurves;
-use crate::rules::quizzes::adjustment;
 use crate::rules::rubrics::score;
-use crate::rules::settle;
 use crate::store::Store;
 use crate::store::prelude::*;
 use crate::store::refusal::Result;
@@ -35,11 +32,8 @@ type Finding = (Kind, Option<i64>);
 pub(super) struct Inspector<'a> {
     pub(super) before: &'a View<'a>,
     pub(super) after: &'a View<'a>,
-    pub(super) course: &'a CourseRecord,
     pub(super) assignment: &'a AssignmentRecord,
     pub(super) purpose: Purpose,
-    /// The class's curves after the write, if it is a curve.
-    pub(super) class: Option<ClassCurves<'a>>,
 }
 
 impl Inspector<'_> {
@@ -57,17 +51,13 @@ impl Inspector<'_> {
         };
         let Some((kind, unused_score)) = finding else { return Ok(None) };
 
-        // Clearing the new score would remove the regrade too, so only typing the old score brings that back.
-        let hides_regrade = new.as_ref().is_some_and(|new| Origin::of(new) == Origin::Typed)
-            && adjustment::is_regraded(self.before.store, self.assignment, &old)?;
-
         let mut warning = v1::ScoreWarning {
             kind: kind.into(),
             assignment_slug: self.assignment.slug.clone(),
             before: Some(self.to_proto(self.before.store, &old)?),
             after: new.as_ref().map(|new| self.to_proto(self.after.store, new)).transpose()?,
             unused_score,
-            was_typed: Origin::of(&old) == Origin::Typed || hides_regrade,
+            was_typed: Origin::of(&old) == Origin::Typed,
             lost_regrade: self.lost_regrade(&old, new.as_ref())?.unwrap_or(0),
             team: self.team_name(&old)?.unwrap_or_default(),
             ..v1::ScoreWarning::default()
@@ -81,9 +71,9 @@ impl Inspector<'_> {
             warning.former_attempt = counted;
         }
 
-        // The former marks would bring back a typed total's number, but would not make it a typed score again.
-        let was_total = (old.by_rubric || old.automatic) && old.frozen.is_none() && kind != Kind::ReplacesTyped;
-        if was_total && new.is_none_or(|new| Origin::of(&new) != Origin::Typed) {
+        let was_total = (old.by_rubric || old.automatic) && old.frozen.is_none();
+        let follows_marks = old.minimum.is_some() && matches!(self.purpose, Purpose::Mark(_));
+        if follows_marks || (was_total && new.is_none_or(|new| Origin::of(&new) != Origin::Typed)) {
             self.add_former_marks(&mut warning, &old)?;
         }
         Ok(Some(warning))
@@ -94,19 +84,11 @@ impl Inspector<'_> {
         if grade::score(old) > 0 && is_excused(self.after)? && !is_excused(self.before)? {
             return Ok(Some((Kind::Excused, Some(grade::score(new)))));
         }
-        if let Some(class) = &self.class
-            && let Some(score) = class.other_score(new)?
-        {
-            return Ok(Some((Kind::CurvedDifferently, Some(score))));
-        }
 
-        if self.purpose != Purpose::Adjust {
-            if let Some(score) = self.score_with_lost_curves(old, new)? {
-                return Ok(Some((Kind::CurveRemoved, Some(score))));
-            }
-            if let Some(kind) = self.replacement(old, new) {
-                return Ok(Some((kind, None)));
-            }
+        if self.purpose != Purpose::Adjust
+            && let Some(kind) = self.replacement(old, new)
+        {
+            return Ok(Some((kind, None)));
         }
 
         if grade::score(new) < grade::score(old) {
@@ -142,17 +124,6 @@ impl Inspector<'_> {
         Ok(team::team_for_assignment(self.before.store, self.assignment.id(), grade.user_id())?.map(|it| it.name))
     }
 
-    /// If the grade loses its curves, returns the score that they would have given.
-    fn score_with_lost_curves(&self, old: &GradeRecord, new: &GradeRecord) -> Result<Option<i64>> {
-        if old.curved.is_none() || new.curved.is_some() || Origin::of(new) == Origin::Missing {
-            return Ok(None);
-        }
-
-        let kept = curves::with_raw_score(new.clone(), new.entered_score, old.curved.clone());
-        let score = grade::score(&settle::apply_curves(self.after, self.course, self.assignment, kept)?);
-        Ok((score != grade::score(new)).then_some(score))
-    }
-
     /// Says whether a new raw score takes the place of one from another source.
     fn replacement(&self, old: &GradeRecord, new: &GradeRecord) -> Option<Kind> {
         if curves::raw_score(old) == curves::raw_score(new) {
@@ -163,15 +134,13 @@ impl Inspector<'_> {
         }
 
         let is_marking = matches!(self.purpose, Purpose::Mark(_));
-        // A total that was typed over a complete rubric lives on as its adjustment. A typed 0 is different: it
-        // is a verdict, for example on copying, and is not meant to rise with the marks.
-        let is_same_rubric = old.by_rubric && new.by_rubric && old.attempt == new.attempt;
-        let keeps_adjustment = is_marking && is_same_rubric && curves::raw_score(old) != 0;
+        // A regraded score follows marks that give more.
+        let follows_marks = is_marking && new.minimum.is_some();
 
         match (Origin::of(old), Origin::of(new)) {
             (Origin::Missing, _) => None,
             _ if is_marking && old.frozen.is_some() => Some(Kind::ReplacesTyped),
-            (Origin::Typed, _) if !keeps_adjustment => Some(Kind::ReplacesTyped),
+            (Origin::Typed, _) if !follows_marks => Some(Kind::ReplacesTyped),
             (_, Origin::Typed) if !is_marking => Some(Kind::HidesCalculated),
             _ => None,
         }

@@ -24,7 +24,6 @@ use crate::requests::deadlines::late_work;
 use crate::requests::grading::{bulk, feedback, grades, regrades, rubrics};
 use crate::requests::messages::threads;
 use crate::requests::quizzes::proctoring;
-use crate::rules::class_curves::ClassCurves;
 use crate::rules::preview;
 use crate::rules::reach::Permit;
 use crate::store::phrases::because;
@@ -178,10 +177,7 @@ fn compare(
             }
         }
 
-        let is_curve = subject.purpose == Purpose::Adjust && subject.names(assignment);
-        let class = if is_curve { Some(ClassCurves::read(&after, access, assignment)?) } else { None };
-        let inspector =
-            Inspector { before, after: &after, course: &access.course, assignment, purpose: subject.purpose, class };
+        let inspector = Inspector { before, after: &after, assignment, purpose: subject.purpose };
         response.warnings.extend(warnings(&inspector, write, &subject, &user_ids)?);
 
         if surprises::is_import(write) {

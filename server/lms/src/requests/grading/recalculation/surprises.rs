@@ -31,10 +31,12 @@ pub(super) fn is_surprise(write: &Request, warning: &v1::ScoreWarning) -> bool {
     }
 
     match warning.kind() {
-        Kind::CurveRemoved | Kind::CurvedDifferently | Kind::MarksUnused | Kind::Excused => true,
+        Kind::MarksUnused | Kind::Excused => true,
         // Whoever scores one criterion or chooses an attempt may not know of a typed score, such as a 0 for copying.
         Kind::ReplacesTyped => !gives_whole_scores(write),
-        Kind::Lowered | Kind::HidesCalculated | Kind::Unspecified => false,
+        Kind::Lowered | Kind::HidesCalculated | Kind::CurveRemoved | Kind::CurvedDifferently | Kind::Unspecified => {
+            false
+        }
     }
 }
 

@@ -63,7 +63,7 @@ impl GrantedRegrade {
 
         // An outdated file holds the former curved score. As a raw score without the curve, that may exceed the granted one.
         let is_outdated =
-            grade.curved.is_none() && raw_score >= granted + CENT && grade::score(grade) <= self.former_score;
+            grade.curve_points == 0 && raw_score >= granted + CENT && grade::score(grade) <= self.former_score;
         raw_score + CENT > granted && !is_outdated
     }
 

@@ -5,11 +5,11 @@ use lectern_proto::v1;
 
 use crate::access::actor::CourseAccess;
 use crate::access::context::Tx;
-use crate::records::{anonymous, assignment, curves, grade};
+use crate::records::{curves, grade};
 use crate::requests::grading::grades;
-use crate::rules::quizzes::adjustment;
 use crate::rules::settle::{self, Cause};
-use crate::rules::team_grades::{self, TeamGrade};
+use crate::rules::team_grades;
+use crate::rules::typed_score::Meaning;
 use crate::store::phrases::{audit_messages, because};
 use crate::store::prelude::*;
 use crate::store::refusal::{Result, refuse};
@@ -49,15 +49,9 @@ pub(super) fn set(
     let stored = grade::grade(&*tx.store, assignment.id(), thread.author_user_id())?;
     let grade = GradeRecord { user_id: thread.author_user_id.clone(), ..stored.unwrap_or_default() };
 
-    let mut waive_late = grade.late_waived;
-    let score = match new_score {
-        NewScore::Raw(raw) => raw,
-        NewScore::Net(net) => {
-            let raw = raw_score_for(tx, &access.course, assignment, &grade, net)?;
-            // If no raw score is high enough, only a waiver can give the student this score.
-            waive_late |= raw.is_none();
-            raw.unwrap_or(net)
-        }
+    let (score, meaning) = match new_score {
+        NewScore::Raw(raw) => (raw, Meaning::Regrade),
+        NewScore::Net(net) => (net, Meaning::Final),
     };
 
     let reason = audit_messages::regrade(&access.course.slug, &thread.number);
@@ -70,31 +64,18 @@ pub(super) fn set(
         attempt: grade.attempt,
         base_revision: decision.grade_revision,
         reason: String::new(),
-        waive_late,
+        waive_late: grade.late_waived,
         // If the team shares the grade, the regrade changes it for all members.
         only_this_student: grade.own,
         keep_curve: decision.keep_curve,
+        is_final: false,
     };
 
-    let replaces_curves = matches!(new_score, NewScore::Net(_));
-    if !replaces_curves {
-        request.keep_curve |= needs_curves(tx, &access.course, assignment, thread, &grade, &request)?;
+    if meaning == Meaning::Regrade {
+        request.keep_curve =
+            request.keep_curve || needs_curves(tx, &access.course, assignment, thread, &grade, &request)?;
     }
-
-    if !grade.own
-        && let NewScore::Net(net) = new_score
-    {
-        let student = anonymous::student_by_name(&tx.view(), access, assignment, &request.user)?;
-        let limit = Some(teammate_limit(assignment, net));
-        let team_grade =
-            TeamGrade { access, assignment, request: &request, reason: Some(&reason), limit, replaces_curves };
-        team_grade.set(tx, &student)?;
-    } else {
-        grades::set_grade_with_reason(tx, &request, Some(&reason), replaces_curves)?;
-    }
-
-    adjustment::absorb_typed_total(tx, assignment, thread.author_user_id())?;
-    Ok(())
+    grades::set_grade_with_reason(tx, &request, Some(&reason), meaning).map(drop)
 }
 
 /// Returns true if `request` raises the raw score of `grade`, but would gain the student nothing without the curves.
@@ -106,35 +87,15 @@ fn needs_curves(
     grade: &GradeRecord,
     request: &v1::SetGradeRequest,
 ) -> Result<bool> {
-    if curves::added_points(grade) <= 0 || request.score < curves::raw_score(grade) {
+    if grade.curve_points <= 0 || request.score < curves::raw_score(grade) {
         return Ok(false);
     }
     grade::check_score(assignment, request.score)?;
 
-    let probe = team_grades::probe(tx, grade.user_id(), request);
+    let probe = team_grades::probe(&tx.view(), assignment, grade.user_id(), request)?;
     let derived = settle::derived(&tx.view(), course, assignment, probe, Cause::Grader)?;
     let uncurved = derived.as_ref().map_or(request.score, grade::score);
 
     let is_disputed_score = thread.regrade.as_ref().is_some_and(|regrade| regrade.score_before == uncurved);
     Ok(uncurved < grade::score(grade) || is_disputed_score)
-}
-
-/// Returns the most that a teammate may get if the requester gets `net`.
-///
-/// The raw score was raised to make up for the requester's deduction. That must not become extra credit for a teammate
-/// with a smaller deduction.
-fn teammate_limit(assignment: &AssignmentRecord, net: i64) -> i64 {
-    net.max(assignment::points_possible(assignment))
-}
-
-/// Returns the raw score that leaves `net` after the late deduction, or `None` if it would exceed the maximum.
-fn raw_score_for(
-    tx: &Tx<'_, '_>,
-    course: &CourseRecord,
-    assignment: &AssignmentRecord,
-    grade: &GradeRecord,
-    net: i64,
-) -> Result<Option<i64>> {
-    grade::check_score(assignment, net)?;
-    settle::score_before_deduction(&tx.view(), course, assignment, grade, net)
 }

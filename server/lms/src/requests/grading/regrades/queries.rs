@@ -7,7 +7,7 @@ use super::{affected_students, assignee, is_active};
 use crate::access::actor::CourseAccess;
 use crate::access::context::View;
 use crate::records::assignment::points_possible;
-use crate::records::{curves, grade};
+use crate::records::grade;
 use crate::requests::messages::threads;
 use crate::store::paging::{self, PageRequest};
 use crate::store::prelude::*;
@@ -111,7 +111,7 @@ pub(crate) fn to_proto(view: &View<'_>, access: &CourseAccess, thread: &ThreadRe
         if let Some(grade) = &grade {
             proto.entered_score = Some(grade::score(grade) + grade.points_deducted);
             proto.points_deducted = grade.points_deducted;
-            proto.curve_points = curves::added_points(grade);
+            proto.curve_points = grade.curve_points;
         }
     }
 

@@ -1,5 +1,4 @@
 use lectern_proto::POINT;
-use lectern_proto::internal::v1::command::Body;
 use lectern_proto::v1::{self, EnrollmentState, RegradeState, ThreadState};
 
 use super::*;
@@ -144,9 +143,6 @@ fn request_is_assigned_to_original_grader_after_curve() {
     class.curve("hw1", 1);
     ask_for_regrade(&mut class, "ada", "").unwrap();
     assert_eq!((open_counts(&class, "tom"), open_counts(&class, "ines")), ((1, 1), (1, 0)));
-    let stale = v1::SetGradeRequest { user: "ada".into(), base_revision: 1, ..on("hw1") };
-    let refused = class.world.expect_refusal("tom", Body::SetGrade(stale)).message;
-    assert!(refused.contains("(ines) has graded this"), "the error names the last grader: {refused}");
 }
 
 #[test]

@@ -22,7 +22,7 @@ use crate::records::quizzes::{attempt, bank, quiz, written};
 use crate::requests::quizzes::content;
 use crate::rules::quizzes::{attempt_record, completion};
 use crate::rules::settle::{self, Cause};
-use crate::rules::{audit, counts, schedule};
+use crate::rules::{audit, counts, minimum, schedule};
 use crate::store::phrases::{Value, audit_messages, because, names};
 use crate::store::prelude::*;
 use crate::store::refusal::{Result, refuse};
@@ -206,6 +206,7 @@ fn score_batch(
     }
     for user_id in users {
         settle::work_changed(tx, assignment, UserId::new(&user_id), Cause::of_rules(batch.lower))?;
+        minimum::follow(tx, course, assignment, UserId::new(&user_id), Cause::of_rules(batch.lower))?;
         let grade = grade::grade(&*tx.store, assignment.id(), UserId::new(&user_id))?;
         if grade.is_some_and(|grade| !grade.automatic) {
             // The regrade doesn't change a manually set grade, so a grader needs to review that grade.

@@ -208,7 +208,7 @@ fn regraded_exam(keep: KeepScore) -> Exam {
 
 #[test]
 fn granted_regrade_survives_a_later_essay_score() {
-    for (keep, expected) in [(KeepScore::Highest, 2), (KeepScore::Latest, 2), (KeepScore::Average, 1)] {
+    for (keep, expected) in [(KeepScore::Highest, 3), (KeepScore::Latest, 3), (KeepScore::Average, 3)] {
         let grade = mark(&mut regraded_exam(keep), 1, &[essay(1, 1)]).unwrap().grade.unwrap();
         assert_eq!(grade.score, expected * POINT, "{keep:?}");
     }
@@ -231,6 +231,6 @@ fn clearing_removes_a_granted_regrade() {
         assert_eq!(exam.grade(&ada).unwrap().entered_score, (2 + granted) * POINT, "{undos}");
 
         let grade = mark(&mut exam, 1, &[essay(1, 1)]).unwrap().grade.unwrap();
-        assert_eq!(grade.score, (1 + granted) * POINT, "{undos}");
+        assert_eq!(grade.score, (1 + 2 * granted) * POINT, "{undos}");
     }
 }

@@ -2,7 +2,7 @@
 
 use lectern_grading::Mark;
 use lectern_grading::results::OpenWork;
-use lectern_proto::internal::v1::{AssignmentRecord, EnrollmentRecord};
+use lectern_proto::internal::v1::{AssignmentRecord, CourseGradeRecord, EnrollmentRecord};
 use lectern_proto::v1::{self, CourseState, PersonRef};
 
 use crate::access::actor::CourseAccess;
@@ -12,7 +12,7 @@ use crate::records::admission::{self, Admissions};
 use crate::records::allowances::{self, Account, Book};
 use crate::records::course_totals::Ledger;
 use crate::records::quizzes::attempt;
-use crate::records::{anonymous, assignment, audience, dates, final_grade, forecast, submission};
+use crate::records::{anonymous, assignment, audience, dates, final_grade, forecast, posted_grade, submission};
 use crate::rules::late_cost;
 use crate::store::paging::{self, PageRequest};
 use crate::store::phrases::because;
@@ -62,9 +62,29 @@ pub fn explain_course_grade(
     } else {
         ledger.explain(&marks, &forecast::open_work(view, &access, &ledger, user_id, &open)?)
     };
-    let totals = ledger.totals(&marks);
-    let total = Some(ledger.total(&totals, final_override));
-    Ok(v1::ExplainCourseGradeResponse { student: Some(student), total, completed, ..explained })
+
+    let calculated = ledger.calculate(&marks, final_override.clone().unwrap_or_default());
+    let grade = ledger.grade(view.store, course_id, user_id, &marks, final_override)?;
+    let explained = if have_same_steps(&grade, &calculated) {
+        explained
+    } else {
+        // Today's steps would lead to another grade than the stored one.
+        v1::ExplainCourseGradeResponse { from_earlier_release: true, open: explained.open, ..Default::default() }
+    };
+
+    let mut total = grade.total.unwrap_or_default();
+    if !posted_only {
+        total = posted_grade::add(view.store, &mut ledger, course_id, user_id, &row, total)?;
+    }
+    Ok(v1::ExplainCourseGradeResponse { student: Some(student), total: Some(total), completed, ..explained })
+}
+
+/// Returns true if the explanation of one final grade also explains the other.
+fn have_same_steps(first: &CourseGradeRecord, second: &CourseGradeRecord) -> bool {
+    let result = |grade: &CourseGradeRecord| grade.total.clone().map(|total| (total.r#final, total.final_level));
+    result(first) == result(second)
+        && first.columns == second.columns
+        && first.dropped_in_final == second.dropped_in_final
 }
 
 /// Returns true if a student can still get a score for an assignment. They can't if it closed without a submission, or

@@ -45,7 +45,7 @@ fn gradebook_shows_calculated_columns_and_course_result() {
         Ok([header.clone(), gradebook::csv_page(view, "cs101", &header, None)?.0].concat())
     });
     let csv = String::from_utf8(csv.unwrap()).unwrap();
-    assert!(csv.contains(",score (calculated)") && csv.contains(",70.00,pass,,,70"), "{csv}");
+    assert!(csv.contains(",score (calculated)") && csv.contains(",70.00,pass,,70.00,70"), "{csv}");
 }
 
 #[test]
@@ -184,7 +184,7 @@ fn weights_keep_their_places() {
     add(&mut class, "essays", "fourth", false);
     check(&class, 1);
     class.edit_work("ines", "fourth", |it| it.published = true).unwrap();
-    check(&class, 1);
+    assert_eq!(total(&class).r#final, None, "the fourth essay has no weight");
 }
 
 #[test]

@@ -38,7 +38,7 @@ pub(crate) fn set_final_grade(
         let (name, revision) = (&student.username, before.revision);
         Ok(because::final_grade_changed(&name, &revision))
     })?;
-    let after = FinalGradeRecord { revision: before.revision + 1, ..grade };
+    let after = FinalGradeRecord { revision: before.revision + 1, stored: before.stored.clone(), ..grade };
     tx.put(tables::FinalGrades, (course_id, student.user_id()), &after);
     let entry = audit::Entry {
         course_id,

@@ -5,7 +5,8 @@
 //! have never signed in. They are sorted by user id, so the order is stable across pages.
 //!
 //! Totals include both posted and unposted grades, and are calculated by `lectern-grading`. The *current* grade only
-//! counts graded work. The *final* grade counts ungraded work as 0.
+//! counts graded work. The *final* grade counts ungraded work as 0. If the student sees another current grade, the
+//! total has that one too.
 //!
 //! Building a page reads each student's account and stored gradebook row (`records/gradebook_rows/`). Values that
 //! depend on dates are calculated from the assignment's extensions. There are usually few extensions.
@@ -28,6 +29,7 @@
 
 mod open_work;
 mod student;
+mod unfinished;
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -42,8 +44,8 @@ use crate::records::assignment::{self, points_possible};
 use crate::records::course_totals::{self, Ledger};
 use crate::records::dates::{self, EffectiveDates};
 use crate::records::{
-    absence, anonymous, assignment_counts, audience, extension, final_grade, missed_work, recalculation, submission,
-    timed,
+    absence, anonymous, assignment_counts, audience, extension, final_grade, missed_work, posted_grade, recalculation,
+    submission, timed,
 };
 use crate::store::hex::from_hex;
 use crate::store::paging::{self, PageRequest};
@@ -73,14 +75,17 @@ const TOTAL_COLUMNS: [&str; 5] =
 pub fn get_gradebook(view: &View<'_>, request: &v1::GetGradebookRequest) -> Result<v1::GetGradebookResponse> {
     let page = PageRequest::new(request.page_size, &request.page_token)?;
     let mut gradebook = Gradebook::open(view, &request.course)?;
-    let (rows, next_page_token) = gradebook.page(&page)?;
+    let (mut rows, next_page_token) = gradebook.page(&page)?;
+    if request.with_unfinished {
+        gradebook.add_unfinished(&mut rows)?;
+    }
     Ok(v1::GetGradebookResponse {
         columns: gradebook.columns(),
         rows,
         next_page_token,
         recalculating: recalculation::is_pending(view.store, gradebook.access.course.id(), view.now_ms)?,
         calculated_columns: gradebook.ledger.rules.column_names(),
-        rule_warnings: [gradebook.ledger.rules.warnings(), gradebook.endless_quizzes()?].concat(),
+        rule_warnings: gradebook.ledger.rules.warnings(),
         groups: gradebook.ledger.groups,
     })
 }
@@ -115,8 +120,10 @@ pub(crate) fn student_total(view: &View<'_>, access: &CourseAccess, user_id: &Us
     let course_id = access.course.id();
     let mut ledger = Ledger::open(view.store, course_id)?;
     let row = ledger.row(view.store, course_id, user_id)?;
-    let totals = ledger.totals(&ledger.marks(&row, false));
-    Ok(ledger.total(&totals, final_grade::read(view.store, course_id, user_id)?))
+    let marks = ledger.marks(&row, false);
+    let final_override = final_grade::read(view.store, course_id, user_id)?;
+    let total = ledger.total(view.store, course_id, user_id, &marks, final_override)?;
+    Ok(posted_grade::add(view.store, &mut ledger, course_id, user_id, &row, total)?)
 }
 
 /// A course's gradebook, opened for a staff member. Holds the data that all rows share, so that it is only read once.
@@ -171,8 +178,8 @@ impl<'a> Gradebook<'a> {
     pub(crate) fn current_percent(&mut self, enrollment: &EnrollmentRecord) -> Result<Option<Percent>> {
         let row = self.ledger.row(self.view.store, enrollment.course_id(), enrollment.user_id())?;
         let marks = self.ledger.marks(&row, false);
-        let totals = self.ledger.totals(&marks);
-        Ok(self.ledger.total(&totals, None).current.map(Percent))
+        let total = self.ledger.total(self.view.store, enrollment.course_id(), enrollment.user_id(), &marks, None)?;
+        Ok(total.current.map(Percent))
     }
 
     /// Calls `visit` for each student in the gradebook. Reads at most `limit` enrolments.
@@ -250,7 +257,9 @@ impl<'a> Gradebook<'a> {
         let user = user.and_then(|record| record.user).unwrap_or_default();
         let row = self.ledger.row(store, enrollment.course_id(), user_id)?;
         let marks = self.ledger.marks(&row, false);
-        let totals = self.ledger.totals(&marks);
+        let record = final_grade::read(store, enrollment.course_id(), user_id)?;
+        let correction = record.as_ref().map(|record| record.correction.clone()).unwrap_or_default();
+        let grade = self.ledger.grade(store, enrollment.course_id(), user_id, &marks, record)?;
         let mut cells = Vec::with_capacity(self.columns.len());
         let open = self.open_work(enrollment, &row)?;
         for (index, column) in self.columns.iter().enumerate() {
@@ -277,8 +286,8 @@ impl<'a> Gradebook<'a> {
                 grade_revision: cell.grade_revision,
                 graded_attempt: cell.graded_attempt,
                 excused: cell.excused,
-                dropped: totals.dropped[index] && self.ledger.rules.applies_drops(index),
-                dropped_in_final: totals.dropped_in_final[index] && self.ledger.rules.applies_drops(index),
+                dropped: grade.dropped.contains(&assignment.number),
+                dropped_in_final: grade.dropped_in_final.contains(&assignment.number),
                 hidden: false,
                 frozen: cell.frozen,
                 away: cell.attempts == 0
@@ -287,10 +296,9 @@ impl<'a> Gradebook<'a> {
                 not_assigned,
             });
         }
-        let (current_score, current_possible, final_score, final_possible) = course_totals::sums(&totals);
-        let record = final_grade::read(store, enrollment.course_id(), user_id)?;
-        let correction = record.as_ref().map(|record| record.correction.clone()).unwrap_or_default();
-        let grade = self.ledger.grade(&totals, record);
+        let (current_score, current_possible, final_score, final_possible) = course_totals::sums(&grade);
+        let total = grade.total.clone().unwrap_or_default();
+        let total = posted_grade::add(store, &mut self.ledger, enrollment.course_id(), user_id, &row, total)?;
         Ok(GradebookRow {
             student: Some(PersonRef { user_id: user_id.into(), username: user.username, name: user.name }),
             sis_user_id: user.sis_user_id,
@@ -302,14 +310,15 @@ impl<'a> Gradebook<'a> {
             current_possible,
             final_score,
             final_possible,
-            groups: self.ledger.group_totals(&totals),
-            total: Some(grade.total),
-            calculated: grade.columns,
+            calculated: self.ledger.column_values(&grade),
+            groups: grade.groups,
+            total: Some(total),
             correction,
             is_final: open.not_due.is_empty() || self.access.course.state() == v1::CourseState::Completed,
             not_due: open.not_due,
             skipped_by_move: missed_work::skipped_by_move(store, &self.ledger.assignments, enrollment, &row)?,
             open_extensions: open.extensions,
+            unfinished: Vec::new(),
             has_left: !enrollment::is_current_student(enrollment),
         })
     }
@@ -327,8 +336,9 @@ impl<'a> Gradebook<'a> {
         ];
         cells.extend(row.cells.iter().map(score_cell));
         let stored = self.ledger.row(self.view.store, self.access.course.id(), student.user_id())?;
-        let posted = self.ledger.totals(&self.ledger.marks(&stored, true));
-        let posted = self.ledger.total(&posted, None).current;
+        let marks = self.ledger.marks(&stored, true);
+        let posted =
+            self.ledger.total(self.view.store, self.access.course.id(), student.user_id(), &marks, None)?.current;
         let total = row.total.unwrap_or_default();
         let [score, grade] = final_cells(&total);
         cells.extend([percent_cell(posted), score, grade, percent_cell(total.r#override), percent_cell(total.current)]);

@@ -1,5 +1,4 @@
-//! Finds unsubmitted work that isn't due yet or has an extension. The final grade counts such work as 0, so staff are
-//! warned about it.
+//! Finds unsubmitted work that isn't due yet or has an extension.
 
 use lectern_proto::internal::v1::EnrollmentRecord;
 use lectern_proto::v1::OpenExtension;
@@ -8,9 +7,6 @@ use super::Gradebook;
 use crate::records::anonymous;
 use crate::records::dates::{self, EffectiveDates};
 use crate::records::gradebook_rows::Row;
-use crate::records::quizzes::{attempt, quiz, time};
-use crate::store::limits;
-use crate::store::prelude::*;
 use crate::store::refusal::Result;
 
 /// A student's unsubmitted work that isn't due yet or has an extension.
@@ -45,29 +41,6 @@ impl Gradebook<'_> {
             open.extensions.extend(extension);
         }
         Ok(open)
-    }
-
-    /// Returns a warning for each quiz with an attempt that has no end. Completing the course would score that attempt,
-    /// after the grades have been exported.
-    pub(super) fn endless_quizzes(&self) -> Result<Vec<String>> {
-        let store = self.view.store;
-        let mut warnings = Vec::new();
-        for quiz in self.ledger.assignments.iter().filter(|it| quiz::is_quiz(it)) {
-            for user_id in
-                attempt::users_with_open_attempt(store, quiz.assignment_id(), UserId::EMPTY, limits::STUDENTS_COUNTED)?
-            {
-                if let Some(open) = attempt::latest(store, quiz.assignment_id(), &user_id)?
-                    && time::ends_at(store, &self.access.course, quiz, &open)?.is_none()
-                    && self.access.sees_user(store, &user_id)?
-                {
-                    let slug = &quiz.slug;
-                    warnings
-                        .push(format!("{slug} (has unfinished attempts, which get no score until the quiz closes)"));
-                    break;
-                }
-            }
-        }
-        Ok(warnings)
     }
 }
 

@@ -71,9 +71,7 @@ pub(crate) fn update_grading_policy(
         settle::late_rules_changed(tx, course_id, None)?;
     }
     let has_new_formulas = (&old.columns, &old.results) != (&policy.columns, &policy.results);
-    let keeps_level_10 = before.keeps_level_10 && !has_new_formulas;
-    let after =
-        GradingPolicyRecord { policy: Some(policy), revision: before.revision + 1, keeps_level_10, ..before.clone() };
+    let after = GradingPolicyRecord { policy: Some(policy), revision: before.revision + 1, ..before.clone() };
     let subject = access.course.slug.clone();
     let (before, after_text) = (
         describe_for_audit(&before.policy.unwrap_or_default()),

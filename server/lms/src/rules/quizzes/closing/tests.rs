@@ -288,7 +288,11 @@ fn course_completion_closes_attempts_in_batches() {
     }
     let scheduled = exam.class.world.store.len(Table::Schedule);
     exam.class.by("ines").set_course_state(v1::CourseState::Completed).unwrap();
-    assert_eq!(exam.class.world.store.len(Table::Schedule), scheduled + 1);
+    assert_eq!(
+        exam.class.world.store.len(Table::Schedule),
+        scheduled + 2,
+        "one job ends attempts, and one stores grades"
+    );
     exam.advance_time(1);
     assert_eq!(exam.class.world.store.len(Table::OpenQuizAttempts), 0);
 }

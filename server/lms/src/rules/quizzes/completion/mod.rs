@@ -21,12 +21,12 @@ use crate::records::quizzes::{attempt, quiz, regrade, score, time, written};
 use crate::records::submission::{by_user, text_digest};
 use crate::records::{effective_attempt, grade, timed};
 use crate::rules::new_attempt::add_attempt;
-use crate::rules::quizzes::{attempt_record, curves, exams, quiz_evidence};
+use crate::rules::quizzes::{attempt_record, exams, quiz_evidence};
 use crate::rules::settle::Cause;
-use crate::rules::{counts, missing, settle, usage};
+use crate::rules::{counts, minimum, missing, settle, usage};
 use crate::store::prelude::*;
 use crate::store::refusal::Result;
-use crate::store::{Store, StoreResult, tables};
+use crate::store::{Store, StoreResult, lookup, tables};
 
 /// Completes an attempt. The completion time is `ends_at_ms` or the current time, whichever is earlier.
 pub(crate) fn complete(
@@ -145,11 +145,12 @@ fn settle_answers(
         cause => cause,
     };
 
-    if let Some(curve) = grade.quiz_curve {
-        return curves::rescore(tx, assignment, &grade, curve, cause);
-    }
-    if !grade.automatic && cause == Cause::Raise && attempt.score <= raw_score(&grade) {
-        // The person's score for the whole quiz stays, and nothing is left to grade in this attempt.
+    let is_no_better = cause == Cause::Raise && attempt.score <= raw_score(&grade);
+    if !grade.automatic && (grade.attempt >= attempt.attempt || is_no_better) {
+        let course = lookup::course(&*tx.store, &assignment.course_id)?.unwrap_or_default();
+        minimum::follow(tx, &course, assignment, user_id, cause)?;
+
+        // The person's score for the whole quiz stands, and nothing is left to grade in this attempt.
         counts::set_needs_grading(tx, assignment, user_id, false)?;
         return settle::work_changed(tx, assignment, user_id, cause);
     }

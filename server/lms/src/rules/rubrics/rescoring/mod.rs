@@ -6,15 +6,15 @@
 use lectern_grading::points;
 use lectern_proto::internal::v1::schedule_record::What;
 use lectern_proto::internal::v1::{
-    AssignmentRecord, CourseRecord, FrozenRecord, GradeRecord, MarkingRecord, RubricRecord, ScheduleRecord,
-    ScheduledRecalculation, ScheduledRescore, Words,
+    AssignmentRecord, CourseRecord, GradeRecord, MarkingRecord, RubricRecord, ScheduleRecord, ScheduledRecalculation,
+    ScheduledRescore, Words,
 };
 
 use crate::access::context::Tx;
 use crate::records::{anonymous, curves, effective_attempt, grade, rubric};
-use crate::rules::rubrics::score;
+use crate::rules::rubrics::{half_scored, score};
 use crate::rules::settle::{Cause, batches};
-use crate::rules::{checks, schedule, settle};
+use crate::rules::{checks, minimum, schedule};
 use crate::store::phrases::audit_messages;
 use crate::store::prelude::*;
 use crate::store::refusal::Result;
@@ -129,10 +129,7 @@ fn rescore(
     }
 
     let mut marking = follow_criteria(rubric, before, job);
-    let has_typed_total = grade.as_ref().is_some_and(|it| it.typed_total && it.attempt == marking.attempt);
-    if !has_typed_total {
-        checks::marks::rescale(tx, assignment, rubric, &mut marking)?;
-    }
+    checks::marks::rescale(tx, assignment, rubric, &mut marking)?;
 
     let (points, complete) = score::total(rubric, &marking);
     let is_rubric_grade = score::is_from_marking(grade.as_ref(), &marking);
@@ -144,20 +141,21 @@ fn rescore(
         if marking != *before {
             score::put(tx, Some(before), &marking)?;
         }
+        if grade.as_ref().is_some_and(|it| it.minimum.is_some() && it.attempt == marking.attempt) {
+            score::update_grading_queue(tx, assignment, &marking, complete)?;
+            minimum::follow(tx, course, assignment, marking.user_id(), Cause::of_rules(job.lower))?;
+        }
         return Ok(false);
     }
 
     let rubric_grade = if is_rubric_grade { grade.as_ref() } else { None };
-    if let Some(typed) = rubric_grade
-        && typed.typed_total
+    if !complete
+        && let Some(grade) = rubric_grade
+        && half_scored::may_remove(grade, job.lower)
     {
-        if !complete {
-            detach(tx, assignment, typed, before, marking)?;
-            return Ok(false);
-        }
-
-        // A person set this total, so it stays whatever the criteria now add up to. `typed_scores.rs` has scaled it.
-        marking.adjustment = score::total_of(typed) - points;
+        score::put(tx, Some(before), &marking)?;
+        half_scored::remove(tx, course, assignment, grade, reason)?;
+        return Ok(true);
     }
 
     let score = (points + marking.adjustment).clamp(0, grade::max_score(assignment));
@@ -227,23 +225,6 @@ fn follow_criteria(rubric: &RubricRecord, before: &MarkingRecord, job: &Schedule
         marking.adjustment = scaled * marking.adjustment.signum();
     }
     marking
-}
-
-/// Turns a typed total into a plain typed score, because the rubric has a new criterion. Scoring that criterion would
-/// otherwise add to a total that was meant for the whole work.
-fn detach(
-    tx: &mut Tx<'_, '_>,
-    assignment: &AssignmentRecord,
-    typed: &GradeRecord,
-    stored: &MarkingRecord,
-    marking: MarkingRecord,
-) -> Result<()> {
-    let frozen = typed.frozen.map(|frozen| FrozenRecord { rubric_score: None, ..frozen });
-    let plain = GradeRecord { by_rubric: false, typed_total: false, frozen, ..typed.clone() };
-    settle::put_grade(tx, assignment, Some(typed), &plain, Cause::Details)?;
-
-    let detached = MarkingRecord { adjustment: 0, feedback: plain.feedback, ..marking };
-    Ok(score::put(tx, Some(stored), &detached)?)
 }
 
 /// Returns true if a complete marking should become the grade, although the current grade wasn't calculated from it.

@@ -28,17 +28,46 @@ fn rubric_change_recalculates_and_audits_grades() {
     assert_eq!(fixture.grade(&bob).unwrap().grader_user_id, tom, "the original grader is kept");
 }
 
-/// The new criterion adds no points until it is scored.
+fn add_criterion(fixture: &mut RubricFixture, lower: bool) {
+    let mut criteria = criteria();
+    criteria.push(criterion("proof", 4, Scoring::One, &[]));
+    fixture.class.send("ines", v1::SetRubricRequest { criteria, base_revision: 1, lower, ..on("hw1") }).unwrap();
+}
+
+#[test]
+fn posted_total_stays_without_consent() {
+    for lower in [false, true] {
+        let mut fixture = RubricFixture::new();
+        let ada = fixture.class.ada.clone();
+        fixture.mark_all("ada");
+        fixture.class.by("ines").post_grades("hw1").unwrap();
+
+        add_criterion(&mut fixture, lower);
+        assert_eq!(fixture.grade(&ada).map(|grade| grade.posted), (!lower).then_some(true));
+    }
+}
+
+#[test]
+fn half_scored_total_is_not_posted_again() {
+    let mut fixture = RubricFixture::new();
+    fixture.mark_all("ada");
+    fixture.class.by("ines").post_grades("hw1").unwrap();
+    add_criterion(&mut fixture, false);
+    fixture.class.by("ines").hide_grades("hw1").unwrap();
+
+    assert_eq!(fixture.class.by("ines").post_grades("hw1").unwrap().changed, 0);
+    assert_eq!(fixture.class.by("ines").post_grades_of("hw1", &["ada"]).unwrap_err(), "WRONG_STATE");
+}
+
+/// The work has no total until the new criterion is scored.
 #[test]
 fn added_criterion_returns_work_to_grading_queue() {
     let mut fixture = RubricFixture::new();
     let ada = fixture.class.ada.clone();
     fixture.mark_all("ada");
     assert!(!fixture.needs_grading(&ada));
-    let mut more = criteria();
-    more.push(criterion("proof", 4, Scoring::One, &[]));
-    fixture.set("ines", more, 1).unwrap();
-    assert_eq!((fixture.score(&ada), fixture.needs_grading(&ada)), (Some(10), true));
+    add_criterion(&mut fixture, false);
+    assert_eq!((fixture.score(&ada), fixture.needs_grading(&ada)), (None, true));
     let proof = v1::MarkChange { points: Some(3 * POINT), ..mark("proof", 0, &[]) };
     fixture.mark("tom", "ada", &[proof]).unwrap();
     assert_eq!((fixture.score(&ada), fixture.needs_grading(&ada)), (Some(13), false));
@@ -72,21 +101,6 @@ fn rewording_rubric_keeps_curve_and_late_deduction() {
         assert_eq!(fixture.set("ines", reworded.clone(), revision).unwrap().changed, 0);
         assert_eq!(final_score(&fixture), 7);
     }
-}
-
-#[test]
-fn curve_leaves_partly_scored_work_queued() {
-    let mut fixture = RubricFixture::new();
-    let ada = fixture.class.ada.clone();
-    fixture.mark_all("ada");
-    let mut more = criteria();
-    more.push(criterion("proof", 4, Scoring::One, &[]));
-    fixture.set("ines", more, 1).unwrap();
-    fixture.class.curve("hw1", 1);
-    assert_eq!((fixture.score(&ada), fixture.needs_grading(&ada)), (Some(11), true));
-    let proof = v1::MarkChange { points: Some(3 * POINT), ..mark("proof", 0, &[]) };
-    fixture.mark("tom", "ada", &[proof]).unwrap();
-    assert_eq!((fixture.score(&ada), fixture.needs_grading(&ada)), (Some(14), false));
 }
 
 #[test]
@@ -164,14 +178,13 @@ fn removing_rubric_dequeues_graded_work() {
     let (ada, bob) = (fixture.class.ada.clone(), fixture.class.bob.clone());
     fixture.mark_all("ada");
     fixture.mark("tom", "bob", &[mark("right", 0, &["l3"])]).unwrap();
-    let mut more = criteria();
-    more.push(criterion("proof", 4, Scoring::One, &[]));
-    fixture.set("ines", more, 1).unwrap();
+    fixture.class.by("ines").post_grades("hw1").unwrap();
+    add_criterion(&mut fixture, false);
     assert!(fixture.needs_grading(&ada));
     fixture.set("ines", Vec::new(), 2).unwrap();
     assert_eq!(
-        (fixture.score(&ada), fixture.needs_grading(&ada), fixture.needs_grading(&bob)),
-        (Some(10), false, true)
+        (fixture.score(&ada).is_some(), fixture.needs_grading(&ada), fixture.needs_grading(&bob)),
+        (true, false, true)
     );
 }
 

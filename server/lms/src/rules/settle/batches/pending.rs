@@ -7,6 +7,7 @@ use lectern_proto::v1::CourseState;
 
 use crate::access::context::Tx;
 use crate::records::allowances;
+use crate::rules::curves;
 use crate::rules::settle::team_limits;
 use crate::store::prelude::*;
 use crate::store::refusal::Result;
@@ -51,6 +52,8 @@ pub(crate) fn points_changed(
     assignment: &AssignmentRecord,
     former_points: i64,
 ) -> StoreResult<()> {
+    curves::points_changed(tx, assignment, former_points)?;
+
     let recalculation = ScheduledRecalculation {
         assignment_ids: vec![assignment.assignment_id.clone()],
         former_points: Some(former_points),

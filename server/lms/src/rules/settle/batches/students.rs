@@ -9,6 +9,7 @@ use crate::access::context::Tx;
 use crate::access::enrollment;
 use crate::records::gradebook_rows::{Cell, Row};
 use crate::records::{anonymous, assignment, dates};
+use crate::rules::rubrics::half_scored;
 use crate::rules::settle::facts::{RuleChange, Rules, Trigger};
 use crate::rules::settle::student::Student;
 use crate::rules::settle::team_limits::TeamLimits;
@@ -104,6 +105,14 @@ pub(crate) fn settle_students(
     // anonymous number.
     if let Some(assignment) = assignments.iter().find(|assignment| anonymous::is_active(assignment)) {
         anonymous::shuffle(&*tx.store, assignment, &mut batch, |targets| targets.user_id.as_str())?;
+    }
+
+    if job.unfreeze {
+        for Targets { user_id, assignments, .. } in &batch {
+            for assignment in assignments {
+                half_scored::before_unfreezing(tx, &course, assignment, user_id, job.lower)?;
+            }
+        }
     }
 
     settle_batch(tx, &rules, &trigger(job), &batch)?;

@@ -119,13 +119,17 @@ fn rubric_returns_with_adjustment_and_late_penalty() {
     let overall = Some(v1::OverallChange { adjustment: -POINT, ..Default::default() });
     class.send("ines", v1::SetMarksRequest { user: "ada".into(), attempt: 1, overall, ..on("hw1") }).unwrap();
     class.change_grades("hw1", What::Csv("student,score\nada,10\n".into()));
-    set_grade(class, "hw1", "ada", 1, 9, true);
 
     class.change_grades("hw1", clear("ada"));
     assert_eq!(points(class, "ada"), Some(5));
 
     mark(class, "hw1", "tests", 9, "");
     assert_eq!(points(class, "ada"), Some(6));
+
+    // A grader's waiver outlasts the score that it came with.
+    set_grade(class, "hw1", "ada", 1, 9, true);
+    class.change_grades("hw1", clear("ada"));
+    assert_eq!(points(class, "ada"), Some(8));
 }
 
 #[test]

@@ -166,6 +166,7 @@ fn smaller_rubric_reaches_late_work_in_every_batch() {
     for at in 0..210 {
         let request = RubricFixture::request(&format!("s{at}"), &full);
         class.send("ines", request).unwrap();
+        class.change_grades("hw1", super::clearing::clear(&format!("s{at}")));
     }
     apply(&mut class, |class| new_rubric(class, rubric(10)));
     assert_eq!(["s0", "s209"].map(|user| score(&class, "hw1", user)), [Some((8, false)); 2]);

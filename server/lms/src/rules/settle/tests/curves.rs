@@ -79,7 +79,7 @@ fn floor_reaches_score_that_falls_later() {
 }
 
 #[test]
-fn typed_score_drops_curves_until_cleared() {
+fn final_score_skips_curves_until_cleared() {
     let mut checked = tested("5");
     let class = &mut checked.class;
     let first = class.curve("hw1", 1);
@@ -87,7 +87,7 @@ fn typed_score_drops_curves_until_cleared() {
 
     set_grade(class, "hw1", "ada", 1, 3, false);
     assert_eq!(points(class, "ada"), Some(3));
-    assert_eq!(notes(class, "hw1", "ada"), [(ScoreNoteKind::Typed, 8), (ScoreNoteKind::CurveRemoved, 0)]);
+    assert_eq!(notes(class, "hw1", "ada"), [(ScoreNoteKind::Typed, 8), (ScoreNoteKind::NotCurved, 6)]);
 
     class.change_grades("hw1", What::Undo(first));
     class.change_grades("hw1", clear("ada"));
@@ -95,27 +95,13 @@ fn typed_score_drops_curves_until_cleared() {
 }
 
 #[test]
-fn later_work_is_not_curved() {
-    let mut class = Class::new();
-    class.assignment("hw1", 100, |_| {});
-    set_grade(&mut class, "hw1", "ada", 0, 70, false);
-    class.curve("hw1", 8);
-
-    set_grade(&mut class, "hw1", "bob", 0, 70, false);
-    assert_eq!(both(&class), [(78, false), (70, false)]);
-    assert_eq!(notes(&class, "hw1", "bob"), [(ScoreNoteKind::NotCurved, 0)]);
-}
-
-#[test]
-fn curve_is_scaled_with_its_score() {
+fn curve_keeps_its_share_beside_tests() {
     let mut checked = tested("5");
     let class = &mut checked.class;
     set_grade(class, "hw1", "bob", 0, 7, false);
     class.curve("hw1", 1);
 
     send(class, update(class, "hw1", false, |it| it.points_possible = 100 * POINT));
-    assert_eq!(both(class), [(60, false), (8, false)]);
-
     send(class, rule(How::ScaleFrom(10 * POINT)));
     assert_eq!(both(class), [(60, false), (80, false)]);
 }

@@ -226,7 +226,7 @@ fn undoing_curves_keeps_late_day_applied() {
     choose(&mut class, 2);
     grade(&mut class, 2);
     assert_eq!(grade_of_ada(&class).score, 8 * POINT, "the late day is spent on hw2");
-    let curves = [class.curve("hw1", 1), class.curve("hw1", 1)];
+    let curves = [class.curve("hw1", 1), class.curve("hw1", 2)];
     class.set_override("hw2", "ada", v1::OverrideSettings { excused: true, ..Default::default() });
     choose(&mut class, 1);
     choose(&mut class, 2);
@@ -235,7 +235,7 @@ fn undoing_curves_keeps_late_day_applied() {
         class.change_grades("hw1", What::Undo(curve));
         scores.push(grade_of_ada(&class).score / POINT);
     }
-    assert_eq!(scores, [11, 10, 9]);
+    assert_eq!(scores, [12, 10, 9]);
 }
 
 /// A grader who loaded the grade before the recalculation can still save it.

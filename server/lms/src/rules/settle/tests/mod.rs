@@ -7,7 +7,7 @@ mod curves;
 mod lateness;
 mod order;
 mod origin;
-mod repeated_curves;
+mod regrades;
 mod team;
 mod term;
 mod totals;
@@ -143,6 +143,25 @@ fn manually_entered_scores_can_be_scaled() {
     assert_eq!(both(&class), [(700, false); 2]);
     class.change_grades("hw1", What::Undo(change_id));
     assert_eq!(both(&class), unscaled);
+}
+
+#[test]
+fn points_and_scaling_are_one_command() {
+    for (points, scaled) in [(1_000, 700), (10, 7)] {
+        let mut class = late_class();
+        let Request::UpdateAssignment(edit) = update(&class, "hw1", false, |it| it.points_possible = points * POINT)
+        else {
+            unreachable!()
+        };
+        let edit = v1::UpdateAssignmentRequest { scale_scores: true, ..edit };
+
+        // A TA can't scale, and so changes no points either.
+        assert_eq!(class.send("tom", edit.clone()).unwrap_err(), "WRONG_ROLE");
+
+        let previewed = apply(&mut class, |_| Request::UpdateAssignment(edit));
+        assert_eq!((previewed.up, previewed.down, previewed.frozen), (0, 0, 0));
+        assert_eq!(both(&class), [(scaled, false); 2]);
+    }
 }
 
 /// If the late policy has a minimum score, the size of the deduction depends on the entered score.

@@ -140,15 +140,16 @@ fn uploaded_feedback_keeps_team_grade_shared() {
     }
 }
 
-/// The curve skips Ada while she is excused, so the members' scores differ.
+/// The curve is only for Bob, so the members' scores differ.
 #[test]
 fn feedback_or_raise_lowers_no_teammate() {
     let mut class = Class::new();
     class.team_up();
     class.submit_as_team("hw1");
     set_grade(&mut class, "hw1", "ada", 1, 6, false);
-    class.set_override("hw1", "ada", v1::OverrideSettings { excused: true, ..Default::default() });
-    class.curve("hw1", 3);
+    let how = Some(v1::grade_rule::How::Add(3 * POINT));
+    let rule = v1::GradeRule { how, users: vec!["bob".into()], ..Default::default() };
+    class.change_grades("hw1", v1::change_grades_request::What::Rule(rule));
     comment(&mut class, "hw1", "ada", "Good teamwork.");
     assert_eq!(stored(&class, "hw1", "bob").unwrap().feedback, "Good teamwork.");
     for (given, bob) in [(7, 9), (5, 5)] {

@@ -1,13 +1,13 @@
 //! Every route that takes a score treats the grade's curves in the same way.
 
 use lectern_proto::POINT;
+use lectern_proto::v1;
 use lectern_proto::v1::change_grades_request::What;
 use lectern_proto::v1::grade_rule::How;
-use lectern_proto::v1::{self, GradingPolicy};
 
 use super::clearing::{clear, notes, points};
 use super::{both, late_class, rule};
-use crate::fixture::{Class, HOUR_MS, on};
+use crate::fixture::{Class, cs101, on};
 use crate::records::origin::Origin;
 use crate::requests::checks::fixture::{CheckFixture, graded};
 use crate::requests::grading::bulk::preview_grades;
@@ -86,66 +86,18 @@ fn all_routes_agree() {
     }
 }
 
-#[test]
-fn same_curve_replaces_one_that_survived_its_raw_score() {
-    for route in ROUTES {
-        for (keep_curve, expected) in [(false, 78), (true, 86)] {
-            let mut class = curved_class();
-            give(&mut class, route, 70, keep_curve);
-            class.curve("hw1", 8);
-            assert_eq!(points(&class, "ada"), Some(expected), "{route:?}  {keep_curve}");
-
-            class.curve("hw1", 8);
-            assert_eq!(points(&class, "ada"), Some(expected + 8), "a further curve adds up");
-        }
-    }
-}
-
-#[test]
-fn repeated_curve_reaches_missing_work_once() {
-    let mut class = Class::new();
-    class.assignment("hw1", 100, |_| {});
-    class.submit("ada", "hw1", "my work", "").unwrap();
-    set_grade(&mut class, "hw1", "ada", 1, 70, false);
-    class.advance(3 * HOUR_MS);
-    send(&mut class, rule(How::Missing(0)));
-
-    for _ in 0..3 {
-        give(&mut class, Route::RawImport, 70, false);
-        class.curve("hw1", 5);
-        assert_eq!(["ada", "bob"].map(|user| points(&class, user)), [Some(75), Some(5)]);
-        class.advance(HOUR_MS);
-    }
-
-    class.curve("hw1", 5);
-    assert_eq!(["ada", "bob"].map(|user| points(&class, user)), [Some(80), Some(10)], "a further curve adds up");
-}
-
-#[test]
-fn repeated_mean_counts_curved_missing_work_once() {
-    let mut class = Class::new();
-    class.assignment("hw1", 100, |_| {});
-    class.submit("ada", "hw1", "my work", "").unwrap();
-    set_grade(&mut class, "hw1", "ada", 1, 40, false);
-    class.advance(3 * HOUR_MS);
-    send(&mut class, rule(How::Missing(40 * POINT)));
-
-    for _ in 0..3 {
-        give(&mut class, Route::RawImport, 40, false);
-        send(&mut class, rule(How::Mean(60 * POINT)));
-        assert_eq!(["ada", "bob"].map(|user| points(&class, user)), [Some(60), Some(60)]);
-        class.advance(HOUR_MS);
-    }
-}
-
-/// Lectern's files hold curved scores, so only a typed score gets the curve on top of that number.
+/// Exports hold curved scores, so an import doesn't curve that number again.
 #[test]
 fn unedited_export_is_not_curved_twice() {
     for route in ROUTES {
         let mut class = curved_class();
         give(&mut class, route, 78, true);
 
-        assert_eq!(points(&class, "ada"), Some(if route == Route::Set { 86 } else { 78 }), "{route:?}");
+        assert_eq!(
+            points(&class, "ada"),
+            Some(if matches!(route, Route::Set | Route::Upload) { 86 } else { 78 }),
+            "{route:?}"
+        );
     }
 }
 
@@ -158,9 +110,61 @@ fn only_scaling_the_scores_scales_a_curve() {
     assert_eq!(points(&class, "ada"), Some(79));
 
     give(&mut class, Route::Set, 72, false);
-    send(&mut class, rule(How::ScaleFrom(100 * POINT)));
+    let scale = v1::GradeRule { how: Some(How::ScaleFrom(100 * POINT)), ..Default::default() };
+    let scaling = class.change_grades("hw1", What::Rule(scale)).change_id;
     give(&mut class, Route::Set, 36, true);
-    assert_eq!(points(&class, "ada"), Some(40), "the dropped curve was scaled too");
+    assert_eq!(points(&class, "ada"), Some(40), "the skipped curve was scaled too");
+
+    class.change_grades("hw1", What::Undo(scaling));
+    assert_eq!(points(&class, "ada"), Some(44));
+}
+
+#[test]
+fn final_score_is_what_the_student_gets() {
+    for score in [70, 73, 78] {
+        let mut class = curved_class();
+        let request = v1::SetGradeRequest { is_final: true, ..set_request(&class, score, false) };
+        class.send("ines", request).unwrap();
+        assert_eq!(points(&class, "ada"), Some(score));
+    }
+}
+
+#[test]
+fn cap_follows_the_points() {
+    let mut class = Class::new();
+    class.assignment("hw1", 50, |_| {});
+    class.submit("ada", "hw1", "my work", "").unwrap();
+    set_grade(&mut class, "hw1", "ada", 1, 40, false);
+    let capped = v1::GradeRule { how: Some(How::Add(5 * POINT)), within_possible: true, ..Default::default() };
+    class.change_grades("hw1", What::Rule(capped));
+
+    let double = update(&class, "hw1", true, |settings| settings.points_possible = 100 * POINT);
+    send(&mut class, double);
+    for (raw_score, expected) in [(80, 85), (98, 100)] {
+        give(&mut class, Route::Set, raw_score, true);
+        assert_eq!(points(&class, "ada"), Some(expected));
+    }
+}
+
+/// Either undo would put a score out of 100 into an assignment of 50 points.
+#[test]
+fn undo_brings_back_no_score_out_of_other_points() {
+    let mut class = curved_class();
+    set_grade(&mut class, "hw1", "bob", 0, 60, false);
+    let clearing = class.change_grades("hw1", clear("bob")).change_id;
+
+    let mut halve = update(&class, "hw1", true, |settings| settings.points_possible = 50 * POINT);
+    if let v1::rule_change::Request::UpdateAssignment(update) = &mut halve {
+        update.scale_scores = true;
+    }
+    send(&mut class, halve);
+
+    let scaling = class.ask("ines", &v1::ListGradeChangesRequest { ..cs101() }).unwrap().changes.remove(0).change_id;
+    let undo = v1::ChangeGradesRequest { what: Some(What::Undo(scaling)), ..on("hw1") };
+    assert_eq!(class.send("ines", undo).unwrap_err(), "WRONG_STATE");
+
+    class.change_grades("hw1", What::Undo(clearing));
+    assert_eq!(["ada", "bob"].map(|user| points(&class, user)), [Some(39), None]);
 }
 
 #[test]
@@ -320,33 +324,11 @@ fn import_preview_says_what_happens_to_curves() {
     };
 
     let (removed, row) = previewed(73, false);
-    assert_eq!((removed, &*row.note, row.after), (1, "curve removed", Some(73 * POINT)));
+    assert_eq!((removed, &*row.note, row.after), (1, "final, so not curved", Some(73 * POINT)));
 
     let (removed, row) = previewed(73, true);
-    assert_eq!((removed, &*row.note, row.after), (0, "raw score 73, curve kept", Some(81 * POINT)));
+    assert_eq!((removed, &*row.note, row.after), (0, "raw score 73, curved", Some(81 * POINT)));
 
     let (_, row) = previewed(78, true);
     assert!(row.kept.starts_with("same as the curved score"), "{row:?}");
-}
-
-#[test]
-fn curve_preview_counts_missing_work_and_earlier_curves() {
-    let mut class = curved_class();
-    let counts = |class: &Class, users: &[&str]| {
-        let users = users.iter().map(|&user| user.to_owned()).collect();
-        let rule = v1::GradeRule { how: Some(How::Add(POINT)), users, ..Default::default() };
-        let response = preview(class, &v1::ChangeGradesRequest { what: Some(What::Rule(rule)), ..on("hw1") });
-        (response.missing_work, response.already_curved)
-    };
-    assert_eq!(counts(&class, &[]), (0, 1));
-
-    class.set_policy(GradingPolicy { missing_percent: Some(0), ..Default::default() }).unwrap();
-    class.advance(3 * HOUR_MS);
-    assert_eq!(counts(&class, &["bob"]), (1, 0));
-
-    set_grade(&mut class, "hw1", "bob", 0, 0, false);
-    assert_eq!(counts(&class, &["bob"]), (1, 0), "a typed 0 counts too");
-
-    set_grade(&mut class, "hw1", "bob", 0, 50, false);
-    assert_eq!(counts(&class, &["bob"]), (0, 0));
 }

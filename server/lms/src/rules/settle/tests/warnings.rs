@@ -6,8 +6,8 @@ use lectern_proto::v1::grade_rule::How;
 use lectern_proto::v1::score_write::Request;
 use lectern_proto::v1::{self, ScoreWarningKind as Kind};
 
+use super::class_curves::exam;
 use super::clearing::{notes, points};
-use super::repeated_curves::exam;
 use super::rubric_by_tests;
 use crate::fixture::{Class, RunResult, cs101, on};
 use crate::rules::settle::fixture::{mark, post, set_grade};
@@ -38,10 +38,9 @@ fn teammate_is_listed_only_within_the_callers_sections() {
     assert_eq!(points(&class, "ada"), Some(6));
 }
 
-/// Any other typed total follows the marks without a warning.
 #[test]
-fn mark_that_raises_a_typed_zero_warns() {
-    for (typed, expected) in [(0, vec![Kind::ReplacesTyped]), (5, Vec::new())] {
+fn mark_beneath_a_typed_score_warns() {
+    for typed in [0, 5] {
         let (mut checked, _) = rubric_by_tests();
         checked.submit("ada", "0");
         let class = &mut checked.class;
@@ -60,7 +59,7 @@ fn mark_that_raises_a_typed_zero_warns() {
         let warnings = class.ask("ines", &preview).unwrap().warnings;
 
         let kinds: Vec<Kind> = warnings.iter().map(v1::ScoreWarning::kind).collect();
-        assert_eq!(kinds, expected, "{typed}");
+        assert_eq!(kinds, [Kind::MarksUnused], "{typed}");
         assert!(warnings.iter().all(|it| it.was_typed && it.former_marks.is_empty()));
     }
 }

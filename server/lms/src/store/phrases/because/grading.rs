@@ -84,8 +84,11 @@ refusals! {
         "remove the files first";
     no_assignment_named() InvalidArgument: "the assignment is missing", "name the assignment whose grades change";
     no_rule() InvalidArgument: "the kind of curve is missing", "choose to add, scale, lift or fill in";
-    no_curve_to_copy(slug) WrongState: "no score of {slug} has a curve for the class or a section",
-        "curve the class first; a curve for named students can't be copied";
+    no_curve_to_copy(slug) WrongState: "{slug} has no curve",
+        "curve the class first";
+    curves_changed(slug) WrongState: "the curves of {slug} have changed since", "give the curve again instead";
+    scaled_with_points() WrongState: "these scores were scaled together with the assignment's points",
+        "set the former points again, and scale the scores back";
     section_and_students() InvalidArgument: "a curve is either for a section or for named students";
     left_out_of_other_rule() InvalidArgument: "only a new curve for the class or a section can leave out scores";
     too_many_left_out(max) InvalidArgument: "a curve can leave out at most {max} named students",
@@ -135,6 +138,8 @@ refusals! {
     too_many_to_post(limit) TooMany: "at most {limit} students can be named at once",
         "leave out the names to include everyone with a grade";
     nothing_to_post(student, assignment) NotFound: "{student} has no grade for {assignment}", "set it first";
+    rubric_is_half_scored(student, assignment) WrongState: "{student} has an unscored criterion in {assignment}",
+        "score it first";
     no_policy() InvalidArgument: "the grading policy is missing";
     group_exists(course, slug) DuplicateName: "{course} has an assignment group `{slug}` already",
         "choose another short name";

@@ -72,7 +72,7 @@ impl Reader<'_> {
             }
 
             if lower == DEDUCTION_COLUMN {
-                if self.score_kind == ScoreKind::Final {
+                if self.score_kind.may_be_final() {
                     self.score_kind = ScoreKind::Exported;
                 }
                 continue;

@@ -2,7 +2,7 @@
 //! column and one column per assignment.
 //!
 //! An imported score is final, so no late deduction applies, unless the file has a late deduction column or the request
-//! says that its scores are raw. Empty cells and cells that match the current grade are ignored, which means that
+//! says that its scores are or may be raw. Empty cells and cells that match the current grade are ignored, which means that
 //! reimporting an export changes nothing. Students can be identified by any id in the file.
 //! If a row has several ids, they must agree. Feedback and posting status are preserved.
 //!
@@ -15,6 +15,9 @@ mod header;
 mod new_grade;
 mod scores;
 mod students;
+mod teams;
+#[cfg(test)]
+mod tests;
 
 use std::collections::BTreeMap;
 
@@ -70,6 +73,23 @@ enum ScoreKind {
     Exported,
     /// Scores before late deductions, because the request says that they are raw.
     Raw,
+    /// Raw or final scores. Those that are neither of the stored ones are taken as raw.
+    MayBeRaw,
+}
+
+impl ScoreKind {
+    fn of(request: &ChangeGradesRequest) -> Self {
+        match (request.raw_scores, request.may_be_raw) {
+            (true, _) => Self::Raw,
+            (false, true) => Self::MayBeRaw,
+            (false, false) => Self::Final,
+        }
+    }
+
+    /// Returns true if the file may hold the scores that the gradebook shows.
+    fn may_be_final(self) -> bool {
+        matches!(self, Self::Final | Self::MayBeRaw)
+    }
 }
 
 /// The student that a row is about.
@@ -129,10 +149,11 @@ fn plan_scores(view: &View<'_>, access: CourseAccess, request: &ChangeGradesRequ
 
     let mut reader = Reader {
         view,
-        score_kind: if request.raw_scores { ScoreKind::Raw } else { ScoreKind::Final },
+        score_kind: ScoreKind::of(request),
         keep_curve: request.keep_curve,
         problems: Vec::new(),
         first_lines: BTreeMap::new(),
+        team_scores: BTreeMap::new(),
     };
 
     let published = assignment::published_assignments(view.store, access.course.id())?;
@@ -142,7 +163,6 @@ fn plan_scores(view: &View<'_>, access: CourseAccess, request: &ChangeGradesRequ
     }
 
     let mut plan = Plan::new(access, assignments, "grade.import", Words::default());
-    plan.has_final_scores = reader.score_kind == ScoreKind::Final;
 
     // Rows can only be read if the header is valid.
     if reader.problems.is_empty() {
@@ -155,6 +175,8 @@ fn plan_scores(view: &View<'_>, access: CourseAccess, request: &ChangeGradesRequ
     if !reader.problems.is_empty() {
         return Err(sis::bad_rows(reader.problems).into());
     }
+
+    reader.score_teammates(&mut plan)?;
     Ok(plan)
 }
 
@@ -167,6 +189,8 @@ struct Reader<'a> {
     problems: Vec<RowProblem>,
     /// The line on which each student first appeared, by user id.
     first_lines: BTreeMap<UserIdBuf, u64>,
+    /// The file's scores for team work, by index into `Plan::assignments` and student.
+    team_scores: BTreeMap<(usize, UserIdBuf), i64>,
 }
 
 impl Reader<'_> {

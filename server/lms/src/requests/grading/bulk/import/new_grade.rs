@@ -10,8 +10,8 @@ use crate::records::assignment::points_possible;
 use crate::records::{curves, effective_attempt, grade, lateness};
 use crate::requests::grading::bulk::Plan;
 use crate::rules::settle::{self, Cause};
+use crate::rules::team_files;
 use crate::rules::typed_score::TypedScore;
-use crate::rules::{calculated_score, team_files};
 use crate::store::prelude::*;
 use crate::store::refusal::Result;
 use crate::store::{StoreExt, tables};
@@ -61,17 +61,15 @@ impl Reader<'_> {
 
             grade.late_waived = true;
             if waived_by != WaivedBy::Grader {
-                grade.replaced.get_or_insert_default().waived_by_import = true;
+                grade.waived_by_final = true;
             }
         }
 
-        if grade.curved.is_none() {
-            return Ok(grade);
-        }
-        settle::apply_curves(self.view, &plan.access.course, assignment, grade)
+        let record = curves::read(self.view.store, assignment)?;
+        settle::apply_curves(self.view, &plan.access.course, assignment, &record, grade)
     }
 
-    /// Builds the grade without a late penalty or a waiver. The curves that it keeps are yet to be applied.
+    /// Builds the grade without a late penalty or a waiver. The curves are yet to be applied.
     fn on_time_grade(
         &self,
         assignment: &AssignmentRecord,
@@ -81,11 +79,8 @@ impl Reader<'_> {
     ) -> Result<GradeRecord> {
         let store = self.view.store;
         let TypedScore { score, attempt, .. } = typed;
-        let mut replaced = calculated_score::replaced(store, assignment, user_id, attempt, before)?;
-
+        let skipped_curve_ids = typed.skipped_curves(store, assignment, user_id, before)?;
         let before = before.cloned().unwrap_or_default();
-        let kept = typed.kept_curves(&before);
-        let curved = kept.map(|kept| kept.take_from(&mut replaced));
 
         // A check-in would replace a score that is still marked as an absence, and a 0 doesn't mean present.
         let check_in = before.check_in.clone().filter(|mark| mark.present && score > 0);
@@ -98,13 +93,16 @@ impl Reader<'_> {
             grader_user_id: String::new(),
             automatic: false,
             frozen: if before.attempt == attempt { before.frozen } else { None },
-            quiz_curve: None,
-            replaced,
+            by_rubric: false,
+            skipped_curve_ids,
+            minimum: None,
+            waived_by_final: false,
+            imported_score: Some(score),
             from_file: team_files::follows_team(store, assignment, Some(&before))?,
             check_in,
             ..before
         };
-        Ok(curves::with_raw_score(grade, score, curved))
+        Ok(curves::with_raw_score(grade, score))
     }
 
     /// Returns true if the late penalty may apply to an imported score.
@@ -112,7 +110,7 @@ impl Reader<'_> {
         match waived_by {
             WaivedBy::Nobody => true,
             // Raw scores correct an earlier import of the same file as final scores, so they end its waivers.
-            WaivedBy::Import => self.score_kind == ScoreKind::Raw,
+            WaivedBy::Import => matches!(self.score_kind, ScoreKind::Raw | ScoreKind::MayBeRaw),
             WaivedBy::Grader => false,
         }
     }
@@ -128,7 +126,7 @@ impl Reader<'_> {
         before: Option<&GradeRecord>,
     ) -> Result<u32> {
         let attempt = match before {
-            Some(before) if before.attempt > 0 && self.score_kind == ScoreKind::Final => before.attempt,
+            Some(before) if before.attempt > 0 && self.score_kind.may_be_final() => before.attempt,
             _ => effective_attempt::attempt(self.view.store, assignment.id(), user_id)?,
         };
 
@@ -166,7 +164,7 @@ impl Reader<'_> {
         let typed = GradeRecord { entered_score, ..typed };
         let Some(penalized) = settle::derived(view, course, assignment, typed, Cause::Grader)? else { return Ok(None) };
 
-        let uncurved = grade::score(&penalized) - curves::added_points(&penalized);
+        let uncurved = grade::score(&penalized) - penalized.curve_points;
         if !is_before_deductions && uncurved != score {
             return Ok(None);
         }
@@ -176,5 +174,5 @@ impl Reader<'_> {
 
 /// Returns true if an import of final scores waived the late penalty, rather than a grader.
 pub(super) fn is_waived_by_import(grade: &GradeRecord) -> bool {
-    grade.late_waived && grade.replaced.as_ref().is_some_and(|replaced| replaced.waived_by_import)
+    grade.late_waived && grade.waived_by_final
 }

@@ -17,7 +17,7 @@ use crate::store::refusal::Result;
 impl Reader<'_> {
     /// Plans the scores in one row. Adds an error to `errors` for each cell that can't be imported.
     pub(super) fn read_scores(
-        &self,
+        &mut self,
         plan: &mut Plan,
         columns: &Columns,
         row: &Line,
@@ -64,29 +64,43 @@ impl Reader<'_> {
                 }
             };
 
+            if assignment.settings.as_ref().is_some_and(|settings| !settings.team_set.is_empty()) {
+                self.team_scores.insert((column.assignment, user_id.to_owned()), score);
+            }
+
             // Most cells of an export are unedited, and need no read of the grade.
-            let is_current = self.score_kind == ScoreKind::Final && current.score == Some(score);
+            let is_current = self.score_kind.may_be_final() && current.score == Some(score);
             if is_current && !self.keep_curve {
                 plan.unchanged += 1;
                 continue;
             }
 
             let before = grade::grade(self.view.store, assignment.id(), user_id)?;
-            if before.as_ref().is_some_and(|stored| self.reenters_raw_score(stored, score)) {
-                plan.reentered.push((column.assignment, user_id.to_owned()));
-            }
             if let Some(stored) = &before
                 && (is_current || self.is_unchanged(stored, score))
             {
                 plan.unchanged += 1;
-                if self.keep_curve && self.is_with_curves(stored, score) {
+                if let Some(reason) = self.reason_to_list(stored, score) {
                     plan.skipped.push(SkippedGrade {
                         student: student.person.clone(),
                         assignment: column.assignment,
                         score: Some(grade::score(stored)),
-                        reason: rows::already_with_curve(),
+                        reason,
                     });
                 }
+                continue;
+            }
+            if let Some(stored) = &before
+                && is_outdated(stored, score)
+            {
+                let student = student.person.clone();
+                let score = Some(grade::score(stored));
+                plan.skipped.push(SkippedGrade {
+                    student,
+                    assignment: column.assignment,
+                    score,
+                    reason: rows::imported_before(),
+                });
                 continue;
             }
             if ok_or_record(grade::check_score(&assignment, score), errors)?.is_none() {
@@ -113,27 +127,37 @@ impl Reader<'_> {
     fn is_unchanged(&self, stored: &GradeRecord, score: i64) -> bool {
         match self.score_kind {
             ScoreKind::Final => {
-                let uncurved = grade::score(stored) - curves::added_points(stored);
-                stored.curved.is_some() && score == uncurved
+                let uncurved = grade::score(stored) - stored.curve_points;
+                score == uncurved
             }
             ScoreKind::Exported => TypedScore { score, attempt: stored.attempt, keep_curve: false }.repeats(stored),
+            ScoreKind::MayBeRaw => score == curves::raw_score(stored),
             // The same number now gets the late penalty that an import of final scores waived.
             ScoreKind::Raw if is_waived_by_import(stored) => false,
             ScoreKind::Raw => score == curves::raw_score(stored) || score == stored.entered_score,
         }
     }
 
-    /// Returns true if the file has a curved grade's score from before the curves, and doesn't ask to keep them.
-    fn reenters_raw_score(&self, stored: &GradeRecord, score: i64) -> bool {
-        let is_raw = |score| {
-            TypedScore { score, attempt: stored.attempt, keep_curve: self.keep_curve }.reenters_raw_score(stored)
-        };
-        is_raw(score) || (self.score_kind == ScoreKind::Final && is_raw(score.saturating_add(stored.points_deducted)))
+    /// Says why a cell changes nothing, if the user may have meant it to.
+    fn reason_to_list(&self, stored: &GradeRecord, score: i64) -> Option<Words> {
+        if self.keep_curve && self.is_with_curves(stored, score) {
+            return Some(rows::already_with_curve());
+        }
+
+        let wants_final = self.score_kind == ScoreKind::Final && !self.keep_curve && stored.curve_points != 0;
+        let wants_curves = self.score_kind == ScoreKind::Raw && self.keep_curve && !stored.skipped_curve_ids.is_empty();
+        let is_repeated = stored.imported_score == Some(score);
+        (is_repeated && (wants_final || wants_curves)).then(rows::imported_differently)
     }
 
     /// Returns true if an unchanged cell has the curved score. It may be an unedited export, or a new raw score.
     fn is_with_curves(&self, stored: &GradeRecord, score: i64) -> bool {
-        let exported = if self.score_kind == ScoreKind::Final { grade::score(stored) } else { stored.entered_score };
-        curves::added_points(stored) != 0 && score == exported
+        let exported = if self.score_kind.may_be_final() { grade::score(stored) } else { stored.entered_score };
+        stored.curve_points != 0 && score == exported
     }
+}
+
+/// Returns true if the cell repeats the last import, although the score has been corrected since.
+fn is_outdated(stored: &GradeRecord, score: i64) -> bool {
+    stored.imported_score == Some(score) && score != curves::raw_score(stored) && score != grade::score(stored)
 }

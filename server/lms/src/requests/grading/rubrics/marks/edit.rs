@@ -5,16 +5,17 @@ use lectern_proto::internal::v1::{AssignmentRecord, GradeRecord, MarkRecord, Mar
 use lectern_proto::v1::{self, EventKind, MarkChange};
 
 use super::criterion::apply_change;
-use super::queries::{overall_feedback, to_proto};
+use super::queries::{is_typed_for, overall_feedback, to_proto};
 use crate::access::actor::CourseAccess;
 use crate::access::context::{Audience, Tx};
 use crate::records::quizzes::{quiz, written};
 use crate::records::{effective_attempt, grade, marking, rubric, team};
 use crate::rules::feedback::Feedback;
+use crate::rules::grading::Report;
 use crate::rules::quizzes::completion;
 use crate::rules::rubrics::score;
 use crate::rules::settle::Cause;
-use crate::rules::{anonymity, audit};
+use crate::rules::{anonymity, audit, minimum, waiver};
 use crate::store::phrases::because;
 use crate::store::prelude::*;
 use crate::store::refusal::{Result, check_revision, refuse};
@@ -40,7 +41,7 @@ pub(super) fn mark_one(
         None => rubric::record(&*tx.store, assignment)?,
     };
 
-    let stored = marking::read(&*tx.store, assignment, user_id, attempt)?;
+    let mut stored = marking::read(&*tx.store, assignment, user_id, attempt)?;
     let mut grade = grade::grade(&*tx.store, assignment.id(), user_id)?;
     let mut marking =
         stored.clone().unwrap_or_else(|| marking::new_marking(assignment, user_id, attempt, grade.as_ref()));
@@ -56,10 +57,6 @@ pub(super) fn mark_one(
     if let Some(overall) = &request.overall {
         check_overall(&marking, overall)?;
         marking.overall_revision += 1;
-        if marking.adjustment != overall.adjustment {
-            // The adjustment is now the grader's own, and clearing the score leaves it.
-            marking.granted_points = 0;
-        }
         marking.adjustment = overall.adjustment;
         marking.waive_late = overall.waive_late;
         feedback.clone_from(&overall.feedback);
@@ -81,13 +78,30 @@ pub(super) fn mark_one(
     let has_new_feedback = feedback != overall_feedback(&unedited, grade.as_ref());
     let cause = cause_of(&unedited, &marking, has_new_feedback);
 
-    if cause == Cause::Details
+    let is_beneath_typed = grade.as_ref().is_some_and(|it| is_typed_for(it, &marking));
+    // A posted total that a new criterion has left half-scored stays until all criteria have scores.
+    let is_held = score::is_from_marking(grade.as_ref(), &marking)
+        && !score::total(&rubric, &unedited).1
+        && !score::total(&rubric, &marking).1
+        && is_scored(&rubric, &marking);
+    if (cause == Cause::Details || ((is_beneath_typed || is_held) && has_new_feedback))
         && let Some(grade) = &mut grade
         && grade.attempt == attempt
     {
         let text = if has_new_feedback { &feedback } else { &grade.feedback };
         let comment = Feedback { course: &access.course, assignment, student, text, reason: &reason };
         *grade = comment.save_with_grade(tx, grade)?;
+    }
+
+    if is_beneath_typed && marking.waive_late != unedited.waive_late {
+        score::put(tx, stored.as_ref(), &marking)?;
+        stored = Some(marking.clone());
+        if let Some(typed) = &mut grade {
+            let before = typed.clone();
+            *typed = waiver::set(tx, &access.course, assignment, &before, marking.waive_late)?;
+            let report = Report { student, action: "grade.set", reason: &reason };
+            report.write(tx, &access.course, assignment, Some(&before), typed)?;
+        }
     }
 
     if let Some(answers) = answers {
@@ -113,11 +127,18 @@ pub(super) fn mark_one(
     };
 
     let is_only_comment = cause == Cause::Details && grade.is_some();
-    let grade = update_grade(tx, &details, &rubric, &mut marking, grade.as_ref(), feedback)?;
+    if !is_held {
+        grade = update_grade(tx, &details, &rubric, &mut marking, grade.as_ref(), feedback)?;
+    }
     score::put(tx, stored.as_ref(), &marking)?;
+    if is_beneath_typed {
+        minimum::follow(tx, &access.course, assignment, user_id, cause)?;
+        grade = grade::grade(&*tx.store, assignment.id(), user_id)?;
+    }
+
     if !is_only_comment {
         let (_, is_complete) = score::total(&rubric, &marking);
-        score::update_grading_queue(tx, assignment, &marking, is_complete)?;
+        score::update_grading_queue(tx, assignment, &marking, is_complete || is_beneath_typed)?;
     }
 
     let marking = Some(to_proto(&*tx.store, &rubric, &marking, grade.as_ref())?);
@@ -137,10 +158,10 @@ fn update_grade(
 ) -> Result<Option<GradeRecord>> {
     let assignment = details.assignment;
     let follows_marks = score::is_from_marking(grade, marking);
-    let is_scored = rubric.criteria.iter().any(|criterion| score::mark_of(marking, &criterion.key).is_some());
+    let (sum, is_complete) = score::total(rubric, marking);
 
     if follows_marks
-        && !is_scored
+        && !is_complete
         && details.cause == Cause::Grader
         && let Some(grade) = grade
     {
@@ -149,12 +170,13 @@ fn update_grade(
         }
 
         marking.feedback = feedback;
-        marking.adjustment = 0;
+        if !is_scored(rubric, marking) {
+            marking.adjustment = 0;
+        }
         score::remove_grade(tx, &score::GradeDetails { action: "grade.clear", ..*details }, grade)?;
         return grade::grade(&*tx.store, assignment.id(), grade.user_id());
     }
 
-    let (sum, is_complete) = score::total(rubric, marking);
     let sets_grade = follows_marks || (is_complete && score::may_set_grade(&*tx.store, marking, grade)?);
     if sets_grade && (details.cause != Cause::Details || grade.is_none()) {
         let total = sum + marking.adjustment;
@@ -173,6 +195,10 @@ fn update_grade(
         tx.event(EventKind::Grade, assignment.course_id(), &assignment.assignment_id, audience);
     }
     Ok(grade.cloned())
+}
+
+fn is_scored(rubric: &RubricRecord, marking: &MarkingRecord) -> bool {
+    rubric.criteria.iter().any(|criterion| score::mark_of(marking, &criterion.key).is_some())
 }
 
 /// Returns the cause of an edit to a marking: whether it changed only words, only raised scores, or did anything else.

@@ -60,7 +60,7 @@ pub(crate) fn set_marks(tx: &mut Tx<'_, '_>, request: &v1::SetMarksRequest) -> R
     Ok(response)
 }
 
-/// Makes a teammate's request pass on only what the grader changed in `edited`. A curve or an import can give the
+/// Makes a teammate's request pass on only what the grader changed in `edited`. A waiver or an import can give the
 /// members of a team different adjustments and waivers.
 fn keep_differences(request: &mut v1::SetMarksRequest, edited: &MarkingRecord, theirs: &MarkingRecord) {
     let Some(overall) = &mut request.overall else { return };

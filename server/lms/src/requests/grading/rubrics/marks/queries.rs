@@ -5,6 +5,7 @@ use lectern_proto::v1::{self, Criterion};
 
 use crate::access::actor::CourseAccess;
 use crate::access::context::View;
+use crate::records::origin::Origin;
 use crate::records::quizzes::written;
 use crate::records::{assignment, effective_attempt, grade, marking, rubric, submission};
 use crate::rules::rubrics::score;
@@ -83,7 +84,7 @@ pub(crate) fn find_criterion(
 /// Returns the id of the user who marked `criterion` on the graded attempt. Returns `None` if the grade isn't based on
 /// the rubric, or the criterion is unmarked.
 pub fn criterion_grader(store: &dyn Store, grade: &GradeRecord, criterion: &str) -> StoreResult<Option<UserIdBuf>> {
-    if !grade.by_rubric {
+    if !grade.by_rubric && grade.minimum.is_none() {
         return Ok(None);
     }
 
@@ -112,11 +113,17 @@ pub(super) fn to_proto(
     })
 }
 
+/// Returns true if a person typed this score for the marked attempt, so that it stands whatever the marks give.
+pub(super) fn is_typed_for(grade: &GradeRecord, marking: &MarkingRecord) -> bool {
+    grade.attempt == marking.attempt && Origin::of(grade) == Origin::Typed
+}
+
 /// Returns the overall feedback. The feedback is stored in the marking until a grade is calculated from the marks.
 /// After that, the feedback is stored in the grade.
 pub(super) fn overall_feedback(marking: &MarkingRecord, grade: Option<&GradeRecord>) -> String {
     match grade {
         Some(grade) if score::is_from_marking(Some(grade), marking) => grade.feedback.clone(),
+        Some(typed) if is_typed_for(typed, marking) && marking.feedback.is_empty() => typed.feedback.clone(),
         _ => marking.feedback.clone(),
     }
 }

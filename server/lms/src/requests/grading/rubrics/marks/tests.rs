@@ -55,7 +55,7 @@ fn clearing_mark_increments_its_revision() {
     let clear = MarkChange { clear: true, ..mark("tests", 1, &[]) };
     let marking = fixture.mark("tom", "ada", &[clear]).unwrap().marking.unwrap();
     assert!(!marking.complete && marking.marks[1].cleared);
-    assert_eq!((fixture.score(&ada), fixture.needs_grading(&ada)), (Some(7), true));
+    assert_eq!((fixture.score(&ada), fixture.needs_grading(&ada)), (None, true));
     assert_eq!(fixture.mark("ines", "ada", &[mark("tests", 0, &["l1"])]).unwrap_err(), "STALE_REVISION");
     fixture.mark("ines", "ada", &[mark("tests", 2, &["l1"])]).unwrap();
     assert_eq!(fixture.score(&ada), Some(8));
@@ -77,7 +77,7 @@ fn feedback_and_adjustment_carry_over_to_grade() {
 }
 
 #[test]
-fn total_score_becomes_adjustment_if_marks_are_complete() {
+fn typed_score_shows_its_marks_once_they_are_complete() {
     let mut fixture = RubricFixture::new();
     let set_total = |user: &str, score: i64, base_revision| v1::SetGradeRequest {
         user: user.into(),
@@ -90,12 +90,11 @@ fn total_score_becomes_adjustment_if_marks_are_complete() {
     fixture.mark_all("ada");
     let grade = fixture.class.send("ines", set_total("ada", 7, 1)).unwrap().grade.unwrap();
     assert_eq!((grade.score, grade.adjustment, grade.marks.len()), (7 * POINT, -3 * POINT, 3));
-    // While the marks are incomplete, the grade is the total score that the grader entered. Once the marks are
-    // complete, they replace that score, but the feedback is kept.
+
     let grade = fixture.class.send("ines", set_total("bob", 7, 0)).unwrap().grade.unwrap();
     assert_eq!((grade.score, grade.adjustment, grade.marks.len()), (7 * POINT, 0, 0));
     let grade = fixture.mark_all("bob");
-    assert_eq!((grade.score, &*grade.feedback), (10 * POINT, "As a whole."));
+    assert_eq!((grade.score, grade.marks.len(), &*grade.feedback), (7 * POINT, 3, "As a whole."));
 }
 
 #[test]
@@ -180,7 +179,7 @@ fn grade_summary(fixture: &RubricFixture, user: &str) -> (i64, i64, usize) {
     (grade.score / POINT, grade.adjustment / POINT, grade.marks.len())
 }
 
-/// A curve lies on top of the marks, and an import changes only the adjustment, so an undo finds the marks intact.
+/// A curve and an import lie on top of the marks, so an undo finds the marks intact.
 #[test]
 fn marks_are_preserved_by_bulk_changes() {
     use v1::change_grades_request::What;
@@ -194,13 +193,12 @@ fn marks_are_preserved_by_bulk_changes() {
     assert_eq!(grade_summary(&fixture, "ada"), (10, 0, 3));
     let imported = fixture.class.change_grades("hw1", What::Csv(b"username,hw1\nada,7\nbob,6\n".to_vec()));
     assert_eq!((grade_summary(&fixture, "ada"), grade_summary(&fixture, "bob")), ((7, -3, 3), (6, 0, 0)));
-    // Changing Ada's marks still updates her grade, and the adjustment is kept. Once Bob's marks are complete, they
-    // replace his imported score.
+    // The imported scores stand, whatever the marks give.
     fixture.mark("tom", "ada", &[mark("style", 1, &["l1"])]).unwrap();
     fixture.mark("tom", "bob", &[mark("tests", 0, &["l1"]), mark("style", 0, &[])]).unwrap();
-    assert_eq!((grade_summary(&fixture, "ada"), grade_summary(&fixture, "bob")), ((6, -3, 3), (6, 0, 3)));
-    let undone = fixture.class.change_grades("hw1", What::Undo(imported.change_id));
-    assert_eq!(undone.changed, 0, "both were marked after the import");
+    assert_eq!((grade_summary(&fixture, "ada"), grade_summary(&fixture, "bob")), ((7, -2, 3), (6, 0, 3)));
+    fixture.class.change_grades("hw1", What::Undo(imported.change_id));
+    assert_eq!((grade_summary(&fixture, "ada"), grade_summary(&fixture, "bob")), ((9, 0, 3), (6, 0, 3)));
 }
 
 /// Also checks that the granted score is stored as an adjustment to the marks.

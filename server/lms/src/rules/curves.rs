@@ -1,0 +1,59 @@
+//! Stores an assignment's curves, and keeps them in step with its scores when its points change.
+//!
+//! A curve keeps its share of the points, like the score of a rubric or of tests. Where all scores are typed, it keeps
+//! its points until those scores are scaled.
+
+use lectern_grading::points;
+use lectern_proto::internal::v1::{AssignmentRecord, CurveRecord, CurvesRecord};
+use lectern_proto::v1::CheckScores;
+
+use crate::access::context::Tx;
+use crate::records::assignment::points_possible;
+use crate::records::checks::checker;
+use crate::records::curves;
+use crate::records::quizzes::quiz;
+use crate::store::prelude::*;
+use crate::store::{Store, StoreResult, tables};
+
+pub(crate) fn put(tx: &mut Tx<'_, '_>, assignment: &AssignmentRecord, record: &CurvesRecord) {
+    let key = (assignment.course_id(), assignment.id());
+    if record.curves.is_empty() {
+        tx.delete(tables::Curves, key);
+    } else {
+        tx.put(tables::Curves, key, record);
+    }
+}
+
+/// Lets the curves of typed scores keep their points, now that the assignment is no longer worth `former`.
+pub(crate) fn points_changed(tx: &mut Tx<'_, '_>, assignment: &AssignmentRecord, former: i64) -> StoreResult<()> {
+    let mut record = curves::read(&*tx.store, assignment)?;
+    if record.curves.is_empty() || !follow_typed_scores(&*tx.store, assignment)? {
+        return Ok(());
+    }
+
+    for curve in &mut record.curves {
+        rebase(curve, former, points_possible(assignment));
+    }
+    put(tx, assignment, &record);
+    Ok(())
+}
+
+/// Returns true if the curves are scaled together with the typed scores, because nothing calculates the raw scores.
+pub(crate) fn follow_typed_scores(store: &dyn Store, assignment: &AssignmentRecord) -> StoreResult<bool> {
+    let for_submitting = assignment.settings.as_ref().is_some_and(|it| it.points_for_submitting);
+    if assignment.rubric || for_submitting || quiz::is_quiz(assignment) {
+        return Ok(false);
+    }
+
+    let Some(tests) = checker::of(store, assignment)? else { return Ok(true) };
+    Ok(checker::settings(&checker::newest(store, &tests)?).scores() != CheckScores::Grade)
+}
+
+/// Makes a curve do out of `to` points what it did out of `from` points. Only its cap keeps its share, because that
+/// stands for the assignment's points.
+pub(crate) fn rebase(curve: &mut CurveRecord, from: i64, to: i64) {
+    curve.out_of = points::share(curve.out_of, from, to).unwrap_or(to);
+    if to > 0 {
+        curve.max_score = points::share(curve.max_score, from, to).unwrap_or(curve.max_score);
+    }
+}

@@ -1,0 +1,97 @@
+//! Begins or ends the waiver of a late penalty, without touching the raw score or where it came from.
+//!
+//! The waiver is stored in the attempt's marking, so it outlasts a new result of the tests or a corrected answer key.
+
+use lectern_proto::internal::v1::{AssignmentRecord, CourseRecord, GradeRecord};
+use lectern_proto::v1::{self, KeepScore};
+
+use crate::access::context::Tx;
+use crate::records::origin::Origin;
+use crate::records::quizzes::quiz;
+use crate::records::{curves, grade, marking};
+use crate::rules::rubrics::score;
+use crate::rules::settle::{self, Cause};
+use crate::rules::typed_score::TypedScore;
+use crate::store::prelude::*;
+use crate::store::refusal::Result;
+use crate::store::{Store, StoreResult};
+
+/// Returns true if `request` begins or ends a waiver, and repeats the stored score only because `SetGrade` needs one.
+pub(crate) fn is_alone(before: &GradeRecord, request: &v1::SetGradeRequest) -> bool {
+    TypedScore::of(request).repeats(before) && request.waive_late != before.late_waived
+}
+
+/// Returns false if only a typed score can be waived as a whole: an average has a penalty for each attempt, and missing
+/// work has no attempt.
+pub(crate) fn fits(store: &dyn Store, assignment: &AssignmentRecord, grade: &GradeRecord) -> StoreResult<bool> {
+    Ok(match Origin::of(grade) {
+        Origin::Missing => false,
+        Origin::Attempt => {
+            let settings = quiz::read(store, assignment)?.and_then(|quiz| quiz.settings);
+            settings.is_none_or(|it| it.keep() != KeepScore::Average)
+        }
+        Origin::Typed | Origin::Rubric | Origin::RubricByTests | Origin::Tests => true,
+    })
+}
+
+/// Stores the waiver of the graded attempt, and returns the grade that follows. The caller writes the audit entry.
+pub(crate) fn set(
+    tx: &mut Tx<'_, '_>,
+    course: &CourseRecord,
+    assignment: &AssignmentRecord,
+    before: &GradeRecord,
+    waive_late: bool,
+) -> Result<GradeRecord> {
+    let waived = GradeRecord {
+        late_waived: waive_late,
+        waived_by_final: false,
+        revision: before.revision + 1,
+        graded_at_ms: tx.now_ms(),
+        given_at_ms: Some(grade::given_at_ms(before)),
+        given_revision: None,
+        ..curves::with_raw_score(before.clone(), score::total_of(before))
+    };
+
+    if before.automatic || !quiz::is_quiz(assignment) {
+        put(tx, assignment, before, waive_late)?;
+    }
+    settle::enter(tx, course, assignment, waived, if waive_late { Cause::Raise } else { Cause::Grader })
+}
+
+/// Passes a waiver that a typed score begins or ends on to the attempt. In a quiz, it belongs to that score alone.
+pub(crate) fn follow_grade(
+    tx: &mut Tx<'_, '_>,
+    assignment: &AssignmentRecord,
+    before: Option<&GradeRecord>,
+    after: Option<&GradeRecord>,
+) -> Result<()> {
+    let Some(grade) = after.or(before) else { return Ok(()) };
+    let was_waived = before.is_some_and(|before| before.late_waived && before.attempt == grade.attempt);
+    let is_waived = after.is_some_and(|after| after.late_waived);
+    if is_waived == was_waived || quiz::is_quiz(assignment) {
+        return Ok(());
+    }
+    put(tx, assignment, grade, is_waived)
+}
+
+/// Stores the waiver in the marking of the graded attempt.
+pub(crate) fn put(
+    tx: &mut Tx<'_, '_>,
+    assignment: &AssignmentRecord,
+    grade: &GradeRecord,
+    waive_late: bool,
+) -> Result<()> {
+    let stored = marking::read(&*tx.store, assignment, grade.user_id(), grade.attempt)?;
+    if waive_late == stored.as_ref().is_some_and(|stored| stored.waive_late) {
+        return Ok(());
+    }
+
+    let mut marking =
+        stored.clone().unwrap_or_else(|| marking::new_marking(assignment, grade.user_id(), grade.attempt, None));
+    if !grade.by_rubric && marking.feedback.is_empty() {
+        marking.feedback.clone_from(&grade.feedback);
+    }
+    marking.waive_late = waive_late;
+    marking.overall_revision += 1;
+    Ok(score::put(tx, stored.as_ref(), &marking)?)
+}

@@ -1,0 +1,11 @@
+# A typed total doesn't follow its marks past full points.
+1758 +0h ines create_assignment_group {"slug":"homework","settings":{"name":"homework","weight":2000,"drop_lowest":1}}
+2017 +0h ines create_team_set {"name":"pairs","self_sign_up":true}
+1734 +0h ines set_team {"team_set":"pairs","team":"red","members":["ada","bob"]}
+635 +0h ines create_assignment {"slug":"hw-loops","settings":{"title":"hw-loops","points_possible":1000000,"due_at_ms":1788352200000,"submission_types":[1,2],"post_manually":true,"published":true,"group":"homework","team_set":"pairs"}}
+7855 +0h ines set_rubric {"assignment":"hw-loops","criteria":[{"key":"works","title":"works","points":500000,"scoring":1,"levels":[{"key":"full","title":"full","points":500000},{"key":"part","title":"part","points":300000}]},{"key":"style","title":"style","points":500000,"scoring":3,"levels":[{"key":"full","title":"full","points":500000},{"key":"part","title":"part","points":100000}]},{"key":"docs","title":"docs","points":500000,"scoring":1,"levels":[{"key":"full","title":"full","points":500000},{"key":"part","title":"part","points":100000}]}]}
+8152 +0h ines set_marks {"assignment":"hw-loops","user":"ada","marks":[{"criterion":"works","points":400000}],"overall":{"adjustment":-50000}}
+5873 +0h lia set_marks {"assignment":"hw-loops","user":"ada","marks":[{"criterion":"style","levels":["full"]},{"criterion":"docs","levels":["part"]}]}
+8611 +0h ines set_grade {"assignment":"hw-loops","user":"bob","score":1500000,"waive_late":true}
+2979 +0h ines set_marks {"assignment":"hw-loops","user":"ada","marks":[{"criterion":"style","points":400000},{"criterion":"docs","points":350000}]}
+1395 +0h ines set_rubric {"assignment":"hw-loops","criteria":[{"key":"works","title":"works","points":500000,"scoring":1,"levels":[{"key":"full","title":"full","points":500000},{"key":"part","title":"part","points":300000}]},{"key":"style","title":"style","points":500000,"scoring":3,"levels":[{"key":"full","title":"full","points":500000},{"key":"part","title":"part","points":100000}]},{"key":"docs","title":"docs","points":500000,"scoring":1,"levels":[{"key":"full","title":"full","points":500000},{"key":"part","title":"part","points":100000}],"extra":true}],"reason":"fairer","lower":true}
