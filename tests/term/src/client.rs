@@ -68,7 +68,18 @@ fn add_revision(term: &Term, body: &mut Body) -> Option<()> {
         Body::SetChecker(it) => {
             it.base_version = read!(term, INSTRUCTOR, get_checker { assignment: &it.assignment })?.checker?.version;
         }
-        Body::DecideRegrade(it) => it.grade_revision = revision(term, regraded(term, it.number)?),
+        Body::DecideRegrade(it) => {
+            let cell = regraded(term, it.number)?;
+            it.grade_revision = revision(term, cell);
+
+            for change in &mut it.marks {
+                let attempt = term.grade(cell)?.attempt;
+                let found =
+                    read!(term, INSTRUCTOR, get_marking { assignment: cell.assignment, user: cell.user, attempt })?;
+                let old = found.marking?.marks.into_iter().find(|mark| mark.criterion == change.criterion);
+                change.base_revision = old.map_or(0, |mark| mark.revision);
+            }
+        }
         _ => {}
     }
     Some(())

@@ -52,18 +52,13 @@ impl Question {
 
     /// Asks whether to save a write that replaces, hides or lowers scores. Several warnings get a table.
     /// `remarks` are sentences that come first.
-    pub fn scores(warnings: &[v1::ScoreWarning], remarks: &[String]) -> Self {
-        let mut sentences = remarks.to_vec();
-        let mut impact = None;
+    pub fn scores(warnings: &[v1::ScoreWarning]) -> Self {
         if let [warning] = warnings {
-            sentences.push(wording::describe(warning));
-        } else {
-            sentences.push("Save this change?".into());
-            if !warnings.is_empty() {
-                impact = Some(Impact { warnings: warnings.to_vec(), ..Impact::default() });
-            }
+            return Self { text: wording::describe(warning), yes: "save", no: None, impact: None };
         }
-        Self { text: sentences.join(" "), yes: "save", no: None, impact }
+
+        let impact = Impact { warnings: warnings.to_vec(), ..Impact::default() };
+        Self { text: "Save this change?".into(), yes: "save", no: None, impact: Some(impact) }
     }
 
     /// Asks whether to lower `count` grades that students can already see, or to keep them at their current scores.

@@ -51,6 +51,11 @@ pub fn format(points: i64) -> String {
     format!("{sign}{whole}.{}", fraction.trim_end_matches('0'))
 }
 
+/// Returns true if a score is more than 10% above the points possible, which extra credit rarely is.
+pub fn is_far_above(score: i64, possible: i64) -> bool {
+    possible > 0 && score > possible + possible / 10
+}
+
 /// Rescales a score, rounding half up. The input `score` is out of `possible`, and the result is out of `points`.
 /// Returns `None` if `possible` isn't positive or the result overflows.
 pub fn share(score: i64, possible: i64, points: i64) -> Option<i64> {

@@ -220,10 +220,9 @@ pub(crate) fn max_score(assignment: &AssignmentRecord) -> i64 {
     }
 }
 
-/// Returns true if the raw score is more than 10% above the assignment's points, which extra credit rarely is.
+/// Returns true if the raw score looks like a percentage or a typo.
 pub(crate) fn is_far_above_maximum(assignment: &AssignmentRecord, record: &GradeRecord) -> bool {
-    let possible = points_possible(assignment);
-    possible > 0 && super::curves::raw_score(record) > possible + possible / 10
+    points::is_far_above(super::curves::raw_score(record), points_possible(assignment))
 }
 
 /// Refuses a score that is invalid, or so high that it is probably a typo.

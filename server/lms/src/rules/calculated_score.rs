@@ -61,7 +61,7 @@ pub(crate) fn beneath(
 }
 
 /// Returns the raw score and the waiver that one attempt has from the rubric or the tests.
-fn of_attempt(
+pub(crate) fn of_attempt(
     store: &dyn Store,
     assignment: &AssignmentRecord,
     typed: &GradeRecord,

@@ -11,7 +11,7 @@ use crate::rules::feedback::{self, Feedback};
 use crate::rules::rubrics::marking;
 use crate::rules::settle::Cause;
 use crate::rules::typed_score::{Meaning, TypedScore};
-use crate::rules::{anonymity, audit, counts, minimum, settle, usage, waiver};
+use crate::rules::{anonymity, audit, counts, earlier_attempts, minimum, settle, usage, waiver};
 use crate::store::phrases::Value;
 use crate::store::prelude::*;
 use crate::store::refusal::Result;
@@ -128,10 +128,10 @@ fn save_waiver(
 
 /// The fields of a grade that only a typed score has.
 #[derive(Default)]
-struct TypedFacts {
-    skipped_curve_ids: Vec<String>,
-    minimum: Option<MinimumRecord>,
-    waived_by_final: bool,
+pub(crate) struct TypedFacts {
+    pub(crate) skipped_curve_ids: Vec<String>,
+    pub(crate) minimum: Option<MinimumRecord>,
+    pub(crate) waived_by_final: bool,
 }
 
 /// A grade to enter, either from a grader or from an automatic change such as a rubric update.
@@ -172,7 +172,8 @@ pub(crate) fn enter(
     enter_typed(tx, course, assignment, student, new_grade, before, TypedFacts::default())
 }
 
-fn enter_typed(
+/// Like [`enter`], with the fields of a typed score.
+pub(crate) fn enter_typed(
     tx: &mut Tx<'_, '_>,
     course: &CourseRecord,
     assignment: &AssignmentRecord,
@@ -204,6 +205,9 @@ fn enter_typed(
         usage::add_text(tx, assignment.course_id(), None, record.feedback.len())?;
     }
 
+    if let Some(before) = before {
+        earlier_attempts::keep_feedback(tx, assignment, before, record.attempt)?;
+    }
     if before != Some(&record) {
         Report { student, action, reason }.write(tx, course, assignment, before, &record)?;
     }
@@ -280,6 +284,7 @@ fn build_record(
         restored_revision: original.and_then(|before| before.restored_revision),
         by_rubric: new_grade.by_rubric,
         imported_score: before.filter(|it| it.attempt == new_grade.attempt).and_then(|it| it.imported_score),
+        earlier_totals: before.map(|it| earlier_attempts::totals(it, new_grade.attempt)).unwrap_or_default(),
         own: new_grade.is_individual,
         from_file: original.is_some_and(|before| before.from_file),
         member_user_ids: team::members_for_grade(&*tx.store, assignment.id(), student.user_id(), new_grade.attempt)?,

@@ -10,6 +10,7 @@ pub(crate) mod curves;
 pub(crate) mod deadline_sweep;
 pub(crate) mod deletion;
 pub mod disk_purge;
+pub(crate) mod earlier_attempts;
 pub(crate) mod feedback;
 pub(crate) mod formulas;
 pub(crate) mod full_disks;

@@ -111,6 +111,12 @@ impl Author {
             (2..5, Some(grade)) => {
                 command!(DecideRegrade { number, grant: true, body: "Yes.", score: grade.score + change })
             }
+            (5, Some(grade)) if grade.origin == Origin::Rubric => {
+                let assignment = self.focus.assignment;
+                let criterion = read!(term, INSTRUCTOR, get_rubric { assignment })?.rubric?.criteria.pop()?.key;
+                let marks = [message!(MarkChange { criterion, points: 20 * POINT + change })];
+                command!(DecideRegrade { number, grant: true, body: "Yes.", marks })
+            }
             (_, Some(grade)) => {
                 let keep_curve = self.keeps_curve(term, self.focus);
                 let entered_score = if keep_curve { grade.raw() + change } else { grade.entered + change };

@@ -127,6 +127,9 @@ fn is_kept(judge: &mut Judge<'_>, terms: [&Term; 2], cell: Cell, route: &str, ca
         && terms[0].attempts(cell).iter().any(|it| it.attempt != old.attempt)
         && new.is_some_and(|new| new.attempt != old.attempt)
         && terms[1].records_of::<GradeRecord>(Table::Grades, cell).iter().any(|it| !it.grader_user_id.is_empty());
+    let is_chosen_again = cause == "choose_attempt"
+        && new.is_some_and(|new| new.attempt != old.attempt && new.attempt == client::counted(terms[1], cell))
+        && terms[1].records_of::<GradeRecord>(Table::Grades, cell).iter().any(|it| !it.grader_user_id.is_empty());
     let holds = new.is_some_and(|new| new.raw() == old.raw())
         || judge
             .except(is_regraded, "removing the last unscored criterion completes what a person gave a later attempt")
@@ -138,6 +141,7 @@ fn is_kept(judge: &mut Judge<'_>, terms: [&Term; 2], cell: Cell, route: &str, ca
             cause == "set_rubric" && new.is_some_and(|new| keeps_share(old, new)),
             "a person's score keeps its share when a rubric changes the points",
         )
+        || judge.except(is_chosen_again, "choosing an attempt brings back the score that a person gave it")
         || judge.except(is_half_scored(terms[1], cell, old), "a rubric has no total while a criterion lacks a score")
         || judge.except(
             old.origin == Origin::Minimum && new.is_some_and(|new| new.origin == Origin::Minimum),

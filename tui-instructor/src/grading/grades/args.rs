@@ -87,7 +87,8 @@ pub struct MarkArg {
     pub points: Option<i64>,
 }
 
-fn parse_mark(text: &str) -> Result<MarkArg, String> {
+/// Parses the score of one criterion, such as `right=mostly` or `proof=2.5`.
+pub fn parse_mark(text: &str) -> Result<MarkArg, String> {
     let (criterion, value) =
         text.split_once('=').ok_or("write the criterion and its level or points, such as right=mostly")?;
     let points = format::parse_points(value).ok().filter(|_| value.starts_with(|c: char| c.is_ascii_digit()));

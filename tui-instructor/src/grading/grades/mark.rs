@@ -4,6 +4,7 @@ use lectern_features::grading::rubric;
 use lectern_features::json;
 use lectern_proto::v1;
 use lectern_proto::v1::MarkChange;
+use lectern_session::args::AssignmentRef;
 use lectern_session::{Error, Result, Session};
 use lectern_text as text;
 use serde_json::json;
@@ -23,7 +24,7 @@ pub async fn run(args: MarkArgs, session: &Session) -> Result<()> {
         ))
     })?;
     let key = |name: &str| criterion_key(&current, name);
-    let marks = marks.into_iter().map(|mark| MarkArg { criterion: key(&mark.criterion), ..mark }).collect();
+    let marks = with_keys(&current, marks);
     let comments: Vec<(String, String)> = comments.into_iter().map(|(name, comment)| (key(&name), comment)).collect();
     let clear: Vec<String> = clear.iter().map(|name| key(name)).collect();
     let rubric = rubric::get(&assignment, session).await?;
@@ -69,6 +70,26 @@ pub async fn run(args: MarkArgs, session: &Session) -> Result<()> {
 
     score_notes::warn_after_grading(&assignment, &user, session).await;
     Ok(())
+}
+
+/// Returns the changes that give these scores to the attempt that the student's grade is for.
+pub async fn of_graded_attempt(
+    assignment: &AssignmentRef,
+    user: &str,
+    marks: Vec<MarkArg>,
+    session: &Session,
+) -> Result<Vec<MarkChange>> {
+    let graded = rubrics::marking(assignment, user, 0, session).await?.grade.map_or(0, |grade| grade.attempt);
+    let Some(current) = rubrics::marking(assignment, user, graded, session).await?.marking else {
+        return Err(Error::usage(format!(
+            "{assignment} has no rubric, and no written answer by {user} to grade; use --given"
+        )));
+    };
+    build_changes(&current, with_keys(&current, marks), &[], &[])
+}
+
+fn with_keys(current: &v1::Marking, marks: Vec<MarkArg>) -> Vec<MarkArg> {
+    marks.into_iter().map(|mark| MarkArg { criterion: criterion_key(current, &mark.criterion), ..mark }).collect()
 }
 
 /// Converts a criterion name that the user typed to the criterion's key. In a quiz, the user can name a written answer

@@ -32,6 +32,9 @@ pub struct UploadFeedbackArgs {
     /// Save the other students if some have errors. By default, nothing is saved then.
     #[arg(long)]
     pub skip_bad_rows: bool,
+    /// Accept scores that are more than 10% above the maximum.
+    #[arg(long)]
+    pub extra_credit: bool,
     /// Apply the curves to each changed score, which is the default.
     #[arg(long, hide = true)]
     pub keep_curve: bool,

@@ -10,6 +10,7 @@ use lectern_client::LocalFile;
 use lectern_client::{BadRow, Code, Reason};
 use lectern_features::grading::score_parts::ScoreParts;
 use lectern_features::json;
+use lectern_grading::points;
 use lectern_proto::v1;
 use lectern_session::args::AssignmentRef;
 use lectern_session::{Error, Result, Session, output};
@@ -130,9 +131,14 @@ async fn preview(
         let preview_request = v1::PreviewFeedbackRequest { feedback: Some(request(args, batch)) };
         match session.call(preview_request).await {
             Ok(response) => append(&mut previewed, response),
-            Err(Error::Refused { rows, .. }) if !rows.is_empty() => problems.extend(rows),
+            Err(Error::Refused { rows, .. }) if !rows.is_empty() => {
+                problems.extend(rows.into_iter().map(locate_by_student));
+            }
             Err(error) => return Err(error),
         }
+    }
+    if !args.extra_credit {
+        problems.extend(previewed.changes.iter().filter_map(far_above_maximum));
     }
     if problems.is_empty() {
         return Ok(previewed);
@@ -143,9 +149,23 @@ async fn preview(
         reason: Reason::BadRows.as_str().into(),
         message: format!("the feedback for {count} has errors, so nothing was saved"),
         metadata: BTreeMap::new(),
-        rows: problems.into_iter().map(locate_by_student).collect(),
+        rows: problems,
     };
     Err(refusal.if_refused("correct them, or save the others with --skip-bad-rows"))
+}
+
+/// Returns a problem if the change gives a new score that looks like a percentage or a typo.
+fn far_above_maximum(change: &v1::FeedbackChange) -> Option<BadRow> {
+    let raw_score = |grade: &v1::Grade| ScoreParts::of_grade(grade).raw_score;
+    let after = change.after.as_ref()?;
+    let is_new = change.before.as_ref().map(raw_score) != Some(raw_score(after));
+    if !is_new || !points::is_far_above(raw_score(after), after.points_possible) {
+        return None;
+    }
+
+    let [score, possible] = [raw_score(after), after.points_possible].map(text::points);
+    let message = format!("{score} is far above the maximum of {possible}; if that is meant, add --extra-credit");
+    Some(BadRow { location: change.student.as_ref()?.username.clone(), message })
 }
 
 /// Replaces a row's line number with the student that its message starts with. The server counts the rows of one call,

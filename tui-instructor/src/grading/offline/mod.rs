@@ -15,6 +15,7 @@ pub mod command;
 mod fetch;
 pub mod form;
 mod sheet;
+mod teams;
 #[cfg(test)]
 pub mod tests;
 mod written;

@@ -11,6 +11,7 @@ use lectern_proto::v1;
 use lectern_session::{Error, Result, Session, output};
 
 use super::sheet::{Baseline, Marks, Sheet};
+use super::teams::TeamScores;
 use super::{FEEDBACK, FetchedState, GRADES, Layout, TIMESTAMP};
 use crate::grading::offline::args::UploadFeedbackArgs;
 use crate::ui::records::summaries;
@@ -46,13 +47,18 @@ pub(super) async fn read_feedback(
     let (mut marks, skipped) = read_marks(args, layout, possible)?;
     let rows = summaries(&args.assignment, false, session).await?;
     let named = resolve_names(args, &rows, &marks, session).await?;
+    let scored = named.iter().filter_map(|(username, row)| Some((*row, marks.get(username)?.score?)));
+    let team_scores = TeamScores::new(scored, &rows);
+
     let (mut edited, mut untouched, mut student_dirs) = (Vec::new(), Vec::new(), Vec::new());
     for (username, row) in named {
         student_dirs.push(super::student_dir_name(&username));
-        let marks = marks.remove(&username).unwrap_or_default();
+        let mut marks = marks.remove(&username).unwrap_or_default();
         if skipped.contains(&username) {
             continue;
         }
+        marks.score = marks.score.or_else(|| team_scores.for_member(row));
+
         let files = feedback_files(row, &args.dir.join(layout.feedback_dir(&username)), layout)?;
         if marks.is_empty() && files.is_none() {
             continue;
@@ -71,7 +77,7 @@ pub(super) async fn read_feedback(
     }
     reject_unknown_students(args, &student_dirs, marks.keys(), folder)?;
     for username in ungraded_teammates(&rows, &edited) {
-        output::note(&format!("{username} gets no score from a teammate's row; fill in a row for each member"));
+        output::note(&format!("{username} has no score yet, unlike their team; fill in their row too"));
     }
     if edited.is_empty() && untouched.is_empty() {
         let dir = args.dir.display();
@@ -100,7 +106,14 @@ async fn resolve_names<'a>(
         match submission::get(&args.assignment, &pseudonym, 0, session).await {
             Ok(work) => {
                 let student_row = rows.iter().find(|row| row.submitter == work.submitter);
-                named.extend(student_row.map(|row| (pseudonym, row)));
+                let Some(row) = student_row else { continue };
+
+                // With two entries, the student would get their team's score twice.
+                let name = username(row);
+                if !marks.contains_key(&name) && !args.dir.join(FEEDBACK).join(&name).exists() {
+                    named.remove(&name);
+                }
+                named.insert(pseudonym, row);
             }
             // No student has this pseudonym.
             Err(error) if error.is_refused_for(Reason::NotFound) || error.is_refused_for(Reason::WrongState) => {}

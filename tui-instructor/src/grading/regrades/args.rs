@@ -6,6 +6,8 @@ use lectern_features::messages::threads::BodyArgs;
 use lectern_session::args::{CourseArg, NumberedArg};
 use lectern_text::format;
 
+use crate::grading::grades::args::{MarkArg, parse_mark};
+
 /// The `regrade` subcommands.
 #[derive(Subcommand, Debug)]
 pub enum RegradeCommand {
@@ -35,6 +37,10 @@ pub enum RegradeCommand {
         /// The new score after the late penalty and the curves.
         #[arg(long, value_parser = format::parse_points)]
         score: Option<i64>,
+        /// A new score for one criterion or written answer, such as `proof=2.5` or `3=5`, as in `grade mark`. May be given
+        /// several times.
+        #[arg(long = "mark", value_name = "PART=SCORE", value_parser = parse_mark, conflicts_with_all = ["given", "score"])]
+        marks: Vec<MarkArg>,
         /// Apply the curves to the raw score in `--given`, which is the default.
         #[arg(long, hide = true, requires = "given", conflicts_with = "score")]
         keep_curve: bool,

@@ -7,6 +7,8 @@ use lectern_session::{Change as _, Result, Session};
 
 use super::args::RegradeCommand;
 use super::{Decide, Decision, reassign};
+use crate::grading::grades::args::MarkArg;
+use crate::grading::grades::mark;
 use crate::grading::score_notes;
 
 pub async fn run(command: RegradeCommand, session: &Session) -> Result<()> {
@@ -14,12 +16,12 @@ pub async fn run(command: RegradeCommand, session: &Session) -> Result<()> {
         RegradeCommand::List { course, open, mine, section } => {
             regrade::list(&course, open, mine, regrade::INSTRUCTORS, &section, session).await
         }
-        RegradeCommand::Grant { request, given, score, keep_curve: _, body } => {
-            let decision = Decision { grant: true, body: body.read()?, entered_score: given, score };
-            decide(&request, decision, session).await
+        RegradeCommand::Grant { request, given, score, marks, keep_curve: _, body } => {
+            let decision = Decision { grant: true, body: body.read()?, entered_score: given, score, marks: Vec::new() };
+            decide(&request, decision, marks, session).await
         }
         RegradeCommand::Deny { request, body } => {
-            decide(&request, Decision { body: body.read()?, ..Decision::default() }, session).await
+            decide(&request, Decision { body: body.read()?, ..Decision::default() }, Vec::new(), session).await
         }
         RegradeCommand::Route { request, to } => {
             let user = if to == "instructors" { String::new() } else { to };
@@ -32,17 +34,23 @@ pub async fn run(command: RegradeCommand, session: &Session) -> Result<()> {
     }
 }
 
-async fn decide(request: &NumberedArg, decision: Decision, session: &Session) -> Result<()> {
+async fn decide(request: &NumberedArg, mut decision: Decision, marks: Vec<MarkArg>, session: &Session) -> Result<()> {
     let (course, number) = (request.course.clone(), request.number);
     let get = v1::GetThreadRequest { course: course.clone(), number, ..Default::default() };
-    let current = session.call(get).await?.thread.and_then(|thread| thread.regrade).unwrap_or_default();
+    let asked = session.call(get).await?.thread.unwrap_or_default();
+    let hw = AssignmentRef::new(&request.course, &asked.assignment_slug);
+    let student = asked.author.unwrap_or_default().username;
+    if !marks.is_empty() && asked.regrade.is_some() {
+        decision.marks = mark::of_graded_attempt(&hw, &student, marks, session).await?;
+    }
+
+    let current = asked.regrade.unwrap_or_default();
     let grant = decision.grant;
     let thread = Decide { course, number, current, decision }.apply(session).await?;
     regrade::show(&thread, regrade::INSTRUCTORS, session)?;
 
-    if grant && let Some(student) = &thread.author {
-        let hw = AssignmentRef::new(&request.course, &thread.assignment_slug);
-        score_notes::warn_after_grading(&hw, &student.username, session).await;
+    if grant {
+        score_notes::warn_after_grading(&hw, &student, session).await;
     }
     Ok(())
 }

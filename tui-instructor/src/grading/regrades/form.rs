@@ -37,7 +37,7 @@ pub(super) fn decision_form(thread: &v1::Thread, regrade: &v1::Regrade, grant: b
             } else {
                 None
             };
-            let decision = Decision { grant, body: form.text("body"), entered_score: score, score: None };
+            let decision = Decision { grant, body: form.text("body"), entered_score: score, ..Decision::default() };
             let change = Decide { course: course.clone(), number, current: current.clone(), decision };
             Ok(Job::change(WithNote { change, hw: hw.clone(), user: user.clone() }, |(thread, note), cx| {
                 let regrade = thread.regrade.unwrap_or_default();

@@ -43,6 +43,8 @@ pub struct Decision {
     pub entered_score: Option<i64>,
     /// The new score after any late deduction.
     pub score: Option<i64>,
+    /// New scores for criteria or written answers.
+    pub marks: Vec<v1::MarkChange>,
 }
 
 /// Grants or declines a regrade request, unless the grade has changed since `current` was read.
@@ -62,12 +64,20 @@ impl Change for Decide {
     type Output = v1::Thread;
 
     async fn apply(self, session: &Session) -> Result<v1::Thread> {
-        let Self { course, number, current, decision: Decision { grant, body, entered_score, score } } = self;
+        let Self { course, number, current, decision } = self;
+        let Decision { grant, body, entered_score, score, marks } = decision;
 
-        let grade_revision = current.grade_revision;
-        let keep_curve = entered_score.is_some();
-        let request =
-            v1::DecideRegradeRequest { course, number, grant, body, score, grade_revision, entered_score, keep_curve };
+        let request = v1::DecideRegradeRequest {
+            course,
+            number,
+            grant,
+            body,
+            score,
+            grade_revision: current.grade_revision,
+            entered_score,
+            keep_curve: entered_score.is_some(),
+            marks,
+        };
         Ok(session.call(request).await?.thread.unwrap_or_default())
     }
 }

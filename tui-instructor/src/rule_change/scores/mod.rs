@@ -95,23 +95,18 @@ impl ScoreReview {
             // The write decides the outcome. It may resume an earlier attempt, after which its preview is refused.
             Err(_) => v1::PreviewScoreWriteResponse::default(),
         };
-        // An import has already been refused without the user's consent to such scores.
-        if matches!(write, Request::ChangeGrades(_)) {
-            found.high_scores.clear();
-        }
         report::sort(&mut found.warnings);
         Ok(Self { write, found })
     }
 
     /// Asks the user of a screen, if there is something to warn about. Fails if they cancel.
     pub async fn confirm(&self, reply: &Reply<Instructor>) -> Result<()> {
-        let v1::PreviewScoreWriteResponse { warnings, high_scores } = &self.found;
-        if high_scores.is_empty() && !warnings.iter().any(|warning| self.needs_consent(warning)) {
+        let warnings = &self.found.warnings;
+        if !warnings.iter().any(|warning| self.needs_consent(warning)) {
             return Ok(());
         }
 
-        let high_scores: Vec<String> = high_scores.iter().map(wording::describe_high_scores).collect();
-        match User::Screen(reply).ask(Question::scores(warnings, &high_scores)).await? {
+        match User::Screen(reply).ask(Question::scores(warnings)).await? {
             Answer::Yes => Ok(()),
             Answer::No | Answer::Cancel => Err(cancelled()),
         }
@@ -143,7 +138,7 @@ impl ScoreReview {
         }
 
         report::sort(&mut warnings);
-        match User::Screen(reply).ask(Question::scores(&warnings, &[])).await? {
+        match User::Screen(reply).ask(Question::scores(&warnings)).await? {
             Answer::Yes => Ok(()),
             Answer::No | Answer::Cancel => Err(cancelled()),
         }

@@ -30,11 +30,6 @@ pub(super) fn lines(course: &str, found: &v1::PreviewScoreWriteResponse, change_
     let (listed, rest) = entries.split_at(limit.min(entries.len()));
 
     let mut lines = Vec::new();
-    for scores in &found.high_scores {
-        lines.push(format!("warning: {}", wording::describe_high_scores(scores)));
-        lines.push("  Unless that is extra credit, check for percentages or a typo.".into());
-    }
-
     for entry in listed {
         lines.push(format!("{}: {}", entry.label(), entry.describe()));
         lines.extend(wording::remedy(course, entry.warning).map(|remedy| format!("  {remedy}")));
@@ -142,18 +137,7 @@ mod tests {
     }
 
     #[test]
-    fn first_scores_can_be_too_high() {
-        let scores = v1::HighScores {
-            assignment_slug: "hw1".into(),
-            points_possible: 50 * POINT,
-            count: 28,
-            changed: 30,
-            highest: 96 * POINT,
-        };
-        let found = v1::PreviewScoreWriteResponse { high_scores: vec![scores], ..Default::default() };
-
-        let expected = "warning: hw1: 28 of 30 scores are well above the maximum of 50, up to 96.";
-        assert_eq!(lines("cs101", &found, "ID")[0], expected);
+    fn no_changes_print_nothing() {
         assert!(report(Vec::new(), "ID").is_empty());
     }
 }

@@ -43,18 +43,6 @@ pub fn describe_change(warning: &v1::ScoreWarning) -> String {
     }
 }
 
-/// Returns a sentence such as `hw1: 28 of 30 scores are well above the maximum of 50, up to 96.`
-pub(super) fn describe_high_scores(found: &v1::HighScores) -> String {
-    let scores = match (found.count, found.changed) {
-        (1, 1) => "the score is".into(),
-        (1, changed) => format!("1 of {changed} scores is"),
-        (count, changed) => format!("{count} of {changed} scores are"),
-    };
-    let slug = &found.assignment_slug;
-    let possible = text::points(found.points_possible);
-    format!("{slug}: {scores} well above the maximum of {possible}, up to {}.", text::points(found.highest))
-}
-
 /// Returns true if the score falls or is removed.
 pub(super) fn falls(warning: &v1::ScoreWarning) -> bool {
     warning.after.as_ref().map(|grade| grade.score) < warning.before.as_ref().map(|grade| grade.score)

@@ -10,7 +10,7 @@ use crate::records::effective_attempt::{self, EffectiveAttempt};
 use crate::records::quizzes::quiz;
 use crate::records::{anonymous, assignment, queue, submission, team};
 use crate::requests::grading::rubrics;
-use crate::rules::{anonymity, audit, late_cost, what_counts};
+use crate::rules::{anonymity, audit, earlier_attempts, late_cost, what_counts};
 use crate::store::paging::{self, PageRequest};
 use crate::store::phrases::because;
 use crate::store::prelude::*;
@@ -203,6 +203,10 @@ fn choose(
 ) -> Result<Counted> {
     let record = choice_record(tx, assignment, user_id, choice)?;
     let (before, after) = what_counts::choose(tx, assignment, user_id, record)?;
+    if after.counted.attempt != before.counted.attempt {
+        earlier_attempts::bring_back(tx, &access.course, assignment, user_id)?;
+    }
+
     let username = lookup::person(&*tx.store, user_id)?.username;
     let entry = audit::Entry {
         course_id: access.course.id(),

@@ -5,8 +5,9 @@ use lectern_proto::v1;
 
 use crate::access::actor::CourseAccess;
 use crate::access::context::Tx;
+use crate::records::origin::Origin;
 use crate::records::{curves, grade};
-use crate::requests::grading::grades;
+use crate::requests::grading::{grades, rubrics};
 use crate::rules::settle::{self, Cause};
 use crate::rules::team_grades;
 use crate::rules::typed_score::Meaning;
@@ -21,14 +22,18 @@ pub(super) enum NewScore {
     Raw(i64),
     /// The score that must remain after the late deduction.
     Net(i64),
+    /// The total of the marks, after the request has changed some of them.
+    Marks,
 }
 
 impl NewScore {
     /// Returns the score in `request`, if any. Refuses two scores, a score in a denial, and a curve on a final score.
     pub(super) fn of(request: &v1::DecideRegradeRequest) -> Result<Option<Self>> {
         match (request.score, request.entered_score) {
-            (None, None) => Ok(None),
+            (None, None) if request.marks.is_empty() => Ok(None),
             _ if !request.grant => refuse(because::denied_with_score()),
+            (None, None) => Ok(Some(Self::Marks)),
+            _ if !request.marks.is_empty() => refuse(because::regrade_score_and_marks()),
             (Some(_), Some(_)) => refuse(because::two_regrade_scores()),
             (Some(_), None) if request.keep_curve => refuse(because::final_score_with_curve()),
             (Some(net), None) => Ok(Some(Self::Net(net))),
@@ -52,6 +57,7 @@ pub(super) fn set(
     let (score, meaning) = match new_score {
         NewScore::Raw(raw) => (raw, Meaning::Regrade),
         NewScore::Net(net) => (net, Meaning::Final),
+        NewScore::Marks => return set_marks(tx, assignment, &grade, &decision.marks),
     };
 
     let reason = audit_messages::regrade(&access.course.slug, &thread.number);
@@ -76,6 +82,32 @@ pub(super) fn set(
             request.keep_curve || needs_curves(tx, &access.course, assignment, thread, &grade, &request)?;
     }
     grades::set_grade_with_reason(tx, &request, Some(&reason), meaning).map(drop)
+}
+
+/// Changes marks of the graded attempt. Refuses if a typed total would hide them.
+fn set_marks(
+    tx: &mut Tx<'_, '_>,
+    assignment: &AssignmentRecord,
+    grade: &GradeRecord,
+    marks: &[v1::MarkChange],
+) -> Result<()> {
+    let request = v1::SetMarksRequest {
+        course: assignment.course_id.clone(),
+        assignment: assignment.assignment_id.clone(),
+        user: grade.user_id.clone(),
+        attempt: grade.attempt,
+        marks: marks.to_vec(),
+        ..v1::SetMarksRequest::default()
+    };
+    let response = rubrics::set_marks(tx, &request)?;
+
+    if Origin::of(grade) == Origin::Typed && grade.minimum.is_none() {
+        return refuse(because::regrade_beneath_typed_total());
+    }
+    if !response.marking.is_some_and(|marking| marking.complete) {
+        return refuse(because::regrade_half_scored());
+    }
+    Ok(())
 }
 
 /// Returns true if `request` raises the raw score of `grade`, but would gain the student nothing without the curves.

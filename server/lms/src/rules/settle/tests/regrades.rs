@@ -5,10 +5,10 @@ use lectern_proto::v1;
 use lectern_proto::v1::change_grades_request::What;
 
 use super::clearing::{clear, points};
-use crate::fixture::{Class, HOUR_MS, cs101, on};
+use crate::fixture::{Class, HOUR_MS, RunResult, cs101, on};
 use crate::requests::checks::fixture::{CheckFixture, graded};
 use crate::requests::grading::rubrics::fixture::criterion;
-use crate::rules::settle::fixture::{daily, mark, new_rubric, post, rerun, send, set_grade, stored};
+use crate::rules::settle::fixture::{comment, daily, mark, new_rubric, post, rerun, send, set_grade, stored};
 
 /// Returns a class in which Ada has submitted work that a rubric with one criterion of 100 points scores.
 fn with_rubric() -> Class {
@@ -158,4 +158,66 @@ fn half_scored_rubric_never_gives_a_partial_total() {
 
     mark(&mut class, "hw1", "proof", 20, "");
     assert_eq!(points(&class, "ada"), Some(120));
+}
+
+/// Grants Ada's request with new points for the rubric's criterion.
+fn regrade_criterion(class: &mut Class, points: i64) -> RunResult<v1::DecideRegradeResponse> {
+    post(class, "hw1");
+    class.send("ada", v1::RequestRegradeRequest { body: "See part 2.".into(), ..on("hw1") }).unwrap();
+
+    let points = Some(points * POINT);
+    let marks = vec![v1::MarkChange { criterion: "works".into(), points, base_revision: 1, ..Default::default() }];
+    class.send("ines", v1::DecideRegradeRequest { number: 1, grant: true, body: "Agreed.".into(), marks, ..cs101() })
+}
+
+#[test]
+fn regrade_of_one_criterion_sets_no_minimum() {
+    let mut class = with_rubric();
+    mark(&mut class, "hw1", "works", 50, "");
+    regrade_criterion(&mut class, 60).unwrap();
+    assert_eq!(points(&class, "ada"), Some(60));
+
+    mark(&mut class, "hw1", "works", 55, "");
+    assert_eq!(points(&class, "ada"), Some(55));
+}
+
+#[test]
+fn regrade_of_one_criterion_is_refused_beneath_a_typed_total() {
+    let mut class = with_rubric();
+    mark(&mut class, "hw1", "works", 50, "");
+    type_raw_score(&mut class, 0);
+    assert!(regrade_criterion(&mut class, 60).is_err());
+
+    class.change_grades("hw1", clear("ada"));
+    assert_eq!(points(&class, "ada"), Some(50));
+}
+
+/// Chooses one of Ada's attempts, and returns her score and her feedback.
+fn choose(class: &mut Class, attempt: u32) -> (Option<i64>, String) {
+    let request = v1::ChooseAttemptRequest { user: "ada".into(), attempt, reason: "wrong file".into(), ..on("hw1") };
+    class.send("ines", request).unwrap();
+    (points(class, "ada"), stored(class, "hw1", "ada").unwrap().feedback)
+}
+
+#[test]
+fn chosen_attempt_gets_its_own_score_back() {
+    for is_typed in [true, false] {
+        let mut class = with_rubric();
+        if is_typed {
+            type_raw_score(&mut class, 80);
+        } else {
+            mark(&mut class, "hw1", "works", 80, "");
+        }
+        comment(&mut class, "hw1", "ada", "Clear.");
+
+        class.submit("ada", "hw1", "a second try", "").unwrap();
+        set_grade(&mut class, "hw1", "ada", 2, 50, false);
+        comment(&mut class, "hw1", "ada", "Muddled.");
+        class.curve("hw1", 5);
+
+        for _ in 0..2 {
+            assert_eq!(choose(&mut class, 1), (Some(85), "Clear.".into()), "{is_typed}");
+            assert_eq!(choose(&mut class, 2), (Some(55), "Muddled.".into()), "{is_typed}");
+        }
+    }
 }

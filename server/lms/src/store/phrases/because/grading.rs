@@ -11,6 +11,10 @@ refusals! {
         "leave out the names to recalculate the whole course";
     two_regrade_scores() InvalidArgument: "the new score is given both before and after the late penalty",
         "give only one";
+    regrade_score_and_marks() InvalidArgument: "a regrade changes either the whole score or parts of it", "give only one";
+    regrade_beneath_typed_total() WrongState: "this score was typed, so its parts don't count",
+        "give a new total, or clear the typed score first";
+    regrade_half_scored() WrongState: "some parts of this work would have no score", "score those too";
     scaled_from_nothing() InvalidArgument: "scores out of 0 points can't be scaled";
     no_new_key(number) WrongState: "question {number} has no such corrected version",
         "correct the question first";

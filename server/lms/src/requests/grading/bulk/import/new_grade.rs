@@ -10,8 +10,8 @@ use crate::records::assignment::points_possible;
 use crate::records::{curves, effective_attempt, grade, lateness};
 use crate::requests::grading::bulk::Plan;
 use crate::rules::settle::{self, Cause};
-use crate::rules::team_files;
 use crate::rules::typed_score::TypedScore;
+use crate::rules::{earlier_attempts, team_files};
 use crate::store::prelude::*;
 use crate::store::refusal::Result;
 use crate::store::{StoreExt, tables};
@@ -100,6 +100,7 @@ impl Reader<'_> {
             imported_score: Some(score),
             from_file: team_files::follows_team(store, assignment, Some(&before))?,
             check_in,
+            earlier_totals: earlier_attempts::totals(&before, attempt),
             ..before
         };
         Ok(curves::with_raw_score(grade, score))
