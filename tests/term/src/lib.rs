@@ -48,6 +48,7 @@ mod class;
 mod client;
 mod dice;
 mod draw;
+mod harm;
 mod json;
 mod laws;
 mod mistakes;
@@ -57,13 +58,12 @@ mod shrink;
 mod story;
 mod tables;
 mod term;
-mod warnings;
 
+pub use harm::Harm;
 pub use laws::{Law, Violation};
 pub use run::{Finding, Mentions, Options, Report, play, replay, trace};
 pub use shrink::shrink;
 pub use story::{ParseError, Story};
-pub use warnings::Harm;
 
 /// Returns an empty request of the type that `_variant` wraps.
 fn request_of_command<Q: Default, B>(_variant: fn(Q) -> B) -> Q {

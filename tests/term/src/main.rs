@@ -28,7 +28,7 @@ struct Arguments {
     /// Check only this law
     #[arg(long)]
     law: Option<Law>,
-    /// Check only the laws about scores, and fail only if a score changes without a warning
+    /// Check only the laws about scores, and fail only if a score is wrong
     #[arg(long)]
     scores: bool,
     /// Switch on the known mistake for this law
@@ -60,7 +60,7 @@ fn main() -> ExitCode {
                 }
                 for violation in replay(&story, options) {
                     println!("{}: {}\n  {}", path.display(), violation.title, violation.detail);
-                    holds &= arguments.scores && violation.harm != Harm::Silent;
+                    holds &= arguments.scores && violation.harm != Harm::Score;
                 }
             }
             Err(error) => {
@@ -79,13 +79,13 @@ fn explore(arguments: &Arguments, options: Options) -> bool {
     let mut report = Report::default();
     let mut terms = 0;
     let mut broken_terms = 0_u64;
-    let mut silent_terms = 0_u64;
+    let mut wrong_terms = 0_u64;
     while arguments.terms.map_or(started.elapsed().as_secs() / 60 < arguments.minutes, |wanted| terms < wanted) {
         let seed = first.wrapping_add(terms);
         // A long run shows its failures at once. The stories follow at the end, when the shortest of each is known.
         let titles = play(seed, options, &mut report);
         broken_terms += u64::from(!titles.is_empty());
-        silent_terms += u64::from(titles.iter().any(|title| title.ends_with(&format!("[{}]", Harm::Silent))));
+        wrong_terms += u64::from(titles.iter().any(|title| title.ends_with(&format!("[{}]", Harm::Score))));
         for title in titles {
             eprintln!("seed {seed} breaks {title}");
         }
@@ -109,17 +109,17 @@ fn explore(arguments: &Arguments, options: Options) -> bool {
             println!("{gap}");
         }
     }
-    let silent = report.findings.values().filter(|it| it.violation.harm == Harm::Silent).count();
+    let wrong = report.findings.values().filter(|it| it.violation.harm == Harm::Score).count();
     let Mentions { warnings, needless, notes } = report.mentions;
     println!("{warnings} warnings, {needless} of them needless; {notes} notes; {} exceptions", report.exceptions());
     println!(
-        "{terms} terms from seed {first}: {} commands, {} comparisons, {} violations in {broken_terms} terms, {silent} silent in {silent_terms} terms",
+        "{terms} terms from seed {first}: {} commands, {} comparisons, {} violations in {broken_terms} terms, {wrong} about a score in {wrong_terms} terms",
         report.commands(),
         report.comparisons(),
         report.findings.len()
     );
     if options.only_scores {
-        return silent == 0;
+        return wrong == 0;
     }
     report.findings.is_empty() && (gaps.is_empty() || !needs_coverage)
 }

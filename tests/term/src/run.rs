@@ -8,10 +8,10 @@ use std::rc::Rc;
 use crate::book::Cell;
 use crate::class::{self, HOUR_MS};
 use crate::draw::{self, Author, Choice};
+use crate::harm::Harm;
 use crate::laws::{self, Event, Given, Law, Violation};
 use crate::story::{Step, Story};
 use crate::term::Term;
-use crate::warnings::Harm;
 use crate::{client, json};
 
 /// The number of steps in a term, after the course is set up.
@@ -154,7 +154,7 @@ impl Run {
                 law: None,
                 title: format!("panic: {}", step.name()),
                 detail: detail.unwrap_or_default(),
-                harm: Harm::Silent,
+                harm: Harm::Score,
             }]
         })
     }

@@ -12,7 +12,7 @@ use lectern_proto::v1;
 use prost::Message;
 
 use crate::book::Book;
-use crate::class::{INSTRUCTOR, Ids, LIMITED_TA, Name, TA};
+use crate::class::{INSTRUCTOR, Ids, Name};
 use crate::tables::{ComparingStore, Tables};
 use crate::{Law, client, mistakes};
 
@@ -35,21 +35,12 @@ pub(crate) struct Term {
     pub leases: Rc<Vec<v1::CheckLease>>,
     /// The latest upload and pledge.
     pub upload: Rc<v1::Pledge>,
-    /// The latest command that the staff sent. Through it, the earlier ones can be found.
-    pub last_write: Option<Rc<Write>>,
     index: u64,
     book: Rc<OnceCell<Book>>,
     /// The instructor's gradebook, by the time at which it was read.
     gradebooks: Rc<RefCell<BTreeMap<i64, Rc<v1::GetGradebookResponse>>>>,
     /// If set, queries read this instead of `tables`.
     comparing: Option<Rc<ComparingStore>>,
-}
-
-/// A command, with the term that it met.
-pub(crate) struct Write {
-    pub before: Term,
-    pub who: Name,
-    pub body: Body,
 }
 
 impl Term {
@@ -61,7 +52,6 @@ impl Term {
             mistake: None,
             leases: Rc::default(),
             upload: Rc::default(),
-            last_write: None,
             index,
             book: Rc::default(),
             gradebooks: Rc::default(),
@@ -71,10 +61,6 @@ impl Term {
 
     /// Applies a command exactly as given. Jobs that it schedules don't run yet.
     pub fn apply(&mut self, who: Name, key: &str, body: Body) -> Answer {
-        if [INSTRUCTOR, TA, LIMITED_TA].contains(&who) {
-            self.last_write = Some(Rc::new(Write { before: self.clone(), who, body: body.clone() }));
-        }
-
         self.index += 1;
         let mut command = Command {
             version: COMMAND_VERSION,

@@ -1,4 +1,4 @@
-# preview: a score write warns of what it replaces or lowers (choose_attempt) [silent]
+# preview: a score write warns of what it replaces or lowers (choose_attempt) [score]
 # Difference { cell: hw-lists/ada, old: Some(35 of 100, Tests 35, attempt 1, posted), new: Some(0 of 100, Tests 0, attempt 2, posted) }: None against Some(Some(0))
 8664 +0h ines create_assignment_group {"slug":"homework","settings":{"name":"homework"}}
 9461 +0h ines create_assignment {"slug":"hw-lists","settings":{"title":"hw-lists","points_possible":1000000,"due_at_ms":1788265800000,"submission_types":[1,2],"post_manually":true,"published":true,"group":"homework","anonymous_grading":true}}

@@ -1,4 +1,4 @@
-# origin: a person's score stays (curve Automatic, then finish_quiz_attempt) [warned: curved_differently]
+# origin: a person's score stays (curve Automatic, then finish_quiz_attempt) [score]
 # (quiz/cy, 20 of 20, Automatic 20, attempt 2, posted, Some(19.54 of 20, Automatic 19.54, attempt 3, posted))
 7862 +0h ines create_assignment_group {"slug":"labs","settings":{"name":"labs","weight":4000}}
 4970 +0h ines create_items {"items":[{"kind":1,"prompt":"Q1","options":[{"text":"yes","right":true},{"text":"no"}],"topics":["loops"],"difficulty":2,"points":100000},{"kind":1,"prompt":"Q2","options":[{"text":"yes","right":true},{"text":"no"}],"topics":["loops"],"difficulty":2,"points":100000},{"kind":6,"prompt":"Q3","topics":["loops"],"difficulty":2,"points":100000},{"kind":1,"prompt":"Q4","options":[{"text":"yes","right":true},{"text":"no"}],"topics":["loops"],"difficulty":2,"points":100000}]}

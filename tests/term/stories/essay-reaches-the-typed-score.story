@@ -1,4 +1,4 @@
-# bounds: a point on a mark is a point on the raw score (Typed) [silent]
+# bounds: a point on a mark is a point on the raw score (Typed) [score]
 # (quiz/bob, 10000, 21 of 30, Typed 21, attempt 1, posted, waived, 21 of 30, Typed 21, attempt 1, posted, waived)
 6147 +0h ines create_assignment_group {"slug":"labs","settings":{"name":"labs","weight":6000}}
 2931 +0h ines create_items {"items":[{"kind":1,"prompt":"Q1","options":[{"text":"yes","right":true},{"text":"no"}],"topics":["loops"],"difficulty":2,"points":100000},{"kind":1,"prompt":"Q2","options":[{"text":"yes","right":true},{"text":"no"}],"topics":["loops"],"difficulty":2,"points":100000},{"kind":6,"prompt":"Q3","topics":["loops"],"difficulty":2,"points":100000},{"kind":1,"prompt":"Q4","options":[{"text":"yes","right":true},{"text":"no"}],"topics":["loops"],"difficulty":2,"points":100000}]}

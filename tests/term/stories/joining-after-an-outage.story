@@ -1,4 +1,4 @@
-# equal-routes: recalculating finds nothing to do (advance, Missing) [silent]
+# equal-routes: recalculating finds nothing to do (advance, Missing) [score]
 # Difference { cell: hw-loops/gus, old: Some(50 of 100, Missing 50, attempt 0, posted), new: None }
 2715 +0h ines update_grading_policy {"policy":{"levels":[{"name":"A","from":9000},{"name":"B","from":7500},{"name":"C","from":5000},{"name":"D","from":2500},{"name":"F"}],"missing_percent":5000,"late_days":2,"late_rule":{"steps":[{"deduct":1000,"every_seconds":86400}],"working_days":true,"allowance":"tokens"},"allowances":[{"name":"tokens","units":2}]}}
 105 +0h ines create_assignment_group {"slug":"homework","settings":{"name":"homework","weight":4000}}

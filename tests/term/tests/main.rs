@@ -2,7 +2,7 @@
 
 use std::path::{Path, PathBuf};
 
-use lectern_term::{Harm, Law, Options, Report, Violation, play, replay, shrink};
+use lectern_term::{Law, Options, Report, Violation, play, replay, shrink};
 
 /// This many terms use every command.
 const SEEDS: u64 = 40;
@@ -47,17 +47,12 @@ fn written_stories_break_no_law() {
 /// The first line of an unresolved story must stay true, so a story that was fixed has to move to `stories/`.
 #[test]
 #[ignore = "slow"]
-fn unresolved_stories_name_their_warnings() {
-    let mut silent = Vec::new();
+fn unresolved_stories_name_their_violations() {
     for replayed in replay_all("unresolved") {
         let Replayed { path, first_line, violations } = &replayed;
         let is_titled = violations.iter().any(|it| *first_line == format!("# {}", it.title));
         assert!(is_titled, "the first line of {} names none of its violations: {replayed:#?}", path.display());
-        if violations.iter().any(|it| it.harm == Harm::Silent) {
-            silent.push(path.file_name().unwrap().to_owned());
-        }
     }
-    assert_eq!(silent, ["quiz-closes-between-two-late-rules.story"], "the README names each silent story");
 }
 
 #[derive(Debug)]
@@ -99,13 +94,12 @@ fn each_law_finds_its_known_mistake() {
     }
 }
 
-/// No warning knows that a student who returns has lost their score for missing work.
 #[test]
 #[ignore = "slow"]
-fn known_mistake_counts_as_silent() {
+fn known_mistake_counts_as_a_wrong_score() {
     let options = Options { only: Some(Law::Absence), mistake: Some(Law::Absence), only_scores: true };
     assert!(
-        (0..SEEDS).any(|seed| play(seed, options, &mut Report::default()).iter().any(|it| it.ends_with("[silent]")))
+        (0..SEEDS).any(|seed| play(seed, options, &mut Report::default()).iter().any(|it| it.ends_with("[score]")))
     );
 }
 

@@ -1,4 +1,4 @@
-# equal-routes: adding points before or after an extension (entered) [warned: command]
+# equal-routes: adding points before or after an extension (entered) [score]
 # (challenge/fay, 50 of 100, Automatic 100, attempt 1, posted, frozen): 1000000 against 970000
 9829 +0h ines create_assignment_group {"slug":"homework","settings":{"name":"homework","weight":6000,"drop_lowest":1}}
 2282 +0h ines create_assignment_group {"slug":"retakes","settings":{"name":"retakes"}}

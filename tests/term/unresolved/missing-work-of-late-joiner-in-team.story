@@ -1,4 +1,4 @@
-# absence: leaving and returning (change_grades, Some(Missing)) [warned: away]
+# absence: leaving and returning (change_grades, Some(Missing)) [score]
 # (hw-loops/gus, [Some(0 of 100, Missing 0, attempt 0), None]): (Some(0), false) against (None, false)
 9811 +0h ines create_assignment_group {"slug":"homework","settings":{"name":"homework"}}
 6500 +0h ines create_team_set {"name":"pairs","self_sign_up":true}

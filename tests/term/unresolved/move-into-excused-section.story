@@ -1,4 +1,4 @@
-# absence: moving after a deadline (import_roster, Some(Typed)) [warned: excused_scores]
+# absence: moving after a deadline (import_roster, Some(Typed)) [score]
 # (hw-trees/eli, [Some(80 of 100, Typed 80, attempt 0, posted), Some(80 of 100, Typed 80, attempt 0, posted)]): (Some(800000), false) against (None, true)
 1577 +0h ines create_assignment_group {"slug":"homework","settings":{"name":"homework"}}
 4617 +0h ines create_assignment {"slug":"hw-trees","settings":{"title":"hw-trees","points_possible":1000000,"due_at_ms":1788438600000,"submission_types":[1,2],"published":true,"group":"homework"}}

@@ -1,4 +1,4 @@
-# consent: a posted score falls only on purpose (set_checker, Tests) [warned: command]
+# consent: a posted score falls only on purpose (set_checker, Tests) [score]
 # Difference { cell: hw-lists/ada, old: Some(55 of 100, Tests 55, attempt 1, posted), new: None }
 3658 +0h ines update_grading_policy {"policy":{"levels":[{"name":"A","from":9000},{"name":"B","from":7500},{"name":"C","from":5000},{"name":"D","from":2500},{"name":"F"}],"late_rule":{"steps":[{"deduct":500,"every_seconds":86400,"maximum":3000}],"latest_counts":true},"allowances":[{"name":"tokens","units":2}],"show_points":true}}
 2154 +0h ines create_assignment_group {"slug":"homework","settings":{"name":"homework"}}

@@ -1,4 +1,4 @@
-# equal-routes: two steps in the other order (update_assignment and update_assignment_group, Automatic) [silent]
+# equal-routes: two steps in the other order (update_assignment and update_assignment_group, Automatic) [score]
 # Difference { cell: quiz/eli, old: None, new: Some(0 of 30, Automatic 0, attempt 1) }
 3665 +0h ines create_assignment_group {"slug":"labs","settings":{"name":"labs","weight":2000}}
 9792 +0h ines create_items {"items":[{"kind":1,"prompt":"Q1","options":[{"text":"yes"},{"text":"no","right":true}],"topics":["loops"],"difficulty":2,"points":100000},{"kind":1,"prompt":"Q2","options":[{"text":"yes"},{"text":"no","right":true}],"topics":["loops"],"difficulty":2,"points":100000},{"kind":6,"prompt":"Q3","topics":["loops"],"difficulty":2,"points":100000},{"kind":1,"prompt":"Q4","options":[{"text":"yes"},{"text":"no","right":true}],"topics":["loops"],"difficulty":2,"points":100000}]}

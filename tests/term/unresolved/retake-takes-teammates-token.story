@@ -1,4 +1,4 @@
-# equal-routes: recalculating finds nothing to do (mark_attendance, not marked as frozen) [warned: outdated]
+# equal-routes: recalculating finds nothing to do (mark_attendance, not marked as frozen) [score]
 # Some(Difference { cell: hw-lists/bob, old: Some(200 of 200, Automatic 200, attempt 2, posted), new: Some(200 of 200, Automatic 200, attempt 2, posted, frozen) })
 5704 +0h ines update_grading_policy {"policy":{"levels":[{"name":"A","from":9000},{"name":"B","from":7500},{"name":"C","from":5000},{"name":"D","from":2500},{"name":"F"}],"missing_percent":0,"late_days":3,"late_rule":{"steps":[{"deduct":500,"every_seconds":86400,"maximum":3000}],"allowance":"late-days","unit_seconds":172800,"all_members_pay":true,"latest_counts":true,"extensions":{"automatic_seconds":172800}},"allowances":[{"name":"tokens","units":2}],"show_points":true}}
 1146 +0h ines create_assignment_group {"slug":"homework","settings":{"name":"homework"}}

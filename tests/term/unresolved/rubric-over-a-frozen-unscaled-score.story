@@ -1,4 +1,4 @@
-# bounds: a typed score keeps its share of a rubric (frozen Typed) [warned: not_scaled]
+# bounds: a typed score keeps its share of a rubric (frozen Typed) [score]
 # Difference { cell: challenge/ada, old: Some(142.5 of 50, Typed 142.5, attempt 1, posted, frozen), new: Some(132.5 of 40, Typed 142.5, attempt 1, posted) }
 1700 +0h ines create_assignment_group {"slug":"extra","settings":{"name":"extra","weight":500,"bonus":true}}
 805 +0h ines create_assignment {"slug":"challenge","settings":{"title":"challenge","points_possible":1000000,"due_at_ms":1788438600000,"submission_types":[1,2],"published":true,"group":"extra"}}

@@ -1,4 +1,4 @@
-# consent: a posted score falls only on purpose (set_rubric, Typed) [warned: ungraded_attempt]
+# consent: a posted score falls only on purpose (set_rubric, Typed) [score]
 # Difference { cell: hw-loops/bob, old: Some(92.5 of 50, Typed 122, attempt 1, posted), new: Some(135.9 of 90, Typed 189, attempt 1, posted) }
 3845 +0h ines update_grading_policy {"policy":{"levels":[{"name":"A","from":9000},{"name":"B","from":7500},{"name":"C","from":5000},{"name":"D","from":2500},{"name":"F"}],"late_rule":{"steps":[{"deduct":2500,"every_seconds":86400}],"latest_counts":true},"allowances":[{"name":"tokens","units":2}],"show_points":true}}
 3430 +0h ines create_assignment_group {"slug":"homework","settings":{"name":"homework"}}

@@ -1,4 +1,4 @@
-# equal-routes: two steps in the other order (report_check and set_marks, Rubric) [warned: ungraded_attempt]
+# equal-routes: two steps in the other order (report_check and set_marks, Rubric) [score]
 # Difference { cell: hw-loops/ada, old: Some(0 of 90, Rubric 0, attempt 2, posted), new: Some(80 of 90, Rubric 80, attempt 1, posted) }
 1939 +0h ines create_assignment_group {"slug":"homework","settings":{"name":"homework","weight":6000}}
 9238 +0h ines create_assignment {"slug":"hw-loops","settings":{"title":"hw-loops","points_possible":1000000,"due_at_ms":1788352200000,"lock_at_ms":1788611400000,"submission_types":[1,2],"published":true,"group":"homework"}}

@@ -1,4 +1,4 @@
-# repetition: repeating a raw score keeps its curve (route 0) [warned: note]
+# repetition: repeating a raw score keeps its curve (route 0) [score]
 # Typing Dee's raw score again drops the late penalty of her average, so 9 becomes 10.
 530 +0h ines update_grading_policy {"policy":{"levels":[{"name":"A","from":9000},{"name":"B","from":7500},{"name":"C","from":5000},{"name":"D","from":2500},{"name":"F"}],"late_days":4,"late_rule":{"steps":[{"deduct":1000,"floor":4000},{"after_seconds":172800,"cap":4000}],"allowance":"tokens","all_members_pay":true,"latest_counts":true},"allowances":[{"name":"tokens","units":2}]}}
 4769 +0h ines create_assignment_group {"slug":"labs","settings":{"name":"labs","weight":6000}}

@@ -1,4 +1,4 @@
-# bounds: raising a score lowers no grade (the score falls) [warned: below_calculated]
+# bounds: raising a score lowers no grade (the score falls) [score]
 # (quiz/cy, 15 of 30, Automatic 15, attempt 2, 160000, Total { current: Some(5000), last: Some(5000), letters: [C, C], has_problem: false }, Total { current: Some(4833), last: Some(4833), letters: [D, D], has_problem: false })
 2569 +0h ines create_assignment_group {"slug":"homework","settings":{"name":"homework","weight":6000}}
 9523 +0h ines create_assignment_group {"slug":"labs","settings":{"name":"labs","weight":2000}}

@@ -1,4 +1,4 @@
-# repetition: undo restores (rerun_checks, Tests) [warned: ungraded_attempt]
+# repetition: undo restores (rerun_checks, Tests) [score]
 # After the undo, Dee's best attempt has only feedback again, but the 40 of her other attempt stays.
 2100 +0h ines create_assignment_group {"slug":"homework","settings":{"name":"homework","weight":6000}}
 3544 +0h ines create_assignment {"slug":"hw-loops","settings":{"title":"hw-loops","points_possible":1000000,"due_at_ms":1788265800000,"submission_types":[1,2],"published":true,"group":"homework"}}

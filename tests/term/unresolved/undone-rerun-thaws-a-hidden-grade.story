@@ -1,4 +1,4 @@
-# repetition: undo restores (rerun_checks, frozen Automatic) [warned: command]
+# repetition: undo restores (rerun_checks, frozen Automatic) [score]
 # Difference { cell: hw-lists/bob, old: Some(100 of 100, Automatic 100, attempt 1, frozen), new: Some(75 of 100, Automatic 100, attempt 1) }
 504 +0h ines create_assignment_group {"slug":"homework","settings":{"name":"homework","weight":6000,"drop_lowest":1}}
 1960 +0h ines create_assignment_group {"slug":"retakes","settings":{"name":"retakes"}}

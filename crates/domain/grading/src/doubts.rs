@@ -1,6 +1,6 @@
 //! Finds the scores and course grades that an instructor should check before the term ends.
 //!
-//! `gradebook final` puts these doubts into words, and the term simulator requires one for each wrong score.
+//! `gradebook final` puts these doubts into words.
 
 use std::collections::BTreeMap;
 

@@ -93,7 +93,7 @@ fn excuse(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
             || (keeps_percent && keeps_letter)
             || (keeps_letter && judge.except(has_only_conditions, "a table of conditions ignores the percentage"))
             || judge.except(is_made_up, "work that is made up in another section is replaced instead of credited");
-        judge.about_total(user, [&term, &after]).expect(holds, &kind, (assignment, user, &full, &excused));
+        judge.expect(holds, &kind, (assignment, user, &full, &excused));
     }
     Some(())
 }
@@ -147,8 +147,6 @@ fn raising(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
         || judge.except(new.is_unpaired, UNPAIRED);
     if raised.grade(cell)?.score < grade.score {
         judge.about(cell, [&event.after, &raised]);
-    } else {
-        judge.about_total(user, [&event.after, &raised]);
     }
     judge.expect(holds, kind, (cell, grade, score, old, new));
     Some(())

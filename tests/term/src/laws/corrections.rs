@@ -1,4 +1,4 @@
-//! Checks that a corrected score does what its grader expects, or that a warning says otherwise.
+//! Checks that a corrected score does what its grader expects, and that the warnings of score writes are true.
 
 use lectern_grading::curve::CENT;
 use lectern_lms::Table;
@@ -6,13 +6,14 @@ use lectern_proto::POINT;
 use lectern_proto::internal::v1::QuizAttemptRecord;
 use lectern_proto::internal::v1::command::Body;
 use lectern_proto::v1::change_grades_request::What;
-use lectern_proto::v1::{KeepScore, ScoreNoteKind};
+use lectern_proto::v1::{self, KeepScore, ScoreNoteKind};
+use prost::Message as _;
 
 use super::{Check, Event, Judge, Law};
 use crate::book::{Cell, Grade, Origin};
 use crate::class::{INSTRUCTOR, LIMITED_TA, Name, TA};
-use crate::client;
 use crate::term::{Term, username};
+use crate::{client, json};
 
 pub(super) const CHECKS: &[(Law, Check)] = &[
     (Law::Bounds, Check::effect(50, "a higher raw score never gives less", higher_raw_score)),
@@ -73,7 +74,7 @@ fn one_point(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     let marks =
         [message!(MarkChange { criterion: &mark.criterion, points: mark.points + step, comment: &mark.comment })];
     let body: Body = command!(SetMarks { assignment, user, attempt, marks });
-    let new = term.with(body.clone())?.grade(cell)?;
+    let new = term.with(body)?.grade(cell)?;
 
     // A quiz shares the points of a dropped question among the others.
     let answers = term.records_of::<QuizAttemptRecord>(Table::QuizAttempts, cell);
@@ -83,18 +84,17 @@ fn one_point(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
 
     let moved = new.raw() - old.raw();
     let is_share = moved.signum() == step.signum() && moved.abs() < expected.abs();
-    let is_warned = || {
-        let warning = term.warning_for(INSTRUCTOR, &client::complete(term, INSTRUCTOR, body), cell);
-        warning.is_some_and(|it| it.before.is_some_and(|before| before.score == old.score))
-    };
-    let marks_total = marking.marks.iter().map(|it| it.points).sum::<i64>() + marking.other_points + marking.adjustment;
-    let total = answers.iter().find(|it| it.attempt == attempt).map_or(marks_total, |it| it.score);
-    let adds_up = (total + expected - old.raw()).abs() < CENT;
+    let is_within = (0..=expected.abs()).contains(&(moved * step.signum()));
 
-    let holds = (moved - expected).abs() < CENT
-        || is_warned()
-        || (moved == 0 && judge.except(adds_up, "a typed score stays if the new marks add up to it"))
-        || (is_share && judge.except(is_averaged(term, cell), "each attempt of an averaged quiz adds only its share"));
+    let holds = match old.origin {
+        Origin::Typed | Origin::Attendance => moved == 0,
+        _ if (moved - expected).abs() < CENT => true,
+        Origin::Minimum => is_within,
+        _ if is_share && is_averaged(term, cell) => {
+            judge.except(true, "each attempt of an averaged quiz adds only its share")
+        }
+        _ => judge.except(old.frozen, "a frozen score is not the total of its marks"),
+    };
     judge.expect(holds, &format!("{:?}", old.origin), (cell, step, old, new));
     Some(())
 }
@@ -109,11 +109,18 @@ fn is_averaged(term: &Term, cell: Cell) -> bool {
 fn is_open_score_write(event: &Event<'_>, judge: &mut Judge<'_>) -> bool {
     let Event { before, after, step, .. } = event;
     [INSTRUCTOR, TA, LIMITED_TA].contains(&step.who)
-        && crate::json::descriptor("v1.ScoreWrite").get_field_by_name(step.name()).is_some()
+        && json::descriptor("v1.ScoreWrite").get_field_by_name(step.name()).is_some()
         && !judge.except(
             before.differences(after).iter().any(|it| before.is_anonymous(it.cell.assignment)),
             "anonymous work appears only in the counts",
         )
+}
+
+/// Returns the warnings that a completed command would get, or `None` if it is refused.
+fn warnings_for(term: &Term, who: Name, body: &Body) -> Option<Vec<v1::ScoreWarning>> {
+    let fields = serde_json::json!({ json::name(body): json::fields(body) });
+    let write = v1::ScoreWrite::decode(&*json::encode(&json::descriptor("v1.ScoreWrite"), &fields)?).ok()?;
+    Some(read!(term, who, preview_score_write { write })?.warnings)
 }
 
 /// Compares the warnings and notes with the effect.
@@ -132,7 +139,11 @@ fn warns(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
             continue;
         }
 
-        let warning = before.warning_for(step.who, sent, change.cell);
+        let is_about_cell = |it: &v1::ScoreWarning| {
+            it.assignment_slug == change.cell.assignment
+                && username(it.student.as_ref()) == client::alias(before, change.cell)
+        };
+        let warning = warnings_for(before, step.who, sent).into_iter().flatten().find(is_about_cell);
         let announced = warning.as_ref().map(|it| it.after.as_ref().map(|grade| grade.score));
         judge.equal(step.name(), change, &announced, &Some(change.new.map(|new| new.score)));
 
@@ -166,7 +177,7 @@ fn only_surprises(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     let Event { before, step, sent, .. } = event;
     is_open_score_write(event, judge).then_some(())?;
 
-    for warning in before.warnings_for(step.who, sent)? {
+    for warning in warnings_for(before, step.who, sent)? {
         let Some(cell) = client::cell(&warning.assignment_slug, username(warning.student.as_ref())) else { continue };
         if warning.is_expected {
             judge.report.mentions.notes += 1;

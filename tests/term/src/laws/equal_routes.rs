@@ -10,8 +10,8 @@ use super::{Check, Event, Judge};
 use crate::book::{Cell, Grade, Origin};
 use crate::class::{DAY_MS, INSTRUCTOR, SECTIONS, TEAM_SET};
 use crate::client;
+use crate::harm::Harm;
 use crate::term::Term;
-use crate::warnings::Suspect;
 
 pub(super) const CHECKS: &[Check] = &[
     Check::always(60, "recalculating finds nothing to do", recalculating),
@@ -52,8 +52,6 @@ fn recalculating(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
         return None;
     }
     let kind = if event.was_busy { "overtaken jobs" } else { event.step.name() };
-    // Only the term that nobody has recalculated can be wrong.
-    judge.suspect = Suspect::Second;
     judge.same_scores(kind, &fresh, &event.after);
     let unmarked = event
         .after
@@ -64,8 +62,7 @@ fn recalculating(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
         // The missing mark hides a wrong score only if the rules give another one.
         let thawed = event.after.thawed()?;
         let is_wrong = thawed.differences(&event.after).iter().any(|it| it.cell == change.cell && it.changes_score());
-        let cells = if is_wrong { vec![change.cell] } else { Vec::new() };
-        judge.subject = Some(super::Subject::Scores(cells, [thawed, event.after.clone()]));
+        judge.harm = Some(if is_wrong { Harm::of_score(change.cell, [&thawed, &event.after]) } else { Harm::NoScore });
     }
     judge.expect(unmarked.is_none(), &format!("{kind}, not marked as frozen"), unmarked);
     Some(())

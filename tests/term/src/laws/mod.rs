@@ -35,10 +35,10 @@ use crate::book::Cell;
 use crate::class::{Name, STUDENTS};
 use crate::client;
 use crate::dice::Dice;
+use crate::harm::Harm;
 use crate::run::{Options, Report};
 use crate::story::Step;
 use crate::term::{Answer, Term};
-use crate::warnings::{Harm, Suspect};
 
 pub(crate) use origin::Given;
 
@@ -129,30 +129,8 @@ pub(crate) struct Judge<'a> {
     claim: &'static str,
     report: &'a mut Report,
     violations: &'a mut Vec<Violation>,
-    /// What the next comparison is about. Without it, a violation counts as a silent change of a score.
-    subject: Option<Subject>,
-    /// Which of two compared terms needs a warning.
-    suspect: Suspect,
-}
-
-/// What a comparison is about, with the terms that it compares.
-enum Subject {
-    Scores(Vec<Cell>, [Term; 2]),
-    Totals(Vec<String>, [Term; 2]),
-}
-
-impl Subject {
-    fn harm(&self, suspect: Suspect) -> Harm {
-        let worst = match self {
-            Self::Scores(cells, terms) => {
-                cells.iter().map(|cell| Harm::of_score(*cell, terms.each_ref(), suspect)).max()
-            }
-            Self::Totals(users, terms) => {
-                users.iter().map(|user| Harm::of_total(user, terms.each_ref(), suspect)).max()
-            }
-        };
-        worst.unwrap_or(Harm::NoScore)
-    }
+    /// What a violation of the next comparison does. Without it, the law decides.
+    harm: Option<Harm>,
 }
 
 impl Law {
@@ -220,55 +198,30 @@ pub(crate) fn check(event: &Event<'_>, options: Options, is_thorough: bool, repo
     for (law, check) in checks().filter(|(law, check)| applies(*law) && (has_effect || !check.needs_effect)) {
         let mut dice = Dice(event.step.seed.into()).split(check.claim);
         if dice.chance(check.percent) || is_thorough {
-            let suspect = if law == Law::EqualRoutes { Suspect::Either } else { Suspect::Second };
-            (check.compare)(
-                event,
-                &mut Judge {
-                    dice,
-                    law,
-                    claim: check.claim,
-                    report,
-                    violations: &mut violations,
-                    subject: None,
-                    suspect,
-                },
-            );
+            let mut judge = Judge { dice, law, claim: check.claim, report, violations: &mut violations, harm: None };
+            (check.compare)(event, &mut judge);
         }
     }
     violations
 }
 
 impl Judge<'_> {
-    /// Says that the next comparison is about one score in two terms. The expected score comes first.
+    /// Says that the next comparison is about one score in two terms.
     pub fn about(&mut self, cell: Cell, terms: [&Term; 2]) -> &mut Self {
-        self.subject = Some(Subject::Scores(vec![cell], terms.map(Term::clone)));
-        self
-    }
-
-    /// Says that the next comparison is about a student's course grade in two terms.
-    pub fn about_total(&mut self, user: Name, terms: [&Term; 2]) -> &mut Self {
-        self.subject = Some(Subject::Totals(vec![user.into()], terms.map(Term::clone)));
+        self.harm = Some(Harm::of_score(cell, terms));
         self
     }
 
     /// Says that the next comparison is about whatever differs between two terms: scores, or else course grades.
     /// Only the differences of the `students` count.
     fn about_differences(&mut self, [left, right]: [&Term; 2], students: &[Name]) {
-        let terms = [left.clone(), right.clone()];
-        let cells: Vec<Cell> = left
-            .differences(right)
-            .iter()
-            .filter(|it| it.changes_score() && students.contains(&it.cell.user))
-            .map(|it| it.cell)
-            .collect();
-        if !cells.is_empty() {
-            self.subject = Some(Subject::Scores(cells, terms));
-            return;
-        }
+        let differences = left.differences(right);
+        let changed = differences.iter().filter(|it| it.changes_score() && students.contains(&it.cell.user));
+        let to_scores = changed.map(|it| Harm::of_score(it.cell, [left, right])).max();
 
-        let users =
-            left.students().into_iter().filter(|user| students.contains(user) && left.total(user) != right.total(user));
-        self.subject = Some(Subject::Totals(users.map(String::from).collect(), terms));
+        let has_other_total = |user: &Name| students.contains(user) && left.total(user) != right.total(user);
+        let to_totals = if left.students().iter().any(has_other_total) { Harm::Score } else { Harm::NoScore };
+        self.harm = to_scores.or(Some(to_totals));
     }
 
     /// Like [`Self::expect`], about the differences between two terms. It looks for them only after a violation.
@@ -293,10 +246,10 @@ impl Judge<'_> {
     /// Reports a violation unless `holds` is true. `kind` tells different faults apart.
     pub fn expect(&mut self, holds: bool, kind: &str, detail: impl Debug) {
         *self.report.comparisons.entry((self.law, self.claim)).or_default() += 1;
-        let subject = self.subject.take();
+        let harm = self.harm.take();
         if !holds {
-            let unknown = if self.law.is_about_scores() { Harm::Silent } else { Harm::NoScore };
-            let harm = subject.map_or(unknown, |subject| subject.harm(self.suspect));
+            let unknown = if self.law.is_about_scores() { Harm::Score } else { Harm::NoScore };
+            let harm = harm.unwrap_or(unknown);
             let title = format!("{}: {} ({kind}) [{harm}]", self.law, self.claim);
             let detail = format!("{detail:?}").replace(['"', '\\'], "").chars().take(600).collect();
             self.violations.push(Violation { law: Some(self.law), title, detail, harm });

@@ -151,11 +151,10 @@ fn publishing(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     let [old, new] = [&old, &new].map(|sums| {
         sums.iter().filter(|(name, _)| !(adds_item && PAIRED_SUMS.contains(&name.as_str()))).collect::<Vec<_>>()
     });
-    judge.about_total(user, [term, &toggled]);
     judge.equal(&format!("{kind}{}", if is_lost { ", no value" } else { "" }), (assignment, user), &old, &new);
     let has_problem = |term: &Term| term.total(user).is_some_and(|it: Total| it.has_problem);
     let is_broken = toggled.settings(assignment)?.published && has_problem(&toggled) && !has_problem(term);
-    judge.about_total(user, [term, &toggled]).expect(!is_broken, "no longer calculated", (assignment, user));
+    judge.expect(!is_broken, "no longer calculated", (assignment, user));
     Some(())
 }
 

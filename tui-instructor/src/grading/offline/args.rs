@@ -18,6 +18,7 @@ pub enum FeedbackCommand {
 
 /// The arguments of `feedback upload`.
 #[derive(Args, Debug)]
+#[allow(clippy::struct_excessive_bools, reason = "each bool is a command-line flag")]
 pub struct UploadFeedbackArgs {
     /// The assignment, such as `cs101/hw3`.
     pub assignment: AssignmentRef,

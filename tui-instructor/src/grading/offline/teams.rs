@@ -12,13 +12,13 @@ pub(super) struct TeamScores<'a> {
 }
 
 impl<'a> TeamScores<'a> {
-    /// `scored` holds each student who has a score in the sheet, and `all` the whole class.
+    /// `sheet` holds each student who has a score in the sheet, and `all` the whole class.
     pub(super) fn new(
-        scored: impl Iterator<Item = (&'a v1::SubmissionSummary, i64)>,
+        sheet: impl Iterator<Item = (&'a v1::SubmissionSummary, i64)>,
         all: &[v1::SubmissionSummary],
     ) -> Self {
         let mut scores = Self::default();
-        for (row, score) in scored {
+        for (row, score) in sheet {
             if let Some(team) = &row.team {
                 scores.in_sheet.entry(&team.team_id).or_default().insert(score);
             }
