@@ -109,7 +109,10 @@ pub(super) fn compare(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     let other = halfway[1].after_step(first)?.thawed()?;
 
     if judge.except(
-        closes_before_finish(start, first, second) || closes_before_finish(start, second, first),
+        closes_before_finish(start, first, second)
+            || closes_before_finish(start, second, first)
+            || closes_for_a_moment(start, first, &halfway[0])
+            || closes_for_a_moment(start, second, &halfway[1]),
         "a closing date in the past ends a running quiz at that date",
     ) {
         return None;
@@ -272,6 +275,17 @@ fn closes_before_finish(start: &Term, change: &Step, finish: &Step) -> bool {
 
     let changed = start.after_step(change).and_then(|term| closes_at_ms(&term));
     changed != closes_at_ms(start) && changed.is_some_and(|at_ms| at_ms < start.now_ms)
+}
+
+/// Returns true if `change` is a change of rules that ends a running quiz attempt. The other step may undo that rule.
+fn closes_for_a_moment(start: &Term, change: &Step, changed: &Term) -> bool {
+    if !matches!(change.body, Body::UpdateAssignment(_) | Body::UpdateAssignmentGroup(_) | Body::UpdateGradingPolicy(_))
+    {
+        return false;
+    }
+
+    let mut cells = start.students().into_iter().flat_map(|user| start.work_of(user));
+    cells.any(|cell| changed.attempts(cell).len() > start.attempts(cell).len())
 }
 
 /// Returns true if the rubric that the steps type points for differs between the terms.

@@ -311,17 +311,31 @@ impl Work {
     /// Returns what the current late rule deducts from `score.entered`.
     pub fn deduction(&self, score: &Score) -> i64 {
         if !self.prices_each_attempt(score.source) {
-            // A score that is typed over a mean pays no more than the mean, or raising it could cost points.
-            let has_several = self.selection == Selection::Mean && self.attempts.len() > 1;
-            let mean = self.mean(|_, entered| entered).filter(|_| has_several);
-            let of_mean = mean.map(|entered| self.deduction(&Score { source: Source::Quiz, entered, ..*score }));
-            return self.price(score).deducted.min(of_mean.unwrap_or(i64::MAX));
+            return self.deduction_of_mean(score).unwrap_or_else(|| self.price(score).deducted);
         }
+
         let left = self.mean(|it, entered| {
             let units = self.own_units(it, score.units);
             entered - self.price(&Score { attempt: it.number, entered, waived: it.waived, units, ..*score }).deducted
         });
         left.map_or(0, |left| (score.entered - left).max(0))
+    }
+
+    /// Returns the deduction from a score that was typed over a mean of several attempts. It pays what that mean pays, so
+    /// that typing the same score changes nothing, and a higher one never gives less.
+    fn deduction_of_mean(&self, typed: &Score) -> Option<i64> {
+        if !self.is_averaged() || typed.waived {
+            return None;
+        }
+
+        let attempts: Vec<Attempt> = self.attempts.iter().filter(|it| it.number <= typed.attempt).copied().collect();
+        if attempts.len() < 2 {
+            return None;
+        }
+
+        let so_far = Self { attempts, ..self.clone() };
+        let entered = so_far.mean(|_, entered| entered)?;
+        Some(so_far.deduction(&Score { source: Source::Quiz, entered, ..*typed }).min(typed.entered))
     }
 
     /// Returns `score` with what the curves add to it after its deduction.
@@ -368,7 +382,7 @@ impl Work {
     /// Returns how many of the `available` allowance units, such as late days, an attempt would spend. In a mean, the
     /// same units cover all attempts.
     fn units(&self, attempt: &Attempt, available: u32) -> u32 {
-        if self.selection != Selection::Mean || self.given.is_some() {
+        if !self.is_averaged() || attempt.result.is_none() || self.given.is_some_and(|given| given.waived) {
             return self.own_units(attempt, available);
         }
         let averaged = self.attempts.iter().filter(|it| it.number <= attempt.number && it.result.is_some());

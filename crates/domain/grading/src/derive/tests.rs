@@ -108,6 +108,22 @@ fn best_result_is_compared_after_deductions() {
 }
 
 #[test]
+fn score_typed_over_a_mean_pays_what_the_mean_pays() {
+    let mut quiz = Work { given: None, results: Some(Source::Quiz), selection: Selection::Mean, ..work(&[3, 0]) };
+    for attempt in &mut quiz.attempts {
+        attempt.result = Some(Raw::Points(80 * POINT));
+    }
+    assert_eq!(results(std::slice::from_ref(&quiz), 1), [(70, 1)]);
+
+    for (typed, waived, expected) in
+        [(80, false, (70, 1)), (81, false, (71, 1)), (5, false, (0, 1)), (80, true, (80, 0))]
+    {
+        quiz.given = Some(Given { source: Source::Person, attempt: 2, raw: Raw::Points(typed * POINT), waived });
+        assert_eq!(results(std::slice::from_ref(&quiz), 1), [expected], "{typed}");
+    }
+}
+
+#[test]
 fn score_sources_apply_in_precedence_order() {
     let mut work = Work { results: Some(Source::Tests), points_for_submitting: true, missing: Some(0), ..work(&[0]) };
     work.attempts[0].result = Some(Raw::Share(3, 4));

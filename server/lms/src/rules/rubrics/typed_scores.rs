@@ -10,8 +10,9 @@ use crate::records::{anonymous, curves, grade};
 use crate::rules::grading::Report;
 use crate::rules::rubrics::{rescoring, score};
 use crate::rules::settle::{self, Cause};
+use crate::store::phrases::because;
 use crate::store::prelude::*;
-use crate::store::refusal::Result;
+use crate::store::refusal::{Result, refuse};
 use crate::store::{Store, limits, lookup, paging, tables};
 
 /// A typed grade, and its score out of the new points.
@@ -21,6 +22,7 @@ pub(crate) struct Scaled {
 }
 
 /// Returns the typed grades that need another score to keep their share, now that the points are no longer `former`.
+/// Refuses if one of them is too high to have been meant for those points.
 pub(crate) fn find(store: &dyn Store, assignment: &AssignmentRecord, former: Option<i64>) -> Result<Vec<Scaled>> {
     let possible = points_possible(assignment);
     let mut found = Vec::new();
@@ -33,6 +35,10 @@ pub(crate) fn find(store: &dyn Store, assignment: &AssignmentRecord, former: Opt
         found.extend(scale(assignment, before, former));
         Ok(())
     })?;
+
+    if found.iter().any(|it| it.score > grade::max_score(assignment)) {
+        return refuse(because::rubric_over_unscaled_score(&points::format(former)));
+    }
 
     if anonymous::is_active(assignment) {
         anonymous::shuffle(store, assignment, &mut found, |it| &it.before.user_id)?;
@@ -54,8 +60,7 @@ fn scale(assignment: &AssignmentRecord, before: GradeRecord, former: i64) -> Opt
         return None;
     }
 
-    let score = scaled.min(grade::max_score(assignment));
-    Some(Scaled { before, score })
+    Some(Scaled { before, score: scaled })
 }
 
 /// Scales a saved grade that an undo brings back, if the rubric has changed the points in the meantime.
@@ -66,6 +71,8 @@ pub(crate) fn catch_up(assignment: &AssignmentRecord, saved: &mut GradeRecord, c
         return;
     }
     let Some(Scaled { before, score }) = scale(assignment, saved.clone(), former) else { return };
+
+    let score = score.min(grade::max_score(assignment));
 
     // The restored grade inherits a freeze from the one that it replaces.
     let returns_frozen = before.frozen.is_some() || current.is_some_and(|now| now.frozen.is_some());

@@ -15,6 +15,8 @@ refusals! {
     regrade_beneath_typed_total() WrongState: "this score was typed, so its parts don't count",
         "give a new total, or clear the typed score first";
     regrade_half_scored() WrongState: "some parts of this work would have no score", "score those too";
+    rubric_over_unscaled_score(points) WrongState: "a typed score is more than twice the assignment's {points} points",
+        "scale it or type it again before you change the rubric";
     scaled_from_nothing() InvalidArgument: "scores out of 0 points can't be scaled";
     no_new_key(number) WrongState: "question {number} has no such corrected version",
         "correct the question first";
