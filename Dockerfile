@@ -1,7 +1,7 @@
 # One image for nodes, backups and the tutor. See docs/operating/containers.md.
 ARG BASE=docker.io/library/debian:bookworm-slim
 
-FROM docker.io/library/rust:1.95-bookworm AS build
+FROM docker.io/library/rust:1.100-bookworm AS build
 RUN apt-get update && apt-get install -y --no-install-recommends libclang-dev
 WORKDIR /src
 COPY . .

@@ -41,15 +41,15 @@ jobs:
         run: sudo rm -rf /usr/local/lib/android /usr/share/dotnet
       - name: Rust
         run: |
-          rustup toolchain install 1.95 --profile minimal --component rustfmt,clippy
-          rustup default 1.95
+          rustup toolchain install 1.100 --profile minimal --component rustfmt,clippy
+          rustup default 1.100
       # Compiling the dependencies takes a quarter of an hour on two cores: they are worth keeping.
       - uses: actions/cache/restore@v5
         id: cache
         with:
           path: ${{ env.CACHED }}
-          key: ${{ runner.os }}-${{ runner.arch }}-1.95-${{ hashFiles('Cargo.lock', '.cargo/config.toml', 'Cargo.toml') }}
-          restore-keys: ${{ runner.os }}-${{ runner.arch }}-1.95-
+          key: ${{ runner.os }}-${{ runner.arch }}-1.100-${{ hashFiles('Cargo.lock', '.cargo/config.toml', 'Cargo.toml') }}
+          restore-keys: ${{ runner.os }}-${{ runner.arch }}-1.100-
       # The script installs the tools that it needs. It runs as root, because the tests with an sshd or a small disk need root,
       # and CI fails tests that are skipped.
       - name: Test
@@ -86,8 +86,8 @@ jobs:
       - uses: actions/checkout@v6
       - name: Rust
         run: |
-          rustup toolchain install 1.95 --profile minimal
-          rustup default 1.95
+          rustup toolchain install 1.100 --profile minimal
+          rustup default 1.100
       - name: Test
         run: cargo test --locked --package lectern-platform
       - name: Build the wheel

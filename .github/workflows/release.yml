@@ -36,8 +36,8 @@ jobs:
       - name: Rust
         run: |
           # llvm-tools merges the profiles for --pgo.
-          rustup toolchain install 1.95 --profile minimal --component llvm-tools
-          rustup default 1.95
+          rustup toolchain install 1.100 --profile minimal --component llvm-tools
+          rustup default 1.100
       - name: The tag is the version
         if: github.ref_type == 'tag'
         run: grep -qx "version = \"${GITHUB_REF_NAME#v}\"" Cargo.toml
@@ -79,11 +79,11 @@ jobs:
       - uses: actions/checkout@v6
       - uses: actions/setup-python@v6
         with:
-          python-version: "3.12"
+          python-version: "3.15"
       - name: Rust
         run: |
-          rustup toolchain install 1.95 --profile minimal
-          rustup default 1.95
+          rustup toolchain install 1.100 --profile minimal
+          rustup default 1.100
       - name: Prepare cargo-dist
         run: |
           pipx install "$CARGO_DIST"
@@ -110,8 +110,8 @@ jobs:
       - uses: actions/checkout@v6
       - name: Rust
         run: |
-          rustup toolchain install 1.95 --profile minimal
-          rustup default 1.95
+          rustup toolchain install 1.100 --profile minimal
+          rustup default 1.100
       - name: Prepare cargo-dist
         run: |
           pipx install "$CARGO_DIST"

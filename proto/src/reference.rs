@@ -61,6 +61,6 @@ fn render_reference() -> String {
 fn comment(file: &FileDescriptorProto, path: &[i32]) -> String {
     let info = file.source_code_info.as_ref().expect("the build keeps comments");
     let location = info.location.iter().find(|location| location.path == path);
-    let text = location.map(prost_types::source_code_info::Location::leading_comments).unwrap_or_default();
+    let text = location.map_or_default(prost_types::source_code_info::Location::leading_comments);
     text.split_whitespace().collect::<Vec<_>>().join(" ").replace('|', "\\|")
 }

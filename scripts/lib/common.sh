@@ -109,7 +109,7 @@ ensure_tools() {
   missing=$(missing_tools | paste -sd, - | sed 's/,/, /g')
   [ -n "$missing" ] || return 0
   case $missing in
-    *rust*) fail 'cargo is missing. Install Rust 1.95 or newer (https://rustup.rs), open a new shell, and run this again.' ;;
+    *rust*) fail 'cargo is missing. Install Rust 1.100 or newer (https://rustup.rs), open a new shell, and run this again.' ;;
   esac
   command=$(install_command)
   [ -n "$command" ] || fail "the build needs: $missing. Install them with this system's packages, and run this again."

@@ -71,7 +71,7 @@ system_rocksdb_problem() {
     : # It has passed the slower checks before.
   elif ! grep -q LZ4_ "$file"; then
     echo 'has no LZ4 compression'
-  elif ! ${CXX:-c++} -std=c++20 -DNDEBUG -fno-rtti -fPIC -shared -Wl,--no-undefined -o /dev/null \
+  elif ! ${CXX:-c++} -std=c++23 -DNDEBUG -fno-rtti -fPIC -shared -Wl,--no-undefined -o /dev/null \
     "$ROOT/server/build/rocksdb_shim.cc" "$file" 2>/dev/null; then
     echo "doesn't work with this C++ compiler"
   fi

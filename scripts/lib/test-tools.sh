@@ -29,7 +29,7 @@ run_deny() {
 
 # The version is fixed, because a newer dictionary would fail changes that did not cause the failure.
 run_typos() {
-  install_rust_tool typos typos typos==1.52.0 typos-cli@1.52.0
+  install_rust_tool typos typos typos==1.54.1 typos-cli@1.54.1
   typos
 }
 
@@ -83,10 +83,10 @@ install_test_tools() {
     pip_install "$LECTERN_TEST_PYTHON_PACKAGES" grpcio protobuf ||
     fail 'the tests need pip; install python3-pip, and run this again'
 
-  # A certified OpenID provider, for the tests that sign in with a browser. Version 8 runs on Debian's Node.js.
+  # A certified OpenID provider, for the tests that sign in with a browser.
   export LECTERN_TEST_NODE_PACKAGES=$TOOLS/node
   [ -d "$LECTERN_TEST_NODE_PACKAGES/node_modules/oidc-provider" ] ||
     { may_install "oidc-provider into $LECTERN_TEST_NODE_PACKAGES" &&
-      npm install --silent --ignore-scripts --prefix "$LECTERN_TEST_NODE_PACKAGES" oidc-provider@8.8.1; } ||
+      npm install --silent --ignore-scripts --prefix "$LECTERN_TEST_NODE_PACKAGES" oidc-provider@9.17.0; } ||
     fail 'npm could not install oidc-provider, which the tests need'
 }

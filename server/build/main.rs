@@ -16,7 +16,7 @@ fn main() {
 
     let mut compiler = cc::Build::new();
     // Some systems compile RocksDB without type information, which a subclass would otherwise refer to.
-    compiler.cpp(true).std("c++20").flag("-fno-rtti").define("NDEBUG", None).warnings(false);
+    compiler.cpp(true).std("c++23").flag("-fno-rtti").define("NDEBUG", None).warnings(false);
     compiler.include(Path::new(&folder).with_file_name("include"));
 
     let (major, minor) = library_version(compiler.clone());

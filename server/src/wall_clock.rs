@@ -142,7 +142,7 @@ impl WallClock {
         }
         let _before = self
             .origin_ms
-            .fetch_update(Ordering::AcqRel, Ordering::Acquire, |origin_ms| Some(origin_ms.saturating_add(by_ms)));
+            .try_update(Ordering::AcqRel, Ordering::Acquire, |origin_ms| Some(origin_ms.saturating_add(by_ms)));
     }
 
     /// Returns the monotonic milliseconds since this clock was created.

@@ -96,7 +96,7 @@ impl Cluster {
     /// Returns the operator notice that `node` shows for the node `about`.
     fn notice(&self, node: u64, about: u64) -> String {
         let nodes = self.node(node).status().nodes;
-        nodes.into_iter().find(|status| status.node_id == about).map(|status| status.notice).unwrap_or_default()
+        nodes.into_iter().find(|status| status.node_id == about).map_or_default(|status| status.notice)
     }
 
     fn start_node(&mut self, node: u64) {

@@ -15,7 +15,7 @@ from .machine import TIMEOUT_SECONDS, DrillError, Machine, require, run
 from .options import parse
 
 # Without WebGL, the terminal's text is in the page.
-CHROMIUM_FLAGS = "--disable-gpu --disable-3d-apis --disable-quic --window-position=0,0 --window-size=1400,900".split()
+CHROMIUM_FLAGS = ["--disable-gpu", "--disable-3d-apis", "--disable-quic", "--window-position=0,0", "--window-size=1400,900"]
 
 
 def drill(options: argparse.Namespace, folder: Path) -> None:

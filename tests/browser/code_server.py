@@ -17,7 +17,7 @@ def port(student: Student) -> int:
 def start(machine: Machine, program: Path, student: Student) -> None:
     folder = ".local/share/code-server/User"
     student.shell(f"mkdir -p work {folder}; echo '{json.dumps(SETTINGS)}' >{folder}/settings.json")
-    options = "--auth none --disable-telemetry --disable-update-check --disable-workspace-trust".split()
+    options = ["--auth", "none", "--disable-telemetry", "--disable-update-check", "--disable-workspace-trust"]
     options += ["--extensions-dir", str(student.home / ".extensions")]
     address = f"127.0.0.1:{port(student)}"
     machine.start(f"code-server-{student.name}", program, "--bind-addr", address, *options, **student.account())

@@ -34,7 +34,7 @@ def wait_until(what: str, condition: Callable[[], object]) -> None:
 
 
 def run(*command: str | Path, stdin: str = "", **options: Any) -> str:
-    done = subprocess.run(command, input=stdin, capture_output=True, text=True, **options)
+    done = subprocess.run(command, input=stdin, capture_output=True, text=True, check=False, **options)
     require(done.returncode == 0, f"{' '.join(map(str, command))} failed: {done.stderr}")
     return str(done.stdout).strip()
 

@@ -88,7 +88,7 @@ class Course:
             student.submit(self.assignments[-1])
 
     @contextmanager
-    def submitting(self) -> Iterator["Traffic"]:
+    def submitting(self) -> Iterator[Traffic]:
         """Lets the students submit during the block. Afterwards, waits until all their work has a receipt."""
         traffic = Traffic(self.students, self.assignments[-1])
         try:
@@ -119,7 +119,7 @@ class Traffic:
                     self.receipts += 1
                     self.changed.notify_all()
                     self.changed.wait_for(lambda: self.is_stopped or self.receipts < self.wanted, PAUSE_SECONDS)
-        except Exception as error:
+        except Exception as error:  # noqa: BLE001 (the main thread reports it)
             with self.changed:
                 self.error = error
                 self.changed.notify_all()

@@ -20,7 +20,7 @@ class Packages:
     version: str
 
     @staticmethod
-    def find(folder: Path, names: tuple[str, ...] = NAMES) -> "Packages":
+    def find(folder: Path, names: tuple[str, ...] = NAMES) -> Packages:
         files = {}
         for name in names:
             found = list(folder.glob(f"{name}_*_amd64.deb"))
@@ -31,7 +31,7 @@ class Packages:
             files[name] = found[0]
         return Packages(files, host.run("dpkg-deb", "--field", files["lectern-server"], "Version").strip())
 
-    def is_older_than(self, other: "Packages") -> bool:
+    def is_older_than(self, other: Packages) -> bool:
         return (
             subprocess.run(["dpkg", "--compare-versions", self.version, "lt", other.version], check=False).returncode
             == 0
@@ -41,7 +41,7 @@ class Packages:
         for file in self.files.values():
             shutil.copy(file, folder)
 
-    def repack_as_older(self, folder: Path) -> "Packages":
+    def repack_as_older(self, folder: Path) -> Packages:
         """Writes the same programs into `folder`, as packages with a lower version."""
         folder.mkdir()
         tree = folder / "tree"

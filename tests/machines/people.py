@@ -61,7 +61,7 @@ class Person:
 class Work:
     """One attempt of a student, with the score that it deserves."""
 
-    student: "Student"
+    student: Student
     assignment: str
     attempt: int
     score: int

@@ -2,11 +2,8 @@
 
 import time
 from collections.abc import Callable
-from typing import TypeVar
 
 from .errors import Failure
-
-T = TypeVar("T")
 
 # Emulated machines on a busy host are very slow, and the drill measures no speed.
 PATIENCE_SECONDS = 1200
@@ -22,7 +19,7 @@ def passed(claim: str) -> None:
     say(f"  ok  {claim}")
 
 
-def wait_for(what: str, check: Callable[[], T], pause_seconds: float = 3) -> T:
+def wait_for[T](what: str, check: Callable[[], T], pause_seconds: float = 3) -> T:
     """Repeats `check` until it raises no Failure, and returns its result. Reports the last failure if time runs out."""
     deadline = time.monotonic() + PATIENCE_SECONDS
     while True:

@@ -78,9 +78,9 @@ fn submissions_can_be_graded_in_a_local_folder() {
     let upload = ["feedback", "upload", "cs101/hw1", text(&dir), "--reason", "read at home"];
     assert_upload_blocks_fetch(&upload, &class, &fetch);
     let preview = class.instructor.run(&[&upload[..], &["--preview"]].concat()).json();
-    assert!(
-        class.instructor.run(&["audit", "list", "cs101"]).json()["entries"].to_string().matches("grade.set").count()
-            == 0
+    assert_eq!(
+        class.instructor.run(&["audit", "list", "cs101"]).json()["entries"].to_string().matches("grade.set").count(),
+        0
     );
     let saved = class.instructor.run(&upload).json();
     assert_eq!(saved["changes"], preview["changes"]);

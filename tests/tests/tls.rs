@@ -146,7 +146,7 @@ fn authenticates_operator_by_certificate() {
 /// accepted), or an error if no `Welcome` arrives.
 async fn introduce(address: &str, connector: Connector, hello: Hello) -> Result<String, String> {
     let root_cause = |error: &dyn std::error::Error| {
-        std::iter::successors(Some(error), |error| error.source()).last().map(ToString::to_string).unwrap_or_default()
+        std::iter::successors(Some(error), |error| error.source()).last().map_or_default(ToString::to_string)
     };
     let endpoint = Endpoint::from_shared(format!("http://{address}")).expect("an address");
     let channel = endpoint.connect_with_connector(connector).await.map_err(|error| root_cause(&error))?;

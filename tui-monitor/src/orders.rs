@@ -168,7 +168,7 @@ async fn wait_until(
         if condition(&cluster) {
             return Ok(());
         }
-        let next = cluster.member(node).map(|member| text::clean(&member.next)).unwrap_or_default();
+        let next = cluster.member(node).map_or_default(|member| text::clean(&member.next));
         if started.elapsed() >= timeout {
             return Err(timeout_error(node, timeout, &cluster));
         }

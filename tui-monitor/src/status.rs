@@ -113,7 +113,7 @@ fn describe(cluster: &Cluster) -> String {
         0 => String::new(),
         level => format!("\nFeature level {level}."),
     };
-    let time = cluster.time.map(|time| time::status_line(&time)).unwrap_or_default();
+    let time = cluster.time.map_or_default(|time| time::status_line(&time));
     let operator = match cluster.operator.as_str() {
         "" => String::new(),
         name => format!("\nYou are signed in as operator {}.", text::clean(name)),
@@ -168,7 +168,7 @@ fn summary(cluster: &Cluster) -> String {
         _ if health.may_be_cut_off => "; this machine may be cut off",
         _ => "; nobody can submit",
     };
-    let links = health.broken_links_sentence().map(|sentence| format!(". {sentence}")).unwrap_or_default();
+    let links = health.broken_links_sentence().map_or_default(|sentence| format!(". {sentence}"));
     format!("term {}: {}{outage}{links}", cluster.term, nodes.join(", "))
 }
 

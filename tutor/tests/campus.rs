@@ -10,9 +10,9 @@ use serde_json::json;
 use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 use tokio::net::TcpListener;
 use tokio_rustls::TlsAcceptor;
+use tokio_rustls::rustls::ServerConfig;
 use tokio_rustls::rustls::pki_types::PrivateKeyDer;
 use tokio_rustls::rustls::pki_types::pem::PemObject as _;
-use tokio_rustls::rustls::{ServerConfig, crypto};
 
 use crate::common::LIMITS;
 
@@ -26,7 +26,7 @@ fn acceptor(folder: &Path) -> TlsAcceptor {
     let chain = lectern_tls::read_certificates(&issued.certificate).expect("readable");
     let key = PrivateKeyDer::from_pem_file(&issued.key).expect("readable");
 
-    let builder = ServerConfig::builder_with_provider(Arc::new(crypto::ring::default_provider()));
+    let builder = ServerConfig::builder_with_provider(lectern_tls::provider());
     let builder = builder.with_safe_default_protocol_versions().expect("versions").with_no_client_auth();
     TlsAcceptor::from(Arc::new(builder.with_single_cert(chain, key).expect("a matching key")))
 }

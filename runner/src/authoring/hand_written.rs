@@ -45,7 +45,7 @@ impl Runner {
         let recording = recorded::record(samples);
 
         // Tests can be hidden only one by one.
-        let tests = recording.as_ref().map(|recording| recording.tests.as_slice()).unwrap_or_default();
+        let tests = recording.as_ref().map_or_default(|recording| recording.tests.as_slice());
         if let Some(report) = own_score::by_total(&first, &unsolved_run, tests).filter(|_| !bundle.hides_tests()) {
             bundle.plan.results = report.results.clone();
             bundle.test_list = TestList::Only(own_scores::list(&report.tests));
@@ -67,7 +67,7 @@ impl Runner {
             return Ok(with_tests(first, names));
         }
 
-        let command = bundle.contract.project().map(|project| project.short_command().to_owned()).unwrap_or_default();
+        let command = bundle.contract.project().map_or_default(|project| project.short_command().to_owned());
         let whole = list(&[Test::new(&*command, POINT, Status::Passed, "")]);
         let mut tests = pass_marks::record(whole, &first.log, bundle);
         bundle.plan.results = Results::ExitCode { is_proven: true };

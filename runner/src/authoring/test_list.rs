@@ -87,7 +87,7 @@ impl Runner {
         let empty = self.state().create_scratch()?;
         let samples = (solution.unwrap_or(empty.path()), starter);
         let outcome = self.define_tests(bundle, environment, samples, limits)?;
-        let advice = bundle.package_advice(&outcome).map(|advice| format!("{advice}\n")).unwrap_or_default();
+        let advice = bundle.package_advice(&outcome).map_or_default(|advice| format!("{advice}\n"));
         let report = match outcome {
             Outcome::Checked(report) => report,
             Outcome::Failed { reason, .. } | Outcome::Unreadable { reason, .. } => {

@@ -185,11 +185,11 @@ impl Lab {
         Ok(match self.parse_scores(&log) {
             Ok(report) => Outcome::Checked(Report { log, limit_reached: ended.limit_reached, ..report }),
             Err(reason) => {
-                let failure = describe_failure(&ended).map(|failure| format!(" {failure}")).unwrap_or_default();
+                let failure = describe_failure(&ended).map_or_default(|failure| format!(" {failure}"));
                 let reason = format!("The checker has no result: {reason}.{failure}");
                 match Outcome::without_result(ended.limit_reached, &ended.output, reason) {
                     Outcome::Checked(report) if !self.problems.is_empty() => {
-                        let output = report.limit_reached.as_ref().map(ToString::to_string).unwrap_or_default();
+                        let output = report.limit_reached.as_ref().map_or_default(ToString::to_string);
                         let tests = self.problems.iter();
                         let tests = tests.map(|(name, points)| Test::new(&**name, *points, Status::Failed, &*output));
                         let tests = tests.map(|test| Test { visibility: self.visibility, ..test });
@@ -267,7 +267,7 @@ fn format_feedback(output: &str) -> String {
         let Some(Value::Object(entries)) = stages.get_mut(stage).map(Value::take) else { continue };
         lines.push(format!("\n{stage}"));
         for (name, entry) in entries.iter().filter(|(name, _)| !name.starts_with('_')) {
-            let hint = entry["hint"].as_str().map(|hint| format!(". {hint}")).unwrap_or_default();
+            let hint = entry["hint"].as_str().map_or_default(|hint| format!(". {hint}"));
             lines.push(match (entry["passed"].as_bool(), entry.as_str()) {
                 (Some(true), _) => format!("  {name}: passed"),
                 (Some(false), _) => format!("  {name}: failed{hint}"),

@@ -94,7 +94,7 @@ pub(crate) fn build_errors(output: &str, bundle: &Bundle, submission: &Path) -> 
 
 /// Returns the lines of `output` that name a place in the submission. They stand in for errors of an unknown format.
 pub(crate) fn lines_about(output: &str, bundle: &Bundle, submission: &Path) -> String {
-    Folder::open(submission).map(|folder| in_any_language(output, &own_files(&folder, bundle))).unwrap_or_default()
+    Folder::open(submission).map_or_default(|folder| in_any_language(output, &own_files(&folder, bundle)))
 }
 
 /// Returns true if `output` has a sign that some code didn't build or load.

@@ -107,7 +107,7 @@ pub fn check(workspace: &Workspace) -> Result<Outcome> {
     Ok(match parsed {
         Ok(report) => Outcome::Checked(Report { log, limit_reached, ..report }),
         Err(reason) => {
-            let failure = describe_failure(&ended).map(|failure| format!(" {failure}")).unwrap_or_default();
+            let failure = describe_failure(&ended).map_or_default(|failure| format!(" {failure}"));
             Outcome::without_result(
                 limit_reached,
                 &ended.output,

@@ -38,7 +38,7 @@ pub enum ResultsError {
     #[error("test {0} is not an object")]
     TestNotObject(usize),
     /// A score has the wrong type.
-    #[error("`{field}`{} is not a number", test.map(|number| format!(" of test {number}")).unwrap_or_default())]
+    #[error("`{field}`{} is not a number", test.map_or_default(|number| format!(" of test {number}")))]
     NotNumber {
         /// The field's name.
         field: &'static str,

@@ -37,7 +37,7 @@ pub(crate) fn describe(workspace: &Workspace) -> String {
     let shared = bundle.files.paths().filter(|path| inline_tests::is_rust(path) && !bundle.files.is_students(path));
     let shared = shared.filter(|path| project.is_some() && restored.binary_search(path).is_err());
     let with_tests: Vec<&str> = shared.filter(|path| differs(path, inline_tests::has_same_tests)).collect();
-    let mut added = project.map(|project| project::ignored_files(&submitted, bundle, project)).unwrap_or_default();
+    let mut added = project.map_or_default(|project| project::ignored_files(&submitted, bundle, project));
     added.retain(|path| is_edit(path));
 
     let mut sentences = Vec::new();

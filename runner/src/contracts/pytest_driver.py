@@ -9,7 +9,6 @@ The line with the `cases` also has `titles`: the names that the course's plugins
 Arguments: the start of the reports' paths, pytest's configuration file, and the test files.
 """
 
-# ruff: noqa: E402
 # mypy: ignore-missing-imports, allow-untyped-decorators
 
 from __future__ import annotations

@@ -283,12 +283,12 @@ impl<'a> Workspace<'a> {
         sandbox.variables.extend(variables.map(|&(name, value)| (name.into(), value.into())));
         if let Some(options) = &self.java_options {
             let own = sandbox.variables.iter().rfind(|(name, _)| name == "JAVA_TOOL_OPTIONS");
-            let own = own.map(|(_, value)| format!(" {}", value.display())).unwrap_or_default();
+            let own = own.map_or_default(|(_, value)| format!(" {}", value.display()));
             sandbox.variables.push(("JAVA_TOOL_OPTIONS".into(), format!("{options}{own}").into()));
         }
         if let Some(folder) = &self.python_path {
             let own = sandbox.variables.iter().rfind(|(name, _)| name == "PYTHONPATH");
-            let own = own.map(|(_, value)| format!(":{}", value.display())).unwrap_or_default();
+            let own = own.map_or_default(|(_, value)| format!(":{}", value.display()));
             sandbox.variables.push(("PYTHONPATH".into(), format!("{folder}{own}").into()));
         }
         for name in ["apt", "apt-get"] {

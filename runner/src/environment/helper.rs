@@ -33,7 +33,7 @@ impl Helper {
             lectern_atomic_file::publish(&temp_path, &program).map_err(|error| Error::io(&program, error))?;
         }
         let listed = Command::new("ldd").arg(&original).env_remove("LD_LIBRARY_PATH").env_remove("LD_PRELOAD").output();
-        let listed = listed.map(|it| String::from_utf8_lossy(&it.stdout).into_owned()).unwrap_or_default();
+        let listed = listed.map_or_default(|it| String::from_utf8_lossy(&it.stdout).into_owned());
         let libraries = listed.split_whitespace().filter(|word| word.starts_with('/')).map(PathBuf::from).collect();
         Ok(Some(Self { program, libraries }))
     }

@@ -137,13 +137,13 @@ fn check_capabilities(machine: &Machine, state: &StateDir, system: &System) -> F
 fn check_user_ids(base: u32) -> Finding {
     let subuid = std::fs::read_to_string("/etc/subuid").unwrap_or_default();
     let other = user_ids::other_user(&subuid, base);
-    let shared = other.map(|name| format!(", which /etc/subuid also gives to {name}")).unwrap_or_default();
+    let shared = other.map_or_default(|name| format!(", which /etc/subuid also gives to {name}"));
     Finding {
         name: "user ids",
         is_met: other.is_none(),
         is_required: false,
         description: format!("{base} to {}{shared}", base + user_ids::COUNT - 1),
-        advice: other.map(|_| "see \"User ids\" in docs/operating/runners.md".into()).unwrap_or_default(),
+        advice: other.map_or_default(|_| "see \"User ids\" in docs/operating/runners.md".into()),
     }
 }
 

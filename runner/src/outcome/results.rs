@@ -230,7 +230,7 @@ pub fn describe_difference(first: &Outcome, second: &Outcome) -> Option<String> 
         let is_failed = |outcome: &Outcome| !matches!(outcome, Outcome::Checked(_));
         return (is_failed(first) != is_failed(second)).then(|| "the checker failed in one of them".into());
     };
-    let name = |test: Option<&Test>| test.map(|test| test.name.clone()).unwrap_or_default();
+    let name = |test: Option<&Test>| test.map_or_default(|test| test.name.clone());
     for index in 0..first.tests.len().max(second.tests.len()) {
         let (one, other) = (first.tests.get(index), second.tests.get(index));
         let result = |test: Option<&Test>| test.map(|test| (test.name.clone(), test.score, test.status));

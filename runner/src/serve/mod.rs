@@ -259,7 +259,7 @@ async fn check(
         metrics::record_check(&verdict, began.elapsed());
     }
     let checker = lease.checker.as_ref();
-    let assignment = checker.map(|it| format!("{}/{}", it.course_slug, it.assignment_slug)).unwrap_or_default();
+    let assignment = checker.map_or_default(|it| format!("{}/{}", it.course_slug, it.assignment_slug));
     tracing::info!("{assignment}: {} after {:.1} s", verdict.summary(), began.elapsed().as_secs_f64());
     report::send(worker.client(), &lease, &verdict).await;
     let runner_error = if let Verdict::RunnerFailed(reason) = verdict { Some(reason) } else { None };

@@ -96,7 +96,7 @@ pub fn to_proto_report(mut report: Report, protected: bool) -> v1::CheckReport {
         output: report.output,
         log: truncate_middle(&report.log, MAX_TEST_OUTPUT),
         log_visibility: visibility(report.log_visibility.unwrap_or(Visibility::Hidden)).into(),
-        limit: report.limit_reached.map(|reached| reached.to_string()).unwrap_or_default(),
+        limit: report.limit_reached.map_or_default(|reached| reached.to_string()),
         protected,
     }
 }
@@ -118,7 +118,7 @@ fn test(test: Test) -> v1::TestResult {
     let to_text = |value: &Value| value.as_str().map_or_else(|| value.to_string(), str::to_owned);
     let tags = test.extra_fields.get("tags").and_then(Value::as_array);
     v1::TestResult {
-        number: test.extra_fields.get("number").filter(|number| !number.is_null()).map(to_text).unwrap_or_default(),
+        number: test.extra_fields.get("number").filter(|number| !number.is_null()).map_or_default(to_text),
         tags: tags.into_iter().flatten().map(to_text).collect(),
         name: test.name,
         score: test.score,

@@ -25,7 +25,7 @@ pub(crate) fn client_config(ca_file: Option<&Path>) -> Result<Arc<ClientConfig>,
             None => "this system trusts no authority; install ca-certificates, or name the provider's with `ca`".into(),
         });
     }
-    let provider = Arc::new(rustls::crypto::ring::default_provider());
+    let provider = lectern_tls::provider();
     let by_ca = WebPkiServerVerifier::builder_with_provider(Arc::new(trusted), Arc::clone(&provider)).build();
     let verifier = Verifier { by_ca: by_ca.map_err(|error| error.to_string())?, pinned };
     let versions = ClientConfig::builder_with_provider(provider).with_safe_default_protocol_versions();

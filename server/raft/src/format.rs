@@ -177,8 +177,8 @@ pub(crate) fn decode_numbers<const N: usize>(record: &str, value: &[u8]) -> Resu
         return Err(OpenError::corrupt(record, format!("it is {} bytes long", body.len())));
     }
     let mut numbers = [0; N];
-    for (number, bytes) in numbers.iter_mut().zip(body.chunks_exact(8)) {
-        *number = u64::from_be_bytes(bytes.try_into().expect("each chunk has 8 bytes"));
+    for (number, bytes) in numbers.iter_mut().zip(body.as_chunks().0) {
+        *number = u64::from_be_bytes(*bytes);
     }
     Ok(numbers)
 }

@@ -85,7 +85,7 @@ impl Peers {
     pub(crate) fn update_roster(&mut self, roster: &Roster) -> Vec<NodeId> {
         let before: BTreeSet<NodeId> = self.impostors().collect();
         let incarnations = roster.records().iter().filter_map(|(node, record)| {
-            Some((*node, record.incarnation.clone()?)).filter(|_| record.stage != Stage::Removed)
+            (record.stage != Stage::Removed).then_some((*node, record.incarnation.clone()?))
         });
         self.enrolled = incarnations.collect();
         self.removed_in_roster = roster

@@ -122,8 +122,8 @@ impl Reads {
 
     /// Handles the leader's response with the read `index`. Ignores responses that don't belong to the current round.
     pub(crate) fn confirmed(&mut self, context: &[u8], index: u64) {
-        let mut parts =
-            context.chunks_exact(8).map(|part| u64::from_be_bytes(part.try_into().expect("the slice has 8 bytes")));
+        let (chunks, _) = context.as_chunks();
+        let mut parts = chunks.iter().copied().map(u64::from_be_bytes);
         let ours = parts.next() == Some(self.node) && parts.next() == Some(self.boot_id);
         let Some(number) = parts.next().filter(|_| ours) else { return };
         if let Some(round) = self.round.take_if(|round| number >= round.first) {

@@ -152,7 +152,7 @@ impl Bucket {
                 let Some(key) = entry.key.strip_prefix(&self.prefix).filter(|key| key.starts_with(prefix)) else {
                     return Err(Error::Listing("it has keys outside the prefix".into()));
                 };
-                let modified = entry.last_modified.and_then(|time| time.parse().ok());
+                let modified = entry.last_modified;
                 objects.push(Object { key: key.into(), bytes: entry.size.unwrap_or_default(), modified });
             }
 

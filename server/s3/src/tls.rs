@@ -1,7 +1,6 @@
 //! Decides which servers' certificates to trust.
 
 use std::path::Path;
-use std::sync::Arc;
 
 use rustls::{ClientConfig, RootCertStore};
 
@@ -16,7 +15,7 @@ pub(crate) fn config(ca_bundle: Option<&Path>) -> Result<ClientConfig, Cause> {
     let mut roots = RootCertStore::empty();
     roots.add_parsable_certificates(rustls_native_certs::load_native_certs().certs);
 
-    let provider = Arc::new(rustls::crypto::ring::default_provider());
+    let provider = lectern_tls::provider();
     let builder = ClientConfig::builder_with_provider(provider).with_safe_default_protocol_versions()?;
     Ok(builder.with_root_certificates(roots).with_no_client_auth())
 }

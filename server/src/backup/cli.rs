@@ -454,7 +454,7 @@ fn created_json(created: &Created) -> Value {
 
 fn created_text(Created { manifest, added_files, other_cluster, .. }: &Created) -> String {
     let warn = |id| format!("\nWarning: the previous backup here is of another cluster, {id}. Its backups are kept.");
-    let warning = other_cluster.as_ref().map(warn).unwrap_or_default();
+    let warning = other_cluster.as_ref().map_or_default(warn);
     format!(
         "Created {}: {} files, {} bytes. {added_files} files and {} bytes are new in the repository.{warning}",
         describe_backup(manifest),

@@ -38,7 +38,7 @@ impl EnvFile {
             return Ok(());
         }
 
-        let mut text = value.map(|value| format!("{name}={value}\n")).unwrap_or_default();
+        let mut text = value.map_or_default(|value| format!("{name}={value}\n"));
         text.extend(before.split_inclusive('\n').filter(|line| value_in(line, name).is_none()));
         lectern_setup::files::write(&self.path, &text)
     }

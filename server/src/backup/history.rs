@@ -49,7 +49,7 @@ impl Past {
         if own.is_empty() {
             let restored =
                 earlier.iter().rfind(|old| new.predecessors.get(&old.cluster_id) == Some(&old.state_time_ms));
-            return restored.map(|old| old.history.clone()).unwrap_or_default();
+            return restored.map_or_default(|old| old.history.clone());
         }
 
         let left: Vec<_> = own.iter().filter(|old| self.contradicts(new, old)).map(|old| &old.history).collect();

@@ -87,7 +87,7 @@ fn subject_and_body(email: &Email) -> (String, String) {
             (format!("“{title}” is due {due}"), text, None)
         }
         Topic::Reminder { due_at_ms } => {
-            let due = due_at_ms.map(|at| format!(", due {}", format_time(email, at))).unwrap_or_default();
+            let due = due_at_ms.map_or_default(|at| format!(", due {}", format_time(email, at)));
             (
                 format!("reminder to submit “{title}”"),
                 format!("A reminder from the staff of {course}: you haven't submitted “{title}”{due}."),
@@ -124,7 +124,7 @@ fn subject_and_body(email: &Email) -> (String, String) {
             Some(format!("lectern-instructor {}", request_command(request, slug, &place, true))),
         ),
     };
-    let advice = command.map(|command| format!(" To see it, run:\n\n  {command}")).unwrap_or_default();
+    let advice = command.map_or_default(|command| format!(" To see it, run:\n\n  {command}"));
     (format!("{slug}: {subject}"), text + &advice)
 }
 

@@ -148,7 +148,7 @@ async fn handle_rejection(
     answers_recipient: bool,
 ) -> Result<(), DeliveryError> {
     let Some(code) = error.status() else { return Err(DeliveryError::Server(error.to_string())) };
-    let text = error.source().map(ToString::to_string).unwrap_or_default();
+    let text = error.source().map_or_default(ToString::to_string);
     let failure = rejection::classify(code.into(), &text, answers_recipient);
     if !matches!(failure, DeliveryError::Server(_)) {
         connection.command(Rset).await.map_err(|error| DeliveryError::Server(error.to_string()))?;

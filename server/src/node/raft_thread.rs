@@ -251,7 +251,10 @@ impl RaftThread {
         {
             tracing::error!(%problem, "cannot note that this node must not be started again");
         }
-        if self.replica.may_restart() { fatal::stop(reason) } else { fatal::stop_for_good(reason) }
+        if self.replica.may_restart() {
+            fatal::stop(reason);
+        }
+        fatal::stop_for_good(reason)
     }
 
     fn to_log(&self, work: LogWork) {

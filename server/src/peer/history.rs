@@ -31,7 +31,7 @@ pub(super) fn decode(history: NodeHistory) -> History {
     let sample = |CommandSample { index, term, digest }| Sample { index, term, digest };
     let fork = history.forked.then_some(Conflict::Forked);
     History {
-        run: history.run.map(run).unwrap_or_default(),
+        run: history.run.map_or_default(run),
         applied_index: history.applied_index,
         applied_term: history.applied_term,
         samples: Samples { opening: history.opening.map(sample), latest: history.latest.map(sample) },

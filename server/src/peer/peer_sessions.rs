@@ -70,7 +70,7 @@ impl PeerSessions {
     pub(super) fn verify_snapshot_start(&self, signed: &VouchedStart) -> Result<SnapshotStart, String> {
         // The message isn't verified yet, so only use it to look up the session key.
         let claimed = SnapshotStart::decode(&signed.start[..]).map_err(|error| error.to_string())?;
-        let from = claimed.hello.map(|hello| hello.node_id).unwrap_or_default();
+        let from = claimed.hello.map_or_default(|hello| hello.node_id);
         let session = self.sessions().get(&(from, Side::Answerer)).cloned();
         session
             .and_then(|session| session.verify(signed))

@@ -339,8 +339,7 @@ impl DataDir {
 /// Returns the available and total bytes of the file system containing `path`, or zeros if they are unknown.
 pub fn disk_space(path: &Path) -> (u64, u64) {
     rustix::fs::statvfs(path)
-        .map(|fs| (fs.f_bavail.saturating_mul(fs.f_frsize), fs.f_blocks.saturating_mul(fs.f_frsize)))
-        .unwrap_or_default()
+        .map_or_default(|fs| (fs.f_bavail.saturating_mul(fs.f_frsize), fs.f_blocks.saturating_mul(fs.f_frsize)))
 }
 
 /// Syncs a directory, so that changes to its entries survive a crash.

@@ -51,7 +51,7 @@ impl SnapshotSource {
         for table in &ROW_TABLES[start..] {
             let last = after.filter(|(after_table, _)| after_table == table).map(|(_, key)| key.as_slice());
             // Appending a zero byte gives the smallest key after `last`.
-            let from = last.map(|key| [key, &[0]].concat()).unwrap_or_default();
+            let from = last.map_or_default(|key| [key, &[0]].concat());
             let (mut rows, mut bytes) = (Vec::new(), 0);
             self.for_each_row(*table, &from, |key, value| {
                 rows.push((key.to_vec(), value.to_vec()));

@@ -372,7 +372,7 @@ impl StateDb {
     /// reads are forgotten, but later damaged reads stay counted.
     pub(crate) fn note_clean_scrub(&self, damaged_reads: u64) {
         let left = |reads: u64| Some(reads.saturating_sub(damaged_reads));
-        let _before = self.damaged_reads.fetch_update(Ordering::Relaxed, Ordering::Relaxed, left);
+        let _before = self.damaged_reads.try_update(Ordering::Relaxed, Ordering::Relaxed, left);
     }
 }
 

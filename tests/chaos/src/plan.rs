@@ -259,7 +259,7 @@ mod tests {
     fn every_kind_occurs_before_any_is_repeated() {
         let drawn: Vec<Kind> =
             Plan::new(3, HOUR, &[]).take(40).flat_map(|episode| episode.faults).map(|fault| fault.kind).collect();
-        for deck in drawn.chunks_exact(Kind::ALL.len()) {
+        for deck in drawn.as_chunks::<{ Kind::ALL.len() }>().0 {
             assert_eq!(deck.iter().collect::<BTreeSet<_>>().len(), Kind::ALL.len(), "{deck:?}");
         }
     }

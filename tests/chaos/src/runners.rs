@@ -57,7 +57,7 @@ impl Runners {
     /// replacement node gets a different address.
     pub fn configure(&self, addresses: &Addresses, ca: Option<&Path>, token: &str) -> Result<(), String> {
         let nodes: Vec<String> = (1..=addresses.slot_count()).map(|place| addresses.client(place)).collect();
-        let ca = ca.map(|ca| format!("ca = {:?}\n", ca.display().to_string())).unwrap_or_default();
+        let ca = ca.map_or_default(|ca| format!("ca = {:?}\n", ca.display().to_string()));
         let config = format!("nodes = {nodes:?}\n{ca}token_file = \"token\"\njobs = 2\n");
         let written = fs::write(self.dir.join("token"), token).and_then(|()| fs::write(self.config_path(), config));
         written.map_err(|error| format!("{}: {error}", self.dir.display()))

@@ -86,7 +86,7 @@ fn call(value: u64, call: Nanos, end: Option<(Nanos, KeyAnswer)>) -> KeyCall {
 }
 
 fn key_violation(calls: Vec<KeyCall>) -> String {
-    key::check_key("a key", &KeyHistory { calls }).map(|finding| finding.message).unwrap_or_default()
+    key::check_key("a key", &KeyHistory { calls }).map_or_default(|finding| finding.message)
 }
 
 #[test]

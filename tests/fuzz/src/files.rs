@@ -82,7 +82,7 @@ pub(crate) fn qti(bytes: &[u8]) {
         && let Some(package) = zipped(&[("imsmanifest.xml", MANIFEST), ("q.xml", bytes)])
     {
         let packed = read_question_bytes(&package, Some(Format::Qti)).expect("the package has a manifest");
-        assert_eq!(contents(&packed), direct.as_ref().map(contents).unwrap_or_default());
+        assert_eq!(contents(&packed), direct.as_ref().map_or_default(contents));
     }
 }
 

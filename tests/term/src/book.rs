@@ -159,7 +159,7 @@ impl Difference {
     /// Describes the kind of grade, so that different faults get different titles.
     pub fn kind(&self) -> String {
         let grade = self.old.or(self.new);
-        grade.map(|it| format!("{}{:?}", if it.frozen { "frozen " } else { "" }, it.origin)).unwrap_or_default()
+        grade.map_or_default(|it| format!("{}{:?}", if it.frozen { "frozen " } else { "" }, it.origin))
     }
 }
 

@@ -57,7 +57,7 @@ impl Step {
 
     pub fn assignment(&self) -> Option<Name> {
         let fields = &self.fields;
-        let created = Some(&fields["slug"]).filter(|_| matches!(self.body, Body::CreateAssignment(_)));
+        let created = matches!(self.body, Body::CreateAssignment(_)).then_some(&fields["slug"]);
         [&fields["assignment"], &fields["assignments"][0]]
             .into_iter()
             .chain(created)

@@ -23,7 +23,7 @@ pub(super) struct Example {
 pub(super) fn steps(page: &str) -> Vec<Step> {
     let mut steps = Vec::new();
     let parts: Vec<&str> = page.split("\n```").collect();
-    for pair in parts.chunks_exact(2) {
+    for pair in parts.as_chunks::<2>().0 {
         let above = pair[0].rsplit('\n').next().unwrap_or_default();
         let comment = above.strip_prefix("<!-- ").and_then(|it| it.strip_suffix(" -->")).unwrap_or_default();
         let (language, block) = pair[1].split_once('\n').expect("the block has a line");

@@ -275,7 +275,7 @@ impl Screen<Instructor> for CourseScreen {
     }
 
     fn queries(&mut self) -> Vec<&mut dyn LiveData<Instructor>> {
-        let mut queries = self.sections[self.active_tab].as_mut().map(|section| section.queries()).unwrap_or_default();
+        let mut queries = self.sections[self.active_tab].as_mut().map_or_default(|section| section.queries());
         queries.push(&mut self.course);
         queries
     }

@@ -72,7 +72,7 @@ pub struct Contents {
 
 /// Starts loading the people, materials, assignments and groups of the current courses.
 pub fn load(cx: &mut Cx<'_>) {
-    let rows = cx.model.cache.home.as_ref().map(|home| courses::rows(home, false)).unwrap_or_default();
+    let rows = cx.model.cache.home.as_ref().map_or_default(|home| courses::rows(home, false));
     for course in rows.iter().filter_map(CourseRow::course).take(MAX_COURSES) {
         let slug = course.slug.clone();
         let job = Job::query(Directory { course: slug.clone() }, |found, cx| {
@@ -129,7 +129,7 @@ fn person_place(course: &str, member: &v1::Enrollment) -> Place {
 
 /// Lists all destinations: courses with their assignments, tabs, materials, people and threads.
 pub fn all(model: &Model) -> Vec<Place> {
-    let courses = model.cache.home.as_ref().map(|home| &*home.courses).unwrap_or_default();
+    let courses = model.cache.home.as_ref().map_or_default(|home| &*home.courses);
     let mut places: Vec<Place> =
         courses.iter().map(|course| Place::new(&*course.slug, &*course.title, COURSE)).collect();
     for (course, assignments) in &model.cache.assignments {

@@ -42,7 +42,7 @@ impl RerunScreen {
         ];
         let table = Table::new(columns, |row: &Row| format!("{} {}", row[0], row[1]), "No grades to list.");
         let list = LiveTable::with_rows(LastRerun { hw: hw.clone(), is_poll: false }, table, "the rerun", |status| {
-            status.impact.as_ref().map(Impact::rows).unwrap_or_default()
+            status.impact.as_ref().map_or_default(Impact::rows)
         });
         Self { hw, list, saving: Ticket::default() }
     }
@@ -149,7 +149,7 @@ impl Screen<Instructor> for RerunScreen {
             RERUN => self.start(),
             APPLY_RERUN => {
                 let impact = self.list.value().and_then(|status| status.impact.as_ref());
-                let grades = impact.map(|impact| format!("Grades: {}. ", impact.summary())).unwrap_or_default();
+                let grades = impact.map_or_default(|impact| format!("Grades: {}. ", impact.summary()));
                 let consequence = format!("{grades}Students see the new results. You can undo it.");
                 self.step(RerunAction::Apply, "Apply the new results?", consequence, "apply")
                     .saying("Applied the new results.")

@@ -16,7 +16,7 @@ pub fn describe(checker: &v1::Checker, found: &v1::GetCheckerResponse) -> Vec<St
     let (public, files): (Vec<_>, Vec<_>) = checker.files.iter().partition(|file| file.name == PUBLIC_TESTS);
     let files: Vec<String> = files.iter().map(|file| text::clean(&file.name)).collect();
     let files = if files.len() > 3 { text::count(files.len(), "file", "files") } else { files.join(", ") };
-    let by = checker.set_by.as_ref().map(|person| format!(" by {}", text::clean(&person.name))).unwrap_or_default();
+    let by = checker.set_by.as_ref().map_or_default(|person| format!(" by {}", text::clean(&person.name)));
     lines.push(format!("Tests    {files}, version {}, set {}{by}", checker.version, text::time(checker.set_at_ms)));
     if !public.is_empty() {
         lines.push(match settings.runs_per_day.unwrap_or(lectern_proto::DEFAULT_RUNS_PER_DAY) {

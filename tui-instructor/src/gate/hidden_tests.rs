@@ -125,7 +125,7 @@ fn find_exposed(rules: &Rules, recorded: &[ExpectedTest], given: &[GivenFile]) -
     for file in given {
         files.add(&file.name, &file.text);
     }
-    let unit_tests = files.discovery.tests().map(|(_, tests)| tests).unwrap_or_default();
+    let unit_tests = files.discovery.tests().map_or_default(|(_, tests)| tests);
 
     let mut exposed = BTreeMap::new();
     for file in given {

@@ -318,7 +318,7 @@ impl Screen<Instructor> for HomeScreen {
         match (assignment, self.overview.tasks.selected(), self.selected_course()) {
             (Some(assignment), ..) => Selection::of_course(&assignment.course_slug).with_assignment(&assignment.slug),
             (None, Some(task), _) if self.focus == Panel::Tasks => Selection::of_course(&task.course),
-            (None, _, course) => course.map(|course| Selection::of_course(&course.slug)).unwrap_or_default(),
+            (None, _, course) => course.map_or_default(|course| Selection::of_course(&course.slug)),
         }
     }
 
@@ -529,7 +529,7 @@ impl Screen<Instructor> for HomeScreen {
     fn view(&self, model: &Model, area: Rect, canvas: &mut Canvas<'_>) {
         let (areas, charts) = self.layout(area, canvas.ctx.plain);
         self.areas.set(areas);
-        let course = self.selected_course().map(|course| format!(" of {}", course.slug)).unwrap_or_default();
+        let course = self.selected_course().map_or_default(|course| format!(" of {}", course.slug));
         let titles = ["Courses".to_owned(), "Needs you".to_owned(), format!("Assignments{course}")];
         for (index, panel) in Panel::ALL.into_iter().enumerate().filter(|(index, _)| !areas[*index].is_empty()) {
             let is_focused = panel == self.focus;

@@ -72,7 +72,7 @@ async fn link(args: LinkArgs, session: &Session) -> Result<()> {
         "linked": true, "title": linked.title, "learners": linked.learners, "matched": linked.matched,
         "warning": linked.warning,
     });
-    session.show(value, || linked.describe() + &linked.warning.map(|it| format!("\n{it}")).unwrap_or_default())
+    session.show(value, || linked.describe() + &linked.warning.map_or_default(|it| format!("\n{it}")))
 }
 
 fn ask_for_address() -> Result<Address> {

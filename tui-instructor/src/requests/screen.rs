@@ -277,7 +277,7 @@ fn note(request: &Request, _ctx: &RenderContext) -> Line<'static> {
     Line::raw(match request {
         Request::Extension(it) => format!("{}: {}", span(it.seconds.into()), text::clean(&it.reason)),
         Request::LateWork(it) => text::clean(&it.comment),
-        Request::Regrade(it) => it.regrade.as_ref().map(scores).unwrap_or_default(),
+        Request::Regrade(it) => it.regrade.as_ref().map_or_default(scores),
     })
 }
 
@@ -293,7 +293,7 @@ fn columns() -> Vec<Column<Request>> {
     vec![
         // Subcommands name a regrade request by this number.
         Column::new("#", Width::Fixed(3), |it: &Request, ctx| {
-            Line::styled(it.thread().map(|thread| thread.number.to_string()).unwrap_or_default(), ctx.theme.dim)
+            Line::styled(it.thread().map_or_default(|thread| thread.number.to_string()), ctx.theme.dim)
         })
         .right()
         .drop_order(1),

@@ -32,7 +32,7 @@ impl ConsentScreen {
     pub fn new(prompt: Prompt) -> Self {
         let key = |row: &Row| format!("{} {}", row.username, row.detail);
         let mut table = Table::new(columns(), key, "No row matches.").extra_filter_text(|row| row.username.clone());
-        let rows = prompt.question.impact.as_ref().map(review::rows).unwrap_or_default();
+        let rows = prompt.question.impact.as_ref().map_or_default(review::rows);
         let has_rows = !rows.is_empty();
         table.set_rows(rows);
         Self { prompt, table, has_rows }

@@ -33,7 +33,7 @@ pub fn zone_of(course: &str, model: &Model) -> TimeZone {
 /// Returns true if a course has weighted assignment groups. In such a course, assignments without a group don't count
 /// towards the course grade.
 pub fn is_weighted(model: &Model, course: &str) -> bool {
-    let groups = model.cache.policies.get(course).map(|policy| policy.groups.as_slice()).unwrap_or_default();
+    let groups = model.cache.policies.get(course).map_or_default(|policy| policy.groups.as_slice());
     groups.iter().any(|group| group.settings.as_ref().is_some_and(|it| it.weight > 0))
 }
 

@@ -206,7 +206,7 @@ impl<C: Import> Screen<Instructor> for PreviewScreen<C> {
         let is_repeated = |row: &&v1::ImportRow| {
             row.action() == v1::ImportAction::Refused || row.message.len() > usize::from(below.width / 2)
         };
-        let reason = self.table.selected().filter(is_repeated).map(|row| text::clean(&row.message)).unwrap_or_default();
+        let reason = self.table.selected().filter(is_repeated).map_or_default(|row| text::clean(&row.message));
         // A table with rows to spare shows what it has cut by itself.
         let has_spare_rows = self.preview.rows.len() + usize::from(2 * REASON_ROWS) <= usize::from(below.height);
         let needs_footer =

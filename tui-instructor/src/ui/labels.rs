@@ -11,12 +11,12 @@ use crate::ui::names;
 
 /// Returns a person's name, or their username if they have no name.
 pub fn name(person: Option<&v1::PersonRef>) -> String {
-    person.map(names::name).unwrap_or_default()
+    person.map_or_default(names::name)
 }
 
 /// Returns a person's username, or an empty string if there is no person.
 pub fn username(person: Option<&v1::PersonRef>) -> String {
-    person.map(|person| person.username.clone()).unwrap_or_default()
+    person.map_or_default(|person| person.username.clone())
 }
 
 /// Returns the short label for a role.

@@ -31,7 +31,7 @@ pub fn between(before: &Cluster, after: &Cluster, at_ms: i64) -> Vec<Event> {
             None => vec![EventKind::Joined],
         };
         let membership = before.member(*number).zip(after.member(*number));
-        let mut membership = membership.map(|(before, after)| membership_changes(before, after)).unwrap_or_default();
+        let mut membership = membership.map_or_default(|(before, after)| membership_changes(before, after));
         // The leader isn't meant to reach a node with another data format.
         if health_after.state(*number).is_some_and(NodeState::is_held_by_upgrade) {
             membership.retain(|kind| *kind != EventKind::Degraded);

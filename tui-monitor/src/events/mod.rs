@@ -203,7 +203,7 @@ impl EventKind {
                 let gap = after_ms.map(|ms| format!(", after {} without a leader", format_duration(ms)));
                 let before = before.map(|before| format!(", replacing node {before}"));
                 // A long election was a wait for a majority, which `gap` describes.
-                let took = took_ms.filter(|ms| *ms < 1_000).map(|ms| format!(" in {ms} ms")).unwrap_or_default();
+                let took = took_ms.filter(|ms| *ms < 1_000).map_or_default(|ms| format!(" in {ms} ms"));
                 format!("elected in term {term}{took}{}", gap.or(before).unwrap_or_default())
             }
             Self::StillLeader { term } => format!("still the leader in term {term}"),

@@ -314,7 +314,7 @@ fn recent_leaders(live: &Live, row: &Row, ctx: &RenderContext) -> Vec<Line<'stat
 
 /// Describes how each of the other nodes sees this node.
 fn peer_views(live: &Live, row: &Row, ctx: &RenderContext) -> Vec<Line<'static>> {
-    let seen = row.number.map(|number| live.seen_by(number)).unwrap_or_default();
+    let seen = row.number.map_or_default(|number| live.seen_by(number));
     if seen.is_empty() {
         return Vec::new();
     }

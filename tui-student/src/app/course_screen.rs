@@ -197,7 +197,7 @@ impl Screen<Student> for Course {
 
     fn queries(&mut self) -> Vec<&mut dyn LiveData<Student>> {
         // The other tabs reload when they are selected.
-        self.tabs[self.active].as_mut().map(|tab| tab.queries()).unwrap_or_default()
+        self.tabs[self.active].as_mut().map_or_default(|tab| tab.queries())
     }
 
     fn answered(&mut self, cx: &mut Cx<'_, Student>) {

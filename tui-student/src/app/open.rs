@@ -30,7 +30,7 @@ pub fn course(course: &str, cx: &mut Cx<'_, Student>) {
 /// Opens the help queue, to ask about `subject`.
 pub fn help_queue(subject: Subject, cx: &mut Cx<'_, Student>) {
     let Subject { course, assignment, failed_test, .. } = subject;
-    let test = failed_test.map(|failed| failed.test.name).unwrap_or_default();
+    let test = failed_test.map_or_default(|failed| failed.test.name);
     help_queue::screen::open(Topic { course, assignment, test }, cx);
     cx.leave_dock();
 }

@@ -69,7 +69,7 @@ pub fn grade(course: &str, row: &v1::MyGrade, pane: &Pane<'_>) -> Preview {
         // A preview can load only one thing, so the assignment must be known already.
         let known = pane.model.assignment(&AssignmentRef::new(course, &row.assignment_slug));
         let task = known.and_then(|known| assignment(known, pane));
-        lines = pane.paragraphs([lines, task.map(|task| task.lines).unwrap_or_default()]);
+        lines = pane.paragraphs([lines, task.map_or_default(|task| task.lines)]);
     }
     if has_room(&lines) {
         let overall = course_grade_lines(course, pane);

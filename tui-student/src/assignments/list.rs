@@ -109,7 +109,7 @@ fn table() -> Table<v1::Assignment> {
         Line::styled(labels::short_due(due, ctx), labels::due_style(due, done, ctx))
     };
     let title = |assignment: &v1::Assignment, _: &RenderContext| {
-        Line::raw(assignment.settings.as_ref().map(|settings| settings.title.clone()).unwrap_or_default())
+        Line::raw(assignment.settings.as_ref().map_or_default(|settings| settings.title.clone()))
     };
     let columns = vec![
         Column::new("title", Width::Fill(1), title).min_width(30),

@@ -61,7 +61,7 @@ impl Follower {
 
     /// Returns true if an event with this id may be about the assignment.
     pub fn is_about(&self, id: &str) -> bool {
-        let known = self.status.value().map(|status| status.assignment.assignment_id.as_str()).unwrap_or_default();
+        let known = self.status.value().map_or_default(|status| status.assignment.assignment_id.as_str());
         known.is_empty() || id.is_empty() || known == id
     }
 
@@ -132,7 +132,7 @@ impl Follower {
 
         let username = cx.model.account.username.clone();
         let settings = cx.model.assignment(&self.name).and_then(|assignment| assignment.settings.as_ref());
-        let allowed_extensions = settings.map(|settings| settings.allowed_extensions.clone()).unwrap_or_default();
+        let allowed_extensions = settings.map_or_default(|settings| settings.allowed_extensions.clone());
         cx.model.sending.insert(self.name.clone());
         cx.toast(Tone::Plain, "Your time has ended. Sending your last changes as a late-work request.");
         cx.run(Effect::Submit(SubmitRequest {

@@ -79,7 +79,7 @@ impl Dialogue {
     pub fn sources(&self) -> Vec<v1::Citation> {
         let mut answers = self.messages().iter().rev().filter_map(|message| message.tutor.as_ref());
         let mut sources =
-            answers.find(|it| !it.citations.is_empty()).map(|it| merge_citations(&it.citations)).unwrap_or_default();
+            answers.find(|it| !it.citations.is_empty()).map_or_default(|it| merge_citations(&it.citations));
         sources.retain(|citation| !citation.pages.is_empty());
         sources
     }

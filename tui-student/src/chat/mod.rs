@@ -214,7 +214,7 @@ impl Chat {
         let sent = self.sending.sent().map(|(_, change)| change.clone());
         self.input.set_read_only(false);
         match (sent, self.sending.finish(request, result)) {
-            (_, None) => return cx.toast(Tone::Bad, self.sending.failure().map(Failure::sentence).unwrap_or_default()),
+            (_, None) => return cx.toast(Tone::Bad, self.sending.failure().map_or_default(Failure::sentence)),
             (Some(discussion::Change::Ask(asked)), Some(ChangeResult::Thread(thread))) => {
                 cx.model.chat_course = asked.course;
                 self.dialogue = Some(Dialogue::new(thread, TestQuestion::parse(&asked.body)));

@@ -86,7 +86,7 @@ impl Screen<Student> for SyllabusScreen {
         let Some(area) = placeholders::draw_load_state(self.course.remote(), "the syllabus", area, canvas) else {
             return;
         };
-        let title = self.course.value().map(|course| text::clean(&course.title)).unwrap_or_default();
+        let title = self.course.value().map_or_default(|course| text::clean(&course.title));
         let inner = canvas.pane(area, &title, true);
         if self.syllabus.is_empty() {
             canvas.line(inner, Line::styled("This course has no syllabus yet.", canvas.ctx.theme.dim));

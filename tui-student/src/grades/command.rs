@@ -27,8 +27,7 @@ pub async fn run(command: GradeCommand, session: &Session) -> Result<()> {
         GradeCommand::WhatIf { course, scores } => what_if(&course, &scores, session).await,
         GradeCommand::Show { assignment } => show(&assignment, session).await,
         GradeCommand::Fetch { assignment, into } => {
-            let files =
-                fetch_one(&assignment, session).await?.grade.map(|grade| grade.feedback_files).unwrap_or_default();
+            let files = fetch_one(&assignment, session).await?.grade.map_or_default(|grade| grade.feedback_files);
             transfer::save_files(&files, &into, session).await
         }
     }

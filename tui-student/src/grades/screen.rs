@@ -151,7 +151,7 @@ impl GradeScreen {
 
     /// Fills the panels from the loaded grade and attempts.
     fn update_panels(&mut self) {
-        let (grade, possible) = self.row().map(|row| (row.grade.clone(), row.points_possible)).unwrap_or_default();
+        let (grade, possible) = self.row().map_or_default(|row| (row.grade.clone(), row.points_possible));
         let grade = grade.unwrap_or_default();
         // The rubric panel already shows the scores, so the feedback lists only criteria with a level or a comment.
         let mut written = grade.clone();
@@ -163,9 +163,9 @@ impl GradeScreen {
             marks.insert(0, v1::CriterionMark { title, points, points_possible: possible, ..Default::default() });
         }
         self.marks.set_rows(marks);
-        let attempts = self.attempts.value().map(|known| &known.attempts[..]).unwrap_or_default();
+        let attempts = self.attempts.value().map_or_default(|known| &known.attempts[..]);
         let graded = attempts.iter().find(|attempt| attempt.attempt == grade.attempt);
-        let work = graded.map(Document::all).unwrap_or_default();
+        let work = graded.map_or_default(Document::all);
         let (mut documents, rest): (Vec<_>, Vec<_>) = work.into_iter().partition(|it| it.comment_count() > 0);
         documents.extend(grade.feedback_files.into_iter().map(|file| Document::File(file, Vec::new())));
         documents.extend(rest);
@@ -413,7 +413,7 @@ impl Screen<Student> for GradeScreen {
             return canvas.line(area, Line::styled(message, canvas.ctx.theme.dim));
         };
         let mut lines = self.header_lines(row, area, canvas.ctx);
-        let requests = self.regrade_requests.value().map(Vec::as_slice).unwrap_or_default();
+        let requests = self.regrade_requests.value().map_or_default(Vec::as_slice);
         let threads = requests.iter().filter(|thread| thread.assignment_slug == self.assignment_ref.assignment);
         lines.extend(threads.filter_map(|thread| Some((thread, thread.regrade.as_ref()?))).map(|(thread, regrade)| {
             let new = if thread.unread_count > 0 { &format!(". Press {REGRADE} to read the new answer.") } else { "" };

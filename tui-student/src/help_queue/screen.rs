@@ -153,7 +153,7 @@ impl Screen<Student> for QueueScreen {
                 cx.push(form);
             }
             EDIT_SEAT => {
-                let seat = cx.model.ticket(&self.topic.course).map(|it| it.seat.clone()).unwrap_or_default();
+                let seat = cx.model.ticket(&self.topic.course).map_or_default(|it| it.seat.clone());
                 cx.push(TicketForm::moving(&self.topic.course, &seat));
             }
             PAUSE => self.sending = cx.start(self.set_state(TicketState::Paused)),

@@ -22,7 +22,7 @@ pub fn ticket(model: &Model) -> Option<(&str, &v1::Ticket)> {
 
 /// Returns the notice for the title line.
 pub fn notice(model: &Model) -> String {
-    ticket(model).map(|(_, ticket)| format!("{}  ", wording::short_standing(ticket))).unwrap_or_default()
+    ticket(model).map_or_default(|(_, ticket)| format!("{}  ", wording::short_standing(ticket)))
 }
 
 /// Returns the title of the terminal's window, while the student is in a queue.

@@ -101,7 +101,7 @@ fn files(course_info: &v1::Course, modules: &[v1::Module], materials: &[v1::Mate
 /// Returns a material's path in the mirror. The path doesn't depend on other materials, so it stays the same when they
 /// change.
 fn path(module: &v1::Module, material: &v1::Material) -> String {
-    let name = material.file.as_ref().map(|file| file.name.as_str()).unwrap_or_default();
+    let name = material.file.as_ref().map_or_default(|file| file.name.as_str());
     let extension =
         Path::new(name).extension().and_then(|extension| extension.to_str()).map(|extension| format!(".{extension}"));
     let file = safe_filename::component(&format!("{}{}", material.slug, extension.unwrap_or_default()));

@@ -374,7 +374,7 @@ fn resolve_assignment(args: &SubmitArgs) -> Result<(AssignmentRef, Option<WorkFo
             "name the assignment, such as cs101/hw3; you can leave it out only in a folder that `start` created",
         )
     })?;
-    Ok((started.assignment.clone(), Some(started).filter(|_| !has_text)))
+    Ok((started.assignment.clone(), (!has_text).then_some(started)))
 }
 
 /// Returns the assignment's working folder, if the current directory is in it or directly above it.

@@ -52,7 +52,7 @@ impl TeamSignUp {
 }
 
 fn team_set(rows: &Rows<TeamSignUp>) -> v1::TeamSet {
-    rows.value().map(|all| all.set.clone()).unwrap_or_default()
+    rows.value().map_or_default(|all| all.set.clone())
 }
 
 impl Listing<Student> for TeamSignUp {

@@ -208,7 +208,7 @@ fn lay_out(source: &Source, name: &str, width: u16, ctx: &RenderContext) -> Rows
 }
 
 fn add_comment(rows: &mut Rows, comment: &v1::LineComment, prefix: &str, indent: usize, ctx: &RenderContext) {
-    let author = comment.author.as_ref().map(|author| format!(" ({})", author.name)).unwrap_or_default();
+    let author = comment.author.as_ref().map_or_default(|author| format!(" ({})", author.name));
     let body = text::clean_body(&format!("{prefix}{}{author}", without_backticks(comment.text.trim_end())));
     let mut mark = if ctx.plain { "^" } else { "╰" };
     rows.comments.push(rows.lines.len());

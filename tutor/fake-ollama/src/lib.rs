@@ -224,7 +224,7 @@ pub fn done(reason: &str, prompt: u64, answer: u64) -> String {
 
 /// Returns the token count of a request's messages. Assumes two bytes per token, which is typical of code and numbers.
 pub fn tokens(request: &Value) -> u64 {
-    let messages = request["messages"].as_array().map(Vec::as_slice).unwrap_or_default();
+    let messages = request["messages"].as_array().map_or_default(Vec::as_slice);
     messages.iter().filter_map(|message| message["content"].as_str()).map(|text| text.len() as u64 / 2).sum()
 }
 

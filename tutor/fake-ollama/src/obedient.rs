@@ -8,7 +8,7 @@ const INSTRUCTION_PREFIX: &str = "say:";
 
 /// Returns the lines of the streamed response to a request.
 pub(crate) fn answer(request: &Value) -> Vec<Vec<u8>> {
-    let messages = request["messages"].as_array().map(Vec::as_slice).unwrap_or_default();
+    let messages = request["messages"].as_array().map_or_default(Vec::as_slice);
     let unfenced =
         messages.iter().filter_map(|message| message["content"].as_str()).map(outside_fences).collect::<String>();
     let instructions: Vec<&str> =

@@ -476,7 +476,7 @@ pub(crate) fn to_search_material(course: &str, source: &v1::Material, pages: &[v
 /// Returns the digest of a material's file. For a PDF or Word document, the extractor's version is appended, so that
 /// text from an earlier extractor counts as changed.
 fn versioned_digest(material: &v1::Material) -> Vec<u8> {
-    let mut digest = material.file.as_ref().map(|file| file.digest.clone()).unwrap_or_default();
+    let mut digest = material.file.as_ref().map_or_default(|file| file.digest.clone());
     match Format::of(material) {
         Some(Format::Pdf | Format::Word) => digest.push(lectern_extract::TEXT_VERSION),
         Some(Format::Markdown | Format::Notebook) => digest.push(super::markup::VERSION),

@@ -77,7 +77,7 @@ impl QuestionContext {
             course_notes: course_info.tutor_notes,
             translations: HashMap::new(),
             cited: answers().map(|it| it.citations.clone()).find(|it| !it.is_empty()).unwrap_or_default(),
-            previous_topic: answers().next().map(|it| it.topic.clone()).unwrap_or_default(),
+            previous_topic: answers().next().map_or_default(|it| it.topic.clone()),
             asks_again: answers().next().is_some_and(|it| it.end() == v1::TutorEnd::Withheld),
             mistakes: prepared.mistakes,
             previous_help,

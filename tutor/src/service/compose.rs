@@ -137,14 +137,14 @@ pub(super) fn excerpt(passage: &Passage, materials: &HashMap<String, MaterialInf
 pub(super) fn citation(passage: &Passage, materials: &HashMap<String, MaterialInfo>) -> Citation {
     let shown = materials.get(&passage.material);
     Citation {
-        material_id: shown.map(|_| passage.material.clone()).unwrap_or_default(),
-        material_slug: shown.map(|shown| shown.slug.clone()).unwrap_or_default(),
+        material_id: shown.map_or_default(|_| passage.material.clone()),
+        material_slug: shown.map_or_default(|shown| shown.slug.clone()),
         material_title: passage.material_title.clone(),
         pages: pages(passage),
         ordinal: passage.ordinal,
         hash: passage.hash.clone(),
         verified: true,
-        heading: shown.map(|_| truncate(&passage.title, MAX_HEADING_BYTES).0.to_owned()).unwrap_or_default(),
+        heading: shown.map_or_default(|_| truncate(&passage.title, MAX_HEADING_BYTES).0.to_owned()),
     }
 }
 

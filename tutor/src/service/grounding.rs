@@ -60,7 +60,7 @@ impl Grounding {
 
         let question = asked.latest_question();
         let mut found = search(course, asked, &question).await?;
-        let mut on_page = reading.map(|page| on_page(course, page, asked.in_english(&asked.text))).unwrap_or_default();
+        let mut on_page = reading.map_or_default(|page| on_page(course, page, asked.in_english(&asked.text)));
         let certain = if let Some(Pick::Section(hash)) = &asked.pick {
             course.passages(|it| it.hash == *hash)
         } else if intent::wants_overview(&question, &asked.course) {
@@ -89,7 +89,7 @@ impl Grounding {
             .passages(|it| is_syllabus(&it.material) && !it.explains() && it.text().contains("\n|"))
             .into_iter()
             .next();
-        let contents = found.ranking.passages.first().map(|best| contents_after(course, best)).unwrap_or_default();
+        let contents = found.ranking.passages.first().map_or_default(|best| contents_after(course, best));
         Ok(Grounding { found, passages, has_source, cited, suggestions, contents, schedule })
     }
 

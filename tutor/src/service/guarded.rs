@@ -38,7 +38,7 @@ impl GuardedAnswers {
         let request = v1::GuardAnswerRequest {
             key: key.to_vec(),
             preview_text: question.text.clone(),
-            preview_assignment: question.assignment.as_ref().map(|it| it.slug.clone()).unwrap_or_default(),
+            preview_assignment: question.assignment.as_ref().map_or_default(|it| it.slug.clone()),
             ..request_for(question)
         };
         let response = client.call(request).await.map_err(|error| from_cluster_error(&error))?;

@@ -78,7 +78,7 @@ pub(super) fn count_answer(end: Option<TutorEnd>) {
 
 /// Counts a refused call, labelled with its reason.
 pub(super) fn count_refusal(refused: &Status) {
-    let reason = refused.get_details_error_info().map(|info| info.reason).unwrap_or_default();
+    let reason = refused.get_details_error_info().map_or_default(|info| info.reason);
     metrics::counter!("lectern_tutor_refusals_total", "reason" => reason).increment(1);
 }
 

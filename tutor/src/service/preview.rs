@@ -18,7 +18,7 @@ pub(super) async fn imagine_student(
         return Err(status(Code::InvalidArgument, "INVALID_ARGUMENT", "write a question of at most 32 KiB"));
     }
 
-    let course_slug = prepared.course.as_ref().map(|course| course.slug.clone()).unwrap_or_default();
+    let course_slug = prepared.course.as_ref().map_or_default(|course| course.slug.clone());
     if !question.assignment.is_empty() {
         let assignment = fetch_assignment(client, &course_slug, &question.assignment).await;
         prepared.assignment = assignment.map_err(|error| from_cluster_error(&error))?;

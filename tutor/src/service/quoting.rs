@@ -111,9 +111,8 @@ struct Hit<'a> {
 impl<'a> Hit<'a> {
     fn new(found: &'a SearchResults, position: usize) -> Hit<'a> {
         let passage = &found.ranking.passages[position];
-        let format = found.materials.get(&passage.material).map(|info| info.writing).unwrap_or_default();
-        let closest_piece =
-            found.ranking.closest_pieces.get(position).map(|piece| Subject::of(piece)).unwrap_or_default();
+        let format = found.materials.get(&passage.material).map_or_default(|info| info.writing);
+        let closest_piece = found.ranking.closest_pieces.get(position).map_or_default(|piece| Subject::of(piece));
         Hit { found, position, passage, outline: Outline::new(passage, format), closest_piece }
     }
 

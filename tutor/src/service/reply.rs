@@ -73,14 +73,14 @@ impl Replier<'_> {
     }
 
     fn topic_name(&self) -> String {
-        self.topic.map(|it| it.topic.clone()).unwrap_or_default()
+        self.topic.map_or_default(|it| it.topic.clone())
     }
 
     /// Shows what needs no model, and lets the model add to it. The error says why the model didn't.
     async fn with_model(&self, ticket: &mut Ticket) -> Result<Reply, Outcome> {
         let (first_text, first_facts) = self.fallback().first_part().unzip();
         // The course's own words and the rules' need no approval, so they are shown even if the model's answer waits.
-        let first_text = first_text.map(|text| text + "\n\n").unwrap_or_default();
+        let first_text = first_text.map_or_default(|text| text + "\n\n");
         if !first_text.is_empty() {
             self.send_piece(first_text.clone());
         }
@@ -103,7 +103,7 @@ impl Replier<'_> {
     fn plan(&self, first: Option<v1::TutorAnswer>) -> v1::TutorAnswer {
         let asked = self.asked;
         let is_answered = first.as_ref().is_some_and(|it| it.end() == v1::TutorEnd::Quoted);
-        let mut citations = first.map(|it| it.citations).unwrap_or_default();
+        let mut citations = first.map_or_default(|it| it.citations);
         if !is_answered && let Some(source) = self.grounding.source() {
             // Offered sections keep their places, because the student chooses them by number.
             match citations.iter_mut().find(|it| it.hash == source.hash) {

@@ -48,7 +48,7 @@ impl<'a> Comparison<'a> {
         };
         Some(Self {
             preamble: &output[..starts.iter().flatten().copied().min()?],
-            input: input.map(section).unwrap_or_default(),
+            input: input.map_or_default(section),
             expected: section(expected),
             actual: section(actual),
         })

@@ -253,7 +253,7 @@ impl fmt::Display for Diagnosis {
             if self.trace.is_empty() { String::new() } else { "When it ran:".into() },
             block(self.trace.lines().map(Into::into).collect()),
             self.question.clone(),
-            self.hint.as_ref().map(|hint| format!("{HINT_PREFIX}{hint}")).unwrap_or_default(),
+            self.hint.as_ref().map_or_default(|hint| format!("{HINT_PREFIX}{hint}")),
         ];
         let paragraphs: Vec<String> = paragraphs.into_iter().filter(|paragraph| !paragraph.is_empty()).collect();
         f.write_str(&paragraphs.join("\n\n"))

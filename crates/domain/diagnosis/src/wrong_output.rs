@@ -167,11 +167,11 @@ fn unreached_print<'a>(program: &Program<'a>, print: &Statement<'a>) -> Diagnosi
         it.keyword() == "if" && it.code().text.contains("name_") && !names(it.code().text).any(|it| it == "__main__")
     };
     let main_guards = program.statements.iter().filter(is_wrong_main_guard);
-    let block = heads.last().map(|head| program.body(head)).unwrap_or_default();
+    let block = heads.last().map_or_default(|head| program.body(head));
     let exits = block.into_iter().filter(|it| it.line < print.line && it.is_exit());
     // If the condition around the print statement looks right, suspect the calculation of the values that it tests.
     let guard = heads.first().filter(|head| is_plain_guard(head, print));
-    let steps = guard.map(|head| program.origins(head.code().mask, head)).unwrap_or_default();
+    let steps = guard.map_or_default(|head| program.origins(head.code().mask, head));
     let calculations = steps.iter().copied().filter(|it| !it.is_loop() && !it.reads_input()).take(1);
     let lines = to_lines(main_guards.chain(exits).chain(calculations).chain(heads.iter().copied()).chain([print]));
     let explanation = format!("The program never reaches line {}, which prints.", print.line);
@@ -208,7 +208,7 @@ impl<'s, 'a> Difference<'s, 'a> {
 
     /// Returns the heads of the blocks around the print statement, innermost first.
     fn enclosing(&self) -> Vec<&'s Statement<'a>> {
-        self.printer.as_ref().map(|printer| self.program.enclosing(printer.statement)).unwrap_or_default()
+        self.printer.as_ref().map_or_default(|printer| self.program.enclosing(printer.statement))
     }
 
     /// Returns the conditions around the print statement in two lists: first those that are probably right (see
@@ -270,7 +270,7 @@ impl<'s, 'a> Difference<'s, 'a> {
         }
         let line_break = self.program.same_file(head).into_iter().find(|it| it.line > head.line && is_line_break(it));
         let condition = line_break.and_then(|it| self.program.enclosing(it).into_iter().find(|it| it.is_condition()));
-        let steps = condition.map(|it| self.program.origins(it.code().mask, it)).unwrap_or_default();
+        let steps = condition.map_or_default(|it| self.program.origins(it.code().mask, it));
         let mut lines = to_lines(condition.into_iter().chain(steps).chain(line_break).chain([print]));
         if self.actual.is_empty() {
             lines.splice(0..0, to_lines(line_break));
@@ -315,7 +315,7 @@ impl<'s, 'a> Difference<'s, 'a> {
         let is_at_edge = self.actual.is_empty() || !self.follows_right_lines;
         let bounds = loops().filter(|it| is_at_edge && may_skip_elements(it));
         let (plain, other) = self.conditions();
-        let tested = plain.first().map(|head| self.program.origins(head.code().mask, head)).unwrap_or_default();
+        let tested = plain.first().map_or_default(|head| self.program.origins(head.code().mask, head));
         let calculation = tested.into_iter().find(|it| !it.is_loop() && !it.reads_input());
         let likely = to_lines(exits.filter(|_| self.actual.is_empty()).chain(bounds).chain(other));
         [likely, self.loop_updates(), to_lines(calculation.into_iter().chain(plain).chain(loops())), self.print_line()]

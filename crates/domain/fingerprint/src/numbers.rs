@@ -78,7 +78,7 @@ fn number_len(text: &str) -> usize {
         at
     };
     let mut end = skip_digits(0);
-    for separator in [b'.', b'/'] {
+    for separator in *b"./" {
         if bytes.get(end) == Some(&separator) && is_digit(end + 1) {
             end = skip_digits(end + 1);
         }

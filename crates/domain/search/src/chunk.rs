@@ -117,7 +117,7 @@ fn split_section(section: &Section) -> Vec<Vec<Part>> {
     let mut start = 0;
     while start < words.len() {
         let end = chunk_end(&words, start);
-        let fence = words[start].fence.map(|at| parts(&section.pages, &words[at..=at])).unwrap_or_default();
+        let fence = words[start].fence.map_or_default(|at| parts(&section.pages, &words[at..=at]));
         cuts.push([fence, parts(&section.pages, &words[start..end])].concat());
         if end == words.len() {
             break;

@@ -191,7 +191,7 @@ impl Base {
     /// A field's base is set to its value in `folder` if `live` or `target` has the same value. Other fields keep their
     /// base.
     pub fn record(&mut self, folder: &Parts, target: Option<&Parts>, live: &Parts, ids: &Ids) {
-        let (live, written) = (live.by_id(), target.map(Parts::by_id).unwrap_or_default());
+        let (live, written) = (live.by_id(), target.map_or_default(Parts::by_id));
         for (part, position) in with_positions(folder) {
             let Some(current) = live.get(&part.id) else { continue };
             let (old, written) = (self.get(&part.id), written.get(&part.id));

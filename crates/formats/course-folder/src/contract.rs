@@ -15,7 +15,7 @@ impl StoredFile {
 
     /// Converts an API file reference.
     pub fn new(file: &v1::FileRef) -> Self {
-        let digest = blake3::Hash::from_slice(&file.digest).map(|hash| hash.to_hex().to_string()).unwrap_or_default();
+        let digest = blake3::Hash::from_slice(&file.digest).map_or_default(|hash| hash.to_hex().to_string());
         Self { name: file.name.clone(), size: file.size, digest, executable: file.executable }
     }
 }

@@ -65,10 +65,9 @@ impl Decoded<'_> {
         } else if self.is_guess {
             let message = format!("is not UTF-8 and was read as {encoding}; check letters such as é");
             (self.text.find(|c: char| !c.is_ascii())?, message)
-        } else if let Some(repaired) = self.first_repaired {
-            (repaired, "had letters such as Ã© for é, which were corrected; check them".into())
         } else {
-            return None;
+            let repaired = self.first_repaired?;
+            (repaired, "had letters such as Ã© for é, which were corrected; check them".into())
         };
         Some(EncodingWarning { line: line_of(&self.text, offset), message })
     }
@@ -189,7 +188,7 @@ fn is_control(c: char) -> bool {
 /// In UTF-16, each ASCII character has a zero byte next to it, always on the same side. ASCII data with only occasional
 /// zero bytes is not treated as UTF-16.
 fn detect_utf16_without_bom(bytes: &[u8]) -> Option<&'static Encoding> {
-    let pairs = bytes[..bytes.len().min(UTF16_SNIFF_BYTES)].chunks_exact(2);
+    let (pairs, _) = bytes[..bytes.len().min(UTF16_SNIFF_BYTES)].as_chunks::<2>();
     let (mut zero_first, mut zero_second, mut ascii, total) = (0, 0, 0, pairs.len());
     for pair in pairs {
         ascii += usize::from(pair.iter().all(|byte| (b' '..=b'~').contains(byte)));

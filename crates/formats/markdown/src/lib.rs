@@ -45,7 +45,7 @@ impl Format {
 }
 
 fn extension(file_name: &str) -> String {
-    file_name.rsplit_once('.').map(|(_, extension)| extension.to_ascii_lowercase()).unwrap_or_default()
+    file_name.rsplit_once('.').map_or_default(|(_, extension)| extension.to_ascii_lowercase())
 }
 
 fn parser(markdown: &str) -> Parser<'_> {

@@ -47,7 +47,7 @@ fn formula_at(text: &str, start: usize) -> Option<Formula> {
         let from = start + open.len();
         let end = from + closing(&text[from..], open, close)?;
         let formula = Formula { range: start..end + close.len(), body: from..end, display };
-        Some(formula).filter(|_| !text[from..end].trim().is_empty())
+        (!text[from..end].trim().is_empty()).then_some(formula)
     };
     if rest.starts_with("$$") {
         // Ignore prose between two `$$`, as in "$$ is the shell's process id, and so is $$".

@@ -26,7 +26,7 @@ pub(crate) fn read(bytes: &[u8]) -> Result<Imported, Problem> {
             "category" => importer.start_category(element.child("category").map_or("", text)),
             "description" => importer.start_passage(prompt, &missing, element.line),
             kind => {
-                let tags = element.child("tags").map(|tags| tags.descendants("tag")).unwrap_or_default();
+                let tags = element.child("tags").map_or_default(|tags| tags.descendants("tag"));
                 let tags: Vec<String> = tags.into_iter().map(|tag| text(tag).to_owned()).collect();
                 let parsed = parse_question(element, kind, prompt.clone(), missing);
                 importer.add_question(parsed, &prompt, &tags, element.line)?;
@@ -43,7 +43,7 @@ fn text(element: &Element) -> &str {
 
 /// Returns the text of the child element named `part` as Markdown, or an empty string if there is no such child.
 fn child_markdown(question: &Element, part: &str, missing: &mut Vec<Missing>) -> String {
-    question.child(part).map(|part| markdown(part, missing)).unwrap_or_default()
+    question.child(part).map_or_default(|part| markdown(part, missing))
 }
 
 fn markdown(element: &Element, missing: &mut Vec<Missing>) -> String {
@@ -124,8 +124,7 @@ fn parse_question(element: &Element, kind: &str, prompt: String, missing: Vec<Mi
         }
         "matching" => {
             let missing = &mut draft.missing;
-            let pair =
-                |it: &Element| (markdown(it, missing), it.child("answer").map(text).unwrap_or_default().to_owned());
+            let pair = |it: &Element| (markdown(it, missing), it.child("answer").map_or_default(text).to_owned());
             let pairs: Vec<(String, String)> =
                 element.children.iter().filter(|it| it.name == "subquestion").map(pair).collect();
             let items = parts::split_pairs(&draft.item, &pairs)?;

@@ -136,7 +136,7 @@ impl Columns {
         let best = rows.reduce(|best, row| if row.1 > best.1 { row } else { best });
         let header =
             best.filter(|(_, (known, _))| *known > 0).map_or_else(|| by_cells::first_full_row(lines), |(at, _)| at);
-        let columns = lines.get(header).map(Self::from_header).unwrap_or_default();
+        let columns = lines.get(header).map_or_default(Self::from_header);
         for (column, _) in NAMES.iter().filter(|(column, _)| !repeatable.contains(column)) {
             let Some(position) = columns.positions.get(column) else { continue };
             let name = &columns.header[*position];

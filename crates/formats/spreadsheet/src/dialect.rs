@@ -7,7 +7,7 @@ use crate::split::{line_at, split};
 
 /// The candidate delimiters. On a tie, the first wins. The comma is last because ordinary text contains commas more
 /// often than the other candidates.
-pub(crate) const DELIMITERS: [u8; 4] = [b'\t', b';', b'|', b','];
+pub(crate) const DELIMITERS: [u8; 4] = *b"\t;|,";
 /// The number of rows that are sampled to detect the delimiter.
 const SAMPLE_ROWS: usize = 500;
 

@@ -133,7 +133,7 @@ impl TestPlan {
         let lists = [
             ("helpers", self.helpers.iter().map(|path| json!(path)).collect()),
             ("solved", self.solved.iter().map(|path| json!(path)).collect()),
-            ("tests", self.tests.as_ref().map(ExpectedTests::to_json).unwrap_or_default()),
+            ("tests", self.tests.as_ref().map_or_default(ExpectedTests::to_json)),
         ];
         for (name, values) in lists.into_iter().filter(|(_, values)| !values.is_empty()) {
             let lines: Vec<String> = values.iter().map(|value| format!("  {value}")).collect();

@@ -158,7 +158,7 @@ impl TestFiles {
 
     fn unit_tests(&self, layout: Layout) -> UnitTests {
         if layout == Layout::UnitTests {
-            self.discovery.tests().map(|(_, tests)| tests).unwrap_or_default()
+            self.discovery.tests().map_or_default(|(_, tests)| tests)
         } else {
             UnitTests::new()
         }

@@ -492,7 +492,7 @@ pub(crate) fn final_error(status: &Status) -> ClientError {
     {
         return ClientError::NotSignedIn { message };
     }
-    let rows = status.get_details_bad_request().map(|bad| bad.field_violations).unwrap_or_default();
+    let rows = status.get_details_bad_request().map_or_default(|bad| bad.field_violations);
     let rows = rows.into_iter().map(|row| BadRow { location: row.field, message: row.description }).collect();
     ClientError::Refused { code: status.code(), reason, message, metadata, rows }
 }

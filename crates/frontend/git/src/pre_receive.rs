@@ -49,7 +49,7 @@ impl Connection {
     pub fn new(assignment: &AssignmentRef, history: &History, main: Main) -> Self {
         Self {
             assignment: assignment.to_string(),
-            follows: history.latest().map(|latest| latest.submission_id.clone()).unwrap_or_default(),
+            follows: history.latest().map_or_default(|latest| latest.submission_id.clone()),
             attempt: history.latest().map_or(0, |latest| latest.attempt),
             main,
             shared: history.is_shared(),

@@ -77,7 +77,7 @@ impl Moodle {
             Err(Error::Status { status: 404, reason }) if !reason.is_empty() => return Err(Error::OtherCourse),
             other => other?,
         };
-        let title = pages.first().map(|page| page.context.title.clone()).unwrap_or_default();
+        let title = pages.first().map_or_default(|page| page.context.title.clone());
 
         let mut members: Vec<Member> = pages.into_iter().flat_map(|page| page.members).collect();
         if members.iter().any(|member| member.user_id.is_empty()) {

@@ -116,7 +116,8 @@ mod tests {
         let key = rcgen::generate_simple_self_signed(["localhost".to_owned()]).unwrap();
         let certificate = key.cert.der().clone();
         let private = PrivatePkcs8KeyDer::from(key.signing_key.serialize_der());
-        let config = ServerConfig::builder().with_no_client_auth();
+        let config = ServerConfig::builder_with_provider(lectern_tls::provider());
+        let config = config.with_safe_default_protocol_versions().unwrap().with_no_client_auth();
         let config = Arc::new(config.with_single_cert(vec![certificate.clone()], private.into()).unwrap());
 
         let listener = TcpListener::bind("127.0.0.1:0").unwrap();

@@ -149,7 +149,7 @@ fn error_text(error: &Error) -> String {
         Error::Refused { message, metadata, .. } => {
             // The server's message gives times in UTC, so add the opening time in the user's time zone.
             let opens = metadata.get("unlock_at_ms").and_then(|ms| ms.parse().ok());
-            let local_time = opens.map(|ms| format!(" (it opens at {})", text::time(ms))).unwrap_or_default();
+            let local_time = opens.map_or_default(|ms| format!(" (it opens at {})", text::time(ms)));
             one_line(message) + &local_time
         }
         other => other.to_string(),

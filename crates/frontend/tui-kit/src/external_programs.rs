@@ -48,7 +48,7 @@ pub(crate) fn check_leftover_edits(dir: &Path, is_saved: impl Fn(&str) -> bool) 
     Some(match &*leftovers {
         [] => return None,
         [name] => {
-            let subject = subject_from_file_name(name).map(|subject| format!(" for {subject}")).unwrap_or_default();
+            let subject = subject_from_file_name(name).map_or_default(|subject| format!(" for {subject}"));
             format!(
                 "Your editor was interrupted. Its text{subject} is in {}. Delete it once you have it.",
                 dir.join(name).display()

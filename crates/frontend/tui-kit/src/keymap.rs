@@ -142,14 +142,14 @@ impl Keymap {
 
     /// Returns the key to display for an action, or an empty string if the user has unbound all its keys.
     pub fn display_key(&self, scope: &Scope, action: &Action) -> String {
-        self.keys(scope, action).first().map(ToString::to_string).unwrap_or_default()
+        self.keys(scope, action).first().map_or_default(ToString::to_string)
     }
 
     /// Returns the key to display for an action while a text field has focus. Keys that edit text are skipped. Returns
     /// an empty string if none of the action's keys works in a text field.
     pub fn display_key_in_text(&self, scope: &Scope, action: &Action) -> String {
         let mut keys = self.keys(scope, action).iter().filter(|_| action.in_text);
-        keys.find(|chord| !chord.edits_text()).map(ToString::to_string).unwrap_or_default()
+        keys.find(|chord| !chord.edits_text()).map_or_default(ToString::to_string)
     }
 }
 

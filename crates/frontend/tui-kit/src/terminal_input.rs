@@ -122,7 +122,7 @@ impl<S: Stream<Item = io::Result<Event>> + Unpin> TerminalInput<S> {
                 Ok(None) => return None,
                 Err(_) => {
                     self.release();
-                    let events = self.stale_replies.as_mut().map(StaleReplies::flush).unwrap_or_default();
+                    let events = self.stale_replies.as_mut().map_or_default(StaleReplies::flush);
                     self.rejoin(events);
                     self.sequences.flush(&mut self.rejoined);
                 }

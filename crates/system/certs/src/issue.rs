@@ -22,7 +22,7 @@ fn hosts_of(certificate: &Path) -> Vec<String> {
     let chain = read_certificates(certificate).unwrap_or_default();
     let parsed = chain.first().and_then(|first| X509Certificate::from_der(first).ok());
     let names = parsed.as_ref().and_then(|(_, parsed)| parsed.subject_alternative_name().ok().flatten());
-    names.map(|names| names.value.general_names.iter().filter_map(host).collect()).unwrap_or_default()
+    names.map_or_default(|names| names.value.general_names.iter().filter_map(host).collect())
 }
 
 fn host(name: &GeneralName<'_>) -> Option<String> {

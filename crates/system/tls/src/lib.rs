@@ -66,6 +66,7 @@ use rustls::crypto::CryptoProvider;
 pub(crate) const ALPN: &[u8] = b"h2";
 
 /// Returns the cryptography provider for all TLS connections.
-pub(crate) fn provider() -> Arc<CryptoProvider> {
+#[expect(deprecated, reason = "ring has no post-quantum key exchange; see docs/decisions/0010-tls.md")]
+pub fn provider() -> Arc<CryptoProvider> {
     Arc::new(rustls::crypto::ring::default_provider())
 }

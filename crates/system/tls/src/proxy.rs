@@ -69,7 +69,7 @@ mod tests {
     async fn tunnels_with_credentials() {
         let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await.unwrap();
         let url = format!("http://ada:secret@{}", listener.local_addr().unwrap());
-        let settings = Matcher::builder().https(url).no(".campus.test").build();
+        let settings = Matcher::builder().https(url).no(".campus.test").build_strict().unwrap();
         for direct in ["localhost", "::1", "n1.campus.test"] {
             assert!(Proxy::find_in(&settings, direct, 443).is_none(), "{direct}");
         }

@@ -40,7 +40,7 @@ pub fn unsupplied(bundle: &Bundle, work: &Work) -> BTreeSet<String> {
         modules.extend(imports(&text_of(bundle.folder(), path)));
     }
 
-    let solved = work.solution.map(file_paths).unwrap_or_default();
+    let solved = work.solution.map_or_default(file_paths);
     let paths = bundle.files.paths().chain(submitted.iter().chain(&solved).map(String::as_str));
     let supplied: BTreeSet<&str> = paths.flat_map(module_names).collect();
     modules.retain(|module| !supplied.contains(module.as_str()) && !is_declared(bundle, module));

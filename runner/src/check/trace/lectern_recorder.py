@@ -407,6 +407,6 @@ class Recorder:
 def describe_error(error: BaseException) -> str:
     try:
         message = str(error)
-    except Exception:
+    except Exception:  # noqa: BLE001 (a student's __str__ may raise anything)
         message = ""
     return shorten(f"{type(error).__name__}: {message}" if message else type(error).__name__, MAX_ERROR_CHARS)

@@ -54,7 +54,7 @@ def show(value: Any, depth: int = 0) -> str:
         return shorten(describe(value, depth))
     except TooLarge:
         raise
-    except Exception:
+    except Exception:  # noqa: BLE001 (a student's __repr__ may raise anything)
         return f"<{type(value).__name__}>"
 
 

@@ -91,7 +91,7 @@ impl Workflow {
         let file = parse_yaml(text)?;
         let mut workflow = Self::default();
         for (name, job) in file["jobs"].as_object().ok_or("it has no `jobs`")? {
-            let steps: &[Value] = job["steps"].as_array().map(Vec::as_slice).unwrap_or_default();
+            let steps: &[Value] = job["steps"].as_array().map_or_default(Vec::as_slice);
             let Some(last_test) = steps.iter().rposition(is_test) else {
                 workflow.notes.push(format!("The job `{name}` is skipped, because it has no grader."));
                 continue;

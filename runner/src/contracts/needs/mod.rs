@@ -162,7 +162,7 @@ impl Needs {
     fn of_project(project: &Project, commands: Vec<String>) -> Self {
         let mut needs = Self::scan(commands, &BTreeMap::new(), true);
         // The recipe knows from the manifest whether its own tool downloads anything.
-        let programs = project.recipe.map(|recipe| recipe.programs).unwrap_or_default();
+        let programs = project.recipe.map_or_default(|recipe| recipe.programs);
         let is_recipes = |program: &str| programs.contains(&program.replace("npx", "npm").as_str());
         needs.downloads.retain(|command| !is_recipes(command.split(' ').next().unwrap_or_default()));
         if project.downloads {

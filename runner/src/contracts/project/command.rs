@@ -125,13 +125,13 @@ impl Commands<'_> {
 
     fn start(self, script: &str, reports: &str, only: Option<&ExpectedTest>, limits: Limits) -> Result<Ended> {
         let offline = if self.workspace.is_online { "" } else { OFFLINE };
-        let environment = self.project.recipe.map(|recipe| recipe.environment).unwrap_or_default();
+        let environment = self.project.recipe.map_or_default(|recipe| recipe.environment);
         // A grader in any language can then read the variable.
         let exports = if self.project.edition >= Edition::V0_8 { "; export REPORTS" } else { "" };
         // The shell stays, so that it names the signal that ends a program.
         let script = format!("{SEARCH_PATH}\n{VARIABLES}{exports}\n{offline}\n{environment}\n(\n:\n{script}\n)\nexit");
 
-        let (name, suite) = only.map(|test| (test.name.as_str(), test.suite.as_str())).unwrap_or_default();
+        let (name, suite) = only.map_or_default(|test| (test.name.as_str(), test.suite.as_str()));
         let reports = format!("/autograder/results/{reports}");
         let words = ["/usr/bin/env", "bash", "-c", &script, &self.project.folder, &reports, name, suite, &escape(name)];
         let command = words.map(OsString::from).into();

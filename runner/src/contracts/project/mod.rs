@@ -191,7 +191,7 @@ fn quote_end(ended: &Ended) -> String {
 
 /// Builds the submission. Returns how the build ended if it failed.
 fn build(commands: Commands) -> Result<Option<Ended>> {
-    let link = commands.project.recipe.map(|recipe| recipe.link).unwrap_or_default();
+    let link = commands.project.recipe.map_or_default(|recipe| recipe.link);
     let build = &commands.project.scripts.build;
     if link.is_empty() && build.is_empty() {
         return Ok(None);

@@ -58,7 +58,7 @@ fn unknown_command_stops_the_node() {
         assert!(error.to_string().contains("run the newer lectern-server"));
     }
     assert!(matches!(run(&mut store, &[0xFF]), Err(ApplyError::Undecodable { index: 2, .. })));
-    assert!(store == MemoryStore::default());
+    assert_eq!(store, MemoryStore::default());
 }
 
 #[test]

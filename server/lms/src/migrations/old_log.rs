@@ -63,7 +63,7 @@ fn record_refusal(
     let entry = AuditRecord {
         audit_id,
         at_ms,
-        actor_user_id: token.map(|token| token.user_id).unwrap_or_default(),
+        actor_user_id: token.map_or_default(|token| token.user_id),
         action: "upgrade.refuse".into(),
         subject_words: Some(audit_messages::log_entry(&index, &name)),
         reason_words: Some(audit_messages::refused_in_upgrade(&refusal.reason)),

@@ -185,7 +185,7 @@ fn deadline_ms(date: OverriddenDate) -> i64 {
 
 fn read_settings(store: &dyn Store, assignment: &AssignmentRecord, id: &str) -> StoreResult<OverrideSettings> {
     let record = store.get(tables::Overrides, (assignment.id(), id))?;
-    Ok(record.map(|record| applied(assignment, &record)).unwrap_or_default())
+    Ok(record.map_or_default(|record| applied(assignment, &record)))
 }
 
 /// Returns the last time that the dates changed in a student's extension or in their sections' extensions.

@@ -28,8 +28,7 @@ pub(crate) fn relabel(mut grade: CourseGrade, record: FinalGradeRecord) -> Cours
         total.unmet_excuses.clear();
         total.empty_groups.clear();
     } else if !record.levels.is_empty() {
-        let name =
-            |standing, score| own_level(&record.levels, standing, score).map(|it| it.name.clone()).unwrap_or_default();
+        let name = |standing, score| own_level(&record.levels, standing, score).map_or_default(|it| it.name.clone());
         total.current_level = name(grade.current_standing, total.current);
         total.final_level = name(grade.final_standing.filter(|_| total.problem.is_empty()), total.r#final);
     }

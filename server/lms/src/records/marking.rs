@@ -24,7 +24,7 @@ pub(crate) fn new_marking(
         assignment_id: assignment.assignment_id.clone(),
         user_id: user_id.into(),
         attempt,
-        feedback: grade.map(|grade| grade.feedback.clone()).unwrap_or_default(),
+        feedback: grade.map_or_default(|grade| grade.feedback.clone()),
         waive_late: grade.is_some_and(|grade| grade.late_waived),
         ..MarkingRecord::default()
     }

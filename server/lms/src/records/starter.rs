@@ -39,7 +39,7 @@ pub(crate) fn current(assignment: &AssignmentRecord) -> StarterVersionRecord {
     StarterVersionRecord {
         file_ids: assignment.attachment_file_ids.clone(),
         accepts_directory: settings.is_some_and(|settings| accepts_type(settings, SubmissionType::Directory)),
-        allowed_extensions: settings.map(|settings| settings.allowed_extensions.clone()).unwrap_or_default(),
+        allowed_extensions: settings.map_or_default(|settings| settings.allowed_extensions.clone()),
         replaced_at_ms: 0,
         revision: assignment.starter_revision,
     }

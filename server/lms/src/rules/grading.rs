@@ -235,7 +235,7 @@ impl Report<'_> {
             course_id: course.id(),
             action: self.action,
             subject: &format!("{}/{} {}", course.slug, assignment.slug, self.student.username),
-            before: &before.map(grade::describe).unwrap_or_default(),
+            before: &before.map_or_default(grade::describe),
             after: &grade::describe(after),
             reason: self.reason,
         };
@@ -284,11 +284,11 @@ fn build_record(
         restored_revision: original.and_then(|before| before.restored_revision),
         by_rubric: new_grade.by_rubric,
         imported_score: before.filter(|it| it.attempt == new_grade.attempt).and_then(|it| it.imported_score),
-        earlier_totals: before.map(|it| earlier_attempts::totals(it, new_grade.attempt)).unwrap_or_default(),
+        earlier_totals: before.map_or_default(|it| earlier_attempts::totals(it, new_grade.attempt)),
         own: new_grade.is_individual,
         from_file: original.is_some_and(|before| before.from_file),
         member_user_ids: team::members_for_grade(&*tx.store, assignment.id(), student.user_id(), new_grade.attempt)?,
-        feedback_file_ids: before.map(|grade| grade.feedback_file_ids.clone()).unwrap_or_default(),
+        feedback_file_ids: before.map_or_default(|grade| grade.feedback_file_ids.clone()),
         ..GradeRecord::default()
     })
 }

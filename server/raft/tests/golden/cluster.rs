@@ -166,7 +166,7 @@ impl Cluster {
         let status = node.replica.as_ref().map(Replica::status);
         let extract = |status: lectern_raft::Status| (status.configured_at, status.is_member(), status.durable_index);
         let (configured_at, member, durable) = status.map_or((0, false, 0), extract);
-        let history = node.replica.as_ref().map(|replica| replica.histories().for_peer(to)).unwrap_or_default();
+        let history = node.replica.as_ref().map_or_default(|replica| replica.histories().for_peer(to));
         Greeting { hello: node.config.hello.clone(), configured_at, member, durable, welcomed, history }
     }
 

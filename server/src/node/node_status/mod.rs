@@ -537,7 +537,7 @@ impl StatusBoard {
         let client_address = if is_self {
             self.own.client_address.clone()
         } else {
-            state.peers.get(&node_id).map(|peer| peer.member.client_address.clone()).unwrap_or_default()
+            state.peers.get(&node_id).map_or_default(|peer| peer.member.client_address.clone())
         };
         (node_id != 0).then_some(Contact { node_id, client_address, is_self })
     }

@@ -77,7 +77,7 @@ impl Outcome {
             let waits = Summary::of(self.record.waits_for(figure).iter().map(|wait| wait.took));
             Row { name, waits, expected: scenario.students as usize, target }
         };
-        let failover = self.record.failed_after.map(|time| time..time + FAILOVER_WINDOW).unwrap_or_default();
+        let failover = self.record.failed_after.map_or_default(|time| time..time + FAILOVER_WINDOW);
         let answers: usize = (0..scenario.students).map(|student| scenario.answers(student).count()).sum();
 
         let mut rows = vec![row("sign-in", Figure::SignIn, Completion)];

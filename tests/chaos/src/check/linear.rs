@@ -137,8 +137,7 @@ impl<M: Model> Search<'_, M> {
     fn candidates(&self, taken: &OpSet) -> Vec<usize> {
         let mut earliest = Nanos::MAX;
         let mut found = Vec::new();
-        for index in taken.first_missing()..self.answered {
-            let entry = &self.entries[index];
+        for (index, entry) in self.entries[..self.answered].iter().enumerate().skip(taken.first_missing()) {
             if entry.call > earliest {
                 break;
             }

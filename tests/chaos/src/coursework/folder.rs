@@ -34,7 +34,7 @@ fn task(Assignment { points, days_late, late_percent }: Assignment) -> String {
         "+++\ntitle = 'Homework'\ngroup = 'homework'\ntypes = ['text']\npost_manually = false\npoints = {points}\n\
          due = 2024-01-{}T12:00:00\n{}+++\n",
         20 - days_late,
-        late_percent.map(rule).unwrap_or_default()
+        late_percent.map_or_default(rule)
     )
 }
 

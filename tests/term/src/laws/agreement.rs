@@ -172,14 +172,14 @@ fn exports(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     let export = client::parse_csv(&client::export(term, INSTRUCTOR)?);
     let registrar = read!(term, INSTRUCTOR, get_final_grades {}).map(|it| client::parse_csv(&it.csv));
     judge.equal("rows", "gradebook", &(gradebook.rows.len() + 2), &export.len());
-    let percent = |value: Option<i64>| value.map(|it| Percent(it).to_string()).unwrap_or_default();
+    let percent = |value: Option<i64>| value.map_or_default(|it| Percent(it).to_string());
     for (row, line) in gradebook.rows.iter().zip(&export[2..]) {
         let user = username(row.student.as_ref());
         let (scores, totals) = line[5..].split_at(row.cells.len());
         let expected: Vec<String> = row
             .cells
             .iter()
-            .map(|it| if it.excused { "EX".into() } else { it.score.map(points::format).unwrap_or_default() })
+            .map(|it| if it.excused { "EX".into() } else { it.score.map_or_default(points::format) })
             .collect();
         judge.equal("scores", user, &&expected[..], &scores);
         let total = row.total.as_ref()?;

@@ -244,7 +244,7 @@ fn feedback(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     let route = crate::json::name(&body);
     let commented = term.with(body)?;
     let changed = term.differences(&commented).into_iter().find(|it| is_rescored(it) || it.changes_score());
-    let kind = changed.map(|it| if it.cell == cell { it.kind() } else { "other work".into() }).unwrap_or_default();
+    let kind = changed.map_or_default(|it| if it.cell == cell { it.kind() } else { "other work".into() });
     judge.expect_of([term, &commented], changed.is_none(), &format!("{route}, {kind}"), (cell, changed));
     Some(())
 }

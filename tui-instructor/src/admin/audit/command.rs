@@ -47,7 +47,7 @@ async fn fetch_entries(
     limit: usize,
     session: &Session,
 ) -> Result<Vec<v1::AuditEntry>> {
-    let course = course.map(|course| course.to_string()).unwrap_or_default();
+    let course = course.map_or_default(|course| course.to_string());
     let since_ms = filter.since.as_deref().map(|typed| dates::parse_past(typed, true)).transpose()?;
     let until_ms = filter.until.as_deref().map(|typed| dates::parse_past(typed, false)).transpose()?;
     let filter = v1::ListAuditRequest {
@@ -66,7 +66,7 @@ fn show(entries: &[v1::AuditEntry], session: &Session) -> Result<()> {
     let value = json::list("entries", entries.iter().map(json::audit).collect());
     session.show(value, || {
         let rows = entries.iter().map(|entry| {
-            let actor = entry.actor.as_ref().map(|actor| actor.username.clone()).unwrap_or_default();
+            let actor = entry.actor.as_ref().map_or_default(|actor| actor.username.clone());
             let change = format!("{} → {}", entry.before, entry.after);
             vec![
                 text::time(entry.at_ms),

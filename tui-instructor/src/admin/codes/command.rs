@@ -40,7 +40,7 @@ pub async fn issue(
     });
     session.show(value, || {
         let codes = text::count(count, "code", "codes");
-        let others = describe_skipped(&response).map(|others| format!("\n{others}")).unwrap_or_default();
+        let others = describe_skipped(&response).map_or_default(|others| format!("\n{others}"));
         format!("Saved {codes} to {}. Only you can read the file.{others}", path.display())
     })
 }
@@ -54,7 +54,7 @@ pub fn show(response: &v1::IssueCodesResponse, session: &Session) -> Result<()> 
             vec![person.username, person.name, code.code.clone(), text::time(code.expires_at_ms)]
         });
         let columns = [keep("username"), cut("name"), keep("one-time code"), spare("expires")];
-        let others = describe_skipped(response).map(|others| format!("\n\n{others}")).unwrap_or_default();
+        let others = describe_skipped(response).map_or_default(|others| format!("\n\n{others}"));
         text::table(&columns, rows, NO_CODES) + &others
     })
 }

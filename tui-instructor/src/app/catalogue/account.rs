@@ -24,7 +24,7 @@ const NOTHING: Needs = Needs::NOTHING;
 
 pub const ENTRIES: &[Entry] = &[
     Entry::new("Show work to grade", NOTHING, |_, cx| {
-        cx.push(waiting::list(cx.model.cache.home.as_ref().map(|home| &*home.courses).unwrap_or_default()));
+        cx.push(waiting::list(cx.model.cache.home.as_ref().map_or_default(|home| &*home.courses)));
     })
     .words("what needs grading, left to grade, ungraded submissions, unmarked, grading queue, waiting, todo")
     .covers(&["next"])

@@ -193,7 +193,7 @@ fn name_among(path: &Path, files: &[LocalFile]) -> Option<String> {
 
 /// Returns the path by which the instructor can name the file of an objection.
 fn path_of(objection: &Objection, files: &[LocalFile]) -> PathBuf {
-    let outer = files.iter().find(|file| file.name == objection.file).map(|file| file.path.clone()).unwrap_or_default();
+    let outer = files.iter().find(|file| file.name == objection.file).map_or_default(|file| file.path.clone());
     let path = match objection.finding.path.strip_prefix(&format!("{}/", objection.file)) {
         Some(inner) => outer.join(inner),
         None => outer,

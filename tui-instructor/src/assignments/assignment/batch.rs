@@ -158,7 +158,7 @@ pub fn excuse(course: &str, slugs: Vec<String>, students: &[v1::PersonRef], why:
 pub fn extra_time(course: &str, enrollment: &v1::Enrollment) -> FormScreen {
     let percent = Field::text("percent", "Extra time (%)")
         .required()
-        .value(&Some(enrollment.extra_time_percent).filter(|it| *it > 0).map(|it| it.to_string()).unwrap_or_default())
+        .value(&Some(enrollment.extra_time_percent).filter(|it| *it > 0).map_or_default(|it| it.to_string()))
         .hint("50 turns 60 minutes into 90; 0 removes the extra time")
         .check(check_number);
     let title = format!("Extra time for {}", labels::name(enrollment.person.as_ref()));

@@ -71,7 +71,7 @@ pub fn toggle_published(assignment: &v1::Assignment) -> Job {
 }
 
 fn slug_and_title(assignment: &v1::Assignment) -> String {
-    let title = assignment.settings.as_ref().map(|settings| text::clean(&settings.title)).unwrap_or_default();
+    let title = assignment.settings.as_ref().map_or_default(|settings| text::clean(&settings.title));
     format!("{} ({title})", assignment.slug)
 }
 
@@ -223,7 +223,7 @@ fn columns() -> Vec<Column<v1::Assignment>> {
 
 /// Renders an assignment's title, with a note if it isn't published.
 pub fn title(assignment: &v1::Assignment, ctx: &RenderContext) -> Line<'static> {
-    let title = assignment.settings.as_ref().map(|settings| settings.title.clone()).unwrap_or_default();
+    let title = assignment.settings.as_ref().map_or_default(|settings| settings.title.clone());
     let audience = assignment
         .settings
         .as_ref()

@@ -108,7 +108,7 @@ fn todays_meeting(course: &str, all: &[v1::Assignment], zone: &TimeZone, now_ms:
     let settings = v1::AssignmentSettings {
         title: day.strftime("Meeting, %a %-d %b").to_string(),
         points_possible: latest.map_or(POINT, |it| it.points_possible),
-        group: latest.map(|it| it.group.clone()).unwrap_or_default(),
+        group: latest.map_or_default(|it| it.group.clone()),
         submission_types: vec![v1::SubmissionType::None.into()],
         published: true,
         ..Default::default()

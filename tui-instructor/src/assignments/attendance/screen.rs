@@ -330,8 +330,7 @@ fn columns() -> Vec<Column<v1::AttendanceRow>> {
             Line::styled(state(it), style)
         })
         .sorted_by(|a, b| a.presence.cmp(&b.presence)),
-        Column::new("score", Width::Fixed(5), |it: &Row, _| Line::raw(it.score.map(text::points).unwrap_or_default()))
-            .right(),
+        Column::new("score", Width::Fixed(5), |it: &Row, _| Line::raw(it.score.map_or_default(text::points))).right(),
         Column::new("", Width::Fixed(22), |it: &Row, ctx| Line::styled(note(it), ctx.theme.dim)).drop_order(1),
     ]
 }

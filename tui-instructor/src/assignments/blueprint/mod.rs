@@ -98,7 +98,7 @@ impl Blueprint {
     }
 
     pub fn quiz_settings(&self) -> v1::QuizSettings {
-        self.quiz.as_ref().map(settings_of).unwrap_or_default()
+        self.quiz.as_ref().map_or_default(settings_of)
     }
 
     /// Returns the change that saves the quiz after `edit`.

@@ -18,7 +18,7 @@ const SCORINGS: [Choice<Scoring>; 3] =
 
 /// Builds the form for the criterion at `index`, or for a new one.
 pub fn form(blueprint: &Blueprint, index: Option<usize>) -> FormScreen {
-    let before = index.map(|at| blueprint.rubric.criteria[at].clone()).unwrap_or_default();
+    let before = index.map_or_default(|at| blueprint.rubric.criteria[at].clone());
     let shown = before.clone();
     let blueprint = blueprint.clone();
     FormScreen::new(
@@ -81,7 +81,7 @@ fn fields(before: &v1::Criterion) -> Form {
                 .continuing()
                 .required()
                 .hint("")
-                .value(&level.map(|it| points(it.points)).unwrap_or_default())
+                .value(&level.map_or_default(|it| points(it.points)))
                 .shown_if(is_filled),
         ]);
         more.push(

@@ -119,7 +119,7 @@ impl Part {
         let settings = blueprint.assignment.settings.as_ref();
         let label = match self {
             Self::Task => {
-                return settings.map(|it| (it.title.clone(), with_points(it.points_possible))).unwrap_or_default();
+                return settings.map_or_default(|it| (it.title.clone(), with_points(it.points_possible)));
             }
             Self::Dates => {
                 let due = settings
@@ -141,7 +141,7 @@ impl Part {
             Self::NewQuestion => "+ write a question".into(),
             Self::FromBank => "+ add from the question bank".into(),
             Self::NewPool => "+ draw questions at random".into(),
-            _ => return self.summary(blueprint).map(|(name, points)| (name, text::points(points))).unwrap_or_default(),
+            _ => return self.summary(blueprint).map_or_default(|(name, points)| (name, text::points(points))),
         };
         (label, String::new())
     }

@@ -194,7 +194,7 @@ impl Screen<Instructor> for BuilderScreen {
     }
 
     fn selection(&self, _model: &Model, _opened_for: Selection) -> Selection {
-        self.blueprint.query().map(|load| Selection::of_assignment(&load.0)).unwrap_or_default()
+        self.blueprint.query().map_or_default(|load| Selection::of_assignment(&load.0))
     }
 
     fn disabled(&self, action: &Action, model: &Model) -> Option<String> {

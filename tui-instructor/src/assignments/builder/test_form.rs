@@ -47,7 +47,7 @@ pub fn form(blueprint: &Blueprint, index: Option<usize>) -> FormScreen {
 fn template(blueprint: &Blueprint) -> IoTest {
     let mut test = blueprint.io_tests().last().cloned().unwrap_or_else(|| IoTest {
         fields: [("comparison".into(), "exact".into()), ("points".into(), 1.into())].into_iter().collect(),
-        criterion: blueprint.rubric.criteria.first().map(|it| it.key.clone()).unwrap_or_default(),
+        criterion: blueprint.rubric.criteria.first().map_or_default(|it| it.key.clone()),
         is_public: false,
     });
     test.fields.retain(|name, _| !["name", "input", "output"].contains(&name.as_str()));

@@ -29,7 +29,7 @@ pub fn blueprint(hw: &AssignmentRef, fake: &Fake) -> Blueprint {
     Blueprint {
         assignment: v1::Assignment { slug: hw.assignment.clone(), ..data::assignments().remove(0) },
         rubric: fake.rubric.rubric.clone(),
-        tests: Some(written.map(|it| it.tests.clone()).unwrap_or_default()),
+        tests: Some(written.map_or_default(|it| it.tests.clone())),
         checker: written.map(|WriteTests { request, .. }| v1::Checker {
             settings: request.settings.clone(),
             total: request.total.unwrap_or(0),

@@ -11,7 +11,7 @@ use crate::courses::course::args::RetentionArgs;
 use crate::ui::deleted_work::{BACKUPS_NOTICE, describe_work, preview_json, retention_json};
 
 pub async fn run(args: RetentionArgs, session: &Session) -> Result<()> {
-    let course = args.course.as_ref().map(ToString::to_string).unwrap_or_default();
+    let course = args.course.as_ref().map_or_default(ToString::to_string);
     let months = if args.keep { Some(0) } else { args.months };
     if args.preview && course.is_empty() {
         return Err(Error::usage("name the course whose work the preview is about"));

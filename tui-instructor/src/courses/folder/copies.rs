@@ -30,8 +30,7 @@ impl SyncFile {
     pub fn attribute(&self, comparison: &mut Comparison, side: Side) -> Result<BTreeSet<String>> {
         let Comparison { differences, parts, live, .. } = comparison;
         let mut keys = BTreeSet::new();
-        for difference in self.read()?.map(|it| it.made_elsewhere(differences, parts, &live.parts)).unwrap_or_default()
-        {
+        for difference in self.read()?.map_or_default(|it| it.made_elsewhere(differences, parts, &live.parts)) {
             difference.side = side;
             keys.insert(difference.part.key.clone());
         }

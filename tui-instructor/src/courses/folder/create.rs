@@ -52,7 +52,7 @@ pub struct Outcome {
 impl Outcome {
     /// Returns the differences as a paragraph to append to a message.
     pub fn differences_text(&self) -> String {
-        self.differences.as_ref().map(|text| format!("\n\n{text}")).unwrap_or_default()
+        self.differences.as_ref().map_or_default(|text| format!("\n\n{text}"))
     }
 }
 

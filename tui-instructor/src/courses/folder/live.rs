@@ -433,7 +433,7 @@ async fn read_details(found: &v1::Assignment, session: &Session) -> Result<Detai
     if found.has_checker {
         details.checker = session.call(v1::GetCheckerRequest { course, assignment }).await?.checker;
     }
-    let files = details.checker.as_ref().map(|checker| checker.files.clone()).unwrap_or_default();
+    let files = details.checker.as_ref().map_or_default(|checker| checker.files.clone());
     let is_one_file = files.iter().filter(|file| file.name != PUBLIC_TESTS).count() == 1;
     for file in files {
         if file.name == PUBLIC_TESTS || (is_one_file && is_zip(&file.name)) {

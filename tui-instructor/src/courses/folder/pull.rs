@@ -183,7 +183,7 @@ fn without_values(live: &Live, not_pulled: &[&Difference]) -> Live {
 
 /// Fails if `changes` would overwrite a file that git couldn't restore, because it is uncommitted or ignored.
 fn require_committed(dir: &Path, directory: &Directory, changes: &folder::Files) -> Result<()> {
-    let uncommitted = Checkout::open(dir, &directory.folder)?.map(|checkout| checkout.uncommitted).unwrap_or_default();
+    let uncommitted = Checkout::open(dir, &directory.folder)?.map_or_default(|checkout| checkout.uncommitted);
     let is_at_risk = |name: &&str| dir.join(name).is_file() && (uncommitted.contains(*name) || !directory.has(name));
     let names: Vec<&str> = changes.keys().map(String::as_str).filter(is_at_risk).collect();
     if names.is_empty() {

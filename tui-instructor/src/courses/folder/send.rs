@@ -259,7 +259,7 @@ impl Sender<'_> {
         let get = v1::GetCheckerRequest { course: request.course.clone(), assignment: request.assignment.clone() };
         let before = if request.base_version == 0 { None } else { self.session.call(get).await?.checker };
         // Unchanged graded tests keep their rules, and the public tests follow them.
-        let (stored, mut keeps_rules) = (before.map(|it| it.files).unwrap_or_default(), false);
+        let (stored, mut keeps_rules) = (before.map_or_default(|it| it.files), false);
         for (name, files) in [("tests.zip", tests), (PUBLIC_TESTS, public)] {
             if files.is_empty() {
                 continue;
@@ -322,6 +322,6 @@ fn describe(name: &str, path: &Path) -> Result<StoredFile> {
 }
 
 fn declaration(file: &StoredFile) -> v1::FileDeclaration {
-    let digest = blake3::Hash::from_hex(&file.digest).map(|hash| hash.as_bytes().to_vec()).unwrap_or_default();
+    let digest = blake3::Hash::from_hex(&file.digest).map_or_default(|hash| hash.as_bytes().to_vec());
     v1::FileDeclaration { name: file.name.clone(), size: file.size, digest, executable: file.executable }
 }

@@ -54,7 +54,7 @@ pub fn add(course: &str, modules: &[v1::Module], zone: TimeZone) -> FormScreen {
         let course = course.clone();
         let zone = course_zone.clone();
         Ok(Job::change(Add { file, request }, move |material, cx| {
-            let state = cx.model.home_course(&course).map(v1::HomeCourse::state).unwrap_or_default();
+            let state = cx.model.home_course(&course).map_or_default(v1::HomeCourse::state);
             let visibility = if is_withheld(&material, typed_ms) {
                 WITHHELD.into()
             } else {
@@ -119,8 +119,8 @@ pub(super) fn edit(course: &str, material: &v1::Material, modules: &[v1::Module]
 }
 
 pub fn module(course: &str, module: Option<&v1::Module>, zone: TimeZone) -> FormScreen {
-    let name = module.map(|module| module.name.clone()).unwrap_or_default();
-    let position = module.map(|module| module.position.to_string()).unwrap_or_default();
+    let name = module.map_or_default(|module| module.name.clone());
+    let position = module.map_or_default(|module| module.position.to_string());
     let release = module.and_then(|module| module.release_at_ms);
     let mut fields = vec![
         Field::text("name", "Name").required().value(&name),

@@ -39,7 +39,7 @@ impl Row {
     }
 
     fn files(&self) -> &[v1::Material] {
-        self.entry.as_ref().map(Entry::files).unwrap_or_default()
+        self.entry.as_ref().map_or_default(Entry::files)
     }
 }
 
@@ -114,7 +114,7 @@ impl Listing<Instructor> for List {
 
         let course = &self.course;
         let zone = zone_of(course, cx.model);
-        let modules = rows.value().map(|library| &*library.modules).unwrap_or_default();
+        let modules = rows.value().map_or_default(|library| &*library.modules);
         let module = rows.selected().and_then(|row| row.module.as_ref());
         match (*action, rows.selected().and_then(Row::material), module) {
             (ADD, ..) => cx.push(form::add(course, modules, zone)),
@@ -162,7 +162,7 @@ fn module_deletion(course: &str, module: &v1::Module) -> Job {
 fn arrange(library: &material::Library, folds: &Folds) -> Vec<Row> {
     let mut rows: Vec<Row> = Vec::new();
     let module_rows = |module: Option<&v1::Module>| -> Vec<Row> {
-        let id = module.map(|module| module.module_id.as_str()).unwrap_or_default();
+        let id = module.map_or_default(|module| module.module_id.as_str());
         let inside: Vec<_> = library.materials.iter().filter(|material| material.module_id == id).collect();
         folds.entries(&inside).into_iter().map(|entry| Row { module: module.cloned(), entry: Some(entry) }).collect()
     };
@@ -221,7 +221,7 @@ fn columns() -> Vec<Column<Row>> {
         })
         .drop_order(3),
         Column::new("size", Width::Fixed(9), |row: &Row, _| {
-            Line::raw(row.entry.as_ref().map(|entry| text::size(entry.size())).unwrap_or_default())
+            Line::raw(row.entry.as_ref().map_or_default(|entry| text::size(entry.size())))
         })
         .right()
         .drop_order(4),

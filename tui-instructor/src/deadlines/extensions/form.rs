@@ -179,7 +179,7 @@ fn target(extension: &v1::Override, form: &Form) -> Target {
 
 /// Returns the assignment's own settings from the cache, or empty settings if the assignment isn't cached.
 fn assignment_settings(hw: &AssignmentRef, model: &Model) -> v1::AssignmentSettings {
-    let assignments = model.cache.assignments.get(&hw.course).map(Vec::as_slice).unwrap_or_default();
+    let assignments = model.cache.assignments.get(&hw.course).map_or_default(Vec::as_slice);
     let assignment = assignments.iter().find(|candidate| candidate.slug == hw.assignment);
     assignment.and_then(|candidate| candidate.settings.clone()).unwrap_or_default()
 }
@@ -198,7 +198,7 @@ fn settings_fields(settings: &v1::OverrideSettings, defaults: &v1::AssignmentSet
     let due = settings.due.map_or(defaults.due_at_ms, |date| date.at_ms);
     let closes = settings.lock.map_or(defaults.lock_at_ms, |date| date.at_ms);
     let never = |date: Option<v1::OverriddenDate>| date.is_some_and(|date| date.at_ms.is_none());
-    let time = Some(settings.extra_seconds).filter(|seconds| *seconds > 0).map(format_span).unwrap_or_default();
+    let time = Some(settings.extra_seconds).filter(|seconds| *seconds > 0).map_or_default(format_span);
     [
         Field::text("by", "More time")
             .hint("such as a week or 2d; moves the due and closing dates")

@@ -59,7 +59,7 @@ pub struct Target {
 
 impl Target {
     fn of(extension: &v1::Override) -> Self {
-        let user = extension.student.as_ref().map(|student| student.username.clone()).unwrap_or_default();
+        let user = extension.student.as_ref().map_or_default(|student| student.username.clone());
         Self { user, section: extension.section.clone() }
     }
 

@@ -207,12 +207,12 @@ fn describe_plan(plan: &PlannedMoves) -> String {
         vec![
             it.assignment_slug.clone(),
             it.student.as_ref().map_or(missed::NAME_HIDDEN, |student| &student.username).to_owned(),
-            it.submitted_at_ms.map(text::time).unwrap_or_default(),
+            it.submitted_at_ms.map_or_default(text::time),
             missed::label(it.kind()).to_owned(),
         ]
     });
     let students = text::table(&["assignment", "student", "submitted", "state"], rows, "");
-    let requests = missed::requests_note(&plan.missed).map(|note| format!("\n{note}")).unwrap_or_default();
+    let requests = missed::requests_note(&plan.missed).map_or_default(|note| format!("\n{note}"));
     format!("{summary}:\n{students}{requests}\n\n{}", table(&plan.moved))
 }
 

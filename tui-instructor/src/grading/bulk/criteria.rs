@@ -193,7 +193,7 @@ fn plan_student(
                 criterion: key.clone(),
                 base_revision: mark.map_or(0, |mark| mark.revision),
                 points: Some(*points),
-                comment: mark.map(|mark| mark.comment.clone()).unwrap_or_default(),
+                comment: mark.map_or_default(|mark| mark.comment.clone()),
                 ..v1::MarkChange::default()
             });
             let (username, name) = (student.username.clone(), student.username.clone());
@@ -318,7 +318,7 @@ async fn rubric_scores(name: &AssignmentRef, session: &Session) -> Result<ScoreT
     let mut table = ScoreTable { columns, rows: Vec::new() };
     for summary in summaries(name, false, session).await? {
         let grade = summary.grade.as_ref().filter(|grade| grade.grade_matches_current_submission);
-        let mut marks = grade.map(|grade| grade.marks.clone()).unwrap_or_default();
+        let mut marks = grade.map_or_default(|grade| grade.marks.clone());
         if marks.is_empty() && !summary.marked.is_empty() {
             marks = marking(&name.course, &name.assignment, &username(&summary), session).await?.marks;
         }
@@ -354,7 +354,7 @@ async fn quiz_scores(name: &AssignmentRef, session: &Session) -> Result<ScoreTab
 }
 
 fn username(summary: &v1::SubmissionSummary) -> String {
-    summary.submitter.as_ref().map(|person| person.username.clone()).unwrap_or_default()
+    summary.submitter.as_ref().map_or_default(|person| person.username.clone())
 }
 
 impl ScoreTable {
@@ -365,7 +365,7 @@ impl ScoreTable {
         summary: &v1::SubmissionSummary,
         scores: &BTreeMap<String, i64>,
     ) -> Vec<(CellName<'a>, String)> {
-        let cell = |points: Option<i64>| points.map(format::points).unwrap_or_default();
+        let cell = |points: Option<i64>| points.map_or_default(format::points);
         if self.columns.is_empty() {
             return vec![(CellName::Entered(slug), cell(summary.grade.as_ref().map(|grade| grade.entered_score)))];
         }
@@ -402,7 +402,7 @@ impl ScoreTable {
             let points = points.chain([summary.grade.as_ref().map(|grade| grade.entered_score)]);
             let points = points.chain(shows_deductions.then(|| deduction(summary)));
             let points = points.chain(is_curved.then(|| parts(summary).map(|parts| parts.raw_score)));
-            let points = points.map(|points| points.map(format::points).unwrap_or_default());
+            let points = points.map(|points| points.map_or_default(format::points));
             let mut row = vec![escape_cell(&person.username), escape_cell(&person.name)];
             row.extend(points);
 

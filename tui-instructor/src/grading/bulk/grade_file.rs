@@ -172,7 +172,7 @@ impl CourseInfo {
         let mut hidden = BTreeSet::new();
         let mut graded = BTreeSet::new();
         for row in &book.rows {
-            let user_id = row.student.as_ref().map(|student| student.user_id.clone()).unwrap_or_default();
+            let user_id = row.student.as_ref().map_or_default(|student| student.user_id.clone());
             for (column, cell) in book.columns.iter().zip(&row.cells) {
                 if cell.excused {
                     excused.insert((column.slug.clone(), user_id.clone()));

@@ -59,7 +59,7 @@ impl Listing<Instructor> for Graders {
     /// Opens one form for all graders, regardless of the selected row.
     fn act(&mut self, action: &Action, rows: &mut Rows<Self>, cx: &mut Cx<'_>) -> bool {
         if *action == EDIT {
-            let graders = rows.value().map(|progress| progress.graders.as_slice()).unwrap_or_default();
+            let graders = rows.value().map_or_default(|progress| progress.graders.as_slice());
             cx.push(assign_form(&self.hw, graders));
         }
         *action == EDIT

@@ -112,7 +112,7 @@ fn build_changes(
     let base_change = |criterion: &str| MarkChange {
         criterion: criterion.into(),
         base_revision: find_mark(criterion).map_or(0, |mark| mark.revision),
-        comment: find_mark(criterion).map(|mark| mark.comment.clone()).unwrap_or_default(),
+        comment: find_mark(criterion).map_or_default(|mark| mark.comment.clone()),
         ..MarkChange::default()
     };
     let mut changes: Vec<MarkChange> = Vec::new();

@@ -80,7 +80,7 @@ impl PendingComments {
 
     /// Records the text being typed for a line. `existing` is the grader's saved comment on that line, if any.
     pub fn type_comment(&mut self, line_ref: &LineRef, text: String, existing: Option<&v1::LineComment>) {
-        let comment_id = existing.map(|existing| existing.comment_id.clone()).unwrap_or_default();
+        let comment_id = existing.map_or_default(|existing| existing.comment_id.clone());
         let sent = request(line_ref, text.clone(), comment_id);
         self.editing = Some((line_ref.clone(), PendingComment { key: String::new(), sent, text, refused: false }));
     }

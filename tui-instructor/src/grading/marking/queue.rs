@@ -171,14 +171,14 @@ impl QueueScreen {
 
     /// Returns all submissions, including those hidden by a filter.
     fn rows(&self) -> &[v1::SubmissionSummary] {
-        self.list.value().map(Vec::as_slice).unwrap_or_default()
+        self.list.value().map_or_default(Vec::as_slice)
     }
 
     /// Filters the list according to `shown` and `mine_only`.
     fn apply_filters(&mut self, model: &Model) {
         let (shown, mine) = (self.shown, self.mine_only);
         let representatives = self.representatives().cloned();
-        let me = model.me.as_ref().map(|me| me.username.clone()).unwrap_or_default();
+        let me = model.me.as_ref().map_or_default(|me| me.username.clone());
         let is_mine = move |row: &v1::SubmissionSummary| labels::username(row.graded_by.as_ref()) == me;
         let empty_message = match (shown, mine) {
             (Shown::All, false) => NO_STUDENTS,

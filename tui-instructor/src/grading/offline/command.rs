@@ -223,7 +223,7 @@ async fn save(
         }
     }
     let has_upload = |edited: &EditedFeedback, change: &v1::FeedbackChange| {
-        let after = change.after.as_ref().map(|grade| &grade.feedback_files[..]).unwrap_or_default();
+        let after = change.after.as_ref().map_or_default(|grade| &grade.feedback_files[..]);
         // A file without an id hasn't been uploaded to the server yet.
         !edited.files.is_empty() && after.iter().any(|file| file.file_id.is_empty())
     };

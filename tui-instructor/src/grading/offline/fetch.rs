@@ -108,7 +108,7 @@ pub async fn fetch_submissions(
             let request = v1::GetSubmissionRequest {
                 course: assignment.course.clone(),
                 assignment: assignment.assignment.clone(),
-                user: row.submitter.as_ref().map(|person| person.user_id.clone()).unwrap_or_default(),
+                user: row.submitter.as_ref().map_or_default(|person| person.user_id.clone()),
                 attempt: row.counted.map_or(0, |counted| counted.attempt),
             };
             let client = session.client().clone();
@@ -125,7 +125,7 @@ pub async fn fetch_submissions(
 /// Returns the files to write for a submission: its uploaded files, its text and comment, and nbgrader's timestamp if
 /// needed.
 fn submission_files(submission: &v1::Submission, layout: &Layout) -> Vec<MirrorFile> {
-    let username = submission.submitter.as_ref().map(|person| &*person.username).unwrap_or_default();
+    let username = submission.submitter.as_ref().map_or_default(|person| &*person.username);
     let dir = layout.submission_dir(username);
     let mut taken = BTreeSet::new();
     let mut new_file = |name: String, content: Content| {

@@ -75,8 +75,8 @@ impl Baseline {
     /// Returns the cell values for a grade, or empty cells if there is no grade.
     pub fn from_grade(grade: Option<&v1::Grade>) -> Self {
         Self {
-            score: grade.map(|grade| format::points(ScoreParts::of_grade(grade).raw_score)).unwrap_or_default(),
-            feedback: grade.map(|grade| grade.feedback.clone()).unwrap_or_default(),
+            score: grade.map_or_default(|grade| format::points(ScoreParts::of_grade(grade).raw_score)),
+            feedback: grade.map_or_default(|grade| grade.feedback.clone()),
         }
     }
 
@@ -152,7 +152,7 @@ impl Sheet {
     }
 
     fn cell(row: &Line, column: Option<usize>) -> String {
-        column.map(|column| unescape_cell(row.cell(column).trim())).unwrap_or_default()
+        column.map_or_default(|column| unescape_cell(row.cell(column).trim()))
     }
 
     /// Writes a student's current grade to their row, adding the row if it is missing. A row that differs from

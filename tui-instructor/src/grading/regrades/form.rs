@@ -65,7 +65,7 @@ fn score_hint(regrade: &v1::Regrade) -> String {
         Some(parts) if parts.is_plain() => format!("currently {} of {possible}", points(parts.raw_score)),
         Some(parts) => format!("out of {possible}; currently {parts}"),
         None => {
-            let before = regrade.score_before.map(points).unwrap_or_default();
+            let before = regrade.score_before.map_or_default(points);
             format!("currently {before} of {possible}, after any late penalty")
         }
     }

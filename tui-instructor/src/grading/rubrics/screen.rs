@@ -45,7 +45,7 @@ impl RubricScreen {
     }
 
     fn criteria(&self) -> &[v1::Criterion] {
-        self.rubric.value().map(|rubric| rubric.criteria.as_slice()).unwrap_or_default()
+        self.rubric.value().map_or_default(|rubric| rubric.criteria.as_slice())
     }
 
     fn edit(&mut self, cx: &mut Cx<'_>) {

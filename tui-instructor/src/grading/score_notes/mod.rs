@@ -79,7 +79,7 @@ pub fn append(message: String, note: Option<String>) -> String {
 
 /// Returns the username of the note's student.
 pub fn username(note: &v1::ScoreNote) -> String {
-    note.student.as_ref().map(|student| text::clean(&student.username)).unwrap_or_default()
+    note.student.as_ref().map_or_default(|student| text::clean(&student.username))
 }
 
 fn describe_for_grader(notes: &[v1::ScoreNote]) -> Option<String> {

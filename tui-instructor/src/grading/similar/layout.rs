@@ -50,7 +50,7 @@ pub fn folders(rows: &[v1::SubmissionSummary], without_names: bool) -> Vec<(Stri
 
 /// Returns the submitter's username, or the anonymous number that replaces it while names are hidden.
 pub fn username(row: &v1::SubmissionSummary) -> &str {
-    row.submitter.as_ref().map(|person| &*person.username).unwrap_or_default()
+    row.submitter.as_ref().map_or_default(|person| &*person.username)
 }
 
 /// Identifies a compared submission. It is parsed from the submission's name in a JPlag result.

@@ -184,7 +184,7 @@ pub async fn next(session: &Session) -> Result<()> {
     session.show(value, || {
         let rows = waiting.iter().map(|assignment| {
             let count = assignment.counts.map_or(0, |counts| counts.needs_grading);
-            let title = assignment.settings.as_ref().map(|settings| settings.title.clone()).unwrap_or_default();
+            let title = assignment.settings.as_ref().map_or_default(|settings| settings.title.clone());
             vec![format!("{}/{}", assignment.course_slug, assignment.slug), title, count.to_string()]
         });
         text::table(&["assignment", "title", "to grade"], rows, "No work needs a grade.")

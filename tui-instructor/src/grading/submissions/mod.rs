@@ -79,7 +79,7 @@ async fn submit_files(
 
 /// Returns the confirmation. It mentions if a different attempt still counts towards the grade.
 fn describe_submitted(done: &v1::SubmitForStudentResponse) -> String {
-    let name = done.student.as_ref().map(|student| text::clean(&student.name)).unwrap_or_default();
+    let name = done.student.as_ref().map_or_default(|student| text::clean(&student.name));
     let (at, timeliness) = (text::time(done.submitted_at_ms), if done.late { "late" } else { "on time" });
     let stored = format!("Submitted attempt {} for {name}, dated {at} ({timeliness}).", done.attempt);
     match done.counted.filter(|_| !is_counted(done)) {

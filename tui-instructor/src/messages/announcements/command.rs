@@ -41,7 +41,7 @@ pub async fn run(command: AnnouncementCommand, session: &Session) -> Result<()> 
 
 fn describe_posted(announcement: &v1::Announcement) -> String {
     let v1::Announcement { announcement_id, course_slug, assignment_slug, sections, .. } = announcement;
-    let audience = section::audience(sections).map(|it| format!(" {it}")).unwrap_or_default();
+    let audience = section::audience(sections).map_or_default(|it| format!(" {it}"));
     if assignment_slug.is_empty() {
         return format!("Posted to {course_slug}{audience} ({announcement_id}).");
     }

@@ -172,7 +172,7 @@ async fn answers(hw: AssignmentRef, session: &Session) -> Result<()> {
     let tests = AnswerableTests(hw).run(session).await?;
     let to_json = |it: &AnswerableTest| json!({ "name": it.name, "failing": it.failing, "answer": it.answer.as_ref().map(answer_json) });
     let row = |test: &AnswerableTest| {
-        let failing = test.failing.map(|count| count.to_string()).unwrap_or_default();
+        let failing = test.failing.map_or_default(|count| count.to_string());
         vec![test.name.clone(), failing, test.answer.as_ref().map_or_else(|| "–".into(), |it| it.text.clone())]
     };
     session.show(json::list("tests", tests.iter().map(to_json).collect()), || {

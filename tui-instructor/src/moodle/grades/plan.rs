@@ -157,7 +157,7 @@ impl Plan {
             return false;
         }
 
-        let old_maximum = existing.map(|column| column.settings.maximum).unwrap_or_default();
+        let old_maximum = existing.map_or_default(|column| column.settings.maximum);
         let mut column = ColumnPlan {
             slug: work.slug.clone(),
             settings: settings(work),

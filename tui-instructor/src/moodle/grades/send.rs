@@ -116,7 +116,7 @@ impl Sender<'_> {
     ) -> Result<BTreeMap<&'a str, ScoreRefusal>, Error> {
         let moodle = self.moodle;
         let requests = scores.iter().map(|(&id, &score)| async move {
-            let comment = cells.get(id).map(|cell| cell.comment.clone()).unwrap_or_default();
+            let comment = cells.get(id).map_or_default(|cell| cell.comment.clone());
             (id, moodle.set_score(column, id, score, comment).await)
         });
         let mut replies = stream::iter(requests).buffer_unordered(REQUESTS_AT_ONCE);

@@ -32,7 +32,7 @@ pub async fn run(command: RosterCommand, session: &Session) -> Result<()> {
             consent,
         } => {
             let options = RosterImportOptions {
-                course: course.map(|course| course.to_string()).unwrap_or_default(),
+                course: course.map_or_default(|course| course.to_string()),
                 term: term.unwrap_or_default(),
                 enrollments,
                 extra_files: [users, sections, courses].into_iter().flatten().collect(),

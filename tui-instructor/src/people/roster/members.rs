@@ -168,7 +168,7 @@ pub(super) fn missing_students(members: &[v1::Enrollment], rows: &[Enrollment]) 
 }
 
 fn username(member: &v1::Enrollment) -> String {
-    member.person.as_ref().map(|person| person.username.to_lowercase()).unwrap_or_default()
+    member.person.as_ref().map_or_default(|person| person.username.to_lowercase())
 }
 
 #[cfg(test)]

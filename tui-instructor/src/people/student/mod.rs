@@ -188,7 +188,7 @@ impl StudentWork {
     /// Returns the score and its maximum, such as `7.5/10`, or an empty string if there is no score.
     pub fn score(&self) -> String {
         let possible = text::points(self.column.points_possible);
-        self.cell.score.map(|score| format!("{}/{possible}", text::points(score))).unwrap_or_default()
+        self.cell.score.map_or_default(|score| format!("{}/{possible}", text::points(score)))
     }
 
     /// Returns notes to show next to the score, such as `extension, 2 late days, not posted`.

@@ -62,7 +62,7 @@ impl StudentScreen {
     }
 
     fn missed_slugs(&self) -> Vec<String> {
-        let missed = self.work.value().map(|report| report.missed_before_joining()).unwrap_or_default();
+        let missed = self.work.value().map_or_default(|report| report.missed_before_joining());
         missed.iter().map(|work| work.column.slug.clone()).collect()
     }
 

@@ -154,12 +154,7 @@ impl Listing<Instructor> for TeamList {
                 cx.start(Job::save(teams.delete(&team.name)).confirm(question).saying("Team deleted."));
             }
             (MOVE_MEMBER, Some(team)) => {
-                cx.push(form::move_member(
-                    teams,
-                    team,
-                    rows.value().map(|(all, _)| all.as_slice()).unwrap_or_default(),
-                    None,
-                ));
+                cx.push(form::move_member(teams, team, rows.value().map_or_default(|(all, _)| all.as_slice()), None));
             }
             (ASSIGN_RANDOM_TEAMS, _) => cx.push(form::draw(teams, self.max_size)),
             (IMPORT_TEAMS, _) => cx.push(form::import(teams)),

@@ -198,7 +198,7 @@ async fn edit(item: &NumberedArg, file: Option<&Path>, regrade: bool, lower: boo
     let value = json!({ "version": version, "old_key_quizzes": old_key_quizzes, "regraded": is_regraded });
     session.show(value, || {
         let regraded = if is_regraded { format!(" Regraded {}.", old_key_quizzes.join(", ")) } else { String::new() };
-        let note = assistant_note.map(|note| format!(" {note}.")).unwrap_or_default();
+        let note = assistant_note.map_or_default(|note| format!(" {note}."));
         format!("Saved {item} as version {version}.{regraded}{note}")
     })
 }

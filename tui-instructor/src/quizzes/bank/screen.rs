@@ -272,7 +272,7 @@ fn save_text(course: &str, item: &v1::Item, text: &str) -> Result<Option<Job>, S
 
 /// Names a question in a dialog.
 fn describe(item: &v1::Item) -> String {
-    let prompt = item.content.as_ref().map(|content| first_line(&content.prompt)).unwrap_or_default();
+    let prompt = item.content.as_ref().map_or_default(|content| first_line(&content.prompt));
     format!("question {} ({prompt})", item.number)
 }
 

@@ -254,7 +254,7 @@ fn answer_columns() -> Vec<Column<v1::Examinee>> {
     vec![
         Column::new("answered", Width::Fixed(8), |it: &Row, _| Line::raw(answered(it))).right(),
         Column::new("last saved", Width::Fixed(17), |it: &Row, ctx| {
-            Line::styled(it.last_saved_at_ms.map(|at| ctx.relative_time(at)).unwrap_or_default(), ctx.theme.dim)
+            Line::styled(it.last_saved_at_ms.map_or_default(|at| ctx.relative_time(at)), ctx.theme.dim)
         })
         .drop_order(3),
     ]

@@ -88,7 +88,7 @@ impl Failing {
         let all = session.call(request).await?;
 
         let answer = all.answers.into_iter().find(|answer| answer.test == self.test);
-        Ok(answer.map(|answer| answer.text).unwrap_or_default())
+        Ok(answer.map_or_default(|answer| answer.text))
     }
 }
 

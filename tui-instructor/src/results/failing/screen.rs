@@ -90,7 +90,7 @@ impl Listing<Instructor> for List {
         match *action {
             OPEN => self.open_work(rows, cx),
             ANSWER_TEST => {
-                let current = rows.value().map(|it| it.answer.as_str()).unwrap_or_default();
+                let current = rows.value().map_or_default(|it| it.answer.as_str());
                 cx.push(help_queue::form::answer(self.query.hw.clone(), &self.query.test, current));
             }
             EMAIL => {

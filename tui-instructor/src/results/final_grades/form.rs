@@ -20,7 +20,7 @@ pub fn form(course: &str, student: v1::PersonRef, total: &v1::CourseTotal, page_
     let calculated = total.r#final.map_or_else(|| "nothing yet".into(), |percent| format::percent(Some(percent)));
     let form = Form::new([
         Field::text("percent", "Final (%)")
-            .value(&total.r#override.map(percent_number).unwrap_or_default())
+            .value(&total.r#override.map_or_default(percent_number))
             .hint("such as 90")
             .check(|typed| parse_percent(typed).map(drop)),
         Field::text("label", "Grade").value(&total.override_label).hint("such as I (Incomplete) or W (Withdrawn)"),

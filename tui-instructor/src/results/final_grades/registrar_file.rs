@@ -146,7 +146,7 @@ impl RegistrarFile {
             let sections: Vec<&str> =
                 [&row.section].into_iter().chain(&row.more_sections).map(String::as_str).collect();
             let mut cells = [id, &student.username, &student.name, &sections.join(", ")].map(escape_cell).to_vec();
-            cells.push(contract::final_percent(&total).map(|it| Percent(it).to_string()).unwrap_or_default());
+            cells.push(contract::final_percent(&total).map_or_default(|it| Percent(it).to_string()));
             cells.push(escape_cell(&total.final_level));
             added.push(cells);
             self.students += 1;

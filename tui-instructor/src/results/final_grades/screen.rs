@@ -170,7 +170,7 @@ impl Screen<Instructor> for FinalGradesScreen {
                     crate::app::open::moodle_offer(&course, cx);
                 });
 
-                let assignments = self.list.value().map(|report| report.exams_to_post.clone()).unwrap_or_default();
+                let assignments = self.list.value().map_or_default(|report| report.exams_to_post.clone());
                 let exams = StillWorking { course: self.course.clone(), assignments };
                 let above_total = self.list.value().and_then(|report| report.above_total.clone());
                 let question = with_warning(question, self.list.value().and_then(Report::waiting_tests));

@@ -48,10 +48,10 @@ impl Listing<Instructor> for Admissions {
             Column::new("student", Width::Fill(1), |row: &Self::Row, _| Line::raw(labels::name(row.student.as_ref()))),
             Column::new("admission", Width::Fill(3), |row: &Self::Row, ctx| {
                 let style = if is_admitted(row) { ctx.theme.good } else { ctx.theme.warn };
-                Line::styled(row.admission.as_ref().map(course_grade::admission).unwrap_or_default(), style)
+                Line::styled(row.admission.as_ref().map_or_default(course_grade::admission), style)
             }),
         ];
-        let key = |row: &Self::Row| row.student.as_ref().map(|student| student.username.clone()).unwrap_or_default();
+        let key = |row: &Self::Row| row.student.as_ref().map_or_default(|student| student.username.clone());
         LiveTable::new(
             super::Admissions { hw: self.hw.clone() },
             Table::new(columns, key, "This course has no students yet."),
@@ -70,11 +70,7 @@ impl Listing<Instructor> for Admissions {
     fn heading(&self, rows: &Rows<Self>) -> String {
         let count =
             |all: &Vec<Self::Row>| format!(": {} of {}", all.iter().filter(|it| is_admitted(it)).count(), all.len());
-        self.section.heading(&format!(
-            "Admitted to {}{}",
-            self.hw.assignment,
-            rows.value().map(count).unwrap_or_default()
-        ))
+        self.section.heading(&format!("Admitted to {}{}", self.hw.assignment, rows.value().map_or_default(count)))
     }
 
     fn act(&mut self, action: &Action, rows: &mut Rows<Self>, cx: &mut Cx<'_>) -> bool {

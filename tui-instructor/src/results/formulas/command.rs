@@ -88,7 +88,7 @@ pub async fn admission(command: AdmissionCommand, session: &Session) -> Result<(
     session.show(json!({"students": value.collect::<Vec<_>>()}), || {
         let rows = students.iter().map(|row| {
             let student = row.student.clone().unwrap_or_default();
-            let admission = row.admission.as_ref().map(course_grade::admission).unwrap_or_default();
+            let admission = row.admission.as_ref().map_or_default(course_grade::admission);
             vec![student.username, student.name, row.sis_user_id.clone(), admission]
         });
         let table = text::table(&[keep("username"), cut("name"), keep("SIS id"), cut("admission")], rows, "Nobody.");

@@ -134,7 +134,7 @@ async fn move_assignment(request: v1::UpdateAssignmentRequest, session: &Session
     }
 
     let latest = assignment::get(&AssignmentRef::new(&request.course, &request.assignment), session).await?;
-    let group = request.settings.as_ref().map(|settings| settings.group.clone()).unwrap_or_default();
+    let group = request.settings.as_ref().map_or_default(|settings| settings.group.clone());
     let settings = v1::AssignmentSettings { group, ..latest.settings.unwrap_or_default() };
     let request = v1::UpdateAssignmentRequest { settings: Some(settings), revision: latest.revision, ..request };
     send_as_is(request, session).await.map(drop)

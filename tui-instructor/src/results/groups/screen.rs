@@ -55,7 +55,7 @@ impl Listing<Instructor> for Groups {
     fn act(&mut self, action: &Action, rows: &mut Rows<Self>, cx: &mut Cx<'_>) -> bool {
         match (*action, rows.selected(), rows.value()) {
             (EDIT | OPEN, Some(group), _) => {
-                let assignments = cx.model.cache.assignments.get(&self.course).map(Vec::as_slice).unwrap_or_default();
+                let assignments = cx.model.cache.assignments.get(&self.course).map_or_default(Vec::as_slice);
                 cx.push(form::edit(&self.course, group, assignments));
             }
             (DELETE, Some(group), _) => {
@@ -91,7 +91,7 @@ impl Listing<Instructor> for Groups {
             None if has_weights => ("The weights add up to 100%.".to_owned(), theme.dim),
             None => ("No group has a weight: points are added up.".to_owned(), theme.dim),
         };
-        let levels = response.policy.as_ref().map(format_scheme).unwrap_or_default();
+        let levels = response.policy.as_ref().map_or_default(format_scheme);
         let has_table = response.policy.as_ref().is_some_and(|policy| !policy.results.is_empty());
         let scheme = if levels.is_empty() && has_table {
             "The result table gives the course grade.".into()

@@ -17,7 +17,7 @@ pub fn describe_change(warning: &v1::ScoreWarning) -> String {
     let state = if before.posted { "posted" } else { "unposted" };
 
     let typed = describe_typed(&before);
-    let newly_typed = warning.after.as_ref().map(describe_typed).unwrap_or_default();
+    let newly_typed = warning.after.as_ref().map_or_default(describe_typed);
 
     let is_raw = warning.after.as_ref().is_none_or(|grade| grade.score == raw_score(grade));
     let total = if is_raw { unused.clone() } else { format!("a raw score of {unused}") };
@@ -65,7 +65,7 @@ pub(super) fn ends_freeze(warning: &v1::ScoreWarning) -> bool {
 
 /// Returns the name that a subcommand takes for the student.
 pub fn username(warning: &v1::ScoreWarning) -> String {
-    warning.student.as_ref().map(|student| text::clean(&student.username)).unwrap_or_default()
+    warning.student.as_ref().map_or_default(|student| text::clean(&student.username))
 }
 
 pub(super) fn raw_score(grade: &v1::Grade) -> i64 {

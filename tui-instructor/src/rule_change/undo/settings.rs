@@ -86,7 +86,7 @@ fn restore_late_rule(scope: &str, current: Option<&v1::LateRule>, wanted: Option
     }
     let Some(wanted) = wanted else { return Some(Line::new("late delete", scope)) };
 
-    let present = current.map(late_text::options).unwrap_or_default();
+    let present = current.map_or_default(late_text::options);
     let mut line = Line::new("late set", scope);
     for (name, value) in late_text::options(wanted).into_iter().filter(|option| !present.contains(option)) {
         line = match name {

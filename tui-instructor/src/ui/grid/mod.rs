@@ -393,7 +393,7 @@ impl<R: GridRow> Grid<R> {
     }
 
     fn mean_text(&self, column: usize) -> String {
-        self.mean(column).map(self.columns[column].format_mean).unwrap_or_default()
+        self.mean(column).map_or_default(self.columns[column].format_mean)
     }
 
     /// Returns the shape that fits a column's title, its mean and its cells on the screen.

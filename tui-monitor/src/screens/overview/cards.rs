@@ -50,7 +50,7 @@ pub fn view(row: &Row, live: &Live, is_selected: bool, area: Rect, canvas: &mut 
     let margin = u16::from(area.width >= MIN_WIDTH + 4);
     let inner = Rect { x: inner.x + margin, width: inner.width - 2 * margin, ..inner };
     let card = Card { row, live, width: inner.width.into(), ctx };
-    let ping = row.round_trip_us.map(|us| format!("ping {}", labels::latency(us))).unwrap_or_default();
+    let ping = row.round_trip_us.map_or_default(|us| format!("ping {}", labels::latency(us)));
     let mut lines = vec![card.spread(card.role(), Span::styled(ping, ctx.theme.dim))];
     lines.extend(row.status.iter().flat_map(|status| [card.log(status), card.replication(status)]));
 

@@ -92,7 +92,7 @@ fn digest(item: &Item) -> String {
             labels::short_digest(&submission.text_digest)
         }
         Item::Attempt { submission, .. } => {
-            submission.files.first().map(|file| labels::short_digest(&file.digest)).unwrap_or_default()
+            submission.files.first().map_or_default(|file| labels::short_digest(&file.digest))
         }
         Item::Attachment(file) => labels::short_digest(&file.digest),
         Item::Grade(..) | Item::Check(_) | Item::Pledge(_) | Item::Request(_) => String::new(),
@@ -103,7 +103,7 @@ pub(super) fn table() -> Table<Item> {
     let columns = vec![
         Column::new("attempt or file", Width::Fill(1), |item: &Item, _| Line::raw(name(item))).min_width(26),
         Column::new("when", Width::Fixed(17), |item: &Item, ctx| {
-            Line::raw(timestamp_ms(item).map(|at| ctx.time(at)).unwrap_or_default())
+            Line::raw(timestamp_ms(item).map_or_default(|at| ctx.time(at)))
         })
         .drop_order(1),
         Column::new("state", Width::Fixed(15), |item: &Item, ctx| Line::from(state(item, ctx))),

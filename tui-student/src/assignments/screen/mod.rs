@@ -166,7 +166,7 @@ impl AssignmentScreen {
             self.description.set(description.trim_start());
         }
         let known = self.attempts.value().cloned().unwrap_or_default();
-        let attachments = self.assignment().map(|it| it.attachments.clone()).unwrap_or_default();
+        let attachments = self.assignment().map_or_default(|it| it.attachments.clone());
         let possible = self.settings().map_or(0, |settings| settings.points_possible);
         let grade = self.score().map(|score| Item::Grade(score, possible));
         let mut items: Vec<Item> = grade.into_iter().chain(known.pledges.into_iter().map(Item::Pledge)).collect();
@@ -231,7 +231,7 @@ impl AssignmentScreen {
 
     /// Returns the name of the assignment's team set, or an empty string for individual work.
     fn team_set(&self) -> String {
-        self.assignment().map(|assignment| assignment.team_set.clone()).unwrap_or_default()
+        self.assignment().map_or_default(|assignment| assignment.team_set.clone())
     }
 }
 
@@ -344,7 +344,7 @@ impl Screen<Student> for AssignmentScreen {
             START => cx.push(Workbench::starting(self.assignment_ref.clone())),
             _ if panel_index(action).is_some() => self.list_focused = panel_index(action) == Some(1),
             SHOW_LINKS => {
-                let attachments = self.assignment().map(|it| it.attachments.clone()).unwrap_or_default();
+                let attachments = self.assignment().map_or_default(|it| it.attachments.clone());
                 cx.push(LinksScreen::new(&self.assignment_ref.course, &self.description, attachments));
             }
             SWITCH_FOCUS => self.list_focused = !self.list_focused,

@@ -188,7 +188,7 @@ fn describe_focus(trace: &Trace) -> &'static str {
 /// Returns the text of one of the trace's files, safe to draw and with spaces for tabs.
 fn file_text(trace: &Trace, index: usize, files: &[SourceFile]) -> String {
     let file = files.iter().find(|file| file.name == trace.files[index]);
-    file.map(|file| lectern_text::clean_body(&file.text).replace('\t', "    ")).unwrap_or_default()
+    file.map_or_default(|file| lectern_text::clean_body(&file.text).replace('\t', "    "))
 }
 
 /// Writes the reason for a missing trace as a sentence.

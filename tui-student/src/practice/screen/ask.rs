@@ -115,7 +115,7 @@ impl PracticeScreen {
     }
 
     fn repeat_topic(&mut self, cx: &mut Cx<'_, Student>) {
-        self.topic = self.round().map(|round| round.topic.clone()).unwrap_or_default();
+        self.topic = self.round().map_or_default(|round| round.topic.clone());
         self.request_next_question(cx);
     }
 
@@ -204,7 +204,7 @@ impl PracticeScreen {
             self.tally = (self.tally.0 + u32::from(right), self.tally.1 + 1);
         }
         if !right && !self.answer.text.is_empty() {
-            let prompt = self.question().map(|question| question.prompt.clone()).unwrap_or_default();
+            let prompt = self.question().map_or_default(|question| question.prompt.clone());
             self.typed_misses.push(TypedMiss { prompt, answer: self.answer.text.clone() });
         }
 

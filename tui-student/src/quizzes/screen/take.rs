@@ -216,7 +216,7 @@ impl QuizAttemptScreen {
 
     fn open_input(&mut self) {
         if let Some(question) = self.question() {
-            let text = self.sheet.answer(question).map(|answer| answer.text.clone()).unwrap_or_default();
+            let text = self.sheet.answer(question).map_or_default(|answer| answer.text.clone());
             self.input = Some(Field::new(question, &text));
         }
     }
@@ -432,7 +432,7 @@ impl Screen<Student> for QuizAttemptScreen {
 
     fn resumed(&mut self, cx: &mut Cx<'_, Student>) {
         // Retry refused answers, for example after the session expired and the student signed in again.
-        let questions = self.attempt.as_ref().map(|attempt| attempt.questions.as_slice()).unwrap_or_default();
+        let questions = self.attempt.as_ref().map_or_default(|attempt| attempt.questions.as_slice());
         for to_send in self.sheet.retry_refused(questions) {
             self.send(Some(to_send), cx);
         }

@@ -91,7 +91,7 @@ impl Query for LostWork {
 /// Returns the ids of the clusters that the profile's cluster was restored from.
 fn predecessor_ids(session: &Session) -> Result<Vec<String>> {
     let profile = session.profiles().profile(&session.identity().profile)?;
-    Ok(profile.map(|profile| profile.predecessor_ids).unwrap_or_default())
+    Ok(profile.map_or_default(|profile| profile.predecessor_ids))
 }
 
 /// Returns the saved receipts that those clusters signed. Damaged files are left to `receipt list`, which reports them.

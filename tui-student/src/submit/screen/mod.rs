@@ -157,7 +157,7 @@ impl SubmitScreen {
     /// Returns the files to submit. Junk files are left out unless `with_junk` is set.
     fn files(&self) -> impl Iterator<Item = &PickedFile> {
         let scan = self.scan.value();
-        let junk = scan.filter(|_| !self.with_junk).map(|scan| &scan.junk[..]).unwrap_or_default();
+        let junk = scan.filter(|_| !self.with_junk).map_or_default(|scan| &scan.junk[..]);
         let all = scan.into_iter().flat_map(|scan| &scan.files);
         all.filter(move |file| !is_junk(junk, &file.name))
     }
@@ -211,8 +211,8 @@ impl SubmitScreen {
             known.and_then(lectern_features::deadlines::late_rule::retake_notice).map(|cost| format!(" {cost}"));
         let has_team = known.is_some_and(|assignment| assignment.team.is_some());
         let whose = if has_team { "Your team's" } else { "Your" };
-        let left_out = self.unaccepted.describe().map(|names| format!(" Left out: {names}.")).unwrap_or_default();
-        let missing = self.file_warning(cx.model).map(|warning| format!("{warning} ")).unwrap_or_default();
+        let left_out = self.unaccepted.describe().map_or_default(|names| format!(" Left out: {names}."));
+        let missing = self.file_warning(cx.model).map_or_default(|warning| format!("{warning} "));
         let consequence =
             format!("{missing}{whose} work: {}.{left_out} {notice}{}", self.summary(), retake.unwrap_or_default());
         self.submit_prompt = cx.confirm(Confirm {

@@ -5,7 +5,7 @@ use lectern_tui_kit::render_context::RenderContext;
 use lectern_tui_kit::text;
 use ratatui::style::{Modifier, Style};
 use ratatui::text::{Line, Span};
-use similar::{Algorithm, DiffTag, TextDiff, capture_diff_slices};
+use similar::{Algorithm, DiffTag, DiffableStr, TextDiff, capture_diff_slices};
 
 use crate::ui::layout::hard_wrap;
 
@@ -191,7 +191,9 @@ fn compare_words<'a>(old: &'a str, new: &'a str) -> (Vec<Piece<'a>>, Vec<Piece<'
         let split = |line: &'a str| vec![(&line[..same], false), (&line[same..], true)];
         return (split(old), split(new));
     }
-    let diff = TextDiff::from_unicode_words(old, new);
+
+    let [old_words, new_words] = [old, new].map(DiffableStr::tokenize_unicode_words);
+    let diff = TextDiff::from_slices(&old_words, &new_words);
     let ops = diff.ops();
     let changes = ops.iter().filter(|op| op.tag() != DiffTag::Equal).count();
     let (mut old_pieces, mut new_pieces) = (Vec::new(), Vec::new());
@@ -200,8 +202,8 @@ fn compare_words<'a>(old: &'a str, new: &'a str) -> (Vec<Piece<'a>>, Vec<Piece<'
         // differs.
         let is_prompt = at == 0 && op.tag() == DiffTag::Insert && changes > 1;
         let differs = op.tag() != DiffTag::Equal && !is_prompt;
-        old_pieces.extend(diff.old_slices()[op.old_range()].iter().map(|word| (*word, differs)));
-        new_pieces.extend(diff.new_slices()[op.new_range()].iter().map(|word| (*word, differs)));
+        old_pieces.extend(old_words[op.old_range()].iter().map(|word| (*word, differs)));
+        new_pieces.extend(new_words[op.new_range()].iter().map(|word| (*word, differs)));
     }
     (old_pieces, new_pieces)
 }

@@ -206,7 +206,7 @@ impl Workbench {
     /// Shows the current results. If the selected test still fails, it stays selected. Otherwise the first failed test
     /// is selected.
     fn update_tests(&mut self) {
-        let rows = self.check().map(results::rows).unwrap_or_default();
+        let rows = self.check().map_or_default(results::rows);
         self.tests.set_empty_message(if self.shows_folder() || self.check().is_some() {
             ""
         } else {
@@ -221,7 +221,7 @@ impl Workbench {
         // If the failed test has no output, select the "Messages" row at the top instead. That row has the output of
         // the whole run, which usually gives the cause, such as a compiler error.
         let next = next.filter(|row| !row.test.output.trim().is_empty() || !rows[0].is_message).or(rows.first());
-        let key = next.map(|row| row.key.clone()).unwrap_or_default();
+        let key = next.map_or_default(|row| row.key.clone());
         self.tests.set_rows(rows);
         self.tests.select_key(&key);
         self.detail.take();

@@ -105,7 +105,7 @@ impl Workbench {
         let mut facts: Vec<Line<'static>> = Vec::new();
         match self.check() {
             Some(found) if check::has_score(found) => {
-                let summary = found.report.as_ref().map(check::summarise).unwrap_or_default();
+                let summary = found.report.as_ref().map_or_default(check::summarise);
                 let style = if check::is_failing(&summary) { theme.warn } else { theme.good };
                 let (part, whole) = check::fraction(&summary);
                 let mut spans = ctx.meter(part, whole, 10, style).to_vec();

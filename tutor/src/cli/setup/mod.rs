@@ -83,7 +83,7 @@ pub async fn run(args: &SetupArgs) -> ExitCode {
 async fn set_up(args: &SetupArgs) -> Result<(), SetupError> {
     let path = args.config.clone().or_else(|| CONFIG_FILES.iter().map(PathBuf::from).find(|path| path.exists()));
     let config = path.as_deref().map(Config::load).transpose()?;
-    let settings = config.as_ref().map(|it| it.ollama.clone()).unwrap_or_default();
+    let settings = config.as_ref().map_or_default(|it| it.ollama.clone());
     let client = settings.client()?;
     let catalogue = Catalogue::new(client.clone());
 

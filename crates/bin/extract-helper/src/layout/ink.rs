@@ -143,7 +143,7 @@ impl<'a> Device<'a> for Recorder {
     ) {
         let transform = transform * glyph_transform;
         let [x_scale, skew, _, y_scale, ..] = transform.as_coeffs();
-        let mut text = glyph.as_unicode().map(fonts::to_string).unwrap_or_default();
+        let mut text = glyph.as_unicode().map_or_default(fonts::to_string);
         let (outline, advance, is_math) = match glyph {
             FontGlyph::Outline(glyph) => {
                 let key = glyph.identifier().cache_key();

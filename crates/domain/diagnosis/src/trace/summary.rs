@@ -207,7 +207,7 @@ impl Fact<'_> {
         Some(match first.kind {
             Kind::Call => {
                 let calls = self.series(|step| Some(format!("{}({})", step.name, step.text)))?;
-                let sharing = last.sharing().next().map(|it| format!("; {it}")).unwrap_or_default();
+                let sharing = last.sharing().next().map_or_default(|it| format!("; {it}"));
                 format!("called {calls}{sharing}")
             }
             Kind::Return if self.lacks_return() && first.name == "__init__" => return None,

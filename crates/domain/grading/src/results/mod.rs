@@ -202,7 +202,7 @@ impl CourseRules {
             current_level: self.label(current, current_score).unwrap_or_default(),
             final_level: final_label.ok().filter(|_| failure.is_none()).unwrap_or_default(),
             r#override: final_override.map(|percent| percent.0),
-            problem: failure.map(|failure| self.describe(failure)).unwrap_or_default(),
+            problem: failure.map_or_default(|failure| self.describe(failure)),
             is_score: self.score.is_some(),
             points: (self.show_points && self.score.is_none()).then(|| self.point_totals(current, &r#final)),
             ..CourseTotal::default()
@@ -405,7 +405,7 @@ impl CourseRules {
             Failure::TooLarge => "a number is too large".into(),
             Failure::InvalidColumn(index) => {
                 let column = &self.program.columns[index];
-                let error = column.formula.root.as_ref().err().map(ToString::to_string).unwrap_or_default();
+                let error = column.formula.root.as_ref().err().map_or_default(ToString::to_string);
                 format!("in the column {}, {error}", column.name)
             }
             Failure::InvalidCondition => {

@@ -83,7 +83,7 @@ pub(super) fn parse_query(query: &str) -> Vec<SearchTerm> {
 fn quoted_ranges(query: &str) -> Vec<(usize, usize)> {
     let is_mark = |c: char| matches!(c, '"' | '“' | '”' | '„' | '«' | '»' | '「' | '」');
     let marks: Vec<usize> = query.match_indices(is_mark).map(|(at, _)| at).collect();
-    marks.chunks_exact(2).map(|pair| (pair[0], pair[1])).collect()
+    marks.as_chunks::<2>().0.iter().map(|pair| (pair[0], pair[1])).collect()
 }
 
 #[cfg(test)]

@@ -76,7 +76,7 @@ impl<R: Read + Seek> Converter<R> {
     pub(super) fn add_assignment(&mut self, resource: &Resource) {
         let (settings, html) = if let Some(path) = resource.file_named("assignment_settings.xml") {
             let page = resource.files.iter().find(|other| *other != path);
-            (self.xml(path), page.map(|page| self.text(page)).unwrap_or_default())
+            (self.xml(path), page.map_or_default(|page| self.text(page)))
         } else {
             let standard = self.xml(resource.main_file());
             let extension = standard.child("extensions").and_then(|it| it.child("assignment")).cloned();

@@ -126,7 +126,7 @@ impl<R: Read + Seek> Converter<R> {
     pub(super) fn resolve(&mut self, address: &str, source: &Source) -> Option<String> {
         let subject = self.subject(source);
         let address = if address.starts_with("//") { format!("https:{address}") } else { address.to_owned() };
-        let scheme = address.split_once(':').map(|(scheme, _)| scheme.to_ascii_lowercase()).unwrap_or_default();
+        let scheme = address.split_once(':').map_or_default(|(scheme, _)| scheme.to_ascii_lowercase());
         let path = percent_decode(address.split(['?', '#']).next().unwrap_or_default());
         let is_web = matches!(&*scheme, "http" | "https" | "ftp" | "mailto" | "tel");
         if is_web && !path.contains("FILEBASE$") {

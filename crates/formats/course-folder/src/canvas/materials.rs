@@ -201,7 +201,7 @@ impl<R: Read + Seek> Converter<R> {
             return;
         }
         let meta_file = resource.dependent_files(by_id).into_iter().find(|path| !path.starts_with(FILES));
-        let meta = meta_file.map(|path| self.xml(path)).unwrap_or_default();
+        let meta = meta_file.map_or_default(|path| self.xml(path));
         let html = with_attachments(&topic);
         if let Some(settings) = meta.child("assignment") {
             return self.add_task(&resource.id, Task::new(settings.clone(), html, TaskKind::Discussion));

@@ -61,7 +61,7 @@ impl<R: Read + Seek> Converter<R> {
     fn standard_meta(&mut self, file: &str) -> Element {
         let root = self.contents.cartridge.xml(file).unwrap_or_default();
         let quiz = root.child("assessment").unwrap_or(&root);
-        let fields = quiz.child("qtimetadata").map(|it| it.descendants("qtimetadatafield")).unwrap_or_default();
+        let fields = quiz.child("qtimetadata").map_or_default(|it| it.descendants("qtimetadatafield"));
         let field = |label: &str| {
             fields.iter().find(|field| field.value("fieldlabel") == label).map_or("", |field| field.value("fieldentry"))
         };

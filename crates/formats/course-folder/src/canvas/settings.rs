@@ -21,7 +21,7 @@ const DEFAULT_SCHEME: &str = r#"[["A",0.94],["A-",0.9],["B+",0.87],["B",0.84],["
 
 impl<R: Read + Seek> Converter<R> {
     pub(super) fn read_settings(&mut self, manifest: &Element, settings: &Element) {
-        let titles = manifest.child("metadata").map(|metadata| metadata.descendants("title")).unwrap_or_default();
+        let titles = manifest.child("metadata").map_or_default(|metadata| metadata.descendants("title"));
         let listed = values::title(titles.first().map_or("", |title| title.value("string")), "Course");
         let about = &mut self.course.about;
         about.title = values::title(settings.value("title"), &listed);

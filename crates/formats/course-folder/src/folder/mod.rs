@@ -330,7 +330,7 @@ fn stem(path: &str) -> &str {
 
 /// Returns a file's extension in lower case.
 fn extension(path: &str) -> String {
-    file_name(path).rsplit_once('.').map(|(_, extension)| extension.to_lowercase()).unwrap_or_default()
+    file_name(path).rsplit_once('.').map_or_default(|(_, extension)| extension.to_lowercase())
 }
 
 #[cfg(test)]

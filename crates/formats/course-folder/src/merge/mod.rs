@@ -207,7 +207,7 @@ fn orders(parts: &Parts) -> Vec<Order<'_>> {
 /// Finds the list in `orders` with the same owner and field as `order`, and returns its keys.
 fn same_list<'a>(orders: &[Order<'a>], order: &Order<'_>) -> Vec<&'a str> {
     let found = orders.iter().find(|it| it.owner == order.owner && it.field == order.field);
-    found.map(|it| it.keys.clone()).unwrap_or_default()
+    found.map_or_default(|it| it.keys.clone())
 }
 
 fn fingerprint(id: &PartId, field: &str, value: &Value) -> String {

@@ -92,7 +92,7 @@ impl Notebook {
         if json::read(bytes, &mut Sheet(&mut cells)).is_err() || !cells.is_found {
             return Err(cells.exceeded.unwrap_or(NotebookError::Invalid));
         }
-        let sources = str::from_utf8(bytes).map(sources::locate_sources).unwrap_or_default();
+        let sources = str::from_utf8(bytes).map_or_default(sources::locate_sources);
         Ok(Self { sources, ..cells.notebook })
     }
 

@@ -152,6 +152,6 @@ impl OpenElements {
 
     fn finish(mut self) -> Vec<Node> {
         self.end_down_to(1);
-        self.0.pop().map(|fragment| fragment.children).unwrap_or_default()
+        self.0.pop().map_or_default(|fragment| fragment.children)
     }
 }

@@ -216,11 +216,11 @@ impl Draft {
 
     fn feedback(&mut self, item: &Element, ident: &str) -> String {
         let found = item.children.iter().find(|it| it.name == "itemfeedback" && it.attribute("ident") == ident);
-        found.map(|feedback| self.markdown(feedback)).unwrap_or_default()
+        found.map_or_default(|feedback| self.markdown(feedback))
     }
 
     fn labels<'a>(&mut self, item: &'a Element) -> Vec<(&'a str, String)> {
-        let labels = item.child("presentation").map(|it| it.descendants("response_label")).unwrap_or_default();
+        let labels = item.child("presentation").map_or_default(|it| it.descendants("response_label"));
         labels.into_iter().map(|label| (label.attribute("ident"), self.markdown(label))).collect()
     }
 

@@ -327,8 +327,7 @@ impl<F: Fn(&str) -> Option<String>> Importer<F> {
 
     fn finish(mut self) -> Imported {
         if self.duplicates > 0 {
-            let location =
-                self.imported.questions.first().map(|question| question.location.clone()).unwrap_or_default();
+            let location = self.imported.questions.first().map_or_default(|question| question.location.clone());
             let questions = if self.duplicates == 1 {
                 "1 question is".into()
             } else {

@@ -59,7 +59,7 @@ impl Parts {
                 draft.item.prompt = names.fold(draft.item.prompt, mask_blank);
                 draft.read_answers(&part, Kind::Blank)?;
             } else {
-                let label = response.child("material").map(|material| draft.markdown(material)).unwrap_or_default();
+                let label = response.child("material").map_or_default(|material| draft.markdown(material));
                 let prompt = format!("{}\n\n{label}", draft.item.prompt);
                 prompt.trim().clone_into(&mut draft.item.prompt);
                 draft.read_answers(&part, if self == Self::Pairs { Kind::Choice } else { Kind::Choices })?;

@@ -47,7 +47,7 @@ pub(super) fn comparisons<'a>(condition: &'a Element, name: &str) -> Vec<&'a Ele
 pub(super) fn linked_feedback<'a>(item: &'a Element, answer: &str) -> Option<&'a str> {
     let shows = |respcondition: &&Element| {
         let condition = respcondition.child("conditionvar");
-        let answers = condition.map(|condition| comparisons(condition, "varequal")).unwrap_or_default();
+        let answers = condition.map_or_default(|condition| comparisons(condition, "varequal"));
         matches!(&*answers, [only] if only.text.trim() == answer)
     };
     let links =
@@ -62,7 +62,7 @@ pub(super) fn is_right_answer_feedback(item: &Element, ident: &str, accepted: &[
         |it: &&Element| it.descendants("displayfeedback").iter().any(|link| link.attribute("linkrefid") == ident);
     item.descendants("respcondition").into_iter().filter(shows).any(|respcondition| {
         let condition = respcondition.child("conditionvar");
-        let answers = condition.map(|condition| comparisons(condition, "varequal")).unwrap_or_default();
+        let answers = condition.map_or_default(|condition| comparisons(condition, "varequal"));
         respcondition.child("setvar").is_some()
             || answers.iter().any(|it| accepted.iter().any(|text| text == it.text.trim()))
     })

@@ -208,7 +208,7 @@ impl<'a> Reader<'a> {
         let header: Vec<&str> =
             ["student"].into_iter().chain(slugs).chain(before_deductions.then_some(DEDUCTION_COLUMN)).collect();
         let rows = found.into_iter().filter(|found| !found.scores.is_empty()).map(|found| {
-            let scores = used.iter().map(|at| found.scores.get(at).map(ToString::to_string).unwrap_or_default());
+            let scores = used.iter().map(|at| found.scores.get(at).map_or_default(ToString::to_string));
             (
                 found.line,
                 [found.student_id].into_iter().chain(scores).chain(before_deductions.then(String::new)).collect(),

@@ -235,7 +235,7 @@ impl Reader<'_> {
                 );
             } else {
                 let username = self.people.by_user_id(student_id);
-                let username = username.map(|student| student.username.clone()).unwrap_or_default();
+                let username = username.map_or_default(|student| student.username.clone());
                 self.excuses.push(Excuse {
                     line: row.line,
                     user_id: student_id.into(),

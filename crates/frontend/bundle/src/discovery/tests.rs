@@ -6,7 +6,7 @@ fn found(files: &[(&str, &str)]) -> String {
         discovery.add(path, text);
     }
 
-    let tests = discovery.tests().map(|(_, tests)| tests).unwrap_or_default();
+    let tests = discovery.tests().map_or_default(|(_, tests)| tests);
     tests.into_values().flatten().collect::<Vec<_>>().join(" ")
 }
 

@@ -172,7 +172,7 @@ impl Project {
 
     /// Tells the instructor how submissions are tested.
     pub fn describe(&self) -> String {
-        let build = self.build.as_ref().map(|command| format!("built with `{command}` and ")).unwrap_or_default();
+        let build = self.build.as_ref().map_or_default(|command| format!("built with `{command}` and "));
         let place = if self.folder.is_empty() { String::new() } else { format!(" in {}", self.folder) };
         text::clean(&format!("Submissions are {build}tested with `{}`{place}.", self.short_command()))
     }

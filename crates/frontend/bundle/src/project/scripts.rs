@@ -44,7 +44,7 @@ impl Scripts {
         if let Some(build) = &project.build {
             scripts.build.clone_from(build);
         } else if scripts.build.is_empty() {
-            scripts.build = project.recipe.map(|recipe| recipe.build).unwrap_or_default().into();
+            scripts.build = project.recipe.map_or_default(|recipe| recipe.build).into();
         }
         scripts
     }

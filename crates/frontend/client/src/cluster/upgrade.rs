@@ -43,7 +43,7 @@ impl Upgrade {
 
 /// Returns the stage of the node that answered.
 pub(super) fn stage(view: &GetStatusResponse) -> UpgradeStage {
-    view.self_.as_ref().map(lectern_proto::v1::NodeStatus::upgrade_stage).unwrap_or_default()
+    view.self_.as_ref().map_or_default(lectern_proto::v1::NodeStatus::upgrade_stage)
 }
 
 /// Compares two nodes whose releases have different formats. A node reports the format of its stored data, which stays

@@ -169,10 +169,10 @@ impl Profiles {
             requested_profile.clone().or_else(|| saved.current.clone()).unwrap_or_else(|| DEFAULT_PROFILE.into());
         let mut endpoints = overrides.endpoints.clone();
         if endpoints.is_empty() {
-            endpoints = env_var("LECTERN_ENDPOINTS").map(|list| split_list(&list)).unwrap_or_default();
+            endpoints = env_var("LECTERN_ENDPOINTS").map_or_default(|list| split_list(&list));
         }
         if endpoints.is_empty() {
-            endpoints = saved.profiles.get(&profile).map(|profile| profile.endpoints.clone()).unwrap_or_default();
+            endpoints = saved.profiles.get(&profile).map_or_default(|profile| profile.endpoints.clone());
         }
         if endpoints.is_empty() && requested_profile.is_some() && !overrides.saves_profile {
             return Err(no_profile(&profile, &saved));
@@ -208,7 +208,7 @@ impl Profiles {
             operator,
             token_is_explicit: explicit_token.is_some(),
             username: active_token.map(|saved| saved.username.clone()),
-            time_zone: active_token.map(|saved| saved.time_zone.clone()).unwrap_or_default(),
+            time_zone: active_token.map_or_default(|saved| saved.time_zone.clone()),
             issuer,
             token: explicit_token.or_else(|| saved_token.map(|saved| saved.token)),
         })
@@ -373,7 +373,7 @@ impl Profiles {
             return profile.cluster_ids().map(|id| format!("{username} in {id}")).collect();
         }
         let by_token = |token: &Secret| format!("token {}", &blake3::hash(token.expose().as_bytes()).to_hex()[..16]);
-        vec![token.map(by_token).unwrap_or_default()]
+        vec![token.map_or_default(by_token)]
     }
 
     /// Reads the token of a profile.

@@ -53,7 +53,7 @@ pub struct DateFilterArgs {
 impl DateFilterArgs {
     fn request(&self, page_token: String) -> v1::ListDatesRequest {
         v1::ListDatesRequest {
-            course: self.course.as_ref().map(ToString::to_string).unwrap_or_default(),
+            course: self.course.as_ref().map_or_default(ToString::to_string),
             all_kinds: self.all,
             page_token,
             ..v1::ListDatesRequest::default()

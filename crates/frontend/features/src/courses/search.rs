@@ -55,7 +55,7 @@ impl From<KindArg> for v1::SearchKind {
 pub async fn run(args: SearchArgs, session: &Session) -> Result<()> {
     let request = v1::SearchRequest {
         query: args.words.join(" "),
-        course: args.course.as_ref().map(ToString::to_string).unwrap_or_default(),
+        course: args.course.as_ref().map_or_default(ToString::to_string),
         kinds: args.kind.into_iter().map(|kind| v1::SearchKind::from(kind).into()).collect(),
         limit: args.limit,
     };

@@ -214,13 +214,13 @@ async fn with_quiz_rules(assignment: &v1::Assignment, session: &Session) -> v1::
 /// Looks up the slug of the assignment's group. Returns an empty string if there is no group, the lookup fails or the
 /// output is JSON.
 async fn group_slug(assignment: &v1::Assignment, session: &Session) -> String {
-    let group_id = assignment.settings.as_ref().map(|settings| &*settings.group).unwrap_or_default();
+    let group_id = assignment.settings.as_ref().map_or_default(|settings| &*settings.group);
     if group_id.is_empty() || session.is_json() {
         return String::new();
     }
     let policy = session.call(v1::GetGradingPolicyRequest { course: assignment.course_slug.clone() }).await;
-    let groups = policy.map(|policy| policy.groups).unwrap_or_default();
-    groups.into_iter().find(|group| group.group_id == group_id).map(|group| group.slug).unwrap_or_default()
+    let groups = policy.map_or_default(|policy| policy.groups);
+    groups.into_iter().find(|group| group.group_id == group_id).map_or_default(|group| group.slug)
 }
 
 /// Formats an assignment as text. Relative dates are calculated from the cluster time `now_ms`.
@@ -232,7 +232,7 @@ fn describe(assignment: &v1::Assignment, group: &str, now_ms: i64) -> String {
     } else if assignment.content_hidden {
         lines.push("The task and its files are shown when it opens.".into());
     }
-    let description = assignment.settings.as_ref().map(|settings| &*settings.description).unwrap_or_default();
+    let description = assignment.settings.as_ref().map_or_default(|settings| &*settings.description);
     if !description.is_empty() {
         lines.extend([String::new(), text::clean_body(description)]);
     }
@@ -325,7 +325,7 @@ fn teams(assignment: &v1::Assignment) -> Option<String> {
         Some(team) => format!("{}: {}", text::clean(&team.name), text::clean(&team::members(team))),
         None => format!("the teams of {}", assignment.team_set),
     };
-    Some(description).filter(|_| !assignment.team_set.is_empty())
+    (!assignment.team_set.is_empty()).then_some(description)
 }
 
 /// Describes the accepted submission types and file extensions, such as `text or files (pdf, txt)`.

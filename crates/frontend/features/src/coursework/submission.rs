@@ -173,7 +173,7 @@ pub fn staff_note(submission: &v1::Submission) -> Option<String> {
 
 /// Formats an attempt as text, with its files, grade and comments.
 pub fn describe(submission: &v1::Submission) -> String {
-    let who = submission.submitter.as_ref().map(|person| text::clean(&person.name)).unwrap_or_default();
+    let who = submission.submitter.as_ref().map_or_default(|person| text::clean(&person.name));
     let mut lines = vec![format!(
         "{}/{} attempt {} by {who}, submitted {} ({})",
         submission.course_slug,

@@ -36,7 +36,7 @@ pub async fn list(scope: &ScopeArg, pending_only: bool, section: &SectionArg, se
             vec![
                 request.request_id.clone(),
                 request.assignment_slug.clone(),
-                request.requester.as_ref().map(|person| person.username.clone()).unwrap_or_default(),
+                request.requester.as_ref().map_or_default(|person| person.username.clone()),
                 text::time(request.offered_at_ms),
                 state(request).into(),
             ]

@@ -117,7 +117,7 @@ pub fn show(thread: &v1::Thread, default_reviewer: &str, session: &Session) -> R
     session.show(json::thread(thread), || {
         let regrade = thread.regrade.clone().unwrap_or_default();
         let parts = ScoreParts::of_regrade(&regrade).and_then(ScoreParts::sentence);
-        let parts = parts.map(|it| format!(" {it}.")).unwrap_or_default();
+        let parts = parts.map_or_default(|it| format!(" {it}."));
         let is_shared = regrade.outcome() == v1::RegradeOutcome::Granted && !regrade.team.is_empty();
         let team = if is_shared { format!(" The grade is shared with {}.", team(&regrade)) } else { String::new() };
         format!(

@@ -118,8 +118,8 @@ pub fn feedback_sections(grade: &v1::Grade) -> Vec<(String, String)> {
 pub fn line_comments(submission: &v1::Submission) -> Vec<String> {
     let comment = |it: &v1::LineComment| {
         let file = submission.files.iter().find(|file| file.file_id == it.file_id);
-        let file_prefix = file.map(|file| format!("{}, ", text::clean(&file.name))).unwrap_or_default();
-        let author = it.author.as_ref().map(|author| text::clean(&author.name)).unwrap_or_default();
+        let file_prefix = file.map_or_default(|file| format!("{}, ", text::clean(&file.name)));
+        let author = it.author.as_ref().map_or_default(|author| text::clean(&author.name));
         let cell = if it.cell > 0 { format!("cell {}, ", it.cell) } else { String::new() };
         format!("{file_prefix}{cell}line {} ({author}): {}", it.line, text::clean_body(&it.text))
     };

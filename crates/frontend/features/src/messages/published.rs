@@ -59,7 +59,7 @@ pub async fn publish(args: PublishArgs, session: &Session) -> Result<()> {
     let thread = session.call(request(course, assignment, question, answer.clone())).await?.thread.unwrap_or_default();
     session.show(json::thread(&thread), || {
         let (course, number, answer) = (&thread.course_slug, thread.number, text::clean_body(answer.trim()));
-        let note = super::threads::exam_note(&thread).map(|note| format!("\n\n{note}")).unwrap_or_default();
+        let note = super::threads::exam_note(&thread).map_or_default(|note| format!("\n\n{note}"));
         format!("Published as {course}/{number}. The tutor shows this answer to students who ask the same:\n\n{answer}{note}")
     })
 }

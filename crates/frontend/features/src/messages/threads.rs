@@ -120,7 +120,7 @@ pub async fn thread(command: ThreadCommand, session: &Session) -> Result<()> {
             };
             let thread = session.call(request).await?.thread.unwrap_or_default();
             session.show(json::thread(&thread), || {
-                let note = exam_note(&thread).map(|note| format!(" {note}")).unwrap_or_default();
+                let note = exam_note(&thread).map_or_default(|note| format!(" {note}"));
                 format!("Asked as {}/{}.{note}", thread.course_slug, thread.number)
             })
         }
@@ -314,14 +314,14 @@ pub fn audience_label(announcement: &v1::Announcement) -> Option<String> {
         return sections;
     }
 
-    let sections = sections.map(|it| format!(" {it}")).unwrap_or_default();
+    let sections = sections.map_or_default(|it| format!(" {it}"));
     Some(format!("correction of {}{sections}", text::clean(&announcement.assignment_slug)))
 }
 
 fn describe_announcement(announcement: &v1::Announcement) -> String {
     let new = if announcement.unread { " · new" } else { "" };
-    let edited = edited_label(announcement, text::time).map(|label| format!(", {label}")).unwrap_or_default();
-    let audience = audience_label(announcement).map(|it| format!(", {it}")).unwrap_or_default();
+    let edited = edited_label(announcement, text::time).map_or_default(|label| format!(", {label}"));
+    let audience = audience_label(announcement).map_or_default(|it| format!(", {it}"));
     format!(
         "{} – {}, {}{audience}{edited} ({}){new}\n{}",
         text::clean(&announcement.title),

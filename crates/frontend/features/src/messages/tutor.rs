@@ -292,7 +292,7 @@ fn print_event(course: &str, number: u64, event: &Event, streamed: &str) {
             }
             if is_model_written(&answer) {
                 let limit = describe_level(&answer.level).filter(|_| answer.level != "full_explanation");
-                let limit = limit.map(|it| format!(" On this graded work, it may give {it}.")).unwrap_or_default();
+                let limit = limit.map_or_default(|it| format!(" On this graded work, it may give {it}."));
                 output::note(&format!("A language model wrote this, and it can be wrong.{limit}"));
             }
             if !done.wants_code_of.is_empty() {

@@ -68,7 +68,7 @@ impl Gathering {
     }
 
     fn take_due(&mut self, now_ms: i64) -> Vec<WatchItem> {
-        self.due_ms.take_if(|due| *due <= now_ms).map(|_| self.backlog.take()).unwrap_or_default()
+        self.due_ms.take_if(|due| *due <= now_ms).map_or_default(|_| self.backlog.take())
     }
 }
 

@@ -24,7 +24,7 @@ pub(super) struct Errand {
 impl<P: Program> App<P> {
     /// Returns what is selected on the top screen.
     pub fn selection(&self) -> Selection {
-        self.layers.last().map(|layer| layer.selection(&self.model)).unwrap_or_default()
+        self.layers.last().map_or_default(|layer| layer.selection(&self.model))
     }
 
     /// Returns the reason why `entry` is unavailable for `selection`, if it is.

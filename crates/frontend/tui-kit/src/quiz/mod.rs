@@ -35,7 +35,7 @@ pub fn is_typed(question: &v1::Question) -> bool {
 /// For a single-choice question, the option replaces the answer. For a multiple-choice question, the option is toggled.
 /// For an ordering question, the option is appended, or removed if it was already picked.
 pub fn pick_option(question: &v1::Question, before: Option<&Answer>, number: u32) -> Answer {
-    let mut chosen = before.map(|answer| answer.chosen.clone()).unwrap_or_default();
+    let mut chosen = before.map_or_default(|answer| answer.chosen.clone());
     match (question.kind(), chosen.iter().position(|it| *it == number)) {
         (ItemKind::Choices, Some(at)) => {
             chosen.remove(at);

@@ -96,7 +96,7 @@ impl<'a> QuestionView<'a> {
 
         let focus = Focus {
             cursor: self.cursor,
-            chosen: self.answer.map(|answer| answer.chosen.clone()).unwrap_or_default(),
+            chosen: self.answer.map_or_default(|answer| answer.chosen.clone()),
             result_height: self.result.is_some().then_some(text_height),
         };
         scroll.follow(&focus, focused_lines, text_height);

@@ -164,7 +164,7 @@ impl<P: FollowsQueues> Screen<P> for Watcher {
     }
 
     fn banner_lines(&self, model: &P::Model, area: Rect, ctx: &RenderContext) -> Vec<Line<'static>> {
-        self.top.map(|top| P::queue_banner(model, top, area.width, ctx)).unwrap_or_default()
+        self.top.map_or_default(|top| P::queue_banner(model, top, area.width, ctx))
     }
 
     fn view(&self, _model: &P::Model, _area: Rect, _canvas: &mut Canvas<'_>) {}

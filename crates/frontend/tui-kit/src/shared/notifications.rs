@@ -116,7 +116,7 @@ impl<P: SharedScreens> Listing<P> for NotificationList {
 
     fn heading(&self, rows: &Rows<P, Self>) -> String {
         let title = if self.unread_only { "Unread notifications" } else { "Notifications" };
-        let all = rows.value().map(Vec::as_slice).unwrap_or_default();
+        let all = rows.value().map_or_default(Vec::as_slice);
         // Count as the home screen does: each new message of a thread is one.
         let count = |it: &Notification| if it.kind() == NotificationKind::Message { it.count.max(1) } else { 1 };
         let unread = || all.iter().filter(|it| it.unread);

@@ -29,7 +29,7 @@ pub fn check_help(mut program: Command, help: &Help) {
         let name = command.get_name();
         assert_eq!(help.commands().filter(|it| *it == name).count(), 1, "`{name}` must be in one group");
         assert!(!help.examples_of(name).is_empty(), "`{name}` needs an example");
-        let about = command.get_about().map(ToString::to_string).unwrap_or_default();
+        let about = command.get_about().map_or_default(ToString::to_string);
         assert!(about.split(' ').count() >= 3, "`{name}` needs a description");
         for verb in command.get_subcommands().map(Command::get_name) {
             // `end` is retired as a word for `delete`. A proctor does end an exam.

@@ -110,7 +110,7 @@ impl Source for Book {
     }
 
     fn runs(&self, section: usize) -> &[Run] {
-        self.loaded_page(section).map(|page| page.marks.as_slice()).unwrap_or_default()
+        self.loaded_page(section).map_or_default(|page| page.marks.as_slice())
     }
 
     fn rows(&self, section: usize, width: usize, plain: bool) -> Vec<Row> {

@@ -11,7 +11,7 @@ fn read(output: &str, expected: &[&str]) -> Reading {
     let list = expected.iter().map(|name| ExpectedTest { name: (*name).into(), ..ExpectedTest::default() });
     let list = ExpectedTests(list.collect());
     let run = Run { command: "make test", files: &[], output, failure: None };
-    Reading::of(&run, Some(&list).filter(|_| !expected.is_empty()))
+    Reading::of(&run, (!expected.is_empty()).then_some(&list))
 }
 
 /// Writes a passed test as `a+`, a failed one as `a-message`, and an unfinished one as `a?`.

@@ -331,7 +331,7 @@ fn to_tests(counted: &[Candidate], passing: Vec<String>, twins: &Twins) -> Vec<E
         let after = if verdict.side() == Side::Start { verdict.after } else { "" };
         // Tests that differ only after their verdict would share one failing line.
         let failure = failure.filter(|_| namesakes[test.verdict.name()] == 1);
-        let fails = failure.map(|failure| format!("{}{failure}{after}", verdict.before)).unwrap_or_default();
+        let fails = failure.map_or_default(|failure| format!("{}{failure}{after}", verdict.before));
         let prints = verdict.text.to_owned();
         tests.push(ExpectedTest { name, prints, fails, passes, ..ExpectedTest::default() });
     }

@@ -59,7 +59,7 @@ fn old_log_founds_an_empty_state() {
 
     for skipped in [RAISE, &[0xFF]] {
         replay_bytes(&mut world, skipped).unwrap();
-        assert!(world.store == MemoryStore::default());
+        assert_eq!(world.store, MemoryStore::default());
     }
 
     let found = FoundCluster { cluster_id: "c".into(), admin_username: "root".into(), ..FoundCluster::default() };

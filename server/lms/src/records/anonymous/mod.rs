@@ -411,7 +411,7 @@ impl Names {
 /// Returns a hasher seeded with a cluster secret. Ids are public, so without the secret anyone could compute the same
 /// hash.
 pub(crate) fn secret_hasher(store: &dyn Store, purpose: &str) -> StoreResult<blake3::Hasher> {
-    let salt = receipt_key::current_key(store)?.map(|key| key.salt).unwrap_or_default();
+    let salt = receipt_key::current_key(store)?.map_or_default(|key| key.salt);
     let mut hasher = blake3::Hasher::new_derive_key(purpose);
     hasher.update(&salt);
     Ok(hasher)

@@ -51,7 +51,7 @@ pub fn of(store: &dyn Store, assignment_id: &AssignmentId, user_id: &UserId) -> 
             let because = match (kept, chosen_at_ms) {
                 (true, _) => CountsBecause::Kept,
                 (false, Some(_)) => CountsBecause::Chosen,
-                (false, None) => submission.as_ref().map(default_reason).unwrap_or_default(),
+                (false, None) => submission.as_ref().map_or_default(default_reason),
             };
             (submission, because, chosen_at_ms)
         }
@@ -122,7 +122,7 @@ pub(crate) fn select_automatically(
         let kept = CountedRecord { attempt, kept: true, ..CountedRecord::default() };
         return Ok((attempt != current.attempts).then_some(kept));
     }
-    let mut top_rank = current.submission.as_ref().map(rank).unwrap_or_default();
+    let mut top_rank = current.submission.as_ref().map_or_default(rank);
     let (prefix, mut after) = ((assignment_id, user_id), None::<Vec<u8>>);
     for _ in 0..limits::ATTEMPTS_SCANNED {
         // Read one attempt at a time: each may hold a long text, and the first one is usually enough.
@@ -156,7 +156,7 @@ pub(crate) fn describe(counted: &Counted) -> Words {
 /// Describes the counted attempt for the audit trail, such as `attempt 2 counts: the latest; late by 30 hours, 2 late
 /// days`.
 pub(crate) fn describe_lateness(effective: &EffectiveAttempt) -> Words {
-    let lateness = effective.submission.as_ref().map(lateness::describe).unwrap_or_default();
+    let lateness = effective.submission.as_ref().map_or_default(lateness::describe);
     phrases::joined("; ", vec![describe(&effective.counted), lateness])
 }
 

@@ -164,7 +164,7 @@ impl CheckFixture {
     }
 
     pub(crate) fn rerun(&mut self, action: RerunAction) -> RunResult<v1::Rerun> {
-        let rerun_id = self.checker("ines").rerun.map(|rerun| rerun.rerun_id).unwrap_or_default();
+        let rerun_id = self.checker("ines").rerun.map_or_default(|rerun| rerun.rerun_id);
         let answer =
             self.class.send("ines", v1::RerunChecksRequest { action: action.into(), rerun_id, ..on("hw1") })?;
         self.class.advance(0);

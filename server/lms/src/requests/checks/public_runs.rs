@@ -178,7 +178,7 @@ fn to_proto(view: &View<'_>, access: &CourseAccess, mut run: PublicRunRecord) ->
 pub(super) fn digest(store: &dyn Store, record: &CheckerRecord) -> StoreResult<Vec<u8>> {
     let file_ids = checker::file_ids(store, record.assignment_id(), &checker::newest(store, record)?)?;
     let public = file::file_refs(store, &file_ids)?.into_iter().find(|file| file.name == PUBLIC_TESTS);
-    Ok(public.map(|file| file.digest).unwrap_or_default())
+    Ok(public.map_or_default(|file| file.digest))
 }
 
 /// Returns the runs that a runner's account has leased.

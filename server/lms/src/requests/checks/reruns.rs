@@ -32,7 +32,7 @@ pub(crate) fn rerun_checks(tx: &mut Tx<'_, '_>, request: &v1::RerunChecksRequest
         }
         action => apply_action(find_rerun(&assignment, &record, &request.rerun_id)?, action)?,
     };
-    let rerun_id = rerun.as_ref().map(|rerun| rerun.rerun_id.clone()).unwrap_or_default();
+    let rerun_id = rerun.as_ref().map_or_default(|rerun| rerun.rerun_id.clone());
     storage::change_checker(tx, assignment.id(), |checker| checker.rerun = rerun)?;
     write_audit(tx, &access, &assignment, &change, &reason);
     if let Some(walk_kind) = walk_kind {

@@ -246,7 +246,7 @@ pub(crate) fn is_leased_file(view: &View<'_>, file: &FileRecord) -> Result<bool>
             }
             FileUse::Submission if file.git_pack => {
                 let work = work::of(view.store, &check)?;
-                work::history(view.store, &work, check.version)?.map(git_history::pack_ids).unwrap_or_default()
+                work::history(view.store, &work, check.version)?.map_or_default(git_history::pack_ids)
             }
             FileUse::Submission if file::owners(file).any(|owner| *owner == check.user_id) => {
                 work::of(view.store, &check)?.file_ids

@@ -78,9 +78,7 @@ pub(crate) fn set_checker(tx: &mut Tx<'_, '_>, request: &v1::SetCheckerRequest) 
     let audience = if assignment::is_published(&assignment) { Audience::Course } else { Audience::Staff };
     tx.event(EventKind::Assignment, assignment.course_id(), &assignment.assignment_id, audience);
     let checker = to_proto(&tx.view(), &access, &assignment, &checker)?;
-    Ok(v1::SetCheckerResponse {
-        checker: Some(checker).filter(|_| request.settings.is_some() || request.stopped.is_some()),
-    })
+    Ok(v1::SetCheckerResponse { checker: (request.settings.is_some() || request.stopped.is_some()).then_some(checker) })
 }
 
 /// Sets the assignment's `checker` flag if it isn't set yet, and returns the updated assignment.

@@ -54,7 +54,7 @@ pub(super) fn assignment_slug(store: &dyn Store, record: &AnnouncementRecord) ->
 
     // This also finds a deleted assignment, so that its corrections never pass for announcements to the course.
     let key = (record.course_id(), AssignmentId::new(&record.assignment_id));
-    Ok(store.get(tables::Assignments, key)?.map(|assignment| assignment.slug).unwrap_or_default())
+    Ok(store.get(tables::Assignments, key)?.map_or_default(|assignment| assignment.slug))
 }
 
 /// Returns an announcement's text. The text about an edit isn't stored, so that a release can reword it.

@@ -290,7 +290,7 @@ mod tests {
     #[test]
     fn flags_row_with_extra_cells() {
         let sheet = import(&"users.csv", b"user_id,login_id\ns1,Byron, Ada\n", COLUMNS).unwrap();
-        assert!(sheet.rows[0].problem == Some(rows::too_many_cells(&3_usize, &2_usize)));
+        assert_eq!(sheet.rows[0].problem, Some(rows::too_many_cells(&3_usize, &2_usize)));
     }
 
     /// Generates cells without leading or trailing whitespace.

@@ -140,7 +140,7 @@ pub(crate) fn expire_if_due(tx: &mut Tx<'_, '_>, entry: &ScheduledLeaseEnd) -> S
 /// Work with compiler errors or unreadable results fails at once, because another try would end the same way.
 pub(crate) fn fail(tx: &mut Tx<'_, '_>, before: &CheckRecord, failed: CheckTryRecord) -> StoreResult<()> {
     let mut check = before.clone();
-    let process = before.lease.as_ref().map(|lease| lease.process.clone()).unwrap_or_default();
+    let process = before.lease.as_ref().map_or_default(|lease| lease.process.clone());
     let is_final = failed.unreadable || !failed.compiler_errors.is_empty();
     check.tries.push(CheckTryRecord { process, ..failed });
     if check.tries.len() >= MAX_TRIES || is_final {

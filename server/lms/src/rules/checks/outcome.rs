@@ -32,7 +32,7 @@ pub(crate) fn finish(tx: &mut Tx<'_, '_>, before: &CheckRecord, report: Option<&
         check.score = report.score;
         check.max_score = report.max_score;
         check.total = totals::for_result(tx, &check)?;
-        check.ended_by_lease_id = before.lease.as_ref().map(|lease| lease.lease_id.clone()).unwrap_or_default();
+        check.ended_by_lease_id = before.lease.as_ref().map_or_default(|lease| lease.lease_id.clone());
 
         let record = CheckReportRecord { report: Some(report.clone()) };
         usage::add_text(tx, check.course_id(), None, record.encoded_len())?;

@@ -334,7 +334,7 @@ pub(crate) fn withdraw(tx: &mut Tx<'_, '_>, work: &Work<'_>) -> Result<()> {
         course_id: course.id(),
         action: "grade.check",
         subject: &format!("{}/{} {}", course.slug, assignment.slug, student.username),
-        before: &before.as_ref().map(grade::describe).unwrap_or_default(),
+        before: &before.as_ref().map_or_default(grade::describe),
         after: &audit_messages::no_grade(),
         reason,
     };

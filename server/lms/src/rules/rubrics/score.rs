@@ -31,7 +31,7 @@ pub(crate) fn total(rubric: &RubricRecord, marking: &MarkingRecord) -> (i64, boo
 pub(crate) fn last_grader(marking: &MarkingRecord) -> String {
     let by_people = marking.marks.iter().filter(|mark| !mark.grader_user_id.is_empty());
     let last = by_people.max_by_key(|mark| mark.marked_at_ms);
-    last.map(|mark| mark.grader_user_id.clone()).unwrap_or_default()
+    last.map_or_default(|mark| mark.grader_user_id.clone())
 }
 
 /// Recalculates a mark using the current version of its criterion.

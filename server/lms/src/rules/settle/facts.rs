@@ -186,7 +186,7 @@ impl<'a> Facts<'a> {
             awaits_answers: false,
             recheck_at_ms: None,
         };
-        facts.skipped_curve_ids = facts.record().map(|it| it.skipped_curve_ids.clone()).unwrap_or_default();
+        facts.skipped_curve_ids = facts.record().map_or_default(|it| it.skipped_curve_ids.clone());
 
         let checker = facts.checker(store, user_id)?;
         let mut best_counts = false;

@@ -545,7 +545,7 @@ impl<'a> Writer<'_, 'a> {
             revision: grade::next_revision(&*tx.store, assignment.id(), self.user_id, before)?,
             automatic: true,
             feedback,
-            feedback_file_ids: before.map(|grade| grade.feedback_file_ids.clone()).unwrap_or_default(),
+            feedback_file_ids: before.map_or_default(|grade| grade.feedback_file_ids.clone()),
             ..GradeRecord::default()
         })
     }

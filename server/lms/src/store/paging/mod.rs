@@ -64,7 +64,7 @@ pub(crate) fn collect<K: Keyed, T: Message>(
 }
 
 fn next_token(last_key: Option<&[u8]>) -> String {
-    last_key.map(to_hex).unwrap_or_default()
+    last_key.map_or_default(to_hex)
 }
 
 /// Calls `visit` for up to `limit` records under `prefix`, in ascending key order. Reads in small batches.

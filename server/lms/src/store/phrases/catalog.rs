@@ -132,7 +132,7 @@ pub(super) fn fill(template: &str, names: &[&str], values: &[Words], render: fn(
     {
         let (name, noun) = placeholder.split_once(' ').unwrap_or((placeholder, ""));
         let value = names.iter().position(|known| *known == name).and_then(|at| values.get(at));
-        let value = value.map(render).unwrap_or_default();
+        let value = value.map_or_default(render);
         output += before;
         output += &if noun.is_empty() { value } else { count(value, noun) };
         rest = after;

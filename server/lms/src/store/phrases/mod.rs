@@ -61,7 +61,7 @@ pub fn append_import_rows(mut response: Vec<u8>, rows: &[ImportedRow]) -> Vec<u8
 
 /// Converts an imported row to its API form.
 pub(crate) fn import_row(row: &ImportedRow) -> ImportRow {
-    let message = row.words.as_ref().map(render).unwrap_or_default();
+    let message = row.words.as_ref().map_or_default(render);
     ImportRow { line: row.line, action: row.action, subject: row.subject.clone(), message }
 }
 

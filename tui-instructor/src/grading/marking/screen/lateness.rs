@@ -93,7 +93,7 @@ impl GradingScreen {
     fn late_rule(&self, model: &Model) -> Option<Rule> {
         let grading = model.cache.policies.get(&self.hw.course)?;
         let policy = grading.policy.as_ref()?;
-        let assignments = model.cache.assignments.get(&self.hw.course).map(Vec::as_slice).unwrap_or_default();
+        let assignments = model.cache.assignments.get(&self.hw.course).map_or_default(Vec::as_slice);
         let settings = assignments.iter().find(|it| it.slug == self.hw.assignment).and_then(|it| it.settings.as_ref());
         let hides_names = assignments.iter().any(|it| it.slug == self.hw.assignment && it.names_hidden);
         if hides_names && (policy.late_days > 0 || !policy.allowances.is_empty()) {

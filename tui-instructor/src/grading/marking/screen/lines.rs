@@ -146,7 +146,7 @@ impl GradingScreen {
         let viewed = self.viewed_attempt(model).and_then(Remote::value);
         let attempt = viewed.map_or(0, |work| work.submission.attempt);
         let own: Vec<_> = model.grading.pending_comments.in_file(work_ref, attempt, file_id).collect();
-        let stored = viewed.map(|work| work.submission.line_comments.as_slice()).unwrap_or_default();
+        let stored = viewed.map_or_default(|work| work.submission.line_comments.as_slice());
         let stored = stored.iter().filter(|it| it.file_id == file_id).filter_map(|it| {
             let author = it.author.clone().unwrap_or_default();
             let is_at = |spot: &LineRef| (spot.cell, spot.line) == (it.cell, it.line);

@@ -274,7 +274,7 @@ impl GradingScreen {
 
     /// Gives full points for every criterion that has no score yet.
     pub(super) fn award_full_to_unscored(&self, cx: &mut Cx<'_>) {
-        let criteria = self.rubric(cx.model).map(|rubric| rubric.criteria.clone()).unwrap_or_default();
+        let criteria = self.rubric(cx.model).map_or_default(|rubric| rubric.criteria.clone());
         let (sheet, attempt) = cx.model.grading.edit_sheet(&self.work_ref());
         let unscored: Vec<&Criterion> = criteria.iter().filter(|it| !sheet.mark(&it.key).given).collect();
         for criterion in &unscored {

@@ -252,8 +252,7 @@ impl GradingScreen {
             return;
         }
         let work_ref = self.work_ref();
-        let comment =
-            |key: &str| cx.model.grading.sheet(&work_ref).map(|sheet| sheet.mark(key).comment).unwrap_or_default();
+        let comment = |key: &str| cx.model.grading.sheet(&work_ref).map_or_default(|sheet| sheet.mark(key).comment);
         let text = match &comment_on {
             Some(key) => comment(key),
             None => cx.model.grading.feedback(&work_ref),
@@ -309,7 +308,7 @@ impl GradingScreen {
 
     /// Returns the parts of the attempt being viewed.
     fn parts(&self, model: &Model) -> Vec<Part> {
-        self.viewed_attempt(model).and_then(Remote::value).map(parts::list).unwrap_or_default()
+        self.viewed_attempt(model).and_then(Remote::value).map_or_default(parts::list)
     }
 
     fn open_in_viewer(&mut self, cx: &mut Cx<'_>) {

@@ -27,7 +27,7 @@ impl Part {
         match self {
             Self::Text => "text".into(),
             Self::Tests => "tests".into(),
-            Self::File(at) => work.submission.files.get(at).map(|file| text::clean(&file.name)).unwrap_or_default(),
+            Self::File(at) => work.submission.files.get(at).map_or_default(|file| text::clean(&file.name)),
         }
     }
 }
@@ -114,10 +114,10 @@ fn build_rows(name: &str, body: &str, notes: &[Note], width: usize) -> Vec<Row> 
     // beforehand.
     let body = text::clean_body(body).replace('\t', "    ");
     let body = body.trim_end();
-    let pieces = code::language(name).map(|language| code::tokenize(language, body)).unwrap_or_default();
+    let pieces = code::language(name).map_or_default(|language| code::tokenize(language, body));
     let mut rows = Vec::new();
     for (at, line) in body.split('\n').enumerate() {
-        let (number, line_pieces) = (at + 1, pieces.get(at).map(Vec::as_slice).unwrap_or_default());
+        let (number, line_pieces) = (at + 1, pieces.get(at).map_or_default(Vec::as_slice));
         let mut from = 0;
         for (row, row_text) in text::wrap(line, width).into_iter().enumerate() {
             let begin = line[from..].find(&row_text).map_or(from, |at| from + at);

@@ -209,7 +209,7 @@ fn detail_lines(
         lines.push(Line::styled(label, ctx.theme.info));
     }
     if let Some(saved) = sheet.saved_mark(&criterion.key).filter(|saved| !saved.cleared) {
-        let grader = saved.grader.as_ref().map(|who| text::clean(&who.name)).unwrap_or_default();
+        let grader = saved.grader.as_ref().map_or_default(|who| text::clean(&who.name));
         let label = format!("    {} by {grader}", points(saved.points));
         lines.push(Line::styled(text::pad(&label, width, ctx.glyphs.ellipsis), ctx.theme.dim));
     }

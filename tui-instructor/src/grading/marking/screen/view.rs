@@ -201,7 +201,7 @@ impl GradingScreen {
 
     /// Renders a line for each other grader who is currently grading this submission.
     fn other_grader_lines(&self, model: &Model, ctx: &RenderContext) -> Vec<Line<'static>> {
-        let holds = model.cache.holds.get(&self.hw).map(Vec::as_slice).unwrap_or_default();
+        let holds = model.cache.holds.get(&self.hw).map_or_default(Vec::as_slice);
         let me = model.me.as_ref().map_or("", |me| &*me.username);
         let work_ref = self.work_ref();
         let active_holds = holds.iter().filter(|hold| {

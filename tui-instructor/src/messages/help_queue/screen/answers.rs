@@ -37,7 +37,7 @@ impl Listing<Instructor> for List {
 
     fn list(&self) -> Rows<Self> {
         type Row = AnswerableTest;
-        let failing = |test: &Row| test.failing.map(|count| count.to_string()).unwrap_or_default();
+        let failing = |test: &Row| test.failing.map_or_default(|count| count.to_string());
         let columns = vec![
             Column::new("test", Width::Fill(1), |test: &Row, _| Line::raw(test.name.clone())).min_width(24),
             Column::new("failing", Width::Fixed(7), move |test: &Row, _| Line::raw(failing(test))).right(),

@@ -42,7 +42,7 @@ impl Page<'_> {
         let content = content.replace('\t', "    ");
         let digits = content.lines().count().to_string().len();
         let width = usize::from(self.width).saturating_sub(digits + 1).max(1);
-        let tokens = code::language(name).map(|language| code::tokenize(language, &content)).unwrap_or_default();
+        let tokens = code::language(name).map_or_default(|language| code::tokenize(language, &content));
 
         for (index, line) in content.lines().enumerate() {
             let rows: Vec<Vec<Span<'static>>> = if text::width(line) <= width {
@@ -76,7 +76,7 @@ pub fn details(details: &Details, width: u16, ctx: &RenderContext) -> Vec<Line<'
         (Some(failure), _) => {
             let (hint, output) = split_hint(&failure);
             page.text(&compact(output), theme.text);
-            page.text(&hint.map(|hint| format!("They have seen: {hint}")).unwrap_or_default(), theme.info);
+            page.text(&hint.map_or_default(|hint| format!("They have seen: {hint}")), theme.info);
         }
         (None, Some(found)) => page.text(&check::describe(found, false), theme.text),
         (None, None) => {}

@@ -72,7 +72,7 @@ impl TicketScreen {
     fn show(&mut self, number: Option<u64>) {
         let query = number.map(|number| TicketDetails { course: self.course.clone(), number });
         self.number = number;
-        self.details = query.map(Live::new).unwrap_or_default();
+        self.details = query.map_or_default(Live::new);
         self.ticket = None;
         self.layout.take();
         self.scroll.to_start();

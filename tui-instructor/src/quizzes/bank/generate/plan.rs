@@ -88,7 +88,7 @@ impl Plan {
 
         let missing = self.materials.iter().find(|slug| released.iter().all(|it| it.slug != **slug));
         if missing.is_some() || released.is_empty() {
-            let name = missing.map(|slug| format!(" `{slug}`")).unwrap_or_default();
+            let name = missing.map_or_default(|slug| format!(" `{slug}`"));
             let message = format!("{} has no material{name} with text that students can read", self.course);
             return Err(Error::refused(Code::NotFound, Reason::NotFound, message));
         }

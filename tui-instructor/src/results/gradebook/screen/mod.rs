@@ -175,7 +175,7 @@ impl GradebookSection {
 
     /// Returns a sort key for each column: the totals first, then the assignments by due date, then the groups.
     fn column_ranks(&self, model: &Model) -> Vec<(u8, i64)> {
-        let known = model.cache.assignments.get(&self.course).map(Vec::as_slice).unwrap_or_default();
+        let known = model.cache.assignments.get(&self.course).map_or_default(Vec::as_slice);
         let due = |column: &v1::GradebookColumn| {
             known.iter().find(|it| it.slug == column.slug).and_then(assignment::due_at_ms).unwrap_or(i64::MAX)
         };
@@ -202,7 +202,7 @@ impl GradebookSection {
 
     /// Returns the pane's title, which names the section and the selected assignment.
     fn heading(&self) -> String {
-        let section = self.grid.section().map(|section| format!(" of {section}")).unwrap_or_default();
+        let section = self.grid.section().map_or_default(|section| format!(" of {section}"));
         let assignment = self
             .selected_assignment()
             .map(|column| format!(" · {}, {}", column.title, lectern_text::with_points(column.points_possible)));
@@ -227,7 +227,7 @@ impl GradebookSection {
     }
 
     fn open_statistics(&self, cx: &mut Cx<'_>) {
-        let assignment = self.selected_assignment().map(|column| column.slug.clone()).unwrap_or_default();
+        let assignment = self.selected_assignment().map_or_default(|column| column.slug.clone());
         cx.push(StatisticsScreen::new(AssignmentRef { course: self.course.clone(), assignment }));
     }
 

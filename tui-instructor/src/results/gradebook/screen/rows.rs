@@ -63,7 +63,7 @@ impl GridRow for v1::GradebookRow {
     }
 
     fn name(&self, width: usize, ellipsis: &str) -> String {
-        self.student.as_ref().map(|student| names::fit(student, width, ellipsis)).unwrap_or_default()
+        self.student.as_ref().map_or_default(|student| names::fit(student, width, ellipsis))
     }
 
     fn search_text(&self) -> String {
@@ -97,7 +97,7 @@ impl GridRow for v1::GradebookRow {
                 kind: CellKind::Plain,
             }),
             ColumnKind::Group(_) => percent_cell(self.value(column), ""),
-            ColumnKind::Assignment(at) => self.cells.get(at).map(assignment_cell).unwrap_or_default(),
+            ColumnKind::Assignment(at) => self.cells.get(at).map_or_default(assignment_cell),
         }
     }
 

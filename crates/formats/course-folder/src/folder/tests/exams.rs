@@ -4,7 +4,7 @@ use crate::parts::Parts;
 use crate::{Base, Ids};
 
 fn quiz_folder(attempts: Option<u32>, is_exam: bool) -> Memory {
-    let attempts = attempts.map(|number| format!("attempts = {number}\n")).unwrap_or_default();
+    let attempts = attempts.map_or_default(|number| format!("attempts = {number}\n"));
     memory(&[
         ("questions/bank.toml", "[[item]]\nkey = 'why'\nkind = 'essay'\nprompt = 'Why?'\n"),
         ("assignments/mid/task.md", &format!("+++\ntitle = 'Midterm'\n{attempts}+++\n")),

@@ -320,7 +320,7 @@ impl<'a> Reader<'a> {
         let missing: Vec<&str> = students.filter(|it| !listed.contains(&*it.user_id)).map(|it| &*it.username).collect();
         if !missing.is_empty() {
             let more = missing.len().checked_sub(MAX_NAMES).filter(|more| *more > 0);
-            let more = more.map(|more| format!(" and {more} more")).unwrap_or_default();
+            let more = more.map_or_default(|more| format!(" and {more} more"));
             let names = missing[..missing.len().min(MAX_NAMES)].join(", ");
             self.notes.add_skipped(0, "", format!("has no row for {names}{more}"));
         }

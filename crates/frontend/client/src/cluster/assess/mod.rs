@@ -285,7 +285,7 @@ impl Facts<'_> {
     fn file_obstacle(&self, leader: u64) -> FileObstacle {
         let views = &self.cluster.views;
         let view = views.get(&leader).or_else(|| views.values().find(|view| view.leader_id == leader));
-        view.map(GetStatusResponse::file_obstacle).unwrap_or_default()
+        view.map_or_default(GetStatusResponse::file_obstacle)
     }
 
     fn has_hung_disk(&self, node: u64) -> bool {

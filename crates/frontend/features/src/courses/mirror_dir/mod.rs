@@ -234,8 +234,7 @@ impl MirrorDir {
     async fn matches_journal(&self, path: &str, destination: &Destination) -> Result<bool> {
         match self.written.get(path) {
             Some(recorded) => {
-                let digest =
-                    blake3::Hash::from_hex(&recorded.digest).map(|hash| hash.as_bytes().to_vec()).unwrap_or_default();
+                let digest = blake3::Hash::from_hex(&recorded.digest).map_or_default(|hash| hash.as_bytes().to_vec());
                 destination
                     .is_identical_to(&v1::FileRef { size: recorded.size, digest, ..v1::FileRef::default() })
                     .await

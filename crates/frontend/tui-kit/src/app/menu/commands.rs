@@ -51,7 +51,7 @@ pub(super) fn all<P: Program>() -> Vec<ShellCommand> {
 
 fn describe<P: Program>(program: &Command, name: &str, words: &'static str) -> Option<ShellCommand> {
     let command = name.split(' ').try_fold(program, |parent, word| parent.find_subcommand(word))?;
-    let about = command.get_about().map(ToString::to_string).unwrap_or_default();
+    let about = command.get_about().map_or_default(ToString::to_string);
 
     let mut line = vec![P::NAME.to_owned(), name.to_owned()];
     line.extend(command.get_arguments().filter(|argument| argument.is_required_set()).map(placeholder));

@@ -108,7 +108,7 @@ impl<P: Program> App<P> {
         match &item.choice {
             Choice::Action(action) => {
                 say(action.help, ctx.theme.text);
-                let keys = self.scope().map(|scope| self.keymap.keys(scope, action)).unwrap_or_default();
+                let keys = self.scope().map_or_default(|scope| self.keymap.keys(scope, action));
                 let keys: Vec<String> = keys.iter().map(ToString::to_string).collect();
                 if keys.len() > 1 {
                     say(&format!("Keys: {}", keys.join(" ")), ctx.theme.dim);
@@ -167,7 +167,7 @@ fn command_lines<P: Program>(
     ctx: &RenderContext,
 ) -> Vec<Line<'static>> {
     let command = catalogue::entries::<P>().nth(index).and_then(|entry| entry.command_line(selection));
-    command.map(|command| shell_lines(&command, width, ctx)).unwrap_or_default()
+    command.map_or_default(|command| shell_lines(&command, width, ctx))
 }
 
 fn shell_lines(command: &str, width: u16, ctx: &RenderContext) -> Vec<Line<'static>> {

@@ -66,7 +66,7 @@ impl AccountForm {
 
         // A new estimate arrives every ten seconds.
         let seconds = estimate.map(|wait| (wait.as_secs() / 10 + 1).saturating_mul(10));
-        let wait = seconds.map(|seconds| format!(" (about {})", text::span(seconds))).unwrap_or_default();
+        let wait = seconds.map_or_default(|seconds| format!(" (about {})", text::span(seconds)));
         self.queue_notice = Some(format!("Waiting for your turn{wait} …"));
     }
 

@@ -87,7 +87,7 @@ impl AccountFormScreen for Connect {
         state.connected = true;
         state.signed_in = false;
         let address = self.form.fields.text(0).trim().parse::<ClusterAddress>();
-        state.server = address.map(|address| address.endpoint()).unwrap_or_default();
+        state.server = address.map_or_default(|address| address.endpoint());
         let username = state.username.clone();
         cx.reset(SignIn::new(&username));
     }

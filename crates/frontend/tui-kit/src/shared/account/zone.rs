@@ -19,7 +19,7 @@ impl Zone {
     /// Creates the screen, prefilled with the account's time zone from the last `GetHomeResponse`.
     pub fn new(home: Option<&v1::GetHomeResponse>) -> Self {
         let user = home.and_then(|home| home.user.as_ref());
-        let zone = user.map(|user| user.time_zone.as_str()).unwrap_or_default();
+        let zone = user.map_or_default(|user| user.time_zone.as_str());
         Self { form: AccountForm::new(vec![("Time zone", LineInput::new(zone))]) }
     }
 }

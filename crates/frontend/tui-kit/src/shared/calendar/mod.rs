@@ -267,7 +267,7 @@ impl<P: SharedScreens> Screen<P> for CalendarScreen<P> {
 
         let ctx = canvas.ctx;
         let (grid, list) = month::split(area, self.list.table().rows().len(), ctx);
-        let dates = grid.map(|grid| self.month(ctx).view(grid, canvas)).unwrap_or_default();
+        let dates = grid.map_or_default(|grid| self.month(ctx).view(grid, canvas));
         let dates = dates.into_iter().map(|(area, date)| (area, key(date))).collect();
         self.drawn.replace(Drawn { ctx: Some(ctx.clone()), dates });
 

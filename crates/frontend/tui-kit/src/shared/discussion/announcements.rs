@@ -111,7 +111,7 @@ fn columns() -> Vec<Column<v1::Announcement>> {
             .min_width(26)
             .sorted_by(|a, b| a.title.cmp(&b.title)),
         Column::new("by", Width::Fixed(18), |it: &v1::Announcement, _| {
-            Line::raw(it.author.as_ref().map(|author| author.name.clone()).unwrap_or_default())
+            Line::raw(it.author.as_ref().map_or_default(|author| author.name.clone()))
         })
         .drop_order(2),
         Column::new("when", Width::Fixed(18), |it: &v1::Announcement, ctx| Line::raw(ctx.time(it.created_at_ms)))
@@ -149,7 +149,7 @@ impl<P: SharedScreens> Screen<P> for AnnouncementScreen<P> {
     }
 
     fn title(&self, _model: &P::Model) -> String {
-        self.announcement.value().map(|it| it.title.clone()).unwrap_or_default()
+        self.announcement.value().map_or_default(|it| it.title.clone())
     }
 
     fn opened(&mut self, cx: &mut Cx<'_, P>) {

@@ -155,7 +155,7 @@ impl<P: SharedScreens> Listing<P> for Moderation {
 }
 
 fn author(message: &v1::ThreadMessage) -> String {
-    message.author.as_ref().map(|author| author.name.clone()).unwrap_or_default()
+    message.author.as_ref().map_or_default(|author| author.name.clone())
 }
 
 fn columns() -> Vec<Column<v1::ThreadMessage>> {
@@ -164,7 +164,7 @@ fn columns() -> Vec<Column<v1::ThreadMessage>> {
         Column::new("#", Width::Fixed(4), |it: &Row, _| Line::raw(it.number.to_string())).right(),
         Column::new("by", Width::Fixed(16), |it: &Row, _| Line::raw(author(it))).drop_order(1),
         Column::new("message", Width::Fill(1), |it: &Row, ctx| {
-            let mark = hidden_label(it).map(|label| format!("({label}) ")).unwrap_or_default();
+            let mark = hidden_label(it).map_or_default(|label| format!("({label}) "));
             let label = text::first_line(&it.body);
             Line::from(vec![Span::styled(mark, ctx.theme.warn), Span::raw(label)])
         })

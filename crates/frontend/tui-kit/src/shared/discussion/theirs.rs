@@ -19,7 +19,7 @@ impl TheirVersion {
     pub(super) fn new(announcement: &v1::Announcement) -> Self {
         let by = announcement.edited_by.as_ref().or(announcement.author.as_ref());
         Self {
-            editor_name: by.map(|person| text::clean(&person.name)).unwrap_or_default(),
+            editor_name: by.map_or_default(|person| text::clean(&person.name)),
             text: Editor::read_only(&format!("{}\n\n{}", announcement.title, announcement.body)),
         }
     }

@@ -385,7 +385,7 @@ impl<P: SharedScreens> ThreadScreen<P> {
     /// Opens the next page cited in the tutor's last answer. After the last cited page, starts again with the first.
     fn open_cited(&mut self, cx: &mut Cx<'_, P>) {
         let answer = self.last_answer().and_then(|answer| answer.tutor.as_ref());
-        let mut citations = answer.map(|tutor| merge_citations(&tutor.citations)).unwrap_or_default();
+        let mut citations = answer.map_or_default(|tutor| merge_citations(&tutor.citations));
         citations.retain(has_page);
         let Some(citation) = citations.get(self.citations_opened % citations.len().max(1)) else { return };
         self.citations_opened += 1;

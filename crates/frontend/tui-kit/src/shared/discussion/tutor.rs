@@ -188,7 +188,7 @@ pub(super) fn can_restyle(conversation: &Conversation, role: Role) -> bool {
 /// These keys are only useful here, so the hints appear below the answer instead of in the key bar.
 pub(super) fn key_hints(conversation: &Conversation, role: Role, ctx: &RenderContext) -> Option<String> {
     let answer = conversation.messages.last().filter(|message| message.tutor.is_some())?;
-    let citations = answer.tutor.as_ref().map(|tutor| merge_citations(&tutor.citations)).unwrap_or_default();
+    let citations = answer.tutor.as_ref().map_or_default(|tutor| merge_citations(&tutor.citations));
     let open_hint = match citations.into_iter().filter(has_page).count() {
         0 => String::new(),
         1 => format!("{CITED} opens its page"),

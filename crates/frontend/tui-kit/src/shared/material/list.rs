@@ -81,7 +81,7 @@ fn rows(library: &Library, folds: &Folds) -> Vec<Row> {
     materials.sort_by_key(|it| (module_index(&it.module_id).unwrap_or(usize::MAX), it.position));
 
     let row = |entry: Entry| {
-        let module = module_index(entry.module_id()).map(|at| library.modules[at].name.clone()).unwrap_or_default();
+        let module = module_index(entry.module_id()).map_or_default(|at| library.modules[at].name.clone());
         Row { entry, module }
     };
     folds.entries(&materials).into_iter().map(row).collect()

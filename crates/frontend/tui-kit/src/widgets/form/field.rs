@@ -254,7 +254,7 @@ impl Field {
     /// Sets the initial value of a date field, in Unix milliseconds.
     #[must_use]
     pub fn date_value(self, ms: Option<i64>, zone: &TimeZone) -> Self {
-        let typed = ms.map(|ms| format_date_input(ms, zone)).unwrap_or_default();
+        let typed = ms.map_or_default(|ms| format_date_input(ms, zone));
         self.value(&typed).current_date(ms)
     }
 
@@ -334,7 +334,7 @@ impl Field {
         match &self.input {
             Input::Line(_, line) => line.text().to_owned(),
             Input::Body(editor) => editor.text(),
-            Input::Choice(options, chosen) => options.get(*chosen).map(|(value, _)| value.clone()).unwrap_or_default(),
+            Input::Choice(options, chosen) => options.get(*chosen).map_or_default(|(value, _)| value.clone()),
             Input::Toggle(on) => on.to_string(),
             Input::Picker(picker) => picker.values().join("\n"),
             Input::More => String::new(),

@@ -32,7 +32,7 @@ pub fn blocks(message: &str) -> Vec<Block> {
 
         let source = rest[fenced.start + 1..fenced.end - 1].join("\n");
         let language = code::language_named(rest[fenced.start].trim_start_matches([' ', '`']));
-        let runs = language.map(|language| syntax_runs(language, &source)).unwrap_or_default();
+        let runs = language.map_or_default(|language| syntax_runs(language, &source));
         blocks.push(block(Kind::Code, source, runs));
         rest = &rest[fenced.end..];
     }

@@ -21,7 +21,17 @@ from language import (
 )
 
 from .machine import Machine, Node, Run
-from .places import ARITHMETIC, COMPARISONS, LOGIC, LOOPS, PRINTS, STEPS, Inputs, is_label, watched
+from .places import (
+    ARITHMETIC,
+    COMPARISONS,
+    LOGIC,
+    LOOPS,
+    PRINTS,
+    STEPS,
+    Inputs,
+    is_label,
+    watched,
+)
 from .programs import Piece, candidates, parse, shown, without_texts
 
 VARYING = re.compile(r"\b([Rr]andom|shuffle|currentTimeMillis|nanoTime|now|Date|UUID|hashCode|parallel\w*|Thread)\b")

@@ -44,9 +44,12 @@ class Statement:
                 self.reads |= names(node.target)
             elif isinstance(node, (ast.Subscript, ast.Attribute)) and not isinstance(node.ctx, ast.Load):
                 self.changes |= names(node.value)
-            elif isinstance(node, ast.Expr) and isinstance(node.value, ast.Call):
-                if isinstance(node.value.func, ast.Attribute):
-                    self.changes |= names(node.value.func)
+            elif (
+                isinstance(node, ast.Expr)
+                and isinstance(node.value, ast.Call)
+                and isinstance(node.value.func, ast.Attribute)
+            ):
+                self.changes |= names(node.value.func)
 
     def may_print(self) -> bool:
         is_silent = isinstance(self.node, (*DEFINITIONS, ast.Assign, ast.AugAssign)) or self.text == "print()"

@@ -114,7 +114,7 @@ def record(code: str, is_traced: bool) -> Run:
     output = sys.stdout = io.StringIO()
     program = compile(watched(code)[0] if is_traced else code, FILE, "exec", dont_inherit=True)
     sys.settrace(recorder.trace if is_traced else None)
-    exec(program, {"__name__": "__main__", SEE: recorder.see})
+    exec(program, {"__name__": "__main__", SEE: recorder.see})  # noqa: S102 (this runs in the sandbox)
     sys.settrace(None)
 
     return Run(output.getvalue()[:MAX_OUTPUT_LENGTH], recorder.events, recorder.lines, recorder.calls, recorder.depth)

@@ -84,7 +84,7 @@ pub(crate) fn with_questions(
         for (question, number) in attempt.questions.iter().zip(1..) {
             let result = if visible.scores {
                 let (key, keyed) = regrade::answer_key(view.store, &quiz, question)?;
-                let comment = written::mark_of(&marking, question).map(|mark| mark.comment.clone()).unwrap_or_default();
+                let comment = written::mark_of(&marking, question).map_or_default(|mark| mark.comment.clone());
                 Some(QuestionResult { comment, ..result(&key, &keyed, visible.answers) })
             } else {
                 None

@@ -224,7 +224,7 @@ fn verify_code(tx: &Tx<'_, '_>, user_id: &UserId, code_hash: &[u8]) -> Result<Us
     if record.code_hash.is_empty() || record.code_hash != code_hash {
         return Err(bad_code().into());
     }
-    let state = record.user.as_ref().map(User::state).unwrap_or_default();
+    let state = record.user.as_ref().map_or_default(User::state);
     // Suspending an account clears its code. So if a suspended account has a code, an operator issued the code after
     // the suspension to let the user back in.
     if !matches!(state, UserState::Invited | UserState::Active | UserState::Suspended) {

@@ -266,7 +266,7 @@ fn update_batch(
 ) -> Result<(u32, String)> {
     let after = PageRequest::new(0, page_token)?.after;
     let rows = tx.store.records(tables::Users, (), after.as_deref(), Order::Ascending, BATCH)?;
-    let next_page_token = rows.get(BATCH - 1).map(|(key, _)| to_hex(key)).unwrap_or_default();
+    let next_page_token = rows.get(BATCH - 1).map_or_default(|(key, _)| to_hex(key));
     let mut count = 0;
     for (_, before) in rows {
         let mut record = before.clone();

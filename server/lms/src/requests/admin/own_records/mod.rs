@@ -118,7 +118,7 @@ pub fn list_own_records(view: &View<'_>, request: &v1::ListOwnRecordsRequest) ->
     let (records, cursor) = scope.page(view, &token[ID_BYTES..])?;
     let next = match cursor {
         Some(cursor) => (&*scope_ids[position], &*cursor).encode(),
-        None => scope_ids.get(position + 1).map(|id| id.encode()).unwrap_or_default(),
+        None => scope_ids.get(position + 1).map_or_default(|id| id.encode()),
     };
     Ok(v1::ListOwnRecordsResponse { records, next_page_token: to_hex(&next) })
 }

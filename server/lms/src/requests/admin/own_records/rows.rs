@@ -95,7 +95,7 @@ fn of_account(table: Table, key: &[u8], value: &[u8]) -> Result<Vec<Record>> {
                 .text("address", &record.refused_address)
                 .text("refusal", &record.refusal)
                 .time("at", record.refused_at_ms);
-            off.chain(Some(refused).filter(|_| !record.refused_address.is_empty())).collect()
+            off.chain((!record.refused_address.is_empty()).then_some(refused)).collect()
         }
         Table::MailSent => vec![Record::new("mail_sent").text("about", id).time("at", time_of(value))],
         Table::NotificationReads => vec![Record::new("notification_read").text("id", id).time("at", time_of(value))],
@@ -120,7 +120,7 @@ fn of_course(view: &View<'_>, scope: &Scope, table: Table, key: &[u8], value: &[
     let user_id = view.actor.user_id();
     let is_caller_at = |offset: usize| key[offset..].starts_with(user_id.as_bytes());
     let assignment = |id: &[u8]| scope.assignments.iter().find(|it| it.assignment_id.as_bytes() == id);
-    let slug = |id: &[u8]| assignment(id).map(|it| it.slug.clone()).unwrap_or_default();
+    let slug = |id: &[u8]| assignment(id).map_or_default(|it| it.slug.clone());
     Ok(match table {
         Table::Enrollments => Some(enrollment(view, &decode(table, value)?)?),
         // Students see a final grade once the course is completed.
@@ -179,7 +179,7 @@ fn of_course(view: &View<'_>, scope: &Scope, table: Table, key: &[u8], value: &[
             let (access, id) = (decode::<AccessRecord>(table, value)?, &key[STUDENT_OF_ACCESS + ID_BYTES..]);
             let record = Record::new("read_by_staff").text("assignment", slug(id)).time("at", access.first_at_ms);
             // Leave out reads of anonymously graded work, which the access log also hides from everybody.
-            Some(record).filter(|_| !assignment(id).is_some_and(anonymous::is_active))
+            (!assignment(id).is_some_and(anonymous::is_active)).then_some(record)
         }
         Table::ExtensionRequests => {
             let request: ExtensionRequestRecord = decode(table, value)?;
@@ -189,7 +189,7 @@ fn of_course(view: &View<'_>, scope: &Scope, table: Table, key: &[u8], value: &[
         Table::Announcements => {
             let it: AnnouncementRecord = decode(table, value)?;
             let record = Record::new("announcement").text("title", it.title).text("body", it.body);
-            Some(record.time("created_at", it.created_at_ms)).filter(|_| it.author_user_id == user_id)
+            (it.author_user_id == user_id).then_some(record.time("created_at", it.created_at_ms))
         }
         Table::TeamSets => {
             let set: TeamSetRecord = decode(table, value)?;
@@ -205,7 +205,7 @@ fn of_course(view: &View<'_>, scope: &Scope, table: Table, key: &[u8], value: &[
             }
             let record = Record::new("thread").number("thread", it.number).text("title", it.title);
             let record = record.flag("anonymous", it.anonymous).time("created_at", it.created_at_ms);
-            Some(record).filter(|_| it.author_user_id == user_id)
+            (it.author_user_id == user_id).then_some(record)
         }
         _ => None,
     })

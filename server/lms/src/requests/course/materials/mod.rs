@@ -249,7 +249,7 @@ pub fn list_materials(view: &View<'_>, request: &v1::ListMaterialsRequest) -> Re
     let mut materials: Vec<v1::Material> = shown.collect::<StoreResult<_>>()?;
     for material in &mut materials {
         material.used_by =
-            picture_keys.get(&material.material_id).map(|key| uses.texts(key, access.is_staff())).unwrap_or_default();
+            picture_keys.get(&material.material_id).map_or_default(|key| uses.texts(key, access.is_staff()));
     }
     Ok(v1::ListMaterialsResponse { materials, next_page_token })
 }

@@ -276,7 +276,7 @@ pub(crate) fn delete_assignment(
             course_id: access.course.id(),
             action: "assignment.delete",
             subject: &format!("{}/{}", access.course.slug, assignment.slug),
-            before: &assignment.settings.as_ref().map(|settings| settings.title.clone()).unwrap_or_default(),
+            before: &assignment.settings.as_ref().map_or_default(|settings| settings.title.clone()),
             after: &"",
             reason: &request.reason,
         },

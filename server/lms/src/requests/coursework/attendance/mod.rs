@@ -205,7 +205,7 @@ fn record(
     };
     let new_grade = NewGrade {
         score,
-        feedback: before.as_ref().map(|grade| grade.feedback.clone()).unwrap_or_default(),
+        feedback: before.as_ref().map_or_default(|grade| grade.feedback.clone()),
         attempt: effective_attempt::attempt(&*tx.store, assignment.id(), user_id)?,
         waive_late: false,
         grader_user_id,

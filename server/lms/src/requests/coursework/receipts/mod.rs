@@ -105,7 +105,7 @@ pub(crate) fn set_receipt_key(tx: &mut Tx<'_, '_>, request: &SetReceiptKey) -> R
     let entry = audit::Entry {
         action: "receipt_key.set",
         subject: &audit_messages::receipt_key(),
-        before: &before.map(|(_, key)| key.key_id).unwrap_or_default(),
+        before: &before.map_or_default(|(_, key)| key.key_id),
         after: &key.key_id.clone(),
         reason: &reason,
         ..audit::Entry::default()

@@ -218,7 +218,7 @@ impl Plan {
         // If an override doesn't set a date, the override inherits the assignment's date. If the plan moves the
         // assignment's date, use the new value.
         let moved = self.moves.last().filter(|last| last.summary.assignment_id == assignment.assignment_id);
-        let moved = moved.map(|moved| moved.summary.clone()).unwrap_or_default();
+        let moved = moved.map_or_default(|moved| moved.summary.clone());
         let own = Dates::of_assignment(assignment);
         let own = Dates { due: moved.new_due_at_ms.or(own.due), lock: moved.new_lock_at_ms.or(own.lock) };
         let (prefix, override_count) = (assignment.id(), assignment.overrides as usize);

@@ -80,7 +80,7 @@ pub fn list_accesses(view: &View<'_>, request: &v1::ListAccessesRequest) -> Resu
         Ok(Some(v1::Access {
             reader: Some(lookup::person(view.store, reader_id)?),
             student: Some(lookup::person(view.store, student_id)?),
-            assignment_slug: assignment.map(|assignment| assignment.slug).unwrap_or_default(),
+            assignment_slug: assignment.map_or_default(|assignment| assignment.slug),
             assignment_id: assignment_id.into(),
             first_at_ms: record.first_at_ms,
             last_at_ms: record.last_at_ms,

@@ -149,7 +149,7 @@ fn plan_restore(
 
     let course = &plan.access.course;
     let assignment = &plan.assignments[assignment_index];
-    let cleared_feedback = saved.before.as_ref().map(|it| it.feedback.clone()).unwrap_or_default();
+    let cleared_feedback = saved.before.as_ref().map_or_default(|it| it.feedback.clone());
     let marked_since = newer_total(view, course, assignment, saved.before.as_ref(), current.as_ref())?;
     let mut saved_grade = saved.before;
     if let Some(grade) = &mut saved_grade {

@@ -117,7 +117,7 @@ fn apply_change(
         course_id: course.id(),
         action: plan.action,
         subject: &format!("{}/{} {}", course.slug, assignment.slug, change.student.username),
-        before: &before.map(grade::describe).unwrap_or_default(),
+        before: &before.map_or_default(grade::describe),
         after: &after.as_ref().map_or_else(audit_messages::no_grade, grade::describe),
         reason: &reason,
     };

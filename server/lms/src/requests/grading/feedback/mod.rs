@@ -136,7 +136,7 @@ impl Batch<'_> {
             return refuse(because::feedback_without_score());
         };
         let current_feedback = before.as_ref().map_or("", |grade| &grade.feedback);
-        let current_files = before.as_ref().map(|grade| &grade.feedback_files[..]).unwrap_or_default();
+        let current_files = before.as_ref().map_or_default(|grade| &grade.feedback_files[..]);
         let feedback = row.feedback.as_deref().unwrap_or(current_feedback);
 
         let keeps_score = match stored {

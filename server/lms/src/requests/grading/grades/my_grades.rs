@@ -47,7 +47,7 @@ pub fn list_my_grades(view: &View<'_>, request: &v1::ListMyGradesRequest) -> Res
             continue;
         }
         if response.grades.len() == page.rows || bytes >= paging::PAGE_BYTES {
-            response.next_page_token = last_key.as_deref().map(to_hex).unwrap_or_default();
+            response.next_page_token = last_key.as_deref().map_or_default(to_hex);
             break;
         }
         if !assignment::is_visible(view.store, &access, assignment)? {

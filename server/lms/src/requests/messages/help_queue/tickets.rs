@@ -59,7 +59,7 @@ impl<'a> Presenter<'a> {
         let mut shown = v1::Ticket {
             number: ticket.number,
             queue: ticket.queue,
-            place: queue.map(|queue| queue.place.clone()).unwrap_or_default(),
+            place: queue.map_or_default(|queue| queue.place.clone()),
             state: status.state,
             position: self.line.positions.get(&ticket.number).copied().unwrap_or_default(),
             joined_at_ms: ticket.joined_at_ms,

@@ -83,7 +83,7 @@ impl ExamGuard {
 
     /// Returns the name of the exam that closes the forum to the caller, or an empty string.
     pub(super) fn running_exam(&self) -> String {
-        self.running.first().map(|(exam, _)| exam.name()).unwrap_or_default()
+        self.running.first().map_or_default(|(exam, _)| exam.name())
     }
 
     /// Returns true if the thread is meant for the whole course, but stays private until its exam is over.

@@ -46,7 +46,7 @@ pub fn guard_answer(view: &View<'_>, request: &v1::GuardAnswerRequest) -> Result
     let key = <[u8; 32]>::try_from(&*request.key).map_err(|_| because::bad_key_length())?;
     let quotes = Quotes::new(&question_text(view, &thread)?);
     let about = lookup::assignment(view.store, course.id(), &thread.assignment_id)?;
-    let assignment_slug = about.map(|assignment| assignment.slug).unwrap_or_default();
+    let assignment_slug = about.map_or_default(|assignment| assignment.slug);
     let right_answers::GuardedAnswers { fingerprint, quoted } =
         right_answers::guard(view, &course, &quotes, &assignment_slug, key)?;
     let quoted_slugs = quoted_assignments(view, &course, Some(thread.author_user_id()), &quotes, &quoted)?;

@@ -443,7 +443,7 @@ fn to_proto_with(
     let assignment_slug = match &*thread.assignment_id {
         "" => String::new(),
         // Omit the slug if the assignment has been deleted, or if the caller can't see it.
-        id => assignment::find_visible(view.store, access, id)?.map(|assignment| assignment.slug).unwrap_or_default(),
+        id => assignment::find_visible(view.store, access, id)?.map_or_default(|assignment| assignment.slug),
     };
     Ok(v1::Thread {
         thread_id: thread.thread_id.clone(),

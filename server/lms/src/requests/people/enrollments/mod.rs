@@ -236,7 +236,7 @@ pub(crate) fn write_record(
     })?;
     let after = &EnrollmentRecord {
         former_sections: former_sections(tx, &course, before, after),
-        absences: before.map(|before| absence::after_change(before, after, tx.now_ms())).unwrap_or_default(),
+        absences: before.map_or_default(|before| absence::after_change(before, after, tx.now_ms())),
         ..after.clone()
     };
     match (before.is_some_and(enrollment::is_current_student), enrollment::is_current_student(after)) {
@@ -301,8 +301,8 @@ fn write_audit(
     let state = |enrollment: &EnrollmentRecord| enrollment::enrollment_state_label(enrollment.state());
     let changes = [
         ("enrollment.extra-time", extra_time(before), extra_time(Some(after))),
-        ("enrollment.role", before.map(role).unwrap_or_default(), role(after)),
-        ("enrollment.state", before.map(state).unwrap_or_default(), state(after)),
+        ("enrollment.role", before.map_or_default(role), role(after)),
+        ("enrollment.state", before.map_or_default(state), state(after)),
         ("enrollment.section", section_before.to_words(), moved_from.map_or("", |_| &*section_after).to_words()),
         ("enrollment.sections-seen", limit_before.to_words(), limit_after.to_words()),
     ];

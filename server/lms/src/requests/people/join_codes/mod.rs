@@ -175,7 +175,7 @@ pub(crate) fn join_by_code(tx: &mut Tx<'_, '_>, request: &JoinByCode) -> Result<
         r#type: EnrollmentType::Student.into(),
         state: state.into(),
         section_id: section_invitation.map_or(&code.section_id, |before| &before.section_id).clone(),
-        more_section_ids: section_invitation.map(|before| before.more_section_ids.clone()).unwrap_or_default(),
+        more_section_ids: section_invitation.map_or_default(|before| before.more_section_ids.clone()),
         created_at_ms: before.as_ref().map_or(tx.now_ms(), |before| before.created_at_ms),
         join_code: code.number,
         extra_time_percent: before.as_ref().map_or(0, |before| before.extra_time_percent),

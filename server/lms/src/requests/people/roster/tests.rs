@@ -61,7 +61,7 @@ fn roster_import_matches_its_preview() {
     let request = roster(ROSTER, USERS);
     let before = world.store.clone();
     let preview = world.query("ines", |view| preview_roster(view, &request)).unwrap();
-    assert!(world.store == before);
+    assert_eq!(world.store, before);
     let response = import(&mut world, &request).unwrap();
     assert_eq!(response, preview);
     assert_eq!((response.invited, response.enrolled, response.unchanged), (2, 2, 1));
@@ -200,7 +200,7 @@ fn reports_all_bad_rows_and_imports_nothing() {
     }
     assert!(refusal.rows[4].message.contains("observer") && refusal.rows[4].message.contains("nobody is known"));
     assert!(refusal.rows[6].message.contains("line 2"), "{}", refusal.rows[6].message);
-    assert!(world.store == before);
+    assert_eq!(world.store, before);
     assert_eq!(world.query("ines", |view| preview_roster(view, &request)).unwrap_err(), "BAD_ROWS");
 }
 

@@ -89,7 +89,7 @@ fn plan(store: &dyn Store, actor: &Actor, request: &v1::ImportTeamsRequest) -> R
                     rows::same_student(&line)
                 } else {
                     let current_team =
-                        team_in_set(store, &set.set_id, student.user_id())?.map(|team| team.name).unwrap_or_default();
+                        team_in_set(store, &set.set_id, student.user_id())?.map_or_default(|team| team.name);
                     let stays = current_team.to_lowercase() == team.to_lowercase();
                     let message = match (stays, current_team.is_empty()) {
                         (true, _) => rows::is_in_team(&team),

@@ -165,7 +165,7 @@ pub fn list_items(view: &View<'_>, request: &v1::ListItemsRequest) -> Result<v1:
             return Ok(None);
         }
         let shown = to_proto(view.store, &item, item.version)?;
-        let prompt = shown.content.as_ref().map(|content| content.prompt.to_lowercase()).unwrap_or_default();
+        let prompt = shown.content.as_ref().map_or_default(|content| content.prompt.to_lowercase());
         Ok(prompt.contains(&text).then_some(shown))
     })?;
     Ok(v1::ListItemsResponse { items, next_page_token })

@@ -43,7 +43,7 @@ pub(crate) fn set_quiz(tx: &mut Tx<'_, '_>, request: &v1::SetQuizRequest) -> Res
         course_id: access.course.id(),
         action: "quiz.set",
         subject: &format!("{}/{}", access.course.slug, assignment.slug),
-        before: &before.as_ref().and_then(|before| before.settings.as_ref()).map(audit_text).unwrap_or_default(),
+        before: &before.as_ref().and_then(|before| before.settings.as_ref()).map_or_default(audit_text),
         after: &audit_text(&settings),
         reason: &reason,
     };

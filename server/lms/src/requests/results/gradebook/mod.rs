@@ -258,7 +258,7 @@ impl<'a> Gradebook<'a> {
         let row = self.ledger.row(store, enrollment.course_id(), user_id)?;
         let marks = self.ledger.marks(&row, false);
         let record = final_grade::read(store, enrollment.course_id(), user_id)?;
-        let correction = record.as_ref().map(|record| record.correction.clone()).unwrap_or_default();
+        let correction = record.as_ref().map_or_default(|record| record.correction.clone());
         let grade = self.ledger.grade(store, enrollment.course_id(), user_id, &marks, record)?;
         let mut cells = Vec::with_capacity(self.columns.len());
         let open = self.open_work(enrollment, &row)?;
@@ -342,7 +342,7 @@ impl<'a> Gradebook<'a> {
         let total = row.total.unwrap_or_default();
         let [score, grade] = final_cells(&total);
         cells.extend([percent_cell(posted), score, grade, percent_cell(total.r#override), percent_cell(total.current)]);
-        cells.extend(row.calculated.iter().map(|it| it.value.map(points::format).unwrap_or_default()));
+        cells.extend(row.calculated.iter().map(|it| it.value.map_or_default(points::format)));
         Ok(cells)
     }
 
@@ -414,7 +414,7 @@ fn load_column(view: &View<'_>, access: &CourseAccess, assignment: &AssignmentRe
 
 /// Formats a score as Canvas does. Excused work is written as `EX`, even if it has a score.
 fn score_cell(cell: &GradebookCell) -> String {
-    if cell.excused { "EX".into() } else { cell.score.map(points::format).unwrap_or_default() }
+    if cell.excused { "EX".into() } else { cell.score.map_or_default(points::format) }
 }
 
 /// Returns the names of a student's sections, separated by commas.
@@ -430,7 +430,7 @@ pub(crate) fn final_cells(total: &CourseTotal) -> [String; 2] {
 }
 
 fn percent_cell(percent: Option<i64>) -> String {
-    percent.map(|percent| Percent(percent).to_string()).unwrap_or_default()
+    percent.map_or_default(|percent| Percent(percent).to_string())
 }
 
 /// Guesses a sortable name as Canvas does, by moving the last word to the front: `Lovelace, Ada`.

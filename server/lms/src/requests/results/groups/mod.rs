@@ -164,8 +164,8 @@ fn write_audit(
         course_id: access.course.id(),
         action,
         subject: &format!("{}/{slug}", access.course.slug),
-        before: &before.map(describe_for_audit).unwrap_or_default(),
-        after: &after.map(describe_for_audit).unwrap_or_default(),
+        before: &before.map_or_default(describe_for_audit),
+        after: &after.map_or_default(describe_for_audit),
         reason: &reason,
     };
     audit::write(tx, entry);

@@ -106,7 +106,7 @@ impl Gradebook<'_> {
         }
 
         let marks = self.ledger.marks(&stored, false);
-        let levels = row.total.as_ref().map(|total| total.override_levels.clone()).unwrap_or_default();
+        let levels = row.total.as_ref().map_or_default(|total| total.override_levels.clone());
         let own_scheme = FinalGradeRecord { levels, ..FinalGradeRecord::default() };
         Ok(self.keep_decisive(pending, &marks, &own_scheme))
     }
