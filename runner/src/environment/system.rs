@@ -1,8 +1,10 @@
 //! The system that sandboxed programs see: an image, the host's own system, or a folder chosen by an administrator.
 //!
-//! With the host's system, programs see `/usr` and a copy of the world-readable files in `/etc`. They can't see home
-//! folders or keys, and `/var` contains only the records of installed packages.
+//! With the host's system, programs see `/usr`, the tools in `/opt` that `/usr/local/bin` links to, and a copy of the
+//! world-readable files in `/etc`. They can't see home folders or keys, and `/var` contains only the records of
+//! installed packages.
 
+use std::collections::BTreeSet;
 use std::io::{self, Write as _};
 use std::os::unix::fs::{MetadataExt as _, PermissionsExt as _, symlink};
 use std::path::{Path, PathBuf};
@@ -58,7 +60,7 @@ pub(crate) struct SystemFolder {
     /// folders belong to a user that the sandbox doesn't have. Overlaying this copy lets programs add files to them
     /// anyway.
     ///
-    /// `None` if the folder contains mounts. The kernel then refuses an overlay, so the folder stays read-only.
+    /// `None` if the folder stays read-only: a tool in `/opt`, or a folder with mounts, of which the kernel refuses an overlay.
     pub skeleton: Option<PathBuf>,
 }
 
@@ -155,8 +157,30 @@ impl System {
             create().map_err(|error| Error::io(&copy, error))?;
             cache::publish(state, &staged, &copy)?;
         }
+
+        if absolute == Path::new("/") {
+            let read_only = |name: PathBuf| SystemFolder { path: absolute.join(&name), name, skeleton: None };
+            folders.extend(linked_tools(&absolute).into_iter().map(read_only));
+        }
         Ok(SystemParts { base: copy.join("root"), folders })
     }
+}
+
+/// Returns the folders, such as `opt/gcc`, that hold programs linked from `/usr/local/bin`. Without them, those links would
+/// break, and so would the scripts beside them. The rest of `/opt` may hold anything, and stays hidden.
+fn linked_tools(root: &Path) -> BTreeSet<PathBuf> {
+    let mut tools = BTreeSet::new();
+    for entry in fs::read_dir(root.join("usr/local/bin")).into_iter().flatten().flatten() {
+        let Ok(program) = fs::canonicalize(entry.path()) else { continue };
+        let Ok(within_opt) = program.strip_prefix(root.join("opt")) else { continue };
+        let Some(name) = within_opt.iter().next() else { continue };
+
+        // Lectern's own folder may also hold its data and keys.
+        if !name.to_string_lossy().starts_with("lectern") {
+            tools.insert(Path::new("opt").join(name));
+        }
+    }
+    tools
 }
 
 /// Copies the top-level symlinks of a system, and the parts of its `/etc` and `/var` that sandboxes may see.
@@ -247,6 +271,23 @@ mod tests {
         copy_readable(&from, &to).unwrap();
         assert!(to.join("ssl/cert").exists());
         assert!(!to.join("ssl/key").exists() && !to.join("lectern").exists() && !to.join("private").exists());
+    }
+
+    #[test]
+    fn sees_only_linked_tools_in_opt() {
+        let home = tempfile::tempdir().unwrap();
+        let root = home.path().canonicalize().unwrap();
+        fs::create_dir_all(root.join("usr/local/bin")).unwrap();
+        for folder in ["opt/gcc/bin", "opt/lectern/bin", "opt/solutions", "home/ada"] {
+            fs::create_dir_all(root.join(folder)).unwrap();
+            fs::write(root.join(folder).join("program"), "").unwrap();
+        }
+
+        let links = [("gcc", "opt/gcc/bin"), ("own", "opt/lectern/bin"), ("adas", "home/ada"), ("broken", "opt/gone")];
+        for (name, folder) in links {
+            symlink(root.join(folder).join("program"), root.join("usr/local/bin").join(name)).unwrap();
+        }
+        assert_eq!(linked_tools(&root), [PathBuf::from("opt/gcc")].into());
     }
 
     #[test]
