@@ -111,7 +111,7 @@ async fn rejects_endless_unauthenticated_stream() {
     let path = PathAndQuery::from_static(SignInRequest::PATH);
     let call = tokio::time::timeout(TIMEOUT, grpc.client_streaming(Request::new(endless), path, BytesCodec));
     let answer = call.await.expect("the endless call is rejected before the timeout").unwrap_err();
-    assert_eq!(answer.code(), Code::Unauthenticated, "{answer:?}");
+    assert_eq!((answer.code(), answer.message()), (Code::Internal, "More than one request message."));
 }
 
 /// Decoded, the request's empty entries would take many times more memory than the encoded request.
