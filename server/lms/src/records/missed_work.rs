@@ -17,9 +17,6 @@ pub(crate) fn team_submitted_without(
     assignment: &AssignmentRecord,
     student: &EnrollmentRecord,
 ) -> StoreResult<bool> {
-    if student.absences.is_empty() {
-        return Ok(false);
-    }
     let team = team::team_for_assignment(store, assignment.id(), student.user_id())?.unwrap_or_default();
     for member in team.member_user_ids() {
         let latest = submission::latest(store, assignment.id(), member)?;

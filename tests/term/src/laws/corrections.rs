@@ -93,6 +93,9 @@ fn one_point(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
         _ if is_share && is_averaged(term, cell) => {
             judge.except(true, "each attempt of an averaged quiz adds only its share")
         }
+        Origin::Automatic if new.origin == Origin::Rubric => {
+            judge.except(true, "a person's marks replace the points for submitting")
+        }
         _ => judge.except(old.frozen, "a frozen score is not the total of its marks"),
     };
     judge.expect(holds, &format!("{:?}", old.origin), (cell, step, old, new));

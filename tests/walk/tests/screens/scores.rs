@@ -39,7 +39,7 @@ fn gradebook_asks_before_an_excuse_hides_a_score() {
     select(&mut ines, "cleo");
     ines.press("e");
     for key in ["left"; 15].into_iter().chain(["right"; 15]) {
-        if !ines.screen().contains("essay (of") {
+        if !ines.screen().contains("essay (raw, of") {
             ines.press(key);
         }
     }
@@ -49,7 +49,7 @@ fn gradebook_asks_before_an_excuse_hides_a_score() {
 }
 
 #[test]
-fn import_by_criterion_asks_before_it_raises_a_typed_zero() {
+fn import_by_criterion_says_that_a_typed_zero_stays() {
     let server = class();
     server.run("ines assignment create cs1/oral --title Oral --points 10 --group homework --types on-paper");
     server.run(&format!("ines rubric set cs1/oral '{}'", class_file("rubric.toml")));
@@ -71,11 +71,11 @@ fn import_by_criterion_asks_before_it_raises_a_typed_zero() {
     ines.paste(&path.display().to_string());
     fill(&mut ines, "Assignment", "oral");
     ines.press("down ctrl-s ctrl-s");
-    ines.assert_shows("2 replaces the typed 0");
+    ines.assert_shows("the typed 0 stays");
 
-    ines.press("esc");
+    ines.press("y");
     assert_eq!(score(), 0);
 
-    ines.press("ctrl-s y");
-    assert_eq!(score(), 2);
+    server.run("ines grade clear cs1/oral cleo");
+    assert_eq!(score(), 8);
 }

@@ -113,7 +113,7 @@ impl ScoreReview {
     }
 
     /// Asks the user of a screen about an import that takes one write for each row. Its preview lists the criteria, and
-    /// so shows neither a lost regrade nor a typed score that is replaced. Fails if they cancel.
+    /// so shows neither a lost regrade nor a typed score that hides them. Fails if they cancel.
     pub async fn confirm_rows(rows: &[v1::SetMarksRequest], reason: &str, session: &Session) -> Result<()> {
         let Some(reply) = Reply::of(session) else { return Ok(()) };
         session.once("review of rows", Box::pin(Self::ask_about_rows(rows, reason, reply, session))).await
@@ -132,7 +132,9 @@ impl ScoreReview {
             warnings.extend(review.found.warnings);
         }
 
-        warnings.retain(|warning| warning.lost_regrade > 0 || warning.kind() == Kind::ReplacesTyped);
+        warnings.retain(|warning| {
+            warning.lost_regrade > 0 || matches!(warning.kind(), Kind::ReplacesTyped | Kind::MarksUnused)
+        });
         if warnings.is_empty() {
             return Ok(());
         }

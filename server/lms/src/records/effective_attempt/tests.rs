@@ -120,7 +120,8 @@ fn gradebook_and_audit_reflect_the_chosen_attempt() {
     assert!(!cell(&class).needs_grading);
     let back = choose(&mut class, "ada", 0).unwrap();
     assert_eq!((back.attempt, back.because()), (1, CountsBecause::OnTime));
-    assert!(cell(&class).needs_grading, "the grade is for attempt 2");
+    assert!(!cell(&class).needs_grading, "attempt 1 has its score back");
+    assert_eq!(grader_view(&class).submission.unwrap().grade.unwrap().attempt, 1);
     choose(&mut class, "ada", 2).unwrap();
     assert!(!cell(&class).needs_grading, "attempt 2 is already graded");
     let audit = class.view_of("ines").audit().unwrap();

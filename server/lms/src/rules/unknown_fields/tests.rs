@@ -63,6 +63,7 @@ const EXEMPT: &[(&str, &str)] = &[
     ("CommentOnLineRequest.cell", "an edit keeps the comment's place"),
     ("DecideRegradeRequest.entered_score", "another way to give the score"),
     ("DecideRegradeRequest.keep_curve", "an option of the action"),
+    ("DecideRegradeRequest.marks", "another way to give the score"),
     ("EraseUserRequest.with_work", "an option of the action"),
     ("FileDeclaration.executable", "describes a new file"),
     ("GiveFeedbackRequest.keep_curve", "an option of the action"),
