@@ -86,7 +86,8 @@ pub(crate) fn bring_back(
         Some(typed) => Some(typed.clone()).filter(|typed| typed.out_of == points_possible(assignment)),
         None => rubric_total(tx, assignment, &before, attempt)?,
     };
-    let Some(total) = total else { return Ok(()) };
+    // An individual grade may be a penalty, which the team's choice must not undo.
+    let Some(total) = total.filter(|total| total.own || !before.own) else { return Ok(()) };
 
     let marking = marking::read(&*tx.store, assignment, user_id, attempt)?.unwrap_or_default();
     let reason = audit_messages::by_the_current_rules();
@@ -126,7 +127,6 @@ fn rubric_total(
     Ok(by_person.map(|grade| EarlierTotalRecord {
         raw_score: grade.entered_score,
         grader_user_id: grade.grader_user_id,
-        own: before.own,
         ..EarlierTotalRecord::default()
     }))
 }

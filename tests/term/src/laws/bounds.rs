@@ -191,6 +191,12 @@ fn doubled_rubric(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     }
     let doubled = term.with(command!(SetRubric { assignment, criteria, lower: true }))?;
     let new = doubled.grade(cell)?;
+    if judge
+        .except(super::origin::is_half_scored(term, cell, old), "a rubric has no total while a criterion lacks a score")
+    {
+        return None;
+    }
+
     // Each criterion is rounded, and so is a curve.
     let is_twice = |old: i64, new: i64| (new - 2 * old).abs() < CENT;
     let is_late = term.attempts(cell).iter().any(|it| it.late);

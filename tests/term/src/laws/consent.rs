@@ -114,7 +114,10 @@ fn is_new_attempt(event: &Event<'_>, change: Difference) -> bool {
     // The tests of a new attempt finish later, or when a stopped checker resumes.
     let delivers = matches!(event.step.body, Body::ReportCheck(_)) || event.step.fields["stopped"] == false;
     let is_first_result = change.old.is_some_and(|it| it.origin == Origin::Automatic);
-    let is_result = delivers && (is_first_result || change.new.map(|it| it.attempt) > change.old.map(|it| it.attempt));
+    let [old, new] = [change.old, change.new].map(|grade| grade.map(|it| it.attempt));
+    // An earlier attempt may have been chosen while its tests were still running.
+    let was_awaited = new != old && new == Some(crate::client::counted(&event.before, change.cell));
+    let is_result = delivers && (is_first_result || new > old || was_awaited);
     is_result || event.after.attempts(change.cell).len() > event.unsettled.attempts(change.cell).len()
 }
 
@@ -139,6 +142,10 @@ fn is_meant(event: &Event<'_>, change: Difference) -> Option<bool> {
                 let named = crate::client::cell(change.cell.assignment, scores.users.first()?)?;
                 named == change.cell
                     || (!old.own && event.before.coauthors(named, old.attempt).contains(&change.cell.user))
+            }
+            // One member's row gives a team its first score.
+            What::Csv(_) if old.origin == Origin::Missing => {
+                step.students().iter().any(|user| event.before.teammates(user).contains(change.cell.user))
             }
             _ => is_named,
         },

@@ -2,6 +2,8 @@
 //! or teammate brought them.
 
 use lectern_grading::points;
+use lectern_lms::Table;
+use lectern_proto::internal::v1::GradeRecord;
 use lectern_proto::internal::v1::command::Body;
 use lectern_proto::v1::change_grades_request::What;
 use lectern_proto::v1::{self, Presence, SubmissionType};
@@ -121,7 +123,11 @@ fn scoring(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
             client::alias(before, cell),
             points::format(score)
         );
-        compare("import", before.with(command!(ChangeGrades { assignment, what: What::Csv(csv.into()), keep_curve })));
+        // A cell that repeats the last import is no new score.
+        if before.records_of::<GradeRecord>(Table::Grades, cell).iter().all(|it| it.imported_score != Some(score)) {
+            let import = command!(ChangeGrades { assignment, what: What::Csv(csv.into()), keep_curve });
+            compare("import", before.with(import));
+        }
         if score > 0 && old.is_none() && (keep_curve || !before.has_curves(assignment)) {
             compare(
                 "attendance",
@@ -266,6 +272,11 @@ fn typed_zero(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     };
     let kind = crate::json::name(&body);
     let typed = term.with(body)?;
+    let is_lifted = term.has_curves(assignment) && typed.grade(Cell { assignment, user })?.curved > 0;
+    if judge.except(is_lifted, "a curve that includes zeros lifts an absence, but not missing work") {
+        return None;
+    }
+
     let [old, new] = [term.row(user)?.calculated, typed.row(user)?.calculated];
     judge.expect_of([term, &typed], old == new, kind, (assignment, user, &old, &new));
     Some(())

@@ -160,7 +160,7 @@ fn is_kept(judge: &mut Judge<'_>, terms: [&Term; 2], cell: Cell, route: &str, ca
 }
 
 /// Returns true if `old` was a rubric's total, and that rubric now has a criterion without a score.
-fn is_half_scored(term: &Term, cell: Cell, old: Grade) -> bool {
+pub(super) fn is_half_scored(term: &Term, cell: Cell, old: Grade) -> bool {
     let user = client::alias(term, cell);
     let found = read!(term, INSTRUCTOR, get_marking { assignment: cell.assignment, user, attempt: old.attempt });
     old.origin == Origin::Rubric && found.and_then(|it| it.marking).is_some_and(|it| !it.complete)

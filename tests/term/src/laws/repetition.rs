@@ -167,6 +167,13 @@ fn later_undo(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     let (start, bulk) = &*event.recent[at];
     (matches!(bulk.body, Body::ChangeGrades(_)) && bulk.fields["undo"].is_null()).then_some(())?;
     start.differences(&start.after_step(bulk)?).first()?;
+
+    let points = |term: &Term| Some(term.settings(bulk.assignment()?)?.points_possible);
+    let is_for_other_points = !bulk.fields["clear"].is_null() && points(start) != points(&event.after);
+    if judge.except(is_for_other_points, "an undo skips a cleared score that was typed for other points, and says so") {
+        return None;
+    }
+
     let without = event.recent[at + 1..]
         .iter()
         .try_fold(start.clone(), |term, it| term.after_step(&it.1))?
