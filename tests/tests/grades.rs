@@ -218,6 +218,62 @@ fn repeated_upload_and_curve_add_the_curve_once() {
     assert_eq!(run_script(), first);
 }
 
+/// Returns the scores for `hw1`, in the order of the gradebook.
+fn scores(class: &Class) -> Vec<Value> {
+    let book = class.instructor.run(&["gradebook", "show", "cs101"]).json();
+    book["rows"].as_array().unwrap().iter().map(|row| row["cells"]["hw1"]["score"].clone()).collect()
+}
+
+/// Returns a class in which Ada and Bob have submitted `hw1` together.
+fn class_with_team_work() -> Class {
+    let class = Class::with_nodes(1);
+    class.another_student("bob");
+    class.instructor.run(&["team", "create", "cs101", "pairs"]).ok();
+    class.instructor.run(&["team", "set", "cs101", "pairs", "Red", "ada", "bob"]).ok();
+    class.assignment("hw1", &["--points", "50", "--teams", "pairs"]);
+    class.student.run(&["submit", HW, &class.file("proof.txt", "By induction.")]).ok();
+    class
+}
+
+#[test]
+#[ignore = "slow"]
+fn upload_refuses_percentages_and_scores_a_team_from_one_row() {
+    let class = class_with_team_work();
+    let upload = |rows: &str, options: &[&str]| {
+        let sheet = class.file("sheet.csv", format!("username,score\n{rows}"));
+        class.instructor.run(&[&["feedback", "upload", HW, &sheet], options].concat())
+    };
+
+    let refused = upload("ada,96\nbob,\n", &[]);
+    refused.refused(1, "BAD_ROWS");
+    assert_eq!(scores(&class), [Value::Null, Value::Null]);
+
+    for _ in 0..2 {
+        upload("ada,48\nbob,\n", &[]).ok();
+        assert_eq!(scores(&class), ["48", "48"]);
+    }
+
+    upload("ada,60\nbob,\n", &["--extra-credit"]).ok();
+    assert_eq!(scores(&class), ["60", "48"]);
+}
+
+#[test]
+#[ignore = "slow"]
+fn regrade_of_one_criterion_reaches_the_team() {
+    let class = class_with_team_work();
+    let criterion = |key: &str| format!("[[criterion]]\nkey = '{key}'\ntitle = '{key}'\npoints = 25\n");
+    let rubric = class.file("rubric.toml", criterion("proof") + &criterion("style"));
+    class.instructor.run(&["rubric", "set", HW, &rubric]).ok();
+    class.instructor.run(&["grade", "mark", HW, "ada", "proof=10", "style=20"]).ok();
+    class.instructor.run(&["grade", "post", HW]).ok();
+    class.student.run(&["regrade", "request", HW, "--body", "Line 3 is right."]).ok();
+
+    let grant = |mark| class.instructor.run(&["regrade", "grant", "cs101/1", "--mark", mark, "--body", "Agreed."]);
+    grant("proof=10").refused(1, "INVALID_ARGUMENT");
+    grant("proof=15").ok();
+    assert_eq!(scores(&class), ["35", "35"]);
+}
+
 /// A TA's running spreadsheet raises one score, and still has another from before a regrade.
 #[test]
 #[ignore = "slow"]
