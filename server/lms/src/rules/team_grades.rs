@@ -82,7 +82,7 @@ impl TeamGrade<'_> {
         let meaning = if is_new_score { Meaning::Shared } else { meaning };
 
         for user_id in team::graded_with(&*tx.store, assignment, student.user_id(), saved.student.attempt)? {
-            let Some(request) = self.request_for(tx, &user_id, shared.as_ref())? else { continue };
+            let Some(request) = self.request_for(tx, &user_id, shared.as_ref(), &saved.student)? else { continue };
             let teammate = teammate(&tx.view(), assignment, &user_id)?;
             let theirs = grading::set_one_grade(tx, access, assignment, &teammate, &request, reason, meaning)?;
             if access.sees_user(&*tx.store, &user_id)? {
@@ -93,12 +93,13 @@ impl TeamGrade<'_> {
     }
 
     /// Returns the request that grades a teammate, or `None` if there is nothing to pass on. `shared` is the grade that
-    /// the grader edited, if it was the team's grade for the same attempt.
+    /// the grader edited, if it was the team's grade for the same attempt, and `saved` has replaced it.
     fn request_for(
         &self,
         tx: &Tx<'_, '_>,
         user_id: &UserId,
         shared: Option<&GradeRecord>,
+        saved: &GradeRecord,
     ) -> Result<Option<v1::SetGradeRequest>> {
         let theirs = grade::grade(&*tx.store, self.assignment.id(), user_id)?;
         let base_revision = theirs.as_ref().map_or(0, |theirs| theirs.revision);
@@ -108,7 +109,9 @@ impl TeamGrade<'_> {
         let mut keeps_curves = false;
         if let Some(shared) = shared {
             let replaced = self.replaced_part(&request, shared);
-            raise = Raise::of(&request, &replaced);
+            // A higher final score can have a lower raw score, because it skips a downward curve.
+            let is_higher_final = self.meaning == Meaning::Final && grade::score(saved) > grade::score(shared);
+            raise = Raise::of(&request, &replaced).or(is_higher_final.then_some(Raise::Score));
             keeps_curves = self.is_before_curves(&request, shared) && shared.skipped_curve_ids.is_empty();
         }
 

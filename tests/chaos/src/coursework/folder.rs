@@ -25,7 +25,7 @@ pub async fn apply(computer: &Computer, assignments: &[Assignment]) -> Result<()
     for (number, assignment) in assignments.iter().enumerate() {
         computer.write(&format!("assignments/{}/task.md", slug(number)), &task(*assignment))?;
     }
-    until_ok(|| computer.run("lectern-instructor course apply . --yes --lower")).await.map(drop)
+    until_ok(|| computer.run("lectern-instructor course apply . --yes --lower --keep-points")).await.map(drop)
 }
 
 fn task(Assignment { points, days_late, late_percent }: Assignment) -> String {

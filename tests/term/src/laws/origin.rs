@@ -152,7 +152,7 @@ fn is_kept(judge: &mut Judge<'_>, terms: [&Term; 2], cell: Cell, route: &str, ca
             "a score that a rule gave for missing work ends when the work is no longer missing",
         )
         || judge.except(
-            cause == "check_in" && old.origin == Origin::Attendance && old.score == 0,
+            cause == "check_in" && old.origin == Origin::Attendance && old.raw() == 0,
             "a student who was marked absent can attend a later meeting",
         );
     judge.about(cell, terms).expect(holds, &format!("{route} {:?}, then {cause}", old.origin), (cell, old, new));

@@ -21,6 +21,8 @@ mod student;
 mod team_limits;
 mod write;
 
+use std::collections::BTreeSet;
+
 use lectern_grading::derive::{Score, Source, Work};
 use lectern_proto::internal::v1::{AssignmentRecord, CourseRecord, CurvesRecord, GradeRecord, ScheduledRecalculation};
 use lectern_proto::v1::ScoreStep;
@@ -227,18 +229,18 @@ pub(crate) fn score_before_deduction(
 
     let max = grade::max_score(assignment);
     let with_frozen_deduction = work.frozen.map(|frozen| points + frozen.deducted).filter(|entered| *entered <= max);
-    let mut by_rules = work.entered_for(&score, points, max);
-    if with_frozen_deduction.is_some()
-        && let Some(entered_score) = by_rules
-    {
-        // A frozen grade may hold late days that the rules no longer give it, so try the score.
-        let tried = try_score(view, course, assignment, &GradeRecord { entered_score, ..typed }, Cause::Grader)?;
-        if tried.is_none_or(|tried| tried.score.points() < points) {
-            by_rules = None;
+    let by_rules = work.entered_for(&score, points, max);
+
+    // A freeze can begin or end with the new score, and change its deduction. So try each candidate, the lowest first.
+    let candidates: BTreeSet<i64> = by_rules.into_iter().chain(with_frozen_deduction).collect();
+    for entered_score in candidates {
+        let tried =
+            try_score(view, course, assignment, &GradeRecord { entered_score, ..typed.clone() }, Cause::Grader)?;
+        if tried.is_some_and(|tried| tried.score.points() == points) {
+            return Ok(Some(entered_score));
         }
     }
-
-    Ok(by_rules.into_iter().chain(with_frozen_deduction).min())
+    Ok(None)
 }
 
 /// What entering a score would give.
