@@ -1,5 +1,5 @@
-# consent: a higher score lowers nobody (regrade, own frozen Typed) [score]
-# (hw-loops/eli, 37.5 of 100, Typed 77.5, attempt 2, posted, frozen, Difference { cell: hw-loops/eli, old: Some(37.5 of 100, Typed 77.5, attempt 2, posted, frozen), new: Some(37 of 100, Typed 77, attempt 2, posted, frozen) })
+# repetition: undo restores (change_grades, frozen Typed) [score]
+# Difference { cell: hw-loops/eli, old: Some(40 of 100, Typed 80, attempt 2, posted, frozen), new: Some(37.5 of 100, Typed 77.5, attempt 2, posted, frozen) }
 539 +0h ines create_assignment_group {"slug":"homework","settings":{"name":"homework","drop_lowest":1}}
 3244 +0h ines create_assignment_group {"slug":"exams","settings":{"name":"exams"}}
 5924 +0h ines create_assignment_group {"slug":"extra","settings":{"name":"extra","weight":500,"bonus":true}}
