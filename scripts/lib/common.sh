@@ -191,7 +191,7 @@ build_only() {
 build_targets() {
   local cost=$1
   shift
-  if [ ! -d "$BIN/deps" ]; then
+  if [ ! -d "$BIN/build" ]; then
     ensure_disk 6144 "$CARGO_TARGET_DIR"
     say 'Building for the first time. If you interrupt it, the next run resumes.'
   fi

@@ -25,7 +25,7 @@ look_up_cost() {
 
 # Sets `rocksdb_done` to the cost of the bundled RocksDB's finished groups, which scripts/cxx marks.
 look_up_rocksdb() {
-  local marks=("$BIN"/build/librocksdb-sys-*/out/*.recipe) groups=8
+  local marks=("$BIN"/build/librocksdb-sys/*/out/*.recipe) groups=8
   rocksdb_done=0
   if links_system_rocksdb || [ ! -f "${marks[0]}" ]; then return 0; fi
   rocksdb_done=$((${#marks[@]} < groups ? ${#marks[@]} * ROCKSDB_COST / groups : ROCKSDB_COST))
@@ -37,7 +37,7 @@ head_start() {
   local built=0
   [ ! -x "$BIN/lectern-server" ] || built=$FIRST_SCREEN_COST
   [ ! -x "$BIN/lectern-extract" ] || built=$ALL_PROGRAMS_COST
-  ! compgen -G "$BIN/deps/end_to_end-*" >/dev/null || built=$TESTS_COST
+  ! compgen -G "$BIN/build/lectern-tests/*/out/end_to_end-*" >/dev/null || built=$TESTS_COST
 
   # If this build has run before, any part of it may be out of date.
   [ "$built" -lt "$1" ] || built=0

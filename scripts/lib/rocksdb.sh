@@ -42,7 +42,7 @@ system_rocksdb_file() {
   file=$(${CXX:-c++} -print-file-name=librocksdb.so) && [[ $file = /* ]] && realpath "$file"
 }
 
-bundled_rocksdb_is_built() { compgen -G "$BIN/build/librocksdb-sys-*/out/librocksdb.a" >/dev/null; }
+bundled_rocksdb_is_built() { compgen -G "$BIN/build/librocksdb-sys/*/out/librocksdb.a" >/dev/null; }
 
 links_system_rocksdb() { [ "${ROCKSDB_COMPILE:-}" != 1 ] && { [ -n "${ROCKSDB_LIB_DIR:-}" ] || [ -f "$SYSTEM_ROCKSDB_CONFIG" ]; }; }
 

@@ -14,7 +14,7 @@ const SETUP: &str = r#"
     system_rocksdb_file() { [ "$VERSION" != 0 ] && echo "$PWD/librocksdb.so"; }
     system_rocksdb_version() { echo "$VERSION"; }
     store() { mkdir -p "$1/node1/data/log"; echo "  rocksdb_version=$2" >"$1/node1/data/log/OPTIONS-7"; }
-    compile_bundled() { mkdir -p build/librocksdb-sys-1/out; touch build/librocksdb-sys-1/out/librocksdb.a; }
+    compile_bundled() { mkdir -p build/librocksdb-sys/1/out; touch build/librocksdb-sys/1/out/librocksdb.a; }
 "#;
 
 fn bash(folder: &Path, commands: &str) -> RunResult {
@@ -60,7 +60,7 @@ const FAKE_ROCKSDB: &str = r#"
     chmod +x compiler
     compile_rocksdb() (
         local version=$1 profile=$2 hash=$3 flag=$4
-        local out=$work/target/$profile/build/librocksdb-sys-000000000000000$hash/out
+        local out=$work/target/$profile/build/librocksdb-sys/000000000000000$hash/out
         mkdir -p "$out" "$work/$version/rocksdb"
         cd "$work/$version"
         touch rocksdb/db.cc
@@ -120,7 +120,7 @@ fn only_a_new_demo_offers_bubblewrap() {
         cargo() { false; }
         export -f cargo
         export CARGO_TARGET_DIR=$PWD ROCKSDB_LIB_DIR=/ LECTERN_SKIP_BUILD=
-        mkdir -p debug/deps
+        mkdir -p debug/build
         ! "$ROOT/scripts/demo" --no-tui --dir demo
     "#;
     for (situation, expected) in [
@@ -144,10 +144,12 @@ fn estimate_counts_only_a_smaller_earlier_build() {
         ("lectern-server", "ALL_PROGRAMS_COST", "$FIRST_SCREEN_COST"),
         ("lectern-server lectern-extract", "TESTS_COST", "$ALL_PROGRAMS_COST"),
         ("lectern-server lectern-extract", "ALL_PROGRAMS_COST", "0"),
-        ("lectern-server lectern-extract deps/end_to_end-1", "TESTS_COST", "0"),
+        ("lectern-server lectern-extract build/lectern-tests/1/out/end_to_end-1", "TESTS_COST", "0"),
     ] {
         let folder = tempfile::tempdir().expect("a temporary folder");
-        let commands = format!("mkdir deps; touch {files}; chmod +x {files}; echo $(head_start ${total}) {built}");
+        let commands = format!(
+            "mkdir -p build/lectern-tests/1/out; touch {files}; chmod +x {files}; echo $(head_start ${total}) {built}"
+        );
 
         let output = bash(folder.path(), &commands).stdout;
 

@@ -21,10 +21,11 @@ pub(crate) struct Helper {
 impl Helper {
     /// Copies the helper to the state folder, since sandboxed programs may lack access to the install folder.
     pub fn install(state: &StateDir) -> Result<Option<Self>> {
-        // Also look one folder up, because test binaries are in a subfolder.
-        let exe = std::env::current_exe().unwrap_or_default();
-        let mut candidates = exe.ancestors().skip(1).take(2).map(|folder| folder.join(NAME));
-        let Some(original) = candidates.find(|path| path.is_file()) else { return Ok(None) };
+        let original = std::env::current_exe().unwrap_or_default().with_file_name(NAME);
+        if !original.is_file() {
+            return Ok(None);
+        }
+
         let program = state.path(format!("{NAME}-{}", env!("CARGO_PKG_VERSION")));
         let content = fs::read(&original).map_err(|error| Error::io(&original, error))?;
         if fs::read(&program).ok().as_ref() != Some(&content) {

@@ -19,10 +19,11 @@ pub fn bin_dir() -> PathBuf {
     if let Some(dir) = std::env::var_os("LECTERN_TEST_BIN") {
         return dir.into();
     }
-    // A test binary is target/debug/deps/NAME-HASH, while a program is target/debug/NAME.
+    // A test binary is target/debug/build/PACKAGE/HASH/out/NAME-HASH, while a program is target/debug/NAME.
     let exe = std::env::current_exe().expect("the executable's path is available");
     let dir = exe.parent().expect("the executable has a parent directory");
-    let built = if dir.ends_with("deps") { dir.parent().expect("deps has a parent directory") } else { dir };
+    let built =
+        if dir.ends_with("out") { dir.ancestors().nth(4).expect("a test is in the target directory") } else { dir };
     built.to_owned()
 }
 

@@ -26,11 +26,15 @@ const PNG_END: &[u8] = b"IEND\xae\x42\x60\x82";
 pub fn default_helper() -> Option<PathBuf> {
     let current_exe = std::env::current_exe().ok()?;
     let directory = current_exe.parent()?;
-    let sibling = directory.join(PROGRAM);
-    // Cargo puts tests and examples in subdirectories, one level below the binaries.
-    let in_subdirectory = directory.ends_with("deps") || directory.ends_with("examples");
-    let in_parent = in_subdirectory.then(|| directory.with_file_name(PROGRAM));
-    std::iter::once(sibling).chain(in_parent).find(|path| path.is_file())
+
+    // Cargo puts examples one level below the binaries, and tests in `build/PACKAGE/HASH/out`.
+    let levels_up = match directory.file_name().and_then(|name| name.to_str()) {
+        Some("examples") => 1,
+        Some("out") => 4,
+        _ => 0,
+    };
+    let folders = std::iter::once(directory).chain(directory.ancestors().nth(levels_up));
+    folders.map(|folder| folder.join(PROGRAM)).find(|path| path.is_file())
 }
 
 /// Extracts the pages of `file` by running `helper` (see [`default_helper`]). Blocks until the helper exits, but no
