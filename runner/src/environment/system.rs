@@ -60,7 +60,8 @@ pub(crate) struct SystemFolder {
     /// folders belong to a user that the sandbox doesn't have. Overlaying this copy lets programs add files to them
     /// anyway.
     ///
-    /// `None` if the folder stays read-only: a tool in `/opt`, or a folder with mounts, of which the kernel refuses an overlay.
+    /// `None` if the folder stays read-only. That holds for tools in `/opt`, and for a folder that contains mounts, because
+    /// the kernel then refuses an overlay.
     pub skeleton: Option<PathBuf>,
 }
 

@@ -67,7 +67,7 @@ fn is_for_other_attempt(grade: &GradeRecord, attempt: u32) -> bool {
     grade.attempt > 0 && grade.attempt != attempt
 }
 
-/// Makes a person's score for the attempt that counts the grade again. Without one, the work stays in the grading queue.
+/// Restores the score that a person gave the attempt that now counts. Without one, the work stays in the grading queue.
 pub(crate) fn bring_back(
     tx: &mut Tx<'_, '_>,
     course: &CourseRecord,
@@ -83,11 +83,16 @@ pub(crate) fn bring_back(
     let typed = before.earlier_totals.iter().find(|total| total.attempt == attempt);
     let total = match typed {
         // Only a person knows whether a total that was typed for other points is to be scaled.
-        Some(typed) => Some(typed.clone()).filter(|typed| typed.out_of == points_possible(assignment)),
+        Some(typed) if typed.out_of != points_possible(assignment) => None,
+        Some(typed) => Some(typed.clone()),
         None => rubric_total(tx, assignment, &before, attempt)?,
     };
+    let Some(total) = total else { return Ok(()) };
+
     // An individual grade may be a penalty, which the team's choice must not undo.
-    let Some(total) = total.filter(|total| total.own || !before.own) else { return Ok(()) };
+    if before.own && !total.own {
+        return Ok(());
+    }
 
     let marking = marking::read(&*tx.store, assignment, user_id, attempt)?.unwrap_or_default();
     let reason = audit_messages::by_the_current_rules();

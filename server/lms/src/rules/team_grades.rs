@@ -111,7 +111,10 @@ impl TeamGrade<'_> {
             let replaced = self.replaced_part(&request, shared);
             // A higher final score can have a lower raw score, because it skips a downward curve.
             let is_higher_final = self.meaning == Meaning::Final && grade::score(saved) > grade::score(shared);
-            raise = Raise::of(&request, &replaced).or(is_higher_final.then_some(Raise::Score));
+            raise = Raise::of(&request, &replaced);
+            if raise.is_none() && is_higher_final {
+                raise = Some(Raise::Score);
+            }
             keeps_curves = self.is_before_curves(&request, shared) && shared.skipped_curve_ids.is_empty();
         }
 
