@@ -20,8 +20,8 @@ use prost_reflect::{DescriptorPool, DynamicMessage, Value};
 const DECLARED: &[(Table, &[u32])] = &[
     // `feature_level` and `last_migration`
     (Table::Cluster, &[2, 5]),
-    // `cleanup` and `grade_review`
-    (Table::Schedule, &[1061, 1480]),
+    // `recalculation`, `cleanup` and `grade_review`
+    (Table::Schedule, &[140, 1061, 1480]),
     // `keeps_level_10` and `keeps_level_15`
     (Table::GradingPolicies, &[1481, 2620]),
     // `largest_max_score`
@@ -35,13 +35,14 @@ const DECLARED: &[(Table, &[u32])] = &[
     (Table::Enrollments, &[503, 1460]),
     // `team_id` and `member_user_ids`
     (Table::ExtensionRequests, &[15, 16]),
-    // `by_rubric`; the former `curved`, `replaced`, `typed_total` and `quiz_curve`; the fields that replace them
-    (Table::Grades, &[400, 1200, 1201, 1460, 1540, 2400, 2401, 2403]),
+    // `points_possible` and `by_rubric`; the former `frozen`, `curved`, `replaced`, `typed_total`, `unscaled` and
+    // `quiz_curve`; the fields that replace them
+    (Table::Grades, &[140, 400, 141, 1200, 1201, 1460, 1461, 1540, 2400, 2401, 2403, 2406, 2407, 2408, 2409]),
     (Table::Curves, &[1]),
     // `adjustment` and the former `granted_points`
     (Table::Markings, &[6, 1400]),
-    // `before`, and the former `replaced_curve` and `granted`
-    (Table::BulkGrades, &[1, 1400, 1401]),
+    // `before`, and the former `late_days`, `replaced_curve` and `granted`
+    (Table::BulkGrades, &[1, 3, 1400, 1401]),
     // `rerun`
     (Table::CheckedAttempts, &[4]),
     // `began` and `only_drafts`

@@ -4,3 +4,4 @@ mod determinism;
 mod learners;
 mod replay;
 mod source_rules;
+mod upgraded_stories;

@@ -110,7 +110,7 @@ impl Grade {
             attempt: record.attempt,
             origin,
             posted: record.posted,
-            frozen: record.frozen.is_some(),
+            frozen: record.is_frozen,
             waived: record.late_waived,
             own: record.own,
         }

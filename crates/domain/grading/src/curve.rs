@@ -64,7 +64,7 @@ impl Curve {
             }
         };
 
-        Some(FixedCurve { effect, max_score: self.max_score.unwrap_or(i64::MAX), skips_zeros: self.skips_zeros })
+        Some(FixedCurve::new(effect, self.max_score.unwrap_or(i64::MAX), self.skips_zeros))
     }
 }
 
@@ -77,6 +77,8 @@ pub struct FixedCurve {
     pub max_score: i64,
     /// Whether a score of 0 stays 0.
     pub skips_zeros: bool,
+    /// The points that a factor's step is out of, and the points that the scores are out of now.
+    pub step_scale: (i64, i64),
 }
 
 /// What a curve does to one score.
@@ -97,7 +99,17 @@ pub enum Effect {
     AtLeast(i64),
 }
 
+/// Returns what `curves` add to `score` when they apply in turn. It may be negative.
+pub fn gain(curves: &[FixedCurve], score: i64) -> i64 {
+    curves.iter().fold(score, |score, curve| curve.apply(score)) - score
+}
+
 impl FixedCurve {
+    /// Returns a curve for scores that are out of the same points as its own numbers.
+    pub fn new(effect: Effect, max_score: i64, skips_zeros: bool) -> Self {
+        Self { effect, max_score, skips_zeros, step_scale: (1, 1) }
+    }
+
     /// Returns the curved score.
     pub fn apply(&self, score: i64) -> i64 {
         if self.skips_zeros && score == 0 {
@@ -108,7 +120,11 @@ impl FixedCurve {
             Effect::Add(points) => score.saturating_add(points).max(0),
             Effect::AtLeast(min_score) => score.max(min_score),
             Effect::Factor { numerator, denominator, step } => {
-                round_to_step(i128::from(score) * i128::from(numerator), denominator.into(), step)
+                // Round on the curve's own scale. A scaled step would be rounded itself, and change the score's share.
+                let (former, possible) = self.step_scale;
+                let product = (i128::from(score) * i128::from(numerator)).saturating_mul(former.into());
+                let rounded = round_to_step(product, i128::from(denominator) * i128::from(possible), step);
+                points::share(rounded, former, possible).unwrap_or(rounded)
             }
         };
         curved.min(self.max_score.max(score))
@@ -121,11 +137,11 @@ impl FixedCurve {
         let effect = match self.effect {
             Effect::Add(points) => Effect::Add(scale(points.abs()) * points.signum()),
             Effect::AtLeast(min_score) => Effect::AtLeast(scale(min_score)),
-            Effect::Factor { numerator, denominator, step } => {
-                Effect::Factor { numerator, denominator, step: scale(step) }
-            }
+            factor @ Effect::Factor { .. } => factor,
         };
-        Self { effect, max_score: scale(self.max_score), ..self }
+        let has_ratio = former != possible && former.min(possible) > 0;
+        let step_scale = if has_ratio { (former, possible) } else { (1, 1) };
+        Self { effect, max_score: scale(self.max_score), step_scale, ..self }
     }
 }
 
@@ -133,7 +149,8 @@ impl FixedCurve {
 /// arguments must be positive.
 fn round_to_step(numerator: i128, divisor: i128, step: i64) -> i64 {
     let step = i128::from(step.max(1));
-    let steps = (2 * numerator + divisor * step) / (2 * divisor * step);
+    let unit = divisor.saturating_mul(step);
+    let steps = numerator.saturating_add(unit / 2) / unit;
     i64::try_from(steps * step).unwrap_or(i64::MAX)
 }
 

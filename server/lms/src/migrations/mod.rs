@@ -18,12 +18,8 @@
 //!
 //! # What stays old
 //!
-//! A conversion changes no score. So two old shapes keep their readers:
-//!
-//! * A grade from before format 10 has no `points_possible`, and only follows the rules once somebody changes them
-//!   (`rules/settle/student.rs`). A frozen grade can't stand in for it: that is marked in the gradebook, and rises by
-//!   itself.
-//! * The job of the eighth migration needs the earlier calculations of course grades (`lectern_grading::Edition`).
+//! A conversion changes no grade of a completed course. So the job of the eighth migration needs the earlier
+//! calculations of course grades (`lectern_grading::Edition`).
 
 mod m001_redo_deletions;
 mod m002_review_course_grades;
@@ -34,6 +30,7 @@ mod m006_absences;
 mod m007_late_work_teams;
 mod m008_store_course_grades;
 mod m009_curves_and_typed_scores;
+mod m010_kept_scores;
 mod old_log;
 mod rows;
 mod too_old;
@@ -60,6 +57,7 @@ const MIGRATIONS: [Migration; LAST as usize] = [
     m007_late_work_teams::run,
     m008_store_course_grades::run,
     m009_curves_and_typed_scores::run,
+    m010_kept_scores::run,
 ];
 
 /// Returns false if the state lacks a migration, or has an older format. The state of a cluster that hasn't been

@@ -3,12 +3,13 @@
 //! A curve is a rule of the assignment. A grade only stores the result: its `entered_score` includes what the curves add,
 //! so the score is always `entered_score` minus the late penalty.
 
-use lectern_grading::curve::{Effect, FixedCurve};
+use lectern_grading::curve::{self, Effect, FixedCurve};
 use lectern_grading::derive::Score;
 use lectern_proto::internal::v1::curve_record::How;
 use lectern_proto::internal::v1::{AssignmentRecord, CurveRecord, CurvesRecord, FactorRecord, GradeRecord};
 
 use crate::records::assignment::points_possible;
+use crate::records::origin::Origin;
 use crate::records::quizzes::quiz;
 use crate::store::prelude::*;
 use crate::store::{Store, StoreExt, StoreResult, tables};
@@ -17,24 +18,46 @@ pub(crate) fn read(store: &dyn Store, assignment: &AssignmentRecord) -> StoreRes
     Ok(store.get(tables::Curves, (assignment.course_id(), assignment.id()))?.unwrap_or_default())
 }
 
-/// Returns the score before the late penalty and the curves.
-pub(crate) fn raw_score(grade: &GradeRecord) -> i64 {
+/// Returns the score before the late penalty and the curves, as the student sees it. In a frozen grade, that is the kept
+/// one.
+pub(crate) fn shown_raw_score(grade: &GradeRecord) -> i64 {
     grade.entered_score - grade.curve_points
 }
 
-/// Returns `grade` with a raw score to which the curves are yet to be applied.
+/// Returns `grade` with a new raw score, as if it had no late penalty, no curves and no kept score.
 pub(crate) fn with_raw_score(grade: GradeRecord, raw_score: i64) -> GradeRecord {
-    GradeRecord { entered_score: raw_score, curve_points: 0, ..grade }
+    GradeRecord {
+        raw_score: Some(raw_score),
+        entered_score: raw_score,
+        points_deducted: 0,
+        curve_points: 0,
+        kept: None,
+        is_frozen: false,
+        is_pinned: false,
+        ..grade
+    }
 }
 
-/// Returns `grade` with the points of a derived score.
-pub(crate) fn with_score(grade: GradeRecord, score: &Score) -> GradeRecord {
+/// Returns `grade` showing a derived score.
+pub(crate) fn showing(grade: GradeRecord, score: &Score) -> GradeRecord {
     GradeRecord {
         entered_score: score.entered + score.curved,
         points_deducted: score.deducted,
         curve_points: score.curved,
         ..grade
     }
+}
+
+/// Returns `grade` with these curves applied anew. They come last, so nothing else about the grade changes.
+pub(crate) fn apply(record: &CurvesRecord, assignment: &AssignmentRecord, grade: GradeRecord) -> GradeRecord {
+    if Origin::of(&grade) == Origin::Missing {
+        return grade;
+    }
+
+    let raw_score = shown_raw_score(&grade);
+    let curves = to_apply(record, assignment, grade.user_id(), &grade.skipped_curve_ids);
+    let curve_points = curve::gain(&curves, raw_score - grade.points_deducted);
+    GradeRecord { entered_score: raw_score + curve_points, curve_points, ..grade }
 }
 
 pub(crate) fn is_for(curve: &CurveRecord, user_id: &UserId) -> bool {
@@ -66,7 +89,7 @@ pub(crate) fn effect(curve: &CurveRecord, assignment: &AssignmentRecord) -> Opti
         How::AtLeast(min_score) => Effect::AtLeast(min_score),
         How::Factor(FactorRecord { numerator, denominator, step }) => Effect::Factor { numerator, denominator, step },
     };
-    let fixed = FixedCurve { effect, max_score: curve.max_score, skips_zeros: curve.skips_zeros };
+    let fixed = FixedCurve::new(effect, curve.max_score, curve.skips_zeros);
 
     // A quiz's scores keep their points when questions are added or removed.
     if quiz::is_quiz(assignment) {

@@ -60,9 +60,7 @@ pub(crate) fn open_work(
         let is_graded = submission.as_ref().is_some_and(|it| it.attempt == cell.graded_attempt);
         let is_waived = cell.late_waived && cell.posted && is_graded;
         let mut units = cell.late_days;
-        // A frozen grade gives up its units once another attempt is graded.
-        let thaws = cell.frozen && !is_graded;
-        if submission.is_none() || thaws || (cell.late_waived && !cell.posted) {
+        if submission.is_none() || (cell.late_waived && !cell.posted) {
             let user_ids = if let Some(submission) = &submission {
                 let others = submission.member_user_ids().filter(|other| *other != user_id);
                 [user_id].into_iter().chain(others).map(UserId::to_owned).collect()

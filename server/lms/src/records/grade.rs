@@ -1,7 +1,7 @@
 //! Reads and validates grades, and decides who may see them.
 
 use lectern_grading::{Mark, points};
-use lectern_proto::internal::v1::{AssignmentRecord, CourseRecord, GradeRecord, Words};
+use lectern_proto::internal::v1::{AssignmentRecord, CourseRecord, GradeRecord, KeptRecord, Words};
 use lectern_proto::v1;
 
 use crate::access::actor::CourseAccess;
@@ -10,7 +10,7 @@ use crate::records::assignment::{self, points_possible};
 use crate::records::course_totals::Ledger;
 use crate::records::origin::Origin;
 use crate::records::quizzes::{attempt, quiz};
-use crate::records::{anonymous, audience, dates, effective_attempt, extension, file, lateness, marking, submission};
+use crate::records::{anonymous, audience, dates, effective_attempt, extension, file, marking, submission};
 use crate::store::phrases::{Value, audit_messages, because};
 use crate::store::prelude::*;
 use crate::store::refusal::{Result, refuse};
@@ -75,7 +75,7 @@ pub(crate) fn to_proto(store: &dyn Store, assignment: &AssignmentRecord, record:
         late_waived: record.late_waived,
         own: record.own,
         excused: is_excused(store, assignment, record.user_id())?,
-        frozen: record.frozen.is_some(),
+        frozen: record.is_frozen,
         feedback_files: file::file_refs(store, &record.feedback_file_ids)?,
         ..marking::of_grade(store, assignment, record)?
     })
@@ -115,16 +115,19 @@ pub(crate) fn is_typed(assignment: &AssignmentRecord, record: &GradeRecord) -> b
     if record.by_rubric { !assignment.rubric } else { Origin::of(record) == Origin::Typed }
 }
 
-/// Returns the deduction that a typed score had when the assignment was last worth `possible` points, if the points
-/// changed since and the score wasn't scaled. Setting the points back must restore that grade.
-pub(crate) fn unscaled_deduction(record: &GradeRecord, possible: i64) -> Option<i64> {
-    record.unscaled.filter(|it| it.points_possible == possible).map(|it| it.points_deducted)
+/// Returns true if the score was typed for `possible` points, and wasn't scaled when the points changed.
+pub(crate) fn was_typed_for(record: &GradeRecord, possible: i64) -> bool {
+    record.points_possible != possible && record.kept.is_some_and(|kept| kept.out_of == possible)
 }
 
-/// Returns whether a grade is recalculated under the current grading rules. This is false for frozen grades, and for
-/// grades given before release 0.3.
-pub(crate) fn follows_rules(record: &GradeRecord) -> bool {
-    record.points_possible.is_some() && record.frozen.is_none()
+/// Returns what the student sees now, as the kept score of the log entry `index`.
+pub(crate) fn to_kept(record: &GradeRecord, index: u64) -> KeptRecord {
+    KeptRecord {
+        raw_score: super::curves::shown_raw_score(record),
+        points_deducted: record.points_deducted,
+        out_of: record.points_possible,
+        index,
+    }
 }
 
 /// Returns whether a grade is unchanged since `revision`, apart from its late deduction. Revision 0 stands for no
@@ -184,23 +187,6 @@ pub(crate) fn next_revision(
     Ok(removed.and_then(|bytes| Some(u64::from_be_bytes(bytes.try_into().ok()?))).unwrap_or(0) + 1)
 }
 
-/// Returns the late deduction for an attempt's score, as releases before 0.3 calculated it.
-pub(crate) fn late_deduction(
-    store: &dyn Store,
-    assignment: &AssignmentRecord,
-    user_id: &UserId,
-    attempt: u32,
-    waive_late: bool,
-    entered: i64,
-) -> Result<i64> {
-    let key = (assignment.id(), user_id, attempt);
-    let submission = store.get(tables::Submissions, key)?;
-    Ok(match submission.filter(|_| !waive_late) {
-        Some(submission) => lateness::deduction(store, assignment, &submission, entered)?,
-        None => 0,
-    })
-}
-
 /// Returns a published assignment by slug or id.
 pub(crate) fn gradable_assignment(store: &dyn Store, access: &CourseAccess, name: &str) -> Result<AssignmentRecord> {
     let course = &access.course;
@@ -222,7 +208,7 @@ pub(crate) fn max_score(assignment: &AssignmentRecord) -> i64 {
 
 /// Returns true if the raw score looks like a percentage or a typo.
 pub(crate) fn is_far_above_maximum(assignment: &AssignmentRecord, record: &GradeRecord) -> bool {
-    points::is_far_above(super::curves::raw_score(record), points_possible(assignment))
+    points::is_far_above(super::curves::shown_raw_score(record), points_possible(assignment))
 }
 
 /// Refuses a score that is invalid, or so high that it is probably a typo.

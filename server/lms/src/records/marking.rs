@@ -62,7 +62,7 @@ pub(crate) fn lacks_criterion(
 /// Returns a `Grade` with only the parts of the score set: raw score, marks, adjustment and curve. A typed score has marks
 /// only if they are complete, and its adjustment is then its distance from their sum.
 pub(crate) fn of_grade(store: &dyn Store, assignment: &AssignmentRecord, grade: &GradeRecord) -> Result<v1::Grade> {
-    let raw_score = curves::raw_score(grade);
+    let raw_score = curves::shown_raw_score(grade);
     let plain = v1::Grade { curve_points: grade.curve_points, raw_score: Some(raw_score), ..v1::Grade::default() };
 
     if (grade.automatic || grade.minimum.is_some())

@@ -20,7 +20,7 @@ use crate::store::{Store, StoreExt, tables};
 pub(crate) fn raw_score(store: &dyn Store, assignment: &AssignmentRecord, grade: &GradeRecord) -> Result<Option<i64>> {
     if !quiz::is_quiz(assignment) {
         let found = of_attempt(store, assignment, grade, grade.attempt)?;
-        return Ok(found.map(|it| it.entered_score));
+        return Ok(found.and_then(|it| it.raw_score));
     }
 
     let settings = quiz::read(store, assignment)?.and_then(|quiz| quiz.settings).unwrap_or_default();
@@ -84,7 +84,8 @@ pub(crate) fn of_attempt(
 
     let waiver_ends = typed.waived_by_final && typed.attempt == attempt;
     Ok(Some(GradeRecord {
-        entered_score: raw_score.clamp(0, grade::max_score(assignment)),
+        raw_score: Some(raw_score.clamp(0, grade::max_score(assignment))),
+        points_possible: points_possible(assignment),
         attempt,
         late_waived: marking.waive_late && !waiver_ends,
         grader_user_id: if assignment.rubric { score::last_grader(&marking) } else { String::new() },

@@ -5,15 +5,17 @@
 
 use lectern_grading::points;
 use lectern_proto::internal::v1::{AssignmentRecord, CurveRecord, CurvesRecord};
-use lectern_proto::v1::CheckScores;
+use lectern_proto::v1::{CheckScores, UpdateAssignmentRequest};
 
 use crate::access::context::Tx;
 use crate::records::assignment::points_possible;
 use crate::records::checks::checker;
-use crate::records::curves;
 use crate::records::quizzes::quiz;
+use crate::records::{curves, grade};
+use crate::store::phrases::because;
 use crate::store::prelude::*;
-use crate::store::{Store, StoreResult, tables};
+use crate::store::refusal::{Result, refuse};
+use crate::store::{Store, StoreResult, limits, paging, tables};
 
 pub(crate) fn put(tx: &mut Tx<'_, '_>, assignment: &AssignmentRecord, record: &CurvesRecord) {
     let key = (assignment.course_id(), assignment.id());
@@ -24,18 +26,56 @@ pub(crate) fn put(tx: &mut Tx<'_, '_>, assignment: &AssignmentRecord, record: &C
     }
 }
 
-/// Lets the curves of typed scores keep their points, now that the assignment is no longer worth `former`.
-pub(crate) fn points_changed(tx: &mut Tx<'_, '_>, assignment: &AssignmentRecord, former: i64) -> StoreResult<()> {
+/// Lets the curves of typed scores keep their points, now that `assignment` is worth other points than `before`.
+pub(crate) fn points_changed(
+    tx: &mut Tx<'_, '_>,
+    before: &AssignmentRecord,
+    assignment: &AssignmentRecord,
+) -> StoreResult<()> {
     let mut record = curves::read(&*tx.store, assignment)?;
-    if record.curves.is_empty() || !follow_typed_scores(&*tx.store, assignment)? {
+    if record.curves.is_empty() || !keep_points(&*tx.store, before, assignment)? {
         return Ok(());
     }
 
     for curve in &mut record.curves {
-        rebase(curve, former, points_possible(assignment));
+        rebase(curve, points_possible(before), points_possible(assignment));
     }
     put(tx, assignment, &record);
     Ok(())
+}
+
+/// Refuses new points that the assignment's curves can't follow.
+pub(crate) fn check_new_points(
+    store: &dyn Store,
+    before: &AssignmentRecord,
+    after: &AssignmentRecord,
+    request: &UpdateAssignmentRequest,
+) -> Result<()> {
+    let former = points_possible(before);
+    let points = points_possible(after);
+    let record = curves::read(store, after)?;
+    if points == former || record.curves.is_empty() || quiz::is_quiz(after) {
+        return Ok(());
+    }
+    if points == 0 {
+        return refuse(because::curved_work_needs_points(&after.slug));
+    }
+    if request.lower || request.scale_scores || keep_points(store, before, after)? {
+        return Ok(());
+    }
+
+    // A downward curve grows with the points, but a typed score doesn't.
+    paging::each(store, tables::Grades, after.id(), limits::STUDENTS_COUNTED, |stored| {
+        let is_protected = stored.posted && grade::is_typed(after, &stored);
+        if is_protected && curves::apply(&record, after, stored.clone()).curve_points < stored.curve_points.min(0) {
+            return refuse(because::downward_curve_would_grow(&after.slug));
+        }
+        Ok(())
+    })
+}
+
+fn keep_points(store: &dyn Store, before: &AssignmentRecord, after: &AssignmentRecord) -> StoreResult<bool> {
+    Ok(follow_typed_scores(store, before)? && follow_typed_scores(store, after)?)
 }
 
 /// Returns true if the curves are scaled together with the typed scores, because nothing calculates the raw scores.

@@ -22,16 +22,13 @@ pub(crate) fn totals(before: &GradeRecord, attempt: u32) -> Vec<EarlierTotalReco
     let mut totals = before.earlier_totals.clone();
     totals.retain(|total| total.attempt != attempt);
 
-    if is_for_other_attempt(before, attempt)
-        && Origin::of(before) == Origin::Typed
-        && let Some(out_of) = before.points_possible
-    {
+    if is_for_other_attempt(before, attempt) && Origin::of(before) == Origin::Typed {
         let grader =
             if before.grader_user_id.is_empty() { &before.adjusted_by_user_id } else { &before.grader_user_id };
         totals.push(EarlierTotalRecord {
             attempt: before.attempt,
-            raw_score: score::total_of(before),
-            out_of,
+            raw_score: before.raw_score(),
+            out_of: before.points_possible,
             grader_user_id: grader.clone(),
             skipped_curve_ids: before.skipped_curve_ids.clone(),
             minimum: before.minimum,
@@ -130,7 +127,7 @@ fn rubric_total(
     let by_person = calculated.filter(|grade| Origin::of(grade) == Origin::Rubric);
 
     Ok(by_person.map(|grade| EarlierTotalRecord {
-        raw_score: grade.entered_score,
+        raw_score: grade.raw_score(),
         grader_user_id: grade.grader_user_id,
         ..EarlierTotalRecord::default()
     }))

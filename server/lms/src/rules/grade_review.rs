@@ -4,10 +4,11 @@
 //! calculation with today's. It records whose grade changed, so that the instructors can be told.
 
 use lectern_grading::results::Occasion;
-use lectern_grading::{Edition, Percent, contract};
+use lectern_grading::{Edition, Percent, contract, points};
 use lectern_proto::internal::v1::schedule_record::What;
 use lectern_proto::internal::v1::{
-    CourseGradeRecord, FinalGradeRecord, GradingPolicyRecord, ScheduleRecord, ScheduledGradeReview,
+    AssignmentRecord, CourseGradeRecord, FinalGradeRecord, GradeRecord, GradingPolicyRecord, ScheduleRecord,
+    ScheduledGradeReview,
 };
 use lectern_proto::v1::{CourseState, CourseTotal, EventKind};
 
@@ -15,7 +16,7 @@ use crate::access::context::{Audience, Tx};
 use crate::access::enrollment;
 use crate::records::course_totals::Ledger;
 use crate::records::outline::StoredOutline;
-use crate::records::{final_grade, policy};
+use crate::records::{anonymous, final_grade, grade, policy};
 use crate::rules::settle::batches;
 use crate::rules::{formulas, schedule};
 use crate::store::prelude::*;
@@ -135,12 +136,38 @@ fn compare_student(tx: &mut Tx<'_, '_>, ledgers: &mut Ledgers, course_id: &Cours
     let before = calculated_total(&*tx.store, &mut ledgers.old, course_id, user_id)?;
     let after = calculated_total(&*tx.store, &mut ledgers.new, course_id, user_id)?;
     let Some(correction) = describe_correction(&before, &after) else { return Ok(()) };
+    add_correction(tx, course_id, user_id, &correction)
+}
 
+/// Records that the rules give `calculated` instead of a score from before the upgrade.
+pub(crate) fn note_pinned(
+    tx: &mut Tx<'_, '_>,
+    assignment: &AssignmentRecord,
+    pinned: &GradeRecord,
+    calculated: Option<i64>,
+) -> Result<()> {
+    // The student's name would tell whose anonymous work this is.
+    if anonymous::is_active(assignment) {
+        return Ok(());
+    }
+
+    let stored = points::format(grade::score(pinned));
+    let calculated = calculated.map_or_else(|| "no score".into(), points::format);
+    let correction = format!("{} stays {stored} instead of {calculated}", assignment.slug);
+    add_correction(tx, assignment.course_id(), pinned.user_id(), &correction)
+}
+
+fn add_correction(tx: &mut Tx<'_, '_>, course_id: &CourseId, user_id: &UserId, correction: &str) -> Result<()> {
     let record = final_grade::read(&*tx.store, course_id, user_id)?.unwrap_or_default();
     let mut policy = policy::read(&*tx.store, course_id)?;
     policy.corrections += u32::from(record.correction.is_empty());
     policy.corrected_at_ms = tx.now_ms();
     tx.put(tables::GradingPolicies, course_id, &policy);
+
+    let correction = match &*record.correction {
+        "" => correction.to_owned(),
+        earlier => format!("{earlier}; {correction}"),
+    };
     tx.put(tables::FinalGrades, (course_id, user_id), &FinalGradeRecord { correction, ..record });
     tx.event(EventKind::Grading, course_id, course_id, Audience::Course);
     Ok(())

@@ -5,6 +5,7 @@ use lectern_proto::v1::{self, EventKind};
 
 use crate::access::actor::CourseAccess;
 use crate::access::context::{Audience, Tx};
+use crate::records::assignment::points_possible;
 use crate::records::quizzes::quiz;
 use crate::records::{curves, effective_attempt, grade, late_terms, team};
 use crate::rules::feedback::{self, Feedback};
@@ -64,12 +65,14 @@ pub(crate) fn set_one_grade(
         if before.own == request.only_this_student && waiver::fits(&*tx.store, assignment, before)? {
             return save_waiver(tx, &feedback, before, request.waive_late);
         }
-        typed.score = curves::raw_score(before);
+        typed.score = curves::shown_raw_score(before);
     }
 
     let same_work = before.as_ref().filter(|before| before.attempt == attempt);
+    // A teammate's score is curved like that of the named student, even if it repeats their own.
+    let repeatable = if meaning == Meaning::Shared { None } else { before.as_ref() };
     let mut facts = TypedFacts {
-        skipped_curve_ids: typed.skipped_curves(&*tx.store, assignment, student.user_id(), before.as_ref())?,
+        skipped_curve_ids: typed.skipped_curves(&*tx.store, assignment, student.user_id(), repeatable)?,
         ..TypedFacts::default()
     };
     match (meaning, same_work) {
@@ -269,7 +272,8 @@ fn build_record(
         course_id: assignment.course_id.clone(),
         assignment_id: assignment.assignment_id.clone(),
         user_id: student.user_id.clone(),
-        entered_score: new_grade.score,
+        raw_score: Some(new_grade.score),
+        points_possible: points_possible(assignment),
         feedback: new_grade.feedback,
         grader_user_id: new_grade.grader_user_id,
         graded_at_ms: tx.now_ms(),

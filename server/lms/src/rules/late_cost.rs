@@ -19,36 +19,20 @@ use crate::store::prelude::*;
 use crate::store::refusal::{Result, refuse};
 use crate::store::{StoreResult, lookup};
 
-/// Corrects the units of the payers whose grade is frozen or has a waiver, because a new attempt ends both.
-///
-/// A team's limit ignores frozen grades. If it is above a member's balance, the members pay different amounts, and `rule`
-/// is changed to say so.
+/// Corrects the units of the payers whose grade has a waiver, because a new attempt ends it.
 fn correct_units(
     view: &View<'_>,
     course: &CourseRecord,
     assignment: &AssignmentRecord,
-    rule: &mut LateRule,
     payers: &mut [LatePayer],
 ) -> Result<()> {
-    for payer in &mut *payers {
+    for payer in payers {
         if let Some(student) = &payer.student
             && payer.units.is_some()
             && let Some(units) = settle::units_for_new_attempt(view, course, assignment, student.user_id())?
         {
             payer.units = Some(units);
         }
-    }
-
-    let students = payers.iter().filter_map(|payer| payer.student.as_ref());
-    let members: Vec<&UserId> = students.map(HasUserId::user_id).collect();
-    if rule.all_members_pay
-        && members.len() > 1
-        && let Some(limit) = settle::team_limit_for_new_attempt(view, course, assignment, &rule.allowance, &members)?
-    {
-        for payer in &mut *payers {
-            payer.units = payer.units.map(|units| units.min(limit));
-        }
-        rule.all_members_pay = payers.iter().all(|payer| payer.units == payers[0].units);
     }
     Ok(())
 }
@@ -70,7 +54,7 @@ pub(crate) fn unpaid_allowance(
 
     let store = view.store;
     let policy = policy::read(store, course.id())?.policy.unwrap_or_default();
-    let mut settings = late_rules::settings(store, &policy, assignment)?;
+    let settings = late_rules::settings(store, &policy, assignment)?;
     if !settings.refuse_unpaid {
         return Ok(None);
     }
@@ -84,7 +68,7 @@ pub(crate) fn unpaid_allowance(
 
     let book = Book::open(store, course.id(), &policy)?;
     let mut payers = payers(store, &book, assignment, &settings, &user_ids)?;
-    correct_units(view, course, assignment, &mut settings, &mut payers)?;
+    correct_units(view, course, assignment, &mut payers)?;
 
     let rule = Rule { settings, calendar: late_rules::calendar(course, &policy) };
     let late_ms = rule.late_ms(due_ms, at_ms);
@@ -144,7 +128,7 @@ impl Terms {
         let Some(mine) = &mut assignment.mine else { return Ok(()) };
         let Some(settings) = &record.settings else { return Ok(()) };
         let course = &access.course;
-        let mut rule = late_rules::settings(view.store, &self.policy, record)?;
+        let rule = late_rules::settings(view.store, &self.policy, record)?;
         let mut terms = v1::LateTerms {
             time_zone: course.time_zone.clone(),
             grace_seconds: dates::grace_seconds(course, record),
@@ -160,7 +144,7 @@ impl Terms {
             mine.late_days_left = self.account.left(&rule.allowance, None);
 
             terms.payers = self.late_payers(view, course, record, &rule, due_ms)?;
-            correct_units(view, course, record, &mut rule, &mut terms.payers)?;
+            correct_units(view, course, record, &mut terms.payers)?;
         }
         if rule.working_days {
             terms.days_off.clone_from(&self.policy.days_off);

@@ -29,7 +29,7 @@ pub(crate) fn of_regrade(
     granted: i64,
 ) -> Result<Option<MinimumRecord>> {
     let is_exact = Origin::of(before) == Origin::Typed && before.minimum.is_none();
-    if is_exact || granted < curves::raw_score(before) {
+    if is_exact || granted < curves::shown_raw_score(before) {
         return Ok(None);
     }
 

@@ -82,5 +82,5 @@ fn has_same_score(one: &GradeRecord, other: &GradeRecord) -> bool {
     }
 
     let are_curved = one.skipped_curve_ids.is_empty() && other.skipped_curve_ids.is_empty();
-    are_curved && curves::raw_score(one) == curves::raw_score(other)
+    are_curved && curves::shown_raw_score(one) == curves::shown_raw_score(other)
 }

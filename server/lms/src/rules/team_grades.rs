@@ -70,6 +70,8 @@ impl TeamGrade<'_> {
     pub(crate) fn set(&self, tx: &mut Tx<'_, '_>, student: &v1::PersonRef) -> Result<SavedGrades> {
         let Self { access, assignment, request, reason, meaning, .. } = *self;
         let before = grade::grade(&*tx.store, assignment.id(), student.user_id())?;
+        // A waiver can make another attempt count for the student, so find the team first.
+        let teammate_ids = team::graded_with(&*tx.store, assignment, student.user_id(), request.attempt)?;
         let record = grading::set_one_grade(tx, access, assignment, student, request, reason, meaning)?;
         let mut saved = SavedGrades { student: record, teammates: Vec::new() };
         if request.only_this_student {
@@ -81,7 +83,7 @@ impl TeamGrade<'_> {
         let is_new_score = meaning == Meaning::Exact && !shared.as_ref().is_some_and(is_repeated);
         let meaning = if is_new_score { Meaning::Shared } else { meaning };
 
-        for user_id in team::graded_with(&*tx.store, assignment, student.user_id(), saved.student.attempt)? {
+        for user_id in teammate_ids {
             let Some(request) = self.request_for(tx, &user_id, shared.as_ref(), &saved.student)? else { continue };
             let teammate = teammate(&tx.view(), assignment, &user_id)?;
             let theirs = grading::set_one_grade(tx, access, assignment, &teammate, &request, reason, meaning)?;
@@ -149,7 +151,7 @@ impl TeamGrade<'_> {
         }
 
         // If the edited grade keeps its curves, so does a teammate with another raw score.
-        request.keep_curve |= keeps_curves;
+        request.keep_curve |= keeps_curves || (saved.curve_points != 0 && saved.skipped_curve_ids.is_empty());
 
         if let Some(highest) = self.highest_raw_score(tx, user_id, &request)? {
             request.score = request.score.min(highest);
@@ -169,7 +171,7 @@ impl TeamGrade<'_> {
         if !self.is_before_curves(request, grade) {
             return grade.clone();
         }
-        curves::with_raw_score(grade.clone(), curves::raw_score(grade))
+        GradeRecord { entered_score: curves::shown_raw_score(grade), curve_points: 0, ..grade.clone() }
     }
 
     fn is_before_curves(&self, request: &v1::SetGradeRequest, grade: &GradeRecord) -> bool {
@@ -230,7 +232,7 @@ pub(crate) fn probe(
         grader_user_id: view.actor.user_id().into(),
         attempt: request.attempt,
         late_waived: request.waive_late,
-        entered_score: request.score,
+        raw_score: Some(request.score),
         skipped_curve_ids: TypedScore::of(request).skipped_curves(view.store, assignment, user_id, None)?,
         ..GradeRecord::default()
     })

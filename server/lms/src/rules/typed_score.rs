@@ -75,6 +75,6 @@ impl TypedScore {
     }
 
     fn is_raw_score_of(self, stored: &GradeRecord) -> bool {
-        self.attempt == stored.attempt && self.score == curves::raw_score(stored)
+        self.attempt == stored.attempt && self.score == curves::shown_raw_score(stored)
     }
 }

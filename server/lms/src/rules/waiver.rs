@@ -8,7 +8,7 @@ use lectern_proto::v1::{self, KeepScore};
 use crate::access::context::Tx;
 use crate::records::origin::Origin;
 use crate::records::quizzes::quiz;
-use crate::records::{curves, grade, marking};
+use crate::records::{grade, marking};
 use crate::rules::rubrics::score;
 use crate::rules::settle::{self, Cause};
 use crate::rules::typed_score::TypedScore;
@@ -49,7 +49,7 @@ pub(crate) fn set(
         graded_at_ms: tx.now_ms(),
         given_at_ms: Some(grade::given_at_ms(before)),
         given_revision: None,
-        ..curves::with_raw_score(before.clone(), score::total_of(before))
+        ..before.clone()
     };
 
     if before.automatic || !quiz::is_quiz(assignment) {
@@ -67,7 +67,8 @@ pub(crate) fn follow_grade(
 ) -> Result<()> {
     let Some(grade) = after.or(before) else { return Ok(()) };
     let was_waived = before.is_some_and(|before| before.late_waived && before.attempt == grade.attempt);
-    let is_waived = after.is_some_and(|after| after.late_waived);
+    // Removing a score ends only the waiver that came with it.
+    let is_waived = after.map_or(was_waived && !grade.waived_by_final, |after| after.late_waived);
     if is_waived == was_waived || quiz::is_quiz(assignment) {
         return Ok(());
     }

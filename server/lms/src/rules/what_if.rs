@@ -65,17 +65,16 @@ fn replace_posted(
     let counted = effective_attempt::attempt(&*tx.store, assignment.id(), user_id)?;
     let stored = grade::grade(&*tx.store, assignment.id(), user_id)?;
     let Some(posted) = stored else { return Ok(false) };
-    if !posted.posted || posted.points_possible.is_none() || counted == 0 {
+    if !posted.posted || counted == 0 {
         return Ok(false);
     }
 
     let typed = GradeRecord {
-        entered_score: score,
+        raw_score: Some(score),
         attempt: counted,
         late_waived: posted.late_waived && posted.attempt == counted,
         grader_user_id: user_id.into(),
         automatic: false,
-        curve_points: 0,
         // The score that it would become could reveal a curve that isn't posted yet.
         skipped_curve_ids: curves::ids_for(&*tx.store, assignment, user_id)?,
         minimum: None,

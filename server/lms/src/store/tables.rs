@@ -34,7 +34,7 @@ use crate::store::shapes::{Shape, ValueShape};
 use crate::store::typed_ids::{AssignmentId, CourseId, UserId};
 
 /// The number of the last migration in `migrations/`. The rows of a new cluster need none.
-pub const LAST_MIGRATION: u32 = 9;
+pub const LAST_MIGRATION: u32 = 10;
 
 /// A table, with the type of its keys.
 pub trait Keyed: Into<Table> + Copy {

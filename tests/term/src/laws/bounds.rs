@@ -59,7 +59,7 @@ fn with_full_marks(term: &Term, user: Name) -> Option<(Term, Vec<Cell>)> {
 }
 
 /// Removes a final grade that was set by hand.
-fn calculated(term: &Term, user: Name) -> Term {
+pub(super) fn calculated(term: &Term, user: Name) -> Term {
     term.with(command!(SetFinalGrade { user, reason: "calculated" })).unwrap_or_else(|| term.clone())
 }
 
@@ -87,8 +87,12 @@ fn excuse(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
         let excused = Total::of(Some(&total));
         let is_reported = excused.has_problem || total.unmet_excuses.iter().any(|it| it == assignment);
         let keeps_percent = full.last < Some(10_000) || excused.last.is_none_or(|it| it >= 10_000);
-        let keeps_letter =
-            !BEST.contains(&&*full.letters[1]) || full.letters[1] == excused.letters[1] || excused.last.is_none();
+        // A skipped retake counts in the percentage, so a letter that follows it wasn't earned with full marks.
+        let had_full_marks = full.last >= Some(10_000) || !term.policy().results.is_empty();
+        let keeps_letter = !had_full_marks
+            || !BEST.contains(&&*full.letters[1])
+            || full.letters[1] == excused.letters[1]
+            || excused.last.is_none();
         let holds = is_reported
             || (keeps_percent && keeps_letter)
             || (keeps_letter && judge.except(has_only_conditions, "a table of conditions ignores the percentage"))

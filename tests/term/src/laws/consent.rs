@@ -31,9 +31,9 @@ fn falls_on_purpose(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
         }
         let old = change.old?;
         // If the points return to their earlier value, so does the deduction.
-        let unscaled = event.before.records_of::<GradeRecord>(Table::Grades, change.cell).pop()?.unscaled;
+        let kept = event.before.records_of::<GradeRecord>(Table::Grades, change.cell).pop()?.kept;
         let keeps_points = change.new.is_some_and(|new| {
-            let earlier = unscaled.filter(|it| it.points_possible == new.possible && old.possible != new.possible);
+            let earlier = kept.filter(|it| it.out_of == new.possible && old.possible != new.possible);
             // Nothing scales a score after a change of the rubric, so it must keep its share at once.
             let awaits_scaling = earlier.is_some() || !matches!(event.step.body, Body::SetRubric(_));
             // What a curve adds follows that deduction. The law of repetition checks the amount.
@@ -162,7 +162,10 @@ fn is_meant(event: &Event<'_>, change: Difference) -> Option<bool> {
             let ends_waiver = old.waived
                 && !new.waived
                 && (matches!(step.body, Body::SetGrade(_)) || step.fields["overall"].is_object());
-            let is_other = new.entered < old.entered || new.attempt != old.attempt || ends_waiver;
+            // A raw score that replaces a final one gets the class's curves, which may take points.
+            let gets_downward_curve = step.fields["keep_curve"] == true && old.curved == 0 && new.curved < 0;
+            let is_other =
+                new.entered < old.entered || new.attempt != old.attempt || ends_waiver || gets_downward_curve;
             let is_lower = match &step.body {
                 Body::DecideRegrade(_) => event.after.grade(target)?.entered < event.before.grade(target)?.entered,
                 Body::GiveFeedback(it) if it.students[0].score.is_none() => false,

@@ -88,6 +88,8 @@ fn one_point(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
 
     let holds = match old.origin {
         Origin::Typed | Origin::Attendance => moved == 0,
+        // Such a quiz gives its points for submitting, whatever the answers are.
+        _ if !answers.is_empty() && term.settings(assignment)?.points_for_submitting => moved == 0,
         _ if (moved - expected).abs() < CENT => true,
         Origin::Minimum => is_within,
         _ if is_share && is_averaged(term, cell) => {

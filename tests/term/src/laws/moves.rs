@@ -140,8 +140,8 @@ impl Term {
 
     /// Returns true if a score was typed out of `possible` points, and was not scaled when the points changed.
     pub(super) fn was_typed_for(&self, cell: Cell, possible: i64) -> bool {
-        let unscaled = self.records_of::<GradeRecord>(Table::Grades, cell).pop().and_then(|it| it.unscaled);
-        unscaled.is_some_and(|it| it.points_possible == possible)
+        let Some(grade) = self.records_of::<GradeRecord>(Table::Grades, cell).pop() else { return false };
+        grade.points_possible != possible && grade.kept.is_some_and(|kept| kept.out_of == possible)
     }
 
     pub(super) fn is_in_group(&self, assignment: Name, group: &str) -> bool {

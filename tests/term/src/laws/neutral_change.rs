@@ -110,9 +110,9 @@ fn publishing(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     let sibling = judge
         .dice
         .name(term.assignments(|it| it.published && it.group == *group).into_iter().filter(|it| *it != assignment));
-    let term = &sibling
-        .and_then(|assignment| term.scored(Cell { assignment, user }, 90, true))
-        .unwrap_or_else(|| term.clone());
+    // A grade that was set by hand would hide the formulas' problems.
+    let term = super::bounds::calculated(term, user);
+    let term = &sibling.and_then(|assignment| term.scored(Cell { assignment, user }, 90, true)).unwrap_or(term);
     let old = sums(term, user).filter(|it| !it.is_empty() && term.book().assignments[assignment].overrides == 0)?;
     let toggled = term.with(client::edit(term, assignment, false, |it| {
         it.published = !it.published;

@@ -123,7 +123,7 @@ fn is_kept(judge: &mut Judge<'_>, terms: [&Term; 2], cell: Cell, route: &str, ca
         Some((marks, marking.adjustment))
     };
     let is_same_rubric = old.origin == Origin::Rubric && new.is_some_and(|new| new.attempt == old.attempt);
-    let is_regraded = cause == "set_rubric"
+    let is_regraded = matches!(cause, "set_rubric" | "report_check" | "rerun_checks" | "set_checker")
         && terms[0].attempts(cell).iter().any(|it| it.attempt != old.attempt)
         && new.is_some_and(|new| new.attempt != old.attempt)
         && terms[1].records_of::<GradeRecord>(Table::Grades, cell).iter().any(|it| !it.grader_user_id.is_empty());
@@ -131,8 +131,7 @@ fn is_kept(judge: &mut Judge<'_>, terms: [&Term; 2], cell: Cell, route: &str, ca
         && new.is_some_and(|new| new.attempt != old.attempt && new.attempt == client::counted(terms[1], cell))
         && terms[1].records_of::<GradeRecord>(Table::Grades, cell).iter().any(|it| !it.grader_user_id.is_empty());
     let holds = new.is_some_and(|new| new.raw() == old.raw())
-        || judge
-            .except(is_regraded, "removing the last unscored criterion completes what a person gave a later attempt")
+        || judge.except(is_regraded, "an edit or the tests complete what a person gave a later attempt")
         || judge.except(
             is_same_rubric && (cause == "set_rubric" || by_people(terms[0]) == by_people(terms[1])),
             "a rubric's total follows an edited rubric, and the criteria that only the tests scored",

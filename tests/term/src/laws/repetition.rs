@@ -300,7 +300,7 @@ pub(super) fn ends_bulk_score(event: &Event<'_>, judge: &mut Judge<'_>) -> bool 
             && before
                 .records_of::<GradeRecord>(Table::Grades, it.cell)
                 .iter()
-                .any(|old| !old.adjusted_by_user_id.is_empty() || old.frozen.is_some())
+                .any(|old| !old.adjusted_by_user_id.is_empty() || old.is_frozen)
     });
     judge.except(
         ends,
@@ -313,7 +313,7 @@ fn points_and_back(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     let term = &event.after;
     let cell = event.graded(judge)?;
     let old = term.grade(cell).filter(|it| it.origin == Origin::Typed && it.posted && !it.frozen)?;
-    term.records_of::<GradeRecord>(Table::Grades, cell).pop().filter(|it| it.unscaled.is_none())?;
+    term.records_of::<GradeRecord>(Table::Grades, cell).pop().filter(|it| it.kept.is_none())?;
     let smaller = term.with(client::edit(term, cell.assignment, false, |it| it.points_possible /= 10)?)?;
     let back = smaller.with(client::edit(term, cell.assignment, false, |_| {})?)?;
     let moves_late_days = term.differences(&smaller).iter().any(|it| it.cell.assignment != cell.assignment);

@@ -71,8 +71,8 @@ pub enum GradeCommand {
     },
     /// Apply the current rules to frozen grades.
     ///
-    /// A posted grade is frozen if a change of rules would have lowered it without your consent. Grades from before
-    /// version 0.3 are frozen too.
+    /// A posted grade is frozen if a change of rules would have lowered it without your consent. So is a score that
+    /// an upgrade would have changed.
     Recalculate {
         /// A course or an assignment.
         scope: ScopeArg,

@@ -152,7 +152,7 @@ fn describe_grade(user: &str, grade: &v1::Grade) -> String {
     let above = if is_above_maximum(grade) { ". This is above the maximum" } else { "" };
     let parts = parts_note(grade);
     let (score, possible) = (text::points(grade.score), text::points(grade.points_possible));
-    let frozen = if grade.frozen { " The grade is frozen above what the current rules give." } else { "" };
+    let frozen = if grade.frozen { " The grade is frozen, although the current rules give another score." } else { "" };
     let automatic = if grade.automatic || grade.by_checker { " The score stays automatic." } else { "" };
     format!("{user}: {score} of {possible}{parts} ({shown}){above}.{frozen}{automatic}{}", excused_warning(grade))
 }

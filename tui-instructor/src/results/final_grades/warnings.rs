@@ -87,7 +87,7 @@ fn find(sources: &Sources<'_>) -> Vec<Warning> {
         ),
         ("not_graded_or_posted", "Not scored or not posted", not_scored_or_posted(sources)),
         ("not_counted", "Not counted in the grade", not_counted(sources)),
-        (Doubt::Frozen.name(), "Frozen above what the rules give", frozen(sources.book)),
+        (Doubt::Frozen.name(), "Frozen, although the rules give another score", frozen(sources.book)),
         of_notes(Doubt::Outdated, "Not what the late rules give now"),
         ("undecided", "Not decided yet", undecided(sources)),
         ("differs", "Work without a score counts as 0, which lowers these grades", differences(sources.book)),

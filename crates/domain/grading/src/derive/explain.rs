@@ -7,9 +7,9 @@ use crate::late_rule::{self, Limit};
 
 /// Explains the score of `outcome`. Returns no steps if there is no score.
 ///
-/// If the score is frozen (exempt from recalculation), `unfrozen` is the score that recalculating would give.
-pub fn explain(work: &Work, outcome: &Outcome, unfrozen: Option<Score>) -> Vec<ScoreStep> {
-    let Some(score) = outcome.score else { return Vec::new() };
+/// `frozen` is the score that the student sees instead, if any.
+pub fn explain(work: &Work, outcome: &Outcome, frozen: Option<Score>) -> Vec<ScoreStep> {
+    let Some(score) = frozen.or(outcome.score) else { return Vec::new() };
     let mut steps = Vec::new();
     if work.attempts.len() > 1 && !work.is_averaged() {
         let because = reason(work, outcome).into();
@@ -21,15 +21,15 @@ pub fn explain(work: &Work, outcome: &Outcome, unfrozen: Option<Score>) -> Vec<S
     steps.push(source(work, &score));
     steps.extend(lateness(work, &score));
     if score.deducted > 0 {
-        steps.push(deduction(work, &score));
+        steps.push(deduction(work, &score, frozen.is_some()));
     }
     if score.curved != 0 {
         let count = u32::try_from(work.curves.len()).unwrap_or(u32::MAX);
         steps.push(ScoreStep { points: score.curved, count, ..step(ScoreStepKind::Curved) });
     }
-    if work.frozen.is_some() {
-        let points = unfrozen.map_or(0, |score| score.points());
-        steps.push(ScoreStep { points, count: unfrozen.is_some().into(), ..step(ScoreStepKind::Frozen) });
+    if frozen.is_some() {
+        let points = outcome.score.map_or(0, |score| score.points());
+        steps.push(ScoreStep { points, count: outcome.score.is_some().into(), ..step(ScoreStepKind::Frozen) });
     }
     if work.excused {
         steps.push(step(ScoreStepKind::Excused));
@@ -82,9 +82,9 @@ fn lateness(work: &Work, score: &Score) -> Vec<ScoreStep> {
     steps
 }
 
-fn deduction(work: &Work, score: &Score) -> ScoreStep {
+fn deduction(work: &Work, score: &Score, is_frozen: bool) -> ScoreStep {
     let amount = ScoreStep { points: score.deducted, ..step(ScoreStepKind::Deducted) };
-    if work.frozen.is_some() || (work.prices_each_attempt(score.source) && work.attempts.len() > 1) {
+    if is_frozen || (work.prices_each_attempt(score.source) && work.attempts.len() > 1) {
         return amount;
     }
     let price = work.price(score);

@@ -6,8 +6,8 @@
 //! * An attempt's due date is the current due date or the due date on its receipt, whichever is later.
 //! * A grader's score overrides test and quiz results, which override the points for submitting and for missing work.
 //! * Curves apply last, to what the late penalty leaves. They leave missing work alone.
-//! * Only the attempt that counts spends allowance units, such as late days. Frozen grades reserve their units first.
-//!   The other assignments then spend units in the order of submission.
+//! * Only the attempt that counts spends allowance units, such as late days. Assignments spend them in the order of
+//!   submission.
 //!
 //! Every node must derive the same scores, so any change to the calculation needs a new data format.
 
@@ -18,7 +18,7 @@ use std::collections::BTreeMap;
 
 pub use explain::explain;
 
-use crate::curve::FixedCurve;
+use crate::curve::{self, FixedCurve};
 use crate::late_rule::{Price, Rule};
 use crate::points;
 
@@ -50,9 +50,6 @@ pub struct Work {
     pub missing: Option<i64>,
     /// The curves, in the order in which they apply.
     pub curves: Vec<FixedCurve>,
-    /// The score, if it is frozen (exempt from recalculation). The allowance units spent on it, such as late days, stay
-    /// spent.
-    pub frozen: Option<Score>,
 }
 
 /// One submission.
@@ -204,13 +201,12 @@ enum Turn {
 /// stops before that submission, which is identified by its time and its index in `works`.
 fn spend_until(works: &[Work], bank: &Bank, end: Option<(i64, usize)>) -> Spending {
     let mut bank = bank.clone();
-    let mut held: Vec<u32> = works.iter().map(Work::reserved_units).collect();
+    let mut held = vec![0_u32; works.len()];
     // Assignments take turns to draw allowance units, in the order of submission. Each assignment gets one turn that
     // decides its outcome. If the student resubmitted, each superseded late attempt adds an earlier turn, which only
     // reserves units for the assignment. If the best attempt counts, that is what the best attempt so far would spend.
     let mut turns = Vec::new();
     for (at, work) in works.iter().enumerate() {
-        work.spend(&mut bank, held[at]);
         turns.extend(work.earlier_claims().into_iter().map(|(at_ms, units)| (Some(at_ms), at, Turn::Reserve(units))));
         let mut times = work.spending_times();
         let last_ms = times.pop();
@@ -247,15 +243,6 @@ fn spend_until(works: &[Work], bank: &Bank, end: Option<(i64, usize)>) -> Spendi
         }
     }
     Spending { outcomes, bank, held }
-}
-
-/// Returns true if a score decreases, both in points and as a share of the points possible. Each argument is a score
-/// and its points possible. Removing a score counts as a decrease, unless it was the score for missing work.
-pub fn falls((before, possible_before): (Score, i64), (after, possible): (Option<Score>, i64)) -> bool {
-    let Some(after) = after else { return before.source != Source::Missing };
-    // Scaling and deductions are both rounded, so tolerate a difference of 1 in the last digit.
-    let scaled = points::share(before.points(), possible_before, possible).filter(|_| possible != possible_before);
-    after.points() < before.points() && scaled.is_none_or(|scaled| after.points() < scaled - 1)
 }
 
 impl Score {
@@ -344,18 +331,7 @@ impl Work {
             return score;
         }
 
-        let uncurved = score.entered - score.deducted;
-        let mut points = uncurved;
-        let mut on_time = score.entered;
-
-        for curve in &self.curves {
-            // A downward curve takes nobody below what the late rule leaves of the curved score, such as its floor.
-            on_time = curve.apply(on_time);
-            let by_late_rule = on_time - self.deduction(&Score { source: Source::Person, entered: on_time, ..score });
-            points = curve.apply(points).max(by_late_rule.min(points));
-        }
-
-        Score { curved: points - uncurved, ..score }
+        Score { curved: curve::gain(&self.curves, score.entered - score.deducted), ..score }
     }
 
     fn is_averaged(&self) -> bool {
@@ -401,10 +377,6 @@ impl Work {
         self.rule.units_spent(self.late_ms(attempt), self.possible, available)
     }
 
-    fn reserved_units(&self) -> u32 {
-        self.frozen.filter(|frozen| !self.excused && !frozen.waived).map_or(0, |frozen| frozen.units)
-    }
-
     fn spend(&self, bank: &mut Bank, units: u32) {
         if let Some(left) = self.rule.allowance().and_then(|name| bank.get_mut(name)) {
             *left = left.saturating_sub(units);
@@ -424,7 +396,7 @@ impl Work {
     /// These units stay reserved, so that resubmitting doesn't move late days between this assignment and others.
     fn earlier_claims(&self) -> Vec<(i64, u32)> {
         let [counted] = self.candidates()[..] else { return Vec::new() };
-        if self.excused || self.frozen.is_some() {
+        if self.excused {
             return Vec::new();
         }
         let needed = self.units(counted, u32::MAX);
@@ -436,15 +408,12 @@ impl Work {
     /// Returns the attempts that could count for the grade. If there are several, `counted` picks the best result.
     fn candidates(&self) -> Vec<&Attempt> {
         let with_results = || self.attempts.iter().filter(|attempt| attempt.result.is_some());
-        // If a quiz score is frozen, the attempt that earned it must remain the attempt that counts.
-        let frozen_quiz = self.frozen.filter(|frozen| frozen.source == Source::Quiz);
-        let only = match (self.selection, frozen_quiz) {
-            (Selection::Chosen(number), _) => self.attempt(number),
-            (_, Some(frozen)) => self.attempt(frozen.attempt),
-            (Selection::Best | Selection::FirstBest, _) if with_results().next().is_some() => {
+        let only = match self.selection {
+            Selection::Chosen(number) => self.attempt(number),
+            Selection::Best | Selection::FirstBest if with_results().next().is_some() => {
                 return with_results().collect();
             }
-            (Selection::Last | Selection::Mean, _) => self.attempts.iter().max_by_key(|attempt| attempt.number),
+            Selection::Last | Selection::Mean => self.attempts.iter().max_by_key(|attempt| attempt.number),
             _ => None,
         };
         only.or_else(|| self.latest_on_time()).into_iter().collect()
@@ -487,16 +456,13 @@ impl Work {
 
     fn outcome(&self, available: u32) -> Outcome {
         let counted = self.counted(available);
-        let units = match (counted, self.frozen) {
-            (Some(counted), Some(frozen)) if counted.number == frozen.attempt => self.reserved_units(),
-            _ => counted.map_or(0, |counted| self.units(counted, available)).max(self.reserved_units()),
-        };
+        let units = counted.map_or(0, |counted| self.units(counted, available));
         let is_paid = |counted: &Attempt| self.is_late(counted) && self.rule.is_on_time(self.late_ms(counted), units);
         Outcome {
             counted: counted.map_or(0, |counted| counted.number),
             units: if self.excused { 0 } else { units },
             paid_on_time: counted.is_some_and(is_paid),
-            score: self.frozen.or_else(|| Some(self.score(self.raw_score(counted)?, units))),
+            score: self.raw_score(counted).map(|given| self.score(given, units)),
         }
     }
 

@@ -64,12 +64,6 @@ fn spends_late_days_only_to_save_points() {
 }
 
 #[test]
-fn frozen_score_keeps_its_late_days() {
-    let frozen = Work { frozen: outcome(&work(&[2]), 2).score, ..work(&[2]) };
-    assert_eq!(results(&[work(&[1]), frozen], 2), [(80, 0), (90, 2)]);
-}
-
-#[test]
 fn moving_due_date_never_increases_late_deduction() {
     for (due_ms, points) in [(Some(-DAY_MS), 70), (Some(DAY_MS), 80), (Some(2 * DAY_MS), 90), (None, 90)] {
         let mut work = work(&[2]);

@@ -108,7 +108,8 @@ fn free_pairs(published: &Program, outline: &Outline<'_>) -> Vec<BoundPair> {
 fn orders(catalog: &Catalog, group: usize) -> Vec<BoundPlaces> {
     let group = &catalog.groups[group];
     let all: Vec<String> = group.all.iter().map(|index| catalog.slug(*index).into()).collect();
-    let bound = catalog.bindings.places.iter().find(|it| it.group_id == group.id).map_or(&all, |it| &it.slugs);
+    let places = catalog.bindings.places.iter().find(|it| it.group_id == group.id);
+    let bound = places.map_or(&all, |it| &it.slugs);
     let mut newcomers = all.iter().filter(|slug| !bound.contains(slug));
     let kept: Vec<String> = bound
         .iter()
@@ -116,8 +117,14 @@ fn orders(catalog: &Catalog, group: usize) -> Vec<BoundPlaces> {
         .cloned()
         .collect();
     let existing: Vec<String> = kept.iter().filter(|slug| all.contains(slug)).chain(newcomers).cloned().collect();
-    let published = existing.iter().filter(|slug| catalog.assignment(slug).is_some()).cloned().collect();
-    let mut orders = vec![kept, existing, published];
+    let published: Vec<String> = existing.iter().filter(|slug| catalog.assignment(slug).is_some()).cloned().collect();
+
+    // A newcomer must not take the place of a draft, because the later assignments would silently get other weights.
+    let displaces_draft = places.is_some() && published.len() == kept.len();
+    let mut orders = vec![kept, existing];
+    if !displaces_draft {
+        orders.push(published);
+    }
     orders.dedup();
     orders.into_iter().map(|slugs| BoundPlaces { group_id: group.id.clone(), slugs }).collect()
 }

@@ -281,7 +281,11 @@ impl CourseRules {
             let score = self.score(&evaluator, &totals);
             (self.score.and(score.ok()), self.label(&evaluator, score).ok())
         };
-        let best = try_full_marks(&[], |_| None);
+        let mut best = try_full_marks(&[], |_| None);
+        // Full marks in the retake of another section's work give no grade at all.
+        if best == (None, None) {
+            best = try_full_marks(&[], Some);
+        }
         // Optional work, such as retakes, must not be needed to make up for an excuse.
         let full_or_begun: [fn(i64) -> Option<i64>; 2] = [Some, |_| Some(1)];
         let required = full_or_begun.into_iter().find(|least| try_full_marks(&[], *least) == best).unwrap_or(|_| None);

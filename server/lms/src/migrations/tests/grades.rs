@@ -208,8 +208,8 @@ fn class_with_late_work() -> Class {
 /// Gives the grades the shape of release 0.2.0, in which a new late policy only applied to new grades. Converts them.
 fn convert_old_grades(class: &mut Class, percent_per_day: u32) {
     class.world.edit_all(tables::GradingPolicies, |record| record.policy = Some(late_policy(percent_per_day)));
-    class.world.edit_all(tables::Grades, |grade| grade.points_possible = None);
-    class.world.edit_all(tables::BulkGrades, |saved| saved.before.as_mut().unwrap().points_possible = None);
+    class.world.edit_all(tables::Grades, |grade| grade.points_possible = 0);
+    class.world.edit_all(tables::BulkGrades, |saved| saved.before.as_mut().unwrap().points_possible = 0);
     class.world.convert_from(9);
     class.advance(0);
 }
@@ -225,11 +225,13 @@ fn old_grade_stays_until_the_instructor_recalculates() {
     for (percent_per_day, recalculated) in [(5, 85), (30, 60)] {
         let mut class = class_with_late_work();
         convert_old_grades(&mut class, percent_per_day);
-        assert_eq!(adas_score(&class), (70, false));
+        assert_eq!(adas_score(&class), (70, true));
+        assert_eq!(adas_row(&class).correction, format!("hw1 stays 70 instead of {recalculated}"));
+        assert!(is_told_of_corrections(&class));
 
         class.submit("ada", "hw1", "again", "").unwrap();
         class.advance(HOUR_MS);
-        assert_eq!(adas_score(&class), (70, false));
+        assert_eq!(adas_score(&class), (70, true));
 
         class.send("ines", v1::RecalculateGradesRequest { lower: true, ..cs101() }).unwrap();
         assert_eq!(adas_score(&class), (recalculated, false));
@@ -237,13 +239,24 @@ fn old_grade_stays_until_the_instructor_recalculates() {
 }
 
 #[test]
-fn stricter_policy_freezes_an_old_grade_even_if_it_is_hidden() {
+fn hidden_old_grade_stays_too() {
     let mut class = class_with_late_work();
     class.by("ines").hide_grades("hw1").unwrap();
-    convert_old_grades(&mut class, 20);
-
-    class.set_policy(late_policy(30)).unwrap();
+    convert_old_grades(&mut class, 30);
     assert_eq!(adas_score(&class), (70, true));
+
+    class.set_policy(late_policy(40)).unwrap();
+    assert_eq!(adas_score(&class), (70, true));
+    class.set_policy(late_policy(10)).unwrap();
+    assert_eq!(adas_score(&class), (80, false));
+}
+
+#[test]
+fn old_grade_that_the_rules_give_is_not_frozen() {
+    let mut class = class_with_late_work();
+    convert_old_grades(&mut class, 20);
+    assert_eq!(adas_score(&class), (70, false));
+    assert!(!is_told_of_corrections(&class));
 }
 
 #[test]
@@ -265,7 +278,7 @@ fn accepted_late_work_removes_an_old_score_for_missing_work() {
     class.assignment("hw1", 10, |settings| settings.lock_at_ms = lock_at_ms);
     class.set_policy(GradingPolicy { missing_percent: Some(0), ..GradingPolicy::default() }).unwrap();
     class.advance(2 * HOUR_MS);
-    class.world.edit_all(tables::Grades, |grade| grade.points_possible = None);
+    class.world.edit_all(tables::Grades, |grade| grade.points_possible = 0);
     class.world.convert_from(9);
     assert_eq!(adas_score(&class), (0, false));
 

@@ -104,8 +104,8 @@ fn new_format_or_new_migration_alone_takes_one_step() {
 
 #[test]
 fn jobs_start_only_for_the_formats_that_need_them() {
-    // The class has two running courses to review.
-    for (format, jobs) in [(8, 3), (9, 3), (10, 2), (11, 2), (15, 2)] {
+    // The class has two running courses, each with course grades and scores to review.
+    for (format, jobs) in [(8, 5), (9, 5), (10, 4), (11, 4), (15, 4)] {
         let mut world = Class::new().world;
         world.convert_from(format);
         assert_eq!(world.store.len(Table::Schedule), jobs, "format {format}");
@@ -167,5 +167,5 @@ fn rows_beyond_the_first_batch_are_converted() {
         class.world.course(&format!("course-{number}"));
     }
     class.world.convert_from(10);
-    assert_eq!(class.world.store.len(Table::Schedule), 602);
+    assert_eq!(class.world.store.len(Table::Schedule), 2 * 602);
 }

@@ -91,8 +91,8 @@ impl Cell {
         self.score = Some(grade::score(grade));
         self.posted = grade.posted;
         self.late_waived = grade.late_waived;
-        self.frozen = grade.frozen.is_some();
-        self.missing = grade.points_possible.is_some() && grade.automatic && grade.attempt == 0;
+        self.frozen = grade.is_frozen;
+        self.missing = grade.automatic && grade.attempt == 0;
         self.graded_attempt = grade.attempt;
         self.grade_revision = grade.revision;
     }

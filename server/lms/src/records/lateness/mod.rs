@@ -4,7 +4,7 @@
 //! of test results, and grades from before release 0.3.
 
 use lectern_grading::late::{self, HOUR_MS, LateRule};
-use lectern_proto::internal::v1::{AssignmentRecord, GradeRecord, JudgementRecord, SubmissionRecord, Words};
+use lectern_proto::internal::v1::{AssignmentRecord, JudgementRecord, SubmissionRecord, Words};
 use lectern_proto::v1::{GradingPolicy, LateInterval};
 
 use crate::records::assignment::points_possible;
@@ -13,7 +13,7 @@ use crate::records::policy;
 use crate::store::phrases::{audit_messages, because};
 use crate::store::prelude::*;
 use crate::store::refusal::{Result, refuse};
-use crate::store::{Store, StoreExt, StoreResult, tables};
+use crate::store::{Store, StoreResult};
 
 /// 100%, in hundredths of a percent.
 const HUNDRED_PERCENT: u32 = 10_000;
@@ -124,21 +124,6 @@ pub(crate) fn deduction(
     let policy = policy::read(store, assignment.course_id())?.policy.unwrap_or_default();
     let rule = LateRule { policy: policy.late.unwrap_or_default() };
     Ok(rule.deduction(entered, points_possible(assignment), late_ms, submission.late_days))
-}
-
-/// Returns a grade's late deduction, recalculated if the attempt's due date has been moved later. The deduction never
-/// increases.
-pub(crate) fn recalculated_deduction(
-    store: &dyn Store,
-    assignment: &AssignmentRecord,
-    grade: &GradeRecord,
-) -> StoreResult<i64> {
-    let key = (assignment.id(), grade.user_id(), grade.attempt);
-    let attempt = store.get(tables::Submissions, key)?;
-    match attempt.filter(|attempt| attempt.eased.is_some()) {
-        Some(eased) => Ok(deduction(store, assignment, &eased, grade.entered_score)?.min(grade.points_deducted)),
-        None => Ok(grade.points_deducted),
-    }
 }
 
 /// Describes an attempt's lateness for the audit trail, such as `on time` or `late by 30 hours, 2 late days`.

@@ -8,7 +8,7 @@ use lectern_proto::internal::v1::{AssignmentRecord, GradeRecord, MarkRecord, Mar
 use crate::access::context::Tx;
 use crate::records::{grade, marking, rubric};
 use crate::rules::checks::scores::{self, Work};
-use crate::rules::rubrics::score;
+use crate::rules::rubrics::{half_scored, score};
 use crate::rules::{anonymity, audit};
 use crate::store::prelude::*;
 use crate::store::refusal::Result;
@@ -39,10 +39,12 @@ pub(crate) fn fill(tx: &mut Tx<'_, '_>, work: &Work<'_>, points_by_criterion: &B
     };
     let mut marking = old_marking.clone();
     update_marks(tx.now_ms(), &rubric, &mut marking, points_by_criterion);
-    let is_graded = update_grade(tx, work, &rubric, &old_marking, &mut marking, before.as_ref())?;
+    let is_graded = update_grade(tx, work, &rubric, &mut marking, before.as_ref())?;
 
     if marking.marks != old_marking.marks {
         write_audit(tx, work, &old_marking, &marking)?;
+    }
+    if marking != old_marking {
         score::put(tx, stored.as_ref(), &marking)?;
     }
     score::update_grading_queue(tx, assignment, &marking, is_graded)
@@ -53,7 +55,6 @@ fn update_grade(
     tx: &mut Tx<'_, '_>,
     work: &Work<'_>,
     rubric: &RubricRecord,
-    old_marking: &MarkingRecord,
     marking: &mut MarkingRecord,
     before: Option<&GradeRecord>,
 ) -> Result<bool> {
@@ -63,19 +64,25 @@ fn update_grade(
 
     match before {
         Some(before) if score::is_from_marking(Some(before), marking) => {
-            // If the tests no longer score every criterion, the sum of the others is no grade.
-            let (_, was_complete) = score::total(rubric, old_marking);
-            let lost_criterion = was_complete && !is_complete;
-            if grade::is_machine_graded(before) && (is_empty || lost_criterion) {
-                scores::withdraw(tx, work)?;
-                return Ok(false);
+            if is_complete && !is_empty {
+                if before.raw_score != Some(total) {
+                    save_total(tx, work, total, marking, Some(before))?;
+                }
+                return Ok(true);
             }
 
-            let old_total = score::total_of(before);
-            if !is_empty && total != old_total {
+            if before.raw_score.is_some() {
+                take_total(tx, work, marking, before)?;
+            }
+            Ok(false)
+        }
+        // A person who has begun to score the counted attempt waits only for the tests.
+        Some(before) if is_complete && is_begun(marking) && before.attempt != work.attempt => {
+            let becomes_grade = score::may_set_grade(&*tx.store, marking, Some(before))?;
+            if becomes_grade {
                 save_total(tx, work, total, marking, Some(before))?;
             }
-            Ok(is_complete)
+            Ok(becomes_grade)
         }
         // A person's overall grade stays. If it is for this attempt, the unscored criteria don't need grading.
         Some(before) if !grade::is_machine_graded(before) => Ok(before.attempt == work.attempt),
@@ -87,6 +94,22 @@ fn update_grade(
             Ok(becomes_grade)
         }
     }
+}
+
+/// Takes back a total, because the tests no longer score every criterion. A person's feedback moves to the marking.
+fn take_total(tx: &mut Tx<'_, '_>, work: &Work<'_>, marking: &mut MarkingRecord, before: &GradeRecord) -> Result<()> {
+    if grade::is_machine_graded(before) {
+        return scores::withdraw(tx, work);
+    }
+
+    if half_scored::take_total(tx, work.course, work.assignment, before, work.cause.may_lower(), &work.reason)? {
+        marking.feedback.clone_from(&before.feedback);
+    }
+    Ok(())
+}
+
+fn is_begun(marking: &MarkingRecord) -> bool {
+    marking.marks.iter().any(|mark| !is_by_checker(mark) && !mark.cleared)
 }
 
 /// Saves the rubric's total as the grade. If that replaces `before`, the feedback moves from the marking to the grade.

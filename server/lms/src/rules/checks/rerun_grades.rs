@@ -3,13 +3,12 @@
 //! The earlier result normally gives the earlier grade again, under the rules of the day. A grade that doesn't follow
 //! from that result is saved.
 
-use lectern_proto::internal::v1::{AssignmentRecord, BulkGradeRecord, CourseRecord, GradeRecord, MarkingRecord};
+use lectern_proto::internal::v1::{AssignmentRecord, BulkGradeRecord, CourseRecord, GradeRecord};
 
 use crate::access::context::Tx;
 use crate::records::origin::Origin;
-use crate::records::{effective_attempt, grade, marking, rubric};
-use crate::rules::checks::scores::{self, Occasion};
-use crate::rules::rubrics::score;
+use crate::records::{effective_attempt, grade};
+use crate::rules::checks::scores::{self, Occasion, Work};
 use crate::rules::settle::{self, Cause};
 use crate::rules::{grading, saved_grades};
 use crate::store::phrases::audit_messages;
@@ -25,7 +24,7 @@ pub(super) fn apply(
     user_id: &UserId,
 ) -> Result<Option<BulkGradeRecord>> {
     let before = grade::grade(&*tx.store, assignment.id(), user_id)?;
-    let saved = saved_grades::save(tx, before.as_ref())?;
+    let saved = saved_grades::save(before.as_ref());
     let follows_result = match &before {
         Some(grade) => follows_from_result(&*tx.store, assignment, grade)?,
         None => true,
@@ -35,12 +34,11 @@ pub(super) fn apply(
 
     let after = grade::grade(&*tx.store, assignment.id(), user_id)?;
     let is_needed = match &before {
-        // The rerun has completed a rubric that a person began.
-        None => after.as_ref().map(Origin::of) == Some(Origin::Rubric),
+        None => after.is_some(),
         // The earlier result would get the curves that this grade skips.
         Some(grade) if follows_result => !grade.skipped_curve_ids.is_empty() && before != after,
         // A frozen grade that outlasted the rerun must outlast its undo too.
-        Some(grade) => grade.frozen.is_some() || before != after,
+        Some(grade) => grade.is_frozen || before != after,
     };
     if !is_needed {
         return Ok(None);
@@ -53,7 +51,7 @@ pub(super) fn apply(
 /// Returns true if grading the counted attempt's result would give this grade again.
 fn follows_from_result(store: &dyn Store, assignment: &AssignmentRecord, grade: &GradeRecord) -> Result<bool> {
     let counted = effective_attempt::attempt(store, assignment.id(), grade.user_id())?;
-    if grade.frozen.is_some() || grade.attempt != counted {
+    if grade.is_frozen || grade.attempt != counted {
         return Ok(false);
     }
 
@@ -73,79 +71,55 @@ pub(super) fn undo(
     user_id: &UserId,
     saved: Option<BulkGradeRecord>,
 ) -> Result<()> {
-    let Some(saved) = saved else { return grade_earlier_result(tx, course, assignment, user_id) };
+    let grade_earlier_result =
+        |tx: &mut Tx<'_, '_>| scores::update_grade(tx, course, assignment, user_id, Occasion::Rerun);
+    let Some(saved) = saved else { return grade_earlier_result(tx) };
     let Some(before) = &saved.before else {
-        grade_earlier_result(tx, course, assignment, user_id)?;
-        return remove_partial_total(tx, course, assignment, user_id);
+        grade_earlier_result(tx)?;
+        return remove_other_attempts_score(tx, course, assignment, user_id, &saved);
     };
 
     let current = grade::grade(&*tx.store, assignment.id(), user_id)?;
     let was_replaced = before.revision != saved.revision;
-    let is_frozen = current.as_ref().is_some_and(|grade| grade.frozen.is_some());
+    let is_frozen = current.as_ref().is_some_and(|grade| grade.is_frozen);
     let keeps_saved = (was_replaced || is_frozen) && saved_grades::is_untouched(&saved, current.as_ref());
     if !keeps_saved {
-        return grade_earlier_result(tx, course, assignment, user_id);
+        return grade_earlier_result(tx);
     }
 
     if was_replaced {
-        restore(tx, course, assignment, before.clone(), saved.late_days, current.as_ref())?;
+        restore(tx, course, assignment, before.clone(), current.as_ref())?;
     }
 
     settle::rules_changed_now(tx, course, assignment, user_id)?;
     scores::update_grade(tx, course, assignment, user_id, Occasion::Review)
 }
 
-/// Derives the grade from the result that the rerun had replaced.
-fn grade_earlier_result(
+/// Removes the first score that a rerun gave, if its attempt only counted because of that rerun.
+fn remove_other_attempts_score(
     tx: &mut Tx<'_, '_>,
     course: &CourseRecord,
     assignment: &AssignmentRecord,
     user_id: &UserId,
-) -> Result<()> {
-    scores::update_grade(tx, course, assignment, user_id, Occasion::Rerun)?;
-    scores::update_superseded_total(tx, course, assignment, user_id)
-}
-
-/// Removes a rubric's total if the undo has left a criterion without a score. A grade with feedback files stays.
-fn remove_partial_total(
-    tx: &mut Tx<'_, '_>,
-    course: &CourseRecord,
-    assignment: &AssignmentRecord,
-    user_id: &UserId,
+    saved: &BulkGradeRecord,
 ) -> Result<()> {
     let Some(grade) = grade::grade(&*tx.store, assignment.id(), user_id)? else { return Ok(()) };
-    if !assignment.rubric || Origin::of(&grade) != Origin::Rubric || !grade.feedback_file_ids.is_empty() {
+    let counted = effective_attempt::attempt(&*tx.store, assignment.id(), user_id)?;
+    if grade.attempt == counted || !grade::is_by_checker(&grade) || !saved_grades::is_untouched(saved, Some(&grade)) {
         return Ok(());
     }
 
-    let Some(stored) = marking::read(&*tx.store, assignment, user_id, grade.attempt)? else { return Ok(()) };
-    let (_, is_complete) = score::total(&rubric::record(&*tx.store, assignment)?, &stored);
-    if is_complete {
-        return Ok(());
-    }
-
-    score::put(tx, Some(&stored), &MarkingRecord { feedback: grade.feedback.clone(), ..stored.clone() })?;
-
-    let details = score::GradeDetails {
-        course,
-        assignment,
-        student: &lookup::person(&*tx.store, user_id)?,
-        grader_user_id: UserId::EMPTY,
-        adjusted_by_user_id: UserId::EMPTY,
-        action: "grade.check",
-        reason: &audit_messages::rerun_undone(),
-        cause: Cause::Undo,
-    };
-    score::remove_grade(tx, &details, &grade)
+    let student = lookup::person(&*tx.store, user_id)?;
+    let reason = audit_messages::rerun_undone();
+    scores::withdraw(tx, &Work { course, assignment, student, attempt: grade.attempt, reason, cause: Cause::Undo })
 }
 
-/// Puts a saved grade, with its late days, in the place of `current`.
+/// Puts a saved grade in the place of `current`.
 fn restore(
     tx: &mut Tx<'_, '_>,
     course: &CourseRecord,
     assignment: &AssignmentRecord,
     before: GradeRecord,
-    late_days: u32,
     current: Option<&GradeRecord>,
 ) -> Result<()> {
     let user_id = &before.user_id().to_owned();
@@ -160,7 +134,6 @@ fn restore(
 
     let restored = saved_grades::with_current_details(before, current);
     settle::put_grade(tx, assignment, current, &restored, Cause::Undo)?;
-    saved_grades::restore_late_days(tx, assignment, &restored, late_days)?;
 
     let student = lookup::person(&*tx.store, user_id)?;
     let report = grading::Report { student: &student, action: "grade.check", reason: &audit_messages::rerun_undone() };

@@ -13,8 +13,8 @@ use lectern_proto::v1::{CheckScores, CheckState, EventKind, PersonRef, TestResul
 
 use crate::access::context::{Audience, Tx};
 use crate::records::assignment::points_possible;
-use crate::records::checks::{check, checker, of_attempt, share, total};
-use crate::records::{curves, effective_attempt, grade, marking, rubric};
+use crate::records::checks::{check, checker, of_attempt, total};
+use crate::records::{effective_attempt, grade, marking, rubric};
 use crate::rules::checks::marks;
 use crate::rules::grading::{self, NewGrade};
 use crate::rules::settle::Cause;
@@ -47,17 +47,21 @@ pub(crate) enum Occasion {
 }
 
 impl Occasion {
-    /// Returns the cause of replacing `before` with the result of the attempt `counted`.
-    fn cause(self, before: Option<&GradeRecord>, counted: u32, best_counts: bool) -> Cause {
-        let Some(before) = before.filter(|before| !before.automatic) else { return Cause::Attempt };
-        // Such a grade is already above the tests' result, because nobody agreed to an earlier change of rules.
-        let is_above = before.frozen.is_some_and(|it| before.attempt != counted || it.rubric_score.is_some());
+    /// Returns the cause of replacing `before` with the result of `attempt`.
+    fn cause(self, before: Option<&GradeRecord>, attempt: u32) -> Cause {
         match self {
-            Self::Result(attempt) if attempt == counted && !(is_above && best_counts) => Cause::Attempt,
-            Self::Rerun if !is_above => Cause::Consent,
+            Self::Result(arrived) if arrived == attempt => Cause::Attempt,
+            Self::Result(_) if before.is_none_or(|grade| grade.automatic) => Cause::Attempt,
+            Self::Rerun if !before.is_some_and(is_above_result) => Cause::Consent,
             _ => Cause::Rules,
         }
     }
+}
+
+/// Returns true if a frozen grade keeps more than a late penalty. A rerun's preview doesn't show that it would fall.
+fn is_above_result(grade: &GradeRecord) -> bool {
+    let Some(kept) = grade.kept else { return false };
+    grade.is_frozen && Some(kept.raw_score) > grade.raw_score
 }
 
 /// Brings in the results that arrived while a person's score was in their place.
@@ -72,12 +76,12 @@ pub(crate) fn restore_grade(
     }
 
     let counted = effective_attempt::attempt(&*tx.store, assignment.id(), user_id)?;
-    let is_frozen = grade::grade(&*tx.store, assignment.id(), user_id)?.is_some_and(|it| it.frozen.is_some());
+    let is_frozen = grade::grade(&*tx.store, assignment.id(), user_id)?.is_some_and(|it| it.is_frozen);
     let occasion = if is_frozen { Occasion::Review } else { Occasion::Result(counted) };
     update_grade(tx, course, assignment, user_id, occasion)
 }
 
-/// Updates a student's grade from the result of their counted attempt. Changes nothing if there is no new result.
+/// Updates a student's grade from the results of their tests. Changes nothing if there is no new result.
 pub(crate) fn update_grade(
     tx: &mut Tx<'_, '_>,
     course: &CourseRecord,
@@ -85,50 +89,51 @@ pub(crate) fn update_grade(
     user_id: &UserId,
     occasion: Occasion,
 ) -> Result<()> {
-    let Some(checker_record) = checker::of(&*tx.store, assignment)? else { return Ok(()) };
-    if checker_record.stopped {
+    if checker::of(&*tx.store, assignment)?.is_none_or(|checker| checker.stopped) {
         return Ok(());
     }
 
-    let assignment_id = assignment.id();
-    let before = grade::grade(&*tx.store, assignment_id, user_id)?;
-    let mut attempt = counted_attempt(tx, assignment, user_id)?;
-    let is_rerun = matches!(occasion, Occasion::Rerun);
-    if is_rerun
-        && share::of_result(&*tx.store, assignment, user_id, attempt)?.is_none()
-        && let Some(before) = &before
-        && grade::is_by_checker(before)
-    {
-        // Until the counted attempt has a result, the grade shows that of an earlier one.
-        attempt = before.attempt;
-    }
+    // If the best result counts, this selects the attempt again.
+    let before = grade::grade(&*tx.store, assignment.id(), user_id)?;
+    let indirect_cause = Cause::of_rules(occasion.cause(before.as_ref(), 0) == Cause::Consent);
+    settle::work_changed(tx, assignment, user_id, indirect_cause)?;
 
-    let Some(row) = of_attempt(&*tx.store, assignment_id, user_id, attempt)? else { return Ok(()) };
-    let mut result = check(&*tx.store, &row.check_id)?;
-    // Undoing a rerun takes its score back, even if the earlier check never finished.
-    if result.as_ref().is_some_and(|result| result.state() != CheckState::Checked) {
-        if !is_rerun {
-            return Ok(());
-        }
-        result = None;
+    let counted = effective_attempt::attempt(&*tx.store, assignment.id(), user_id)?;
+    follow_result(tx, course, assignment, user_id, counted, occasion.cause(before.as_ref(), counted))?;
+
+    // Until the counted attempt has a score, that of another attempt is shown, and follows its own result.
+    if let Some(shown) = grade::grade(&*tx.store, assignment.id(), user_id)?
+        && shown.attempt != counted
+        && (shown.by_rubric || grade::is_by_checker(&shown))
+    {
+        follow_result(tx, course, assignment, user_id, shown.attempt, indirect_cause)?;
     }
+    Ok(())
+}
+
+/// Updates an attempt's marks and its grade from its result. It may have lost that result, if a rerun was undone.
+fn follow_result(
+    tx: &mut Tx<'_, '_>,
+    course: &CourseRecord,
+    assignment: &AssignmentRecord,
+    user_id: &UserId,
+    attempt: u32,
+    cause: Cause,
+) -> Result<()> {
+    let assignment_id = assignment.id();
+    let Some(checker_record) = checker::of(&*tx.store, assignment)? else { return Ok(()) };
+    let Some(row) = of_attempt(&*tx.store, assignment_id, user_id, attempt)? else { return Ok(()) };
+    let result = check(&*tx.store, &row.check_id)?.filter(|result| result.state() == CheckState::Checked);
 
     let version = result.as_ref().map_or(checker_record.version, |result| result.version);
     let version = checker::version(&*tx.store, assignment_id, version)?;
     let settings = checker::settings(&version);
-    let choice = tx.store.get(tables::Counted, (assignment_id, user_id))?;
-    let best_counts = settings.best_counts && choice.is_none_or(|it| it.chosen_at_ms.is_none());
-    let work = Work {
-        course,
-        assignment,
-        student: lookup::person(&*tx.store, user_id)?,
-        attempt,
-        reason: audit_messages::checked_by(&version.version),
-        cause: occasion.cause(before.as_ref(), attempt, best_counts),
-    };
+    let student = lookup::person(&*tx.store, user_id)?;
+    let reason = audit_messages::checked_by(&version.version);
+    let work = Work { course, assignment, student, attempt, reason, cause };
 
     let result_for = |scores: CheckScores| if settings.scores() == scores { result.as_ref() } else { None };
-    if (assignment.rubric || !is_rerun)
+    if (assignment.rubric || cause != Cause::Consent)
         && let Some(result) = result_for(CheckScores::Criteria)
     {
         let by_criterion = criterion_points(&*tx.store, assignment, &version, result)?;
@@ -151,36 +156,6 @@ pub(crate) fn update_grade(
     let score = score.map(|score| score.min(grade::max_score(assignment)));
     let is_partial = (1..result.total).contains(&result.max_score);
     set_grade(tx, &work, score, is_partial)
-}
-
-/// Updates a rubric's total for an attempt that no longer counts, after a rerun was undone. If the best result counts,
-/// the undo can select an attempt whose rubric is incomplete, and the rerun's total would then stay.
-pub(super) fn update_superseded_total(
-    tx: &mut Tx<'_, '_>,
-    course: &CourseRecord,
-    assignment: &AssignmentRecord,
-    user_id: &UserId,
-) -> Result<()> {
-    let counted = effective_attempt::attempt(&*tx.store, assignment.id(), user_id)?;
-    let Some(total) = grade::grade(&*tx.store, assignment.id(), user_id)? else { return Ok(()) };
-    let attempt = total.attempt;
-    if !total.by_rubric || total.frozen.is_some() || attempt == counted {
-        return Ok(());
-    }
-
-    let by_criterion = points_by_criterion(&*tx.store, assignment, user_id, attempt)?.unwrap_or_default();
-    let student = lookup::person(&*tx.store, user_id)?;
-    let work =
-        Work { course, assignment, student, attempt, reason: audit_messages::rerun_undone(), cause: Cause::Consent };
-    marks::fill(tx, &work, &by_criterion)
-}
-
-/// Returns the attempt that counts. If the checker counts the best result, or did so until now, this function first
-/// reselects the attempt and stores the selection.
-fn counted_attempt(tx: &mut Tx<'_, '_>, assignment: &AssignmentRecord, user_id: &UserId) -> Result<u32> {
-    let assignment_id = assignment.id();
-    settle::work_changed(tx, assignment, user_id, Cause::Rules)?;
-    Ok(effective_attempt::attempt(&*tx.store, assignment_id, user_id)?)
 }
 
 /// Returns an attempt's rubric total, or `None` unless its tests alone score every criterion.
@@ -296,7 +271,7 @@ fn set_grade(tx: &mut Tx<'_, '_>, work: &Work<'_>, score: Option<i64>, is_partia
     let Some(score) = score else {
         return if checker_grade.is_some() { withdraw(tx, work) } else { Ok(()) };
     };
-    if checker_grade.is_some_and(|own| curves::raw_score(own) == score) {
+    if checker_grade.is_some_and(|own| own.raw_score == Some(score)) {
         return Ok(());
     }
 
@@ -340,7 +315,7 @@ pub(crate) fn withdraw(tx: &mut Tx<'_, '_>, work: &Work<'_>) -> Result<()> {
     };
 
     if !settle::remove_grade(tx, assignment, student.user_id(), before.as_ref(), work.cause)? {
-        return Ok(());
+        return settle::work_changed(tx, assignment, student.user_id(), Cause::Rules);
     }
 
     anonymity::write_audit(tx, assignment, student.user_id(), entry)?;

@@ -6,20 +6,36 @@ use crate::access::context::Tx;
 use crate::records::{grade, marking};
 use crate::rules::rubrics::marking::keep_feedback;
 use crate::rules::rubrics::score;
-use crate::rules::settle::Cause;
+use crate::rules::settle::{self, Cause};
 use crate::store::lookup;
 use crate::store::phrases::{Value, audit_messages};
 use crate::store::prelude::*;
 use crate::store::refusal::Result;
 
-/// A posted total needs consent, and is frozen otherwise. A grade that holds more than the total also stays, but can't be
-/// posted.
-pub(crate) fn may_remove(grade: &GradeRecord, has_consent: bool) -> bool {
+/// Takes the total from a grade whose rubric is no longer complete. Returns true if that removed the grade.
+///
+/// Without consent, a total that the student has seen is left as the kept score. So is that of a grade which holds more
+/// than a total. Neither can be posted.
+pub(crate) fn take_total(
+    tx: &mut Tx<'_, '_>,
+    course: &CourseRecord,
+    assignment: &AssignmentRecord,
+    grade: &GradeRecord,
+    has_consent: bool,
+    reason: &dyn Value,
+) -> Result<bool> {
     let holds_more = grade.own || !grade.feedback_file_ids.is_empty();
-    !holds_more && (!grade.posted || has_consent)
+    let needs_consent = grade.posted || grade.is_frozen;
+    if holds_more || (needs_consent && !has_consent) {
+        settle::leave_kept_score(tx, course, assignment, grade)?;
+        return Ok(false);
+    }
+
+    remove(tx, course, assignment, grade, reason)?;
+    Ok(true)
 }
 
-pub(crate) fn remove(
+fn remove(
     tx: &mut Tx<'_, '_>,
     course: &CourseRecord,
     assignment: &AssignmentRecord,
@@ -43,7 +59,7 @@ pub(crate) fn remove(
     score::remove_grade(tx, &details, grade)
 }
 
-/// Removes a half-scored total whose freeze is about to end. It would otherwise fall to the sum of the scored criteria.
+/// Removes a half-scored total whose freeze is about to end. Settling never removes a person's score.
 pub(crate) fn before_unfreezing(
     tx: &mut Tx<'_, '_>,
     course: &CourseRecord,
@@ -51,13 +67,11 @@ pub(crate) fn before_unfreezing(
     user_id: &UserId,
     has_consent: bool,
 ) -> Result<()> {
-    if !assignment.rubric {
-        return Ok(());
-    }
-
     let Some(grade) = grade::grade(&*tx.store, assignment.id(), user_id)? else { return Ok(()) };
-    if may_remove(&grade, has_consent) && marking::lacks_criterion(&*tx.store, assignment, &grade)? {
-        remove(tx, course, assignment, &grade, &audit_messages::by_the_current_rules())?;
+    let has_no_total = grade.raw_score.is_none() || marking::lacks_criterion(&*tx.store, assignment, &grade)?;
+    if grade.by_rubric && has_no_total {
+        let reason = audit_messages::by_the_current_rules();
+        take_total(tx, course, assignment, &grade, has_consent || !grade.posted, &reason)?;
     }
     Ok(())
 }

@@ -8,7 +8,7 @@ use lectern_proto::v1::{Criterion, EventKind, PersonRef, Scoring};
 
 use crate::access::context::{Audience, Tx};
 use crate::records::origin::Origin;
-use crate::records::{curves, effective_attempt, grade};
+use crate::records::{effective_attempt, grade};
 use crate::rules::grading::{self, NewGrade};
 use crate::rules::settle::Cause;
 use crate::rules::{anonymity, audit, counts, settle, usage};
@@ -58,11 +58,6 @@ pub(crate) fn recalculate(criterion: &Criterion, mark: &mut MarkRecord) {
 /// Returns true if the grade was calculated from this marking.
 pub(crate) fn is_from_marking(grade: Option<&GradeRecord>, marking: &MarkingRecord) -> bool {
     grade.is_some_and(|grade| grade.by_rubric && grade.attempt == marking.attempt)
-}
-
-/// Returns the rubric total behind a grade. A frozen or curved grade can have another score than that.
-pub(crate) fn total_of(grade: &GradeRecord) -> i64 {
-    grade.frozen.and_then(|frozen| frozen.rubric_score).unwrap_or(curves::raw_score(grade))
 }
 
 /// Returns true if a complete marking may set the grade.

@@ -1,9 +1,7 @@
-//! Why a grade changes, and what each cause may do to it. Every write of a grade passes [`Cause::judge`].
+//! Why a grade changes, and what each cause may do to it.
 
-use lectern_grading::derive::{self, Score, Source};
 use lectern_proto::internal::v1::GradeRecord;
 
-use crate::records::grade;
 use crate::records::origin::Origin;
 
 /// The cause of a change to a grade.
@@ -23,16 +21,6 @@ pub(crate) enum Cause {
     Rules,
     /// The grade got feedback, or was posted or hidden.
     Details,
-}
-
-/// The decision about a change to a stored grade.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Verdict {
-    Allow,
-    /// A posted score would fall without consent. It stays, and is marked as frozen.
-    Freeze,
-    /// Something automatic would replace a person's score. The grade stays as it is.
-    Keep,
 }
 
 impl Cause {
@@ -57,51 +45,10 @@ impl Cause {
         }
     }
 
-    /// Decides whether this cause may replace `before` with `after`. If `after` is `None`, the grade is being removed.
-    pub(super) fn judge(self, before: &GradeRecord, after: Option<&GradeRecord>) -> Verdict {
+    /// Returns false if something automatic would replace a person's score. If `after` is `None`, the grade is being
+    /// removed.
+    pub(super) fn may_replace(self, before: &GradeRecord, after: Option<&GradeRecord>) -> bool {
         let is_by_person = |grade: &GradeRecord| Origin::of(grade).is_person();
-        if is_by_person(before) && !after.is_some_and(is_by_person) && !self.is_person() {
-            Verdict::Keep
-        } else if before.posted && !self.may_lower() && falls(before, after) {
-            Verdict::Freeze
-        } else {
-            Verdict::Allow
-        }
+        self.is_person() || !is_by_person(before) || after.is_some_and(is_by_person)
     }
-}
-
-fn falls(before: &GradeRecord, after: Option<&GradeRecord>) -> bool {
-    // The score for missing work ends as soon as the work isn't missing, whatever takes its place.
-    let is_missing = Origin::of(before) == Origin::Missing;
-    let Some(after) = after else { return !is_missing };
-    if is_missing && after.attempt > 0 {
-        return false;
-    }
-
-    // A grade from before release 0.3 doesn't record its points possible. `student.rs` knows them, and guards it.
-    let Some(mut possible_before) = before.points_possible else { return false };
-    let Some(possible) = after.points_possible else { return false };
-
-    let score = |grade: &GradeRecord| Score {
-        source: Source::Person,
-        attempt: grade.attempt,
-        entered: grade.entered_score,
-        deducted: grade.points_deducted,
-        curved: 0,
-        waived: grade.late_waived,
-        units: 0,
-    };
-
-    let mut stored = score(before);
-    if let Some(deducted) = grade::unscaled_deduction(before, possible) {
-        // What a curve adds depends on the deduction. `student.rs` knows the curves, and guards this grade too.
-        if before.curve_points != 0 {
-            return false;
-        }
-
-        stored.deducted = deducted;
-        possible_before = possible;
-    }
-
-    derive::falls((stored, possible_before), (Some(score(after)), possible))
 }

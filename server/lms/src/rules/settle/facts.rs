@@ -21,11 +21,12 @@ use crate::records::checks::{checker, of_attempt, share, unscored};
 use crate::records::gradebook_rows::Cell;
 use crate::records::origin::Origin;
 use crate::records::quizzes::{attempt, quiz, time, written};
-use crate::records::{audience, curves, dates, grade, group, late_rules, marking, policy, team_dates};
+use crate::records::{audience, curves, dates, group, late_rules, marking, policy, team_dates};
 use crate::rules::checks::scores;
 use crate::rules::minimum;
 use crate::rules::missing::{self, Verdict};
 use crate::rules::settle::Cause;
+use crate::rules::settle::kept::Occasion;
 use crate::store::prelude::*;
 use crate::store::refusal::Result;
 use crate::store::{Order, Store, StoreExt, StoreResult, limits, tables};
@@ -49,16 +50,21 @@ pub(super) enum Trigger<'a> {
 }
 
 impl Trigger<'_> {
-    /// Returns the cause of the changes to a grade. `is_target` is false for work that only shares late days with the
-    /// work that changed.
-    pub(super) fn cause(&self, is_target: bool) -> Cause {
+    /// Says why a grade is calculated again. `is_target` is false for work that only shares late days with the work that
+    /// changed.
+    pub(super) fn occasion(&self, is_target: bool) -> Occasion {
+        let is_idle = matches!(self, Self::Refresh);
+        let mut occasion = Occasion { cause: Cause::Rules, rules: None, lower_since: None, is_idle };
         match *self {
-            // An undo also takes back the late days that the change passed on to other work.
-            Self::Given(_, Cause::Undo) => Cause::Undo,
-            Self::Given(_, cause) | Self::Work { cause, .. } if is_target => cause,
-            Self::Rules(change) => Cause::of_rules(change.lower_since.is_some()),
-            _ => Cause::Rules,
+            Self::Given(_, cause) | Self::Work { cause, .. } if is_target => occasion.cause = cause,
+            Self::Rules(change) => {
+                occasion.cause = Cause::of_rules(change.lower_since.is_some());
+                occasion.lower_since = change.lower_since;
+                occasion.rules = is_target.then_some(change);
+            }
+            _ => {}
         }
+        occasion
     }
 }
 
@@ -68,8 +74,6 @@ pub(super) struct RuleChange {
     /// The log index of the command that allowed lowering posted grades, or `None` if they must not be lowered.
     pub lower_since: Option<u64>,
     pub unfreeze: bool,
-    /// The points possible before the change, if they changed.
-    pub former_points: Option<i64>,
 }
 
 /// A course's rules, read once for many students.
@@ -141,8 +145,6 @@ pub(super) struct Facts<'a> {
     pub given: Option<GradeRecord>,
     /// The curves that the given or stored grade skips.
     pub skipped_curve_ids: Vec<String>,
-    /// What curves add to the stored grade, after the deduction of [`Self::stored_score`].
-    stored_curve_points: i64,
     pub counted: Option<CountedRecord>,
     /// The submissions by attempt number. Always includes the latest, but may omit those that can't affect the grade.
     pub submissions: BTreeMap<u32, SubmissionRecord>,
@@ -179,7 +181,6 @@ impl<'a> Facts<'a> {
             grade: store.get(tables::Grades, key)?,
             given: if let Trigger::Given(record, _) = trigger { Some((*record).clone()) } else { None },
             skipped_curve_ids: Vec::new(),
-            stored_curve_points: 0,
             counted: store.get(tables::Counted, key)?,
             submissions: BTreeMap::new(),
             quiz_feedback: BTreeMap::new(),
@@ -207,6 +208,8 @@ impl<'a> Facts<'a> {
             given: facts.given_score(store, user_id)?,
             ..Work::default()
         };
+        // The points for submitting don't replace a person's score, even if only its kept score is left.
+        work.points_for_submitting &= !facts.awaits_grader();
         facts.add_attempts(store, rules, user_id, &mut work)?;
 
         if is_quiz {
@@ -218,7 +221,9 @@ impl<'a> Facts<'a> {
             let overtakes_rule = matches!(trigger, Trigger::Refresh)
                 && !best_counts
                 && facts.counted.is_some_and(|counted| counted.kept);
-            let may_switch = overtakes_rule || facts.may_switch_result(trigger);
+            // Test results normally become grades in `checks/scores.rs`. But a change of rules can make another attempt
+            // count. Reading its result here lets previews show the new score.
+            let may_switch = overtakes_rule || matches!(trigger, Trigger::Rules(_));
             let reads_results = checker.is_some_and(|checker| !checker.stopped) && may_switch;
             if reads_results && work.given.is_some_and(|given| matches!(given.raw, Raw::Share(..))) {
                 work.results = Some(Source::Tests);
@@ -231,28 +236,13 @@ impl<'a> Facts<'a> {
             }
         }
 
-        if work.attempts.is_empty() && work.given.is_none() {
+        if work.attempts.is_empty() && work.given.is_none() && !facts.awaits_grader() {
             facts.add_missing(view, rules, user_id, &mut work)?;
         }
 
         let record = rules.curves(store, assignment)?;
         work.curves = curves::to_apply(&record, assignment, user_id, &facts.skipped_curve_ids);
-        facts.stored_curve_points = facts.curve_points(&record, &work);
         Ok(Reading { facts, work })
-    }
-
-    /// Returns what curves add to the stored grade. Curves apply after the deduction, so if an earlier deduction returns
-    /// with the points possible, they are applied anew.
-    fn curve_points(&self, record: &CurvesRecord, work: &Work) -> i64 {
-        let Some(grade) = &self.grade else { return 0 };
-        if grade::unscaled_deduction(grade, work.possible).is_some()
-            && let Some(stored) = self.stored_score()
-        {
-            let curves = curves::to_apply(record, self.assignment, grade.user_id(), &grade.skipped_curve_ids);
-            return Work { curves, ..work.clone() }.apply_curves(stored).curved;
-        }
-
-        grade.curve_points
     }
 
     /// Returns the checker whose results apply to the student.
@@ -265,15 +255,6 @@ impl<'a> Facts<'a> {
         // Removing the tests changes no score, so their results still apply until the student submits again.
         let is_tested = of_attempt(store, self.assignment.id(), user_id, self.cell.attempts)?.is_some();
         Ok(if is_tested { Some(checker) } else { None })
-    }
-
-    /// Returns true if another attempt's test result may become the score.
-    ///
-    /// Test results normally become grades in `checks/scores.rs`. But a rule change can make a different attempt count.
-    /// Reading its result here lets previews show the new score, and lets a posted grade freeze instead of falling.
-    fn may_switch_result(&self, trigger: &Trigger<'_>) -> bool {
-        let is_frozen = self.given.is_none() && self.grade.as_ref().is_some_and(|grade| grade.frozen.is_some());
-        is_frozen || matches!(trigger, Trigger::Rules(_))
     }
 
     /// Adds each attempt's test result to `work`.
@@ -291,6 +272,11 @@ impl<'a> Facts<'a> {
     /// Returns the grade that is being entered, or else the stored grade.
     pub(super) fn record(&self) -> Option<&GradeRecord> {
         self.given.as_ref().or(self.grade.as_ref())
+    }
+
+    /// Returns true if a person's score has lost its total, because a criterion is unscored.
+    pub(super) fn awaits_grader(&self) -> bool {
+        self.record().is_some_and(|grade| grade.raw_score.is_none() && Origin::of(grade).is_person())
     }
 
     /// Returns true if a grade is being entered with the stored grade's attempt and waiver.
@@ -316,16 +302,15 @@ impl<'a> Facts<'a> {
         Some(Score {
             source: self.source(grade),
             attempt: grade.attempt,
-            entered: curves::raw_score(grade),
-            curved: self.stored_curve_points,
-            deducted: grade::unscaled_deduction(grade, points_possible(self.assignment))
-                .unwrap_or(grade.points_deducted),
+            entered: curves::shown_raw_score(grade),
+            curved: grade.curve_points,
+            deducted: grade.points_deducted,
             waived: grade.late_waived,
             units: if grade.attempt == self.stored_counted() { units } else { units.min(self.cell.late_days) },
         })
     }
 
-    fn source(&self, grade: &GradeRecord) -> Source {
+    pub(super) fn source(&self, grade: &GradeRecord) -> Source {
         let for_submitting = self.assignment.settings.as_ref().is_some_and(|it| it.points_for_submitting);
         match Origin::of(grade) {
             Origin::Missing => Source::Missing,
@@ -393,18 +378,11 @@ impl<'a> Facts<'a> {
             return Ok(given(Raw::Share(score, total)));
         }
 
-        if self.given.is_none()
-            && let Some(total) = grade.frozen.and_then(|frozen| frozen.rubric_score)
-        {
-            return Ok(given(Raw::Points(total)));
-        }
-
+        let Some(mut raw_score) = grade.raw_score else { return Ok(None) };
         // A score of the tests keeps its share even if their result is no longer used, as after a rubric was added.
-        let mut raw_score = curves::raw_score(grade);
-        if source == Source::Tests
-            && let Some(former) = grade.points_possible
-        {
-            raw_score = points::share(raw_score, former, points_possible(self.assignment)).unwrap_or(raw_score);
+        if source == Source::Tests {
+            let possible = points_possible(self.assignment);
+            raw_score = points::share(raw_score, grade.points_possible, possible).unwrap_or(raw_score);
         }
 
         Ok(given(Raw::Points(raw_score)))
@@ -432,8 +410,7 @@ impl<'a> Facts<'a> {
             // A rubric's total and a quiz's result bring their own waivers.
             let mut waived = false;
             if submission.late && !self.assignment.rubric && !quiz::is_quiz(self.assignment) {
-                let marking = marking::read(store, self.assignment, user_id, submission.attempt)?;
-                waived = marking.is_some_and(|marking| marking.waive_late);
+                waived = self.is_waived(store, user_id, submission.attempt)?;
             }
 
             work.attempts.push(Attempt {
@@ -453,6 +430,14 @@ impl<'a> Facts<'a> {
             });
         }
         Ok(())
+    }
+
+    /// Returns true if an attempt's late penalty is waived. A grade that is being entered decides for its own attempt.
+    fn is_waived(&self, store: &dyn Store, user_id: &UserId, attempt: u32) -> StoreResult<bool> {
+        if let Some(given) = self.given.as_ref().filter(|given| given.attempt == attempt) {
+            return Ok(given.late_waived);
+        }
+        Ok(marking::read(store, self.assignment, user_id, attempt)?.is_some_and(|marking| marking.waive_late))
     }
 
     fn selection(&self, work: &Work, best_counts: bool) -> Selection {
@@ -496,9 +481,15 @@ impl<'a> Facts<'a> {
         let mut unscored = Vec::new();
         let last = self.last_attempt();
         let mut never_scored = Vec::new();
+        let mut reopened = None;
         for taken in store.scan(tables::QuizAttempts, prefix, limits::QUIZ_ATTEMPTS)? {
             // Reopening a quiz attempt continues it as a new attempt. Skip the original once the new one has ended.
             if taken.reopened && taken.attempt < last {
+                if written::unmarked_count(&taken) == 0 {
+                    let raw = Raw::Points(taken.score);
+                    let waived = written::marking(store, &taken)?.waive_late;
+                    reopened = Some(Given { source: Source::Quiz, attempt: taken.attempt, raw, waived });
+                }
                 continue;
             }
 
@@ -539,14 +530,18 @@ impl<'a> Facts<'a> {
 
         let waiting = unscored.iter().find(|number| keep != KeepScore::Latest || **number == last);
         if let Some(&next) = waiting {
-            let stored = self.stored_quiz_score(&never_scored);
+            let mut stored = self.stored_quiz_score(&never_scored);
+            // A grader can still change the score of an attempt that was reopened.
+            if stored.zip(reopened).is_some_and(|(stored, reopened)| stored.attempt == reopened.attempt) {
+                stored = reopened;
+            }
             let is_scored = |it: &&Attempt| it.number < next && it.result.is_some() && !unscored.contains(&it.number);
             let attempts = work.attempts.iter().filter(is_scored).copied().collect();
             let so_far = Work { attempts, selection, results: Some(Source::Quiz), given: None, ..work.clone() };
             let earlier = score_so_far(so_far, stored);
 
             work.selection = Selection::Chosen(next);
-            work.given = work.given.or(earlier);
+            work.given = work.given.or(earlier).or(reopened);
             self.awaits_answers = true;
             return Ok(());
         }
@@ -566,7 +561,7 @@ impl<'a> Facts<'a> {
             return None;
         }
 
-        let raw = Raw::Points(curves::raw_score(grade));
+        let raw = Raw::Points(grade.raw_score?);
         Some(Given { source: Source::Quiz, attempt: grade.attempt, raw, waived: grade.late_waived })
     }
 
@@ -588,11 +583,9 @@ impl<'a> Facts<'a> {
                 by_policy = None;
             }
 
-            let former = grade.points_possible;
-            let scaled = former.and_then(|former| points::share(grade.entered_score, former, work.possible));
             // A score out of 0 points has no share to scale.
-            let least = if former == Some(0) { by_policy.unwrap_or(0) } else { 0 };
-            let adjusted = scaled.unwrap_or(grade.entered_score.max(least));
+            let scaled = points::share(grade.raw_score(), grade.points_possible, work.possible);
+            let adjusted = scaled.unwrap_or(grade.raw_score().max(by_policy.unwrap_or(0)));
             work.missing = if grade.adjusted_by_user_id.is_empty() { by_policy } else { Some(adjusted) };
         } else if by_policy.is_some() && !work.excused {
             match missing::classify(view, rules.course, self.assignment, user_id)? {

@@ -33,7 +33,7 @@ pub(super) fn stored(class: &Class, slug: &str, user: &str) -> Option<GradeRecor
 
 /// Returns a score in whole points, and whether it is frozen.
 pub(super) fn score(class: &Class, slug: &str, user: &str) -> Option<(i64, bool)> {
-    stored(class, slug, user).map(|grade| (grade::score(&grade) / POINT, grade.frozen.is_some()))
+    stored(class, slug, user).map(|grade| (grade::score(&grade) / POINT, grade.is_frozen))
 }
 
 pub(super) fn set_grade(class: &mut Class, slug: &str, user: &str, attempt: u32, points: i64, waive_late: bool) {

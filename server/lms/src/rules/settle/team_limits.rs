@@ -2,13 +2,13 @@
 //! every member.
 //!
 //! The limit is the fewest units that any member had left at the submission time, by the current rules. That depends
-//! on the members' earlier work, and so on their earlier teams. Stored deductions and frozen grades are ignored, so the
-//! limit doesn't depend on which students are settled first.
+//! on the members' earlier work, and so on their earlier teams. Stored deductions are ignored, so the limit
+//! doesn't depend on which students are settled first.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use lectern_grading::derive::{self, Bank, Work};
-use lectern_proto::internal::v1::{AssignmentRecord, ScheduledRecalculation};
+use lectern_proto::internal::v1::ScheduledRecalculation;
 
 use crate::access::context::View;
 use crate::records::gradebook_rows::Row;
@@ -132,27 +132,6 @@ impl TeamLimits {
         Ok(())
     }
 
-    /// Returns how many units an attempt that `members` submit now may spend.
-    pub(super) fn for_new_attempt(
-        view: &View<'_>,
-        rules: &Rules<'_>,
-        assignment: &AssignmentRecord,
-        allowance: &str,
-        members: &[&UserId],
-    ) -> Result<u32> {
-        let attempt = TeamAttempt {
-            submitted_ms: view.now_ms + 1,
-            assignment_number: assignment.number,
-            number: u32::MAX,
-            member_ids: members.iter().map(ToString::to_string).collect(),
-            allowance: allowance.into(),
-        };
-
-        let mut teams = Self::default();
-        teams.calculate(view, rules, &attempt)?;
-        Ok(teams.limits[&attempt])
-    }
-
     /// Calculates and caches how many allowance units `target` may spend. This depends on the members' earlier team
     /// attempts, so those are calculated first.
     fn calculate(&mut self, view: &View<'_>, rules: &Rules<'_>, target: &TeamAttempt) -> Result<()> {
@@ -219,7 +198,6 @@ pub(super) fn follow_up(store: &dyn Store, job: &ScheduledRecalculation) -> Resu
         assignment_ids,
         skip_on_time: true,
         unfreeze: false,
-        former_points: None,
         ..job.clone()
     }))
 }

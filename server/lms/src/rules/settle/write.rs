@@ -5,8 +5,7 @@ use std::collections::BTreeMap;
 
 use lectern_grading::derive::{Outcome, Score, Selection, Source, Work};
 use lectern_proto::internal::v1::{
-    AssignmentRecord, CountedRecord, CourseRecord, FrozenRecord, GradeRecord, JudgementRecord, SubmissionRecord,
-    UnscaledRecord,
+    AssignmentRecord, CountedRecord, CourseRecord, GradeRecord, JudgementRecord, SubmissionRecord,
 };
 use lectern_proto::v1::{EventKind, ResultsWhen};
 
@@ -14,11 +13,14 @@ use crate::access::context::{Audience, Tx};
 use crate::records::gradebook_rows::Cell;
 use crate::records::origin::Origin;
 use crate::records::quizzes::quiz;
-use crate::records::{curves, effective_attempt, grade};
-use crate::rules::settle::cause::{Cause, Verdict};
+use crate::records::{effective_attempt, grade};
+use crate::rules::settle::Cause;
 use crate::rules::settle::facts::Facts;
+use crate::rules::settle::kept::Keeper;
 use crate::rules::settle::student::Student;
-use crate::rules::{anonymity, audit, checks, counts, deadline_sweep, gradebook_cells, missing, stored_files, usage};
+use crate::rules::{
+    anonymity, audit, checks, counts, deadline_sweep, grade_review, gradebook_cells, missing, stored_files, usage,
+};
 use crate::store::phrases::{Value, audit_messages};
 use crate::store::prelude::*;
 use crate::store::refusal::Result;
@@ -26,7 +28,7 @@ use crate::store::tables::Table;
 use crate::store::{Order, StoreResult, decode, lookup, tables};
 
 /// Stores a grade without recalculating it, and updates the grading counts and the gradebook. If the score changed, the
-/// caller is responsible for the recalculation. If `cause` doesn't allow the change, the stored score stays.
+/// caller is responsible for the recalculation. A person's score stays unless `cause` may replace it.
 pub(crate) fn put_grade(
     tx: &mut Tx<'_, '_>,
     assignment: &AssignmentRecord,
@@ -34,27 +36,10 @@ pub(crate) fn put_grade(
     after: &GradeRecord,
     cause: Cause,
 ) -> StoreResult<()> {
-    if admit(tx, assignment, before, Some(after), cause)? {
+    if before.is_none_or(|before| cause.may_replace(before, Some(after))) {
         store(tx, assignment, before, after)?;
     }
     Ok(())
-}
-
-/// Returns true if `cause` allows a change. Freezes the grade if the change lacks consent.
-fn admit(
-    tx: &mut Tx<'_, '_>,
-    assignment: &AssignmentRecord,
-    before: Option<&GradeRecord>,
-    after: Option<&GradeRecord>,
-    cause: Cause,
-) -> StoreResult<bool> {
-    let Some(before) = before else { return Ok(true) };
-    let verdict = cause.judge(before, after);
-    if verdict == Verdict::Freeze {
-        let frozen = GradeRecord { frozen: Some(frozen_mark(tx, before)), ..before.clone() };
-        store(tx, assignment, Some(before), &frozen)?;
-    }
-    Ok(verdict == Verdict::Allow)
 }
 
 fn store(
@@ -69,7 +54,7 @@ fn store(
     if let Some(before) = before
         && before.revision == after.revision
         && before.posted == after.posted
-        && before.frozen == after.frozen
+        && before.is_frozen == after.is_frozen
         && before.points_possible == after.points_possible
     {
         return Ok(());
@@ -80,7 +65,7 @@ fn store(
 /// Removes a grade, but remembers its revision so that the next grade continues the numbering. Otherwise a grader who
 /// loaded the removed grade could pass the revision check and overwrite the next one.
 ///
-/// Returns false if `cause` doesn't allow the removal.
+/// Returns false if `cause` doesn't allow the removal. A posted score is then left as the kept score.
 pub(crate) fn remove_grade(
     tx: &mut Tx<'_, '_>,
     assignment: &AssignmentRecord,
@@ -88,10 +73,15 @@ pub(crate) fn remove_grade(
     before: Option<&GradeRecord>,
     cause: Cause,
 ) -> Result<bool> {
-    if !admit(tx, assignment, before, None, cause)? {
-        return Ok(false);
-    }
     if let Some(before) = before {
+        if !cause.may_replace(before, None) {
+            return Ok(false);
+        }
+        if before.posted && !cause.may_lower() && Origin::of(before) != Origin::Missing {
+            store(tx, assignment, Some(before), &without_raw_score(before, tx.context.index))?;
+            return Ok(false);
+        }
+
         for file_id in &before.feedback_file_ids {
             stored_files::delete_file(tx, file_id)?;
         }
@@ -106,6 +96,23 @@ pub(crate) fn remove_grade(
     let has_work = effective_attempt::attempt(&*tx.store, assignment_id, user_id)? > 0;
     counts::set_needs_grading(tx, assignment, user_id, has_work)?;
     Ok(true)
+}
+
+/// Takes the raw score from a grade, and freezes it at the score that it shows.
+pub(crate) fn leave_kept_score(
+    tx: &mut Tx<'_, '_>,
+    course: &CourseRecord,
+    assignment: &AssignmentRecord,
+    before: &GradeRecord,
+) -> Result<()> {
+    let after = without_raw_score(before, tx.context.index);
+    store(tx, assignment, Some(before), &after)?;
+    report_grade(tx, course, assignment, Some(before), Some(&after), false)
+}
+
+fn without_raw_score(grade: &GradeRecord, index: u64) -> GradeRecord {
+    let index = grade.kept.filter(|_| grade.is_frozen).map_or(index, |kept| kept.index);
+    GradeRecord { raw_score: None, kept: Some(grade::to_kept(grade, index)), is_frozen: true, ..grade.clone() }
 }
 
 /// Collects the changes to missing-work scores in a batch of students. Audit entries and the next check for missing
@@ -153,7 +160,7 @@ impl<'a> Summary<'a> {
 pub(super) fn student<'a>(
     tx: &mut Tx<'_, '_>,
     course: &CourseRecord,
-    mut student: Student<'a>,
+    student: &Student<'a>,
     summary: &mut Summary<'a>,
 ) -> Result<()> {
     let outcomes = student.derive();
@@ -167,11 +174,9 @@ pub(super) fn student<'a>(
             work: &student.works[at],
             outcome,
             is_new_work,
-            cause: student.causes[at],
-            keeps_stored: student.keeps_stored,
-            protected_points: student.protected_points(at),
+            keeper: student.keeper(at, outcome.score, tx.context.index),
         };
-        writer.write(tx, student.is_fixed(at), summary)?;
+        writer.write(tx, summary)?;
     }
     Ok(())
 }
@@ -185,15 +190,11 @@ struct Writer<'w, 'a> {
     outcome: Outcome,
     /// Whether the student's work has just changed.
     is_new_work: bool,
-    cause: Cause,
-    /// See [`Student::keeps_stored`].
-    keeps_stored: bool,
-    /// See [`Student::protected_points`].
-    protected_points: Option<i64>,
+    keeper: Keeper<'w>,
 }
 
 impl<'a> Writer<'_, 'a> {
-    fn write(&self, tx: &mut Tx<'_, '_>, is_fixed: bool, summary: &mut Summary<'a>) -> Result<()> {
+    fn write(&self, tx: &mut Tx<'_, '_>, summary: &mut Summary<'a>) -> Result<()> {
         let Self { facts, user_id, outcome, .. } = *self;
         let assignment = facts.assignment;
 
@@ -207,9 +208,7 @@ impl<'a> Writer<'_, 'a> {
 
         self.write_counted(tx);
         self.write_cell(tx)?;
-        if !is_fixed {
-            self.write_grade(tx, is_eased, summary)?;
-        }
+        self.write_grade(tx, is_eased, summary)?;
 
         self.update_grading_queue(tx)?;
         if self.needs_test_result() {
@@ -281,7 +280,7 @@ impl<'a> Writer<'_, 'a> {
             return true;
         }
 
-        self.is_switched() && (self.is_new_work || self.work.frozen.is_none())
+        self.is_switched()
     }
 
     /// Returns the attempts whose lateness or late days have changed.
@@ -349,17 +348,25 @@ impl<'a> Writer<'_, 'a> {
         let Self { facts, user_id, .. } = *self;
         let assignment = facts.assignment;
         let before = facts.grade.as_ref();
-        let after = self.outcome.score.map(|score| self.record(tx, score)).transpose()?;
+        let after = self.record(tx)?;
         if before == after.as_ref() {
             return Ok(());
         }
 
+        let cause = self.keeper.occasion.cause;
         match &after {
-            Some(after) => put_grade(tx, assignment, before, after, self.cause)?,
-            None => remove_grade(tx, assignment, user_id, before, self.cause).map(drop)?,
+            Some(after) => put_grade(tx, assignment, before, after, cause)?,
+            None => remove_grade(tx, assignment, user_id, before, cause).map(drop)?,
         }
         if facts.given.is_some() {
             return Ok(());
+        }
+
+        if let Some(pinned) = after.as_ref().filter(|after| after.is_frozen)
+            && before.is_some_and(|before| before.is_pinned && !before.is_frozen)
+            && self.keeper.occasion.is_idle
+        {
+            grade_review::note_pinned(tx, assignment, pinned, self.outcome.score.map(|score| score.points()))?;
         }
 
         let old_bytes = before.map_or(0, |grade| grade.feedback.len());
@@ -383,7 +390,7 @@ impl<'a> Writer<'_, 'a> {
             }
 
             // No audit entry is needed if the student's own work caused the new automatic score.
-            (_, Some(after)) if self.is_new_work && after.automatic && after.frozen.is_none() => {}
+            (_, Some(after)) if self.is_new_work && after.automatic && !after.is_frozen => {}
             _ => return report_grade(tx, self.course, assignment, before, after.as_ref(), is_eased),
         }
 
@@ -392,124 +399,37 @@ impl<'a> Writer<'_, 'a> {
         Ok(())
     }
 
-    /// Builds the grade record for a derived score.
-    fn record(&self, tx: &Tx<'_, '_>, score: Score) -> Result<GradeRecord> {
+    /// Builds the grade to store, if the student has one.
+    fn record(&self, tx: &Tx<'_, '_>) -> Result<Option<GradeRecord>> {
         if let Some(given) = &self.facts.given {
-            return Ok(self.given_record(tx, given, score));
+            return Ok(self.keeper.settle(given.clone()));
         }
 
-        let feedback = if score.source == Source::Quiz { self.facts.quiz_feedback.get(&score.attempt) } else { None };
+        let mut feedback = None;
+        if let Some(score) = self.outcome.score.filter(|score| score.source == Source::Quiz) {
+            feedback = self.facts.quiz_feedback.get(&score.attempt);
+        }
         if let Some(before) = &self.facts.grade
-            && self.is_same_grade(before, score, feedback)
+            && self.outcome.score.is_none_or(|score| self.is_same_grade(before, score, feedback))
         {
-            return Ok(self.recalculated_record(tx, before, score));
+            let after = self.keeper.settle(before.clone());
+            return Ok(after.map(|after| revised(before, after, tx.now_ms())));
         }
 
+        let Some(score) = self.outcome.score else { return Ok(None) };
         let feedback = feedback.or_else(|| self.comment()).cloned().unwrap_or_default();
-        let automatic = self.automatic_record(tx, score.source, feedback)?;
-        let mut after = self.with_score(automatic, score);
-        if self.work.frozen.is_some()
-            && let Some(before) = &self.facts.grade
-        {
-            after.frozen = Some(frozen_mark(tx, before));
-        }
-
-        Ok(after)
-    }
-
-    /// Returns `record` with the derived score, and not frozen.
-    fn with_score(&self, record: GradeRecord, score: Score) -> GradeRecord {
-        let record = GradeRecord {
-            attempt: score.attempt,
-            late_waived: score.waived,
-            points_possible: Some(self.work.possible),
-            frozen: None,
-            skipped_curve_ids: self.facts.skipped_curve_ids.clone(),
-            ..record
-        };
-        curves::with_score(record, &score)
-    }
-
-    /// Builds the record for a score that is being entered.
-    fn given_record(&self, tx: &Tx<'_, '_>, given: &GradeRecord, score: Score) -> GradeRecord {
-        let before = match &self.facts.grade {
-            Some(before) if self.work.frozen.is_some() => before,
-            _ => return self.with_score(given.clone(), score),
-        };
-
-        let mut mark = frozen_mark(tx, before);
-        let mut base = given;
-        if !self.keeps_stored {
-            mark.rubric_score = None;
-        } else if given.by_rubric && before.by_rubric && given.attempt == before.attempt {
-            mark.rubric_score = Some(curves::raw_score(given));
-        } else {
-            // Another attempt's score is turned down, so the stored grade stays, with the total behind it.
-            base = before;
-        }
-
-        GradeRecord { frozen: Some(mark), ..self.with_score(base.clone(), score) }
+        Ok(self.keeper.settle(self.automatic_record(tx, score.source, feedback)?))
     }
 
     /// Returns true if `score` only recalculates the stored grade, and false if it is a new automatic grade.
     fn is_same_grade(&self, before: &GradeRecord, score: Score, feedback: Option<&String>) -> bool {
-        if self.facts.stored_score().is_none_or(|stored| stored.source != score.source) {
+        if self.facts.source(before) != score.source {
             return false;
         }
-        if self.work.frozen.is_some() {
-            return true;
-        }
 
-        let is_rescored = self.is_new_work && curves::raw_score(before) != score.entered;
+        let is_rescored = self.is_new_work && before.raw_score != Some(score.entered);
         let is_same_work = !before.automatic || (before.attempt == score.attempt && !is_rescored);
         is_same_work && feedback.is_none_or(|feedback| *feedback == before.feedback)
-    }
-
-    /// Builds the record for a stored grade under the current rules.
-    fn recalculated_record(&self, tx: &Tx<'_, '_>, before: &GradeRecord, score: Score) -> GradeRecord {
-        let mut after = self.with_score(before.clone(), score);
-        if self.work.frozen.is_some() {
-            // If the frozen score was scaled, remember the rubric's total behind it.
-            let mut mark = frozen_mark(tx, before);
-            let total = curves::raw_score(before);
-            if before.by_rubric && score.entered != total {
-                mark.rubric_score.get_or_insert(total);
-            }
-
-            after.frozen = Some(mark);
-        }
-        after.unscaled = self.unscaled(before, &after);
-
-        let is_changed = before.entered_score != after.entered_score
-            || before.points_deducted != after.points_deducted
-            || before.attempt != after.attempt
-            || before.late_waived != after.late_waived;
-        if is_changed {
-            // Remember the revision from before the recalculation, so that a grader who loaded it can still save an
-            // edit without a conflict.
-            after.given_revision = Some(before.given_revision.unwrap_or(before.revision));
-            after.given_at_ms = Some(grade::given_at_ms(before));
-            after.revision = before.revision + 1;
-            after.graded_at_ms = tx.now_ms();
-        }
-
-        after
-    }
-
-    /// Returns the points that a typed score was meant for, for as long as it waits to be scaled to other points.
-    fn unscaled(&self, before: &GradeRecord, after: &GradeRecord) -> Option<UnscaledRecord> {
-        let is_agreed = self.cause == Cause::Consent && after.frozen.is_none();
-        let unscaled = if let Some(points_possible) = self.protected_points
-            && grade::is_typed(self.facts.assignment, before)
-        {
-            before.unscaled.or(Some(UnscaledRecord { points_possible, points_deducted: before.points_deducted }))
-        } else if is_agreed || after.points_deducted > before.points_deducted {
-            None
-        } else {
-            before.unscaled
-        };
-
-        unscaled.filter(|it| it.points_possible != self.work.possible)
     }
 
     /// Returns the feedback that outlasts a new automatic score. Feedback on written answers stays with its attempt.
@@ -551,11 +471,24 @@ impl<'a> Writer<'_, 'a> {
     }
 }
 
-/// Returns the mark that freezes this grade. An already frozen grade keeps its mark, and a grade from before
-/// release 0.3 gets the log index 0.
-pub(super) fn frozen_mark(tx: &Tx<'_, '_>, grade: &GradeRecord) -> FrozenRecord {
-    let index = if grade.points_possible.is_some() { tx.context.index } else { 0 };
-    grade.frozen.unwrap_or(FrozenRecord { index, rubric_score: None })
+/// Gives a recalculated grade its next revision, if it shows anything new.
+fn revised(before: &GradeRecord, after: GradeRecord, now_ms: i64) -> GradeRecord {
+    let is_changed = before.entered_score != after.entered_score
+        || before.points_deducted != after.points_deducted
+        || before.attempt != after.attempt
+        || before.late_waived != after.late_waived;
+    if !is_changed {
+        return after;
+    }
+
+    GradeRecord {
+        // A grader who loaded the grade before the recalculation can still save an edit without a conflict.
+        given_revision: Some(before.given_revision.unwrap_or(before.revision)),
+        given_at_ms: Some(grade::given_at_ms(before)),
+        revision: before.revision + 1,
+        graded_at_ms: now_ms,
+        ..after
+    }
 }
 
 /// Makes the grades that this log entry has frozen so far count as frozen by the previous one. The consent of the
@@ -565,8 +498,8 @@ pub(crate) fn backdate_freezes(tx: &mut Tx<'_, '_>) -> StoreResult<()> {
     let changed = tx.store.changes(Table::Grades, &[], None, Order::Ascending).filter_map(|(_, bytes)| bytes);
     let grades: Vec<GradeRecord> = changed.map(|bytes| decode(Table::Grades, bytes)).collect::<StoreResult<_>>()?;
     for mut grade in grades {
-        if let Some(frozen) = grade.frozen.as_mut().filter(|frozen| frozen.index == index) {
-            frozen.index = index.saturating_sub(1);
+        if let Some(kept) = grade.kept.as_mut().filter(|kept| kept.index == index) {
+            kept.index = index.saturating_sub(1);
             tx.put(tables::Grades, (grade.assignment_id(), grade.user_id()), &grade);
         }
     }
@@ -583,8 +516,8 @@ pub(super) fn report_grade(
     is_eased: bool,
 ) -> Result<()> {
     let Some(grade) = after.or(before) else { return Ok(()) };
-    let was_frozen = before.is_some_and(|grade| grade.frozen.is_some());
-    let is_frozen = after.is_some_and(|grade| grade.frozen.is_some());
+    let was_frozen = before.is_some_and(|grade| grade.is_frozen);
+    let is_frozen = after.is_some_and(|grade| grade.is_frozen);
     let old = before.map(grade::score);
     let new = after.map(grade::score);
 

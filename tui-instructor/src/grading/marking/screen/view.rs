@@ -273,7 +273,7 @@ impl GradingScreen {
             let visibility = if grade.posted { "the student sees it" } else { "hidden from the student" };
             lines.push(Line::styled(format!("{} by {grader}, {visibility}", points(grade.score)), ctx.theme.dim));
             if grade.frozen {
-                lines.push(Line::styled("frozen: the current rules give less", ctx.theme.warn));
+                lines.push(Line::styled("frozen: the rules give another score", ctx.theme.warn));
             }
             if !grade.grade_matches_current_submission {
                 let warning = match grade.attempt {

@@ -36,7 +36,7 @@ use crate::rules::late_cost::Terms;
 use crate::rules::quizzes::closing;
 use crate::rules::settle::batches::Consent;
 use crate::rules::{
-    self, anonymity, audit, checks, deadline_sweep, formulas, missing, schedule, settle, starter_versions,
+    self, anonymity, audit, checks, curves, deadline_sweep, formulas, missing, schedule, settle, starter_versions,
     stored_files, unknown_fields,
 };
 use crate::store::paging::{self, PageRequest};
@@ -173,6 +173,7 @@ pub(crate) fn update_assignment(
     if due_of(&before) != due_of(&assignment) || accepts_submissions(&before) != accepts_submissions(&assignment) {
         deadline_sweep::sweep_assignment(tx, &assignment, None)?;
     }
+    curves::check_new_points(&*tx.store, &before, &assignment, request)?;
     recalculate(tx, &before, &assignment)?;
     closing::reschedule(tx, &access.course, &assignment, None)?;
     if let Some(scaling) = scaling::request(&*tx.store, &before, request)? {
@@ -187,7 +188,8 @@ fn recalculate(tx: &mut Tx<'_, '_>, before: &AssignmentRecord, after: &Assignmen
     if old.points_possible != new.points_possible {
         // The recalculation for changed points includes any that this update has already queued, so drop those.
         tx.recalculations.clear();
-        settle::points_changed(tx, after, old.points_possible)?;
+        curves::points_changed(tx, before, after)?;
+        settle::rules_changed(tx, after.course_id(), vec![after.assignment_id.clone()], None)?;
     } else if (&old.late_rule, &old.group, old.points_for_submitting, old.published, &old.sections)
         != (&new.late_rule, &new.group, new.points_for_submitting, new.published, &new.sections)
     {

@@ -103,7 +103,11 @@ fn write(
     let dates_changed = dates_of(&old) != dates_of(&settings);
     let extends =
         attempt_lock::override_extends(&*tx.store, &assignment, target.user_id(), old, settings, tx.now_ms())?;
-    let [due_is_later, lock_is_later] = extension::gives_more_time(&assignment, before.as_ref(), &settings);
+    let [mut due_is_later, lock_is_later] = extension::gives_more_time(&assignment, before.as_ref(), &settings);
+    // A due date gives no more time to a student whose section has none.
+    let inherited_due = extension::inherited(&*tx.store, &assignment, target.user_id())?.due;
+    due_is_later &= inherited_due.is_none_or(|due| due.at_ms.is_some()) || settings.due == inherited_due;
+
     let record = OverrideRecord {
         due_is_later,
         lock_is_later,

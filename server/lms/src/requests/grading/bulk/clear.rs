@@ -9,7 +9,7 @@ use crate::access::actor::CourseAccess;
 use crate::access::context::{Tx, View};
 use crate::records::origin::Origin;
 use crate::records::quizzes::quiz;
-use crate::records::{anonymous, curves, effective_attempt, grade, marking, team};
+use crate::records::{anonymous, effective_attempt, grade, marking, team};
 use crate::requests::grading::bulk::{Change, NewGrade, Plan, find_assignment};
 use crate::rules::checks::scores;
 use crate::rules::rubrics::{self, score};
@@ -134,16 +134,14 @@ fn share(
     shared: GradeRecord,
     user_id: &UserId,
 ) -> Result<Option<GradeRecord>> {
-    let raw_score = score::total_of(&shared);
     let copy = GradeRecord {
         user_id: user_id.into(),
-        frozen: None,
         imported_score: None,
         given_revision: None,
         restored_revision: None,
         ..shared
     };
-    settle::derived(view, course, assignment, curves::with_raw_score(copy, raw_score), Cause::Grader)
+    settle::derived(view, course, assignment, copy, Cause::Grader)
 }
 
 /// Returns true if `change` cleared scores, and no person has scored this work since. The cleared score would have

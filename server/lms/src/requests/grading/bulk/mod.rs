@@ -15,7 +15,6 @@ mod excuses;
 mod history;
 pub(crate) mod import;
 mod notes;
-mod old_grades;
 mod plan;
 mod preview;
 pub(crate) mod rule;

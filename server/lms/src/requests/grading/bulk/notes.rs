@@ -82,7 +82,7 @@ impl NoteList<'_> {
 
         if !grade.skipped_curve_ids.is_empty() {
             let unskipped = GradeRecord { skipped_curve_ids: Vec::new(), ..grade.clone() };
-            let curved = settle::apply_curves(self.view, &self.access.course, assignment, &self.curves, unskipped)?;
+            let curved = curves::apply(&self.curves, assignment, unskipped);
             if curved.curve_points != grade.curve_points {
                 self.add(grade, ScoreNoteKind::NotCurved, grade::score(&curved))?;
             }
@@ -105,16 +105,16 @@ impl NoteList<'_> {
         }
 
         let possible = points_possible(assignment);
-        if adjustment > 0 && curves::raw_score(grade) > possible {
+        if adjustment > 0 && curves::shown_raw_score(grade) > possible {
             self.add(grade, ScoreNoteKind::AboveFullMarks, possible)?;
         }
         Ok(())
     }
 
-    /// Notes a score whose late days a recalculation would change. A frozen score can only rise, which happens if an
-    /// older release froze it together with other work that has left it late days.
+    /// Notes a score whose late days a recalculation would change. A frozen score can only rise, if an upgrade has
+    /// pinned it.
     fn check_late_days(&mut self, grade: &GradeRecord) -> Result<()> {
-        if grade.attempt == 0 || grade.points_possible.is_none() {
+        if grade.attempt == 0 {
             return Ok(());
         }
         let course = &self.access.course;
@@ -127,7 +127,7 @@ impl NoteList<'_> {
         let Some(by_rules) = steps.iter().find(|step| step.kind() == v1::ScoreStepKind::Frozen) else { return Ok(()) };
 
         let gain = by_rules.points - grade::score(grade);
-        if gain > 0 || (gain < 0 && grade.frozen.is_none()) {
+        if gain > 0 || (gain < 0 && !grade.is_frozen) {
             self.add(grade, ScoreNoteKind::Outdated, by_rules.points)?;
         }
         Ok(())
@@ -177,7 +177,7 @@ pub(super) fn annotate_import(plan: &Plan, preview: &mut [v1::GradeChange]) {
         }
 
         if after.curve_points != 0 {
-            notes.push(rows::curve_kept(&points::format(curves::raw_score(after))));
+            notes.push(rows::curve_kept(&points::format(curves::shown_raw_score(after))));
         } else if !after.skipped_curve_ids.is_empty() {
             notes.push(rows::not_curved());
         }

@@ -37,7 +37,7 @@ pub(crate) enum NewGrade {
     /// record already names a grader, that grader is kept. An automatic grade for missing work has no grader.
     Grade(Box<GradeRecord>),
     /// Undoes a change by restoring the earlier grade, including its original grader and time.
-    Restored { grade: Box<GradeRecord>, late_days: u32 },
+    Restored(Box<GradeRecord>),
     /// Removes the grade.
     Removed,
     /// Sets the grade to this record, which differs only in its curves.
@@ -127,7 +127,7 @@ impl Plan {
 impl NewGrade {
     pub(crate) fn grade(&self) -> Option<&GradeRecord> {
         match self {
-            Self::Grade(grade) | Self::Curved(grade) | Self::Restored { grade, .. } => Some(grade),
+            Self::Grade(grade) | Self::Curved(grade) | Self::Restored(grade) => Some(grade),
             Self::Cleared(grade) => grade.as_deref(),
             Self::Removed => None,
         }

@@ -162,31 +162,27 @@ fn is_late(view: &View<'_>, grade: &GradeRecord) -> Result<bool> {
 fn scale(view: &View<'_>, plan: &mut Plan, students: Vec<Student>, former: i64) -> Result<()> {
     let assignment = plan.assignments[0].clone();
     let scale = |score| points::share(score, former, points_possible(&assignment)).unwrap_or(i64::MAX);
+    let stored_curves = curves::read(view.store, &assignment)?;
     for Student { user_id, grade, .. } in students {
         let Some(before) = grade else { continue };
         if !grade::is_typed(&assignment, &before) {
             continue;
         }
 
-        let entered_score = scale(curves::raw_score(&before));
-        if entered_score == curves::raw_score(&before) {
+        let raw_score = scale(before.raw_score());
+        if raw_score == before.raw_score() {
             plan.unchanged += 1;
             continue;
         }
 
-        grade::check_score(&assignment, entered_score)?;
+        grade::check_score(&assignment, raw_score)?;
 
-        let unpriced = GradeRecord { points_deducted: 0, minimum: None, ..before.clone() };
-        let mut after = curves::with_raw_score(unpriced, entered_score);
-        if is_late(view, &before)? {
-            let priced = settle::derived(view, &plan.access.course, &assignment, after.clone(), Cause::Grader)?;
-            after.frozen = priced.as_ref().map_or(before.frozen, |priced| priced.frozen);
-            after.points_deducted = priced.map_or(0, |priced| priced.points_deducted);
-            if !grade::follows_rules(&before) {
-                after.points_deducted = after.points_deducted.min(scale(before.points_deducted));
-            }
-        }
-
+        let scaled = curves::with_raw_score(GradeRecord { minimum: None, ..before.clone() }, raw_score);
+        let after = if is_late(view, &before)? {
+            settle::derived(view, &plan.access.course, &assignment, scaled.clone(), Cause::Grader)?.unwrap_or(scaled)
+        } else {
+            curves::apply(&stored_curves, &assignment, scaled)
+        };
         add_change(view, plan, user_id, Some(before), after)?;
     }
     Ok(())
@@ -220,7 +216,7 @@ fn score_missing_work(
 
         let member = enrollment::find(view.store, assignment.course_id(), &student.user_id)?.unwrap_or_default();
         if !missed_work::team_submitted_without(view.store, &assignment, &member)? {
-            let grade = GradeRecord { entered_score: score, automatic: true, ..GradeRecord::default() };
+            let grade = curves::with_raw_score(GradeRecord { automatic: true, ..GradeRecord::default() }, score);
             add_change(view, plan, student.user_id, None, grade)?;
         }
     }

@@ -25,7 +25,7 @@ pub(crate) fn mark_individual_grades(view: &View<'_>, plan: &mut Plan) -> Result
     let mut planned_scores: BTreeMap<(usize, String), i64> = BTreeMap::new();
     for change in &plan.changes {
         if let NewGrade::Grade(grade) = &change.after {
-            planned_scores.insert((change.assignment, change.user_id.to_string()), curves::raw_score(grade));
+            planned_scores.insert((change.assignment, change.user_id.to_string()), curves::shown_raw_score(grade));
         }
     }
 
@@ -42,7 +42,7 @@ pub(crate) fn mark_individual_grades(view: &View<'_>, plan: &mut Plan) -> Result
 
             let theirs = grade::grade(view.store, assignment.id(), &other)?;
             let after = planned_scores.get(&(at, other.to_string())).copied();
-            if after.or(theirs.as_ref().map(curves::raw_score)) == Some(curves::raw_score(grade)) {
+            if after.or(theirs.as_ref().map(curves::shown_raw_score)) == Some(curves::shown_raw_score(grade)) {
                 continue;
             }
 

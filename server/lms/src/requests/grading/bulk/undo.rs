@@ -5,7 +5,7 @@
 //! the assignment (`curves/`), and a cleared score returns over any automatic one (`clear.rs`).
 
 use lectern_proto::internal::v1::{
-    AssignmentRecord, BulkChangeRecord, BulkGradeRecord, CourseRecord, FrozenRecord, GradeRecord, MarkRecord, Words,
+    AssignmentRecord, BulkChangeRecord, BulkGradeRecord, CourseRecord, GradeRecord, MarkRecord, Words,
 };
 
 use crate::access::actor::CourseAccess;
@@ -13,10 +13,8 @@ use crate::access::context::{Tx, View};
 use crate::records::assignment::points_possible;
 use crate::records::origin::Origin;
 use crate::records::{anonymous, grade, marking, team};
-use crate::requests::grading::bulk::{
-    Change, MAX_CHANGES, NewGrade, Plan, SkippedGrade, clear, curves, excuses, old_grades,
-};
-use crate::rules::rubrics::{score, typed_scores};
+use crate::requests::grading::bulk::{Change, MAX_CHANGES, NewGrade, Plan, SkippedGrade, clear, curves, excuses};
+use crate::rules::rubrics::typed_scores;
 use crate::rules::settle::Cause;
 use crate::rules::{calculated_score, saved_grades, settle};
 use crate::store::phrases::{Value, audit_messages, because, rows};
@@ -115,8 +113,7 @@ fn plan_restore(
     // A scaling doesn't reach a cleared score, so nobody knows what it is worth out of other points.
     let assignment = &plan.assignments[assignment_index];
     let is_cleared = current.as_ref().is_none_or(|now| !grade::is_typed(assignment, now));
-    let has_other_points =
-        |before: &GradeRecord| before.points_possible.is_some_and(|it| it != points_possible(assignment));
+    let has_other_points = |before: &GradeRecord| before.points_possible != points_possible(assignment);
     if is_cleared
         && !assignment.rubric
         && saved.before.as_ref().is_some_and(|before| grade::is_typed(assignment, before) && has_other_points(before))
@@ -151,32 +148,15 @@ fn plan_restore(
     let assignment = &plan.assignments[assignment_index];
     let cleared_feedback = saved.before.as_ref().map_or_default(|it| it.feedback.clone());
     let marked_since = newer_total(view, course, assignment, saved.before.as_ref(), current.as_ref())?;
-    let mut saved_grade = saved.before;
-    if let Some(grade) = &mut saved_grade {
-        typed_scores::catch_up(assignment, grade, current.as_ref());
-    }
-
-    let restored = match saved_grade {
-        Some(before) if before.points_possible.is_none() => {
-            Some(old_grades::refresh(view.store, assignment, before, current.as_ref())?)
-        }
-
-        // If a change of the grading rules has frozen the grade since, keep it frozen. Undoing a bulk change doesn't
-        // mean that the staff want the new rules applied.
-        Some(before) if before.frozen.is_none() => match current.as_ref().and_then(|now| now.frozen) {
-            Some(mark) => Some(GradeRecord { frozen: Some(FrozenRecord { rubric_score: None, ..mark }), ..before }),
-            None => refresh(view, course, assignment, before, current.as_ref())?,
-        },
-        other => other,
+    let restored = match saved.before {
+        Some(before) => refresh(view, course, assignment, before, current.as_ref())?,
+        None => None,
     };
 
     let after = match (marked_since, restored) {
         (Some(total), _) => total,
         (None, None) => NewGrade::Removed,
-        (None, Some(before)) => NewGrade::Restored {
-            grade: Box::new(with_details(before, current.as_ref(), cleared_feedback)),
-            late_days: saved.late_days,
-        },
+        (None, Some(before)) => NewGrade::Restored(Box::new(with_details(before, current.as_ref(), cleared_feedback))),
     };
     plan.changes.push(Change {
         line: 0,
@@ -206,7 +186,7 @@ fn newer_total(
     let marking = marking::read(view.store, assignment, imported.user_id(), imported.attempt)?.unwrap_or_default();
     let is_marked_since =
         |mark: &MarkRecord| !mark.grader_user_id.is_empty() && mark.marked_at_ms >= grade::given_at_ms(imported);
-    let saved_total = saved.filter(|saved| saved.by_rubric).map(score::total_of);
+    let saved_total = saved.filter(|saved| saved.by_rubric).and_then(|saved| saved.raw_score);
     let total = calculated_score::raw_score(view.store, assignment, imported)?;
     if total == saved_total || (total.is_none() && !marking.marks.iter().any(is_marked_since)) {
         return Ok(None);
@@ -240,23 +220,20 @@ fn with_details(saved: GradeRecord, current: Option<&GradeRecord>, cleared_feedb
     restored
 }
 
-/// Applies the current rules to a saved grade. If they would lower it, and their change didn't reach the posted grade
-/// that took its place, nobody has agreed to that: the grade comes back frozen.
+/// Calculates a saved grade from its facts and the current rules.
 fn refresh(
     view: &View<'_>,
     course: &CourseRecord,
     assignment: &AssignmentRecord,
-    saved: GradeRecord,
+    mut saved: GradeRecord,
     current: Option<&GradeRecord>,
 ) -> Result<Option<GradeRecord>> {
-    let derived = settle::derived(view, course, assignment, saved.clone(), Cause::Undo)?;
-    let falls = derived.as_ref().is_some_and(|it| {
-        (it.attempt, it.points_possible) == (saved.attempt, saved.points_possible)
-            && grade::score(it) < grade::score(&saved)
-    });
-    if falls && saved.posted && current.is_some_and(|now| now.posted && now.given_revision.is_none()) {
-        return Ok(Some(GradeRecord { frozen: Some(FrozenRecord::default()), ..saved }));
+    // Nobody has agreed to stricter rules that have frozen the grade in its place, or haven't reached it.
+    let lacks_consent = current.is_some_and(|now| now.is_frozen || (now.posted && now.given_revision.is_none()));
+    if saved.kept.is_none() && saved.posted && lacks_consent {
+        saved.kept = Some(grade::to_kept(&saved, 0));
     }
 
-    Ok(derived)
+    typed_scores::catch_up(assignment, &mut saved);
+    settle::derived(view, course, assignment, saved, Cause::Undo)
 }

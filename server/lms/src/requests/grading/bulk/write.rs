@@ -2,9 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use lectern_proto::internal::v1::{
-    AssignmentRecord, BulkChangeRecord, CurvesRecord, FrozenRecord, GradeRecord, ScheduledRecalculation,
-};
+use lectern_proto::internal::v1::{AssignmentRecord, BulkChangeRecord, GradeRecord, ScheduledRecalculation};
 use lectern_proto::v1::EventKind;
 
 use super::{Change, MAX_CHANGES, NewGrade, Plan, UNDO_HISTORY_LEN, clear, count, curves, excuses, rule};
@@ -18,7 +16,7 @@ use crate::rules::{anonymity, audit, counts, saved_grades, settle, team_files, u
 use crate::store::phrases::audit_messages;
 use crate::store::prelude::*;
 use crate::store::refusal::Result;
-use crate::store::{Order, Store, StoreExt, StoreResult, phrases, tables};
+use crate::store::{Order, StoreExt, StoreResult, phrases, tables};
 
 /// Applies the plan and returns the id of the new bulk change.
 pub(super) fn apply_plan(tx: &mut Tx<'_, '_>, plan: Plan, reason: &str) -> Result<String> {
@@ -29,14 +27,10 @@ pub(super) fn apply_plan(tx: &mut Tx<'_, '_>, plan: Plan, reason: &str) -> Resul
     queue_recalculation(tx, &plan)?;
 
     let replaced_curves = curves::write(tx, &plan, &change_id)?;
-    let mut current_curves = Vec::new();
-    for assignment in &plan.assignments {
-        current_curves.push(records::curves::read(&*tx.store, assignment)?);
-    }
 
     let mut posted_changes = Vec::new();
     for change in &plan.changes {
-        let after = apply_change(tx, &plan, change, &current_curves[change.assignment], &change_id, reason)?;
+        let after = apply_change(tx, &plan, change, &change_id, reason)?;
         if change.before.iter().chain(&after).any(|grade| grade.posted) {
             posted_changes.push(change);
         }
@@ -87,7 +81,6 @@ fn apply_change(
     tx: &mut Tx<'_, '_>,
     plan: &Plan,
     change: &Change,
-    current_curves: &CurvesRecord,
     change_id: &str,
     reason: &str,
 ) -> Result<Option<GradeRecord>> {
@@ -95,8 +88,8 @@ fn apply_change(
     let assignment = &plan.assignments[change.assignment];
     let before = change.before.as_ref();
 
-    let mut saved = saved_grades::save(tx, before)?;
-    let after = write_grade(tx, plan, change, current_curves)?;
+    let mut saved = saved_grades::save(before);
+    let after = write_grade(tx, plan, change)?;
     saved.revision = after.as_ref().map_or(0, |grade| grade.revision);
     saved.added_curve = matches!(change.after, NewGrade::Curved(_));
     if matches!(change.after, NewGrade::Cleared(None)) {
@@ -125,11 +118,10 @@ fn apply_change(
     Ok(after)
 }
 
-/// Returns true if removing the curve gives the earlier grade again, so that an undo needn't save it. A curve can end a
-/// freeze, by lifting what the rules give.
+/// Returns true if removing the curve gives the earlier grade again, so that an undo needn't save it.
 fn follows_from_curves(change: &Change) -> bool {
     let (Some(before), NewGrade::Curved(after)) = (&change.before, &change.after) else { return false };
-    before.frozen.is_none() && before.skipped_curve_ids == after.skipped_curve_ids
+    before.skipped_curve_ids == after.skipped_curve_ids
 }
 
 /// Decides anew which imported scores are a team's. Grades that an undo has restored stay as they were.
@@ -147,12 +139,7 @@ fn regroup_teams(tx: &mut Tx<'_, '_>, plan: &Plan) -> Result<()> {
 }
 
 /// Writes or removes one grade. Returns the new grade, or `None` if it was removed.
-fn write_grade(
-    tx: &mut Tx<'_, '_>,
-    plan: &Plan,
-    change: &Change,
-    current_curves: &CurvesRecord,
-) -> Result<Option<GradeRecord>> {
+fn write_grade(tx: &mut Tx<'_, '_>, plan: &Plan, change: &Change) -> Result<Option<GradeRecord>> {
     let course = &plan.access.course;
     let assignment = &plan.assignments[change.assignment];
     let before = change.before.as_ref();
@@ -162,7 +149,7 @@ fn write_grade(
     let old_bytes = before.map_or(0, |grade| grade.feedback.len());
     let new_bytes = match &change.after {
         NewGrade::Cleared(None) => 0,
-        NewGrade::Restored { grade, .. } => grade.feedback.len(),
+        NewGrade::Restored(grade) => grade.feedback.len(),
         _ => old_bytes,
     };
 
@@ -184,22 +171,23 @@ fn write_grade(
             settle::remove_grade(tx, assignment, &change.user_id, before, Cause::Undo)?;
             None
         }
-        NewGrade::Restored { grade, .. } => {
+        NewGrade::Restored(grade) => {
             let restored = GradeRecord {
                 revision,
-                adjusted_by_user_id: tx.actor.user_id().into(),
+                // Naming the user who ran the undo would make a score for missing work look as if a person had set it.
+                adjusted_by_user_id: if grade.automatic {
+                    grade.adjusted_by_user_id.clone()
+                } else {
+                    tx.actor.user_id().into()
+                },
                 given_revision: grade.given_revision.and(Some(revision)),
                 restored_revision: Some(grade.restored_revision.or(grade.given_revision).unwrap_or(grade.revision)),
                 ..(**grade).clone()
             };
-            let restored = settle::apply_curves(&tx.view(), course, assignment, current_curves, restored)?;
             Some(store(tx, assignment, change, restored, Cause::Undo)?)
         }
         NewGrade::Grade(planned) => {
-            let mut given = GradeRecord { revision, ..complete_record(tx, assignment, change, planned)? };
-            if plan.action == rule::ACTION {
-                given = settle::apply_curves(&tx.view(), course, assignment, current_curves, given)?;
-            }
+            let given = GradeRecord { revision, ..complete_record(tx, assignment, change, planned)? };
             Some(store(tx, assignment, change, given, Cause::Grader)?)
         }
     };
@@ -231,7 +219,7 @@ fn complete_record(
         posted,
         posted_at_ms,
         member_user_ids: Vec::new(),
-        unscaled: None,
+        points_possible: assignment::points_possible(assignment),
         given_revision: None,
         restored_revision: None,
         by_rubric: false,
@@ -256,49 +244,16 @@ fn store(
     tx: &mut Tx<'_, '_>,
     assignment: &AssignmentRecord,
     change: &Change,
-    mut grade: GradeRecord,
+    grade: GradeRecord,
     cause: Cause,
 ) -> Result<GradeRecord> {
-    mark_as_derived(&*tx.store, assignment, change, &mut grade)?;
-
     let counted = effective_attempt::attempt(&*tx.store, assignment.id(), &change.user_id)?;
     let is_complete = !records::marking::lacks_criterion(&*tx.store, assignment, &grade)?;
     settle::put_grade(tx, assignment, change.before.as_ref(), &grade, cause)?;
-    if let NewGrade::Restored { late_days, .. } = change.after {
-        saved_grades::restore_late_days(tx, assignment, &grade, late_days)?;
-    }
 
     let is_graded = is_complete && grade.attempt == counted;
     counts::set_needs_grading(tx, assignment, &change.user_id, counted > 0 && !is_graded)?;
     Ok(grade)
-}
-
-/// Updates the fields that tell `settle/` whether to recalculate a grade. A frozen grade stays frozen when a bulk
-/// rule changes it, so that the result matches the preview.
-fn mark_as_derived(
-    store: &dyn Store,
-    assignment: &AssignmentRecord,
-    change: &Change,
-    grade: &mut GradeRecord,
-) -> StoreResult<()> {
-    if let NewGrade::Restored { grade: saved, .. } = &change.after {
-        if grade.automatic {
-            // Don't record the user who ran the undo. That would make an automatic score for missing work look as if a
-            // person had set it.
-            grade.adjusted_by_user_id.clone_from(&saved.adjusted_by_user_id);
-        }
-        return Ok(());
-    }
-
-    let graded = store.get(tables::Submissions, (assignment.id(), grade.user_id(), grade.attempt))?;
-    let is_priced = graded.is_some_and(|graded| graded.late) && !grade.late_waived;
-    if !is_priced || change.before.is_none() || grade.points_possible.is_some() {
-        grade.points_possible = Some(assignment::points_possible(assignment));
-    }
-
-    grade.frozen =
-        if is_priced { grade.frozen.map(|frozen| FrozenRecord { rubric_score: None, ..frozen }) } else { None };
-    Ok(())
 }
 
 /// Queues a recalculation for the students whose other grades the plan may affect.
@@ -310,10 +265,10 @@ fn queue_recalculation(tx: &mut Tx<'_, '_>, plan: &Plan) -> StoreResult<()> {
         let assignment = &plan.assignments[change.assignment];
         let cell = Row::read(&*tx.store, assignment.course_id(), &change.user_id)?.cell(assignment.number);
         // A curve moves no late days.
-        if matches!(change.after, NewGrade::Curved(_)) && !cell.frozen {
+        if matches!(change.after, NewGrade::Curved(_)) {
             continue;
         }
-        if is_undo || cell.frozen || is_retake(assignment) || cell.late || cell.wants_late_days {
+        if is_undo || is_retake(assignment) || cell.late || cell.wants_late_days {
             students.insert(change.user_id.clone());
         }
     }

@@ -226,7 +226,7 @@ impl Batch<'_> {
 /// Returns true if `row` leaves the stored score as it is.
 fn repeats_score(row: &v1::StudentFeedback, stored: &GradeRecord, keep_curve: bool) -> bool {
     let Some(score) = row.score else { return true };
-    if keep_curve && score != curves::raw_score(stored) {
+    if keep_curve && score != curves::shown_raw_score(stored) {
         return false;
     }
     TypedScore { score, attempt: row.attempt, keep_curve: false }.repeats(stored)

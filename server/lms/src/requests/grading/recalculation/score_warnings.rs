@@ -71,7 +71,7 @@ impl Inspector<'_> {
             warning.former_attempt = counted;
         }
 
-        let was_total = (old.by_rubric || old.automatic) && old.frozen.is_none();
+        let was_total = (old.by_rubric || old.automatic) && !old.is_frozen;
         let follows_marks = old.minimum.is_some() && matches!(self.purpose, Purpose::Mark(_));
         if follows_marks || (was_total && new.is_none_or(|new| Origin::of(&new) != Origin::Typed)) {
             self.add_former_marks(&mut warning, &old)?;
@@ -101,7 +101,7 @@ impl Inspector<'_> {
     fn lost_regrade(&self, old: &GradeRecord, new: Option<&GradeRecord>) -> Result<Option<u64>> {
         // A higher raw score gives less if it replaces a curve.
         let takes_nothing = |new: &GradeRecord| {
-            let raw_gain = curves::raw_score(new) - curves::raw_score(old);
+            let raw_gain = curves::shown_raw_score(new) - curves::shown_raw_score(old);
             raw_gain == 0 || (raw_gain > 0 && grade::score(new) >= grade::score(old))
         };
         if new.is_some_and(takes_nothing) {
@@ -126,7 +126,7 @@ impl Inspector<'_> {
 
     /// Says whether a new raw score takes the place of one from another source.
     fn replacement(&self, old: &GradeRecord, new: &GradeRecord) -> Option<Kind> {
-        if curves::raw_score(old) == curves::raw_score(new) {
+        if curves::shown_raw_score(old) == curves::shown_raw_score(new) {
             // A typed score has the late penalty of one attempt, but a quiz may have averaged several.
             let is_typed_over = (Origin::of(old), Origin::of(new)) == (Origin::Attempt, Origin::Typed);
             let has_other_penalty = old.late_waived == new.late_waived && grade::score(old) != grade::score(new);
@@ -139,7 +139,7 @@ impl Inspector<'_> {
 
         match (Origin::of(old), Origin::of(new)) {
             (Origin::Missing, _) => None,
-            _ if is_marking && old.frozen.is_some() => Some(Kind::ReplacesTyped),
+            _ if is_marking && old.is_frozen => Some(Kind::ReplacesTyped),
             (Origin::Typed, _) if !follows_marks => Some(Kind::ReplacesTyped),
             (_, Origin::Typed) if !is_marking => Some(Kind::HidesCalculated),
             _ => None,
@@ -149,8 +149,8 @@ impl Inspector<'_> {
     /// Returns the new total of the marks, if the raw score doesn't follow it.
     fn unused_total(&self, old: &GradeRecord, new: &GradeRecord) -> Result<Option<i64>> {
         let Purpose::Mark(attempt) = self.purpose else { return Ok(None) };
-        let raw_score = curves::raw_score(new);
-        if raw_score != curves::raw_score(old) {
+        let raw_score = curves::shown_raw_score(new);
+        if raw_score != curves::shown_raw_score(old) {
             return Ok(None);
         }
 

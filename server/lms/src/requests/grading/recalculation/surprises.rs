@@ -66,8 +66,9 @@ pub(super) fn high_scores(
 
     for &user_id in user_ids {
         let Some(new) = grade::grade(after, assignment.id(), user_id)? else { continue };
-        let raw_score = curves::raw_score(&new);
-        if grade::grade(before, assignment.id(), user_id)?.is_some_and(|old| curves::raw_score(&old) == raw_score) {
+        let raw_score = curves::shown_raw_score(&new);
+        if grade::grade(before, assignment.id(), user_id)?.is_some_and(|old| curves::shown_raw_score(&old) == raw_score)
+        {
             continue;
         }
 

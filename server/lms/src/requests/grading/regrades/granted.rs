@@ -59,7 +59,7 @@ impl GrantedRegrade {
     /// Returns true if the grade has at least the granted points.
     pub(crate) fn is_kept_by(&self, grade: &GradeRecord) -> bool {
         let Some(granted) = self.raw_score else { return grade::score(grade) >= self.score };
-        let raw_score = curves::raw_score(grade);
+        let raw_score = curves::shown_raw_score(grade);
 
         // An outdated file holds the former curved score. As a raw score without the curve, that may exceed the granted one.
         let is_outdated =
@@ -83,10 +83,10 @@ pub(super) fn record_raw_scores(
     let Some(regrade) = &mut thread.regrade else { return Ok(()) };
 
     regrade.points_possible = points_possible(assignment);
-    regrade.raw_score_after = requester.as_ref().map(curves::raw_score);
+    regrade.raw_score_after = requester.as_ref().map(curves::shown_raw_score);
     for member in &mut regrade.team {
         let grade = grade::grade(store, assignment.id(), member.user_id())?;
-        member.raw_score_after = grade.as_ref().map(curves::raw_score);
+        member.raw_score_after = grade.as_ref().map(curves::shown_raw_score);
     }
     Ok(())
 }

@@ -119,7 +119,7 @@ fn needs_curves(
     grade: &GradeRecord,
     request: &v1::SetGradeRequest,
 ) -> Result<bool> {
-    if grade.curve_points <= 0 || request.score < curves::raw_score(grade) {
+    if grade.curve_points <= 0 || request.score < curves::shown_raw_score(grade) {
         return Ok(false);
     }
     grade::check_score(assignment, request.score)?;

@@ -8,6 +8,7 @@ use lectern_proto::v1::{self, EventKind};
 use crate::access::actor::{CourseAccess, Role};
 use crate::access::context::{Audience, Tx, View};
 use crate::access::enrollment;
+use crate::records::policy;
 use crate::records::quizzes::draw::Draw;
 use crate::records::team::{self, find_set, team, team_in_set, to_proto};
 use crate::requests::people::teams::open_work::OpenWork;
@@ -387,7 +388,12 @@ pub(crate) fn move_members(
     emit_team_event(tx, set);
     // A member's extension applies to the whole team, so moving members can change deadlines.
     open_work.keep_open(tx, access)?;
-    deadline_sweep::sweep_assignments(tx, set.course_id(), Some(&students), has_extensions)
+
+    // Whether work is missing also depends on the team, if it submitted while a member was away.
+    let scores_missing =
+        policy::read(&*tx.store, set.course_id())?.policy.is_some_and(|it| it.missing_percent.is_some());
+    let is_affected = |it: &AssignmentRecord| has_extensions(it) || (scores_missing && uses_team_set(it, set));
+    deadline_sweep::sweep_assignments(tx, set.course_id(), Some(&students), is_affected)
 }
 
 fn uses_team_set(assignment: &AssignmentRecord, set: &TeamSetRecord) -> bool {

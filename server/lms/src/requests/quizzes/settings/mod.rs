@@ -61,7 +61,7 @@ pub(crate) fn set_quiz(tx: &mut Tx<'_, '_>, request: &v1::SetQuizRequest) -> Res
     };
     tx.put(tables::Quizzes, (record.course_id(), record.assignment_id()), &record);
     if assignment::points_possible(&assignment) != possible {
-        settle::points_changed(tx, &assignment, assignment::points_possible(&assignment))?;
+        settle::rules_changed(tx, assignment.course_id(), vec![assignment.assignment_id.clone()], None)?;
         assignment.settings.get_or_insert_default().points_possible = possible;
         assignment.revision += 1;
         tx.put(tables::Assignments, (assignment.course_id(), assignment.id()), &assignment);

@@ -13,7 +13,7 @@ use lectern_proto::v1::EventKind;
 
 use crate::access::context::{Audience, Tx};
 use crate::records::checks::{checker, parse_attempt_key};
-use crate::rules::checks::storage;
+use crate::rules::checks::{scores, storage};
 use crate::rules::schedule;
 use crate::store::prelude::*;
 use crate::store::refusal::Result;
@@ -81,10 +81,10 @@ fn visit_batch(
     let rows = tx.store.records(tables::CheckedAttempts, job.assignment_id(), after, Order::Ascending, size)?;
     for (key, row) in &rows {
         let (user_id, attempt) = parse_attempt_key(key);
-        if job.walk() == CheckWalk::Resume {
-            resume::visit(tx, course, assignment, user_id, row)?;
-        } else {
-            switch_results::visit(tx, course, assignment, job, user_id, attempt, row)?;
+        match job.walk() {
+            CheckWalk::Resume => resume::visit(tx, course, assignment, user_id, row)?,
+            CheckWalk::Review => scores::update_grade(tx, course, assignment, user_id, scores::Occasion::Review)?,
+            _ => switch_results::visit(tx, course, assignment, job, user_id, attempt, row)?,
         }
     }
     Ok(rows.get(size - 1).map(|(key, _)| key.clone()))

@@ -1,12 +1,11 @@
 //! The walk that follows when a checker has resumed, or its settings have changed.
 
-use lectern_proto::internal::v1::{AssignmentRecord, CheckRecord, CheckedAttemptRecord, CourseRecord, GradeRecord};
+use lectern_proto::internal::v1::{AssignmentRecord, CheckRecord, CheckedAttemptRecord, CourseRecord};
 
 use crate::access::context::Tx;
 use crate::records::checks::{check, queue};
-use crate::records::{grade, marking, rubric};
+use crate::records::grade;
 use crate::rules::checks::{scores, storage};
-use crate::rules::rubrics::score;
 use crate::rules::settle;
 use crate::store::StoreResult;
 use crate::store::prelude::*;
@@ -27,10 +26,6 @@ pub(super) fn visit(
 
     // Changing the checker's settings counts as a rule change, so it must not lower a posted grade.
     apply_current_rules(tx, course, assignment, user_id)?;
-    if is_protected(tx, assignment, user_id)? {
-        return Ok(());
-    }
-
     scores::update_grade(tx, course, assignment, user_id, scores::Occasion::Review)
 }
 
@@ -53,31 +48,8 @@ fn apply_current_rules(
     let Some(grade) = grade::grade(&*tx.store, assignment.id(), user_id)? else { return Ok(()) };
 
     // A person's frozen grade stays, but another attempt may count now.
-    if grade::is_by_checker(&grade) || grade.frozen.is_some() {
+    if grade::is_by_checker(&grade) || grade.is_frozen {
         settle::rules_changed_now(tx, course, assignment, user_id)?;
     }
     Ok(())
-}
-
-/// Returns true if the tests' result must not replace the student's grade.
-fn is_protected(tx: &Tx<'_, '_>, assignment: &AssignmentRecord, user_id: &UserId) -> Result<bool> {
-    let Some(grade) = grade::grade(&*tx.store, assignment.id(), user_id)? else { return Ok(false) };
-    if grade.frozen.is_some() {
-        return Ok(true);
-    }
-    Ok(is_above_rubric(tx, assignment, &grade)?)
-}
-
-/// Returns true if the points for submitting are still posted, although an edit of the rubric has completed its scores.
-fn is_above_rubric(tx: &Tx<'_, '_>, assignment: &AssignmentRecord, grade: &GradeRecord) -> StoreResult<bool> {
-    if !assignment.rubric || !grade.automatic || !grade.posted {
-        return Ok(false);
-    }
-    let Some(marking) = marking::read(&*tx.store, assignment, grade.user_id(), grade.attempt)? else {
-        return Ok(false);
-    };
-
-    let rubric = rubric::record(&*tx.store, assignment)?;
-    let (sum, is_complete) = score::total(&rubric, &marking);
-    Ok(is_complete && sum + marking.adjustment < grade.entered_score)
 }

@@ -16,7 +16,6 @@ use lectern_proto::internal::v1::{
 use lectern_proto::v1::{ItemKind, KeepScore, QuizAttemptState};
 
 use crate::access::context::Tx;
-use crate::records::curves::raw_score;
 use crate::records::quizzes::{attempt, quiz, regrade, score, time, written};
 use crate::records::submission::{by_user, text_digest};
 use crate::records::{effective_attempt, grade, timed};
@@ -145,7 +144,7 @@ fn settle_answers(
         cause => cause,
     };
 
-    let is_no_better = cause == Cause::Raise && attempt.score <= raw_score(&grade);
+    let is_no_better = cause == Cause::Raise && attempt.score <= grade.raw_score();
     if !grade.automatic && (grade.attempt >= attempt.attempt || is_no_better) {
         let course = lookup::course(&*tx.store, &assignment.course_id)?.unwrap_or_default();
         minimum::follow(tx, &course, assignment, user_id, cause)?;

@@ -148,7 +148,7 @@ fn spends_late_day_only_on_better_attempt() {
     }
 }
 
-/// A stricter policy has frozen the posted grade, so the original deduction applies.
+/// A stricter policy has made the first attempt the better one, and has frozen the second one's score.
 #[test]
 fn undoing_curve_restores_original_late_deduction() {
     let mut exam = with_better_late_attempt(1_000, 0);
@@ -157,7 +157,7 @@ fn undoing_curve_restores_original_late_deduction() {
     exam.class.set_policy(v1::GradingPolicy { late, ..v1::GradingPolicy::default() }).unwrap();
     exam.class.change_grades("q1", v1::change_grades_request::What::Undo(curve));
     let grade = exam.grade(&exam.class.ada).unwrap();
-    assert_eq!((grade.entered_score, grade.points_deducted, grade.attempt), (8 * POINT, POINT, 2));
+    assert_eq!((grade.entered_score, grade.points_deducted, grade.attempt), (8 * POINT, POINT, 1));
 }
 
 #[test]

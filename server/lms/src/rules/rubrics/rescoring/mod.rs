@@ -6,8 +6,8 @@
 use lectern_grading::points;
 use lectern_proto::internal::v1::schedule_record::What;
 use lectern_proto::internal::v1::{
-    AssignmentRecord, CourseRecord, GradeRecord, MarkingRecord, RubricRecord, ScheduleRecord, ScheduledRecalculation,
-    ScheduledRescore, Words,
+    AssignmentRecord, CheckWalk, CourseRecord, GradeRecord, MarkingRecord, RubricRecord, ScheduleRecord,
+    ScheduledRecalculation, ScheduledRescore, Words,
 };
 
 use crate::access::context::Tx;
@@ -80,6 +80,7 @@ pub(crate) fn rescore_batch(
         schedule::at(tx, tx.now_ms(), &id, ScheduleRecord { what: Some(What::Rescore(next)) });
     } else {
         follow_points(tx, job)?;
+        follow_tests(tx, assignment)?;
     }
 
     Ok(Rescored { changed, more, scanned: rows.len() })
@@ -103,11 +104,15 @@ fn follow_points(tx: &mut Tx<'_, '_>, job: &ScheduledRescore) -> Result<()> {
 
     let recalculation = ScheduledRecalculation {
         assignment_ids: vec![job.assignment_id.clone()],
-        former_points: job.former_points,
         lower: job.lower,
         ..batches::job(job.course_id())
     };
     Ok(batches::queue(tx, recalculation, None)?)
+}
+
+/// Lets the tests' results score the new criteria, or the whole work if the rubric was removed.
+fn follow_tests(tx: &mut Tx<'_, '_>, assignment: &AssignmentRecord) -> Result<()> {
+    if assignment.checker { checks::walk::begin(tx, assignment, CheckWalk::Review, "") } else { Ok(()) }
 }
 
 /// Rescores one marking against the current rubric. Returns true if the grade changed.
@@ -149,17 +154,17 @@ fn rescore(
     }
 
     let rubric_grade = if is_rubric_grade { grade.as_ref() } else { None };
-    if !complete
-        && let Some(grade) = rubric_grade
-        && half_scored::may_remove(grade, job.lower)
-    {
+    if !complete && let Some(grade) = rubric_grade {
         score::put(tx, Some(before), &marking)?;
-        half_scored::remove(tx, course, assignment, grade, reason)?;
-        return Ok(true);
+        score::update_grading_queue(tx, assignment, &marking, false)?;
+
+        // Consent to this edit doesn't cover a total that an earlier one has frozen.
+        let has_consent = job.lower && grade.raw_score.is_some();
+        return half_scored::take_total(tx, course, assignment, grade, has_consent, reason);
     }
 
     let score = (points + marking.adjustment).clamp(0, grade::max_score(assignment));
-    let mut grade_changes = rubric_grade.is_none_or(|grade| score::total_of(grade) != score);
+    let mut grade_changes = rubric_grade.is_none_or(|grade| grade.raw_score != Some(score));
 
     if grade_changes {
         let student = lookup::person(&*tx.store, marking.user_id())?;
@@ -184,7 +189,7 @@ fn rescore(
             return Ok(false);
         }
 
-        grade_changes = curves::raw_score(&saved) == score;
+        grade_changes = curves::shown_raw_score(&saved) == score;
         marking.feedback.clear();
     }
     if marking != *before {
@@ -195,8 +200,7 @@ fn rescore(
     Ok(grade_changes)
 }
 
-/// Returns true if the marking scored every criterion of the former rubric. A job that release 0.3 or earlier
-/// stored doesn't know that rubric.
+/// Returns true if the marking scored every criterion of the former rubric.
 fn was_complete(marking: &MarkingRecord, job: &ScheduledRescore) -> bool {
     !job.former_criteria.is_empty() && job.former_criteria.iter().all(|it| score::mark_of(marking, &it.key).is_some())
 }

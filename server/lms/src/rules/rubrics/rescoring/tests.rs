@@ -167,7 +167,7 @@ fn completed_marking_replaces_outdated_grade() {
     fixture.set("ines", criteria()[..2].to_vec(), 1).unwrap();
     for (user_id, attempt) in [(&ada, 2), (&bob, 1)] {
         let grade = fixture.grade(user_id).unwrap();
-        let raw_score = crate::records::curves::raw_score(&grade);
+        let raw_score = crate::records::curves::shown_raw_score(&grade);
         assert_eq!((raw_score, grade.attempt, fixture.needs_grading(user_id)), (4 * POINT, attempt, false));
     }
 }

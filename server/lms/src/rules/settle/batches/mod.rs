@@ -17,9 +17,7 @@ use crate::store::prelude::*;
 use crate::store::refusal::Result;
 use crate::store::{Order, Store, StoreExt, StoreResult, tables};
 
-pub(crate) use pending::{
-    Consent, job, late_rules_changed, points_changed, queue, refunds_changed, rules_changed, take,
-};
+pub(crate) use pending::{Consent, job, late_rules_changed, queue, refunds_changed, rules_changed, take};
 pub(crate) use students::{next_students, settle_students};
 
 /// The size of the first batch, which runs as part of the command that changed the rules. A small course fits in it.

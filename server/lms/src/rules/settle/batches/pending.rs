@@ -7,7 +7,6 @@ use lectern_proto::v1::CourseState;
 
 use crate::access::context::Tx;
 use crate::records::allowances;
-use crate::rules::curves;
 use crate::rules::settle::team_limits;
 use crate::store::prelude::*;
 use crate::store::refusal::Result;
@@ -44,22 +43,6 @@ pub(crate) fn refunds_changed(
 ) -> StoreResult<()> {
     let payers = allowances::payers(&*tx.store, assignment, students)?;
     late_rules_changed(tx, assignment.course_id(), Some(&payers))
-}
-
-/// Queues a recalculation after an assignment's points possible have changed. `former_points` is the old value.
-pub(crate) fn points_changed(
-    tx: &mut Tx<'_, '_>,
-    assignment: &AssignmentRecord,
-    former_points: i64,
-) -> StoreResult<()> {
-    curves::points_changed(tx, assignment, former_points)?;
-
-    let recalculation = ScheduledRecalculation {
-        assignment_ids: vec![assignment.assignment_id.clone()],
-        former_points: Some(former_points),
-        ..job(assignment.course_id())
-    };
-    queue(tx, recalculation, None)
 }
 
 /// Builds a job that recalculates all grades in a course.

@@ -142,7 +142,7 @@ fn trigger(job: &ScheduledRecalculation) -> Trigger<'static> {
     }
 
     let lower_since = if job.lower { Some(job.index) } else { None };
-    Trigger::Rules(RuleChange { lower_since, unfreeze: job.unfreeze, former_points: job.former_points })
+    Trigger::Rules(RuleChange { lower_since, unfreeze: job.unfreeze })
 }
 
 fn settle_batch(tx: &mut Tx<'_, '_>, rules: &Rules<'_>, trigger: &Trigger<'_>, batch: &[Targets<'_>]) -> Result<()> {
@@ -150,7 +150,7 @@ fn settle_batch(tx: &mut Tx<'_, '_>, rules: &Rules<'_>, trigger: &Trigger<'_>, b
     let mut teams = TeamLimits::default();
     for targets in batch {
         let student = Student::read(&tx.view(), rules, &mut teams, targets.user_id, &targets.assignments, trigger)?;
-        write::student(tx, rules.course, student, &mut summary)?;
+        write::student(tx, rules.course, &student, &mut summary)?;
     }
 
     summary.finish(tx, rules.course)
@@ -183,7 +183,9 @@ impl<'a> Targets<'a> {
         let gets_missing_scores = rules.policy.missing_percent.is_some() && enrollment::is_current_student(student);
         for assignment in assignments {
             let cell = row.cell(assignment.number);
-            let may_change = if cell.attempts == 0 {
+            let may_change = if job.only_scored {
+                cell.score.is_some()
+            } else if cell.attempts == 0 {
                 let can_be_missing = assignment.settings.as_ref().is_some_and(dates::takes_submissions);
                 cell.score.is_some() || (gets_missing_scores && can_be_missing)
             } else {

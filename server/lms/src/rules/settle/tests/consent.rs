@@ -24,16 +24,12 @@ fn frozen_class() -> Class {
 }
 
 #[test]
-fn every_write_checks_its_cause() {
+fn only_a_person_replaces_a_typed_score() {
     let class = late_class();
     let hw1 = assignment(&class, "hw1");
     let before = stored(&class, "hw1", "ada").unwrap();
-    let lower = GradeRecord { entered_score: 30 * POINT, ..before.clone() };
     let automatic = GradeRecord { entered_score: 100 * POINT, automatic: true, ..before.clone() };
     for (after, cause, expected) in [
-        (Some(&lower), Cause::Rules, Some((70, true))),
-        (Some(&lower), Cause::Details, Some((70, true))),
-        (Some(&lower), Cause::Consent, Some((10, false))),
         (Some(&automatic), Cause::Consent, Some((70, false))),
         (None, Cause::Attempt, Some((70, false))),
         (None, Cause::Undo, None),
@@ -47,7 +43,7 @@ fn every_write_checks_its_cause() {
                 grade::grade(&*tx.store, hw1.assignment_id(), UserId::new(&class.ada))
             })
         });
-        assert_eq!(written.unwrap().map(|it| (grade::score(&it) / POINT, it.frozen.is_some())), expected, "{cause:?}");
+        assert_eq!(written.unwrap().map(|it| (grade::score(&it) / POINT, it.is_frozen)), expected, "{cause:?}");
     }
 }
 

@@ -121,10 +121,10 @@ fn refunded_late_days_apply_to_other_work() {
     set_grade(&mut class, "hw1", "ada", 1, 10, true);
     assert_eq!(score(&class, "hw2", "ada"), Some((10, false)));
 
-    // Once the grade for hw2 is posted, it keeps the late day, even if the waiver for hw1 is removed.
+    // Without its waiver, hw1 gets the late day again. The posted grade of hw2 keeps its score.
     post(&mut class, "hw2");
     set_grade(&mut class, "hw1", "ada", 1, 10, false);
-    assert_eq!(["hw1", "hw2"].map(|slug| score(&class, slug, "ada").unwrap()), [(9, false), (10, true)]);
+    assert_eq!(["hw1", "hw2"].map(|slug| score(&class, slug, "ada").unwrap()), [(10, false), (10, true)]);
 }
 
 #[test]

@@ -17,6 +17,9 @@ refusals! {
     regrade_half_scored() WrongState: "some parts of this work would have no score", "score those too";
     rubric_over_unscaled_score(points) WrongState: "a typed score is more than twice the assignment's {points} points",
         "scale it or type it again before you change the rubric";
+    downward_curve_would_grow(slug) WrongState: "the curve of {slug} would take more from posted scores that keep their points",
+        "scale the scores with the points, or undo the curve first";
+    curved_work_needs_points(slug) WrongState: "{slug} has a curve, which can't be scaled to 0 points", "undo the curve first";
     scaled_from_nothing() InvalidArgument: "scores out of 0 points can't be scaled";
     no_new_key(number) WrongState: "question {number} has no such corrected version",
         "correct the question first";
@@ -92,7 +95,7 @@ refusals! {
     no_rule() InvalidArgument: "the kind of curve is missing", "choose to add, scale, lift or fill in";
     no_curve_to_copy(slug) WrongState: "{slug} has no curve",
         "curve the class first";
-    curves_changed(slug) WrongState: "the curves of {slug} have changed since", "give the curve again instead";
+    curves_changed(slug) WrongState: "the curves or the points of {slug} have changed since", "give the curve again instead";
     scaled_with_points() WrongState: "these scores were scaled together with the assignment's points",
         "set the former points again, and scale the scores back";
     section_and_students() InvalidArgument: "a curve is either for a section or for named students";

@@ -36,7 +36,7 @@ pub(in crate::requests::grading::bulk) fn plan(
 
     for before in students.into_iter().filter_map(|student| student.grade) {
         let unskipped = GradeRecord { skipped_curve_ids: Vec::new(), ..before.clone() };
-        let after = super::curve_anew(view, plan, [&stored, &record], &before, unskipped)?;
+        let after = curves::apply(&record, &assignment, unskipped);
         if after == before {
             plan.unchanged += 1;
         } else {

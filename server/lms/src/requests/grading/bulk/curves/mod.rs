@@ -23,19 +23,23 @@ use crate::store::prelude::*;
 use crate::store::refusal::{Result, refuse};
 use crate::store::{Order, Store, StoreExt, StoreResult, limits, lookup, paging, tables};
 
-/// Plans to give the plan's only assignment these curves, and each of its grades the score that follows. Grades that
-/// the plan already changes get the curves when they are written.
+/// Plans to give the plan's only assignment these curves, and each of its grades the score that follows.
 fn replace(view: &View<'_>, plan: &mut Plan, record: CurvesRecord) -> Result<()> {
-    let planned: BTreeSet<UserIdBuf> = plan.changes.iter().map(|change| change.user_id.clone()).collect();
-    let assignment_id = plan.assignments[0].id().to_owned();
-    let stored = curves::read(view.store, &plan.assignments[0])?;
+    let assignment = plan.assignments[0].clone();
+    let mut planned = BTreeSet::new();
+    for change in &mut plan.changes {
+        planned.insert(change.user_id.clone());
+        if let NewGrade::Grade(after) | NewGrade::Restored(after) = &mut change.after {
+            **after = curves::apply(&record, &assignment, (**after).clone());
+        }
+    }
 
-    paging::each(view.store, tables::Grades, &*assignment_id, limits::STUDENTS_COUNTED, |before| {
+    paging::each(view.store, tables::Grades, assignment.id(), limits::STUDENTS_COUNTED, |before| {
         if planned.contains(before.user_id()) {
             return Ok(());
         }
 
-        let after = curve_anew(view, plan, [&stored, &record], &before, before.clone())?;
+        let after = curves::apply(&record, &assignment, before.clone());
         if after.curve_points != before.curve_points {
             add_change(view, plan, before, after)?;
         }
@@ -46,34 +50,12 @@ fn replace(view: &View<'_>, plan: &mut Plan, record: CurvesRecord) -> Result<()>
     Ok(())
 }
 
-/// Returns `grade` under the new curves. `before` is the stored grade, which has the old ones.
-fn curve_anew(
-    view: &View<'_>,
-    plan: &Plan,
-    [old, new]: [&CurvesRecord; 2],
-    before: &GradeRecord,
-    grade: GradeRecord,
-) -> Result<GradeRecord> {
-    let course = &plan.access.course;
-    let assignment = &plan.assignments[0];
-    let after = settle::apply_curves(view, course, assignment, new, grade)?;
-    if before.frozen.is_none() {
-        return Ok(after);
-    }
-
-    // A frozen grade may owe its score to an earlier late rule's floor. Only a curve that takes points may lower it.
-    let by_old_curves = settle::apply_curves(view, course, assignment, old, before.clone())?.curve_points;
-    let is_same = after.curve_points == by_old_curves;
-    if is_same || (by_old_curves..before.curve_points).contains(&after.curve_points) {
-        return Ok(GradeRecord { entered_score: before.entered_score, curve_points: before.curve_points, ..after });
-    }
-    Ok(after)
-}
-
 /// Plans to write a grade that differs only in its curves.
 fn add_change(view: &View<'_>, plan: &mut Plan, before: GradeRecord, after: GradeRecord) -> Result<()> {
     let user_id = before.user_id().to_owned();
     let student = anonymous::person(view, &plan.assignments[0], &user_id)?;
+    plan.skipped.retain(|skipped| skipped.student != student);
+
     let after = NewGrade::Curved(Box::new(after));
     plan.changes.push(Change { line: 0, user_id, student, assignment: 0, before: Some(before), after });
     Ok(())
@@ -121,11 +103,12 @@ pub(super) fn plan_undo(view: &View<'_>, plan: &mut Plan, undone: &BulkChangeRec
     replace(view, plan, record)
 }
 
-/// Plans to bring back the curves that an undo has replaced. Refuses if they have changed again since.
+/// Plans to bring back the curves that an undo has replaced. Refuses if they or the points have changed since.
 fn plan_redo(view: &View<'_>, plan: &mut Plan, change: &CurvesChangeRecord) -> Result<()> {
     let assignment = lookup::assignment(view.store, plan.access.course.id(), &change.assignment_id)?;
     let Some(assignment) = assignment else { return Ok(()) };
-    if curves::read(view.store, &assignment)? != change.after.clone().unwrap_or_default() {
+    let has_new_points = points_possible(&assignment) != change.points_possible;
+    if has_new_points || curves::read(view.store, &assignment)? != change.after.clone().unwrap_or_default() {
         return refuse(because::curves_changed(&assignment.slug));
     }
 
@@ -173,7 +156,8 @@ pub(super) fn write(tx: &mut Tx<'_, '_>, plan: &Plan, change_id: &str) -> StoreR
         return Ok(None);
     }
     let after = Some(curves::read(&*tx.store, assignment)?);
-    Ok(Some(CurvesChangeRecord { assignment_id: assignment.assignment_id.clone(), before, after }))
+    let assignment_id = assignment.assignment_id.clone();
+    Ok(Some(CurvesChangeRecord { assignment_id, before, after, points_possible: points_possible(assignment) }))
 }
 
 /// Writes a grade whose curves have changed, and returns it. Like a new late penalty, that is no edit: it keeps no earlier

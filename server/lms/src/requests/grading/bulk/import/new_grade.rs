@@ -3,11 +3,11 @@
 //! A final score for late work normally waives the late penalty, so that nothing is deducted twice. A score before
 //! deductions gets the penalty, as a typed score does.
 
-use lectern_proto::internal::v1::{AssignmentRecord, GradeRecord, SubmissionRecord};
+use lectern_proto::internal::v1::{AssignmentRecord, GradeRecord, MarkingRecord, SubmissionRecord};
 
 use super::{Reader, ScoreKind};
 use crate::records::assignment::points_possible;
-use crate::records::{curves, effective_attempt, grade, lateness};
+use crate::records::{curves, effective_attempt, grade, lateness, marking};
 use crate::requests::grading::bulk::Plan;
 use crate::rules::settle::{self, Cause};
 use crate::rules::typed_score::TypedScore;
@@ -26,11 +26,12 @@ enum WaivedBy {
 }
 
 impl WaivedBy {
-    fn of(before: Option<&GradeRecord>, attempt: u32) -> Self {
-        match before {
-            Some(grade) if grade.attempt != attempt => Self::Nobody,
+    /// `marking` belongs to the same attempt. It holds the waiver while that attempt has no grade.
+    fn of(before: Option<&GradeRecord>, attempt: u32, marking: Option<&MarkingRecord>) -> Self {
+        match before.filter(|grade| grade.attempt == attempt) {
             Some(grade) if is_waived_by_import(grade) => Self::Import,
             Some(grade) if grade.late_waived => Self::Grader,
+            None if marking.is_some_and(|marking| marking.waive_late) => Self::Grader,
             _ => Self::Nobody,
         }
     }
@@ -52,7 +53,8 @@ impl Reader<'_> {
 
         let graded = self.view.store.get(tables::Submissions, (assignment.id(), user_id, attempt))?;
         if let Some(late) = graded.filter(lateness::is_late) {
-            let waived_by = WaivedBy::of(before, attempt);
+            let marking = marking::read(self.view.store, assignment, user_id, attempt)?;
+            let waived_by = WaivedBy::of(before, attempt, marking.as_ref());
             if self.may_deduct(waived_by)
                 && let Some(penalized) = self.with_late_penalty(plan, assignment, grade.clone(), &late)?
             {
@@ -66,7 +68,7 @@ impl Reader<'_> {
         }
 
         let record = curves::read(self.view.store, assignment)?;
-        settle::apply_curves(self.view, &plan.access.course, assignment, &record, grade)
+        Ok(curves::apply(&record, assignment, grade))
     }
 
     /// Builds the grade without a late penalty or a waiver. The curves are yet to be applied.
@@ -87,12 +89,10 @@ impl Reader<'_> {
 
         let grade = GradeRecord {
             user_id: user_id.into(),
-            points_deducted: 0,
             late_waived: false,
             attempt,
             grader_user_id: String::new(),
             automatic: false,
-            frozen: if before.attempt == attempt { before.frozen } else { None },
             by_rubric: false,
             skipped_curve_ids,
             minimum: None,
@@ -162,7 +162,7 @@ impl Reader<'_> {
 
         let Some(entered_score) = entered else { return Ok(None) };
 
-        let typed = GradeRecord { entered_score, ..typed };
+        let typed = curves::with_raw_score(typed, entered_score);
         let Some(penalized) = settle::derived(view, course, assignment, typed, Cause::Grader)? else { return Ok(None) };
 
         let uncurved = grade::score(&penalized) - penalized.curve_points;

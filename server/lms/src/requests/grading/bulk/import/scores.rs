@@ -131,10 +131,10 @@ impl Reader<'_> {
                 score == uncurved
             }
             ScoreKind::Exported => TypedScore { score, attempt: stored.attempt, keep_curve: false }.repeats(stored),
-            ScoreKind::MayBeRaw => score == curves::raw_score(stored),
+            ScoreKind::MayBeRaw => score == curves::shown_raw_score(stored),
             // The same number now gets the late penalty that an import of final scores waived.
             ScoreKind::Raw if is_waived_by_import(stored) => false,
-            ScoreKind::Raw => score == curves::raw_score(stored) || score == stored.entered_score,
+            ScoreKind::Raw => score == curves::shown_raw_score(stored) || score == stored.entered_score,
         }
     }
 
@@ -159,5 +159,5 @@ impl Reader<'_> {
 
 /// Returns true if the cell repeats the last import, although the score has been corrected since.
 fn is_outdated(stored: &GradeRecord, score: i64) -> bool {
-    stored.imported_score == Some(score) && score != curves::raw_score(stored) && score != grade::score(stored)
+    stored.imported_score == Some(score) && score != curves::shown_raw_score(stored) && score != grade::score(stored)
 }

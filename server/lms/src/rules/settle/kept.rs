@@ -1,0 +1,287 @@
+//! The kept score, which keeps a posted score from falling without consent.
+//!
+//! `derive` never sees it. A grade shows the greater of the calculated and the kept score, and is *frozen* while that
+//! is the kept one. Curves apply to either.
+//!
+//! Say that a raw 90 lost 20 points, and a stricter rule would take 50. The grade keeps 90 − 20. If a grader then gives
+//! 95, it keeps 95 − 20. It ends when the rules give as much, when another attempt counts, or with consent.
+
+use lectern_grading::derive::{Score, Selection, Source, Work};
+use lectern_grading::points;
+use lectern_proto::internal::v1::{GradeRecord, KeptRecord};
+
+use crate::records::origin::Origin;
+use crate::records::{curves, grade};
+use crate::rules::settle::Cause;
+use crate::rules::settle::facts::{Facts, RuleChange};
+
+/// Why one grade is being calculated again.
+#[derive(Clone, Copy)]
+pub(super) struct Occasion {
+    pub cause: Cause,
+    /// Present if the rules of this very assignment changed.
+    pub rules: Option<RuleChange>,
+    /// The log index of the command that allowed lowering posted grades.
+    pub lower_since: Option<u64>,
+    /// True if neither the rules nor any of the student's work changed.
+    pub is_idle: bool,
+}
+
+/// Decides what one grade shows.
+pub(super) struct Keeper<'a> {
+    pub facts: &'a Facts<'a>,
+    pub work: &'a Work,
+    /// What the facts and the rules give.
+    pub calculated: Option<Score>,
+    pub occasion: Occasion,
+    /// The log entry that is being applied.
+    pub index: u64,
+}
+
+impl Keeper<'_> {
+    /// Returns `record` with the score to show, or `None` if the student has no score.
+    pub(super) fn settle(&self, record: GradeRecord) -> Option<GradeRecord> {
+        let settled = self.with_score(record);
+        match &self.facts.grade {
+            Some(stored) if self.stays_pinned(stored, settled.as_ref()) => Some(pin(stored)),
+            _ => settled,
+        }
+    }
+
+    fn with_score(&self, record: GradeRecord) -> Option<GradeRecord> {
+        let points_possible = self.work.possible;
+        let mut record = GradeRecord {
+            raw_score: self.calculated.map(|score| score.entered),
+            skipped_curve_ids: self.facts.skipped_curve_ids.clone(),
+            points_possible,
+            kept: None,
+            is_frozen: false,
+            is_pinned: false,
+            ..record
+        };
+        if let Some(score) = &self.calculated {
+            record =
+                curves::showing(GradeRecord { attempt: score.attempt, late_waived: score.waived, ..record }, score);
+        }
+
+        let Some(kept) = self.kept_score() else { return self.calculated.and(Some(record)) };
+
+        if !self.falls_below(kept) {
+            // A typed score needs its kept score again when it is scaled, or when its points return.
+            let awaits_scaling = kept.out_of != points_possible && grade::is_typed(self.facts.assignment, &record);
+            if awaits_scaling && !self.keeps_share() {
+                return Some(GradeRecord { kept: Some(kept), ..record });
+            }
+            return Some(record);
+        }
+
+        let kept = self.with_current_points(kept);
+        let score = self.work.apply_curves(Score {
+            source: self.facts.source(&record),
+            attempt: record.attempt,
+            entered: kept.raw_score,
+            deducted: kept.points_deducted,
+            curved: 0,
+            waived: false,
+            units: 0,
+        });
+        Some(curves::showing(GradeRecord { kept: Some(kept), is_frozen: true, ..record }, &score))
+    }
+
+    /// Returns the least that the grade must show after this change.
+    fn kept_score(&self) -> Option<KeptRecord> {
+        if self.ends_missing_work() {
+            return None;
+        }
+
+        let cause = self.occasion.cause;
+        if cause == Cause::Undo {
+            return self.facts.given.as_ref()?.kept;
+        }
+
+        let stored = self.facts.grade.as_ref()?;
+        if self.facts.awaits_grader() {
+            return Some(self.shown_score(stored));
+        }
+
+        let is_recalculated = self.occasion.rules.is_some_and(|rules| rules.unfreeze);
+        if !stored.posted && (!stored.is_frozen || is_recalculated) {
+            return None;
+        }
+
+        // If the best attempt counts, a further one must not cost the student what they have.
+        let is_best = matches!(self.work.selection, Selection::Best | Selection::FirstBest);
+        if !cause.may_lower() || (cause == Cause::Attempt && is_best && stored.is_frozen) {
+            return Some(self.without_consent(stored));
+        }
+
+        if cause == Cause::Consent && (is_recalculated || self.is_covered_by_consent(stored)) {
+            return None;
+        }
+        if self.is_new_score(stored) {
+            return self.with_former_penalty(stored);
+        }
+        Some(self.shown_score(stored))
+    }
+
+    /// Returns true if the grade was for missing work, and now is not. Nothing keeps such a score.
+    fn ends_missing_work(&self) -> bool {
+        let earlier = if self.occasion.cause == Cause::Undo { self.facts.record() } else { self.facts.grade.as_ref() };
+        let was_missing = earlier.is_some_and(|grade| Origin::of(grade) == Origin::Missing);
+        was_missing && self.calculated.is_none_or(|score| score.source != Source::Missing)
+    }
+
+    /// Consent covers the change that it was given for. It leaves a score that an earlier change has frozen.
+    fn is_covered_by_consent(&self, stored: &GradeRecord) -> bool {
+        let Some(kept) = stored.kept else { return true };
+        if self.occasion.lower_since.is_some_and(|since| kept.index >= since) {
+            return true;
+        }
+
+        let has_same_points = stored.points_possible == self.work.possible;
+        !stored.is_frozen && has_same_points && self.falls_below(grade::to_kept(stored, 0))
+    }
+
+    /// Returns true if a person, the tests or a quiz have just scored the work.
+    fn is_new_score(&self, stored: &GradeRecord) -> bool {
+        if self.facts.given.is_some() {
+            return true;
+        }
+        if self.occasion.rules.is_some() || self.occasion.lower_since.is_some() {
+            return false;
+        }
+        self.calculated.is_none_or(|score| score.attempt != stored.attempt || Some(score.entered) != stored.raw_score)
+    }
+
+    /// Returns what the student sees, or more if their raw score has risen above it.
+    fn without_consent(&self, stored: &GradeRecord) -> KeptRecord {
+        let shown = self.shown_score(stored);
+        let shown_points = net_points(self.with_current_points(shown));
+        let shown_raw_score = self.with_current_points(shown).raw_score + self.rounding(shown);
+        match self.with_former_penalty(stored) {
+            Some(raised) if raised.raw_score > shown_raw_score && net_points(raised) >= shown_points => raised,
+            _ => shown,
+        }
+    }
+
+    /// Returns the score that the student has been shown. If it was typed for other points, it remembers them.
+    fn shown_score(&self, stored: &GradeRecord) -> KeptRecord {
+        let now = grade::to_kept(stored, self.index);
+        let Some(kept) = stored.kept else { return now };
+        if kept.out_of == self.work.possible && kept.out_of != stored.points_possible {
+            return kept;
+        }
+        if self.keeps_share() {
+            return if stored.is_frozen { KeptRecord { index: kept.index, ..now } } else { now };
+        }
+
+        let has_new_points = stored.points_possible != self.work.possible;
+        if stored.is_frozen || has_new_points || !self.falls_below(now) { kept } else { now }
+    }
+
+    /// Returns a new score for the same attempt, with no more of a late penalty than the student has been shown.
+    fn with_former_penalty(&self, stored: &GradeRecord) -> Option<KeptRecord> {
+        let new = self.calculated?;
+        if new.attempt != stored.attempt || new.waived != stored.late_waived {
+            return None;
+        }
+
+        // A higher score never gives less. One that skips the curves takes their place too.
+        let replaced = if self.work.curves.is_empty() { stored.entered_score } else { curves::shown_raw_score(stored) };
+        let raise = new.entered - replaced;
+        let without_loss = (raise >= 0).then_some(stored.points_deducted + raise);
+
+        let penalty = self.former_penalty().into_iter().chain(without_loss).min()?;
+        Some(KeptRecord {
+            raw_score: new.entered,
+            points_deducted: penalty.min(new.entered),
+            out_of: self.work.possible,
+            index: stored.kept.map_or(self.index, |kept| kept.index),
+        })
+    }
+
+    /// Returns the late penalty that the student has been shown, if the rules would take more from that score.
+    pub(super) fn former_penalty(&self) -> Option<i64> {
+        let stored = self.facts.grade.as_ref().filter(|stored| stored.posted || stored.is_frozen)?;
+        let new = self.calculated.filter(|new| new.attempt == stored.attempt && new.waived == stored.late_waived)?;
+        let former = self.scale(stored.kept.unwrap_or_else(|| grade::to_kept(stored, self.index)));
+
+        // Both penalties are rounded, so they may differ in the last digit.
+        let by_rules = self.work.deduction(&Score { entered: former.raw_score, ..new });
+        (by_rules > former.points_deducted + 1).then_some(former.points_deducted)
+    }
+
+    /// Returns true if the rules give less than `kept`, both in points and as a share.
+    fn falls_below(&self, kept: KeptRecord) -> bool {
+        let Some(new) = self.calculated else { return true };
+        let new_points = new.entered - new.deducted;
+        let falls_in_points = new_points < net_points(self.with_current_points(kept));
+        falls_in_points && new_points < net_points(self.scale(kept)) - self.rounding(kept)
+    }
+
+    /// Returns how much scaling `kept` can be off, because it multiplies the rounding of its last digit.
+    fn rounding(&self, kept: KeptRecord) -> i64 {
+        if kept.out_of == self.work.possible { 0 } else { 2 + self.work.possible / kept.out_of.max(1) }
+    }
+
+    /// Returns false if the stored score keeps its points when the assignment's points change.
+    fn keeps_share(&self) -> bool {
+        let assignment = self.facts.assignment;
+        let Some(stored) = self.facts.grade.as_ref().or(self.facts.given.as_ref()) else { return false };
+        match self.facts.source(stored) {
+            Source::Quiz => false,
+            Source::Person if assignment.rubric => self.work.possible > 0,
+            Source::Person => !grade::is_typed(assignment, stored),
+            Source::Tests | Source::Submitting | Source::Missing => true,
+        }
+    }
+
+    fn with_current_points(&self, kept: KeptRecord) -> KeptRecord {
+        if self.keeps_share() { self.scale(kept) } else { kept }
+    }
+
+    fn scale(&self, kept: KeptRecord) -> KeptRecord {
+        let out_of = self.work.possible;
+        let max = grade::max_score(self.facts.assignment);
+        let scale = |score| points::share(score, kept.out_of, out_of).unwrap_or(score);
+        if kept.out_of == out_of {
+            return kept;
+        }
+
+        let raw_score = scale(kept.raw_score).min(max);
+        KeptRecord { raw_score, points_deducted: scale(kept.points_deducted).min(raw_score), out_of, ..kept }
+    }
+
+    /// Returns true if a score from before an upgrade would move, although nothing about its work has changed.
+    fn stays_pinned(&self, stored: &GradeRecord, new: Option<&GradeRecord>) -> bool {
+        let new_score = new.map(grade::score);
+        if !stored.is_pinned || self.facts.given.is_some() || new_score == Some(grade::score(stored)) {
+            return false;
+        }
+        if self.occasion.is_idle {
+            return true;
+        }
+        // Only a frozen grade is known to differ from today's rules.
+        if !stored.is_frozen || self.ends_missing_work() {
+            return false;
+        }
+
+        if self.occasion.rules.is_none() {
+            return !self.is_new_score(stored);
+        }
+
+        // The kept score doesn't cover what an earlier release's curves added.
+        let has_same_points = stored.points_possible == self.work.possible;
+        has_same_points && new_score < Some(grade::score(stored)) && self.kept_score().is_some()
+    }
+}
+
+fn net_points(kept: KeptRecord) -> i64 {
+    kept.raw_score - kept.points_deducted
+}
+
+/// Returns the grade with the score that it has, marked as frozen.
+fn pin(stored: &GradeRecord) -> GradeRecord {
+    let kept = stored.kept.unwrap_or_else(|| grade::to_kept(stored, 0));
+    GradeRecord { kept: Some(kept), is_frozen: true, ..stored.clone() }
+}
