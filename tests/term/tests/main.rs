@@ -2,7 +2,7 @@
 
 use std::path::{Path, PathBuf};
 
-use lectern_term::{Law, Options, Report, Violation, play, replay, shrink};
+use lectern_term::{Harm, Law, Options, Report, Violation, play, replay, shrink};
 
 /// This many terms use every command.
 const SEEDS: u64 = 40;
@@ -51,6 +51,7 @@ fn unresolved_stories_name_their_violations() {
     for replayed in replay_all("unresolved") {
         let Replayed { path, first_line, violations } = &replayed;
         let is_titled = violations.iter().any(|it| *first_line == format!("# {}", it.title));
+        assert!(violations.iter().all(|it| it.harm != Harm::Score), "a score is wrong: {replayed:#?}");
         assert!(is_titled, "the first line of {} names none of its violations: {replayed:#?}", path.display());
     }
 }

@@ -7,7 +7,9 @@
 use lectern_grading::contract::Outline;
 use lectern_grading::results::{CourseRules, OpenWork, Prerequisite};
 use lectern_grading::{Edition, Mark, Percent, Plan, Totals, contract};
-use lectern_proto::internal::v1::{AssignmentRecord, CalculatedColumnRecord, CourseGradeRecord, FinalGradeRecord};
+use lectern_proto::internal::v1::{
+    AssignmentRecord, CalculatedColumnRecord, CourseGradeRecord, FinalGradeRecord, FormulaBindings,
+};
 use lectern_proto::v1::{
     Admission, AssignmentGroup, AssignmentGroupSettings, CalculatedValue, CourseTotal, ExplainCourseGradeResponse,
     GradingPolicy, GroupTotal,
@@ -33,6 +35,8 @@ pub(crate) struct Ledger {
     pub policy: GradingPolicy,
     /// The compiled columns, result table and scheme.
     pub rules: CourseRules,
+    /// Which assignments the formulas' names, pairs and weights stand for.
+    bindings: FormulaBindings,
     edition: Edition,
     plan: Plan,
 }
@@ -44,16 +48,16 @@ impl Ledger {
     }
 
     pub(crate) fn of(course: StoredOutline) -> Self {
-        let (rules, plan) = {
+        let (rules, plan, bindings) = {
             let outline = Outline { edition: course.edition, ..course.outline() };
             let rules = CourseRules::of(&course.policy, &outline);
             let plan = rules.plan(&outline);
-            (rules, plan)
+            (rules, plan, outline.bindings)
         };
 
         let StoredOutline { policy, groups, mut assignments, edition, .. } = course;
         assignments.retain(assignment::is_published);
-        Self { assignments, groups, policy, rules, edition, plan }
+        Self { assignments, groups, policy, rules, bindings, edition, plan }
     }
 
     /// Reads a student's gradebook row. An assignment is marked as excused if it is for other sections, or if the
@@ -184,6 +188,7 @@ impl Ledger {
         };
         let mut hasher = blake3::Hasher::new();
         hasher.update(&policy.encode_length_delimited_to_vec());
+        hasher.update(&self.bindings.encode_length_delimited_to_vec());
         hasher.update(&final_override.encode_length_delimited_to_vec());
 
         for group in &self.groups {

@@ -60,17 +60,20 @@ pub(crate) fn check_new_points(
     if points == 0 {
         return refuse(because::curved_work_needs_points(&after.slug));
     }
-    if request.lower || request.scale_scores || keep_points(store, before, after)? {
+    if request.lower || request.scale_scores {
         return Ok(());
     }
 
-    // A downward curve grows with the points, but a typed score doesn't.
+    // A score that keeps its points may have a curve that keeps its share, or the other way round.
+    let curves_keep_points = keep_points(store, before, after)?;
     paging::each(store, tables::Grades, after.id(), limits::STUDENTS_COUNTED, |stored| {
-        let is_protected = stored.posted && grade::is_typed(after, &stored);
-        if is_protected && curves::apply(&record, after, stored.clone()).curve_points < stored.curve_points.min(0) {
-            return refuse(because::downward_curve_would_grow(&after.slug));
+        if !stored.posted || stored.curve_points == 0 || grade::is_typed(after, &stored) == curves_keep_points {
+            return Ok(());
         }
-        Ok(())
+
+        let is_downward = stored.curve_points < 0;
+        let falls = if curves_keep_points { is_downward == (points < former) } else { is_downward && points > former };
+        if falls { refuse(because::curve_would_lower(&after.slug)) } else { Ok(()) }
     })
 }
 

@@ -8,7 +8,7 @@ use crate::access::context::Tx;
 use crate::records::assignment::points_possible;
 use crate::records::origin::Origin;
 use crate::records::quizzes::quiz;
-use crate::records::{effective_attempt, grade, marking};
+use crate::records::{effective_attempt, grade, marking, team};
 use crate::rules::grading::{self, NewGrade, TypedFacts};
 use crate::rules::rubrics::score;
 use crate::rules::settle::Cause;
@@ -87,7 +87,9 @@ pub(crate) fn bring_back(
     let Some(total) = total else { return Ok(()) };
 
     // An individual grade may be a penalty, which the team's choice must not undo.
-    if before.own && !total.own {
+    let teammates = team::co_submitters(&*tx.store, assignment.id(), user_id, attempt)?;
+    let is_by_teammate = teammates.iter().any(|teammate| teammate == tx.actor.user_id());
+    if before.own && (!total.own || is_by_teammate) {
         return Ok(());
     }
 

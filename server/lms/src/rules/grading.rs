@@ -69,6 +69,11 @@ pub(crate) fn set_one_grade(
     }
 
     let same_work = before.as_ref().filter(|before| before.attempt == attempt);
+    // A waiver outlasts a cleared score. The grader had no grade to see it in, so they didn't mean to end it.
+    let has_unseen_waiver =
+        same_work.is_none() && waiver::is_stored(&*tx.store, assignment, student.user_id(), attempt)?;
+    let waive_late = request.waive_late || has_unseen_waiver;
+
     // A teammate's score is curved like that of the named student, even if it repeats their own.
     let repeatable = if meaning == Meaning::Shared { None } else { before.as_ref() };
     let mut facts = TypedFacts {
@@ -79,7 +84,7 @@ pub(crate) fn set_one_grade(
         (Meaning::Final, _) => {
             facts.skipped_curve_ids = curves::ids_for(&*tx.store, assignment, student.user_id())?;
             facts.waived_by_final =
-                request.waive_late && same_work.is_none_or(|it| !it.late_waived || it.waived_by_final);
+                waive_late && !has_unseen_waiver && same_work.is_none_or(|it| !it.late_waived || it.waived_by_final);
         }
         (Meaning::Regrade, Some(before)) if facts.skipped_curve_ids.is_empty() => {
             facts.minimum = minimum::of_regrade(&*tx.store, assignment, before, typed.score)?;
@@ -91,7 +96,7 @@ pub(crate) fn set_one_grade(
         score: typed.score,
         feedback: request.feedback.clone(),
         attempt,
-        waive_late: request.waive_late,
+        waive_late,
         grader_user_id: tx.actor.user_id().into(),
         adjusted_by_user_id: String::new(),
         by_rubric: false,
@@ -105,7 +110,7 @@ pub(crate) fn set_one_grade(
 
     marking::keep_feedback(tx, assignment, &record)?;
     if !quiz::is_quiz(assignment) {
-        waiver::put(tx, assignment, &record, request.waive_late)?;
+        waiver::put(tx, assignment, &record, waive_late)?;
     }
     counts::set_needs_grading(tx, assignment, student.user_id(), needs_grading)?;
     Ok(record)

@@ -34,6 +34,19 @@ pub(crate) fn fits(store: &dyn Store, assignment: &AssignmentRecord, grade: &Gra
     })
 }
 
+/// Returns true if an attempt has a waiver that a typed score gets. In a quiz, a typed score has its own.
+pub(crate) fn is_stored(
+    store: &dyn Store,
+    assignment: &AssignmentRecord,
+    user_id: &UserId,
+    attempt: u32,
+) -> StoreResult<bool> {
+    if quiz::is_quiz(assignment) {
+        return Ok(false);
+    }
+    Ok(marking::read(store, assignment, user_id, attempt)?.is_some_and(|marking| marking.waive_late))
+}
+
 /// Stores the waiver of the graded attempt, and returns the grade that follows. The caller writes the audit entry.
 pub(crate) fn set(
     tx: &mut Tx<'_, '_>,

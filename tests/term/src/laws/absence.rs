@@ -101,6 +101,15 @@ fn moving(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     } else {
         client::roster(user, section, "active", lower)
     };
+
+    let is_excused_retake = |assignment| {
+        let settings = client::extension(&term, assignment, "", section).and_then(|it| it.settings);
+        term.grade(Cell { assignment, user }).is_some() && settings.is_some_and(|it| it.excused)
+    };
+    let gets_refund = term.assignments(|it| it.retake.is_some()).into_iter().any(is_excused_retake);
+    if judge.except(gets_refund, "moving into a section that is excused from a retake refunds its cost") {
+        return None;
+    }
     compare(judge, crate::json::name(&body), user, term.now_ms, &term, &term.with(body)?)
 }
 

@@ -166,12 +166,7 @@ fn floor(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     let what = What::Rule(message!(GradeRule { how: How::AtLeast(least) }));
     let curved = term.with(command!(ChangeGrades { assignment, what }))?;
     let new = curved.grade(cell)?;
-    let thawed = old.frozen.then(|| term.thawed()?.grade(cell)).flatten().unwrap_or(old);
-    let follows_rules = new.raw() <= thawed.raw() || new.attempt != old.attempt;
-    let holds = new.raw() <= old.raw().max(new.score)
-        || (follows_rules
-            && judge.except(old.frozen, "a curve can thaw a frozen score, whose raw score then follows the rules"));
-    judge.expect(holds, "score before deductions", (cell, old, new));
+    judge.expect(new.raw() <= old.raw().max(new.score), "score before deductions", (cell, old, new));
     let adjustment = |term: &Term| {
         let user = client::alias(term, Cell { assignment, user });
         Some(read!(term, INSTRUCTOR, get_marking { assignment, user, attempt: old.attempt })?.marking?.adjustment)

@@ -95,6 +95,8 @@ fn one_point(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
         _ if is_share && is_averaged(term, cell) => {
             judge.except(true, "each attempt of an averaged quiz adds only its share")
         }
+        // The best attempt of a quiz counts, and that may now be another one.
+        Origin::Automatic if step < 0 && !answers.is_empty() && new.attempt != attempt => is_within,
         Origin::Automatic if new.origin == Origin::Rubric => {
             judge.except(true, "a person's marks replace the points for submitting")
         }

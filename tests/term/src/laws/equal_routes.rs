@@ -248,8 +248,7 @@ fn consenting(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     let other = event.before.after(step.who, step.with_field("lower", !step.consents())?)?;
     other.differences(&event.after).first()?;
     let [one, other] = [event.after.thawed()?, other.thawed()?];
-    (!super::origin::awaits_rubric(judge, &one, &other) && !super::repetition::ends_bulk_score(event, judge))
-        .then_some(())?;
+    (!super::repetition::ends_bulk_score(event, judge)).then_some(())?;
     judge.same_scores(step.name(), &one, &other);
     Some(())
 }

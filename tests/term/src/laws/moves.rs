@@ -64,12 +64,6 @@ impl Term {
         self.with(command!(RecalculateGrades { lower: true }))
     }
 
-    /// Returns true if an assignment's rubric was removed.
-    pub(super) fn had_rubric(&self, assignment: Name) -> bool {
-        let rubric = read!(self, INSTRUCTOR, get_rubric { assignment }).and_then(|it| it.rubric);
-        rubric.is_some_and(|it| it.revision > 0 && it.criteria.is_empty())
-    }
-
     pub(super) fn total(&self, user: Name) -> Option<Total> {
         Some(Total::of(self.row(user)?.total.as_ref()))
     }

@@ -253,20 +253,3 @@ pub(super) fn keeps_share(old: Grade, new: Grade) -> bool {
     let entered = |it: Grade| Grade { score: it.raw(), ..it };
     new.raw() == 2 * new.possible || entered(new).compare_share(entered(old)).is_eq()
 }
-
-/// Returns true if the posted points for submitting, the score for missing work or another attempt's score became a
-/// rubric's total in only one of two terms.
-pub(super) fn awaits_rubric(judge: &mut Judge<'_>, one: &Term, other: &Term) -> bool {
-    let awaits = one.differences(other).iter().filter_map(|it| it.old.zip(it.new)).any(|(old, new)| {
-        [(old, new), (new, old)].iter().any(|(kept, total)| {
-            (matches!(kept.origin, Origin::Automatic | Origin::Missing) || kept.attempt != total.attempt)
-                && kept.posted
-                && total.origin == Origin::Rubric
-                && total.score < kept.score
-        })
-    });
-    judge.except(
-        awaits,
-        "if an edit completes a rubric below the posted score, the work waits for a grader or the tests",
-    )
-}

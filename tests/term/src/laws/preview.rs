@@ -104,13 +104,13 @@ fn rule_change(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
 
         for (old, new) in before.gradebook().rows.iter().zip(&after.gradebook().rows) {
             let [old_letters, new_letters] = [old, new].map(|row| Total::of(row.total.as_ref()).letters);
-            let actual = old_letters.iter().zip(&new_letters).find(|(old, new)| old != new);
+            let user = STUDENTS.into_iter().find(|it| *it == username(old.student.as_ref()));
+            let is_visible = step.who != LIMITED_TA || user.is_some_and(|it| before.is_in_section_a(it));
+            let actual = old_letters.iter().zip(&new_letters).find(|(old, new)| old != new).filter(|_| is_visible);
             let shown =
                 preview.letter_changes.iter().find(|it| it.student == old.student).map(|it| (&it.before, &it.after));
             judge.equal(&format!("{name}, letters"), username(old.student.as_ref()), &shown, &actual);
 
-            let user = STUDENTS.into_iter().find(|it| *it == username(old.student.as_ref()));
-            let is_visible = step.who != LIMITED_TA || user.is_some_and(|it| before.is_in_section_a(it));
             let actual =
                 total_change(&Total::of(old.total.as_ref()), &Total::of(new.total.as_ref())).filter(|_| is_visible);
             let listed = preview.total_changes.iter().find(|it| it.student == old.student);

@@ -165,8 +165,7 @@ pub(super) fn compare(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
                 .into_iter()
                 .any(|cell| was_complete_halfway(cell, &halfway, [&one, &other])),
         "rubric scores become the grade only if they complete the rubric of their time",
-    ) || (names.contains(&"set_rubric") && super::origin::awaits_rubric(judge, &one, &other))
-    {
+    ) {
         return None;
     }
     judge.same_scores(&names.join(" and "), &one, &other);

@@ -2,7 +2,7 @@
 
 use lectern_lms::Table;
 use lectern_proto::internal::v1::{
-    CountedRecord, GradeRecord, MarkingRecord, OverrideRecord, PledgeRecord, QuizAttemptRecord, command::Body,
+    CountedRecord, GradeRecord, OverrideRecord, PledgeRecord, QuizAttemptRecord, command::Body,
 };
 use lectern_proto::v1::{self, RerunAction, change_grades_request::What};
 
@@ -99,10 +99,9 @@ fn undo(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     };
     judge.expect(restored.is_some(), "refused", event.step.name());
     let restored = restored?;
-    (!super::origin::awaits_rubric(judge, &event.before, &restored)).then_some(())?;
     let changes = event.before.differences(&restored);
     let excepted: Vec<Name> =
-        changes.iter().filter(|it| is_beyond_undo(event, judge, &restored, it)).map(|it| it.cell.user).collect();
+        changes.iter().filter(|it| is_beyond_undo(event, judge, it)).map(|it| it.cell.user).collect();
     if !excepted.is_empty() {
         judge.same_scores_of_others(event.step.name(), [&event.before, &restored], &excepted);
         return None;
@@ -123,27 +122,11 @@ fn undo(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     Some(())
 }
 
-fn is_beyond_undo(event: &Event<'_>, judge: &mut Judge<'_>, restored: &Term, change: &Difference) -> bool {
+fn is_beyond_undo(event: &Event<'_>, judge: &mut Judge<'_>, change: &Difference) -> bool {
     let cell = change.cell;
     let was_thawed = Some(cell.assignment) != event.step.assignment()
         && change.old.zip(event.after.grade(cell)).is_some_and(|(old, new)| old.frozen && !new.frozen);
-    let markings = |term: &Term| term.records_of::<MarkingRecord>(Table::Markings, cell).len();
-    let tests_fill_rubric =
-        event.before.book().assignments.get(cell.assignment).is_some_and(|it| it.checker && it.rubric);
-    let is_filled = matches!(event.step.body, Body::ChangeGrades(_))
-        && tests_fill_rubric
-        && markings(&event.after) < markings(restored);
-    // Starting the tests again brings in such results too.
-    let is_delivered = (matches!(event.step.body, Body::RerunChecks(_)) || event.before.had_rubric(cell.assignment))
-        && change.old.is_none()
-        && event
-            .before
-            .with(command!(SetChecker { assignment: cell.assignment, stopped: false }))
-            .is_some_and(|it| it.grade(cell) == change.new);
-    judge.except(
-        is_filled || is_delivered,
-        "an undo brings in test results that are older than the rubric or its removal",
-    ) || judge.except(was_thawed, "work that freed late days have thawed follows the rules after an undo too")
+    judge.except(was_thawed, "work that freed late days have thawed follows the rules after an undo too")
 }
 
 /// A bulk change, some changes of rules and an undo equal the changes of rules alone.

@@ -4,7 +4,7 @@ use lectern_grading::points;
 use lectern_proto::v1::{self, change_grades_request::What};
 
 use super::{Check, Event, Judge};
-use crate::book::{Difference, Origin};
+use crate::book::Origin;
 use crate::class::{INSTRUCTOR, LIMITED_TA, Name, TA};
 use crate::client;
 use crate::term::{Term, username};
@@ -75,13 +75,7 @@ fn settings(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     let body = (first..7).find_map(|kind| unedited(term, assignment, kind))?;
     let name = crate::json::name(&body);
     let saved = term.with(body)?;
-
-    let is_first_result = |it: &Difference| it.old.is_none() && it.new.is_some_and(|new| new.origin == Origin::Tests);
-    let changes = term.differences(&saved);
-    let is_delivered = !changes.is_empty() && changes.iter().all(is_first_result) && term.had_rubric(assignment);
-    if !judge.except(is_delivered, "saving the tests brings in results that are older than the rubric's removal") {
-        judge.same_scores(name, term, &saved);
-    }
+    judge.same_scores(name, term, &saved);
     Some(())
 }
 

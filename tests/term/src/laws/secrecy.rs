@@ -112,15 +112,10 @@ fn unposted(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
             || changes.iter().any(|it| it.cell.assignment != assignment)
             || !before.tables.differences(&after.tables, lectern_lms::Table::Submissions).is_empty()
     };
-    let thaws = changes.iter().filter(|it| it.cell.assignment == assignment).any(|it| {
-        it.old.zip(it.new).is_some_and(|(old, new)| old.frozen && (!new.frozen || old.attempt != new.attempt))
-    });
     if judge.except(
         (waives || is_retake) && moves_units(),
         "a waiver or a retake changes the units for late work at once, because the late warning must be true",
-    ) || judge
-        .except(thaws && moves_units(), "a frozen grade gives up its late days once a new score ends the freeze")
-    {
+    ) {
         return None;
     }
     let is_hidden = |user: &Name| {

@@ -215,7 +215,7 @@ fn marking(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     let cell =
         event.cell().filter(|it| matches!(step.body, Body::SetMarks(_)) && before.is_team_work(it.assignment))?;
     let shared = |term: &Term, user| {
-        term.grade(Cell { user, ..cell }).filter(|it| !it.own && !it.frozen).map(|it| (it.attempt, it.entered))
+        term.grade(Cell { user, ..cell }).filter(|it| !it.own && !it.frozen).map(|it| (it.attempt, it.raw()))
     };
     let (attempt, _) = shared(before, cell.user)?;
     let new = shared(after, cell.user).filter(|new| new.0 == attempt)?;

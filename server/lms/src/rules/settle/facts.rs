@@ -21,12 +21,12 @@ use crate::records::checks::{checker, of_attempt, share, unscored};
 use crate::records::gradebook_rows::Cell;
 use crate::records::origin::Origin;
 use crate::records::quizzes::{attempt, quiz, time, written};
-use crate::records::{audience, curves, dates, group, late_rules, marking, policy, team_dates};
+use crate::records::{audience, curves, dates, group, late_rules, policy, team_dates};
 use crate::rules::checks::scores;
-use crate::rules::minimum;
 use crate::rules::missing::{self, Verdict};
 use crate::rules::settle::Cause;
 use crate::rules::settle::kept::Occasion;
+use crate::rules::{minimum, waiver};
 use crate::store::prelude::*;
 use crate::store::refusal::Result;
 use crate::store::{Order, Store, StoreExt, StoreResult, limits, tables};
@@ -437,7 +437,7 @@ impl<'a> Facts<'a> {
         if let Some(given) = self.given.as_ref().filter(|given| given.attempt == attempt) {
             return Ok(given.late_waived);
         }
-        Ok(marking::read(store, self.assignment, user_id, attempt)?.is_some_and(|marking| marking.waive_late))
+        waiver::is_stored(store, self.assignment, user_id, attempt)
     }
 
     fn selection(&self, work: &Work, best_counts: bool) -> Selection {
@@ -483,19 +483,18 @@ impl<'a> Facts<'a> {
         let mut never_scored = Vec::new();
         let mut reopened = None;
         for taken in store.scan(tables::QuizAttempts, prefix, limits::QUIZ_ATTEMPTS)? {
-            // Reopening a quiz attempt continues it as a new attempt. Skip the original once the new one has ended.
-            if taken.reopened && taken.attempt < last {
-                if written::unmarked_count(&taken) == 0 {
-                    let raw = Raw::Points(taken.score);
-                    let waived = written::marking(store, &taken)?.waive_late;
-                    reopened = Some(Given { source: Source::Quiz, attempt: taken.attempt, raw, waived });
-                }
-                continue;
-            }
-
             let submitted = work.attempts.iter_mut().find(|it| it.number == taken.attempt);
             let Some(submitted) = submitted else { continue };
             if attempt::is_in_progress(&taken) {
+                continue;
+            }
+
+            // Reopening a quiz attempt continues it as a new attempt, which replaces it once it has a score.
+            if taken.reopened && taken.attempt < last {
+                if written::unmarked_count(&taken) == 0 {
+                    let waived = written::marking(store, &taken)?.waive_late;
+                    reopened = Some(Attempt { result: Some(Raw::Points(taken.score)), waived, ..*submitted });
+                }
                 continue;
             }
 
@@ -530,18 +529,21 @@ impl<'a> Facts<'a> {
 
         let waiting = unscored.iter().find(|number| keep != KeepScore::Latest || **number == last);
         if let Some(&next) = waiting {
-            let mut stored = self.stored_quiz_score(&never_scored);
-            // A grader can still change the score of an attempt that was reopened.
-            if stored.zip(reopened).is_some_and(|(stored, reopened)| stored.attempt == reopened.attempt) {
-                stored = reopened;
-            }
+            let stored = self.stored_quiz_score(&never_scored);
             let is_scored = |it: &&Attempt| it.number < next && it.result.is_some() && !unscored.contains(&it.number);
-            let attempts = work.attempts.iter().filter(is_scored).copied().collect();
+            let mut attempts: Vec<Attempt> = work.attempts.iter().filter(is_scored).copied().collect();
+            if let Some(reopened) = reopened
+                && reopened.number < next
+                && attempts.iter().all(|it| it.number < reopened.number)
+            {
+                attempts.push(reopened);
+            }
+
             let so_far = Work { attempts, selection, results: Some(Source::Quiz), given: None, ..work.clone() };
             let earlier = score_so_far(so_far, stored);
 
             work.selection = Selection::Chosen(next);
-            work.given = work.given.or(earlier).or(reopened);
+            work.given = work.given.or(earlier);
             self.awaits_answers = true;
             return Ok(());
         }

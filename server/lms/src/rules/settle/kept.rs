@@ -221,7 +221,8 @@ impl Keeper<'_> {
 
     /// Returns how much scaling `kept` can be off, because it multiplies the rounding of its last digit.
     fn rounding(&self, kept: KeptRecord) -> i64 {
-        if kept.out_of == self.work.possible { 0 } else { 2 + self.work.possible / kept.out_of.max(1) }
+        let is_scaled = kept.out_of != self.work.possible && kept.out_of > 0;
+        if is_scaled { 2 + self.work.possible / kept.out_of } else { 0 }
     }
 
     /// Returns false if the stored score keeps its points when the assignment's points change.
@@ -237,19 +238,19 @@ impl Keeper<'_> {
     }
 
     fn with_current_points(&self, kept: KeptRecord) -> KeptRecord {
-        if self.keeps_share() { self.scale(kept) } else { kept }
+        if !self.keeps_share() || kept.out_of == self.work.possible {
+            return kept;
+        }
+
+        let scaled = self.scale(kept);
+        let raw_score = scaled.raw_score.min(grade::max_score(self.facts.assignment));
+        KeptRecord { raw_score, points_deducted: scaled.points_deducted.min(raw_score), ..scaled }
     }
 
     fn scale(&self, kept: KeptRecord) -> KeptRecord {
         let out_of = self.work.possible;
-        let max = grade::max_score(self.facts.assignment);
         let scale = |score| points::share(score, kept.out_of, out_of).unwrap_or(score);
-        if kept.out_of == out_of {
-            return kept;
-        }
-
-        let raw_score = scale(kept.raw_score).min(max);
-        KeptRecord { raw_score, points_deducted: scale(kept.points_deducted).min(raw_score), out_of, ..kept }
+        KeptRecord { raw_score: scale(kept.raw_score), points_deducted: scale(kept.points_deducted), out_of, ..kept }
     }
 
     /// Returns true if a score from before an upgrade would move, although nothing about its work has changed.

@@ -151,6 +151,11 @@ impl<'a> Student<'a> {
             return false;
         };
 
+        // A team's limit is read from the stored grades, so it doesn't know of one that is being entered.
+        if self.cells[at].given.is_some() && self.works[at].attempts.iter().any(|it| it.max_units.is_some()) {
+            return true;
+        }
+
         let since_ms = self.works[at].attempts.iter().map(|it| it.submitted_ms).min();
         let others = self.works[..at].iter().chain(&self.works[at + 1..]);
         others.flat_map(|work| &work.attempts).any(|it| it.max_units.is_some() && Some(it.submitted_ms) >= since_ms)

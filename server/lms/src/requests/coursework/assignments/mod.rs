@@ -170,7 +170,12 @@ pub(crate) fn update_assignment(
     }
     put(tx, &assignment, assignment::is_published(&before) || assignment::is_published(&assignment))?;
     missing::schedule_sweep(tx, &assignment, due_of(&assignment))?;
-    if due_of(&before) != due_of(&assignment) || accepts_submissions(&before) != accepts_submissions(&assignment) {
+    // A teammate's extension applies to team work only.
+    let team_set_of = |it: &AssignmentRecord| it.settings.as_ref().map(|settings| settings.team_set.clone());
+    if due_of(&before) != due_of(&assignment)
+        || accepts_submissions(&before) != accepts_submissions(&assignment)
+        || team_set_of(&before) != team_set_of(&assignment)
+    {
         deadline_sweep::sweep_assignment(tx, &assignment, None)?;
     }
     curves::check_new_points(&*tx.store, &before, &assignment, request)?;

@@ -22,7 +22,7 @@ use crate::records::{anonymous, audience, effective_attempt, extension, grade, l
 use crate::rules::checks::scores;
 use crate::rules::grading::{self, NewGrade};
 use crate::rules::settle::Cause;
-use crate::rules::{audit, counts, settle};
+use crate::rules::{audit, counts, settle, waiver};
 use crate::store::paging::{self, PageRequest};
 use crate::store::phrases::{audit_messages, because};
 use crate::store::prelude::*;
@@ -203,11 +203,12 @@ fn record(
         (true, false) => audit_messages::present(),
         (false, _) => audit_messages::absent(),
     };
+    let attempt = effective_attempt::attempt(&*tx.store, assignment.id(), user_id)?;
     let new_grade = NewGrade {
         score,
         feedback: before.as_ref().map_or_default(|grade| grade.feedback.clone()),
-        attempt: effective_attempt::attempt(&*tx.store, assignment.id(), user_id)?,
-        waive_late: false,
+        attempt,
+        waive_late: waiver::is_stored(&*tx.store, assignment, user_id, attempt)?,
         grader_user_id,
         adjusted_by_user_id: String::new(),
         by_rubric: false,

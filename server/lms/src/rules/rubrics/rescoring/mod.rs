@@ -233,20 +233,14 @@ fn follow_criteria(rubric: &RubricRecord, before: &MarkingRecord, job: &Schedule
 
 /// Returns true if a complete marking should become the grade, although the current grade wasn't calculated from it.
 ///
-/// This happens when the only unscored criterion is removed from the rubric. An existing grade is replaced if it was
-/// automatic, such as the score for missing work. A manual grade is replaced only if it is for another attempt and is
-/// no newer than this marking.
+/// This happens when the only unscored criterion is removed from the rubric. The attempt that counts then replaces an
+/// automatic grade, or that of another attempt. Any other attempt only gives a first grade, and only if a person scored it.
 fn should_become_grade(tx: &Tx<'_, '_>, marking: &MarkingRecord, grade: Option<&GradeRecord>) -> Result<bool> {
-    if let Some(grade) = grade {
-        let is_marked_since = marking.marks.iter().any(|mark| mark.marked_at_ms >= grade::given_at_ms(grade));
-        let is_replaceable = grade.automatic || (grade.attempt != marking.attempt && is_marked_since);
-        if !is_replaceable {
-            return Ok(false);
-        }
-    }
-
     let counted = effective_attempt::attempt(&*tx.store, marking.assignment_id(), marking.user_id())?;
-    Ok(counted == marking.attempt)
+    if counted != marking.attempt {
+        return Ok(grade.is_none() && marking.attempt > 0 && !score::last_grader(marking).is_empty());
+    }
+    Ok(grade.is_none_or(|grade| grade.automatic || grade.attempt != marking.attempt))
 }
 
 #[cfg(test)]

@@ -61,6 +61,53 @@ fn frozen_grade_keeps_its_deduction() {
 }
 
 #[test]
+fn curve_reaches_frozen_grade_in_either_order() {
+    let mut curved_last = frozen_class();
+    let curve = curved_last.curve("hw1", 5);
+
+    let mut curved_first = late_class();
+    curved_first.curve("hw1", 5);
+    curved_first.set_policy(daily(50, 0)).unwrap();
+    assert_eq!([both(&curved_last), both(&curved_first)], [[(75, true), (45, false)]; 2]);
+
+    curved_last.change_grades("hw1", v1::change_grades_request::What::Undo(curve));
+    assert_eq!(both(&curved_last), [(70, true), (40, false)]);
+}
+
+#[test]
+fn frozen_grade_follows_the_rules_once_they_catch_up() {
+    let mut class = frozen_class();
+    class.set_policy(daily(30, 0)).unwrap();
+    assert_eq!(both(&class), [(70, true), (60, false)]);
+
+    class.set_policy(daily(10, 0)).unwrap();
+    assert_eq!(both(&class), [(80, false), (80, false)]);
+}
+
+#[test]
+fn waiver_outlasts_a_cleared_score() {
+    let mut class = late_class();
+    set_grade(&mut class, "hw1", "ada", 1, 90, true);
+    let clear = v1::ClearScores { users: vec!["ada".into()], ..Default::default() };
+    class.change_grades("hw1", v1::change_grades_request::What::Clear(clear));
+
+    set_grade(&mut class, "hw1", "ada", 1, 60, false);
+    assert_eq!(both(&class)[0], (60, false));
+}
+
+#[test]
+fn curved_work_cannot_lose_its_points() {
+    let mut class = late_class();
+    class.curve("hw1", 5);
+
+    let mut settings = assignment(&class, "hw1").settings;
+    settings.as_mut().unwrap().points_possible = 0;
+    let revision = assignment(&class, "hw1").revision;
+    let request = v1::UpdateAssignmentRequest { settings, revision, lower: true, ..on("hw1") };
+    assert_eq!(class.send("ines", request).unwrap_err(), "WRONG_STATE");
+}
+
+#[test]
 fn regrade_of_frozen_grade_gives_the_granted_score() {
     let mut class = frozen_class();
     let ask = v1::RequestRegradeRequest { body: "Why?".into(), ..on("hw1") };

@@ -17,7 +17,7 @@ refusals! {
     regrade_half_scored() WrongState: "some parts of this work would have no score", "score those too";
     rubric_over_unscaled_score(points) WrongState: "a typed score is more than twice the assignment's {points} points",
         "scale it or type it again before you change the rubric";
-    downward_curve_would_grow(slug) WrongState: "the curve of {slug} would take more from posted scores that keep their points",
+    curve_would_lower(slug) WrongState: "out of other points, the curve of {slug} would lower posted scores",
         "scale the scores with the points, or undo the curve first";
     curved_work_needs_points(slug) WrongState: "{slug} has a curve, which can't be scaled to 0 points", "undo the curve first";
     scaled_from_nothing() InvalidArgument: "scores out of 0 points can't be scaled";

@@ -3,15 +3,15 @@
 //! A final score for late work normally waives the late penalty, so that nothing is deducted twice. A score before
 //! deductions gets the penalty, as a typed score does.
 
-use lectern_proto::internal::v1::{AssignmentRecord, GradeRecord, MarkingRecord, SubmissionRecord};
+use lectern_proto::internal::v1::{AssignmentRecord, GradeRecord, SubmissionRecord};
 
 use super::{Reader, ScoreKind};
 use crate::records::assignment::points_possible;
-use crate::records::{curves, effective_attempt, grade, lateness, marking};
+use crate::records::{curves, effective_attempt, grade, lateness};
 use crate::requests::grading::bulk::Plan;
 use crate::rules::settle::{self, Cause};
 use crate::rules::typed_score::TypedScore;
-use crate::rules::{earlier_attempts, team_files};
+use crate::rules::{earlier_attempts, team_files, waiver};
 use crate::store::prelude::*;
 use crate::store::refusal::Result;
 use crate::store::{StoreExt, tables};
@@ -26,12 +26,12 @@ enum WaivedBy {
 }
 
 impl WaivedBy {
-    /// `marking` belongs to the same attempt. It holds the waiver while that attempt has no grade.
-    fn of(before: Option<&GradeRecord>, attempt: u32, marking: Option<&MarkingRecord>) -> Self {
+    /// `is_stored` says whether the attempt itself has a waiver, which counts while it has no grade.
+    fn of(before: Option<&GradeRecord>, attempt: u32, is_stored: bool) -> Self {
         match before.filter(|grade| grade.attempt == attempt) {
             Some(grade) if is_waived_by_import(grade) => Self::Import,
             Some(grade) if grade.late_waived => Self::Grader,
-            None if marking.is_some_and(|marking| marking.waive_late) => Self::Grader,
+            None if is_stored => Self::Grader,
             _ => Self::Nobody,
         }
     }
@@ -53,8 +53,8 @@ impl Reader<'_> {
 
         let graded = self.view.store.get(tables::Submissions, (assignment.id(), user_id, attempt))?;
         if let Some(late) = graded.filter(lateness::is_late) {
-            let marking = marking::read(self.view.store, assignment, user_id, attempt)?;
-            let waived_by = WaivedBy::of(before, attempt, marking.as_ref());
+            let is_stored = waiver::is_stored(self.view.store, assignment, user_id, attempt)?;
+            let waived_by = WaivedBy::of(before, attempt, is_stored);
             if self.may_deduct(waived_by)
                 && let Some(penalized) = self.with_late_penalty(plan, assignment, grade.clone(), &late)?
             {
