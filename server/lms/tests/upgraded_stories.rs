@@ -85,7 +85,7 @@ fn scores(state: &MemoryStore) -> BTreeMap<Vec<u8>, (i64, bool)> {
 #[test]
 fn upgrade_changes_no_score_of_any_story() {
     let mut compared = 0;
-    let mut still_pinned = Vec::new();
+    let mut has_pin = false;
     for (name, mut state) in stories() {
         let before = scores(&state);
         convert(&mut state);
@@ -95,12 +95,9 @@ fn upgrade_changes_no_score_of_any_story() {
         assert_eq!(scores(&state), before, "{name}, after the jobs");
 
         compared += before.len();
-        if grades(&state).iter().any(|(_, grade)| grade.is_pinned && grade.is_frozen) {
-            still_pinned.push(name);
-        }
+        has_pin |= grades(&state).iter().any(|(_, grade)| grade.is_pinned && grade.is_frozen);
     }
 
-    println!("{compared} scores; today's rules would give another one in {still_pinned:?}");
     assert!(compared > 500, "only {compared} scores");
-    assert!(!still_pinned.is_empty(), "no story needs a pin, so this test can't fail");
+    assert!(has_pin, "no story needs a pin, so this test can't fail");
 }

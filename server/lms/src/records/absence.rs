@@ -6,7 +6,7 @@
 use lectern_proto::internal::v1::{AbsenceRecord, AssignmentRecord, EnrollmentRecord};
 
 use crate::access::enrollment;
-use crate::records::{account, dates, extension, timed};
+use crate::records::{account, dates};
 use crate::store::prelude::*;
 use crate::store::{Store, StoreExt, StoreResult, lookup, tables};
 
@@ -32,13 +32,8 @@ pub(crate) fn left_after_due(store: &dyn Store, assignment: &AssignmentRecord, u
         return Ok(false);
     }
     let may_return = lookup::user(store, user_id)?.is_some_and(|it| account::enrollment_state(&it).is_ok());
-    let due = if timed::is_timed(assignment) {
-        // A student's own time can end before the assignment closes.
-        let course = store.get(tables::Courses, assignment.course_id())?.unwrap_or_default();
-        dates::effective(store, &course, assignment, user_id)?.due_at_ms
-    } else {
-        dates::configured_due_and_lock(assignment, &extension::in_effect(store, assignment, user_id)?).0
-    };
+    let course = store.get(tables::Courses, assignment.course_id())?.unwrap_or_default();
+    let due = dates::effective(store, &course, assignment, user_id)?.due_at_ms;
 
     let published_at_ms = assignment.published_at_ms.unwrap_or(assignment.created_at_ms);
     Ok(may_return && due.is_some_and(|due| !was_away(&member, due.max(published_at_ms))))

@@ -153,10 +153,15 @@ pub(crate) fn gives_more_time(
 ) -> [bool; 2] {
     let (due, lock) = class_dates(assignment);
     let old = before.and_then(|before| before.settings).unwrap_or_default();
-    let due_was_later = before.is_some_and(|before| before.due_is_later) && old.due == settings.due;
-    let lock_was_later = before.is_some_and(|before| before.lock_is_later) && old.lock == settings.lock;
     let is_later = |own: Option<OverriddenDate>, class| own.is_some_and(|own| deadline_ms(own) > deadline_ms(class));
-    [due_was_later || is_later(settings.due, due), lock_was_later || is_later(settings.lock, lock)]
+
+    // A date that stays the same keeps its meaning, wherever the class's date is by now.
+    let same_due = before.filter(|_| old.due == settings.due);
+    let same_lock = before.filter(|_| old.lock == settings.lock);
+    [
+        same_due.map_or_else(|| is_later(settings.due, due), |before| before.due_is_later),
+        same_lock.map_or_else(|| is_later(settings.lock, lock), |before| before.lock_is_later),
+    ]
 }
 
 /// Returns an extension's settings. If the extension postponed a date, but the class's date has since moved even later,

@@ -39,7 +39,7 @@ pub(crate) fn fill(tx: &mut Tx<'_, '_>, work: &Work<'_>, points_by_criterion: &B
     };
     let mut marking = old_marking.clone();
     update_marks(tx.now_ms(), &rubric, &mut marking, points_by_criterion);
-    let is_graded = update_grade(tx, work, &rubric, &mut marking, before.as_ref())?;
+    let is_graded = update_grade(tx, work, &rubric, &old_marking, &mut marking, before.as_ref())?;
 
     if marking.marks != old_marking.marks {
         write_audit(tx, work, &old_marking, &marking)?;
@@ -55,11 +55,13 @@ fn update_grade(
     tx: &mut Tx<'_, '_>,
     work: &Work<'_>,
     rubric: &RubricRecord,
+    old_marking: &MarkingRecord,
     marking: &mut MarkingRecord,
     before: Option<&GradeRecord>,
 ) -> Result<bool> {
     let (sum, is_complete) = score::total(rubric, marking);
     let total = (sum + marking.adjustment).clamp(0, grade::max_score(work.assignment));
+    let (_, was_complete) = score::total(rubric, old_marking);
     let is_empty = marking.marks.iter().all(|mark| mark.cleared);
 
     match before {
@@ -77,7 +79,7 @@ fn update_grade(
             Ok(false)
         }
         // A person who has begun to score the counted attempt waits only for the tests.
-        Some(before) if is_complete && is_begun(marking) && before.attempt != work.attempt => {
+        Some(before) if is_complete && !was_complete && is_begun(marking) && before.attempt != work.attempt => {
             let becomes_grade = score::may_set_grade(&*tx.store, marking, Some(before))?;
             if becomes_grade {
                 save_total(tx, work, total, marking, Some(before))?;

@@ -4,6 +4,7 @@ use lectern_proto::internal::v1::{AssignmentRecord, CourseRecord, GradeRecord};
 
 use crate::access::context::Tx;
 use crate::records::{grade, marking};
+use crate::rules::checks::scores;
 use crate::rules::rubrics::marking::keep_feedback;
 use crate::rules::rubrics::score;
 use crate::rules::settle::{self, Cause};
@@ -71,7 +72,9 @@ pub(crate) fn before_unfreezing(
     let has_no_total = grade.raw_score.is_none() || marking::lacks_criterion(&*tx.store, assignment, &grade)?;
     if grade.by_rubric && has_no_total {
         let reason = audit_messages::by_the_current_rules();
-        take_total(tx, course, assignment, &grade, has_consent || !grade.posted, &reason)?;
+        if take_total(tx, course, assignment, &grade, has_consent || !grade.posted, &reason)? {
+            scores::restore_grade(tx, course, assignment, user_id)?;
+        }
     }
     Ok(())
 }

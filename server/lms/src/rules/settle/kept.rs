@@ -27,6 +27,17 @@ pub(super) struct Occasion {
     pub is_idle: bool,
 }
 
+/// What happens to a score when the assignment's points change.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Scaling {
+    /// It keeps its share.
+    Share,
+    /// It keeps its points until a person scales it.
+    Typed,
+    /// It follows the questions, so it only falls if it is lower both in points and as a share.
+    Quiz,
+}
+
 /// Decides what one grade shows.
 pub(super) struct Keeper<'a> {
     pub facts: &'a Facts<'a>,
@@ -69,7 +80,7 @@ impl Keeper<'_> {
         if !self.falls_below(kept) {
             // A typed score needs its kept score again when it is scaled, or when its points return.
             let awaits_scaling = kept.out_of != points_possible && grade::is_typed(self.facts.assignment, &record);
-            if awaits_scaling && !self.keeps_share() {
+            if awaits_scaling && self.scaling() == Scaling::Typed {
                 return Some(GradeRecord { kept: Some(kept), ..record });
             }
             return Some(record);
@@ -171,7 +182,7 @@ impl Keeper<'_> {
         if kept.out_of == self.work.possible && kept.out_of != stored.points_possible {
             return kept;
         }
-        if self.keeps_share() {
+        if self.scaling() != Scaling::Typed {
             return if stored.is_frozen { KeptRecord { index: kept.index, ..now } } else { now };
         }
 
@@ -211,12 +222,18 @@ impl Keeper<'_> {
         (by_rules > former.points_deducted + 1).then_some(former.points_deducted)
     }
 
-    /// Returns true if the rules give less than `kept`, both in points and as a share.
+    /// Returns true if the rules give less than `kept`.
     fn falls_below(&self, kept: KeptRecord) -> bool {
         let Some(new) = self.calculated else { return true };
         let new_points = new.entered - new.deducted;
-        let falls_in_points = new_points < net_points(self.with_current_points(kept));
-        falls_in_points && new_points < net_points(self.scale(kept)) - self.rounding(kept)
+        let falls_in_points = new_points < net_points(kept);
+        let falls_as_share = new_points < net_points(self.scale(kept)) - self.rounding(kept);
+
+        match self.scaling() {
+            Scaling::Share => falls_as_share && new_points < net_points(self.with_current_points(kept)),
+            Scaling::Typed => falls_in_points,
+            Scaling::Quiz => falls_in_points && falls_as_share,
+        }
     }
 
     /// Returns how much scaling `kept` can be off, because it multiplies the rounding of its last digit.
@@ -225,20 +242,19 @@ impl Keeper<'_> {
         if is_scaled { 2 + self.work.possible / kept.out_of } else { 0 }
     }
 
-    /// Returns false if the stored score keeps its points when the assignment's points change.
-    fn keeps_share(&self) -> bool {
+    fn scaling(&self) -> Scaling {
         let assignment = self.facts.assignment;
-        let Some(stored) = self.facts.grade.as_ref().or(self.facts.given.as_ref()) else { return false };
+        let Some(stored) = self.facts.grade.as_ref().or(self.facts.given.as_ref()) else { return Scaling::Share };
         match self.facts.source(stored) {
-            Source::Quiz => false,
-            Source::Person if assignment.rubric => self.work.possible > 0,
-            Source::Person => !grade::is_typed(assignment, stored),
-            Source::Tests | Source::Submitting | Source::Missing => true,
+            Source::Quiz => Scaling::Quiz,
+            Source::Person if assignment.rubric && self.work.possible > 0 => Scaling::Share,
+            Source::Person if assignment.rubric || grade::is_typed(assignment, stored) => Scaling::Typed,
+            Source::Person | Source::Tests | Source::Submitting | Source::Missing => Scaling::Share,
         }
     }
 
     fn with_current_points(&self, kept: KeptRecord) -> KeptRecord {
-        if !self.keeps_share() || kept.out_of == self.work.possible {
+        if self.scaling() != Scaling::Share || kept.out_of == self.work.possible {
             return kept;
         }
 

@@ -141,7 +141,8 @@ fn rescore(
 
     // If the tests completed the marking, they left a person's grade alone, and so does this edit.
     let keeps_person = was_complete(before, job) && grade.as_ref().is_some_and(|it| !grade::is_machine_graded(it));
-    let becomes_grade = complete && !keeps_person && should_become_grade(tx, &marking, grade.as_ref())?;
+    let becomes_grade =
+        complete && !keeps_person && should_become_grade(tx, &marking, grade.as_ref(), was_complete(before, job))?;
     if !is_rubric_grade && !becomes_grade {
         if marking != *before {
             score::put(tx, Some(before), &marking)?;
@@ -235,10 +236,15 @@ fn follow_criteria(rubric: &RubricRecord, before: &MarkingRecord, job: &Schedule
 ///
 /// This happens when the only unscored criterion is removed from the rubric. The attempt that counts then replaces an
 /// automatic grade, or that of another attempt. Any other attempt only gives a first grade, and only if a person scored it.
-fn should_become_grade(tx: &Tx<'_, '_>, marking: &MarkingRecord, grade: Option<&GradeRecord>) -> Result<bool> {
+fn should_become_grade(
+    tx: &Tx<'_, '_>,
+    marking: &MarkingRecord,
+    grade: Option<&GradeRecord>,
+    was_complete: bool,
+) -> Result<bool> {
     let counted = effective_attempt::attempt(&*tx.store, marking.assignment_id(), marking.user_id())?;
     if counted != marking.attempt {
-        return Ok(grade.is_none() && marking.attempt > 0 && !score::last_grader(marking).is_empty());
+        return Ok(grade.is_none() && !was_complete && marking.attempt > 0 && !score::last_grader(marking).is_empty());
     }
     Ok(grade.is_none_or(|grade| grade.automatic || grade.attempt != marking.attempt))
 }
