@@ -35,9 +35,9 @@ const DECLARED: &[(Table, &[u32])] = &[
     (Table::Enrollments, &[503, 1460]),
     // `team_id` and `member_user_ids`
     (Table::ExtensionRequests, &[15, 16]),
-    // `points_possible` and `by_rubric`; the former `frozen`, `curved`, `replaced`, `typed_total`, `unscaled` and
+    // `by_rubric`; the former `points_possible`, `frozen`, `curved`, `replaced`, `typed_total`, `unscaled` and
     // `quiz_curve`; the fields that replace them
-    (Table::Grades, &[140, 400, 141, 1200, 1201, 1460, 1461, 1540, 2400, 2401, 2403, 2406, 2407, 2408, 2409]),
+    (Table::Grades, &[140, 400, 141, 1200, 1201, 1460, 1461, 1540, 2400, 2401, 2403, 2406, 2407, 2408, 2409, 2410]),
     (Table::Curves, &[1]),
     // `adjustment` and the former `granted_points`
     (Table::Markings, &[6, 1400]),

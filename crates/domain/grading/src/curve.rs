@@ -122,6 +122,8 @@ impl FixedCurve {
             Effect::Factor { numerator, denominator, step } => {
                 // Round on the curve's own scale. A scaled step would be rounded itself, and change the score's share.
                 let (former, possible) = self.step_scale;
+                // A scaled score is rounded too, which must not turn a half into less.
+                let score = score.saturating_add((former != possible && score > 0).into());
                 let product = (i128::from(score) * i128::from(numerator)).saturating_mul(former.into());
                 let rounded = round_to_step(product, i128::from(denominator) * i128::from(possible), step);
                 points::share(rounded, former, possible).unwrap_or(rounded)

@@ -46,11 +46,11 @@ struct Grade {
     entered_score: i64,
     #[prost(int64, tag = "5")]
     points_deducted: i64,
-    #[prost(int64, optional, tag = "140")]
-    points_possible: Option<i64>,
     #[prost(int64, tag = "2400")]
     curve_points: i64,
 
+    #[prost(int64, optional, tag = "140")]
+    recorded_points: Option<i64>,
     #[prost(message, optional, tag = "141")]
     frozen: Option<Frozen>,
     #[prost(message, optional, tag = "1461")]
@@ -64,6 +64,8 @@ struct Grade {
     is_frozen: bool,
     #[prost(bool, tag = "2409")]
     is_pinned: bool,
+    #[prost(int64, tag = "2410")]
+    points_possible: i64,
 }
 
 #[derive(Message)]
@@ -173,11 +175,12 @@ pub(super) fn run(store: &mut Overlay<'_>, _format: u32) -> StoreResult<()> {
 fn convert(grade: &mut Grade, points: &Points) {
     let shown_raw_score = grade.entered_score - grade.curve_points;
     let current_points = points.get(&grade.assignment_id).copied().unwrap_or(0);
-    let points_possible = *grade.points_possible.get_or_insert(current_points);
+    let points_possible = grade.recorded_points.take().unwrap_or(current_points);
     let frozen = grade.frozen.take();
     let unscaled = grade.unscaled.take();
 
     grade.raw_score = Some(frozen.as_ref().and_then(|frozen| frozen.rubric_score).unwrap_or(shown_raw_score));
+    grade.points_possible = points_possible;
     grade.is_frozen = frozen.is_some();
     if frozen.is_none() && unscaled.is_none() {
         return;

@@ -76,6 +76,8 @@ pub(crate) fn to_proto(store: &dyn Store, assignment: &AssignmentRecord, record:
         own: record.own,
         excused: is_excused(store, assignment, record.user_id())?,
         frozen: record.is_frozen,
+        skips_curves: !record.skipped_curve_ids.is_empty(),
+        waived_by_final: record.waived_by_final,
         feedback_files: file::file_refs(store, &record.feedback_file_ids)?,
         ..marking::of_grade(store, assignment, record)?
     })

@@ -70,7 +70,13 @@ pub(crate) fn follow(
         return Ok(());
     }
 
-    let new = MinimumRecord { calculated, ..old };
+    let mut new = MinimumRecord { calculated, ..old };
+    // If the rubric has gained or lost criteria, the regrade keeps the points that it added, and not its share.
+    if assignment.rubric && stored.out_of != old.out_of && (calculated - old.calculated).abs() >= CENT {
+        let added = (stored.granted - stored.calculated).min(old.granted - old.calculated);
+        new.granted = (calculated + added).max(0);
+    }
+
     let noted = GradeRecord { minimum: Some(new), ..before.clone() };
     settle::put_grade(tx, assignment, Some(&before), &noted, Cause::Details)?;
 
@@ -91,7 +97,8 @@ pub(crate) fn follow(
     }
 
     // Only a person can tell whether this correction gives the granted points, or others on top of them.
-    let overlaps_regrade = old.calculated < old.granted && calculated >= old.calculated + CENT;
+    let overlaps_regrade =
+        old.calculated < old.granted && new.granted == old.granted && calculated >= old.calculated + CENT;
     if overlaps_regrade && !cause.is_person() && before.attempt > 0 {
         counts::set_needs_grading(tx, assignment, user_id, true)?;
     }

@@ -241,13 +241,10 @@ fn typed_share(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     matches!(event.step.body, Body::SetRubric(_)).then_some(())?;
     for change in event.before.differences(&event.after) {
         let Some((old, new)) = change.old.zip(change.new) else { continue };
-        let is_typed = matches!(old.origin, Origin::Typed | Origin::Minimum) && old.attempt == new.attempt;
+        // A regrade follows the edited criteria instead. Doubling a rubric checks that it keeps its share of them.
+        let is_typed = old.origin == Origin::Typed && old.attempt == new.attempt;
         if is_typed && old.possible > 0 && new.possible > 0 {
-            // A regrade is a minimum, so the edited rubric's total may overtake it.
-            let raw = |grade: Grade| Grade { score: grade.raw(), ..grade };
-            let overtakes_minimum = old.origin == Origin::Minimum && raw(new).compare_share(raw(old)).is_gt();
             let holds = super::origin::keeps_share(old, new)
-                || overtakes_minimum
                 || judge.except(
                     event.before.was_typed_for(change.cell, new.possible) && old.entered == new.entered,
                     "a score that was never scaled keeps its points when the points that it was typed for return",

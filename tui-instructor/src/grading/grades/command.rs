@@ -35,6 +35,7 @@ pub async fn set(args: SetGradeArgs, session: &Session) -> Result<()> {
     } = args;
 
     let (latest, current) = current_attempt_and_grade(&assignment, &user, session).await?;
+    let is_only_score = feedback.is_none() && feedback_file.is_none() && waive_late.is_none() && only.is_none();
     let (score, attempt) = match (score, &current) {
         (Some(score), _) => (score, graded_attempt(attempt, latest, &user)?),
         (None, Some(grade)) if attempt.is_none_or(|attempt| attempt == grade.attempt) => {
@@ -45,7 +46,13 @@ pub async fn set(args: SetGradeArgs, session: &Session) -> Result<()> {
         }
     };
 
-    let kept = set_score(&assignment, &user, score, attempt, current.clone());
+    let mut kept = set_score(&assignment, &user, score, attempt, current.clone());
+    // A score that comes alone is a raw score, even if it repeats a final one.
+    if is_only_score && let Some(current) = &current {
+        kept.keep_curve = true;
+        kept.waive_late &= !current.waived_by_final;
+    }
+
     let request = v1::SetGradeRequest {
         feedback: feedback_text(feedback, feedback_file)?.unwrap_or(kept.feedback),
         base_revision: base.unwrap_or(kept.base_revision),

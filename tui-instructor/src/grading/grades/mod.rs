@@ -124,6 +124,8 @@ pub fn set_score(
 ) -> v1::SetGradeRequest {
     let keep_curve = is_new_score(current.as_ref(), score, attempt);
     let current = current.unwrap_or_default();
+    // A raw score in place of a final one pays its late penalty again.
+    let ends_waiver = keep_curve && current.waived_by_final;
     v1::SetGradeRequest {
         course: hw.course.clone(),
         assignment: hw.assignment.clone(),
@@ -131,7 +133,7 @@ pub fn set_score(
         score,
         attempt,
         base_revision: current.revision,
-        waive_late: current.late_waived && current.attempt == attempt,
+        waive_late: current.late_waived && current.attempt == attempt && !ends_waiver,
         only_this_student: current.own,
         feedback: current.feedback,
         reason: String::new(),

@@ -127,13 +127,14 @@ pub(super) fn undo(course: &str, warning: &v1::ScoreWarning) -> Option<String> {
     }
 
     let after = warning.after.clone().unwrap_or_default();
-    let was_final = before.curve_points == 0 && after.curve_points != 0 && before.score > 0;
+    let regains_curve = before.curve_points == 0 && after.curve_points != 0 && before.score > 0;
+    let was_final = before.skips_curves || before.waived_by_final || regains_curve;
     let mut words = if was_final {
         vec![format!("grade set {work} {}{attempt} --final", text::points(before.score))]
     } else {
         vec![format!("grade set {work} {}{attempt}", text::points(raw_score(before)))]
     };
-    if before.late_waived != after.late_waived {
+    if before.late_waived != after.late_waived && !was_final {
         words.push(format!("--waive-late {}", before.late_waived));
     }
     if before.own != after.own {

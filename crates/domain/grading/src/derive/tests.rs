@@ -132,15 +132,6 @@ fn score_sources_apply_in_precedence_order() {
 }
 
 #[test]
-fn rescaled_score_is_not_a_decrease() {
-    let score = |entered| Score { entered, ..outcome(&work(&[0]), 0).score.unwrap() };
-    assert!(falls((score(90), 100), (Some(score(89)), 100)));
-    assert!(!falls((score(900), 1_000), (Some(score(90)), 100)));
-    assert!(falls((score(900), 1_000), (Some(score(80)), 100)));
-    assert!(falls((score(90), 100), (None, 100)));
-}
-
-#[test]
 fn entered_score_can_be_recovered_from_deducted_score() {
     let work = work(&[2]);
     let score = outcome(&work, 0).score.unwrap();

@@ -44,6 +44,8 @@ pub(super) struct Keeper<'a> {
     pub work: &'a Work,
     /// What the facts and the rules give.
     pub calculated: Option<Score>,
+    /// The late days that the work spends.
+    pub units: u32,
     pub occasion: Occasion,
     /// The log entry that is being applied.
     pub index: u64,
@@ -77,7 +79,9 @@ impl Keeper<'_> {
 
         let Some(kept) = self.kept_score() else { return self.calculated.and(Some(record)) };
 
-        if !self.falls_below(kept) {
+        let kept = self.with_eased_penalty(kept, &record);
+
+        if !self.falls_below(kept) && !self.is_emptied_by_penalty(kept) {
             // A typed score needs its kept score again when it is scaled, or when its points return.
             let awaits_scaling = kept.out_of != points_possible && grade::is_typed(self.facts.assignment, &record);
             if awaits_scaling && self.scaling() == Scaling::Typed {
@@ -91,7 +95,7 @@ impl Keeper<'_> {
             source: self.facts.source(&record),
             attempt: record.attempt,
             entered: kept.raw_score,
-            deducted: kept.points_deducted,
+            deducted: kept.points_deducted.min(kept.raw_score),
             curved: 0,
             waived: false,
             units: 0,
@@ -179,7 +183,7 @@ impl Keeper<'_> {
     fn shown_score(&self, stored: &GradeRecord) -> KeptRecord {
         let now = grade::to_kept(stored, self.index);
         let Some(kept) = stored.kept else { return now };
-        if kept.out_of == self.work.possible && kept.out_of != stored.points_possible {
+        if kept.out_of == self.work.possible && (stored.is_frozen || kept.out_of != stored.points_possible) {
             return kept;
         }
         if self.scaling() != Scaling::Typed {
@@ -205,7 +209,7 @@ impl Keeper<'_> {
         let penalty = self.former_penalty().into_iter().chain(without_loss).min()?;
         Some(KeptRecord {
             raw_score: new.entered,
-            points_deducted: penalty.min(new.entered),
+            points_deducted: penalty,
             out_of: self.work.possible,
             index: stored.kept.map_or(self.index, |kept| kept.index),
         })
@@ -219,7 +223,37 @@ impl Keeper<'_> {
 
         // Both penalties are rounded, so they may differ in the last digit.
         let by_rules = self.work.deduction(&Score { entered: former.raw_score, ..new });
-        (by_rules > former.points_deducted + 1).then_some(former.points_deducted)
+        (by_rules > former.points_deducted + 1 || (stored.is_frozen && net_points(former) == 0))
+            .then_some(former.points_deducted)
+    }
+
+    /// Lets an extension, a waiver or a late day reach the kept total of an earlier rubric.
+    fn with_eased_penalty(&self, kept: KeptRecord, record: &GradeRecord) -> KeptRecord {
+        if Origin::of(record) != Origin::Rubric || kept.points_deducted == 0 {
+            return kept;
+        }
+
+        let scaled = self.with_current_points(kept);
+        let by_rules = self.work.deduction(&Score {
+            source: Source::Person,
+            attempt: record.attempt,
+            entered: scaled.raw_score,
+            deducted: 0,
+            curved: 0,
+            waived: record.late_waived,
+            units: self.units,
+        });
+
+        let is_eased = by_rules + 1 + self.rounding(kept) < scaled.points_deducted.min(scaled.raw_score);
+        if is_eased { KeptRecord { points_deducted: by_rules, ..scaled } } else { kept }
+    }
+
+    /// Returns true if a frozen grade's new score leaves nothing under either penalty. It stays frozen, because that
+    /// score may be a typo.
+    fn is_emptied_by_penalty(&self, kept: KeptRecord) -> bool {
+        let was_frozen = self.facts.grade.as_ref().is_some_and(|stored| stored.is_frozen);
+        let leaves_nothing = self.calculated.is_some_and(|score| score.entered == score.deducted);
+        was_frozen && leaves_nothing && kept.points_deducted > 0 && net_points(kept) == 0
     }
 
     /// Returns true if the rules give less than `kept`.
@@ -294,7 +328,7 @@ impl Keeper<'_> {
 }
 
 fn net_points(kept: KeptRecord) -> i64 {
-    kept.raw_score - kept.points_deducted
+    (kept.raw_score - kept.points_deducted).max(0)
 }
 
 /// Returns the grade with the score that it has, marked as frozen.

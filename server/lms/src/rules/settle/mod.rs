@@ -154,8 +154,8 @@ pub(crate) fn derived(
     let student = Student::read(view, &rules, &mut TeamLimits::default(), record.user_id(), &[assignment], &trigger)?;
 
     let Some(at) = student.cells.iter().position(|cell| cell.given.is_some()) else { return Ok(None) };
-    let calculated = student.derive()[at].score;
-    Ok(student.keeper(at, calculated, 0).settle(record))
+    let outcome = student.derive()[at];
+    Ok(student.keeper(at, outcome, 0).settle(record))
 }
 
 /// Returns the score to enter so that `points` remain after the late deduction, or `None` if there is no such valid
@@ -179,11 +179,12 @@ pub(crate) fn score_before_deduction(
     let trigger = Trigger::Given(&typed, Cause::Grader);
     let student = Student::read(view, &rules, &mut TeamLimits::default(), typed.user_id(), &[assignment], &trigger)?;
     let Some(at) = student.cells.iter().position(|cell| cell.given.is_some()) else { return Ok(None) };
-    let Some(score) = student.derive()[at].score else { return Ok(None) };
+    let outcome = student.derive()[at];
+    let Some(score) = outcome.score else { return Ok(None) };
 
     let max = grade::max_score(assignment);
     let by_rules = student.works[at].entered_for(&score, points, max);
-    let kept_penalty = student.keeper(at, Some(score), 0).former_penalty();
+    let kept_penalty = student.keeper(at, outcome, 0).former_penalty();
     let with_kept_penalty = kept_penalty.map(|penalty| points + penalty).filter(|entered| *entered <= max);
 
     // The student gets the better of the two penalties, so the lower raw score is the one that gives `points`.

@@ -126,9 +126,16 @@ impl<'a> Student<'a> {
         derive::derive(&self.works, &self.bank)
     }
 
-    /// Returns what decides whether the grade at index `at` shows the `calculated` score.
-    pub(super) fn keeper(&self, at: usize, calculated: Option<Score>, index: u64) -> Keeper<'_> {
-        Keeper { facts: &self.cells[at], work: &self.works[at], calculated, occasion: self.occasions[at], index }
+    /// Returns what decides whether the grade at index `at` shows the score of `outcome`.
+    pub(super) fn keeper(&self, at: usize, outcome: Outcome, index: u64) -> Keeper<'_> {
+        Keeper {
+            facts: &self.cells[at],
+            work: &self.works[at],
+            calculated: outcome.score,
+            units: outcome.units,
+            occasion: self.occasions[at],
+            index,
+        }
     }
 
     /// Returns the allowance units that the assignment with this number could spend at `at_ms`.

@@ -174,7 +174,7 @@ pub(super) fn student<'a>(
             work: &student.works[at],
             outcome,
             is_new_work,
-            keeper: student.keeper(at, outcome.score, tx.context.index),
+            keeper: student.keeper(at, outcome, tx.context.index),
         };
         writer.write(tx, summary)?;
     }

@@ -57,7 +57,13 @@ impl GradingScreen {
             return Some(Line::styled("penalty waived", ctx.theme.info));
         }
         let entered = self.entered_score(model, work_ref)?;
-        let deducted = self.late_deduction(model, work_ref, entered)?;
+        let mut deducted = self.late_deduction(model, work_ref, entered)?;
+        let frozen =
+            model.grading.grade(work_ref).filter(|grade| grade.frozen && grade.grade_matches_current_submission);
+        if let Some(frozen) = frozen {
+            deducted = deducted.min(frozen.points_deducted);
+        }
+
         let summary = format!("Grade {}, late penalty {}", points(entered - deducted), points(deducted));
         Some(Line::styled(summary, ctx.theme.warn))
     }

@@ -229,7 +229,7 @@ fn refresh(
     current: Option<&GradeRecord>,
 ) -> Result<Option<GradeRecord>> {
     // Nobody has agreed to stricter rules that have frozen the grade in its place, or haven't reached it.
-    let lacks_consent = current.is_some_and(|now| now.is_frozen || (now.posted && now.given_revision.is_none()));
+    let lacks_consent = current.is_none_or(|now| now.is_frozen || (now.posted && now.given_revision.is_none()));
     if saved.kept.is_none() && saved.posted && lacks_consent {
         saved.kept = Some(grade::to_kept(&saved, 0));
     }

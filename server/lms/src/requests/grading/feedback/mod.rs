@@ -149,6 +149,8 @@ impl Batch<'_> {
             return Ok(v1::FeedbackChange { student: Some(shown), after: before.clone(), before, changed: false });
         }
 
+        // A raw score in place of a final one pays its late penalty again.
+        let ends_waiver = self.keep_curve && !keeps_score && stored.is_some_and(|stored| stored.waived_by_final);
         let request = v1::SetGradeRequest {
             course: self.access.course.course_id.clone(),
             assignment: assignment.assignment_id.clone(),
@@ -159,7 +161,8 @@ impl Batch<'_> {
             base_revision: row.base_revision,
             reason: self.reason.into(),
             // A waived late deduction applies to one attempt, and doesn't carry over to later ones.
-            waive_late: stored.is_some_and(|stored| stored.late_waived && stored.attempt == row.attempt),
+            waive_late: !ends_waiver
+                && stored.is_some_and(|stored| stored.late_waived && stored.attempt == row.attempt),
             // The feedback folder has a row for each team member, so don't apply this grade to the whole team.
             only_this_student: tx.store.contains(tables::TeamAssignments, assignment.id())?,
             keep_curve: self.keep_curve,

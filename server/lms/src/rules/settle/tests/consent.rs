@@ -96,6 +96,77 @@ fn waiver_outlasts_a_cleared_score() {
 }
 
 #[test]
+fn typo_that_leaves_nothing_keeps_the_old_penalty() {
+    let mut class = frozen_class();
+    for (given, shown) in [(9, 0), (20, 0), (90, 70)] {
+        set_grade(&mut class, "hw1", "ada", 1, given, false);
+        assert_eq!(both(&class)[0], (shown, true), "{given}");
+    }
+}
+
+#[test]
+fn cleared_score_returns_frozen_under_a_stricter_rule() {
+    let mut class = late_class();
+    let clear = v1::ClearScores { users: vec!["ada".into()], ..Default::default() };
+    let change_id = class.change_grades("hw1", v1::change_grades_request::What::Clear(clear)).change_id;
+    class.set_policy(daily(50, 0)).unwrap();
+
+    class.change_grades("hw1", v1::change_grades_request::What::Undo(change_id));
+    assert_eq!(both(&class)[0], (70, true));
+}
+
+fn out_of_ten(key: &str) -> v1::Criterion {
+    criterion(key, 10, v1::Scoring::One, &[10, 8, 0])
+}
+
+/// Returns a class in which Ada's late work has 8 of 10 in a rubric, loses 2, and is posted.
+fn marked_class() -> Class {
+    let mut class = Class::new();
+    class.assignment("hw1", 10, |settings| settings.post_manually = false);
+    class.set_policy(daily(20, 0)).unwrap();
+    apply(&mut class, |class| new_rubric(class, vec![out_of_ten("works")]));
+    class.advance(3 * HOUR_MS);
+    class.submit("ada", "hw1", "late", "").unwrap();
+    mark(&mut class, "hw1", "works", 8, "");
+    class
+}
+
+fn add_criterion(class: &mut Class) {
+    let request = new_rubric(class, vec![out_of_ten("works"), out_of_ten("style")]);
+    send(class, request);
+}
+
+#[test]
+fn kinder_rule_reaches_the_kept_total_of_a_half_scored_rubric() {
+    let mut class = marked_class();
+    add_criterion(&mut class);
+    assert_eq!(score(&class, "hw1", "ada"), Some((12, true)));
+
+    class.set_policy(daily(0, 0)).unwrap();
+    assert_eq!(score(&class, "hw1", "ada"), Some((16, true)));
+}
+
+#[test]
+fn regrade_keeps_its_points_when_a_criterion_is_added() {
+    let mut class = marked_class();
+    class.set_policy(daily(0, 0)).unwrap();
+    class.send("ada", v1::RequestRegradeRequest { body: "Why?".into(), ..on("hw1") }).unwrap();
+    let grant = v1::DecideRegradeRequest {
+        number: 1,
+        grant: true,
+        body: "Yes.".into(),
+        entered_score: Some(9 * POINT),
+        grade_revision: stored(&class, "hw1", "ada").unwrap().revision,
+        ..cs101()
+    };
+    class.send("ines", grant).unwrap();
+
+    add_criterion(&mut class);
+    mark(&mut class, "hw1", "style", 0, "");
+    assert_eq!(score(&class, "hw1", "ada"), Some((9, false)));
+}
+
+#[test]
 fn curved_work_cannot_lose_its_points() {
     let mut class = late_class();
     class.curve("hw1", 5);

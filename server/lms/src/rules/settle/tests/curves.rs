@@ -153,7 +153,7 @@ fn undone_import_brings_back_no_undone_curve() {
 
 /// A curve that gave back part of the penalty would take less after an extension than before it.
 #[test]
-fn downward_curve_keeps_outdated_penalty_of_frozen_grade() {
+fn downward_curve_applies_to_frozen_grade_that_became_punctual() {
     let mut class = Class::new();
     class.assignment("hw1", 100, |_| {});
     class.set_policy(daily(20, 0)).unwrap();
@@ -169,12 +169,14 @@ fn downward_curve_keeps_outdated_penalty_of_frozen_grade() {
     // The new criterion halves Ada's share, so her grade is frozen at 140 of 200.
     let request = new_rubric(&class, vec![works(), criterion("style", 100, v1::Scoring::One, &[])]);
     send(&mut class, request);
-    let due_at_ms = Some(class.world.now_ms);
-    apply(&mut class, |class| update(class, "hw1", false, |it| it.due_at_ms = due_at_ms));
     assert_eq!(score(&class, "hw1", "ada"), Some((140, true)));
 
+    let due_at_ms = Some(class.world.now_ms);
+    apply(&mut class, |class| update(class, "hw1", false, |it| it.due_at_ms = due_at_ms));
+    assert_eq!(score(&class, "hw1", "ada"), Some((180, true)));
+
     send(&mut class, rule(How::Add(-6 * POINT)));
-    assert_eq!(score(&class, "hw1", "ada"), Some((134, true)));
+    assert_eq!(score(&class, "hw1", "ada"), Some((174, true)));
 }
 
 #[test]
