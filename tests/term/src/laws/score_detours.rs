@@ -152,23 +152,14 @@ fn repeated_raw_score(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
 fn curve_and_new_score(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     event.step.fields["rule"]["add"].is_number().then_some(())?;
     let (cell, curved) = newly_curved(event, judge)?;
-    let Cell { assignment, user } = cell;
-    let Grade { attempt, waived, own, .. } = curved;
 
     // A fraction, so that it isn't the curved score.
     let score = curved.raw() + POINT / 8;
-    let typed = command!(SetGrade {
-        assignment,
-        user,
-        attempt,
-        score,
-        waive_late: waived,
-        only_this_student: own,
-        keep_curve: true
-    });
-    let typed_first = event.before.with(typed)?.after_step(event.step)?;
 
+    // Only a typed score states whether a final score's waiver stays, so a waived grade takes one route both times.
     let route = judge.dice.below(3);
+    let first_route = if curved.waived { route } else { 0 };
+    let typed_first = give_raw_score(&event.before, first_route, cell, score, true)?.after_step(event.step)?;
     let curved_first = give_raw_score(&event.after, route, cell, score, true)?;
     judge.about(cell, [&typed_first, &curved_first]);
     judge.equal(

@@ -79,7 +79,7 @@ impl Keeper<'_> {
 
         let Some(kept) = self.kept_score() else { return self.calculated.and(Some(record)) };
 
-        let kept = self.with_eased_penalty(kept, &record);
+        let kept = self.with_current_penalty(kept, &record);
 
         if !self.falls_below(kept) && !self.is_emptied_by_penalty(kept) {
             // A typed score needs its kept score again when it is scaled, or when its points return.
@@ -227,9 +227,10 @@ impl Keeper<'_> {
             .then_some(former.points_deducted)
     }
 
-    /// Lets an extension, a waiver or a late day reach the kept total of an earlier rubric.
-    fn with_eased_penalty(&self, kept: KeptRecord, record: &GradeRecord) -> KeptRecord {
-        if Origin::of(record) != Origin::Rubric || kept.points_deducted == 0 {
+    /// Lets an extension, a waiver or a late day reach the kept total of an earlier rubric. A stricter rule reaches it
+    /// only with consent.
+    fn with_current_penalty(&self, kept: KeptRecord, record: &GradeRecord) -> KeptRecord {
+        if Origin::of(record) != Origin::Rubric {
             return kept;
         }
 
@@ -244,8 +245,13 @@ impl Keeper<'_> {
             units: self.units,
         });
 
-        let is_eased = by_rules + 1 + self.rounding(kept) < scaled.points_deducted.min(scaled.raw_score);
-        if is_eased { KeptRecord { points_deducted: by_rules, ..scaled } } else { kept }
+        let rise = by_rules - scaled.points_deducted.min(scaled.raw_score);
+        let may_rise = self.occasion.cause == Cause::Consent && self.facts.awaits_grader();
+        let is_rounding = rise.abs() <= 1 + self.rounding(kept);
+        if is_rounding || (rise > 0 && !may_rise) {
+            return kept;
+        }
+        KeptRecord { points_deducted: by_rules, ..scaled }
     }
 
     /// Returns true if a frozen grade's new score leaves nothing under either penalty. It stays frozen, because that
