@@ -129,6 +129,7 @@ pub(crate) fn to_kept(record: &GradeRecord, index: u64) -> KeptRecord {
         points_deducted: record.points_deducted,
         out_of: record.points_possible,
         index,
+        keeps_penalty: false,
     }
 }
 

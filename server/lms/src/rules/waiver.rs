@@ -5,16 +5,17 @@
 use lectern_proto::internal::v1::{AssignmentRecord, CourseRecord, GradeRecord};
 use lectern_proto::v1::{self, KeepScore};
 
-use crate::access::context::Tx;
+use crate::access::context::{Tx, View};
+use crate::records::assignment::points_possible;
 use crate::records::origin::Origin;
 use crate::records::quizzes::quiz;
-use crate::records::{grade, marking};
+use crate::records::{grade, lateness, marking};
 use crate::rules::rubrics::score;
 use crate::rules::settle::{self, Cause};
 use crate::rules::typed_score::TypedScore;
 use crate::store::prelude::*;
 use crate::store::refusal::Result;
-use crate::store::{Store, StoreResult};
+use crate::store::{Store, StoreExt, StoreResult, tables};
 
 /// Returns true if `request` begins or ends a waiver, and repeats the stored score only because `SetGrade` needs one.
 pub(crate) fn is_alone(before: &GradeRecord, request: &v1::SetGradeRequest) -> bool {
@@ -45,6 +46,28 @@ pub(crate) fn is_stored(
         return Ok(false);
     }
     Ok(marking::read(store, assignment, user_id, attempt)?.is_some_and(|marking| marking.waive_late))
+}
+
+/// Returns the raw score that leaves the final score `points` for the attempt of `grade`, or `None` if its late penalty
+/// must be waived instead.
+///
+/// A waiver keeps the score final whatever happens to the dates. It would refund late days, so work that spent some
+/// keeps its penalty if full marks can make up for it.
+pub(crate) fn raw_score_of_final(
+    view: &View<'_>,
+    course: &CourseRecord,
+    assignment: &AssignmentRecord,
+    grade: &GradeRecord,
+    points: i64,
+) -> Result<Option<i64>> {
+    let graded = view.store.get(tables::Submissions, (assignment.id(), grade.user_id(), grade.attempt))?;
+    let Some(late) = graded.filter(lateness::is_late) else { return Ok(Some(points)) };
+    if late.late_days == 0 {
+        return Ok(None);
+    }
+
+    let raw_score = settle::score_before_deduction(view, course, assignment, grade, points)?;
+    Ok(raw_score.filter(|raw_score| *raw_score <= points.max(points_possible(assignment))))
 }
 
 /// Stores the waiver of the graded attempt, and returns the grade that follows. The caller writes the audit entry.

@@ -187,7 +187,11 @@ impl Keeper<'_> {
             return kept;
         }
         if self.scaling() != Scaling::Typed {
-            return if stored.is_frozen { KeptRecord { index: kept.index, ..now } } else { now };
+            return if stored.is_frozen {
+                KeptRecord { index: kept.index, keeps_penalty: kept.keeps_penalty, ..now }
+            } else {
+                now
+            };
         }
 
         let has_new_points = stored.points_possible != self.work.possible;
@@ -212,6 +216,7 @@ impl Keeper<'_> {
             points_deducted: penalty,
             out_of: self.work.possible,
             index: stored.kept.map_or(self.index, |kept| kept.index),
+            keeps_penalty: false,
         })
     }
 
@@ -246,12 +251,17 @@ impl Keeper<'_> {
         });
 
         let rise = by_rules - scaled.points_deducted.min(scaled.raw_score);
-        let may_rise = self.occasion.cause == Cause::Consent && self.facts.awaits_grader();
-        let is_rounding = rise.abs() <= 1 + self.rounding(kept);
-        if is_rounding || (rise > 0 && !may_rise) {
+        if rise.abs() <= 1 + self.rounding(kept) {
             return kept;
         }
-        KeptRecord { points_deducted: by_rules, ..scaled }
+
+        let awaits_grader = self.facts.awaits_grader();
+        let is_recalculated = self.occasion.rules.is_some_and(|rules| rules.unfreeze);
+        let has_consent = self.occasion.cause == Cause::Consent && (is_recalculated || !kept.keeps_penalty);
+        if rise > 0 && !(awaits_grader && has_consent) {
+            return KeptRecord { keeps_penalty: awaits_grader, ..kept };
+        }
+        KeptRecord { points_deducted: by_rules, keeps_penalty: false, ..scaled }
     }
 
     /// Returns true if a frozen grade's new score leaves nothing under either penalty. It stays frozen, because that

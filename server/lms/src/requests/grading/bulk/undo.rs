@@ -234,6 +234,12 @@ fn refresh(
         saved.kept = Some(grade::to_kept(&saved, 0));
     }
 
+    // The rubric has gained a criterion since, so its former total is only a kept score.
+    if saved.by_rubric && calculated_score::raw_score(view.store, assignment, &saved)?.is_none() {
+        saved.kept = saved.kept.or_else(|| Some(grade::to_kept(&saved, 0)));
+        saved.raw_score = None;
+    }
+
     typed_scores::catch_up(assignment, &mut saved);
     settle::derived(view, course, assignment, saved, Cause::Undo)
 }

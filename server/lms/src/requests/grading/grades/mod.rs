@@ -24,9 +24,9 @@ use crate::access::actor::Role;
 use crate::access::context::{Tx, View};
 use crate::records::assignment::points_possible;
 use crate::records::{anonymous, grade, late_terms};
-use crate::rules::settle;
 use crate::rules::team_grades::{self, TeamGrade};
 use crate::rules::typed_score::Meaning;
+use crate::rules::{settle, waiver};
 use crate::store::phrases::because;
 use crate::store::prelude::*;
 use crate::store::refusal::{Result, refuse};
@@ -73,8 +73,7 @@ pub(crate) fn set_grade_with_reason(
     Ok(response)
 }
 
-/// Turns the final score in `request` into the raw score that leaves it after the late penalty. If no raw score is high
-/// enough, it waives the penalty instead.
+/// Turns the final score in `request` into a raw score, or waives the late penalty.
 fn make_raw(
     view: &View<'_>,
     course: &CourseRecord,
@@ -88,7 +87,14 @@ fn make_raw(
     grade::check_score(assignment, request.score)?;
 
     let probe = team_grades::probe(view, assignment, user_id, request)?;
-    match settle::score_before_deduction(view, course, assignment, &probe, request.score)? {
+    let raw_score = if request.is_final {
+        waiver::raw_score_of_final(view, course, assignment, &probe, request.score)?
+    } else {
+        // A regrade gives back points. It doesn't excuse the delay.
+        settle::score_before_deduction(view, course, assignment, &probe, request.score)?
+    };
+
+    match raw_score {
         Some(raw_score) => request.score = raw_score,
         None => request.waive_late = true,
     }

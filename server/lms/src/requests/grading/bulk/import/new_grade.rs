@@ -3,10 +3,9 @@
 //! A final score for late work normally waives the late penalty, so that nothing is deducted twice. A score before
 //! deductions gets the penalty, as a typed score does.
 
-use lectern_proto::internal::v1::{AssignmentRecord, GradeRecord, SubmissionRecord};
+use lectern_proto::internal::v1::{AssignmentRecord, GradeRecord};
 
 use super::{Reader, ScoreKind};
-use crate::records::assignment::points_possible;
 use crate::records::{curves, effective_attempt, grade, lateness};
 use crate::requests::grading::bulk::Plan;
 use crate::rules::settle::{self, Cause};
@@ -52,11 +51,11 @@ impl Reader<'_> {
         let mut grade = self.on_time_grade(assignment, user_id, before, typed)?;
 
         let graded = self.view.store.get(tables::Submissions, (assignment.id(), user_id, attempt))?;
-        if let Some(late) = graded.filter(lateness::is_late) {
+        if graded.as_ref().is_some_and(lateness::is_late) {
             let is_stored = waiver::is_stored(self.view.store, assignment, user_id, attempt)?;
             let waived_by = WaivedBy::of(before, attempt, is_stored);
             if self.may_deduct(waived_by)
-                && let Some(penalized) = self.with_late_penalty(plan, assignment, grade.clone(), &late)?
+                && let Some(penalized) = self.with_late_penalty(plan, assignment, grade.clone())?
             {
                 return Ok(penalized);
             }
@@ -135,14 +134,11 @@ impl Reader<'_> {
     }
 
     /// Applies the late penalty and the curves to `on_time`, which holds the file's score. Returns `None` if the penalty must be waived.
-    ///
-    /// A final score keeps the penalty only if the work used late days, and some entered score gives exactly that result.
     fn with_late_penalty(
         &self,
         plan: &Plan,
         assignment: &AssignmentRecord,
         on_time: GradeRecord,
-        late: &SubmissionRecord,
     ) -> Result<Option<GradeRecord>> {
         let view = self.view;
         let course = &plan.access.course;
@@ -152,12 +148,8 @@ impl Reader<'_> {
 
         let entered = if is_before_deductions {
             Some(score)
-        } else if late.late_days > 0 {
-            // A waiver would refund the late days, which typing the same score doesn't.
-            let entered = settle::score_before_deduction(view, course, assignment, &typed, score)?;
-            entered.filter(|entered| *entered <= score.max(points_possible(assignment)))
         } else {
-            None
+            waiver::raw_score_of_final(view, course, assignment, &typed, score)?
         };
 
         let Some(entered_score) = entered else { return Ok(None) };

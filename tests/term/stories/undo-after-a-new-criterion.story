@@ -1,0 +1,9 @@
+# equal-routes: recalculating finds nothing to do (change_grades, not marked as frozen) [score]
+# Some(Difference { cell: hw-loops/dee, old: Some(70 of 90, Rubric 70, attempt 0, posted), new: Some(70 of 90, Rubric 70, attempt 0, posted, frozen) })
+3954 +0h ines create_assignment_group {"slug":"homework","settings":{"name":"homework"}}
+2308 +0h ines create_assignment {"slug":"hw-loops","settings":{"title":"hw-loops","points_possible":1000000,"due_at_ms":1788352200000,"submission_types":[1,2],"published":true,"group":"homework"}}
+5693 +0h ines set_rubric {"assignment":"hw-loops","criteria":[{"key":"works","title":"works","points":400000,"scoring":1,"levels":[{"key":"full","title":"full","points":400000},{"key":"part","title":"part","points":300000}]},{"key":"style","title":"style","points":500000,"scoring":3,"levels":[{"key":"full","title":"full","points":500000},{"key":"part","title":"part","points":200000}]}]}
+7022 +0h ines set_marks {"assignment":"hw-loops","user":"dee","marks":[{"criterion":"works","levels":["full"]},{"criterion":"style","levels":["part"]}]}
+4288 +0h tom change_grades {"assignment":"hw-loops","csv":"student,score\nada,85.5\ndee,85.5\n","may_be_raw":true}
+3194 +0h ines set_rubric {"assignment":"hw-loops","criteria":[{"key":"works","title":"works","points":500000,"scoring":1,"levels":[{"key":"full","title":"full","points":500000},{"key":"part","title":"part","points":300000}]},{"key":"style","title":"style","points":400000,"scoring":3,"levels":[{"key":"full","title":"full","points":400000},{"key":"part","title":"part","points":300000}]},{"key":"docs","title":"docs","points":500000,"scoring":1,"levels":[{"key":"full","title":"full","points":500000},{"key":"part","title":"part","points":300000}],"extra":true}],"reason":"fairer"}
+2879 +0h ines change_grades {"undo":"0"}
