@@ -21,8 +21,9 @@ A runner gets the solution and the starter code for a trial run, and keeps the
 packages that the tests download for them.
 
 The grade is score / total * the assignment's points. The total is --total, else
-the solution's maximum, else the points that the tests declare, else the
-assignment's points when the tests were set.";
+the solution's maximum, else the points that the tests declare. Otherwise
+their maximum must equal the assignment's points. A points.toml sets weights.
+After a change, the submitted work is tested again.";
 
 /// The test bundles to upload, and the code to verify them against.
 #[derive(Args, Debug)]
@@ -34,8 +35,7 @@ pub struct TestsArgs {
     #[arg(long, value_name = "BUNDLE", requires = "bundle")]
     pub public: Option<PathBuf>,
     /// A folder with your solution. The tests are set only if it gets full points, with the same results in two runs.
-    /// In a project, or if a script writes TAP or XML, only the tests of this run count. By default runners keep the
-    /// current one; `none` removes it.
+    /// Its run lists the tests that count. By default runners keep the current one; `none` removes it.
     #[arg(long, value_name = "DIR", requires = "bundle")]
     pub solution: Option<PathBuf>,
     /// The starter code, or other wrong work. With --solution, the tests are set only if it misses some points.
@@ -160,10 +160,16 @@ pub enum CheckerCommand {
         #[command(flatten)]
         reason: ReasonArg,
     },
-    /// Run the current tests on every attempt that counts. You preview the new scores before anything changes.
+    /// Accept the lower scores from changed tests, or test all work again. You see the scores before they change.
     Rerun {
         /// The assignment, such as `cs101/hw3`.
         assignment: AssignmentRef,
+        /// Test only this student's work again, and use the new result.
+        #[arg(conflicts_with_all = ["yes", "undo", "discard"])]
+        student: Option<String>,
+        /// Keep the old scores instead of those that wait.
+        #[arg(long, conflicts_with_all = ["yes", "undo"])]
+        discard: bool,
         /// Apply the new scores without asking.
         #[arg(long)]
         yes: bool,

@@ -18,15 +18,15 @@ use lectern_session::{Change as _, Error, Query as _, Result, Session, input, ou
 use lectern_text as text;
 use serde_json::{Value, json};
 
-use super::reruns::{POLL_INTERVAL, StartRerun, preview_rerun, rerun_request};
+use super::reruns::{POLL_INTERVAL, RETEST_QUEUED, StartRerun, preview_rerun, rerun_request};
 use super::summary::{describe, describe_failure, format_rerun};
 use super::verify::verify;
 use super::{Check, Checks, approval, bundles, get, request, set_stopped, trial, upload_new};
 use crate::autograding::args::{CheckerCommand, TestsArgs};
 use crate::gate;
 use crate::grading::score_notes;
-use crate::rule_change;
 use crate::rule_change::args::PreviewArgs;
+use crate::rule_change::{self, Impact};
 use crate::ui::settings::flags::Flags;
 
 pub async fn run(command: CheckerCommand, session: &Session) -> Result<()> {
@@ -64,6 +64,14 @@ pub async fn run(command: CheckerCommand, session: &Session) -> Result<()> {
             stop_start_or_remove(&assignment, None, reason.reason, PreviewArgs::default(), session).await
         }
         CheckerCommand::Rerun { assignment, undo: true, reason, .. } => undo(&assignment, reason.reason, session).await,
+        CheckerCommand::Rerun { assignment, discard: true, reason, .. } => {
+            discard(&assignment, reason.reason, session).await
+        }
+        CheckerCommand::Rerun { assignment, student: Some(user), .. } => {
+            let AssignmentRef { course, assignment } = assignment;
+            session.call(v1::RetestAttemptRequest { course, assignment, user: user.clone(), attempt: 0 }).await?;
+            session.show(json!({ "retested": user }), || RETEST_QUEUED.into())
+        }
         CheckerCommand::Rerun { assignment, yes, reason, .. } => rerun(&assignment, yes, reason.reason, session).await,
     }
 }
@@ -134,9 +142,6 @@ async fn set(
     };
     let mut bundle = open(tests.bundle.as_deref(), false).await?;
     let mut public = open(tests.public.as_deref(), true).await?;
-    if let Some(bundle) = &mut bundle {
-        bundle.keep_rules(&before.files, public.as_mut())?;
-    }
 
     let wanted = flags.apply(&before, &TimeZone::UTC)?;
     let total = flags.edited().has("total").then_some(wanted.total);
@@ -155,12 +160,6 @@ async fn set(
         return Ok(());
     };
     let checker = response.checker.unwrap_or_default();
-    if before.largest_max_score > 0 && before.total != checker.total {
-        output::note(&format!("note: Existing results keep the old total. To change them: test rerun {target}"));
-    }
-    if let Some(note) = super::rerun_note(&before, checker.settings.as_ref()) {
-        output::note(&format!("note: {note}"));
-    }
     if let Some(bundle) = &tests.bundle {
         warn_about_attached_folder(target, bundle, session).await?;
     }
@@ -169,7 +168,17 @@ async fn set(
         output::note(&format!("note: {}", warning.replace("COURSE/ASSIGNMENT", &target.to_string())));
     }
     trial::wait(target, session).await?;
-    show(target, session).await
+
+    let mut found = get(target, session).await?;
+    // The run on this machine has shown the sheet already.
+    if let Some(trial) = found.trial.as_mut().filter(|_| solution_max_score.is_some() && !session.is_json()) {
+        trial.sheet.clear();
+    }
+    show_found(target, &found, session).await?;
+    if let Some(note) = super::rerun_note(target, found.rerun.as_ref()) {
+        output::note(&format!("note: {note}"));
+    }
+    Ok(())
 }
 
 /// Warns if the tests' folder is attached to the assignment as a subfolder. Students would then edit `starter/main.py`,
@@ -189,13 +198,16 @@ async fn warn_about_attached_folder(place: &AssignmentRef, bundle: &Path, sessio
 }
 
 async fn show(target: &AssignmentRef, session: &Session) -> Result<()> {
-    let found = get(target, session).await?;
-    session.show(to_json(target, &found), || match &found.checker {
+    show_found(target, &get(target, session).await?, session).await
+}
+
+async fn show_found(target: &AssignmentRef, found: &v1::GetCheckerResponse, session: &Session) -> Result<()> {
+    session.show(to_json(target, found), || match &found.checker {
         Some(checker) if found.runners == 0 && found.paused_runners.is_empty() => format!(
             "{target}\n{}\nSubmissions wait until an administrator connects a runner (see docs/operating/runners.md).",
-            describe(checker, &found).join("\n")
+            describe(checker, found).join("\n")
         ),
-        Some(checker) => format!("{target}\n{}", describe(checker, &found).join("\n")),
+        Some(checker) => format!("{target}\n{}", describe(checker, found).join("\n")),
         None => format!("{target} has no tests. Set them with: test set {target} BUNDLE"),
     })?;
     if assignment::get(target, session).await.is_ok_and(|it| it.starter_held) {
@@ -304,6 +316,14 @@ async fn undo(target: &AssignmentRef, reason: String, session: &Session) -> Resu
     session.show(json!({ "rerun": rerun_json(&undone) }), || "Restored the scores from before the rerun.".into())
 }
 
+async fn discard(target: &AssignmentRef, reason: String, session: &Session) -> Result<()> {
+    let Some(open) = get(target, session).await?.rerun.filter(|rerun| !rerun.applied) else {
+        return Err(Error::usage(format!("{target} has no rerun that can be discarded")));
+    };
+    send_rerun_action(target, RerunAction::Drop, &open.rerun_id, reason, session).await?;
+    session.show(json!({ "rerun": null }), || "Discarded the results that were not applied. The scores stay.".into())
+}
+
 async fn rerun(target: &AssignmentRef, yes: bool, reason: String, session: &Session) -> Result<()> {
     let found = get(target, session).await?;
     let version = found.checker.as_ref().map(|checker| checker.version);
@@ -316,20 +336,35 @@ async fn rerun(target: &AssignmentRef, yes: bool, reason: String, session: &Sess
         }
     };
     let done = wait_for_rerun(target, started, session).await?;
+    if done.applied {
+        let value = json!({ "rerun": rerun_json(&done), "impact": Impact::default().to_json() });
+        return session
+            .show(value, || format!("Test results: {}.\nNo score fell, so they are in use.", format_rerun(&done)));
+    }
+
     let impact = preview_rerun(target, &done.rerun_id, session).await?;
-    let changes = done.up + done.down + impact.up + impact.down;
+    let changes = done.up + done.down + done.held + impact.up + impact.down;
     let preview = format!("Test results: {}.\nGrades: {}.", format_rerun(&done), impact.summary());
     let preview = match score_notes::left_alone(target, session).await {
         Some(left_alone) => format!("{preview}\n{left_alone}"),
         None => preview,
     };
     let to_json = |rerun: &v1::Rerun| json!({ "rerun": rerun_json(rerun), "impact": impact.to_json() });
-    if !yes && !input::is_interactive(session) {
+    let asks = !yes && input::is_interactive(session);
+    let should_apply = yes || (asks && changes > 0 && input::confirm(&format!("{preview}\nApply the new results?"))?);
+    if !should_apply && done.is_automatic {
+        return session.show(to_json(&done), || {
+            format!(
+                "{preview}\nThe lower scores wait. To apply them: test rerun {target} --yes\nTo keep the old ones: \
+                 test rerun {target} --discard"
+            )
+        });
+    }
+    if !should_apply && !asks {
         return session.show(to_json(&done), || {
             format!("{preview}\nNothing was changed yet. To apply it: test rerun {target} --yes")
         });
     }
-    let should_apply = yes || (changes > 0 && input::confirm(&format!("{preview}\nApply the new results?"))?);
     if !should_apply {
         send_rerun_action(target, RerunAction::Drop, &done.rerun_id, reason, session).await?;
         return session.show(to_json(&done), || format!("{preview}\nNothing was changed."));
@@ -372,7 +407,7 @@ fn rerun_json(rerun: &v1::Rerun) -> Value {
     json!({
         "id": rerun.rerun_id, "version": rerun.version, "total": rerun.total, "done": rerun.done,
         "failed": rerun.failed, "up": rerun.up, "down": rerun.down, "same": rerun.same,
-        "applied": rerun.applied, "undone": rerun.undone, "started_at": json::time(Some(rerun.started_at_ms)),
+        "automatic": rerun.is_automatic, "held": rerun.held, "applied": rerun.applied, "undone": rerun.undone, "started_at": json::time(Some(rerun.started_at_ms)),
         "started_by": json::person(rerun.started_by.as_ref()),
     })
 }

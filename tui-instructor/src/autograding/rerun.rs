@@ -88,6 +88,9 @@ fn header(status: &RerunStatus, width: u16, ctx: &RenderContext) -> Vec<Line<'st
             };
             return std::iter::once(Line::from(spans)).chain(text::wrapped(note, width, style)).collect();
         }
+        RerunPhase::Ready if rerun.is_automatic => {
+            (results, "The higher scores are in use. The lower ones wait for you.")
+        }
         RerunPhase::Ready => (results, "Nothing has changed yet."),
         RerunPhase::Updating => (results, "The grades are being updated."),
         RerunPhase::Applied => (results, "You can undo it until the next rerun."),

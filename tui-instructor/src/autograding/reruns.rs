@@ -13,6 +13,9 @@ use crate::rule_change::{self, Impact};
 /// How often to poll the progress of a rerun.
 pub const POLL_INTERVAL: Duration = Duration::from_secs(1);
 
+/// What the staff are told after asking to test one attempt again.
+pub const RETEST_QUEUED: &str = "Testing it again. The new result replaces the old one when it arrives.";
+
 /// An assignment's last rerun.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct RerunStatus {

@@ -61,7 +61,7 @@ pub fn describe(checker: &v1::Checker, found: &v1::GetCheckerResponse) -> Vec<St
     ));
     lines.extend(found.queue.and_then(describe_backlog));
     if counts.failed > 0 {
-        lines.push("Failed   `test results` says why. Grade it by hand, or fix the tests and run `test rerun`".into());
+        lines.push("Failed   `test results` says why. Grade it by hand, or correct the tests".into());
     }
     lines.push(match found.runners {
         0 if found.paused_runners.is_empty() => "Runners  NONE asked for work in the last five minutes".into(),
@@ -72,7 +72,18 @@ pub fn describe(checker: &v1::Checker, found: &v1::GetCheckerResponse) -> Vec<St
         let (name, reason) = (text::clean(&runner.name), text::clean(&runner.reason));
         format!("PAUSED   {name} until {}: {reason}", text::time(runner.until_ms))
     }));
-    lines.extend(found.rerun.as_ref().map(|rerun| format!("Rerun    {}", format_rerun(rerun))));
+    if let Some(rerun) = &found.rerun {
+        lines.push(format!("Rerun    {}", format_rerun(rerun)));
+        if rerun.held > 0 && !rerun.applied {
+            let students = text::count(rerun.held, "student", "students");
+            lines.push(format!("WAITING  the scores of {students} would fall; `test rerun` shows whose"));
+        }
+    }
+
+    let sheet = found.trial.iter().flat_map(|trial| trial.sheet.lines()).enumerate();
+    lines.extend(
+        sheet.map(|(index, line)| format!("{:<8} {}", if index == 0 { "Sheet" } else { "" }, text::clean(line))),
+    );
     lines
 }
 
@@ -101,7 +112,15 @@ fn describe_total(checker: &v1::Checker) -> Vec<String> {
     };
     let mut lines = vec![format!("Total    {}{source}", text::with_points(checker.total))];
     if checker.largest_max_score > 0 && checker.largest_max_score != checker.total {
-        lines.push(format!("Worth    the tests report a maximum of {}", text::with_points(checker.largest_max_score)));
+        let maximum = checker.largest_max_score;
+        lines.push(if checker.total_source() == TotalSource::Assignment {
+            let points = text::points(maximum);
+            format!(
+                "NO GRADE the tests report a maximum of {points}. If that is full marks: `test set --total {points}`"
+            )
+        } else {
+            format!("Worth    the tests report a maximum of {}", text::with_points(maximum))
+        });
     }
     lines
 }

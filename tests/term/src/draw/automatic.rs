@@ -126,6 +126,10 @@ impl Author {
         let has_rubric = term.book().assignments[assignment].rubric;
         let state = read!(term, INSTRUCTOR, get_checker { assignment })?;
         let rerun = |action: RerunAction| command!(RerunChecks { assignment, action, reason: "fixed" });
+        if self.dice.split("retest").chance(15) {
+            self.send_as_staff(command!(RetestAttempt { assignment, user }));
+            return self.run_tests(term).or(Some(()));
+        }
         let body = match (self.dice.below(12), state.rerun) {
             _ if state.checker.as_ref().is_some_and(|it| it.stopped) => {
                 command!(SetChecker { assignment, stopped: false })

@@ -31,7 +31,7 @@ choices! {
         UpdateGradingPolicy SetOverride SetFinalGrade CreateItems UpdateItem SetQuiz StartQuizAttempt SaveAnswer
         FinishQuizAttempt RegradeItem SetTeam DeleteTeam DrawTeams ImportTeams JoinTeam LeaveTeam ChangeGrades
         RequestRegrade DecideRegrade RouteRegrade ExtendForOutage SetRubric SetMarks CommentOnLine GiveFeedback
-        SetChecker LeaseChecks ReportCheck RerunChecks BeginPublicRun QueuePublicRun DeletePublicRun GiveUnits
+        SetChecker LeaseChecks ReportCheck RerunChecks RetestAttempt BeginPublicRun QueuePublicRun DeletePublicRun GiveUnits
         PostponeDates RequestTime DecideTimeRequest
     }
     Filled {

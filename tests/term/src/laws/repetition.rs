@@ -80,6 +80,22 @@ fn undo_lacks_units(term: &Term) -> bool {
     answer.is_err_and(|refused| refused.0.contains("of the allowance"))
 }
 
+/// Returns true if the open rerun may have raised scores by itself.
+fn is_rerun_automatic(term: &Term, assignment: Name) -> bool {
+    read!(term, INSTRUCTOR, get_checker { assignment }).and_then(|it| it.rerun).is_some_and(|it| it.is_automatic)
+}
+
+/// Undoing takes back the rises too, so only the students whom consent has lowered must be as before.
+fn undo_of_falls(event: &Event<'_>, judge: &mut Judge<'_>, restored: &Term) -> Option<()> {
+    let lowered: Vec<Name> = event.before.differences(&event.after).iter().map(|it| it.cell.user).collect();
+    let changes = event.before.differences(restored);
+    let is_excepted = |it: &&Difference| !lowered.contains(&it.cell.user) || is_beyond_undo(event, judge, it);
+    let excepted: Vec<Name> = changes.iter().filter(is_excepted).map(|it| it.cell.user).collect();
+
+    judge.same_scores_of_others(event.step.name(), [&event.before, restored], &excepted);
+    None
+}
+
 fn undo(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     let restored = match &event.step.body {
         Body::ChangeGrades(it) if !matches!(it.what, Some(What::Undo(_))) => {
@@ -93,7 +109,11 @@ fn undo(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
             undone(&event.after)
         }
         Body::RerunChecks(it) if it.action() == RerunAction::Apply => {
-            event.after.with(event.step.with_field("action", RerunAction::Undo as i32)?)
+            let undo = event.step.with_field("action", RerunAction::Undo as i32)?;
+            if is_rerun_automatic(&event.before, event.step.assignment()?) {
+                return undo_of_falls(event, judge, &event.after.with(undo)?);
+            }
+            event.after.with(undo)
         }
         _ => return None,
     };

@@ -192,9 +192,11 @@ pub async fn may_post(course: &str, assignments: Vec<String>, session: &Session)
 }
 
 async fn post_or_hide(assignment: &AssignmentRef, users: Vec<String>, hide: bool, session: &Session) -> Result<()> {
-    let changed = super::post(assignment, users, hide).apply(session).await?.changed;
-    session.show(json!({ "changed": changed }), || {
-        format!("Grades of {assignment} {}: {changed}.", if hide { "hidden" } else { "posted" })
+    let v1::PostGradesResponse { changed, awaiting_tests } =
+        super::post(assignment, users, hide).apply(session).await?;
+    session.show(json!({ "changed": changed, "awaiting_tests": awaiting_tests }), || {
+        let verb = if hide { "hidden" } else { "posted" };
+        format!("Grades of {assignment} {verb}: {changed}.{}", super::waiting_tests::not_posted(awaiting_tests))
     })?;
 
     if hide && changed > 0 {

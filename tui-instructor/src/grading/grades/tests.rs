@@ -19,7 +19,7 @@ pub fn answer(call: &mut Call<'_>, fake: &mut Fake) {
         marking: fake.rubric.marking(&query.work_ref.user),
         grade: None,
     });
-    call.change(|_: &v1::PostGradesRequest| v1::PostGradesResponse { changed: 1 });
+    call.change(|_: &v1::PostGradesRequest| v1::PostGradesResponse { changed: 1, awaiting_tests: 0 });
 }
 
 #[test]

@@ -28,14 +28,14 @@ pub async fn read(scope: &AssignmentRef, users: &[String], session: &Session) ->
     let mut unscored = Vec::new();
     for slug in slugs(scope, session).await? {
         let request = v1::GetCheckerRequest { course: scope.course.clone(), assignment: slug.clone() };
-        let counts = match session.call(request).await {
-            Ok(found) => found.counts.unwrap_or_default(),
+        let (counts, rerun) = match session.call(request).await {
+            Ok(found) => (found.counts.unwrap_or_default(), found.rerun),
             Err(error) if error.is_transient() => return Err(error),
             // The request that posts or exports the grades reports a refusal.
             Err(_) => continue,
         };
 
-        if counts.waiting + counts.running + counts.failed > 0 {
+        if counts.waiting + counts.running + counts.failed > 0 || rerun.is_some_and(|it| !it.applied) {
             let rows = summaries(&AssignmentRef::new(&scope.course, &slug), false, session).await?;
             waiting.extend(describe(&slug, &rows, users, is_waiting));
             outdated.extend(describe(&slug, &rows, users, is_outdated));
@@ -51,6 +51,14 @@ pub async fn warn(scope: &AssignmentRef, users: &[String], session: &Session) ->
         output::note(&format!("warning: {warning} Check `test results`, then run this again."));
     }
     Ok(())
+}
+
+/// Returns a sentence about the grades that posting has left out, with a space before it. It is empty if there are none.
+pub fn not_posted(count: u32) -> String {
+    if count == 0 {
+        return String::new();
+    }
+    format!(" Not posted, because the tests or `test rerun` may change them: {count}.")
 }
 
 /// Returns the scope's assignment, or else all of the course's assignments that have tests.

@@ -176,6 +176,8 @@ pub const ATTEMPTS: Action = Action::new(
     "other attempt",
     "Show the previous attempt; after the first, the latest. The grade belongs to the attempt that counts.",
 );
+/// Tests the attempt being viewed again.
+pub const RETEST: Action = Action::new("retest", &["T"], "test again", "Run the current tests on this attempt again.");
 /// Shows what changed since the previous attempt.
 pub const SHOW_CHANGES: Action =
     Action::new("changes", &["d"], "changes", "Show what changed since the attempt before this one.");
@@ -221,6 +223,7 @@ const GRADING: Group = Group {
         PREVIOUS_PART,
         ATTEMPTS,
         SHOW_CHANGES,
+        RETEST,
         NEXT_FROM_TEXT,
         PREVIOUS_FROM_TEXT,
     ],

@@ -102,7 +102,8 @@ impl Posting<'_> {
         let course = self.hw.course.clone();
         let post = Job::change(grades::post(self.hw, users, hide), move |response, cx| {
             let done = if hide { "hidden" } else { "posted" };
-            cx.toast(Tone::Good, format!("{} {done}.", text::count(response.changed, "grade")));
+            let left_out = grades::waiting_tests::not_posted(response.awaiting_tests);
+            cx.toast(Tone::Good, format!("{} {done}.{left_out}", text::count(response.changed, "grade")));
             open::moodle_offer(&course, cx);
         });
 

@@ -163,9 +163,10 @@ impl Change for PostAll {
             }
             let request = grades::post(&AssignmentRef::new(&self.course, &assignment.slug), Vec::new(), false);
             loop {
-                let changed = session.call(request.clone()).await?.changed;
+                let v1::PostGradesResponse { changed, awaiting_tests } = session.call(request.clone()).await?;
                 posted.changed += changed;
                 if changed < MAX_POSTED {
+                    posted.awaiting_tests += awaiting_tests;
                     break;
                 }
             }
@@ -179,6 +180,8 @@ impl Change for PostAll {
 pub struct Posted {
     /// The number of grades that were posted.
     pub changed: u32,
+    /// The number of grades that were left out, because the tests may still change them.
+    pub awaiting_tests: u32,
     /// The slugs of the assignments whose grades were not posted, because anonymous grading is still in progress.
     pub skipped: Vec<String>,
 }
@@ -186,7 +189,8 @@ pub struct Posted {
 impl Posted {
     /// Describes the result in a sentence or two.
     pub fn describe(&self) -> String {
-        let posted = format!("Posted {}.", text::count(self.changed, "grade", "grades"));
+        let left_out = grades::waiting_tests::not_posted(self.awaiting_tests);
+        let posted = format!("Posted {}.{left_out}", text::count(self.changed, "grade", "grades"));
         match &*self.skipped {
             [] => posted,
             slugs => format!("{posted} Not posted, because anonymous grading is unfinished: {}.", slugs.join(", ")),

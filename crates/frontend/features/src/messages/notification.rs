@@ -187,7 +187,13 @@ pub fn summarize(notification: &Notification) -> String {
                 text::count(notification.count, "grade", "grades")
             )
         }
-        NotificationKind::CheckerTotal => "the tests exceed their total".into(),
+        NotificationKind::CheckerTotal => "the tests' points don't fit their total; see `test show`".into(),
+        NotificationKind::RerunWaits => {
+            format!(
+                "the new tests would lower {}; see `test rerun`",
+                text::count(notification.count, "score", "scores")
+            )
+        }
         NotificationKind::Outage => {
             let outage = notification.outage.unwrap_or_default();
             let began = rfc3339(outage.started_at_ms);

@@ -1,7 +1,7 @@
 //! Reads the result of an attempt's check as a score and its total.
 
 use lectern_proto::internal::v1::{AssignmentRecord, CheckRecord};
-use lectern_proto::v1::{CheckScores, CheckState, TotalSource};
+use lectern_proto::v1::{CheckScores, CheckState};
 
 use crate::records::checks::{check, checker, of_attempt, total};
 use crate::store::prelude::*;
@@ -26,9 +26,8 @@ pub(crate) fn of_grade(
 ) -> StoreResult<Option<(i64, i64)>> {
     let Some(result) = result(store, assignment, user_id, attempt)? else { return Ok(None) };
     let version = checker::version(store, assignment.id(), result.version)?;
-    let is_other_scale = version.total_source() == TotalSource::Assignment && result.total > version.total;
     let sets_grade = checker::settings(&version).scores() == CheckScores::Grade
-        && !(result.total > 0 && (assignment.rubric || is_other_scale));
+        && !(result.total > 0 && (assignment.rubric || total::is_unknown(&result, &version)));
     Ok(sets_grade.then(|| (result.score, total::of_check(&result))))
 }
 

@@ -69,6 +69,7 @@ impl Reader {
         report.tests.retain(|test| self.sees(test.visibility()));
         let hidden = all - report.tests.len();
         report.max_score = total;
+        report.extra_data.clear();
         if hidden > 0 || (is_cut && !self.is_grader) {
             report.score = report.tests.iter().map(|test| test.score).sum();
             report.max_score = report.tests.iter().map(|test| test.max_score).sum();

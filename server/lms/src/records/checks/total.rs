@@ -16,6 +16,11 @@ pub(crate) fn of_check(check: &CheckRecord) -> i64 {
     if check.total > 0 { check.total } else { check.max_score }
 }
 
+/// Returns true if a result gives no grade until an instructor says what the tests are worth.
+pub(crate) fn is_unknown(check: &CheckRecord, version: &CheckerVersionRecord) -> bool {
+    check.lacks_total || (version.total_source() == TotalSource::Assignment && check.total > version.total)
+}
+
 /// Returns how a checker version's total score is determined. The default is to take it from the test reports.
 pub(crate) fn source(version: &CheckerVersionRecord) -> TotalSource {
     match version.total_source() {

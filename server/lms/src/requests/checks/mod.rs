@@ -18,7 +18,7 @@ pub(crate) use approvals::trust_checkers;
 pub use public_runs::get_public_run;
 pub(crate) use public_runs::{begin_public_run, delete_public_run, queue_public_run};
 pub use report::shorten;
-pub(crate) use reruns::rerun_checks;
+pub(crate) use reruns::{rerun_checks, retest_attempt};
 pub use results::{get_check, list_checks};
 pub(crate) use runners::{is_leased_file, lease_checks, report_check, restrict_runner};
 pub use runners::{lease_needs_write, no_work};

@@ -61,6 +61,11 @@ pub fn shorten(request: &mut ReportCheckRequest) {
     drop_excess_traces(&mut report.tests);
     (report.score, report.max_score) = (clamp_points(report.score).max(0), clamp_points(report.max_score).max(0));
     truncate(&mut report.limit, MAX_NAME_BYTES);
+    // A part of JSON would be unreadable.
+    if report.extra_data.len() > MAX_TEXT_BYTES {
+        report.extra_data.clear();
+        report.log.insert_str(0, "The extra_data was dropped, because it is larger than 64 KiB.\n");
+    }
     let outputs = report.tests.iter_mut().map(|test| &mut test.output);
     let mut texts: Vec<&mut String> = outputs.chain([&mut report.output, &mut report.log]).collect();
     let max_len = max_text_len(texts.iter().map(|text| text.len().min(MAX_TEXT_BYTES)).collect());

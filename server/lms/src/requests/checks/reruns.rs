@@ -1,19 +1,18 @@
-//! Reruns: checking each student's counted attempt again with the newest checker version. Students keep seeing their
-//! old results until an instructor applies the rerun.
+//! Requests that test submitted work again with the newest checker version: the whole class, or one attempt.
 
 use lectern_proto::internal::v1::{AssignmentRecord, CheckWalk, CheckerRecord, RerunRecord, Words};
 use lectern_proto::v1::{self, EventKind, RerunAction};
 
 use crate::access::actor::{CourseAccess, Role};
 use crate::access::context::{Audience, Tx};
-use crate::records::assignment;
-use crate::records::checks::checker;
-use crate::rules::audit;
-use crate::rules::checks::{storage, walk};
+use crate::records::checks::{checker, pending};
+use crate::records::{anonymous, assignment, effective_attempt};
+use crate::rules::checks::{rerun, retest, storage, walk};
+use crate::rules::{anonymity, audit};
 use crate::store::phrases::{audit_messages, because};
 use crate::store::prelude::*;
 use crate::store::refusal::{Result, refuse};
-use crate::store::{Store, StoreResult, lookup, validate};
+use crate::store::{Store, StoreExt, StoreResult, lookup, tables, validate};
 
 /// Starts, applies, drops or undoes a rerun.
 pub(crate) fn rerun_checks(tx: &mut Tx<'_, '_>, request: &v1::RerunChecksRequest) -> Result<v1::RerunChecksResponse> {
@@ -23,42 +22,74 @@ pub(crate) fn rerun_checks(tx: &mut Tx<'_, '_>, request: &v1::RerunChecksRequest
     let Some(record) = checker::of(&*tx.store, &assignment)?.filter(|checker| !checker.removed) else {
         return refuse(because::no_checker(&assignment.slug));
     };
-    let (rerun, change, walk_kind) = match request.action() {
+
+    let is_automatically_applied = record.rerun.as_ref().is_some_and(|it| {
+        it.rerun_id == request.rerun_id && it.is_automatic && it.applied && !it.undone && it.held == 0
+    });
+    match request.action() {
         RerunAction::Unspecified => return refuse(because::unknown_rerun_action()),
+        RerunAction::Start if pending::automatic_rerun(&record).is_some() => {}
+        RerunAction::Apply if is_automatically_applied => {}
         RerunAction::Start => {
-            let rerun = new_rerun(tx, &assignment, &record)?;
-            let change = audit_messages::rerun_started(&rerun.version);
-            (Some(rerun), change, Some(CheckWalk::Rerun))
+            require_no_open_rerun(&assignment, &record)?;
+            write_audit(tx, &access, &assignment, &audit_messages::rerun_started(&record.version), &reason);
+            rerun::start(tx, &assignment, rerun::Kind::Manual)?;
         }
-        action => apply_action(find_rerun(&assignment, &record, &request.rerun_id)?, action)?,
-    };
-    let rerun_id = rerun.as_ref().map_or_default(|rerun| rerun.rerun_id.clone());
-    storage::change_checker(tx, assignment.id(), |checker| checker.rerun = rerun)?;
-    write_audit(tx, &access, &assignment, &change, &reason);
-    if let Some(walk_kind) = walk_kind {
-        walk::begin(tx, &assignment, walk_kind, &rerun_id)?;
+        action => {
+            let (rerun, change, walk_kind) =
+                apply_action(find_rerun(&assignment, &record, &request.rerun_id)?, action)?;
+            storage::change_checker(tx, assignment.id(), |checker| checker.rerun = rerun)?;
+            write_audit(tx, &access, &assignment, &change, &reason);
+            if let Some(walk_kind) = walk_kind {
+                walk::begin(tx, &assignment, walk_kind, &request.rerun_id)?;
+            }
+        }
     }
+
     tx.event(EventKind::Assignment, assignment.course_id(), &assignment.assignment_id, Audience::Staff);
     let rerun = checker::of(&*tx.store, &assignment)?.and_then(|checker| checker.rerun);
     Ok(v1::RerunChecksResponse { rerun: rerun.map(|rerun| to_proto(&*tx.store, &rerun)).transpose()? })
 }
 
-/// Builds the record for a new rerun. Refuses if the previous rerun is still busy, or is still waiting to be applied or
-/// dropped.
-fn new_rerun(tx: &mut Tx<'_, '_>, assignment: &AssignmentRecord, record: &CheckerRecord) -> Result<RerunRecord> {
+/// Tests one attempt again, for the student and the teammates who share it.
+pub(crate) fn retest_attempt(
+    tx: &mut Tx<'_, '_>,
+    request: &v1::RetestAttemptRequest,
+) -> Result<v1::RetestAttemptResponse> {
+    let access = tx.course(&request.course, Role::Staff)?;
+    let assignment = assignment::open(&*tx.store, &access, &request.assignment)?;
+    let student = anonymous::student_by_name(&tx.view(), &access, &assignment, &request.user)?;
+    let Some(record) = checker::of(&*tx.store, &assignment)?.filter(|it| !it.removed && !it.stopped) else {
+        return refuse(because::no_running_tests(&assignment.slug));
+    };
+
+    let attempt = match request.attempt {
+        0 => effective_attempt::attempt(&*tx.store, assignment.id(), student.user_id())?,
+        attempt => attempt,
+    };
+    let Some(submission) = tx.store.get(tables::Submissions, (assignment.id(), student.user_id(), attempt))? else {
+        return refuse(because::nothing_to_retest(&student.username));
+    };
+    retest::start(tx, &record, &submission)?;
+
+    let entry = audit::Entry {
+        course_id: access.course.id(),
+        action: "checker.rerun",
+        subject: &format!("{}/{} {}", access.course.slug, assignment.slug, student.username),
+        after: &audit_messages::rerun_started(&record.version),
+        ..audit::Entry::default()
+    };
+    anonymity::write_audit(tx, &assignment, student.user_id(), entry)?;
+    Ok(v1::RetestAttemptResponse {})
+}
+
+/// Refuses if the previous rerun is still busy, or is still waiting to be applied or dropped.
+fn require_no_open_rerun(assignment: &AssignmentRecord, record: &CheckerRecord) -> Result<()> {
     match &record.rerun {
-        Some(last) if last.busy => return refuse(because::rerun_is_busy()),
-        Some(last) if !last.applied => return refuse(because::rerun_is_open(&assignment.slug)),
-        _ => {}
+        Some(last) if last.busy => refuse(because::rerun_is_busy()),
+        Some(last) if !last.applied => refuse(because::rerun_is_open(&assignment.slug)),
+        _ => Ok(()),
     }
-    Ok(RerunRecord {
-        rerun_id: tx.ids.next_id(),
-        version: record.version,
-        started_at_ms: tx.now_ms(),
-        started_by_user_id: tx.actor.user_id().into(),
-        busy: true,
-        ..RerunRecord::default()
-    })
 }
 
 fn find_rerun(assignment: &AssignmentRecord, record: &CheckerRecord, rerun_id: &str) -> Result<RerunRecord> {
@@ -121,5 +152,7 @@ pub(crate) fn to_proto(store: &dyn Store, rerun: &RerunRecord) -> StoreResult<v1
         started_at_ms: rerun.started_at_ms,
         started_by: Some(lookup::person(store, rerun.started_by_user_id())?),
         busy: rerun.busy,
+        is_automatic: rerun.is_automatic,
+        held: rerun.held,
     })
 }

@@ -9,13 +9,13 @@ use lectern_proto::v1::{self, CheckScores, CheckerSettings, EventKind, Submissio
 use crate::access::actor::{CourseAccess, Role};
 use crate::access::context::{Audience, Tx, View};
 use crate::records::assignment_settings::accepts_type;
-use crate::records::checks::{self, checker, total};
+use crate::records::checks::{self, checker, pending, total};
 use crate::records::section_view::SectionView;
 use crate::records::{anonymous, assignment, file, rubric, starter};
 use crate::requests::checks::{public_runs, reruns, runners};
 use crate::requests::coursework::uploads;
 use crate::rules::checks::leases::MAX_CHECK_SECONDS;
-use crate::rules::checks::{approval, bundle, storage, totals, trials, walk};
+use crate::rules::checks::{approval, bundle, rerun, storage, totals, trials, walk};
 use crate::rules::{audit, help_queue, stored_files, unknown_fields};
 use crate::store::phrases::{Value, audit_messages, because};
 use crate::store::prelude::*;
@@ -33,6 +33,7 @@ pub(crate) fn set_checker(tx: &mut Tx<'_, '_>, request: &v1::SetCheckerRequest) 
     let reason = validate::optional_line("reason", &request.reason)?;
     let before = checker::of(&*tx.store, &assignment)?;
     let slug = &assignment.slug;
+    let former_version = before.as_ref().map(|before| checker::newest(&*tx.store, before)).transpose()?;
     let current = before.as_ref().filter(|before| !before.removed).map_or(0, |before| before.version);
     check_revision(u64::from(request.base_version), current.into(), || Ok(because::checker_changed(&slug, &current)))?;
     let (mut checker, change) = match (&request.settings, request.stopped) {
@@ -71,6 +72,11 @@ pub(crate) fn set_checker(tx: &mut Tx<'_, '_>, request: &v1::SetCheckerRequest) 
         let bundle = checker::version(&*tx.store, assignment.id(), version)?.bundle;
         bundle::delete_unused(tx, assignment.id(), bundle)?;
     }
+    if let Some(former_version) = &former_version
+        && needs_rerun(&*tx.store, &checker, former_version)?
+    {
+        rerun::start(tx, &assignment, rerun::Kind::Automatic)?;
+    }
     if !checker.stopped && !checker.removed {
         // Resume any checks that were held back while the checker was stopped or was waiting for approval.
         walk::begin(tx, &assignment, CheckWalk::Resume, "")?;
@@ -79,6 +85,23 @@ pub(crate) fn set_checker(tx: &mut Tx<'_, '_>, request: &v1::SetCheckerRequest) 
     tx.event(EventKind::Assignment, assignment.course_id(), &assignment.assignment_id, audience);
     let checker = to_proto(&tx.view(), &access, &assignment, &checker)?;
     Ok(v1::SetCheckerResponse { checker: (request.settings.is_some() || request.stopped.is_some()).then_some(checker) })
+}
+
+/// Returns true if the newest version may score the same work differently from the `former` one.
+fn needs_rerun(store: &dyn Store, record: &CheckerRecord, former: &CheckerVersionRecord) -> StoreResult<bool> {
+    if record.version == former.version {
+        return Ok(false);
+    }
+    // An open rerun must end with the newest version's results.
+    if record.files_changed_in_version == record.version || pending::automatic_rerun(record).is_some() {
+        return Ok(true);
+    }
+
+    let scoring = |version: &CheckerVersionRecord| {
+        let CheckerSettings { limits, scores, criteria, history, image, .. } = checker::settings(version);
+        (limits.unwrap_or_default(), scores, criteria, history, image, version.total, version.total_source)
+    };
+    Ok(scoring(&checker::newest(store, record)?) != scoring(former))
 }
 
 /// Sets the assignment's `checker` flag if it isn't set yet, and returns the updated assignment.
@@ -204,6 +227,7 @@ fn save_settings(
         pinned_image: if has_same_image { last.pinned_image.clone() } else { String::new() },
         setup_digest: if has_digest { request.setup_digest.clone() } else { Vec::new() },
         approved_bundle,
+        sheet: String::new(),
     };
     tx.put(tables::CheckerVersions, (assignment_id, version), &record);
     if approved_bundle != 0 {
@@ -310,13 +334,14 @@ pub fn get_checker(view: &View<'_>, request: &v1::GetCheckerRequest) -> Result<v
     let of_sections = section_counts(view.store, &access, &assignment)?;
     // The whole queue would show a limited teaching assistant when other sections submit.
     let queue = if of_sections.is_some() { None } else { Some(checks::queue::status(view.store, view.now_ms)?) };
+    let sheet = checker::newest(view.store, &record)?.sheet;
     Ok(v1::GetCheckerResponse {
         checker,
         counts: Some(of_sections.or(record.counts).unwrap_or_default()),
         rerun: rerun.map(|rerun| reruns::to_proto(view.store, rerun)).transpose()?,
         runners: runners::active_process_count(view)?,
         paused_runners: runners::paused(view)?,
-        trial: record.trial.clone(),
+        trial: record.trial.clone().map(|trial| v1::Trial { sheet, ..trial }),
         has_trials,
         queue,
     })

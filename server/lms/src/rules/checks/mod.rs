@@ -26,6 +26,7 @@ pub(crate) mod public_runs;
 pub(crate) mod removal;
 pub(crate) mod rerun;
 mod rerun_grades;
+pub(crate) mod retest;
 pub(crate) mod scores;
 pub(crate) mod storage;
 pub(crate) mod totals;

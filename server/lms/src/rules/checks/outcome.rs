@@ -10,7 +10,7 @@ use prost::Message as _;
 use crate::access::context::{Audience, Tx};
 use crate::records::checks::{check, of_attempt, parse_attempt_key, unscored};
 use crate::records::effective_attempt;
-use crate::rules::checks::{bundle, leases, rerun, scores, storage, totals};
+use crate::rules::checks::{bundle, leases, rerun, retest, scores, storage, totals};
 use crate::rules::settle::Cause;
 use crate::rules::{help_queue, schedule, settle, usage};
 use crate::store::prelude::*;
@@ -31,7 +31,7 @@ pub(crate) fn finish(tx: &mut Tx<'_, '_>, before: &CheckRecord, report: Option<&
         check.set_state(CheckState::Checked);
         check.score = report.score;
         check.max_score = report.max_score;
-        check.total = totals::for_result(tx, &check)?;
+        totals::add_to_result(tx, &mut check)?;
         check.ended_by_lease_id = before.lease.as_ref().map_or_default(|lease| lease.lease_id.clone());
 
         let record = CheckReportRecord { report: Some(report.clone()) };
@@ -116,6 +116,10 @@ fn deliver_to_attempt(
 ) -> Result<()> {
     let assignment_id = assignment.id();
     let Some(before) = of_attempt(&*tx.store, assignment_id, user_id, attempt)? else { return Ok(()) };
+    if retest::is_retest(&before, &check.check_id) {
+        return retest::finish(tx, course, assignment, (user_id, attempt), before);
+    }
+
     // The check of a rerun is only tallied. The student sees it once the rerun is applied.
     let is_shown = before.check_id == check.check_id;
 
@@ -123,7 +127,7 @@ fn deliver_to_attempt(
     if is_shown && check.state() == CheckState::Checked {
         row.ended_at_ms.get_or_insert(tx.now_ms());
     }
-    rerun::count(tx, assignment_id, &mut row)?;
+    let is_counted = rerun::count(tx, assignment_id, &mut row)?;
     if row != before {
         tx.put(tables::CheckedAttempts, (assignment_id, user_id, attempt), &row);
     }
@@ -137,6 +141,9 @@ fn deliver_to_attempt(
         }
         scores::update_grade(tx, course, assignment, user_id, scores::Occasion::Result(attempt))?;
         tx.event(EventKind::Submission, course.id(), assignment_id, Audience::UserAndStaff(user_id.into()));
+    }
+    if is_counted {
+        rerun::follow_student(tx, course, assignment, user_id)?;
     }
     Ok(())
 }

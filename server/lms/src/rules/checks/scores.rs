@@ -147,8 +147,7 @@ fn follow_result(
 
     // Results recorded before checkers had fixed totals keep their existing grades.
     let has_total = result.total > 0;
-    let is_other_scale = version.total_source() == TotalSource::Assignment && result.total > version.total;
-    if has_total && (assignment.rubric || is_other_scale) {
+    if has_total && (assignment.rubric || total::is_unknown(result, &version)) {
         return Ok(());
     }
 
@@ -209,8 +208,8 @@ fn criterion_points(
     result: &CheckRecord,
 ) -> StoreResult<BTreeMap<String, i64>> {
     let has_total = result.total > 0;
-    let is_default_total = has_total && version.total_source() == TotalSource::Assignment;
-    if !is_default_total && result.max_score < result.total {
+    let is_unconfirmed = version.total_source() == TotalSource::Assignment && result.max_score < result.total;
+    if result.lacks_total || (!is_unconfirmed && result.max_score < result.total) {
         return Ok(BTreeMap::new());
     }
 
@@ -234,7 +233,7 @@ fn criterion_points(
         let possible: i64 = meant.map(|test| test.max_score).sum();
 
         // The total value of all the tests is unknown, so never scale up the scores of those tests that did run.
-        let possible = if is_default_total && possible > 0 { criterion.points.max(possible) } else { possible };
+        let possible = if is_unconfirmed && possible > 0 { criterion.points.max(possible) } else { possible };
         if let Some(points) = points::share(earned, possible, criterion.points) {
             given.insert(criterion.key.clone(), points.min(criterion.points));
         }

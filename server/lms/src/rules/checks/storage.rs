@@ -47,6 +47,17 @@ pub(crate) fn find_or_create(
     rerun: bool,
 ) -> StoreResult<CheckRecord> {
     let check_id = work::check_id(&*tx.store, submission, version.version)?;
+    link(tx, check_id, version, submission, rerun)
+}
+
+/// Links a submission to the check with this id, and returns the check. Queues it if it is new.
+pub(super) fn link(
+    tx: &mut Tx<'_, '_>,
+    check_id: String,
+    version: &CheckerVersionRecord,
+    submission: &SubmissionRecord,
+    rerun: bool,
+) -> StoreResult<CheckRecord> {
     let user_id = submission::user_of(submission.submitter.as_ref());
     tx.put_raw(tables::CheckSharers, (&check_id, user_id, submission.attempt), Vec::new());
     if let Some(found) = check(&*tx.store, &check_id)? {

@@ -63,52 +63,46 @@ pub(crate) fn for_version(
     Ok(Total { points, source })
 }
 
-/// Records the maximum score that a new result reports. Returns the total for that result, such as the 10 in "7 out of
-/// 10".
-pub(crate) fn for_result(tx: &mut Tx<'_, '_>, check: &CheckRecord) -> StoreResult<i64> {
-    let assignment_id = check.assignment_id();
-    let version = checker::version(&*tx.store, assignment_id, check.version)?;
-    let largest_before = total::largest_max_score(&*tx.store, assignment_id, &version)?;
+/// Gives a new result its total, such as the 10 in "7 out of 10", and records the maximum score that it reports.
+pub(crate) fn add_to_result(tx: &mut Tx<'_, '_>, check: &mut CheckRecord) -> StoreResult<()> {
+    let version = checker::version(&*tx.store, check.assignment_id(), check.version)?;
+    let largest_before = total::largest_max_score(&*tx.store, check.assignment_id(), &version)?;
     let source = total::source(&version);
 
     // Some checkers report a score without a maximum. If that score exceeds the assignment's points, the tests must be
     // worth at least that score.
-    let worth = if check.max_score > 0 { check.max_score } else { check.score };
-    let exceeds_points = source == TotalSource::Assignment && worth > version.total;
-    let reported = if exceeds_points { worth } else { check.max_score };
+    let is_above_points = source == TotalSource::Assignment && check.max_score <= 0 && check.score > version.total;
+    let reported = if is_above_points { check.score } else { check.max_score };
     let largest = largest_before.max(reported);
-    record_largest(tx, assignment_id, &version, largest)?;
+    record_largest(tx, check.assignment_id(), &version, largest)?;
 
     let total_before = total::of_version(&version, largest_before);
-    let total = total::of_version(&version, largest);
-    let is_graded = checker::settings(&version).scores() == CheckScores::Grade;
-    if is_graded && 0 < total && total < check.score {
+    check.total = total::of_version(&version, largest);
+    let scores = checker::settings(&version).scores();
+    if scores == CheckScores::Grade && 0 < check.total && check.total < check.score {
         notify_exceeded(tx, check, Notify::Once)?;
     }
 
     match source {
-        TotalSource::Assignment if is_graded && largest > total => {
-            // A grade can be at most twice the assignment's points. Tests that are worth more than that must be using a
-            // different scale (e.g. 100 for a 10-point assignment), so their score isn't entered as a grade. Compare
-            // the largest maximum reported so far, because most tests may have failed to load in this run. Instructors
-            // are notified of each withheld grade.
-            let fits = largest <= total.saturating_mul(2);
-            let notify = if !fits || largest > largest_before { Notify::Always } else { Notify::Once };
-            notify_exceeded(tx, check, notify)?;
-            Ok(if fits { total } else { largest })
+        // The largest maximum so far decides, because some tests may have failed to load in this run.
+        TotalSource::Assignment if largest > 0 && largest != check.total => {
+            check.total = largest;
+            check.lacks_total = true;
+            if scores != CheckScores::Shown {
+                notify_exceeded(tx, check, Notify::Always)?;
+            }
         }
-        TotalSource::Assignment => Ok(total.max(worth)),
-        TotalSource::Reports if total == 0 => {
-            let assignment = lookup::assignment(&*tx.store, check.course_id(), assignment_id)?;
-            Ok(assignment.as_ref().map_or(0, points_possible))
+        TotalSource::Reports if check.total == 0 => {
+            let assignment = lookup::assignment(&*tx.store, check.course_id(), check.assignment_id())?;
+            check.total = assignment.as_ref().map_or(0, points_possible);
         }
-        TotalSource::Reports if 0 < total_before && total_before < total => {
+        TotalSource::Reports if 0 < total_before && total_before < check.total => {
             // This result raised the total. Tell the instructors, because earlier results used a smaller one.
             notify_exceeded(tx, check, Notify::Always)?;
-            Ok(total)
         }
-        _ => Ok(total),
+        _ => {}
     }
+    Ok(())
 }
 
 /// Stores the largest maximum score with the version that holds the test files. All versions with those files share it.
@@ -133,7 +127,7 @@ enum Notify {
     Always,
 }
 
-/// Notifies the instructors that the tests are worth more points than the checker's total (its maximum score).
+/// Notifies the instructors that the tests' points don't fit the checker's total.
 fn notify_exceeded(tx: &mut Tx<'_, '_>, check: &CheckRecord, notify: Notify) -> StoreResult<()> {
     let now_ms = tx.now_ms();
     storage::notify_instructors(tx, check, |checker| {

@@ -27,6 +27,8 @@ const LEASE_MS: i64 = 3 * 60 * 60 * 1000;
 const MAX_FINDINGS: usize = 20;
 /// The maximum length of one problem or note in a trial's report.
 const MAX_FINDING_BYTES: usize = 5_000;
+/// The maximum length of a score sheet.
+const MAX_SHEET_BYTES: usize = 64 * 1024;
 /// The maximum number of students' files that a trial lists.
 const MAX_STUDENT_FILES: usize = 50;
 
@@ -189,8 +191,10 @@ fn finish(tx: &mut Tx<'_, '_>, mut record: CheckerRecord, result: &Trial) -> Sto
     let mut version = checker::newest(&*tx.store, &record)?;
     if version.pinned_image.is_empty() && !checker::settings(&version).image.is_empty() {
         version.pinned_image = limit(&result.pinned_image);
-        tx.put(tables::CheckerVersions, (&assignment_id, version.version), &version);
     }
+    result.sheet[..result.sheet.floor_char_boundary(MAX_SHEET_BYTES)].clone_into(&mut version.sheet);
+    tx.put(tables::CheckerVersions, (&assignment_id, version.version), &version);
+
     let state = if result.problems.is_empty() { CheckState::Checked } else { CheckState::Failed };
     record.trial_lease = None;
     record.trial = Some(Trial {
@@ -201,6 +205,7 @@ fn finish(tx: &mut Tx<'_, '_>, mut record: CheckerRecord, result: &Trial) -> Sto
         needs_approval: result.needs_approval,
         pinned_image: version.pinned_image.clone(),
         starter_passes: result.starter_passes,
+        sheet: String::new(),
     });
     if let Some(passes) = result.starter_passes {
         record_starter(tx, &record, passes)?;

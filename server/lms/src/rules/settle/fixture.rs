@@ -85,12 +85,13 @@ pub(super) fn new_rubric(class: &Class, criteria: Vec<v1::Criterion>) -> Request
     Request::SetRubric(v1::SetRubricRequest { criteria, base_revision, ..on("hw1") })
 }
 
-/// Runs new tests on the only submission, which now gets `points`, and applies the result.
+/// Runs new tests on the submitted work, which now gets `points`, and applies the results.
 pub(super) fn rerun(checked: &mut CheckFixture, settings: v1::CheckerSettings, points: i64) {
     checked.set(settings).unwrap();
     checked.rerun(v1::RerunAction::Start).unwrap();
-    let lease = checked.lease("robin", 1).remove(0);
-    checked.report("robin", &lease, report(points));
+    while let Some(lease) = checked.lease("robin", 1).pop() {
+        checked.report("robin", &lease, report(points));
+    }
     checked.rerun(v1::RerunAction::Apply).unwrap();
 }
 

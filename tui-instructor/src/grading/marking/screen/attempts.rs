@@ -2,13 +2,15 @@
 
 use std::collections::BTreeMap;
 
-use lectern_tui_kit::operation::{Live, Ticket};
+use lectern_proto::v1;
+use lectern_tui_kit::operation::{Job, Live, Ticket};
 use lectern_tui_kit::remote::Remote;
 
 use super::GradingScreen;
 use super::changes::ChangesScreen;
 use crate::app::model::Model;
 use crate::app::program::Cx;
+use crate::autograding::reruns::RETEST_QUEUED;
 use crate::grading::marking::keys::ATTEMPTS;
 use crate::grading::marking::work::{Attempt, FileContent, FileText, Work};
 
@@ -73,6 +75,15 @@ impl GradingScreen {
     fn viewed_attempt_number(&self, model: &Model) -> u32 {
         let counted = || self.work(model).map_or(0, |work| work.submission.attempt);
         self.other_attempt.as_ref().map_or_else(counted, |other| other.attempt)
+    }
+
+    /// Asks the server to test the attempt being viewed again.
+    pub(super) fn retest(&self, cx: &mut Cx<'_>) {
+        let work = self.work_ref();
+        let (hw, user) = (work.hw, work.user);
+        let attempt = self.viewed_attempt_number(cx.model);
+        let request = v1::RetestAttemptRequest { course: hw.course, assignment: hw.assignment, user, attempt };
+        let _ = cx.start(Job::save(request).saying(RETEST_QUEUED));
     }
 
     /// Switches to the previous attempt, wrapping around from the first to the latest.

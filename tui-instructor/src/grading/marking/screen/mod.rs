@@ -51,7 +51,7 @@ use crate::grading::marking::grading_session::GradeState;
 use crate::grading::marking::keys::{
     ATTEMPTS, COMMENT, EDIT_FEEDBACK, FEEDBACK, FULL_POINTS, FULL_POINTS_FOR_REST, GRADE_BY_CRITERION,
     GRADE_INDIVIDUALLY, GRADING_SCOPE, NEXT, NEXT_CRITERION, NEXT_FROM_TEXT, NEXT_PART, NEXT_UNGRADED, OPEN_IN_VIEWER,
-    PREVIOUS, PREVIOUS_CRITERION, PREVIOUS_FROM_TEXT, PREVIOUS_PART, REVERT, SAVE, SAVED_COMMENTS, SELECT_LINE,
+    PREVIOUS, PREVIOUS_CRITERION, PREVIOUS_FROM_TEXT, PREVIOUS_PART, RETEST, REVERT, SAVE, SAVED_COMMENTS, SELECT_LINE,
     SHOW_CHANGES, STUDENTS, SWITCH_PANEL, WAIVE,
 };
 use crate::grading::marking::line_comments::LineRef;
@@ -367,6 +367,9 @@ impl Screen<Instructor> for GradingScreen {
                 Some("You have no unsaved changes for this student.".into())
             }
             OPEN_IN_VIEWER if self.current_file(model).is_none() => Some("This is not a file.".into()),
+            RETEST if self.viewed_attempt(model).and_then(Remote::value).is_none_or(|work| work.check.is_none()) => {
+                Some("This work has no test results.".into())
+            }
             ATTEMPTS => self.attempts_disabled_reason(model),
             SHOW_CHANGES => self.changes_disabled_reason(model),
             NEXT_PART | PREVIOUS_PART if self.parts(model).len() < 2 => {
@@ -421,6 +424,7 @@ impl Screen<Instructor> for GradingScreen {
             PREVIOUS | PREVIOUS_FROM_TEXT => self.go_to(self.student_index.saturating_sub(1), cx),
             NEXT_UNGRADED => self.next_ungraded(cx),
             SAVE => self.save_grade(cx),
+            RETEST => self.retest(cx),
             NEXT_CRITERION => self.cycle_criterion(1, cx.model),
             PREVIOUS_CRITERION => self.cycle_criterion(-1, cx.model),
             GRADE_BY_CRITERION => self.toggle_across_students(cx),

@@ -21,7 +21,7 @@ pub fn answer(call: &mut Call<'_>, fake: &mut Fake) {
         let exported = v1::GetFinalGradesResponse { csv: b"sis_user_id\n".to_vec(), students: 0, others: 0 };
         (exported, report(fake).summary(" "))
     });
-    call.change(|_: &PostAll| Posted { changed: 3, skipped: Vec::new() });
+    call.change(|_: &PostAll| Posted { changed: 3, ..Posted::default() });
     call.accept::<SetFinalGrade>();
     call.change(|Complete(request): &Complete| v1::UpdateCourseResponse {
         course: Some(v1::Course { state: request.state().into(), ..course() }),

@@ -1,4 +1,5 @@
 mod approval;
+mod corrected;
 mod held_starter;
 mod metadata;
 mod privacy;
@@ -262,7 +263,7 @@ fn checker_does_not_score_manually_scored_criteria() {
         ..CheckerSettings::default()
     };
     assert_eq!(checked.set(filled("speed")).unwrap_err(), "NOT_FOUND");
-    checked.set(filled("tests")).unwrap();
+    checked.set_total(filled("tests"), Some(30), None).unwrap();
     let tests = |one: i64| {
         let mut two = test("two", 5, TestVisibility::Visible);
         two.tags = vec!["slow".into()];
@@ -373,9 +374,9 @@ fn checker_files_are_kept_while_needed() {
     checked.submit("ada", "7");
     let upload_id = checked.class.upload("ines", &[("tests.zip", b"new tests")]);
     checked.change("ines", CheckerSettings { upload_id, ..graded() }).unwrap();
-    assert_eq!(file_count(&checked), 2, "ada's pending check keeps the old files");
+    checked.class.advance(0);
+    assert_eq!(file_count(&checked), 1, "ada's pending check has moved to the new files");
     checked.check_all();
-    assert_eq!(file_count(&checked), 1);
     let remove = v1::SetCheckerRequest { base_version: 2, ..on("hw1") };
     checked.class.send("ines", remove).unwrap();
     assert_eq!((file_count(&checked), checked.checker("ines").checker), (0, None));

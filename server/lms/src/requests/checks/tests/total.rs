@@ -19,7 +19,7 @@ fn scored(name: &str, score: i64, max_score: i64) -> TestResult {
 impl CheckFixture {
     /// Configures the checker with new test files. `total` is the test score that earns full points. `solution` is the
     /// maximum score that the tests reported when run on the instructor's solution.
-    fn set_total(
+    pub(super) fn set_total(
         &mut self,
         settings: CheckerSettings,
         total: Option<i64>,
@@ -61,7 +61,7 @@ impl CheckFixture {
             .unwrap()
     }
 
-    fn is_notified(&self, who: &str, kind: NotificationKind) -> bool {
+    pub(super) fn is_notified(&self, who: &str, kind: NotificationKind) -> bool {
         self.class.view_of(who).unread_notifications().unwrap().iter().any(|notification| notification.kind() == kind)
     }
 }
@@ -75,13 +75,28 @@ fn filling(tests: &[&str]) -> CheckerSettings {
 #[test]
 fn tests_missing_from_report_earn_no_points() {
     let mut checked = CheckFixture::new(graded());
+    assert_eq!(checked.grade_for(vec![scored("exists", 1, 1), scored("square", 7, 9)]), Some(8));
+    assert!(!checked.needs_grading());
+
     assert_eq!(checked.grade_for(vec![scored("exists", 1, 1)]), Some(1));
     assert!(checked.needs_grading());
     for (who, user) in [("ada", ""), ("tom", "ada")] {
         assert_eq!(checked.check(who, user).unwrap().report.unwrap().max_score, 10 * POINT);
     }
-    assert_eq!(checked.grade_for(vec![scored("exists", 1, 1), scored("square", 7, 9)]), Some(8));
-    assert!(!checked.needs_grading());
+}
+
+/// Four of four tests might be worth all ten points, or four of them.
+#[test]
+fn smaller_maximum_gives_no_grade_until_instructor_sets_total() {
+    let mut checked = CheckFixture::new(graded());
+    assert_eq!(checked.grade_for(vec![scored("all", 4, 4)]), None);
+    assert!(checked.is_notified("ines", NotificationKind::CheckerTotal));
+
+    checked.set_total(graded(), Some(4), None).unwrap();
+    checked.class.advance(0);
+    let lease = checked.lease("robin", 1).remove(0);
+    checked.report("robin", &lease, report_of(vec![scored("all", 4, 4)]));
+    assert_eq!(checked.score(&checked.class.ada), Some((10, 1)));
 }
 
 /// The score may be extra credit, so it still becomes the grade.
@@ -186,7 +201,7 @@ fn checker_cannot_set_grade_that_bypasses_rubric() {
 fn missing_tests_prevent_full_points_for_rubric_criterion() {
     let (exists, square) = (scored("exists", 1, 1), scored("square", 1, 1));
     for (names, total, tests, expected) in [
-        (&["unit"][..], None, vec![exists.clone()], Some(1)),
+        (&["unit"][..], None, vec![exists.clone()], None),
         (&["exists", "square"], None, vec![exists.clone()], None),
         (&["unit"], Some(2), vec![exists.clone()], None),
         (&["unit"], Some(2), vec![exists, square], Some(10)),

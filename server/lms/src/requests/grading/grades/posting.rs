@@ -7,6 +7,7 @@ use lectern_proto::v1::{self, EventKind};
 
 use crate::access::actor::{CourseAccess, Role};
 use crate::access::context::{Audience, Tx, View};
+use crate::records::checks::pending;
 use crate::records::grade::{self, gradable_assignment};
 use crate::records::{anonymous, marking};
 use crate::rules::settle::Cause;
@@ -41,6 +42,11 @@ impl Action {
         Ok(self == Self::Post && !grade.posted && marking::lacks_criterion(store, assignment, grade)?)
     }
 
+    /// A score that the tests are about to replace isn't posted.
+    fn must_wait(self, store: &dyn Store, assignment: &AssignmentRecord, grade: &GradeRecord) -> Result<bool> {
+        Ok(self == Self::Post && !grade.posted && pending::is_provisional(store, assignment, grade)?)
+    }
+
     fn applied_to(self, grade: &GradeRecord, now_ms: i64) -> GradeRecord {
         match self {
             Self::Post => GradeRecord { posted: true, posted_at_ms: Some(now_ms), ..grade.clone() },
@@ -58,13 +64,14 @@ pub(crate) fn post_grades(tx: &mut Tx<'_, '_>, request: &v1::PostGradesRequest) 
     }
 
     let action = if request.hide { Action::Hide } else { Action::Post };
+    let mut awaiting_tests = 0;
     let chosen = if request.users.is_empty() {
-        grades_to_change(tx.store, &assignment, action)?
+        grades_to_change(tx.store, &assignment, action, &mut awaiting_tests)?
     } else {
         named_grades(&tx.view(), &access, &assignment, &request.users, action)?
     };
     if chosen.is_empty() {
-        return Ok(v1::PostGradesResponse { changed: 0 });
+        return Ok(v1::PostGradesResponse { changed: 0, awaiting_tests });
     }
 
     let course_id = access.course.id();
@@ -81,7 +88,8 @@ pub(crate) fn post_grades(tx: &mut Tx<'_, '_>, request: &v1::PostGradesRequest) 
 
     let names = grade::names_for_audit(tx.store, chosen.keys())?;
     write_audit(tx, &access, &assignment, action, &names);
-    Ok(v1::PostGradesResponse { changed: u32::try_from(chosen.len()).expect("MAX_POSTED fits in u32") })
+    let changed = u32::try_from(chosen.len()).expect("MAX_POSTED fits in u32");
+    Ok(v1::PostGradesResponse { changed, awaiting_tests })
 }
 
 fn write_audit(
@@ -110,11 +118,13 @@ fn write_audit(
     audit::write(tx, entry);
 }
 
-/// Returns the grades that posting (or hiding) the whole assignment would change, by user id.
+/// Returns the grades that posting (or hiding) the whole assignment would change, by user id. Counts those that it
+/// leaves out in `awaiting_tests`.
 fn grades_to_change(
     store: &dyn Store,
     assignment: &AssignmentRecord,
     action: Action,
+    awaiting_tests: &mut u32,
 ) -> Result<BTreeMap<String, GradeRecord>> {
     let mut chosen = BTreeMap::new();
     let mut after: Option<Vec<u8>> = None;
@@ -123,7 +133,12 @@ fn grades_to_change(
         let is_last_batch = rows.len() < BATCH;
 
         for (key, grade) in rows {
-            if action.changes(&grade) && chosen.len() < MAX_POSTED && !action.is_blocked(store, assignment, &grade)? {
+            if action.must_wait(store, assignment, &grade)? {
+                *awaiting_tests += 1;
+            } else if action.changes(&grade)
+                && chosen.len() < MAX_POSTED
+                && !action.is_blocked(store, assignment, &grade)?
+            {
                 chosen.insert(grade.user_id.clone(), grade);
             }
             after = Some(key);
@@ -156,6 +171,9 @@ fn named_grades(
         };
         if action.is_blocked(view.store, assignment, &grade)? {
             return refuse(because::rubric_is_half_scored(&student.username, &assignment.slug));
+        }
+        if action.must_wait(view.store, assignment, &grade)? {
+            return refuse(because::score_awaits_tests(&student.username, &assignment.slug));
         }
         if action.changes(&grade) {
             chosen.insert(student.user_id, grade);

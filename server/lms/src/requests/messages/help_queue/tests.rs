@@ -573,7 +573,8 @@ fn answer_goes_when_its_test_is_hidden() {
     checked.set(CheckerSettings::default()).unwrap();
     assert_eq!(routes(&checked), [false; 5]);
 
-    assert!(checked.report("robin", &old_lease, report_of(vec![test("day", 0, TestVisibility::Visible)])));
+    checked.class.advance(0);
+    assert!(!checked.report("robin", &old_lease, report_of(vec![test("day", 0, TestVisibility::Visible)])));
     answer(&mut checked.class, "day", "Divide again.").unwrap();
     assert_eq!(routes(&checked), [false; 5], "old results prove nothing");
 

@@ -5,13 +5,13 @@ use lectern_proto::v1::{Notification, NotificationKind};
 use crate::access::actor::CourseAccess;
 use crate::access::context::View;
 use crate::records::assignment;
-use crate::records::checks::checker;
+use crate::records::checks::{checker, pending};
 use crate::requests::messages::notifications::{assignment_notification, id_prefix};
 use crate::store::prelude::*;
 use crate::store::refusal::Result;
 
-/// Returns a notification for each checker that has failed checks, or that reported a result above its total (the test
-/// score that earns full points). Returns nothing unless the caller is an instructor.
+/// Returns a notification for each checker that has failed checks, results that don't fit its total, or lower scores
+/// that wait for consent. Returns nothing unless the caller is an instructor.
 pub(super) fn problems(view: &View<'_>, access: &CourseAccess) -> Result<Vec<Notification>> {
     let mut found = Vec::new();
     if !access.is_instructor() {
@@ -32,6 +32,9 @@ pub(super) fn problems(view: &View<'_>, access: &CourseAccess) -> Result<Vec<Not
         }
         if let Some(at_ms) = checker.total_exceeded_at_ms {
             found.push(notification(NotificationKind::CheckerTotal, at_ms, 1));
+        }
+        if let Some(rerun) = pending::automatic_rerun(&checker).filter(|it| it.held > 0 && it.done >= it.total) {
+            found.push(notification(NotificationKind::RerunWaits, rerun.counted_at_ms, rerun.held));
         }
     }
     Ok(found)

@@ -344,6 +344,7 @@ fn id_prefix(kind: NotificationKind) -> &'static str {
         NotificationKind::Deletion => "deletion",
         NotificationKind::CheckFailed => "check-failed",
         NotificationKind::CheckerTotal => "checker-total",
+        NotificationKind::RerunWaits => "rerun-waits",
         NotificationKind::Outage => "outage",
         NotificationKind::Message | NotificationKind::Unspecified => "thread",
     }

@@ -3,7 +3,7 @@
 
 mod queue_rerun;
 mod resume;
-mod switch_results;
+pub(super) mod switch_results;
 
 use lectern_proto::internal::v1::schedule_record::What;
 use lectern_proto::internal::v1::{
@@ -13,7 +13,7 @@ use lectern_proto::v1::EventKind;
 
 use crate::access::context::{Audience, Tx};
 use crate::records::checks::{checker, parse_attempt_key};
-use crate::rules::checks::{scores, storage};
+use crate::rules::checks::{rerun, scores, storage};
 use crate::rules::schedule;
 use crate::store::prelude::*;
 use crate::store::refusal::Result;
@@ -73,7 +73,7 @@ fn visit_batch(
     if job.walk() == CheckWalk::Rerun {
         let rows = tx.store.records(tables::Enrollments, job.course_id(), after, Order::Ascending, size)?;
         for (_, student) in &rows {
-            queue_rerun::visit(tx, assignment, checker, student)?;
+            queue_rerun::visit(tx, course, assignment, checker, student)?;
         }
         return Ok(rows.get(size - 1).map(|(key, _)| key.clone()));
     }
@@ -103,6 +103,9 @@ fn finish(tx: &mut Tx<'_, '_>, job: &ScheduledCheckWalk) -> StoreResult<()> {
             && rerun.rerun_id == job.rerun_id
         {
             rerun.busy = false;
+            rerun::end_if_settled(rerun);
         }
+        // Nobody had submitted anything.
+        checker.rerun.take_if(|rerun| rerun.is_automatic && !rerun.busy && rerun.total == 0);
     })
 }

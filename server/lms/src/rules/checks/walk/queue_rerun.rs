@@ -1,23 +1,26 @@
 //! The walk that starts a rerun: it queues new checks, and leaves the results that students see alone.
 
 use lectern_proto::internal::v1::{
-    AssignmentRecord, AttemptRerunRecord, CheckerRecord, CheckerVersionRecord, EnrollmentRecord, SubmissionRecord,
+    AssignmentRecord, AttemptRerunRecord, CheckerRecord, CheckerVersionRecord, CourseRecord, EnrollmentRecord,
+    SubmissionRecord,
 };
 
 use crate::access::context::Tx;
-use crate::records::checks::{checker, of_attempt};
+use crate::records::checks::{check, checker, has_ended, of_attempt};
 use crate::records::effective_attempt;
-use crate::rules::checks::{removal, rerun, storage};
+use crate::rules::checks::{arrival, removal, rerun, storage};
 use crate::store::prelude::*;
+use crate::store::refusal::Result;
 use crate::store::{Order, StoreExt, StoreResult, limits, tables};
 
-/// Queues a check of the student's counted attempt, using the rerun's checker version.
+/// Queues checks of the student's attempts that may count, using the rerun's checker version.
 pub(super) fn visit(
     tx: &mut Tx<'_, '_>,
+    course: &CourseRecord,
     assignment: &AssignmentRecord,
     checker: &CheckerRecord,
     student: &EnrollmentRecord,
-) -> StoreResult<()> {
+) -> Result<()> {
     let Some(rerun) = &checker.rerun else { return Ok(()) };
 
     let assignment_id = assignment.id();
@@ -25,18 +28,34 @@ pub(super) fn visit(
     let Some(counted) = effective_attempt::of(&*tx.store, assignment_id, user_id)?.submission else { return Ok(()) };
     let version = checker::version(&*tx.store, assignment_id, rerun.version)?;
 
-    // If the best result counts, any attempt may become the best, so all are checked.
-    if checker::settings(&version).best_counts {
-        let prefix = (assignment_id, user_id);
-        let rows = tx.store.records(tables::Submissions, prefix, None, Order::Descending, limits::ATTEMPTS_SCANNED)?;
-        for (_, other) in rows {
-            if other.attempt != counted.attempt {
-                queue_attempt(tx, assignment_id, user_id, &other, &version, &rerun.rerun_id)?;
-            }
+    // Any attempt may become the best. Otherwise an extension can still make the latest one count.
+    let count = if checker::settings(&version).best_counts { limits::ATTEMPTS_SCANNED } else { 1 };
+    let rows = tx.store.records(tables::Submissions, (assignment_id, user_id), None, Order::Descending, count)?;
+    let others = rows.iter().map(|(_, other)| other).filter(|other| other.attempt != counted.attempt);
+
+    for submission in others.chain([&counted]) {
+        if !(rerun.is_automatic && replace_waiting_check(tx, assignment, user_id, submission)?) {
+            queue_attempt(tx, assignment_id, user_id, submission, &version, &rerun.rerun_id)?;
         }
     }
+    rerun::follow_student(tx, course, assignment, user_id)
+}
 
-    queue_attempt(tx, assignment_id, user_id, &counted, &version, &rerun.rerun_id)
+/// Gives an attempt that has no outcome yet the newest tests instead of the replaced ones. Returns false for any other.
+fn replace_waiting_check(
+    tx: &mut Tx<'_, '_>,
+    assignment: &AssignmentRecord,
+    user_id: &UserId,
+    submission: &SubmissionRecord,
+) -> StoreResult<bool> {
+    let Some(row) = of_attempt(&*tx.store, assignment.id(), user_id, submission.attempt)? else { return Ok(false) };
+    if check(&*tx.store, &row.check_id)?.is_none_or(|it| has_ended(&it)) {
+        return Ok(false);
+    }
+
+    removal::detach(tx, &tables::CheckedAttempts.key((assignment.id(), user_id, submission.attempt)), &row)?;
+    arrival::queue_check(tx, assignment, submission)?;
+    Ok(true)
 }
 
 fn queue_attempt(

@@ -22,7 +22,7 @@ struct Switch {
 }
 
 /// Switches one attempt to its other check, and updates the student's grade.
-pub(super) fn visit(
+pub(crate) fn visit(
     tx: &mut Tx<'_, '_>,
     course: &CourseRecord,
     assignment: &AssignmentRecord,
@@ -102,7 +102,12 @@ fn switches_later_attempt(
 }
 
 /// Updates the counts when an attempt switches from check `from` to check `to`. An empty id means no check.
-fn update_counts(tx: &mut Tx<'_, '_>, assignment_id: &AssignmentId, from: &str, to: &str) -> StoreResult<()> {
+pub(crate) fn update_counts(
+    tx: &mut Tx<'_, '_>,
+    assignment_id: &AssignmentId,
+    from: &str,
+    to: &str,
+) -> StoreResult<()> {
     let old_state = change_attempts(tx, from, |attempts| attempts.saturating_sub(1))?;
     let new_state = change_attempts(tx, to, |attempts| attempts + 1)?;
     storage::update_counts(tx, assignment_id, 1, (old_state, new_state))

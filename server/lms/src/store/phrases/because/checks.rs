@@ -48,6 +48,13 @@ refusals! {
     rerun_is_open(slug) WrongState: "the results of the last rerun of `{slug}` are not applied yet",
         "apply or drop them first";
     rerun_goes_on(done, total) WrongState: "{done} of {total} are done", "wait for the rest";
+    no_running_tests(slug) WrongState: "`{slug}` has no tests, or they are stopped", "`test show` shows which";
+    nothing_to_retest(student) NotFound: "{student} has no such attempt";
+    attempt_is_being_tested() WrongState: "this attempt is being tested already", "wait for its result";
+    retest_awaits_consent() WrongState: "this attempt has a new result already",
+        "an instructor applies it with `test rerun`";
+    score_awaits_tests(student, assignment) WrongState: "the work of {student} for {assignment} waits for the tests",
+        "`test show` shows what is left";
     rerun_is_busy() WrongState: "the results are still being updated", "try again in a moment";
     rerun_was_applied() WrongState: "this rerun was applied already", "undo it instead";
     rerun_not_applied() WrongState: "this rerun is not applied", "there is nothing to undo";

@@ -130,6 +130,10 @@ impl Gradebook<'_> {
         } else if cell.graded_attempt < cell.attempts {
             let counted = effective_attempt::of(store, assignment.id(), user_id)?.counted;
             pending::awaits_tests(store, assignment, user_id, counted)?
+        } else if assignment.checker
+            && let Some(grade) = grade::grade(store, assignment.id(), user_id)?
+        {
+            pending::is_provisional(store, assignment, &grade)?
         } else {
             false
         };
