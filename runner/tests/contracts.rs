@@ -4,7 +4,7 @@ use std::fs;
 use std::process::Command;
 
 use crate::common::{Fixture, RunOutput};
-use lectern_runner::{Bundle, Limits, Machine, Outcome, Runner, System, Work};
+use lectern_runner::{Bundle, Machine, Runner, System};
 use serde_json::json;
 
 /// An autograder script that reports one test with full points.
@@ -320,34 +320,6 @@ fn python_grader_shares_points() {
     assert_eq!(python_grader(2).check(&[]).score(), "0", "pytest was interrupted");
 }
 
-/// Returns the score of a checker that was set with release 0.2.
-fn legacy_score(fixture: &Fixture) -> String {
-    let runner = Runner::new(Machine::find().unwrap(), &fixture.path("state"), System::Host).unwrap();
-    let bundle = Bundle::read_legacy(&fixture.path("bundle"), runner.state()).unwrap();
-    let environment = runner.environment(&bundle, &System::Host).unwrap();
-    match runner.check(&bundle, &environment, &Work::of(&fixture.path("submission")), &Limits::default()).unwrap() {
-        Outcome::Checked(report) => lectern_grading::points::format(report.score),
-        Outcome::Failed { reason, .. } | Outcome::Unreadable { reason, .. } => reason,
-    }
-}
-
-#[test]
-#[ignore = "needs bubblewrap"]
-fn legacy_checker_keeps_its_scoring() {
-    let with = |name, text: &str| Fixture::new().bundle(name, text);
-    let lab = with("autograde-Makefile", "all:\n\t@echo '{\"scores\": {\"Sum\": 3}}'\n");
-    for (fixture, legacy, current) in [
-        (python_grader(1), "2", Some("4")),
-        (Fixture::new().autograder("echo '<testcase/>' >results/a.xml"), "1", Some("0")),
-        (with("autograding.json", r#"{"tests": [{"name": "no points", "run": "true"}]}"#), "0", Some("1")),
-        (with("classroom.yml", &workflow(&json!([{"uses": "some/action@v1"}]), "true")), "4", None),
-        (lab.bundle("lab.rb", "def raw_score"), "3", None),
-    ] {
-        let run = fixture.check(&[]);
-        assert_eq!((&*legacy_score(&fixture), run.outcome["score"].as_str()), (legacy, current));
-    }
-}
-
 #[test]
 #[ignore = "needs bubblewrap"]
 fn all_junit_reports_count() {
@@ -355,7 +327,7 @@ fn all_junit_reports_count() {
         r#"cd results; echo '<testcase name="a"/>' | tee a.xml b.xml; echo '<testcase time="0"/>' >c.xml; echo ok >d.tap"#,
     );
     let run = fixture.check(&[]);
-    assert_eq!((run.score(), &run.outcome["max_score"], &*legacy_score(&fixture)), ("2", &json!("3"), "1"));
+    assert_eq!((run.score(), &run.outcome["max_score"]), ("2", &json!("3")));
 }
 
 #[test]

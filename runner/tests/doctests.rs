@@ -75,8 +75,7 @@ fn requirements_are_installed_for_a_new_project() {
 
     let plan = r#"{"rules": "0.7", "run": "python3 grade.py", "tests": [{"name": "python3 grade.py"}]}"#;
     let stored = fixture.bundle("lectern-tests.json", plan);
-    assert!(stored.check(&["--requirements"]).stderr.contains("setup.sh"));
-    assert_ne!(stored.check(&["--allow-setup"]).outcome["score"], "1");
+    assert_eq!(stored.check_with_solution(&["--allow-setup"]).score(), "1");
 }
 
 #[test]
@@ -90,4 +89,9 @@ fn requirements_are_installed_if_an_import_fails() {
     let unapproved = fixture.check(&[]);
     assert!(unapproved.code == 2 && unapproved.stderr.contains("--allow-setup"), "{}", unapproved.stderr);
     assert_eq!(fixture.check(&["--allow-setup"]).score(), "1");
+
+    let tests = "import pytest, tiny\n@pytest.mark.parametrize('n', [1, 2])\ndef test_a(n): assert tiny.ONE";
+    let fixture = fixture.bundle("test_a.py", tests).bundle("points.toml", "'test_a[*]' = 2");
+    std::fs::remove_dir_all(fixture.path("solution")).unwrap();
+    assert_eq!(fixture.solution("work.py", "").check_with_solution(&["--allow-setup"]).score(), "4");
 }

@@ -134,7 +134,7 @@ fn nobody_gets_0_if_the_solution_does_not_build_either() {
 
         let runner = Runner::new(Machine::find().unwrap(), &fixture.path("state"), System::Host).unwrap();
         let upload = lectern_bundle::Bundle::open(&fixture.path("bundle")).unwrap();
-        let bundle = Bundle::read_stored(upload.upload_path(), runner.state()).unwrap();
+        let bundle = Bundle::read(upload.upload_path(), runner.state()).unwrap();
         let environment = runner.environment(&bundle, &System::Host).unwrap();
         let work = Work { solution: Some(&solution), ..Work::of(&work) };
 

@@ -3,8 +3,6 @@
 use std::fs;
 use std::process::Command;
 
-use lectern_bundle::test_rules::Rules;
-use lectern_runner::{Bundle, Limits, Machine, Outcome, Runner, System, Work};
 use serde_json::json;
 
 use crate::common::{Fixture, RunOutput};
@@ -201,36 +199,6 @@ fn pytest_ignores_skipped_tests_and_submitted_plugins() {
         .submission("conftest.py", "import missing")
         .check(&[]);
     assert_eq!((run.score(), &run.outcome["max_score"]), ("1", &json!("2")), "{}", run.last_line);
-}
-
-/// A guess about test files must not replace a student's own work in a running course.
-#[test]
-#[ignore = "needs bubblewrap"]
-fn checker_from_release_0_3_keeps_its_rules() {
-    let list = json!({"tests": [
-        {"name": "own file", "run": "grep submitted tests/a", "points": 1},
-        {"name": "root", "run": "touch f && chmod 0 f && cat f", "points": 2},
-    ]});
-    let fixture = Fixture::new().bundle(".github/classroom/autograding.json", &list.to_string());
-    let fixture = fixture.bundle("tests/a", "template").submission("tests/a", "submitted");
-    let runner = Runner::new(Machine::find().unwrap(), &fixture.path("state"), System::Host).unwrap();
-    let score = |path: &std::path::Path| {
-        let bundle = Bundle::read_stored(path, runner.state()).unwrap();
-        let environment = runner.environment(&bundle, &System::Host).unwrap();
-        match runner.check(&bundle, &environment, &Work::of(&fixture.path("submission")), &Limits::default()).unwrap() {
-            Outcome::Checked(report) => lectern_grading::points::format(report.score),
-            Outcome::Failed { reason, .. } | Outcome::Unreadable { reason, .. } => reason,
-        }
-    };
-    let upload = lectern_bundle::Bundle::open(&fixture.path("bundle")).unwrap();
-    assert_eq!([score(&fixture.path("bundle")), score(upload.upload_path())], ["3", "0"]);
-
-    // A student's program hands such tests to the local runner like this.
-    let mut zip = fs::read(upload.upload_path()).unwrap();
-    Rules::Original.mark(&mut zip);
-    fs::remove_dir_all(fixture.path("bundle")).unwrap();
-    fs::write(fixture.path("bundle"), zip).unwrap();
-    assert_eq!(fixture.check(&[]).score(), "3");
 }
 
 #[test]

@@ -208,3 +208,45 @@ fn cargo() {
         streams: ["print", "eprint"],
     });
 }
+
+/// A grader for each kind of result. Each calls `f` for 1, 2 and 3.
+const GRADERS: [&str; 5] = [
+    r#"for n in 1 2 3; do f $n && r= || r='<failure/>'; x="$x<testcase name=\"t$n\">$r</testcase>"; done
+echo "<testsuite name=\"s\">$x</testsuite>" > "$REPORTS/report.xml""#,
+    r#"echo 1..3; for n in 1 2 3; do f $n && echo "ok $n - t$n" || echo "not ok $n - t$n"; done"#,
+    r#"for n in 1 2 3; do f $n && echo "PASS: t$n" || echo "FAIL: t$n"; done"#,
+    r#"for n in 1 2 3; do f $n && s=1 || s=0; x="$x${x:+,}{\"name\": \"t$n\", \"score\": $s, \"max_score\": 1}"; done
+echo "{\"tests\": [$x]}""#,
+    r#"s=0; for n in 1 2 3; do f $n && s=$((s + 1)); done; echo "Score: $s/3""#,
+];
+/// What students print while they debug, though it looks like a result.
+const STRAY_LINES: [&str; 7] =
+    [r#"{"score": 8}"#, r#"{"name": "ada", "score": 3}"#, "score: 3", "3/3", "ok", "PASS", "all tests passed"];
+
+#[test]
+#[ignore = "needs bubblewrap"]
+fn stray_printing_never_raises_a_score() {
+    let cases = std::env::var("PROPTEST_CASES").map_or(4, |count| count.parse().unwrap());
+    let config = Config { cases, max_shrink_iters: 0, failure_persistence: None, ..Config::default() };
+    // The wrong case either fails or ends the whole run.
+    let variants = (subsequence(STRAY_LINES.to_vec(), 1..4), "[123]", select(vec!["return 1", "exit 1", "exit 0"]));
+
+    for grader in GRADERS {
+        let result = TestRunner::new(config.clone()).run(&variants, |(lines, wrong, ending)| {
+            let score = |printing: &str| {
+                let work = format!("f() {{ {printing}; [ $1 != {wrong} ] || {ending}; }}");
+                let fixture = Fixture::new().bundle("all", &format!(". ./work.sh\n{grader}"));
+                let fixture = fixture.solution("work.sh", "f() { :; }").submission("work.sh", &work);
+                let run = fixture.check_with_solution(&["--run", "bash all"]);
+                run.outcome["score"].as_str().map_or(0.0, |score| score.parse::<f64>().unwrap())
+            };
+            let quiet = score(":");
+            let noisy = score(&format!("printf '%s\\n' '{}'", lines.join("' '")));
+
+            prop_assert!(noisy <= quiet, "{grader}: {quiet} became {noisy}");
+            prop_assert!(ending != "return 1" || quiet > 1.9, "{grader}: {quiet}");
+            Ok(())
+        });
+        result.unwrap();
+    }
+}

@@ -21,6 +21,7 @@ mod projects;
 mod pytest_batches;
 mod questions;
 mod service;
+mod sheet;
 #[path = "../../tests/src/skip.rs"]
 mod skip;
 #[path = "../../tests/src/image.rs"]

@@ -31,6 +31,8 @@ pub struct Findings {
     pub notes: Vec<String>,
     /// True if the tests need packages that must first be downloaded and cached by `Runner::prepare`.
     pub needs_preparation: bool,
+    /// The lines of the score sheet, if the run has shown all tests.
+    pub sheet: Vec<String>,
 }
 
 impl Findings {
@@ -104,7 +106,7 @@ impl Runner {
             }
             Outcome::Failed { reason, output } | Outcome::Unreadable { reason, output } => {
                 let output = truncate_middle(output.trim(), MAX_OUTPUT_BYTES);
-                if sample.is_some() || bundle.contract.has_fixed_tests() {
+                if sample.is_some() || bundle.contract.has_fixed_tests() || bundle.sheet().is_err() {
                     findings.problems.push(format!("{reason}\n{output}"));
                 } else {
                     findings.notes.push("Empty files get no result. Try the tests with a solution.".into());
@@ -112,6 +114,9 @@ impl Runner {
             }
             Outcome::Checked(report) => {
                 findings.check_patterns(bundle, criteria, report, solution.is_some());
+                if solution.is_some() || bundle.contract.has_fixed_tests() || bundle.expected_tests().is_some() {
+                    findings.sheet = bundle.describe_sheet(report);
+                }
 
                 let score = points::format(report.score);
                 let is_complete = report.max_score == 0 || report.score >= report.max_score;

@@ -3,15 +3,17 @@
 use std::path::Path;
 
 use lectern_bundle::expected_tests::ExpectedTests;
+use lectern_bundle::project::Project;
 use lectern_bundle::results::Results;
 use lectern_grading::points::POINT;
 use lectern_session::Result;
+use lectern_text::languages::is_code;
 
 use crate::authoring::own_score;
 use crate::contracts::bundle::Bundle;
 use crate::contracts::expected::{TestList, list};
-use crate::contracts::project::{own_scores, pass_marks};
-use crate::contracts::recorded::{self, Samples};
+use crate::contracts::project::own_scores;
+use crate::contracts::recorded::{self, Contradiction, Samples};
 use crate::contracts::workspace::Work;
 use crate::contracts::{MAX_TEXT_BYTES, read_text};
 use crate::environment::layers::Environment;
@@ -19,6 +21,18 @@ use crate::environment::runner::Runner;
 use crate::outcome::results::{Outcome, Report, Status, Test};
 use crate::sandbox::limits::Limits;
 use crate::sandbox::safe_folder::Folder;
+
+/// A shorter line could be in the tests' code by chance.
+const MIN_CLOSING_BYTES: usize = 4;
+/// The options with which test tools write a JUnit report, by the tool's name in a command.
+const REPORT_OPTIONS: [(&str, &str); 6] = [
+    ("bats", r#"--report-formatter junit --output "$REPORTS""#),
+    ("bun ", r#"--reporter=junit --reporter-outfile="$REPORTS/tests.xml""#),
+    ("deno ", r#"--junit-path="$REPORTS/tests.xml""#),
+    ("phpunit", r#"--log-junit "$REPORTS/tests.xml""#),
+    ("pytest", r#"--junitxml="$REPORTS/tests.xml""#),
+    ("rspec", r#"--format RspecJunitFormatter --out "$REPORTS/tests.xml", with the gem rspec_junit_formatter"#),
+];
 
 impl Runner {
     /// Lists the tests in `first`, the report of the solution's run. Returns that run's outcome with those tests.
@@ -60,16 +74,24 @@ impl Runner {
             }
         };
 
+        // An instructor who asks for all points or none needs no results of single tests.
+        if let Some(contradiction) = recorded::contradiction(&recording, &first.log, &unsolved_run)
+            && !(recording.tests.is_empty() && bundle.weights.has_all_or_nothing())
+        {
+            let reason = format!("{contradiction} {}", report_advice(bundle, &contradiction));
+            return Ok(Outcome::Failed { reason, output: String::new() });
+        }
+
         let names: Vec<String> = recording.tests.iter().map(|test| test.name.clone()).collect();
         if !names.is_empty() {
             bundle.plan.results = Results::Lines { ignored: recording.ignored };
             bundle.test_list = TestList::Only(ExpectedTests(recording.tests));
-            return Ok(with_tests(first, names));
+            return Ok(with_tests(first, names, bundle));
         }
 
         let command = bundle.contract.project().map_or_default(|project| project.short_command().to_owned());
-        let whole = list(&[Test::new(&*command, POINT, Status::Passed, "")]);
-        let mut tests = pass_marks::record(whole, &first.log, bundle);
+        let mut tests = list(&[Test::new(&*command, POINT, Status::Passed, "")]);
+        tests.0[0].prints = closing_line(&first.log, bundle).unwrap_or_default().into();
         bundle.plan.results = Results::ExitCode { is_proven: true };
         bundle.test_list = TestList::Only(tests.clone());
 
@@ -78,14 +100,43 @@ impl Runner {
             bundle.plan.results = Results::ExitCode { is_proven: false };
             bundle.test_list = TestList::Only(tests);
         }
-        Ok(with_tests(first, vec![command]))
+        Ok(with_tests(first, vec![command], bundle))
     }
 }
 
-fn with_tests(report: Report, names: Vec<String>) -> Outcome {
+/// Says how to get results that need no guessing.
+fn report_advice(bundle: &Bundle, contradiction: &Contradiction) -> String {
+    let command = bundle.contract.project().map_or_default(Project::short_command);
+    let option = REPORT_OPTIONS.iter().find(|(tool, _)| command.contains(tool));
+    let advice = match option {
+        Some((_, option)) => format!("For a JUnit report, add this to --run: {option}."),
+        None => "Add your tool's option for a JUnit report to --run, and have it write into $REPORTS.".into(),
+    };
+
+    match contradiction {
+        Contradiction::Count { found: 0, .. } => {
+            format!(r#"{advice} For all points or none, write "*" = {{ all_or_nothing = true }} into points.toml."#)
+        }
+        _ => advice,
+    }
+}
+
+/// Returns the last line of `log` if the instructor's code has it word for word. Any other line may vary.
+fn closing_line<'a>(log: &'a str, bundle: &Bundle) -> Option<&'a str> {
+    let line = log.lines().map(str::trim).rfind(|line| line.contains(char::is_alphabetic))?;
+    let folder = Folder::open(bundle.folder()).ok()?;
+
+    let sources = bundle.contract.project()?.restored.iter().filter(|path| is_code(path));
+    let is_own = sources.filter_map(|path| read_text(&folder, path).ok().flatten()).any(|code| code.contains(line));
+    (is_own && line.len() >= MIN_CLOSING_BYTES).then_some(line)
+}
+
+fn with_tests(report: Report, names: Vec<String>, bundle: &Bundle) -> Outcome {
     let tests = names.into_iter().map(|name| Test::new(name, POINT, Status::Passed, "")).collect();
     let Report { score, max_score, tests, .. } = Report::from_tests(tests);
-    Outcome::Checked(Report { score, max_score, tests, ..report })
+    let mut report = Report { score, max_score, tests, ..report };
+    bundle.hidden_tests.apply(&mut report);
+    Outcome::Checked(report)
 }
 
 /// Returns the lines of the instructor's code that may print a verdict.
@@ -97,7 +148,7 @@ fn printing_code(bundle: &Bundle) -> String {
     for path in &project.restored {
         let text = read_text(&folder, path).ok().flatten().unwrap_or_default();
         // Other files hold expected values, which are no verdicts.
-        let is_program = project.edition.is_code(path) || project.is_manifest(path) || text.starts_with("#!");
+        let is_program = is_code(path) || project.is_manifest(path) || text.starts_with("#!");
         if is_program && code.len() as u64 <= MAX_TEXT_BYTES {
             let printing = text.lines().filter(|line| line.contains(['"', '\'', '`']) || line.contains("echo "));
             code.extend(printing.flat_map(|line| ["\n", line]));

@@ -6,7 +6,6 @@
 use std::collections::BTreeSet;
 use std::time::Instant;
 
-use lectern_bundle::edition::Edition;
 use lectern_bundle::test_files::name_some;
 use lectern_diagnosis::is_archive;
 use lectern_session::Result;
@@ -56,7 +55,7 @@ impl Runner {
             }
         }
 
-        if bundle.plan.edition >= Edition::V0_8
+        if bundle.contract.project().is_some()
             && report.origin == Origin::NoTests
             && let Some(limit) = report.limit_reached
         {

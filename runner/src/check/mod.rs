@@ -22,8 +22,8 @@ use crate::contracts::workspace::{Work, Workspace};
 use crate::contracts::{Contract, ignored_edits, java};
 use crate::environment::layers::Environment;
 use crate::environment::runner::Runner;
-use crate::outcome::results::{Outcome, Status};
-use crate::outcome::{input_advice, stack_trace};
+use crate::outcome::results::{Origin, Outcome, Status};
+use crate::outcome::{input_advice, sheet, stack_trace};
 use crate::sandbox::limits::Limits;
 use crate::sandbox::safe_folder::Folder;
 
@@ -40,6 +40,13 @@ impl Runner {
         if bundle.lacks_libraries(environment) {
             return Ok(Outcome::Failed { reason: NO_LIBRARIES.into(), output: String::new() });
         }
+
+        let sheet = match bundle.sheet() {
+            // A script's scores aren't scaled, because the instructor may grade the rest by hand.
+            Ok(Some(sheet)) if work.total > 0 && !bundle.contract.is_script() => Some(sheet.scaled_to(work.total)),
+            Ok(sheet) => sheet,
+            Err(error) => return Ok(Outcome::Failed { reason: error.to_string(), output: String::new() }),
+        };
 
         let tools = Tools::probe(self, bundle, environment)?;
         let (stage, history) = self.open_workspace(&tools, bundle, environment, work, limits)?;
@@ -64,6 +71,11 @@ impl Runner {
                     let (workspace, _) = self.open_workspace(&tools, redacted, environment, &work, limits)?;
                     redacted.contract.check(&workspace)
                 })?;
+                if let Some(sheet) =
+                    sheet.filter(|_| bundle.contract.has_unit_tests() || report.origin != Origin::Explicit)
+                {
+                    sheet::score(&mut report, &sheet);
+                }
 
                 if history == Some(Unpacked::Missing) {
                     report.output = format!("{NO_HISTORY}\n{}", report.output).trim_end().into();

@@ -7,7 +7,9 @@ use std::time::Instant;
 
 use clap::CommandFactory as _;
 use lectern_bundle::plan::TestPlan;
+use lectern_bundle::test_files::skipped_note;
 use lectern_client::ClusterAddress;
+use lectern_runner::contracts::Contract;
 use lectern_runner::{
     Bundle, Finding, LimitReached, Machine, Outcome, Runner, System, Unsolved, Visibility, Work, check_requirements,
     describe_difference,
@@ -91,12 +93,12 @@ fn verify_bundle(cli: &Cli, args: &VerifyArgs, state: &Path) -> Result<ExitCode>
     let (mut bundle, environment) = tests.open_with_solution(&args.solution, args.starter.as_deref())?;
     let limits = args.limits.limits();
 
-    // An instructor app before 0.6 asks only for the maximum. It uploads no list, so the maximum must hold without one.
-    let is_as_uploaded = args.max_score_file.is_some() || bundle.expected_tests().is_some();
-    let first = if args.record_tests.is_none() && is_as_uploaded && bundle.contract.project().is_none() {
+    // A script's own list is checked, unless it is to be recorded anew.
+    let is_listed_script = bundle.contract == Contract::Gradescope && bundle.expected_tests().is_some();
+    let first = if args.record_tests.is_none() && is_listed_script {
         runner.check(&bundle, &environment, &Work::of(&args.solution), &limits)?
     } else {
-        runner.define_tests(&mut bundle, &environment, (&args.solution, args.starter.as_deref()), &limits)?
+        runner.define_by_solution(&mut bundle, &environment, (&args.solution, args.starter.as_deref()), &limits)?
     };
 
     let solution = Some(args.solution.as_path());
@@ -108,13 +110,13 @@ fn verify_bundle(cli: &Cli, args: &VerifyArgs, state: &Path) -> Result<ExitCode>
     }
     let mut steps = vec![verify::check_solution(&first)];
     let plan = bundle.plan();
-    if let (Some(tests), Some(_), Outcome::Checked(report)) = (&plan.tests, bundle.contract.project(), &first)
+    if let Outcome::Checked(report) = &first
         && steps[0].is_met
     {
-        steps[0].detail = counting::describe(tests, &plan.results, &report.log);
+        steps[0].detail = counting::describe(&bundle, report);
     }
     let scorer_advice = bundle.scorer_advice().map(|advice| format!("Warning: {advice}"));
-    if bundle.needs_work() && !steps[0].is_met {
+    if (bundle.needs_work() || bundle.sheet().is_err()) && !steps[0].is_met {
         let notes: Vec<String> = bundle.package_advice(&first).into_iter().chain(scorer_advice).collect();
         verify::show(&steps, &notes, cli.json);
         return Ok(ExitCode::FAILURE);
@@ -142,6 +144,11 @@ fn verify_bundle(cli: &Cli, args: &VerifyArgs, state: &Path) -> Result<ExitCode>
         notes.extend(unsolved.warnings(&bundle, &first, starter.as_ref()));
     } else {
         notes.extend(Unsolved::own_score_warning(&bundle, &first));
+    }
+    if let Outcome::Checked(report) = &first
+        && !report.skipped.is_empty()
+    {
+        notes.push(skipped_note(&report.skipped));
     }
     // The grader's own format says more than its last line, so this advice comes first.
     notes.splice(0..0, scorer_advice);

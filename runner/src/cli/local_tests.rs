@@ -3,10 +3,10 @@
 use std::path::{Path, PathBuf};
 
 use lectern_bundle::Choices;
-use lectern_bundle::plan::{PLAN_FILE, is_guarded};
+use lectern_bundle::plan::{self, PLAN_FILE};
 use lectern_features::checks::runner::ProjectArgs;
 use lectern_runner::contracts::Contract;
-use lectern_runner::{Bundle, Environment, INSTALL_REQUIREMENTS, ImageRef, Limits, Outcome, Runner, Sample, Work};
+use lectern_runner::{Bundle, Environment, INSTALL_REQUIREMENTS, ImageRef, Limits, Outcome, Runner, Sample};
 use lectern_session::{Error, Result, input, output};
 
 use crate::cli::verify;
@@ -52,9 +52,9 @@ impl LocalTests<'_> {
 
         let (mut bundle, environment) =
             self.open(self.adapt(None, None)?.as_ref(), self.samples.first().map(|it| Sample::Starter(it)))?;
-        self.runner.define_project(&mut bundle, &environment, (None, None), limits)?;
-        if bundle.contract == Contract::Gradescope {
-            self.define_script(&mut bundle, &environment, limits)?;
+        self.runner.define_unlisted(&mut bundle, &environment, (None, None), limits)?;
+        if bundle.contract == Contract::Gradescope || bundle.contract.has_unit_tests() {
+            self.define_by_samples(&mut bundle, &environment, limits)?;
         }
         Ok((bundle, environment))
     }
@@ -68,10 +68,10 @@ impl LocalTests<'_> {
         limits: &Limits,
     ) -> Result<()> {
         if bundle.contract.project().is_some() {
-            return self.runner.define_project(bundle, environment, (Some(solution), starter), limits);
+            return self.runner.define_unlisted(bundle, environment, (Some(solution), starter), limits);
         }
 
-        let step = verify::check_solution(&self.runner.check(bundle, environment, &Work::of(solution), limits)?);
+        let step = verify::check_solution(&self.runner.define_tests(bundle, environment, (solution, None), limits)?);
         if !step.is_met {
             return Err(Error::autograder(format!("{}\n{}", step.description, step.detail)));
         }
@@ -80,14 +80,15 @@ impl LocalTests<'_> {
         problem.map_or(Ok(()), |problem| Err(Error::autograder(problem)))
     }
 
-    fn define_script(self, bundle: &mut Bundle, environment: &Environment, limits: &Limits) -> Result<()> {
-        let stored = bundle.expected_tests().cloned();
+    /// Lets the first sample that passes a script or unit tests list them.
+    fn define_by_samples(self, bundle: &mut Bundle, environment: &Environment, limits: &Limits) -> Result<()> {
         for sample in self.samples {
-            let outcome = self.runner.define_tests(bundle, environment, (sample, None), limits)?;
+            let mut defined = bundle.clone();
+            let outcome = self.runner.define_tests(&mut defined, environment, (sample, None), limits)?;
             if matches!(&outcome, Outcome::Checked(report) if verify::has_full_score(report)) {
+                *bundle = defined;
                 break;
             }
-            bundle.set_expected_tests(stored.clone());
         }
         Ok(())
     }
@@ -96,7 +97,7 @@ impl LocalTests<'_> {
     fn adapt(self, solution: Option<&Path>, starter: Option<&Path>) -> Result<Option<lectern_bundle::Bundle>> {
         let choices = self.project.choices();
         let has_choices = choices != Choices::default();
-        if !has_choices && (is_guarded(self.path) || self.path.join("run_autograder").exists()) {
+        if !has_choices && (plan::is_in_zip(self.path) || self.path.join("run_autograder").exists()) {
             return Ok(None);
         }
 

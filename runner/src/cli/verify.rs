@@ -1,7 +1,7 @@
 //! `lectern-runner verify`: checks that an assignment's tests work before they are published to students.
 
 use lectern_features::checks::check;
-use lectern_runner::{Outcome, Report, Status, describe_difference};
+use lectern_runner::{Origin, Outcome, Report, Status, describe_difference};
 use lectern_session::output;
 use serde_json::json;
 
@@ -29,7 +29,8 @@ impl Step {
 pub fn has_full_score(report: &Report) -> bool {
     let all_pass = report.tests.iter().all(|test| test.status == Status::Passed);
     let is_scored = !report.tests.is_empty() || report.score > 0;
-    if report.max_score > 0 { report.score >= report.max_score } else { all_pass && is_scored }
+    let lacks_points = report.origin == Origin::TestTool && report.tests.iter().any(|test| test.score < test.max_score);
+    if report.max_score > 0 { report.score >= report.max_score && !lacks_points } else { all_pass && is_scored }
 }
 
 /// Describes an outcome as a phrase, such as `gets 2 of 3 points`.

@@ -57,13 +57,11 @@ pub struct Lab {
     timeout: Option<Duration>,
     /// When students see the scores and the feedback.
     visibility: Visibility,
-    /// See [`crate::contracts::bundle::Bundle::read_legacy`].
-    is_legacy: bool,
 }
 
 impl Lab {
     /// Loads the lab's settings from `folder`. Returns `None` if the folder is not an Autolab bundle.
-    pub fn find(folder: &Folder, is_legacy: bool) -> Result<Option<Self>> {
+    pub fn find(folder: &Folder) -> Result<Option<Self>> {
         let has = |name: &str| folder.open_file(name).is_ok();
         // Autolab accepts a makefile of any name, so some labs call theirs `Makefile`.
         let makefile = if has(MAKEFILE) || !has(ARCHIVE) { MAKEFILE } else { "Makefile" };
@@ -76,12 +74,12 @@ impl Lab {
             match name.rsplit_once('.') {
                 Some((_, "yml" | "yaml")) if lab.is_none() => {
                     let text = read_text(folder, name)?.unwrap_or_default();
-                    if !is_legacy && text.contains("handin_filename:") {
+                    if text.contains("handin_filename:") {
                         parse_yaml(&text).map_err(|error| Error::local_file(format!("{name}: {error}")))?;
                     }
-                    lab = Self::parse(&text).filter(|_| !is_legacy || text.contains("problems"));
+                    lab = Self::parse(&text);
                 }
-                Some((_, "rb")) if !is_legacy => {
+                Some((_, "rb")) => {
                     let code = read_text(folder, name)?.unwrap_or_default();
                     let defines =
                         |hook: &&str| code.lines().any(|line| line.trim().starts_with(&format!("def {hook}")));
@@ -94,12 +92,7 @@ impl Lab {
                 _ => {}
             }
         }
-        let lab = lab.unwrap_or_default();
-        Ok(Some(if is_legacy {
-            Self { makefile, file: lab.file, problems: lab.problems, is_legacy, ..Self::default() }
-        } else {
-            Self { makefile, ..lab }
-        }))
+        Ok(Some(Self { makefile, ..lab.unwrap_or_default() }))
     }
 
     /// Returns the differences from Autolab that an instructor should know about.
@@ -153,9 +146,6 @@ impl Lab {
             let handin = workspace.autograder().join("handin");
             fs::rename(&submission, &handin).map_err(io_error)?;
             workspace.state().create_folder(&submission)?;
-            if self.is_legacy {
-                workspace.state().copy(&handin, &submission, true, &[])?;
-            }
         }
         for (from, to) in [(self.makefile, "Makefile"), (ARCHIVE, ARCHIVE)] {
             // The student may have submitted something with this name, so remove it first.
@@ -213,7 +203,7 @@ impl Lab {
             .map_err(|_| "the last line of its output has no scores")?;
         let scores =
             result.get("scores").and_then(Value::as_object).ok_or("the last line of its output has no `scores`")?;
-        if scores.is_empty() && !self.is_legacy {
+        if scores.is_empty() {
             return Err("its `scores` are empty".into());
         }
         // If two problems have the same name, use the first.
@@ -223,7 +213,7 @@ impl Lab {
             let score = parse_points(score).ok_or_else(|| format!("the score of `{name}` is not a number"))?;
             let max_score = match problems.get(&**name) {
                 Some(points) => *points,
-                None if problems.is_empty() || self.is_legacy => 0,
+                None if problems.is_empty() => 0,
                 None => return Err(format!("`{name}` is not a problem in the lab's YAML file")),
             };
             let has_passed = if problems.is_empty() { score > 0 } else { score >= max_score };

@@ -7,13 +7,13 @@ use std::path::{Path, PathBuf};
 use std::sync::{Arc, OnceLock};
 
 use lectern_bundle::discovery::UnitTests;
-use lectern_bundle::edition::Edition;
 use lectern_bundle::expected_tests::ExpectedTests;
 use lectern_bundle::plan::{PLAN_FILE, TestPlan, is_runner_guard};
 use lectern_bundle::protection::{Protection, WITHHELD_FILES};
 use lectern_bundle::route::{Route, explain_no_tests};
+use lectern_bundle::sheet::{Sheet, adopt_functions};
 use lectern_bundle::test_files::{Layout, TestFiles};
-use lectern_bundle::test_rules::Rules;
+use lectern_bundle::weights::{self, POINTS_FILE, Weights};
 use lectern_bundle::{MAX_FILES, MAX_LIST_BYTES, REQUIREMENTS_FILE, VISIBILITY_FILE};
 use lectern_file_kind::Junk;
 use lectern_files::tar;
@@ -41,6 +41,8 @@ pub const INSTALL_REQUIREMENTS: &str = "cd /autograder/source && python3 -m pip 
 const MAX_UNPACKED_BYTES: u64 = 2 << 30;
 /// The maximum size of `setup.sh`, and of any file whose text the runner searches.
 const MAX_SCRIPT_BYTES: u64 = 1 << 20;
+const IGNORED_DECORATORS: &str = "The tests have Gradescope's @weight or @visibility, which this command ignores. \
+                                  Without --run, Lectern honours them.";
 /// Signs that tests read `submission_metadata.json`, directly or through a known library.
 const METADATA_SIGNS: [&str; 3] = ["submission_meta", "SubmissionMetadata", "rate_limit"];
 
@@ -86,10 +88,8 @@ pub struct Bundle {
     pub(crate) needs: Needs,
     /// The instructor's hints for failed tests.
     pub(crate) hints: Hints,
-    /// See [`Bundle::read_legacy`].
-    pub(crate) is_legacy: bool,
-    /// How the bundle's files are treated. Only GitHub Classroom's tests can have the original rules.
-    pub(crate) rules: Rules,
+    /// What the instructor says that the tests are worth.
+    pub(crate) weights: Weights,
     /// See [`StudentFiles::of`].
     pub(crate) student_files: OnceLock<StudentFiles>,
     /// The result of an empty submission, once a check has needed it.
@@ -100,27 +100,12 @@ impl Bundle {
     /// Copies a folder or unpacks an archive into a scratch folder, and detects the bundle's contract (its autograder
     /// format). Fails if the bundle uses a feature that the runner doesn't support.
     pub fn read(path: &Path, state: &StateDir) -> Result<Self> {
-        Self::load(path, state, false, Rules::Current)
-    }
-
-    /// Reads the bundle of a checker that a cluster stores. If it names no rules, it was set before release 0.4.
-    pub fn read_stored(path: &Path, state: &StateDir) -> Result<Self> {
-        Self::load(path, state, false, Rules::Original)
-    }
-
-    /// Reads the bundle of a checker that was configured with release 0.2. Such a checker is scored as it was in 0.2,
-    /// and any parts of the bundle that 0.2 ignored are still ignored.
-    pub fn read_legacy(path: &Path, state: &StateDir) -> Result<Self> {
-        Self::load(path, state, true, Rules::Original)
-    }
-
-    fn load(path: &Path, state: &StateDir, is_legacy: bool, default_rules: Rules) -> Result<Self> {
         let scratch = state.create_scratch()?;
         let folder = copy_or_unpack(path, &scratch, state)?;
         let open = Folder::open(&folder).map_err(|error| Error::io(path, error))?;
         let mut plan = take_plan(&open, &folder)?;
         let has_commands = plan.run.is_some() || plan.build.is_some();
-        let contract = if has_commands { None } else { Contract::find(&folder, is_legacy)? };
+        let contract = if has_commands { None } else { Contract::find(&folder)? };
 
         repair_scripts(&open, &folder, state)?;
         let mut digest = blake3::Hasher::new();
@@ -146,9 +131,6 @@ impl Bundle {
             (Some(Route::Project(project)), _) => {
                 // The environment depends on the commands.
                 digest.update(format!("{:?} {:?} {:?}", plan.build, plan.run, plan.solved).as_bytes());
-                if plan.edition != Edition::V0_6 {
-                    digest.update(plan.edition.name().as_bytes());
-                }
                 (Contract::Project(project), UnitTests::new(), UnitTests::new())
             }
             (None, Some(contract)) => {
@@ -158,36 +140,35 @@ impl Bundle {
                 return Err(Error::local_file(format!("{} {}", path.display(), explain_no_tests(&paths, &files))));
             }
         };
-        let is_listed = matches!(contract, Contract::Gradescope | Contract::Project(_));
-        let test_list = plan.tests.take().filter(|_| is_listed).map_or(TestList::Any, TestList::Only);
+        let is_listed = !matches!(contract, Contract::Classroom(_) | Contract::Autolab(_));
+        let expected = plan.tests.take().filter(|_| is_listed);
 
-        let rules = match contract {
-            Contract::Classroom(_) => named_rules(path).unwrap_or(default_rules),
-            _ => Rules::Current,
-        };
-        if !contract.is_script() && rules == Rules::Current {
+        if !contract.is_script() {
             files.validate()?;
         }
         let setup = open.read("setup.sh", MAX_SCRIPT_BYTES).map_err(|error| Error::io(path.join("setup.sh"), error))?;
         let setup = setup.map(|bytes| String::from_utf8_lossy(&bytes).replace('\r', ""));
         let needs = Needs::of(&contract, &folder).map_err(|error| Error::io(path, error))?;
         let is_test_step = contract.mentions_setup_script() && needs.runs_setup_script;
-        let hints = open.read(HINTS_FILE, MAX_SCRIPT_BYTES).map_err(|error| Error::io(path.join(HINTS_FILE), error))?;
-        let is_new_project = contract.project().is_some_and(|project| project.edition >= Edition::V0_8);
-        let takes_requirements = contract == Contract::Pytest || is_new_project;
+        let settings = |name: &str| read_text(&open, name).map(Option::unwrap_or_default);
+        let takes_requirements = contract == Contract::Pytest || contract.project().is_some();
         let has_requirements = takes_requirements && paths.iter().any(|path| path == REQUIREMENTS_FILE);
-        let is_new =
-            is_new_project || !doctests.is_empty() || named_rules(path).unwrap_or(default_rules) == Rules::Current;
+
+        let mut hidden_tests = HiddenTests::parse(&settings(VISIBILITY_FILE)?)?;
+        if contract == Contract::Pytest {
+            hidden_tests.add_declared(files.discovery.declared_visibilities());
+        }
 
         let mut bundle = Self {
-            may_need_requirements: has_requirements && is_new && setup.is_none(),
+            may_need_requirements: has_requirements && setup.is_none(),
             unit_tests,
             doctests,
             plan,
-            test_list,
+            test_list: TestList::Any,
             has_own_list: false,
-            hidden_tests: HiddenTests::parse(&read_text(&open, VISIBILITY_FILE)?.unwrap_or_default())?,
-            hints: Hints::parse(&String::from_utf8_lossy(&hints.unwrap_or_default())).map_err(Error::local_file)?,
+            hidden_tests,
+            hints: Hints::parse(&settings(HINTS_FILE)?).map_err(Error::local_file)?,
+            weights: Weights::parse(&settings(POINTS_FILE)?)?,
             protection: Protection::of(contract.judge(), &paths),
             setup: setup.filter(|script| !is_test_step || fetches_files(script)),
             digest: digest.finalize().to_hex().to_string(),
@@ -197,14 +178,13 @@ impl Bundle {
             expects_subfolder,
             has_sudo_script,
             needs,
-            is_legacy,
-            rules,
             student_files: OnceLock::new(),
             starter_fingerprint: OnceLock::new(),
             contract,
             folder,
             scratch: Arc::new(scratch),
         };
+        bundle.set_expected_tests(expected);
         if bundle.plan.requirements && has_requirements {
             bundle.install_requirements(state)?;
         }
@@ -226,7 +206,7 @@ impl Bundle {
         }
     }
 
-    /// Returns true if tests that pass with an empty submission are refused. Release 0.5's kinds only get a note.
+    /// Returns true if tests that pass with an empty submission are refused. Other kinds only get a note.
     pub fn needs_work(&self) -> bool {
         self.contract.project().is_some() || !self.doctests.is_empty()
     }
@@ -234,8 +214,7 @@ impl Bundle {
     /// Returns true if unit tests come with code that students complete.
     pub fn has_starter_code(&self) -> bool {
         let tests = self.restored_files();
-        matches!(self.contract, Contract::Pytest | Contract::Junit | Contract::C)
-            && self.files.paths().any(|path| is_code(path) && !tests.contains(&path))
+        self.contract.has_unit_tests() && self.files.paths().any(|path| is_code(path) && !tests.contains(&path))
     }
 
     /// Returns true if a source file that stands in for a missing one is the same as in the `solution`.
@@ -263,7 +242,7 @@ impl Bundle {
     /// in a sandbox can gain rights, so a command that may use `sudo` starts with them.
     pub(crate) fn runs_as_ordinary_user(&self, command: &[OsString]) -> bool {
         let may_use_sudo = self.has_sudo_script || command.iter().any(|word| word.to_string_lossy().contains("sudo "));
-        !self.contract.is_script() && self.rules == Rules::Current && !may_use_sudo
+        !self.contract.is_script() && !may_use_sudo
     }
 
     /// Returns true if the tests can't start in an environment, because it wasn't prepared with network access.
@@ -278,7 +257,31 @@ impl Bundle {
 
     /// Sets the tests that count. With `None`, every test in a script's report does.
     pub fn set_expected_tests(&mut self, expected: Option<ExpectedTests>) {
+        if let (Contract::Pytest, Some(expected)) = (&self.contract, &expected) {
+            adopt_functions(&mut self.unit_tests, expected);
+        }
         self.test_list = expected.map_or(TestList::Any, TestList::Only);
+    }
+
+    /// Returns the score sheet, unless the tests have points of their own or are still being listed. Fails if the
+    /// instructor has said something about the points that would be ignored.
+    pub fn sheet(&self) -> Result<Option<Sheet>> {
+        let has_own_scores = self.plan.results.scores().is_some();
+        let discovery = &self.files.discovery;
+        match &self.test_list {
+            TestList::Recording => Ok(None),
+            _ if self.contract.has_unit_tests() => {
+                let lists = [&self.unit_tests, &self.doctests];
+                Sheet::of_unit_tests(lists, discovery, self.expected_tests(), &self.weights).map(Some)
+            }
+            TestList::Only(_) if self.contract.project().is_some() && !has_own_scores && discovery.has_decorators() => {
+                let advice = self.scorer_advice().unwrap_or_default();
+                Err(Error::autograder(format!("{IGNORED_DECORATORS} {advice}").trim_end()))
+            }
+            TestList::Only(expected) if !has_own_scores => Sheet::of_run(expected, &self.weights).map(Some),
+            _ if self.weights.is_empty() => Ok(None),
+            _ => Err(weights::without_list()),
+        }
     }
 
     /// Returns the patterns in `visibility.toml`.
@@ -357,11 +360,6 @@ fn take_plan(folder: &Folder, path: &Path) -> Result<TestPlan> {
     let Some(bytes) = folder.read(PLAN_FILE, MAX_LIST_BYTES).map_err(io_error)? else { return Ok(TestPlan::default()) };
     remove(&path.join(PLAN_FILE)).map_err(io_error)?;
     TestPlan::parse(&String::from_utf8_lossy(&bytes))
-}
-
-/// Returns the rules that a bundle names, if it is a zip file.
-fn named_rules(path: &Path) -> Option<Rules> {
-    Rules::of_zip(File::open(path).ok().filter(|_| path.is_file())?)
 }
 
 /// Returns true if a script downloads without a package manager. The preparation keeps such files only from `setup.sh`.

@@ -88,7 +88,7 @@ pub(crate) fn score(mut report: Report, expected: &ExpectedTests, bundle: &Bundl
     }
     for (test, found) in expected.0.iter().zip(found) {
         let (status, output) = found.map_or_else(|| (Status::Failed, reason.clone()), |it| (it.status, it.output));
-        tests.push(Test::new(&*test.name, test.points(), status, output));
+        tests.push(Test { suite: test.suite.clone(), ..Test::new(&*test.name, test.points(), status, output) });
     }
 
     Report {
@@ -102,7 +102,7 @@ pub(crate) fn score(mut report: Report, expected: &ExpectedTests, bundle: &Bundl
 
 /// Gives a script's tests their listed names, if the report differs from the list only in names of source files.
 ///
-/// Scripts for release 0.5 could name a test after the student's file, as in `style of main.py`.
+/// A script may name a test after the student's file, as in `style of main.py`.
 fn restore_names(expected: &ExpectedTests, reported: &mut [Test]) {
     let listed: BTreeSet<&str> = expected.0.iter().map(|test| test.name.as_str()).collect();
     let corresponds = |(wanted, found): (&ExpectedTest, &Test)| {

@@ -3,6 +3,10 @@
 //! Results are parsed leniently: gradescope-utils writes `execution_time` as a string, and other tools write scores as
 //! strings.
 
+use std::borrow::Cow;
+use std::sync::LazyLock;
+
+use fancy_regex::{Captures, Regex};
 use serde_json::{Map, Value};
 
 use super::{reports, size};
@@ -64,12 +68,24 @@ pub fn parse(bytes: &[u8]) -> Result<Report, ResultsError> {
 
     // Students' output ends up in the file, and may not be UTF-8.
     let json = String::from_utf8_lossy(bytes);
-    let results: Value = serde_json::from_str(json.trim_start_matches('\u{feff}'))?;
+    let results: Value = serde_json::from_str(&without_lone_surrogates(json.trim_start_matches('\u{feff}')))?;
 
     if let Some(report) = reports::check50(&results) {
         return report.map_err(ResultsError::Check50);
     }
     read_report(results.as_object().ok_or(ResultsError::NotObject)?)
+}
+
+/// Replaces each escape of half a character. Python writes those for a file name that isn't UTF-8.
+fn without_lone_surrogates(json: &str) -> Cow<'_, str> {
+    static ESCAPE: LazyLock<Regex> = LazyLock::new(|| {
+        let form = r"(?i)\\\\|\\ud[89ab][0-9a-f]{2}\\ud[c-f][0-9a-f]{2}|(\\ud[89a-f][0-9a-f]{2})";
+        Regex::new(form).expect("the regex is valid")
+    });
+    ESCAPE.replace_all(
+        json,
+        |found: &Captures<str>| if found.get(1).is_some() { "\u{fffd}".into() } else { found[0].to_owned() },
+    )
 }
 
 fn read_report(results: &Fields) -> Result<Report, ResultsError> {
@@ -89,6 +105,7 @@ fn read_report(results: &Fields) -> Result<Report, ResultsError> {
         visibility,
         log_visibility: read_visibility(results, "stdout_visibility")?,
         leaderboard: results.get("leaderboard").and_then(Value::as_array).cloned().unwrap_or_default(),
+        extra_data: results.get("extra_data").cloned().unwrap_or_default(),
         ..report
     })
 }
@@ -191,6 +208,13 @@ mod tests {
     use serde_json::json;
 
     use super::*;
+
+    #[test]
+    fn half_a_character_voids_no_result() {
+        let report = parse(br#"{"score": 1, "output": "caf\udce9 \ud83d\ude00 \\udce9"}"#).unwrap();
+
+        assert_eq!(report.output, "caf\u{fffd} \u{1f600} \\udce9");
+    }
 
     /// A result that uses every field in Gradescope's documentation.
     const ALL_FIELDS: &str = r#"{"score": 44.0, "execution_time": "136", "output": "whole", "output_format": "simple_format",

@@ -1,8 +1,6 @@
 //! The supported autograder formats, called contracts: Gradescope, GitHub Classroom, Autolab, unit tests in
 //! Python, Java and C, and a project's own test command. Each follows the documentation of the original system.
 //!
-//! The contracts for single languages are frozen, because stored tests depend on them. Other tools are projects.
-//!
 //! An unsupported step that could affect the score is refused, because skipping it would give a plausible, wrong grade.
 //!
 //! Start reading at [`Contract`]. `bundle.rs` detects it, and `workspace.rs` runs its steps.
@@ -87,15 +85,15 @@ impl From<Framework> for Contract {
 
 impl Contract {
     /// Detects a bundle's contract from the files in `folder`. Returns `None` if no format matches.
-    pub(crate) fn find(folder: &Path, is_legacy: bool) -> Result<Option<Self>> {
+    pub(crate) fn find(folder: &Path) -> Result<Option<Self>> {
         let open = Folder::open(folder).map_err(|error| Error::io(folder, error))?;
         if open.open_file(gradescope::PROGRAM).is_ok() {
             return Ok(Some(Self::Gradescope));
         }
-        if let Some(tests) = classroom::Tests::find(&open, is_legacy)? {
+        if let Some(tests) = classroom::Tests::find(&open)? {
             return Ok(Some(Self::Classroom(tests)));
         }
-        Ok(autolab::Lab::find(&open, is_legacy)?.map(Self::Autolab))
+        Ok(autolab::Lab::find(&open)?.map(Self::Autolab))
     }
 
     /// Returns the project, if its own command runs the tests.
@@ -123,7 +121,12 @@ impl Contract {
 
     /// Returns true if a result names every test, whatever was submitted.
     pub(crate) fn has_fixed_tests(&self) -> bool {
-        matches!(self, Self::Pytest | Self::Junit | Self::C) || self.judge() == Judge::Runner
+        self.has_unit_tests() || self.judge() == Judge::Runner
+    }
+
+    /// Returns true if Lectern runs each test itself.
+    pub fn has_unit_tests(&self) -> bool {
+        matches!(self, Self::Pytest | Self::Junit | Self::C)
     }
 
     /// Returns what decides whether the tests have passed.
@@ -212,5 +215,5 @@ impl Contract {
 /// Reads a text file from a bundle. Returns `None` if the file doesn't exist.
 pub(crate) fn read_text(bundle: &Folder, name: &str) -> Result<Option<String>> {
     let bytes = bundle.read(name, MAX_TEXT_BYTES).map_err(|error| Error::io(name, error))?;
-    Ok(bytes.map(|bytes| String::from_utf8_lossy(&bytes).trim_start_matches('\u{feff}').to_owned()))
+    Ok(bytes.map(|bytes| lectern_encoding::decode(&bytes).text.into_owned()))
 }

@@ -1,20 +1,21 @@
 //! Runs a plain folder of pytest tests. `pytest_driver.py` gives each test its own limits.
 //!
-//! A file's points follow from the number of test functions in its text. A student's run can't change them, even if
-//! the file fails to load.
+//! A result has exactly the listed test functions, even if their file fails to load. If pytest collects others, the list
+//! is wrong, and the work gets no score.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
-use lectern_bundle::test_files::{Layout, file_name};
+use lectern_bundle::test_files::{Layout, name_some};
+use lectern_grading::points::POINT;
 use lectern_session::{Error, Result};
 use serde::Deserialize;
 
-use super::classroom::shares;
 use super::size::check_tests;
 use super::unit_tests::{self, Language};
 use super::{doctests, pytest_batch};
 use crate::contracts::bundle::Bundle;
+use crate::contracts::expected::TestList;
 use crate::contracts::workspace::Workspace;
 use crate::environment::state::remove;
 use crate::outcome::results::{Outcome, Report, Status, Test};
@@ -25,6 +26,8 @@ pub const SUBFOLDER_SIGNS: [&str; 7] =
     ["from tests", "import tests", "\"tests/", "'tests/", ".parent.parent", ".parents[1]", "dirname(os.path.dirname("];
 /// The files that can configure pytest, in its order of precedence.
 const SETTINGS: [&str; 4] = ["pytest.ini", "pyproject.toml", "tox.ini", "setup.cfg"];
+const OTHER_TESTS: &str = "pytest finds other tests than Lectern has listed, so their points are unknown.";
+const NOT_COLLECTED: &str = "pytest did not find this test.";
 
 /// A line of the driver's report.
 #[derive(Deserialize)]
@@ -101,10 +104,9 @@ fn test_files(bundle: &Bundle) -> impl Iterator<Item = TestFile<'_>> {
     own.chain(generated).filter(|file| !file.functions.is_empty())
 }
 
-/// Runs each file of tests. The test functions share the checker's total.
+/// Runs each file of tests.
 pub fn check(workspace: &Workspace) -> Result<Outcome> {
     let files = &workspace.bundle.files;
-    let mut points = unit_tests::points(workspace).into_iter();
     let folder = subfolder(workspace.bundle);
     let settings = SETTINGS.into_iter().find(|name| files.paths().any(|path| path == *name));
     let settings = settings.map_or_else(|| "/dev/null".into(), |name| format!("{folder}{name}"));
@@ -114,16 +116,26 @@ pub fn check(workspace: &Workspace) -> Result<Outcome> {
 
     let mut tests = Vec::new();
     for (TestFile { source, functions, .. }, run) in test_files(workspace.bundle).zip(&runs.files) {
-        let worth = points.by_ref().take(functions.len()).sum();
-        let scored = score(functions, &run.report, worth, &run.fallback);
-        tests.extend(scored.into_iter().map(|test| test.with_tag(file_name(source))));
+        match read(functions, &run.report, &run.fallback, &workspace.bundle.test_list) {
+            Ok(found) => tests.extend(found.into_iter().map(|test| test.in_file(source))),
+            Err(disputed) => {
+                let remedy = "To list the tests by a run, use `test set --solution`.";
+                let output = format!("In {source}, they differ in {}. {remedy}", name_some(&disputed));
+                return Ok(Outcome::Unreadable { reason: OTHER_TESTS.into(), output });
+            }
+        }
     }
 
     Ok(Outcome::Checked(Report { log: runs.log, ..Report::from_tests(tests) }))
 }
 
-/// Splits a file's points among its functions, and a function's points among its parameters.
-fn score(functions: &[String], report: &str, points: i64, fallback: &str) -> Vec<Test> {
+/// Returns a result for each case of a file's `functions`. Fails with the functions about which pytest disagrees.
+fn read(
+    functions: &[String],
+    report: &str,
+    fallback: &str,
+    list: &TestList,
+) -> std::result::Result<Vec<Test>, Vec<String>> {
     let (mut collected, mut results, mut first_error) = (Vec::new(), BTreeMap::new(), None);
     let mut renamed = BTreeMap::new();
     for event in report.lines().filter_map(|line| serde_json::from_str(line).ok()) {
@@ -137,30 +149,41 @@ fn score(functions: &[String], report: &str, points: i64, fallback: &str) -> Vec
         }
     }
     let why_missing = truncate_middle(first_error.as_deref().unwrap_or(fallback), 4_000);
-    if collected.is_empty() || check_tests(collected.len()).is_err() {
-        // Each function is listed, so that its criterion gets 0 and its visibility applies.
-        let worth = functions.iter().zip(shares(points, functions.len()));
-        return worth.map(|(name, share)| Test::new(name, share, Status::Failed, &why_missing)).collect();
+    if check_tests(collected.len()).is_err() {
+        collected.clear();
     }
-    let mut cases_of: BTreeMap<&str, usize> = BTreeMap::new();
-    for case in &collected {
-        *cases_of.entry(function(case)).or_default() += 1;
+
+    let listed: BTreeSet<&str> = functions.iter().map(String::as_str).collect();
+    let found: BTreeSet<&str> = collected.iter().map(|case| without_file(function(case))).collect();
+    let has_loaded = !collected.is_empty() && first_error.is_none();
+    let disputed: Vec<String> = match list {
+        TestList::Recording => Vec::new(),
+        TestList::Any if has_loaded => found.symmetric_difference(&listed).map(|name| (*name).to_owned()).collect(),
+        _ => found.difference(&listed).map(|name| (*name).to_owned()).collect(),
+    };
+    if !disputed.is_empty() {
+        return Err(disputed);
     }
-    let of_functions = cases_of.iter().zip(shares(points, cases_of.len()));
-    let mut worth: BTreeMap<&str, Vec<i64>> =
-        of_functions.map(|((name, count), share)| (*name, shares(share, *count))).collect();
+
     let to_test = |case: &String| {
         let (passed, output) = results.remove(case).unwrap_or_else(|| (false, why_missing.clone()));
-        let share = worth.get_mut(function(case)).and_then(Vec::pop).unwrap_or_default();
-        let test = Test::new(without_file(case), share, if passed { Status::Passed } else { Status::Failed }, output);
+        let test = Test::new(without_file(case), POINT, if passed { Status::Passed } else { Status::Failed }, output);
 
-        // Release 0.4 named the test after its title, so a course's criteria and hints may use that.
+        // A course's criteria and hints may use the title.
         match renamed.get(case) {
             Some(title) => test.with_tag(without_file(title)),
             None => test,
         }
     };
-    collected.iter().map(to_test).collect()
+    let mut tests: Vec<Test> = collected.iter().map(to_test).collect();
+
+    // Each function is listed, so that its criterion gets 0 and its visibility applies.
+    if !(has_loaded && *list == TestList::Recording) {
+        let reason = if has_loaded { NOT_COLLECTED } else { &why_missing };
+        let missing = functions.iter().filter(|name| !found.contains(name.as_str()));
+        tests.extend(missing.map(|name| Test::new(name, POINT, Status::Failed, reason)));
+    }
+    Ok(tests)
 }
 
 /// Returns a test's id without its file.
@@ -176,8 +199,7 @@ fn function(case: &str) -> &str {
 
 #[cfg(test)]
 mod tests {
-    use lectern_grading::points::POINT;
-    use proptest::prelude::*;
+    use lectern_bundle::expected_tests::ExpectedTests;
     use serde_json::json;
 
     use super::*;
@@ -185,20 +207,29 @@ mod tests {
     #[test]
     fn renamed_test_matches_function_and_title() {
         let collected = json!({"cases": ["a.py::test_a"], "titles": {"a.py::test_a": "adds numbers"}});
-        let test = score(&["test_a".into()], &collected.to_string(), POINT, "").remove(0).with_tag("a.py");
+        let test =
+            read(&["test_a".into()], &collected.to_string(), "", &TestList::Any).unwrap().remove(0).in_file("a.py");
 
         assert_eq!(test.name, "test_a");
         assert!(test.matches("adds numbers") && test.matches("a.py"));
     }
 
-    proptest! {
-        #[test]
-        fn report_cannot_change_the_maximum(cases in prop::collection::vec("[ab:\\[é]{0,4}", 0..9), noise in ".*") {
-            let passed = json!({"case": cases.first(), "passed": true, "output": ""});
-            let lines = format!("{}\n{passed}\n{noise}\n{passed}", json!({"cases": cases, "titles": {}}));
-            let report = Report::from_tests(score(&["test_a".into()], &lines, 7 * POINT, ""));
-            prop_assert_eq!(report.max_score, 7 * POINT);
-            prop_assert_eq!(report.score == report.max_score, cases.len() == 1);
+    #[test]
+    fn run_must_agree_with_the_list() {
+        let recorded = TestList::Only(ExpectedTests(Vec::new()));
+        for (list, cases, expected) in [
+            (&TestList::Any, &["f::a[1]", "f::a[2]", "f::b"][..], Ok("a[1] a[2] b")),
+            (&TestList::Any, &[], Ok("a b")),
+            (&TestList::Any, &["f::a"], Err("b")),
+            (&recorded, &["f::a"], Ok("a b")),
+            (&recorded, &["f::a", "f::b", "f::c"], Err("c")),
+            (&TestList::Recording, &["f::a", "f::c"], Ok("a c")),
+        ] {
+            let report = json!({"cases": cases, "titles": {}}).to_string();
+            let names = |tests: Vec<Test>| tests.into_iter().map(|test| test.name).collect::<Vec<_>>().join(" ");
+            let found = read(&["a".into(), "b".into()], &report, "", list).map(names).map_err(|names| names.join(" "));
+
+            assert_eq!(found.as_deref().map_err(String::as_str), expected, "{cases:?}");
         }
     }
 }

@@ -7,6 +7,7 @@
 use std::cell::Cell;
 use std::time::Duration;
 
+use lectern_bundle::test_files::file_name;
 use lectern_session::Result;
 
 use super::unit_tests::DIRECTORY;
@@ -65,7 +66,9 @@ fn run_batch(workspace: &Workspace, paths: &[String], settings: &str, runs: &mut
     };
 
     let limits = Some(workspace.limits().with_timeout(Duration::MAX));
-    let step = Step { command, directory: DIRECTORY, input: Vec::new(), merge_stderr: true, limits };
+    let own_files = workspace.bundle.restored_files().into_iter().map(file_name);
+    let input = own_files.collect::<Vec<_>>().join("\n").into_bytes();
+    let step = Step { command, directory: DIRECTORY, input, merge_stderr: true, limits };
     let ended = workspace.run_in_parts(step, &find_current)?;
 
     // A file that started while the sandbox was being stopped hasn't had its time.

@@ -7,6 +7,7 @@ Each line of a file's report is JSON: the collected `cases`, the result of one `
 The line with the `cases` also has `titles`: the names that the course's plugins gave to some of them.
 
 Arguments: the start of the reports' paths, pytest's configuration file, and the test files.
+Input: the names of the instructor's files, one on each line.
 """
 
 # mypy: ignore-missing-imports, allow-untyped-decorators
@@ -47,6 +48,17 @@ VOLATILE_FOLDERS = ["/proc", "/dev/shm", "/run"]
 VOLATILE_FILES = ["/proc/sysvipc/msg", "/proc/sysvipc/sem", "/proc/sysvipc/shm", "/proc/net/snmp"]
 LIBRARY_FRAME = re.compile(r"^(\S*/lib/python\S*|<frozen [^>]*>):\d+: in .*\n(    .*\n)*", re.MULTILINE)
 SKIP_DECORATOR = re.compile(r"^\s*@(unittest\.)?skip\b", re.MULTILINE)
+INSTRUCTORS_FILES = set(sys.stdin.read().splitlines())
+
+
+def is_students(item: Any) -> bool:
+    """Returns true for a student's own test, which a line such as `from work import *` has brought along."""
+    test = getattr(item, "cls", None) or getattr(item, "function", None)
+    home = sys.modules.get(getattr(test, "__module__", ""))
+    if home is None or home is getattr(item, "module", None):
+        return False
+    is_defined_there = getattr(home, getattr(test, "__name__", ""), None) is test
+    return is_defined_there and os.path.basename(getattr(home, "__file__", None) or "") not in INSTRUCTORS_FILES
 
 
 def is_switched_off(item: Any) -> bool:
@@ -100,7 +112,7 @@ class Plugin:
 
     @pytest.hookimpl(trylast=True)
     def pytest_collection_modifyitems(self, items: Any) -> None:
-        wanted = [item for item in items if not is_switched_off(item)]
+        wanted = [item for item in items if not is_switched_off(item) and not is_students(item)]
         if not self.done:
             titles = {case_id(item): item.nodeid for item in wanted if item.nodeid != case_id(item)}
             self.pipe.send({"cases": [case_id(item) for item in wanted], "titles": titles})

@@ -1,17 +1,17 @@
-//! Places and scores the unit tests of compiled languages. pytest shares the placing and the points.
+//! Places and scores the unit tests of compiled languages. pytest shares the placing.
 //!
-//! The names and points come from the instructor's files. So a result lists every test, even if nothing compiles.
+//! The names come from the instructor's files. So a result lists every test, even if nothing compiles.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 use std::path::Path;
 
 use lectern_bundle::discovery::test_name;
+use lectern_bundle::sheet::shares;
 use lectern_bundle::test_files::{Layout, file_name};
 use lectern_grading::points::POINT;
 use lectern_session::{Error, Result};
 
-use super::classroom::shares;
 use super::read_text;
 use crate::contracts::workspace::Workspace;
 use crate::environment::state::remove;
@@ -80,9 +80,8 @@ impl Results {
         }
     }
 
-    /// Shares the checker's total among the tests.
+    /// Returns a result for each test. The score sheet then gives them their points.
     pub fn score(mut self, workspace: &Workspace) -> Outcome {
-        let mut points = points(workspace).into_iter();
         let missing = self.build_failure.clone().unwrap_or_else(|| Case::failed("This test did not run."));
         let build = self.build_failure.unwrap_or(Case { passed: true, output: String::new() });
         let mut tests = vec![build.into_test(BUILD_TEST, 0)];
@@ -90,19 +89,12 @@ impl Results {
         for (file, ids) in &workspace.bundle.unit_tests {
             for id in ids {
                 let cases = self.cases.remove(&(file.clone(), id.clone())).unwrap_or_else(|| vec![missing.clone()]);
-                let scored = score_cases(&test_name(id), cases, points.next().unwrap_or_default());
-                tests.extend(scored.into_iter().map(|test| test.with_tag(file_name(file))));
+                let scored = score_cases(&test_name(id), cases, POINT);
+                tests.extend(scored.into_iter().map(|test| test.in_file(file)));
             }
         }
         Outcome::Checked(Report { log: self.log, ..Report::from_tests(tests) })
     }
-}
-
-/// Returns the points of each test: an equal share of the checker's total, or else one point.
-pub fn points(workspace: &Workspace) -> Vec<i64> {
-    let bundle = workspace.bundle;
-    let count: usize = bundle.unit_tests.values().chain(bundle.doctests.values()).map(Vec::len).sum();
-    if workspace.total > 0 { shares(workspace.total, count) } else { vec![POINT; count] }
 }
 
 /// Splits a test's points among its cases.

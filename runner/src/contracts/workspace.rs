@@ -7,8 +7,7 @@ use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
 use lectern_bundle::protection::WITHHELD_FILES;
-use lectern_bundle::test_files::{LIST_FILE, Layout};
-use lectern_bundle::test_rules::Rules;
+use lectern_bundle::test_files::Layout;
 use lectern_session::{Error, Result};
 
 use crate::contracts::bundle::Bundle;
@@ -118,7 +117,8 @@ impl<'a> Workspace<'a> {
         for name in ["autograder", "autograder/submission", "autograder/results", "work"] {
             runner.state.create_folder(&path(name))?;
         }
-        runner.state.copy(work.folder, &path("autograder/submission"), true, &[])?;
+        let untested: Vec<&str> = bundle.files.untested.iter().map(String::as_str).collect();
+        runner.state.copy(work.folder, &path("autograder/submission"), true, &untested)?;
         runner.state.write(&path("apt"), OFFLINE_APT.as_bytes(), true)?;
         let root = environment.root(&runner.state, Layer::new(path("system")))?;
         let mut mounts = Vec::new();
@@ -164,9 +164,8 @@ impl<'a> Workspace<'a> {
     pub(crate) fn add_bundle_files(&self, subfolder: &str, layout: Layout, exclude: &[&str]) -> Result<()> {
         let submission = self.autograder().join("submission");
         let files = &self.bundle.files;
-        let is_original = self.bundle.rules == Rules::Original;
-        let replaces_all = layout == Layout::OnlyTests && (is_original || !files.is_listed());
-        for path in files.replacing(layout).into_iter().filter(|_| !replaces_all && !is_original) {
+        let replaces_all = layout == Layout::OnlyTests && !files.is_listed();
+        for path in files.replacing(layout).into_iter().filter(|_| !replaces_all) {
             let path = Path::new(subfolder).join(path);
             // This replaces any submitted symlink on the way, which could lead out of the submission.
             overlay::create_folders(&submission, path.parent().unwrap_or(Path::new("")), self.root.users())
@@ -175,8 +174,7 @@ impl<'a> Workspace<'a> {
         }
         overlay::create_folders(&submission, Path::new(subfolder), self.root.users())
             .map_err(|error| Error::io(subfolder, error))?;
-        let mut exclude = [&WITHHELD_FILES[..], exclude].concat();
-        exclude.retain(|name| !is_original || *name != LIST_FILE);
+        let exclude = [&WITHHELD_FILES[..], exclude].concat();
         self.state().copy(self.bundle.folder(), &submission.join(subfolder), replaces_all, &exclude)
     }
 

@@ -8,5 +8,6 @@ pub(crate) mod formats;
 pub(crate) mod hints;
 pub(crate) mod input_advice;
 pub(crate) mod results;
+pub(crate) mod sheet;
 pub(crate) mod stack_trace;
 pub(crate) mod visibility;

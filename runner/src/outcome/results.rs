@@ -2,6 +2,7 @@
 
 pub use lectern_bundle::classroom::parse_points;
 use lectern_bundle::results::Results;
+use lectern_bundle::test_files::file_name;
 pub use lectern_features::checks::visibility::Visibility;
 use lectern_grading::{points as decimal, test_names};
 use serde_json::{Map, Value, json};
@@ -16,6 +17,7 @@ pub const BUILD_TEST: &str = "compiles";
 pub const MAX_TEST_OUTPUT: usize = 64 << 10;
 /// The outcome of a check.
 #[derive(Clone, Debug, PartialEq)]
+#[expect(clippy::large_enum_variant, reason = "nearly every outcome is a report")]
 pub enum Outcome {
     /// The submission was scored. This includes submissions whose program crashed.
     Checked(Report),
@@ -65,6 +67,10 @@ pub struct Report {
     pub fails_after_build: bool,
     /// Where a project's results were found. Only a run that is to define the tests sets it.
     pub results: Results,
+    /// The names of the tests that a project's tool has skipped. Only a run that is to define the tests sets it.
+    pub skipped: Vec<String>,
+    /// What a Gradescope autograder keeps for its next run.
+    pub extra_data: Value,
 }
 
 /// Where a report's scores come from.
@@ -84,7 +90,7 @@ pub enum Origin {
 pub struct Test {
     /// The test's name.
     pub name: String,
-    /// The class or suite that tells tests with the same name apart. Only XML reports give one.
+    /// The file, class or suite that tells tests with the same name apart. It may be empty.
     pub suite: String,
     /// The points awarded, in ten-thousandths of a point.
     pub score: i64,
@@ -137,6 +143,11 @@ impl Test {
         tags.push(json!(tag));
         self.extra_fields.insert("tags".into(), Value::Array(tags));
         self
+    }
+
+    /// Says which file has a unit test.
+    pub(crate) fn in_file(self, path: &str) -> Self {
+        Self { suite: path.into(), ..self }.with_tag(file_name(path))
     }
 
     /// Returns true if a pattern matches the test's name, its number or one of its tags.

@@ -15,6 +15,12 @@ impl HiddenTests {
         visibility::parse(text).map(Self)
     }
 
+    /// Adds the tests that a `@visibility` hides, each with its value.
+    pub(crate) fn add_declared(&mut self, declared: Vec<(String, String)>) {
+        let known = declared.into_iter().filter_map(|(name, value)| Some((name, Visibility::from_name(&value)?)));
+        self.0.extend(known);
+    }
+
     pub(crate) fn patterns(&self) -> impl Iterator<Item = &str> {
         self.0.iter().map(|(pattern, _)| pattern.as_str())
     }

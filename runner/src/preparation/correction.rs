@@ -17,6 +17,7 @@ use std::sync::Arc;
 
 use lectern_bundle::VISIBILITY_FILE;
 use lectern_bundle::project::Project;
+use lectern_bundle::weights::POINTS_FILE;
 use lectern_session::{Error, Result};
 use rustix::fs::inotify::{self, CreateFlags, ReadFlags, WatchFlags};
 use rustix::io::Errno;
@@ -111,7 +112,7 @@ impl Runner {
         };
         let has_setup = approved.setup.is_some() || corrected.setup.is_some();
         let is_used = |name: &Path| {
-            let is_read_by_runner = name == Path::new(HINTS_FILE) || name == Path::new(VISIBILITY_FILE);
+            let is_read_by_runner = [HINTS_FILE, POINTS_FILE, VISIBILITY_FILE].iter().any(|own| name == Path::new(own));
             let is_library = corrected.contract == Contract::Junit && name.extension().is_some_and(|it| it == "jar");
             let is_fetched = |project: &Project| project.downloads && project.is_manifest(&name.to_string_lossy());
             let is_manifest = corrected.contract.project().is_some_and(is_fetched);

@@ -5,8 +5,8 @@
 use std::path::Path;
 
 use lectern_bundle::REQUIREMENTS_FILE;
-use lectern_bundle::edition::Edition;
 use lectern_bundle::test_files::file_name;
+use lectern_bundle::weights::Weights;
 use lectern_session::{Error, Result};
 
 use crate::check::tools::{is_full, missed_download, missing_modules};
@@ -43,7 +43,11 @@ impl Runner {
         }
         let empty = self.state().create_scratch()?;
         let folder = sample.map_or(empty.path(), |(Sample::Solution(folder) | Sample::Starter(folder))| folder);
-        let outcome = self.check(bundle, &self.environment(bundle, system)?, &Work::of(folder), &Limits::default())?;
+        // Weights are refused until a run has listed the tests.
+        let mut unweighted = bundle.clone();
+        unweighted.weights = Weights::default();
+        let environment = self.environment(bundle, system)?;
+        let outcome = self.check(&unweighted, &environment, &Work::of(folder), &Limits::default())?;
 
         let is_project = bundle.contract.project().is_some();
         if is_project && is_full(&outcome, 0) {
@@ -72,12 +76,12 @@ impl Runner {
 impl Bundle {
     /// Says how to install a package, if a project's failed run of the instructor's code seems to lack one.
     pub fn package_advice(&self, outcome: &Outcome) -> Option<String> {
-        let project = self.contract.project()?;
+        self.contract.project()?;
         // Any other outcome has its own reason.
         let Outcome::Checked(_) = outcome else { return None };
 
         let has_own_setup = self.setup.is_some() && !self.plan.requirements;
-        let remedy = if project.edition >= Edition::V0_8 && !has_own_setup { LIST_IT } else { INSTALL_IT };
+        let remedy = if has_own_setup { INSTALL_IT } else { LIST_IT };
         if missed_download(outcome).is_some() {
             return Some(format!("{NO_NETWORK} For a Python package, {remedy}. Download anything else in a setup.sh."));
         }

@@ -1,10 +1,13 @@
 //! Writes a lease's metadata as Gradescope's `submission_metadata.json`. See
 //! <https://gradescope-autograders.readthedocs.io/en/latest/submission_metadata/>.
 
+use std::collections::BTreeMap;
+
 use jiff::Timestamp;
 use jiff::tz::TimeZone;
 use lectern_client::v1;
 use lectern_grading::points;
+use lectern_runner::Report;
 use serde_json::{Value, json};
 
 /// The placeholder for a missing due date: 2100-01-01. Gradescope assignments always have a due date, so tests don't
@@ -13,7 +16,7 @@ const NO_DUE_DATE_MS: i64 = 4_102_444_800_000;
 
 /// Returns the content of `submission_metadata.json`, or `None` if the lease has no metadata.
 ///
-/// Students' code may read the file, so it has SIS ids and the output of hidden tests only if `with_private` is set.
+/// Students' code may read the file, so it has SIS ids, `extra_data` and hidden tests' output only if `with_private` is set.
 /// Scores are always included, because a library may calculate the grade from them.
 pub fn to_gradescope(lease: &v1::CheckLease, with_private: bool) -> Option<Vec<u8>> {
     let (facts, checker) = (lease.metadata.as_ref()?, lease.checker.as_ref()?);
@@ -82,7 +85,26 @@ fn results(report: &v1::CheckReport, with_private: bool) -> Value {
         })
     };
     let tests: Vec<Value> = report.tests.iter().map(test).collect();
-    json!({"score": number(report.score), "output": report.output, "tests": tests, "leaderboard": []})
+    let mut results =
+        json!({"score": number(report.score), "output": report.output, "tests": tests, "leaderboard": []});
+
+    let kept: BTreeMap<String, Value> = serde_json::from_str(&report.extra_data).unwrap_or_default();
+    for (pointer, data) in kept.into_iter().filter(|_| with_private) {
+        if let Some(Value::Object(owner)) = results.pointer_mut(&pointer) {
+            owner.insert("extra_data".into(), data);
+        }
+    }
+    results
+}
+
+/// Returns the `extra_data` of a report and of its tests, each by the JSON pointer to its owner in `results.json`.
+pub fn extra_data(report: &Report) -> String {
+    let of_tests = report.tests.iter().enumerate();
+    let of_tests =
+        of_tests.filter_map(|(index, it)| Some((format!("/tests/{index}"), it.extra_fields.get("extra_data")?)));
+    let mut kept: BTreeMap<String, &Value> = of_tests.chain([(String::new(), &report.extra_data)]).collect();
+    kept.retain(|_, data| !data.is_null());
+    if kept.is_empty() { String::new() } else { json!(kept).to_string() }
 }
 
 fn number(score: i64) -> Value {
@@ -109,6 +131,17 @@ mod tests {
         assert_eq!(written["assignment"]["due_date"], "2100-01-01T00:00:00.000000+00:00");
         assert_eq!(written["assignment"]["total_points"], "20.0");
         assert_eq!(written["previous_submissions"][0]["autograder_error"], true);
+    }
+
+    #[test]
+    fn next_run_gets_the_extra_data() {
+        let written = json!({"extra_data": {"tokens": 2}, "tests": [{"score": 1}, {"score": 1, "extra_data": [7]}]});
+        let report = lectern_runner::contracts::parse_results(written.to_string().as_bytes()).unwrap();
+        let stored = super::super::report::to_proto_report(report, false);
+
+        let next = results(&stored, true);
+        assert_eq!((&next["extra_data"], &next["tests"][1]["extra_data"]), (&written["extra_data"], &json!([7])));
+        assert!(!results(&stored, false).to_string().contains("extra_data"));
     }
 
     #[test]

@@ -43,9 +43,7 @@ pub fn cache_key(checker: &v1::Checker) -> Vec<u8> {
     let settings = checker.settings.clone().unwrap_or_default();
     let files = checker.files.iter().chain(&checker.samples).chain(&checker.approved_files);
     let files: Vec<_> = files.map(|file| (&file.name, &file.digest)).collect();
-    let is_legacy = is_legacy(checker);
-    format!("{files:?} {is_legacy} {} {} {}", settings.setup_approved, settings.image, checker.pinned_image)
-        .into_bytes()
+    format!("{files:?} {} {} {}", settings.setup_approved, settings.image, checker.pinned_image).into_bytes()
 }
 
 /// Builds a checker's environment. If the tests were corrected after their approval, `approved` is the version that was
@@ -59,7 +57,7 @@ pub fn build(
     // Blame errors on the tests for now. The worker then runs a self-test to see if this machine is at fault instead.
     let failed = |error: Error| Verdict::TestsFailed(error.to_string());
     let settings = checker.settings.clone().unwrap_or_default();
-    let (mut bundle, samples) = read(runner, checker, tests).map_err(failed)?;
+    let (mut bundle, samples) = read(runner, tests).map_err(failed)?;
     // An image is only pinned to a digest after it was approved, so `pinned_image` needs no further approval.
     let image = if checker.pinned_image.is_empty() { &settings.image } else { &checker.pinned_image };
     if !settings.setup_approved && !settings.image.is_empty() && checker.pinned_image.is_empty() {
@@ -97,7 +95,7 @@ pub fn build(
             )),
             Err(_) => failed(error),
         };
-        let (mut approved, samples) = read(runner, checker, approved).map_err(unusable)?;
+        let (mut approved, samples) = read(runner, approved).map_err(unusable)?;
         if bundle.plan().requirements && !approved.plan().requirements {
             if !approved.folder().join(REQUIREMENTS_FILE).is_file() {
                 return Err(Verdict::NeedsApproval(format!("{REQUIREMENTS_FILE} was added after the approval")));
@@ -124,24 +122,12 @@ pub fn build(
     Ok(PreparedBundle { bundle, environment, samples, can_be_approved, has_own_list })
 }
 
-fn read(runner: &Runner, checker: &v1::Checker, files: &TestFiles) -> Result<(Bundle, ScratchDir), Error> {
+fn read(runner: &Runner, files: &TestFiles) -> Result<(Bundle, ScratchDir), Error> {
     let samples = runner.state().create_scratch()?;
     if let Some(zip) = &files.samples {
         unpack(zip, samples.path(), runner.state())?;
     }
-    let read = if is_legacy(checker) { Bundle::read_legacy } else { Bundle::read_stored };
-    Ok((read(&files.bundle, runner.state())?, samples))
-}
-
-/// Returns true if the checker was created by release 0.2, which didn't store a fixed total score.
-fn is_legacy(checker: &v1::Checker) -> bool {
-    match checker.total_source() {
-        v1::TotalSource::Unspecified => true,
-        // A newer checker only uses `Reports` if the assignment has no points, and then its total is 0. So a positive
-        // total identifies a legacy checker.
-        v1::TotalSource::Reports => checker.total > 0,
-        _ => false,
-    }
+    Ok((Bundle::read(&files.bundle, runner.state())?, samples))
 }
 
 fn sample_folders(samples: &ScratchDir) -> Vec<PathBuf> {
@@ -149,10 +135,10 @@ fn sample_folders(samples: &ScratchDir) -> Vec<PathBuf> {
 }
 
 impl PreparedBundle {
-    /// Lists the tests of a project that has no list yet. Fails if they can't give correct grades.
+    /// Lists the tests, unless the bundle does. Fails if they can't give correct grades.
     pub fn define(&mut self, runner: &Runner, limits: &Limits) -> Result<(), Error> {
         let [solution, starter] = SAMPLES.map(|name| Some(self.samples.path().join(name)).filter(|it| it.is_dir()));
-        runner.define_project(&mut self.bundle, &self.environment, (solution.as_deref(), starter.as_deref()), limits)
+        runner.define_unlisted(&mut self.bundle, &self.environment, (solution.as_deref(), starter.as_deref()), limits)
     }
 
     /// Returns the folder with the instructor's solution, if there is one.
@@ -170,13 +156,10 @@ impl PreparedBundle {
             let commands = self.bundle.downloads().join("`, `");
             findings.problems = vec![format!("The tests download packages, which needs an approval: `{commands}`")];
         }
-        if let (Some(project), Some(tests)) = (self.bundle.contract.project(), self.bundle.expected_tests())
-            && self.has_own_list
-        {
-            let names: Vec<&str> = tests.0.iter().map(|test| test.name.as_str()).collect();
+        if let Some(project) = self.bundle.contract.project().filter(|_| self.has_own_list) {
             let restored: Vec<&String> = project.restored.iter().collect();
             findings.notes.extend([
-                format!("{} The tests are: {}.", project.describe(), name_some(&names)),
+                project.describe(),
                 format!("These files replace a student's copies: {}.", name_some(&restored)),
             ]);
         }
@@ -187,25 +170,10 @@ impl PreparedBundle {
             problems: findings.problems,
             notes: findings.notes,
             needs_approval,
+            sheet: findings.sheet.join("\n"),
             pinned_image: system.pinned().unwrap_or_default().into(),
             student_files: StudentFiles::of(&self.bundle, solution.as_deref()).required(),
             ..v1::Trial::default()
         })
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn legacy_checker_is_recognised_by_its_total() {
-        use v1::TotalSource::{Reports, Solution, Unspecified};
-        for (source, total, expected) in
-            [(Unspecified, 0, true), (Reports, 5, true), (Reports, 0, false), (Solution, 5, false)]
-        {
-            let checker = v1::Checker { total_source: source.into(), total, ..v1::Checker::default() };
-            assert_eq!(is_legacy(&checker), expected, "{source:?} {total}");
-        }
     }
 }

@@ -7,6 +7,7 @@ use lectern_runner::{MAX_TEST_OUTPUT, Report, Status, Test, Visibility, truncate
 use lectern_session::Error;
 use serde_json::Value;
 
+use super::metadata;
 use super::worker::Verdict;
 
 /// The delay between attempts to send a report.
@@ -90,6 +91,7 @@ fn request(lease: &v1::CheckLease, verdict: &Verdict) -> v1::ReportCheckRequest 
 pub fn to_proto_report(mut report: Report, protected: bool) -> v1::CheckReport {
     hide_overall_result(&mut report);
     v1::CheckReport {
+        extra_data: metadata::extra_data(&report),
         score: report.score,
         max_score: report.max_score,
         tests: report.tests.into_iter().map(test).collect(),

@@ -13,7 +13,7 @@ use tempfile::TempDir;
 use crate::files::split_files;
 
 /// The files that a bundle's format gives a meaning to. Other names in the input never reach the disk.
-const BUNDLE_FILES: [&str; 22] = [
+const BUNDLE_FILES: [&str; 23] = [
     "ATest.java",
     "CMakeLists.txt",
     "Cargo.toml",
@@ -27,6 +27,7 @@ const BUNDLE_FILES: [&str; 22] = [
     "lab.yml",
     "lectern-tests.json",
     "package.json",
+    "points.toml",
     "pyproject.toml",
     "pytest.ini",
     "run_autograder",

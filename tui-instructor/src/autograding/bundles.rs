@@ -6,7 +6,6 @@ use std::fs::File;
 use std::io::{self, Cursor, Read as _, Write as _};
 use std::path::{Path, PathBuf};
 
-use lectern_bundle::edition::Edition;
 use lectern_bundle::plan::{PLAN_FILE, TestPlan, is_runner_guard};
 use lectern_bundle::{Bundle, Choices, MAX_FILES};
 use lectern_client::private_file;
@@ -43,10 +42,6 @@ pub async fn with_earlier_plan(mut choices: Choices, zip: Option<&v1::FileRef>, 
         }
         Ok(())
     });
-
-    if !choices.was_script {
-        choices.earlier_edition = Edition::of_zip(Cursor::new(bytes));
-    }
     Ok(choices)
 }
 

@@ -118,12 +118,13 @@ fn set_stopped(hw: &AssignmentRef, stopped: bool, base_version: u32, reason: Str
     v1::SetCheckerRequest { stopped: Some(stopped), ..request(hw, None, base_version, reason) }
 }
 
-/// Says that earlier results need a rerun, if `settings` give a checker with results other criteria.
-pub fn rerun_note(before: &v1::Checker, settings: Option<&v1::CheckerSettings>) -> Option<String> {
-    let is_changed = before.settings.as_ref()?.criteria != settings?.criteria;
-    let target = AssignmentRef::new(&before.course_slug, &before.assignment_slug);
-    (is_changed && before.largest_max_score > 0)
-        .then(|| format!("Existing results keep the old criteria. To change them: test rerun {target}"))
+/// Says what happens to the scored work, if a change of the tests has started a rerun that is still open.
+pub fn rerun_note(target: &AssignmentRef, rerun: Option<&v1::Rerun>) -> Option<String> {
+    rerun.filter(|rerun| rerun.is_automatic && !rerun.applied)?;
+    Some(format!(
+        "The submitted work is tested again. Higher scores apply at once, and lower ones wait until you accept them: \
+         test rerun {target}"
+    ))
 }
 
 /// Uploads tests through the gate, and makes `request` set them. Without `public` tests or `samples`, those of `kept`
@@ -158,6 +159,11 @@ pub async fn upload(
     pass: Pass,
     session: &Session,
 ) -> Result<Option<String>> {
+    // With a solution, a runner may still list further tests.
+    if samples.is_none() {
+        bundle.require_sheet()?;
+    }
+
     let mut files = vec![bundle.file()?];
     files.extend(public);
     files.extend(samples.map(Samples::file));
@@ -197,18 +203,19 @@ impl Change for SetTests {
                 let samples = Samples::pack(choices.solution.as_deref(), choices.starter.as_deref())?;
                 Ok::<_, Error>((bundles::open(&tests, &choices)?, samples))
             });
-            let (mut bundle, samples) = open.await.map_err(|error| Error::internal(error.to_string()))??;
-            bundle.keep_rules(&stored.files, None)?;
+            let (bundle, samples) = open.await.map_err(|error| Error::internal(error.to_string()))??;
 
             let about_total = upload_new(&mut request, &bundle, None, samples, &stored, session).await?;
             Ok((request, about_total, Some(Arc::new(bundle))))
         };
 
         let (request, about_total, bundle) = session.once("upload", Box::pin(prepare)).await?;
-        let target = AssignmentRef::new(&request.course, &request.assignment).to_string();
+        let target = AssignmentRef::new(&request.course, &request.assignment);
         let saved = session.call(request).await?.checker.and_then(|it| it.settings).unwrap_or_default();
+        let rerun = get(&target, session).await?.rerun;
 
         let warnings = about_total.into_iter().chain(bundle.iter().flat_map(|bundle| bundle.warnings(&saved)));
-        Ok(warnings.map(|warning| warning.replace("COURSE/ASSIGNMENT", &target)).collect())
+        let warnings = warnings.map(|warning| warning.replace("COURSE/ASSIGNMENT", &target.to_string()));
+        Ok(warnings.chain(rerun_note(&target, rerun.as_ref())).collect())
     }
 }

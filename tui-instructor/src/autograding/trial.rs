@@ -111,6 +111,6 @@ pub fn to_json(trial: &v1::Trial) -> Value {
     json!({
         "state": json::enum_name(trial.state().as_str_name(), "CHECK_STATE"),
         "problems": trial.problems, "notes": trial.notes.iter().map(|note| correct_note(note)).collect::<Value>(),
-        "needs_approval": trial.needs_approval,
+        "needs_approval": trial.needs_approval, "sheet": trial.sheet.lines().collect::<Vec<_>>(),
     })
 }

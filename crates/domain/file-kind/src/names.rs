@@ -3,7 +3,7 @@
 use crate::{Kind, Place, extension, file_name, folders, is_leftover};
 
 /// The files at the top of a project that are for an autograder.
-const GRADER_FILES: [&str; 11] = [
+const GRADER_FILES: [&str; 12] = [
     "autograde-Makefile",
     "autograde.tar",
     "autograder.zip",
@@ -11,6 +11,7 @@ const GRADER_FILES: [&str; 11] = [
     "classroom.yml",
     "hints.toml",
     "lectern-tests.json",
+    "points.toml",
     "run_autograder",
     "setup.sh",
     "test-files.txt",

@@ -16,7 +16,6 @@ use zip::{ZipArchive, ZipWriter};
 use crate::contents::ENTRY_POINTS;
 use crate::plan::is_runner_guard;
 use crate::project::names::is_built_folder;
-use crate::test_rules::Rules;
 
 /// A zip file, with the temporary folder that holds it if it is our own.
 #[derive(Debug)]
@@ -119,16 +118,7 @@ impl Zip {
         Ok((zip, has_skipped))
     }
 
-    /// Returns a copy with the same name that names the current rules.
-    pub fn marked(&self) -> Result<Self> {
-        let copy = Self::temporary(self.path.file_name().unwrap_or_default())?;
-        let mut bytes = fs::read(&self.path).map_err(|error| Error::io(&self.path, error))?;
-        Rules::Current.mark(&mut bytes);
-        fs::write(&copy.path, bytes).map_err(|error| Error::io(&copy.path, error))?;
-        Ok(copy)
-    }
-
-    /// Returns a copy with the same name and these edits. An earlier guard against older runners is left out.
+    /// Returns a copy with the same name and these edits.
     pub fn edited(&self, edits: &Edits) -> Result<Self> {
         let copy = Self::temporary(self.path.file_name().unwrap_or_default())?;
         let write = || -> zip::result::ZipResult<()> {

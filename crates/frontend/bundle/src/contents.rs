@@ -1,6 +1,6 @@
 //! Reads a bundle's zip file once, and keeps what the instructor app needs to know about its files.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::fs::File;
 use std::io::{self, Read as _};
 use std::path::Path;
@@ -11,10 +11,13 @@ use zip::ZipArchive;
 
 use crate::archive::list_files;
 use crate::classroom::declared_total;
+use crate::discovery::Framework;
 use crate::plan::{PLAN_FILE, TestPlan};
 use crate::project::inline_tests;
 use crate::route::Route;
+use crate::sheet::{self, Sheet};
 use crate::test_files::{LIST_FILE, Layout, TestFiles};
+use crate::weights::{POINTS_FILE, Weights};
 use crate::{MAX_FILES, MAX_LIST_BYTES, SETUP, VISIBILITY_FILE};
 
 /// The files that identify a Gradescope, Autolab or GitHub Classroom test bundle.
@@ -42,11 +45,10 @@ const METADATA_SIGNS: [&[u8]; 8] =
 const LIBRARY_ENDINGS: [&str; 9] = [SETUP, "Cargo.toml", ".jar", ".whl", ".egg", ".pyz", ".zip", "gz", ".xz"];
 /// Signs that tests report values for Gradescope's leaderboard or Autolab's scoreboard.
 const LEADERBOARD_SIGNS: [&[u8]; 4] = [b"\"leaderboard\"", b"'leaderboard'", b"@leaderboard", b"\"scoreboard"];
-/// The decorators of `gradescope-utils` that change a score or what students see.
-const DECORATORS: [&str; 6] = ["@weight", "@visibility", "@partial_credit", "@hide_errors", "@number", "@tags"];
 
 /// The files of a bundle.
 #[derive(Debug, Default)]
+#[expect(clippy::struct_excessive_bools, reason = "independent facts about the files")]
 pub(crate) struct Contents {
     /// The paths of all files, except for the plan.
     pub names: Vec<String>,
@@ -62,8 +64,9 @@ pub(crate) struct Contents {
     pub reads_metadata: bool,
     /// True if the tests seem to report values for a leaderboard.
     pub has_leaderboard: bool,
-    /// The decorators of `gradescope-utils` that the tests use.
-    pub decorators: BTreeSet<&'static str>,
+    /// True if the bundle has a [`PLAN_FILE`].
+    pub has_plan: bool,
+    pub weights: Weights,
 }
 
 impl Contents {
@@ -80,6 +83,7 @@ impl Contents {
             let unreadable = |error: io::Error| unusable(format!("{name}: {error}"));
             if name == PLAN_FILE {
                 contents.plan = TestPlan::parse(&io::read_to_string(entry.take(MAX_LIST_BYTES)).map_err(unreadable)?)?;
+                contents.has_plan = true;
                 continue;
             }
 
@@ -88,6 +92,10 @@ impl Contents {
                 entry.take(MAX_SCRIPT_BYTES).read_to_end(&mut content).map_err(unreadable)?;
             } else {
                 contents.reads_metadata = true;
+            }
+            if name == POINTS_FILE {
+                let weights = Weights::parse(&lectern_encoding::decode(&content).text);
+                contents.weights = weights.map_err(|error| unusable(error.to_string()))?;
             }
             contents.add(name, &content);
         }
@@ -104,11 +112,6 @@ impl Contents {
 
         let text = String::from_utf8_lossy(content);
         self.files.add(&name, &text);
-        if text.contains("gradescope_utils") && !name.contains("gradescope_utils/") {
-            let text = text.replace("@decorators.", "@");
-            let is_used = |decorator: &&str| text.lines().any(|line| line.trim_start().starts_with(*decorator));
-            self.decorators.extend(DECORATORS.into_iter().filter(is_used));
-        }
 
         if ENTRY_POINTS.contains(&name.as_str()) || name == VISIBILITY_FILE || name == LIST_FILE {
             self.texts.insert(name.clone(), text.into_owned());
@@ -132,6 +135,22 @@ impl Contents {
     /// Returns how the tests would run with this plan.
     pub fn route(&self, plan: &TestPlan) -> Result<Option<Route>> {
         Route::find(&self.files, plan, self.entry_point().is_some())
+    }
+
+    /// Returns the score sheet, if Lectern gives the tests their points and they are known without a further run.
+    pub fn sheet(&self, route: Option<&Route>) -> Result<Option<Sheet>> {
+        let recorded = self.plan.tests.as_ref();
+        if let Some(Route::UnitTests { framework, tests, doctests }) = route {
+            let mut tests = tests.clone();
+            if let (Framework::Pytest, Some(recorded)) = (framework, recorded) {
+                sheet::adopt_functions(&mut tests, recorded);
+            }
+            return Sheet::of_unit_tests([&tests, doctests], &self.files.discovery, recorded, &self.weights).map(Some);
+        }
+
+        let has_list = route.is_some() || self.script().is_some();
+        let recorded = recorded.filter(|_| has_list && self.plan.results.scores().is_none());
+        recorded.map(|tests| Sheet::of_run(tests, &self.weights)).transpose()
     }
 
     /// Returns how the files go beside the submission, unless the tests are a script or a project.

@@ -1,6 +1,4 @@
 //! Decides which helpers of unit tests a student may still extend.
-//!
-//! Release 0.5 tested the student's copy of every such file. That gave a wrong score only if the tests relied on it.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs::File;
@@ -10,7 +8,6 @@ use std::path::Path;
 use zip::ZipArchive;
 
 use crate::archive::list_files;
-use crate::edition::Edition;
 use crate::test_files::file_name;
 
 /// Returns the `helpers` with source code that the `tests` in `zip` don't name, directly or through another helper.
@@ -19,7 +16,7 @@ pub(crate) fn unused(zip: &Path, tests: &BTreeSet<&str>, helpers: &BTreeSet<Stri
     let indices: BTreeMap<_, _> = list_files(&mut archive)?.into_iter().map(|(index, path)| (path, index)).collect();
 
     let mut by_module: BTreeMap<&str, Vec<&str>> = BTreeMap::new();
-    for path in helpers.iter().filter(|path| Edition::V0_6.is_code(path)) {
+    for path in helpers.iter().filter(|path| lectern_text::languages::is_code(path)) {
         by_module.entry(module_name(path)).or_default().push(path);
     }
 

@@ -5,7 +5,6 @@ mod archive;
 pub mod classroom;
 mod contents;
 pub mod discovery;
-pub mod edition;
 pub mod expected_tests;
 mod helpers;
 pub mod plan;
@@ -16,36 +15,32 @@ pub mod renamed_files;
 pub mod results;
 pub mod route;
 pub mod scorer;
+pub mod sheet;
 mod solution;
 pub mod test_files;
-pub mod test_rules;
 #[cfg(test)]
 mod tests;
 mod total;
 mod warnings;
+pub mod weights;
 
 use std::collections::BTreeSet;
-use std::fs::{self, File};
 use std::path::{Path, PathBuf};
 
 use lectern_client::LocalFile;
 use lectern_files::scratch::Scratch;
-use lectern_grading::points::POINT;
-use lectern_proto::{PUBLIC_TESTS, v1};
+use lectern_proto::PUBLIC_TESTS;
 use lectern_session::{Error, Result};
 
 use crate::archive::{Built, Edits, Zip};
 use crate::contents::{Contents, FIRST_COMMAND_LIST};
 use crate::discovery::Framework;
-use crate::edition::Edition;
 use crate::plan::{PLAN_FILE, TestPlan};
 use crate::project::Project;
 use crate::protection::{Judge, Protection};
-use crate::results::Results;
 use crate::route::{Route, explain_no_tests};
 use crate::solution::{Comparison, Folders};
 use crate::test_files::{LIST_FILE, Layout};
-use crate::test_rules::Rules;
 
 /// The script that installs the tests' dependencies.
 const SETUP: &str = "setup.sh";
@@ -76,23 +71,16 @@ pub struct Choices {
     pub starter: Option<PathBuf>,
     /// The plan of the tests that these replace. Corrected tests keep what they don't change.
     pub earlier: Option<TestPlan>,
-    /// The rules of the project that these tests replace. They stay, unless the test command changes.
-    pub earlier_edition: Option<Edition>,
     /// True if the tests that these replace were a script.
     pub was_script: bool,
-    /// True if unit tests keep even a folder of solutions, because they must stay equal to a course folder's.
+    /// True if the tests must stay equal to a course folder's. They get no plan, and keep even a folder of solutions.
     pub is_exact: bool,
 }
 
 /// A zip file with an assignment's tests.
 #[derive(Debug)]
-#[allow(clippy::struct_excessive_bools, reason = "the findings are independent of each other")]
 pub struct Bundle {
     zip: Zip,
-    /// A copy for runners. It names the current [`Rules`], or stops older runners from misgrading the tests.
-    marked: Option<Zip>,
-    /// True if `marked` stops older runners.
-    is_guarded: bool,
     contents: Contents,
     /// How the tests run, unless they are in another system's format.
     route: Option<Route>,
@@ -102,8 +90,6 @@ pub struct Bundle {
     best_protection: Protection,
     /// What the solution has shown about the files.
     comparison: Comparison,
-    /// True if the stored tests are these very ones, and so keep their original [`Rules`].
-    is_unchanged: bool,
     /// Whether the tests' dependencies must be installed or downloaded. An administrator has to approve that.
     pub has_setup: bool,
     /// A digest of the files that install the tests' dependencies. An administrator's approval stays valid as long as
@@ -169,7 +155,6 @@ impl Bundle {
         } else if let Some(mut restored) =
             restored.filter(|_| !comparison.helpers.is_empty() && !contents.files.is_listed())
         {
-            // Older runners run these tests too, and they know this file.
             restored.retain(|path| !unused_solutions.contains_key(*path));
             let list =
                 contents.files.list_of(restored.into_iter().chain(comparison.helpers.iter().map(String::as_str)));
@@ -177,7 +162,7 @@ impl Bundle {
         }
         comparison.left_out.extend(unused_solutions.keys().cloned());
         edits.extend(unused_solutions);
-        if plan != contents.plan {
+        if plan != contents.plan || (project.is_some() && !contents.has_plan && !choices.is_exact) {
             edits.insert(PLAN_FILE.into(), Some(plan.to_text().into()));
         }
 
@@ -192,17 +177,13 @@ impl Bundle {
     fn new(zip: Zip, contents: Contents, comparison: Comparison, display_path: &Path) -> Result<Self> {
         let plan = &contents.plan;
         let route = contents.route(plan)?;
-        let listed_total = plan.total();
+
+        // A pattern may match only in the solution's run, so `require_sheet` reports what is wrong with a sheet.
+        let listed_total = contents.sheet(route.as_ref()).ok().and_then(|it| it.map(|it| it.total()).or(plan.total()));
 
         let layout = contents.layout(route.as_ref());
         let (judge, declared_total) = match (&route, contents.entry_point()) {
-            (Some(Route::UnitTests { tests, doctests, .. }), _) => {
-                let total = tests.values().chain(doctests.values()).flatten().map(|_| POINT).sum();
-                (Judge::Sandbox, Some(total))
-            }
-            (Some(Route::Project(_)), _) | (None, Some(..FIRST_COMMAND_LIST)) => {
-                (Judge::Sandbox, listed_total.filter(|total| *total > 0))
-            }
+            (Some(_), _) | (None, Some(..FIRST_COMMAND_LIST)) => (Judge::Sandbox, listed_total.filter(|it| *it > 0)),
             (None, Some(_)) => (Judge::Runner, contents.classroom().1),
             (None, None) => {
                 return Err(Error::local_file(format!(
@@ -219,17 +200,6 @@ impl Bundle {
 
         let project = route.as_ref().and_then(Route::project);
         let uses = |wanted| matches!(&route, Some(Route::UnitTests { framework, .. }) if *framework == wanted);
-        let is_guarded = match &route {
-            Some(route) => route.needs_new_runner() || plan.requirements,
-            None => contents.script().is_some() && plan.tests.is_some(),
-        };
-        let marked = if is_guarded {
-            Some(zip.edited(&Edits::from([(plan.edition.runner_guard().into(), Some(Vec::new()))]))?)
-        } else if judge == Judge::Runner || (uses(Framework::Pytest) && contents.has(REQUIREMENTS_FILE)) {
-            Some(zip.marked()?)
-        } else {
-            None
-        };
 
         Ok(Self {
             setup_digest: preparation::digest(&zip.path, project, plan.requirements)?,
@@ -240,11 +210,8 @@ impl Bundle {
             reads_metadata: contents.reads_metadata && contents.script().is_some() && route.is_none(),
             visibility: contents.texts.get(VISIBILITY_FILE).cloned().unwrap_or_default(),
             best_protection: Protection::of(judge, &contents.names),
-            is_unchanged: false,
             declared_total,
             zip,
-            marked,
-            is_guarded,
             contents,
             route,
             layout,
@@ -259,7 +226,17 @@ impl Bundle {
 
     /// Returns true if a runner must get [`Bundle::upload_path`] to run the tests as the cluster will.
     pub fn is_adapted(&self) -> bool {
-        (self.route.is_some() && self.is_guarded) || !self.comparison.helpers.is_empty()
+        let has_edits = !self.comparison.helpers.is_empty() || !self.contents.files.untested.is_empty();
+        has_edits || (self.route.is_some() && self.contents.has_plan)
+    }
+
+    /// Fails if `points.toml` doesn't fit the tests. Call it once no solution's run will list them.
+    pub fn require_sheet(&self) -> Result<()> {
+        let is_unlisted = self.contents.sheet(self.route.as_ref())?.is_none() && self.project().is_none();
+        if is_unlisted && !self.contents.weights.is_empty() {
+            return Err(weights::without_list());
+        }
+        Ok(())
     }
 
     /// Returns the files that were taken out only because they are in a folder of solutions.
@@ -286,44 +263,19 @@ impl Bundle {
 
     /// Returns the path of the zip file for uploading.
     pub fn upload_path(&self) -> &Path {
-        &self.marked.as_ref().unwrap_or(&self.zip).path
-    }
-
-    /// Leaves a checker under its original [`Rules`] if its `stored` files have these very tests. A script that sets
-    /// them again and again then changes nothing. The `public` tests follow.
-    pub fn keep_rules(&mut self, stored: &[v1::FileRef], public: Option<&mut Self>) -> Result<()> {
-        if self.marked.is_none() || self.is_guarded {
-            return Ok(());
-        }
-        let zip = &self.zip.path;
-        let digest = blake3::hash(&fs::read(zip).map_err(|error| Error::io(zip, error))?);
-        let is_marked = File::open(zip).ok().and_then(Rules::of_zip) == Some(Rules::Current);
-        if !is_marked && stored.iter().any(|file| file.name != PUBLIC_TESTS && file.digest == digest.as_bytes()) {
-            self.marked = None;
-            self.is_unchanged = true;
-            if let Some(public) = public.filter(|public| !public.is_guarded) {
-                public.marked = None;
-            }
-        }
-        Ok(())
+        &self.zip.path
     }
 
     /// Returns the zip file for uploading as the public tests.
     pub fn public_file(&self) -> LocalFile {
-        LocalFile::named(self.public_path(), PUBLIC_TESTS)
-    }
-
-    /// Returns the path of the zip file for uploading as the public tests. They give no grade, so a student's older
-    /// runner may ignore a script's list of expected tests.
-    pub fn public_path(&self) -> &Path {
-        if self.is_guarded && self.route.is_none() { &self.zip.path } else { self.upload_path() }
+        LocalFile::named(self.upload_path(), PUBLIC_TESTS)
     }
 }
 
 /// Zips the tests unless they are a zip file, reads them, and returns their plan with the instructor's choices.
 fn read_source(path: &Path, choices: &Choices) -> Result<(Zip, Contents, TestPlan)> {
     let read = |zip: Zip| {
-        let contents = Contents::read(&zip.path, path)?;
+        let (zip, contents) = without_untested(zip, path)?;
         let plan = choose_plan(&contents, choices)?;
         Ok::<_, Error>((zip, contents, plan))
     };
@@ -347,10 +299,24 @@ fn read_source(path: &Path, choices: &Choices) -> Result<(Zip, Contents, TestPla
     read(Zip::pack("tests.zip", &folders, Built::Keep)?.0)
 }
 
+/// Reads a zip file, after taking out the files that take no part in testing.
+fn without_untested(zip: Zip, display_path: &Path) -> Result<(Zip, Contents)> {
+    let contents = Contents::read(&zip.path, display_path)?;
+    let untested = contents.names.iter().filter(|name| contents.files.is_untested(name));
+    let edits: Edits = untested.map(|name| (name.clone(), None)).collect();
+    if edits.is_empty() {
+        return Ok((zip, contents));
+    }
+
+    let zip = zip.edited(&edits)?;
+    let contents = Contents::read(&zip.path, display_path)?;
+    Ok((zip, contents))
+}
+
 /// Combines the choices with the bundle's own plan, or else with the earlier one.
 fn choose_plan(contents: &Contents, choices: &Choices) -> Result<TestPlan> {
     let mut plan = contents.plan.clone();
-    let is_blank = plan == TestPlan { edition: plan.edition, ..TestPlan::default() };
+    let is_blank = plan == TestPlan::default();
     let earlier = choices.earlier.clone().filter(|_| is_blank).unwrap_or_default();
     if contents.entry_point().is_none() && is_blank {
         plan.build.clone_from(&earlier.build);
@@ -371,16 +337,16 @@ fn choose_plan(contents: &Contents, choices: &Choices) -> Result<TestPlan> {
     // What a solution has shown holds until the next one, unless other commands or another kind of tests report them.
     let route = contents.route(&plan)?;
     let is_project = matches!(route, Some(Route::Project(_)));
-    if is_project {
-        plan.edition = choose_edition(&contents.plan, choices);
-    }
     if choices.solution.is_some() && is_project {
-        return Ok(TestPlan { tests: None, results: Results::Tool, helpers: [].into(), solved: Vec::new(), ..plan });
+        let TestPlan { build, run, doctests, requirements, .. } = plan;
+        return Ok(TestPlan { build, run, doctests, requirements, ..TestPlan::default() });
     }
     let is_script = route.is_none() && contents.script().is_some();
     let is_same_kind = if choices.was_script { is_script } else { is_project && plan.run == earlier.run };
     if choices.solution.is_none() && is_same_kind {
-        if plan.edition == earlier.edition && plan.tests.is_none() {
+        if plan.tests.is_none() {
+            plan.is_unconfirmed = earlier.is_unconfirmed;
+            plan.terminal = earlier.terminal;
             plan.tests = earlier.tests;
             plan.results = earlier.results;
         }
@@ -388,23 +354,6 @@ fn choose_plan(contents: &Contents, choices: &Choices) -> Result<TestPlan> {
         plan.solved.extend(earlier.solved);
     }
     Ok(plan)
-}
-
-/// Returns the rules for a project whose folder has the plan `own`. Other rules could rename its tests, and criteria
-/// and hidden tests refer to those names.
-fn choose_edition(own: &TestPlan, choices: &Choices) -> Edition {
-    let keeps_command = |before: Option<&TestPlan>| {
-        let before = before.and_then(|plan| plan.run.clone());
-        choices.run.as_deref().is_none_or(|run| plan::command(run) == before)
-    };
-
-    if own.tests.is_some() && keeps_command(Some(own)) {
-        return own.edition;
-    }
-    match choices.earlier_edition {
-        Some(earlier) if keeps_command(choices.earlier.as_ref()) => earlier.max(own.edition),
-        _ => Edition::NEWEST,
-    }
 }
 
 /// Fails if the plan asks for something that the bundle can't give, or shows that the bundle is the solution.
@@ -418,15 +367,18 @@ fn refuse_unusable_plan(contents: &Contents, route: Option<&Route>) -> Result<()
     }
 
     let is_pytest = matches!(route, Some(Route::UnitTests { framework: Framework::Pytest, .. }));
-    let is_new_project = route.and_then(Route::project).is_some_and(|project| project.edition >= Edition::V0_8);
+    let is_project = route.and_then(Route::project).is_some();
     if plan.requirements && !contents.has(REQUIREMENTS_FILE) {
         return Err(Error::usage("--requirements needs a requirements.txt in the tests' top folder"));
     }
-    if plan.requirements && !is_pytest && !is_new_project {
+    if plan.requirements && !is_pytest && !is_project {
         return Err(Error::usage(
-            "--requirements is for unit tests in Python, and for projects with the rules of release 0.8. For these \
-             tests, install the packages in a setup.sh",
+            "--requirements is for unit tests in Python, and for projects. For these tests, install the packages in \
+             a setup.sh",
         ));
+    }
+    if is_pytest {
+        contents.files.discovery.declared_weights()?;
     }
     if plan.doctests && !is_pytest {
         return Err(Error::usage("--doctests needs tests in Python, and doesn't go with --run"));

@@ -6,29 +6,37 @@ use std::path::Path;
 
 use lectern_session::{Error, Result};
 use serde_json::{Value, json};
+use zip::ZipArchive;
 
-use crate::edition::Edition;
+use crate::archive::list_files;
 use crate::expected_tests::{ExpectedTest, ExpectedTests};
 use crate::results::Results;
 
 /// The file with the plan, at the top of a bundle.
 pub const PLAN_FILE: &str = "lectern-tests.json";
 
-/// Returns true if a zip file's entry exists only to stop older runners.
+/// The value of `rules` in a plan that was recorded under today's rules.
+const RULES: &str = "0.8";
+const EARLIER_RULES: [&str; 2] = ["0.6", "0.7"];
+
+/// Returns true for an empty entry that stored zip files may have. It is no path, and no part of the tests.
 pub fn is_runner_guard(name: &str) -> bool {
-    Edition::ALL.iter().any(|edition| name.ends_with(edition.runner_guard()))
+    name.contains("./These tests need lectern-runner ")
 }
 
-/// Returns true if a path is a zip file that was uploaded with its plan.
-pub fn is_guarded(path: &Path) -> bool {
-    path.is_file() && File::open(path).ok().and_then(Edition::of_zip).is_some()
+/// Returns true if a path is a zip file that has its plan, as uploaded tests do.
+pub fn is_in_zip(path: &Path) -> bool {
+    let archive = File::open(path).ok().filter(|_| path.is_file()).and_then(|file| ZipArchive::new(file).ok());
+    let files = archive.and_then(|mut archive| list_files(&mut archive).ok()).unwrap_or_default();
+    files.iter().any(|(_, name)| name == PLAN_FILE)
 }
 
 /// What the instructor has chosen, and what their solution has shown.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[allow(clippy::struct_excessive_bools, reason = "the flags are independent")]
 pub struct TestPlan {
-    /// The rules for a project's commands and files.
-    pub edition: Edition,
+    /// True if `tests` was recorded under other rules, so a runner must first confirm it.
+    pub is_unconfirmed: bool,
     /// The command that builds a project.
     pub build: Option<String>,
     /// The command that runs a project's tests.
@@ -37,6 +45,8 @@ pub struct TestPlan {
     pub doctests: bool,
     /// True if `requirements.txt` is installed even if no import fails without it.
     pub requirements: bool,
+    /// True if the test command only works in a terminal.
+    pub terminal: bool,
     /// The files of a project that are equal in the solution and the starter code.
     pub helpers: BTreeSet<String>,
     /// The files of a project that were left out of the bundle, because they are the solution.
@@ -64,15 +74,13 @@ impl TestPlan {
             let paths = || paths(value).ok_or_else(|| wrong("a list of paths inside the project"));
 
             match field.as_str() {
-                "rules" => {
-                    let known = Edition::ALL.into_iter().find(|edition| value == edition.name());
-                    plan.edition =
-                        known.ok_or_else(|| wrong("\"0.6\", \"0.7\", \"0.8\" or a newer version of Lectern"))?;
-                }
+                "rules" if value == RULES || EARLIER_RULES.iter().any(|rules| value == rules) => {}
+                "rules" => return Err(wrong("\"0.8\" or a newer version of Lectern")),
                 "build" => plan.build = command()?,
                 "run" => plan.run = command()?,
                 "doctests" => plan.doctests = switch()?,
                 "requirements" => plan.requirements = switch()?,
+                "terminal" => plan.terminal = switch()?,
                 "helpers" => plan.helpers = paths()?.into_iter().collect(),
                 "solved" => plan.solved = paths()?,
                 "tests" => plan.tests = Some(ExpectedTests::from_json(value).map_err(|it| invalid(it.to_string()))?),
@@ -87,6 +95,7 @@ impl TestPlan {
                 }
             }
         }
+        plan.is_unconfirmed = plan.tests.is_some() && file["rules"] != RULES;
         if !plan.has_matching_results() {
             return Err(invalid("has `tests` that don't fit its `rules` and `results`. Record them again".into()));
         }
@@ -104,7 +113,7 @@ impl TestPlan {
                 && has_line == has_lines
                 && (has_scores || test.visibility.is_empty())
         };
-        let is_recorded = self.edition >= Edition::V0_8 && !tests.is_empty();
+        let is_recorded = !self.is_unconfirmed && !tests.is_empty();
         (is_recorded || self.results == Results::Tool) && tests.iter().all(fits)
     }
 
@@ -117,13 +126,15 @@ impl TestPlan {
     /// Returns the text of [`PLAN_FILE`], with one file or test on each line.
     pub fn to_text(&self) -> String {
         let mut fields = Vec::new();
-        if self.edition != Edition::default() {
-            fields.push(format!("\"rules\": \"{}\"", self.edition.name()));
+        if !self.is_unconfirmed {
+            fields.push(format!("\"rules\": \"{RULES}\""));
         }
         for (name, command) in [("build", &self.build), ("run", &self.run)] {
             fields.extend(command.iter().map(|command| format!("\"{name}\": {}", json!(command))));
         }
-        for (name, is_set) in [("doctests", self.doctests), ("requirements", self.requirements)] {
+        for (name, is_set) in
+            [("doctests", self.doctests), ("requirements", self.requirements), ("terminal", self.terminal)]
+        {
             if is_set {
                 fields.push(format!("\"{name}\": true"));
             }
@@ -177,7 +188,8 @@ mod tests {
 
         let plan = TestPlan {
             run: Some("echo \"a\"\nmake".into()),
-            edition: Edition::V0_7,
+            is_unconfirmed: true,
+            terminal: true,
             doctests: true,
             helpers: ["a.h".to_owned()].into(),
             solved: vec!["src/a.c".into()],
@@ -195,7 +207,8 @@ mod tests {
         let weighted = ExpectedTest { max_score: Some(POINT / 2), visibility: "hidden".into(), ..named.clone() };
         let printed =
             ExpectedTest { prints: "OK".into(), passes: "a OK".into(), fails: "a NOK".into(), ..named.clone() };
-        let scores = Scores { place: "results.json".into(), total: 100 * POINT, visibility: String::new() };
+        let scores = Scores { place: "results.json".into(), total: 100 * POINT, ..Scores::default() };
+        let scores = Scores { fields: ["score".to_owned()].into(), ..scores };
 
         for (results, test, total) in [
             (Results::Scores(scores), weighted, 100),
@@ -203,7 +216,7 @@ mod tests {
             (Results::ExitCode { is_proven: false }, named, 1),
         ] {
             let tests = Some(ExpectedTests(vec![test]));
-            let plan = TestPlan { edition: Edition::V0_8, tests, results, ..TestPlan::default() };
+            let plan = TestPlan { tests, results, ..TestPlan::default() };
             assert_eq!(TestPlan::parse(&plan.to_text()).unwrap(), plan);
             assert_eq!(plan.total(), Some(total * POINT));
             assert!(TestPlan::parse(&plan.to_text().replace("0.8", "0.7")).is_err());

@@ -4,12 +4,13 @@
 //! compares the output outside it. A script can be written safely too, but nothing can verify that it was.
 
 /// The files that a runner reads itself, and keeps out of the sandbox of GitHub Classroom's tests.
-pub const WITHHELD_FILES: [&str; 7] = [
+pub const WITHHELD_FILES: [&str; 8] = [
     "autograding.json",
     "classroom.yml",
     ".github/classroom/autograding.json",
     ".github/workflows/classroom.yml",
     "hints.toml",
+    crate::weights::POINTS_FILE,
     "visibility.toml",
     crate::test_files::LIST_FILE,
 ];

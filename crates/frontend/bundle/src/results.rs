@@ -1,5 +1,7 @@
 //! Says where a project's results come from. The solution's run decides that once, and the [plan](crate::plan) keeps it.
 
+use std::collections::BTreeSet;
+
 use lectern_grading::points;
 use serde_json::{Value, json};
 
@@ -15,7 +17,7 @@ const HIDING: [&str; 3] = ["after_due_date", "after_published", "hidden"];
 /// Where the results of a project's tests come from.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub enum Results {
-    /// A test tool's report or lines. Rules before 0.8 know no other kind, and guess at hand-written output.
+    /// A test tool's report or lines.
     #[default]
     Tool,
     /// The project's own scores, in the format of Gradescope's `results.json`.
@@ -41,6 +43,8 @@ pub struct Scores {
     pub total: i64,
     /// When students see the overall result. It is empty if they do at once.
     pub visibility: String,
+    /// The top-level fields of the JSON that the solution's run printed. They tell it from other output.
+    pub fields: BTreeSet<String>,
 }
 
 impl Scores {
@@ -67,7 +71,10 @@ impl Results {
                 let place = fields.get("place")?.as_str()?.to_owned();
                 let total = parse_maximum(fields.get("total")?).filter(|total| *total > 0)?;
                 let visibility = parse_visibility(fields.get("visibility")?)?;
-                (Self::Scores(Scores { place, total, visibility }), 4)
+                let own = fields.get("fields").map(|own| serde_json::from_value(own.clone()).ok());
+                let count = 4 + usize::from(own.is_some());
+                let fields = own.unwrap_or_else(|| Some(BTreeSet::new()))?;
+                (Self::Scores(Scores { place, total, visibility, fields }), count)
             }
             "lines" => {
                 let lines = fields.get("ignored")?.as_array()?;
@@ -84,9 +91,10 @@ impl Results {
     pub(crate) fn to_json(&self) -> Option<Value> {
         Some(match self {
             Self::Tool => return None,
-            Self::Scores(Scores { place, total, visibility }) => {
+            Self::Scores(Scores { place, total, visibility, fields }) => {
                 let visibility = if visibility.is_empty() { "visible" } else { visibility };
-                json!({"kind": "scores", "place": place, "total": points::format(*total), "visibility": visibility})
+                let total = points::format(*total);
+                json!({"kind": "scores", "place": place, "total": total, "visibility": visibility, "fields": fields})
             }
             Self::Lines { ignored } => json!({"kind": "lines", "ignored": ignored}),
             Self::ExitCode { is_proven } => json!({"kind": "exit code", "proven": is_proven}),

@@ -5,7 +5,7 @@ use lectern_session::Result;
 use crate::discovery::{Framework, UnitTests};
 use crate::plan::TestPlan;
 use crate::project::Project;
-use crate::test_files::{TestFiles, file_name};
+use crate::test_files::{TestFiles, file_name, name_some};
 
 /// How a bundle's tests are run.
 #[derive(Clone, Debug, PartialEq)]
@@ -26,7 +26,7 @@ pub enum Route {
 impl Route {
     /// Returns `None` if the bundle has no tests, or has the entry point of another system's format.
     ///
-    /// Release 0.5 knew entry points and unit tests. They come first, unless the instructor has given a command.
+    /// Entry points and unit tests come first, unless the instructor has given a command.
     pub fn find(files: &TestFiles, plan: &TestPlan, has_entry_point: bool) -> Result<Option<Self>> {
         if plan.run.is_some() || plan.build.is_some() {
             return Ok(Project::find(files, plan)?.map(Self::Project));
@@ -55,11 +55,6 @@ impl Route {
     pub fn project(&self) -> Option<&Project> {
         if let Self::Project(project) = self { Some(project) } else { None }
     }
-
-    /// Returns true if runners before 0.6 can't run these tests.
-    pub(crate) fn needs_new_runner(&self) -> bool {
-        !matches!(self, Self::UnitTests { doctests, .. } if doctests.is_empty())
-    }
 }
 
 /// Explains what a bundle without tests lacks. It is meant to follow the bundle's name.
@@ -69,9 +64,9 @@ pub fn explain_no_tests(paths: &[String], files: &TestFiles) -> String {
             return format!("has a {} that is not JSON: {error}", lectern_text::clean(path));
         }
     }
-    if let Some(path) = files.discovery.skipping_file() {
-        let path = lectern_text::clean(path);
-        return format!("has only tests that are skipped, as in {path}. Remove their `skip` decorators in this copy");
+    let skipped = files.discovery.skipped();
+    if !skipped.is_empty() {
+        return format!("has only tests that are skipped: {}. Enable them in this copy", name_some(&skipped));
     }
 
     if let Some(advice) = crate::scorer::advice(files, &TestPlan::default(), None) {

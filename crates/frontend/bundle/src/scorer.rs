@@ -153,6 +153,10 @@ pub fn advice(files: &TestFiles, plan: &TestPlan, project: Option<&Project>) -> 
     let is_students = |scorer: &Scorer| files.is_students(&scorer.path) || plan.solved.contains(&scorer.path);
     // A name alone doesn't outweigh the instructor's own command.
     let scorers = files.scorers.iter().filter(|it| !is_students(it) && (it.sign != Sign::Name || run.is_empty()));
+    // Unit tests get their weights from the decorators themselves.
+    let is_honoured =
+        project.is_none() && files.discovery.has_decorators() && files.discovery.declared_weights().is_ok();
+    let scorers = scorers.filter(|it| !(is_honoured && matches!(it.sign, Sign::Weights | Sign::Runner)));
     let scorer = scorers.max_by_key(|it| (&it.sign, has_graders_name(&it.path), Reverse(it.path.len())))?;
     // Only a run can show whether the command gives scores.
     if plan.tests.is_none() && is_started(scorer) {

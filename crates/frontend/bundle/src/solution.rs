@@ -151,7 +151,8 @@ pub(crate) fn compare(
     let given: BTreeSet<&str> = contents.files.paths().collect();
     let solution = Sample::open(folders.solution, &given)?;
     let starter = folders.starter.map(|folder| Sample::open(folder, &given)).transpose()?;
-    let added = project.map(|project| solution.added_files(&given, project)).transpose()?.unwrap_or_default();
+    let mut added = project.map(|project| solution.added_files(&given, project)).transpose()?.unwrap_or_default();
+    added.retain(|name| !contents.files.is_untested(name));
     let versions = compare_files(zip, &given, &solution, starter.as_ref(), &added)?;
 
     // A stray file must not make a solved project pass for starter code. Some tools find code that nothing names.

@@ -8,13 +8,14 @@ use lectern_session::{Error, Result};
 use lectern_text as text;
 
 use crate::discovery::{Discovery, UnitTests};
-use crate::edition::Edition;
 use crate::project;
 use crate::protection::WITHHELD_FILES;
 use crate::scorer::Scorer;
+use crate::weights::POINTS_FILE;
 
 /// An optional list of a bundle's test files and folders, one on each line. It replaces the guess from their names.
 /// A line that starts with `!` names a file or folder of the students, and leaves the rest of the guess as it is.
+/// One that starts with `-` names a file or folder that takes no part in testing.
 pub const LIST_FILE: &str = "test-files.txt";
 const TEST_FOLDERS: [&str; 4] = ["test", "tests", "__tests__", "spec"];
 /// Words that show that a file checks something. A name isn't enough: `primality_test.py` may be the task.
@@ -38,6 +39,8 @@ pub struct TestFiles {
     listed: Option<Vec<String>>,
     /// The students' files and folders in [`LIST_FILE`].
     students: Vec<String>,
+    /// The files and folders in [`LIST_FILE`] that are taken out of both the tests and the submissions.
+    pub untested: Vec<String>,
     /// The text of the files that say which recipe a project needs.
     pub(crate) manifests: BTreeMap<String, String>,
     /// The files that seem to calculate scores.
@@ -73,15 +76,20 @@ impl TestFiles {
     }
 
     fn read_list(&mut self, text: &str) {
-        let path =
-            |line: &str| line.trim_start_matches(['!', ' ']).trim_start_matches("./").trim_end_matches('/').into();
-        let lines = text.lines().map(str::trim).filter(|line| !line.starts_with('#'));
-        let (students, listed): (Vec<&str>, Vec<&str>) = lines.partition(|line| line.starts_with('!'));
-        let paths = |lines: Vec<&str>| lines.into_iter().map(path).filter(|it: &String| !it.is_empty()).collect();
+        let (mut listed, mut students, mut untested) = (Vec::new(), Vec::new(), Vec::new());
+        for line in text.lines().map(str::trim).filter(|line| !line.starts_with('#')) {
+            let (list, rest) = match line.split_at_checked(1) {
+                Some(("!", rest)) => (&mut students, rest),
+                Some(("-", rest)) => (&mut untested, rest),
+                _ => (&mut listed, line),
+            };
+            let path = rest.trim_start().trim_start_matches("./").trim_end_matches('/');
+            list.extend((!path.is_empty()).then(|| path.to_owned()));
+        }
 
-        self.students = paths(students);
-        let listed: Vec<String> = paths(listed);
-        self.listed = (!listed.is_empty() || self.students.is_empty()).then_some(listed);
+        self.listed = (!listed.is_empty() || (students.is_empty() && untested.is_empty())).then_some(listed);
+        self.students = students;
+        self.untested = untested;
     }
 
     /// Returns the text of a [`LIST_FILE`] that names these files, and keeps the students' ones.
@@ -90,19 +98,24 @@ impl TestFiles {
             vec!["# The tests, and the files that are equal in the solution and the starter code.".to_owned()];
         lines.extend(paths.map(str::to_owned));
         lines.extend(self.students.iter().map(|path| format!("!{path}")));
+        lines.extend(self.untested.iter().map(|path| format!("-{path}")));
         lines.join("\n") + "\n"
     }
 
-    /// Returns whether the instructor's list names a project's file, or `None` if there is no list. From release 0.7,
-    /// an empty list counts as none.
-    pub(crate) fn is_in_list(&self, path: &str, edition: Edition) -> Option<bool> {
-        let listed = self.listed.as_ref().filter(|lines| !lines.is_empty() || edition == Edition::V0_6)?;
+    /// Returns whether the instructor's list names a project's file, or `None` if there is no list or it is empty.
+    pub(crate) fn is_in_list(&self, path: &str) -> Option<bool> {
+        let listed = self.listed.as_ref().filter(|lines| !lines.is_empty())?;
         Some(listed.iter().any(|line| is_within(path, line)))
     }
 
     /// Returns true if the instructor has said that a file is the students' to write.
     pub fn is_students(&self, path: &str) -> bool {
         self.students.iter().any(|line| is_within(path, line))
+    }
+
+    /// Returns true if the instructor has said that a file takes no part in testing.
+    pub fn is_untested(&self, path: &str) -> bool {
+        self.untested.iter().any(|line| is_within(path, line))
     }
 
     pub(crate) fn looks_like_test(&self, path: &str) -> bool {
@@ -194,6 +207,11 @@ impl TestFiles {
             let names = name_some(&left_out);
             notes.push(format!("These look like tests, but are not run: {names}. See \"Unit tests\" in the manual."));
         }
+
+        let skipped = self.discovery.skipped();
+        if layout == Layout::UnitTests && !skipped.is_empty() {
+            notes.push(skipped_note(&skipped));
+        }
         notes
     }
 }
@@ -207,6 +225,11 @@ pub enum Layout {
     Repository,
     /// A folder with unit tests, which may have starter code too.
     UnitTests,
+}
+
+/// Tells the instructor which tests are skipped.
+pub fn skipped_note(names: &[String]) -> String {
+    format!("These tests are skipped, and earn no points: {}.", name_some(names))
 }
 
 /// Lists paths in one line. A long list names large folders as a whole, and leaves out its end.
@@ -225,8 +248,13 @@ pub fn name_some(paths: &[impl AsRef<str>]) -> String {
             names.extend(inside.into_iter().map(str::to_owned));
         }
     }
+    list_some(&names)
+}
 
-    let shown = text::clean(&names[..names.len().min(MAX_NAMED)].join(", "));
+/// Lists the first few names, and counts the rest.
+pub fn list_some(names: &[impl AsRef<str>]) -> String {
+    let first: Vec<&str> = names.iter().take(MAX_NAMED).map(AsRef::as_ref).collect();
+    let shown = text::clean(&first.join(", "));
     if names.len() > MAX_NAMED { format!("{shown} and {} more", names.len() - MAX_NAMED) } else { shown }
 }
 
@@ -246,6 +274,7 @@ fn intended_settings(path: &str) -> Option<&'static str> {
     match extension {
         "toml" | "toml.txt" if stem.starts_with("visi") || stem == "hidden" => Some("visibility.toml"),
         "toml" | "toml.txt" if stem.starts_with("hint") => Some("hints.toml"),
+        "toml" | "toml.txt" if matches!(stem, "point" | "points" | "weights") => Some(POINTS_FILE),
         "txt" if matches!(stem, "test-files" | "test_files" | "testfiles") => Some(LIST_FILE),
         _ => None,
     }

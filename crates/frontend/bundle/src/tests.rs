@@ -1,5 +1,8 @@
+use std::fs::{self, File};
+
 use lectern_files::zip_file::decode_entry_name;
-use lectern_proto::v1::CheckerSettings;
+use lectern_grading::points::POINT;
+use lectern_proto::v1::{self, CheckerSettings};
 use zip::ZipArchive;
 
 use super::*;
@@ -14,24 +17,13 @@ pub(crate) fn folder(files: &[(&str, &str)]) -> tempfile::TempDir {
     folder
 }
 
-#[test]
-fn only_changed_tests_get_the_current_rules() {
-    let tests = folder(&[("autograding.json", "{}")]);
-    let mut bundle = Bundle::open(tests.path()).unwrap();
-    let unmarked = blake3::hash(&fs::read(&bundle.zip.path).unwrap()).as_bytes().to_vec();
-    for (digest, expected) in [(vec![0; 32], Some(Rules::Current)), (unmarked, None)] {
-        bundle.keep_rules(&[v1::FileRef { digest, ..Default::default() }], None).unwrap();
-        assert_eq!(Rules::of_zip(File::open(bundle.upload_path()).unwrap()), expected);
-    }
-}
-
 fn entry_names(zip: &Path) -> Vec<String> {
     let archive = ZipArchive::new(File::open(zip).unwrap()).unwrap();
     archive.file_names_raw().map(decode_entry_name).collect()
 }
 
 #[test]
-fn expected_tests_stop_only_older_graders() {
+fn recorded_tests_travel_in_the_zip_file() {
     let list = |text| TestPlan::parse(text).unwrap();
     let tests = folder(&[("hw/run_autograder", "prove >a.tap"), ("hw/setup.sh", "pip install x")]);
     let plain = Bundle::open(tests.path()).unwrap();
@@ -39,10 +31,8 @@ fn expected_tests_stop_only_older_graders() {
 
     let saved = Bundle::open(earlier.upload_path()).unwrap();
     let bundle = saved.with_plan(&list(r#"{"tests": [{"name": "a"}, {"name": "b"}]}"#)).unwrap();
-    let files =
-        ["run_autograder", "setup.sh", PLAN_FILE, Edition::V0_6.runner_guard()].map(|name| format!("hw/{name}"));
+    let files = ["run_autograder", "setup.sh", PLAN_FILE].map(|name| format!("hw/{name}"));
     assert_eq!(entry_names(bundle.upload_path()), files);
-    assert_eq!(entry_names(bundle.public_path()), files[..3]);
 
     assert_eq!((bundle.declared_total, &bundle.setup_digest), (Some(2 * POINT), &plain.setup_digest));
     assert!(plain.counting_note().unwrap().contains("tests that students add"));
@@ -72,6 +62,28 @@ fn accepts_maven_project() {
     let tests = ["ATest::*", "ATest.java", "one", "three"].map(String::from).into();
     let warnings = bundle.unmatched(&v1::CriterionTests { criterion: "right".into(), tests });
     assert_eq!(warnings, ["`three` matches no test, so `right` gets no score."]);
+}
+
+#[test]
+fn weights_give_the_total() {
+    let test = ("test_a.py", "def test_a(): assert f()\ndef test_b(): assert g()");
+    let open = |weights| Bundle::open(folder(&[test, ("points.toml", weights)]).path()).unwrap();
+
+    assert_eq!(open("\u{feff}test_a = 4\r\n").declared_total, Some(5 * POINT));
+    assert!(open("test_c = 4").require_sheet().unwrap_err().to_string().contains("`test_c` in points.toml"));
+
+    let own_points = folder(&[("autograding.json", "{}"), ("points.toml", "a = 1")]);
+    assert!(Bundle::open(own_points.path()).unwrap().require_sheet().is_err());
+}
+
+#[test]
+fn untested_folder_is_left_out() {
+    let test = "def test_a(): assert f()";
+    let files = [("test_a.py", test), ("later/test_b.py", test), ("test-files.txt", "-later/")];
+    let bundle = Bundle::open(folder(&files).path()).unwrap();
+
+    assert_eq!(entry_names(bundle.upload_path()), ["test-files.txt", "test_a.py"]);
+    assert_eq!(bundle.declared_total, Some(POINT));
 }
 
 #[test]

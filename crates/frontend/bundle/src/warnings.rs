@@ -5,14 +5,11 @@ use lectern_proto::v1::{self, CheckerSettings};
 use lectern_text as text;
 
 use crate::discovery::{CLibrary, Framework, UnitTests, test_name};
-use crate::edition::Edition;
-use crate::plan::{PLAN_FILE, TestPlan};
+use crate::plan::TestPlan;
 use crate::project::{Project, inline_tests};
 use crate::route::Route;
 use crate::test_files::{LIST_FILE, Layout, file_name, name_some};
 use crate::{Bundle, SETUP, scorer};
-
-const ONE_POINT: &str = "Each test is worth one point.";
 
 impl Bundle {
     /// Returns warnings for the instructor about unprotected tests, an unapproved setup script, or a missing git history.
@@ -71,7 +68,7 @@ impl Bundle {
         }
 
         match &self.plan().tests {
-            _ if matches!(self.route, Some(Route::UnitTests { .. })) => Some(ONE_POINT.into()),
+            _ if matches!(self.route, Some(Route::UnitTests { .. })) => None,
             Some(_) if script.is_none() && self.project().is_none() => None,
             Some(expected) if expected.0.len() == 1 && self.project().is_some() => Some(
                 "The command reports only one test, so a submission gets all points or none. Code that exits early \
@@ -80,13 +77,13 @@ impl Bundle {
                     .into(),
             ),
             Some(expected) => Some(format!(
-                "{ONE_POINT} Points come only from the {} of the solution's run. After you add or rename a test, use `test set \
+                "Points come only from the {} of the solution's run. After you add or rename a test, use `test set \
                  --solution` again.",
                 text::count(expected.0.len(), "test", "tests")
             )),
             None if script.is_some_and(names_report) => Some(
                 "Every test in the script's report earns a point, including tests that students add. To count only \
-                 yours, use `test set --solution` with lectern-runner 0.6 or later."
+                 yours, use `test set --solution`."
                     .into(),
             ),
             None => None,
@@ -103,7 +100,7 @@ impl Bundle {
     pub fn file_notes(&self) -> Vec<String> {
         let mut notes = match (self.project(), self.layout) {
             (Some(project), _) => self.describe_project(project),
-            (None, Some(layout)) if !self.is_unchanged || self.route.is_some() => self.contents.files.describe(layout),
+            (None, Some(layout)) => self.contents.files.describe(layout),
             _ => Vec::new(),
         };
 
@@ -122,14 +119,16 @@ impl Bundle {
             ));
         }
 
+        if !self.contents.files.untested.is_empty() {
+            notes
+                .push(format!("Neither tested nor taken from students: {}.", name_some(&self.contents.files.untested)));
+        }
         if !self.left_out().is_empty() {
             notes.push(format!("Left out, because they seem to be solutions: {}.", name_some(self.left_out())));
         }
 
         notes.extend(self.unused_command_note());
         notes.extend(self.whole_program_note());
-        notes.extend(self.decorator_note());
-        notes.extend(self.edition_note());
         notes
     }
 
@@ -149,38 +148,6 @@ impl Bundle {
         ))
     }
 
-    /// Warns about Gradescope's decorators, which only its own test runner reads.
-    fn decorator_note(&self) -> Option<String> {
-        let decorators: Vec<_> = self.contents.decorators.iter().collect();
-        let is_script = self.route.is_none() && self.contents.script().is_some();
-        if decorators.is_empty() || is_script || self.plan().results.scores().is_some() {
-            return None;
-        }
-        Some(format!(
-            "Gradescope's decorators have no effect unless its JSONTestRunner runs the tests: {}. Hide tests in \
-             visibility.toml, and weight them with --criteria.",
-            name_some(&decorators)
-        ))
-    }
-
-    /// Says how to get the newest rules, if they would make a difference.
-    fn edition_note(&self) -> Option<String> {
-        let project = self.project()?;
-        let plan = TestPlan { edition: Edition::NEWEST, ..self.plan().clone() };
-        let newest = Project::find(&self.contents.files, &plan).ok()??;
-        let is_hand_written = self.plan().tests.iter().flat_map(|tests| &tests.0).any(|test| !test.prints.is_empty());
-        let reads_better = project.edition < Edition::V0_8 && (is_hand_written || self.scorer_note().is_some());
-        if newest.scripts == project.scripts && newest.restored == project.restored && !reads_better {
-            return None;
-        }
-        Some(format!(
-            "These tests follow the rules of Lectern {}, so that their names stay. For the newest rules, put \"rules\": \
-             \"{}\" into {PLAN_FILE}, and give your solution again.",
-            project.edition.name(),
-            Edition::NEWEST.name()
-        ))
-    }
-
     /// Says how to use the project's own command, if other tests take precedence over it.
     fn unused_command_note(&self) -> Option<String> {
         let used = match &self.route {
@@ -188,7 +155,7 @@ impl Bundle {
                 let names: Vec<String> = tests.values().flatten().map(|id| test_name(id)).collect();
                 format!("Lectern runs these unit tests itself: {}.", name_some(&names))
             }
-            None if self.layout == Some(Layout::Repository) && !self.is_unchanged => {
+            None if self.layout == Some(Layout::Repository) => {
                 "Lectern runs the tests that this repository has for GitHub Classroom.".into()
             }
             _ => return None,

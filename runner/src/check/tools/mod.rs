@@ -34,7 +34,7 @@ use crate::contracts::workspace::{Step, Work, Workspace};
 use crate::environment::layers::Environment;
 use crate::environment::runner::Runner;
 use crate::outcome::failures::{DOWNLOAD_FAILED, MISSING};
-use crate::outcome::results::{Outcome, Status};
+use crate::outcome::results::{Outcome, Status, Test};
 use crate::sandbox::limits::Limits;
 use crate::sandbox::process;
 pub(crate) use trial::{missed_download, missing_modules};
@@ -265,5 +265,7 @@ exit 127
 /// Returns true if every test passed, and the score is at least `total`.
 pub(crate) fn is_full(outcome: &Outcome, total: i64) -> bool {
     let Outcome::Checked(report) = outcome else { return false };
-    report.score >= total.max(report.max_score).max(1) && report.tests.iter().all(|test| test.status == Status::Passed)
+    // Extra credit may be missing.
+    let is_done = |test: &Test| test.status == Status::Passed || (test.max_score == 0 && report.max_score > 0);
+    report.score >= total.max(report.max_score).max(1) && report.tests.iter().all(is_done)
 }

@@ -5,7 +5,6 @@ use std::collections::BTreeMap;
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use lectern_bundle::edition::Edition;
 use lectern_bundle::project::names::{is_build_file, is_test_program, source_stems};
 use lectern_client::walk_directory;
 use lectern_runner::Runner;
@@ -28,11 +27,11 @@ pub fn program_files(solution: &Path) -> Result<Files> {
 /// Returns the test programs that the solution needs to pass. `passes` tests a folder.
 pub fn find(solution: &Path, runner: &Runner, passes: impl Fn(&Path) -> Result<bool>) -> Result<Files> {
     let files = program_files(solution)?;
-    let stems = source_stems(files.keys().map(String::as_str), Edition::NEWEST);
+    let stems = source_stems(files.keys().map(String::as_str));
 
     // A test that no command uses may be secret, and would cost the protection.
     let mut restored = Files::new();
-    for (name, path) in files.iter().filter(|(name, _)| is_test_program(name, &stems, Edition::NEWEST)) {
+    for (name, path) in files.iter().filter(|(name, _)| is_test_program(name, &stems)) {
         let copy = runner.state().create_scratch()?;
         runner.state().copy(solution, copy.path(), true, &[])?;
         fs::remove_file(copy.path().join(name)).map_err(|error| Error::io(name, error))?;

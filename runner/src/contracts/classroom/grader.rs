@@ -10,6 +10,7 @@
 use std::time::{Duration, Instant};
 
 use fancy_regex::Regex;
+use lectern_bundle::sheet::shares;
 use lectern_session::Result;
 use serde::Deserialize;
 use serde_json::Value;
@@ -270,14 +271,14 @@ impl Grader {
 
     fn read_pytest_report(&self, job: &JobRun, ended: &ProgramResult) -> Result<Vec<Test>> {
         let report = job.workspace.files()?.read(REPORT, MAX_REPORT_BYTES).map_err(|error| error.to_string());
-        let (skipped, is_legacy) = (job.skipped_status(), job.workspace.bundle.is_legacy);
+        // A skipped test passes, as in GitHub's Python grader.
         let tests = report.and_then(|report| {
-            reports::junit_with(&String::from_utf8_lossy(&report.unwrap_or_default()), skipped, is_legacy)
+            reports::junit_with(&String::from_utf8_lossy(&report.unwrap_or_default()), Status::Passed)
         });
         let output = format!("{}{}", ended.output.text(), describe_failure(ended).unwrap_or_default());
         // If pytest was interrupted, its report omits the tests that didn't run. Don't use such a report, or the tests
         // that did run would share all the points.
-        let is_interrupted = ended.code > 1 && !is_legacy;
+        let is_interrupted = ended.code > 1;
         Ok(match tests {
             Ok(tests) if tests.is_empty() || is_interrupted => self.failed(output),
             Ok(tests) => {
@@ -337,13 +338,6 @@ fn from_javascript(pattern: &str) -> String {
         }
     }
     rewritten
-}
-
-/// Splits `points` into `count` even shares that add up exactly.
-pub fn shares(points: i64, count: usize) -> Vec<i64> {
-    let count = i64::try_from(count).unwrap_or(i64::MAX);
-    let cumulative = |index: i64| points / count * index + points % count * index / count;
-    (0..count).map(|index| cumulative(index + 1) - cumulative(index)).collect()
 }
 
 /// Parses a timeout given in minutes. Returns `None` if it is empty or 0.

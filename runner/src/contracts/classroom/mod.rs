@@ -11,6 +11,7 @@ mod workflow;
 use std::time::Duration;
 
 use lectern_bundle::protection::Judge;
+use lectern_bundle::sheet::shares;
 use lectern_bundle::test_files::Layout;
 use lectern_grading::points::POINT;
 use lectern_session::{Error, Result};
@@ -21,7 +22,6 @@ use crate::outcome::results::{Outcome, Report};
 use crate::sandbox::limits::MAX_WALL_TIME;
 use crate::sandbox::safe_folder::Folder;
 use grader::Grader;
-pub(super) use grader::shares;
 use run::{Invocation, JobRun};
 use workflow::{Action, JobStep, Workflow, require_foreground};
 
@@ -47,13 +47,11 @@ pub struct Tests {
     workflow: Workflow,
     /// True if the bundle is a whole repository. The repository's starter code must not overwrite the student's files.
     is_repository: bool,
-    /// True if the tests must be scored as in release 0.2. See [`crate::contracts::bundle::Bundle::read_legacy`].
-    is_legacy: bool,
 }
 
 impl Tests {
     /// Loads the test definitions from `folder`. Returns `None` if it is not a GitHub Classroom bundle.
-    pub fn find(folder: &Folder, is_legacy: bool) -> Result<Option<Self>> {
+    pub fn find(folder: &Folder) -> Result<Option<Self>> {
         let first = |names: [&'static str; 2]| -> Result<Option<(&'static str, String)>> {
             for name in names {
                 if let Some(text) = read_text(folder, name)? {
@@ -65,12 +63,12 @@ impl Tests {
         let (list, mut file) = (first(LISTS)?, first(WORKFLOWS)?);
         // An `autograding.json` in the bundle's top folder takes precedence over the repository's workflow.
         if let (Some((list, _)), Some((workflow, _))) = (&list, &file)
-            && ((*list == LISTS[0] && *workflow == WORKFLOWS[1])
-                || (is_legacy && (*list == LISTS[0] || *workflow == WORKFLOWS[1])))
+            && *list == LISTS[0]
+            && *workflow == WORKFLOWS[1]
         {
             file = None;
         }
-        if file.is_none() && !is_legacy && list.as_ref().is_some_and(|(name, _)| *name == LISTS[1]) {
+        if file.is_none() && list.as_ref().is_some_and(|(name, _)| *name == LISTS[1]) {
             file = find_renamed_workflow(folder)?.map(|text| (WORKFLOW_FOLDER, text));
         }
         let Some(name) = file.as_ref().or(list.as_ref()).map(|(name, _)| *name) else { return Ok(None) };
@@ -88,7 +86,7 @@ impl Tests {
             let refusals = graders.iter().filter_map(|grader| require_foreground(&grader.setup).err()).collect();
             workflow = Workflow { notes: workflow.notes, refusals, ..Workflow::of_list(graders) };
         }
-        let tests = Self { workflow, is_repository: name.starts_with(".github"), is_legacy };
+        let tests = Self { workflow, is_repository: name.starts_with(".github") };
         if tests.graders().next().is_none() {
             return Err(Error::local_file(format!("{name} has no tests")));
         }
@@ -97,11 +95,10 @@ impl Tests {
         }
         let mut refusals = tests.workflow.refusals.clone();
         refusals.extend(tests.graders().filter_map(|grader| grader.validate().err()));
-        let has_scripts = tests.steps().any(|step| step.graders().is_empty());
-        if !refusals.is_empty() && (!is_legacy || has_scripts) {
+        if !refusals.is_empty() {
             return Err(error(refusals.join("\n")));
         }
-        Ok(Some(Self { is_legacy: is_legacy && !has_scripts, ..tests }))
+        Ok(Some(tests))
     }
 
     fn steps(&self) -> impl Iterator<Item = &JobStep> {
@@ -130,7 +127,7 @@ impl Tests {
         let mentions_script = |command: &String| {
             command.split([' ', '\n', ';', '&']).any(|word| matches!(word, "setup.sh" | "./setup.sh"))
         };
-        self.is_repository && !self.is_legacy && self.commands().iter().any(mentions_script)
+        self.is_repository && self.commands().iter().any(mentions_script)
     }
 
     /// Returns notes that tell the instructor where Lectern runs these tests differently from GitHub.
@@ -148,7 +145,7 @@ impl Tests {
     /// Returns what decides whether the tests have passed.
     pub fn judge(&self) -> Judge {
         // Forging a test without points, such as one that compiles the program, gains no points.
-        let mut scored = self.graders().zip(self.points(0)).filter(|(_, points)| *points != 0 || self.is_legacy);
+        let mut scored = self.graders().zip(self.points(0)).filter(|(_, points)| *points != 0);
         if scored.all(|(grader, _)| grader.compares_fixed_output()) { Judge::Runner } else { Judge::Sandbox }
     }
 
@@ -165,9 +162,9 @@ impl Tests {
     /// Returns the points of each test. If no test has points, `total` is split evenly among the tests. If `total` is
     /// also 0, each test is worth one point.
     fn points(&self, total: i64) -> Vec<i64> {
-        let counted = |grader: &Grader| if grader.is_reported || self.is_legacy { grader.points } else { 0 };
+        let counted = |grader: &Grader| if grader.is_reported { grader.points } else { 0 };
         let points: Vec<i64> = self.graders().map(counted).collect();
-        if self.is_legacy || points.iter().any(|points| *points != 0) {
+        if points.iter().any(|points| *points != 0) {
             points
         } else if total > 0 {
             shares(total, points.len())
@@ -178,8 +175,8 @@ impl Tests {
 
     /// Runs the workflow's steps in order. They all share one working directory.
     pub fn check(&self, workspace: &Workspace) -> Result<Outcome> {
-        let mut run = JobRun::new(workspace, self.points(workspace.total), self.is_legacy);
-        if !self.is_legacy && !workspace.reads_history && workspace.bundle.needs.programs.contains("git") {
+        let mut run = JobRun::new(workspace, self.points(workspace.total));
+        if !workspace.reads_history && workspace.bundle.needs.programs.contains("git") {
             run.run(Invocation::shell(CHECKOUT, Duration::from_mins(1)))?;
         }
         for job in &self.workflow.jobs {

@@ -58,7 +58,6 @@ pub struct JobRun<'a, 'w> {
     pub limit_reached: Option<LimitReached>,
     /// The points of each test that is still to run, in reverse order, so that `pop` returns those of the next test.
     points: Vec<i64>,
-    is_legacy: bool,
     /// The folders that steps added to `PATH`, each followed by a colon.
     path: String,
     /// The number of `run` steps so far.
@@ -67,16 +66,10 @@ pub struct JobRun<'a, 'w> {
 
 impl<'a, 'w> JobRun<'a, 'w> {
     /// Prepares to run a workflow. `points` holds the maximum score of each test, in the order that the tests run.
-    pub fn new(workspace: &'a Workspace<'w>, mut points: Vec<i64>, is_legacy: bool) -> Self {
+    pub fn new(workspace: &'a Workspace<'w>, mut points: Vec<i64>) -> Self {
         points.reverse();
         let (log, path) = (String::new(), String::new());
-        Self { workspace, tests: Vec::new(), log, limit_reached: None, points, is_legacy, path, scripts: 0 }
-    }
-
-    /// Returns the status to give a test that pytest skipped. It passes, as in GitHub's Python grader, unless the tests
-    /// are scored as in release 0.2.
-    pub fn skipped_status(&self) -> Status {
-        if self.is_legacy { Status::Failed } else { Status::Passed }
+        Self { workspace, tests: Vec::new(), log, limit_reached: None, points, path, scripts: 0 }
     }
 
     /// Runs a job. If a step fails and later tests are therefore skipped, those tests count as failed and show the
@@ -88,9 +81,7 @@ impl<'a, 'w> JobRun<'a, 'w> {
         self.path.clear();
         for step in &job.steps {
             let own = with_variables(&context, &step.variables);
-            // Checkers configured with release 0.2 ignore a step's `if` condition. For newer checkers, unsupported
-            // conditions were already refused when the tests were loaded.
-            let is_allowed = self.is_legacy || own.allows(&step.condition).map_err(Error::autograder)?;
+            let is_allowed = own.allows(&step.condition).map_err(Error::autograder)?;
             let mut failure = None;
             if is_allowed {
                 failure = self.run_script(step, &own, &mut context)?;

@@ -1,4 +1,4 @@
-package lectern;
+// No package, because Java runs a source file only from a folder with its package's name.
 
 import java.io.File;
 import java.io.IOException;

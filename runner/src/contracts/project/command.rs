@@ -3,7 +3,6 @@
 use std::ffi::OsString;
 use std::time::SystemTime;
 
-use lectern_bundle::edition::Edition;
 use lectern_bundle::expected_tests::{ExpectedTest, ExpectedTests};
 use lectern_bundle::project::Project;
 use lectern_bundle::results::Results;
@@ -12,7 +11,7 @@ use ulid::Ulid;
 
 use super::own_scores::search::{self, Found};
 use super::vitest;
-use crate::contracts::reports::{Damage, Format, Reading, Run, other_words, prove, recorded, unittest};
+use crate::contracts::reports::{Damage, Format, Reading, Run, prove, recorded, unittest};
 use crate::contracts::unit_tests::DIRECTORY;
 use crate::contracts::workspace::{Step, Workspace, describe_failure};
 use crate::outcome::formats::without_escapes;
@@ -21,17 +20,21 @@ use crate::sandbox::safe_folder::Folder;
 
 /// Where Go's and Rust's own installers put their programs.
 pub(crate) const SEARCH_PATH: &str = "PATH=$PATH:/usr/local/go/bin:/usr/local/cargo/bin:/root/.cargo/bin";
-/// Sets the variables that recipes use. They aren't exported, because a makefile may have its own `TEST`.
+/// Sets the variables that recipes use. Only `REPORTS` is exported, because a makefile may have its own `TEST`.
 const VARIABLES: &str = r#"CACHE=/opt/lectern/project REPORTS=$1 TEST=$2 SUITE=$3 PATTERN=$4
 mkdir -p "$CACHE" "$REPORTS" && cd "./$0" || exit
 [ -z "$TEST" ] || export GTEST_FILTER=$TEST
-set --"#;
+set --; export REPORTS"#;
+/// Runs its arguments in a new terminal.
+const IN_TERMINAL: &str = r#"SHELL=$BASH exec script -qec "$(printf '%q ' "$@")" /dev/null"#;
 const OFFLINE: &str = "export GOPROXY=off GOSUMDB=off CARGO_NET_OFFLINE=true npm_config_offline=true \
                        npm_config_update_notifier=false";
-/// Has C programs flush each line, so that a crash doesn't lose the results before it.
-const LINE_BUFFERING: &str = "export $(stdbuf -oL env 2>/dev/null | grep -E '^(LD_PRELOAD|_STDBUF_O)=') \
+/// Has C programs flush each line, so that a crash doesn't lose the results before it. The address sanitizer allows that only
+/// with an option, which a project loses if it sets its own.
+const LINE_BUFFERING: &str = "grep -qs ASAN_OPTIONS= [Mm]akefile CMakeLists.txt *.mk *.sh || \
+                              export $(stdbuf -oL env 2>/dev/null | grep -E '^(LD_PRELOAD|_STDBUF_O)=') \
                               ASAN_OPTIONS=verify_asan_link_order=0";
-/// Does the same for Python, which has its own buffer. Stored tests keep their scores, so only newer ones get it.
+/// Does the same for Python, which has its own buffer.
 const UNBUFFERED_PYTHON: &str = "export PYTHONUNBUFFERED=1";
 /// The maximum size of all reports together, in bytes.
 const MAX_REPORT_BYTES: u64 = 16 << 20;
@@ -72,20 +75,18 @@ impl Commands<'_> {
     ) -> Result<(Ended, Reading)> {
         let reports = Ulid::generate().to_string();
         let began = SystemTime::now();
-        let python = if self.project.edition >= Edition::V0_8 { UNBUFFERED_PYTHON } else { "" };
-        let mut ended = self.start(&format!("{LINE_BUFFERING}\n{python}\n{script}"), &reports, only, limits)?;
-        if self.project.edition >= Edition::V0_7 {
-            ended.output = prove::without_file_verdicts(&ended.output);
-            ended.output = unittest::with_short_names(&ended.output);
-        }
+        let buffering = if script.contains("ASAN_OPTIONS=") { "" } else { LINE_BUFFERING };
+        let mut ended = self.start(&format!("{buffering}\n{UNBUFFERED_PYTHON}\n{script}"), &reports, only, limits)?;
+        ended.output = prove::without_file_verdicts(&ended.output);
+        ended.output = unittest::with_short_names(&ended.output);
 
         let files = self.reports(&reports, began)?;
         let results = &self.workspace.bundle.plan.results;
         match (expected, results.scores()) {
             (Some(_), Some(scores)) => {
-                ended.scores = search::at(&scores.place, &self.score_files(&reports, began)?, &ended.output);
+                ended.scores = search::at(scores, &self.score_files(&reports, began)?, &ended.output);
             }
-            (None, _) if self.project.edition >= Edition::V0_8 => {
+            (None, _) => {
                 ended.scores = search::anywhere(&self.score_files(&reports, began)?, &ended.output);
             }
             _ => {}
@@ -105,36 +106,26 @@ impl Commands<'_> {
         Ok((ended, reading))
     }
 
-    /// Reads a test tool's results, or else the exit code. Before release 0.8, it also guesses at hand-written tests.
+    /// Reads a test tool's results, or else the exit code. Only the solution's run can define hand-written tests.
     fn read(self, files: &[(String, String)], ended: &Ended, expected: Option<&ExpectedTests>) -> Reading {
         let command = self.project.short_command();
         let run = Run { command, files, output: &ended.output, failure: ended.failure.as_deref() };
         let reading = Reading::of(&run, expected);
-
-        let other = match (self.project.edition, expected) {
-            (Edition::V0_6, _) => None,
-            (Edition::V0_8, None) => reading.is_hand_written().then(|| Reading::of_hand_written(&run)),
-            (_, Some(expected)) => other_words::read(&ended.output, expected, ended.failure.is_none()),
-            (Edition::V0_7, None) => {
-                let is_one_pass = reading.format == Format::ExitCode && reading.tests.iter().all(|test| test.score > 0);
-                other_words::define(&ended.output).filter(|_| is_one_pass && self.project.scripts.single.is_empty())
-            }
-        };
-        other.unwrap_or(reading)
+        if expected.is_none() && reading.is_hand_written() { Reading::of_hand_written(&run) } else { reading }
     }
 
     fn start(self, script: &str, reports: &str, only: Option<&ExpectedTest>, limits: Limits) -> Result<Ended> {
         let offline = if self.workspace.is_online { "" } else { OFFLINE };
         let environment = self.project.recipe.map_or_default(|recipe| recipe.environment);
-        // A grader in any language can then read the variable.
-        let exports = if self.project.edition >= Edition::V0_8 { "; export REPORTS" } else { "" };
         // The shell stays, so that it names the signal that ends a program.
-        let script = format!("{SEARCH_PATH}\n{VARIABLES}{exports}\n{offline}\n{environment}\n(\n:\n{script}\n)\nexit");
+        let script = format!("{SEARCH_PATH}\n{VARIABLES}\n{offline}\n{environment}\n(\n:\n{script}\n)\nexit");
 
         let (name, suite) = only.map_or_default(|test| (test.name.as_str(), test.suite.as_str()));
         let reports = format!("/autograder/results/{reports}");
         let words = ["/usr/bin/env", "bash", "-c", &script, &self.project.folder, &reports, name, suite, &escape(name)];
-        let command = words.map(OsString::from).into();
+        let terminal = ["/usr/bin/env", "bash", "-c", IN_TERMINAL, "bash"];
+        let terminal = terminal.into_iter().filter(|_| self.workspace.bundle.plan.terminal);
+        let command = terminal.chain(words).map(OsString::from).collect();
 
         let step = Step { command, directory: DIRECTORY, input: Vec::new(), merge_stderr: true, limits: Some(limits) };
         let ended = self.workspace.run(step)?;

@@ -1,9 +1,10 @@
-//! Checks the results of hand-written tests against the rest of their output, which they share with the submission.
+//! Checks a run's results against the rest of its output, which the tests share with the submission.
 
 use std::collections::BTreeSet;
 
 use lectern_bundle::expected_tests::ExpectedTests;
 use lectern_bundle::results::Results;
+use lectern_bundle::test_files::file_name;
 use lectern_text::languages::is_code;
 
 use super::command::{Commands, Ended};
@@ -19,27 +20,25 @@ pub(super) fn weigh(commands: Commands, ended: &Ended, reading: &mut Reading, ex
     match reading.format {
         Format::Verdicts => weigh_other_verdicts(ended, reading, expected),
         Format::ExitCode => weigh_exit_code(commands, ended, reading, expected),
+        _ if fails_unlisted_test(commands, reading, expected) => reading.damage = Some(Damage::Unlisted),
         _ => {}
     }
 }
 
-/// Marks the `reading` as damaged if the lines of stored tests were plainly misread.
-pub(super) fn weigh_guessed_lines(ended: &Ended, reading: &mut Reading, expected: &ExpectedTests) {
-    if reading.format != Format::Verdicts {
-        return;
+/// Returns true if one of the instructor's tests has failed, although the solution's run didn't report it. Catch2 leaves
+/// out a test that passes without an assertion.
+fn fails_unlisted_test(commands: Commands, reading: &Reading, expected: &ExpectedTests) -> bool {
+    let listed: BTreeSet<&str> = expected.0.iter().map(|test| test.name.as_str()).collect();
+    let unlisted = reading.tests.iter().filter(|test| test.status == Status::Failed && !listed.contains(&*test.name));
+    let titles: Vec<String> = unlisted.map(|test| format!("(\"{}\"", file_name(&test.name))).collect();
+    if titles.is_empty() {
+        return false;
     }
 
-    let passed: Vec<Test> = reading.tests.iter().filter(|test| test.status == Status::Passed).cloned().collect();
-    let failed = reruns::missing(&passed, expected);
-    let is_flawless = ended.failure.is_none() && failed.is_empty();
-    let mut names: BTreeSet<&str> = expected.0.iter().map(|test| test.name.as_str()).collect();
-    for (test, _) in failed {
-        names.remove(test.name.as_str());
-    }
-
-    if recorded::contradicts(&ended.output, &names, is_flawless) {
-        reading.damage = Some(Damage::Garbled);
-    }
+    let Ok(folder) = Folder::open(commands.workspace.bundle.folder()) else { return false };
+    let sources = commands.project.restored.iter().filter(|path| is_code(path));
+    let mut codes = sources.filter_map(|path| read_text(&folder, path).ok().flatten());
+    codes.any(|code| titles.iter().any(|title| code.contains(title)))
 }
 
 /// Leaves only the `expected` tests if they have all passed, so that a failure of the command counts.

@@ -3,7 +3,6 @@
 mod command;
 mod doubts;
 pub(crate) mod own_scores;
-pub(crate) mod pass_marks;
 mod placement;
 mod reruns;
 mod vitest;
@@ -11,16 +10,14 @@ mod vitest;
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-use lectern_bundle::edition::Edition;
 use lectern_bundle::expected_tests::ExpectedTests;
 use lectern_bundle::project::Project;
 use lectern_bundle::results::Results;
-use lectern_bundle::test_files::{file_name, name_some};
+use lectern_bundle::test_files::{file_name, list_some};
 use lectern_grading::points::POINT;
 use lectern_session::Result;
 
-use super::classroom::shares;
-use super::reports::{Damage, Format, Reading, explanations, prove};
+use super::reports::{Damage, Format, Reading, prove, recorded};
 use super::size::check_tests;
 use super::unit_tests::Case;
 use crate::contracts::compiler_errors::shows_failed_build;
@@ -103,12 +100,7 @@ pub(crate) fn check(workspace: &Workspace, project: &Project) -> Result<Outcome>
         reruns::go_past_failures(commands, &mut ended, &mut reading, expected)?;
         reruns::complete(commands, &ended, &mut reading, expected)?;
     }
-    if project.edition >= Edition::V0_7 {
-        doubts::weigh(commands, &ended, &mut reading, expected);
-    }
-    if !matches!(workspace.bundle.plan.results, Results::Lines { .. }) {
-        doubts::weigh_guessed_lines(&ended, &mut reading, expected);
-    }
+    doubts::weigh(commands, &ended, &mut reading, expected);
     // An endless loop that prints has reached a limit, and that is a result.
     if let Some(damage) = reading.damage.filter(|_| ended.limit_reached.is_none()) {
         return Ok(unreadable(damage, &ended, &reading, expected));
@@ -162,15 +154,19 @@ fn unreadable(damage: Damage, ended: &Ended, reading: &Reading, expected: &Expec
         Damage::Unmatched => "Some results are unknown. A line reads like a pass, but differs from the solution's run.",
         Damage::Truncated => "Some results are lost, because the run prints more than 1 MiB.",
         Damage::Unfinished => "The code seems to exit before the tests have finished.",
+        Damage::Unlisted => {
+            "A test fails that the solution's run didn't report. Each test needs an assertion that the solution reaches."
+        }
         Damage::Unconfirmed => "The tests don't end as they do for the solution, so their result is unknown.",
     };
 
     let passed: Vec<Test> = reading.tests.iter().filter(|test| test.status == Status::Passed).cloned().collect();
     let others: Vec<&str> = reruns::missing(&passed, expected).iter().map(|(test, _)| test.name.as_str()).collect();
     let rest = if others.is_empty() {
-        "Another line reports a failure".into()
+        let failed = reading.tests.iter().filter(|test| test.status == Status::Failed);
+        format!("Also failed: {}", list_some(&failed.map(|test| &*test.name).collect::<Vec<_>>()))
     } else {
-        format!("Failed or unreadable: {}", name_some(&others))
+        format!("Failed or unreadable: {}", list_some(&others))
     };
 
     let quote = quote_end(ended);
@@ -235,7 +231,7 @@ fn record(project: &Project, ended: &Ended, mut reading: Reading) -> Outcome {
         project.scripts.is_pytest && reading.tests.iter().any(|it| it.output.contains("collection failure"));
     let is_whole = !reading.is_interrupted && !reading.lacks_file && ended.limit_reached.is_none();
     let has_tests = !reading.tests.is_empty();
-    let is_hand_written = project.edition >= Edition::V0_8 && reading.is_hand_written();
+    let is_hand_written = reading.is_hand_written();
 
     let mut tests = std::mem::take(&mut reading.tests);
     tests.append(&mut reading.unfinished);
@@ -254,6 +250,7 @@ fn record(project: &Project, ended: &Ended, mut reading: Reading) -> Outcome {
         limit_reached: ended.limit_reached,
         origin: if is_complete { Origin::TestTool } else { Origin::NoTests },
         results: if is_hand_written { Results::Lines { ignored: Vec::new() } } else { Results::Tool },
+        skipped: reading.skipped,
         ..Report::from_tests(tests.into_iter().map(with_file_tag).collect())
     })
 }
@@ -294,7 +291,7 @@ fn score(workspace: &Workspace, ended: &Ended, mut reading: Reading, expected: &
         let cause = if has_nothing {
             Case::failed(&describe(ended)).output
         } else if is_hand_written {
-            let printed = truncate_middle(&explanations(&ended.output), MAX_LOG_BYTES);
+            let printed = truncate_middle(&recorded::explanations(&ended.output, expected), MAX_LOG_BYTES);
             if printed.is_empty() { others.join("\n") } else { printed }
         } else {
             others.join("\n")
@@ -302,16 +299,12 @@ fn score(workspace: &Workspace, ended: &Ended, mut reading: Reading, expected: &
         report.output = format!("{cause}\n{}", report.output).trim().into();
     }
 
-    let scored = report.tests.split_off(usize::from(is_explained));
-    let total = if workspace.total > 0 { workspace.total } else { expected.total() };
-    for ((test, listed), points) in scored.into_iter().zip(&expected.0).zip(shares(total, expected.0.len())) {
-        let output = if test.status == Status::Passed { test.output } else { Case::failed(&test.output).output };
-        let shared = Test { suite: listed.suite.clone(), ..Test::new(test.name, points, test.status, output) };
-        report.tests.push(with_file_tag(shared));
+    for test in &mut report.tests[usize::from(is_explained)..] {
+        if test.status == Status::Failed {
+            test.output = Case::failed(&test.output).output;
+        }
     }
-
-    let Report { score, max_score, tests, .. } = Report::from_tests(report.tests);
-    Report { score, max_score, tests, ..report }
+    Report { tests: report.tests.into_iter().map(with_file_tag).collect(), ..report }
 }
 
 /// Describes the first failures that aren't expected tests, such as that of a file which can't be loaded.

@@ -9,6 +9,7 @@ use std::time::{Duration, SystemTime};
 use lectern_bundle::project::{Project, inline_tests};
 use lectern_bundle::protection::WITHHELD_FILES;
 use lectern_session::{Error, Result};
+use lectern_text::languages::is_code;
 use rustix::fs::FileType;
 
 use crate::contracts::bundle::Bundle;
@@ -112,16 +113,13 @@ fn moved_sources<'a>(
 ) -> Vec<&'a str> {
     let own = students_files(bundle, project);
     let is_new = |path: &String| {
-        project.edition.is_code(path)
-            && !own.contains(path.as_str())
-            && !project.restored.contains(path)
-            && !ignored.contains(path)
+        is_code(path) && !own.contains(path.as_str()) && !project.restored.contains(path) && !ignored.contains(path)
     };
     let is_whole = submitted.iter().any(|path| project.is_manifest(path) && project.restored.contains(path));
     if !is_whole || !submitted.iter().any(is_new) {
         return Vec::new();
     }
-    own.iter().copied().filter(|path| project.edition.is_code(path)).collect()
+    own.iter().copied().filter(|path| is_code(path)).collect()
 }
 
 /// Returns a submitted Rust file with the instructor's tests in place of its own.

@@ -18,6 +18,7 @@ use lectern_session::{Error, Result};
 use lectern_text::languages::is_code;
 
 use crate::contracts::bundle::Bundle;
+use crate::contracts::expected::TestList;
 use crate::contracts::{Contract, read_text};
 use crate::environment::state::StateDir;
 use crate::outcome::results::{Status, Test, Visibility};
@@ -86,7 +87,7 @@ pub(crate) fn redact(bundle: &Bundle, shown: Visibility, state: &StateDir) -> Re
 
 /// Returns a unit test as patterns see it, before it has run.
 pub(crate) fn unit_test(file: &str, id: &str) -> Test {
-    Test::new(test_name(id), POINT, Status::Failed, "").with_tag(file_name(file))
+    Test::new(test_name(id), POINT, Status::Failed, "").in_file(file)
 }
 
 fn redact_unit_tests(bundle: &Bundle, is_hidden: &dyn Fn(&Test) -> bool, state: &StateDir) -> Result<Option<Bundle>> {
@@ -102,6 +103,8 @@ fn redact_unit_tests(bundle: &Bundle, is_hidden: &dyn Fn(&Test) -> bool, state: 
     }
 
     let Some(mut redacted) = redact_files(bundle, &read_sources(bundle)?, &known, state)? else { return Ok(None) };
+    // A hidden test that can't be taken out, such as an inherited one, still runs.
+    redacted.test_list = TestList::Recording;
     // A file keeps its entry even without tests, because the entries also decide how the submission is laid out.
     for (file, ids) in redacted.unit_tests.iter_mut().chain(&mut redacted.doctests) {
         ids.retain(|id| !is_hidden(&unit_test(file, id)));

@@ -13,25 +13,19 @@ const MAX_COMPARED_LINES: usize = 20;
 
 /// Parses a JUnit XML report.
 pub fn junit(xml: &str) -> Result<Vec<Test>, String> {
-    junit_with(xml, Status::Failed, false)
+    junit_with(xml, Status::Failed)
 }
 
-/// Parses a JUnit XML report, and gives skipped tests the status `skipped`. A test without a name fails, unless the
-/// checker is a legacy one.
-pub fn junit_with(xml: &str, skipped: Status, is_legacy: bool) -> Result<Vec<Test>, String> {
-    let (tests, error) = parse(xml, skipped, is_legacy, Counting::TopLevel)?;
+/// Parses a JUnit XML report, and gives skipped tests the status `skipped`. A test without a name fails.
+pub fn junit_with(xml: &str, skipped: Status) -> Result<Vec<Test>, String> {
+    let (tests, error) = parse(xml, skipped, Counting::TopLevel)?;
     error.map_or(Ok(tests), Err)
 }
 
 /// Returns the tests before the first syntax error, and that error.
-pub(super) fn parse(
-    xml: &str,
-    skipped: Status,
-    is_legacy: bool,
-    counting: Counting,
-) -> Result<(Vec<Test>, Option<String>), String> {
+pub(super) fn parse(xml: &str, skipped: Status, counting: Counting) -> Result<(Vec<Test>, Option<String>), String> {
     let mut reader = Reader::from_str(xml);
-    let mut parser = Parser { skipped, is_legacy, counting, ..Parser::default() };
+    let mut parser = Parser { skipped, counting, ..Parser::default() };
     loop {
         check_tests(parser.tests.len())?;
         let event = match reader.read_event() {
@@ -61,7 +55,6 @@ pub(super) fn parse(
 #[derive(Default)]
 struct Parser {
     skipped: Status,
-    is_legacy: bool,
     counting: Counting,
     tests: Vec<Test>,
     /// The names of the open suites, outermost first.
@@ -117,7 +110,7 @@ impl Parser {
     fn start_test(&mut self, tag: &BytesStart) {
         let name = attribute(tag, "name");
         // pytest leaves an interrupted test without a name or a failure.
-        let test = if name.is_empty() && !self.is_legacy {
+        let test = if name.is_empty() {
             Test::new("Interrupted test", POINT, Status::Failed, "")
         } else {
             Test::new(name, POINT, Status::Passed, "")
@@ -218,13 +211,13 @@ mod tests {
     fn disabled_and_unfinished_tests_are_left_out() {
         let xml = r#"<testsuite name="s"><testcase name="a" classname="A"/><testcase name="b" classname="test"/>
             <testcase name="c" status="disabled"/><testcase name="d" result="suppressed"/><testcase name="e">"#;
-        let (tests, _) = parse(xml, Status::Failed, false, Counting::Subtests).unwrap();
+        let (tests, _) = parse(xml, Status::Failed, Counting::Subtests).unwrap();
 
         let ids: Vec<_> = tests.iter().map(|test| (&*test.suite, &*test.name)).collect();
         assert_eq!(ids, [("A", "a"), ("s", "b")]);
         assert_eq!(junit(xml).unwrap().len(), 5);
 
-        let (before_error, error) = parse(&format!("{xml}<fail"), Status::Failed, false, Counting::Subtests).unwrap();
+        let (before_error, error) = parse(&format!("{xml}<fail"), Status::Failed, Counting::Subtests).unwrap();
         assert!(before_error == tests && error.is_some());
     }
 

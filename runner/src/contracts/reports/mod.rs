@@ -11,13 +11,11 @@ mod jest;
 mod junit;
 mod lines;
 mod noise;
-pub(crate) mod other_words;
 pub(crate) mod prove;
 mod reading;
 pub mod recorded;
 mod tap;
 pub(crate) mod unittest;
-mod verdicts;
 
 use serde_json::Value;
 
@@ -27,10 +25,8 @@ use crate::contracts::expected::TestList;
 use crate::outcome::results::{Origin, Report, Status, Test};
 use crate::sandbox::safe_folder::Folder;
 pub use junit::{junit, junit_with};
-pub(crate) use noise::split_pass_word;
 pub use reading::{Damage, Format, Reading, Run};
 pub use tap::tap;
-pub(crate) use verdicts::explanations;
 
 const POINT: i64 = lectern_grading::points::POINT;
 /// The maximum size of all reports together, in bytes.
@@ -42,7 +38,7 @@ const MAX_SHARED_BYTES: usize = 200;
 /// Which results of a report are tests.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 enum Counting {
-    /// As up to release 0.5, because stored totals depend on it: TAP's subtests don't count, and disabled tests do.
+    /// Without a solution's list, students could add subtests: TAP's don't count, and disabled tests do.
     #[default]
     TopLevel,
     /// Each subtest counts instead of its parent, and disabled tests are left out.
@@ -51,8 +47,8 @@ enum Counting {
 
 /// Parses the `.xml` and `.tap` reports in the `results` folder. Maven and Gradle write one for each class.
 ///
-/// Only the format of the first report with tests counts, since a tool may write the same tests in both. A legacy
-/// checker uses only that report. If the bundle lists its tests, an empty or broken report is no error.
+/// Only the format of the first report with tests counts, since a tool may write the same tests in both.
+/// If the bundle lists its tests, an empty or broken report is no error.
 pub fn find(files: &Folder, bundle: &Bundle) -> Result<Report, String> {
     let counting = if bundle.test_list == TestList::Any { Counting::TopLevel } else { Counting::Subtests };
     let is_listed = matches!(bundle.test_list, TestList::Only(_));
@@ -63,7 +59,7 @@ pub fn find(files: &Folder, bundle: &Bundle) -> Result<Report, String> {
     for entry in results.entries().map_err(|error| error.to_string())? {
         let name = entry.name.to_string_lossy().into_owned();
         let Some((_, extension @ ("xml" | "tap"))) = name.rsplit_once('.') else { continue };
-        if !tests.is_empty() && (bundle.is_legacy || extension != format) {
+        if !tests.is_empty() && extension != format {
             continue;
         }
 
@@ -76,7 +72,7 @@ pub fn find(files: &Folder, bundle: &Bundle) -> Result<Report, String> {
         let text = String::from_utf8_lossy(&bytes);
         let in_file = |error: String| format!("{name}: {error}");
         if extension == "xml" {
-            let (found, error) = junit::parse(&text, Status::Failed, bundle.is_legacy, counting).map_err(in_file)?;
+            let (found, error) = junit::parse(&text, Status::Failed, counting).map_err(in_file)?;
             match error.map(in_file) {
                 Some(error) if !is_listed => return Err(error),
                 // A crash can cut a report short.

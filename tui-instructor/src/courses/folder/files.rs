@@ -5,7 +5,6 @@ use std::fs::{self, File};
 use std::io::BufReader;
 use std::path::{Path, PathBuf};
 
-use lectern_bundle::edition::Edition;
 use lectern_bundle::{Bundle, Choices};
 use lectern_course_folder::folder::AssignmentSource;
 use lectern_course_folder::{Archive, StoredFile};
@@ -132,8 +131,7 @@ impl Files {
         bundles::pack(&contents, path).map_err(|error| Error::io(path, error))?;
         // The temporary path would mean nothing to the user.
         let shown = path.display().to_string();
-        // Only the directory's own plan can ask for newer rules.
-        let choices = Choices { earlier_edition: Some(Edition::V0_6), is_exact: true, ..Choices::default() };
+        let choices = Choices { is_exact: true, ..Choices::default() };
         let bundle = bundles::open(path, &choices);
         let bundle = bundle.map_err(|error| Error::local_file(error.to_string().replace(&shown, "the directory")))?;
 

@@ -208,11 +208,10 @@ impl Sender<'_> {
             }
             Write::SetChecker(request) if request.base_version > 0 => {
                 let target = AssignmentRef::new(&request.course, &request.assignment);
-                let before = autograding::get(&target, session).await?.checker.unwrap_or_default();
-                let about_rerun = autograding::rerun_note(&before, request.settings.as_ref());
-
                 Write::SetChecker(request).send(self.is_effect_shown, session).await?;
-                if let Some(text) = about_rerun {
+
+                let rerun = autograding::get(&target, session).await?.rerun;
+                if let Some(text) = autograding::rerun_note(&target, rerun.as_ref()) {
                     note(&text);
                 }
             }
@@ -256,23 +255,15 @@ impl Sender<'_> {
         public: &[StoredFile],
     ) -> Result<()> {
         let (scratch, mut local, mut zips) = (Scratch::new()?, Vec::new(), Vec::new());
-        let get = v1::GetCheckerRequest { course: request.course.clone(), assignment: request.assignment.clone() };
-        let before = if request.base_version == 0 { None } else { self.session.call(get).await?.checker };
-        // Unchanged graded tests keep their rules, and the public tests follow them.
-        let (stored, mut keeps_rules) = (before.map_or_default(|it| it.files), false);
         for (name, files) in [("tests.zip", tests), (PUBLIC_TESTS, public)] {
             if files.is_empty() {
                 continue;
             }
             let path = scratch.path().join(local.len().to_string());
-            let mut bundle = self.files.lock().await.bundle(files, &path, self.session).await?;
-            if name != PUBLIC_TESTS && bundle.upload_path() != path {
-                bundle.keep_rules(&stored, None)?;
-                keeps_rules = bundle.upload_path() == path;
-            }
-            let marked = if name == PUBLIC_TESTS { bundle.public_path() } else { bundle.upload_path() };
-            if !keeps_rules && marked != path {
-                fs::copy(marked, &path).map_err(|error| Error::io(&path, error))?;
+            let bundle = self.files.lock().await.bundle(files, &path, self.session).await?;
+            bundle.require_sheet()?;
+            if bundle.upload_path() != path {
+                fs::copy(bundle.upload_path(), &path).map_err(|error| Error::io(&path, error))?;
             }
             if name != PUBLIC_TESTS {
                 let about_total = bundle.propose_total(request, self.session).await?;

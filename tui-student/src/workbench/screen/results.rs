@@ -53,6 +53,7 @@ pub fn tests_table() -> Table<Row> {
     };
     let points = |row: &Row, ctx: &RenderContext| match (row.test.score, row.test.max_score) {
         (0, 0) => Line::default(),
+        (score, 0) => Line::styled(text::points(score), ctx.theme.dim),
         (score, max) => Line::styled(format!("{}/{}", text::points(score), text::points(max)), ctx.theme.dim),
     };
     let columns = vec![Column::new("test", Width::Fill(1), name), Column::new("", Width::Fixed(3), points).right()];

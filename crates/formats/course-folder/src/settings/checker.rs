@@ -38,7 +38,7 @@ const ALL: &[Setting] = &[
         "total",
         "Total",
         Points(|it| &mut it.total),
-        "the test score that earns all points. Existing results keep the old total until a rerun",
+        "the test score that earns all points",
     )
     .empty("the tests' maximum")
     .default("[see the guide](../teaching/automatic-tests.md)")

@@ -161,6 +161,17 @@ pub(super) fn tests(classes: &[Class]) -> UnitTests {
     tests
 }
 
+/// Returns the names of the test methods that are switched off, alone or with their class.
+pub(super) fn skipped(classes: &[Class]) -> Vec<String> {
+    let mut names = Vec::new();
+    for class in classes {
+        let tests = class.methods.iter().filter(|(_, modifiers)| modifiers.has_any(&TEST_ANNOTATIONS));
+        let skipped = tests.filter(|(_, modifiers)| class.is_skipped || modifiers.is_switched_off());
+        names.extend(skipped.map(|(name, _)| format!("{}::{name}", class.name)));
+    }
+    names
+}
+
 /// Returns a class and its supertypes. Of several classes with one name, the one in the nearest file counts.
 fn lineage<'a>(class: &'a Class, by_name: &BTreeMap<&str, Vec<&'a Class>>) -> Vec<&'a Class> {
     let nearness = |other: &&Class| class.file.bytes().zip(other.file.bytes()).take_while(|(a, b)| a == b).count();

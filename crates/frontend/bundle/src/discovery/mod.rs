@@ -1,17 +1,18 @@
 //! Finds the unit tests in a bundle by reading its files.
 //!
 //! Nothing is run, so the instructor app knows the tests' total on any system, and no submission can change it.
-//!
-//! The rules for pytest, JUnit and C are frozen, because stored tests depend on them. Other tools get a
-//! [recipe](crate::project::Recipe).
+//! Other tools than pytest, JUnit and those for C get a [recipe](crate::project::Recipe).
 
 mod c;
 mod doctests;
 mod java;
 mod python;
+mod python_source;
 mod tokens;
 
 use std::collections::BTreeMap;
+
+use lectern_session::{Error, Result};
 
 pub use c::CLibrary;
 
@@ -60,9 +61,9 @@ impl Discovery {
     pub fn tests(&self) -> Option<(Framework, UnitTests)> {
         let in_c = self.c.iter().filter(|(_, program)| !program.tests.is_empty());
         let candidates = [
-            (Framework::Pytest, self.python.collected()),
+            (Framework::Pytest, by_file(self.python.collected())),
             (Framework::Junit, java::tests(&self.java)),
-            (Framework::Pytest, self.python.otherwise_named()),
+            (Framework::Pytest, by_file(self.python.otherwise_named())),
             (Framework::C, in_c.map(|(path, program)| (path.clone(), program.tests.clone())).collect()),
         ];
         candidates.into_iter().find(|(_, tests)| !tests.is_empty())
@@ -70,18 +71,56 @@ impl Discovery {
 
     /// Returns the files that look like tests, but are not among `tests`.
     pub(crate) fn left_out(&self, tests: &UnitTests) -> Vec<String> {
-        let all = self
-            .python
-            .otherwise_named()
+        let all = by_file(self.python.otherwise_named())
             .into_keys()
             .chain(self.c.keys().cloned())
             .chain(java::tests(&self.java).into_keys());
         all.filter(|path| !tests.contains_key(path)).collect()
     }
 
-    /// Returns a Python file with tests that a decorator skips.
-    pub(crate) fn skipping_file(&self) -> Option<&str> {
-        self.python.skipping_file.as_deref()
+    /// Returns the names of the tests that a decorator or an annotation switches off.
+    pub(crate) fn skipped(&self) -> Vec<String> {
+        let in_python = self.python_tests().into_iter().filter(|test| test.marks.is_skipped).map(|test| test.id);
+        in_python.chain(java::skipped(&self.java)).collect()
+    }
+
+    /// Returns true if a test has one of Gradescope's decorators for its points or its visibility.
+    pub fn has_decorators(&self) -> bool {
+        let is_decorated = |it: &python::Test| {
+            it.marks.weight.is_some() || it.marks.visibility.is_some() || it.marks.unsupported.is_some()
+        };
+        self.python_tests().iter().any(is_decorated)
+    }
+
+    /// Returns each test's `@weight` by its file and id. Fails if one of Gradescope's decorators can't be honoured.
+    pub(crate) fn declared_weights(&self) -> Result<BTreeMap<(String, String), i64>> {
+        let mut weights = BTreeMap::new();
+        for test in self.python_tests().into_iter().filter(|test| !test.marks.is_skipped) {
+            if let Some(decorator) = test.marks.unsupported {
+                return Err(Error::local_file(lectern_text::clean(&format!(
+                    "{} has `{decorator}`, which only Gradescope's JSONTestRunner can honour. Give --run the command \
+                     that starts it, or use only @weight and @visibility with plain values",
+                    test.file
+                ))));
+            }
+            weights.extend(test.marks.weight.map(|weight| ((test.file, test.id), weight)));
+        }
+        Ok(weights)
+    }
+
+    /// Returns the name and the `@visibility` of each test that it hides.
+    pub fn declared_visibilities(&self) -> Vec<(String, String)> {
+        let declared = self.python_tests().into_iter().filter_map(|test| Some((test.id, test.marks.visibility?)));
+        declared.filter(|(_, visibility)| !visibility.is_empty()).collect()
+    }
+
+    fn python_tests(&self) -> Vec<python::Test> {
+        let mut tests = self.python.collected();
+        if tests.iter().all(|test| test.marks.is_skipped) {
+            tests.retain(|test| !self.python.is_likely(&test.file));
+            tests.extend(self.python.otherwise_named());
+        }
+        tests
     }
 
     /// Returns true if a C file is a test program, even one without usable tests.
@@ -93,6 +132,15 @@ impl Discovery {
     pub fn c_library(&self, path: &str) -> CLibrary {
         self.c.get(path).map_or(CLibrary::Plain, |program| program.library)
     }
+}
+
+/// Returns the ids of the Python tests that aren't skipped.
+fn by_file(tests: Vec<python::Test>) -> UnitTests {
+    let mut by_file = UnitTests::new();
+    for test in tests.into_iter().filter(|test| !test.marks.is_skipped) {
+        by_file.entry(test.file).or_default().push(test.id);
+    }
+    by_file
 }
 
 /// Returns the name that people see for a test's id. `shapes.SquareTest$Area::zero` becomes `SquareTest::Area::zero`.

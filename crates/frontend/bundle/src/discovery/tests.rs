@@ -13,12 +13,46 @@ fn found(files: &[(&str, &str)]) -> String {
 #[test]
 fn fixtures_and_skipped_tests_have_no_points() {
     let text = "@pytest.fixture\ndef test_data(): pass\n@unittest.skip(\n  'later')\nclass A:\n  def test_a(s): pass\n\
-                class B:\n  @pytest.mark.skip\n  def test_b(s): pass\n  @pytest.mark.skipif(x)\n  def test_c(s): pass\n\
+                class TestB:\n  @pytest.mark.skip\n  def test_b(s): pass\n  @pytest.mark.skipif(x)\n  def test_c(s): pass\n\
                 async def test_d(): pass";
-    assert_eq!(found(&[("test_a.py", text)]), "B::test_c test_d");
+    assert_eq!(found(&[("test_a.py", text)]), "TestB::test_c test_d");
 }
 
-/// Beside pytest's own names they don't count, because that would change the scores of stored tests.
+#[test]
+fn python_tests_are_those_that_pytest_collects() {
+    let base = ("base.py", "class Checks(unittest.TestCase):\n  def test_shared(s): pass");
+    for (text, expected) in [
+        ("def test_a(): pass\n'''\ndef test_off(): pass\n'''\ndef test_a(): pass", "test_a"),
+        ("def helper():\n  def test_inner(): pass\nif True:\n  def test_a(): pass", "test_a"),
+        (
+            "class Helper:\n  def test_a(s): pass\nclass TestB(Helper):\n  def test_b(s): pass",
+            "TestB::test_b TestB::test_a",
+        ),
+        ("class TestA:\n  class TestIn(TestA):\n    def test_a(s): pass", "TestA::TestIn::test_a"),
+        ("class Lists(base.Checks): pass", "Lists::test_shared"),
+    ] {
+        assert_eq!(found(&[base, ("test_a.py", text)]), expected, "{text}");
+    }
+}
+
+#[test]
+fn gradescope_decorators_are_honoured_or_refused() {
+    let read = |decorators: &str| {
+        let mut discovery = Discovery::default();
+        discovery.add("test_a.py", &format!("import gradescope_utils\n{decorators}\ndef test_a(): pass"));
+        discovery
+    };
+
+    let honoured = read("@weight(2.5)\n@decorators.visibility('after_due_date')\n@number('1.1')");
+    assert_eq!(honoured.declared_weights().unwrap().into_values().collect::<Vec<_>>(), [25_000]);
+    assert_eq!(honoured.declared_visibilities(), [("test_a".to_owned(), "after_due_date".to_owned())]);
+
+    for decorator in ["@weight(POINTS)", "@visibility(hidden)", "@visibility('later')", "@partial_credit(2)"] {
+        assert!(read(decorator).declared_weights().unwrap_err().to_string().contains(decorator), "{decorator}");
+    }
+}
+
+/// Beside pytest's own names they don't count, because pytest wouldn't run them either.
 #[test]
 fn finds_python_files_by_other_names() {
     let text = "def test_a(): assert f()";

@@ -12,7 +12,6 @@ use std::collections::{BTreeMap, BTreeSet};
 use lectern_session::{Error, Result};
 use lectern_text as text;
 
-use crate::edition::Edition;
 use crate::plan::TestPlan;
 use crate::test_files::{TestFiles, file_name};
 use recipes::RECIPES;
@@ -30,8 +29,6 @@ pub struct Project {
     pub build: Option<String>,
     /// The instructor's test command, which replaces the recipe's.
     pub run: Option<String>,
-    /// The rules that chose the scripts and the restored files.
-    pub edition: Edition,
     /// What a runner starts.
     pub scripts: Box<Scripts>,
     /// True if the recipe has to download packages, which needs an approval.
@@ -56,7 +53,7 @@ impl Project {
         let mut candidates: Vec<_> = candidates.filter(|(recipe, path)| has_manifest(recipe, path)).collect();
 
         let mut command = plan.run.as_deref();
-        if plan.edition >= Edition::V0_7 && plan.build.is_none() {
+        if plan.build.is_none() {
             command = command.map(|run| without_cd(run, &candidates).unwrap_or(run));
 
             // A makefile that starts cargo, Go or npm needs that tool's dependencies.
@@ -75,7 +72,7 @@ impl Project {
         let with_arguments = candidates.iter().copied().find(|(recipe, path)| {
             let folder = path.split_once('/').map(|(folder, _)| folder);
             let starts_tool = |run: &str| recipe.is_started_by(run) && folder.is_none_or(|it| !run.contains(it));
-            plan.edition >= Edition::V0_7 && run.as_deref().is_some_and(starts_tool)
+            run.as_deref().is_some_and(starts_tool)
         });
         let found = match (named.or(usable.first()), &run) {
             (Some(found), None) => Some(**found),
@@ -96,11 +93,10 @@ impl Project {
             folder: manifest.strip_suffix(file_name(manifest)).unwrap_or_default().to_owned(),
             build: plan.build.clone(),
             run,
-            edition: plan.edition,
             scripts: Box::default(),
             downloads: recipe.is_some_and(|it| own_manifests.into_iter().any(|(_, text)| (it.downloads)(text))),
             restored: BTreeSet::new(),
-            stems: names::source_stems(files.paths().chain(plan.solved.iter().map(String::as_str)), plan.edition),
+            stems: names::source_stems(files.paths().chain(plan.solved.iter().map(String::as_str))),
             solved: plan.solved.clone(),
             makefiles: makefiles.map(|(_, text)| text.as_str()).collect::<Vec<_>>().join("\n"),
         };
@@ -123,17 +119,17 @@ impl Project {
 
         let is_guessed = |path: &str| {
             // Some courses keep each exercise beside its test, even in a folder for tests.
-            if self.edition != Edition::V0_6 && tested.contains(path) {
+            if tested.contains(path) {
                 return plan.helpers.contains(path);
             }
 
-            let is_test = files.looks_like_test(path) || names::is_test_program(path, &self.stems, self.edition);
+            let is_test = files.looks_like_test(path) || names::is_test_program(path, &self.stems);
             let is_started = names::is_test_script(path) && mentioned.contains(file_name(path));
             is_test || is_started || self.is_found_by_tool(path) || plan.helpers.contains(path)
         };
 
         let is_restored = |path: &&str| {
-            let is_chosen = files.is_in_list(path, self.edition).unwrap_or_else(|| is_guessed(path));
+            let is_chosen = files.is_in_list(path).unwrap_or_else(|| is_guessed(path));
             (is_chosen || self.is_manifest(path)) && !files.is_students(path)
         };
         files.paths().filter(is_restored).map(str::to_owned).collect()
@@ -154,7 +150,7 @@ impl Project {
     /// Returns true if a file that a student has added could change which tests run, or how.
     pub fn ignores(&self, path: &str) -> bool {
         // Rust's modules must stay, because the student's code declares them. Their tests are taken out instead.
-        let is_test = names::is_test_program(path, &self.stems, self.edition) && !inline_tests::is_rust(path);
+        let is_test = names::is_test_program(path, &self.stems) && !inline_tests::is_rust(path);
         is_test || self.ignores_folder(path)
     }
 

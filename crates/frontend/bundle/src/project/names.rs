@@ -6,7 +6,6 @@ use lectern_file_kind::{Junk, is_clutter, is_solved_folder};
 use lectern_grading::test_names::matches_wildcards;
 
 use super::Recipe;
-use crate::edition::Edition;
 use crate::test_files::{C_LIBRARIES, file_name};
 
 pub(super) const MAKEFILES: [&str; 3] = ["GNUmakefile", "makefile", "Makefile"];
@@ -136,21 +135,14 @@ pub(crate) fn stem(path: &str) -> &str {
     name.rsplit_once('.').map_or(name, |(stem, _)| stem)
 }
 
-fn may_be_program(path: &str, edition: Edition) -> bool {
-    match edition {
-        Edition::V0_6 => edition.is_code(path),
-        Edition::V0_7 | Edition::V0_8 => !is_documentation(path),
-    }
-}
-
 /// Returns the names of the source files among `paths`, without their folders and extensions.
-pub fn source_stems<'a>(paths: impl Iterator<Item = &'a str>, edition: Edition) -> BTreeSet<String> {
-    paths.filter(|path| may_be_program(path, edition)).map(|path| stem(path).to_owned()).collect()
+pub fn source_stems<'a>(paths: impl Iterator<Item = &'a str>) -> BTreeSet<String> {
+    paths.filter(|path| !is_documentation(path)).map(|path| stem(path).to_owned()).collect()
 }
 
 /// Returns true for names such as `test_half.c` and `tests/half.c`. `half_test.c` needs `half` among the
 /// [`source_stems`], because `primality_test.c` may be the task.
-pub fn is_test_program(path: &str, stems: &BTreeSet<String>, edition: Edition) -> bool {
+pub fn is_test_program(path: &str, stems: &BTreeSet<String>) -> bool {
     let is_test = |word: &str| matches!(word, "test" | "tests" | "Test" | "Tests");
     let own = stem(path);
     let is_camel_case = own.strip_prefix("Test").is_some_and(|rest| rest.starts_with(char::is_uppercase));
@@ -160,7 +152,7 @@ pub fn is_test_program(path: &str, stems: &BTreeSet<String>, edition: Edition) -
         || own.split(['_', '-']).next().is_some_and(is_test)
         || is_camel_case
         || subject.is_some_and(|subject| stems.contains(subject));
-    may_be_program(path, edition) && is_named
+    !is_documentation(path) && is_named
 }
 
 #[cfg(test)]
@@ -179,8 +171,8 @@ mod tests {
             ("test_half.rkt", true),
             ("test_plan.md", false),
         ] {
-            let stems = source_stems(["src/half.go", path].into_iter(), Edition::NEWEST);
-            assert_eq!(is_test_program(path, &stems, Edition::NEWEST), expected, "{path}");
+            let stems = source_stems(["src/half.go", path].into_iter());
+            assert_eq!(is_test_program(path, &stems), expected, "{path}");
         }
     }
 }

@@ -8,7 +8,6 @@ use serde_json::Value;
 use super::command_line::{CommandLine, quote, split};
 use super::recipes::parse_package;
 use super::{Project, make_rule};
-use crate::edition::Edition;
 use crate::test_files::file_name;
 
 /// The number of npm scripts that may start each other.
@@ -34,8 +33,7 @@ pub struct Scripts {
 impl Scripts {
     /// Returns a project's scripts. It takes the texts of its `package.json` and its makefile, which may be empty.
     pub(super) fn of(project: &Project, package: &str, makefile: &str) -> Self {
-        let adapted =
-            if project.edition >= Edition::V0_7 { adapt(project, &parse_package(package), makefile) } else { None };
+        let adapted = adapt(project, &parse_package(package), makefile);
         let mut scripts = adapted.unwrap_or_else(|| match (&project.run, project.recipe) {
             (None, Some(recipe)) => Self::new(&recipe.test, &recipe.single),
             _ => Self::new(&project.short_command(), &""),
@@ -137,7 +135,7 @@ fn for_tool(line: &CommandLine, project: &Project) -> Option<Scripts> {
         "make" if line.after.is_empty() && line.launcher().is_empty() => make(line),
         "jest" | "jest.js" => jest(line),
         "react-scripts" if is_test => jest(line),
-        "vitest" => vitest(line, project.edition),
+        "vitest" => vitest(line),
         "mocha" | "_mocha" | "mocha.js" | "ts-mocha" => mocha(line),
         "node" | "tsx" if line.has("--test") => node(line),
         "pytest" | "pytest-3" | "py.test" => pytest(line),
@@ -223,16 +221,13 @@ fn jest(line: &CommandLine) -> Scripts {
     Scripts::new(&test, &unfiltered.with(r#"-t "^${PATTERN//::/ }\$" --runTestsByPath "$SUITE""#))
 }
 
-fn vitest(line: &CommandLine, edition: Edition) -> Scripts {
+fn vitest(line: &CommandLine) -> Scripts {
     let line = line.without("--bail --run --watch -w --ui --coverage", "--reporter --outputFile");
-    let test = if edition >= Edition::V0_8 {
-        // Only the JUnit report has the values that a failed test compared.
-        line.without("", "--outputFile.json --outputFile.junit")
-            .with(r#"--run --reporter=json --outputFile.json="$REPORTS/tests.json""#)
-            .with(r#"--reporter=junit --outputFile.junit="$REPORTS/vitest.junit""#)
-    } else {
-        line.with(r#"--run --reporter=json --outputFile="$REPORTS/tests.json""#)
-    };
+    // Only the JUnit report has the values that a failed test compared.
+    let test = line
+        .without("", "--outputFile.json --outputFile.junit")
+        .with(r#"--run --reporter=json --outputFile.json="$REPORTS/tests.json""#)
+        .with(r#"--reporter=junit --outputFile.junit="$REPORTS/vitest.junit""#);
     Scripts::new(&test, &test.without("", "-t --testNamePattern").with(r#""$SUITE" -t "${PATTERN//::/ }\$""#))
 }
 

@@ -3,7 +3,6 @@ use std::io::Read as _;
 
 use zip::ZipArchive;
 
-use crate::edition::Edition;
 use crate::plan::{PLAN_FILE, TestPlan};
 use crate::route::Route;
 use crate::tests::folder;
@@ -11,7 +10,6 @@ use crate::{Bundle, Choices, preparation};
 
 type Files<'a> = &'a [(&'a str, &'a str)];
 
-const RUNNER_GUARD: &str = "./These tests need lectern-runner";
 const MAKEFILE: (&str, &str) = ("Makefile", "test: check.c half.c\n\tcc check.c half.c && ./a.out");
 const STARTER: Files = &[MAKEFILE, ("check.c", "main"), ("half.c", "stub"), ("half.h", "header"), ("README.md", "")];
 const SOLUTION: Files = &[MAKEFILE, ("check.c", "main"), ("half.c", "secret"), ("half.h", "header")];
@@ -37,7 +35,7 @@ fn restored(bundle: &Bundle) -> Vec<&str> {
 
 /// Returns the names and contents of everything that is uploaded.
 fn uploaded(bundle: &Bundle) -> String {
-    let mut archive = ZipArchive::new(File::open(bundle.public_path()).unwrap()).unwrap();
+    let mut archive = ZipArchive::new(File::open(bundle.upload_path()).unwrap()).unwrap();
     let mut text = String::new();
     for index in 0..archive.len() {
         let mut entry = archive.by_index(index).unwrap();
@@ -64,7 +62,7 @@ fn manifest_selects_the_recipe() {
 
         assert!(bundle.project().unwrap().scripts.test.contains(sign), "{text}");
         assert_eq!(bundle.has_setup, downloads, "{text}");
-        assert!(uploaded(&bundle).contains(RUNNER_GUARD));
+        assert!(uploaded(&bundle).contains(PLAN_FILE));
     }
 }
 
@@ -85,7 +83,6 @@ fn folders_of_release_0_5_keep_their_route() {
     let bundle = open(files, &Choices::default());
     assert!(matches!(&bundle.route, Some(Route::UnitTests { doctests, .. }) if doctests.is_empty()));
     assert!(bundle.file_notes().iter().any(|note| note.contains("--run 'make test'")));
-    assert!(!uploaded(&bundle).contains(RUNNER_GUARD));
 
     assert_eq!(open(files, &run("make test")).project().unwrap().short_command(), "make test");
     assert_eq!(open(files, &Choices { doctests: true, ..Choices::default() }).declared_total, Some(20_000));
@@ -148,7 +145,6 @@ fn unit_tests_restore_helpers_through_their_list() {
     let bundle = solved(given, &[("helper.py", "same"), ("task.py", "done")], None);
 
     assert!(bundle.file_notes()[0].ends_with("copies: helper.py, test_a.py."), "{:?}", bundle.file_notes());
-    assert!(!uploaded(&bundle).contains(RUNNER_GUARD));
 }
 
 /// A student could otherwise pass with `"test": "true"`.
@@ -165,12 +161,11 @@ fn classroom_repository_restores_its_manifest() {
 fn corrected_tests_keep_their_plan() {
     let text = r#"{"run": "./check", "helpers": ["half.h"], "tests": [{"name": "a"}]}"#;
     let earlier = Some(TestPlan::parse(text).unwrap());
-    let earlier_edition = Some(Edition::V0_6);
-    let corrected = open(STARTER, &Choices { earlier: earlier.clone(), earlier_edition, ..Choices::default() });
+    let corrected = open(STARTER, &Choices { earlier: earlier.clone(), ..Choices::default() });
     assert_eq!(Some(corrected.plan()), earlier.as_ref());
 
-    let other = open(STARTER, &Choices { earlier: earlier.clone(), earlier_edition, ..run("") });
-    assert_eq!(other.plan(), &TestPlan { edition: Edition::NEWEST, ..TestPlan::default() });
+    let other = open(STARTER, &Choices { earlier: earlier.clone(), ..run("") });
+    assert_eq!(other.plan(), &TestPlan::default());
     let script = open(&[("run_autograder", "")], &Choices { earlier, ..Choices::default() });
     assert_eq!(script.plan(), &TestPlan::default());
 }
@@ -193,28 +188,13 @@ fn approval_covers_manifests_and_commands() {
 }
 
 #[test]
-fn stored_projects_keep_their_rules() {
-    let files = [("go.mod", "module a"), ("a_test.go", ""), ("test-files.txt", "# none")];
-    let text = r#"{"run": "go test -v .", "tests": [{"name": "TestA"}]}"#;
-    let earlier = TestPlan::parse(text).ok();
-    let repeated = Choices { earlier, earlier_edition: Some(Edition::V0_6), ..run("go test -v .") };
-    let with_plan = |plan| [&files[..], &[(PLAN_FILE, plan)]].concat();
-    let guard = |bundle: &Bundle| Edition::of_zip(File::open(bundle.upload_path()).unwrap());
+fn stored_project_follows_todays_rules() {
+    let plan = (PLAN_FILE, r#"{"run": "go test -v .", "tests": [{"name": "TestA"}]}"#);
+    let stored =
+        open(&[("go.mod", "module a"), ("a_test.go", ""), ("test-files.txt", "# none"), plan], &Choices::default());
 
-    let upgraded = open(&with_plan(r#"{"rules": "0.7"}"#), &repeated);
-    assert_eq!(restored(&upgraded), ["a_test.go", "go.mod"]);
-    assert_eq!((guard(&upgraded), &upgraded.plan().tests), (Some(Edition::V0_7), &None));
-
-    let recorded = with_plan(text);
-    for old in [open(&files, &repeated), open(&recorded, &Choices::default()), solved(&recorded, &[("a.go", "")], None)]
-    {
-        let scripts = &old.project().unwrap().scripts;
-        assert_eq!((&*scripts.test, &*scripts.single), ("go test -v .", ""));
-        assert_eq!(restored(&old), ["go.mod"]);
-        assert_eq!(guard(&old), Some(Edition::V0_6));
-        assert_eq!(old.setup_digest, upgraded.setup_digest);
-        assert!(old.file_notes().concat().contains("rules of Lectern 0.6"));
-    }
+    assert_eq!(restored(&stored), ["a_test.go", "go.mod"]);
+    assert!(stored.plan().is_unconfirmed && !stored.project().unwrap().scripts.single.is_empty());
 }
 
 #[test]
@@ -255,15 +235,6 @@ fn added_file_shows_a_starter_in_any_language() {
 }
 
 #[test]
-fn ignored_decorators_are_named() {
-    let test = ("test_a.py", "import gradescope_utils\n@weight(2)\n@visibility('hidden')\ndef test_a(): assert 1");
-    let notes = |files: Files| open(files, &Choices::default()).file_notes().concat();
-
-    assert!(notes(&[test]).contains("@visibility, @weight"));
-    assert_eq!(notes(&[test, ("run_autograder", "")]), "");
-}
-
-#[test]
 fn c_program_without_partial_credit_is_named() {
     let notes = |test: &str| open(&[("test_a.c", test)], &Choices::default()).file_notes().concat();
 
@@ -275,7 +246,7 @@ fn c_program_without_partial_credit_is_named() {
 fn refusal_names_its_cause() {
     for (file, cause) in [
         (("package.json", r#"{"scripts": {},}"#), "trailing comma at line 1"),
-        (("test_a.py", "@pytest.mark.skip\ndef test_a(): assert 1"), "skipped, as in test_a.py"),
+        (("test_a.py", "@pytest.mark.skip\ndef test_a(): assert 1"), "skipped: test_a"),
     ] {
         let error = Bundle::open(folder(&[file]).path()).unwrap_err().to_string();
         assert!(error.contains(cause), "{error}");

@@ -145,6 +145,8 @@ pub fn parts(check: &v1::Check, is_staff: bool) -> Vec<Part> {
 fn title(test: &v1::TestResult, is_staff: bool) -> String {
     let points = if test.max_score == 0 && test.score == 0 {
         String::new()
+    } else if test.max_score == 0 {
+        format!("  {}", text::with_points(test.score))
     } else {
         format!("  {} of {}", text::points(test.score), text::points(test.max_score))
     };

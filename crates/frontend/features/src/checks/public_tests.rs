@@ -2,12 +2,10 @@
 //! while the cluster is unreachable.
 
 use std::fs;
-use std::io::Cursor;
 use std::path::Path;
 use std::process::{Command, Output};
 use std::time::Duration;
 
-use lectern_bundle::test_rules::Rules;
 use lectern_client::outbox::is_cluster_unavailable;
 use lectern_client::{Link, LocalFile, Reason, TestObstacle};
 use lectern_files::scratch::Scratch;
@@ -48,9 +46,7 @@ impl Run {
         session: &Session,
     ) -> Result<Self> {
         let (checker, public) = find(assignment, session).await?;
-        let mut archive = archive(assignment, &public, session).await?;
-        // The local runner must treat an older checker's tests as the cluster's runners do.
-        Rules::of_zip(Cursor::new(&archive)).unwrap_or(Rules::Original).mark(&mut archive);
+        let archive = archive(assignment, &public, session).await?;
         let scratch = Scratch::new()?;
         let (tests, work) = (scratch.path().join("tests.zip"), scratch.path().join("work"));
         let v1::CheckerSettings { limits, image, .. } = checker.settings.unwrap_or_default();

@@ -12,7 +12,7 @@ use std::collections::{BTreeMap, VecDeque};
 
 use lectern_bundle::expected_tests::{ExpectedTest, ExpectedTests};
 use lectern_bundle::results::{LINE, Results, Scores};
-use lectern_bundle::test_files::name_some;
+use lectern_bundle::test_files::list_some;
 
 use super::command::Ended;
 use super::{describe, quote_end};
@@ -56,7 +56,7 @@ pub(super) fn record(found: Found, ended: &Ended) -> Outcome {
     if !is_full && report.tests.iter().all(|test| test.status == Status::Passed) {
         report.tests.push(Test::new(TOTAL_TEST, 0, Status::Failed, report.output.clone()));
     }
-    let scores = Scores { place: found.place, total, visibility: hiding_name(report.visibility) };
+    let scores = Scores { place: found.place, total, visibility: hiding_name(report.visibility), fields: found.fields };
     Outcome::Checked(Report {
         max_score: total,
         log: ended.output.clone(),
@@ -70,7 +70,7 @@ pub(super) fn record(found: Found, ended: &Ended) -> Outcome {
 /// Returns the solution's `report` as graded by its total in `line`, or `None` if that line has no clear score.
 pub(crate) fn with_total_line(report: &Report, line: &str, total: i64) -> Option<Report> {
     let score = total_line::read(line, &report.log).filter(|score| *score >= total)?;
-    let results = Results::Scores(Scores { place: format!("{LINE}{line}"), total, visibility: String::new() });
+    let results = Results::Scores(Scores { place: format!("{LINE}{line}"), total, ..Scores::default() });
     let mut report = Report { score, max_score: total, tests: Vec::new(), results, ..report.clone() };
     add_total_test(&mut report, total);
     Some(report)
@@ -128,7 +128,7 @@ pub(super) fn score(workspace: &Workspace, mut ended: Ended, scores: &Scores, ex
         Err(unknown) => {
             return Outcome::Unreadable {
                 reason: "The grader gives points for tests that it doesn't have for the solution.".into(),
-                output: format!("Not in the solution's run: {}.", name_some(&unknown)),
+                output: format!("Not in the solution's run: {}.", list_some(&unknown)),
             };
         }
     };

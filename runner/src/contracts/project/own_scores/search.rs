@@ -1,12 +1,15 @@
 //! Finds the scores that a project's command has written or printed, in the format of Gradescope's `results.json`.
 //! See <https://gradescope-autograders.readthedocs.io/en/latest/specs/#output-format>.
 
-use lectern_bundle::results::{LINE, PRINTED};
+use std::collections::BTreeSet;
+
+use lectern_bundle::results::{LINE, PRINTED, Scores};
 use lectern_grading::points;
 use serde_json::{Deserializer, Value};
 
 use super::total_line;
 use crate::contracts::gradescope_results::{self, ResultsError};
+use crate::contracts::project::is_only_crash;
 use crate::contracts::size::check_json;
 use crate::outcome::results::{Report, parse_points};
 
@@ -16,6 +19,21 @@ pub(crate) const IN_REPORTS: &str = "$REPORTS/results.json";
 pub(crate) const AS_ON_GRADESCOPE: &str = "/autograder/results/results.json";
 /// What the name of a file with only a total must have. The students' program may save a `score` too.
 const FILE_WORDS: [&str; 2] = ["result", "grade"];
+/// The top-level fields of Gradescope's format, which a grader may write only for some work.
+const KNOWN_FIELDS: [&str; 12] = [
+    "execution_time",
+    "extra_data",
+    "leaderboard",
+    "max_score",
+    "output",
+    "output_format",
+    "score",
+    "stdout_visibility",
+    "test_name_format",
+    "test_output_format",
+    "tests",
+    "visibility",
+];
 
 /// The scores of one run.
 #[derive(Debug)]
@@ -29,6 +47,8 @@ pub(crate) struct Found {
     pub has_total: bool,
     /// The maximum of that total. Gradescope ignores it, but many graders write it.
     pub max_score: Option<i64>,
+    /// The top-level fields, if the scores were printed.
+    pub fields: BTreeSet<String>,
 }
 
 impl Found {
@@ -40,8 +60,13 @@ impl Found {
             report: gradescope_results::parse(text.as_bytes()),
             has_total: !value["score"].is_null(),
             max_score: parse_points(&value["max_score"]).filter(|points| *points > 0),
+            fields: if place == PRINTED { fields(&value).map(str::to_owned).collect() } else { BTreeSet::new() },
         }
     }
+}
+
+fn fields(value: &Value) -> impl Iterator<Item = &str> {
+    value.as_object().into_iter().flatten().map(|(field, _)| field.as_str())
 }
 
 fn to_value(text: &str) -> Value {
@@ -62,21 +87,42 @@ pub(crate) fn anywhere(files: &[(String, String)], output: &str) -> Option<Found
         return Some(Found::new(place, text));
     }
 
-    let (text, value) = last_printed(output)?;
+    let (text, value) = printed(output).pop()?;
     let is_clear = has_scored_tests(&value) || !value["max_score"].is_null() || output.trim_end().ends_with(text);
     is_clear.then(|| Found::new(PRINTED, text))
 }
 
-/// Returns the scores in the `place` where the solution's run had them.
-pub(crate) fn at(place: &str, files: &[(String, String)], output: &str) -> Option<Found> {
+/// Returns the scores in the place where the solution's run had them.
+pub(crate) fn at(scores: &Scores, files: &[(String, String)], output: &str) -> Option<Found> {
+    let place = scores.place.as_str();
     if let Some(line) = place.strip_prefix(LINE) {
         let score = points::format(total_line::read(line, output)?);
         return Some(Found::new(place, &format!(r#"{{"score": {score}}}"#)));
     }
     if place == PRINTED {
-        return last_printed(output).map(|(text, _)| Found::new(PRINTED, text));
+        return graders_own(scores, output).map(|text| Found::new(PRINTED, text));
     }
     files.iter().find(|(own, _)| own == place).map(|(_, text)| Found::new(place, text))
+}
+
+/// Returns the printed scores that are surely the grader's, because the submission prints to the same place.
+fn graders_own<'a>(scores: &Scores, output: &'a str) -> Option<&'a str> {
+    let mut candidates = printed(output);
+    candidates.retain(|(_, value)| has_shape(value, scores));
+
+    let (text, last) = candidates.pop()?;
+    let after = output.rsplit(text).next().unwrap_or_default();
+    let is_clear =
+        candidates.iter().all(|(_, other)| *other == last) && (has_scored_tests(&last) || !is_only_crash(after));
+    is_clear.then_some(text)
+}
+
+/// Returns true if JSON has the shape of the solution's scores. A grader that gives up may print only a score of 0.
+fn has_shape(value: &Value, scores: &Scores) -> bool {
+    let is_known = |field: &str| KNOWN_FIELDS.contains(&field) || scores.fields.contains(field);
+    let has = |field: &&str| !scores.fields.contains(*field) || !value[*field].is_null();
+    let is_zero = parse_points(&value["score"]).is_some_and(|score| score <= 0);
+    (has_scored_tests(value) || fields(value).all(is_known)) && (is_zero || ["tests", "max_score"].iter().all(has))
 }
 
 fn has_scored_tests(value: &Value) -> bool {
@@ -90,9 +136,9 @@ fn has_total(value: &Value) -> bool {
     parse_points(&value["score"]).is_some() && (value["name"].is_null() || value["tests"].is_array())
 }
 
-/// Returns the last JSON object with scores in a command's output.
-fn last_printed(output: &str) -> Option<(&str, Value)> {
-    let mut found = None;
+/// Returns the JSON objects with scores in a command's output.
+fn printed(output: &str) -> Vec<(&str, Value)> {
+    let mut found = Vec::new();
     let mut rest = output;
     while let Some(start) = rest.find('{') {
         rest = &rest[start..];
@@ -107,7 +153,7 @@ fn last_printed(output: &str) -> Option<(&str, Value)> {
         // The tests of a list that was cut short are no results.
         let is_in_list = after.trim_start().starts_with([',', ']']);
         if !is_in_list && (has_scored_tests(&value) || has_total(&value)) {
-            found = Some((text, value));
+            found.push((text, value));
         }
         rest = after;
     }
@@ -138,10 +184,24 @@ mod tests {
     }
 
     #[test]
-    fn last_printed_scores_count() {
-        let found = at(PRINTED, &[], &format!("{{\"score\": 9}}\n{SCORES}")).unwrap();
+    fn only_the_graders_own_json_counts() {
+        let stray = r#"{"player": "red", "score": 8}"#;
+        let total = r#"{"score": 3, "max_score": 9}"#;
+        let crash = "Traceback (most recent call last):";
 
-        assert_eq!((found.text.as_str(), found.has_total), (SCORES, false));
+        for (solution, output, expected) in [
+            (SCORES, format!("{{\"score\": 9}}\n{SCORES}\n{stray}"), Some(SCORES)),
+            (SCORES, format!("{stray}\n{crash}"), None),
+            (SCORES, r#"{"score": 8}"#.to_owned(), None),
+            (SCORES, r#"{"score": 0, "output": "no file"}"#.to_owned(), Some(r#"{"score": 0, "output": "no file"}"#)),
+            (total, format!("{stray}\n{total}\n{{\"score\": 9}}"), Some(total)),
+            (total, format!("{total}\n{}", total.replace('3', "9")), None),
+            (total, format!("{total}\n{crash}"), None),
+        ] {
+            let Found { place, fields, .. } = anywhere(&[], solution).unwrap();
+            let found = at(&Scores { place, fields, ..Scores::default() }, &[], &output);
+            assert_eq!(found.map(|found| found.text).as_deref(), expected, "{output}");
+        }
     }
 
     proptest! {

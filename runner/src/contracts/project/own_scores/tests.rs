@@ -4,7 +4,8 @@ use serde_json::{Value, json};
 use super::*;
 
 fn find(results: &Value) -> Found {
-    search::at("a", &[("a".to_owned(), results.to_string())], "").unwrap()
+    search::at(&Scores { place: "a".into(), ..Scores::default() }, &[("a".to_owned(), results.to_string())], "")
+        .unwrap()
 }
 
 fn recorded(solution: &Value) -> Report {

@@ -17,9 +17,9 @@ pub(crate) fn read(line: &str, output: &str) -> Option<i64> {
     let form = format!(r"{start}{}{GAP}(-?[0-9]+(?:[.,][0-9]+)*){gap}{}([.,]?[0-9])?", loose(before), loose(after));
     let form = Regex::new(&form).ok()?;
 
-    // Students' programs print a bare `Score: 10` too. If a crash follows, the grader never got to its own line.
+    // Students' programs print `Score: 10` too. If a crash follows, the grader never got to its own line.
     let end = form.find_iter(output).flatten().last()?.end();
-    if after.is_empty() && is_only_crash(&output[end..]) {
+    if is_only_crash(&output[end..]) {
         return None;
     }
 

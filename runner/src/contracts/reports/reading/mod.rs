@@ -6,7 +6,7 @@ use lectern_bundle::expected_tests::ExpectedTests;
 
 use super::noise::{self, Names};
 use super::recorded::{self, Samples};
-use super::{Counting, POINT, ctest, jest, junit, lines, status, tap, verdicts};
+use super::{Counting, POINT, ctest, jest, junit, lines, status, tap};
 use crate::contracts::c::reports_failure;
 use crate::outcome::results::{Status, Test};
 
@@ -43,6 +43,8 @@ pub enum Damage {
     Unfinished,
     /// The command succeeded without the solution's last line, and its exit code was never seen to mean anything.
     Unconfirmed,
+    /// One of the instructor's tests has failed, but the solution's run lacks it.
+    Unlisted,
 }
 
 /// The results in one format.
@@ -54,6 +56,8 @@ pub struct Reading {
     pub tests: Vec<Test>,
     /// The tests that started, but have no result.
     pub unfinished: Vec<Test>,
+    /// The names of the tests that the tool has skipped.
+    pub skipped: Vec<String>,
     /// True if a crash may have kept tests from running.
     pub is_interrupted: bool,
     /// True if a file of tests failed as a whole.
@@ -76,7 +80,15 @@ pub struct Run<'a> {
 
 impl Reading {
     pub(crate) fn new(format: Format, tests: Vec<Test>) -> Self {
-        Self { format, tests, unfinished: Vec::new(), is_interrupted: false, lacks_file: false, damage: None }
+        Self {
+            format,
+            tests,
+            unfinished: Vec::new(),
+            skipped: Vec::new(),
+            is_interrupted: false,
+            lacks_file: false,
+            damage: None,
+        }
     }
 
     /// Reads a run. The format is the one that has most of the `expected` tests, or else the most exact one that has
@@ -86,11 +98,6 @@ impl Reading {
         for test in expected.iter().flat_map(|list| &list.0) {
             *names.entry(&test.name).or_default() += 1;
         }
-        let words: BTreeSet<&str> = expected.iter().flat_map(|list| &list.0).map(|test| &*test.prints).collect();
-        let knows_words = !words.is_empty() && !words.contains("");
-        let cleaned = knows_words.then(|| noise::without_other_pass_words(run.output, &words));
-        let verdicts = verdicts::read(cleaned.as_deref().unwrap_or(run.output), &names, run.failure.is_none());
-        let by_exit_code = read_exit_code(run, &verdicts);
 
         let printed_xml = run.output.find("<testsuite").map(|start| read_xml(&run.output[start..]));
         let mut readings = vec![read_files(run.files)];
@@ -98,14 +105,9 @@ impl Reading {
         readings.push(ctest::read(run.output));
         readings.extend(lines::read_all(run.output));
         readings.push(read_tap(&noise::separate_tap(run.output, &names), Format::Named));
-        // Failures alone may be the program's own log, so they define no tests. These lines name no suite.
-        let has_passed = verdicts.tests.iter().any(|test| test.status == Status::Passed);
-        if expected.map_or(has_passed, |list| list.0.iter().any(|test| test.suite.is_empty())) {
-            readings.push(verdicts);
-        }
         let damage = readings.iter().find_map(|reading| reading.damage);
         readings.retain(|reading| !reading.is_empty());
-        readings.push(by_exit_code);
+        readings.push(read_exit_code(run));
 
         // The first of equals wins.
         let matches = |reading: &Self| names.values().sum::<usize>() - reading.missing(&names).values().sum::<usize>();
@@ -122,6 +124,7 @@ impl Reading {
         if reading.format == Format::Go {
             reading.replace_parents(&names);
         }
+        reading.skipped = reading.tests.iter().filter(|test| test.is_skipped).map(|test| test.name.clone()).collect();
         reading.tests.retain(|test| !test.is_skipped && test.max_score > 0);
         for test in reading.tests.iter_mut().filter(|test| test.status == Status::Passed) {
             test.output.clear();
@@ -138,7 +141,7 @@ impl Reading {
     pub(crate) fn of_hand_written(run: &Run) -> Self {
         let recording = recorded::record(Samples { solution: run.output, ..Samples::default() }).unwrap_or_default();
         if recording.tests.is_empty() {
-            return read_exit_code(run, &verdicts::read(run.output, &Names::new(), run.failure.is_none()));
+            return read_exit_code(run);
         }
 
         let passed = recording.tests.into_iter().map(|test| Test::new(test.name, POINT, Status::Passed, ""));
@@ -228,7 +231,7 @@ fn read_files(files: &[(String, String)]) -> Reading {
 }
 
 fn read_xml(text: &str) -> Reading {
-    let (tests, error) = junit::parse(text, Status::Failed, false, Counting::Subtests).unwrap_or_default();
+    let (tests, error) = junit::parse(text, Status::Failed, Counting::Subtests).unwrap_or_default();
     let damage = (error.is_some() && text.contains("<testsuite")).then_some(Damage::Garbled);
     Reading { damage, ..Reading::new(Format::Report, tests) }
 }
@@ -265,11 +268,8 @@ fn is_node_file(test: &Test) -> bool {
 }
 
 /// Takes the whole command as one test. A program that prints a failure may still exit with 0.
-fn read_exit_code(run: &Run, verdicts: &Reading) -> Reading {
-    // A line such as `connection failed` may be the program's own log.
-    let is_failed_test = |test: &Test| test.status == Status::Failed && test.name.to_lowercase().contains("test");
-    let has_failed_verdict = verdicts.tests.iter().any(is_failed_test);
-    let prints_failure = has_failed_verdict || run.output.lines().any(reports_failure);
+fn read_exit_code(run: &Run) -> Reading {
+    let prints_failure = run.output.lines().any(|line| reports_failure(line) || recorded::names_failed_test(line));
     let is_passed = run.failure.is_none() && !prints_failure;
 
     let output = format!("{}\n{}", run.output.trim(), run.failure.unwrap_or_default());

@@ -1,4 +1,3 @@
-use lectern_bundle::edition::Edition;
 use lectern_bundle::expected_tests::ExpectedTest;
 use lectern_bundle::plan::TestPlan;
 use lectern_bundle::route::Route;
@@ -11,7 +10,8 @@ fn read(output: &str, expected: &[&str]) -> Reading {
     let list = expected.iter().map(|name| ExpectedTest { name: (*name).into(), ..ExpectedTest::default() });
     let list = ExpectedTests(list.collect());
     let run = Run { command: "make test", files: &[], output, failure: None };
-    Reading::of(&run, (!expected.is_empty()).then_some(&list))
+    let reading = Reading::of(&run, (!expected.is_empty()).then_some(&list));
+    if expected.is_empty() && reading.is_hand_written() { Reading::of_hand_written(&run) } else { reading }
 }
 
 /// Writes a passed test as `a+`, a failed one as `a-message`, and an unfinished one as `a?`.
@@ -50,14 +50,13 @@ fn reads_each_tools_lines() {
             "[ OK ] push\npop ... ok\nTest 3 passed!\n✓ peek (2 ms)\n4 of 4 tests passed",
             &["push+", "pop+", "Test 3+", "peek+"],
         ),
-        ("cc a.c\nAll tests passed.\nok", &["make test+"]),
-        ("config loaded OK\nERROR: no cache\nconnection failed", &["make test+"]),
-        ("PASS: all negative\nPASS: total\nx=2PASS: two\nfail: 0 errors", &["all negative+", "total+", "two+"]),
-        ("test a ... look\nFAILED\ntest b ... hi\nthereok\n\nfailures:\n---- a stdout ----\nok", &["a-ok", "b+"]),
+        ("cc a.c\nAll tests passed.\nok", &["make test+cc a.c\nAll tests passed.\nok"]),
         (
-            "/queue/Create it   [ OK    ] [ 0.0001 / 0.0002 CPU ]\n/queue/Fill   [ ERROR ]",
-            &["/queue/Create it+", "/queue/Fill-/queue/Fill   [ ERROR ]"],
+            "config loaded OK\nERROR: no cache\nconnection failed",
+            &["make test+config loaded OK\nERROR: no cache\nconnection failed"],
         ),
+        ("test_add failed", &["make test-test_add failed"]),
+        ("test a ... look\nFAILED\ntest b ... hi\nthereok\n\nfailures:\n---- a stdout ----\nok", &["a-ok", "b+"]),
         ("FAILED", &["make test-FAILED"]),
     ] {
         assert_eq!(summary(&read(output, &[])), expected);
@@ -65,11 +64,8 @@ fn reads_each_tools_lines() {
 }
 
 #[test]
-fn printed_noise_does_not_change_the_format() {
-    let output = "[ RUN      ] A.one\nPASS: push\nFAIL: pop: got 3\n  at a.c:4\nmake: done";
-
-    assert_eq!(summary(&read(output, &["push", "pop"])), ["push+", "pop-FAIL: pop: got 3\nat a.c:4"]);
-    assert!(read("it crashed", &["push"]).is_empty());
+fn printed_verdict_is_no_result_of_a_tool() {
+    assert!(read("PASS: push\npush ... ok\nit crashed", &["push"]).is_empty());
 }
 
 #[test]
@@ -95,37 +91,10 @@ fn jest_names_tests_after_their_groups() {
 }
 
 #[test]
-fn unclear_verdict_is_not_guessed() {
-    for (output, passed, damage) in [
-        ("push... lookup failed\nPASSED\npop... ok\n2 of 2 tests passed", 2, None),
-        ("push... cache OK\nFAILED\npop... PASSED", 1, Some(Damage::Garbled)),
-        ("push... PASSED\npop... wrong\n1 of 2 tests passed", 1, None),
-        ("push... PASSED\npop... NOT PASSED", 1, None),
-        ("push... PASSED\npop... expected OK", 1, Some(Damage::Garbled)),
-        ("push... ok\nFAILED\npop... PASSED", 1, Some(Damage::Garbled)),
-        ("push... FAILED\npop... PASSED\nFAILED", 1, None),
-        ("push: PASS\nOut of 1 tests run:\nRunning test: pop\nFAIL\npop: FAIL", 1, None),
-        ("push... PASSED\npop... ", 1, None),
-        ("<testsuite><testcase name='push'/></b><testcase name='pop'/>", 1, Some(Damage::Garbled)),
-    ] {
-        let reading = read(output, &["push", "pop"]);
-        assert_eq!((passed_names(&reading).len(), reading.damage), (passed, damage), "{output}");
-    }
-}
+fn broken_report_is_not_guessed() {
+    let reading = read("<testsuite><testcase name='push'/></b><testcase name='pop'/>", &["push", "pop"]);
 
-#[test]
-fn torn_verdict_may_have_a_duration() {
-    for output in [
-        "push   size 3\n[ OK    ] [ 0.0001 / 0.0002 CPU ]\npop   size 2\n[ ERROR ]",
-        "push   size 3[ OK    ] [ 0.0001 / 0.0002 CPU ]\npop   size 2[ ERROR ]",
-        "push... size 3\nPASSED (2 ms)\npop... wrong\nPassed (50%)",
-    ] {
-        let reading = read(output, &["push", "pop"]);
-        assert_eq!((passed_names(&reading), reading.damage), (BTreeSet::from(["push"]), None), "{output}");
-    }
-
-    // A student's own word for passing is still told from the tests' word.
-    assert_eq!(noise::without_other_pass_words("cache ok (2 ms)", &BTreeSet::from(["PASSED"])), "cache \n");
+    assert_eq!((passed_names(&reading).len(), reading.damage), (1, Some(Damage::Garbled)));
 }
 
 /// The summary repeats each failure, in a line that looks like a hand-written test's.
@@ -142,13 +111,7 @@ fn passed_names(reading: &Reading) -> BTreeSet<&str> {
 }
 
 /// How tools print a test, with their words for passing and failing. The submission's code runs at `~`.
-const STYLES: [[&str; 3]; 11] = [
-    ["~VERDICT: NAME", "PASS", "FAIL"],
-    ["~[ VERDICT ] NAME", "OK", "FAIL"],
-    ["~VERDICT NAME", "✓", "✗"],
-    ["~NAME VERDICT", "passed", "failed"],
-    ["NAME... ~VERDICT", "PASSED", "FAILED"],
-    ["NAME: ~VERDICT", "ok", "FAIL"],
+const STYLES: [[&str; 3]; 5] = [
     ["~VERDICT 1 - NAME", "ok", "not ok"],
     ["~t.c:3:NAME:VERDICT", "PASS", "FAIL"],
     ["test NAME ... ~VERDICT", "ok", "FAILED"],
@@ -191,7 +154,7 @@ proptest! {
     fn any_command_gets_a_script(command in r#"((npm|test|run|--|go|cargo|make|jest|-t|A=é|&&|['"\\|]) ?){1,8}"#) {
         let mut files = TestFiles::default();
         files.add("package.json", &serde_json::json!({"scripts": {"test": command}}).to_string());
-        let plan = TestPlan { edition: Edition::NEWEST, run: Some(command), ..TestPlan::default() };
+        let plan = TestPlan { run: Some(command), ..TestPlan::default() };
 
         let route = Route::find(&files, &plan, false).unwrap().unwrap();
         prop_assert!(!route.project().unwrap().scripts.test.is_empty());

@@ -83,6 +83,27 @@ pub fn read(output: &str, expected: &ExpectedTests, ignored: &[String], has_succ
     reader.finish(has_succeeded, has_run_all)
 }
 
+/// Returns the output without the passed tests, unless it has only results. A failure's reason can be on any line.
+pub(crate) fn explanations(output: &str, expected: &ExpectedTests) -> String {
+    let reader = Reader::new(expected, &[]);
+    let mut lines = Vec::new();
+    let mut has_more = false;
+
+    for printed in output.lines().filter(|line| !line.trim().is_empty() && !line.starts_with("make: ")) {
+        let line = normalise(printed);
+        let end = tail(&line, MAX_LINE_BYTES);
+        let result = reader.whole_line(&line);
+        if result.is_some_and(|(_, is_passed)| is_passed) {
+            continue;
+        }
+
+        let is_failure = result.is_some() || reader.named_failure(end).is_some() || matches!(end, "FAIL" | "FAILED");
+        has_more |= !is_failure && !counts_tests(end);
+        lines.push(printed);
+    }
+    if has_more { lines.join("\n") } else { String::new() }
+}
+
 /// Returns what a test prints before it runs the student's code, if its verdict comes after its name.
 fn announcement(test: &ExpectedTest) -> Option<&str> {
     let verdict = words(&test.passes).filter(|word| word.text == test.prints).last()?;

@@ -4,6 +4,7 @@ use std::sync::LazyLock;
 
 use fancy_regex::Regex;
 
+use super::masks::MAX_LINE_BYTES;
 use super::words::{Side, Word, words};
 
 const PLURALS: [&str; 7] = ["tests", "cases", "testcases", "checks", "assertions", "suites", "examples"];
@@ -45,7 +46,14 @@ static FRACTION: LazyLock<Regex> =
     LazyLock::new(|| Regex::new(r"([0-9]+) ?(?:/|of|out of) ?([0-9]+)").expect("the regex is valid"));
 /// A number of failures that isn't 0.
 static FAILURE_COUNT: LazyLock<Regex> = LazyLock::new(|| {
-    Regex::new(r"(?i)(?:^|[,;] |[a-z] |: )[1-9][0-9]* (?:tests? )?fail[a-z]*(?:$|[^:a-z])|fail[a-z]*: [1-9]")
+    Regex::new(r"(?i)(?:^|[,;] |[a-z] |: )([1-9][0-9]*) (?:tests? )?fail[a-z]*(?:$|[^:a-z])|fail[a-z]*: ([1-9][0-9]*)")
+        .expect("the regex is valid")
+});
+
+/// A number of tests, as in `5 examples` or `Tests run: 5`. Assertions and suites are something else.
+static TEST_COUNT: LazyLock<Regex> = LazyLock::new(|| {
+    let noun = "(?:test ?cases?|tests?|cases?|examples?)";
+    Regex::new(&format!(r"(?i)\b([0-9]+) {noun}\b(?! fail| suite)|\b(?:tests|examples)(?: run)?: ([0-9]+)"))
         .expect("the regex is valid")
 });
 
@@ -106,7 +114,34 @@ pub(super) fn counts_tests(line: &str) -> bool {
 
 /// Returns true if a summary has a number of failures that isn't 0.
 pub(super) fn counts_failures(line: &str) -> bool {
-    FAILURE_COUNT.is_match(line).unwrap_or_default()
+    failure_count(line) > 0
+}
+
+/// Returns the number of failures that a summary states.
+pub(super) fn failure_count(line: &str) -> usize {
+    numbers(&FAILURE_COUNT, line).max().unwrap_or(0)
+}
+
+/// Returns the number of tests, if a line is a summary that states it.
+pub(super) fn test_count(line: &str) -> Option<usize> {
+    let count = numbers(&TEST_COUNT, line).max().filter(|count| *count > 0)?;
+    // unittest and others add their duration.
+    let summary = line.split(" in ").next().unwrap_or(line);
+    counts_tests(summary).then_some(count)
+}
+
+fn numbers(form: &Regex, line: &str) -> impl Iterator<Item = usize> {
+    let found = form.captures_iter(line).flatten();
+    found.filter_map(|found| found.get(1).or(found.get(2))?.as_str().parse().ok())
+}
+
+/// Returns true for a line such as `test_add failed`. One such as `connection failed` may be the program's own log.
+pub(crate) fn names_failed_test(line: &str) -> bool {
+    let is_verdict = |word: Word| {
+        let is_failure = word.says_failed() && (word.is_mark() || word.text.eq_ignore_ascii_case("failed"));
+        is_failure && word.side() != Side::Middle && word.name().to_lowercase().contains("test")
+    };
+    line.len() <= MAX_LINE_BYTES && words(line).any(is_verdict) && !counts_tests(line)
 }
 
 /// Returns true if a line that isn't counted has the tests' own `verdict`, and doesn't read as a summary.

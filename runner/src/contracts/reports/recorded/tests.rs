@@ -1,5 +1,3 @@
-use std::collections::BTreeSet;
-
 use lectern_bundle::expected_tests::ExpectedTests;
 use proptest::prelude::*;
 use proptest::sample::{select, subsequence};
@@ -102,23 +100,25 @@ fn unclear_run_gets_no_score() {
 }
 
 #[test]
+fn torn_verdict_may_have_a_duration() {
+    let solution = "push   [ OK    ] [ 0.0001 / 0.0002 CPU ]\npop   [ OK    ] [ 0.0003 / 0.0002 CPU ]";
+    let recording = recorded(solution, "push   [ ERROR ]\npop   [ ERROR ]");
+
+    for output in [
+        "push   size 3\n[ OK    ] [ 0.0001 / 0.0002 CPU ]\npop   size 2\n[ ERROR ]",
+        "push   size 3[ OK    ] [ 0.0001 / 0.0002 CPU ]\npop   size 2[ ERROR ]",
+    ] {
+        assert_eq!(passed(&recording, output).unwrap(), ["push"], "{output}");
+    }
+}
+
+#[test]
 fn success_needs_the_last_line() {
     let last = last_line("seed 1\n4 passed, 0 failed in 0.1s\n=====\n", "seed 2\n4 passed, 0 failed in 0.3s");
 
     assert!(has_line("x=1 4 passed, 0 failed in 2.0s\nbye", &last));
     assert!(!has_line("1 passed, 3 failed in 0.1s\n14 passed, 0 failed in 0.1s", &last));
     assert!(!has_line("NOT OK", "OK"));
-}
-
-#[test]
-fn stored_tests_lose_only_plainly_wrong_scores() {
-    let passed = BTreeSet::from(["add", "is not ok"]);
-    for line in ["NOT PASSED: add", "Not OK: add", "add: NOK", "add ... not ok", "Test 3.1: FAILED", "2 * 3: FAILED"] {
-        assert!(contradicts(line, &passed, true), "{line}");
-    }
-    for line in ["PASS: is not ok", "NOT PASSED: sub", "0 tests FAILED", "FAILED: 0 of 4", "not ready\nPASS: add"] {
-        assert!(!contradicts(line, &passed, true), "{line}");
-    }
 }
 
 /// How tests print a result. The submission's code runs at `~`.

@@ -11,7 +11,7 @@ use std::path::Path;
 
 use lectern_bundle::plan::TestPlan;
 use lectern_bundle::preparation::Samples;
-use lectern_bundle::test_files::name_some;
+use lectern_bundle::test_files::{LIST_FILE, TestFiles, name_some};
 use lectern_bundle::{Bundle, Choices, VISIBILITY_FILE};
 use lectern_client::TestObstacle;
 use lectern_course_folder::StoredFile;
@@ -74,10 +74,11 @@ impl SourceTests {
         let code = starter.iter().filter(|(file, _)| text::languages::is_code(&file.name));
         let given: Vec<File> =
             code.map(|(file, content)| File { name: file.name.clone(), content: content.clone() }).collect();
-        pack(read_all(&source.tests(), files, session).await?, &graded_zip)?;
+        let graded_files = read_all(&source.tests(), files, session).await?;
         if let Some(zip) = &public_zip {
-            pack(starter, zip)?;
+            pack(with_untested_lines(starter, &graded_files), zip)?;
         }
+        pack(graded_files, &graded_zip)?;
         if let Some(folder) = &solution {
             write_folder(&read_all(&source.solved_work(), files, session).await?, folder)?;
         }
@@ -170,6 +171,23 @@ async fn read_all(list: &[StoredFile], files: &mut Files, session: &Session) -> 
         contents.push((file.clone(), files.read(file, session).await?));
     }
     Ok(contents)
+}
+
+/// Tells the `public` tests which folders the `graded` ones leave untested. The rest of their list may name secrets.
+fn with_untested_lines(
+    mut public: Vec<(StoredFile, Vec<u8>)>,
+    graded: &[(StoredFile, Vec<u8>)],
+) -> Vec<(StoredFile, Vec<u8>)> {
+    let mut files = TestFiles::default();
+    for (file, content) in graded.iter().filter(|(file, _)| file.name == LIST_FILE) {
+        files.add(&file.name, &String::from_utf8_lossy(content));
+    }
+
+    if !files.untested.is_empty() && public.iter().all(|(file, _)| file.name != LIST_FILE) {
+        let lines = format!("-{}\n", files.untested.join("\n-")).into_bytes();
+        public.push((StoredFile::of(LIST_FILE, &lines), lines));
+    }
+    public
 }
 
 fn pack(mut contents: Vec<(StoredFile, Vec<u8>)>, zip: &Path) -> Result<()> {

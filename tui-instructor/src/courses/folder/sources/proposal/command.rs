@@ -3,7 +3,6 @@
 use std::collections::BTreeMap;
 
 use lectern_bundle::discovery::Framework;
-use lectern_bundle::edition::Edition;
 use lectern_bundle::plan::TestPlan;
 use lectern_bundle::route::Route;
 use lectern_bundle::test_files::TestFiles;
@@ -67,14 +66,13 @@ pub fn find(tree: &Tree, layout: Layout, read: &dyn Fn(&str) -> String) -> Tests
     for (name, path) in &paths {
         files.add(name, &read(path));
     }
-    let plan = TestPlan { edition: Edition::NEWEST, ..TestPlan::default() };
     let is_entry_point = |name: &&str| {
         ENTRY_POINTS.contains(name) || (name.starts_with(".github/") && ENTRY_POINTS.contains(&name_of(name)))
     };
     if paths.keys().any(is_entry_point) {
         return Tests::Known;
     }
-    match Route::find(&files, &plan, false).ok().flatten() {
+    match Route::find(&files, &TestPlan::default(), false).ok().flatten() {
         // Unit tests would start at the top, where their relative paths lead nowhere.
         Some(Route::UnitTests { framework: Framework::Pytest, tests, .. }) if is_nested && !tests.is_empty() => {
             let names: Vec<&str> = tests.keys().map(String::as_str).filter(|name| is_plain(name)).collect();
@@ -88,10 +86,20 @@ pub fn find(tree: &Tree, layout: Layout, read: &dyn Fn(&str) -> String) -> Tests
         return Tests::Command(GO_WITHOUT_MODULE.into());
     }
 
+    if paths.iter().any(|(name, path)| is_test_code(name) && needs_jest(name, &read(path))) {
+        return Tests::Command("npx jest".into());
+    }
+
     let has_tests = paths.keys().any(|name| is_test_code(name));
     let is_at_top = |ending: &str| paths.keys().any(|name| !name.contains('/') && name.ends_with(ending));
     let tool = TOOLS.iter().find(|(manifest, _)| has_tests && is_at_top(manifest)).map(|(_, run)| (*run).to_owned());
     tool.or_else(|| script_command(paths.keys().copied())).map_or(Tests::None, Tests::Command)
+}
+
+/// Returns true for tests that use Jest's global `expect`, which Node.js lacks.
+fn needs_jest(name: &str, code: &str) -> bool {
+    let is_script = matches!(name.rsplit_once('.'), Some((_, "js" | "jsx" | "cjs" | "ts" | "tsx")));
+    is_script && code.contains("expect(") && !["chai", "vitest", "node:test"].iter().any(|other| code.contains(other))
 }
 
 /// Returns true if a name needs no quotes in a shell.

@@ -8,6 +8,7 @@ fn content(path: &str) -> String {
         "test_read.py" => "def test_a(): assert open('../data/a.txt') and open('../solutions/a.txt')".into(),
         "test_own.py" => "from solution import *\ndef test_a(): assert add(1, 1) == 2".into(),
         "test_both.py" => "import solution, wc\ndef test_a(): assert wc.count() == solution.count()".into(),
+        "sum.test.js" => "test('adds', () => expect(sum(1, 2)).toBe(3));".into(),
         name if name.starts_with("test_") => "def test_a(): assert 1".into(),
         _ => format!("content of {path}"),
     }
@@ -98,6 +99,12 @@ fn shared_manifest_is_included() {
 fn go_tests_are_found_without_a_module() {
     let found = proposed("hw1/main.go hw1/sum/sum.go hw1/sum/sum_test.go");
     assert_eq!(found, ["hw1: source = hw1; run = GO111MODULE=off go test -v ./..."]);
+}
+
+#[test]
+fn jest_tests_are_found_without_a_manifest() {
+    let found = proposed("hw1/README.md hw1/sum.js hw1/sum.test.js");
+    assert_eq!(found, ["hw1: source = hw1; run = npx jest"]);
 }
 
 #[test]
