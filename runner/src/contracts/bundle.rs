@@ -147,7 +147,7 @@ impl Bundle {
             files.validate()?;
         }
         let setup = open.read("setup.sh", MAX_SCRIPT_BYTES).map_err(|error| Error::io(path.join("setup.sh"), error))?;
-        let setup = setup.map(|bytes| String::from_utf8_lossy(&bytes).replace('\r', ""));
+        let setup = setup.map(|bytes| lectern_encoding::decode(&bytes).text.replace('\r', ""));
         let needs = Needs::of(&contract, &folder).map_err(|error| Error::io(path, error))?;
         let is_test_step = contract.mentions_setup_script() && needs.runs_setup_script;
         let settings = |name: &str| read_text(&open, name).map(Option::unwrap_or_default);
@@ -359,7 +359,7 @@ fn take_plan(folder: &Folder, path: &Path) -> Result<TestPlan> {
     let io_error = |error| Error::io(PLAN_FILE, error);
     let Some(bytes) = folder.read(PLAN_FILE, MAX_LIST_BYTES).map_err(io_error)? else { return Ok(TestPlan::default()) };
     remove(&path.join(PLAN_FILE)).map_err(io_error)?;
-    TestPlan::parse(&String::from_utf8_lossy(&bytes))
+    TestPlan::parse(&lectern_encoding::decode(&bytes).text)
 }
 
 /// Returns true if a script downloads without a package manager. The preparation keeps such files only from `setup.sh`.
@@ -422,7 +422,7 @@ fn hash_folder(
                 if head.len() as u64 > MAX_SCRIPT_BYTES {
                     head.clear();
                 }
-                search(&path, &String::from_utf8_lossy(&head));
+                search(&path, &lectern_encoding::decode(&head).text);
             }
             FileType::Symlink => drop(digest.update(folder.read_link(&entry.name)?.as_encoded_bytes())),
             _ => {}

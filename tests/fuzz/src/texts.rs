@@ -4,7 +4,8 @@ use std::ops::Range;
 
 use jiff::tz::TimeZone;
 use lectern_client::ClusterAddress;
-use lectern_extract::{LINES_PER_PAGE, decode, paginate_text, sanitise};
+use lectern_encoding::decode;
+use lectern_extract::{LINES_PER_PAGE, paginate_text, sanitise};
 use lectern_fingerprint::{Fingerprint, numbers, words};
 use lectern_grading::contract::{self, AssignmentInfo};
 use lectern_grading::decimal::Decimal;
@@ -278,10 +279,10 @@ pub(crate) fn draft(bytes: &[u8]) {
 /// Decodes text in any encoding. The result must contain no NUL, and decoding it again may only remove a byte order
 /// mark.
 pub(crate) fn decoded(bytes: &[u8]) {
-    let Some(read) = decode(bytes) else { return };
-    assert!(!read.text.contains('\0'), "{read:?}");
-    let again = decode(read.text.as_bytes()).expect("decoded text is valid UTF-8");
-    assert_eq!(again.text, read.text.strip_prefix('\u{feff}').unwrap_or(&read.text));
+    let Some(text) = decode(bytes).unless_binary() else { return };
+    assert!(!text.contains('\0'), "{text:?}");
+    let again = decode(text.as_bytes()).unless_binary().expect("decoded text is valid UTF-8");
+    assert_eq!(again, text.strip_prefix('\u{feff}').unwrap_or(&text));
 }
 
 /// Splits a text into pages. No page may be empty or too long, and the joined pages must equal the sanitised text.

@@ -36,7 +36,7 @@ pub async fn with_earlier_plan(mut choices: Choices, zip: Option<&v1::FileRef>, 
     // Tests that can't be unpacked must stay replaceable.
     let _ = unpack(&bytes, |file, content| {
         match file.name.split_once('/').map_or(&*file.name, |(_, inside)| inside) {
-            PLAN_FILE => choices.earlier = TestPlan::parse(&String::from_utf8_lossy(content)).ok(),
+            PLAN_FILE => choices.earlier = TestPlan::parse(&lectern_encoding::decode(content).text).ok(),
             "run_autograder" => choices.was_script = true,
             _ => {}
         }

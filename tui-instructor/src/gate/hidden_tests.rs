@@ -64,7 +64,7 @@ pub fn may_have_tests(name: &str) -> bool {
 
 fn given_files(files: &[File]) -> Vec<GivenFile> {
     let code = files.iter().filter(|file| languages::is_code(&file.name) || TEST_LISTS.contains(&file.base_name()));
-    code.map(|file| GivenFile { name: file.name.clone(), text: String::from_utf8_lossy(&file.content).into() })
+    code.map(|file| GivenFile { name: file.name.clone(), text: lectern_encoding::decode(&file.content).text.into() })
         .collect()
 }
 
@@ -73,7 +73,7 @@ fn given_files(files: &[File]) -> Vec<GivenFile> {
 pub(super) fn find(files: &[File]) -> Result<BTreeMap<String, String>> {
     let mut rules = Vec::new();
     for file in files.iter().filter(|file| file.base_name() == VISIBILITY_FILE) {
-        rules.extend(visibility::parse(&String::from_utf8_lossy(&file.content))?);
+        rules.extend(visibility::parse(&lectern_encoding::decode(&file.content).text)?);
     }
     Ok(find_exposed(&Rules(rules), &[], &given_files(files)))
 }

@@ -43,7 +43,7 @@ impl Objection {
 
         let name = self.finding.path.rsplit('/').next().unwrap_or_default();
         let stem = name.split('.').next().unwrap_or_default();
-        let mentions = |file: File| String::from_utf8_lossy(&file.content).contains(stem);
+        let mentions = |file: File| lectern_encoding::decode(&file.content).text.contains(stem);
         task.contains(name) || tests.iter().flat_map(File::unpacked).any(mentions)
     }
 }

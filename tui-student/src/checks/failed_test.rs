@@ -25,8 +25,8 @@ fn is_code(name: &str, size: u64) -> bool {
 }
 
 fn source_file(name: &str, bytes: &[u8]) -> SourceFile {
-    let decoded = lectern_encoding::decode(bytes);
-    SourceFile { name: name.into(), text: if decoded.is_text() { decoded.text.to_string() } else { String::new() } }
+    let text = lectern_encoding::decode(bytes).unless_binary().unwrap_or_default();
+    SourceFile { name: name.into(), text: text.into() }
 }
 
 /// Returns the files of an attempt. Only source files are downloaded. Other files are listed with empty text.

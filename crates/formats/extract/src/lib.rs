@@ -23,11 +23,10 @@
 //!
 //! [`render_page`] runs the same program under the same limits, to draw a page or a picture.
 //!
-//! Plain text and Markdown need no child process: [`decode`] detects their encoding, and [`paginate_text`] splits them
+//! Plain text and Markdown need no child process: [`paginate_text`] splits them
 //! into pages. [`Notebook`] renders a Jupyter notebook as text.
 
 mod answer;
-mod decode;
 mod error;
 mod limits;
 mod marks;
@@ -40,7 +39,6 @@ mod sanitise;
 mod text;
 
 pub use answer::{Answer, End, Failure, FailureKind};
-pub use decode::{Decoded, decode};
 pub use error::ExtractError;
 pub use limits::{DEFAULT_ADDRESS_SPACE_BYTES, DEFAULT_CPU_SECONDS, Limits};
 pub use marks::{FORMULA_MARK, PICTURE_MARK, TEXT_VERSION, quotable};

@@ -21,7 +21,6 @@ use std::collections::BTreeSet;
 
 pub use cells::{clean, fold, is_truncated_id, normalize_width, strip_float_suffix, unescape_formula};
 pub use lectern_encoding::EncodingWarning;
-use lectern_encoding::decode_names;
 pub use numbers::{Number, NumberError, NumberFormat};
 pub use size::check_size;
 pub use split::{Line, Lines, Split, line_at, split};
@@ -104,8 +103,12 @@ impl Table {
             return Err(TableError::Unsupported(kind));
         }
         check_size([bytes])?;
-        let decoded = decode_names(bytes);
+        let decoded = lectern_encoding::decode(bytes);
         let (encoding_warning, mut text) = (decoded.warning(), decoded.text.into_owned());
+        if text.trim_end_matches('\0').contains('\0') {
+            return Err(TableError::Unsupported("binary data, or UTF-16 without its byte order mark"));
+        }
+
         text::remove_fence(&mut text);
         let declared = dialect::take_separator_line(&mut text);
         let delimiter = declared.unwrap_or_else(|| dialect::detect_delimiter(&text));
@@ -192,8 +195,6 @@ mod tests {
                 with_bom.clone().into_bytes(),
                 utf16(&with_bom, u16::to_le_bytes),
                 utf16(&with_bom, u16::to_be_bytes),
-                utf16(&text, u16::to_le_bytes),
-                utf16(&text, u16::to_be_bytes),
                 text.replace('ë', "\0").bytes().map(|byte| if byte == 0 { 0xeb } else { byte }).collect(),
             ];
             for (at, file) in files.iter().enumerate() {
@@ -203,11 +204,7 @@ mod tests {
         }
         assert_eq!(Table::open(b"name\n\nZo\xeb\n").unwrap().encoding_warning().map(|doubt| doubt.line), Some(3));
         assert_eq!(Table::open("name\nZoë\n".as_bytes()).unwrap().encoding_warning(), None);
-        let double_encoded = Table::open("name\nZoÃ«\n".as_bytes()).unwrap();
-        assert_eq!(
-            (&*double_encoded.lines()[1].cells[0], double_encoded.encoding_warning().map(|doubt| doubt.line)),
-            ("Zoë", Some(2))
-        );
+        assert!(Table::open(&utf16("name\nAda\n", u16::to_le_bytes)).is_err());
     }
 
     /// `sep=` lines, code fences and blank lines are skipped, but still count towards line numbers.

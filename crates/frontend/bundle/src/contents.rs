@@ -81,13 +81,14 @@ impl Contents {
         for (index, name) in list_files(&mut archive).map_err(|error| unusable(error.to_string()))? {
             let entry = archive.by_index(index).map_err(|error| unusable(error.to_string()))?;
             let unreadable = |error: io::Error| unusable(format!("{name}: {error}"));
+            let mut content = Vec::new();
             if name == PLAN_FILE {
-                contents.plan = TestPlan::parse(&io::read_to_string(entry.take(MAX_LIST_BYTES)).map_err(unreadable)?)?;
+                entry.take(MAX_LIST_BYTES).read_to_end(&mut content).map_err(unreadable)?;
+                contents.plan = TestPlan::parse(&lectern_encoding::decode(&content).text)?;
                 contents.has_plan = true;
                 continue;
             }
 
-            let mut content = Vec::new();
             if entry.size() <= MAX_SCRIPT_BYTES {
                 entry.take(MAX_SCRIPT_BYTES).read_to_end(&mut content).map_err(unreadable)?;
             } else {
@@ -110,7 +111,7 @@ impl Contents {
         self.reads_history =
             self.reads_history || (!name.contains(".git/") && HISTORY_COMMANDS.into_iter().any(contains));
 
-        let text = String::from_utf8_lossy(content);
+        let text = lectern_encoding::decode(content).text;
         self.files.add(&name, &text);
 
         if ENTRY_POINTS.contains(&name.as_str()) || name == VISIBILITY_FILE || name == LIST_FILE {
@@ -170,7 +171,7 @@ impl Contents {
     /// Returns the layout and the declared total of GitHub Classroom's tests.
     pub fn classroom(&self) -> (Layout, Option<i64>) {
         let [_, _, list, workflow, repository_list, repository_workflow] =
-            ENTRY_POINTS.map(|name| self.texts.get(name).map(|text| text.trim_start_matches('\u{feff}')));
+            ENTRY_POINTS.map(|name| self.texts.get(name).map(String::as_str));
         if list.or(workflow).is_some() {
             (Layout::OnlyTests, declared_total(workflow, list.or(repository_list)))
         } else {

@@ -28,7 +28,7 @@ pub(crate) fn unused(zip: &Path, tests: &BTreeSet<&str>, helpers: &BTreeSet<Stri
         let mut code = Vec::new();
         entry.take(size).read_to_end(&mut code)?;
 
-        for word in String::from_utf8_lossy(&code).split(is_separator) {
+        for word in lectern_encoding::decode(&code).text.split(is_separator) {
             pending.extend(by_module.remove(word).unwrap_or_default());
         }
     }

@@ -61,8 +61,7 @@ impl TestPlan {
     /// Reads [`PLAN_FILE`]. An unknown field is an error, because a later release may grade by it.
     pub fn parse(text: &str) -> Result<Self> {
         let invalid = |why: String| Error::local_file(format!("{PLAN_FILE} {}", lectern_text::clean(&why)));
-        let file: Value = serde_json::from_str(text.trim_start_matches('\u{feff}'))
-            .map_err(|error| invalid(format!("is not JSON: {error}")))?;
+        let file: Value = serde_json::from_str(text).map_err(|error| invalid(format!("is not JSON: {error}")))?;
         let fields =
             file.as_object().ok_or_else(|| invalid("must be an object, such as {\"run\": \"make\"}".into()))?;
 

@@ -124,7 +124,7 @@ fn compare_files(
         let is_as_starter = starter.map(is_as).transpose()?.flatten();
         let is_compiled = lectern_file_kind::is_compiled(&content);
 
-        let text = String::from_utf8_lossy(&content);
+        let text = lectern_encoding::decode(&content).text;
         let uses_added = !names::is_documentation(&name) && added.iter().any(|added| uses(&name, &text, added));
         versions.push(Version { name, is_as_solution, is_as_starter, is_compiled, uses_added });
     }

@@ -52,7 +52,6 @@ pub struct TestFiles {
 impl TestFiles {
     /// Records a file of the bundle.
     pub fn add(&mut self, path: &str, text: &str) {
-        let text = text.trim_start_matches('\u{feff}');
         if path == LIST_FILE {
             self.read_list(text);
         }
@@ -363,7 +362,7 @@ mod tests {
             files.add(path, "assert");
         }
         assert_eq!(files.replacing(Layout::Repository), ["test_a.py"]);
-        files.add(LIST_FILE, "\u{feff}./check/\r\n\r\n# a comment\r\n");
+        files.add(LIST_FILE, "./check/\r\n\r\n# a comment\r\n");
         assert_eq!([Layout::Repository, Layout::OnlyTests].map(|it| files.replacing(it)), [["check/a"]; 2]);
         files.validate().unwrap();
         files.add(LIST_FILE, "../other");

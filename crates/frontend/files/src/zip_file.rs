@@ -8,7 +8,6 @@ use std::io::{self, Read, Seek, Write as _};
 use std::path::Path;
 
 use encoding_rs::{SHIFT_JIS, WINDOWS_1252};
-use lectern_encoding::code_page_850;
 use lectern_file_kind::Junk;
 use lectern_session::{Error, Result};
 use lectern_text as text;
@@ -67,6 +66,14 @@ fn decode_shift_jis(raw: &[u8]) -> Option<String> {
 fn decode_western(raw: &[u8]) -> String {
     let (dos, (windows, _)) = (code_page_850(raw), WINDOWS_1252.decode_without_bom_handling(raw));
     if !is_plausible_name(&dos) && is_plausible_name(&windows) { windows.into_owned() } else { dos }
+}
+
+/// Decodes the DOS code page, which Windows still uses in zip files and `encoding_rs` lacks.
+fn code_page_850(bytes: &[u8]) -> String {
+    const UPPER_HALF: &str = "ÇüéâäàåçêëèïîìÄÅÉæÆôöòûùÿÖÜø£Ø×ƒáíóúñÑªº¿®¬½¼¡«»░▒▓│┤ÁÂÀ©╣║╗╝¢¥┐└┴┬├─┼ãÃ╚╔╩╦╠═╬¤\
+                              ðÐÊËÈıÍÎÏ┘┌█▄¦Ì▀ÓßÔÒõÕµþÞÚÛÙýÝ¯´\u{ad}±‗¾¶§÷¸°¨·¹³²■\u{a0}";
+    let upper = |byte: u8| UPPER_HALF.chars().nth(byte.checked_sub(128)?.into());
+    bytes.iter().map(|byte| upper(*byte).unwrap_or(char::from(*byte))).collect()
 }
 
 /// Returns true if all non-ASCII characters in the name are letters, and no non-ASCII capital directly follows a

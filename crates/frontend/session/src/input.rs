@@ -17,17 +17,20 @@ pub fn text_or_stdin(argument: &str) -> Result<String> {
     if argument == STDIN { read_text(Path::new(STDIN)) } else { Ok(argument.to_owned()) }
 }
 
-/// Reads a text file, or standard input if `path` is `-`. If the input isn't UTF-8, guesses the encoding and tells the
-/// user which encoding it chose.
+/// Reads a text file, or standard input if `path` is `-`. If the input isn't Unicode, says how it was read.
 pub fn read_text(path: &Path) -> Result<String> {
-    String::from_utf8(read_bytes(path)?).or_else(|error| {
-        let name = display_name(path).display();
-        let not_text_error =
-            || Error::local_file(format!("{name} is not text; submit it as a file, or save it as UTF-8"));
-        let decoded = lectern_extract::decode(error.as_bytes()).ok_or_else(not_text_error)?;
-        output::note(&format!("{name} is read as {}. If characters look wrong, save it as UTF-8.", decoded.encoding));
-        Ok(decoded.text)
-    })
+    let name = display_name(path).display();
+    let bytes = read_bytes(path)?;
+    let decoded = lectern_encoding::decode(&bytes);
+    let warning = decoded.warning();
+
+    let Some(text) = decoded.unless_binary() else {
+        return Err(Error::local_file(format!("{name} is not text; submit it as a file, or save it as UTF-8")));
+    };
+    if let Some(warning) = warning {
+        output::note(&text::clean(&format!("{name} {}.", warning.message)));
+    }
+    Ok(text.into_owned())
 }
 
 /// Reads a regular file, or standard input if `path` is `-`. Fails if the input is too large for a request.

@@ -123,17 +123,16 @@ async fn edit_file(path: &Path, text: &str) -> Result<String, Failure> {
     let _in_use = path.parent().map(|dir| open_lock(dir).and_then(|lock| lock.lock_shared().map(|()| lock)));
     Editor::current().open_and_wait(path).await?;
     let bytes = fs::read(path).map_err(|error| io_failure(path, &error))?;
-    let edited = String::from_utf8(bytes)
-        .map_err(|_| Failure::local(format!("the edited text is not UTF-8; it is in {}", path.display())))?;
+    let Some(edited) = lectern_encoding::decode(&bytes).unless_binary() else {
+        return Err(Failure::local(format!("the edited file is not text; it is in {}", path.display())));
+    };
     // Failing to remove the file is harmless, since it is in the user's own directory.
     let _ = fs::remove_file(path);
-    Ok(without_editor_marks(&edited, text))
+    Ok(with_line_ends_of(&edited, text))
 }
 
-/// Removes the byte order mark and the CRLF line endings that Windows editors may add. Keeps CRLF if `original` already
-/// used it.
-fn without_editor_marks(edited: &str, original: &str) -> String {
-    let edited = edited.trim_start_matches('\u{feff}');
+/// Removes the CRLF line endings that Windows editors may add, unless `original` had them.
+fn with_line_ends_of(edited: &str, original: &str) -> String {
     if original.contains("\r\n") { edited.to_owned() } else { edited.replace("\r\n", "\n") }
 }
 
@@ -195,8 +194,8 @@ mod tests {
 
     #[test]
     fn strips_bom_and_crlf_added_by_editor() {
-        assert_eq!(without_editor_marks("\u{feff}a\r\nb\r\n", "a\n"), "a\nb\n");
-        assert_eq!(without_editor_marks("a\r\nb\r\n", "a\r\n"), "a\r\nb\r\n");
+        assert_eq!(with_line_ends_of("a\r\nb\r\n", "a\n"), "a\nb\n");
+        assert_eq!(with_line_ends_of("a\r\nb\r\n", "a\r\n"), "a\r\nb\r\n");
     }
 
     #[test]

@@ -92,8 +92,8 @@ fn theme_from_term() -> Option<ThemeName> {
 
 /// Reads a file, returning an empty string if it doesn't exist.
 fn read_or_empty(path: &Path) -> Result<String, String> {
-    match fs::read_to_string(path) {
-        Ok(text) => Ok(text),
+    match fs::read(path) {
+        Ok(bytes) => Ok(lectern_encoding::decode(&bytes).text.into_owned()),
         Err(error) if error.kind() == std::io::ErrorKind::NotFound => Ok(String::new()),
         Err(error) => Err(format!("{}: {error}", path.display())),
     }

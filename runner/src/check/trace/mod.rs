@@ -115,7 +115,7 @@ fn python_files(submission: &Path, bundle: &Bundle) -> Vec<File> {
     };
     let read = |name: String| {
         let bytes = folder.read(&name, MAX_FILE_BYTES).ok()??;
-        Some(File { name, text: String::from_utf8_lossy(&bytes).into_owned() })
+        Some(File { name, text: lectern_encoding::decode(&bytes).text.into_owned() })
     };
 
     let mut paths = folder.file_paths().unwrap_or_default();

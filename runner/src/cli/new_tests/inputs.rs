@@ -188,7 +188,7 @@ fn read_case(case: &Case, files: &Files) -> Result<Example> {
     let line = |role: Role| path(role).map(|path| read_text(path).map(|text| text.trim().to_owned())).transpose();
     let printed = |role: Role| -> Result<Option<String>> {
         let bytes = path(role).map(|path| fs::read(path).map_err(|error| Error::io(path, error))).transpose()?;
-        Ok(bytes.map(|bytes| String::from_utf8_lossy(&bytes).trim_start_matches('\u{feff}').to_owned()))
+        Ok(bytes.map(|bytes| lectern_encoding::decode(&bytes).text.into_owned()))
     };
 
     let mut setup = line(Role::Setup)?.unwrap_or_default();
@@ -215,7 +215,7 @@ fn read_case(case: &Case, files: &Files) -> Result<Example> {
 }
 
 fn read_text(path: &Path) -> Result<String> {
-    Ok(input::read_text(path)?.trim_start_matches('\u{feff}').replace("\r\n", "\n"))
+    Ok(input::read_text(path)?.replace("\r\n", "\n"))
 }
 
 /// Returns the words of a command that could be relative paths.

@@ -16,8 +16,9 @@ use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
+use lectern_encoding::decode;
 use lectern_extract::{
-    ExtractError, Limits, MAX_NOTEBOOK_BYTES, Notebook, NotebookError, PageImage, decode, is_docx, is_notebook,
+    ExtractError, Limits, MAX_NOTEBOOK_BYTES, Notebook, NotebookError, PageImage, is_docx, is_notebook,
 };
 use lectern_proto::internal::v1::FileRecord;
 use lectern_proto::v1;
@@ -335,7 +336,7 @@ async fn read_text<F: Future<Output = FetchResult>>(
 /// Splits a Markdown material into pages. Its comments are left out for staff too, so that the reader, search and the
 /// tutor agree on page numbers.
 fn paginate_page(bytes: &[u8]) -> Arc<Vec<v1::Page>> {
-    let text = decode(bytes).map_or_else(|| String::from_utf8_lossy(bytes).into_owned(), |decoded| decoded.text);
+    let text = decode(bytes).text;
     let pages = lectern_extract::paginate_text(&lectern_markdown::without_comments(&text));
     Arc::new(pages.into_iter().map(to_proto).collect())
 }
@@ -349,8 +350,8 @@ fn paginate(bytes: &[u8], is_notebook: bool, strict: bool) -> Extraction {
         Some(Ok(notebook)) => Ok(pages(notebook.text())),
         Some(Err(error)) if error != NotebookError::Invalid => Err(download_instead(error)),
         _ if is_too_long(bytes.len()) => Err(text_too_long()),
-        _ => match decode(bytes) {
-            Some(decoded) => Ok(pages(&decoded.text)),
+        _ => match decode(bytes).unless_binary() {
+            Some(text) => Ok(pages(&text)),
             None if strict => {
                 Err("this file is not text, PDF or .docx; download it, and open it with another program".into())
             }

@@ -98,7 +98,7 @@ fn propose(listing: &Listing, folder: &Folder) -> Vec<Proposal> {
     let paths: Vec<String> = listing.files.keys().cloned().collect();
     let read = |name: &str| {
         let bytes = listing.files.get(name).and_then(|path| read_regular(path, MAX_CODE_BYTES).ok());
-        String::from_utf8_lossy(&bytes.unwrap_or_default()).into_owned()
+        lectern_encoding::decode(&bytes.unwrap_or_default()).text.into_owned()
     };
 
     // A public repository keeps its solutions out of git.

@@ -229,7 +229,7 @@ async fn is_shown(picture: &str, course: &Course, files: &mut Files, session: &S
     pages.retain(|file| lectern_markdown::Format::of(&file.name).is_some());
 
     let pages = read(&pages, files, session).await?;
-    let is_in_page = pages.iter().any(|page| String::from_utf8_lossy(&page.content).contains(name));
+    let is_in_page = pages.iter().any(|page| lectern_encoding::decode(&page.content).text.contains(name));
     Ok(is_in_page || course.assignments.iter().any(|it| it.description.contains(name)))
 }
 

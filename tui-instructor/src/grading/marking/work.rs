@@ -3,7 +3,7 @@
 use std::path::{Path, PathBuf};
 
 use lectern_client::Reason;
-use lectern_extract::{MAX_NOTEBOOK_BYTES, Notebook, NotebookError, decode, is_docx, is_notebook};
+use lectern_extract::{MAX_NOTEBOOK_BYTES, Notebook, NotebookError, is_docx, is_notebook};
 use lectern_features::coursework::transfer;
 use lectern_files::archive;
 use lectern_platform::fs::create_private_dir;
@@ -184,7 +184,9 @@ fn decode_file(name: &str, bytes: &[u8]) -> FileText {
         Some(Ok(notebook)) => FileText::Notebook(notebook),
         Some(Err(error)) if error != NotebookError::Invalid => FileText::Refused(error.to_string()),
         _ if bytes.len() as u64 > MAX_TEXT_BYTES => too_large(MAX_TEXT_BYTES),
-        _ => decode(bytes).map_or(FileText::Other, |decoded| FileText::Text(decoded.text)),
+        _ => {
+            lectern_encoding::decode(bytes).unless_binary().map_or(FileText::Other, |text| FileText::Text(text.into()))
+        }
     }
 }
 

@@ -163,7 +163,7 @@ fn save_readable_copy(path: &Path) -> Result<Option<PathBuf>> {
 fn has_enough_code(paths: &[PathBuf], language: &str) -> bool {
     let code = paths.iter().filter(|path| language_of(&path.to_string_lossy()) == Some(language));
     let contents = code.filter_map(|path| std::fs::read(path).ok());
-    contents.map(|bytes| lines_of_code(&String::from_utf8_lossy(&bytes))).sum::<usize>() >= MIN_STARTER_LINES
+    contents.map(|bytes| lines_of_code(&lectern_encoding::decode(&bytes).text)).sum::<usize>() >= MIN_STARTER_LINES
 }
 
 /// Counts the lines that are neither empty nor a comment.

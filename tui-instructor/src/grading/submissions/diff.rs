@@ -6,7 +6,6 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use lectern_client::{Code, Reason};
-use lectern_extract::decode;
 use lectern_features::coursework::{submission, transfer};
 use lectern_proto::v1::{self, EventKind};
 use lectern_session::args::AssignmentRef;
@@ -149,11 +148,12 @@ async fn compare(
     let mut texts = [String::new(), String::new()];
     for (text, file) in texts.iter_mut().zip(pair) {
         let Some(file) = file.filter(|file| file.size > 0) else { continue };
-        let Some(decoded) = decode(&transfer::download_bytes(file, session).await?) else {
+        let bytes = transfer::download_bytes(file, session).await?;
+        let Some(decoded) = lectern_encoding::decode(&bytes).unless_binary() else {
             diff.notes.push("not a text file");
             return Ok(Some(diff));
         };
-        *text = decoded.text;
+        *text = decoded.into();
     }
     let [old, new] = texts;
     diff.hunks = hunks_in_background(old, new).await?;

@@ -16,7 +16,7 @@ pub(super) fn hands_out_comments(path: &str, bytes: &[u8], is_material: bool) ->
         return path.split_inclusive('/').nth(2) == Some(STARTER) && starter_has_comments(path, bytes);
     }
 
-    let text = || String::from_utf8_lossy(bytes);
+    let text = || lectern_encoding::decode(bytes).text;
     match Format::of(path) {
         None => false,
         Some(Format::Page) if bytes.len() as u64 <= MAX_DOCUMENT_BYTES => false,
@@ -27,7 +27,7 @@ pub(super) fn hands_out_comments(path: &str, bytes: &[u8], is_material: bool) ->
 
 /// Returns true if a starter file is a document with HTML comments. Those of a web page are written for students.
 pub(super) fn starter_has_comments(name: &str, bytes: &[u8]) -> bool {
-    Format::of(name).is_some_and(|format| format != Format::Html) && has_comments(&String::from_utf8_lossy(bytes))
+    Format::of(name).is_some_and(|format| format != Format::Html) && has_comments(&lectern_encoding::decode(bytes).text)
 }
 
 fn has_comments(text: &str) -> bool {

@@ -55,11 +55,7 @@ impl Titles {
 
 /// Returns a material's title in a folder without `content`: the heading that a page begins with, or the file's name.
 pub(super) fn without_content(path: &str, bytes: &[u8]) -> String {
-    let text = match str::from_utf8(bytes) {
-        _ if !pages::is_page(path) => String::new(),
-        Ok(text) => text.to_owned(),
-        Err(_) => lectern_questions::read_text(bytes),
-    };
+    let text = if pages::is_page(path) { lectern_questions::read_text(bytes) } else { String::new() };
 
     let front = pages::front_matter(&text).unwrap_or_default();
     let stated = pages::yaml_value(front.yaml.unwrap_or_default(), "title");

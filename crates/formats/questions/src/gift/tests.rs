@@ -220,7 +220,7 @@ fn detects_html_and_reports_pictures() {
 fn handles_various_encodings_and_line_endings() {
     let text = "Café? {=café}\r\n\r\nNo? {T}\r\n";
     let windows: Vec<u8> = text.chars().map(|c| u8::try_from(u32::from(c)).unwrap()).collect();
-    let utf_16: Vec<u8> = text.encode_utf16().flat_map(u16::to_le_bytes).collect();
+    let utf_16: Vec<u8> = format!("\u{feff}{text}").encode_utf16().flat_map(u16::to_le_bytes).collect();
     for bytes in [text.as_bytes().to_vec(), utf_16, windows, text.replace("\r\n", "\r").into_bytes()] {
         let read = read(&bytes);
         assert_eq!((read.questions.len(), &*read.questions[0].content.accepted[0]), (2, "café"));

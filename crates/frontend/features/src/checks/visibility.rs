@@ -42,7 +42,6 @@ impl Visibility {
 
 /// Returns each pattern of tests with its visibility. An error names the line and the valid values.
 pub fn parse(source: &str) -> Result<Vec<(String, Visibility)>> {
-    let source = source.trim_start_matches('\u{feff}');
     let error_at = |offset: usize, problem: &str| {
         let line = source.as_bytes()[..offset.min(source.len())].split(|byte| *byte == b'\n').count();
         Error::local_file(format!("{VISIBILITY_FILE}, line {line}: {}", text::clean(problem)))
@@ -71,7 +70,7 @@ mod tests {
 
     #[test]
     fn error_names_the_line_and_values() {
-        assert_eq!(parse("\u{feff}'a*' = 'hidden'").unwrap(), [("a*".to_owned(), Visibility::Hidden)]);
+        assert_eq!(parse("'a*' = 'hidden'").unwrap(), [("a*".to_owned(), Visibility::Hidden)]);
 
         for mistake in ["b = 'later'", "b = hidden", "b* = 'hidden'", "b.py = 'hidden'", "b = true", "a = 'visible'"] {
             let error = parse(&format!("a = 'hidden'\n\n{mistake}\n")).unwrap_err().to_string();

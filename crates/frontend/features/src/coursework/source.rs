@@ -42,8 +42,8 @@ impl Source {
             return Self::new(Some(notebook.text()), Some(&notebook), comments);
         }
         let is_readable = bytes.len() as u64 <= MAX_TEXT_BYTES && !bytes.starts_with(b"%PDF-");
-        let decoded = is_readable.then(|| lectern_encoding::decode(bytes)).filter(lectern_encoding::Decoded::is_text);
-        Self::new(decoded.as_ref().map(|decoded| &*decoded.text), None, comments)
+        let decoded = is_readable.then(|| lectern_encoding::decode(bytes).unless_binary()).flatten();
+        Self::new(decoded.as_deref(), None, comments)
     }
 
     fn new(content: Option<&str>, notebook: Option<&Notebook>, comments: Vec<v1::LineComment>) -> Self {

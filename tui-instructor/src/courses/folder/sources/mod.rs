@@ -180,7 +180,7 @@ fn with_untested_lines(
 ) -> Vec<(StoredFile, Vec<u8>)> {
     let mut files = TestFiles::default();
     for (file, content) in graded.iter().filter(|(file, _)| file.name == LIST_FILE) {
-        files.add(&file.name, &String::from_utf8_lossy(content));
+        files.add(&file.name, &lectern_encoding::decode(content).text);
     }
 
     if !files.untested.is_empty() && public.iter().all(|(file, _)| file.name != LIST_FILE) {

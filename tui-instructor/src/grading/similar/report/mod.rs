@@ -183,7 +183,7 @@ impl<R: Read + Seek> Report<R> {
         let name = name.replace('\\', "/");
         if !self.files.contains_key(&name) {
             let bytes = read_entry(&mut self.zip, &format!("files/{name}"))?;
-            self.files.insert(name.clone(), String::from_utf8_lossy(&bytes).lines().map(str::to_owned).collect());
+            self.files.insert(name.clone(), lectern_encoding::decode(&bytes).text.lines().map(str::to_owned).collect());
         }
         let lines = &self.files[&name];
         let passage = start.line.checked_sub(1).and_then(|before| lines.get(before..end.line.min(lines.len())));

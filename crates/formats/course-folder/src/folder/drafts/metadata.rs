@@ -45,7 +45,7 @@ pub(super) fn texts(value: &Value) -> impl Iterator<Item = &str> {
 }
 
 fn front_matter(path: &str, text: &str) -> Result<Fields> {
-    let mut text = text.trim_start_matches('\u{feff}').trim_start();
+    let mut text = text.trim_start();
     while let Some((_, rest)) = text.strip_prefix("<!--").and_then(|comment| comment.split_once("-->")) {
         text = rest.trim_start();
     }

@@ -141,7 +141,7 @@ impl Reader<'_> {
 
         let mut found = links::find(path, text[..front.len].lines().count() + 1, body);
         if Format::of(path) == Some(Format::Notebook) {
-            let cells = markdown_cells(&String::from_utf8_lossy(&bytes));
+            let cells = markdown_cells(&lectern_encoding::decode(&bytes).text);
             found.extend(
                 cells.iter().flat_map(|cell| links::find(path, 1, cell)).map(|it| Link { place: path.into(), ..it }),
             );

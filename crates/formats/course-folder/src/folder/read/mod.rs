@@ -371,8 +371,7 @@ pub(super) fn read_file(source: &mut dyn Source, path: &str) -> Result<Vec<u8>> 
 }
 
 pub(super) fn read_text(source: &mut dyn Source, path: &str) -> Result<String> {
-    let text = String::from_utf8(read_file(source, path)?).map_err(|_| Problem::new(path, "the file is not UTF-8"))?;
-    Ok(text.trim_start_matches('\u{feff}').to_owned())
+    Ok(lectern_encoding::decode(&read_file(source, path)?).text.into_owned())
 }
 
 /// Returns a `StoredFile` for `bytes[offset..]`, and records in `folder.contents` where to find those bytes again.

@@ -128,7 +128,7 @@ impl Reader<'_> {
         for file in source.tests().iter().filter(|file| has_test_word(&file.name) || declaration.tests.is_some()) {
             let in_tests = declaration.tests.as_ref().map(|directory| format!("{directory}/{}", file.name));
             for path in in_tests.iter().chain(paths.get(&file.name)) {
-                texts.extend(self.source.read(path).ok().and_then(|bytes| String::from_utf8(bytes).ok()));
+                texts.extend(self.source.read(path).ok().map(|bytes| lectern_questions::read_text(&bytes)));
             }
         }
         candidates.retain(|name| texts.iter().any(|text| text.contains(file_name(name))));
