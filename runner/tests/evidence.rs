@@ -164,7 +164,7 @@ fn python_tests_count_one_by_one() {
 #[test]
 #[ignore = "needs bubblewrap"]
 fn failure_before_the_first_name_is_a_result() {
-    let plan = r#"{"rules": "0.7", "tests": [{"name": "sum"}]}"#;
+    let plan = r#"{"rules": "0.8", "tests": [{"name": "sum"}]}"#;
     let printing = |line: &str| {
         let fixture = shell_project(&format!("echo '{line}'; false")).bundle("lectern-tests.json", plan);
         fixture.submission("work.sh", "got=2").check(&[])

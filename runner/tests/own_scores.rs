@@ -173,16 +173,17 @@ fn unproven_exit_code_needs_the_last_line() {
 
 #[test]
 #[ignore = "needs bubblewrap"]
-fn stored_tests_keep_their_scores() {
-    let plan = r#"{"rules": "0.7", "run": "python3 grade.py",
-        "tests": [{"name": "easy", "prints": "PASSED"}, {"name": "hard", "prints": "PASSED"}]}"#;
-    let check = |failure: &str| {
-        let lines = format!("for test in tests: print('PASSED:' if test['score'] else '{failure}:', test['name'])");
-        let grader = format!("{GRADER}{lines}\nopen('/autograder/results/results.json', 'w').write(text)");
-        project(&grader).bundle("lectern-tests.json", plan).check(&[])
+fn stored_list_grades_only_if_todays_rules_find_the_same() {
+    let plan = r#"{"rules": "0.7", "run": "python3 grade.py", "tests": [{"name": "easy"}, {"name": "hard"}]}"#;
+    let check = |ending: &str| {
+        let lines = "for test in tests: print('PASSED:' if test['score'] else 'FAILED:', test['name'])";
+        let grader = format!("{}{lines}\n{ending}", GRADER.replace("print(\"PASS: loaded\")", ""));
+        project(&grader).bundle("lectern-tests.json", plan).check_with_solution(&[])
     };
 
-    let run = check("FAILED");
-    assert!(run.score() == "1" && run.outcome["max_score"] == "2", "{}", run.last_line);
-    assert_eq!(check("NOT PASSED").outcome["unreadable"], true);
+    let same = check("");
+    assert!(same.score() == "1" && same.outcome["max_score"] == "2", "{}", same.last_line);
+
+    let weighted = check("open('/autograder/results/results.json', 'w').write(text)");
+    assert!(weighted.code != 0 && weighted.stderr.contains("test set --solution"), "{}", weighted.last_line);
 }

@@ -100,7 +100,7 @@ fn decorator_that_cannot_be_honoured_is_refused() {
     for decorator in ["@partial_credit(4)", "@weight(2 * 2)"] {
         let run = unit_tests(&DECORATED.replace("@weight(4)", decorator)).check(&[]);
 
-        assert!(run.code != 0 && run.last_line.contains("test_three"), "{decorator}: {}", run.last_line);
+        assert!(run.code != 0 && run.last_line.contains(decorator), "{decorator}: {}", run.last_line);
     }
 }
 
@@ -133,7 +133,8 @@ fn grader_that_needs_a_terminal_gets_one() {
 fn failure_that_the_sheet_lacks_gives_no_score() {
     let tool = r#"def test(name, passes): return "" if passes else f"<testcase name='{name}'><failure/></testcase>"
 print("<testsuite><testcase name='loads'/>", test("is one", open("work").read() == "1"), "</testsuite>")"#;
-    let fixture = Fixture::new().bundle("tests/run.py", tool).solution("work", "1").submission("work", "0");
+    let fixture =
+        Fixture::new().bundle("tests/run.py", tool).bundle("work", "").solution("work", "1").submission("work", "0");
     let run = fixture.check_with_solution(&["--run", "test -s work && python3 tests/run.py"]);
 
     assert!(run.outcome["score"].is_null() && run.last_line.contains("is one"), "{}", run.last_line);

@@ -36,7 +36,7 @@ fn solution_must_get_full_points() {
 #[test]
 #[ignore = "needs bubblewrap"]
 fn starter_must_finish_without_full_points() {
-    assert_eq!(problems("echo 5", "exit 1"), ["the starter code gets no result, because the tests fail"]);
+    assert_eq!(problems("echo 5", "exit 1"), ["the starter code gets no result, because the tests don't work"]);
     assert_eq!(problems("echo 5", "for n in $(seq 40); do sleep 9 & done; wait"), ["the starter code reaches a limit"]);
     assert_eq!(problems("echo 5", "echo 5"), ["the starter code gets 5 of 5 points, so the tests ask for nothing"]);
 }

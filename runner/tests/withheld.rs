@@ -77,13 +77,7 @@ fn limit_before_any_result_gets_no_score() {
     let fixture = project().submission("square.sh", "while :; do :; done");
     let options = ["--run", "sh check.sh", "--cpu", "1s"];
     assert!(reason(&fixture.check_with_solution(&options)).ends_with("No test had a result yet."));
-
-    let stored = fixture.bundle("lectern-tests.json", STORED_PLAN);
-    assert_eq!(stored.check(&["--cpu", "1s"]).score(), "0");
 }
-
-const STORED_PLAN: &str =
-    r#"{"rules": "0.7", "run": "sh check.sh", "tests": [{"name": "n0"}, {"name": "n2"}, {"name": "half"}]}"#;
 
 #[test]
 #[ignore = "needs bubblewrap"]

@@ -114,13 +114,19 @@ fn autogrades_submission_and_shows_results() {
     let corrected = AUTOGRADER.replace("-qx 42", "-qx 41");
     fs::write(fixture.class.cluster.path("tests/run_autograder"), corrected).expect("writable");
     fixture.set_checker(&[]);
-    let preview = fixture.class.instructor.run(&["checker", "rerun", "cs101/hw1"]).json();
-    assert_eq!((&preview["rerun"]["up"], &preview["rerun"]["applied"]), (&1.into(), &false.into()));
-    assert_eq!(fixture.await_grade("ada"), "10");
-    fixture.class.instructor.run(&["checker", "rerun", "cs101/hw1", "--yes"]).ok();
+    wait::until("the higher grade", TIMEOUT, || (fixture.await_grade("ada") == "30").then_some(()));
+
+    // A fall waits for consent.
+    fs::write(fixture.class.cluster.path("tests/run_autograder"), AUTOGRADER).expect("writable");
+    fixture.set_checker(&[]);
+    let preview = fixture.class.instructor.text_output(&["checker", "rerun", "cs101/hw1"]);
+    assert!(preview.contains("ada") && preview.contains("30 becomes 10"), "{preview}");
     assert_eq!(fixture.await_grade("ada"), "30");
-    fixture.class.instructor.run(&["checker", "rerun", "cs101/hw1", "--undo"]).ok();
+
+    fixture.class.instructor.run(&["checker", "rerun", "cs101/hw1", "--yes"]).ok();
     assert_eq!(fixture.await_grade("ada"), "10");
+    fixture.class.instructor.run(&["checker", "rerun", "cs101/hw1", "--undo"]).ok();
+    assert_eq!(fixture.await_grade("ada"), "30");
     runner.terminate();
 }
 

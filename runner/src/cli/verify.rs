@@ -36,7 +36,7 @@ pub fn has_full_score(report: &Report) -> bool {
 /// Describes an outcome as a phrase, such as `gets 2 of 3 points`.
 fn describe_outcome(outcome: &Outcome) -> String {
     match outcome {
-        Outcome::Failed { .. } => "gets no result, because the tests fail".into(),
+        Outcome::Failed { .. } => "gets no result, because the tests don't work".into(),
         Outcome::Unreadable { .. } => "gets no score, because the results can't be read".into(),
         Outcome::Checked(Report { limit_reached: Some(_), .. }) => "reaches a limit".into(),
         Outcome::Checked(_) => format!("gets {}", check::status_text(&display::to_staff(outcome))),

@@ -174,7 +174,7 @@ pub enum CheckerCommand {
         #[arg(long)]
         yes: bool,
         /// Restore the scores from before the last rerun.
-        #[arg(long, conflicts_with = "yes")]
+        #[arg(long)]
         undo: bool,
         /// The reason, for the audit log.
         #[command(flatten)]

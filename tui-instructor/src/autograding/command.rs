@@ -63,7 +63,9 @@ pub async fn run(command: CheckerCommand, session: &Session) -> Result<()> {
         CheckerCommand::Remove { assignment, reason } => {
             stop_start_or_remove(&assignment, None, reason.reason, PreviewArgs::default(), session).await
         }
-        CheckerCommand::Rerun { assignment, undo: true, reason, .. } => undo(&assignment, reason.reason, session).await,
+        CheckerCommand::Rerun { assignment, undo: true, yes, reason, .. } => {
+            undo(&assignment, yes, reason.reason, session).await
+        }
         CheckerCommand::Rerun { assignment, discard: true, reason, .. } => {
             discard(&assignment, reason.reason, session).await
         }
@@ -302,11 +304,19 @@ async fn stop_start_or_remove(
     }
 }
 
-async fn undo(target: &AssignmentRef, reason: String, session: &Session) -> Result<()> {
+async fn undo(target: &AssignmentRef, yes: bool, reason: String, session: &Session) -> Result<()> {
     let last = get(target, session).await?.rerun.filter(|rerun| rerun.applied && !rerun.undone);
     let Some(last) = last else {
         return Err(Error::usage(format!("{target} has no rerun that can be undone")));
     };
+    if !yes && input::is_interactive(session) {
+        let request = rerun_request(target, RerunAction::Undo, &last.rerun_id, String::new());
+        let impact = rule_change::preview(&[v1::rule_change::Request::RerunChecks(request)], true, session).await?;
+        if impact.down > 0 && !input::confirm(&format!("{}\nUndo the rerun?", impact.describe(usize::MAX)))? {
+            return session.show(json!({ "rerun": rerun_json(&last) }), || "Nothing was changed.".into());
+        }
+    }
+
     let undone = wait_for_rerun(
         target,
         send_rerun_action(target, RerunAction::Undo, &last.rerun_id, reason, session).await?,
@@ -317,9 +327,8 @@ async fn undo(target: &AssignmentRef, reason: String, session: &Session) -> Resu
 }
 
 async fn discard(target: &AssignmentRef, reason: String, session: &Session) -> Result<()> {
-    let Some(open) = get(target, session).await?.rerun.filter(|rerun| !rerun.applied) else {
-        return Err(Error::usage(format!("{target} has no rerun that can be discarded")));
-    };
+    // The server says whether there is none, or the user may not see it.
+    let open = get(target, session).await?.rerun.filter(|rerun| !rerun.applied).unwrap_or_default();
     send_rerun_action(target, RerunAction::Drop, &open.rerun_id, reason, session).await?;
     session.show(json!({ "rerun": null }), || "Discarded the results that were not applied. The scores stay.".into())
 }
@@ -344,7 +353,8 @@ async fn rerun(target: &AssignmentRef, yes: bool, reason: String, session: &Sess
 
     let impact = preview_rerun(target, &done.rerun_id, session).await?;
     let changes = done.up + done.down + done.held + impact.up + impact.down;
-    let preview = format!("Test results: {}.\nGrades: {}.", format_rerun(&done), impact.summary());
+    let rises = if done.is_automatic && done.up > 0 { " The higher ones are in use already." } else { "" };
+    let preview = format!("Test results: {}.{rises}\n{}", format_rerun(&done), impact.describe(usize::MAX));
     let preview = match score_notes::left_alone(target, session).await {
         Some(left_alone) => format!("{preview}\n{left_alone}"),
         None => preview,

@@ -14,7 +14,7 @@ use crate::rule_change::{self, Impact};
 pub const POLL_INTERVAL: Duration = Duration::from_secs(1);
 
 /// What the staff are told after asking to test one attempt again.
-pub const RETEST_QUEUED: &str = "Testing it again. The new result replaces the old one when it arrives.";
+pub const RETEST_QUEUED: &str = "Testing it again. The new result replaces the old one, but lowers no posted grade.";
 
 /// An assignment's last rerun.
 #[derive(Clone, Debug, Default, PartialEq)]

@@ -76,7 +76,7 @@ pub fn describe(checker: &v1::Checker, found: &v1::GetCheckerResponse) -> Vec<St
         lines.push(format!("Rerun    {}", format_rerun(rerun)));
         if rerun.held > 0 && !rerun.applied {
             let students = text::count(rerun.held, "student", "students");
-            lines.push(format!("WAITING  the scores of {students} would fall; `test rerun` shows whose"));
+            lines.push(format!("WAITING  lower scores for {students}; accept or discard them in the rerun"));
         }
     }
 

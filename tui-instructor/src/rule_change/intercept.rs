@@ -17,9 +17,9 @@ pub fn intercept<'a>(request: &dyn Any, session: &'a Session) -> Option<Review<'
     if let Some(write) = scores::recognize(request) {
         return Some(Box::pin(scores::review_and_send(write, session)));
     }
-    // The screen of a rerun lists its effects itself.
+    // The screen of a rerun lists its effects itself, and so does the subcommand that applies one.
     if let Some(rerun) = request.downcast_ref::<v1::RerunChecksRequest>()
-        && matches!(rerun.action(), RerunAction::Apply | RerunAction::Undo)
+        && rerun.action() == RerunAction::Undo
         && session.screen().is_none()
     {
         return Some(Box::pin(review_and_send(Request::RerunChecks(rerun.clone()), session)));

@@ -26,6 +26,7 @@ pub async fn read(scope: &AssignmentRef, users: &[String], session: &Session) ->
     let mut waiting = Vec::new();
     let mut outdated = Vec::new();
     let mut unscored = Vec::new();
+    let mut held = String::new();
     for slug in slugs(scope, session).await? {
         let request = v1::GetCheckerRequest { course: scope.course.clone(), assignment: slug.clone() };
         let (counts, rerun) = match session.call(request).await {
@@ -35,14 +36,22 @@ pub async fn read(scope: &AssignmentRef, users: &[String], session: &Session) ->
             Err(_) => continue,
         };
 
-        if counts.waiting + counts.running + counts.failed > 0 || rerun.is_some_and(|it| !it.applied) {
+        let open_rerun = rerun.filter(|it| !it.applied);
+        if open_rerun.as_ref().is_some_and(|it| it.held > 0) {
+            held = format!(
+                " Lower scores from corrected tests wait for an instructor: test rerun {}/{slug}.",
+                scope.course
+            );
+        }
+
+        if counts.waiting + counts.running + counts.failed > 0 || open_rerun.is_some() {
             let rows = summaries(&AssignmentRef::new(&scope.course, &slug), false, session).await?;
             waiting.extend(describe(&slug, &rows, users, is_waiting));
             outdated.extend(describe(&slug, &rows, users, is_outdated));
             unscored.extend(describe(&slug, &rows, users, is_unscored));
         }
     }
-    Ok(sentences(&waiting, &outdated, &unscored))
+    Ok(sentences(&waiting, &outdated, &unscored).map(|warning| warning + &held))
 }
 
 /// Warns a subcommand's user. It doesn't ask, because that would stop a released script that runs at a terminal.

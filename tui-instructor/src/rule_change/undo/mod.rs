@@ -30,7 +30,7 @@ pub(super) async fn advice(writes: &[Request], impact: Option<&Impact>, session:
         }
 
         // The scores that rise now would be frozen by the undo.
-        let needs_consent = impact.up > 0 && !matches!(write, Request::RerunChecks(_) | Request::GiveUnits(_));
+        let needs_consent = impact.up > 0 && !matches!(write, Request::GiveUnits(_));
         for (index, line) in lines.into_iter().enumerate() {
             let label = if index == 0 { "To undo this" } else { "    and then" };
             advice.push(format!("{label}: {}", if needs_consent { line.word("--lower") } else { line }));
@@ -68,9 +68,6 @@ async fn commands(write: &Request, session: &Session) -> Result<Vec<Line>> {
         Request::GiveUnits(it) => {
             let units = it.units.saturating_neg().to_string();
             Line::new("allowance give", course).word(&it.user).word(&units).flag("allowance", &it.allowance)
-        }
-        Request::RerunChecks(it) if it.action() == v1::RerunAction::Apply => {
-            Line::new("test rerun", &format!("{course}/{}", it.assignment)).word("--undo")
         }
         _ => return Ok(Vec::new()),
     };

@@ -53,7 +53,7 @@ refusals! {
     attempt_is_being_tested() WrongState: "this attempt is being tested already", "wait for its result";
     retest_awaits_consent() WrongState: "this attempt has a new result already",
         "an instructor applies it with `test rerun`";
-    score_awaits_tests(student, assignment) WrongState: "the work of {student} for {assignment} waits for the tests",
+    score_awaits_tests(student, assignment) WrongState: "the work of {student} for {assignment} waits for the tests or their rerun",
         "`test show` shows what is left";
     rerun_is_busy() WrongState: "the results are still being updated", "try again in a moment";
     rerun_was_applied() WrongState: "this rerun was applied already", "undo it instead";
