@@ -174,16 +174,18 @@ fn unproven_exit_code_needs_the_last_line() {
 #[test]
 #[ignore = "needs bubblewrap"]
 fn stored_list_grades_only_if_todays_rules_find_the_same() {
-    let plan = r#"{"rules": "0.7", "run": "python3 grade.py", "tests": [{"name": "easy"}, {"name": "hard"}]}"#;
-    let check = |ending: &str| {
-        let lines = "for test in tests: print('PASSED:' if test['score'] else 'FAILED:', test['name'])";
-        let grader = format!("{}{lines}\n{ending}", GRADER.replace("print(\"PASS: loaded\")", ""));
-        project(&grader).bundle("lectern-tests.json", plan).check_with_solution(&[])
+    let grader = r#"import os, square
+result = lambda n: "" if square.square(n) == n * n else "<failure/>"
+cases = f"<testcase name='easy'>{result(2)}</testcase><testcase name='hard'>{result(-3)}</testcase>"
+open(os.environ["REPORTS"] + "/tests.xml", "w").write(f"<testsuite>{cases}</testsuite>")"#;
+    let check = |tests: &str| {
+        let plan = format!(r#"{{"rules": "0.7", "run": "python3 grade.py", "tests": {tests}}}"#);
+        project(grader).bundle("lectern-tests.json", &plan).check(&[])
     };
 
-    let same = check("");
+    let same = check(r#"[{"name": "easy"}, {"name": "hard"}]"#);
     assert!(same.score() == "1" && same.outcome["max_score"] == "2", "{}", same.last_line);
 
-    let weighted = check("open('/autograder/results/results.json', 'w').write(text)");
-    assert!(weighted.code != 0 && weighted.stderr.contains("test set --solution"), "{}", weighted.last_line);
+    let other = check(r#"[{"name": "easy"}]"#);
+    assert!(other.stderr.contains("test set --solution") && other.stderr.contains("easy, hard"), "{}", other.stderr);
 }

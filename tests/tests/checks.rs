@@ -375,7 +375,7 @@ fn public_tests_give_same_results_locally_and_on_server() {
     let hidden = r#"[{"name": "secret", "score": 4, "max_score": 4, "visibility": "hidden"}, {"name": "answers""#;
     fixture.class.file("public/run_autograder", AUTOGRADER);
     fixture.class.file("tests/run_autograder", AUTOGRADER.replace(r#"[{"name": "answers""#, hidden));
-    fixture.set_checker(&["--public", &fixture.class.cluster.path("public").display().to_string()]);
+    fixture.set_checker(&["--total", "7", "--public", &fixture.class.cluster.path("public").display().to_string()]);
     let local = run().json();
     assert_eq!(fixture.class.attempts(student, "cs101/hw1"), 0);
 
