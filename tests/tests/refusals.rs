@@ -147,11 +147,13 @@ fn refuses_binary_data_as_text() {
     let ran = class.student.run(&["submit", "cs101/hw1", "--text", &broken]);
     assert_eq!(ran.code, 1, "{}", ran.stderr);
     assert!(ran.stderr.contains("is not text"), "{}", ran.stderr);
+
+    // A file in two encodings is read in one, and the note shows what became of a name.
     let users = class.file("users.csv", b"user_id,login_id,full_name\nx1,x1,Zo\xc3\xab\nx2,x2,Name \xff\n");
-    // A few bytes in another encoding don't block the import, but the output has a note about the line that contains
-    // them.
     let imported = class.admin.run(&["account", "import", &users]).json();
-    assert_eq!((&imported["created"], &imported["notes"][0]["line"]), (&2.into(), &3.into()), "{imported}");
+    let note = &imported["notes"][0];
+    assert_eq!((&imported["created"], &note["line"]), (&2.into(), &2.into()), "{imported}");
+    assert!(note["message"].to_string().contains("windows-1252; if `ZoÃ«` is wrong"), "{note}");
 }
 
 #[test]
