@@ -417,7 +417,8 @@ fn rerun_json(rerun: &v1::Rerun) -> Value {
     json!({
         "id": rerun.rerun_id, "version": rerun.version, "total": rerun.total, "done": rerun.done,
         "failed": rerun.failed, "up": rerun.up, "down": rerun.down, "same": rerun.same,
-        "automatic": rerun.is_automatic, "held": rerun.held, "applied": rerun.applied, "undone": rerun.undone, "started_at": json::time(Some(rerun.started_at_ms)),
+        "automatic": rerun.is_automatic, "held": rerun.held, "applied": rerun.applied, "undone": rerun.undone,
+        "started_at": json::time(Some(rerun.started_at_ms)),
         "started_by": json::person(rerun.started_by.as_ref()),
     })
 }

@@ -162,11 +162,14 @@ fn unreadable(damage: Damage, ended: &Ended, reading: &Reading, expected: &Expec
 
     let passed: Vec<Test> = reading.tests.iter().filter(|test| test.status == Status::Passed).cloned().collect();
     let others: Vec<&str> = reruns::missing(&passed, expected).iter().map(|(test, _)| test.name.as_str()).collect();
-    let rest = if others.is_empty() {
-        let failed = reading.tests.iter().filter(|test| test.status == Status::Failed);
-        format!("Also failed: {}", list_some(&failed.map(|test| &*test.name).collect::<Vec<_>>()))
-    } else {
+    let rest = if !others.is_empty() {
         format!("Failed or unreadable: {}", list_some(&others))
+    } else if damage == Damage::Unlisted {
+        let failed = reading.tests.iter().filter(|test| test.status == Status::Failed);
+        let names: Vec<&str> = failed.map(|test| test.name.as_str()).collect();
+        format!("Also failed: {}", list_some(&names))
+    } else {
+        "Another line reports a failure".into()
     };
 
     let quote = quote_end(ended);

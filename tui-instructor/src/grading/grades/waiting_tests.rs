@@ -26,7 +26,7 @@ pub async fn read(scope: &AssignmentRef, users: &[String], session: &Session) ->
     let mut waiting = Vec::new();
     let mut outdated = Vec::new();
     let mut unscored = Vec::new();
-    let mut held = String::new();
+    let mut held = Vec::new();
     for slug in slugs(scope, session).await? {
         let request = v1::GetCheckerRequest { course: scope.course.clone(), assignment: slug.clone() };
         let (counts, rerun) = match session.call(request).await {
@@ -37,27 +37,29 @@ pub async fn read(scope: &AssignmentRef, users: &[String], session: &Session) ->
         };
 
         let open_rerun = rerun.filter(|it| !it.applied);
-        if open_rerun.as_ref().is_some_and(|it| it.held > 0) {
-            held = format!(
-                " Lower scores from corrected tests wait for an instructor: test rerun {}/{slug}.",
-                scope.course
-            );
-        }
+        let is_finished = |rerun: &v1::Rerun| rerun.done >= rerun.total && counts.waiting + counts.running == 0;
+        let awaits_consent = open_rerun.as_ref().is_some_and(|it| it.held > 0 && is_finished(it));
 
         if counts.waiting + counts.running + counts.failed > 0 || open_rerun.is_some() {
             let rows = summaries(&AssignmentRef::new(&scope.course, &slug), false, session).await?;
-            waiting.extend(describe(&slug, &rows, users, is_waiting));
+            let pending = if awaits_consent { &mut held } else { &mut waiting };
+            pending.extend(describe(&slug, &rows, users, is_waiting));
             outdated.extend(describe(&slug, &rows, users, is_outdated));
             unscored.extend(describe(&slug, &rows, users, is_unscored));
         }
     }
-    Ok(sentences(&waiting, &outdated, &unscored).map(|warning| warning + &held))
+
+    let mut parts = Vec::from_iter(sentences(&waiting, &outdated, &unscored));
+    if !held.is_empty() {
+        parts.push(format!("Lower scores from corrected tests wait in `test rerun`: {}.", held.join(", ")));
+    }
+    Ok((!parts.is_empty()).then(|| parts.join(" ")))
 }
 
 /// Warns a subcommand's user. It doesn't ask, because that would stop a released script that runs at a terminal.
 pub async fn warn(scope: &AssignmentRef, users: &[String], session: &Session) -> Result<()> {
     if let Some(warning) = read(scope, users, session).await? {
-        output::note(&format!("warning: {warning} Check `test results`, then run this again."));
+        output::note(&format!("warning: {warning} Check `test show`, then run this again."));
     }
     Ok(())
 }
