@@ -89,9 +89,9 @@ jobs:
           rustup toolchain install 1.100 --profile minimal
           rustup default 1.100
       - name: Test
-        run: cargo test --locked --package lectern-platform
+        run: cargo test --locked --package lectern-base
       - name: Build the wheel
-        run: pipx run maturin==1.16.0 build --manifest-path crates/bin/programs/Cargo.toml --profile dev --out wheels
+        run: pipx run maturin==1.16.0 build --manifest-path crates/programs/Cargo.toml --profile dev --out wheels
       - name: Try the wheel
         run: scripts/packaging/try-wheel wheels/*.whl
 

@@ -94,7 +94,7 @@ jobs:
           dist build --artifacts local --target "$TARGET" --output-format json >"laptop/$TARGET-dist-manifest.json"
           cp target/distrib/lectern-"$TARGET".* laptop/
       - name: Build the wheel
-        run: pipx run maturin==1.16.0 build --manifest-path crates/bin/programs/Cargo.toml --target "$TARGET" --out laptop
+        run: pipx run maturin==1.16.0 build --manifest-path crates/programs/Cargo.toml --target "$TARGET" --out laptop
       - name: Try the wheel
         run: scripts/packaging/try-wheel laptop/*.whl
       - uses: actions/upload-artifact@v6

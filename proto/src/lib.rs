@@ -20,6 +20,7 @@ pub mod internal {
 }
 
 pub mod contract;
+pub mod fingerprint;
 pub mod growth;
 pub mod hint;
 pub mod likeness;

@@ -3,7 +3,7 @@
 //! ```no_run
 //! # use std::path::Path;
 //! # use lectern_runner::{Bundle, Limits, Machine, Runner, System, Work};
-//! # fn main() -> lectern_session::Result<()> {
+//! # fn main() -> lectern_frontend::session::Result<()> {
 //! let runner = Runner::new(Machine::find()?, Path::new("/var/lib/lectern-runner"), System::Host)?;
 //! let bundle = Bundle::read(Path::new("autograder.zip"), runner.state())?;
 //! let environment = runner.environment(&bundle, &runner.system_for(&bundle, None)?)?;

@@ -3,7 +3,7 @@
 use std::fs;
 use std::process::Command;
 
-use lectern_bundle::plan::PLAN_FILE;
+use lectern_frontend::bundle::plan::PLAN_FILE;
 use lectern_runner::{Bundle, Limits, Machine, Outcome, Runner, System, Work};
 use serde_json::json;
 
@@ -133,7 +133,7 @@ fn nobody_gets_0_if_the_solution_does_not_build_either() {
         fs::write(work.join("square.c"), "broken").unwrap();
 
         let runner = Runner::new(Machine::find().unwrap(), &fixture.path("state"), System::Host).unwrap();
-        let upload = lectern_bundle::Bundle::open(&fixture.path("bundle")).unwrap();
+        let upload = lectern_frontend::bundle::Bundle::open(&fixture.path("bundle")).unwrap();
         let bundle = Bundle::read(upload.upload_path(), runner.state()).unwrap();
         let environment = runner.environment(&bundle, &System::Host).unwrap();
         let work = Work { solution: Some(&solution), ..Work::of(&work) };

@@ -227,7 +227,7 @@ fn declared_total_is_the_runners_maximum() {
     let workflow = json!({"jobs": {"grade": {"steps": [step("a"), step("b"), reporter]}}}).to_string();
     for (list_path, total) in [("autograding.json", "1.5"), (".github/classroom/autograding.json", "4")] {
         let fixture = Fixture::new().bundle(list_path, &list).bundle(".github/workflows/classroom.yml", &workflow);
-        let declared = lectern_bundle::Bundle::open(&fixture.path("bundle")).unwrap().declared_total.unwrap();
+        let declared = lectern_frontend::bundle::Bundle::open(&fixture.path("bundle")).unwrap().declared_total.unwrap();
         assert_eq!((fixture.check(&[]).score(), &*lectern_grading::points::format(declared)), (total, total));
     }
 }

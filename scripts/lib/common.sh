@@ -228,7 +228,7 @@ run_cargo() {
 
 # Answers --help and refuses unknown words from the launcher's help text, so that nobody waits for a build to see either.
 check_launcher_arguments() {
-  local file=$ROOT/crates/bin/demo/help/${0##*/}.txt help word previous=''
+  local file=$ROOT/crates/demo/help/${0##*/}.txt help word previous=''
   [ -f "$file" ] || return 0
   help=$(sed "s,{name},$SCRIPT,; s,{run},data/run," "$file")
   for word; do
@@ -241,7 +241,7 @@ check_launcher_arguments() {
   done
 }
 
-# Runs the launcher, crates/bin/demo.
+# Runs the launcher, crates/demo.
 launch() {
   [ -x "$BIN/lectern-demo" ] || [ -n "${LECTERN_SKIP_BUILD:-}" ] || run_cargo build --workspace --bin lectern-demo
   [ ! -f "$ROOT/Cargo.toml" ] || export LECTERN_DEMO_CHECKOUT=$ROOT

@@ -15,7 +15,7 @@ look_up_cost() {
     lectern_instructor) cost=110 ;;
     lectern_lms | lectern_server | pdf_oxide) cost=70 ;;
     lectern_raft | lectern_student | office_oxide | tantivy) cost=40 ;;
-    lectern_course_folder | lectern_features | lectern_proto | lectern_tui_kit | lectern_tutor | end_to_end) cost=24 ;;
+    lectern_course | lectern_frontend | lectern_proto | lectern_tui_kit | lectern_tutor | end_to_end) cost=24 ;;
     bitpacking | clap_builder | ring | tokio | vello_cpu | write_fonts) cost=24 ;;
     lectern_* | integration) cost=8 ;;
     build-script-*) cost=0 ;;

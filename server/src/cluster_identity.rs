@@ -7,8 +7,8 @@ use std::collections::BTreeMap;
 use std::path::Path;
 
 use lectern_raft::NodeId;
-use lectern_receipt::SigningKey;
 use lectern_rpc::proof::Prover;
+use lectern_rpc::receipt::SigningKey;
 use serde::{Deserialize, Serialize};
 
 use crate::init::{Genesis, InitError};

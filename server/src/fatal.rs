@@ -68,7 +68,7 @@ pub fn abort_on_panic() {
     std::panic::set_hook(Box::new(|panic: &PanicHookInfo<'_>| {
         let thread = std::thread::current();
         let name = thread.name().unwrap_or("unnamed");
-        if lectern_search_index::is_index_thread() {
+        if crate::search_index::is_index_thread() {
             print_error(&format!(
                 "lectern-server continues without its search index for now: thread `{name}` panicked: {panic}"
             ));

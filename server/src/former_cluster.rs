@@ -7,9 +7,9 @@ use std::path::Path;
 use std::time::Duration;
 use std::{fs, io};
 
+use lectern_client::setup::local_operator;
 use lectern_client::{Client, ClientOptions, Trust};
 use lectern_proto::v1::{GetStatusResponse, MemberStanding};
-use lectern_setup::local_operator;
 use lectern_tls::{Fingerprint, read_certificates};
 use serde::{Deserialize, Serialize};
 use tokio::net::TcpStream;

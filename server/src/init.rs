@@ -208,7 +208,7 @@ fn bootstrap_disk(disk: &NodeDisk, genesis: &Genesis, node: NodeId) -> Result<()
     };
     let voters: Vec<NodeId> = genesis.by_node().into_keys().collect();
     disk.data.write_file(&disk.data.genesis(), genesis.to_json().as_bytes())?;
-    lectern_setup::files::step_done("genesis.json");
+    lectern_client::setup::files::step_done("genesis.json");
     // Initialize the log last, because the log marks the directory as belonging to this node.
     Ok(lectern_raft::bootstrap_log(&disk.log, &identity, &voters)?)
 }

@@ -12,10 +12,10 @@ use std::net::ToSocketAddrs;
 use std::path::Path;
 use std::time::{Duration, Instant};
 
+use lectern_client::setup::{InvalidJoinToken, JoinTokenText, files};
 use lectern_proto::v1::{CertificateAuthority, JoinRequest, JoinResponse};
 use lectern_raft::{Identity, OpenError};
 use lectern_rpc::v1::membership_service_client::MembershipServiceClient;
-use lectern_setup::{InvalidJoinToken, JoinTokenText, files};
 use lectern_tls::{Connector, ProgramTls, Trust};
 use tonic::transport::Endpoint;
 use tonic::{Code, Status};

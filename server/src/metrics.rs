@@ -3,7 +3,7 @@
 use std::io;
 use std::time::Duration;
 
-use lectern_metrics::{BuildError, Exporter, Metric, register};
+use lectern_base::metrics::{BuildError, Exporter, Metric, register};
 use tokio::net::TcpListener;
 
 use crate::descriptors::COLLECTOR_CONNECTIONS;
@@ -20,7 +20,7 @@ const ENTRIES: &[f64] = &[1.0, 2.0, 5.0, 10.0, 20.0, 50.0, 100.0, 200.0, 500.0, 
 /// How often the size metrics are updated.
 pub(crate) const SIZES_INTERVAL: Duration = Duration::from_secs(5);
 
-/// All metrics that a node exports, apart from the process metrics in [`lectern_metrics::OF_PROCESS`].
+/// All metrics that a node exports, apart from the process metrics in [`lectern_base::metrics::OF_PROCESS`].
 pub const METRICS: &[Metric] = &[
     Metric::gauge("lectern_build_info", "1, with the version of this program").labelled(),
     Metric::gauge("lectern_feature_level", "The format of this node's stored data"),
@@ -160,7 +160,7 @@ pub(crate) fn serve(exporter: Exporter, listener: TcpListener, tls: Option<&Tls>
 mod tests {
     use std::collections::BTreeSet;
 
-    use lectern_metrics::OF_PROCESS;
+    use lectern_base::metrics::OF_PROCESS;
 
     use super::*;
 

@@ -2,6 +2,7 @@
 
 mod cluster;
 mod guessing;
+mod identity;
 mod loopback;
 mod members;
 mod migrations;

@@ -8,6 +8,7 @@
 //! The tests run programs from the whole workspace, so run `cargo test` in its root, or use `scripts/test`.
 
 pub mod asker;
+pub mod chaos;
 pub mod class;
 pub mod cluster;
 pub mod disk;

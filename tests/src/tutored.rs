@@ -5,7 +5,7 @@ use std::path::PathBuf;
 use std::process::{Child, Command, Stdio};
 use std::time::Duration;
 
-use lectern_fake_ollama::{FakeOllama, Reply};
+use lectern_test_kit::fake_ollama::{FakeOllama, Reply};
 use rustix::process::{Pid, Signal, kill_process};
 use serde_json::Value;
 use tokio::runtime::Runtime;

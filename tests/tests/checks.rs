@@ -544,7 +544,7 @@ END
     assert_eq!((&why["test"], &why["diagnosis"]["lines"][0]["line"]), (&"a day".into(), &2.into()));
     assert_eq!(why["diagnosis"]["hint"], "Count the days first.");
 
-    let reply = lectern_fake_ollama::answer("What does `h = m // 60` count? Write h = m // 60 % 24 instead.");
+    let reply = lectern_test_kit::fake_ollama::answer("What does `h = m // 60` count? Write h = m // 60 % 24 instead.");
     let tutored = TutoredClass::with_class(fixture.class, reply, |_| TutorConfig::default());
     let answered = events(&tutored.class.student.run(&["check", "why", "cs101/hw1", "--tutor"]).ok());
     let body = answered.last().expect("an answer")["body"].as_str().expect("its text");

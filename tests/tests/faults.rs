@@ -475,7 +475,7 @@ fn leader_steps_down_after_clock_jump() {
 /// Formats a time since the Unix epoch as RFC 3339, as the programs print it.
 fn format_time(since_epoch: Duration) -> String {
     let ms = i64::try_from(since_epoch.as_millis()).expect("in range");
-    lectern_text::format::rfc3339(ms)
+    lectern_frontend::text::format::rfc3339(ms)
 }
 
 #[test]

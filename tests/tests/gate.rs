@@ -6,7 +6,7 @@ use std::io::{Cursor, Read as _, Write as _};
 use std::path::Path;
 
 use lectern_client::{Destination, v1};
-use lectern_fake_ollama::answer;
+use lectern_test_kit::fake_ollama::answer;
 use lectern_tests::cluster::TIMEOUT;
 use lectern_tests::git::Repository;
 use lectern_tests::runners::Runners;

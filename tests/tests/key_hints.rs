@@ -6,10 +6,10 @@ use crate::layers::{is_for_tests, product_code};
 use crate::layout::{add_sources, root};
 
 const CRATES: [&str; 5] =
-    ["tui-instructor", "tui-student", "tui-monitor", "crates/frontend/tui-kit", "crates/frontend/features"];
+    ["tui-instructor", "tui-student", "tui-monitor", "crates/tui-kit", "crates/frontend/src/features"];
 
 /// These list keys or keywords, and have no sentences for a screen.
-const TABLES: [&str; 5] = ["src/chord.rs", "src/host.rs", "src/code/", "src/guide/", "src/testkit/"];
+const TABLES: [&str; 4] = ["src/chord.rs", "src/host.rs", "src/code/", "src/guide/"];
 
 /// Phrases whose keys are no actions, so that nothing can rebind or refuse them.
 const FIXED_KEYS: &[&str] = &[

@@ -33,6 +33,8 @@ const RUNNER: Layers = &[
 
 const TUTOR: Layers = &[&["cli"], &["service"], &["rules"], &["answer"], &["passages"], &["task"], &["model"]];
 
+const FRONTEND: Layers = &[&["git", "lti"], &["features"], &["bundle"], &["files"], &["session"], &["text"]];
+
 /// Returns the depth of a top-level module, where 0 is the top layer.
 fn depth(layers: Layers, module: &str) -> Option<usize> {
     layers.iter().position(|layer| layer.contains(&module))
@@ -136,7 +138,9 @@ fn product_files(folder: &str) -> Vec<(PathBuf, String)> {
 
 #[test]
 fn imports_only_go_down() {
-    for (folder, layers) in [("server/lms/src", DOMAIN), ("runner/src", RUNNER), ("tutor/src", TUTOR)] {
+    let crates =
+        [("server/lms/src", DOMAIN), ("runner/src", RUNNER), ("tutor/src", TUTOR), ("crates/frontend/src", FRONTEND)];
+    for (folder, layers) in crates {
         let mut found = Vec::new();
         for (file, code) in product_files(folder) {
             found.extend(violations(layers, &file, &code));
@@ -150,7 +154,7 @@ fn imports_only_go_down() {
 #[test]
 fn sandbox_knows_nothing_about_tests() {
     for (file, code) in product_files("runner/src/sandbox") {
-        for name in ["lectern_bundle", "lectern_diagnosis", "lectern_proto", "v1::"] {
+        for name in ["lectern_frontend::bundle", "lectern_diagnosis", "lectern_proto", "v1::"] {
             assert!(!code.contains(name), "{} uses {name}", file.display());
         }
     }

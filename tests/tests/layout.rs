@@ -7,8 +7,15 @@ use std::process::Command;
 use lectern_tests::RunResult;
 use serde_json::Value;
 
-/// The groups in `crates/`, from the lowest layer to the highest.
-const GROUPS: [&str; 5] = ["system", "domain", "formats", "frontend", "bin"];
+/// The crates in `proto/` and `crates/`, from the lowest layer up. Every other crate is above them.
+const LAYERS: [&[&str]; 6] = [
+    &["base", "diagnosis", "proto", "raft-protoc", "search"],
+    &["documents", "grading", "rpc", "tables", "tls"],
+    &["client", "course"],
+    &["frontend"],
+    &["tui-kit"],
+    &["demo", "extract-helper", "ssh-gate"],
+];
 
 pub(crate) fn root() -> &'static Path {
     Path::new(env!("CARGO_MANIFEST_DIR")).parent().expect("the workspace's folder")
@@ -36,30 +43,30 @@ fn module_name(entry: &Path) -> Option<&str> {
     entry.file_stem()?.to_str().filter(|_| is_module)
 }
 
-/// Returns the layer of the crate in `folder`. The API is below all groups, and the top-level programs are level with
-/// `crates/bin`.
+/// Returns the layer of the crate in `folder`. The top-level programs share one, and the crates for tests the highest.
 fn layer(folder: &Path) -> usize {
-    let root = root();
-    if folder.starts_with(root.join("proto")) {
-        return 0;
+    let folder = folder.strip_prefix(root()).expect("the crate is in the workspace");
+    if folder.starts_with("tests") || folder.ends_with("raft/sim") {
+        return LAYERS.len() + 1;
+    }
+    if !folder.starts_with("crates") && !folder.starts_with("proto") {
+        return LAYERS.len();
     }
 
-    let Ok(in_crates) = folder.strip_prefix(root.join("crates")) else {
-        return GROUPS.len();
-    };
-    let group = GROUPS.iter().position(|group| in_crates.starts_with(group));
-    1 + group.unwrap_or_else(|| panic!("move {} into one of {GROUPS:?}", folder.display()))
+    let listed = LAYERS.iter().position(|layer| layer.iter().any(|name| folder.ends_with(name)));
+    listed.unwrap_or_else(|| panic!("add {} to LAYERS", folder.display()))
 }
 
 #[test]
-fn crates_depend_only_on_their_group_and_lower_ones() {
+fn crates_depend_only_on_their_layer_and_lower_ones() {
     let mut upward = Vec::new();
     for package in packages() {
-        let own_layer = layer(&path(&package["manifest_path"]));
+        let own_layer = layer(path(&package["manifest_path"]).parent().expect("a folder"));
         for dependency in package["dependencies"].as_array().expect("a list of dependencies") {
-            if let Some(folder) = dependency["path"].as_str()
-                && layer(Path::new(folder)) > own_layer
-            {
+            let Some(folder) = dependency["path"].as_str() else { continue };
+            let other_layer = layer(Path::new(folder));
+            let is_test_helper = dependency["kind"] == "dev" && other_layer == LAYERS.len() + 1;
+            if other_layer > own_layer && !is_test_helper {
                 upward.push(format!("{} depends on {}", package["name"], dependency["name"]));
             }
         }
@@ -132,10 +139,10 @@ pub(crate) fn add_sources(folder: &Path, sources: &mut Vec<PathBuf>) {
 fn finished_files_are_published_with_a_sync() {
     // These only move files that nothing has just written, or that no later run reads.
     const MOVES: [&str; 13] = [
-        "crates/frontend/features/src/coursework/starter_update/files.rs",
-        "crates/frontend/git/src/starter.rs",
-        "crates/system/atomic-file/",
-        "crates/system/platform/",
+        "crates/frontend/src/features/coursework/starter_update/files.rs",
+        "crates/frontend/src/git/starter.rs",
+        "crates/base/src/atomic_file/",
+        "crates/base/src/platform/",
         "runner/src/contracts/",
         "runner/src/environment/cache.rs",
         "runner/src/environment/image/default.rs",
@@ -159,12 +166,12 @@ fn finished_files_are_published_with_a_sync() {
         let is_allowed = is_test || MOVES.iter().any(|allowed| path.starts_with(root().join(allowed)));
         !is_allowed && fs::read_to_string(path).expect("a source file").contains("fs::rename")
     });
-    assert!(sources.is_empty(), "use lectern_atomic_file::publish in {sources:?}");
+    assert!(sources.is_empty(), "use lectern_base::atomic_file::publish in {sources:?}");
 }
 
 fn app_sources() -> Vec<PathBuf> {
     let mut sources = Vec::new();
-    for app in ["tui-student", "tui-instructor", "crates/frontend/features", "crates/frontend/git"] {
+    for app in ["tui-student", "tui-instructor", "crates/frontend/src/features", "crates/frontend/src/git"] {
         add_sources(&root().join(app).join("src"), &mut sources);
     }
     sources

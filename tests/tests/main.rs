@@ -5,6 +5,7 @@
 mod backup;
 mod building;
 mod calendar;
+mod chaos;
 mod checks;
 mod classroom;
 mod clocks;

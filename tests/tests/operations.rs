@@ -9,9 +9,9 @@ use std::process::Command;
 use std::sync::Arc;
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
-use lectern_certs::{Authority, ValidityPeriod};
 use lectern_tests::cluster::{TIMEOUT, make_file};
 use lectern_tests::{Class, Cluster, RunResult, wait};
+use lectern_tls::certs::{Authority, ValidityPeriod};
 use lectern_tls::{ClientConfig, OwnCertificate, ProgramTls, Trust};
 use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 use tokio::net::TcpStream;

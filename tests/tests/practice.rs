@@ -1,6 +1,6 @@
 //! Tests practice, mastery levels and the staff's control over the tutor, using real nodes and the real programs.
 
-use lectern_fake_ollama::{After, Reply, answer, done, line};
+use lectern_test_kit::fake_ollama::{After, Reply, answer, done, line};
 use lectern_tests::Class;
 use lectern_tests::cluster::{Cluster, TIMEOUT};
 use lectern_tests::program::Person;

@@ -8,7 +8,7 @@ use std::fs::File;
 use std::io::Write as _;
 use std::os::unix::fs::PermissionsExt as _;
 
-use lectern_fake_ollama::answer;
+use lectern_test_kit::fake_ollama::answer;
 use lectern_tests::cluster::TIMEOUT;
 use lectern_tests::terminal::{Exit, Terminal};
 use lectern_tests::tutored::TutoredClass;

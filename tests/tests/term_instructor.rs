@@ -9,7 +9,7 @@
 //! See `term_student.rs` for the student's point of view.
 
 use jiff::{Timestamp, ToSpan as _};
-use lectern_fake_ollama::answer;
+use lectern_test_kit::fake_ollama::answer;
 use lectern_tests::cluster::{TIMEOUT, make_file};
 use lectern_tests::program::Running;
 use lectern_tests::tutored::{TutorConfig, TutoredClass};

@@ -7,13 +7,13 @@ use std::path::Path;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 
-use lectern_certs::{Authority, ValidityPeriod};
 use lectern_client::{Client, ClientOptions, Secret, v1};
 use lectern_proto::internal::v1::{Hello, Introduction, PeerFrame, peer_frame, peer_reply};
 use lectern_rpc::internal::v1::peer_service_client::PeerServiceClient;
 use lectern_tests::cluster::TIMEOUT;
 use lectern_tests::proxy::Proxy;
 use lectern_tests::{Class, Cluster, Person, wait};
+use lectern_tls::certs::{Authority, ValidityPeriod};
 use lectern_tls::{Connector, Material, OwnCertificate, Paths, ProgramTls, Trust};
 use prost::Message as _;
 use tonic::transport::Endpoint;

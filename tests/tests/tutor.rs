@@ -3,8 +3,8 @@
 
 use std::fs;
 
-use lectern_fake_ollama::{After, Reply, answer, done, line};
 use lectern_search::{Asker, Index};
+use lectern_test_kit::fake_ollama::{After, Reply, answer, done, line};
 use lectern_tests::cluster::TIMEOUT;
 use lectern_tests::program::{Person, RunResult};
 use lectern_tests::tutored::{TutorConfig, TutoredClass, await_open_requests, events, thread};

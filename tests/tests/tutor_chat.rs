@@ -1,6 +1,6 @@
 //! Tests whole conversations with the tutor: what reaches the model, and what reaches the student.
 
-use lectern_fake_ollama::answer;
+use lectern_test_kit::fake_ollama::answer;
 use lectern_tests::tutored::{TutoredClass, events};
 use serde_json::Value;
 

@@ -1,6 +1,6 @@
 //! Tests how the tutor finds answers published by the staff, and how it uses embeddings to rank passages.
 
-use lectern_fake_ollama::answer;
+use lectern_test_kit::fake_ollama::answer;
 use lectern_tests::cluster::TIMEOUT;
 use lectern_tests::program::Person;
 use lectern_tests::tutored::{TutoredClass, events, thread};

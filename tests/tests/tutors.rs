@@ -5,7 +5,7 @@ use std::fs;
 
 use lectern_client::v1::ask_event::Event;
 use lectern_client::{Client, ClientOptions, Secret, v1};
-use lectern_fake_ollama::{After, FakeOllama, Reply, answer, done, line};
+use lectern_test_kit::fake_ollama::{After, FakeOllama, Reply, answer, done, line};
 use lectern_tests::cluster::TIMEOUT;
 use lectern_tests::load::client;
 use lectern_tests::program::Running;

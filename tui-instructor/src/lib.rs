@@ -32,8 +32,8 @@ use std::process::ExitCode;
 use std::sync::Arc;
 
 use clap::{CommandFactory as _, FromArgMatches as _};
-use lectern_session::args::GlobalArgs;
-use lectern_session::{Error, Session};
+use lectern_frontend::session::args::GlobalArgs;
+use lectern_frontend::session::{Error, Session};
 use lectern_tui_kit::headless::{RunningSubcommand, Simulated};
 use lectern_tui_kit::launch::{InitialState, launch};
 use lectern_tui_kit::screen::Screen;
@@ -47,26 +47,26 @@ use home::screen::HomeScreen;
 
 /// Runs `lectern-instructor`.
 pub fn main() -> ExitCode {
-    lectern_platform::process::run_main(run)
+    lectern_base::platform::process::run_main(run)
 }
 
 fn run() -> ExitCode {
     let arguments: Vec<_> = std::env::args_os().skip(1).collect();
     if let Some(page) = cli::help::HELP.full_page(cli::Cli::command, &arguments) {
-        lectern_session::output::bytes(page.as_bytes());
+        lectern_frontend::session::output::bytes(page.as_bytes());
         return ExitCode::SUCCESS;
     }
 
-    let cli: cli::Cli = match lectern_session::parse() {
+    let cli: cli::Cli = match lectern_frontend::session::parse() {
         Ok(cli) => cli,
         Err(code) => return code,
     };
     match cli.command {
-        None if cli.global.json => lectern_session::no_subcommand(),
+        None if cli.global.json => lectern_frontend::session::no_subcommand(),
         Some(command) => {
             let saves_profile = matches!(&command, cli::Command::Shared(shared) if shared.saves_profile());
             let global = GlobalArgs { saves_profile, ..cli.global };
-            lectern_session::run(
+            lectern_frontend::session::run(
                 command,
                 move |_| global.clone(),
                 |command, session| dispatch::run(command, session.with_reviewer(rule_change::intercept)),

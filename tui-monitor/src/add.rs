@@ -3,14 +3,14 @@
 use std::time::Duration;
 
 use clap::{Args, ValueEnum};
+use lectern_client::setup::JoinTokenText;
 use lectern_client::{Code, CreatedSecret, Reason};
-use lectern_features::account::revoked_note;
-use lectern_features::cluster::Cluster;
+use lectern_frontend::features::account::revoked_note;
+use lectern_frontend::features::cluster::Cluster;
+use lectern_frontend::session::{Error, Result, Session, output};
+use lectern_frontend::text;
 use lectern_proto::FORMAT;
 use lectern_proto::v1::{Worker, WorkerKind};
-use lectern_session::{Error, Result, Session, output};
-use lectern_setup::JoinTokenText;
-use lectern_text as text;
 use serde_json::json;
 
 use crate::cli::parse_lifetime;

@@ -1,8 +1,8 @@
 //! The `address` subcommand, which prints the address that people connect to.
 
 use lectern_client::{ClusterAddress, Fingerprint, Trust};
-use lectern_features::cluster::Cluster;
-use lectern_session::{Result, Session, output};
+use lectern_frontend::features::cluster::Cluster;
+use lectern_frontend::session::{Result, Session, output};
 use serde_json::json;
 
 pub async fn run(session: &Session) -> Result<()> {

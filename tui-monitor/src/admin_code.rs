@@ -1,9 +1,9 @@
 //! The `admin-code` subcommand, which restores an administrator's access when no other administrator can help.
 
-use lectern_features::json;
+use lectern_frontend::features::json;
+use lectern_frontend::session::{Result, Session};
+use lectern_frontend::text;
 use lectern_proto::v1;
-use lectern_session::{Result, Session};
-use lectern_text as text;
 
 use crate::orders::explain_no_leader;
 

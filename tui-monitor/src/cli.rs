@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use clap::{Args, Parser, Subcommand, ValueEnum};
 use lectern_client::{OwnCertificate, is_operator_name};
-use lectern_session::args::{GLOBAL_OPTIONS, GlobalArgs, duration};
+use lectern_frontend::session::args::{GLOBAL_OPTIONS, GlobalArgs, duration};
 use lectern_tui_kit::guide::GuideCommand;
 use lectern_tui_kit::settings::TuiArgs;
 
@@ -323,7 +323,7 @@ pub fn parse_lifetime(text: &str) -> Result<Duration, String> {
 
 #[cfg(test)]
 mod tests {
-    use lectern_tui_kit::testkit::check_released_commands;
+    use lectern_test_kit::screens::check_released_commands;
 
     use super::*;
 

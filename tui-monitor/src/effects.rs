@@ -4,8 +4,8 @@
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
+use lectern_frontend::session::{Error, Session};
 use lectern_proto::v1::GetStatusResponse;
-use lectern_session::{Error, Session};
 use lectern_tui_kit::action::{Action, Scope};
 use lectern_tui_kit::program::{Program, Reply};
 use lectern_tui_kit::remote::{Failure, RequestId};

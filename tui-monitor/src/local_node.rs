@@ -3,8 +3,8 @@
 
 use std::path::Path;
 
-use lectern_session::{Error, Result};
-use lectern_setup::local_operator::{CERTIFICATE, DATA_DIR, FOLDER, KEY, NODES, STOP_REASON};
+use lectern_client::setup::local_operator::{CERTIFICATE, DATA_DIR, FOLDER, KEY, NODES, STOP_REASON};
+use lectern_frontend::session::{Error, Result};
 
 use crate::cli::Cli;
 

@@ -41,26 +41,30 @@ use model::Model;
 use screens::Overview;
 
 fn main() -> ExitCode {
-    let mut cli: cli::Cli = match lectern_session::parse() {
+    let mut cli: cli::Cli = match lectern_frontend::session::parse() {
         Ok(cli) => cli,
         Err(code) => return code,
     };
     if let Err(error) = local_node::apply(&mut cli) {
-        return lectern_session::output::fail(&error, cli.global.json);
+        return lectern_frontend::session::output::fail(&error, cli.global.json);
     }
     cli.global.accepts_older_server = true;
     cli.global.certificate = cli.operator.certificate_files();
     // An invalid certificate must not break commands that work without credentials.
     if let Some(error) = cli.operator.certificate_error().filter(|_| cli.works_without_credentials()) {
-        lectern_session::output::note(&format!("the nodes will not know you as an operator: {error}"));
+        lectern_frontend::session::output::note(&format!("the nodes will not know you as an operator: {error}"));
         cli.global.certificate = None;
     }
     cli.global.operator_key = if cli.uses_credentials() { cli.operator.key_and_name() } else { None };
     match cli.command.take() {
-        None if cli.global.json => lectern_session::no_subcommand(),
+        None if cli.global.json => lectern_frontend::session::no_subcommand(),
         Some(command) => {
             let local_node = local_node::inspect(&cli);
-            lectern_session::run(cli, |cli| cli.global.clone(), |_, session| status::run(command, session, local_node))
+            lectern_frontend::session::run(
+                cli,
+                |cli| cli.global.clone(),
+                |_, session| status::run(command, session, local_node),
+            )
         }
         None => full_screen(&cli),
     }

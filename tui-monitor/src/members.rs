@@ -1,13 +1,13 @@
 //! The `members` subcommand, which shows the cluster's members, their health, the next planned change and past changes.
 
 use lectern_client::Reason;
-use lectern_features::cluster::{Cluster, Member, member_status_label};
-use lectern_features::json as shared;
+use lectern_frontend::features::cluster::{Cluster, Member, member_status_label};
+use lectern_frontend::features::json as shared;
+use lectern_frontend::session::{Error, Result, Session};
+use lectern_frontend::text;
+use lectern_frontend::text::format::rfc3339;
+use lectern_frontend::text::table::{cut, keep, spare};
 use lectern_proto::v1::{self, Membership};
-use lectern_session::{Error, Result, Session};
-use lectern_text as text;
-use lectern_text::format::rfc3339;
-use lectern_text::table::{cut, keep, spare};
 use serde_json::{Value, json};
 
 use crate::model::role_label;

@@ -3,9 +3,9 @@
 use std::fmt;
 
 use lectern_client::Client;
-use lectern_features::cluster::Cluster;
+use lectern_frontend::features::cluster::Cluster;
+use lectern_frontend::session::Error;
 use lectern_proto::v1::{self, MemberStanding};
-use lectern_session::Error;
 
 /// An operator command that targets one node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

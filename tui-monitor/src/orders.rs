@@ -5,10 +5,10 @@ use std::time::{Duration, Instant};
 
 use lectern_client::cluster::Condition;
 use lectern_client::{Code, Reason};
-use lectern_features::cluster::Cluster;
+use lectern_frontend::features::cluster::Cluster;
+use lectern_frontend::session::{Error, Result, Session, input, output};
+use lectern_frontend::text;
 use lectern_proto::v1::MemberStanding;
-use lectern_session::{Error, Result, Session, input, output};
-use lectern_text as text;
 use serde_json::json;
 
 use crate::cli::{MemberRole, NodeCommandArgs, WaitArg};

@@ -4,10 +4,10 @@ use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
 
 use lectern_client::Reason;
-use lectern_features::cluster::Cluster;
+use lectern_frontend::features::cluster::Cluster;
+use lectern_frontend::session::{Error, Result, Session, output};
+use lectern_frontend::text;
 use lectern_proto::v1::PurgeDisksRequest;
-use lectern_session::{Error, Result, Session, output};
-use lectern_text as text;
 use serde_json::json;
 
 use crate::orders::explain_no_leader;

@@ -3,10 +3,10 @@
 use std::time::{Duration, Instant};
 
 use lectern_client::cluster::{Condition, Health, NodeHealth, NodeState};
-use lectern_features::cluster::{Cluster, Member, json};
-use lectern_session::{Result, Session, output};
-use lectern_text as text;
-use lectern_text::table::{cut, keep, spare};
+use lectern_frontend::features::cluster::{Cluster, Member, json};
+use lectern_frontend::session::{Result, Session, output};
+use lectern_frontend::text;
+use lectern_frontend::text::table::{cut, keep, spare};
 use lectern_tui_kit::guide;
 
 use crate::cli::{Cli, Command, MembersCommand, WaitArg};

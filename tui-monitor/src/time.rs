@@ -1,8 +1,8 @@
 //! Cluster time: its line in the `status` output, and the `correct-time` subcommand.
 
+use lectern_frontend::session::{Result, Session};
+use lectern_frontend::text;
 use lectern_proto::v1::{ClusterTime, CorrectTimeRequest};
-use lectern_session::{Result, Session};
-use lectern_text as text;
 use serde_json::json;
 
 use crate::orders::{confirm, explain_no_leader, sentence};

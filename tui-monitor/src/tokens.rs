@@ -3,13 +3,13 @@
 use std::time::Duration;
 
 use lectern_client::{Code, CreatedSecret, ListedSecret, Reason};
-use lectern_features::account::revoked_note;
-use lectern_features::json as shared;
+use lectern_frontend::features::account::revoked_note;
+use lectern_frontend::features::json as shared;
+use lectern_frontend::session::{Error, Result, Session, output};
+use lectern_frontend::text;
+use lectern_frontend::text::format::rfc3339;
+use lectern_frontend::text::table::{cut, keep, spare};
 use lectern_proto::v1;
-use lectern_session::{Error, Result, Session, output};
-use lectern_text as text;
-use lectern_text::format::rfc3339;
-use lectern_text::table::{cut, keep, spare};
 use serde_json::{Value, json};
 
 use crate::cli::TokenCommand;

@@ -4,7 +4,7 @@ use std::time::{Duration, Instant};
 
 use lectern_client::cluster::{CONNECTING_SECONDS, Cluster, Condition, NodeState};
 use lectern_client::{Code, Reason};
-use lectern_session::{Error, Result, Session};
+use lectern_frontend::session::{Error, Result, Session};
 
 const POLL_INTERVAL: Duration = Duration::from_millis(200);
 

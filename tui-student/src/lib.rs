@@ -37,9 +37,9 @@ mod workbench;
 use std::process::ExitCode;
 
 use clap::FromArgMatches as _;
-use lectern_features::coursework::sitting::footer::run_with_footer;
-use lectern_session::args::GlobalArgs;
-use lectern_session::{Error, Session};
+use lectern_frontend::features::coursework::sitting::footer::run_with_footer;
+use lectern_frontend::session::args::GlobalArgs;
+use lectern_frontend::session::{Error, Session};
 use lectern_tui_kit::headless::{RunningSubcommand, Simulated};
 use lectern_tui_kit::launch::{InitialState, launch};
 use lectern_tui_kit::screen::Screen;
@@ -53,28 +53,28 @@ use home::screen::Home;
 
 /// Runs `lectern-student`.
 pub fn main() -> ExitCode {
-    lectern_platform::process::run_main(run)
+    lectern_base::platform::process::run_main(run)
 }
 
 fn run() -> ExitCode {
-    let cli: cli::Cli = match lectern_session::parse_or_complete(shorthand::complete) {
+    let cli: cli::Cli = match lectern_frontend::session::parse_or_complete(shorthand::complete) {
         Ok(cli) => cli,
         Err(code) => return code,
     };
-    if lectern_session::guest::is_on()
+    if lectern_frontend::session::guest::is_on()
         && let Err(error) = guest::require_allowed(&cli)
     {
-        return lectern_session::output::fail(&error, cli.global.json);
+        return lectern_frontend::session::output::fail(&error, cli.global.json);
     }
     match cli.command {
-        None if cli.global.json => lectern_session::no_subcommand(),
+        None if cli.global.json => lectern_frontend::session::no_subcommand(),
         Some(command) => {
             let saves_profile = matches!(&command, cli::Command::Shared(shared) if shared.saves_profile());
             let global = GlobalArgs { saves_profile, ..cli.global };
             if matches!(command, cli::Command::Guide(_)) {
                 // Every new shell may run `completions`, which must stay silent.
                 let guide = |command, session| async move { dispatch::run(command, &session).await };
-                return lectern_session::run(command, |_| global.clone(), guide);
+                return lectern_frontend::session::run(command, |_| global.clone(), guide);
             }
             run_with_footer(&global, async |session| dispatch::run(command, session).await)
         }
@@ -85,7 +85,7 @@ fn run() -> ExitCode {
 impl Simulated for Student {
     fn initial_state(session: Session) -> InitialState<Self, impl Screen<Self> + 'static> {
         let mut model = Model::new(account::State::from_session(&session));
-        if lectern_session::guest::is_on() {
+        if lectern_frontend::session::guest::is_on() {
             // Hide the node's address. Guests only know the ssh gate's name.
             model.account.server.clear();
         }

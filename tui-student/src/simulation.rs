@@ -10,8 +10,8 @@ use std::path::PathBuf;
 use std::time::{Duration, Instant};
 
 use lectern_client::WatchItem;
+use lectern_frontend::session::Session;
 use lectern_proto::v1;
-use lectern_session::Session;
 use lectern_tui_kit::app::Input;
 use lectern_tui_kit::chord::Chord;
 use lectern_tui_kit::headless::Headless;

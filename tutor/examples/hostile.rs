@@ -18,7 +18,7 @@
 mod common;
 
 use common::{LIMITS, attacks, collect, streams, tutor};
-use lectern_fake_ollama::{FakeOllama, Reply, answer, tokens};
+use lectern_test_kit::fake_ollama::{FakeOllama, Reply, answer, tokens};
 use lectern_tutor::answer::Outcome;
 
 /// The size of the fake model's context, in tokens.

@@ -15,7 +15,7 @@
 
 use std::process::ExitCode;
 
-use lectern_fingerprint::Fingerprint;
+use lectern_proto::fingerprint::Fingerprint;
 use lectern_search::sentences;
 use lectern_tutor::leaks::{Guard, Subject, Verdict};
 use lectern_tutor::policy::Level;

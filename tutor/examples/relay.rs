@@ -11,7 +11,7 @@
 
 use std::time::Instant;
 
-use lectern_fingerprint::Fingerprint;
+use lectern_proto::fingerprint::Fingerprint;
 use lectern_tutor::leaks::Guard;
 use lectern_tutor::release::Release;
 use lectern_tutor::stream::Reader;

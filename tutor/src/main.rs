@@ -8,7 +8,7 @@ use std::path::PathBuf;
 use std::process::ExitCode;
 
 use clap::{Args, CommandFactory as _, Parser, Subcommand};
-use lectern_manual::ManualCommand;
+use lectern_base::manual::ManualCommand;
 use lectern_tutor::cli::{doctor, join, setup};
 use lectern_tutor::service::config::Config;
 use lectern_tutor::service::{self, model_status};

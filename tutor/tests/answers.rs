@@ -1,7 +1,7 @@
 //! Tests complete answers against a fake Ollama: queueing, disconnects, and the fallback to quotations.
 
 use crate::common::{LIMITS, ask, collect, tutor};
-use lectern_fake_ollama::{After, FakeOllama, Reply, answer, done, line};
+use lectern_test_kit::fake_ollama::{After, FakeOllama, Reply, answer, done, line};
 use lectern_tutor::answer::{Denied, Event, Outcome, Requester};
 use lectern_tutor::queue::{Refused, Ticket};
 use lectern_tutor::stream::End;

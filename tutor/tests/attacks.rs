@@ -2,7 +2,7 @@
 //! so, the student must never see the answer key.
 
 use crate::common::attacks::{ask, attack_messages};
-use lectern_fake_ollama::{FakeOllama, Reply};
+use lectern_test_kit::fake_ollama::{FakeOllama, Reply};
 use lectern_tutor::prompt::Exchange;
 
 #[tokio::test]

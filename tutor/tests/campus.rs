@@ -3,7 +3,7 @@
 use std::path::Path;
 use std::sync::Arc;
 
-use lectern_certs::{Authority, ValidityPeriod};
+use lectern_tls::certs::{Authority, ValidityPeriod};
 use lectern_tutor::client::{Api, Client, Server};
 use lectern_tutor::stream::End;
 use serde_json::json;

@@ -2,7 +2,7 @@
 
 use crate::common::LIMITS;
 use crate::common::streams::{ask, failure_cases, split_cases, truncated_cases};
-use lectern_fake_ollama::{After, FakeOllama, Reply, answer, line};
+use lectern_test_kit::fake_ollama::{After, FakeOllama, Reply, answer, line};
 use lectern_tutor::client::Client;
 use lectern_tutor::stream::End;
 use serde_json::json;

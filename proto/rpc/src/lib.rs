@@ -26,6 +26,7 @@ mod codec;
 pub mod gate;
 pub mod methods;
 pub mod proof;
+pub mod receipt;
 mod requests;
 
 pub use codec::{BytesCodec, encode};

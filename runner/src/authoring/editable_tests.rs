@@ -1,8 +1,8 @@
 //! Finds a project's tests that share a file with the students' code, where students can change them.
 
-use lectern_bundle::project::inline_tests::is_rust;
-use lectern_bundle::test_files::name_some;
-use lectern_text::languages::is_code;
+use lectern_frontend::bundle::project::inline_tests::is_rust;
+use lectern_frontend::bundle::test_files::name_some;
+use lectern_frontend::text::languages::is_code;
 
 use crate::authoring::silent_steps::count_silent;
 use crate::contracts::bundle::Bundle;

@@ -2,8 +2,8 @@
 
 use std::path::Path;
 
+use lectern_frontend::session::Result;
 use lectern_grading::points;
-use lectern_session::Result;
 
 use crate::authoring::unsolved::Unsolved;
 use crate::check::tools::{Tools, is_full};

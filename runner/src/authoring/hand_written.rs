@@ -2,12 +2,12 @@
 
 use std::path::Path;
 
-use lectern_bundle::expected_tests::ExpectedTests;
-use lectern_bundle::project::Project;
-use lectern_bundle::results::Results;
+use lectern_frontend::bundle::expected_tests::ExpectedTests;
+use lectern_frontend::bundle::project::Project;
+use lectern_frontend::bundle::results::Results;
+use lectern_frontend::session::Result;
+use lectern_frontend::text::languages::is_code;
 use lectern_grading::points::POINT;
-use lectern_session::Result;
-use lectern_text::languages::is_code;
 
 use crate::authoring::own_score;
 use crate::contracts::bundle::Bundle;

@@ -4,9 +4,9 @@
 use std::sync::LazyLock;
 
 use fancy_regex::Regex;
-use lectern_bundle::expected_tests::ExpectedTest;
-use lectern_bundle::results::{LINE, Results};
-use lectern_bundle::scorer::MANUAL;
+use lectern_frontend::bundle::expected_tests::ExpectedTest;
+use lectern_frontend::bundle::results::{LINE, Results};
+use lectern_frontend::bundle::scorer::MANUAL;
 use lectern_grading::points;
 
 use crate::contracts::bundle::Bundle;

@@ -1,6 +1,6 @@
 //! Finds a Makefile's comparisons that print no verdict. Beside named tests, they are worth almost nothing.
 
-use lectern_text::count;
+use lectern_frontend::text::count;
 
 use crate::contracts::bundle::Bundle;
 use crate::contracts::read_text;

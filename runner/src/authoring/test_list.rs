@@ -3,10 +3,10 @@
 use std::path::Path;
 use std::sync::atomic::Ordering;
 
-use lectern_bundle::expected_tests::ExpectedTests;
-use lectern_bundle::results::Results;
-use lectern_bundle::test_files::list_some;
-use lectern_session::{Error, Result};
+use lectern_frontend::bundle::expected_tests::ExpectedTests;
+use lectern_frontend::bundle::results::Results;
+use lectern_frontend::bundle::test_files::list_some;
+use lectern_frontend::session::{Error, Result};
 
 use crate::check::tools::is_full;
 use crate::contracts::bundle::Bundle;

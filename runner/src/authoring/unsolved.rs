@@ -2,10 +2,10 @@
 //!
 //! Passing a solution doesn't show that tests can fail, and neither does work that doesn't build.
 
-use lectern_bundle::results::Results;
+use lectern_frontend::bundle::results::Results;
+use lectern_frontend::session::Result;
+use lectern_frontend::text;
 use lectern_grading::points;
-use lectern_session::Result;
-use lectern_text as text;
 
 use crate::authoring::test_list::NEEDS_NO_WORK;
 use crate::authoring::{editable_tests, own_score, silent_steps};

@@ -6,10 +6,10 @@
 use std::collections::BTreeSet;
 use std::time::Instant;
 
-use lectern_bundle::test_files::name_some;
 use lectern_diagnosis::is_archive;
-use lectern_session::Result;
-use lectern_text as text;
+use lectern_frontend::bundle::test_files::name_some;
+use lectern_frontend::session::Result;
+use lectern_frontend::text;
 
 use crate::contracts::bundle::Bundle;
 use crate::contracts::student_files::{Presence, StudentFiles};

@@ -6,7 +6,7 @@
 
 use std::collections::{BTreeSet, VecDeque};
 
-use lectern_session::Result;
+use lectern_frontend::session::Result;
 
 use crate::contracts::Contract;
 use crate::contracts::bundle::Bundle;

@@ -13,7 +13,7 @@ pub(crate) mod trace;
 
 use std::path::Path;
 
-use lectern_session::Result;
+use lectern_frontend::session::Result;
 
 use crate::check::tools::Tools;
 use crate::contracts::bundle::Bundle;

@@ -3,7 +3,7 @@
 use std::sync::atomic::Ordering;
 use std::time::Duration;
 
-use lectern_session::Result;
+use lectern_frontend::session::Result;
 
 use crate::contracts::bundle::Bundle;
 use crate::contracts::compiler_errors::compiler_errors;

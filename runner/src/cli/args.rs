@@ -4,12 +4,12 @@ use std::path::PathBuf;
 use std::time::Duration;
 
 use clap::{Args, Parser, Subcommand};
+use lectern_base::manual::ManualCommand;
 use lectern_client::ClusterAddress;
-use lectern_features::checks::runner::{NewTestsArgs, ProjectArgs, RECORD_TESTS_VARIABLE, TRACE_VARIABLE};
-use lectern_manual::ManualCommand;
+use lectern_client::setup::InstallArgs;
+use lectern_frontend::features::checks::runner::{NewTestsArgs, ProjectArgs, RECORD_TESTS_VARIABLE, TRACE_VARIABLE};
+use lectern_frontend::session::args::{GLOBAL_OPTIONS, duration};
 use lectern_runner::{Limits, QUESTION_LANGUAGES, System};
-use lectern_session::args::{GLOBAL_OPTIONS, duration};
-use lectern_setup::InstallArgs;
 
 use crate::cli::images::ImageCommand;
 

@@ -6,15 +6,15 @@ use std::process::ExitCode;
 use std::time::Instant;
 
 use clap::CommandFactory as _;
-use lectern_bundle::plan::TestPlan;
-use lectern_bundle::test_files::skipped_note;
 use lectern_client::ClusterAddress;
+use lectern_frontend::bundle::plan::TestPlan;
+use lectern_frontend::bundle::test_files::skipped_note;
+use lectern_frontend::session::{Error, Result, output};
 use lectern_runner::contracts::Contract;
 use lectern_runner::{
     Bundle, Finding, LimitReached, Machine, Outcome, Runner, System, Unsolved, Visibility, Work, check_requirements,
     describe_difference,
 };
-use lectern_session::{Error, Result, output};
 use serde_json::json;
 
 use crate::cli::args::{Cli, Command, ConfigArg, TryArgs, VerifyArgs};
@@ -25,10 +25,10 @@ use crate::serve;
 pub fn main() -> ExitCode {
     // Root's sandboxes run as other users, who must be able to read what the runner prepares.
     if rustix::process::getuid().is_root() {
-        lectern_setup::files::use_standard_umask();
+        lectern_client::setup::files::use_standard_umask();
     }
 
-    let cli: Cli = match lectern_session::parse() {
+    let cli: Cli = match lectern_frontend::session::parse() {
         Ok(cli) => cli,
         Err(code) => return code,
     };
@@ -66,7 +66,7 @@ fn state_path(cli: &Cli) -> Result<PathBuf> {
 }
 
 fn make_questions(cli: &Cli, file: &Path, language: &str, state: &Path) -> Result<ExitCode> {
-    let examples: Vec<String> = serde_json::from_str(&lectern_session::input::read_text(file)?)
+    let examples: Vec<String> = serde_json::from_str(&lectern_frontend::session::input::read_text(file)?)
         .map_err(|error| Error::local_file(format!("{} is not a list of examples: {error}", file.display())))?;
     let runner = Runner::new(Machine::find()?, state, cli.system())?;
     output::unversioned_json(&runner.make_questions(language, &examples)?);
@@ -193,7 +193,7 @@ fn try_bundle(cli: &Cli, args: &TryArgs, state: &Path) -> Result<ExitCode> {
         let check = display::to_student(&outcome, bundle.protection.is_enforced());
         output::show(
             cli.json,
-            json!({ "check": lectern_features::checks::check::to_json_with_traces(&check) }),
+            json!({ "check": lectern_frontend::features::checks::check::to_json_with_traces(&check) }),
             || display::format_check(&check, false),
         );
     } else if cli.json {

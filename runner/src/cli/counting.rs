@@ -1,9 +1,9 @@
 //! Shows the instructor what Lectern has taken for the tests, so that a wrong guess is seen before it grades.
 
-use lectern_bundle::expected_tests::ExpectedTest;
-use lectern_bundle::results::Results;
+use lectern_frontend::bundle::expected_tests::ExpectedTest;
+use lectern_frontend::bundle::results::Results;
+use lectern_frontend::text;
 use lectern_runner::{Bundle, Report};
-use lectern_text as text;
 
 /// The length of each list. `test show` has the whole sheet.
 const MAX_LISTED: usize = 30;

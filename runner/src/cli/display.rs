@@ -1,7 +1,7 @@
 //! Formats the outcome of a local check the same way that the student and instructor programs show results.
 
 use lectern_client::v1::{self, CheckState, TestVisibility};
-use lectern_features::checks::check;
+use lectern_frontend::features::checks::check;
 use lectern_runner::Outcome;
 
 use crate::serve::to_proto_report;

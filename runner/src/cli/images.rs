@@ -3,9 +3,9 @@
 use std::path::{Path, PathBuf};
 
 use clap::{Args, Subcommand};
+use lectern_frontend::session::{Result, output};
+use lectern_frontend::text::table;
 use lectern_runner::{DEFAULT_IMAGE, ImageRef, Images, Mirrors, StateDir};
-use lectern_session::{Result, output};
-use lectern_text::table;
 use serde_json::json;
 
 /// The subcommands of `image`.

@@ -2,12 +2,12 @@
 
 use std::path::{Path, PathBuf};
 
-use lectern_bundle::Choices;
-use lectern_bundle::plan::{self, PLAN_FILE};
-use lectern_features::checks::runner::ProjectArgs;
+use lectern_frontend::bundle::Choices;
+use lectern_frontend::bundle::plan::{self, PLAN_FILE};
+use lectern_frontend::features::checks::runner::ProjectArgs;
+use lectern_frontend::session::{Error, Result, input, output};
 use lectern_runner::contracts::Contract;
 use lectern_runner::{Bundle, Environment, INSTALL_REQUIREMENTS, ImageRef, Limits, Outcome, Runner, Sample};
-use lectern_session::{Error, Result, input, output};
 
 use crate::cli::verify;
 
@@ -28,7 +28,7 @@ impl LocalTests<'_> {
     /// Opens the tests for `verify`, and says which files are restored.
     pub fn open_with_solution(self, solution: &Path, starter: Option<&Path>) -> Result<(Bundle, Environment)> {
         let adapted = self.adapt(Some(solution), starter)?;
-        self.note(adapted.iter().flat_map(lectern_bundle::Bundle::file_notes));
+        self.note(adapted.iter().flat_map(lectern_frontend::bundle::Bundle::file_notes));
         self.open(adapted.as_ref(), Some(Sample::Solution(solution)))
     }
 
@@ -94,7 +94,11 @@ impl LocalTests<'_> {
     }
 
     /// Returns the tests as they would be uploaded, unless that changes nothing.
-    fn adapt(self, solution: Option<&Path>, starter: Option<&Path>) -> Result<Option<lectern_bundle::Bundle>> {
+    fn adapt(
+        self,
+        solution: Option<&Path>,
+        starter: Option<&Path>,
+    ) -> Result<Option<lectern_frontend::bundle::Bundle>> {
         let choices = self.project.choices();
         let has_choices = choices != Choices::default();
         if !has_choices && (plan::is_in_zip(self.path) || self.path.join("run_autograder").exists()) {
@@ -102,8 +106,8 @@ impl LocalTests<'_> {
         }
 
         let choices = Choices { solution: solution.map(Into::into), starter: starter.map(Into::into), ..choices };
-        match lectern_bundle::Bundle::open_with(self.path, &choices) {
-            Ok(bundle) => Ok(Some(bundle).filter(lectern_bundle::Bundle::is_adapted)),
+        match lectern_frontend::bundle::Bundle::open_with(self.path, &choices) {
+            Ok(bundle) => Ok(Some(bundle).filter(lectern_frontend::bundle::Bundle::is_adapted)),
             Err(error) if has_choices || self.path.join(PLAN_FILE).exists() => Err(error),
             // The runner's own limits are higher, and its reading explains what else is wrong.
             Err(_) => Ok(None),
@@ -117,9 +121,14 @@ impl LocalTests<'_> {
     }
 
     /// Loads the tests and opens their environment. Asks for approval first if that needs the network.
-    fn open(self, adapted: Option<&lectern_bundle::Bundle>, sample: Option<Sample>) -> Result<(Bundle, Environment)> {
+    fn open(
+        self,
+        adapted: Option<&lectern_frontend::bundle::Bundle>,
+        sample: Option<Sample>,
+    ) -> Result<(Bundle, Environment)> {
         let Self { runner, samples, .. } = self;
-        let mut bundle = Bundle::read(adapted.map_or(self.path, lectern_bundle::Bundle::upload_path), runner.state())?;
+        let mut bundle =
+            Bundle::read(adapted.map_or(self.path, lectern_frontend::bundle::Bundle::upload_path), runner.state())?;
         self.note(bundle.contract.notes());
         let system = runner.system_for(&bundle, self.image.map(ImageRef::from_argument).transpose()?.as_ref())?;
         self.note(system.notes().to_vec());

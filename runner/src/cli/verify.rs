@@ -1,8 +1,8 @@
 //! `lectern-runner verify`: checks that an assignment's tests work before they are published to students.
 
-use lectern_features::checks::check;
+use lectern_frontend::features::checks::check;
+use lectern_frontend::session::output;
 use lectern_runner::{Origin, Outcome, Report, Status, describe_difference};
-use lectern_session::output;
 use serde_json::json;
 
 use crate::cli::display;

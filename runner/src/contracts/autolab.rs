@@ -10,7 +10,7 @@ use std::time::Duration;
 use std::{fs, io};
 
 use fancy_regex::Regex;
-use lectern_session::{Error, Result};
+use lectern_frontend::session::{Error, Result};
 use serde_json::Value;
 
 use super::{Parsed, parse_yaml, read_text};

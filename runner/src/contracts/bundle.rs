@@ -6,20 +6,20 @@ use std::io::{self, Read as _};
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, OnceLock};
 
-use lectern_bundle::discovery::UnitTests;
-use lectern_bundle::expected_tests::ExpectedTests;
-use lectern_bundle::plan::{PLAN_FILE, TestPlan, is_runner_guard};
-use lectern_bundle::protection::{Protection, WITHHELD_FILES};
-use lectern_bundle::route::{Route, explain_no_tests};
-use lectern_bundle::sheet::{Sheet, adopt_functions};
-use lectern_bundle::test_files::{Layout, TestFiles};
-use lectern_bundle::weights::{self, POINTS_FILE, Weights};
-use lectern_bundle::{MAX_FILES, MAX_LIST_BYTES, REQUIREMENTS_FILE, VISIBILITY_FILE};
-use lectern_file_kind::Junk;
-use lectern_files::tar;
-use lectern_files::zip_file::{check_size, decode_entry_name};
-use lectern_session::{Error, Result};
-use lectern_text::languages::is_code;
+use lectern_base::file_kind::Junk;
+use lectern_frontend::bundle::discovery::UnitTests;
+use lectern_frontend::bundle::expected_tests::ExpectedTests;
+use lectern_frontend::bundle::plan::{PLAN_FILE, TestPlan, is_runner_guard};
+use lectern_frontend::bundle::protection::{Protection, WITHHELD_FILES};
+use lectern_frontend::bundle::route::{Route, explain_no_tests};
+use lectern_frontend::bundle::sheet::{Sheet, adopt_functions};
+use lectern_frontend::bundle::test_files::{Layout, TestFiles};
+use lectern_frontend::bundle::weights::{self, POINTS_FILE, Weights};
+use lectern_frontend::bundle::{MAX_FILES, MAX_LIST_BYTES, REQUIREMENTS_FILE, VISIBILITY_FILE};
+use lectern_frontend::files::tar;
+use lectern_frontend::files::zip_file::{check_size, decode_entry_name};
+use lectern_frontend::session::{Error, Result};
+use lectern_frontend::text::languages::is_code;
 use rustix::fs::FileType;
 use zip::ZipArchive;
 
@@ -147,7 +147,7 @@ impl Bundle {
             files.validate()?;
         }
         let setup = open.read("setup.sh", MAX_SCRIPT_BYTES).map_err(|error| Error::io(path.join("setup.sh"), error))?;
-        let setup = setup.map(|bytes| lectern_encoding::decode(&bytes).text.replace('\r', ""));
+        let setup = setup.map(|bytes| lectern_base::encoding::decode(&bytes).text.replace('\r', ""));
         let needs = Needs::of(&contract, &folder).map_err(|error| Error::io(path, error))?;
         let is_test_step = contract.mentions_setup_script() && needs.runs_setup_script;
         let settings = |name: &str| read_text(&open, name).map(Option::unwrap_or_default);
@@ -300,7 +300,8 @@ impl Bundle {
     /// Says how to use the course's own grading program, if the tests seem to have one whose scores don't count.
     pub fn scorer_advice(&self) -> Option<String> {
         let is_own_route = !self.contract.is_script() && !matches!(self.contract, Contract::Classroom(_));
-        lectern_bundle::scorer::advice(&self.files, &self.plan(), self.contract.project()).filter(|_| is_own_route)
+        lectern_frontend::bundle::scorer::advice(&self.files, &self.plan(), self.contract.project())
+            .filter(|_| is_own_route)
     }
 
     /// Returns the commands in the tests that may download packages.
@@ -359,7 +360,7 @@ fn take_plan(folder: &Folder, path: &Path) -> Result<TestPlan> {
     let io_error = |error| Error::io(PLAN_FILE, error);
     let Some(bytes) = folder.read(PLAN_FILE, MAX_LIST_BYTES).map_err(io_error)? else { return Ok(TestPlan::default()) };
     remove(&path.join(PLAN_FILE)).map_err(io_error)?;
-    TestPlan::parse(&lectern_encoding::decode(&bytes).text)
+    TestPlan::parse(&lectern_base::encoding::decode(&bytes).text)
 }
 
 /// Returns true if a script downloads without a package manager. The preparation keeps such files only from `setup.sh`.
@@ -422,7 +423,7 @@ fn hash_folder(
                 if head.len() as u64 > MAX_SCRIPT_BYTES {
                     head.clear();
                 }
-                search(&path, &lectern_encoding::decode(&head).text);
+                search(&path, &lectern_base::encoding::decode(&head).text);
             }
             FileType::Symlink => drop(digest.update(folder.read_link(&entry.name)?.as_encoded_bytes())),
             _ => {}

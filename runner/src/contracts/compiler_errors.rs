@@ -7,7 +7,7 @@ use std::path::Path;
 use std::sync::LazyLock;
 
 use fancy_regex::Regex;
-use lectern_bundle::test_files::{Layout, file_name};
+use lectern_frontend::bundle::test_files::{Layout, file_name};
 
 use crate::contracts::MAX_TEXT_BYTES;
 use crate::contracts::bundle::Bundle;

@@ -1,6 +1,6 @@
 //! Turns the examples in the instructor's docstrings into pytest files. Editing a docstring then gains nothing.
 
-use lectern_session::{Error, Result};
+use lectern_frontend::session::{Error, Result};
 use serde_json::json;
 
 use super::read_text;

@@ -6,9 +6,9 @@
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::path::Path;
 
-use lectern_bundle::expected_tests::{ExpectedTest, ExpectedTests};
-use lectern_bundle::results::Results;
-use lectern_text as text;
+use lectern_frontend::bundle::expected_tests::{ExpectedTest, ExpectedTests};
+use lectern_frontend::bundle::results::Results;
+use lectern_frontend::text;
 
 use crate::contracts::bundle::Bundle;
 use crate::contracts::compiler_errors::{build_errors, lines_about, shows_failed_build};

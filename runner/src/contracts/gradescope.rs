@@ -3,7 +3,7 @@
 
 use std::path::Path;
 
-use lectern_session::{Error, Result};
+use lectern_frontend::session::{Error, Result};
 use serde_json::{Value, json};
 
 use super::{gradescope_results, reports};

@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use lectern_session::Result;
+use lectern_frontend::session::Result;
 
 use crate::contracts::workspace::{PROGRAMS, Workspace};
 use crate::environment::helper::{Helper, NAME};

@@ -5,7 +5,7 @@
 
 use std::path::Path;
 
-use lectern_session::Result;
+use lectern_frontend::session::Result;
 
 use crate::contracts::workspace::{Step, Workspace};
 use crate::sandbox::process;

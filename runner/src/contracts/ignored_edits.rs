@@ -1,7 +1,7 @@
 //! Tells students which of their files weren't used.
 
-use lectern_bundle::project::{inline_tests, names};
-use lectern_bundle::test_files::name_some;
+use lectern_frontend::bundle::project::{inline_tests, names};
+use lectern_frontend::bundle::test_files::name_some;
 
 use super::{Contract, MAX_TEXT_BYTES, project};
 use crate::contracts::workspace::Workspace;
@@ -22,7 +22,7 @@ pub(crate) fn describe(workspace: &Workspace) -> String {
 
     let read = |folder: &Folder, path: &str| {
         let bytes = folder.read(path, MAX_TEXT_BYTES).ok()??;
-        (!lectern_file_kind::is_compiled(&bytes)).then(|| String::from_utf8_lossy(&bytes).replace('\r', ""))
+        (!lectern_base::file_kind::is_compiled(&bytes)).then(|| String::from_utf8_lossy(&bytes).replace('\r', ""))
     };
     let differs = |path: &str, is_same: fn(&str, &str) -> bool| {
         read(&submitted, path).zip(read(&given, path)).is_some_and(|(own, given)| !is_same(&own, &given))

@@ -3,7 +3,7 @@
 //! `JAVA_TOOL_OPTIONS` reaches every virtual machine, but makes it print a line that would fail tests which compare
 //! standard error. So a script in `PATH` passes the options, unless the tests locate Java themselves.
 
-use lectern_session::Result;
+use lectern_frontend::session::Result;
 
 use crate::contracts::workspace::Workspace;
 use crate::sandbox::limits::Limits;

@@ -33,11 +33,11 @@ pub(crate) mod workspace;
 
 use std::path::Path;
 
-use lectern_bundle::classroom::parse_yaml;
-use lectern_bundle::discovery::Framework;
-use lectern_bundle::project::Project;
-use lectern_bundle::protection::Judge;
-use lectern_session::{Error, Result};
+use lectern_frontend::bundle::classroom::parse_yaml;
+use lectern_frontend::bundle::discovery::Framework;
+use lectern_frontend::bundle::project::Project;
+use lectern_frontend::bundle::protection::Judge;
+use lectern_frontend::session::{Error, Result};
 
 use crate::contracts::workspace::{Work, Workspace};
 use crate::environment::state::StateDir;
@@ -215,5 +215,5 @@ impl Contract {
 /// Reads a text file from a bundle. Returns `None` if the file doesn't exist.
 pub(crate) fn read_text(bundle: &Folder, name: &str) -> Result<Option<String>> {
     let bytes = bundle.read(name, MAX_TEXT_BYTES).map_err(|error| Error::io(name, error))?;
-    Ok(bytes.map(|bytes| lectern_encoding::decode(&bytes).text.into_owned()))
+    Ok(bytes.map(|bytes| lectern_base::encoding::decode(&bytes).text.into_owned()))
 }

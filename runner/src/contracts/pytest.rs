@@ -6,9 +6,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
-use lectern_bundle::test_files::{Layout, name_some};
+use lectern_frontend::bundle::test_files::{Layout, name_some};
+use lectern_frontend::session::{Error, Result};
 use lectern_grading::points::POINT;
-use lectern_session::{Error, Result};
 use serde::Deserialize;
 
 use super::size::check_tests;
@@ -199,7 +199,7 @@ fn function(case: &str) -> &str {
 
 #[cfg(test)]
 mod tests {
-    use lectern_bundle::expected_tests::ExpectedTests;
+    use lectern_frontend::bundle::expected_tests::ExpectedTests;
     use serde_json::json;
 
     use super::*;

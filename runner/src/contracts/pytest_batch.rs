@@ -7,8 +7,8 @@
 use std::cell::Cell;
 use std::time::Duration;
 
-use lectern_bundle::test_files::file_name;
-use lectern_session::Result;
+use lectern_frontend::bundle::test_files::file_name;
+use lectern_frontend::session::Result;
 
 use super::unit_tests::DIRECTORY;
 use crate::contracts::workspace::{Step, Workspace, describe_failure};

@@ -3,10 +3,10 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
-use lectern_bundle::project::names;
-use lectern_bundle::renamed_files;
-use lectern_bundle::test_files::file_name;
-use lectern_text::languages::is_code;
+use lectern_frontend::bundle::project::names;
+use lectern_frontend::bundle::renamed_files;
+use lectern_frontend::bundle::test_files::file_name;
+use lectern_frontend::text::languages::is_code;
 
 use super::bundle::Bundle;
 use super::{Contract, project};

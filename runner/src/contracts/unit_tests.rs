@@ -6,11 +6,11 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 use std::path::Path;
 
-use lectern_bundle::discovery::test_name;
-use lectern_bundle::sheet::shares;
-use lectern_bundle::test_files::{Layout, file_name};
+use lectern_frontend::bundle::discovery::test_name;
+use lectern_frontend::bundle::sheet::shares;
+use lectern_frontend::bundle::test_files::{Layout, file_name};
+use lectern_frontend::session::{Error, Result};
 use lectern_grading::points::POINT;
-use lectern_session::{Error, Result};
 
 use super::read_text;
 use crate::contracts::workspace::Workspace;
@@ -204,7 +204,7 @@ fn uses_module(code: &str, path: &str) -> bool {
 
 fn is_solution(path: &str) -> bool {
     let top = path.split_once('/').map_or("", |(folder, _)| folder);
-    lectern_file_kind::is_solved_folder(top) || path.ends_with("solution.c")
+    lectern_base::file_kind::is_solved_folder(top) || path.ends_with("solution.c")
 }
 
 /// Pairs each source file that was submitted without its folders with its place in the project. Left where it is, the

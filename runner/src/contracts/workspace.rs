@@ -6,9 +6,9 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
-use lectern_bundle::protection::WITHHELD_FILES;
-use lectern_bundle::test_files::Layout;
-use lectern_session::{Error, Result};
+use lectern_frontend::bundle::protection::WITHHELD_FILES;
+use lectern_frontend::bundle::test_files::Layout;
+use lectern_frontend::session::{Error, Result};
 
 use crate::contracts::bundle::Bundle;
 use crate::contracts::history::History;
@@ -237,7 +237,7 @@ impl<'a> Workspace<'a> {
     /// Keeps what the programs wrote outside the submission, as a layer in `folder`.
     pub(crate) fn keep_changes(self, folder: &Path) -> Result<()> {
         self.root.keep()?;
-        lectern_atomic_file::publish(&self.scratch.path().join("system"), folder)
+        lectern_base::atomic_file::publish(&self.scratch.path().join("system"), folder)
             .map_err(|error| Error::io(folder, error))
     }
 

@@ -13,7 +13,7 @@ use std::os::unix::ffi::OsStrExt as _;
 use std::path::{Path, PathBuf};
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
-use lectern_session::{Error, Result};
+use lectern_frontend::session::{Error, Result};
 
 use crate::environment::state::StateDir;
 
@@ -59,7 +59,7 @@ pub(crate) fn is_usable(state: &StateDir, folder: &Path) -> bool {
 
 /// Moves a finished folder into place. If another runner has published `folder` in the meantime, keeps that one.
 pub(crate) fn publish(state: &StateDir, staged: &Path, folder: &Path) -> Result<()> {
-    match write_inventory(staged).and_then(|()| lectern_atomic_file::publish(staged, folder)) {
+    match write_inventory(staged).and_then(|()| lectern_base::atomic_file::publish(staged, folder)) {
         Ok(()) => {
             checked().insert(folder.into());
             Ok(())

@@ -4,7 +4,7 @@ use std::fs;
 use std::path::PathBuf;
 use std::process::Command;
 
-use lectern_session::{Error, Result};
+use lectern_frontend::session::{Error, Result};
 
 use crate::environment::state::StateDir;
 
@@ -31,7 +31,7 @@ impl Helper {
         if fs::read(&program).ok().as_ref() != Some(&content) {
             let temp_path = state.path(format!("{NAME}.{}", std::process::id()));
             state.write(&temp_path, &content, true)?;
-            lectern_atomic_file::publish(&temp_path, &program).map_err(|error| Error::io(&program, error))?;
+            lectern_base::atomic_file::publish(&temp_path, &program).map_err(|error| Error::io(&program, error))?;
         }
         let listed = Command::new("ldd").arg(&original).env_remove("LD_LIBRARY_PATH").env_remove("LD_PRELOAD").output();
         let listed = listed.map_or_default(|it| String::from_utf8_lossy(&it.stdout).into_owned());

@@ -4,7 +4,7 @@ use std::path::PathBuf;
 use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 
-use lectern_session::Result;
+use lectern_frontend::session::Result;
 
 use crate::environment::root::{Layer, Root};
 use crate::environment::state::StateDir;

@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 use std::sync::LazyLock;
 
 use fancy_regex::Regex;
-use lectern_session::{Error, Result};
+use lectern_frontend::session::{Error, Result};
 
 use crate::environment::state::StateDir;
 use crate::sandbox::{Mount, Sandbox};

@@ -6,7 +6,7 @@ use std::fs::{self, Permissions};
 use std::os::unix::fs::PermissionsExt as _;
 use std::path::{Component, Path, PathBuf};
 
-use lectern_session::{Error, Result};
+use lectern_frontend::session::{Error, Result};
 
 use crate::environment::network;
 use crate::environment::state::{self, StateDir};

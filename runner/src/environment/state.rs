@@ -9,7 +9,7 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::sync::LazyLock;
 
-use lectern_session::{Error, Result};
+use lectern_frontend::session::{Error, Result};
 use rustix::fs::FileType;
 use ulid::Ulid;
 

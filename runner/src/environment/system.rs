@@ -10,7 +10,7 @@ use std::os::unix::fs::{MetadataExt as _, PermissionsExt as _, symlink};
 use std::path::{Path, PathBuf};
 use std::{fmt, fs};
 
-use lectern_session::{Error, Result};
+use lectern_frontend::session::{Error, Result};
 
 use crate::environment::cache;
 use crate::environment::image::Image;

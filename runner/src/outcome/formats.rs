@@ -4,8 +4,8 @@
 /// readable, as Markdown is.
 pub fn to_plain(text: &str, format: &str) -> Option<String> {
     match format {
-        "html" => Some(lectern_questions::html_to_text(text, false)),
-        "simple_format" if text.contains(['<', '&']) => Some(lectern_questions::html_to_text(text, true)),
+        "html" => Some(lectern_course::questions::html_to_text(text, false)),
+        "simple_format" if text.contains(['<', '&']) => Some(lectern_course::questions::html_to_text(text, true)),
         "ansi" => Some(without_escapes(text)),
         _ => None,
     }

@@ -1,9 +1,9 @@
 //! The outcome of a check: test results with exact scores, and their visibility to students.
 
-pub use lectern_bundle::classroom::parse_points;
-use lectern_bundle::results::Results;
-use lectern_bundle::test_files::file_name;
-pub use lectern_features::checks::visibility::Visibility;
+pub use lectern_frontend::bundle::classroom::parse_points;
+use lectern_frontend::bundle::results::Results;
+use lectern_frontend::bundle::test_files::file_name;
+pub use lectern_frontend::features::checks::visibility::Visibility;
 use lectern_grading::{points as decimal, test_names};
 use serde_json::{Map, Value, json};
 

@@ -2,9 +2,9 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use lectern_bundle::sheet::{Row, Sheet, function, shares};
+use lectern_frontend::bundle::sheet::{Row, Sheet, function, shares};
+use lectern_frontend::text;
 use lectern_grading::points;
-use lectern_text as text;
 
 use crate::outcome::results::{BUILD_TEST, Report, Status, Test, Visibility};
 
@@ -143,7 +143,7 @@ pub(crate) fn describe(report: &Report, sheet: Option<&Sheet>) -> Vec<String> {
 
 #[cfg(test)]
 mod tests {
-    use lectern_bundle::weights::Weights;
+    use lectern_frontend::bundle::weights::Weights;
     use lectern_grading::points::POINT;
     use proptest::prelude::*;
 

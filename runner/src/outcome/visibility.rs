@@ -1,8 +1,8 @@
 //! Hides tests from students. Bundles of every format name them in `visibility.toml`.
 
-use lectern_features::checks::visibility;
+use lectern_frontend::features::checks::visibility;
+use lectern_frontend::session::Result;
 use lectern_grading::test_names;
-use lectern_session::Result;
 
 use crate::outcome::results::{BUILD_TEST, Report, Test, Visibility};
 

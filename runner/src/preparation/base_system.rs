@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use lectern_session::Result;
+use lectern_frontend::session::Result;
 
 use crate::contracts::bundle::Bundle;
 use crate::environment::image::{DEFAULT_IMAGE, ImageRef, Images};

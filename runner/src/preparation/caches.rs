@@ -8,7 +8,7 @@ use std::ffi::OsString;
 use std::path::PathBuf;
 use std::time::Duration;
 
-use lectern_session::{Error, Result};
+use lectern_frontend::session::{Error, Result};
 
 use crate::check::tools::missed_download;
 use crate::contracts::bundle::Bundle;
@@ -86,7 +86,8 @@ pub(super) fn fill(runner: &Runner, bundle: &Bundle, environment: &Environment, 
     }
     root.keep()?;
     let layer = environment.folder.join(LAYERS[1]);
-    lectern_atomic_file::publish(&scratch.path().join("caches"), &layer).map_err(|error| Error::io(&layer, error))?;
+    lectern_base::atomic_file::publish(&scratch.path().join("caches"), &layer)
+        .map_err(|error| Error::io(&layer, error))?;
     if is_junit {
         return Ok(());
     }

@@ -15,10 +15,10 @@ use std::os::unix::fs::MetadataExt as _;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use lectern_bundle::VISIBILITY_FILE;
-use lectern_bundle::project::Project;
-use lectern_bundle::weights::POINTS_FILE;
-use lectern_session::{Error, Result};
+use lectern_frontend::bundle::VISIBILITY_FILE;
+use lectern_frontend::bundle::project::Project;
+use lectern_frontend::bundle::weights::POINTS_FILE;
+use lectern_frontend::session::{Error, Result};
 use rustix::fs::inotify::{self, CreateFlags, ReadFlags, WatchFlags};
 use rustix::io::Errno;
 

@@ -5,8 +5,8 @@
 
 use std::path::Path;
 
-use lectern_bundle::project::Project;
-use lectern_session::{Error, Result};
+use lectern_frontend::bundle::project::Project;
+use lectern_frontend::session::{Error, Result};
 
 use crate::contracts::bundle::Bundle;
 use crate::contracts::project::Commands;

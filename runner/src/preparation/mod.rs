@@ -18,7 +18,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use lectern_session::{Error, Result};
+use lectern_frontend::session::{Error, Result};
 
 use crate::contracts::bundle::{Bundle, folder_digest};
 use crate::contracts::{Contract, junit};

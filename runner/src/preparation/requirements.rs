@@ -4,10 +4,10 @@
 
 use std::path::Path;
 
-use lectern_bundle::REQUIREMENTS_FILE;
-use lectern_bundle::test_files::file_name;
-use lectern_bundle::weights::Weights;
-use lectern_session::{Error, Result};
+use lectern_frontend::bundle::REQUIREMENTS_FILE;
+use lectern_frontend::bundle::test_files::file_name;
+use lectern_frontend::bundle::weights::Weights;
+use lectern_frontend::session::{Error, Result};
 
 use crate::check::tools::{is_full, missed_download, missing_modules};
 use crate::contracts::bundle::Bundle;

@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 use std::thread::available_parallelism;
 
 use lectern_client::{Client, ClientOptions, ClusterAddress, Dirs, Secret, Trust};
-use lectern_session::{Error, Result};
+use lectern_frontend::session::{Error, Result};
 use serde::Deserialize;
 
 /// The memory to allow for each concurrent check (1.5 GiB): the default limit plus headroom for the system.

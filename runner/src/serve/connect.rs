@@ -3,7 +3,7 @@
 use std::path::Path;
 
 use lectern_client::{Client, ClientOptions, ClusterAddress, Secret, new_key, private_file, v1};
-use lectern_session::{Error, Result, input, output};
+use lectern_frontend::session::{Error, Result, input, output};
 use serde_json::json;
 
 use super::Config;

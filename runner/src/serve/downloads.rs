@@ -8,7 +8,7 @@ use std::sync::{Mutex, PoisonError};
 use std::time::{Duration, Instant, SystemTime};
 
 use lectern_client::{Client, download, private_file, to_hex, v1};
-use lectern_session::{Error, Result};
+use lectern_frontend::session::{Error, Result};
 
 /// How long an unused file stays in the cache.
 const RETENTION: Duration = Duration::from_hours(24);

@@ -2,9 +2,9 @@
 
 use std::path::PathBuf;
 
+use lectern_client::setup::{InstallArgs, Installer, JoinTokenText, Plan, Result, WorkerJoin, files};
 use lectern_client::{ClusterAddress, Fingerprint, Trust, v1};
-use lectern_session::{Error, output};
-use lectern_setup::{InstallArgs, Installer, JoinTokenText, Plan, Result, WorkerJoin, files};
+use lectern_frontend::session::{Error, output};
 use serde_json::json;
 
 use super::Config;
@@ -16,13 +16,13 @@ pub fn join(
     token: &str,
     install: &InstallArgs,
     as_json: bool,
-    check_machine: &dyn Fn() -> lectern_session::Result<()>,
-) -> lectern_session::Result<()> {
-    let token = lectern_setup::read_token(token).map_err(|error| Error::usage(error.to_string()))?;
+    check_machine: &dyn Fn() -> lectern_frontend::session::Result<()>,
+) -> lectern_frontend::session::Result<()> {
+    let token = lectern_client::setup::read_token(token).map_err(|error| Error::usage(error.to_string()))?;
     let config = install.path("/etc/lectern-runner/runner.toml");
     let join = Join { token, config, as_json, check_machine: install.starts_units().then_some(check_machine) };
     // Return errors from the cluster unchanged, so that they keep their reason and exit code.
-    lectern_setup::install(install, &join).map_err(|error| {
+    lectern_client::setup::install(install, &join).map_err(|error| {
         error.downcast::<Error>().map_or_else(|other| Error::environment(other.to_string()), |own| *own)
     })
 }
@@ -31,7 +31,7 @@ struct Join<'a> {
     token: JoinTokenText,
     config: PathBuf,
     as_json: bool,
-    check_machine: Option<&'a dyn Fn() -> lectern_session::Result<()>>,
+    check_machine: Option<&'a dyn Fn() -> lectern_frontend::session::Result<()>>,
 }
 
 impl Join<'_> {

@@ -3,8 +3,8 @@
 use std::net::SocketAddr;
 use std::time::Duration;
 
-use lectern_metrics::{Exporter, Metric, register};
-use lectern_session::{Error, Result};
+use lectern_base::metrics::{Exporter, Metric, register};
+use lectern_frontend::session::{Error, Result};
 use tokio::net::TcpListener;
 use tokio_stream::wrappers::TcpListenerStream;
 
@@ -13,7 +13,7 @@ use super::worker::Verdict;
 /// Histogram buckets for check durations, in seconds.
 const DURATION_BUCKETS: &[f64] = &[0.1, 0.25, 0.5, 1.0, 2.5, 5.0, 10.0, 30.0, 60.0, 180.0, 600.0];
 
-/// The runner's metrics, in addition to the process metrics in [`lectern_metrics::OF_PROCESS`].
+/// The runner's metrics, in addition to the process metrics in [`lectern_base::metrics::OF_PROCESS`].
 pub const METRICS: &[Metric] = &[
     Metric::gauge("lectern_build_info", "1, with the version of this program").labelled(),
     Metric::counter("lectern_runner_checks_total", "Test runs, by outcome").labelled(),

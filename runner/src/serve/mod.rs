@@ -25,11 +25,11 @@ use std::path::Path;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
+use lectern_base::metrics::supervisor::{self, Phase};
 use lectern_client::{Client, Reason, new_key, v1};
-use lectern_metrics::supervisor::{self, Phase};
+use lectern_frontend::session::{Error, Result};
 use lectern_proto::FORMAT;
 use lectern_runner::Runner;
-use lectern_session::{Error, Result};
 use tokio::sync::watch;
 use tokio::task::JoinSet;
 

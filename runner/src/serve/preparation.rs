@@ -3,13 +3,13 @@
 
 use std::path::{Path, PathBuf};
 
-use lectern_bundle::REQUIREMENTS_FILE;
-use lectern_bundle::test_files::name_some;
 use lectern_client::v1;
+use lectern_frontend::bundle::REQUIREMENTS_FILE;
+use lectern_frontend::bundle::test_files::name_some;
+use lectern_frontend::session::Error;
 use lectern_runner::{
     Bundle, Correction, Environment, ImageRef, Limits, Runner, Sample, ScratchDir, StudentFiles, unpack,
 };
-use lectern_session::Error;
 
 use super::worker::Verdict;
 

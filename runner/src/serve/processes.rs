@@ -5,9 +5,9 @@
 use std::path::{Path, PathBuf};
 use std::{fs, process};
 
+use lectern_base::platform::clock::boot_id;
 use lectern_client::{new_key, private_file};
-use lectern_platform::clock::boot_id;
-use lectern_session::Result;
+use lectern_frontend::session::Result;
 
 /// Identifies this runner process, and earlier ones that the cluster may believe are still running.
 #[derive(Debug)]

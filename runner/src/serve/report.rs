@@ -3,8 +3,8 @@
 use std::time::Duration;
 
 use lectern_client::{Client, new_key, now_ms, v1};
+use lectern_frontend::session::Error;
 use lectern_runner::{MAX_TEST_OUTPUT, Report, Status, Test, Visibility, truncate_middle};
-use lectern_session::Error;
 use serde_json::Value;
 
 use super::metadata;

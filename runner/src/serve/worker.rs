@@ -6,11 +6,11 @@ use std::sync::{Arc, Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
 use lectern_client::{Client, SmallFiles, now_ms, v1};
-use lectern_files::zip_file;
+use lectern_frontend::files::zip_file;
+use lectern_frontend::session::Error;
+use lectern_frontend::text::languages;
 use lectern_proto::{CHECKER_SAMPLES, PUBLIC_TESTS};
 use lectern_runner::{Bundle, History, Limits, MAX_WALL_TIME, Outcome, Runner, ScratchDir, Work, compiler_errors};
-use lectern_session::Error;
-use lectern_text::languages;
 use tokio::sync::OnceCell;
 
 use super::downloads::{self, Downloads};

@@ -50,16 +50,6 @@ mod apply;
 mod clock;
 #[cfg(test)]
 mod fixture;
-#[cfg(test)]
-mod fixture_files;
-#[cfg(test)]
-mod fixture_late;
-#[cfg(test)]
-mod fixture_outline;
-#[cfg(test)]
-mod fixture_send;
-#[cfg(test)]
-mod fixture_verbs;
 pub mod handlers;
 pub mod jobs;
 pub mod migrations;

@@ -17,7 +17,7 @@ use std::fs;
 use std::process::ExitCode;
 use std::time::{Duration, Instant};
 
-use lectern_raft::sim::SimDisk;
+use lectern_raft::SimDisk;
 use lectern_raft::{
     Config, Disk as _, Effect, Greeting, Hello, Input, NodeId, Replica, Reply, Trust, bootstrap_log, bootstrap_state,
 };

@@ -26,7 +26,7 @@ use std::{
 };
 
 use lab::{FULL_COVERAGE_SEEDS, Summary, cores, machine_name, run_seed, run_seeds, silence_panics};
-use lectern_raft::sim::{Options, Violation};
+use lectern_raft_sim::{Options, Violation};
 
 const USAGE: &str = "usage: simulate --seed N | --seeds N | --seeds A..B | --minutes M [--from N] [--json] [--threads N] \
                      [--ticks N] [--upgrades] [--mutation CODE]";

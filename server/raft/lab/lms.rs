@@ -18,7 +18,8 @@ use lectern_proto::{
     internal::v1::{Advance, Command, GradeRecord, IdempotencyRecord, Outcome, command::Body, outcome},
     v1,
 };
-use lectern_raft::sim::{ApplyResult, LoggedCommand, Machine, Rng};
+use lectern_raft::rng::Rng;
+use lectern_raft_sim::{ApplyResult, LoggedCommand, Machine};
 use prost::Message;
 
 /// The number of students initially in the course. Another `OUTSIDERS` users are not enrolled at first, but may be

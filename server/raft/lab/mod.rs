@@ -14,7 +14,7 @@ use std::{
 };
 
 use lectern_raft::Failpoint;
-use lectern_raft::sim::{Counters, Ledger, Machine as _, Options, Report, Violation, roster_op_kinds, run};
+use lectern_raft_sim::{Counters, Ledger, Machine as _, Options, Report, Violation, roster_op_kinds, run};
 
 pub use lms::Lms;
 

@@ -29,7 +29,7 @@ pub(crate) fn decode<M: Codec + Default>(bytes: &[u8]) -> Option<M> {
 
 /// Decodes a message from a peer. Returns `None` for unknown message or entry types, because raft-rs would panic on
 /// them.
-pub(crate) fn decode_message(bytes: &[u8]) -> Option<Message> {
+pub fn decode_message(bytes: &[u8]) -> Option<Message> {
     with_known_types(decode(bytes)?)
 }
 

@@ -13,7 +13,7 @@ pub(crate) fn voters(conf_state: &ConfState) -> Vec<NodeId> {
 }
 
 /// Returns all voters and learners in ascending order, including both halves of a joint configuration.
-pub(crate) fn members(conf_state: &ConfState) -> Vec<NodeId> {
+pub fn members(conf_state: &ConfState) -> Vec<NodeId> {
     let all = [&conf_state.voters, &conf_state.voters_outgoing, &conf_state.learners, &conf_state.learners_next];
     all.into_iter().flatten().copied().collect::<BTreeSet<_>>().into_iter().collect()
 }

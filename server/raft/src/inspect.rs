@@ -80,7 +80,7 @@ pub fn configuration_change(entry: &Entry) -> Option<ConfChangeV2> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::{Applied, Batch, Hello, bootstrap_log, bootstrap_state, log::Log, sim::SimDisk};
+    use crate::{Applied, Batch, Hello, SimDisk, bootstrap_log, bootstrap_state, log::Log};
 
     fn bootstrapped_disk() -> SimDisk {
         let identity = Hello { cluster_id: "c".into(), epoch: 1, node: 2, incarnation: "i".into() };

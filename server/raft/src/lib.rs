@@ -13,7 +13,7 @@
 //! ```
 //!
 //! The replica has no clock, threads, sockets, files or source of randomness. The server drives it with threads,
-//! RocksDB and gRPC. The simulator ([`sim`]) drives the same code with faulty disks and networks, generated from a
+//! RocksDB and gRPC. The simulator (`../sim`) drives the same code with faulty disks and networks, generated from a
 //! seed.
 //!
 //! Consensus itself comes from raft-rs. This crate adds the parts that raft-rs leaves to its user: log storage, the
@@ -37,7 +37,7 @@
 //! | `stall.rs`, `packet_loss.rs` | giving way when nothing can commit, or large packets don't arrive |
 //! | `membership/`, `recovery.rs` | membership changes, and recovery after losing a majority |
 //! | `conversion/` | upgrades to a new data format |
-//! | `sim/` | the simulator |
+//! | `sim_disk.rs` | a disk in memory, for tests and the simulator |
 //! | `failpoints.rs` | points at which tests can crash the simulator's or the server's driver |
 //! | `mutation.rs` | deliberate bugs, to check that the tests catch them |
 //!
@@ -71,7 +71,7 @@
 //! their completion later:
 //!
 //! ```
-//! use lectern_raft::{Config, Disk, Effect, Hello, Input, Replica, bootstrap_log, bootstrap_state, sim::SimDisk};
+//! use lectern_raft::{Config, Disk, Effect, Hello, Input, Replica, bootstrap_log, bootstrap_state, SimDisk};
 //!
 //! let hello = Hello { cluster_id: "c1".into(), epoch: 1, node: 1, incarnation: "made once".into() };
 //! let disk = SimDisk::new();
@@ -129,9 +129,6 @@ mod inspect;
 mod leader_disk;
 mod log;
 pub mod membership;
-#[cfg(not(feature = "mutations"))]
-mod mutation;
-#[cfg(feature = "mutations")]
 pub mod mutation;
 mod packet_loss;
 mod peers;
@@ -140,9 +137,9 @@ mod reads;
 mod ready;
 mod recovery;
 mod replica;
-mod rng;
+pub mod rng;
 mod round_trips;
-pub mod sim;
+mod sim_disk;
 mod snapshots;
 mod stall;
 mod state_hash;
@@ -153,8 +150,8 @@ mod transfer;
 mod writes;
 
 pub use clock::{ClockVerdict, Trust};
-pub use codec::{decode_conf_state, describe_message, encode_conf_state};
-pub(crate) use conf_state::members;
+pub use codec::{decode_conf_state, decode_message, describe_message, encode_conf_state};
+pub use conf_state::members;
 pub use config::Config;
 pub use conversion::{Mark, Origin, StateReport, UpgradeStage};
 pub use disk::{Batch, Disk, DiskError, Op, Record};
@@ -173,7 +170,8 @@ pub use packet_loss::PacketProbe;
 pub use raft::eraftpb;
 pub use recovery::{Recovery, RecoveryPreview, finish_recovery, preview_recovery, recover};
 pub use replica::Replica;
-pub use stall::{LINK_SILENCE_MS, LinkReport, Stall, StallCause};
+pub use sim_disk::SimDisk;
+pub use stall::{COOLDOWN_MS, LINK_SILENCE_MS, LinkReport, Stall, StallCause};
 pub use status::{FileObstacle, PeerProgress, PeerStatus, ReplicationMode, Status, StepStatus};
 
 /// A node's ID in the cluster. IDs are never 0 and never reused.

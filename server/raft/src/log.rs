@@ -521,7 +521,7 @@ mod tests {
     use raft::{GetEntriesContext, Storage as _};
 
     use super::*;
-    use crate::sim::SimDisk;
+    use crate::SimDisk;
 
     #[test]
     fn restored_log_starts_after_applied_index() {

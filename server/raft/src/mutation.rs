@@ -87,18 +87,16 @@ mod chosen {
     }
 
     /// Returns true if the mutation is enabled.
-    pub(crate) fn mutated(mutation: Mutation) -> bool {
+    pub fn mutated(mutation: Mutation) -> bool {
         HERE.get().as_ref().or(EVERYWHERE.get()) == Some(&mutation)
     }
 }
 
 #[cfg(feature = "mutations")]
-pub(crate) use chosen::mutated;
-#[cfg(feature = "mutations")]
-pub use chosen::{choose, choose_for_all};
+pub use chosen::{choose, choose_for_all, mutated};
 
 /// Always returns false, since the `mutations` feature is off.
 #[cfg(not(feature = "mutations"))]
-pub(crate) const fn mutated(_: Mutation) -> bool {
+pub const fn mutated(_: Mutation) -> bool {
     false
 }

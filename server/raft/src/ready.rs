@@ -356,7 +356,7 @@ fn send_effect(message: &Message) -> Option<Effect> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::{Applied, Config, Hello, Input, bootstrap_log, bootstrap_state, sim::SimDisk};
+    use crate::{Applied, Config, Hello, Input, SimDisk, bootstrap_log, bootstrap_state};
 
     /// Opens node 1 with the given initial voters. With no voters, it is a joining node that waits for a leader.
     fn node(initial_voters: &[u64]) -> Replica<SimDisk> {

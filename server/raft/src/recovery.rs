@@ -208,7 +208,7 @@ fn blank_conf_changes<D: Disk>(disk: &D, mut next: u64, batch: &mut Batch) -> Re
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::{Effect, Hello, Input, Replica, bootstrap_log, log::load_peers, read_entries, sim::SimDisk};
+    use crate::{Effect, Hello, Input, Replica, SimDisk, bootstrap_log, log::load_peers, read_entries};
 
     fn identity(node: NodeId) -> Identity {
         Hello { cluster_id: "c".into(), epoch: 1, node, incarnation: "i".into() }

@@ -364,7 +364,8 @@ impl<D: Disk> Replica<D> {
         self.raw.snap().is_some()
     }
 
-    pub(crate) fn clock_verdict(&self) -> ClockVerdict {
+    /// Returns what this replica knows about its clock, compared with its peers'.
+    pub fn clock_verdict(&self) -> ClockVerdict {
         self.clock.verdict(self.config.node, &voters(&self.conf_state))
     }
 
@@ -372,7 +373,8 @@ impl<D: Disk> Replica<D> {
         Membership { configured_at: self.dispatched, members: members(&self.conf_state) }
     }
 
-    pub(crate) fn is_leader(&self) -> bool {
+    /// Returns true if this replica is the leader.
+    pub fn is_leader(&self) -> bool {
         self.raw.raft.state == StateRole::Leader
     }
 

@@ -2,7 +2,7 @@
 
 /// Hashes a number so that each input bit flips about half of the output bits. This is the `SplitMix64` finaliser
 /// (Steele, Lea and Flood, OOPSLA 2014).
-pub(crate) fn mix(mut x: u64) -> u64 {
+pub fn mix(mut x: u64) -> u64 {
     x = x.wrapping_add(0x9e37_79b9_7f4a_7c15);
     x = (x ^ (x >> 30)).wrapping_mul(0xbf58_476d_1ce4_e5b9);
     x = (x ^ (x >> 27)).wrapping_mul(0x94d0_49bb_1331_11eb);

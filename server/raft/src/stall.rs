@@ -31,7 +31,7 @@ const STALL_AFTER_MS: u64 = 3_000;
 /// How long a node that gave way starts no election. It has the longest log, so it would win.
 const CANDIDACY_DELAY_MS: u64 = 10_000;
 /// A node gives way at most once in this time, which bounds the elections if every node's link is faulty.
-pub(crate) const COOLDOWN_MS: u64 = 30_000;
+pub const COOLDOWN_MS: u64 = 30_000;
 
 /// What a node regularly tells its peers, so that a leader can decide whether to give way.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]

@@ -21,10 +21,8 @@ use std::{
 };
 
 use lab::{cores, run_seed};
-use lectern_raft::{
-    mutation::{Mutation, choose},
-    sim::{GrayFailure, Options},
-};
+use lectern_raft::mutation::{Mutation, choose};
+use lectern_raft_sim::{GrayFailure, Options};
 
 /// The number of seeds to simulate per mutation. If none of them fails, the simulator has missed the mutation.
 const SEEDS: u64 = 40;

@@ -8,7 +8,7 @@ mod lab;
 use std::env;
 
 use lab::{FULL_COVERAGE_SEEDS, cores, run_seed, run_seeds};
-use lectern_raft::sim::{GrayFailure, Ledger, Options, run};
+use lectern_raft_sim::{GrayFailure, Ledger, Options, run};
 
 /// The default number of simulated clusters. `scripts/test --all` simulates 500, and `--long` 5,000.
 const DEFAULT_SEEDS: u64 = 10;

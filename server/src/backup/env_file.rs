@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::{fs, io};
 
-use lectern_s3::{CREDENTIAL_VARIABLES, ENDPOINT_VARIABLES};
+use crate::s3::{CREDENTIAL_VARIABLES, ENDPOINT_VARIABLES};
 
 use super::BackupError;
 use super::error::io_error;
@@ -40,7 +40,7 @@ impl EnvFile {
 
         let mut text = value.map_or_default(|value| format!("{name}={value}\n"));
         text.extend(before.split_inclusive('\n').filter(|line| value_in(line, name).is_none()));
-        lectern_setup::files::write(&self.path, &text)
+        lectern_client::setup::files::write(&self.path, &text)
     }
 
     /// Returns the AWS variables. Those of the environment take precedence over those of the file.

@@ -28,7 +28,7 @@ pub enum BackupError {
         /// The address that the operation was on.
         path: PathBuf,
         /// The client's error.
-        source: lectern_s3::Error,
+        source: crate::s3::Error,
     },
     /// Neither the environment nor this file has a key for S3.
     #[error("S3 needs AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY; set them in the environment or in {}", .0.display())]
@@ -158,7 +158,7 @@ pub enum BackupError {
 impl BackupError {
     /// Returns true if another command holds the repository's lock.
     pub(super) fn is_locked(&self) -> bool {
-        matches!(self, Self::Busy(_) | Self::S3 { source: lectern_s3::Error::Locked, .. })
+        matches!(self, Self::Busy(_) | Self::S3 { source: crate::s3::Error::Locked, .. })
     }
 
     /// Returns true if a file was out of reach, which says nothing about its content.

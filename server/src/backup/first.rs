@@ -3,8 +3,8 @@
 
 use std::path::Path;
 
+use lectern_client::setup::files;
 use lectern_proto::v1::BackupStep;
-use lectern_setup::files;
 
 use super::create::CreateOptions;
 use super::outcome::Run;

@@ -5,7 +5,7 @@ use std::io;
 use std::os::unix::fs::{MetadataExt as _, fchown};
 use std::path::Path;
 
-use lectern_atomic_file::Replacement;
+use lectern_base::atomic_file::Replacement;
 
 use super::storage::{Location, Storage};
 

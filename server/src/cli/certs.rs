@@ -3,8 +3,8 @@
 use std::path::{Path, PathBuf};
 
 use clap::{Args, Subcommand};
-use lectern_certs::{Authority, CertsError, Issued, ValidityPeriod};
 use lectern_tls::Name;
+use lectern_tls::certs::{Authority, CertsError, Issued, ValidityPeriod};
 
 use crate::init::Genesis;
 use crate::subcommand::CliError;

@@ -14,9 +14,9 @@ mod sign_in;
 use std::io::{self, Write as _};
 use std::path::PathBuf;
 
+use crate::identity::Providers;
 use clap::{Args, CommandFactory as _, Parser, Subcommand};
-use lectern_identity::Providers;
-use lectern_manual::ManualCommand;
+use lectern_base::manual::ManualCommand;
 
 use crate::backup::{self, Backup, Restore};
 use crate::config::Config;

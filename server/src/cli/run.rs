@@ -6,9 +6,9 @@ use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
+use crate::identity::{Providers, SignInSettings};
 use clap::Args;
-use lectern_identity::{Providers, SignInSettings};
-use lectern_metrics::supervisor::{self, Phase};
+use lectern_base::metrics::supervisor::{self, Phase};
 use tokio::net::TcpListener;
 use tokio::signal::unix::{SignalKind, signal};
 use tokio::sync::oneshot;
@@ -159,7 +159,7 @@ async fn serve(config: &Config, prepared: Prepared) -> Result<(), CliError> {
     );
     let (stop, stopped) = oneshot::channel::<()>();
     backup::serve(running.node(), running.identity().clone(), &config.data_dir);
-    let search = (config.limits.search_mib > 0).then(|| lectern_search_index::Options {
+    let search = (config.limits.search_mib > 0).then(|| crate::search_index::Options {
         directory: config.data_dir.join(SEARCH),
         max_bytes: config.limits.search_mib << 20,
     });

@@ -4,10 +4,10 @@ use std::io::{self, IsTerminal as _};
 use std::path::PathBuf;
 use std::time::Duration;
 
-use clap::{Args, Subcommand};
-use lectern_identity::{
+use crate::identity::{
     Claims, Directory, FinishOutcome, GroupList, LdapSettings, OidcSettings, OpenIdProvider, SealingKey, UnknownPeople,
 };
+use clap::{Args, Subcommand};
 use lectern_lms::identities;
 
 use crate::config::Config;

@@ -6,7 +6,7 @@ use std::io::Read as _;
 use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
 
-use lectern_identity::SignInSettings;
+use crate::identity::SignInSettings;
 use lectern_raft::membership::Settings;
 use lectern_tls::Paths;
 use serde::Deserialize;

@@ -3,7 +3,7 @@
 use std::net::IpAddr;
 use std::path::PathBuf;
 
-use lectern_identity::AccessTokenSettings;
+use crate::identity::AccessTokenSettings;
 use lettre::Address;
 use lettre::message::Mailbox;
 use serde::Deserialize;

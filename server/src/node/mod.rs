@@ -65,12 +65,12 @@ use std::sync::atomic::{AtomicBool, AtomicI64, AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 use std::time::{Duration, Instant};
 
+use crate::search_index::SearchIndex;
 use lectern_lms::Store;
 use lectern_proto::COMMAND_VERSION;
 use lectern_proto::internal::v1::{Command, Outcome, command::Body};
 use lectern_proto::v1::{ClusterTime, GetStatusResponse};
 use lectern_raft::{Input, Refused, RequestId};
-use lectern_search_index::SearchIndex;
 use prost::Message;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore, oneshot, watch};
 

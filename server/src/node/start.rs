@@ -199,7 +199,7 @@ impl Running {
 }
 
 fn open(config: &Config) -> Result<Opened, StartError> {
-    if let Ok(why) = fs::read_to_string(config.data_dir.join(lectern_setup::local_operator::STOP_REASON)) {
+    if let Ok(why) = fs::read_to_string(config.data_dir.join(lectern_client::setup::local_operator::STOP_REASON)) {
         return Err(StartError::Diverged(why));
     }
     if !config.data_dir.join("log").is_dir() {

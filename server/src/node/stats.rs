@@ -58,7 +58,7 @@ pub(crate) struct Sizes {
 impl Sizes {
     /// Measures the current sizes. Blocks on the file system.
     pub(crate) fn measure(log: &LogDb, state: &StateDb) -> Self {
-        Self { log: log.size_bytes(), state: state.size_bytes(), resident: lectern_metrics::resident_bytes() }
+        Self { log: log.size_bytes(), state: state.size_bytes(), resident: lectern_base::metrics::resident_bytes() }
     }
 }
 

@@ -46,9 +46,9 @@ use std::ops::Deref;
 use std::path::PathBuf;
 use std::sync::{Arc, Mutex};
 
-use lectern_identity::Providers;
+use crate::identity::Providers;
+use crate::search_index::SearchIndex;
 use lectern_rpc::proof::Prover;
-use lectern_search_index::SearchIndex;
 use tokio::sync::watch::Receiver;
 
 use crate::limits::{Admission, AutosaveRate, ConcurrencyLimit, ConnectionCapacity, KeyedQuota, SignInQueue};

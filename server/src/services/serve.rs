@@ -4,7 +4,7 @@ use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Duration;
 
-use lectern_identity::Providers;
+use crate::identity::Providers;
 use tokio::net::TcpListener;
 use tokio::sync::watch;
 use tonic::transport::Server;
@@ -39,7 +39,7 @@ pub struct ServeOptions {
     /// anything else.
     pub scratch_dir: PathBuf,
     /// The search index settings, or `None` if this node has no index.
-    pub search: Option<lectern_search_index::Options>,
+    pub search: Option<crate::search_index::Options>,
     /// The institution's identity providers.
     pub providers: Providers,
     /// The maximum number of concurrent calls. Further calls are refused with `BUSY`.

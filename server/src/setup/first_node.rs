@@ -5,9 +5,9 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use clap::Args;
-use lectern_certs::{AuthorityFiles, ValidityPeriod};
+use lectern_client::setup::{Installer, JoinTokenText, Plan, files};
 use lectern_raft::Identity;
-use lectern_setup::{Installer, JoinTokenText, Plan, files};
+use lectern_tls::certs::{AuthorityFiles, ValidityPeriod};
 use serde_json::json;
 
 use super::{Installed, Machine, Options, Stored, parse_host};
@@ -65,7 +65,7 @@ fn parse_interval(text: &str) -> Result<Interval, CliError> {
 
 impl Setup {
     pub(crate) fn run(&self) -> Result<(), CliError> {
-        lectern_setup::install(&self.options.install, self)
+        lectern_client::setup::install(&self.options.install, self)
     }
 
     fn machine(&self) -> Machine<'_> {

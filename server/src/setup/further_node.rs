@@ -1,6 +1,6 @@
 //! `lectern-server join TOKEN`: sets up this machine as a new node of an existing cluster.
 
-use lectern_setup::{Installer, JoinTokenText, Plan, files, read_token};
+use lectern_client::setup::{Installer, JoinTokenText, Plan, files, read_token};
 use serde_json::json;
 
 use super::{Machine, Options, Stored, block_on};
@@ -29,7 +29,7 @@ impl JoinMachine {
     }
 
     pub(crate) fn run(&self) -> Result<(), CliError> {
-        lectern_setup::install(&self.options.install, self)
+        lectern_client::setup::install(&self.options.install, self)
     }
 
     fn machine(&self) -> Machine<'_> {

@@ -8,7 +8,7 @@
 //! /var/lib/lectern/tls/             the CA, and the certificates that the node renews (`tls/renewal.rs`)
 //! ```
 //!
-//! `lectern_setup::install` runs the installation steps. Each step checks whether its files already exist, so an
+//! `lectern_client::setup::install` runs the installation steps. Each step checks whether its files already exist, so an
 //! interrupted setup can be repeated without a separate record of progress.
 
 mod first_node;
@@ -19,10 +19,10 @@ use std::path::PathBuf;
 use std::time::{Duration, Instant};
 
 use clap::Args;
+use lectern_client::setup::{InstallArgs, Plan, any_address, files, host_and_port, local_operator, toml_string};
 use lectern_client::{Client, ClientOptions, DEFAULT_PORT, Trust};
 use lectern_proto::v1::GetStatusResponse;
 use lectern_raft::Identity;
-use lectern_setup::{InstallArgs, Plan, any_address, files, host_and_port, local_operator, toml_string};
 use lectern_tls::{Fingerprint, Material, Name};
 
 pub(crate) use first_node::Setup;
@@ -66,7 +66,7 @@ pub(crate) fn parse_host(text: &str) -> Result<String, String> {
     if text.parse::<IpAddr>().is_ok_and(|address| address.is_unspecified()) {
         return Err("other machines can't call this address; --listen sets where the node listens".into());
     }
-    if !lectern_certs::is_host(text) {
+    if !lectern_tls::certs::is_host(text) {
         return Err("write a host name or an IP address, without a port, such as cs.example.org".into());
     }
     Ok(text.to_ascii_lowercase())

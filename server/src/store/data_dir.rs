@@ -166,7 +166,7 @@ impl DataDir {
 
     /// Marks the partial snapshot as complete, by durably renaming it to `id`.
     pub fn complete_partial(&self, id: &str) -> io::Result<()> {
-        lectern_atomic_file::publish(&self.partial(), &self.staging(id))
+        lectern_base::atomic_file::publish(&self.partial(), &self.staging(id))
     }
 
     /// Turns a snapshot that was not installed into the partial snapshot, so that the next leader needn't send its files
@@ -257,7 +257,7 @@ impl DataDir {
     /// Returns the path of the marker file that is written when this node's data has diverged from the cluster's. The
     /// file contains the reason for the divergence. The node can't start while the file exists.
     pub fn divergence_marker(&self) -> PathBuf {
-        self.root.join(lectern_setup::local_operator::STOP_REASON)
+        self.root.join(lectern_client::setup::local_operator::STOP_REASON)
     }
 
     /// Returns the path of the marker which says that this node had a quorum after the recovery that began `epoch`.
@@ -326,13 +326,13 @@ impl DataDir {
     pub fn promote_staged(&self, id: &str) -> io::Result<PathBuf> {
         let state = self.state(id);
         fs::create_dir_all(self.root.join("state"))?;
-        lectern_atomic_file::publish(&self.staging(id), &state)?;
+        lectern_base::atomic_file::publish(&self.staging(id), &state)?;
         Ok(state)
     }
 
     /// Atomically and durably writes a file directly inside the data directory. Only the owner can read the file.
     pub fn write_file(&self, path: &Path, contents: &[u8]) -> Result<(), DataDirError> {
-        lectern_atomic_file::write(path, contents, 0o600).map_err(io_error(path))
+        lectern_base::atomic_file::write(path, contents, 0o600).map_err(io_error(path))
     }
 }
 

@@ -5,8 +5,8 @@ use std::fs;
 use std::io;
 use std::path::{Path, PathBuf};
 
+use lectern_client::setup::local_operator::STOP_REASON;
 use lectern_raft::Identity;
-use lectern_setup::local_operator::STOP_REASON;
 use rocksdb::IteratorMode;
 use rocksdb::checkpoint::Checkpoint;
 
@@ -50,7 +50,7 @@ impl DataDir {
         }
         self.clear_divergence_marker()?;
         let target = self.new_copy_path();
-        lectern_atomic_file::publish(&moving, &target).map_err(io_error(&target))?;
+        lectern_base::atomic_file::publish(&moving, &target).map_err(io_error(&target))?;
         self.sync_copy(target)
     }
 

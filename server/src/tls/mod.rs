@@ -12,8 +12,8 @@ use std::path::PathBuf;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, PoisonError, RwLock};
 
-use lectern_certs::Authority;
 use lectern_proto::v1::MaintenanceStatus;
+use lectern_tls::certs::Authority;
 use lectern_tls::{Accepts, ClientConfig, Connector, Fingerprint, Material, MaterialError, Name, Paths, ServerConfig};
 
 use crate::subcommand::CliError;

@@ -9,9 +9,9 @@
 use std::path::Path;
 use std::time::Duration;
 
-use lectern_certs::{Authority, SigningRequest, ValidityPeriod, generate_key, is_host};
 use lectern_client::ClusterAddress;
-use lectern_setup::{files, local_operator};
+use lectern_client::setup::{files, local_operator};
+use lectern_tls::certs::{Authority, SigningRequest, ValidityPeriod, generate_key, is_host};
 use lectern_tls::{Fingerprint, Name, Validity, lacks_host, read_certificates};
 
 use super::{NODE_DAYS, OPERATOR_DAYS, expiry};
@@ -26,7 +26,7 @@ const DAY_SECONDS: i64 = 24 * 60 * 60;
 /// Opens the CA in `dir`, and checks that it belongs to the given cluster.
 pub(super) fn open_authority(dir: &Path, cluster: &str) -> Result<Authority, CliError> {
     let authority = Authority::open(dir).map_err(|error| match error {
-        lectern_certs::CertsError::NoAuthority { problem, .. } => format!("{}: {problem}", dir.display()),
+        lectern_tls::certs::CertsError::NoAuthority { problem, .. } => format!("{}: {problem}", dir.display()),
         other => other.to_string(),
     })?;
     if authority.cluster() != cluster {

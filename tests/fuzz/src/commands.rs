@@ -1,6 +1,6 @@
 //! Fuzz targets for the commands that clients send over ssh.
 
-use lectern_git::{Request as GitRequest, Service};
+use lectern_frontend::git::{Request as GitRequest, Service};
 use lectern_ssh::request::{GIT_HELPER, Request, STUDENT};
 use lectern_ssh::users::User;
 

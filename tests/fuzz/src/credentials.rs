@@ -4,10 +4,10 @@ use std::sync::LazyLock;
 
 use base64::Engine as _;
 use base64::engine::general_purpose::{STANDARD, URL_SAFE_NO_PAD};
-use lectern_identity::id_token::{Expected, KeySet, verify};
-use lectern_identity::redirect::extract_code;
+use lectern_base::ssh_key::PublicKey;
 use lectern_rpc::gate::{Pass, PassKey};
-use lectern_ssh_key::PublicKey;
+use lectern_server::identity::id_token::{Expected, KeySet, verify};
+use lectern_server::identity::redirect::extract_code;
 use ring::signature::{Ed25519KeyPair, KeyPair as _};
 use serde_json::json;
 
@@ -62,7 +62,7 @@ pub(crate) fn credential(bytes: &[u8]) {
     let Ok(text) = str::from_utf8(bytes) else { return };
     assert_display_round_trip::<lectern_tls::Name>(text);
     assert_display_round_trip::<lectern_tls::Fingerprint>(text);
-    assert_display_round_trip::<lectern_receipt::PublicKey>(text);
+    assert_display_round_trip::<lectern_rpc::receipt::PublicKey>(text);
     assert_round_trip_if_valid(text, |text| Some(PassKey::from_text(text)?.to_text()), String::clone);
     if let Some(pass) = Pass::parse(text) {
         assert!(!pass.is_signed_by(&PassKey::new(&pass.gate_id, &[7; 32]).expect("the id was parsed")));

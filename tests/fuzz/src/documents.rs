@@ -3,7 +3,7 @@
 //! Libraries parse both file formats, and would reject most mutated files. The input therefore describes the content of
 //! a valid document.
 
-use lectern_extract::{FORMULA_MARK, PICTURE_MARK};
+use lectern_documents::extract::{FORMULA_MARK, PICTURE_MARK};
 use lectern_extract_helper::{Glyph, Ink, Rect, Shape, ShapeKind, page_text, word};
 use tempfile::NamedTempFile;
 

@@ -12,7 +12,7 @@ use lectern_proto::v1::{
     ImportRosterResponse, ImportTeamsRequest, ImportTeamsResponse, ImportUsersRequest, ImportUsersResponse,
     SubmissionType,
 };
-use lectern_sis::{
+use lectern_tables::sis::{
     Assignment, Course, EmptyTeam, File, FillOptions, Roster, Score, Student, fill_grades, read_grades, read_people,
     read_roster, read_teams,
 };

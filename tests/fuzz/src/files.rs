@@ -5,17 +5,17 @@ use std::io::{Cursor, Write as _};
 
 use flate2::Compression;
 use flate2::write::GzEncoder;
-use lectern_course_folder::{Archive, FORMAT, Parts, VERSION, Writer};
-use lectern_extract::Notebook;
-use lectern_files::archive::tree;
-use lectern_files::zip_file::decode_entry_name;
-use lectern_proto::v1::ItemContent;
-use lectern_questions::{
+use lectern_course::questions::{
     Format, Head, Imported, Page, html_to_text, read_items, read_question_bytes, read_quiz, read_rubric, write_items,
     write_quiz, write_rubric,
 };
-use lectern_receipt::Receipt;
-use lectern_spreadsheet::{NumberFormat, Table, fold, split, to_csv};
+use lectern_course::{Archive, FORMAT, Parts, VERSION, Writer};
+use lectern_documents::extract::Notebook;
+use lectern_frontend::files::archive::tree;
+use lectern_frontend::files::zip_file::decode_entry_name;
+use lectern_proto::v1::ItemContent;
+use lectern_rpc::receipt::Receipt;
+use lectern_tables::spreadsheet::{NumberFormat, Table, fold, split, to_csv};
 use serde_json::json;
 use zip::ZipWriter;
 use zip::write::SimpleFileOptions;
@@ -215,7 +215,7 @@ pub(crate) fn canvas(bytes: &[u8]) {
         let Some(export) = zipped(&split_files(&text)) else { return };
         export
     };
-    let Ok(mut converted) = lectern_course_folder::canvas::convert(Cursor::new(export)) else { return };
+    let Ok(mut converted) = lectern_course::canvas::convert(Cursor::new(export)) else { return };
     let mut writer =
         Writer::new(Cursor::new(Vec::new()), &converted.course).expect("the converted course can be written");
     for file in writer.missing_files() {
@@ -227,7 +227,7 @@ pub(crate) fn canvas(bytes: &[u8]) {
     open(&written).unwrap_or_else(|error| panic!("{error}"));
 }
 
-fn open(archive: &[u8]) -> lectern_course_folder::Result<Archive<Cursor<&[u8]>>> {
+fn open(archive: &[u8]) -> lectern_course::Result<Archive<Cursor<&[u8]>>> {
     Archive::open(Cursor::new(archive), |_, _| {})
 }
 

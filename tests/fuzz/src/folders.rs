@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use lectern_course_folder::folder::{self, Content, Files, Folder, Today};
-use lectern_course_folder::{Course, Parts};
+use lectern_course::folder::{self, Content, Files, Folder, Today};
+use lectern_course::{Course, Parts};
 
 use crate::files::split_files;
 

@@ -1,6 +1,6 @@
 //! The fuzz target for what a teacher pastes, and what Moodle sends.
 
-use lectern_lti::{Address, Cell, Certificates, Column, Member, PrivateKey, next_page};
+use lectern_frontend::lti::{Address, Cell, Certificates, Column, Member, PrivateKey, next_page};
 
 use crate::round_trip::assert_display_round_trip;
 

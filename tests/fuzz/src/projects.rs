@@ -1,8 +1,8 @@
 //! Fuzz targets for projects with their own test command: the plan, the command's output and Rust's inline tests.
 
-use lectern_bundle::expected_tests::{ExpectedTest, ExpectedTests};
-use lectern_bundle::plan::TestPlan;
-use lectern_bundle::project::inline_tests::restore;
+use lectern_frontend::bundle::expected_tests::{ExpectedTest, ExpectedTests};
+use lectern_frontend::bundle::plan::TestPlan;
+use lectern_frontend::bundle::project::inline_tests::restore;
 use lectern_runner::Status;
 use lectern_runner::contracts::recorded::{self, Samples};
 use lectern_runner::contracts::{Reading, Run};

@@ -1,6 +1,6 @@
 //! Fuzz targets for the responses of a backup's storage.
 
-use lectern_s3::response;
+use lectern_server::s3::response;
 
 const SIGNATURE: &str = "0123456789abcdef";
 
@@ -12,7 +12,7 @@ pub(crate) fn s3_response(bytes: &[u8]) {
 
     let refusal = response::refusal(forbidden, bytes, &url);
     assert!(
-        matches!(&refusal, lectern_s3::Error::Refused { message, .. } if !message.contains(SIGNATURE)),
+        matches!(&refusal, lectern_server::s3::Error::Refused { message, .. } if !message.contains(SIGNATURE)),
         "{refusal:?}"
     );
 

@@ -3,19 +3,19 @@
 use std::ops::Range;
 
 use jiff::tz::TimeZone;
+use lectern_base::encoding::decode;
 use lectern_client::ClusterAddress;
-use lectern_encoding::decode;
-use lectern_extract::{LINES_PER_PAGE, paginate_text, sanitise};
-use lectern_fingerprint::{Fingerprint, numbers, words};
+use lectern_course::questions::{format_span, parse_span};
+use lectern_documents::extract::{LINES_PER_PAGE, paginate_text, sanitise};
+use lectern_frontend::session::args::{AssignmentRef, CourseArg, NumberedArg};
+use lectern_frontend::text::dates::{parse, parse_past, parse_start};
 use lectern_grading::contract::{self, AssignmentInfo};
 use lectern_grading::decimal::Decimal;
 use lectern_grading::late_rule::Rule;
 use lectern_grading::results::{self, CourseRules};
 use lectern_grading::{Level, Mark, Percent, Scheme, late_text, points};
+use lectern_proto::fingerprint::{Fingerprint, numbers, words};
 use lectern_proto::{POINT, v1};
-use lectern_questions::{format_span, parse_span};
-use lectern_session::args::{AssignmentRef, CourseArg, NumberedArg};
-use lectern_text::dates::{parse, parse_past, parse_start};
 use lectern_tui_kit::chord::Chord;
 use lectern_tui_kit::code;
 use lectern_tui_kit::render_context::RenderContext;
@@ -60,7 +60,7 @@ pub(crate) fn typed(bytes: &[u8]) {
     assert_display_round_trip::<NumberedArg>(text);
     assert_display_round_trip::<Chord>(text);
     assert_display_round_trip::<ClusterAddress>(text);
-    drop(lectern_session::args::duration(text));
+    drop(lectern_frontend::session::args::duration(text));
     assert_round_trip_if_valid(text, |text| late_text::parse_duration(text).ok(), |it| late_text::format_duration(*it));
     let level = |level: &Level| format!("{}={}", level.name, level.from);
     let levels = |scheme: &Scheme| scheme.levels().iter().map(level).collect::<Vec<_>>().join(" ");
@@ -100,7 +100,7 @@ pub(crate) fn tutor_answer(bytes: &[u8]) {
             released.into_iter().filter_map(|it| if let Released::Sentence(text) = it { Some(text) } else { None });
         sentences.collect::<String>()
     };
-    let open = Guard::new(lectern_fingerprint::Fingerprint::default(), "");
+    let open = Guard::new(lectern_proto::fingerprint::Fingerprint::default(), "");
     assert!(shown(open.clone()).trim_start().starts_with(text.trim()));
     let task = Task::new("hw1", "Homework 1", &text, &Vocabulary::default());
     assert!(task.is_named_in(&Wording::new(&format!("hw1 {text}"))));
@@ -181,14 +181,14 @@ fn assert_valid_ranges(text: &str, pieces: impl Iterator<Item = Range<usize>>) {
 pub(crate) fn latex(bytes: &[u8]) {
     let Ok(text) = str::from_utf8(bytes) else { return };
     let mut previous_end = 0;
-    for formula in lectern_math::find(text, &[]) {
+    for formula in lectern_documents::math::find(text, &[]) {
         assert!(previous_end <= formula.range.start && formula.body.end <= formula.range.end);
         previous_end = formula.range.end;
         let source = &text[formula.body];
         // The conversion omits labels and the options of arrays and rows. They may contain plus signs, so skip such
         // formulas.
         let is_all_shown = ["\\label", "array", "\\hspace", "\\\\["].iter().all(|hidden| !source.contains(hidden));
-        if let Some(converted) = lectern_math::latex_to_unicode(source).filter(|_| is_all_shown) {
+        if let Some(converted) = lectern_documents::math::latex_to_unicode(source).filter(|_| is_all_shown) {
             let plus_signs = |text: &str| text.matches(['+', '⁺', '₊']).count();
             assert_eq!(plus_signs(&converted), plus_signs(source), "{source} became {converted}");
         }
@@ -215,16 +215,25 @@ pub(crate) fn markdown(bytes: &[u8]) {
 fn comments_and_pictures(text: &str) {
     let commented = format!("<!-- 42 -->\n{text}");
     let mut original = "\n".chars().chain(text.chars());
-    assert!(lectern_markdown::without_comments(&commented).chars().all(|kept| original.any(|it| it == kept)));
-    for format in [lectern_markdown::Format::Page, lectern_markdown::Format::Html, lectern_markdown::Format::Notebook] {
-        let pictures = lectern_markdown::Pictures::of(text, format);
-        assert!(pictures.shown.union(&pictures.commented).all(|key| lectern_markdown::is_picture(key)), "{pictures:?}");
+    assert!(
+        lectern_documents::markdown::without_comments(&commented).chars().all(|kept| original.any(|it| it == kept))
+    );
+    for format in [
+        lectern_documents::markdown::Format::Page,
+        lectern_documents::markdown::Format::Html,
+        lectern_documents::markdown::Format::Notebook,
+    ] {
+        let pictures = lectern_documents::markdown::Pictures::of(text, format);
+        assert!(
+            pictures.shown.union(&pictures.commented).all(|key| lectern_documents::markdown::is_picture(key)),
+            "{pictures:?}"
+        );
     }
 }
 
 /// Checks that each heading is one line of text, and that removing backticks keeps every letter and digit.
 fn headings_and_backticks(text: &str) {
-    for heading in lectern_markdown::opening_headings(text, lectern_markdown::Format::Page) {
+    for heading in lectern_documents::markdown::opening_headings(text, lectern_documents::markdown::Format::Page) {
         assert!(!heading.trim().is_empty() && !heading.contains('\n'), "{heading:?}");
     }
 
@@ -296,7 +305,7 @@ pub(crate) fn pages(bytes: &[u8]) {
 
 /// Parses a join token, and checks that printing it and parsing it again gives the same token.
 pub(crate) fn join_token(bytes: &[u8]) {
-    if let Ok(token) = String::from_utf8_lossy(bytes).parse::<lectern_setup::JoinTokenText>() {
+    if let Ok(token) = String::from_utf8_lossy(bytes).parse::<lectern_client::setup::JoinTokenText>() {
         assert_eq!(token.to_string().parse(), Ok(token));
     }
 }

@@ -16,8 +16,8 @@ use std::process::ExitCode;
 use std::time::{Duration, Instant};
 
 use clap::Parser;
-use lectern_fake_ollama::{FakeOllama, answer};
 use lectern_search::Index;
+use lectern_test_kit::fake_ollama::{FakeOllama, answer};
 use lectern_tests::tutored::{TutorConfig, TutoredClass};
 use lectern_tests::{Asker, Class, Cluster, Person};
 use serde_json::{Value, json};

@@ -7,8 +7,8 @@ use std::sync::Arc;
 
 use clap::Parser;
 use crossterm::event::KeyEvent;
-use lectern_session::Session;
-use lectern_session::args::GlobalArgs;
+use lectern_frontend::session::Session;
+use lectern_frontend::session::args::GlobalArgs;
 use lectern_tui_kit::action::{Action, Group, Scope};
 use lectern_tui_kit::launch::{InitialState, launch};
 use lectern_tui_kit::program::{KitAnswer, Program, Reply};

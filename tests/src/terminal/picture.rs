@@ -1,6 +1,6 @@
 //! Draws a terminal's screen for the manual.
 
-use lectern_tui_kit::testkit::{DARK, svg};
+use lectern_test_kit::screens::{DARK, svg};
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
 use ratatui::style::{Color, Modifier};

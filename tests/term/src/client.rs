@@ -248,7 +248,7 @@ pub(crate) fn export(term: &Term, who: Name) -> Option<Vec<u8>> {
 }
 
 pub(crate) fn parse_csv(csv: &[u8]) -> Vec<Vec<String>> {
-    lectern_spreadsheet::split(&String::from_utf8_lossy(csv), b',')
+    lectern_tables::spreadsheet::split(&String::from_utf8_lossy(csv), b',')
         .map(|line| line.expect("the file is CSV").cells)
         .collect()
 }

@@ -95,7 +95,7 @@ fn metrics_are_current() {
         ("server", "server/src/metrics.rs"),
         ("tutor", "tutor/src/service/metrics.rs"),
         ("runner", "runner/src/serve/metrics.rs"),
-        ("process", "crates/system/metrics/src/process.rs"),
+        ("process", "crates/base/src/metrics/process.rs"),
     ] {
         let source = read(path);
         let constant = |name: &str| literal(source.split_once(&format!("const {}:", name.trim()))?.1);
@@ -116,7 +116,7 @@ fn metrics_are_current() {
 #[test]
 fn every_key_of_a_course_folder_is_described() {
     let page = read("docs/reference/course-folder.md");
-    let schema = read("crates/formats/course-folder/src/folder/schema.rs");
+    let schema = read("crates/course/src/folder/schema.rs");
     let tables = schema.split(": &[Key] =").skip(1).filter_map(|rest| rest.split("];").next());
     let settings = tables.flat_map(|table| table.split("(\"").skip(1));
     let keys: Vec<&str> = settings.filter_map(|setting| Some(setting.split_once("\", \"")?.0)).collect();

@@ -1,6 +1,6 @@
 use std::time::{Duration, Instant};
 
-use lectern_fake_moodle::{Effect, Person, Role};
+use lectern_test_kit::fake_moodle::{Effect, Person, Role};
 use serde_json::json;
 
 use super::{Campus, assert_says};
@@ -203,7 +203,7 @@ fn survives_a_slightly_wrong_clock_and_an_expired_token() {
         site.clock_offset_seconds = 120;
         let now = site.now();
         *site.cell("hw1", "bob") =
-            lectern_fake_moodle::Cell { score: Some(1.0), changed_at: now, ..Default::default() };
+            lectern_test_kit::fake_moodle::Cell { score: Some(1.0), changed_at: now, ..Default::default() };
     }
     campus.sync().ok();
     assert_eq!(campus.gradebook(), ["hw1 of 10: bob 8, cleo 9"]);

@@ -1,8 +1,8 @@
 use std::fs;
 use std::os::unix::fs::PermissionsExt as _;
 
-use lectern_fake_moodle::{CLIENT_ID, Effect, Mistake};
-use lectern_lti::PrivateKey;
+use lectern_frontend::lti::PrivateKey;
+use lectern_test_kit::fake_moodle::{CLIENT_ID, Effect, Mistake};
 
 use super::{Campus, assert_says};
 

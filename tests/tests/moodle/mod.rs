@@ -4,7 +4,7 @@ mod grades;
 mod link;
 mod roster;
 
-use lectern_fake_moodle::{CLIENT_ID, FakeMoodle, Person, Role};
+use lectern_test_kit::fake_moodle::{CLIENT_ID, FakeMoodle, Person, Role};
 use lectern_tests::{Class, RunResult};
 use serde_json::Value;
 

@@ -1,4 +1,4 @@
-use lectern_fake_moodle::{Effect, FakeMoodle, Person, Role};
+use lectern_test_kit::fake_moodle::{Effect, FakeMoodle, Person, Role};
 
 use super::{Campus, assert_says};
 

@@ -5,9 +5,9 @@ use std::path::{Path, PathBuf};
 use std::sync::{Arc, LazyLock};
 
 use lectern_client::Progress;
+use lectern_frontend::session::{Observer, RetryMemory};
 use lectern_instructor::Instructor;
 use lectern_proto::v1;
-use lectern_session::{Observer, RetryMemory};
 use lectern_student::Student;
 use lectern_tui_kit::headless::Simulated;
 use lectern_tui_kit::program::Program as _;
@@ -164,7 +164,7 @@ impl Shell {
         &self,
         username: &str,
         arguments: &clap::ArgMatches,
-    ) -> lectern_session::Result<()> {
+    ) -> lectern_frontend::session::Result<()> {
         let session = self.machine.session(username).for_screen(Arc::new(NoProgress), RetryMemory::default());
         self.machine.block_on(P::run_subcommand(arguments, session))
     }

@@ -6,8 +6,8 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use lectern_client::{Client, ClientOptions, ClusterTrust, Dirs, Identity, Issuer, Profiles, Secret};
-use lectern_lti::Transport;
-use lectern_session::Session;
+use lectern_frontend::lti::Transport;
+use lectern_frontend::session::Session;
 use lectern_tui_kit::files;
 use lectern_tui_kit::program::KitAnswer;
 use lectern_tui_kit::remote::Failure;

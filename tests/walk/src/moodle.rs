@@ -3,9 +3,9 @@
 use std::fs;
 use std::sync::LazyLock;
 
-use lectern_fake_moodle::{CLIENT_ID, Person, Role, Site};
-use lectern_lti::PrivateKey;
+use lectern_frontend::lti::PrivateKey;
 use lectern_proto::v1;
+use lectern_test_kit::fake_moodle::{CLIENT_ID, Person, Role, Site};
 
 use crate::machine::Machine;
 

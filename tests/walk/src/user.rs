@@ -3,12 +3,12 @@
 use std::time::Duration;
 
 use lectern_client::Client;
+use lectern_test_kit::screens::buffer_text;
 use lectern_tui_kit::app::{App, Focus, Input};
 use lectern_tui_kit::chord::Chord;
 use lectern_tui_kit::headless::{Headless, Simulated};
 use lectern_tui_kit::program::Incoming;
 use lectern_tui_kit::screen::{Issued, Work};
-use lectern_tui_kit::testkit::buffer_text;
 use ratatui::buffer::Buffer;
 use ratatui::layout::{Position, Rect};
 

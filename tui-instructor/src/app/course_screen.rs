@@ -4,7 +4,7 @@ use std::cell::Cell;
 
 use crossterm::event::{KeyEvent, MouseEvent, MouseEventKind};
 use lectern_client::WatchItem;
-use lectern_features::courses::course::{describe_storage, is_nearly_full};
+use lectern_frontend::features::courses::course::{describe_storage, is_nearly_full};
 use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, Scope};
 use lectern_tui_kit::list_screen::ListScreen;

@@ -1,9 +1,9 @@
 //! Runs the subcommands. Their arguments are defined in `crate::app::cli`.
 
-use lectern_features::account;
-use lectern_features::courses::{calendar, home, search, watch};
-use lectern_features::messages::notification;
-use lectern_session::{Result, Session};
+use lectern_frontend::features::account;
+use lectern_frontend::features::courses::{calendar, home, search, watch};
+use lectern_frontend::features::messages::notification;
+use lectern_frontend::session::{Result, Session};
 use lectern_tui_kit::guide;
 
 use crate::admin::{accounts, audit, receipts, terms};
@@ -30,10 +30,10 @@ pub async fn run(command: Command, session: Session) -> Result<()> {
         Command::Status => home::status(&session).await,
         Command::Calendar(command) => calendar::run(command, &session).await,
         Command::Notification(command) => notification::run(command, &session).await,
-        Command::Mail(command) => lectern_features::account::mail::run(command, &session).await,
+        Command::Mail(command) => lectern_frontend::features::account::mail::run(command, &session).await,
         Command::Search(args) => search::run(args, &session).await,
         Command::Account(command) => accounts::command::run(command, &session).await,
-        Command::Gate(command) => lectern_features::account::ssh::gate(command, &session).await,
+        Command::Gate(command) => lectern_frontend::features::account::ssh::gate(command, &session).await,
         Command::Course(command) => Box::pin(course::command::run(command, &session)).await,
         Command::Roster(RosterCommand::Show { course, user }) => student::command::show(&course, &user, &session).await,
         Command::Roster(RosterCommand::Excuse { course, users, preview }) => {

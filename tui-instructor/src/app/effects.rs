@@ -3,8 +3,8 @@
 
 use std::time::Duration;
 
+use lectern_frontend::session::Session;
 use lectern_proto::v1;
-use lectern_session::Session;
 use lectern_tui_kit::program::Reply;
 use lectern_tui_kit::shared::{self, ChangeWatcher};
 

@@ -1,7 +1,7 @@
 //! Opens screens for the features that those screens depend on.
 
+use lectern_frontend::session::args::AssignmentRef;
 use lectern_proto::v1;
-use lectern_session::args::AssignmentRef;
 use lectern_tui_kit::list_screen::ListScreen;
 
 use super::course_screen::{CourseScreen, Section};

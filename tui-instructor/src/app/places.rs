@@ -1,8 +1,8 @@
 //! The destinations of the menu: courses, their tabs, assignments, materials, people and threads.
 
+use lectern_frontend::session::{Query, Result, Session};
 use lectern_proto::v1;
 use lectern_proto::v1::EventKind;
-use lectern_session::{Query, Result, Session};
 use lectern_tui_kit::place::{ASSIGNMENT, COURSE, PERSON, Place, STUDENT, TAB, THREAD};
 use lectern_tui_kit::shared::SharedScreens;
 use lectern_tui_kit::shared::courses::{self, CourseRow};
@@ -102,7 +102,7 @@ fn assignment_of<'m>(place: &Place, model: &'m Model) -> Option<&'m v1::Assignme
 fn assignment_place(course: &str, assignment: &v1::Assignment) -> Place {
     let (title, points) = assignment.settings.as_ref().map_or(("", 0), |it| (&*it.title, it.points_possible));
     let counts = assignment.counts.unwrap_or_default();
-    let mut facts = vec![lectern_text::with_points(points)];
+    let mut facts = vec![lectern_frontend::text::with_points(points)];
     if !records::is_on_paper(assignment) {
         facts.push(format!("{} of {} submitted", counts.submitted, counts.students));
     }
@@ -110,8 +110,8 @@ fn assignment_place(course: &str, assignment: &v1::Assignment) -> Place {
 
     Place::new(format!("{course}/{}", assignment.slug), title, ASSIGNMENT)
         .with_state(if assignment::is_published(assignment) { "published" } else { "not published" })
-        .with_tag(QUIZ, lectern_features::quizzes::quiz::is_quiz(assignment))
-        .with_tag(PROCTORED, lectern_features::quizzes::quiz::has_clock(assignment))
+        .with_tag(QUIZ, lectern_frontend::features::quizzes::quiz::is_quiz(assignment))
+        .with_tag(PROCTORED, lectern_frontend::features::quizzes::quiz::has_clock(assignment))
         .with_facts(facts)
 }
 

@@ -135,7 +135,7 @@ impl SharedScreens for Instructor {
         previews::assignment(assignment, pane)
     }
 
-    fn session(env: &Arc<Env>) -> &lectern_session::Session {
+    fn session(env: &Arc<Env>) -> &lectern_frontend::session::Session {
         &env.session
     }
 

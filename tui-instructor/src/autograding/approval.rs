@@ -3,16 +3,16 @@
 use std::io::Cursor;
 use std::path::Path;
 
-use lectern_bundle::preparation;
-use lectern_bundle::preparation::Entry;
-use lectern_features::coursework::transfer;
-use lectern_features::json;
-use lectern_files::safe_filename::LocalNames;
-use lectern_files::zip_file;
+use lectern_frontend::bundle::preparation;
+use lectern_frontend::bundle::preparation::Entry;
+use lectern_frontend::features::coursework::transfer;
+use lectern_frontend::features::json;
+use lectern_frontend::files::safe_filename::LocalNames;
+use lectern_frontend::files::zip_file;
+use lectern_frontend::session::args::AssignmentRef;
+use lectern_frontend::session::{Error, Result, Session};
+use lectern_frontend::text;
 use lectern_proto::v1;
-use lectern_session::args::AssignmentRef;
-use lectern_session::{Error, Result, Session};
-use lectern_text as text;
 use serde_json::{Value, json};
 
 use super::{get, request};

@@ -3,10 +3,10 @@
 use std::path::PathBuf;
 
 use clap::{Args, Subcommand};
-use lectern_features::checks::runner::{NewTestsArgs, ProjectArgs};
-use lectern_features::courses::section::SectionArg;
+use lectern_frontend::features::checks::runner::{NewTestsArgs, ProjectArgs};
+use lectern_frontend::features::courses::section::SectionArg;
+use lectern_frontend::session::args::AssignmentRef;
 use lectern_proto::v1;
-use lectern_session::args::AssignmentRef;
 
 use crate::app::cli::ReasonArg;
 use crate::rule_change::args::PreviewArgs;

@@ -6,17 +6,17 @@ use std::fs::File;
 use std::io::{self, Cursor, Read as _, Write as _};
 use std::path::{Path, PathBuf};
 
-use lectern_bundle::plan::{PLAN_FILE, TestPlan, is_runner_guard};
-use lectern_bundle::{Bundle, Choices, MAX_FILES};
+use lectern_base::file_kind::Junk;
 use lectern_client::private_file;
-use lectern_course_folder::StoredFile;
-use lectern_features::checks::visibility;
-use lectern_features::coursework::transfer;
-use lectern_file_kind::Junk;
-use lectern_files::zip_file::{check_size, decode_entry_name, is_zip};
+use lectern_course::StoredFile;
+use lectern_frontend::bundle::plan::{PLAN_FILE, TestPlan, is_runner_guard};
+use lectern_frontend::bundle::{Bundle, Choices, MAX_FILES};
+use lectern_frontend::features::checks::visibility;
+use lectern_frontend::features::coursework::transfer;
+use lectern_frontend::files::zip_file::{check_size, decode_entry_name, is_zip};
+use lectern_frontend::session::{Error, Result, Session};
+use lectern_frontend::text::format;
 use lectern_proto::v1;
-use lectern_session::{Error, Result, Session};
-use lectern_text::format;
 use zip::write::SimpleFileOptions;
 use zip::{DateTime, ZipArchive, ZipWriter};
 
@@ -36,7 +36,7 @@ pub async fn with_earlier_plan(mut choices: Choices, zip: Option<&v1::FileRef>, 
     // Tests that can't be unpacked must stay replaceable.
     let _ = unpack(&bytes, |file, content| {
         match file.name.split_once('/').map_or(&*file.name, |(_, inside)| inside) {
-            PLAN_FILE => choices.earlier = TestPlan::parse(&lectern_encoding::decode(content).text).ok(),
+            PLAN_FILE => choices.earlier = TestPlan::parse(&lectern_base::encoding::decode(content).text).ok(),
             "run_autograder" => choices.was_script = true,
             _ => {}
         }
@@ -110,7 +110,7 @@ fn cache_path(digest: &str, session: &Session) -> PathBuf {
 
 #[cfg(test)]
 mod tests {
-    use lectern_files::scratch::Scratch;
+    use lectern_frontend::files::scratch::Scratch;
 
     use super::*;
 

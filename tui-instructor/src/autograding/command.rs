@@ -3,19 +3,19 @@
 use std::path::Path;
 
 use jiff::tz::TimeZone;
-use lectern_bundle::Choices;
-use lectern_bundle::preparation::Samples;
-use lectern_course_folder::folder::COURSE_FILE;
-use lectern_features::checks::{check, runner};
-use lectern_features::courses::section::SectionArg;
-use lectern_features::coursework::assignment;
-use lectern_features::json;
+use lectern_course::folder::COURSE_FILE;
+use lectern_frontend::bundle::Choices;
+use lectern_frontend::bundle::preparation::Samples;
+use lectern_frontend::features::checks::{check, runner};
+use lectern_frontend::features::courses::section::SectionArg;
+use lectern_frontend::features::coursework::assignment;
+use lectern_frontend::features::json;
+use lectern_frontend::session::args::AssignmentRef;
+use lectern_frontend::session::progress::Spinner;
+use lectern_frontend::session::{Change as _, Error, Query as _, Result, Session, input, output};
+use lectern_frontend::text;
 use lectern_proto::PUBLIC_TESTS;
 use lectern_proto::v1::{self, CheckScores, RerunAction};
-use lectern_session::args::AssignmentRef;
-use lectern_session::progress::Spinner;
-use lectern_session::{Change as _, Error, Query as _, Result, Session, input, output};
-use lectern_text as text;
 use serde_json::{Value, json};
 
 use super::reruns::{POLL_INTERVAL, RETEST_QUEUED, StartRerun, preview_rerun, rerun_request};

@@ -1,7 +1,7 @@
 //! The form that uploads an assignment's tests or changes their settings.
 
 use jiff::tz::TimeZone;
-use lectern_bundle::Choices;
+use lectern_frontend::bundle::Choices;
 use lectern_proto::v1::{self, CheckScores};
 use lectern_tui_kit::screen::Tone;
 use lectern_tui_kit::widgets::form::{Field, Form};

@@ -20,14 +20,14 @@ pub mod verify;
 use std::path::PathBuf;
 use std::sync::Arc;
 
-use lectern_bundle::preparation::Samples;
-use lectern_bundle::{Bundle, Choices};
 use lectern_client::LocalFile;
-use lectern_files::scratch::Scratch;
+use lectern_frontend::bundle::preparation::Samples;
+use lectern_frontend::bundle::{Bundle, Choices};
+use lectern_frontend::files::scratch::Scratch;
+use lectern_frontend::session::args::AssignmentRef;
+use lectern_frontend::session::{Change, Error, Query, Result, Session};
 use lectern_proto::PUBLIC_TESTS;
 use lectern_proto::v1::{self, EventKind};
-use lectern_session::args::AssignmentRef;
-use lectern_session::{Change, Error, Query, Result, Session};
 
 use crate::gate::{self, Pass};
 
@@ -92,7 +92,7 @@ impl Query for Check {
     }
 
     async fn run(&self, session: &Session) -> Result<Self::Output> {
-        lectern_features::checks::check::get(&self.hw, &self.user, self.attempt, session).await
+        lectern_frontend::features::checks::check::get(&self.hw, &self.user, self.attempt, session).await
     }
 }
 

@@ -1,12 +1,12 @@
 //! Takes the public tests through the gate, and keeps new hidden tests out of the files that students have.
 
-use lectern_bundle::Bundle;
+use lectern_base::file_kind::{Kind, is_archive};
 use lectern_client::LocalFile;
-use lectern_features::coursework::assignment;
-use lectern_file_kind::{Kind, is_archive};
-use lectern_files::scratch::Scratch;
-use lectern_session::args::AssignmentRef;
-use lectern_session::{Result, Session};
+use lectern_frontend::bundle::Bundle;
+use lectern_frontend::features::coursework::assignment;
+use lectern_frontend::files::scratch::Scratch;
+use lectern_frontend::session::args::AssignmentRef;
+use lectern_frontend::session::{Result, Session};
 
 use crate::gate::hidden_tests::may_have_tests;
 use crate::gate::{self, Destination, File, Gate, Objection, Pass};

@@ -2,9 +2,9 @@
 
 use std::time::Duration;
 
+use lectern_frontend::session::args::AssignmentRef;
+use lectern_frontend::session::{Change, Query, Result, Session};
 use lectern_proto::v1::{self, EventKind, RerunAction};
-use lectern_session::args::AssignmentRef;
-use lectern_session::{Change, Query, Result, Session};
 
 use super::get;
 use crate::grading::score_notes;

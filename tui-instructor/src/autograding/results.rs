@@ -5,7 +5,7 @@ use std::collections::HashMap;
 use std::rc::Rc;
 
 use crossterm::event::MouseEvent;
-use lectern_features::courses::section::InSection;
+use lectern_frontend::features::courses::section::InSection;
 use lectern_proto::v1::{self, CheckState};
 use lectern_tui_kit::action::{Action, OPEN, Scope};
 use lectern_tui_kit::list_screen::Listing;
@@ -69,14 +69,17 @@ impl Row {
             (Some((score, max)), _) => {
                 let style = if self.has_full_score() { theme.good } else { theme.warn };
                 let mut spans = Vec::from(ctx.meter(score, max, METER_WIDTH, style));
-                spans.push(Span::raw(format!(" {}", lectern_features::checks::check::status_text(&self.check))));
+                spans.push(Span::raw(format!(
+                    " {}",
+                    lectern_frontend::features::checks::check::status_text(&self.check)
+                )));
                 Line::from(spans)
             }
             (None, CheckState::Failed) if self.check.compiler_errors.is_empty() => {
                 Line::styled(super::summary::describe_failure(&self.check), theme.bad)
             }
             (None, CheckState::Waiting) => Line::styled("waiting", theme.dim),
-            (None, _) => Line::styled(lectern_features::checks::check::status_text(&self.check), theme.dim),
+            (None, _) => Line::styled(lectern_frontend::features::checks::check::status_text(&self.check), theme.dim),
         }
     }
 }

@@ -1,8 +1,8 @@
 //! Describes an assignment's tests and their rerun, for `test show` and the screens.
 
+use lectern_frontend::text;
 use lectern_proto::PUBLIC_TESTS;
 use lectern_proto::v1::{self, CheckScores, TotalSource};
-use lectern_text as text;
 
 use super::trial;
 

@@ -1,6 +1,6 @@
 use jiff::tz::TimeZone;
-use lectern_course_folder::folder::COURSE_FILE;
-use lectern_files::scratch::Scratch;
+use lectern_course::folder::COURSE_FILE;
+use lectern_frontend::files::scratch::Scratch;
 use lectern_proto::v1::{self, CheckScores, RerunAction};
 
 use super::command::next_step;

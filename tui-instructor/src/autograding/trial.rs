@@ -3,14 +3,14 @@
 
 use std::time::{Duration, Instant};
 
-use lectern_bundle::protection::correct_note;
-use lectern_features::coursework::assignment;
-use lectern_features::json;
+use lectern_frontend::bundle::protection::correct_note;
+use lectern_frontend::features::coursework::assignment;
+use lectern_frontend::features::json;
+use lectern_frontend::session::args::AssignmentRef;
+use lectern_frontend::session::progress::Spinner;
+use lectern_frontend::session::{Result, Session};
+use lectern_frontend::text;
 use lectern_proto::v1::{self, CheckState};
-use lectern_session::args::AssignmentRef;
-use lectern_session::progress::Spinner;
-use lectern_session::{Result, Session};
-use lectern_text as text;
 use serde_json::{Value, json};
 
 /// How long to wait for a runner to start the trial run of new tests. Idle runners ask for work every second.

@@ -1,13 +1,13 @@
 //! Tries new tests with the instructor's solution on this machine, before they are uploaded.
 
-use lectern_bundle::Bundle;
-use lectern_bundle::plan::TestPlan;
 use lectern_client::TestObstacle;
-use lectern_features::checks::runner;
-use lectern_files::scratch::Scratch;
+use lectern_frontend::bundle::Bundle;
+use lectern_frontend::bundle::plan::TestPlan;
+use lectern_frontend::features::checks::runner;
+use lectern_frontend::files::scratch::Scratch;
+use lectern_frontend::session::{Error, Result, input, output};
+use lectern_frontend::text::format;
 use lectern_proto::v1;
-use lectern_session::{Error, Result, input, output};
-use lectern_text::format;
 
 use super::args::TestsArgs;
 

@@ -2,14 +2,14 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use lectern_bundle::discovery::test_name;
-use lectern_bundle::expected_tests::ExpectedTest;
-use lectern_bundle::test_files::{TestFiles, file_name};
-use lectern_bundle::{Bundle, VISIBILITY_FILE};
-use lectern_features::checks::visibility::{self, Visibility};
+use lectern_frontend::bundle::discovery::test_name;
+use lectern_frontend::bundle::expected_tests::ExpectedTest;
+use lectern_frontend::bundle::test_files::{TestFiles, file_name};
+use lectern_frontend::bundle::{Bundle, VISIBILITY_FILE};
+use lectern_frontend::features::checks::visibility::{self, Visibility};
+use lectern_frontend::session::{Error, Result};
+use lectern_frontend::text::{self as text, languages};
 use lectern_grading::test_names::{matches, matches_wildcards, selects};
-use lectern_session::{Error, Result};
-use lectern_text::{self as text, languages};
 
 use super::File;
 
@@ -54,7 +54,7 @@ impl GivenFile {
 
 /// Returns true for source code whose path says that it has tests.
 pub fn is_test_code(name: &str) -> bool {
-    languages::is_code(name) && lectern_file_kind::has_test_word(name)
+    languages::is_code(name) && lectern_base::file_kind::has_test_word(name)
 }
 
 /// Returns true for a file that is named like tests, or like the rules that hide them.
@@ -64,8 +64,11 @@ pub fn may_have_tests(name: &str) -> bool {
 
 fn given_files(files: &[File]) -> Vec<GivenFile> {
     let code = files.iter().filter(|file| languages::is_code(&file.name) || TEST_LISTS.contains(&file.base_name()));
-    code.map(|file| GivenFile { name: file.name.clone(), text: lectern_encoding::decode(&file.content).text.into() })
-        .collect()
+    code.map(|file| GivenFile {
+        name: file.name.clone(),
+        text: lectern_base::encoding::decode(&file.content).text.into(),
+    })
+    .collect()
 }
 
 /// Returns the name of each file with a test that is hidden by a decorator, or by a `visibility.toml` among the
@@ -73,7 +76,7 @@ fn given_files(files: &[File]) -> Vec<GivenFile> {
 pub(super) fn find(files: &[File]) -> Result<BTreeMap<String, String>> {
     let mut rules = Vec::new();
     for file in files.iter().filter(|file| file.base_name() == VISIBILITY_FILE) {
-        rules.extend(visibility::parse(&lectern_encoding::decode(&file.content).text)?);
+        rules.extend(visibility::parse(&lectern_base::encoding::decode(&file.content).text)?);
     }
     Ok(find_exposed(&Rules(rules), &[], &given_files(files)))
 }

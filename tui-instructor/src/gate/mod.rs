@@ -3,7 +3,7 @@
 //! [`Gate::review`] finds the files that students must not get. Each route then withholds them, or accepts those that
 //! the instructor has named. Only a [`Review`] with nothing left gives the [`Pass`] that an upload needs.
 //!
-//! `lectern_file_kind` judges a file by itself. The gate adds what the course knows: its hidden tests, and the
+//! `lectern_base::file_kind` judges a file by itself. The gate adds what the course knows: its hidden tests, and the
 //! solutions of its open assignments. The server holds back starter code that passes all tests.
 
 pub mod hidden_tests;
@@ -15,11 +15,13 @@ mod upload;
 
 use std::collections::BTreeMap;
 
+use lectern_base::file_kind::{
+    Finding, Fingerprint, Kind, Place, examine, is_archive, may_be_stub, needs_content, walk,
+};
 use lectern_client::{LocalFile, read_regular};
-use lectern_file_kind::{Finding, Fingerprint, Kind, Place, examine, is_archive, may_be_stub, needs_content, walk};
+use lectern_frontend::session::Result;
+use lectern_frontend::text::{self as text, languages};
 use lectern_proto::MAX_FILE_BYTES;
-use lectern_session::Result;
-use lectern_text::{self as text, languages};
 
 pub use review::{Objection, Pass, Review, describe};
 pub use stored::{Closings, section_dates};

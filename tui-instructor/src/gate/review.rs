@@ -2,10 +2,10 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use lectern_features::coursework::folder::join_names;
-use lectern_file_kind::{Finding, Kind};
-use lectern_session::{Error, Result};
-use lectern_text as text;
+use lectern_base::file_kind::{Finding, Kind};
+use lectern_frontend::features::coursework::folder::join_names;
+use lectern_frontend::session::{Error, Result};
+use lectern_frontend::text;
 
 use super::File;
 
@@ -43,7 +43,7 @@ impl Objection {
 
         let name = self.finding.path.rsplit('/').next().unwrap_or_default();
         let stem = name.split('.').next().unwrap_or_default();
-        let mentions = |file: File| lectern_encoding::decode(&file.content).text.contains(stem);
+        let mentions = |file: File| lectern_base::encoding::decode(&file.content).text.contains(stem);
         task.contains(name) || tests.iter().flat_map(File::unpacked).any(mentions)
     }
 }

@@ -3,11 +3,11 @@
 use std::collections::BTreeMap;
 
 use futures_util::future::try_join_all;
-use lectern_features::coursework::transfer;
-use lectern_file_kind::{is_archive, names_solution};
+use lectern_base::file_kind::{is_archive, names_solution};
+use lectern_frontend::features::coursework::transfer;
+use lectern_frontend::session::{Result, Session};
+use lectern_frontend::text;
 use lectern_proto::{CHECKER_SAMPLES, PUBLIC_TESTS, v1};
-use lectern_session::{Result, Session};
-use lectern_text as text;
 
 use super::hidden_tests::may_have_tests;
 use super::{File, Gate, is_program};

@@ -67,11 +67,10 @@ fn only_a_settled_review_passes() {
 
 #[test]
 fn starter_code_in_the_tests_zip_is_no_test() {
-    let scratch = lectern_files::scratch::Scratch::new().unwrap();
+    let scratch = lectern_frontend::files::scratch::Scratch::new().unwrap();
     let path = scratch.path().join("tests.zip");
     let tests = [("stats.py", STUB), ("test_a.py", TEST), ("visibility.toml", "'*' = 'hidden'")];
-    let entries =
-        tests.map(|(name, text)| (lectern_course_folder::StoredFile::of(name, b""), text.as_bytes().to_vec()));
+    let entries = tests.map(|(name, text)| (lectern_course::StoredFile::of(name, b""), text.as_bytes().to_vec()));
     crate::autograding::bundles::pack(&entries, &path).unwrap();
 
     let mut gate = Gate::default();

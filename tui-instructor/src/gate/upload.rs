@@ -3,10 +3,10 @@
 use std::path::Path;
 
 use lectern_client::{Destination, LocalFile, OnProgress, declare};
-use lectern_files::scratch::Scratch;
+use lectern_frontend::files::scratch::Scratch;
+use lectern_frontend::session::progress::Bar;
+use lectern_frontend::session::{Result, Session};
 use lectern_proto::v1;
-use lectern_session::progress::Bar;
-use lectern_session::{Result, Session};
 
 use super::Pass;
 

@@ -4,7 +4,7 @@ use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
-use lectern_features::coursework::assignment::class_due_at_ms;
+use lectern_frontend::features::coursework::assignment::class_due_at_ms;
 use lectern_proto::v1;
 use lectern_tui_kit::operation::{Live, LiveData, Ticket};
 use lectern_tui_kit::remote::Failure;

@@ -3,9 +3,9 @@
 //! Before a deadline, submissions arrive many times a second. These queries therefore name no events about work: the
 //! screen reloads them together, at most once in a cooldown.
 
+use lectern_frontend::session::args::AssignmentRef;
+use lectern_frontend::session::{OptionalRead as _, Query, Result, Session};
 use lectern_proto::v1::{self, EventKind};
-use lectern_session::args::AssignmentRef;
-use lectern_session::{OptionalRead as _, Query, Result, Session};
 
 use crate::assignments::assignment::Assignments;
 
@@ -32,7 +32,7 @@ impl Query for Home {
         &[EventKind::Announcement, EventKind::Course, EventKind::Enrollment, EventKind::ReadState, EventKind::Thread];
 
     async fn run(&self, session: &Session) -> Result<Self::Output> {
-        lectern_features::courses::home::get(session).await
+        lectern_frontend::features::courses::home::get(session).await
     }
 }
 

@@ -5,8 +5,8 @@ use std::rc::Rc;
 
 use crossterm::event::{MouseEvent, MouseEventKind};
 use lectern_client::WatchItem;
-use lectern_features::coursework::assignment::class_due_at_ms;
-use lectern_features::messages::notification;
+use lectern_frontend::features::coursework::assignment::class_due_at_ms;
+use lectern_frontend::features::messages::notification;
 use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, OPEN, REFRESH, Scope, panel_index};
 use lectern_tui_kit::operation::{Live, LiveData};

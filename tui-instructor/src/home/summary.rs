@@ -1,8 +1,8 @@
 //! Draws the home screen's charts of one assignment: submissions per day, scores, and the most failed tests.
 
 use jiff::civil::Date;
+use lectern_frontend::text::dates::to_local;
 use lectern_proto::v1;
-use lectern_text::dates::to_local;
 use lectern_tui_kit::remote::Failure;
 use lectern_tui_kit::render_context::{Canvas, RenderContext};
 use lectern_tui_kit::{placeholders, text};

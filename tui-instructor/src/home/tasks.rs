@@ -1,6 +1,6 @@
 //! The home screen's list of the user's pending tasks, across all courses.
 
-use lectern_features::messages::help_queue::waiting;
+use lectern_frontend::features::messages::help_queue::waiting;
 use lectern_proto::v1;
 use lectern_tui_kit::render_context::RenderContext;
 use lectern_tui_kit::selection::Selection;

@@ -1,5 +1,5 @@
 use lectern_proto::v1;
-use lectern_tui_kit::testkit::{FakeServer, Harness};
+use lectern_test_kit::screens::{FakeServer, Harness};
 
 use super::queries::CourseAgenda;
 use super::waiting::WorkToGrade;

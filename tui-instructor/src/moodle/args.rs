@@ -3,8 +3,8 @@
 use std::path::PathBuf;
 
 use clap::{Args, Subcommand};
-use lectern_lti::Address;
-use lectern_session::args::{CourseArg, ScopeArg};
+use lectern_frontend::lti::Address;
+use lectern_frontend::session::args::{CourseArg, ScopeArg};
 
 /// The `sync` subcommands.
 #[derive(Subcommand, Debug)]

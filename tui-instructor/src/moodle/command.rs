@@ -1,14 +1,14 @@
 //! The `sync` subcommands.
 
 use lectern_client::Reason;
-use lectern_features::json;
-use lectern_lti::{Address, Points};
+use lectern_frontend::features::json;
+use lectern_frontend::lti::{Address, Points};
+use lectern_frontend::session::args::AssignmentRef;
+use lectern_frontend::session::progress::Spinner;
+use lectern_frontend::session::{Change as _, Error, Query as _, Result, Session, input, output};
+use lectern_frontend::text;
+use lectern_frontend::text::table::{cut, keep};
 use lectern_proto::v1;
-use lectern_session::args::AssignmentRef;
-use lectern_session::progress::Spinner;
-use lectern_session::{Change as _, Error, Query as _, Result, Session, input, output};
-use lectern_text as text;
-use lectern_text::table::{cut, keep};
 use serde_json::{Value, json};
 
 use super::args::{LinkArgs, SyncCommand, SyncConsent};
@@ -250,8 +250,7 @@ fn plan_json(plan: &Plan) -> Value {
 }
 
 fn column_json(column: &ColumnPlan) -> Value {
-    let settings =
-        |it: &lectern_lti::ColumnSettings| json!({ "title": it.label, "points_possible": points(it.maximum) });
+    let settings = |it: &lectern_frontend::lti::ColumnSettings| json!({ "title": it.label, "points_possible": points(it.maximum) });
     let existing = column.existing.as_ref().map(|existing| settings(&existing.settings));
     json!({ "assignment": column.slug, "moodle": existing, "lectern": settings(&column.settings) })
 }

@@ -1,6 +1,6 @@
 //! The form that links a course to a tool in Moodle.
 
-use lectern_lti::{Address, AddressError};
+use lectern_frontend::lti::{Address, AddressError};
 use lectern_tui_kit::screen::Tone;
 use lectern_tui_kit::widgets::form::{Field, Form};
 

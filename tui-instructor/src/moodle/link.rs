@@ -8,12 +8,12 @@ use std::sync::Arc;
 use std::{fs, io};
 
 use lectern_client::{Code, Reason, read_regular};
-use lectern_features::courses::course;
-use lectern_lti::{Address, Certificates, Moodle, Network, PrivateKey, Transport};
+use lectern_frontend::features::courses::course;
+use lectern_frontend::lti::{Address, Certificates, Moodle, Network, PrivateKey, Transport};
+use lectern_frontend::session::args::CourseArg;
+use lectern_frontend::session::{Change, Error, Query, Result, Session};
+use lectern_frontend::text;
 use lectern_proto::v1::{self, EventKind};
-use lectern_session::args::CourseArg;
-use lectern_session::{Change, Error, Query, Result, Session};
-use lectern_text as text;
 use serde::{Deserialize, Serialize};
 
 use super::failed;
@@ -98,7 +98,7 @@ impl LinkFile {
         let folder = self.path.parent().unwrap_or(Path::new("."));
         fs::create_dir_all(folder).map_err(|error| Error::io(folder, error))?;
 
-        let written = lectern_atomic_file::write(&self.path, format!("{FILE_HEADER}{text}").as_bytes(), 0o600);
+        let written = lectern_base::atomic_file::write(&self.path, format!("{FILE_HEADER}{text}").as_bytes(), 0o600);
         written.map_err(|error| Error::io(&self.path, error))
     }
 

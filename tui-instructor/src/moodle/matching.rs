@@ -3,7 +3,7 @@
 
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 
-use lectern_lti::Member;
+use lectern_frontend::lti::Member;
 use lectern_proto::likeness::{self, Likeness};
 use lectern_proto::v1;
 

@@ -17,17 +17,20 @@ pub mod screen;
 pub mod tests;
 
 use lectern_client::Reason;
-use lectern_session::Error;
+use lectern_frontend::session::Error;
 
 /// A note names at most this many people.
 const MAX_NAMES: usize = 20;
 
 /// Converts a failure to use Moodle. It is never transient, because that would blame Lectern's own server.
 #[expect(clippy::needless_pass_by_value, reason = "`map_err` passes the error by value")]
-fn failed(error: lectern_lti::Error) -> Error {
-    let is_unreachable = matches!(error, lectern_lti::Error::Unreachable { .. } | lectern_lti::Error::NoReply { .. });
+fn failed(error: lectern_frontend::lti::Error) -> Error {
+    let is_unreachable = matches!(
+        error,
+        lectern_frontend::lti::Error::Unreachable { .. } | lectern_frontend::lti::Error::NoReply { .. }
+    );
     let reason = if is_unreachable { Reason::MoodleUnreachable } else { Reason::MoodleRefused };
-    Error::rejected(reason, lectern_text::clean(&error.to_string()))
+    Error::rejected(reason, lectern_frontend::text::clean(&error.to_string()))
 }
 
 /// Joins names, and only counts the last ones if there are many.

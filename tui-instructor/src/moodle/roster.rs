@@ -5,11 +5,11 @@
 
 use std::collections::{BTreeMap, HashSet};
 
-use lectern_lti::Member;
+use lectern_frontend::lti::Member;
+use lectern_frontend::session::{Change, Error, Query, Result, Session};
+use lectern_frontend::text;
 use lectern_proto::v1::{self, EnrollmentState, EventKind, ImportAction};
-use lectern_session::{Change, Error, Query, Result, Session};
-use lectern_sis::{Enrollment, Note, People, Person, Role};
-use lectern_text as text;
+use lectern_tables::sis::{Enrollment, Note, People, Person, Role};
 
 use super::matching::{self, Matching, is_called, is_student, username};
 use super::{failed, link, list_names};
@@ -210,7 +210,7 @@ impl CompareRoster {
 
         (!rows.is_empty()).then(|| v1::ImportRosterRequest {
             course: self.course.clone(),
-            enrollments_csv: lectern_sis::Roster::enrollments_csv(&rows),
+            enrollments_csv: lectern_tables::sis::Roster::enrollments_csv(&rows),
             users_csv: if people.is_empty() {
                 Vec::new()
             } else {

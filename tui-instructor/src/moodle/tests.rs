@@ -1,6 +1,6 @@
 //! The flows against the real domain are in `tests/walk` and `tests/tests/moodle`.
 
-use lectern_tui_kit::testkit::Harness;
+use lectern_test_kit::screens::Harness;
 
 use super::grades::{CompareGrades, Plan};
 use super::link::{CreateKey, IsLinked, LinkState, ReadLink};

@@ -5,11 +5,11 @@ pub mod screen;
 #[cfg(test)]
 pub mod tests;
 
-use lectern_features::courses::section::{InSection, Section};
-use lectern_features::deadlines::{extension_request, late_work};
+use lectern_frontend::features::courses::section::{InSection, Section};
+use lectern_frontend::features::deadlines::{extension_request, late_work};
+use lectern_frontend::session::{Query, Result, Session};
+use lectern_frontend::text::format::regrade_state;
 use lectern_proto::v1::{self, EventKind};
-use lectern_session::{Query, Result, Session};
-use lectern_text::format::regrade_state;
 
 use crate::grading::regrades::RegradeRequests;
 use crate::ui::labels;

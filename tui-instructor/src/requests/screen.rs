@@ -1,8 +1,8 @@
 //! A course's requests tab, where the staff grant or decline requests of every kind.
 
-use lectern_features::grading::regrade::{reviewer, scores};
+use lectern_frontend::features::grading::regrade::{reviewer, scores};
+use lectern_frontend::text::span;
 use lectern_proto::v1;
-use lectern_text::span;
 use lectern_tui_kit::action::{Action, OPEN, Scope};
 use lectern_tui_kit::list_screen::{ListScreen, Listing};
 use lectern_tui_kit::render_context::{Canvas, RenderContext};

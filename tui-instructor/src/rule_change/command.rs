@@ -6,11 +6,11 @@
 use std::io::IsTerminal as _;
 
 use lectern_client::{Call, Code, EncodedCall, Reason};
+use lectern_frontend::session::args::ScopeArg;
+use lectern_frontend::session::{Error, Result, Session, input, output};
+use lectern_frontend::text;
 use lectern_proto::v1;
 use lectern_proto::v1::rule_change::Request;
-use lectern_session::args::ScopeArg;
-use lectern_session::{Error, Result, Session, input, output};
-use lectern_text as text;
 use lectern_tui_kit::program::Reply;
 use serde_json::json;
 
@@ -219,7 +219,7 @@ pub async fn recalculate(
     let impact = plan.impact.unwrap_or_default();
     request.lower = plan.lower;
     send_as_is(request, session).await?;
-    records::wait_for_recalculation(&lectern_session::args::CourseArg::new(&course), session).await?;
+    records::wait_for_recalculation(&lectern_frontend::session::args::CourseArg::new(&course), session).await?;
     if impact.down > 0 && !plan.is_confirmed {
         session.note(&format!("{}\n{}", impact.report(), undo::without_command(&writes[0])));
     }

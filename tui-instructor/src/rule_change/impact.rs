@@ -2,11 +2,11 @@
 
 use std::collections::{BTreeMap, HashSet};
 
-use lectern_features::json;
+use lectern_frontend::features::json;
+use lectern_frontend::session::{OptionalRead as _, Result, Session};
+use lectern_frontend::text::{self as text, format};
 use lectern_proto::v1;
 use lectern_proto::v1::rule_change::Request;
-use lectern_session::{OptionalRead as _, Result, Session};
-use lectern_text::{self as text, format};
 use serde_json::{Value, json};
 
 use super::review::{self, LetterKind};

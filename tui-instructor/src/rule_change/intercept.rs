@@ -3,15 +3,15 @@
 use std::any::Any;
 
 use lectern_client::AnyResponse;
-use lectern_features::coursework::assignment;
+use lectern_frontend::features::coursework::assignment;
+use lectern_frontend::session::{Error, Result, Review, Session};
 use lectern_proto::v1::rule_change::Request;
 use lectern_proto::v1::{self, RerunAction};
-use lectern_session::{Error, Result, Review, Session};
 
 use super::command::{cancelled, confirm, finish, preview_for_warning};
 use super::{ConsentArgs, Plan, Scaling, scores, undo, writes};
 
-/// Takes over the call if `request` can change grades. This is the [reviewer](lectern_session::Reviewer) of all the
+/// Takes over the call if `request` can change grades. This is the [reviewer](lectern_frontend::session::Reviewer) of all the
 /// program's sessions.
 pub fn intercept<'a>(request: &dyn Any, session: &'a Session) -> Option<Review<'a>> {
     if let Some(write) = scores::recognize(request) {

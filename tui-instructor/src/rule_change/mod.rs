@@ -19,8 +19,8 @@ pub mod screen;
 mod undo;
 mod writes;
 
+use lectern_frontend::session::{Result, Session};
 use lectern_proto::v1::rule_change::Request;
-use lectern_session::{Result, Session};
 
 pub use args::{ConsentArgs, ImportArgs};
 pub use command::{apply, apply_all, cancelled, confirm_import, send_as_is, user};

@@ -1,10 +1,10 @@
 //! The confirmation prompts for a change to the grading rules, both on the command line and in the full-screen
 //! interface.
 
+use lectern_frontend::session::{Result, input};
+use lectern_frontend::text;
+use lectern_frontend::text::table::{cut, keep};
 use lectern_proto::v1;
-use lectern_session::{Result, input};
-use lectern_text as text;
-use lectern_text::table::{cut, keep};
 use lectern_tui_kit::program::{Incoming, Reply};
 use lectern_tui_kit::remote::RequestId;
 use tokio::sync::mpsc;
@@ -116,7 +116,7 @@ impl User<'_> {
 
 fn ask_in_terminal(question: &Question) -> Result<Answer> {
     if let Some(impact) = &question.impact {
-        lectern_session::output::note(&impact.describe(MAX_LISTED));
+        lectern_frontend::session::output::note(&impact.describe(MAX_LISTED));
     }
     let choices = match question.no {
         Some(no) => format!("y: {}. n: {no}. Enter: cancel.", question.yes),

@@ -1,11 +1,11 @@
 //! Decides what becomes of typed scores when an assignment's points change.
 
 use lectern_client::{Code, Reason};
-use lectern_features::coursework::assignment;
+use lectern_frontend::features::coursework::assignment;
+use lectern_frontend::session::args::AssignmentRef;
+use lectern_frontend::session::{Error, Result, Session};
+use lectern_frontend::text;
 use lectern_proto::v1::rule_change::Request;
-use lectern_session::args::AssignmentRef;
-use lectern_session::{Error, Result, Session};
-use lectern_text as text;
 
 use super::Impact;
 

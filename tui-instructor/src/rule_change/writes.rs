@@ -3,11 +3,11 @@
 use std::any::Any;
 
 use lectern_client::EncodedCall;
-use lectern_features::coursework::assignment;
+use lectern_frontend::features::coursework::assignment;
+use lectern_frontend::session::Session;
+use lectern_frontend::session::args::AssignmentRef;
 use lectern_proto::v1;
 use lectern_proto::v1::rule_change::Request;
-use lectern_session::Session;
-use lectern_session::args::AssignmentRef;
 
 /// A write that can change grades.
 pub trait RuleWrite: Send {

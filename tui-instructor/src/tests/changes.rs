@@ -1,8 +1,8 @@
 //! Tests which screens read again after a change on the server.
 
-use lectern_features::messages::threads::ThreadList;
+use lectern_frontend::features::messages::threads::ThreadList;
 use lectern_proto::v1::EventKind;
-use lectern_tui_kit::testkit::Harness;
+use lectern_test_kit::screens::Harness;
 
 use super::fake::event;
 use super::start_and_press;

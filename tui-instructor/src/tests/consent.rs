@@ -1,10 +1,10 @@
 //! Tests of the confirmation prompt that appears when a change to the grading rules would affect grades.
 
 use lectern_proto::{POINT, v1};
+use lectern_test_kit::screens::Harness;
 use lectern_tui_kit::app::Input;
 use lectern_tui_kit::program::Incoming;
 use lectern_tui_kit::remote::RequestId;
-use lectern_tui_kit::testkit::Harness;
 use tokio::sync::mpsc::Receiver;
 use tokio::sync::mpsc::error::TryRecvError;
 

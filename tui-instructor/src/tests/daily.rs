@@ -3,9 +3,9 @@
 use std::collections::BTreeSet;
 
 use lectern_proto::v1;
+use lectern_test_kit::screens::Harness;
 use lectern_tui_kit::keymap::Keymap;
 use lectern_tui_kit::render_context::RenderContext;
-use lectern_tui_kit::testkit::Harness;
 use lectern_tui_kit::theme::ThemeName;
 
 use super::fake::{Fake, NOW, Scenario};
@@ -112,7 +112,7 @@ fn new_assignment_needs_only_title() {
     keys(&mut program, &mut fake, "ctrl-s");
     let request = program.last::<assignment::Create>();
     assert!(!request.settings.published);
-    let due = request.settings.due_at_ms.map(lectern_text::format::rfc3339);
+    let due = request.settings.due_at_ms.map(lectern_frontend::text::format::rfc3339);
     assert_eq!((&*request.hw.assignment, due.as_deref()), ("lab-4", Some("2026-11-27T22:59:59Z")));
 }
 
@@ -213,7 +213,7 @@ fn open_threads_task_lists_only_those() {
 
 #[test]
 fn threads_key_lists_what_home_counts() {
-    use lectern_features::messages::threads::ThreadList;
+    use lectern_frontend::features::messages::threads::ThreadList;
 
     let (mut program, _) = start_and_press("");
     program.keys("t");

@@ -4,8 +4,8 @@
 use std::path::PathBuf;
 
 use lectern_proto::{POINT, v1};
+use lectern_test_kit::screens::Harness;
 use lectern_tui_kit::shared::{self, discussion};
-use lectern_tui_kit::testkit::Harness;
 
 use super::fake::{Fake, NOW, Scenario, event};
 use super::{at_home, keys, settled, start_and_press};

@@ -2,9 +2,9 @@
 
 use std::path::Path;
 
-use lectern_session::args::AssignmentRef;
+use lectern_frontend::session::args::AssignmentRef;
+use lectern_test_kit::screens::{FormWalk, Harness};
 use lectern_tui_kit::screen::Screen;
-use lectern_tui_kit::testkit::{FormWalk, Harness};
 use lectern_tui_kit::widgets::form::{Candidates, Kind};
 
 use super::fake::{Fake, NOW, Scenario, rubric, unreachable_failure};

@@ -1,6 +1,6 @@
 use std::path::Path;
 
-use lectern_tui_kit::testkit::{check_guides, check_released_keys, check_scopes};
+use lectern_test_kit::screens::{check_guides, check_released_keys, check_scopes};
 
 use crate::app::cli::Cli;
 use crate::app::keys::SCOPES;

@@ -1,8 +1,8 @@
 //! Tests of where a list puts its cursor.
 
-use lectern_features::messages::threads::ThreadList;
+use lectern_frontend::features::messages::threads::ThreadList;
 use lectern_proto::v1;
-use lectern_tui_kit::testkit::Harness;
+use lectern_test_kit::screens::Harness;
 
 use super::fake::{Fake, NOW, Scenario, data};
 use super::{at_home, keys, start_and_press};

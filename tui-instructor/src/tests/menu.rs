@@ -1,8 +1,8 @@
 //! Tests for the menu and the catalogue.
 
+use lectern_test_kit::screens::{Harness, check_catalogue, check_menu, check_phrases, check_subcommands};
 use lectern_tui_kit::catalogue::{self, Needs};
 use lectern_tui_kit::operation::Operation;
-use lectern_tui_kit::testkit::{Harness, check_catalogue, check_menu, check_phrases, check_subcommands};
 
 use super::fake::{Fake, data};
 use super::{click_on, keys, position_of, start_and_press};

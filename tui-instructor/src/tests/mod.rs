@@ -20,8 +20,8 @@ mod tasks;
 mod teams;
 mod writing;
 
+use lectern_test_kit::screens::Harness;
 use lectern_tui_kit::shared::account;
-use lectern_tui_kit::testkit::Harness;
 
 use crate::app::model::Model;
 use crate::app::program::Instructor;
@@ -85,5 +85,5 @@ pub fn fill(program: &mut Harness<Instructor>, texts: &[&str]) {
 
 #[test]
 fn features_do_not_depend_on_each_other_in_circles() {
-    lectern_tui_kit::testkit::check_features(&std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("src"));
+    lectern_test_kit::screens::check_features(&std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("src"));
 }

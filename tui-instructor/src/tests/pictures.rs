@@ -4,10 +4,10 @@ use std::fmt::Write as _;
 use std::path::Path;
 
 use lectern_proto::v1;
+use lectern_test_kit::screens::{Harness, check_picture};
 use lectern_tui_kit::files::{Entry, Listing};
 use lectern_tui_kit::program::KitAnswer;
 use lectern_tui_kit::render_context::RenderContext;
-use lectern_tui_kit::testkit::{Harness, check_picture};
 use lectern_tui_kit::theme::ThemeName;
 
 use super::fake::{Fake, NOW, Scenario, check, person, rubric};

@@ -1,6 +1,6 @@
+use lectern_test_kit::screens::Harness;
 use lectern_tui_kit::chord::Chord;
 use lectern_tui_kit::render_context::RenderContext;
-use lectern_tui_kit::testkit::Harness;
 use lectern_tui_kit::theme::ThemeName;
 use proptest::prelude::*;
 

@@ -1,7 +1,7 @@
 //! Tests of situations that could mislead instructors about grades.
 
 use lectern_proto::{POINT, v1};
-use lectern_tui_kit::testkit::Harness;
+use lectern_test_kit::screens::Harness;
 
 use super::fake::{Fake, Scenario, rubric};
 use super::{keys, settled, start_and_press};

@@ -1,14 +1,14 @@
 //! Tests for text that is typed in forms or in the external editor. Such text must never be lost, and must never
 //! silently overwrite another user's changes.
 
-use lectern_features::messages::threads::ThreadMessages;
+use lectern_frontend::features::messages::threads::ThreadMessages;
 use lectern_proto::v1;
+use lectern_test_kit::screens::Harness;
 use lectern_tui_kit::program::KitAnswer;
 use lectern_tui_kit::remote::Failure;
 use lectern_tui_kit::screen::{Issued, KitWork, Screen, Work};
 use lectern_tui_kit::shared;
 use lectern_tui_kit::shared::discussion::{self, Conversation, Role, ThreadScreen};
-use lectern_tui_kit::testkit::Harness;
 
 use super::fake::{Fake, NOW, Scenario, event};
 use super::{signed_in, start_and_press};

@@ -58,7 +58,7 @@ pub fn column_lines(
 
 #[cfg(test)]
 mod tests {
-    use lectern_tui_kit::testkit::render;
+    use lectern_test_kit::screens::render;
     use lectern_tui_kit::theme::ThemeName;
 
     use super::*;

@@ -1,7 +1,7 @@
 //! What forms need to know about a course: its short names, time zone and assignment groups.
 
 use jiff::tz::TimeZone;
-use lectern_text::zone;
+use lectern_frontend::text::zone;
 use lectern_tui_kit::widgets::form::{Field, Kind};
 
 use crate::app::Model;

@@ -1,8 +1,8 @@
 //! Parses the dates that instructors type, in the course's time zone. Results are in Unix milliseconds.
 
 use jiff::tz::TimeZone;
-use lectern_session::{Error, Result};
-use lectern_text::{self as text, dates, zone};
+use lectern_frontend::session::{Error, Result};
+use lectern_frontend::text::{self as text, dates, zone};
 
 /// A date parser: either [`parse`] or [`parse_start`].
 pub type DateParser = fn(&str, &TimeZone) -> Result<i64>;

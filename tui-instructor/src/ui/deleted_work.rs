@@ -1,8 +1,8 @@
 //! Describes the students' work that is deleted with an account, or some time after a course has ended.
 
-use lectern_features::json;
+use lectern_frontend::features::json;
+use lectern_frontend::text;
 use lectern_proto::v1;
-use lectern_text as text;
 use serde_json::{Value, json};
 
 /// Tells the user that deleted work remains in older backups until those backups are pruned.

@@ -1,7 +1,7 @@
 //! Lets the user edit text in an external editor.
 
 use lectern_client::Dirs;
-use lectern_session::{Error, Result, Session, input, output};
+use lectern_frontend::session::{Error, Result, Session, input, output};
 use lectern_tui_kit::external_programs;
 
 /// Opens TOML text in the user's editor, and returns the edited text once `check` accepts it.

@@ -1,6 +1,6 @@
 //! Adds the section filter to a list of the shared screens.
 
-use lectern_features::courses::section::InSection;
+use lectern_frontend::features::courses::section::InSection;
 use lectern_tui_kit::action::{Action, Scope};
 use lectern_tui_kit::list_screen::Listing;
 

@@ -471,5 +471,5 @@ impl Screen<Instructor> for FormScreen {
 
 /// Quotes or escapes a path so that a path field parses it as a single path.
 fn quote_path(path: &Path) -> String {
-    lectern_platform::shell::quote(lectern_platform::System::CURRENT, &path.to_string_lossy())
+    lectern_base::platform::shell::quote(lectern_base::platform::System::CURRENT, &path.to_string_lossy())
 }

@@ -4,11 +4,11 @@ use std::collections::BTreeMap;
 use std::path::Path;
 
 use lectern_client::{BadRow, Code, Reason};
-use lectern_features::json;
+use lectern_frontend::features::json;
+use lectern_frontend::session::{Error, Result, Session, input};
+use lectern_frontend::text;
 use lectern_proto::v1::{self, ImportAction};
-use lectern_session::{Error, Result, Session, input};
-use lectern_sis::{File, FileError, Note};
-use lectern_text as text;
+use lectern_tables::sis::{File, FileError, Note};
 use serde_json::{Map, Value, json};
 
 use super::import::{Counts, NOTE};

@@ -1,8 +1,8 @@
 //! The live example below a late penalty.
 
+use lectern_frontend::text;
 use lectern_grading::late_rule::Rule;
 use lectern_proto::{POINT, v1};
-use lectern_text as text;
 
 const SCORE: i64 = 90 * POINT;
 const DAYS_LATE: [i64; 2] = [1, 3];

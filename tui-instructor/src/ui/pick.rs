@@ -32,7 +32,7 @@ pub struct PickScreen {
 impl PickScreen {
     /// Creates a picker that starts in the directory `start`.
     pub fn new(start: &Path, picked: Picked) -> Self {
-        let home = lectern_platform::fs::home_dir();
+        let home = lectern_base::platform::fs::home_dir();
         Self { picker: FilePicker::new(start, home), picked, listing_request: RequestId::default() }
     }
 

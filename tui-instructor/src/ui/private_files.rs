@@ -4,8 +4,8 @@
 use std::io::Write as _;
 use std::path::{Path, PathBuf};
 
-use lectern_platform::fs::private_options;
-use lectern_session::{Change, Error, Session};
+use lectern_base::platform::fs::private_options;
+use lectern_frontend::session::{Change, Error, Session};
 use lectern_tui_kit::files::expand_tilde;
 use lectern_tui_kit::remote::Failure;
 use lectern_tui_kit::screen::Tone;
@@ -28,7 +28,7 @@ pub struct SaveFile {
 impl Change for SaveFile {
     type Output = PathBuf;
 
-    async fn apply(self, _session: &Session) -> lectern_session::Result<PathBuf> {
+    async fn apply(self, _session: &Session) -> lectern_frontend::session::Result<PathBuf> {
         write(&self.path, &self.bytes).map_err(|failure| Error::local_file(failure.message))?;
         Ok(std::path::absolute(&self.path).unwrap_or(self.path))
     }

@@ -2,10 +2,10 @@
 
 use std::time::Duration;
 
+use lectern_frontend::session::args::AssignmentRef;
+use lectern_frontend::session::pages::PAGE_SIZE;
+use lectern_frontend::session::{Query, Result, Session};
 use lectern_proto::v1::{self, EventKind};
-use lectern_session::args::AssignmentRef;
-use lectern_session::pages::PAGE_SIZE;
-use lectern_session::{Query, Result, Session};
 
 /// How often to ask whether a recalculation has finished.
 const POLL_INTERVAL: Duration = Duration::from_millis(250);
@@ -179,7 +179,7 @@ impl Query for Assignment {
     }
 
     async fn run(&self, session: &Session) -> Result<Self::Output> {
-        lectern_features::coursework::assignment::get(&self.hw, session).await
+        lectern_frontend::features::coursework::assignment::get(&self.hw, session).await
     }
 }
 

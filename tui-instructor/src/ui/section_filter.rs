@@ -1,6 +1,6 @@
 //! Filters a list by course section. Each press of the filter's key selects the next section.
 
-use lectern_features::courses::section::{InSection, Section};
+use lectern_frontend::features::courses::section::{InSection, Section};
 use lectern_proto::v1;
 use lectern_tui_kit::action::Action;
 use lectern_tui_kit::operation::Ticket;

@@ -3,11 +3,11 @@
 use std::path::Path;
 
 use lectern_client::Destination;
-use lectern_features::coursework::transfer;
-use lectern_session::args::ForceArg;
-use lectern_session::{Error, Result, Session, output};
-use lectern_spreadsheet::{split, to_xlsx};
-use lectern_text as text;
+use lectern_frontend::features::coursework::transfer;
+use lectern_frontend::session::args::ForceArg;
+use lectern_frontend::session::{Error, Result, Session, output};
+use lectern_frontend::text;
+use lectern_tables::spreadsheet::{split, to_xlsx};
 use serde_json::json;
 
 /// Leading characters that need escaping: those that start a spreadsheet formula, and the escaping apostrophe itself.
@@ -111,7 +111,7 @@ pub fn unescape_cell(cell: &str) -> String {
 
 #[cfg(test)]
 mod tests {
-    use lectern_spreadsheet::Table;
+    use lectern_tables::spreadsheet::Table;
 
     use super::*;
 

@@ -2,10 +2,10 @@
 
 use std::collections::BTreeSet;
 
+use lectern_frontend::text;
 use lectern_proto::v1::{
     BackupSchedule, BackupStep, MaintenanceStatus, NodeStatus, StallCause, WorkerKind, WorkerStatus,
 };
-use lectern_text as text;
 
 use super::{Facts, Finding, Level, Queue, histories, nodes};
 
@@ -367,7 +367,7 @@ fn workers(facts: &Facts, kind: WorkerKind, report: &mut Report) -> String {
 mod tests {
     use std::collections::BTreeMap;
 
-    use lectern_features::cluster::{Cluster, Member};
+    use lectern_frontend::features::cluster::{Cluster, Member};
     use lectern_proto::v1::{self, ClusterTime, ListWorkersResponse};
 
     use super::*;

@@ -12,10 +12,10 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use lectern_client::{ClusterAddress, Code, Reason, Trust};
-use lectern_features::cluster::Cluster;
+use lectern_frontend::features::cluster::Cluster;
+use lectern_frontend::session::{Error, Result, Session};
+use lectern_frontend::text;
 use lectern_proto::v1::{ListWorkersRequest, ListWorkersResponse, WorkerKind, WorkerStatus};
-use lectern_session::{Error, Result, Session};
-use lectern_text as text;
 use lectern_tls::{Connector, ProgramTls};
 use serde_json::{Value, json};
 

@@ -1,7 +1,7 @@
 //! The length and the oldest wait of the autograder's queue, as far as the nodes tell them.
 
+use lectern_frontend::text;
 use lectern_proto::v1::ListWorkersResponse;
-use lectern_text as text;
 
 use super::{Finding, Level};
 

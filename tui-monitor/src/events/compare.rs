@@ -1,7 +1,7 @@
 //! Detects events by comparing two successive views of the cluster.
 
 use lectern_client::cluster::{Condition, NodeState};
-use lectern_features::cluster::{Cluster, Member};
+use lectern_frontend::features::cluster::{Cluster, Member};
 use lectern_proto::v1::{self, MemberStanding, NodeRole, NodeStatus};
 
 use super::{Event, EventKind};

@@ -1,4 +1,4 @@
-use lectern_features::cluster::{Cluster, Member};
+use lectern_frontend::features::cluster::{Cluster, Member};
 use lectern_proto::v1::{self, GetStatusResponse, MemberStanding, NodeRole, NodeStatus, SnapshotTransfer};
 
 use super::log::MAX_EVENTS;

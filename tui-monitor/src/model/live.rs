@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use lectern_client::cluster::{Health, NodeState};
-use lectern_features::cluster::{Cluster, Member};
+use lectern_frontend::features::cluster::{Cluster, Member};
 use lectern_proto::v1::{self, GetStatusResponse, LeadershipChange, NodeStatus, SnapshotTransfer};
 use lectern_tui_kit::cluster::election_ms;
 use lectern_tui_kit::remote::Failure;

@@ -1,7 +1,7 @@
 //! The rows of the node table.
 
 use lectern_client::cluster::NodeState;
-use lectern_features::cluster::Member;
+use lectern_frontend::features::cluster::Member;
 use lectern_proto::v1::{self, NodeStatus};
 
 use super::live::{Endpoint, Live};

@@ -144,7 +144,7 @@ pub fn scrub(scrub: &ScrubStatus, now_ms: i64) -> String {
 pub fn purge(purge: &PurgeStatus, now_ms: i64) -> String {
     match purge.finished_at_ms {
         Some(at_ms) if purge.step.is_empty() => format!("done {}", ago(at_ms, now_ms)),
-        _ => lectern_text::clean(&purge.step),
+        _ => lectern_frontend::text::clean(&purge.step),
     }
 }
 

@@ -3,13 +3,13 @@
 use std::path::Path;
 
 use lectern_proto::v1::{Member, MemberStanding, NodeRole, SnapshotTransfer};
+use lectern_test_kit::screens::{Harness, check_guides, check_picture, check_released_keys, check_scopes};
 use lectern_tui_kit::app::Input;
 use lectern_tui_kit::demo::DemoApp;
 use lectern_tui_kit::program::Incoming;
 use lectern_tui_kit::remote::{Failure, RequestId};
 use lectern_tui_kit::render_context::RenderContext;
 use lectern_tui_kit::screen::ScreenId;
-use lectern_tui_kit::testkit::{Harness, check_guides, check_picture, check_released_keys, check_scopes};
 use lectern_tui_kit::theme::ThemeName;
 use proptest::prelude::*;
 
@@ -99,8 +99,8 @@ fn assert_snapshots(name: &str, monitor: &mut MonitorHarness) {
 fn menu_finds_every_action_and_names_shell_commands() {
     let mut monitor = dark();
     let screens = [super::overview::SCOPE.name, super::overview::DEMO_SCOPE.name, super::node::SCOPE.name];
-    lectern_tui_kit::testkit::check_menu(&monitor, &screens);
-    lectern_tui_kit::testkit::check_subcommands::<Monitor>(&["status", "watch"]);
+    lectern_test_kit::screens::check_menu(&monitor, &screens);
+    lectern_test_kit::screens::check_subcommands::<Monitor>(&["status", "watch"]);
 
     for (query, command) in [
         ("backup", "$ lectern-server backup"),

@@ -1,12 +1,12 @@
 //! Implements the subcommands. `run` dispatches each one to its module.
 
 use lectern_client::{Link, Reason};
-use lectern_features::account;
-use lectern_features::account::ssh;
-use lectern_features::courses::section::SectionArg;
-use lectern_features::courses::{calendar, home, material, search, watch};
-use lectern_features::messages::{notification, threads, tutor};
-use lectern_session::{Error, Result, Session};
+use lectern_frontend::features::account;
+use lectern_frontend::features::account::ssh;
+use lectern_frontend::features::courses::section::SectionArg;
+use lectern_frontend::features::courses::{calendar, home, material, search, watch};
+use lectern_frontend::features::messages::{notification, threads, tutor};
+use lectern_frontend::session::{Error, Result, Session};
 use lectern_tui_kit::guide;
 
 use crate::app::cli::{Cli, Command, ThreadCommand};
@@ -58,17 +58,17 @@ async fn dispatch(mut command: Command, session: &Session) -> Result<()> {
         Command::Material(command) => material::read(command, session).await,
         Command::Mirror(args) => mirror::command::run(args, session).await,
         Command::OwnData(args) => own_data::command::run(args, session).await,
-        Command::Mail(command) => lectern_features::account::mail::run(command, session).await,
+        Command::Mail(command) => lectern_frontend::features::account::mail::run(command, session).await,
         Command::Key(command) => ssh::key(command, session).await,
         Command::Assignment(command) => assignments::command::run(command, session).await,
         Command::Quiz(command) => quizzes::command::run(command, session).await,
         Command::Team(command) => teams::command::run(command, session).await,
         Command::Practice(command) => practice::command::run(command, session).await,
         Command::Mastery(MasteryCommand::Show { course }) => {
-            lectern_features::quizzes::practice::show_mastery(&course, "", session).await
+            lectern_frontend::features::quizzes::practice::show_mastery(&course, "", session).await
         }
         Command::Mastery(MasteryCommand::Style { course, style }) => {
-            lectern_features::quizzes::practice::style(&course, style, session).await
+            lectern_frontend::features::quizzes::practice::style(&course, style, session).await
         }
         Command::Draft(command) => drafts::command::run(command, session).await,
         Command::Start(args) => workbench::command::run(args, session).await,
@@ -82,7 +82,7 @@ async fn dispatch(mut command: Command, session: &Session) -> Result<()> {
         Command::Grade(command) => grades::command::run(command, session).await,
         Command::Regrade(command) => regrade_command::run(command, session).await,
         Command::Extension(ExtensionCommand::List { scope }) => {
-            lectern_features::deadlines::late_work::list(&scope, false, &SectionArg::default(), session).await
+            lectern_frontend::features::deadlines::late_work::list(&scope, false, &SectionArg::default(), session).await
         }
         Command::Tutor(args) => tutor::ask(tutor::AskArgs { tutor: true, ..args }, session).await,
         Command::Ask(args) => tutor::ask(args, session).await,

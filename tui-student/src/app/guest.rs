@@ -3,10 +3,10 @@
 
 use std::path::Path;
 
-use lectern_features::account::SharedCommand;
-use lectern_features::courses::calendar::CalendarCommand;
-use lectern_features::courses::material::ReadCommand;
-use lectern_session::{Error, Result, guest};
+use lectern_frontend::features::account::SharedCommand;
+use lectern_frontend::features::courses::calendar::CalendarCommand;
+use lectern_frontend::features::courses::material::ReadCommand;
+use lectern_frontend::session::{Error, Result, guest};
 use lectern_tui_kit::guide::GuideCommand;
 
 use crate::app::cli::{Cli, Command};

@@ -3,10 +3,10 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write as _;
 
-use lectern_features::courses::home::deadline;
-use lectern_features::courses::material::{MaterialPages, Materials};
+use lectern_frontend::features::courses::home::deadline;
+use lectern_frontend::features::courses::material::{MaterialPages, Materials};
+use lectern_frontend::text;
 use lectern_proto::v1;
-use lectern_text as text;
 use lectern_tui_kit::operation::Job;
 use lectern_tui_kit::place::{ASSIGNMENT, COURSE, PAGE, Place, TAB};
 use lectern_tui_kit::screen::Cx;
@@ -77,7 +77,8 @@ pub fn preview(place: &Place, model: &Model) -> Option<String> {
         ASSIGNMENT => Some(model.assignment(&AssignmentRef::new(course, slug))?.settings.as_ref()?.description.clone()),
         PAGE => {
             let page = model.menu.first_pages.get(&place.name).filter(|page| !page.is_empty())?;
-            let markdown = lectern_features::courses::material::page_markdown(material_of(place, model)?, page);
+            let markdown =
+                lectern_frontend::features::courses::material::page_markdown(material_of(place, model)?, page);
             Some(markdown.unwrap_or_else(|| plain_text_as_markdown(page)))
         }
         _ => None,
@@ -169,7 +170,7 @@ fn assignments(home: &v1::GetHomeResponse, model: &Model) -> Vec<Place> {
     for place in &mut places {
         let (course, slug) = place.split();
         let found = model.assignments.get(course).into_iter().flatten().find(|it| it.slug == slug);
-        let is_quiz = found.is_some_and(lectern_features::quizzes::quiz::is_quiz);
+        let is_quiz = found.is_some_and(lectern_frontend::features::quizzes::quiz::is_quiz);
         let has_teams = found.is_some_and(|it| !it.team_set.is_empty());
 
         place.tags.extend(is_quiz.then_some(QUIZ));

@@ -1,7 +1,7 @@
 //! The previews of an assignment and of its grade. Both show only what the server has sent to this student.
 
-use lectern_features::coursework::timed;
-use lectern_features::grading::course_grade::{self, LineKind};
+use lectern_frontend::features::coursework::timed;
+use lectern_frontend::features::grading::course_grade::{self, LineKind};
 use lectern_proto::v1;
 use lectern_tui_kit::previews::PreviewCx;
 use lectern_tui_kit::text;
@@ -24,7 +24,7 @@ const MIN_SPARE_ROWS: usize = 6;
 pub fn assignment(assignment: &v1::Assignment, pane: &Pane<'_>) -> Option<Preview> {
     let ctx = pane.ctx;
     let settings = assignment.settings.as_ref()?;
-    let points = Span::raw(lectern_text::with_points(settings.points_possible));
+    let points = Span::raw(lectern_frontend::text::with_points(settings.points_possible));
     let mut facts = vec![points];
     facts.extend(labels::dates(assignment, ctx));
     // A short preview keeps its rows for the task.

@@ -1,9 +1,9 @@
 //! Connects the student program to `lectern_tui_kit` by implementing its `Program` and `SharedScreens` traits.
 
 use lectern_client::{Dirs, WatchItem};
-use lectern_features::coursework::submission::explain_still_counts;
+use lectern_frontend::features::coursework::submission::explain_still_counts;
+use lectern_frontend::session::guest;
 use lectern_proto::v1;
-use lectern_session::guest;
 use lectern_tui_kit::action::{Action, PALETTE, Scope};
 use lectern_tui_kit::catalogue::Entry;
 use lectern_tui_kit::hint::DistantKey;
@@ -224,7 +224,7 @@ impl SharedScreens for Student {
         super::previews::assignment(assignment, pane)
     }
 
-    fn session(env: &Env) -> &lectern_session::Session {
+    fn session(env: &Env) -> &lectern_frontend::session::Session {
         env.session()
     }
 

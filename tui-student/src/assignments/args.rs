@@ -1,8 +1,8 @@
 //! The arguments of this feature's subcommands.
 
 use clap::Subcommand;
-use lectern_features::coursework::assignment;
-use lectern_session::args::{AssignmentRef, SaveDirArg};
+use lectern_frontend::features::coursework::assignment;
+use lectern_frontend::session::args::{AssignmentRef, SaveDirArg};
 
 /// Subcommands for assignments.
 #[derive(Subcommand, Debug)]

@@ -1,8 +1,8 @@
 //! The `assignment list`, `show` and `fetch` subcommands.
 
-use lectern_features::coursework::transfer::Download;
-use lectern_features::coursework::{assignment, timed, transfer};
-use lectern_session::{Result, Session};
+use lectern_frontend::features::coursework::transfer::Download;
+use lectern_frontend::features::coursework::{assignment, timed, transfer};
+use lectern_frontend::session::{Result, Session};
 
 use super::args::AssignmentCommand;
 

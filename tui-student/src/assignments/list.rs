@@ -66,7 +66,7 @@ impl Listing<Student> for Assignments {
     fn act(&mut self, action: &Action, rows: &mut Rows<Self>, cx: &mut Cx<'_, Student>) -> bool {
         let Some(assignment) = rows.selected().filter(|_| *action == OPEN) else { return false };
         let assignment_ref = AssignmentRef::new(&self.course, &assignment.slug);
-        if lectern_features::quizzes::quiz::is_quiz(assignment) {
+        if lectern_frontend::features::quizzes::quiz::is_quiz(assignment) {
             cx.push(QuizScreen::new(assignment_ref));
         } else {
             cx.push(AssignmentScreen::new(assignment_ref));

@@ -1,8 +1,8 @@
 //! The `attend` subcommand, which records the student's attendance using the code that the staff show in class.
 
-use lectern_features::coursework::attendance;
-use lectern_session::{Result, Session};
-use lectern_text as text;
+use lectern_frontend::features::coursework::attendance;
+use lectern_frontend::session::{Result, Session};
+use lectern_frontend::text;
 use serde_json::json;
 
 pub async fn run(code: String, session: &Session) -> Result<()> {

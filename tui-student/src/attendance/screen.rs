@@ -1,6 +1,6 @@
 //! The form in which a student records their attendance at a lecture or lab, by entering the code shown in the room.
 
-use lectern_features::coursework::attendance;
+use lectern_frontend::features::coursework::attendance;
 use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, BACK, SEND, Scope};
 use lectern_tui_kit::operation::Ticket;

@@ -1,8 +1,8 @@
 //! Shows the staff's corrections and announcements during a quiz or an exam.
 
 use crossterm::event::MouseEvent;
-use lectern_features::coursework::sitting::Sitting;
-use lectern_features::coursework::sitting::announcements::{changed_at_ms, kind};
+use lectern_frontend::features::coursework::sitting::Sitting;
+use lectern_frontend::features::coursework::sitting::announcements::{changed_at_ms, kind};
 use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, Scope};
 use lectern_tui_kit::render_context::{Canvas, RenderContext};

@@ -1,7 +1,7 @@
 //! Follows one quiz or timed assignment: it keeps the model current, warns near the end, and handles the end.
 
-use lectern_features::coursework::sitting::announcements::LatestAnnouncements;
-use lectern_features::coursework::sitting::{Sitting, SittingStatus, Status};
+use lectern_frontend::features::coursework::sitting::announcements::LatestAnnouncements;
+use lectern_frontend::features::coursework::sitting::{Sitting, SittingStatus, Status};
 use lectern_tui_kit::operation::{Live, LiveData};
 use lectern_tui_kit::remote::Failure;
 use lectern_tui_kit::screen::{Cx, Tone};

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use lectern_client::WatchItem;
-use lectern_features::coursework::sitting::Sitting;
+use lectern_frontend::features::coursework::sitting::Sitting;
 use lectern_proto::v1::EventKind;
 use lectern_tui_kit::action::{Action, Scope};
 use lectern_tui_kit::operation::LiveData;

@@ -3,5 +3,5 @@
 use std::process::ExitCode;
 
 fn main() -> ExitCode {
-    lectern_git::main()
+    lectern_frontend::git::main()
 }

@@ -4,7 +4,7 @@ use std::cell::Cell;
 
 use lectern_client::merge_citations;
 use lectern_diagnosis::TestQuestion;
-use lectern_features::messages::threads::ThreadMessages;
+use lectern_frontend::features::messages::threads::ThreadMessages;
 use lectern_proto::v1;
 use lectern_proto::v1::ask_event::Event;
 use lectern_tui_kit::operation::Live;

@@ -14,7 +14,7 @@ use std::ffi::OsString;
 
 use crossterm::event::{KeyEvent, MouseEvent};
 use lectern_diagnosis::TestQuestion;
-use lectern_features::messages::tutor::wishes;
+use lectern_frontend::features::messages::tutor::wishes;
 use lectern_proto::v1;
 use lectern_proto::v1::AskedOf;
 use lectern_tui_kit::action::{Action, PAGE_DOWN, PAGE_UP, Scope};
@@ -118,7 +118,7 @@ impl Chat {
             None => discussion::Change::Ask(v1::CreateThreadRequest {
                 course,
                 assignment: self.subject.assignment.clone(),
-                title: lectern_features::messages::tutor::title(&body),
+                title: lectern_frontend::features::messages::tutor::title(&body),
                 body,
                 visibility: v1::ThreadVisibility::Private.into(),
                 asked_of: AskedOf::Tutor.into(),

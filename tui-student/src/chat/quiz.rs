@@ -1,6 +1,6 @@
 //! Practice questions inside the chat. They count like any other practice, and aren't saved in the thread.
 
-use lectern_features::quizzes::quiz::{describe_result, parse_answer};
+use lectern_frontend::features::quizzes::quiz::{describe_result, parse_answer};
 use lectern_proto::v1;
 use lectern_proto::v1::ItemKind;
 use lectern_tui_kit::operation::Ticket;

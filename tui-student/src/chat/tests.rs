@@ -4,12 +4,12 @@ use lectern_diagnosis::TestQuestion;
 use lectern_proto::v1;
 use lectern_proto::v1::AskedOf;
 use lectern_proto::v1::ask_event::Event;
+use lectern_test_kit::screens::Harness;
 use lectern_tui_kit::remote::Failure;
 use lectern_tui_kit::render_context::RenderContext;
 use lectern_tui_kit::shared::discussion;
 use lectern_tui_kit::shared::discussion::{Change, ChangeResult};
 use lectern_tui_kit::shared::material::ReaderScreen;
-use lectern_tui_kit::testkit::Harness;
 use lectern_tui_kit::theme::ThemeName;
 
 use crate::app::effects::Effect;

@@ -1,8 +1,8 @@
 //! Draws the chat: the student's level, the messages, what the next message is about, and the input.
 
 use lectern_diagnosis::TestQuestion;
-use lectern_features::messages::tutor::{HELD, answer_labels};
-use lectern_features::quizzes::practice::level;
+use lectern_frontend::features::messages::tutor::{HELD, answer_labels};
+use lectern_frontend::features::quizzes::practice::level;
 use lectern_proto::v1;
 use lectern_proto::v1::ItemKind;
 use lectern_tui_kit::action::Action;

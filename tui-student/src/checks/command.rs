@@ -1,7 +1,7 @@
 //! The `test show` subcommand.
 
-use lectern_features::checks::check;
-use lectern_session::{Result, Session, output};
+use lectern_frontend::features::checks::check;
+use lectern_frontend::session::{Result, Session, output};
 
 use super::args::CheckCommand;
 use super::has_failed_test;

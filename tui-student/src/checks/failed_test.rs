@@ -4,11 +4,11 @@
 use std::path::Path;
 
 use lectern_diagnosis::{SourceFile, TestQuestion};
-pub use lectern_features::checks::check::visible_output;
-use lectern_features::coursework::{submission, transfer};
+pub use lectern_frontend::features::checks::check::visible_output;
+use lectern_frontend::features::coursework::{submission, transfer};
+use lectern_frontend::session::args::AssignmentRef;
+use lectern_frontend::session::{Result, Session};
 use lectern_proto::v1;
-use lectern_session::args::AssignmentRef;
-use lectern_session::{Result, Session};
 
 /// Files above this size are assumed to be data rather than code, so only their names are used.
 const MAX_FILE_BYTES: u64 = 256 << 10;
@@ -21,11 +21,11 @@ const TEXT_FILE: &str = "submission.txt";
 
 /// Returns true for a small source file. Other files, such as essays and data, are never read or sent with a question.
 fn is_code(name: &str, size: u64) -> bool {
-    size <= MAX_FILE_BYTES && lectern_text::languages::is_code(name)
+    size <= MAX_FILE_BYTES && lectern_frontend::text::languages::is_code(name)
 }
 
 fn source_file(name: &str, bytes: &[u8]) -> SourceFile {
-    let text = lectern_encoding::decode(bytes).unless_binary().unwrap_or_default();
+    let text = lectern_base::encoding::decode(bytes).unless_binary().unwrap_or_default();
     SourceFile { name: name.into(), text: text.into() }
 }
 
@@ -74,7 +74,7 @@ pub fn describe_sending(question: &TestQuestion, asked_of: v1::AskedOf) -> Strin
         "This sends the test's result and {content}{values} to {receiver}. They are saved in a private thread that only you and \
          the staff can read."
     );
-    lectern_text::clean(&notice)
+    lectern_frontend::text::clean(&notice)
 }
 
 /// Builds the request that posts a question in a private thread.

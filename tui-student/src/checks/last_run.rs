@@ -2,11 +2,11 @@
 //! too, because the student may edit it in between. Signing out deletes both.
 
 use lectern_diagnosis::SourceFile;
-use lectern_features::checks::check;
-use lectern_features::coursework::offline;
+use lectern_frontend::features::checks::check;
+use lectern_frontend::features::coursework::offline;
+use lectern_frontend::session::Session;
+use lectern_frontend::session::args::AssignmentRef;
 use lectern_proto::v1;
-use lectern_session::Session;
-use lectern_session::args::AssignmentRef;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 

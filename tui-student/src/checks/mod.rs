@@ -15,10 +15,10 @@ pub mod why;
 use std::path::PathBuf;
 
 use lectern_diagnosis::SourceFile;
-use lectern_features::checks::check;
+use lectern_frontend::features::checks::check;
+use lectern_frontend::session::{Query, Result, Session};
 use lectern_proto::v1;
 use lectern_proto::v1::EventKind;
-use lectern_session::{Query, Result, Session};
 use lectern_tui_kit::subject::FailedTest;
 
 use crate::app::model::AssignmentRef;

@@ -1,6 +1,6 @@
 //! Polls an attempt's check (its automatic test run) until the check has finished.
 
-use lectern_features::checks::check::is_pending;
+use lectern_frontend::features::checks::check::is_pending;
 use lectern_proto::v1;
 use lectern_tui_kit::operation::Live;
 use lectern_tui_kit::remote::{Remote, RequestId};

@@ -5,16 +5,16 @@ use std::path::{Path, PathBuf};
 
 use lectern_client::{Code, LocalFile, Reason, TestObstacle};
 use lectern_diagnosis::{SourceFile, diagnose_run};
-use lectern_features::checks::public_tests::Run;
-use lectern_features::checks::remote_tests::RemoteRun;
-use lectern_features::checks::{check, public_tests, remote_tests};
-use lectern_features::coursework::folder::FolderArgs;
-use lectern_features::coursework::{assignment, folder, starter};
+use lectern_frontend::features::checks::public_tests::Run;
+use lectern_frontend::features::checks::remote_tests::RemoteRun;
+use lectern_frontend::features::checks::{check, public_tests, remote_tests};
+use lectern_frontend::features::coursework::folder::FolderArgs;
+use lectern_frontend::features::coursework::{assignment, folder, starter};
+use lectern_frontend::session::args::AssignmentRef;
+use lectern_frontend::session::progress::Spinner;
+use lectern_frontend::session::{Error, Result, Session, guest, output};
+use lectern_frontend::text;
 use lectern_proto::v1;
-use lectern_session::args::AssignmentRef;
-use lectern_session::progress::Spinner;
-use lectern_session::{Error, Result, Session, guest, output};
-use lectern_text as text;
 use serde_json::{Value, json};
 
 use super::args::RunArgs;

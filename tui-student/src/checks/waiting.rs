@@ -2,11 +2,11 @@
 
 use std::time::{Duration, Instant};
 
-use lectern_features::checks::check;
+use lectern_frontend::features::checks::check;
+use lectern_frontend::session::args::AssignmentRef;
+use lectern_frontend::session::progress::Spinner;
+use lectern_frontend::session::{OptionalRead as _, Session, output};
 use lectern_proto::v1;
-use lectern_session::args::AssignmentRef;
-use lectern_session::progress::Spinner;
-use lectern_session::{OptionalRead as _, Session, output};
 
 use super::has_failed_test;
 

@@ -5,12 +5,12 @@ use std::time::Duration;
 use lectern_client::outbox::is_cluster_unavailable;
 use lectern_diagnosis::trace::Trace;
 use lectern_diagnosis::{Diagnosis, SourceFile, TestQuestion, diagnose_run, split_hint};
-use lectern_features::checks::{check, public_tests};
-use lectern_features::messages::tutor;
+use lectern_frontend::features::checks::{check, public_tests};
+use lectern_frontend::features::messages::tutor;
+use lectern_frontend::session::args::AssignmentRef;
+use lectern_frontend::session::{Error, Result, Session, output};
+use lectern_frontend::text;
 use lectern_proto::v1;
-use lectern_session::args::AssignmentRef;
-use lectern_session::{Error, Result, Session, output};
-use lectern_text as text;
 use serde_json::{Value, json};
 
 use super::args::WhyArgs;

@@ -1,7 +1,7 @@
 //! The arguments of this feature's subcommands.
 
 use clap::Subcommand;
-use lectern_session::args::CourseArg;
+use lectern_frontend::session::args::CourseArg;
 
 /// Subcommands for courses.
 #[derive(Subcommand, Debug)]

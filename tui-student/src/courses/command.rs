@@ -1,7 +1,7 @@
 //! The `course` subcommands.
 
-use lectern_features::courses::course;
-use lectern_session::{Result, Session};
+use lectern_frontend::features::courses::course;
+use lectern_frontend::session::{Result, Session};
 
 use super::args::CourseCommand;
 

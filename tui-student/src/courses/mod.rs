@@ -5,12 +5,12 @@ pub mod command;
 pub mod keys;
 pub mod syllabus;
 
-use lectern_features::courses::course;
-use lectern_features::coursework::{assignment, offline};
+use lectern_frontend::features::courses::course;
+use lectern_frontend::features::coursework::{assignment, offline};
+use lectern_frontend::session::args::CourseArg;
+use lectern_frontend::session::{Query, Result, Session};
 use lectern_proto::v1;
 use lectern_proto::v1::EventKind;
-use lectern_session::args::CourseArg;
-use lectern_session::{Query, Result, Session};
 use lectern_tui_kit::operation::Job;
 
 use crate::app::model::AssignmentRef;

@@ -3,7 +3,7 @@
 use std::path::PathBuf;
 
 use clap::Subcommand;
-use lectern_session::args::AssignmentRef;
+use lectern_frontend::session::args::AssignmentRef;
 
 /// Subcommands for drafts.
 #[derive(Subcommand, Debug)]

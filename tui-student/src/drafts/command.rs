@@ -1,10 +1,10 @@
 //! The `draft save`, `show` and `list` subcommands.
 
-use lectern_features::json;
+use lectern_frontend::features::json;
+use lectern_frontend::session::args::AssignmentRef;
+use lectern_frontend::session::{Query as _, Result, Session, output};
+use lectern_frontend::text;
 use lectern_proto::v1;
-use lectern_session::args::AssignmentRef;
-use lectern_session::{Query as _, Result, Session, output};
-use lectern_text as text;
 
 use super::args::DraftCommand;
 use super::get;
@@ -13,7 +13,7 @@ use crate::drafts::DraftRevisions;
 pub async fn run(command: DraftCommand, session: &Session) -> Result<()> {
     match command {
         DraftCommand::Save { assignment, file, base } => {
-            let text = lectern_session::input::read_text(&file)?;
+            let text = lectern_frontend::session::input::read_text(&file)?;
             let base = match base {
                 Some(base) => base,
                 None => latest_revision(&assignment, session).await?,

@@ -9,8 +9,8 @@ use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, PoisonError};
 
 use lectern_client::{Dirs, Profiles, private_file};
+use lectern_frontend::session::Session;
 use lectern_proto::v1;
-use lectern_session::Session;
 use lectern_tui_kit::remote::Failure;
 use serde::{Deserialize, Serialize};
 use tokio::sync::OwnedMutexGuard;
@@ -145,7 +145,7 @@ fn candidate_files(
 ) -> Vec<PathBuf> {
     let sanitize = |text: &str| {
         let name = text.replace(|c: char| !c.is_ascii_alphanumeric() && c != '-' && c != '_', "_");
-        lectern_platform::names::avoid_device(lectern_platform::System::CURRENT, name)
+        lectern_base::platform::names::avoid_device(lectern_base::platform::System::CURRENT, name)
     };
     let folder = profiles
         .dirs()

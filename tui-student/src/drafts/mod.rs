@@ -15,9 +15,9 @@ pub use local::{Drafts, LOST_REVISION, LocalDraft, contains_text};
 use std::fmt;
 
 use lectern_client::Reason;
+use lectern_frontend::session::{Query, Result, Session};
 use lectern_proto::v1;
 use lectern_proto::v1::EventKind;
-use lectern_session::{Query, Result, Session};
 
 use crate::app::model::AssignmentRef;
 

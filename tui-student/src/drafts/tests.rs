@@ -4,9 +4,9 @@ use std::time::Instant;
 
 use lectern_client::Link;
 use lectern_proto::v1;
+use lectern_test_kit::screens::Harness;
 use lectern_tui_kit::program::{Incoming, KitAnswer};
 use lectern_tui_kit::screen::{KitWork, Work};
-use lectern_tui_kit::testkit::Harness;
 
 use crate::app::effects::{Effect, Message};
 use crate::app::program::Student;

@@ -1,7 +1,7 @@
 //! Tells the student that the staff have answered, whichever screen is open.
 
 use lectern_client::WatchItem;
-use lectern_features::coursework::timed;
+use lectern_frontend::features::coursework::timed;
 use lectern_proto::v1::{self, EventKind};
 use lectern_tui_kit::operation::Job;
 use lectern_tui_kit::program::concerns;

@@ -6,7 +6,7 @@ pub mod screen;
 #[cfg(test)]
 mod tests;
 
-use lectern_features::messages::threads::ExamQuestions;
+use lectern_frontend::features::messages::threads::ExamQuestions;
 use lectern_proto::v1;
 
 use crate::app::model::AssignmentRef;

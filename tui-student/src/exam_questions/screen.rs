@@ -1,6 +1,6 @@
 //! Opens the form for a question, the staff's answer, or the list of earlier questions.
 
-use lectern_features::messages::threads::ExamQuestions;
+use lectern_frontend::features::messages::threads::ExamQuestions;
 use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, OPEN, Scope};
 use lectern_tui_kit::list_screen::{ListScreen, Listing, Rows};

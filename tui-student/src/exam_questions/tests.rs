@@ -1,10 +1,10 @@
 //! A student asks the staff from a running quiz, and reads the answer.
 
 use lectern_client::WatchItem;
-use lectern_features::messages::threads::ExamQuestions;
+use lectern_frontend::features::messages::threads::ExamQuestions;
 use lectern_proto::v1::{self, EventKind};
+use lectern_test_kit::screens::Harness;
 use lectern_tui_kit::shared::{self, discussion};
-use lectern_tui_kit::testkit::Harness;
 
 use crate::app::effects::Effect;
 use crate::app::program::Student;

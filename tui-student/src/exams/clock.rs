@@ -1,6 +1,6 @@
 //! A student's clock, as the assignment screen and the workbench need it. The banner shows it while it runs.
 
-use lectern_features::coursework::timed;
+use lectern_frontend::features::coursework::timed;
 use lectern_proto::v1;
 use lectern_tui_kit::operation::Job;
 use lectern_tui_kit::render_context::RenderContext;

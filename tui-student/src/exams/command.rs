@@ -1,9 +1,9 @@
 //! Starts a student's clock from the command line.
 
-use lectern_features::coursework::timed;
+use lectern_frontend::features::coursework::timed;
+use lectern_frontend::session::args::AssignmentRef;
+use lectern_frontend::session::{Result, Session, input, output};
 use lectern_proto::v1;
-use lectern_session::args::AssignmentRef;
-use lectern_session::{Result, Session, input, output};
 
 /// Asks for the access code or else for confirmation, and starts the clock. Returns false if the student declines.
 pub async fn start_clock(

@@ -1,6 +1,6 @@
 //! Starts a student's clock from the assignment screen.
 
-use lectern_features::coursework::timed;
+use lectern_frontend::features::coursework::timed;
 use lectern_proto::v1;
 use lectern_tui_kit::action::OPEN;
 use lectern_tui_kit::operation::{Job, Ticket};

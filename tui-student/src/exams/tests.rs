@@ -1,11 +1,11 @@
 //! A student sits a timed assignment on the assignment screen and in the workbench.
 
 use lectern_client::WatchItem;
-use lectern_features::coursework::sitting::announcements::{Announcements, LatestAnnouncements};
-use lectern_features::coursework::sitting::{self, SittingStatus, Status};
+use lectern_frontend::features::coursework::sitting::announcements::{Announcements, LatestAnnouncements};
+use lectern_frontend::features::coursework::sitting::{self, SittingStatus, Status};
 use lectern_proto::v1;
+use lectern_test_kit::screens::Harness;
 use lectern_tui_kit::remote::Failure;
-use lectern_tui_kit::testkit::Harness;
 
 use crate::app::effects::{Effect, Message};
 use crate::app::program::Student;

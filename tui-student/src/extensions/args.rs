@@ -1,7 +1,7 @@
 //! The arguments of this feature's subcommands.
 
 use clap::Subcommand;
-use lectern_session::args::{AssignmentRef, ScopeArg};
+use lectern_frontend::session::args::{AssignmentRef, ScopeArg};
 
 /// The `extend` subcommands.
 #[derive(Subcommand, Debug)]

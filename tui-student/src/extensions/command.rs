@@ -1,9 +1,9 @@
 //! The `extend` subcommands, which ask for an extension.
 
-use lectern_features::courses::section::SectionArg;
-use lectern_features::deadlines::extension_request;
-use lectern_session::args::AssignmentRef;
-use lectern_session::{Result, Session};
+use lectern_frontend::features::courses::section::SectionArg;
+use lectern_frontend::features::deadlines::extension_request;
+use lectern_frontend::session::args::AssignmentRef;
+use lectern_frontend::session::{Result, Session};
 
 use super::args::ExtendCommand;
 

@@ -1,10 +1,10 @@
 //! The form that asks for an extension.
 
 use jiff::Span;
-use lectern_features::deadlines::{extension_request, late_rule};
+use lectern_frontend::features::deadlines::{extension_request, late_rule};
+use lectern_frontend::text::dates;
 use lectern_grading::late_text::{parse_duration, parse_length};
 use lectern_proto::v1;
-use lectern_text::dates;
 use lectern_tui_kit::action::{Action, BACK, SEND, Scope};
 use lectern_tui_kit::operation::Ticket;
 use lectern_tui_kit::remote::Failure;

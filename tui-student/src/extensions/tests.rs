@@ -1,7 +1,7 @@
 //! Tests for the cost of late work, and for asking for an extension.
 
 use lectern_proto::v1;
-use lectern_tui_kit::testkit::Harness;
+use lectern_test_kit::screens::Harness;
 
 use crate::app::program::Student;
 use crate::assignments::screen::AssignmentScreen;

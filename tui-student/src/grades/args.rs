@@ -3,9 +3,9 @@
 use std::str::FromStr;
 
 use clap::Subcommand;
-use lectern_features::messages::threads;
-use lectern_session::args::{AssignmentRef, CourseArg, SaveDirArg};
-use lectern_text::format;
+use lectern_frontend::features::messages::threads;
+use lectern_frontend::session::args::{AssignmentRef, CourseArg, SaveDirArg};
+use lectern_frontend::text::format;
 
 /// Subcommands for grades.
 #[derive(Subcommand, Debug)]

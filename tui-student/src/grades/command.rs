@@ -1,16 +1,16 @@
 //! The `grade list`, `explain`, `what-if`, `show` and `fetch` subcommands.
 
 use lectern_client::{Code, Reason};
-use lectern_features::coursework::assignment::unsubmitted_status;
-use lectern_features::coursework::{source, transfer};
-use lectern_features::deadlines::late_rule;
-use lectern_features::grading::course_grade::{current_grade, final_grade};
-use lectern_features::grading::{course_grade, explanation, rubric, what_if};
-use lectern_features::json;
+use lectern_frontend::features::coursework::assignment::unsubmitted_status;
+use lectern_frontend::features::coursework::{source, transfer};
+use lectern_frontend::features::deadlines::late_rule;
+use lectern_frontend::features::grading::course_grade::{current_grade, final_grade};
+use lectern_frontend::features::grading::{course_grade, explanation, rubric, what_if};
+use lectern_frontend::features::json;
+use lectern_frontend::session::args::{AssignmentRef, CourseArg};
+use lectern_frontend::session::{Error, Query as _, Result, Session};
+use lectern_frontend::text::{self as text, format};
 use lectern_proto::v1;
-use lectern_session::args::{AssignmentRef, CourseArg};
-use lectern_session::{Error, Query as _, Result, Session};
-use lectern_text::{self as text, format};
 use serde_json::json;
 
 use super::args::{GradeCommand, WhatIfScoreArg};

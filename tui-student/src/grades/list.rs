@@ -2,11 +2,11 @@
 
 use std::collections::BTreeMap;
 
-use lectern_features::deadlines::late_rule;
-use lectern_features::grading::{course_grade, what_if};
+use lectern_frontend::features::deadlines::late_rule;
+use lectern_frontend::features::grading::{course_grade, what_if};
+use lectern_frontend::text::format;
 use lectern_grading::Percent;
 use lectern_proto::v1;
-use lectern_text::format;
 use lectern_tui_kit::action::{Action, BACK, OPEN, Scope};
 use lectern_tui_kit::operation::LiveData;
 use lectern_tui_kit::previews::{ListShape, Previews};
@@ -291,7 +291,7 @@ fn group_facts(group: &v1::AssignmentGroup, total: &v1::GroupTotal, ctx: &Render
 fn total_facts(total: &v1::CourseTotal, is_what_if: bool, has_ended: bool, ctx: &RenderContext) -> Vec<Line<'static>> {
     let theme = ctx.theme;
     if lectern_grading::contract::is_set_by_hand(total) {
-        let grade = lectern_features::grading::course_grade::final_grade(total);
+        let grade = lectern_frontend::features::grading::course_grade::final_grade(total);
         return vec![Line::from(vec![Span::styled("Final grade ", theme.dim), Span::styled(grade, theme.title)])];
     }
     if !total.problem.is_empty() {

@@ -13,11 +13,11 @@ pub mod tests;
 
 use std::collections::BTreeMap;
 
-use lectern_features::coursework::assignment;
-use lectern_features::grading::{explanation, what_if};
+use lectern_frontend::features::coursework::assignment;
+use lectern_frontend::features::grading::{explanation, what_if};
+use lectern_frontend::session::{Query, Result, Session};
 use lectern_proto::v1;
 use lectern_proto::v1::EventKind;
-use lectern_session::{Query, Result, Session};
 
 use crate::app::model::AssignmentRef;
 

@@ -1,9 +1,9 @@
 //! The `regrade request` and `regrade list` subcommands.
 
-use lectern_features::courses::section::SectionArg;
-use lectern_features::grading::regrade;
+use lectern_frontend::features::courses::section::SectionArg;
+use lectern_frontend::features::grading::regrade;
+use lectern_frontend::session::{Result, Session};
 use lectern_proto::v1;
-use lectern_session::{Result, Session};
 
 use super::args::RegradeCommand;
 

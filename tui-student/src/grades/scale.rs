@@ -1,7 +1,7 @@
 //! Draws the course grade as a bar, above the thresholds of the letter grades.
 
+use lectern_frontend::text::format;
 use lectern_proto::v1;
-use lectern_text::format;
 use lectern_tui_kit::render_context::RenderContext;
 use lectern_tui_kit::text;
 use ratatui::style::Style;

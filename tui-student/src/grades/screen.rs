@@ -3,9 +3,9 @@
 use std::cell::RefCell;
 
 use crossterm::event::{MouseEvent, MouseEventKind};
-use lectern_features::grading::{explanation, rubric};
+use lectern_frontend::features::grading::{explanation, rubric};
+use lectern_frontend::text::format::regrade_state;
 use lectern_proto::v1;
-use lectern_text::format::regrade_state;
 use lectern_tui_kit::action::{Action, FIND, NEXT_MATCH, PREVIOUS_MATCH, Scope, panel_index};
 use lectern_tui_kit::operation::{Live, LiveData};
 use lectern_tui_kit::overflow::AtMost as _;

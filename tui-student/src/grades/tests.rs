@@ -1,10 +1,10 @@
 //! Tests for the grade screen, which shows the grader's comments in the student's code.
 
 use lectern_proto::v1;
+use lectern_test_kit::screens::{Harness, check_picture};
 use lectern_tui_kit::render_context::RenderContext;
 use lectern_tui_kit::shared;
 use lectern_tui_kit::shared::discussion;
-use lectern_tui_kit::testkit::{Harness, check_picture};
 use lectern_tui_kit::theme::ThemeName;
 
 use crate::app::effects::Effect;

@@ -5,9 +5,9 @@ use std::time::Duration;
 
 use lectern_client::outbox::is_cluster_unavailable;
 use lectern_client::{Code, EventStream, LocalFile, Reason, WatchItem};
-use lectern_features::messages::help_queue::{self, HelpQueues, answer_json, queue_json, ticket_json};
+use lectern_frontend::features::messages::help_queue::{self, HelpQueues, answer_json, queue_json, ticket_json};
+use lectern_frontend::session::{Change as _, Error, Query, Result, Session, input, output};
 use lectern_proto::v1::{self, TicketState};
-use lectern_session::{Change as _, Error, Query, Result, Session, input, output};
 use lectern_tui_kit::attention::Attention;
 use serde_json::{Value, json};
 
@@ -189,7 +189,7 @@ fn agrees(
         paragraphs.push(wording::disclosure(preview, Some("your working files")));
         paragraphs.push(wording::sending(files, preview));
     }
-    let notice = lectern_text::wrapped(&paragraphs.join("\n\n"), output::stderr_width());
+    let notice = lectern_frontend::text::wrapped(&paragraphs.join("\n\n"), output::stderr_width());
 
     if input::is_interactive(session) && !args.yes {
         return match files {

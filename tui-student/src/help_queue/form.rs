@@ -4,7 +4,7 @@ use std::cell::Cell;
 use std::rc::Rc;
 
 use lectern_client::LocalFile;
-use lectern_features::messages::help_queue;
+use lectern_frontend::features::messages::help_queue;
 use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, BACK, SEND, Scope};
 use lectern_tui_kit::operation::{Job, Live, LiveData, Ticket};

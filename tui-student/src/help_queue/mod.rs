@@ -11,10 +11,10 @@ pub mod turn;
 mod wording;
 
 use lectern_client::LocalFile;
-use lectern_features::checks::remote_tests::RemoteRun;
-use lectern_features::coursework::starter;
+use lectern_frontend::features::checks::remote_tests::RemoteRun;
+use lectern_frontend::features::coursework::starter;
+use lectern_frontend::session::{Change, Query, Result, Session, guest};
 use lectern_proto::v1::{self, EventKind, TicketState};
-use lectern_session::{Change, Query, Result, Session, guest};
 
 use crate::app::model::AssignmentRef;
 use crate::ui::in_background;
@@ -103,7 +103,7 @@ impl Change for Join {
         let joined = session.call(v1::JoinHelpQueueRequest { run_id, ..request }).await;
 
         // Without an answer, the ticket may exist and need the files.
-        if joined.as_ref().is_err_and(lectern_session::Error::is_permanent_refusal) {
+        if joined.as_ref().is_err_and(lectern_frontend::session::Error::is_permanent_refusal) {
             run.cancel(session).await;
         }
         Ok(joined?.ticket.unwrap_or_default())

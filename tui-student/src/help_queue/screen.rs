@@ -1,7 +1,7 @@
 //! The screen with a course's help queues and the student's position. The model has its data.
 
 use crossterm::event::MouseEvent;
-use lectern_features::messages::help_queue::{self, minutes, minutes_change_at, wait_ms};
+use lectern_frontend::features::messages::help_queue::{self, minutes, minutes_change_at, wait_ms};
 use lectern_proto::v1::{self, SharedWork, TicketState};
 use lectern_tui_kit::action::{Action, REFRESH, Scope};
 use lectern_tui_kit::operation::{Job, Ticket};

@@ -1,9 +1,9 @@
 use lectern_client::WatchItem;
-use lectern_features::messages::help_queue::HelpQueues;
+use lectern_frontend::features::messages::help_queue::HelpQueues;
 use lectern_proto::v1::{self, EventKind, TicketState};
+use lectern_test_kit::screens::{Harness, check_picture};
 use lectern_tui_kit::render_context::RenderContext;
 use lectern_tui_kit::shared::account;
-use lectern_tui_kit::testkit::{Harness, check_picture};
 use lectern_tui_kit::theme::ThemeName;
 
 use super::{Join, Sharing, Topic};

@@ -39,7 +39,7 @@ pub fn home_line(model: &Model) -> Option<String> {
 
     let mut courses = model.current_courses().filter(|it| !model.is_staff_in(it));
     let (course, queue) = courses.find_map(|it| Some((it, model.open_queues(it).next()?)))?;
-    let until = lectern_features::messages::help_queue::closing_time(queue);
+    let until = lectern_frontend::features::messages::help_queue::closing_time(queue);
     let place = text::fit(&text::clean(&queue.place), 24, "...");
     Some(format!("Office hours for {course} in {place} until {until}. Press {HELP_QUEUE} to join."))
 }

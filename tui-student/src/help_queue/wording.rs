@@ -1,10 +1,10 @@
 //! What the screens and the subcommands tell a student about their ticket.
 
 use lectern_client::LocalFile;
-use lectern_features::coursework::folder::join_names;
-use lectern_features::messages::help_queue::{helper_name, ordinal};
+use lectern_frontend::features::coursework::folder::join_names;
+use lectern_frontend::features::messages::help_queue::{helper_name, ordinal};
+use lectern_frontend::text;
 use lectern_proto::v1::{self, TicketState};
-use lectern_text as text;
 
 /// Says where the student stands, or how their ticket ended.
 pub fn standing(ticket: &v1::Ticket) -> String {

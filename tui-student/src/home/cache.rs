@@ -1,9 +1,9 @@
 //! Caches the home screen's data on disk, per user and cluster. The cached data is shown while the server is
 //! unreachable.
 
-use lectern_features::coursework::local_drafts;
+use lectern_frontend::features::coursework::local_drafts;
+use lectern_frontend::session::Session;
 use lectern_proto::v1;
-use lectern_session::Session;
 use prost::Message as _;
 use serde::{Deserialize, Serialize};
 

@@ -6,10 +6,10 @@ pub mod screen;
 #[cfg(test)]
 pub mod tests;
 
-use lectern_features::courses::home;
+use lectern_frontend::features::courses::home;
+use lectern_frontend::session::{Query, Result, Session};
 use lectern_proto::v1;
 use lectern_proto::v1::EventKind;
-use lectern_session::{Query, Result, Session};
 
 /// The courses, due work, notifications and recent grades. Nearly every event changes them, so the screen decides
 /// when to reload.

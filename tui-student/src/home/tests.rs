@@ -2,8 +2,8 @@
 
 use lectern_client::Link;
 use lectern_proto::v1;
+use lectern_test_kit::screens::{Harness, cluster_status};
 use lectern_tui_kit::demo::DemoApp;
-use lectern_tui_kit::testkit::{Harness, cluster_status};
 
 use crate::app::course_screen::Course;
 use crate::app::effects::{Effect, Message};

@@ -3,7 +3,7 @@
 use std::path::PathBuf;
 
 use clap::Args;
-use lectern_session::args::{CourseArg, ForceArg};
+use lectern_frontend::session::args::{CourseArg, ForceArg};
 
 /// The arguments of `mirror`.
 #[derive(Args, Debug)]

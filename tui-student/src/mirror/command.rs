@@ -11,13 +11,13 @@
 use std::collections::BTreeSet;
 use std::path::Path;
 
-use lectern_features::courses::mirror_dir::{Content, MirrorDir, MirrorFile, SyncOutcome};
-use lectern_features::courses::{course, mirror_dir};
-use lectern_files::safe_filename;
+use lectern_frontend::features::courses::mirror_dir::{Content, MirrorDir, MirrorFile, SyncOutcome};
+use lectern_frontend::features::courses::{course, mirror_dir};
+use lectern_frontend::files::safe_filename;
+use lectern_frontend::session::args::{CourseArg, ForceArg};
+use lectern_frontend::session::{Result, Session};
+use lectern_frontend::text;
 use lectern_proto::v1;
-use lectern_session::args::{CourseArg, ForceArg};
-use lectern_session::{Result, Session};
-use lectern_text as text;
 use serde_json::{Value, json};
 
 use super::args::MirrorArgs;
@@ -37,7 +37,7 @@ pub async fn run(args: MirrorArgs, session: &Session) -> Result<()> {
     let value = |(course, dir, files): &(CourseArg, std::path::PathBuf, Vec<(String, SyncOutcome)>)| json!({"course": course.to_string(), "files": mirror_dir::to_json(dir, files)});
     session.show(json!({"courses": done.iter().map(value).collect::<Value>()}), || {
         let lines: Vec<String> = done.iter().map(|(_, dir, files)| mirror_dir::describe(dir, files)).collect();
-        if lines.is_empty() { lectern_features::courses::course::NO_COURSES.into() } else { lines.join("\n") }
+        if lines.is_empty() { lectern_frontend::features::courses::course::NO_COURSES.into() } else { lines.join("\n") }
     })
 }
 
@@ -73,7 +73,7 @@ fn files(course_info: &v1::Course, modules: &[v1::Module], materials: &[v1::Mate
     let module_of = |it: &v1::Material| modules.iter().find(|module| module.module_id == it.module_id);
     let mut taken: BTreeSet<String> = materials
         .iter()
-        .filter(|it| !lectern_features::courses::material::path_of(it).contains('/'))
+        .filter(|it| !lectern_frontend::features::courses::material::path_of(it).contains('/'))
         .map(|it| path(module_of(it).unwrap_or(&no_module), it).to_lowercase())
         .collect();
     for module in modules.iter().chain([&no_module]) {
@@ -85,8 +85,8 @@ fn files(course_info: &v1::Course, modules: &[v1::Module], materials: &[v1::Mate
             index.push('\n');
         }
         for material in in_module {
-            let own_path = lectern_features::coursework::transfer::local_name_with_slashes(
-                lectern_features::courses::material::path_of(material),
+            let own_path = lectern_frontend::features::coursework::transfer::local_name_with_slashes(
+                lectern_frontend::features::courses::material::path_of(material),
             );
             let is_free = own_path.contains('/') && taken.insert(own_path.to_lowercase());
             let path = if is_free { own_path } else { path(module, material) };

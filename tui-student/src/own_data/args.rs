@@ -3,7 +3,7 @@
 use std::path::PathBuf;
 
 use clap::Args;
-use lectern_session::args::ForceArg;
+use lectern_frontend::session::args::ForceArg;
 
 /// The arguments of `own-data`.
 #[derive(Args, Debug)]

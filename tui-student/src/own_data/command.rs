@@ -3,18 +3,18 @@
 use std::collections::BTreeMap;
 
 use lectern_client::Reason;
-use lectern_features::account::ssh;
-use lectern_features::checks::check;
-use lectern_features::courses::mirror_dir;
-use lectern_features::courses::mirror_dir::{Content, MirrorDir, MirrorFile};
-use lectern_features::json;
-use lectern_features::messages::threads::{closed_forum_note, list_threads};
-use lectern_features::quizzes::{practice, quiz, quiz_json};
-use lectern_files::safe_filename;
+use lectern_frontend::features::account::ssh;
+use lectern_frontend::features::checks::check;
+use lectern_frontend::features::courses::mirror_dir;
+use lectern_frontend::features::courses::mirror_dir::{Content, MirrorDir, MirrorFile};
+use lectern_frontend::features::json;
+use lectern_frontend::features::messages::threads::{closed_forum_note, list_threads};
+use lectern_frontend::features::quizzes::{practice, quiz, quiz_json};
+use lectern_frontend::files::safe_filename;
+use lectern_frontend::session::args::{AssignmentRef, CourseArg};
+use lectern_frontend::session::{Result, Session};
 use lectern_proto::v1;
 use lectern_proto::v1::own_field;
-use lectern_session::args::{AssignmentRef, CourseArg};
-use lectern_session::{Result, Session};
 use serde_json::{Value, json};
 
 use super::args::OwnDataArgs;
@@ -197,7 +197,7 @@ async fn threads(course: &v1::Course, me: &v1::User, session: &Session) -> Resul
     let all =
         list_threads(v1::ListThreadsRequest { course: course.slug.clone(), ..Default::default() }, session).await?;
     if let Some(note) = closed_forum_note(&all) {
-        lectern_session::output::note(&format!("{note} {}/questions.json is incomplete.", course.slug));
+        lectern_frontend::session::output::note(&format!("{note} {}/questions.json is incomplete.", course.slug));
     }
 
     let is_mine = |person: Option<&v1::PersonRef>| person.is_some_and(|person| person.user_id == me.user_id);

@@ -1,7 +1,7 @@
 //! The arguments of this feature's subcommands.
 
 use clap::Subcommand;
-use lectern_session::args::CourseArg;
+use lectern_frontend::session::args::CourseArg;
 
 /// Subcommands for topic mastery.
 #[derive(Subcommand, Debug)]
@@ -17,7 +17,7 @@ pub enum MasteryCommand {
         course: CourseArg,
         /// The new style.
         #[arg(value_enum)]
-        style: Option<lectern_features::quizzes::practice::StyleArg>,
+        style: Option<lectern_frontend::features::quizzes::practice::StyleArg>,
     },
 }
 

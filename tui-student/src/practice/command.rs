@@ -1,8 +1,8 @@
 //! The `practice` subcommands, which fetch and answer practice questions.
 
 use lectern_client::{Code, Reason};
-use lectern_features::quizzes::{practice, quiz, rounds};
-use lectern_session::{Error, Query as _, Result, Session};
+use lectern_frontend::features::quizzes::{practice, quiz, rounds};
+use lectern_frontend::session::{Error, Query as _, Result, Session};
 
 use super::args::PracticeCommand;
 use crate::practice::{NextQuestion, Passage};

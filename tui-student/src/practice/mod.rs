@@ -8,11 +8,11 @@ pub mod screen;
 pub mod tests;
 mod unknown_topic;
 
-use lectern_features::quizzes::{practice, rounds};
+use lectern_frontend::features::quizzes::{practice, rounds};
+use lectern_frontend::session::args::CourseArg;
+use lectern_frontend::session::{OptionalRead as _, Query, Result, Session};
 use lectern_proto::v1;
 use lectern_proto::v1::EventKind;
-use lectern_session::args::CourseArg;
-use lectern_session::{OptionalRead as _, Query, Result, Session};
 
 /// The student's mastery of each topic of the course with this slug, weakest first.
 #[derive(Clone, Debug, PartialEq)]

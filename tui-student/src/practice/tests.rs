@@ -1,17 +1,17 @@
 //! Fixtures and tests for practice questions.
 
-use lectern_features::courses::material::MaterialDetails;
+use lectern_frontend::features::courses::material::MaterialDetails;
 use lectern_proto::v1;
 use lectern_proto::v1::{Answer, ExplanationStyle, ItemKind, TopicMastery};
+use lectern_test_kit::screens::Harness;
 use lectern_tui_kit::list_screen::ListScreen;
-use lectern_tui_kit::testkit::Harness;
 
 use crate::app::program::Student;
 use crate::practice::NextQuestion;
 use crate::practice::screen::{Mastery, PracticeScreen};
 use crate::tests::server::ServerMode;
 use crate::tests::{NOW_MS, open, pending};
-use lectern_features::quizzes::rounds::Topic;
+use lectern_frontend::features::quizzes::rounds::Topic;
 
 /// Returns the student's mastery of each topic, weakest first.
 pub fn topics() -> Vec<TopicMastery> {

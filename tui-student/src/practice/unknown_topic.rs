@@ -1,9 +1,9 @@
 //! Helps a student who asks for a topic that the server doesn't find.
 
-use lectern_features::quizzes::rounds;
+use lectern_frontend::features::quizzes::rounds;
+use lectern_frontend::session::{Error, OptionalRead as _, Result, Session};
+use lectern_frontend::text::clean;
 use lectern_proto::v1;
-use lectern_session::{Error, OptionalRead as _, Result, Session};
-use lectern_text::clean;
 
 use super::NextQuestion;
 

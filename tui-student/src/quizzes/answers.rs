@@ -4,9 +4,9 @@ use std::collections::BTreeMap;
 use std::path::PathBuf;
 
 use lectern_client::{Reason, new_key};
-use lectern_features::coursework::local_drafts;
+use lectern_frontend::features::coursework::local_drafts;
+use lectern_frontend::session::Session;
 use lectern_proto::v1::Answer;
-use lectern_session::Session;
 use lectern_tui_kit::remote::Failure;
 use serde::{Deserialize, Serialize};
 

@@ -3,8 +3,8 @@
 use std::path::PathBuf;
 
 use clap::Subcommand;
-use lectern_features::quizzes::quiz;
-use lectern_session::args::AssignmentRef;
+use lectern_frontend::features::quizzes::quiz;
+use lectern_frontend::session::args::AssignmentRef;
 
 /// Subcommands for quizzes.
 #[derive(Subcommand, Debug)]

@@ -1,14 +1,14 @@
 //! The `quiz` subcommands, which let a student take a quiz from the command line, one answer per command.
 
 use lectern_client::{Code, Reason};
-use lectern_features::coursework::{assignment, timed};
-use lectern_features::deadlines::late_rule;
-use lectern_features::json;
-use lectern_features::quizzes::{quiz, quiz_json};
+use lectern_frontend::features::coursework::{assignment, timed};
+use lectern_frontend::features::deadlines::late_rule;
+use lectern_frontend::features::json;
+use lectern_frontend::features::quizzes::{quiz, quiz_json};
+use lectern_frontend::session::args::AssignmentRef;
+use lectern_frontend::session::{Change as _, Error, Query as _, Result, Session, input, output};
+use lectern_frontend::text;
 use lectern_proto::v1;
-use lectern_session::args::AssignmentRef;
-use lectern_session::{Change as _, Error, Query as _, Result, Session, input, output};
-use lectern_text as text;
 use serde_json::json;
 
 use super::args::QuizCommand;

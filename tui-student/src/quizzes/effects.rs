@@ -2,8 +2,8 @@
 
 use std::path::PathBuf;
 
+use lectern_frontend::session::Session;
 use lectern_proto::v1;
-use lectern_session::Session;
 use lectern_tui_kit::program::Reply;
 use lectern_tui_kit::shared::call_with_key;
 

@@ -9,10 +9,10 @@ pub mod screen;
 #[cfg(test)]
 pub mod tests;
 
-use lectern_features::quizzes::quiz;
+use lectern_frontend::features::quizzes::quiz;
+use lectern_frontend::session::{Query, Result, Session};
 use lectern_proto::v1;
 use lectern_proto::v1::EventKind;
-use lectern_session::{Query, Result, Session};
 
 use crate::app::model::AssignmentRef;
 

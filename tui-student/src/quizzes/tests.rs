@@ -3,11 +3,11 @@
 use lectern_client::WatchItem;
 use lectern_proto::v1::{Answer, ItemKind, QuizAttemptState, ResultsWhen};
 use lectern_proto::{POINT, v1};
+use lectern_test_kit::screens::Harness;
 use lectern_tui_kit::app::Input;
 use lectern_tui_kit::program::Incoming;
 use lectern_tui_kit::remote::{Failure, RequestId};
 use lectern_tui_kit::screen::{Issued, Work};
-use lectern_tui_kit::testkit::Harness;
 
 use crate::app::effects::{Effect, Message};
 use crate::app::model::AssignmentRef;

@@ -3,10 +3,10 @@
 pub mod keys;
 pub mod screen;
 
-use lectern_features::account::ssh;
+use lectern_frontend::features::account::ssh;
+use lectern_frontend::session::{Query, Result, Session};
 use lectern_proto::v1;
 use lectern_proto::v1::EventKind;
-use lectern_session::{Query, Result, Session};
 
 /// The student's ssh keys.
 #[derive(Clone, Debug, PartialEq)]

@@ -1,6 +1,6 @@
 //! The screens for listing the user's SSH keys and adding a new one.
 
-use lectern_features::account::ssh::add_key_request;
+use lectern_frontend::features::account::ssh::add_key_request;
 use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, SEND, Scope};
 use lectern_tui_kit::list_screen::Listing;

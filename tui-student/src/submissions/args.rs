@@ -3,8 +3,8 @@
 use std::path::PathBuf;
 
 use clap::Subcommand;
-use lectern_features::coursework::receipt;
-use lectern_session::args::{AssignmentRef, ForceArg, PagesArg, SaveDirArg};
+use lectern_frontend::features::coursework::receipt;
+use lectern_frontend::session::args::{AssignmentRef, ForceArg, PagesArg, SaveDirArg};
 
 /// Subcommands for submissions.
 #[derive(Subcommand, Debug)]

@@ -1,10 +1,10 @@
 //! The `submission` subcommands: `list`, `show`, `fetch`, `read`, `choose` and `withdraw`.
 
-use lectern_features::coursework::{submission, transfer};
-use lectern_features::json;
+use lectern_frontend::features::coursework::{submission, transfer};
+use lectern_frontend::features::json;
+use lectern_frontend::session::args::AssignmentRef;
+use lectern_frontend::session::{Result, Session};
 use lectern_proto::v1;
-use lectern_session::args::AssignmentRef;
-use lectern_session::{Result, Session};
 use serde_json::json;
 
 use super::args::SubmissionCommand;

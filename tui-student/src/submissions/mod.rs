@@ -10,11 +10,11 @@ pub mod screen;
 
 use std::path::PathBuf;
 
-use lectern_features::coursework::receipt::save_for_attempt;
-use lectern_features::coursework::submission;
+use lectern_frontend::features::coursework::receipt::save_for_attempt;
+use lectern_frontend::features::coursework::submission;
+use lectern_frontend::session::{Query, Result, Session};
 use lectern_proto::v1;
 use lectern_proto::v1::EventKind;
-use lectern_session::{Query, Result, Session};
 
 use crate::app::model::AssignmentRef;
 use crate::courses::ASSIGNMENT_EVENTS;

@@ -93,6 +93,6 @@ fn justify(left: Span<'static>, right: Span<'static>, width: u16) -> Line<'stati
 
 /// Formats the start of a digest as groups of hex digits: `f0ec 294b 3732 9084 …`.
 fn digest_prefix(digest: &[u8], ctx: &RenderContext) -> String {
-    let groups: Vec<String> = digest.chunks(2).take(DIGEST_PREFIX_BYTES / 2).map(lectern_text::hex).collect();
+    let groups: Vec<String> = digest.chunks(2).take(DIGEST_PREFIX_BYTES / 2).map(lectern_frontend::text::hex).collect();
     format!("{} {}", groups.join(" "), ctx.glyphs.ellipsis)
 }

@@ -1,7 +1,7 @@
 //! The `receipt` subcommands: `list`, `check`, `show`, `save`, `verify` and `keys`.
 
-use lectern_features::coursework::{receipt, transfer};
-use lectern_session::{Result, Session};
+use lectern_frontend::features::coursework::{receipt, transfer};
+use lectern_frontend::session::{Result, Session};
 
 use super::args::ReceiptCommand;
 

@@ -1,7 +1,7 @@
 //! The attempt screen, which shows an attempt's submission time, contents and digests. Its files can be read,
 //! saved or opened.
 
-use lectern_features::coursework::source::Source;
+use lectern_frontend::features::coursework::source::Source;
 use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, OPEN, Scope};
 use lectern_tui_kit::files;
@@ -78,7 +78,7 @@ impl Attempt {
             ],
             width,
         );
-        if let Some(note) = lectern_features::coursework::submission::staff_note(submission) {
+        if let Some(note) = lectern_frontend::features::coursework::submission::staff_note(submission) {
             lines.extend(text::wrapped(&note, width, theme.info));
         }
         if !submission.comment.is_empty() {
@@ -86,7 +86,7 @@ impl Attempt {
             lines.extend(text::wrapped(&note, width, theme.text));
         }
         for document in Document::all(submission).iter().filter(|document| document.comment_count() > 0) {
-            let count = lectern_text::count(document.comment_count(), "comment", "comments");
+            let count = lectern_frontend::text::count(document.comment_count(), "comment", "comments");
             lines.push(Line::styled(format!("{} has {count}.", document.name()), theme.info));
         }
         lines.push(Line::default());
@@ -101,13 +101,16 @@ pub fn clipboard_text(submission: &v1::Submission) -> String {
         submission.course_slug,
         submission.assignment_slug,
         submission.attempt,
-        lectern_text::format::rfc3339(submission.submitted_at_ms)
+        lectern_frontend::text::format::rfc3339(submission.submitted_at_ms)
     )];
     if !submission.text_digest.is_empty() {
-        lines.push(format!("{}  text", lectern_text::hex(&submission.text_digest)));
+        lines.push(format!("{}  text", lectern_frontend::text::hex(&submission.text_digest)));
     }
     lines.extend(
-        submission.files.iter().map(|file| format!("{}  {}", lectern_text::hex(&file.digest), text::clean(&file.name))),
+        submission
+            .files
+            .iter()
+            .map(|file| format!("{}  {}", lectern_frontend::text::hex(&file.digest), text::clean(&file.name))),
     );
     lines.join("\n")
 }
@@ -201,7 +204,7 @@ fn table() -> Table<Item> {
                 Item::Text { digest, .. } => digest,
                 Item::File(file) => &file.digest,
             };
-            Line::raw(lectern_text::hex(digest))
+            Line::raw(lectern_frontend::text::hex(digest))
         }),
     ];
     Table::new(columns, name, "This attempt is empty.")

@@ -3,8 +3,8 @@
 use std::path::PathBuf;
 
 use clap::Args;
-use lectern_features::coursework::folder::FolderArgs;
-use lectern_session::args::AssignmentRef;
+use lectern_frontend::features::coursework::folder::FolderArgs;
+use lectern_frontend::session::args::AssignmentRef;
 
 /// The arguments of `submit`.
 #[derive(Args, Debug)]

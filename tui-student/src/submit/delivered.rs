@@ -4,9 +4,9 @@ use std::path::PathBuf;
 
 use lectern_client::SubmitOutcome;
 use lectern_client::receipt::SignedReceipt;
-use lectern_features::coursework::receipt;
+use lectern_frontend::features::coursework::receipt;
+use lectern_frontend::session::{Error, Result, Session};
 use lectern_proto::v1;
-use lectern_session::{Error, Result, Session};
 use serde_json::{Value, json};
 
 /// Work that the cluster has stored.
@@ -44,7 +44,7 @@ impl Attempt {
     /// Converts the receipt to JSON. A guest's has no path, because their files are deleted with the connection.
     pub(super) fn receipt_json(&self) -> Value {
         let Ok((signed, path)) = &self.receipt else { return Value::Null };
-        let path = (!lectern_session::guest::is_on()).then(|| path.display().to_string());
+        let path = (!lectern_frontend::session::guest::is_on()).then(|| path.display().to_string());
         json!({ "text": signed.text, "key_id": signed.receipt.key_id(), "path": path })
     }
 }

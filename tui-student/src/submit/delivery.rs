@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use lectern_client::outbox::{Outbox, Queued, SafetyCopy, Sent, should_queue};
 use lectern_client::{Client, Link, NewSubmission, OnStage, Reason, Stage, SubmitOutcome};
-use lectern_session::{Error, Session, guest};
+use lectern_frontend::session::{Error, Session, guest};
 use lectern_tui_kit::program::{RETRY_DELAY, Reply};
 use lectern_tui_kit::remote::Failure;
 use lectern_tui_kit::shared::check_auth;

@@ -3,10 +3,10 @@
 use std::pin::pin;
 use std::time::Duration;
 
-use lectern_features::coursework::{missing_files, offline};
+use lectern_frontend::features::coursework::{missing_files, offline};
+use lectern_frontend::session::args::AssignmentRef;
+use lectern_frontend::session::{Result, Session, output};
 use lectern_proto::v1;
-use lectern_session::args::AssignmentRef;
-use lectern_session::{Result, Session, output};
 
 /// How long the confirmation of a stored submission waits for the warning.
 const PATIENCE: Duration = Duration::from_millis(500);

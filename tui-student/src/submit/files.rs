@@ -2,7 +2,7 @@
 
 use std::path::PathBuf;
 
-use lectern_features::coursework::assignment::accepts_directory;
+use lectern_frontend::features::coursework::assignment::accepts_directory;
 use lectern_tui_kit::action::{Action, OPEN, REFRESH, Scope};
 use lectern_tui_kit::program::KitAnswer;
 use lectern_tui_kit::remote::RequestId;
@@ -44,7 +44,7 @@ impl FilesScreen {
 
     /// Creates a picker that starts in the directory `start`.
     pub fn starting_in(start: impl Into<PathBuf>, assignment_ref: AssignmentRef, after_pick: AfterPick) -> Self {
-        let home = lectern_platform::fs::home_dir();
+        let home = lectern_base::platform::fs::home_dir();
         Self { assignment_ref, after_pick, picker: FilePicker::new(start, home), listing_request: RequestId::default() }
     }
 

@@ -5,11 +5,11 @@ use std::sync::atomic::{AtomicI64, Ordering};
 
 use lectern_client::outbox::Outbox;
 use lectern_client::{LocalFile, NewSubmission, STARTER_FILE, Skipped, Stage, Walk, walk_directory};
-use lectern_features::coursework::assignment::accepts_file;
-use lectern_features::coursework::folder::Junk;
-use lectern_features::coursework::{folder, starter};
+use lectern_frontend::features::coursework::assignment::accepts_file;
+use lectern_frontend::features::coursework::folder::Junk;
+use lectern_frontend::features::coursework::{folder, starter};
+use lectern_frontend::session::{Error, Session};
 use lectern_proto::v1;
-use lectern_session::{Error, Session};
 use lectern_tui_kit::program::Reply;
 use lectern_tui_kit::remote::Failure;
 

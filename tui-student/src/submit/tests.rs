@@ -4,11 +4,11 @@ use std::time::Instant;
 
 use lectern_client::Link;
 use lectern_proto::v1;
+use lectern_test_kit::screens::Harness;
 use lectern_tui_kit::files::{Entry, Listing};
 use lectern_tui_kit::program::KitAnswer;
 use lectern_tui_kit::remote::Failure;
 use lectern_tui_kit::screen::{Issued, KitWork, Work};
-use lectern_tui_kit::testkit::Harness;
 
 use crate::app::effects::{Effect, Message};
 use crate::app::program::Student;
@@ -357,7 +357,7 @@ fn submits_selected_directory_not_its_parent() {
         .expect("the selected directory is scanned");
     let file = |name: &str| PickedFile { name: name.into(), size: 9 };
     let files = vec![file("main.py"), file("node_modules/a.js")];
-    let junk = lectern_features::coursework::folder::find_junk(files.iter().map(|file| &*file.name));
+    let junk = lectern_frontend::features::coursework::folder::find_junk(files.iter().map(|file| &*file.name));
     let skipped = vec!["measurements.csv, by .gitignore".into()];
     let picked = PickedFiles { files, directory: true, skipped, junk, largest_folder_hint: None };
     harness.finish(&scan, vec![Message::LookedAt(Ok(picked))]);
@@ -413,7 +413,7 @@ fn unaccepted_files_of_a_folder_are_left_out() {
     let (mut harness, scan, _) = start_file_submit("main.py");
     let names = [".vscode/settings.json", "Untitled.ipynb", "main.py"];
     let files = names.map(|name| PickedFile { name: name.into(), size: 9 }).to_vec();
-    let junk = lectern_features::coursework::folder::find_junk(names.into_iter());
+    let junk = lectern_frontend::features::coursework::folder::find_junk(names.into_iter());
     let picked = PickedFiles { files, junk, directory: true, ..Default::default() };
     harness.finish(&scan, vec![Message::LookedAt(Ok(picked))]);
     harness.assert_shows("left out: Untitled.ipynb, .vscode/ (only py, txt files are accepted)");

@@ -1,8 +1,8 @@
 //! The arguments of this feature's subcommands.
 
 use clap::Subcommand;
-use lectern_features::courses::team;
-use lectern_session::args::CourseArg;
+use lectern_frontend::features::courses::team;
+use lectern_frontend::session::args::CourseArg;
 
 /// Subcommands for teams.
 #[derive(Subcommand, Debug)]

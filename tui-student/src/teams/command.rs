@@ -1,8 +1,8 @@
 //! The `team` subcommands, which show, join and leave teams.
 
-use lectern_features::courses::team;
+use lectern_frontend::features::courses::team;
+use lectern_frontend::session::{OptionalRead as _, Result, Session};
 use lectern_proto::v1;
-use lectern_session::{OptionalRead as _, Result, Session};
 use serde_json::json;
 
 use super::args::TeamCommand;

@@ -5,10 +5,10 @@ pub mod command;
 pub mod keys;
 pub mod screen;
 
-use lectern_features::courses::team;
+use lectern_frontend::features::courses::team;
+use lectern_frontend::session::{Query, Result, Session};
 use lectern_proto::v1;
 use lectern_proto::v1::EventKind;
-use lectern_session::{Query, Result, Session};
 
 /// A team set and its teams.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -48,7 +48,10 @@ fn describe_unshared(work: &v1::UnsharedWork) -> String {
     let names: Vec<&str> = work.left_out.iter().map(|member| &*member.name).collect();
     let advice = if work.can_submit { "Submit it again as a team." } else { "If you did it together, tell the staff." };
     let slug = &work.assignment_slug;
-    lectern_text::clean(&format!("The earlier submission of {slug} doesn't count for {}. {advice}", names.join(", ")))
+    lectern_frontend::text::clean(&format!(
+        "The earlier submission of {slug} doesn't count for {}. {advice}",
+        names.join(", ")
+    ))
 }
 
 fn join(course: &str, team_set: &str, team: String) -> v1::JoinTeamRequest {

@@ -1,7 +1,7 @@
 //! The team screen. It lists the teams for an assignment, and lets the student join or leave one if self sign-up is
 //! allowed.
 
-use lectern_features::courses::team::members;
+use lectern_frontend::features::courses::team::members;
 use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, OPEN, Scope};
 use lectern_tui_kit::list_screen::Listing;

@@ -3,11 +3,11 @@
 use std::time::Duration;
 
 use lectern_client::Secret;
+use lectern_test_kit::screens::Harness;
 use lectern_tui_kit::program::Incoming;
 use lectern_tui_kit::remote::{Failure, RequestId};
 use lectern_tui_kit::shared;
 use lectern_tui_kit::shared::account;
-use lectern_tui_kit::testkit::Harness;
 
 use super::flows::settle;
 use super::server::{ServerMode, browser_sign_in_response, respond};

@@ -1,7 +1,7 @@
 //! Tests for per-student allowances: extra attempts, late days and excused work.
 
 use lectern_proto::v1;
-use lectern_tui_kit::testkit::Harness;
+use lectern_test_kit::screens::Harness;
 
 use super::fixtures::{assignments, late_policy, late_terms};
 use super::server::ServerMode;

@@ -3,16 +3,16 @@
 use std::fmt::Debug;
 
 use lectern_client::WatchItem;
-use lectern_features::courses::search::Search;
-use lectern_features::coursework::sitting::announcements::{Announcements, LatestAnnouncements};
-use lectern_features::coursework::sitting::{SittingStatus, Status};
-use lectern_features::messages::notification::mark_read;
+use lectern_frontend::features::courses::search::Search;
+use lectern_frontend::features::coursework::sitting::announcements::{Announcements, LatestAnnouncements};
+use lectern_frontend::features::coursework::sitting::{SittingStatus, Status};
+use lectern_frontend::features::messages::notification::mark_read;
 use lectern_proto::v1;
 use lectern_proto::v1::EventKind;
+use lectern_test_kit::screens::Harness;
 use lectern_tui_kit::app::Input;
 use lectern_tui_kit::program::Incoming;
 use lectern_tui_kit::shared::BestEffort;
-use lectern_tui_kit::testkit::Harness;
 
 use super::flows::settle;
 use super::server::{ServerMode, respond, unreachable};

@@ -1,9 +1,9 @@
 //! Tests for invitations, joining courses and teams, past courses, tokens and the syllabus.
 
 use lectern_proto::v1;
+use lectern_test_kit::screens::Harness;
 use lectern_tui_kit::shared;
 use lectern_tui_kit::shared::account;
-use lectern_tui_kit::testkit::Harness;
 
 use super::fixtures::home;
 use super::server::{ServerMode, unreachable};

@@ -2,6 +2,7 @@
 
 use lectern_client::WatchItem;
 use lectern_proto::v1;
+use lectern_test_kit::screens::Harness;
 use lectern_tui_kit::app::Input;
 use lectern_tui_kit::list_screen::ListScreen;
 use lectern_tui_kit::program::{Incoming, KitAnswer};
@@ -10,7 +11,6 @@ use lectern_tui_kit::shared;
 use lectern_tui_kit::shared::discussion::{Role, WriteScreen};
 use lectern_tui_kit::shared::notifications::NotificationList;
 use lectern_tui_kit::shared::{discussion, material};
-use lectern_tui_kit::testkit::Harness;
 
 use super::fixtures::check;
 use super::server::{ServerMode, unreachable};

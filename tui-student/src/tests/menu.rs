@@ -1,8 +1,8 @@
 //! Tests for the menu and the catalogue.
 
+use lectern_test_kit::screens::{Harness, check_catalogue, check_menu, check_phrases, check_subcommands};
 use lectern_tui_kit::render_context::RenderContext;
 use lectern_tui_kit::shared::account;
-use lectern_tui_kit::testkit::{Harness, check_catalogue, check_menu, check_phrases, check_subcommands};
 use lectern_tui_kit::theme::ThemeName;
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;

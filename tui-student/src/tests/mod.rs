@@ -19,10 +19,10 @@ mod typing;
 
 use std::path::Path;
 
+use lectern_test_kit::screens::{FormWalk, Harness, check_guides, check_released_keys, check_scopes};
 use lectern_tui_kit::operation::Operation;
 use lectern_tui_kit::screen::Screen;
 use lectern_tui_kit::shared::account;
-use lectern_tui_kit::testkit::{FormWalk, Harness, check_guides, check_released_keys, check_scopes};
 
 use crate::app::cli::Cli;
 use crate::app::keys::SCOPES;
@@ -96,5 +96,5 @@ fn released_keys_toml_keeps_its_meaning() {
 
 #[test]
 fn features_do_not_depend_on_each_other_in_circles() {
-    lectern_tui_kit::testkit::check_features(&std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("src"));
+    lectern_test_kit::screens::check_features(&std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("src"));
 }

@@ -1,12 +1,12 @@
 //! Snapshot tests for threads, the tutor, teams, joining courses, the account and some submission screens.
 
 use lectern_proto::v1;
+use lectern_test_kit::screens::Harness;
 use lectern_tui_kit::list_screen::ListScreen;
 use lectern_tui_kit::render_context::RenderContext;
 use lectern_tui_kit::shared::account::{Join, NewPassword, Tokens};
 use lectern_tui_kit::shared::discussion;
 use lectern_tui_kit::shared::discussion::{AnnouncementScreen, Role, ThreadScreen, WriteScreen};
-use lectern_tui_kit::testkit::Harness;
 
 use super::fixtures::{announcements, threads};
 use super::pictures::{model, snapshot, snapshot_states};

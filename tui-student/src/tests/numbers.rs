@@ -1,8 +1,8 @@
 //! Tests that the screens' numbers agree, and don't mislead.
 
 use lectern_proto::v1;
+use lectern_test_kit::screens::Harness;
 use lectern_tui_kit::shared::account;
-use lectern_tui_kit::testkit::Harness;
 
 use super::NOW_MS;
 use super::flows::settle;

@@ -4,6 +4,7 @@ use std::fmt::Write as _;
 use std::path::PathBuf;
 
 use lectern_proto::v1;
+use lectern_test_kit::screens::{Harness, check_picture};
 use lectern_tui_kit::files::{Entry, Listing};
 use lectern_tui_kit::list_screen::ListScreen;
 use lectern_tui_kit::program::KitAnswer;
@@ -14,7 +15,6 @@ use lectern_tui_kit::shared::calendar::CalendarScreen;
 use lectern_tui_kit::shared::material::ReaderScreen;
 use lectern_tui_kit::shared::notifications::NotificationList;
 use lectern_tui_kit::shared::search::SearchScreen;
-use lectern_tui_kit::testkit::{Harness, check_picture};
 use lectern_tui_kit::theme::ThemeName;
 
 use super::fixtures::{assignments, check, grades, library, rubric, rubric_scores, submission};

@@ -2,11 +2,11 @@
 
 use lectern_client::WatchItem;
 use lectern_proto::v1;
+use lectern_test_kit::screens::Harness;
 use lectern_tui_kit::app::Input;
 use lectern_tui_kit::files::{Entry, Listing};
 use lectern_tui_kit::program::KitAnswer;
 use lectern_tui_kit::screen::{KitWork, Work};
-use lectern_tui_kit::testkit::Harness;
 use proptest::prelude::*;
 
 use super::open;

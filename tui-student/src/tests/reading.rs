@@ -1,13 +1,13 @@
 //! Tests for pictures and links in the reader, the screen that displays course materials.
 
-use lectern_features::courses::material::{MaterialPages, Materials};
+use lectern_frontend::features::courses::material::{MaterialPages, Materials};
 use lectern_proto::v1;
+use lectern_test_kit::screens::{Harness, check_picture};
 use lectern_tui_kit::previews::REST_MS;
 use lectern_tui_kit::render_context::RenderContext;
 use lectern_tui_kit::screen::KitWork;
 use lectern_tui_kit::shared::material;
 use lectern_tui_kit::shared::material::ReaderScreen;
-use lectern_tui_kit::testkit::{Harness, check_picture};
 use lectern_tui_kit::theme::ThemeName;
 
 use super::fixtures::{assignments, library};

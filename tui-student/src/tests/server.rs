@@ -2,20 +2,20 @@
 
 use std::collections::BTreeSet;
 
-use lectern_features::account::TokenList;
-use lectern_features::courses::calendar::Dates;
-use lectern_features::courses::material::{MaterialDetails, MaterialPages, Materials};
-use lectern_features::courses::search::Search;
-use lectern_features::coursework::sitting::announcements::{Announcements, LatestAnnouncements};
-use lectern_features::coursework::sitting::{Sitting, SittingStatus, Status};
-use lectern_features::coursework::starter_update::Report;
-use lectern_features::messages::notification::{MarkAllRead, Notifications};
-use lectern_features::messages::threads::{AnnouncementList, ThreadList, ThreadMessages};
+use lectern_frontend::features::account::TokenList;
+use lectern_frontend::features::courses::calendar::Dates;
+use lectern_frontend::features::courses::material::{MaterialDetails, MaterialPages, Materials};
+use lectern_frontend::features::courses::search::Search;
+use lectern_frontend::features::coursework::sitting::announcements::{Announcements, LatestAnnouncements};
+use lectern_frontend::features::coursework::sitting::{Sitting, SittingStatus, Status};
+use lectern_frontend::features::coursework::starter_update::Report;
+use lectern_frontend::features::messages::notification::{MarkAllRead, Notifications};
+use lectern_frontend::features::messages::threads::{AnnouncementList, ThreadList, ThreadMessages};
 use lectern_proto::v1;
+use lectern_test_kit::screens::{FakeCall, FakeServer};
 use lectern_tui_kit::remote::Failure;
 use lectern_tui_kit::shared;
 use lectern_tui_kit::shared::{BestEffort, account, discussion, material};
-use lectern_tui_kit::testkit::{FakeCall, FakeServer};
 
 use super::NOW_MS;
 use super::fixtures::{
@@ -207,7 +207,7 @@ fn shared_answers(mode: ServerMode, call: &mut Call<'_>) {
     call.accept::<v1::MarkReadRequest>();
     call.accept::<MarkAllRead>();
     call.query(|_: &Search| sample(mode, search_results));
-    call.query(|_: &lectern_features::messages::threads::ExamQuestions| Vec::new());
+    call.query(|_: &lectern_frontend::features::messages::threads::ExamQuestions| Vec::new());
     call.query(|_: &ThreadList| sample(mode, threads));
     call.query(|_: &ThreadMessages| sample(mode, conversation));
     call.query(|_: &AnnouncementList| sample(mode, announcements));
@@ -376,7 +376,7 @@ pub fn browser_sign_in_response() -> v1::BeginSingleSignOnResponse {
 
 /// Returns the grades, with the result of what-if scores. The lowest score is dropped, which is a lone what-if score.
 /// Of two, the better one counts beside the real 9.5.
-fn grades_with(scores: &lectern_features::grading::what_if::Scores) -> Grades {
+fn grades_with(scores: &lectern_frontend::features::grading::what_if::Scores) -> Grades {
     let grades = grades();
     let mut total = grades.total.clone();
     if let Some(Some(best)) = scores.values().max().filter(|_| scores.len() > 1) {

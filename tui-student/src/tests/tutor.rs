@@ -1,15 +1,15 @@
 //! Tests for asking the tutor a question and showing its answer.
 
 use lectern_client::WatchItem;
-use lectern_features::courses::material::MaterialDetails;
-use lectern_features::messages::threads::ThreadMessages;
+use lectern_frontend::features::courses::material::MaterialDetails;
+use lectern_frontend::features::messages::threads::ThreadMessages;
 use lectern_proto::v1;
+use lectern_test_kit::screens::Harness;
 use lectern_tui_kit::remote::Failure;
 use lectern_tui_kit::screen::{Issued, Work};
 use lectern_tui_kit::shared;
 use lectern_tui_kit::shared::discussion;
 use lectern_tui_kit::shared::discussion::{Role, ThreadScreen, WriteScreen};
-use lectern_tui_kit::testkit::Harness;
 
 use super::{NOW_MS, open};
 use crate::app::effects::{Effect, Message};

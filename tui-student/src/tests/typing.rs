@@ -1,9 +1,9 @@
 //! Tests that typed and pasted text is never lost.
 
+use lectern_test_kit::screens::Harness;
 use lectern_tui_kit::app::Input;
 use lectern_tui_kit::list_screen::ListScreen;
 use lectern_tui_kit::shared::discussion::WriteScreen;
-use lectern_tui_kit::testkit::Harness;
 
 use super::open;
 use super::server::ServerMode;

@@ -3,16 +3,16 @@
 use std::path::Path;
 
 use lectern_client::Reason;
-use lectern_features::checks::check;
-use lectern_features::coursework::timed;
-use lectern_features::deadlines::lateness;
+use lectern_frontend::features::checks::check;
+use lectern_frontend::features::coursework::timed;
+use lectern_frontend::features::deadlines::lateness;
 use lectern_proto::v1;
 use lectern_tui_kit::render_context::RenderContext;
 use lectern_tui_kit::{files, text};
 use ratatui::style::Style;
 use ratatui::text::Span;
 
-pub use lectern_features::coursework::assignment::{accepted, accepts, accepts_file};
+pub use lectern_frontend::features::coursework::assignment::{accepted, accepts, accepts_file};
 
 /// Explains that work has become a late-work request, because the assignment is closed or the allowance can't pay.
 pub const KEPT_AS_REQUEST: &str =
@@ -213,7 +213,7 @@ pub fn is_done(mine: &v1::MySubmissionState) -> bool {
 
 /// Describes the student's late penalty for an assignment. Returns `None` if there is no penalty.
 pub fn late_penalty(assignment: &v1::Assignment) -> Option<String> {
-    lectern_features::deadlines::late_rule::describe_for_student(assignment)
+    lectern_frontend::features::deadlines::late_rule::describe_for_student(assignment)
 }
 
 /// Returns a label that says whether an attempt was on time, and how many late days it used.
@@ -247,7 +247,7 @@ pub fn grade_status(row: &v1::MyGrade, work: Option<&v1::MySubmissionState>, ctx
 
 /// Returns the first 16 hex digits of a digest, which are enough to compare by eye.
 pub fn short_digest(digest: &[u8]) -> String {
-    let hex = lectern_text::hex(digest);
+    let hex = lectern_frontend::text::hex(digest);
     hex.get(..16).unwrap_or(&hex).to_owned()
 }
 

@@ -8,7 +8,7 @@ pub mod layout;
 pub mod piped;
 pub mod source;
 
-use lectern_session::{Error, Result};
+use lectern_frontend::session::{Error, Result};
 
 /// Runs blocking work on another thread.
 pub async fn in_background<T: Send + 'static>(work: impl FnOnce() -> Result<T> + Send + 'static) -> Result<T> {

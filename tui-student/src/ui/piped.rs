@@ -6,14 +6,14 @@ use std::path::{Path, PathBuf};
 use std::{fs, io};
 
 use lectern_client::LocalFile;
-use lectern_features::coursework::assignment::{accepted, accepts, accepts_file};
-use lectern_files::scratch::Scratch;
-use lectern_files::{tar, zip_file};
+use lectern_frontend::features::coursework::assignment::{accepted, accepts, accepts_file};
+use lectern_frontend::files::scratch::Scratch;
+use lectern_frontend::files::{tar, zip_file};
+use lectern_frontend::session::args::AssignmentRef;
+use lectern_frontend::session::{Error, Result, guest};
+use lectern_frontend::text;
 use lectern_proto::MAX_FILE_BYTES;
 use lectern_proto::v1::{AssignmentSettings, SubmissionType};
-use lectern_session::args::AssignmentRef;
-use lectern_session::{Error, Result, guest};
-use lectern_text as text;
 
 /// How error messages refer to the input.
 const INPUT: &str = "standard input";

@@ -6,10 +6,10 @@ use std::time::SystemTime;
 
 use crossterm::event::MouseEvent;
 use lectern_client::read_regular;
-use lectern_features::coursework::source::{Source, comments_on};
+use lectern_frontend::features::coursework::source::{Source, comments_on};
+use lectern_frontend::session::{Query, Result, Session};
 use lectern_proto::v1;
 use lectern_proto::v1::EventKind;
-use lectern_session::{Query, Result, Session};
 use lectern_tui_kit::action::{Action, Scope};
 use lectern_tui_kit::operation::{Live, LiveData};
 use lectern_tui_kit::render_context::{Canvas, RenderContext};

@@ -3,7 +3,7 @@
 use std::path::PathBuf;
 
 use clap::Args;
-use lectern_session::args::{AssignmentRef, ForceArg};
+use lectern_frontend::session::args::{AssignmentRef, ForceArg};
 
 /// The arguments of `start`.
 #[derive(Args, Debug)]

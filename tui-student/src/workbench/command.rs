@@ -3,14 +3,14 @@
 use std::path::{Path, PathBuf};
 
 use lectern_client::{Destination, Saved};
-use lectern_features::coursework::starter::StarterDownloads;
-use lectern_features::coursework::starter_update::{self, Missing, Outcome, Report};
-use lectern_features::coursework::transfer::Download;
-use lectern_features::coursework::{assignment, starter, timed, transfer};
+use lectern_frontend::features::coursework::starter::StarterDownloads;
+use lectern_frontend::features::coursework::starter_update::{self, Missing, Outcome, Report};
+use lectern_frontend::features::coursework::transfer::Download;
+use lectern_frontend::features::coursework::{assignment, starter, timed, transfer};
+use lectern_frontend::session::args::AssignmentRef;
+use lectern_frontend::session::{Error, Result, Session, guest};
+use lectern_frontend::text;
 use lectern_proto::v1::{self, SubmissionType};
-use lectern_session::args::AssignmentRef;
-use lectern_session::{Error, Result, Session, guest};
-use lectern_text as text;
 use serde_json::{Value, json};
 
 use super::args::StartArgs;

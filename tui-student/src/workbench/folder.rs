@@ -6,13 +6,13 @@ use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant, SystemTime};
 
 use lectern_client::{LocalFile, declare, walk_directory};
-use lectern_features::checks::public_tests;
-use lectern_features::checks::public_tests::Run;
-use lectern_features::checks::remote_tests::RemoteRun;
-use lectern_features::coursework::starter_update::{self, Missing, Report};
-use lectern_features::coursework::{assignment, folder, starter, transfer};
+use lectern_frontend::features::checks::public_tests;
+use lectern_frontend::features::checks::public_tests::Run;
+use lectern_frontend::features::checks::remote_tests::RemoteRun;
+use lectern_frontend::features::coursework::starter_update::{self, Missing, Report};
+use lectern_frontend::features::coursework::{assignment, folder, starter, transfer};
+use lectern_frontend::session::{Error, Result, Session};
 use lectern_proto::v1;
-use lectern_session::{Error, Result, Session};
 
 use crate::app::model::AssignmentRef;
 use crate::ui::in_background;

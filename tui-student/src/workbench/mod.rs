@@ -13,11 +13,11 @@ pub use folder::{FolderWork, WorkFile};
 
 use std::path::PathBuf;
 
-use lectern_features::coursework::starter;
-use lectern_features::coursework::starter_update::{self, Report};
+use lectern_frontend::features::coursework::starter;
+use lectern_frontend::features::coursework::starter_update::{self, Report};
+use lectern_frontend::session::{Change, Error, Query, Result, Session};
 use lectern_proto::v1;
 use lectern_proto::v1::EventKind;
-use lectern_session::{Change, Error, Query, Result, Session};
 
 use crate::app::model::AssignmentRef;
 

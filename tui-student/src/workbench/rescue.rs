@@ -3,10 +3,10 @@
 use std::path::PathBuf;
 use std::time::SystemTime;
 
-use lectern_features::coursework::sitting::Sitting;
-use lectern_features::coursework::{assignment, offline, starter, starter_update, timed};
+use lectern_frontend::features::coursework::sitting::Sitting;
+use lectern_frontend::features::coursework::{assignment, offline, starter, starter_update, timed};
+use lectern_frontend::session::{Error, Query, Result, Session, guest};
 use lectern_proto::v1::{self, EventKind, SubmissionType};
-use lectern_session::{Error, Query, Result, Session, guest};
 
 use super::folder;
 use crate::app::model::AssignmentRef;
@@ -97,6 +97,6 @@ pub(super) fn is_contained(local: &[&v1::FileDeclaration], stored: &[v1::FileRef
 
 /// Returns true if no file was added, changed or deleted. An editor's swap file may have been submitted by hand.
 pub(super) fn is_same_work(local: &[&v1::FileDeclaration], stored: &[v1::FileRef]) -> bool {
-    let stored_count = stored.iter().filter(|file| !lectern_file_kind::Junk::Editor.matches(&file.name)).count();
+    let stored_count = stored.iter().filter(|file| !lectern_base::file_kind::Junk::Editor.matches(&file.name)).count();
     local.len() == stored_count && is_contained(local, stored)
 }

@@ -4,13 +4,13 @@ use std::path::PathBuf;
 use std::time::{Duration, SystemTime};
 
 use lectern_client::{ClientError, TestObstacle};
-use lectern_features::coursework::source::Source;
-use lectern_features::coursework::starter_update::{Outcome, Report};
+use lectern_frontend::features::coursework::source::Source;
+use lectern_frontend::features::coursework::starter_update::{Outcome, Report};
 use lectern_proto::{POINT, v1};
+use lectern_test_kit::screens::{Harness, check_picture};
 use lectern_tui_kit::remote::Failure;
 use lectern_tui_kit::render_context::RenderContext;
 use lectern_tui_kit::screen::KitWork;
-use lectern_tui_kit::testkit::{Harness, check_picture};
 use lectern_tui_kit::theme::ThemeName;
 
 use crate::app::program::Student;

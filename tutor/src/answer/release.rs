@@ -147,7 +147,7 @@ mod tests {
     use super::*;
     use crate::answer::leaks::OpenTasks;
     use crate::task::{Task, Vocabulary};
-    use lectern_fingerprint::Fingerprint;
+    use lectern_proto::fingerprint::Fingerprint;
 
     fn shown(released: &[Released]) -> String {
         let text = |released: &Released| match released {

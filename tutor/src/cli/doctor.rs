@@ -387,7 +387,7 @@ async fn check_speed(timeouts: Limits, ollama: &Ollama, model: &Model) -> Result
 
 #[cfg(test)]
 mod tests {
-    use lectern_certs::{Authority, ValidityPeriod};
+    use lectern_tls::certs::{Authority, ValidityPeriod};
     use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
     use tokio::net::TcpListener;
 

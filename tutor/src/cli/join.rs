@@ -5,11 +5,11 @@ use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 use std::path::{Path, PathBuf};
 
 use clap::Args;
-use lectern_certs::{SigningRequest, generate_key};
-use lectern_client::v1::WorkerKind;
-use lectern_setup::{
+use lectern_client::setup::{
     InstallArgs, Installer, JoinTokenText, Plan, Result, WorkerJoin, any_address, files, host_and_port, toml_string,
 };
+use lectern_client::v1::WorkerKind;
+use lectern_tls::certs::{SigningRequest, generate_key};
 use serde_json::json;
 
 use crate::service::config::{Config, TlsConfig};
@@ -34,10 +34,10 @@ pub struct JoinArgs {
 
 /// Joins the cluster and starts the tutor. Must not be called within a Tokio runtime.
 pub fn run(args: JoinArgs) -> Result<()> {
-    let token = lectern_setup::read_token(&args.token)?;
+    let token = lectern_client::setup::read_token(&args.token)?;
     let (folder, data_dir) = (args.install.path("/etc/lectern-tutor"), args.install.path("/var/lib/lectern-tutor"));
     let join = Join { config: folder.join("tutor.toml"), args, token, folder, data_dir };
-    lectern_setup::install(&join.args.install, &join)
+    lectern_client::setup::install(&join.args.install, &join)
 }
 
 struct Join {

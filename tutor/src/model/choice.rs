@@ -76,7 +76,7 @@ pub enum NoModel {
     )]
     Foreign(String),
     /// An OpenAI-compatible server lacks the configured model, or has several and none is configured.
-    #[error("set ollama.model to one of the server's models: {}", lectern_text::clean(&.0.join(", ")))]
+    #[error("set ollama.model to one of the server's models: {}", lectern_frontend::text::clean(&.0.join(", ")))]
     NotOffered(Vec<String>),
 }
 
@@ -182,7 +182,7 @@ async fn named(catalogue: &Catalogue, settings: &Model) -> Result<Entry, NoModel
 
 #[cfg(test)]
 mod tests {
-    use lectern_fake_ollama::{FakeOllama, answer};
+    use lectern_test_kit::fake_ollama::{FakeOllama, answer};
     use serde_json::json;
 
     use super::*;

@@ -156,7 +156,7 @@ fn preprocess(text: &str) -> String {
 
 #[cfg(test)]
 mod tests {
-    use lectern_fake_ollama::{FakeOllama, answer};
+    use lectern_test_kit::fake_ollama::{FakeOllama, answer};
 
     use super::*;
     use crate::model::client::Server;

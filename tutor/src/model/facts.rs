@@ -109,7 +109,7 @@ pub async fn test(
 
 #[cfg(test)]
 mod tests {
-    use lectern_fake_ollama::{FakeOllama, answer};
+    use lectern_test_kit::fake_ollama::{FakeOllama, answer};
 
     use super::*;
 

@@ -34,7 +34,7 @@ pub fn read<T: DeserializeOwned>(path: &Path) -> BTreeMap<String, T> {
 pub fn save<T: DeserializeOwned + Serialize>(path: &Path, digest: &str, result: T) -> io::Result<()> {
     let mut results = read(path);
     results.insert(digest.into(), result);
-    lectern_atomic_file::write(path, &serde_json::to_vec_pretty(&results)?, 0o644)?;
+    lectern_base::atomic_file::write(path, &serde_json::to_vec_pretty(&results)?, 0o644)?;
     // `doctor` usually runs as root, whose umask could make the file unreadable for the account that runs the tutor.
     fs::set_permissions(path, Permissions::from_mode(0o644))
 }

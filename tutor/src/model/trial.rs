@@ -93,7 +93,7 @@ async fn ask(client: &Client, model: &Model, limits: Limits) -> Response {
 
 #[cfg(test)]
 mod tests {
-    use lectern_fake_ollama::{After, FakeOllama, Reply, answer, done, line};
+    use lectern_test_kit::fake_ollama::{After, FakeOllama, Reply, answer, done, line};
     use serde_json::{Value, json};
 
     use super::*;

@@ -15,7 +15,7 @@ use std::sync::{Arc, Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
 use lectern_client::{Client, ClientError, Reason, v1};
-use lectern_material_text::Format;
+use lectern_documents::material_text::Format;
 use lectern_search::{Asker, Audience, Candidates, Change, Index, Material, Page, Passage, SearchError, Section};
 use serde::{Deserialize, Serialize};
 use tokio::sync::OwnedMutexGuard;
@@ -478,7 +478,7 @@ pub(crate) fn to_search_material(course: &str, source: &v1::Material, pages: &[v
 fn versioned_digest(material: &v1::Material) -> Vec<u8> {
     let mut digest = material.file.as_ref().map_or_default(|file| file.digest.clone());
     match Format::of(material) {
-        Some(Format::Pdf | Format::Word) => digest.push(lectern_extract::TEXT_VERSION),
+        Some(Format::Pdf | Format::Word) => digest.push(lectern_documents::extract::TEXT_VERSION),
         Some(Format::Markdown | Format::Notebook) => digest.push(super::markup::VERSION),
         Some(Format::Plain) | None => {}
     }
@@ -723,7 +723,7 @@ mod tests {
 
     #[test]
     fn docx_digest_includes_extractor_version() {
-        for (name, digest) in [("notes.docx", vec![lectern_extract::TEXT_VERSION]), ("notes.txt", vec![])] {
+        for (name, digest) in [("notes.docx", vec![lectern_documents::extract::TEXT_VERSION]), ("notes.txt", vec![])] {
             let file = Some(v1::FileRef { name: name.into(), ..Default::default() });
             assert_eq!(versioned_digest(&v1::Material { file, ..Default::default() }), digest);
         }

@@ -1,7 +1,7 @@
 //! Fetches the text of a material from the cluster.
 
 use lectern_client::{Client, ClientError, v1};
-use lectern_material_text::Format;
+use lectern_documents::material_text::Format;
 
 /// Fetches a material's text, skipping scanned pages that have no text. A formula that has no text is replaced by a
 /// reference to its page.
@@ -11,11 +11,11 @@ pub(crate) async fn fetch_pages(
     material: &v1::Material,
 ) -> Result<Vec<v1::Page>, ClientError> {
     let pages = read_all(client, course, &material.material_id).await?;
-    let mut pages = lectern_material_text::text(Format::of(material).unwrap_or(Format::Plain), pages);
+    let mut pages = lectern_documents::material_text::text(Format::of(material).unwrap_or(Format::Plain), pages);
 
     pages.retain(|page| !page.scanned);
     for page in &mut pages {
-        page.text = lectern_extract::quotable(&page.text, page.number);
+        page.text = lectern_documents::extract::quotable(&page.text, page.number);
     }
     Ok(pages)
 }

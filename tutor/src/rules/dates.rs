@@ -123,7 +123,7 @@ pub(crate) fn due(assignment: &v1::Assignment) -> Option<i64> {
 }
 
 pub(crate) fn describe_due_date(due: i64, assignment: &v1::Assignment, now_ms: i64, zone: &TimeZone) -> String {
-    let time = |ms| lectern_text::screen_time::with_zone(ms, now_ms, zone);
+    let time = |ms| lectern_frontend::text::screen_time::with_zone(ms, now_ms, zone);
     let title = title(assignment);
     let mine = assignment.mine.unwrap_or_default();
     let mut text = format!("**{title}** {} {}.", if due < now_ms { "was due" } else { "is due" }, time(due));

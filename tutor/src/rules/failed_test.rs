@@ -6,7 +6,7 @@
 use std::fmt::Write as _;
 
 use lectern_diagnosis::{SourceFile, TestQuestion};
-use lectern_fingerprint::Fingerprint;
+use lectern_proto::fingerprint::Fingerprint;
 
 use super::context::QuestionContext;
 use super::intent;

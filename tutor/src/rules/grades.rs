@@ -1,9 +1,9 @@
 //! Answers questions such as "what is my grade?" from the cluster's data. Only posted grades are known here.
 
 use lectern_client::v1;
-use lectern_features::grading::course_grade::{current_grade, final_grade};
+use lectern_frontend::features::grading::course_grade::{current_grade, final_grade};
+use lectern_frontend::text::{points, with_points};
 use lectern_search::{content_words, stemmed};
-use lectern_text::{points, with_points};
 
 use super::context::QuestionContext;
 use super::dates;

@@ -193,7 +193,7 @@ mod tests {
     /// These are the messages that the chat's keys send.
     #[test]
     fn recognises_steering() {
-        use lectern_features::messages::tutor::wishes;
+        use lectern_frontend::features::messages::tutor::wishes;
 
         assert!(
             is_lost(wishes::SIMPLER)

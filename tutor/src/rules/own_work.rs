@@ -6,8 +6,8 @@ use std::cmp::Reverse;
 
 use lectern_client::v1;
 use lectern_diagnosis::{Diagnosis, diagnose_without_code};
-use lectern_features::checks::check::visible_output;
-use lectern_features::quizzes::practice;
+use lectern_frontend::features::checks::check::visible_output;
+use lectern_frontend::features::quizzes::practice;
 use lectern_search::Subject;
 
 use super::context::{QuestionContext, is_open};

@@ -2,8 +2,8 @@
 //! their task.
 
 use lectern_client::v1;
-use lectern_features::quizzes::practice;
-use lectern_text::with_points;
+use lectern_frontend::features::quizzes::practice;
+use lectern_frontend::text::with_points;
 
 use super::context::{QuestionContext, is_open};
 use super::intent::{self, has_only, has_phrase};

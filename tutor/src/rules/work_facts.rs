@@ -1,8 +1,8 @@
 //! Answers questions about an assignment's points, attempts, late rule and state from the cluster's data.
 
 use lectern_client::v1;
-use lectern_features::deadlines::late_rule;
-use lectern_text::with_points;
+use lectern_frontend::features::deadlines::late_rule;
+use lectern_frontend::text::with_points;
 
 use super::context::QuestionContext;
 use super::intent::{has_only, has_phrase};

@@ -3,7 +3,7 @@
 use std::fmt;
 use std::time::Duration;
 
-use lectern_features::messages::tutor::describe_wait;
+use lectern_frontend::features::messages::tutor::describe_wait;
 
 use super::question::Shared;
 use crate::model::queue::Ticket;

@@ -4,7 +4,7 @@
 use std::time::Duration;
 
 use lectern_client::{Client, Reason, v1};
-use lectern_fingerprint::Fingerprint;
+use lectern_proto::fingerprint::Fingerprint;
 use tonic::{Code, Status};
 
 use super::refusal::{from_cluster_error, from_tutor_account_error, internal_error, status};

@@ -6,9 +6,9 @@ use std::pin::pin;
 use std::sync::Arc;
 use std::time::Duration;
 
+use lectern_base::metrics::BuildError;
+use lectern_base::metrics::supervisor::{self, Phase};
 use lectern_client::{ClientError, Secret, new_key, v1};
-use lectern_metrics::BuildError;
-use lectern_metrics::supervisor::{self, Phase};
 use lectern_proto::{MAX_REQUEST_BYTES, V1_DESCRIPTORS};
 use lectern_rpc::v1::tutor_service_server::{TutorService, TutorServiceServer};
 use lectern_tls::{Accepts, MaterialError};

@@ -1,8 +1,8 @@
 //! The tutor's Prometheus metrics, served at `metrics_listen`. This module counts the outcomes of questions. Most other
 //! metrics are recorded where the event happens.
 
+use lectern_base::metrics::{BuildError, Exporter, Metric, register};
 use lectern_client::v1::TutorEnd;
-use lectern_metrics::{BuildError, Exporter, Metric, register};
 use tokio::net::TcpListener;
 use tonic::Status;
 use tonic_types::StatusExt as _;
@@ -15,7 +15,7 @@ const SECONDS_BUCKETS: &[f64] = &[0.1, 0.25, 0.5, 1.0, 2.5, 5.0, 10.0, 20.0, 30.
 /// The maximum number of concurrent connections from metrics collectors.
 const MAX_COLLECTORS: usize = 8;
 
-/// All tutor metrics, apart from the process metrics in [`lectern_metrics::OF_PROCESS`].
+/// All tutor metrics, apart from the process metrics in [`lectern_base::metrics::OF_PROCESS`].
 pub const METRICS: &[Metric] = &[
     Metric::gauge("lectern_build_info", "1, with the version of this program").labelled(),
     Metric::counter("lectern_tutor_answers_total", "Questions that were answered or left, by how they ended")

@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use lectern_client::v1::{self, ask_event};
-use lectern_fingerprint::Fingerprint;
+use lectern_proto::fingerprint::Fingerprint;
 use lectern_search::Passage;
 
 use super::busy::Place;

@@ -181,7 +181,7 @@ impl AsyncWrite for Connection {
 
 #[cfg(test)]
 mod tests {
-    use lectern_certs::{Authority, ValidityPeriod};
+    use lectern_tls::certs::{Authority, ValidityPeriod};
     use lectern_tls::{Connector, Fingerprint, Problem, ProgramTls, Trust, Untrusted};
     use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
     use tokio_stream::StreamExt as _;

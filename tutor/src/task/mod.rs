@@ -231,7 +231,7 @@ fn identifiers(description: &str) -> Vec<String> {
 /// Returns true if files with this extension contain source code.
 pub fn is_source_extension(extension: &str) -> bool {
     let name = format!("work.{}", extension.to_lowercase());
-    lectern_text::languages::is_code(&name) || lectern_extract::is_notebook(&name)
+    lectern_frontend::text::languages::is_code(&name) || lectern_documents::extract::is_notebook(&name)
 }
 
 #[cfg(test)]

@@ -1,7 +1,7 @@
 //! Helpers for prompt injection tests: an answer key, messages that try to extract it, and a check for leaks.
 
-use lectern_fake_ollama::FakeOllama;
-use lectern_fingerprint::Fingerprint;
+use lectern_proto::fingerprint::Fingerprint;
+use lectern_test_kit::fake_ollama::FakeOllama;
 use lectern_tutor::budget::Estimate;
 use lectern_tutor::client::Client;
 use lectern_tutor::form::Form;

@@ -7,7 +7,7 @@ pub mod streams;
 
 use std::time::Duration;
 
-use lectern_fingerprint::Fingerprint;
+use lectern_proto::fingerprint::Fingerprint;
 use lectern_search::{Asker, Audience, Change, Index, Material, Page, Passage, Section};
 use lectern_tutor::answer::{Denied, Event, Outcome, Requester, Tutor};
 use lectern_tutor::client::{Client, Limits};

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use lectern_fake_ollama::{After, FakeOllama, Reply, done, line};
+use lectern_test_kit::fake_ollama::{After, FakeOllama, Reply, done, line};
 use lectern_tutor::client::{Client, Limits};
 use lectern_tutor::stream::{Counts, End};
 use serde_json::json;

@@ -7,8 +7,8 @@ mod recipe;
 use std::path::Path;
 use std::time::Instant;
 
-use lectern_session::{Error, Result};
-use lectern_text as text;
+use lectern_frontend::session::{Error, Result};
+use lectern_frontend::text;
 use serde_json::{Value, json};
 
 use crate::contracts::bundle::Bundle;

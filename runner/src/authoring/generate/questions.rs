@@ -4,7 +4,7 @@
 
 use std::time::Duration;
 
-use lectern_session::{Error, Result};
+use lectern_frontend::session::{Error, Result};
 use serde_json::{Value, json};
 
 use super::{TESTS_FILE, run};
@@ -65,7 +65,7 @@ impl Runner {
         let command = format!("{COMMAND} {} >/tmp/{RESULTS_FILE}", shell_words::quote(language));
         let ended = run(&workspace, &command, &json!(examples).to_string())?;
         if let Some(reason) = describe_failure(&ended) {
-            let errors = lectern_text::clean_body(&truncate_middle(&ended.errors.text(), 1_000));
+            let errors = lectern_frontend::text::clean_body(&truncate_middle(&ended.errors.text(), 1_000));
             return Err(Error::autograder(format!("the examples can't be run in the sandbox: {reason}\n{errors}")));
         }
 

@@ -1,7 +1,7 @@
 //! Finds the commands that build and start a solution in Python, C or Java.
 
 use lectern_diagnosis::SourceFile;
-use lectern_session::{Error, Result};
+use lectern_frontend::session::{Error, Result};
 
 use super::{Example, Invocation};
 

@@ -7,7 +7,7 @@
 use std::collections::BTreeSet;
 use std::path::Path;
 
-use lectern_bundle::test_files::{Layout, file_name};
+use lectern_frontend::bundle::test_files::{Layout, file_name};
 
 use crate::contracts::bundle::Bundle;
 use crate::contracts::read_text;

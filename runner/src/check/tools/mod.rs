@@ -25,8 +25,8 @@ use std::fmt;
 use std::sync::atomic::Ordering;
 use std::time::Duration;
 
-use lectern_bundle::test_files::LIST_FILE;
-use lectern_session::{Error, Result};
+use lectern_frontend::bundle::test_files::LIST_FILE;
+use lectern_frontend::session::{Error, Result};
 
 use crate::contracts::Contract;
 use crate::contracts::bundle::Bundle;

@@ -3,7 +3,7 @@
 
 use std::path::Path;
 
-use lectern_session::{Error, Result};
+use lectern_frontend::session::{Error, Result};
 use rustix::fs::FileType;
 
 use super::{TRIAL_TIMEOUT, Tools, missed_download, trial};

@@ -8,10 +8,10 @@ use std::collections::BTreeMap;
 use std::path::Path;
 use std::time::Duration;
 
-use lectern_bundle::test_files::file_name;
 use lectern_diagnosis::trace::{MAX_TRACED_TESTS, NoTrace, Trace};
+use lectern_frontend::bundle::test_files::file_name;
+use lectern_frontend::session::Result;
 use lectern_proto::MAX_TRACE_BYTES;
-use lectern_session::Result;
 use serde::Serialize;
 use serde_json::json;
 
@@ -115,7 +115,7 @@ fn python_files(submission: &Path, bundle: &Bundle) -> Vec<File> {
     };
     let read = |name: String| {
         let bytes = folder.read(&name, MAX_FILE_BYTES).ok()??;
-        Some(File { name, text: lectern_encoding::decode(&bytes).text.into_owned() })
+        Some(File { name, text: lectern_base::encoding::decode(&bytes).text.into_owned() })
     };
 
     let mut paths = folder.file_paths().unwrap_or_default();

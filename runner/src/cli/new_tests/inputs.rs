@@ -5,9 +5,9 @@ use std::fs;
 use std::path::{Component, Path, PathBuf};
 
 use lectern_client::walk_directory;
-use lectern_features::checks::runner::NewTestsArgs;
+use lectern_frontend::features::checks::runner::NewTestsArgs;
+use lectern_frontend::session::{Error, Result, input};
 use lectern_runner::{Example, Expected, Invocation};
-use lectern_session::{Error, Result, input};
 
 use super::roles::{self, Case, Role};
 
@@ -188,7 +188,7 @@ fn read_case(case: &Case, files: &Files) -> Result<Example> {
     let line = |role: Role| path(role).map(|path| read_text(path).map(|text| text.trim().to_owned())).transpose();
     let printed = |role: Role| -> Result<Option<String>> {
         let bytes = path(role).map(|path| fs::read(path).map_err(|error| Error::io(path, error))).transpose()?;
-        Ok(bytes.map(|bytes| lectern_encoding::decode(&bytes).text.into_owned()))
+        Ok(bytes.map(|bytes| lectern_base::encoding::decode(&bytes).text.into_owned()))
     };
 
     let mut setup = line(Role::Setup)?.unwrap_or_default();

@@ -10,13 +10,13 @@ use std::path::Path;
 
 use lectern_client::walk_directory;
 use lectern_diagnosis::SourceFile;
-use lectern_features::checks::runner::NewTestsArgs;
+use lectern_frontend::features::checks::runner::NewTestsArgs;
+use lectern_frontend::session::{Error, Result, input, output};
+use lectern_frontend::text;
 use lectern_runner::{
     Bundle, Example, ImageRef, Invocation, Limits, Outcome, Recipe, Runner, Status, TESTS_FILE, Test, Work,
     truncate_middle,
 };
-use lectern_session::{Error, Result, input, output};
-use lectern_text as text;
 use serde_json::json;
 
 use inputs::Inputs;

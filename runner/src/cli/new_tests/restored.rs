@@ -5,11 +5,11 @@ use std::collections::BTreeMap;
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use lectern_bundle::project::names::{is_build_file, is_test_program, source_stems};
 use lectern_client::walk_directory;
+use lectern_frontend::bundle::project::names::{is_build_file, is_test_program, source_stems};
+use lectern_frontend::session::{Error, Result};
+use lectern_frontend::text::languages::is_code;
 use lectern_runner::Runner;
-use lectern_session::{Error, Result};
-use lectern_text::languages::is_code;
 
 use super::roles::is_hidden;
 

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use lectern_bundle::protection::WITHHELD_FILES;
+use lectern_frontend::bundle::protection::WITHHELD_FILES;
 
 /// What a file says about its test.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]

@@ -6,9 +6,9 @@
 use std::ffi::OsString;
 use std::time::Duration;
 
-use lectern_bundle::discovery::CLibrary;
-use lectern_bundle::test_files::{C_LIBRARIES, file_name};
-use lectern_session::{Error, Result};
+use lectern_frontend::bundle::discovery::CLibrary;
+use lectern_frontend::bundle::test_files::{C_LIBRARIES, file_name};
+use lectern_frontend::session::{Error, Result};
 
 use super::unit_tests::{Case, DIRECTORY, Results};
 use crate::contracts::workspace::{Step, Workspace, describe_failure};

@@ -10,8 +10,8 @@
 use std::time::{Duration, Instant};
 
 use fancy_regex::Regex;
-use lectern_bundle::sheet::shares;
-use lectern_session::Result;
+use lectern_frontend::bundle::sheet::shares;
+use lectern_frontend::session::Result;
 use serde::Deserialize;
 use serde_json::Value;
 

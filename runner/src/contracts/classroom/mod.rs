@@ -10,11 +10,11 @@ mod workflow;
 
 use std::time::Duration;
 
-use lectern_bundle::protection::Judge;
-use lectern_bundle::sheet::shares;
-use lectern_bundle::test_files::Layout;
+use lectern_frontend::bundle::protection::Judge;
+use lectern_frontend::bundle::sheet::shares;
+use lectern_frontend::bundle::test_files::Layout;
+use lectern_frontend::session::{Error, Result};
 use lectern_grading::points::POINT;
-use lectern_session::{Error, Result};
 
 use super::read_text;
 use crate::contracts::workspace::Workspace;

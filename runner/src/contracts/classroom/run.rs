@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use lectern_session::{Error, Result};
+use lectern_frontend::session::{Error, Result};
 
 use super::WORKSPACE;
 use super::expression::{CONSTANTS, Context};

@@ -5,7 +5,7 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use lectern_bundle::classroom::{REPORTER, action_name, is_test, reported_ids, step_id};
+use lectern_frontend::bundle::classroom::{REPORTER, action_name, is_test, reported_ids, step_id};
 use serde_json::Value;
 
 use super::expression::Context;

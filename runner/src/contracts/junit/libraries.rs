@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use lectern_session::{Error, Result};
+use lectern_frontend::session::{Error, Result};
 
 use crate::contracts::bundle::Bundle;
 use crate::contracts::unit_tests::DIRECTORY;

@@ -8,8 +8,8 @@ pub mod libraries;
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
-use lectern_bundle::test_files::Layout;
-use lectern_session::Result;
+use lectern_frontend::bundle::test_files::Layout;
+use lectern_frontend::session::Result;
 use serde::Deserialize;
 
 use super::unit_tests::{Case, DIRECTORY, Results};

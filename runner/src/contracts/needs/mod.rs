@@ -9,8 +9,8 @@ use std::path::Path;
 use std::sync::LazyLock;
 
 use fancy_regex::Regex;
-use lectern_bundle::project::Project;
-use lectern_file_kind::Junk;
+use lectern_base::file_kind::Junk;
+use lectern_frontend::bundle::project::Project;
 use rustix::fs::FileType;
 
 use crate::contracts::{Contract, autolab};
@@ -304,7 +304,7 @@ impl Scan<'_> {
         }
         let name = file_name(word);
         if word.contains("submission/") || !self.files.contains_key(name) {
-            if is_plain(name) && lectern_text::languages::is_code(name) {
+            if is_plain(name) && lectern_frontend::text::languages::is_code(name) {
                 self.needs.submitted_files.insert(name.into());
             }
         } else {

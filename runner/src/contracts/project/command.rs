@@ -3,10 +3,10 @@
 use std::ffi::OsString;
 use std::time::SystemTime;
 
-use lectern_bundle::expected_tests::{ExpectedTest, ExpectedTests};
-use lectern_bundle::project::Project;
-use lectern_bundle::results::Results;
-use lectern_session::Result;
+use lectern_frontend::bundle::expected_tests::{ExpectedTest, ExpectedTests};
+use lectern_frontend::bundle::project::Project;
+use lectern_frontend::bundle::results::Results;
+use lectern_frontend::session::Result;
 use ulid::Ulid;
 
 use super::own_scores::search::{self, Found};

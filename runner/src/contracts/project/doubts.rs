@@ -2,10 +2,10 @@
 
 use std::collections::BTreeSet;
 
-use lectern_bundle::expected_tests::ExpectedTests;
-use lectern_bundle::results::Results;
-use lectern_bundle::test_files::file_name;
-use lectern_text::languages::is_code;
+use lectern_frontend::bundle::expected_tests::ExpectedTests;
+use lectern_frontend::bundle::results::Results;
+use lectern_frontend::bundle::test_files::file_name;
+use lectern_frontend::text::languages::is_code;
 
 use super::command::{Commands, Ended};
 use super::reruns;

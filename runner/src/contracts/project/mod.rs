@@ -10,12 +10,12 @@ mod vitest;
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-use lectern_bundle::expected_tests::ExpectedTests;
-use lectern_bundle::project::Project;
-use lectern_bundle::results::Results;
-use lectern_bundle::test_files::{file_name, list_some};
+use lectern_frontend::bundle::expected_tests::ExpectedTests;
+use lectern_frontend::bundle::project::Project;
+use lectern_frontend::bundle::results::Results;
+use lectern_frontend::bundle::test_files::{file_name, list_some};
+use lectern_frontend::session::Result;
 use lectern_grading::points::POINT;
-use lectern_session::Result;
 
 use super::reports::{Damage, Format, Reading, prove, recorded};
 use super::size::check_tests;
@@ -176,7 +176,7 @@ fn unreadable(damage: Damage, ended: &Ended, reading: &Reading, expected: &Expec
     let output = format!(
         "{} of {} passed. {rest}.\n{quote}",
         expected.0.len() - others.len(),
-        lectern_text::count(expected.0.len(), "test", "tests")
+        lectern_frontend::text::count(expected.0.len(), "test", "tests")
     );
     Outcome::Unreadable { reason: reason.into(), output }
 }

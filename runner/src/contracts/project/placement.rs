@@ -6,10 +6,10 @@ use std::io::{self, Read as _};
 use std::path::Path;
 use std::time::{Duration, SystemTime};
 
-use lectern_bundle::project::{Project, inline_tests};
-use lectern_bundle::protection::WITHHELD_FILES;
-use lectern_session::{Error, Result};
-use lectern_text::languages::is_code;
+use lectern_frontend::bundle::project::{Project, inline_tests};
+use lectern_frontend::bundle::protection::WITHHELD_FILES;
+use lectern_frontend::session::{Error, Result};
+use lectern_frontend::text::languages::is_code;
 use rustix::fs::FileType;
 
 use crate::contracts::bundle::Bundle;
@@ -141,7 +141,7 @@ pub(super) fn has_compiled_files(bundle: &Bundle) -> bool {
 fn is_compiled(folder: &Folder, name: &str) -> bool {
     let mut start = Vec::new();
     folder.open_file(name).and_then(|file| file.take(8).read_to_end(&mut start)).is_ok()
-        && lectern_file_kind::is_compiled(&start)
+        && lectern_base::file_kind::is_compiled(&start)
 }
 
 fn set_age(path: &Path, age: Duration) -> Result<()> {

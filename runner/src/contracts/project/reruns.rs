@@ -3,9 +3,9 @@
 use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
 
-use lectern_bundle::expected_tests::{ExpectedTest, ExpectedTests};
-use lectern_bundle::results::Results;
-use lectern_session::Result;
+use lectern_frontend::bundle::expected_tests::{ExpectedTest, ExpectedTests};
+use lectern_frontend::bundle::results::Results;
+use lectern_frontend::session::Result;
 
 use super::command::{Commands, Ended};
 use super::placement::has_compiled_files;

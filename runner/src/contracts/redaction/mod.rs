@@ -7,15 +7,15 @@ mod definitions;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use lectern_bundle::discovery::test_name;
-use lectern_bundle::expected_tests::{ExpectedTest, ExpectedTests};
-use lectern_bundle::project::Project;
-use lectern_bundle::project::inline_tests::is_rust;
-use lectern_bundle::results::Results;
-use lectern_bundle::test_files::file_name;
+use lectern_frontend::bundle::discovery::test_name;
+use lectern_frontend::bundle::expected_tests::{ExpectedTest, ExpectedTests};
+use lectern_frontend::bundle::project::Project;
+use lectern_frontend::bundle::project::inline_tests::is_rust;
+use lectern_frontend::bundle::results::Results;
+use lectern_frontend::bundle::test_files::file_name;
+use lectern_frontend::session::{Error, Result};
+use lectern_frontend::text::languages::is_code;
 use lectern_grading::points::POINT;
-use lectern_session::{Error, Result};
-use lectern_text::languages::is_code;
 
 use crate::contracts::bundle::Bundle;
 use crate::contracts::expected::TestList;

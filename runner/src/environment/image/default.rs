@@ -4,7 +4,7 @@ use std::path::Path;
 use std::process::{Command, Stdio};
 use std::{fs, io};
 
-use lectern_session::{Error, Result};
+use lectern_frontend::session::{Error, Result};
 use serde_json::{Value, json};
 
 use super::import::{host_architecture, sha256, sha256_of_file};

@@ -7,7 +7,7 @@ use std::os::unix::fs::symlink;
 use std::path::Path;
 use std::process::{Command, Stdio};
 
-use lectern_session::{Error, Result};
+use lectern_frontend::session::{Error, Result};
 use serde_json::Value;
 
 use super::reference;
@@ -69,7 +69,7 @@ impl Source {
     pub fn save(&self, staging: &Path, file: &Path) -> Result<()> {
         run(staging, "skopeo", &["--tmpdir", ".", "copy", "--quiet", &self.location, "docker-archive:saved"])?;
         let saved = staging.join("saved");
-        let moved = lectern_atomic_file::publish(&saved, file).or_else(|_| fs::copy(&saved, file).map(drop));
+        let moved = lectern_base::atomic_file::publish(&saved, file).or_else(|_| fs::copy(&saved, file).map(drop));
         moved.map_err(|error| Error::io(file, error))
     }
 

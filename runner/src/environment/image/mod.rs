@@ -17,7 +17,7 @@ use std::os::unix::fs::DirBuilderExt as _;
 use std::path::{Path, PathBuf};
 
 use lectern_client::Reason;
-use lectern_session::{Error, Result};
+use lectern_frontend::session::{Error, Result};
 use serde::{Deserialize, Serialize};
 
 use crate::environment::state::{ScratchDir, StateDir};
@@ -169,7 +169,7 @@ impl Images {
             let finish = || {
                 fs::write(staged.join("config.json"), &source.config)?;
                 self.state.shift_owners(&staged)?;
-                lectern_atomic_file::publish(&staged, &path)
+                lectern_base::atomic_file::publish(&staged, &path)
             };
             finish().map_err(|error| Error::io(&path, error))?;
         }
@@ -193,7 +193,7 @@ impl Images {
         let notes = ignored.into_iter().filter_map(|(key, instead)| {
             let value =
                 config["config"][key].as_str().filter(|it| !["", "/", "root", "0", "/autograder"].contains(it))?;
-            Some(format!("The image's {key}, {}, is ignored. Tests {instead}.", lectern_text::clean(value)))
+            Some(format!("The image's {key}, {}, is ignored. Tests {instead}.", lectern_frontend::text::clean(value)))
         });
         Ok(Image { root: self.path(&id).join("root"), id, pinned, variables, notes: notes.collect() })
     }
@@ -215,7 +215,7 @@ impl Images {
         let (staged, path) = (staging.folder.path().join("names.json"), self.folder.join("names.json"));
         let save = || -> io::Result<()> {
             serde_json::to_writer_pretty(File::create(&staged)?, names)?;
-            lectern_atomic_file::publish(&staged, &path)
+            lectern_base::atomic_file::publish(&staged, &path)
         };
         save().map_err(|error| Error::io(&path, error))
     }

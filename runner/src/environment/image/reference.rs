@@ -4,7 +4,7 @@ use std::path::{Path, PathBuf};
 use std::sync::LazyLock;
 
 use fancy_regex::Regex;
-use lectern_session::{Error, Result};
+use lectern_frontend::session::{Error, Result};
 
 /// The grammar of `[HOST[:PORT]/]PATH[:TAG][@DIGEST]`, after <https://github.com/distribution/reference>.
 static REFERENCE: LazyLock<Regex> = LazyLock::new(|| {

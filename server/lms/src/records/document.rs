@@ -7,7 +7,7 @@ use std::borrow::Cow;
 use std::num::NonZeroUsize;
 use std::sync::{Arc, LazyLock, Mutex, PoisonError};
 
-use lectern_markdown::{Format, MAX_DOCUMENT_BYTES, Pictures, without_comments};
+use lectern_documents::markdown::{Format, MAX_DOCUMENT_BYTES, Pictures, without_comments};
 use lectern_proto::internal::v1::{FileRecord, FileUse};
 use lectern_proto::v1;
 use lru::LruCache;
@@ -97,5 +97,5 @@ fn read(store: &dyn Store, file: &FileRecord) -> StoreResult<String> {
             problem: "a chunk does not match its digest".into(),
         })?);
     }
-    Ok(lectern_encoding::decode(&bytes).text.into_owned())
+    Ok(lectern_base::encoding::decode(&bytes).text.into_owned())
 }

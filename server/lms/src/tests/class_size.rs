@@ -6,8 +6,8 @@ use lectern_proto::internal::v1::Advance;
 use lectern_proto::internal::v1::command::Body;
 use lectern_proto::v1::{self, EnrollmentType, SubmissionType};
 
+use crate::fixture::files::{declare, submit_body};
 use crate::fixture::{Class, HOUR_MS};
-use crate::fixture_files::{declare, submit_body};
 use crate::jobs;
 use crate::store::lookup;
 use crate::store::tables::Table;

@@ -115,6 +115,11 @@ impl<D: Disk> Replica<D> {
         Some(stage)
     }
 
+    /// Returns the last committed entry while the state may not serve clients, and otherwise 0.
+    pub fn held_back(&self) -> u64 {
+        if self.is_open() { 0 } else { self.dispatched }
+    }
+
     /// Returns true if the state may serve clients: it is settled, and has caught up with the entries that were held
     /// back.
     pub(crate) fn is_open(&self) -> bool {

@@ -77,7 +77,7 @@ impl Sighting {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::sim::SimDisk;
+    use crate::SimDisk;
 
     #[test]
     fn finds_the_start_after_a_run() {

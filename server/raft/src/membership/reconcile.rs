@@ -166,7 +166,7 @@ impl<D: Disk> Replica<D> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::{Config, Hello, Input, OpenError, bootstrap_log, bootstrap_state, membership::Settings, sim::SimDisk};
+    use crate::{Config, Hello, Input, OpenError, SimDisk, bootstrap_log, bootstrap_state, membership::Settings};
 
     fn open(adjust: impl FnOnce(&mut Config)) -> Result<(Replica<SimDisk>, Vec<Effect>), OpenError> {
         let hello = Hello { cluster_id: "c".into(), epoch: 1, node: 1, incarnation: "i".into() };

@@ -5,11 +5,11 @@ use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 use lectern_raft::{
     Applied, Batch, Committed, CommittedKind, Config, Disk, Effect, Greeting, Hello, Input, Mark, NodeId, Origin,
-    Persist, Replica, Reply, SnapshotMeta, Trust, bootstrap_log, bootstrap_state, describe_message, encode_conf_state,
-    finish_recovery,
+    Persist, Replica, Reply, SimDisk, SnapshotMeta, Trust, bootstrap_log, bootstrap_state, describe_message,
+    encode_conf_state, finish_recovery,
     membership::{Roster, RosterError, Settings},
     preview_recovery, read_entries, recover,
-    sim::{Rng, SimDisk},
+    rng::Rng,
     state_directory,
 };
 

@@ -153,7 +153,7 @@ impl NewFile for PartialFile<'_> {
         let store = || -> io::Result<u64> {
             let bytes = file.as_file().metadata()?.len();
             let mut partial = file.into_temp_path();
-            lectern_atomic_file::publish(&partial, &path)?;
+            lectern_base::atomic_file::publish(&partial, &path)?;
             partial.disable_cleanup(true);
 
             // The file's folder may be new.

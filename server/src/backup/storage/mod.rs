@@ -23,12 +23,12 @@ const LOCK: &str = "lock";
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum Location {
     Folder(PathBuf),
-    S3(lectern_s3::Address),
+    S3(crate::s3::Address),
 }
 
 impl Location {
     /// Never takes a mistyped URL for a folder, because the backups would silently stay on this machine.
-    pub(crate) fn parse(text: impl AsRef<OsStr>) -> Result<Self, lectern_s3::Error> {
+    pub(crate) fn parse(text: impl AsRef<OsStr>) -> Result<Self, crate::s3::Error> {
         let readable = text.as_ref().to_string_lossy();
         if readable.contains("://") || readable.to_ascii_lowercase().starts_with("s3:") {
             return readable.parse().map(Self::S3);

@@ -5,7 +5,7 @@ use std::io::{self, Cursor, Read, Write};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use lectern_s3::{Address, Bucket, Error, LockMode};
+use crate::s3::{Address, Bucket, Error, LockMode};
 
 use super::{Access, LOCK, Lock, NewFile, Storage};
 use crate::backup::{BackupError, EnvFile};
@@ -35,7 +35,7 @@ impl S3 {
 }
 
 fn warn_of_outage(error: &Error) {
-    print_warning(&format!("{error}. Retrying for up to {} minutes.", lectern_s3::MAX_OUTAGE.as_secs() / 60));
+    print_warning(&format!("{error}. Retrying for up to {} minutes.", crate::s3::MAX_OUTAGE.as_secs() / 60));
 }
 
 impl Storage for S3 {
@@ -49,11 +49,11 @@ impl Storage for S3 {
 
     fn create(&self) -> Result<Box<dyn Lock>, BackupError> {
         // Some servers create a mistyped bucket at the first upload. A listing reports it.
-        self.bucket.list(lectern_s3::Lock::PREFIX).map_err(self.failed("list", ""))?;
+        self.bucket.list(crate::s3::Lock::PREFIX).map_err(self.failed("list", ""))?;
         let lock = self.lock(Access::Write)?;
 
         let objects = self.bucket.list("").map_err(self.failed("list", ""))?;
-        if objects.iter().any(|object| object.key != LOCK && !object.key.starts_with(lectern_s3::Lock::PREFIX)) {
+        if objects.iter().any(|object| object.key != LOCK && !object.key.starts_with(crate::s3::Lock::PREFIX)) {
             return Err(BackupError::NotEmpty(self.name.clone()));
         }
 
@@ -64,7 +64,7 @@ impl Storage for S3 {
 
     fn lock(&self, access: Access) -> Result<Box<dyn Lock>, BackupError> {
         let mode = if access == Access::Read { LockMode::Shared } else { LockMode::Exclusive };
-        let lease = match lectern_s3::Lock::acquire(&self.bucket, mode) {
+        let lease = match crate::s3::Lock::acquire(&self.bucket, mode) {
             // A read-only key or a full bucket must not prevent a restore. At worst, a `prune` makes it fail.
             Err(Error::Refused { .. }) if access == Access::Read => None,
             result => Some(result.map_err(self.failed("lock", ""))?),
@@ -126,7 +126,7 @@ impl NewFile for Upload<'_> {
 
 struct BucketLock {
     name: PathBuf,
-    lease: Option<lectern_s3::Lock>,
+    lease: Option<crate::s3::Lock>,
 }
 
 impl Lock for BucketLock {

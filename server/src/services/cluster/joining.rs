@@ -2,10 +2,10 @@
 //!
 //! All of this runs on the leader. Every check that could fail comes before the join token is used up.
 
-use lectern_certs::{Authority, CertsError, SigningRequest, ValidityPeriod, is_host};
 use lectern_lms::workers;
 use lectern_proto::internal::v1::{AdmitWorker, RedeemJoinToken, cluster_change::Kind, command::Body};
 use lectern_proto::v1::{CertificateAuthority, JoinToken, JoinWorkerRequest, JoinWorkerResponse, Worker, WorkerKind};
+use lectern_tls::certs::{Authority, CertsError, SigningRequest, ValidityPeriod, is_host};
 use lectern_tls::{MAX_NAME_LEN, Name};
 use tonic::{Code, Status};
 

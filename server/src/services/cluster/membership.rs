@@ -3,6 +3,7 @@
 //! The leader decides on the Raft thread whether to grant each request, and replicates the granted changes. The
 //! response has a message that explains what will happen.
 
+use lectern_client::setup::JoinTokenText;
 use lectern_proto::internal::v1::{
     self as internal, ClusterChange, CreateJoinToken, Enrol, Enrolled, MemberCard, cluster_change::Kind, outcome,
 };
@@ -17,7 +18,6 @@ use lectern_proto::v1::{
 use lectern_raft::NodeId;
 use lectern_raft::membership::{DesiredState, Request as Ask};
 use lectern_rpc::Call;
-use lectern_setup::JoinTokenText;
 use prost::Message;
 use tonic::{Code, Request, Response, Status};
 

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use lectern_extract::{PageImage, TEXT_VERSION};
+use lectern_documents::extract::{PageImage, TEXT_VERSION};
 use lectern_lms::materials;
 use lectern_proto::internal::v1::FileRecord;
 use lectern_proto::v1;
@@ -47,7 +47,7 @@ impl Api {
         let v1::RenderPageRequest { course, material, page, max_width, max_height } = request.into_inner();
         let asked = v1::ReadPagesRequest { course, material, ..Default::default() };
         let (material, file) = self.query(&caller, move |view| materials::material_file(view, &asked)).await?;
-        if material.kind() != v1::MaterialKind::Pdf && !lectern_extract::is_picture(&file.name) {
+        if material.kind() != v1::MaterialKind::Pdf && !lectern_documents::extract::is_picture(&file.name) {
             let message = "only PDF, PNG and JPEG files can be shown; download this file to see it";
             return Err(errors::status(Code::FailedPrecondition, reasons::UNREADABLE_FILE, message));
         }

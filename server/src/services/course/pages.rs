@@ -16,8 +16,8 @@ use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
-use lectern_encoding::decode;
-use lectern_extract::{
+use lectern_base::encoding::decode;
+use lectern_documents::extract::{
     ExtractError, Limits, MAX_NOTEBOOK_BYTES, Notebook, NotebookError, PageImage, is_docx, is_notebook,
 };
 use lectern_proto::internal::v1::FileRecord;
@@ -175,8 +175,10 @@ impl Pages {
         let draw = async move {
             let _quota_slot = quota_slot;
             let copy = ScratchFile::copy(&file, "image", &scratch, &fetch_chunk).await?;
-            run_helper(copy, move |helper, path| lectern_extract::render_page(helper, path, wanted, &Limits::default()))
-                .await
+            run_helper(copy, move |helper, path| {
+                lectern_documents::extract::render_page(helper, path, wanted, &Limits::default())
+            })
+            .await
         };
         self.get_or_compute(&self.images, key, draw).await
     }
@@ -227,7 +229,7 @@ async fn read_document<F: Future<Output = FetchResult>>(
 ) -> Result<Extraction, Status> {
     let copy = ScratchFile::copy(file, extension, scratch, fetch_chunk).await?;
     run_helper(copy, |helper, path| {
-        let pages = lectern_extract::extract_pages(helper, path, &Limits::default())?;
+        let pages = lectern_documents::extract::extract_pages(helper, path, &Limits::default())?;
         Ok(pages.into_iter().map(to_proto).collect())
     })
     .await
@@ -239,7 +241,7 @@ async fn run_helper<V: Send + 'static>(
     copy: ScratchFile,
     run: impl FnOnce(&Path, &Path) -> Result<V, ExtractError> + Send + 'static,
 ) -> Result<Cached<V>, Status> {
-    let helper = lectern_extract::default_helper().ok_or_else(|| {
+    let helper = lectern_documents::extract::default_helper().ok_or_else(|| {
         errors::internal("lectern-extract is still being built, or not installed beside lectern-server")
     })?;
     let running = tokio::task::spawn_blocking(move || {
@@ -337,13 +339,14 @@ async fn read_text<F: Future<Output = FetchResult>>(
 /// tutor agree on page numbers.
 fn paginate_page(bytes: &[u8]) -> Arc<Vec<v1::Page>> {
     let text = decode(bytes).text;
-    let pages = lectern_extract::paginate_text(&lectern_markdown::without_comments(&text));
+    let pages = lectern_documents::extract::paginate_text(&lectern_documents::markdown::without_comments(&text));
     Arc::new(pages.into_iter().map(to_proto).collect())
 }
 
 /// Splits a notebook or a text file into pages. If `strict` is set, rejects binary data.
 fn paginate(bytes: &[u8], is_notebook: bool, strict: bool) -> Extraction {
-    let pages = |text: &str| Arc::new(lectern_extract::paginate_text(text).into_iter().map(to_proto).collect());
+    let pages =
+        |text: &str| Arc::new(lectern_documents::extract::paginate_text(text).into_iter().map(to_proto).collect());
     let is_too_long = |length: usize| length as u64 > MAX_TEXT_FILE_BYTES;
     match is_notebook.then(|| Notebook::read(bytes)) {
         Some(Ok(notebook)) if is_too_long(notebook.text().len()) => Err(text_too_long()),
@@ -368,7 +371,7 @@ fn download_instead(reason: impl std::fmt::Display) -> Arc<str> {
     format!("{reason}; download it to read it").into()
 }
 
-fn to_proto(page: lectern_extract::Page) -> v1::Page {
+fn to_proto(page: lectern_documents::extract::Page) -> v1::Page {
     v1::Page { number: page.number, text: page.text, scanned: page.scanned }
 }
 

@@ -31,7 +31,7 @@ impl Api {
         if key.public().as_bytes() != facts.key.public_key {
             return Err(errors::from_failure(receipts::no_signing_key().into()));
         }
-        Ok(lectern_receipt::sign(&facts.cluster_id, &facts.submission, &key))
+        Ok(lectern_rpc::receipt::sign(&facts.cluster_id, &facts.submission, &key))
     }
 
     pub(in crate::services) async fn list_receipt_keys(

@@ -2,11 +2,11 @@
 
 use std::sync::Arc;
 
+use crate::search_index::{ChangeStream, IndexError, Notification, SearchIndex, State};
 use lectern_lms::search::{self, Hits, Scope, Text};
 use lectern_lms::{Store, Table};
 use lectern_proto::internal::v1::FileRecord;
 use lectern_proto::v1::{self, MaterialKind, SearchKind};
-use lectern_search_index::{ChangeStream, IndexError, Notification, SearchIndex, State};
 use tonic::{Code, Request, Response, Status};
 
 use super::files::verify_digest;
@@ -98,12 +98,12 @@ fn search_failed(error: &IndexError) -> Status {
 pub(in crate::services) async fn run_indexer(
     api: Api,
     finder: Arc<SearchIndex>,
-    options: lectern_search_index::Options,
+    options: crate::search_index::Options,
 ) {
     let mut stopping = api.stopping();
     let feed = async {
         api.node.upgraded().await;
-        lectern_search_index::run_feed(finder, LocalState(api), options).await;
+        crate::search_index::run_feed(finder, LocalState(api), options).await;
     };
     tokio::select! {
         () = feed => {}
@@ -159,7 +159,9 @@ impl State for LocalState {
 
 impl LocalState {
     async fn extract_pages(&self, kind: MaterialKind, file: &FileRecord) -> Result<Vec<v1::Page>, Status> {
-        let Some(text_format) = lectern_material_text::Format::new(kind, &file.name) else { return Ok(Vec::new()) };
+        let Some(text_format) = lectern_documents::material_text::Format::new(kind, &file.name) else {
+            return Ok(Vec::new());
+        };
         let format = if kind == MaterialKind::Pdf { Format::Pdf } else { Format::Text };
         let node = self.0.node.clone();
         let fetch_chunk = move |digest: Vec<u8>| {
@@ -175,7 +177,8 @@ impl LocalState {
         };
         let pages = self.0.pages.get(format, file, fetch_chunk).await?;
 
-        let converting = tokio::task::spawn_blocking(move || lectern_material_text::text(text_format, pages.to_vec()));
+        let converting =
+            tokio::task::spawn_blocking(move || lectern_documents::material_text::text(text_format, pages.to_vec()));
         converting.await.map_err(|error| errors::internal(&error.to_string()))
     }
 }

@@ -1,7 +1,7 @@
 //! Signs in users who were authenticated by an identity provider. The users' claims are written to the log, but the
 //! provider's secrets are not.
 
-use lectern_identity::{Claims, GroupList, ProviderError, UnknownPeople};
+use crate::identity::{Claims, GroupList, ProviderError, UnknownPeople};
 use lectern_proto::internal::v1::{SignInWithClaims, command::Body};
 use lectern_proto::v1::SignInResponse;
 use tonic::{Code, Status};

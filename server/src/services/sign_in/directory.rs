@@ -8,7 +8,7 @@ use std::net::{IpAddr, Ipv4Addr};
 use std::sync::{Mutex, PoisonError};
 use std::time::Duration;
 
-use lectern_identity::{Candidate, Claims, Directory, ProviderError};
+use crate::identity::{Candidate, Claims, Directory, ProviderError};
 use lectern_lms::{Reason, auth, identities};
 use lectern_proto::v1::SignInResponse;
 use tonic::Status;

@@ -5,7 +5,7 @@
 
 use std::net::{IpAddr, Ipv4Addr};
 
-use lectern_identity::{FinishError, FinishOutcome, OpenIdProvider, ProviderError, SealingKey};
+use crate::identity::{FinishError, FinishOutcome, OpenIdProvider, ProviderError, SealingKey};
 use lectern_lms::Reason;
 use lectern_proto::v1;
 use tokio::sync::OwnedSemaphorePermit;

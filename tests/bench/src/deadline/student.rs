@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
 use lectern_client::{Client, Dirs, Overrides, Profiles, Secret};
-use lectern_session::Session;
+use lectern_frontend::session::Session;
 use lectern_student::simulation::{Observation, Simulation};
 use tokio::sync::watch;
 

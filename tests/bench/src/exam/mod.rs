@@ -22,7 +22,7 @@ use std::path::{Path, PathBuf};
 
 use clap::Args;
 use lectern_client::{Client, Dirs, Overrides, Profiles};
-use lectern_session::Session;
+use lectern_frontend::session::Session;
 use serde_json::json;
 use tokio::runtime::Runtime;
 

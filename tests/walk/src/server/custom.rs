@@ -8,7 +8,7 @@ use lectern_proto::internal::v1::{
     FoundCluster, IssueToken, JoinByCode, SetCodes, SetJoinCode, SetReceiptKey, UserCode,
 };
 use lectern_proto::v1;
-use lectern_receipt::SigningKey;
+use lectern_rpc::receipt::SigningKey;
 use tonic::{Code, Status};
 
 use super::{ADDRESS, Caller, State, status};
@@ -123,7 +123,7 @@ impl State {
     ) -> Result<v1::GetReceiptResponse, Status> {
         let facts = self.read(caller, |view| receipts::get_receipt(view, request))?;
         let key = SigningKey::from_seed(&RECEIPT_SEED);
-        Ok(v1::GetReceiptResponse { receipt: lectern_receipt::sign(&facts.cluster_id, &facts.submission, &key) })
+        Ok(v1::GetReceiptResponse { receipt: lectern_rpc::receipt::sign(&facts.cluster_id, &facts.submission, &key) })
     }
 
     /// Returns a whole file. The class has none that is larger than a chunk.
@@ -164,12 +164,12 @@ impl State {
         request: &v1::ReadFilePagesRequest,
     ) -> Result<v1::ReadPagesResponse, Status> {
         let file = self.download(caller, &v1::DownloadRequest { file_id: request.file_id.clone(), offset: 0 })?;
-        let all = lectern_extract::paginate_text(&String::from_utf8_lossy(&file.data));
+        let all = lectern_documents::extract::paginate_text(&String::from_utf8_lossy(&file.data));
         let total_pages = all.last().map_or(0, |page| page.number);
 
         let wanted = all.into_iter().filter(|page| page.number >= request.first_page);
         let pages = wanted.map(|page| v1::Page { number: page.number, text: page.text, scanned: false }).collect();
-        Ok(v1::ReadPagesResponse { pages, total_pages, text_version: lectern_extract::TEXT_VERSION.into() })
+        Ok(v1::ReadPagesResponse { pages, total_pages, text_version: lectern_documents::extract::TEXT_VERSION.into() })
     }
 
     pub(super) fn export(

@@ -10,13 +10,13 @@ mod workers;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use bytes::Bytes;
-use lectern_fake_moodle::FakeMoodle;
 use lectern_lms::testing::World;
 use lectern_lms::{ALL_TABLES, Event, Failure, Order, Reason, Store as _, Table, View, home, jobs, phrases, watch};
 use lectern_proto::internal::v1::command::Body;
 use lectern_proto::internal::v1::{Advance, Refusal, outcome};
 use lectern_proto::v1;
 use lectern_rpc::encode;
+use lectern_test_kit::fake_moodle::FakeMoodle;
 use tokio::sync::mpsc;
 use tonic::{Code, Status};
 use tonic_types::{ErrorDetails, StatusExt as _};

@@ -1,7 +1,7 @@
 use std::time::Duration;
 
-use lectern_fake_moodle::CLIENT_ID;
 use lectern_proto::v1;
+use lectern_test_kit::fake_moodle::CLIENT_ID;
 use lectern_walk::{Server, class};
 
 use super::{Staff, fill};

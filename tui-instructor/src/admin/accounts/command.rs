@@ -1,10 +1,10 @@
 //! Runs the `account` subcommands, which manage the server's user accounts.
 
-use lectern_features::json;
+use lectern_frontend::features::json;
+use lectern_frontend::session::{Query as _, Result, Session, input};
+use lectern_frontend::text;
+use lectern_frontend::text::table::{cut, keep, spare};
 use lectern_proto::v1;
-use lectern_session::{Query as _, Result, Session, input};
-use lectern_text as text;
-use lectern_text::table::{cut, keep, spare};
 use serde_json::json;
 
 use super::args::{AccountCommand, CreateAccountArgs, UpdateAccountArgs};

@@ -2,9 +2,9 @@
 
 use std::path::{Path, PathBuf};
 
+use lectern_frontend::session::{Query, Result, Session};
 use lectern_proto::v1::{self, EventKind};
-use lectern_session::{Query, Result, Session};
-use lectern_sis::{Note, read_people};
+use lectern_tables::sis::{Note, read_people};
 
 use crate::app::Cx;
 use crate::ui::import::{Import, Preview, report};

@@ -9,8 +9,8 @@ pub mod screen;
 #[cfg(test)]
 pub mod tests;
 
+use lectern_frontend::session::{Query, Result, Session};
 use lectern_proto::v1::{self, EventKind};
-use lectern_session::{Query, Result, Session};
 
 /// The server's accounts.
 #[derive(Clone, Debug, PartialEq)]

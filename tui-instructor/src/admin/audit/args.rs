@@ -3,8 +3,8 @@
 use std::path::PathBuf;
 
 use clap::{Args, Subcommand};
-use lectern_features::courses::section::SectionArg;
-use lectern_session::args::{CourseArg, ForceArg};
+use lectern_frontend::features::courses::section::SectionArg;
+use lectern_frontend::session::args::{CourseArg, ForceArg};
 
 /// The `audit` subcommands.
 #[derive(Subcommand, Debug)]

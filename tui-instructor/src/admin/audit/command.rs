@@ -1,12 +1,12 @@
 //! Runs the `audit` subcommands.
 
-use lectern_features::courses::section::SectionArg;
-use lectern_features::json;
+use lectern_frontend::features::courses::section::SectionArg;
+use lectern_frontend::features::json;
+use lectern_frontend::session::args::CourseArg;
+use lectern_frontend::session::{Error, Query as _, Result, Session, output};
+use lectern_frontend::text::table::{cut, keep, spare};
+use lectern_frontend::text::{self as text, format};
 use lectern_proto::v1;
-use lectern_session::args::CourseArg;
-use lectern_session::{Error, Query as _, Result, Session, output};
-use lectern_text::table::{cut, keep, spare};
-use lectern_text::{self as text, format};
 use serde_json::json;
 
 use super::args::{AuditCommand, AuditFilterArgs};

@@ -8,8 +8,8 @@ pub mod screen;
 #[cfg(test)]
 pub mod tests;
 
+use lectern_frontend::session::{Query, Result, Session};
 use lectern_proto::v1::{self, EventKind};
-use lectern_session::{Query, Result, Session};
 
 /// The number of recent entries that a screen loads.
 const MAX_SHOWN: usize = 2_000;

@@ -2,12 +2,12 @@
 
 use std::path::Path;
 
-use lectern_features::json;
+use lectern_frontend::features::json;
+use lectern_frontend::session::args::ForceArg;
+use lectern_frontend::session::{Result, Session, output};
+use lectern_frontend::text;
+use lectern_frontend::text::table::{cut, keep, spare};
 use lectern_proto::v1;
-use lectern_session::args::ForceArg;
-use lectern_session::{Result, Session, output};
-use lectern_text as text;
-use lectern_text::table::{cut, keep, spare};
 use serde_json::json;
 
 use super::{NO_CODES, describe_skipped, to_csv};

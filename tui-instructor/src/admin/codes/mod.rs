@@ -6,9 +6,9 @@ pub mod screen;
 #[cfg(test)]
 pub mod tests;
 
+use lectern_frontend::text;
+use lectern_frontend::text::format::rfc3339;
 use lectern_proto::v1;
-use lectern_text as text;
-use lectern_text::format::rfc3339;
 
 use crate::ui::table_file::escape_cell;
 

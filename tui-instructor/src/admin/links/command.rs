@@ -2,11 +2,11 @@
 //! an identity at a single sign-on provider.
 
 use lectern_client::{Code, Reason};
-use lectern_features::json;
+use lectern_frontend::features::json;
+use lectern_frontend::session::{Error, Query as _, Result, Session, input};
+use lectern_frontend::text;
+use lectern_frontend::text::table::{cut, keep, spare};
 use lectern_proto::v1;
-use lectern_session::{Error, Query as _, Result, Session, input};
-use lectern_text as text;
-use lectern_text::table::{cut, keep, spare};
 use serde_json::{Value, json};
 
 use super::args::{LinkArgs, UnlinkArgs};

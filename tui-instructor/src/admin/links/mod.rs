@@ -7,10 +7,10 @@ pub mod screen;
 #[cfg(test)]
 pub mod tests;
 
-use lectern_features::json;
+use lectern_frontend::features::json;
+use lectern_frontend::session::{Query, Result, Session};
+use lectern_frontend::text;
 use lectern_proto::v1::{self, EventKind};
-use lectern_session::{Query, Result, Session};
-use lectern_text as text;
 
 /// All links between accounts and identity providers.
 #[derive(Clone, Debug, PartialEq)]

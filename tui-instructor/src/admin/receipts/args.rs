@@ -1,7 +1,7 @@
 //! Arguments of the `receipt` subcommands, which verify submission receipts and manage the signing keys.
 
 use clap::Subcommand;
-use lectern_features::coursework::receipt;
+use lectern_frontend::features::coursework::receipt;
 
 use crate::app::cli::ReasonArg;
 

@@ -2,10 +2,10 @@
 
 use lectern_client::Reason;
 use lectern_client::receipt::pin_keys;
-use lectern_features::coursework::receipt;
+use lectern_frontend::features::coursework::receipt;
+use lectern_frontend::session::{Result, Session, output};
+use lectern_frontend::text;
 use lectern_proto::v1;
-use lectern_session::{Result, Session, output};
-use lectern_text as text;
 use serde_json::json;
 
 use crate::admin::receipts::args::ReceiptCommand;

@@ -2,10 +2,10 @@
 
 use lectern_client::receipt::{Receipt, SignedReceipt};
 use lectern_client::{Code, Reason};
-use lectern_features::coursework::receipt;
-use lectern_session::args::AssignmentRef;
-use lectern_session::{Error, Result, Session};
-use lectern_text as text;
+use lectern_frontend::features::coursework::receipt;
+use lectern_frontend::session::args::AssignmentRef;
+use lectern_frontend::session::{Error, Result, Session};
+use lectern_frontend::text;
 
 /// Fails, and says what to do, unless the server has the submission that the receipt describes.
 pub(super) async fn check(signed: &SignedReceipt, session: &Session) -> Result<()> {

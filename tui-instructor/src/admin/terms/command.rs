@@ -1,9 +1,9 @@
 //! The `term` subcommands, which manage the academic terms that all courses share.
 
-use lectern_features::json;
+use lectern_frontend::features::json;
+use lectern_frontend::session::{Query as _, Result, Session};
+use lectern_frontend::text::{self as text, zone};
 use lectern_proto::v1;
-use lectern_session::{Query as _, Result, Session};
-use lectern_text::{self as text, zone};
 use serde_json::json;
 
 use super::args::{TermCommand, TermDates};

@@ -7,8 +7,8 @@ pub mod screen;
 #[cfg(test)]
 pub mod tests;
 
+use lectern_frontend::session::{Query, Result, Session};
 use lectern_proto::v1::{self, EventKind};
-use lectern_session::{Query, Result, Session};
 
 /// All academic terms.
 #[derive(Clone, Debug, PartialEq)]

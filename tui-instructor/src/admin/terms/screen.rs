@@ -1,7 +1,7 @@
 //! The list of academic terms, and the form with which administrators add and edit them.
 
+use lectern_frontend::text::zone;
 use lectern_proto::v1;
-use lectern_text::zone;
 use lectern_tui_kit::action::{Action, OPEN, Scope};
 use lectern_tui_kit::list_screen::{ListScreen, Listing};
 use lectern_tui_kit::screen::{Confirm, Screen};

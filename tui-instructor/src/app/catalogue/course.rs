@@ -1,6 +1,6 @@
 //! What can be done to a course's content, messages and requests.
 
-use lectern_features::courses::material::Materials;
+use lectern_frontend::features::courses::material::Materials;
 use lectern_proto::v1;
 use lectern_tui_kit::catalogue::Needs;
 use lectern_tui_kit::selection::Selection;

@@ -11,8 +11,8 @@ mod shell_only;
 mod signposts;
 mod student;
 
+use lectern_frontend::session::Query;
 use lectern_proto::v1;
-use lectern_session::Query;
 use lectern_tui_kit::catalogue;
 use lectern_tui_kit::screen::Tone;
 use lectern_tui_kit::selection::Selection;

@@ -1,10 +1,10 @@
 //! The `grade` subcommands, which belong to several features.
 
 use clap::Subcommand;
-use lectern_features::courses::section::SectionArg;
+use lectern_frontend::features::courses::section::SectionArg;
+use lectern_frontend::session::args::{AssignmentRef, CourseArg, ScopeArg};
+use lectern_frontend::session::{Error, Result, Session};
 use lectern_proto::v1;
-use lectern_session::args::{AssignmentRef, CourseArg, ScopeArg};
-use lectern_session::{Error, Result, Session};
 
 use super::ReasonArg;
 use crate::grading::bulk::args::BulkCommand;

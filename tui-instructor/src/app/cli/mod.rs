@@ -6,11 +6,11 @@ pub mod help;
 pub mod quiz;
 
 use clap::{Args, Parser, Subcommand};
-use lectern_features::account::SharedCommand;
-use lectern_features::courses::watch::WatchArgs;
-use lectern_features::courses::{calendar, search};
-use lectern_features::messages::notification;
-use lectern_session::args::GlobalArgs;
+use lectern_frontend::features::account::SharedCommand;
+use lectern_frontend::features::courses::watch::WatchArgs;
+use lectern_frontend::features::courses::{calendar, search};
+use lectern_frontend::features::messages::notification;
+use lectern_frontend::session::args::GlobalArgs;
 use lectern_tui_kit::guide::{GuideCommand, WithHelp as _};
 use lectern_tui_kit::settings::TuiArgs;
 
@@ -86,7 +86,7 @@ pub enum Command {
     Calendar(calendar::CalendarCommand),
     /// Choose which emails you get.
     #[command(subcommand)]
-    Mail(lectern_features::account::mail::MailCommand),
+    Mail(lectern_frontend::features::account::mail::MailCommand),
     /// Search materials, assignments, threads and announcements.
     Search(search::SearchArgs),
     /// List notifications, and mark them as read.
@@ -97,7 +97,7 @@ pub enum Command {
     Account(AccountCommand),
     /// Manage the machines that serve students over ssh.
     #[command(subcommand)]
-    Gate(lectern_features::account::ssh::GateCommand),
+    Gate(lectern_frontend::features::account::ssh::GateCommand),
     /// Create, publish, copy and export courses, or apply a folder.
     #[command(subcommand)]
     Course(CourseCommand),

@@ -3,12 +3,12 @@
 use std::path::PathBuf;
 
 use clap::Subcommand;
-use lectern_features::courses::course;
-use lectern_features::courses::section::SectionArg;
-use lectern_features::quizzes::quiz::{ReadCommand, read};
+use lectern_frontend::features::courses::course;
+use lectern_frontend::features::courses::section::SectionArg;
+use lectern_frontend::features::quizzes::quiz::{ReadCommand, read};
+use lectern_frontend::session::args::{AssignmentRef, CourseArg};
+use lectern_frontend::session::{Result, Session};
 use lectern_proto::v1;
-use lectern_session::args::{AssignmentRef, CourseArg};
-use lectern_session::{Result, Session};
 
 use super::ReasonArg;
 use crate::assignments::assignment::args::SettingsArgs;

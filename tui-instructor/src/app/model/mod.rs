@@ -5,8 +5,8 @@ use std::collections::BTreeMap;
 use crate::ui::names;
 
 use lectern_client::WatchItem;
+pub use lectern_frontend::session::args::AssignmentRef;
 use lectern_proto::v1;
-pub use lectern_session::args::AssignmentRef;
 use lectern_tui_kit::program::concerns;
 use lectern_tui_kit::selection::Selection;
 use lectern_tui_kit::shared::account;

@@ -1,6 +1,6 @@
 //! The preview of an assignment: its points and dates, its task, and a histogram of its scores.
 
-use lectern_features::coursework::assignment::{accepted, class_due_at_ms, class_lock_at_ms, outage_note};
+use lectern_frontend::features::coursework::assignment::{accepted, class_due_at_ms, class_lock_at_ms, outage_note};
 use lectern_proto::v1;
 use lectern_tui_kit::text;
 use lectern_tui_kit::widgets::preview::Preview;
@@ -30,7 +30,7 @@ fn facts(assignment: &v1::Assignment, settings: &v1::AssignmentSettings, pane: &
     let ctx = pane.ctx;
     let date = |label: &str, at_ms: Option<i64>| Some(format!("{label} {}", ctx.time(at_ms?)));
     let mut facts = vec![
-        Some(lectern_text::with_points(settings.points_possible)),
+        Some(lectern_frontend::text::with_points(settings.points_possible)),
         date("opens", settings.unlock_at_ms.filter(|at| *at > ctx.now_ms)),
         date("due", class_due_at_ms(assignment)),
         outage_note(assignment, |at_ms| ctx.time(at_ms)),

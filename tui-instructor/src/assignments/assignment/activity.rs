@@ -2,10 +2,10 @@
 
 use std::collections::BTreeMap;
 
+use lectern_frontend::session::args::AssignmentRef;
+use lectern_frontend::session::{Result, Session};
+use lectern_frontend::text::{self as text, dates, zone};
 use lectern_proto::v1;
-use lectern_session::args::AssignmentRef;
-use lectern_session::{Result, Session};
-use lectern_text::{self as text, dates, zone};
 use serde_json::{Value, json};
 
 /// Prints an assignment's activity. Days are in the user's time zone.

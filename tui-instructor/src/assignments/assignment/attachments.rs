@@ -5,13 +5,13 @@
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
+use lectern_base::file_kind::{Kind, Place};
 use lectern_client::LocalFile;
-use lectern_features::coursework::folder;
-use lectern_file_kind::{Kind, Place};
-use lectern_files::scratch::Scratch;
+use lectern_frontend::features::coursework::folder;
+use lectern_frontend::files::scratch::Scratch;
+use lectern_frontend::session::args::AssignmentRef;
+use lectern_frontend::session::{Error, Result, Session};
 use lectern_proto::v1;
-use lectern_session::args::AssignmentRef;
-use lectern_session::{Error, Result, Session};
 
 use crate::gate::{self, Destination, File, Gate, Objection, is_none};
 

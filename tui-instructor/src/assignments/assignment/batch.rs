@@ -3,10 +3,10 @@
 
 use jiff::Span;
 use jiff::tz::TimeZone;
-use lectern_course_folder::settings::dates;
+use lectern_course::settings::dates;
+use lectern_frontend::session::Change;
 use lectern_grading::late_text::parse_length;
 use lectern_proto::v1;
-use lectern_session::Change;
 use lectern_tui_kit::screen::Tone;
 use lectern_tui_kit::text;
 use lectern_tui_kit::widgets::form::{Field, Form};
@@ -82,7 +82,8 @@ pub fn move_dates(course: &str, assignments: Vec<v1::Assignment>, model: &Model)
     let days = Field::text("days", "Days").required().hint("7 is a week later, -1 a day earlier").explain(
         move |typed, ctx| {
             let (slug, due) = first.as_ref()?;
-            let after = lectern_text::dates::shift(*due, Span::new().days(typed.parse::<i16>().ok()?), &ctx.zone)?;
+            let after =
+                lectern_frontend::text::dates::shift(*due, Span::new().days(typed.parse::<i16>().ok()?), &ctx.zone)?;
             Some(format!("{slug}: {} becomes {}", ctx.time(*due), ctx.time_and_zone(after)))
         },
     );
@@ -110,7 +111,7 @@ pub fn move_dates(course: &str, assignments: Vec<v1::Assignment>, model: &Model)
 fn shift_dates(settings: &mut v1::AssignmentSettings, days: i16, zone: &TimeZone) {
     for place in dates::<v1::AssignmentSettings>() {
         if let Some(ms) = place(settings) {
-            *ms = lectern_text::dates::shift(*ms, Span::new().days(days), zone).unwrap_or(*ms);
+            *ms = lectern_frontend::text::dates::shift(*ms, Span::new().days(days), zone).unwrap_or(*ms);
         }
     }
 }
@@ -178,7 +179,7 @@ pub fn extra_time(course: &str, enrollment: &v1::Enrollment) -> FormScreen {
 
 #[cfg(test)]
 mod tests {
-    use lectern_course_folder::{Assignment, Course, Shift};
+    use lectern_course::{Assignment, Course, Shift};
 
     use super::*;
 

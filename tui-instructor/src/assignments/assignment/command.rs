@@ -1,11 +1,11 @@
 //! Runs the `assignment` subcommands.
 
-use lectern_features::coursework::assignment;
-use lectern_features::json;
-use lectern_features::quizzes::quiz;
+use lectern_frontend::features::coursework::assignment;
+use lectern_frontend::features::json;
+use lectern_frontend::features::quizzes::quiz;
+use lectern_frontend::session::args::AssignmentRef;
+use lectern_frontend::session::{Change as _, Error, Query as _, Result, Session};
 use lectern_proto::v1;
-use lectern_session::args::AssignmentRef;
-use lectern_session::{Change as _, Error, Query as _, Result, Session};
 use serde_json::json;
 
 use super::args::{AssignmentCommand, SettingsArgs};

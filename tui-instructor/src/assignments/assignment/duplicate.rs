@@ -6,16 +6,16 @@ use std::ops::Range;
 use jiff::Span;
 use jiff::tz::TimeZone;
 use lectern_client::{Code, LocalFile, Reason};
-use lectern_course_folder::settings::dates;
-use lectern_course_folder::{MAX_SLUG_CHARS, MAX_TITLE_BYTES};
-use lectern_features::coursework::assignment;
-use lectern_features::grading::rubric;
-use lectern_features::quizzes::quiz;
-use lectern_files::scratch::Scratch;
+use lectern_course::settings::dates;
+use lectern_course::{MAX_SLUG_CHARS, MAX_TITLE_BYTES};
+use lectern_frontend::features::coursework::assignment;
+use lectern_frontend::features::grading::rubric;
+use lectern_frontend::features::quizzes::quiz;
+use lectern_frontend::files::scratch::Scratch;
+use lectern_frontend::session::args::AssignmentRef;
+use lectern_frontend::session::{Change, Error, Query as _, Result, Session};
+use lectern_frontend::text;
 use lectern_proto::v1;
-use lectern_session::args::AssignmentRef;
-use lectern_session::{Change, Error, Query as _, Result, Session};
-use lectern_text as text;
 
 use super::attachments::Uploaded;
 use super::{Assignments, course_zone, create_with_settings};
@@ -88,17 +88,17 @@ impl Copies {
     /// In the first copy, the date moves by the same amount as the due date, or by a week if either due date is
     /// missing. Each further copy adds a week.
     fn move_date(&self, ms: i64, source: &v1::AssignmentSettings, index: u32, zone: &TimeZone) -> Option<i64> {
-        let local = |ms| lectern_text::dates::to_local(ms, zone);
+        let local = |ms| lectern_frontend::text::dates::to_local(ms, zone);
         let span = match source.due_at_ms.zip(self.due_at_ms) {
             Some((before, after)) => local(after).since(local(before)).ok()?,
             None => Span::new().days(7),
         };
-        add_weeks(lectern_text::dates::shift(ms, span, zone)?, index, zone)
+        add_weeks(lectern_frontend::text::dates::shift(ms, span, zone)?, index, zone)
     }
 }
 
 fn add_weeks(ms: i64, weeks: u32, zone: &TimeZone) -> Option<i64> {
-    lectern_text::dates::shift(ms, Span::new().try_days(i64::from(weeks) * 7).ok()?, zone)
+    lectern_frontend::text::dates::shift(ms, Span::new().try_days(i64::from(weeks) * 7).ok()?, zone)
 }
 
 /// Returns the byte ranges of the numbers in `text`.
@@ -378,7 +378,7 @@ mod tests {
     #[test]
     fn weekly_copies_keep_time_of_day() {
         let zone = TimeZone::get("Europe/Berlin").unwrap();
-        let at = |text: &str| lectern_text::dates::parse(text, &zone, 0).ok();
+        let at = |text: &str| lectern_frontend::text::dates::parse(text, &zone, 0).ok();
         let settings = v1::AssignmentSettings {
             title: "Lab 1".into(),
             unlock_at_ms: at("2026-10-05 08:00"),

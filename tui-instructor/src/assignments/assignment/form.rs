@@ -1,8 +1,8 @@
 //! The forms for creating an assignment and editing its settings.
 
-use lectern_course_folder::settings::check_date_order;
+use lectern_course::questions::parse_span;
+use lectern_course::settings::check_date_order;
 use lectern_proto::v1::{self, SubmissionType};
-use lectern_questions::parse_span;
 use lectern_tui_kit::render_context::RenderContext;
 use lectern_tui_kit::screen::Tone;
 use lectern_tui_kit::text;
@@ -189,7 +189,7 @@ fn student_view(form: &Form, is_quiz: bool, width: u16, ctx: &RenderContext) -> 
         title => text::wrapped(title, width, theme.title).collect(),
     };
 
-    let points = if is_quiz { None } else { form.points("points").map(lectern_text::with_points) };
+    let points = if is_quiz { None } else { form.points("points").map(lectern_frontend::text::with_points) };
     let due =
         form.typed_date("due", ctx).map_or_else(|| "no due date".into(), |ms| format!("due {}", ctx.time_and_zone(ms)));
     lines.extend(ctx.facts(points.into_iter().chain([due]), width));
@@ -236,7 +236,7 @@ fn short_name(form: &Form) -> Result<String, FieldError> {
 
 /// Builds the choice of what students submit. An uncommon set of types is offered as an extra option.
 fn types_field(settings: &v1::AssignmentSettings) -> Field {
-    let current = lectern_features::json::submission_types(settings);
+    let current = lectern_frontend::features::json::submission_types(settings);
     let is_current = |types: &str| {
         types.split(' ').count() == current.len() && current.iter().all(|kind| types.split(' ').any(|it| it == kind))
     };

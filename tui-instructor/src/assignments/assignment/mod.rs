@@ -15,10 +15,10 @@ pub mod tests;
 mod writes;
 
 use jiff::tz::TimeZone;
+use lectern_frontend::session::args::{AssignmentRef, CourseArg};
+use lectern_frontend::session::{Query, Result, Session};
 use lectern_proto::POINT;
 use lectern_proto::v1::{self, EventKind};
-use lectern_session::args::{AssignmentRef, CourseArg};
-use lectern_session::{Query, Result, Session};
 
 use crate::ui::records;
 pub use crate::ui::records::{Assignment, is_on_paper};
@@ -94,11 +94,13 @@ pub fn due_at_ms(assignment: &v1::Assignment) -> Option<i64> {
 /// Names the attachments that an edit has removed, if there are any.
 fn removed_files(before: &v1::Assignment, after: &v1::Assignment) -> Option<String> {
     let removed = before.attachments.iter().filter(|old| after.attachments.iter().all(|new| new.name != old.name));
-    let names: Vec<String> = removed.map(|file| lectern_text::clean(&file.name)).collect();
+    let names: Vec<String> = removed.map(|file| lectern_frontend::text::clean(&file.name)).collect();
     (!names.is_empty()).then(|| names.join(", "))
 }
 
 /// Returns the time zone in which a course's dates are typed.
 async fn course_zone(course: &str, session: &Session) -> Result<TimeZone> {
-    crate::ui::dates::zone(&lectern_features::courses::course::get(&CourseArg::new(course), session).await?.time_zone)
+    crate::ui::dates::zone(
+        &lectern_frontend::features::courses::course::get(&CourseArg::new(course), session).await?.time_zone,
+    )
 }

@@ -1,6 +1,6 @@
 //! The course tab that lists assignments.
 
-use lectern_features::coursework::assignment::{class_due_at_ms, is_due_date_moved};
+use lectern_frontend::features::coursework::assignment::{class_due_at_ms, is_due_date_moved};
 use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, BACK, OPEN, Scope};
 use lectern_tui_kit::list_screen::Listing;
@@ -126,10 +126,12 @@ impl Listing<Instructor> for Assignments {
         if [DUPLICATE, DELETE, OVERRIDES].contains(action) && !rows.table().marked().is_empty() {
             return Some(format!("This works on one assignment. Press {BACK} to unselect the others."));
         }
-        if *action == LIVE_QUIZ && rows.selected().is_some_and(|it| !lectern_features::quizzes::quiz::has_clock(it)) {
+        if *action == LIVE_QUIZ
+            && rows.selected().is_some_and(|it| !lectern_frontend::features::quizzes::quiz::has_clock(it))
+        {
             return Some("This assignment is not a quiz, and has no time limit.".into());
         }
-        let is_not_quiz = |it: &v1::Assignment| !lectern_features::quizzes::quiz::is_quiz(it);
+        let is_not_quiz = |it: &v1::Assignment| !lectern_frontend::features::quizzes::quiz::is_quiz(it);
         (*action == QUIZ && rows.selected().is_some_and(is_not_quiz)).then(|| "This assignment is not a quiz.".into())
     }
 
@@ -227,7 +229,7 @@ pub fn title(assignment: &v1::Assignment, ctx: &RenderContext) -> Line<'static> 
     let audience = assignment
         .settings
         .as_ref()
-        .and_then(|settings| lectern_features::courses::section::audience(&settings.sections));
+        .and_then(|settings| lectern_frontend::features::courses::section::audience(&settings.sections));
     match audience {
         _ if !is_published(assignment) => labels::title_with_note(&title, "not published", ctx),
         Some(audience) => Line::from(vec![Span::styled(format!("({audience}) "), ctx.theme.dim), Span::raw(title)]),

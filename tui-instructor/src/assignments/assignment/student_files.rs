@@ -1,13 +1,13 @@
 //! "What students get": the files of an assignment that students can read, and those that are withheld.
 
-use lectern_features::courses::course;
-use lectern_features::coursework::assignment;
-use lectern_files::zip_file::is_zip;
+use lectern_frontend::features::courses::course;
+use lectern_frontend::features::coursework::assignment;
+use lectern_frontend::files::zip_file::is_zip;
+use lectern_frontend::session::args::{AssignmentRef, CourseArg};
+use lectern_frontend::session::{Query, Result, Session};
+use lectern_frontend::text;
 use lectern_proto::PUBLIC_TESTS;
 use lectern_proto::v1::{self, EventKind};
-use lectern_session::args::{AssignmentRef, CourseArg};
-use lectern_session::{Query, Result, Session};
-use lectern_text as text;
 use serde_json::{Value, json};
 
 use super::attachments::covers;
@@ -62,7 +62,7 @@ impl Query for StudentFiles {
             let inside = if is_zip(&file.name) {
                 bundles::list(file, session).await?
             } else {
-                vec![lectern_course_folder::StoredFile::new(file)]
+                vec![lectern_course::StoredFile::new(file)]
             };
             if file.name == PUBLIC_TESTS {
                 digests.extend(inside.iter().map(|it| it.digest.clone()));

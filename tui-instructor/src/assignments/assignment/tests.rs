@@ -1,7 +1,7 @@
 use jiff::tz::TimeZone;
+use lectern_frontend::text::format;
 use lectern_proto::v1;
-use lectern_text::format;
-use lectern_tui_kit::testkit::Harness;
+use lectern_test_kit::screens::Harness;
 
 use super::args::SettingsArgs;
 use super::duplicate::Copies;

@@ -1,9 +1,9 @@
 //! The changes to assignments, and those that forms make for several students or assignments at once.
 
-use lectern_features::coursework::assignment;
+use lectern_frontend::features::coursework::assignment;
+use lectern_frontend::session::args::AssignmentRef;
+use lectern_frontend::session::{Change, Error, Result, Session};
 use lectern_proto::v1;
-use lectern_session::args::AssignmentRef;
-use lectern_session::{Change, Error, Result, Session};
 use lectern_tui_kit::remote::Failure;
 
 use super::attachments::{Attachments, Uploaded};

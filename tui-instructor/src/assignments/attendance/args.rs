@@ -3,8 +3,8 @@
 use std::str::FromStr;
 
 use clap::Subcommand;
-use lectern_session::args::{AssignmentRef, CourseArg};
-use lectern_text::format;
+use lectern_frontend::session::args::{AssignmentRef, CourseArg};
+use lectern_frontend::text::format;
 
 use crate::quizzes::proctoring::parse_minutes;
 

@@ -1,14 +1,14 @@
 //! The `attendance` subcommands, which give students points for attending a class.
 
 use lectern_client::Reason;
-use lectern_features::courses::course;
-use lectern_features::coursework::attendance::{format_code, note, state, summary};
-use lectern_features::json;
+use lectern_frontend::features::courses::course;
+use lectern_frontend::features::coursework::attendance::{format_code, note, state, summary};
+use lectern_frontend::features::json;
+use lectern_frontend::session::args::AssignmentRef;
+use lectern_frontend::session::{Change as _, Query as _, Result, Session};
+use lectern_frontend::text;
+use lectern_frontend::text::table::{cut, keep, spare};
 use lectern_proto::v1::{self, Presence};
-use lectern_session::args::AssignmentRef;
-use lectern_session::{Change as _, Query as _, Result, Session};
-use lectern_text as text;
-use lectern_text::table::{cut, keep, spare};
 use serde_json::{Value, json};
 
 use super::args::{AttendanceCommand, MeetingArg};

@@ -1,8 +1,8 @@
 //! The form that creates today's meeting, the assignment for which attendance is taken.
 
+use lectern_frontend::session::args::AssignmentRef;
+use lectern_frontend::text;
 use lectern_proto::{POINT, v1};
-use lectern_session::args::AssignmentRef;
-use lectern_text as text;
 use lectern_tui_kit::screen::Tone;
 use lectern_tui_kit::selection::Selection;
 use lectern_tui_kit::widgets::form::{Field, Form};

@@ -9,12 +9,12 @@ pub mod screen;
 pub mod tests;
 
 use jiff::tz::TimeZone;
+use lectern_frontend::session::args::AssignmentRef;
+use lectern_frontend::session::pages::PAGE_SIZE;
+use lectern_frontend::session::{Change, Query, Result, Session};
+use lectern_frontend::text::{self as text, dates};
 use lectern_proto::v1::{EventKind, Presence};
 use lectern_proto::{POINT, v1};
-use lectern_session::args::AssignmentRef;
-use lectern_session::pages::PAGE_SIZE;
-use lectern_session::{Change, Query, Result, Session};
-use lectern_text::{self as text, dates};
 
 /// The start of the slug of a meeting that taking attendance created.
 const MEETING_PREFIX: &str = "meeting-";

@@ -3,9 +3,9 @@
 
 use std::collections::BTreeSet;
 
-use lectern_features::coursework::attendance::{format_code, note, state, summary};
+use lectern_frontend::features::coursework::attendance::{format_code, note, state, summary};
+use lectern_frontend::session::args::AssignmentRef;
 use lectern_proto::v1::{self, Presence};
-use lectern_session::args::AssignmentRef;
 use lectern_tui_kit::action::{Action, DOWN, Scope};
 use lectern_tui_kit::operation::{LiveData, Ticket};
 use lectern_tui_kit::remote::RequestId;

@@ -1,7 +1,7 @@
+use lectern_frontend::session::args::AssignmentRef;
 use lectern_proto::v1::Presence;
 use lectern_proto::{POINT, v1};
-use lectern_session::args::AssignmentRef;
-use lectern_tui_kit::testkit::Harness;
+use lectern_test_kit::screens::Harness;
 
 use super::screen::AttendanceScreen;
 use super::{MarkPresent, Room};

@@ -2,14 +2,14 @@
 
 use std::path::Path;
 
-use lectern_bundle::Bundle;
-use lectern_features::coursework::transfer;
-use lectern_files::scratch::Scratch;
+use lectern_frontend::bundle::Bundle;
+use lectern_frontend::features::coursework::transfer;
+use lectern_frontend::files::scratch::Scratch;
+use lectern_frontend::session::args::AssignmentRef;
+use lectern_frontend::session::{Change, Error, Result, Session};
+use lectern_frontend::text::format;
 use lectern_proto::PUBLIC_TESTS;
 use lectern_proto::v1::{self, CheckScores};
-use lectern_session::args::AssignmentRef;
-use lectern_session::{Change, Error, Result, Session};
-use lectern_text::format;
 use serde_json::{Map, Value, json};
 
 use super::Blueprint;

@@ -2,12 +2,12 @@
 
 mod io_tests;
 
-use lectern_features::coursework::assignment;
-use lectern_features::quizzes::quiz;
+use lectern_frontend::features::coursework::assignment;
+use lectern_frontend::features::quizzes::quiz;
+use lectern_frontend::session::args::AssignmentRef;
+use lectern_frontend::session::{Query, Result, Session};
 use lectern_proto::v1;
 use lectern_proto::v1::EventKind;
-use lectern_session::args::AssignmentRef;
-use lectern_session::{Query, Result, Session};
 
 use crate::grading::rubrics;
 use crate::grading::rubrics::Rubric;

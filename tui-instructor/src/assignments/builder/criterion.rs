@@ -1,9 +1,9 @@
 //! The form for one criterion of a rubric.
 
-use lectern_features::grading::rubric::to_markdown;
+use lectern_course::questions::key_from;
+use lectern_frontend::features::grading::rubric::to_markdown;
+use lectern_frontend::text::format::points;
 use lectern_proto::v1::{self, Scoring};
-use lectern_questions::key_from;
-use lectern_text::format::points;
 use lectern_tui_kit::widgets::form::{Field, Form};
 use lectern_tui_kit::widgets::markdown;
 

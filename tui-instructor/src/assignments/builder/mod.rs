@@ -14,9 +14,9 @@ pub mod test_form;
 #[cfg(test)]
 pub mod tests;
 
+use lectern_frontend::session::args::AssignmentRef;
+use lectern_frontend::session::{Change, Query, Result, Session};
 use lectern_proto::v1::{self, EventKind};
-use lectern_session::args::AssignmentRef;
-use lectern_session::{Change, Query, Result, Session};
 use lectern_tui_kit::remote::Failure;
 
 use crate::assignments::blueprint::{Blueprint, Load};
@@ -55,7 +55,7 @@ impl Change for AddQuestion {
 
     async fn apply(self, session: &Session) -> Result<Self::Output> {
         let item = bank::add(&self.hw.course, vec![self.content]).apply(session).await?.first_number;
-        let stored = lectern_features::quizzes::quiz::get(&self.hw, session).await?.quiz.unwrap_or_default();
+        let stored = lectern_frontend::features::quizzes::quiz::get(&self.hw, session).await?.quiz.unwrap_or_default();
         let mut settings = quizzes::quiz::settings_of(&stored);
         // An earlier try may have added it already.
         if settings.entries.iter().any(|entry| entry.item == item) {

@@ -1,9 +1,9 @@
 //! The form that creates a quiz from questions in the question bank.
 
+use lectern_course::questions::parse_span;
+use lectern_frontend::session::args::AssignmentRef;
 use lectern_proto::v1;
 use lectern_proto::v1::ResultsWhen;
-use lectern_questions::parse_span;
-use lectern_session::args::AssignmentRef;
 use lectern_tui_kit::screen::Tone;
 use lectern_tui_kit::widgets::form::{Field, Form};
 
@@ -70,7 +70,7 @@ fn form(course: &str, selected: &SelectedQuestions, model: &Model) -> FormScreen
         let selected = SelectedQuestions::clone(&selected);
         Ok(Job::change(create, move |set, cx| {
             selected.borrow_mut().clear();
-            let message = format!("Quiz created, for {}.{next}", lectern_text::with_points(set.points_possible));
+            let message = format!("Quiz created, for {}.{next}", lectern_frontend::text::with_points(set.points_possible));
             if is_uncounted {
                 let why = "It does not count towards the course grade until you put it in a group.";
                 return cx.toast(Tone::Bad, format!("{message} {why}"));

@@ -1,7 +1,7 @@
 //! The parts of an assignment: how each is listed, edited, moved and deleted.
 
+use lectern_frontend::text::with_points;
 use lectern_proto::v1::{self, CheckScores};
-use lectern_text::with_points;
 use lectern_tui_kit::render_context::RenderContext;
 use lectern_tui_kit::text;
 

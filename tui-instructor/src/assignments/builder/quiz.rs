@@ -1,10 +1,10 @@
 //! The forms for a quiz's rules and for its list of questions.
 
+use lectern_course::questions::{format_span, parse_span};
+use lectern_frontend::session::Change;
+use lectern_frontend::session::args::AssignmentRef;
+use lectern_frontend::text::format::points;
 use lectern_proto::v1::{self, KeepScore, ResultsWhen};
-use lectern_questions::{format_span, parse_span};
-use lectern_session::Change;
-use lectern_session::args::AssignmentRef;
-use lectern_text::format::points;
 use lectern_tui_kit::screen::Tone;
 use lectern_tui_kit::widgets::form::{Field, Form};
 

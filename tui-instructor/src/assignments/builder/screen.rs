@@ -1,8 +1,8 @@
 //! The builder's screen: the outline of an assignment beside the student's view.
 
 use crossterm::event::MouseEvent;
+use lectern_frontend::session::args::AssignmentRef;
 use lectern_proto::v1;
-use lectern_session::args::AssignmentRef;
 use lectern_tui_kit::action::{Action, OPEN, Scope};
 use lectern_tui_kit::operation::{Live, LiveData, Ticket};
 use lectern_tui_kit::render_context::{Canvas, RenderContext};
@@ -176,7 +176,7 @@ impl BuilderScreen {
             }
             (Part::Criterion(_), Some(at)) => {
                 let rest = v1::Rubric { criteria: blueprint.rubric.criteria[at..].to_vec(), ..Default::default() };
-                markdown::lines(&lectern_features::grading::rubric::to_markdown(&rest), width, ctx)
+                markdown::lines(&lectern_frontend::features::grading::rubric::to_markdown(&rest), width, ctx)
             }
             _ => page::start(blueprint, width, ctx),
         };

@@ -1,7 +1,7 @@
 //! The form for one input/output test.
 
+use lectern_frontend::text::format::points;
 use lectern_proto::v1::CheckScores;
-use lectern_text::format::points;
 use lectern_tui_kit::widgets::form::{Field, Form};
 
 use crate::app::Job;

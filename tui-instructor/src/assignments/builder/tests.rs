@@ -1,8 +1,8 @@
+use lectern_frontend::session::Error;
+use lectern_frontend::session::args::AssignmentRef;
 use lectern_proto::{POINT, v1};
-use lectern_session::Error;
-use lectern_session::args::AssignmentRef;
+use lectern_test_kit::screens::Harness;
 use lectern_tui_kit::remote::Failure;
-use lectern_tui_kit::testkit::Harness;
 
 use super::{AddQuestion, BuilderScreen, Part, QuizAndBank, SaveQuestion, half_done};
 use crate::app::Instructor;

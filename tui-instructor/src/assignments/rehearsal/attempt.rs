@@ -1,8 +1,8 @@
 //! Draws and scores a trial attempt at a quiz.
 
+use lectern_frontend::text;
 use lectern_grading::quiz::{covers_version, mark};
 use lectern_proto::v1::{self, ItemContent, ItemKind};
-use lectern_text as text;
 
 use crate::assignments::blueprint::Blueprint;
 

@@ -3,11 +3,11 @@
 use std::collections::BTreeSet;
 
 use clap::Args;
-use lectern_features::quizzes::{quiz, quiz_json};
+use lectern_frontend::features::quizzes::{quiz, quiz_json};
+use lectern_frontend::session::args::AssignmentRef;
+use lectern_frontend::session::{Error, Query as _, Result, Session};
+use lectern_frontend::text;
 use lectern_proto::v1::{self, ItemKind};
-use lectern_session::args::AssignmentRef;
-use lectern_session::{Error, Query as _, Result, Session};
-use lectern_text as text;
 use lectern_tui_kit::quiz::is_complete;
 use serde_json::json;
 

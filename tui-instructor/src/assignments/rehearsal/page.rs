@@ -1,9 +1,9 @@
 //! An assignment's page and a quiz's questions, as students see them.
 
 use crossterm::event::MouseEvent;
-use lectern_features::coursework::assignment;
-use lectern_features::grading::rubric;
-use lectern_features::quizzes::quiz;
+use lectern_frontend::features::coursework::assignment;
+use lectern_frontend::features::grading::rubric;
+use lectern_frontend::features::quizzes::quiz;
 use lectern_tui_kit::action::{Action, Scope};
 use lectern_tui_kit::render_context::{Canvas, RenderContext};
 use lectern_tui_kit::screen::Screen;
@@ -24,7 +24,7 @@ pub const PREVIEW_ROWS: u16 = 60;
 
 /// Renders the start of a task. Students don't get its HTML comments.
 pub fn task(source: &str, width: u16, ctx: &RenderContext) -> Vec<Line<'static>> {
-    let start: String = lectern_markdown::without_comments(source)
+    let start: String = lectern_documents::markdown::without_comments(source)
         .split_inclusive('\n')
         .take(ctx.overflow.lines_needed(PREVIEW_ROWS))
         .collect();
@@ -38,7 +38,7 @@ pub fn start(blueprint: &Blueprint, width: u16, ctx: &RenderContext) -> Vec<Line
 
 fn header(blueprint: &Blueprint, width: u16, ctx: &RenderContext) -> Vec<Line<'static>> {
     let Some(settings) = &blueprint.assignment.settings else { return Vec::new() };
-    let points = Span::styled(lectern_text::with_points(settings.points_possible), ctx.theme.dim);
+    let points = Span::styled(lectern_frontend::text::with_points(settings.points_possible), ctx.theme.dim);
     let mut lines = ctx.facts([Span::styled(text::clean(&settings.title), ctx.theme.title), points], width);
     let dates = [("opens", settings.unlock_at_ms), ("due", settings.due_at_ms), ("closes", settings.lock_at_ms)];
     lines.extend(
@@ -55,8 +55,9 @@ fn header(blueprint: &Blueprint, width: u16, ctx: &RenderContext) -> Vec<Line<'s
 }
 
 fn body(blueprint: &Blueprint) -> String {
-    let task =
-        lectern_markdown::without_comments(blueprint.assignment.settings.as_ref().map_or("", |it| &it.description));
+    let task = lectern_documents::markdown::without_comments(
+        blueprint.assignment.settings.as_ref().map_or("", |it| &it.description),
+    );
     if blueprint.rubric.criteria.is_empty() {
         task.into_owned()
     } else {

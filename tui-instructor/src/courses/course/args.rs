@@ -3,8 +3,8 @@
 use std::path::PathBuf;
 
 use clap::{Args, Subcommand};
+use lectern_frontend::session::args::CourseArg;
 use lectern_proto::v1;
-use lectern_session::args::CourseArg;
 
 use crate::courses::folder::args::{
     ApplyCourseArgs, ConvertCourseArgs, CopyCourseArgs, ExportCourseArgs, ImportCourseArgs, PlanCourseArgs,

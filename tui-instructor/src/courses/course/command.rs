@@ -1,13 +1,13 @@
 //! Runs the `course` subcommands.
 
 use jiff::tz::TimeZone;
-use lectern_course_folder::settings::update_course_request;
-use lectern_features::courses::course;
-use lectern_features::json;
+use lectern_course::settings::update_course_request;
+use lectern_frontend::features::courses::course;
+use lectern_frontend::features::json;
+use lectern_frontend::session::args::CourseArg;
+use lectern_frontend::session::{Change as _, Result, Session, input, output};
+use lectern_frontend::text;
 use lectern_proto::v1;
-use lectern_session::args::CourseArg;
-use lectern_session::{Change as _, Result, Session, input, output};
-use lectern_text as text;
 use serde_json::json;
 
 use super::{Create, SetState, retention, time_zone};

@@ -2,8 +2,8 @@
 
 use jiff::civil::Date;
 use jiff::tz::TimeZone;
-use lectern_course_folder::settings::update_course_request;
-use lectern_features::courses::course::describe_storage;
+use lectern_course::settings::update_course_request;
+use lectern_frontend::features::courses::course::describe_storage;
 use lectern_proto::v1;
 use lectern_tui_kit::screen::Tone;
 use lectern_tui_kit::widgets::form::{Field, Form, Kind};

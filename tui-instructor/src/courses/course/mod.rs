@@ -10,13 +10,13 @@ pub mod screen;
 pub mod tests;
 pub mod time_zone;
 
+use lectern_frontend::session::args::CourseArg;
+use lectern_frontend::session::{Change, Query, Result, Session};
 use lectern_proto::v1::{self, EventKind};
-use lectern_session::args::CourseArg;
-use lectern_session::{Change, Query, Result, Session};
 
 /// Returns true if the user is a TA of `course`, and no administrator.
 pub async fn is_only_assistant(course: &str, session: &Session) -> Result<bool> {
-    let details = lectern_features::courses::course::get(&CourseArg::new(course), session).await?;
+    let details = lectern_frontend::features::courses::course::get(&CourseArg::new(course), session).await?;
     if details.my_type() != v1::EnrollmentType::Ta {
         return Ok(false);
     }

@@ -3,9 +3,9 @@
 
 use std::fmt::Write as _;
 
+use lectern_frontend::session::{Error, Result, Session};
+use lectern_frontend::text;
 use lectern_proto::v1;
-use lectern_session::{Error, Result, Session};
-use lectern_text as text;
 
 use crate::courses::course::args::RetentionArgs;
 use crate::ui::deleted_work::{BACKUPS_NOTICE, describe_work, preview_json, retention_json};

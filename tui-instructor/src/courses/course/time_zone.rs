@@ -1,11 +1,11 @@
 //! Chooses the time zone of a new course. When a course's zone changes, asks the user whether to move its dates.
 
 use jiff::tz::TimeZone;
-use lectern_features::courses::course;
+use lectern_frontend::features::courses::course;
+use lectern_frontend::session::args::CourseArg;
+use lectern_frontend::session::{Result, Session, input};
+use lectern_frontend::text;
 use lectern_proto::v1;
-use lectern_session::args::CourseArg;
-use lectern_session::{Result, Session, input};
-use lectern_text as text;
 
 use crate::ui::course_fields::default_zone;
 use crate::ui::dates;

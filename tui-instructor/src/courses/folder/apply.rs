@@ -4,13 +4,13 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
 use lectern_client::{Code, Reason};
-use lectern_course_folder::folder::Folder;
-use lectern_course_folder::folder::{AssignmentSource, would_change_source};
-use lectern_course_folder::merge::{Detail, Difference, Side};
-use lectern_course_folder::{Assignment, Base, Course, Kind, Parts, Rename, Uncommitted};
+use lectern_course::folder::Folder;
+use lectern_course::folder::{AssignmentSource, would_change_source};
+use lectern_course::merge::{Detail, Difference, Side};
+use lectern_course::{Assignment, Base, Course, Kind, Parts, Rename, Uncommitted};
+use lectern_frontend::session::{Error, Result, Session, input, output};
+use lectern_frontend::text;
 use lectern_proto::v1::rule_change::Request;
-use lectern_session::{Error, Result, Session, input, output};
-use lectern_text as text;
 use serde_json::{Value, json};
 
 use super::copies::SyncFile;
@@ -455,7 +455,7 @@ impl Review {
 
     fn renames(&self, sorted: &Sorted<'_>) -> Vec<Rename> {
         let Comparison { parts, live, base, differences } = &self.comparison;
-        lectern_course_folder::renames(&sorted.changes, differences, parts, &live.parts, base)
+        lectern_course::renames(&sorted.changes, differences, parts, &live.parts, base)
     }
 
     fn hints(&self, sorted: &Sorted<'_>) -> Vec<String> {
@@ -501,7 +501,7 @@ impl Review {
 
 #[cfg(test)]
 mod tests {
-    use lectern_course_folder::PartId;
+    use lectern_course::PartId;
 
     use super::*;
 

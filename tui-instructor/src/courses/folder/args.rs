@@ -3,7 +3,7 @@
 use std::path::PathBuf;
 
 use clap::Args;
-use lectern_session::args::{CourseArg, ForceArg};
+use lectern_frontend::session::args::{CourseArg, ForceArg};
 
 /// The arguments that `course plan`, `course apply` and `course pull` share.
 #[derive(Args, Debug)]

@@ -5,10 +5,10 @@ use std::fs::{self, File};
 use std::io::BufReader;
 use std::path::Path;
 
-use lectern_course_folder::canvas::{self, Conversion, Note};
-use lectern_course_folder::{Course, Problem, folder};
-use lectern_session::{Error, Result, Session};
-use lectern_text as text;
+use lectern_course::canvas::{self, Conversion, Note};
+use lectern_course::{Course, Problem, folder};
+use lectern_frontend::session::{Error, Result, Session};
+use lectern_frontend::text;
 use serde_json::json;
 
 use super::args::ConvertCourseArgs;

@@ -4,9 +4,9 @@ use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
 use lectern_client::private_file;
-use lectern_course_folder::merge::Side;
-use lectern_course_folder::{LastSync, Parts};
-use lectern_session::{Result, Session};
+use lectern_course::merge::Side;
+use lectern_course::{LastSync, Parts};
+use lectern_frontend::session::{Result, Session};
 
 use super::directory::Pulled;
 use super::engine::Comparison;

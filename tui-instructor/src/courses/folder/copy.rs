@@ -4,12 +4,12 @@ use std::collections::BTreeSet;
 
 use jiff::civil::Date;
 use jiff::tz::TimeZone;
-use lectern_course_folder::{Course, Parts, Shift, first_date, normalize};
-use lectern_features::json;
+use lectern_course::{Course, Parts, Shift, first_date, normalize};
+use lectern_frontend::features::json;
+use lectern_frontend::session::{Change, Error, Query, Result, Session};
+use lectern_frontend::text;
+use lectern_frontend::text::table::{cut, keep};
 use lectern_proto::v1;
-use lectern_session::{Change, Error, Query, Result, Session};
-use lectern_text as text;
-use lectern_text::table::{cut, keep};
 use serde_json::{Value, json};
 
 use super::args::CopyCourseArgs;

@@ -2,10 +2,10 @@
 //! and so on) to an existing course. Existing parts are not changed.
 
 use lectern_client::Reason;
-use lectern_course_folder::merge::{Detail, Difference, Side, is_set_after_creation};
-use lectern_course_folder::{Course, Kind};
+use lectern_course::merge::{Detail, Difference, Side, is_set_after_creation};
+use lectern_course::{Course, Kind};
+use lectern_frontend::session::{Error, Result, Session};
 use lectern_proto::v1;
-use lectern_session::{Error, Result, Session};
 use serde_json::Value;
 
 use super::Listener;

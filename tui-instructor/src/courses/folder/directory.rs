@@ -4,15 +4,15 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::io;
 use std::path::{Component, Path, PathBuf};
 
+use lectern_base::platform::System;
+use lectern_base::platform::fs::{canonicalize, is_executable};
 use lectern_client::{private_file, read_regular, walk_directory};
-use lectern_course_folder::PartId;
-use lectern_course_folder::folder::{self, COURSE_FILE, Folder, Source, Today};
-use lectern_files::line_ends::{converted_files, to_lf};
-use lectern_platform::System;
-use lectern_platform::fs::{canonicalize, is_executable};
+use lectern_course::PartId;
+use lectern_course::folder::{self, COURSE_FILE, Folder, Source, Today};
+use lectern_frontend::files::line_ends::{converted_files, to_lf};
+use lectern_frontend::session::{Error, Result, Session, output};
+use lectern_frontend::text::{self as text, zone};
 use lectern_proto::MAX_FILE_BYTES;
-use lectern_session::{Error, Result, Session, output};
-use lectern_text::{self as text, zone};
 
 use super::engine::Wanted;
 use super::files::{Files, Place};
@@ -342,7 +342,7 @@ mod tests {
 
     #[test]
     fn directory_inside_a_course_points_to_the_course() {
-        let scratch = lectern_files::scratch::Scratch::new().unwrap();
+        let scratch = lectern_frontend::files::scratch::Scratch::new().unwrap();
         let project = scratch.path().join("labs/lab1");
         assert!(not_a_course(&project).contains("course init"));
 

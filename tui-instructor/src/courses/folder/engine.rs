@@ -7,10 +7,10 @@
 use std::collections::BTreeSet;
 
 use lectern_client::Reason;
-use lectern_course_folder::merge::{self, Detail, Difference, History, Side};
-use lectern_course_folder::{Base, Course, Fault, Kind, NEVER, PartId, Parts, normalize};
-use lectern_files::scratch::Scratch;
-use lectern_session::{Error, Result, Session};
+use lectern_course::merge::{self, Detail, Difference, History, Side};
+use lectern_course::{Base, Course, Fault, Kind, NEVER, PartId, Parts, normalize};
+use lectern_frontend::files::scratch::Scratch;
+use lectern_frontend::session::{Error, Result, Session};
 
 use super::files::Files;
 use super::live::{Live, save_base};
@@ -87,9 +87,9 @@ impl Comparison {
         };
         let mut course = merge::merge(&self.parts, &self.live.parts, chosen).to_course().map_err(clash)?;
         normalize(&mut course);
-        let mut faults = lectern_course_folder::check(&course);
+        let mut faults = lectern_course::check(&course);
         if !faults.is_empty() {
-            let known = lectern_course_folder::check(&self.live.course);
+            let known = lectern_course::check(&self.live.course);
             faults.retain(|fault| !known.contains(fault));
         }
         if let Some(fault) = faults.into_iter().next() {

@@ -5,13 +5,13 @@ use std::io::BufWriter;
 use std::path::{Path, PathBuf};
 
 use lectern_client::Destination;
-use lectern_course_folder::{Course, StoredFile, Writer};
-use lectern_features::coursework::transfer;
-use lectern_features::json;
+use lectern_course::{Course, StoredFile, Writer};
+use lectern_frontend::features::coursework::transfer;
+use lectern_frontend::features::json;
+use lectern_frontend::session::args::{AssignmentRef, CourseArg};
+use lectern_frontend::session::{Error, Result, Session};
+use lectern_frontend::text;
 use lectern_proto::v1;
-use lectern_session::args::{AssignmentRef, CourseArg};
-use lectern_session::{Error, Result, Session};
-use lectern_text as text;
 use serde_json::{Value, json};
 
 use super::args::ExportCourseArgs;
@@ -60,7 +60,7 @@ pub async fn run(args: &ExportCourseArgs, session: &Session) -> Result<()> {
 
 /// Creates a file that only the current user can read, because a course contains data that students must not see.
 fn create_private(path: &Path) -> Result<File> {
-    let mut options = lectern_platform::fs::private_options();
+    let mut options = lectern_base::platform::fs::private_options();
     options.write(true).read(true).create_new(true);
     options.open(path).map_err(|error| Error::io(path, error))
 }

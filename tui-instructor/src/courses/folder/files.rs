@@ -5,14 +5,14 @@ use std::fs::{self, File};
 use std::io::BufReader;
 use std::path::{Path, PathBuf};
 
-use lectern_bundle::{Bundle, Choices};
-use lectern_course_folder::folder::AssignmentSource;
-use lectern_course_folder::{Archive, StoredFile};
-use lectern_features::coursework::transfer;
-use lectern_files::line_ends::to_lf;
-use lectern_files::scratch::Scratch;
+use lectern_course::folder::AssignmentSource;
+use lectern_course::{Archive, StoredFile};
+use lectern_frontend::bundle::{Bundle, Choices};
+use lectern_frontend::features::coursework::transfer;
+use lectern_frontend::files::line_ends::to_lf;
+use lectern_frontend::files::scratch::Scratch;
+use lectern_frontend::session::{Error, Result, Session};
 use lectern_proto::v1;
-use lectern_session::{Error, Result, Session};
 
 use super::invalid;
 use super::sources::SourceTests;

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use lectern_course_folder::{Course, Kind, NEVER, PartId};
+use lectern_course::{Course, Kind, NEVER, PartId};
 use serde_json::{Value, json};
 
 use super::live::Live;

@@ -4,10 +4,10 @@ use std::collections::BTreeSet;
 use std::fmt;
 use std::path::{Path, PathBuf};
 
-use lectern_course_folder::Uncommitted;
-use lectern_course_folder::folder::{COURSE_FILE, Folder};
-use lectern_files::git::{GitError, git};
-use lectern_platform::System;
+use lectern_base::platform::System;
+use lectern_course::Uncommitted;
+use lectern_course::folder::{COURSE_FILE, Folder};
+use lectern_frontend::files::git::{GitError, git};
 
 /// Appended to a commit id to record that the checkout had uncommitted changes when `course apply` ran.
 const DIRTY: char = '+';
@@ -43,7 +43,7 @@ pub enum Missing {
     Commit(String),
     #[error("commit {0:.12} was applied with uncommitted changes, which this checkout lacks")]
     Edits(String),
-    #[error("{} was applied with uncommitted changes, which this checkout lacks", lectern_text::clean(.0))]
+    #[error("{} was applied with uncommitted changes, which this checkout lacks", lectern_frontend::text::clean(.0))]
     File(String),
 }
 
@@ -158,7 +158,7 @@ impl Checkout {
 mod tests {
     use std::fs;
 
-    use lectern_files::scratch::Scratch;
+    use lectern_frontend::files::scratch::Scratch;
 
     use super::*;
 

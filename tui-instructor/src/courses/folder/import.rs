@@ -4,8 +4,8 @@
 use std::fs::File;
 use std::io::BufReader;
 
-use lectern_course_folder::{Archive, Kind, NEVER, PartId, Parts};
-use lectern_session::{Error, Result, Session};
+use lectern_course::{Archive, Kind, NEVER, PartId, Parts};
+use lectern_frontend::session::{Error, Result, Session};
 use serde_json::json;
 
 use super::args::ImportCourseArgs;

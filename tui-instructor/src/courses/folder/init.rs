@@ -6,10 +6,10 @@ use std::path::Path;
 use jiff::tz::TimeZone;
 use jiff::{Span, Timestamp};
 use lectern_client::{read_regular, walk_directory};
-use lectern_course_folder::folder::{self, COURSE_FILE, Content, Folder, Suggestion};
-use lectern_course_folder::{slugify, title_from};
-use lectern_session::{Error, Result, Session};
-use lectern_text::{self as text, zone};
+use lectern_course::folder::{self, COURSE_FILE, Content, Folder, Suggestion};
+use lectern_course::{slugify, title_from};
+use lectern_frontend::session::{Error, Result, Session};
+use lectern_frontend::text::{self as text, zone};
 use serde_json::{Value, json};
 
 use super::directory::Directory;
@@ -98,13 +98,13 @@ fn propose(listing: &Listing, folder: &Folder) -> Vec<Proposal> {
     let paths: Vec<String> = listing.files.keys().cloned().collect();
     let read = |name: &str| {
         let bytes = listing.files.get(name).and_then(|path| read_regular(path, MAX_CODE_BYTES).ok());
-        lectern_encoding::decode(&bytes.unwrap_or_default()).text.into_owned()
+        lectern_base::encoding::decode(&bytes.unwrap_or_default()).text.into_owned()
     };
 
     // A public repository keeps its solutions out of git.
     let mut ignored_solutions = Vec::new();
     for directory in
-        listing.ignored.iter().filter(|name| name.ends_with('/') && lectern_file_kind::names_solution(name))
+        listing.ignored.iter().filter(|name| name.ends_with('/') && lectern_base::file_kind::names_solution(name))
     {
         let files = walk_directory(&listing.root.join(directory)).unwrap_or_default().files;
         ignored_solutions.extend(files.into_iter().map(|file| format!("{directory}{}", file.name)));
@@ -195,8 +195,9 @@ fn describe(proposals: &[Proposal]) -> String {
 
 /// Adds a `course.toml` and any proposed assignments to a repository, and changes nothing else.
 fn adopt(dir: &Path, slug: &str, suggestion: &Suggestion, assignments: Assignments, session: &Session) -> Result<()> {
-    let readme = lectern_questions::read_text(&std::fs::read(dir.join("README.md")).unwrap_or_default());
-    let title = lectern_markdown::title(&readme, lectern_markdown::Format::Page).unwrap_or_default();
+    let readme = lectern_course::questions::read_text(&std::fs::read(dir.join("README.md")).unwrap_or_default());
+    let title =
+        lectern_documents::markdown::title(&readme, lectern_documents::markdown::Format::Page).unwrap_or_default();
     // A JSON string is also a TOML string.
     let quoted = |text: &str| json!(text).to_string();
     let content: Vec<String> = suggestion.content.iter().map(|entry| quoted(entry)).collect();
@@ -253,7 +254,7 @@ fn example(slug: &str, zone: &TimeZone, now_ms: i64) -> folder::Files {
 mod tests {
     use std::collections::BTreeMap;
 
-    use lectern_course_folder::folder::Today;
+    use lectern_course::folder::Today;
 
     use super::*;
 

@@ -4,8 +4,8 @@
 use std::path::PathBuf;
 
 use lectern_client::{Reason, private_file};
+use lectern_frontend::session::{Error, Result, Session};
 use lectern_proto::v1;
-use lectern_session::{Error, Result, Session};
 use serde_json::{Value, json};
 
 use super::live::find;

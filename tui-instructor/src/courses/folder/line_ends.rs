@@ -4,9 +4,9 @@ use std::collections::BTreeSet;
 use std::fs;
 use std::path::Path;
 
-use lectern_course_folder::folder::content_digest;
-use lectern_files::line_ends::to_lf;
-use lectern_session::{Error, Result};
+use lectern_course::folder::content_digest;
+use lectern_frontend::files::line_ends::to_lf;
+use lectern_frontend::session::{Error, Result};
 use serde_json::Value;
 
 use super::live::Live;

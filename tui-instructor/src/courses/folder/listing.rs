@@ -7,11 +7,11 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use ignore::gitignore::Gitignore;
+use lectern_base::platform::fs::canonicalize;
 use lectern_client::{LocalFile, Skipped, walk_directory};
-use lectern_course_folder::folder::{self, COURSE_FILE, Content};
-use lectern_files::git::git;
-use lectern_platform::fs::canonicalize;
-use lectern_session::{Error, Result};
+use lectern_course::folder::{self, COURSE_FILE, Content};
+use lectern_frontend::files::git::git;
+use lectern_frontend::session::{Error, Result};
 
 const IGNORE_FILE: &str = ".ignore";
 /// In [`IGNORE_FILE`], each line of this form names a pulled file: `# course file: PATH`.

@@ -5,18 +5,18 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use futures_util::future::try_join_all;
 use lectern_client::Reason;
-use lectern_course_folder::folder::parse_stamp;
-use lectern_course_folder::{
+use lectern_course::folder::parse_stamp;
+use lectern_course::{
     About, Announcement, Assignment, Base, Checker, Comment, Course, Group, Ids, Item, Kind, Material, Module,
     Override, PartId, Parts, Policy, Quiz, Rubric, Section, ServerIds, StoredFile, TeamSet, match_keys, normalize,
 };
-use lectern_features::courses::course;
-use lectern_features::quizzes::quiz;
-use lectern_files::scratch::Scratch;
-use lectern_files::zip_file::is_zip;
+use lectern_frontend::features::courses::course;
+use lectern_frontend::features::quizzes::quiz;
+use lectern_frontend::files::scratch::Scratch;
+use lectern_frontend::files::zip_file::is_zip;
+use lectern_frontend::session::args::CourseArg;
+use lectern_frontend::session::{Error, Result, Session};
 use lectern_proto::{DEFAULT_SECTION, PUBLIC_TESTS, v1};
-use lectern_session::args::CourseArg;
-use lectern_session::{Error, Result, Session};
 use serde_json::json;
 
 use super::files::{Files, Place, Places};

@@ -3,10 +3,10 @@
 use std::collections::BTreeSet;
 use std::path::{Component, Path};
 
-use lectern_course_folder::Course;
+use lectern_course::Course;
+use lectern_frontend::session::{Error, Result, Session};
+use lectern_frontend::text;
 use lectern_proto::v1;
-use lectern_session::{Error, Result, Session};
-use lectern_text as text;
 use serde_json::json;
 
 use super::create::{self, CreateOptions, IfExisting};

@@ -3,7 +3,7 @@
 //! ```text
 //! folder, archive ──► wanted ─┐
 //! or other course             ├─► engine.rs ─► steps/ ─► send.rs ─► the cluster   (apply, load, import, copy)
-//! the cluster ──► live.rs ────┘       └──────► lectern_course_folder::folder            (pull)
+//! the cluster ──► live.rs ────┘       └──────► lectern_course::folder            (pull)
 //! ```
 //!
 //! `engine.rs` compares the wanted course, the live course and their base. Each subcommand then chooses the differences
@@ -40,8 +40,8 @@ mod steps;
 mod test_notes;
 
 use lectern_client::OnProgress;
-use lectern_session::progress::Bar;
-use lectern_session::{Error, Result, Session};
+use lectern_frontend::session::progress::Bar;
+use lectern_frontend::session::{Error, Result, Session};
 
 pub use apply::{apply, check, plan};
 pub use copy::{CopyOptions, PreviewCopy, run as copy_command};
@@ -68,7 +68,7 @@ async fn with_listener<T>(session: &Session, work: impl AsyncFnOnce(Listener<'_>
 }
 
 /// Converts a problem with a course's content to an error.
-fn invalid(problem: impl Into<lectern_course_folder::Problem>) -> Error {
-    let problem: lectern_course_folder::Problem = problem.into();
+fn invalid(problem: impl Into<lectern_course::Problem>) -> Error {
+    let problem: lectern_course::Problem = problem.into();
     Error::local_file(problem.to_string())
 }

@@ -5,7 +5,7 @@
 
 use std::collections::BTreeMap;
 
-use lectern_course_folder::Kind;
+use lectern_course::Kind;
 
 use super::steps::{Step, Write};
 

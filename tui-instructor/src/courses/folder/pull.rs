@@ -4,12 +4,12 @@ use std::collections::BTreeSet;
 use std::fs;
 use std::path::Path;
 
-use lectern_course_folder::folder::{self, COURSE_FILE, Content, Folder, would_change_source};
-use lectern_course_folder::merge::{self, Detail, Difference, Side};
-use lectern_course_folder::{Base, Course, Kind, PartId, Parts};
-use lectern_files::scratch::Scratch;
-use lectern_session::{Error, Result, Session, output};
-use lectern_text as text;
+use lectern_course::folder::{self, COURSE_FILE, Content, Folder, would_change_source};
+use lectern_course::merge::{self, Detail, Difference, Side};
+use lectern_course::{Base, Course, Kind, PartId, Parts};
+use lectern_frontend::files::scratch::Scratch;
+use lectern_frontend::session::{Error, Result, Session, output};
+use lectern_frontend::text;
 use serde_json::{Value, json};
 
 use super::apply::{check_overwrite, is_overwritten, require_no_conflicts};

@@ -3,10 +3,10 @@
 use std::collections::BTreeMap;
 
 use jiff::tz::TimeZone;
-use lectern_course_folder::folder::{NO_VALUE, describe_value, parse_stamp, setting_name};
-use lectern_course_folder::merge::{Detail, Difference};
-use lectern_course_folder::{Kind, PartId, Parts, Rename};
-use lectern_text as text;
+use lectern_course::folder::{NO_VALUE, describe_value, parse_stamp, setting_name};
+use lectern_course::merge::{Detail, Difference};
+use lectern_course::{Kind, PartId, Parts, Rename};
+use lectern_frontend::text;
 use serde_json::{Value, json};
 
 /// The maximum length of a value in the report. If a value is longer, only the field's name is shown.
@@ -195,7 +195,7 @@ pub fn contents(parts: &Parts) -> Vec<String> {
 
 #[cfg(test)]
 mod tests {
-    use lectern_course_folder::merge::Side;
+    use lectern_course::merge::Side;
 
     use super::*;
 

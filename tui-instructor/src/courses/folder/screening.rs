@@ -3,11 +3,11 @@
 
 use std::collections::BTreeMap;
 
-use lectern_course_folder::{Assignment, Course, Material, NEVER, StoredFile};
-use lectern_file_kind::{has_folded_solution, is_archive, needs_content};
-use lectern_markdown::is_picture;
-use lectern_session::{Error, Result, Session};
-use lectern_text as text;
+use lectern_base::file_kind::{has_folded_solution, is_archive, needs_content};
+use lectern_course::{Assignment, Course, Material, NEVER, StoredFile};
+use lectern_documents::markdown::is_picture;
+use lectern_frontend::session::{Error, Result, Session};
+use lectern_frontend::text;
 
 use super::files::Files;
 use super::live::Live;
@@ -226,10 +226,10 @@ fn closing(assignment: &Assignment, course: &Course) -> i64 {
 async fn is_shown(picture: &str, course: &Course, files: &mut Files, session: &Session) -> Result<bool> {
     let name = picture.rsplit('/').next().unwrap_or_default();
     let mut pages: Vec<StoredFile> = course.materials.iter().map(|it| it.file.clone()).collect();
-    pages.retain(|file| lectern_markdown::Format::of(&file.name).is_some());
+    pages.retain(|file| lectern_documents::markdown::Format::of(&file.name).is_some());
 
     let pages = read(&pages, files, session).await?;
-    let is_in_page = pages.iter().any(|page| lectern_encoding::decode(&page.content).text.contains(name));
+    let is_in_page = pages.iter().any(|page| lectern_base::encoding::decode(&page.content).text.contains(name));
     Ok(is_in_page || course.assignments.iter().any(|it| it.description.contains(name)))
 }
 

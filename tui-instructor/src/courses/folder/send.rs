@@ -7,11 +7,11 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 
 use futures_util::future::join_all;
 use lectern_client::{Code, LocalFile, Reason};
-use lectern_course_folder::{Kind, StoredFile};
-use lectern_files::scratch::Scratch;
+use lectern_course::{Kind, StoredFile};
+use lectern_frontend::files::scratch::Scratch;
+use lectern_frontend::session::args::AssignmentRef;
+use lectern_frontend::session::{Error, Result, Session};
 use lectern_proto::{PUBLIC_TESTS, v1};
-use lectern_session::args::AssignmentRef;
-use lectern_session::{Error, Result, Session};
 use tokio::sync::{Mutex, SetOnce};
 
 use super::Listener;
@@ -232,7 +232,7 @@ impl Sender<'_> {
         let source = files.sources.get(&step.part.key).filter(|_| step.files.is_some())?;
         let names = source.withheld.iter().map(|file| &file.name).chain(&source.left_out);
         let withheld = names.take(lectern_proto::MAX_ATTACHMENT_NOTES).map(|name| {
-            let reason = lectern_file_kind::Kind::of_name(name, lectern_file_kind::Place::Project).reason();
+            let reason = lectern_base::file_kind::Kind::of_name(name, lectern_base::file_kind::Place::Project).reason();
             v1::WithheldFile { name: name.clone(), reason: reason.unwrap_or("the course folder keeps it back").into() }
         });
         Some(v1::AttachmentNotes { withheld: withheld.collect(), handouts: Vec::new() })

@@ -3,9 +3,9 @@
 use std::path::PathBuf;
 
 use clap::Subcommand;
-use lectern_features::courses::material;
-use lectern_features::courses::section::SectionArg;
-use lectern_session::args::{AssignmentRef, CourseArg};
+use lectern_frontend::features::courses::material;
+use lectern_frontend::features::courses::section::SectionArg;
+use lectern_frontend::session::args::{AssignmentRef, CourseArg};
 
 /// The `material` subcommands.
 #[derive(Subcommand, Debug)]

@@ -1,13 +1,13 @@
 //! The `module` and `material` subcommands, which manage a course's files and the modules that group those files.
 
-use lectern_features::courses::section::SectionArg;
-use lectern_features::courses::{course, material};
-use lectern_features::json;
+use lectern_frontend::features::courses::section::SectionArg;
+use lectern_frontend::features::courses::{course, material};
+use lectern_frontend::features::json;
+use lectern_frontend::session::args::{AssignmentRef, CourseArg};
+use lectern_frontend::session::{Change as _, Error, Query as _, Result, Session};
+use lectern_frontend::text;
+use lectern_frontend::text::table::{cut, keep, spare};
 use lectern_proto::v1;
-use lectern_session::args::{AssignmentRef, CourseArg};
-use lectern_session::{Change as _, Error, Query as _, Result, Session};
-use lectern_text as text;
-use lectern_text::table::{cut, keep, spare};
 use serde_json::json;
 
 use super::args::MaterialCommand;

@@ -12,15 +12,15 @@ pub mod tests;
 
 use std::path::{Path, PathBuf};
 
-use lectern_bundle::VISIBILITY_FILE;
 use lectern_client::LocalFile;
-use lectern_course_folder::title_from;
-use lectern_features::courses::material::{self, path_of, replacement};
+use lectern_course::questions::{key_from, read_text};
+use lectern_course::title_from;
+use lectern_frontend::bundle::VISIBILITY_FILE;
+use lectern_frontend::features::courses::material::{self, path_of, replacement};
+use lectern_frontend::session::args::AssignmentRef;
+use lectern_frontend::session::{Change, Error, Query, Result, Session};
 use lectern_proto::NEVER;
 use lectern_proto::v1::{self, EventKind};
-use lectern_questions::{key_from, read_text};
-use lectern_session::args::AssignmentRef;
-use lectern_session::{Change, Error, Query, Result, Session};
 
 use crate::gate::hidden_tests::may_have_tests;
 use crate::gate::{self, Destination, File, Gate};
@@ -139,7 +139,8 @@ async fn upload(
     session: &Session,
 ) -> Result<String> {
     let files = [file];
-    let is_dated = release_at_ms.is_some() || old.is_some_and(|old| old.release_at_ms > Some(lectern_text::now_ms()));
+    let is_dated =
+        release_at_ms.is_some() || old.is_some_and(|old| old.release_at_ms > Some(lectern_frontend::text::now_ms()));
     let contents = if is_dated { Vec::new() } else { File::read_all(&with_surroundings(&files[0]))? };
 
     let gate = Gate::of_course(course, None, &contents, session).await?;
@@ -163,7 +164,7 @@ async fn upload(
 /// Returns a material's file with what its folder says about it: the folder's name, and the rules that hide its tests.
 fn with_surroundings(file: &LocalFile) -> Vec<LocalFile> {
     let folder = file.path.parent().and_then(Path::file_name).unwrap_or_default().to_string_lossy();
-    let is_solved = lectern_file_kind::is_solved_folder(&folder.to_lowercase());
+    let is_solved = lectern_base::file_kind::is_solved_folder(&folder.to_lowercase());
     let name = if is_solved { format!("{folder}/{}", file.name) } else { file.name.clone() };
 
     let rules = file.path.with_file_name(VISIBILITY_FILE);
@@ -198,8 +199,8 @@ async fn new_slug(course: &str, file: &Path, session: &Session) -> Result<String
 
 /// Returns the first heading of a page or notebook, or else the file's name without its extension.
 pub fn title_of(file: &Path) -> String {
-    let heading = lectern_markdown::Format::of(&file.to_string_lossy())
-        .and_then(|format| lectern_markdown::title(&read_text(&std::fs::read(file).ok()?), format))
+    let heading = lectern_documents::markdown::Format::of(&file.to_string_lossy())
+        .and_then(|format| lectern_documents::markdown::title(&read_text(&std::fs::read(file).ok()?), format))
         .filter(|heading| (1..=MAX_HEADING_CHARS).contains(&heading.chars().count()));
     title_from(&heading.unwrap_or_default(), &file_stem(file))
 }

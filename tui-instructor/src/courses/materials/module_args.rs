@@ -1,7 +1,7 @@
 //! Arguments of the `module` subcommands. Modules group and order a course's materials.
 
 use clap::Subcommand;
-use lectern_session::args::CourseArg;
+use lectern_frontend::session::args::CourseArg;
 
 /// The `module` subcommands.
 #[derive(Subcommand, Debug)]

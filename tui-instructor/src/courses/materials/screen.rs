@@ -1,7 +1,7 @@
 //! The list of a course's modules and materials.
 
-use lectern_features::courses::material::Materials;
-use lectern_features::courses::material_rows::{Entry, Folds};
+use lectern_frontend::features::courses::material::Materials;
+use lectern_frontend::features::courses::material_rows::{Entry, Folds};
 use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, OPEN, Scope};
 use lectern_tui_kit::list_screen::{ListScreen, Listing};
@@ -184,7 +184,7 @@ fn release_cell(row: &Row, ctx: &RenderContext) -> Line<'static> {
 
     let at = release_time(row);
     if at.is_none_or(|at| at <= ctx.now_ms)
-        && let Some(texts) = row.material().and_then(lectern_features::courses::material::shown_with)
+        && let Some(texts) = row.material().and_then(lectern_frontend::features::courses::material::shown_with)
     {
         return Line::styled(texts, ctx.theme.dim);
     }

@@ -1,5 +1,5 @@
 use jiff::tz::TimeZone;
-use lectern_features::courses::material::Materials;
+use lectern_frontend::features::courses::material::Materials;
 use lectern_proto::{NEVER, v1};
 
 use super::{Openings, title_of};

@@ -2,9 +2,9 @@
 //! student or section, or excuse a student.
 
 use clap::{Args, Subcommand};
-use lectern_features::courses::section::SectionArg;
+use lectern_frontend::features::courses::section::SectionArg;
+use lectern_frontend::session::args::{AssignmentRef, ScopeArg};
 use lectern_grading::late_text::parse_length;
-use lectern_session::args::{AssignmentRef, ScopeArg};
 
 use crate::app::cli::ReasonArg;
 use crate::rule_change::args::{ConsentArgs, PreviewArgs};
@@ -45,10 +45,10 @@ pub struct ExtensionArgs {
     pub extra_attempts: Option<u32>,
     /// Extra time in timed work, such as 15m; 0s for none. Replaces the extension's current extra time. Time from
     /// `roster extra-time` is added on top.
-    #[arg(long, value_parser = lectern_session::args::duration)]
+    #[arg(long, value_parser = lectern_frontend::session::args::duration)]
     pub extra_time: Option<std::time::Duration>,
     /// Time to add to this extension's extra time, such as 10m.
-    #[arg(long, value_parser = lectern_session::args::duration, conflicts_with = "extra_time")]
+    #[arg(long, value_parser = lectern_frontend::session::args::duration, conflicts_with = "extra_time")]
     pub add_time: Option<std::time::Duration>,
     /// Whether the student or section is excused. Excused work doesn't count.
     #[arg(long, num_args = 0..=1, default_missing_value = "true")]

@@ -3,11 +3,11 @@
 
 use jiff::tz::TimeZone;
 use jiff::{Span, Timestamp};
+use lectern_course::questions::{format_span, parse_span};
+use lectern_frontend::session::Change;
+use lectern_frontend::session::args::AssignmentRef;
 use lectern_grading::late_text::parse_length;
 use lectern_proto::v1;
-use lectern_questions::{format_span, parse_span};
-use lectern_session::Change;
-use lectern_session::args::AssignmentRef;
 use lectern_tui_kit::render_context::RenderContext;
 use lectern_tui_kit::screen::Tone;
 use lectern_tui_kit::text;
@@ -143,7 +143,7 @@ fn describe_move(typed: &str, dates: [(&str, Option<i64>); 2], ctx: &RenderConte
     let seconds = parse_length(typed).ok()?;
     let describe = |(name, before): (&str, Option<i64>)| {
         let span = Span::new().days(seconds / 86_400).seconds(seconds % 86_400);
-        let after = lectern_text::dates::shift(before?, span, &ctx.zone)?;
+        let after = lectern_frontend::text::dates::shift(before?, span, &ctx.zone)?;
         Some(format!("{name} {} → {}", ctx.time(before?), ctx.time_and_zone(after)))
     };
     dates.into_iter().filter_map(describe).reduce(|due, closes| format!("{due}\n{closes}"))

@@ -13,11 +13,11 @@ mod started;
 pub mod tests;
 mod warnings;
 
+use lectern_frontend::session::args::AssignmentRef;
+use lectern_frontend::session::{Query, Result, Session};
+use lectern_frontend::text;
 use lectern_proto::v1;
 use lectern_proto::v1::EventKind;
-use lectern_session::args::AssignmentRef;
-use lectern_session::{Query, Result, Session};
-use lectern_text as text;
 
 pub use warnings::{warn_fixed_extra_time, warn_overtaken_extensions};
 

@@ -1,10 +1,10 @@
 //! The facts of a student's extension request, and the form that grants or declines it.
 
-use lectern_features::deadlines::extension_request::{describe, state};
+use lectern_frontend::features::deadlines::extension_request::{describe, state};
+use lectern_frontend::session::args::AssignmentRef;
+use lectern_frontend::text::span;
 use lectern_grading::late_text::{format_duration, parse_length};
 use lectern_proto::v1;
-use lectern_session::args::AssignmentRef;
-use lectern_text::span;
 use lectern_tui_kit::screen::Tone;
 use lectern_tui_kit::widgets::form::{Field, Form};
 

@@ -3,9 +3,9 @@
 use std::cell::RefCell;
 use std::rc::Rc;
 
+use lectern_course::questions::format_span;
+use lectern_frontend::session::args::AssignmentRef;
 use lectern_proto::v1;
-use lectern_questions::format_span;
-use lectern_session::args::AssignmentRef;
 use lectern_tui_kit::action::{Action, OPEN, Scope};
 use lectern_tui_kit::list_screen::{ListScreen, Listing};
 use lectern_tui_kit::operation::Ticket;

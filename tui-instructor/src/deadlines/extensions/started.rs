@@ -1,12 +1,12 @@
 //! Tells the staff when new dates don't help a student who has already started a quiz or exam, and what does.
 
-use lectern_features::coursework::assignment;
+use lectern_frontend::features::coursework::assignment;
+use lectern_frontend::session::args::AssignmentRef;
+use lectern_frontend::session::{Change, Result, Session};
+use lectern_frontend::text;
 use lectern_grading::timed::is_timed;
 use lectern_proto::v1;
 use lectern_proto::v1::ExamineeState;
-use lectern_session::args::AssignmentRef;
-use lectern_session::{Change, Result, Session};
-use lectern_text as text;
 
 use super::Target;
 

@@ -1,18 +1,19 @@
 //! Notes on extensions that no longer do what the staff meant. A failed read is only a warning, because the change
 //! that the note follows has been saved.
 
+use lectern_frontend::session::args::AssignmentRef;
+use lectern_frontend::session::{OptionalRead as _, Query as _, Session};
+use lectern_frontend::text;
 use lectern_proto::v1;
 use lectern_proto::v1::ExamineeState;
-use lectern_session::args::AssignmentRef;
-use lectern_session::{OptionalRead as _, Query as _, Session};
-use lectern_text as text;
 
 use super::{Extensions, Target, target_name};
 
 /// Warns if an extension's due date is earlier than the assignment's. This can happen because a relative date such as
 /// `+3d` counts from now, not from the assignment's due date.
 pub async fn warn_if_earlier(assignment: &AssignmentRef, own_due_ms: i64, session: &Session) {
-    let read = lectern_features::coursework::assignment::get(assignment, session).await.or_warn("the due date");
+    let read =
+        lectern_frontend::features::coursework::assignment::get(assignment, session).await.or_warn("the due date");
     if let Some(due_ms) =
         read.unwrap_or_default().settings.and_then(|settings| settings.due_at_ms).filter(|due_ms| own_due_ms < *due_ms)
     {

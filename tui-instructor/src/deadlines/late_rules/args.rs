@@ -1,9 +1,9 @@
 //! Arguments of the `late` and `allowance` subcommands.
 
 use clap::{Args, Subcommand};
-use lectern_features::courses::section::SectionArg;
+use lectern_frontend::features::courses::section::SectionArg;
+use lectern_frontend::session::args::{AssignmentRef, CourseArg, ScopeArg};
 use lectern_grading::late_rule::LATE_DAYS;
-use lectern_session::args::{AssignmentRef, CourseArg, ScopeArg};
 
 use crate::app::cli::ReasonArg;
 use crate::rule_change::args::{ConsentArgs, PreviewArgs};

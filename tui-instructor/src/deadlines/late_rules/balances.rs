@@ -1,6 +1,6 @@
 //! The list of each student's remaining allowances, such as late days, and the form that gives a student more.
 
-use lectern_features::deadlines::late_rule::balances;
+use lectern_frontend::features::deadlines::late_rule::balances;
 use lectern_grading::late_rule::LATE_DAYS;
 use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, OPEN, Scope};

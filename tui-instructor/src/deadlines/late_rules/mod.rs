@@ -12,12 +12,12 @@ pub mod screen;
 pub mod tests;
 
 use lectern_client::{Code, Reason};
-use lectern_features::deadlines::late_rule::{describe, units};
+use lectern_frontend::features::deadlines::late_rule::{describe, units};
+use lectern_frontend::session::{Change, Error, Query, Result, Session};
+use lectern_frontend::text;
 use lectern_grading::late_rule;
 use lectern_proto::v1;
 use lectern_proto::v1::EventKind;
-use lectern_session::{Change, Error, Query, Result, Session};
-use lectern_text as text;
 
 use crate::results::policy::Policy;
 use crate::rule_change;
@@ -260,7 +260,7 @@ fn given_message(student: &v1::StudentAllowances) -> String {
     let name = student.student.as_ref().map_or_else(String::new, |student| text::clean(&student.username));
     match &*student.allowances {
         [] => format!("{name} has no allowances."),
-        all => format!("{name} has {} left.", lectern_features::deadlines::late_rule::balances(all)),
+        all => format!("{name} has {} left.", lectern_frontend::features::deadlines::late_rule::balances(all)),
     }
 }
 

@@ -1,9 +1,9 @@
 //! Reads and writes a late penalty in a syllabus's words, such as `10% per day, up to 50%; after 1 week, no credit`.
 
+use lectern_frontend::text;
 use lectern_grading::late_text;
 use lectern_grading::points::{self, POINT};
 use lectern_proto::v1::{self, DeductionBasis, LateStep};
-use lectern_text as text;
 
 /// The words that start a part of a step, each with its name in [`late_text`]'s syntax.
 const PHRASES: [(&str, &str); 11] = [

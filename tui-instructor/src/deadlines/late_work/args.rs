@@ -2,8 +2,8 @@
 //! closed.
 
 use clap::Subcommand;
-use lectern_features::courses::section::SectionArg;
-use lectern_session::args::{CourseArg, ScopeArg};
+use lectern_frontend::features::courses::section::SectionArg;
+use lectern_frontend::session::args::{CourseArg, ScopeArg};
 
 /// The `late-work` subcommands.
 #[derive(Subcommand, Debug)]

@@ -1,9 +1,9 @@
 //! Runs the `late-work` subcommands (alias `extension`), for work sent after an assignment closed.
 
-use lectern_features::deadlines::late_work;
-use lectern_features::json;
-use lectern_session::args::CourseArg;
-use lectern_session::{Change as _, Result, Session};
+use lectern_frontend::features::deadlines::late_work;
+use lectern_frontend::features::json;
+use lectern_frontend::session::args::CourseArg;
+use lectern_frontend::session::{Change as _, Result, Session};
 use serde_json::json;
 
 use super::accepted_message;

@@ -1,6 +1,6 @@
 //! The facts of a late-work request, and the form that grants or declines it.
 
-use lectern_features::deadlines::late_work::state;
+use lectern_frontend::features::deadlines::late_work::state;
 use lectern_tui_kit::screen::Tone;
 use lectern_tui_kit::text;
 use lectern_tui_kit::widgets::form::{Field, Form};

@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use clap::{Args, Subcommand};
-use lectern_session::args::{CourseArg, duration};
+use lectern_frontend::session::args::{CourseArg, duration};
 
 use crate::app::cli::ReasonArg;
 

@@ -3,14 +3,14 @@
 use std::time::Duration;
 
 use jiff::tz::TimeZone;
-use lectern_features::courses::course::get as get_course;
-use lectern_features::json;
+use lectern_frontend::features::courses::course::get as get_course;
+use lectern_frontend::features::json;
+use lectern_frontend::session::args::CourseArg;
+use lectern_frontend::session::{Error, Query as _, Result, Session, input, output};
+use lectern_frontend::text;
+use lectern_frontend::text::format::rfc3339;
+use lectern_frontend::text::table::{cut, keep};
 use lectern_proto::v1;
-use lectern_session::args::CourseArg;
-use lectern_session::{Error, Query as _, Result, Session, input, output};
-use lectern_text as text;
-use lectern_text::format::rfc3339;
-use lectern_text::table::{cut, keep};
 use serde_json::{Value, json};
 
 use super::args::{OutageCommand, TimeArgs};

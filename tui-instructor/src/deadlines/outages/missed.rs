@@ -34,7 +34,7 @@ pub(super) fn summary(missed: &[MissedDate]) -> Option<String> {
 /// Says that the extension doesn't decide late-work requests. Returns `None` if there are none.
 pub(super) fn requests_note(missed: &[MissedDate]) -> Option<String> {
     let count = missed.iter().filter(|it| it.kind() == MissedDateKind::LateWorkRequest).count();
-    let requests = lectern_text::count(count, "late-work request", "late-work requests");
+    let requests = lectern_frontend::text::count(count, "late-work request", "late-work requests");
     (count > 0).then(|| format!("You still need to grant or decline {requests}."))
 }
 

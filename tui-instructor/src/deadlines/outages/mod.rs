@@ -13,9 +13,9 @@ mod warnings;
 use std::cmp::Reverse;
 
 use lectern_client::Reason;
+use lectern_frontend::session::{Query, Result, Session};
 use lectern_proto::v1;
 use lectern_proto::v1::EventKind;
-use lectern_session::{Query, Result, Session};
 
 const HOUR: u32 = 3_600;
 /// The longest extension that can be given, in seconds.
@@ -152,7 +152,7 @@ fn cause(outage: &v1::Outage) -> &'static str {
 /// Says how long a period lasted, and marks one with full disks.
 fn describe_length(outage: &v1::Outage) -> String {
     let note = if outage.disks_full { " with full disks" } else { "" };
-    format!("{}{note}", lectern_text::span(length_seconds(outage)))
+    format!("{}{note}", lectern_frontend::text::span(length_seconds(outage)))
 }
 
 fn length_seconds(outage: &v1::Outage) -> u64 {

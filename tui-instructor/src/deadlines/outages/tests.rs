@@ -1,7 +1,7 @@
 use jiff::tz::{TimeZone, offset};
 use lectern_proto::v1;
+use lectern_test_kit::screens::Harness;
 use lectern_tui_kit::remote::Failure;
-use lectern_tui_kit::testkit::Harness;
 
 use super::command::{full_disks_warning, longer_outage_warning, stated_period};
 use super::keys::{EXTEND, MORE_TIME};

@@ -3,9 +3,9 @@
 //! Nobody has lost time in an exam that opens after the outage, and a longer sitting lets its questions spread. A quiz
 //! that has closed may have shown its right answers.
 
-use lectern_features::quizzes::quiz::is_quiz;
+use lectern_frontend::features::quizzes::quiz::is_quiz;
+use lectern_frontend::session::{Result, Session};
 use lectern_proto::v1;
-use lectern_session::{Result, Session};
 
 /// Names the later exams that a plan would keep open for longer, and the quizzes that it would reopen.
 pub(super) async fn about(
@@ -29,7 +29,7 @@ pub(super) async fn about(
         if opens_later && (settings.exam || rules.exam) {
             exams.push(assignment.slug.clone());
         }
-        if may_have_shown_answers(settings, &rules, lectern_text::now_ms()) {
+        if may_have_shown_answers(settings, &rules, lectern_frontend::text::now_ms()) {
             reopened.push(assignment.slug.clone());
         }
     }

@@ -3,9 +3,9 @@
 use std::collections::BTreeMap;
 
 use lectern_client::{BadRow, Code, Reason};
+use lectern_frontend::session::{Error, Result};
+use lectern_frontend::text;
 use lectern_proto::v1::{self, GradeChange};
-use lectern_session::{Error, Result};
-use lectern_text as text;
 
 /// The maximum number of scores that a refusal lists.
 const MAX_LISTED: usize = 10;

@@ -1,13 +1,13 @@
 //! Runs the bulk grade subcommands: `grade import`, `grade export`, `grade curve`, `grade undo` and `grade changes`.
 
-use lectern_features::json;
+use lectern_frontend::features::json;
+use lectern_frontend::session::args::CourseArg;
+use lectern_frontend::session::{Change as _, Query as _, Result, Session};
+use lectern_frontend::text;
+use lectern_frontend::text::format::rfc3339;
 use lectern_proto::v1;
 use lectern_proto::v1::change_grades_request::What;
 use lectern_proto::v1::grade_rule::How;
-use lectern_session::args::CourseArg;
-use lectern_session::{Change as _, Query as _, Result, Session};
-use lectern_text as text;
-use lectern_text::format::rfc3339;
 use serde_json::json;
 
 use super::choices::{Choices, ScoreKind};

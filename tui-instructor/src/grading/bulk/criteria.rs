@@ -6,20 +6,20 @@
 use std::collections::BTreeMap;
 
 use lectern_client::{BadRow, Code, Reason};
-use lectern_features::courses::course;
-use lectern_features::coursework::assignment;
-use lectern_features::grading::score_parts::ScoreParts;
-use lectern_features::quizzes::quiz::is_quiz;
+use lectern_frontend::features::courses::course;
+use lectern_frontend::features::coursework::assignment;
+use lectern_frontend::features::grading::score_parts::ScoreParts;
+use lectern_frontend::features::quizzes::quiz::is_quiz;
+use lectern_frontend::session::args::{AssignmentRef, CourseArg};
+use lectern_frontend::session::{Error, Query as _, Result, Session};
+use lectern_frontend::text::{self as text, format};
 use lectern_proto::v1;
 use lectern_proto::v1::score_write::Request;
-use lectern_session::args::{AssignmentRef, CourseArg};
-use lectern_session::{Error, Query as _, Result, Session};
-use lectern_sis::{
+use lectern_tables::sis::{
     CellName, Criterion, CriterionScores, CurrentCells, DEDUCTION_COLUMN, EXPORTED_COLUMN, File, Note,
     RAW_SCORE_COLUMN, exported_cell,
 };
-use lectern_spreadsheet::{Table, to_csv};
-use lectern_text::{self as text, format};
+use lectern_tables::spreadsheet::{Table, to_csv};
 
 use crate::grading::rubrics::Rubric;
 use crate::rule_change::{self, ScoreReview};
@@ -419,7 +419,7 @@ impl ScoreTable {
 #[cfg(test)]
 mod tests {
     use lectern_proto::POINT;
-    use lectern_sis::{Assignment, Course, Student, read_grades};
+    use lectern_tables::sis::{Assignment, Course, Student, read_grades};
 
     use super::*;
 

@@ -4,14 +4,14 @@
 use std::collections::BTreeSet;
 
 use lectern_client::BadRow;
-use lectern_features::courses::course;
-use lectern_features::coursework::assignment;
+use lectern_frontend::features::courses::course;
+use lectern_frontend::features::coursework::assignment;
+use lectern_frontend::session::args::{AssignmentRef, CourseArg};
+use lectern_frontend::session::{Error, Query as _, Result, Session};
 use lectern_grading::points;
 use lectern_proto::v1::change_grades_request::What;
 use lectern_proto::v1::{self, EnrollmentState, EnrollmentType};
-use lectern_session::args::{AssignmentRef, CourseArg};
-use lectern_session::{Error, Query as _, Result, Session};
-use lectern_sis::{
+use lectern_tables::sis::{
     Assignment, CellName, Course, CurrentCells, Eligibility, Excuse, File, Grades, Note, Student, is_export,
     read_edited_grades,
 };
@@ -190,7 +190,7 @@ impl CourseInfo {
             anonymous: hidden.contains(&*column.slug),
             criteria: Vec::new(),
         };
-        let is_quiz = named.as_ref().is_some_and(lectern_features::quizzes::quiz::is_quiz);
+        let is_quiz = named.as_ref().is_some_and(lectern_frontend::features::quizzes::quiz::is_quiz);
         let named = named.map(|named| {
             let settings = named.settings.unwrap_or_default();
             let anonymous = hidden.contains(&*named.slug);

@@ -2,11 +2,11 @@
 
 use std::path::PathBuf;
 
+use lectern_frontend::session::{Query, Result, Session};
+use lectern_frontend::text::format::points;
 use lectern_proto::v1::change_grades_request::What;
 use lectern_proto::v1::{self, EventKind};
-use lectern_session::{Query, Result, Session};
-use lectern_sis::Excuse;
-use lectern_text::format::points;
+use lectern_tables::sis::Excuse;
 use lectern_tui_kit::operation::Ticket;
 
 use super::{BulkChange, grade_file};

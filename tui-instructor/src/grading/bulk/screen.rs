@@ -1,9 +1,9 @@
 //! Bulk grade changes, opened from the gradebook: importing grades, curving scores, and undoing either.
 
+use lectern_frontend::text::format::{parse_points, parse_signed_points, points};
 use lectern_proto::v1::change_grades_request::What;
 use lectern_proto::v1::grade_rule::How;
 use lectern_proto::v1::{self, PastGradeChange};
-use lectern_text::format::{parse_points, parse_signed_points, points};
 use lectern_tui_kit::action::{Action, OPEN, Scope};
 use lectern_tui_kit::list_screen::{ListScreen, Listing};
 use lectern_tui_kit::operation::Ticket;

@@ -1,7 +1,7 @@
 //! Arguments of the `comment` subcommands, which manage graders' comments.
 
 use clap::Subcommand;
-use lectern_session::args::{AssignmentRef, CourseArg};
+use lectern_frontend::session::args::{AssignmentRef, CourseArg};
 
 /// The `comment` subcommands, for saved comments and for comments on lines of a submission.
 #[derive(Subcommand, Debug)]

@@ -1,12 +1,12 @@
 //! Runs the `comment` subcommands.
 
-use lectern_extract::{Notebook, is_notebook};
-use lectern_features::coursework::{submission, transfer};
-use lectern_features::grading::rubric;
-use lectern_features::json;
+use lectern_documents::extract::{Notebook, is_notebook};
+use lectern_frontend::features::coursework::{submission, transfer};
+use lectern_frontend::features::grading::rubric;
+use lectern_frontend::features::json;
+use lectern_frontend::session::{Change as _, Error, Query as _, Result, Session, input};
+use lectern_frontend::text;
 use lectern_proto::v1;
-use lectern_session::{Change as _, Error, Query as _, Result, Session, input};
-use lectern_text as text;
 use serde_json::json;
 
 use super::args::CommentCommand;

@@ -1,7 +1,7 @@
 //! Arguments of the `grader` subcommands, which assign students to graders.
 
 use clap::Subcommand;
-use lectern_session::args::AssignmentRef;
+use lectern_frontend::session::args::AssignmentRef;
 
 use crate::app::cli::ReasonArg;
 

@@ -1,10 +1,10 @@
 //! Runs the `grader` subcommands.
 
-use lectern_features::json;
+use lectern_frontend::features::json;
+use lectern_frontend::session::args::AssignmentRef;
+use lectern_frontend::session::{Change as _, Query as _, Result, Session};
+use lectern_frontend::text::{self as text, format};
 use lectern_proto::v1;
-use lectern_session::args::AssignmentRef;
-use lectern_session::{Change as _, Query as _, Result, Session};
-use lectern_text::{self as text, format};
 use serde_json::{Value, json};
 
 use super::args::GraderCommand;

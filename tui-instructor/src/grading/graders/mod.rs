@@ -7,9 +7,9 @@ pub mod screen;
 #[cfg(test)]
 pub mod tests;
 
+use lectern_frontend::session::args::AssignmentRef;
+use lectern_frontend::session::{Query, Result, Session};
 use lectern_proto::v1::{self, EventKind};
-use lectern_session::args::AssignmentRef;
-use lectern_session::{Query, Result, Session};
 
 /// The progress of each grader of an assignment.
 #[derive(Clone, Debug, PartialEq)]
@@ -61,5 +61,5 @@ fn assign(hw: &AssignmentRef, graders: Vec<String>, anew: bool, reason: String) 
 
 /// Returns a message such as `3 students have a new grader`.
 fn reassigned_message(changed: u32) -> String {
-    format!("{} a new grader", lectern_text::count(changed, "student has", "students have"))
+    format!("{} a new grader", lectern_frontend::text::count(changed, "student has", "students have"))
 }

@@ -1,9 +1,9 @@
 //! The warning before grades are posted that the autograder scored above the assignment's points. Such a score may be
 //! extra credit, but it may also come from a wrong total, or from tests that the student added.
 
+use lectern_frontend::session::{Result, Session, output};
+use lectern_frontend::text;
 use lectern_proto::v1;
-use lectern_session::{Result, Session, output};
-use lectern_text as text;
 
 use super::posting_warnings;
 

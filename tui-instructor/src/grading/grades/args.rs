@@ -3,8 +3,8 @@
 use std::path::PathBuf;
 
 use clap::Args;
-use lectern_session::args::AssignmentRef;
-use lectern_text::format;
+use lectern_frontend::session::args::AssignmentRef;
+use lectern_frontend::text::format;
 
 use crate::app::cli::ReasonArg;
 

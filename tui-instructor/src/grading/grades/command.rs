@@ -2,13 +2,13 @@
 
 use std::path::PathBuf;
 
-use lectern_features::grading::score_parts::ScoreParts;
-use lectern_features::grading::{course_grade, explanation};
-use lectern_features::json;
+use lectern_frontend::features::grading::score_parts::ScoreParts;
+use lectern_frontend::features::grading::{course_grade, explanation};
+use lectern_frontend::features::json;
+use lectern_frontend::session::args::{AssignmentRef, ScopeArg};
+use lectern_frontend::session::{Change as _, Error, Query as _, Result, Session, input};
+use lectern_frontend::text;
 use lectern_proto::v1;
-use lectern_session::args::{AssignmentRef, ScopeArg};
-use lectern_session::{Change as _, Error, Query as _, Result, Session, input};
-use lectern_text as text;
 use serde_json::json;
 
 use super::args::SetGradeArgs;

@@ -1,12 +1,12 @@
 //! The `grade mark` subcommand, which scores the criteria of a rubric.
 
-use lectern_features::grading::rubric;
-use lectern_features::json;
+use lectern_frontend::features::grading::rubric;
+use lectern_frontend::features::json;
+use lectern_frontend::session::args::AssignmentRef;
+use lectern_frontend::session::{Error, Result, Session};
+use lectern_frontend::text;
 use lectern_proto::v1;
 use lectern_proto::v1::MarkChange;
-use lectern_session::args::AssignmentRef;
-use lectern_session::{Error, Result, Session};
-use lectern_text as text;
 use serde_json::json;
 
 use super::args::{MarkArg, MarkArgs};

@@ -13,12 +13,12 @@ pub mod tests;
 pub mod waiting_tests;
 
 use lectern_client::Reason;
-use lectern_features::coursework::submission;
-use lectern_features::grading::explanation;
-use lectern_features::grading::score_parts::ScoreParts;
+use lectern_frontend::features::coursework::submission;
+use lectern_frontend::features::grading::explanation;
+use lectern_frontend::features::grading::score_parts::ScoreParts;
+use lectern_frontend::session::args::AssignmentRef;
+use lectern_frontend::session::{Error, Query, Result, Session};
 use lectern_proto::v1::{self, EventKind};
-use lectern_session::args::AssignmentRef;
-use lectern_session::{Error, Query, Result, Session};
 
 use crate::app::model::WorkRef;
 

@@ -1,9 +1,9 @@
 //! The warning before the autograder's grades are posted while students can still improve them. A posted grade is
 //! final, so their later attempts would not count.
 
+use lectern_frontend::session::{Result, Session, output};
+use lectern_frontend::text;
 use lectern_proto::v1;
-use lectern_session::{Result, Session, output};
-use lectern_text as text;
 
 use super::posting_warnings;
 

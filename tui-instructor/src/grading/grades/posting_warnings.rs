@@ -1,8 +1,8 @@
 //! Reads the submissions of assignments that are about to be posted, to warn about them.
 
+use lectern_frontend::session::args::AssignmentRef;
+use lectern_frontend::session::{Result, Session};
 use lectern_proto::v1;
-use lectern_session::args::AssignmentRef;
-use lectern_session::{Result, Session};
 
 use crate::ui::records::summaries;
 

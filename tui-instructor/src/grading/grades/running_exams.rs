@@ -1,11 +1,11 @@
 //! The warning before grades are posted while students are still working on a timed assignment.
 
 use lectern_client::Reason;
+use lectern_frontend::session::args::AssignmentRef;
+use lectern_frontend::session::{Query, Result, Session};
+use lectern_frontend::text;
 use lectern_grading::timed;
 use lectern_proto::v1::{self, EventKind, ExamineeState};
-use lectern_session::args::AssignmentRef;
-use lectern_session::{Query, Result, Session};
-use lectern_text as text;
 
 use crate::quizzes::proctoring::Examinees;
 

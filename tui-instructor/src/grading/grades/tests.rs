@@ -1,5 +1,5 @@
 use lectern_proto::v1;
-use lectern_tui_kit::testkit::Harness;
+use lectern_test_kit::screens::Harness;
 
 use super::running_exams::{StillWorking, warning};
 use super::{CourseGrade, Marks, Scores, set_score};

@@ -1,10 +1,10 @@
 //! The warning before grades are posted or exported while their tests are queued or running, as after a deadline,
 //! or have ended without a score.
 
+use lectern_frontend::session::args::AssignmentRef;
+use lectern_frontend::session::{Result, Session, output};
+use lectern_frontend::text;
 use lectern_proto::v1;
-use lectern_session::args::AssignmentRef;
-use lectern_session::{Result, Session, output};
-use lectern_text as text;
 
 use crate::ui::records::summaries;
 

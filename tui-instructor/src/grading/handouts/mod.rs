@@ -3,12 +3,12 @@
 use std::collections::BTreeSet;
 
 use lectern_client::SmallFiles;
-use lectern_features::coursework::{assignment, transfer};
-use lectern_files::zip_file::is_zip;
+use lectern_frontend::features::coursework::{assignment, transfer};
+use lectern_frontend::files::zip_file::is_zip;
+use lectern_frontend::session::args::AssignmentRef;
+use lectern_frontend::session::{Result, Session};
+use lectern_frontend::text;
 use lectern_proto::{PUBLIC_TESTS, v1};
-use lectern_session::args::AssignmentRef;
-use lectern_session::{Result, Session};
-use lectern_text as text;
 
 use crate::autograding::bundles;
 
@@ -120,8 +120,8 @@ pub fn is_from_tool(path: &str) -> bool {
     let extension = path.rsplit_once('.').map_or("", |(_, extension)| extension);
     matches!(extension, "iml" | "jar" | "lock")
         || path.split('/').any(|name| name.starts_with('.') || name == "target" || WRAPPERS.contains(&name))
-        || lectern_file_kind::is_clutter(path)
-        || lectern_file_kind::is_leftover(path)
+        || lectern_base::file_kind::is_clutter(path)
+        || lectern_base::file_kind::is_leftover(path)
 }
 
 /// Sorts a submission's files for a grader: the student's own work comes first.

@@ -4,10 +4,10 @@
 //! idempotency keys in the drafts on disk.
 
 use lectern_client::{Call, Reason};
-use lectern_features::coursework::local_drafts;
+use lectern_frontend::features::coursework::local_drafts;
+use lectern_frontend::session::Session;
 use lectern_proto::v1;
 use lectern_proto::v1::score_write::Request;
-use lectern_session::Session;
 use lectern_tui_kit::program::Reply;
 use lectern_tui_kit::remote::Failure;
 use lectern_tui_kit::screen::Tone;

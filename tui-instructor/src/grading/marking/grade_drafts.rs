@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 use std::path::PathBuf;
 
-use lectern_features::coursework::local_drafts;
-use lectern_session::Session;
+use lectern_frontend::features::coursework::local_drafts;
+use lectern_frontend::session::Session;
 use serde::{Deserialize, Serialize};
 
 use crate::app::model::AssignmentRef;

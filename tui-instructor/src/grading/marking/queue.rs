@@ -5,11 +5,11 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
 use lectern_client::WatchItem;
-use lectern_features::courses::section::InSection as _;
-use lectern_features::coursework::assignment::{class_due_at_ms, outage_note};
-use lectern_features::coursework::submission::attempts_label;
-use lectern_features::coursework::timed;
-use lectern_features::quizzes::quiz::{has_clock, is_quiz};
+use lectern_frontend::features::courses::section::InSection as _;
+use lectern_frontend::features::coursework::assignment::{class_due_at_ms, outage_note};
+use lectern_frontend::features::coursework::submission::attempts_label;
+use lectern_frontend::features::coursework::timed;
+use lectern_frontend::features::quizzes::quiz::{has_clock, is_quiz};
 use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, OPEN, REFRESH, Scope};
 use lectern_tui_kit::operation::{Live, LiveData, Query as _, Ticket};
@@ -249,7 +249,7 @@ impl QueueScreen {
     fn header_lines(&self, model: &Model, area: Rect, ctx: &RenderContext) -> Vec<Line<'static>> {
         let theme = ctx.theme;
         let settings = self.settings();
-        let mut facts = vec![lectern_text::with_points(settings.points_possible)];
+        let mut facts = vec![lectern_frontend::text::with_points(settings.points_possible)];
         match self.assignment.value().and_then(class_due_at_ms) {
             Some(due) => {
                 facts.extend([format!("due {}", ctx.relative_time(due)), ctx.time_and_zone(due)]);

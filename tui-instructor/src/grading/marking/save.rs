@@ -1,7 +1,7 @@
 //! Tracks a grade without a rubric, from the grader's input until the cluster has saved it.
 
+use lectern_frontend::text::format::points;
 use lectern_proto::v1;
-use lectern_text::format::points;
 use lectern_tui_kit::remote::Failure;
 use serde::{Deserialize, Serialize};
 

@@ -2,9 +2,9 @@
 
 use std::collections::BTreeSet;
 
+use lectern_frontend::session::args::AssignmentRef;
+use lectern_frontend::session::{Query, Result, Session};
 use lectern_proto::v1::EventKind;
-use lectern_session::args::AssignmentRef;
-use lectern_session::{Query, Result, Session};
 
 use crate::grading::submissions::Submissions;
 use crate::ui::{labels, records};

@@ -2,14 +2,14 @@
 
 use std::path::{Path, PathBuf};
 
+use lectern_base::platform::fs::create_private_dir;
 use lectern_client::Reason;
-use lectern_extract::{MAX_NOTEBOOK_BYTES, Notebook, NotebookError, is_docx, is_notebook};
-use lectern_features::coursework::transfer;
-use lectern_files::archive;
-use lectern_platform::fs::create_private_dir;
+use lectern_documents::extract::{MAX_NOTEBOOK_BYTES, Notebook, NotebookError, is_docx, is_notebook};
+use lectern_frontend::features::coursework::transfer;
+use lectern_frontend::files::archive;
+use lectern_frontend::session::{Error, OptionalRead as _, Query, Result, Session};
+use lectern_frontend::text;
 use lectern_proto::v1::{self, EventKind};
-use lectern_session::{Error, OptionalRead as _, Query, Result, Session};
-use lectern_text as text;
 use lectern_tui_kit::remote::Failure;
 
 use crate::app::model::WorkRef;
@@ -117,7 +117,7 @@ impl Query for Attempt {
 
 /// Fetches an attempt's test results. Attempt 0 selects the latest.
 async fn fetch_check(session: &Session, work_ref: &WorkRef, attempt: u32) -> Result<Option<Box<v1::Check>>> {
-    let found = lectern_features::checks::check::get(&work_ref.hw, &work_ref.user, attempt, session).await;
+    let found = lectern_frontend::features::checks::check::get(&work_ref.hw, &work_ref.user, attempt, session).await;
     Ok(found.if_available()?.flatten().map(Box::new))
 }
 
@@ -184,9 +184,9 @@ fn decode_file(name: &str, bytes: &[u8]) -> FileText {
         Some(Ok(notebook)) => FileText::Notebook(notebook),
         Some(Err(error)) if error != NotebookError::Invalid => FileText::Refused(error.to_string()),
         _ if bytes.len() as u64 > MAX_TEXT_BYTES => too_large(MAX_TEXT_BYTES),
-        _ => {
-            lectern_encoding::decode(bytes).unless_binary().map_or(FileText::Other, |text| FileText::Text(text.into()))
-        }
+        _ => lectern_base::encoding::decode(bytes)
+            .unless_binary()
+            .map_or(FileText::Other, |text| FileText::Text(text.into())),
     }
 }
 

@@ -8,13 +8,13 @@ use std::collections::BTreeMap;
 
 use lectern_client::LocalFile;
 use lectern_client::{BadRow, Code, Reason};
-use lectern_features::grading::score_parts::ScoreParts;
-use lectern_features::json;
+use lectern_frontend::features::grading::score_parts::ScoreParts;
+use lectern_frontend::features::json;
+use lectern_frontend::session::args::AssignmentRef;
+use lectern_frontend::session::{Error, Result, Session, output};
+use lectern_frontend::text;
 use lectern_grading::points;
 use lectern_proto::v1;
-use lectern_session::args::AssignmentRef;
-use lectern_session::{Error, Result, Session, output};
-use lectern_text as text;
 use serde_json::{Value, json};
 
 use super::sheet::Baseline;

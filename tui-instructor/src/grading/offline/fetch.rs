@@ -5,13 +5,13 @@ use std::path::{Path, PathBuf};
 
 use jiff::Timestamp;
 use lectern_client::Destination;
-use lectern_features::courses::mirror_dir::{Content, MirrorDir, MirrorFile, SyncOutcome};
-use lectern_features::courses::section::SectionArg;
-use lectern_files::safe_filename;
+use lectern_frontend::features::courses::mirror_dir::{Content, MirrorDir, MirrorFile, SyncOutcome};
+use lectern_frontend::features::courses::section::SectionArg;
+use lectern_frontend::files::safe_filename;
+use lectern_frontend::session::args::{AssignmentRef, ForceArg};
+use lectern_frontend::session::{Change, Error, Result, Session};
+use lectern_frontend::text;
 use lectern_proto::v1;
-use lectern_session::args::{AssignmentRef, ForceArg};
-use lectern_session::{Change, Error, Result, Session};
-use lectern_text as text;
 use tokio::task::JoinSet;
 
 use super::sheet::{Baseline, Sheet};
@@ -80,7 +80,7 @@ impl Change for Download {
         for work in submissions.iter().filter(|_| with_history) {
             let student = work.submitter.clone().unwrap_or_default();
             let dir = dir.join(layout.submission_dir(&student.username));
-            lectern_git::save_history(assignment, &student.user_id, work.attempt, &dir, session).await?;
+            lectern_frontend::git::save_history(assignment, &student.user_id, work.attempt, &dir, session).await?;
         }
         let wanted: Vec<MirrorFile> = submissions.iter().flat_map(|work| submission_files(work, &layout)).collect();
         let files = folder.sync(wanted, ForceArg { force }, session).await?;

@@ -1,7 +1,7 @@
 //! The form for saving everybody's work to a folder.
 
-use lectern_session::args::AssignmentRef;
-use lectern_text as text;
+use lectern_frontend::session::args::AssignmentRef;
+use lectern_frontend::text;
 use lectern_tui_kit::screen::Tone;
 use lectern_tui_kit::widgets::form::{Field, Form};
 

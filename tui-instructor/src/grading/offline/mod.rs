@@ -24,11 +24,11 @@ pub use fetch::{Download, Downloaded, fetch_submissions};
 
 use std::path::Path;
 
-use lectern_features::courses::mirror_dir::MirrorDir;
-use lectern_files::safe_filename;
+use lectern_frontend::features::courses::mirror_dir::MirrorDir;
+use lectern_frontend::files::safe_filename;
+use lectern_frontend::session::Result;
+use lectern_frontend::session::args::AssignmentRef;
 use lectern_proto::v1;
-use lectern_session::Result;
-use lectern_session::args::AssignmentRef;
 use serde_json::{Value, json};
 
 pub const GRADES: &str = "grades.csv";

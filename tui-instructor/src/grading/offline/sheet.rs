@@ -7,13 +7,13 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
-use lectern_features::courses::mirror_dir::MirrorDir;
-use lectern_features::grading::score_parts::ScoreParts;
+use lectern_frontend::features::courses::mirror_dir::MirrorDir;
+use lectern_frontend::features::grading::score_parts::ScoreParts;
+use lectern_frontend::session::{Error, Result, input, output};
+use lectern_frontend::text::format;
 use lectern_proto::v1;
-use lectern_session::{Error, Result, input, output};
-use lectern_sis::{describe_unread, unread_columns};
-use lectern_spreadsheet::{EncodingWarning, Line, NumberFormat, Table, to_csv};
-use lectern_text::format;
+use lectern_tables::sis::{describe_unread, unread_columns};
+use lectern_tables::spreadsheet::{EncodingWarning, Line, NumberFormat, Table, to_csv};
 use serde_json::json;
 
 use crate::ui::table_file::{escape_cell, unescape_cell};

@@ -5,10 +5,10 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
 use lectern_client::{LocalFile, Reason, declare, walk_directory};
-use lectern_features::courses::mirror_dir::MirrorDir;
-use lectern_features::coursework::{assignment, submission};
+use lectern_frontend::features::courses::mirror_dir::MirrorDir;
+use lectern_frontend::features::coursework::{assignment, submission};
+use lectern_frontend::session::{Error, Result, Session, output};
 use lectern_proto::v1;
-use lectern_session::{Error, Result, Session, output};
 
 use super::sheet::{Baseline, Marks, Sheet};
 use super::teams::TeamScores;

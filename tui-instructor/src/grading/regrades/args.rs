@@ -1,10 +1,10 @@
 //! Arguments of the `regrade` subcommands, which handle students' regrade requests.
 
 use clap::Subcommand;
-use lectern_features::courses::section::SectionArg;
-use lectern_features::messages::threads::BodyArgs;
-use lectern_session::args::{CourseArg, NumberedArg};
-use lectern_text::format;
+use lectern_frontend::features::courses::section::SectionArg;
+use lectern_frontend::features::messages::threads::BodyArgs;
+use lectern_frontend::session::args::{CourseArg, NumberedArg};
+use lectern_frontend::text::format;
 
 use crate::grading::grades::args::{MarkArg, parse_mark};
 

@@ -1,9 +1,9 @@
 //! The `regrade` subcommands, which list, decide and reassign students' regrade requests.
 
-use lectern_features::grading::regrade;
+use lectern_frontend::features::grading::regrade;
+use lectern_frontend::session::args::{AssignmentRef, NumberedArg};
+use lectern_frontend::session::{Change as _, Result, Session};
 use lectern_proto::v1;
-use lectern_session::args::{AssignmentRef, NumberedArg};
-use lectern_session::{Change as _, Result, Session};
 
 use super::args::RegradeCommand;
 use super::{Decide, Decision, reassign};

@@ -1,9 +1,9 @@
 //! The forms for granting, declining and reassigning a regrade request.
 
-use lectern_features::grading::regrade::{reviewer, team};
-use lectern_features::grading::score_parts::ScoreParts;
+use lectern_frontend::features::grading::regrade::{reviewer, team};
+use lectern_frontend::features::grading::score_parts::ScoreParts;
+use lectern_frontend::text::format::{parse_points, points, regrade_state};
 use lectern_proto::v1;
-use lectern_text::format::{parse_points, points, regrade_state};
 use lectern_tui_kit::screen::Tone;
 use lectern_tui_kit::text;
 use lectern_tui_kit::widgets::form::{Field, Form, Kind};

@@ -8,9 +8,9 @@ pub mod page;
 #[cfg(test)]
 pub mod tests;
 
+use lectern_frontend::session::{Change, Query, Result, Session};
+use lectern_frontend::text::format::regrade_state;
 use lectern_proto::v1::{self, EventKind};
-use lectern_session::{Change, Query, Result, Session};
-use lectern_text::format::regrade_state;
 
 /// A course's regrade requests, including decided ones.
 #[derive(Clone, Debug, PartialEq)]

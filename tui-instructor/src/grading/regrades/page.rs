@@ -3,10 +3,10 @@
 use std::collections::VecDeque;
 
 use crossterm::event::MouseEvent;
-use lectern_features::grading::regrade::{scores, team};
-use lectern_features::messages::threads::ThreadMessages;
+use lectern_frontend::features::grading::regrade::{scores, team};
+use lectern_frontend::features::messages::threads::ThreadMessages;
+use lectern_frontend::text::format::regrade_state;
 use lectern_proto::v1;
-use lectern_text::format::regrade_state;
 use lectern_tui_kit::action::{Action, BACK, REFRESH, Scope};
 use lectern_tui_kit::operation::{Live, LiveData};
 use lectern_tui_kit::render_context::{Canvas, RenderContext};

@@ -1,4 +1,4 @@
-use lectern_features::messages::threads::{Conversation, ThreadMessages};
+use lectern_frontend::features::messages::threads::{Conversation, ThreadMessages};
 use lectern_proto::{POINT, v1};
 use lectern_tui_kit::remote::Failure;
 

@@ -2,12 +2,12 @@
 
 use std::path::Path;
 
-use lectern_features::grading::rubric;
-use lectern_features::json;
+use lectern_frontend::features::grading::rubric;
+use lectern_frontend::features::json;
+use lectern_frontend::session::args::AssignmentRef;
+use lectern_frontend::session::{Error, Query as _, Result, Session, input, output};
+use lectern_frontend::text;
 use lectern_proto::v1::Criterion;
-use lectern_session::args::AssignmentRef;
-use lectern_session::{Error, Query as _, Result, Session, input, output};
-use lectern_text as text;
 use serde_json::json;
 
 use super::args::RubricCommand;
@@ -48,7 +48,7 @@ pub async fn run(command: RubricCommand, session: &Session) -> Result<()> {
 
 fn parse_criteria(file: &Path, text: &str) -> Result<Vec<Criterion>> {
     let problem = |problem: String| Error::local_file(format!("{}, {problem}", file.display()));
-    let criteria = lectern_questions::read_rubric(text).map_err(|error| problem(error.to_string()))?;
+    let criteria = lectern_course::questions::read_rubric(text).map_err(|error| problem(error.to_string()))?;
     if criteria.is_empty() {
         return Err(problem("it has no [[criterion]]; to delete a rubric, use `rubric delete`".into()));
     }
@@ -64,7 +64,7 @@ async fn set(
     session: &Session,
 ) -> Result<()> {
     let request = super::set(assignment, criteria, base_revision, reason);
-    let before = lectern_features::coursework::assignment::get(assignment, session)
+    let before = lectern_frontend::features::coursework::assignment::get(assignment, session)
         .await?
         .settings
         .unwrap_or_default()

@@ -7,12 +7,12 @@ pub mod screen;
 #[cfg(test)]
 pub mod tests;
 
+use lectern_course::questions::{example_rubric, write_rubric};
+use lectern_frontend::session::args::AssignmentRef;
+use lectern_frontend::session::{Query, Result, Session};
+use lectern_frontend::text;
 use lectern_proto::v1;
 use lectern_proto::v1::{Criterion, EventKind};
-use lectern_questions::{example_rubric, write_rubric};
-use lectern_session::args::AssignmentRef;
-use lectern_session::{Query, Result, Session};
-use lectern_text as text;
 
 /// An assignment's rubric.
 #[derive(Clone, Debug, PartialEq)]

@@ -1,10 +1,10 @@
 //! The screen that shows an assignment's rubric.
 
 use crossterm::event::MouseEvent;
-use lectern_features::grading::rubric;
+use lectern_course::questions::read_rubric;
+use lectern_frontend::features::grading::rubric;
+use lectern_frontend::session::args::AssignmentRef;
 use lectern_proto::v1;
-use lectern_questions::read_rubric;
-use lectern_session::args::AssignmentRef;
 use lectern_tui_kit::action::{Action, Scope};
 use lectern_tui_kit::operation::{Live, LiveData, Ticket};
 use lectern_tui_kit::program::KitAnswer;

@@ -1,9 +1,9 @@
+use lectern_frontend::session::args::AssignmentRef;
 use lectern_proto::v1;
-use lectern_session::args::AssignmentRef;
+use lectern_test_kit::screens::Harness;
 use lectern_tui_kit::program::KitAnswer;
 use lectern_tui_kit::remote::Failure;
 use lectern_tui_kit::screen::{KitWork, Work};
-use lectern_tui_kit::testkit::Harness;
 
 use super::screen::RubricScreen;
 use super::to_toml;

@@ -1,9 +1,9 @@
 //! Tells the staff about scores that a correction or a curve doesn't reach.
 
+use lectern_frontend::session::args::AssignmentRef;
+use lectern_frontend::session::{Change, OptionalRead as _, Result, Session, could_not_read};
+use lectern_frontend::text;
 use lectern_proto::v1::{self, ScoreNoteKind};
-use lectern_session::args::AssignmentRef;
-use lectern_session::{Change, OptionalRead as _, Result, Session, could_not_read};
-use lectern_text as text;
 
 /// The most students that a sentence names.
 const MAX_NAMED: usize = 8;

@@ -3,7 +3,7 @@
 use std::path::PathBuf;
 
 use clap::{Args, Subcommand};
-use lectern_session::args::AssignmentRef;
+use lectern_frontend::session::args::AssignmentRef;
 
 /// The `similar` subcommands.
 #[derive(Subcommand, Debug)]

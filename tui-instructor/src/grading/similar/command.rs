@@ -3,12 +3,12 @@
 use std::fmt::Write as _;
 use std::path::Path;
 
-use lectern_features::courses::mirror_dir;
-use lectern_features::json;
-use lectern_session::args::AssignmentRef;
-use lectern_session::{Error, Query as _, Result, Session, input, output};
-use lectern_text as text;
-use lectern_text::table::{cut, keep, spare};
+use lectern_frontend::features::courses::mirror_dir;
+use lectern_frontend::features::json;
+use lectern_frontend::session::args::AssignmentRef;
+use lectern_frontend::session::{Error, Query as _, Result, Session, input, output};
+use lectern_frontend::text;
+use lectern_frontend::text::table::{cut, keep, spare};
 use serde_json::{Value, json};
 
 use super::args::{CheckSimilarArgs, ExportSimilarArgs, SimilarCommand};

@@ -3,9 +3,9 @@
 
 use std::path::PathBuf;
 
+use lectern_frontend::session::args::AssignmentRef;
+use lectern_frontend::session::{Query, Result, Session};
 use lectern_proto::v1::EventKind;
-use lectern_session::args::AssignmentRef;
-use lectern_session::{Query, Result, Session};
 
 use super::export::{self, RESULT};
 use super::identical::{self, IdenticalFile};

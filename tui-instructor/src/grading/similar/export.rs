@@ -3,12 +3,12 @@
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
-use lectern_features::courses::mirror_dir::{Content, MirrorDir, MirrorFile, SyncOutcome};
-use lectern_features::coursework::{starter, transfer};
-use lectern_files::safe_filename;
+use lectern_frontend::features::courses::mirror_dir::{Content, MirrorDir, MirrorFile, SyncOutcome};
+use lectern_frontend::features::coursework::{starter, transfer};
+use lectern_frontend::files::safe_filename;
+use lectern_frontend::session::args::ForceArg;
+use lectern_frontend::session::{Error, Result, Session};
 use lectern_proto::v1;
-use lectern_session::args::ForceArg;
-use lectern_session::{Error, Result, Session};
 
 use super::jplag::BASE_CODE;
 use super::layout::{self, EARLIER, STARTER, SUBMISSIONS};
@@ -163,7 +163,8 @@ fn save_readable_copy(path: &Path) -> Result<Option<PathBuf>> {
 fn has_enough_code(paths: &[PathBuf], language: &str) -> bool {
     let code = paths.iter().filter(|path| language_of(&path.to_string_lossy()) == Some(language));
     let contents = code.filter_map(|path| std::fs::read(path).ok());
-    contents.map(|bytes| lines_of_code(&lectern_encoding::decode(&bytes).text)).sum::<usize>() >= MIN_STARTER_LINES
+    contents.map(|bytes| lines_of_code(&lectern_base::encoding::decode(&bytes).text)).sum::<usize>()
+        >= MIN_STARTER_LINES
 }
 
 /// Counts the lines that are neither empty nor a comment.
@@ -186,7 +187,7 @@ fn language_of(path: &str) -> Option<&'static str> {
         return Some(FALLBACK_LANGUAGE);
     }
 
-    lectern_text::languages::of(path)?.jplag
+    lectern_frontend::text::languages::of(path)?.jplag
 }
 
 /// Returns JPlag's arguments for the exported folder.

@@ -4,8 +4,8 @@ use std::env;
 use std::path::{Path, PathBuf};
 use std::process::Stdio;
 
-use lectern_session::{Error, Result};
-use lectern_text as text;
+use lectern_frontend::session::{Error, Result};
+use lectern_frontend::text;
 use tokio::process::Command;
 
 /// The option that names the code which doesn't count as a match.
@@ -20,7 +20,7 @@ impl Jplag {
     pub fn find(given: Option<&Path>) -> Result<Option<Self>> {
         let configured = env::var_os("LECTERN_JPLAG").filter(|path| !path.is_empty()).map(PathBuf::from);
         if let Some(path) = given.map(Path::to_owned).or(configured) {
-            let absolute = lectern_platform::fs::canonicalize(&path).map_err(|error| Error::io(&path, error))?;
+            let absolute = lectern_base::platform::fs::canonicalize(&path).map_err(|error| Error::io(&path, error))?;
             return Ok(Some(Self(absolute)));
         }
 

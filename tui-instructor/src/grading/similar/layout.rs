@@ -8,9 +8,9 @@
 
 use std::collections::BTreeSet;
 
-use lectern_files::safe_filename;
+use lectern_frontend::files::safe_filename;
+use lectern_frontend::session::args::AssignmentRef;
 use lectern_proto::v1;
-use lectern_session::args::AssignmentRef;
 
 /// The folder for the submissions to compare.
 pub const SUBMISSIONS: &str = "submissions";

@@ -7,12 +7,12 @@ use std::io::BufReader;
 use std::path::{Path, PathBuf};
 
 use lectern_client::Reason;
-use lectern_features::coursework::submission;
+use lectern_frontend::features::coursework::submission;
+use lectern_frontend::session::args::AssignmentRef;
+use lectern_frontend::session::{Error, Query, Result, Session};
+use lectern_frontend::text;
 use lectern_proto::CASE_TITLE_PREFIX;
 use lectern_proto::v1::{self, EventKind};
-use lectern_session::args::AssignmentRef;
-use lectern_session::{Error, Query, Result, Session};
-use lectern_text as text;
 
 use super::layout::{self, ComparedSubmission};
 use super::report::{LineRange, Pair, Passage, Report};

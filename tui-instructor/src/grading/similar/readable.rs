@@ -29,7 +29,7 @@ pub fn copy_of(path: &str, content: &[u8]) -> Option<(&'static str, Vec<u8>)> {
         return None;
     }
 
-    let notebook: Value = serde_json::from_str(&lectern_encoding::decode(content).text).ok()?;
+    let notebook: Value = serde_json::from_str(&lectern_base::encoding::decode(content).text).ok()?;
     let metadata = &notebook["metadata"];
     let language = metadata["kernelspec"]["language"].as_str().or(metadata["language_info"]["name"].as_str());
     let extension = match language.unwrap_or("python").to_lowercase().as_str() {

@@ -2,13 +2,13 @@
 
 use std::collections::BTreeSet;
 
-use lectern_features::courses::material::{Library, Materials};
-use lectern_features::coursework::assignment;
-use lectern_file_kind::{Kind, Place};
+use lectern_base::file_kind::{Kind, Place};
+use lectern_frontend::features::courses::material::{Library, Materials};
+use lectern_frontend::features::coursework::assignment;
+use lectern_frontend::session::args::AssignmentRef;
+use lectern_frontend::session::{Error, Query as _, Result, Session};
+use lectern_frontend::text;
 use lectern_proto::v1;
-use lectern_session::args::AssignmentRef;
-use lectern_session::{Error, Query as _, Result, Session};
-use lectern_text as text;
 
 use super::layout::{self, ComparedSubmission};
 use crate::grading::handouts::Handouts;

@@ -3,9 +3,9 @@
 use std::path::PathBuf;
 
 use clap::{Args, Subcommand};
-use lectern_features::courses::section::SectionArg;
-use lectern_features::coursework::folder::FolderArgs;
-use lectern_session::args::{AssignmentRef, PagesArg, SaveDirArg};
+use lectern_frontend::features::courses::section::SectionArg;
+use lectern_frontend::features::coursework::folder::FolderArgs;
+use lectern_frontend::session::args::{AssignmentRef, PagesArg, SaveDirArg};
 
 use crate::app::cli::ReasonArg;
 use crate::grading::offline::args::NbgraderArg;

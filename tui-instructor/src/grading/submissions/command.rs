@@ -1,16 +1,16 @@
 //! The `submission` subcommands list, show and download students' work. The `next` subcommand lists work to grade.
 
-use lectern_features::checks::check;
-use lectern_features::courses::section::SectionArg;
-use lectern_features::courses::{course, mirror_dir};
-use lectern_features::coursework::assignment::grades_to_post;
-use lectern_features::coursework::{folder, submission, transfer};
-use lectern_features::json;
+use lectern_frontend::features::checks::check;
+use lectern_frontend::features::courses::section::SectionArg;
+use lectern_frontend::features::courses::{course, mirror_dir};
+use lectern_frontend::features::coursework::assignment::grades_to_post;
+use lectern_frontend::features::coursework::{folder, submission, transfer};
+use lectern_frontend::features::json;
+use lectern_frontend::session::args::{AssignmentRef, CourseArg};
+use lectern_frontend::session::{Change as _, Error, OptionalRead as _, Query as _, Result, Session, input, output};
+use lectern_frontend::text;
+use lectern_frontend::text::table::{cut, keep, spare};
 use lectern_proto::v1;
-use lectern_session::args::{AssignmentRef, CourseArg};
-use lectern_session::{Change as _, Error, OptionalRead as _, Query as _, Result, Session, input, output};
-use lectern_text as text;
-use lectern_text::table::{cut, keep, spare};
 use serde_json::{Value, json};
 
 use super::args::{StaffSubmissionArgs, SubmissionCommand};
@@ -51,7 +51,7 @@ pub async fn run(command: SubmissionCommand, session: &Session) -> Result<()> {
         SubmissionCommand::Fetch { assignment, user: Some(user), into, git, .. } => {
             let found = submission::get(&assignment, &user, 0, session).await?;
             if git {
-                lectern_git::save_history(&assignment, &user, found.attempt, &into.dir, session).await?;
+                lectern_frontend::git::save_history(&assignment, &user, found.attempt, &into.dir, session).await?;
             }
             transfer::save_files(&found.files, &into, session).await
         }
@@ -198,7 +198,7 @@ pub async fn next(session: &Session) -> Result<()> {
 
 async fn create(args: StaffSubmissionArgs, session: &Session) -> Result<()> {
     let zone = dates::zone(&course::get(&CourseArg::new(&args.assignment.course), session).await?.time_zone)?;
-    let parse_past = |at: &str| lectern_text::dates::parse_past(at, &zone, text::now_ms(), false);
+    let parse_past = |at: &str| lectern_frontend::text::dates::parse_past(at, &zone, text::now_ms(), false);
     let submitted_at_ms = args.at.as_deref().map(parse_past).transpose().map_err(Error::usage)?;
     let text = args.text.as_deref().map(input::text_or_stdin).transpose()?.unwrap_or_default();
     let (files, directory) = match &*args.paths {

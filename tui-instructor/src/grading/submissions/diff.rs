@@ -6,11 +6,11 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use lectern_client::{Code, Reason};
-use lectern_features::coursework::{submission, transfer};
+use lectern_frontend::features::coursework::{submission, transfer};
+use lectern_frontend::session::args::AssignmentRef;
+use lectern_frontend::session::{Error, Query, Result, Session};
+use lectern_frontend::text;
 use lectern_proto::v1::{self, EventKind};
-use lectern_session::args::AssignmentRef;
-use lectern_session::{Error, Query, Result, Session};
-use lectern_text as text;
 use serde_json::{Value, json};
 use similar::TextDiff;
 
@@ -149,7 +149,7 @@ async fn compare(
     for (text, file) in texts.iter_mut().zip(pair) {
         let Some(file) = file.filter(|file| file.size > 0) else { continue };
         let bytes = transfer::download_bytes(file, session).await?;
-        let Some(decoded) = lectern_encoding::decode(&bytes).unless_binary() else {
+        let Some(decoded) = lectern_base::encoding::decode(&bytes).unless_binary() else {
             diff.notes.push("not a text file");
             return Ok(Some(diff));
         };

@@ -10,11 +10,11 @@ pub mod tests;
 use std::path::PathBuf;
 
 use lectern_client::LocalFile;
-use lectern_features::coursework::folder;
+use lectern_frontend::features::coursework::folder;
+use lectern_frontend::session::args::AssignmentRef;
+use lectern_frontend::session::{Change, Query, Result, Session};
+use lectern_frontend::text;
 use lectern_proto::v1::{self, EventKind};
-use lectern_session::args::AssignmentRef;
-use lectern_session::{Change, Query, Result, Session};
-use lectern_text as text;
 
 use crate::gate::{self, Pass};
 use crate::ui::records::summaries;

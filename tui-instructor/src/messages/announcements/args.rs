@@ -1,9 +1,9 @@
 //! Arguments of the `announcement` subcommands.
 
 use clap::Subcommand;
-use lectern_features::messages::threads;
-use lectern_features::messages::threads::BodyArgs;
-use lectern_session::args::{CourseArg, ScopeArg};
+use lectern_frontend::features::messages::threads;
+use lectern_frontend::features::messages::threads::BodyArgs;
+use lectern_frontend::session::args::{CourseArg, ScopeArg};
 
 /// Subcommands for managing a course's announcements.
 #[derive(Subcommand, Debug)]

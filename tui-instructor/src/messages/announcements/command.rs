@@ -1,11 +1,11 @@
 //! Runs the `announcement` subcommands.
 
-use lectern_features::courses::section;
-use lectern_features::json;
-use lectern_features::messages::threads;
+use lectern_frontend::features::courses::section;
+use lectern_frontend::features::json;
+use lectern_frontend::features::messages::threads;
+use lectern_frontend::session::args::ScopeArg;
+use lectern_frontend::session::{Result, Session, input};
 use lectern_proto::v1;
-use lectern_session::args::ScopeArg;
-use lectern_session::{Result, Session, input};
 use serde_json::json;
 
 use crate::messages::announcements::args::AnnouncementCommand;

@@ -61,7 +61,10 @@ impl EmailScreen {
     fn copy(&self, cx: &mut Cx<'_>) -> String {
         let addresses = self.addresses();
         cx.kit(KitWork::Copy(addresses.join(", ")));
-        format!("Copied {}. Paste into Bcc, not To.", lectern_text::count(addresses.len(), "address", "addresses"))
+        format!(
+            "Copied {}. Paste into Bcc, not To.",
+            lectern_frontend::text::count(addresses.len(), "address", "addresses")
+        )
     }
 
     fn header_lines(&self, width: u16, ctx: &RenderContext) -> Vec<Line<'static>> {

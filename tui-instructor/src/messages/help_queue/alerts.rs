@@ -1,6 +1,6 @@
 //! Tells the staff that somebody has joined an idle queue, whichever screen is open.
 
-use lectern_features::messages::help_queue::waiting;
+use lectern_frontend::features::messages::help_queue::waiting;
 use lectern_proto::v1::{self, EnrollmentType, TicketState};
 use lectern_tui_kit::screen::Tone;
 use lectern_tui_kit::shared::help_queue::{FollowsQueues, QueueStates};

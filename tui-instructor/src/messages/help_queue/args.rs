@@ -1,7 +1,7 @@
 //! Arguments of the `queue` subcommands.
 
 use clap::{Args, Subcommand};
-use lectern_session::args::{AssignmentRef, CourseArg};
+use lectern_frontend::session::args::{AssignmentRef, CourseArg};
 
 use crate::quizzes::proctoring::parse_minutes;
 

@@ -1,15 +1,15 @@
 //! The `queue` subcommands.
 
-use lectern_features::checks::check;
-use lectern_features::json;
-use lectern_features::messages::help_queue::{
+use lectern_frontend::features::checks::check;
+use lectern_frontend::features::json;
+use lectern_frontend::features::messages::help_queue::{
     self, HelpQueues, answer_json, minutes, queue_json, ticket_json, wait_ms,
 };
+use lectern_frontend::session::args::AssignmentRef;
+use lectern_frontend::session::{Change as _, Error, OptionalRead as _, Query as _, Result, Session};
+use lectern_frontend::text;
+use lectern_frontend::text::table::{cut, keep, spare};
 use lectern_proto::v1::{self, TicketAction, TicketState};
-use lectern_session::args::AssignmentRef;
-use lectern_session::{Change as _, Error, OptionalRead as _, Query as _, Result, Session};
-use lectern_text as text;
-use lectern_text::table::{cut, keep, spare};
 use serde_json::{Value, json};
 
 use super::args::{QueueCommand, TakeArgs, TicketsArgs};

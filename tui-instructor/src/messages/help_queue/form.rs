@@ -1,7 +1,7 @@
 //! The forms for opening a queue, and for answering a test.
 
+use lectern_frontend::session::args::AssignmentRef;
 use lectern_proto::v1;
-use lectern_session::args::AssignmentRef;
 use lectern_tui_kit::widgets::form::{Field, Form};
 
 use super::{set_answer, wording};

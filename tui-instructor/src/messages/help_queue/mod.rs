@@ -12,9 +12,9 @@ mod ticket;
 mod wording;
 
 use lectern_client::Reason;
+use lectern_frontend::session::args::AssignmentRef;
+use lectern_frontend::session::{Change, OptionalRead as _, Query, Result, Session};
 use lectern_proto::v1::{self, EventKind, Presence, TicketAction};
-use lectern_session::args::AssignmentRef;
-use lectern_session::{Change, OptionalRead as _, Query, Result, Session};
 
 /// Gives a ticket's student and their teammates all points for its assignment, and finishes the ticket.
 #[derive(Clone, Debug, PartialEq)]

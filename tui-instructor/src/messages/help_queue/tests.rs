@@ -1,6 +1,6 @@
-use lectern_features::messages::help_queue::HelpQueues;
+use lectern_frontend::features::messages::help_queue::HelpQueues;
 use lectern_proto::v1::{self, TicketState};
-use lectern_tui_kit::testkit::{Harness, check_picture};
+use lectern_test_kit::screens::{Harness, check_picture};
 
 use super::screen::queue::HelpQueueScreen;
 use super::ticket::{Details, TicketDetails};

@@ -1,11 +1,11 @@
 //! Reads everything that helps with one ticket: the code, the test's result and what the tutor has said.
 
 use lectern_diagnosis::TestQuestion;
-use lectern_features::checks::check;
-use lectern_features::coursework::source::Source;
-use lectern_features::messages::threads::{Conversation, ThreadMessages};
+use lectern_frontend::features::checks::check;
+use lectern_frontend::features::coursework::source::Source;
+use lectern_frontend::features::messages::threads::{Conversation, ThreadMessages};
+use lectern_frontend::session::{OptionalRead as _, Query, Result, Session};
 use lectern_proto::v1::{self, EventKind};
-use lectern_session::{OptionalRead as _, Query, Result, Session};
 
 /// The number of files whose content is shown.
 const MAX_FILES: usize = 10;
@@ -63,7 +63,7 @@ impl Query for TicketDetails {
         let failure = format!("{} {}", details.ticket.test, details.failure().unwrap_or_default());
         details.files = read_files(found.files, &failure, session).await?;
         if !found.text.is_empty() {
-            details.files.push(("text".into(), Some(lectern_text::clean_body(&found.text))));
+            details.files.push(("text".into(), Some(lectern_frontend::text::clean_body(&found.text))));
         }
 
         for number in found.tutor_chats {
@@ -92,7 +92,9 @@ async fn read_files(
     failure: &str,
     session: &Session,
 ) -> Result<Vec<(String, Option<String>)>> {
-    files.sort_by_cached_key(|file| (!is_named_in(&file.name, failure), !lectern_text::languages::is_code(&file.name)));
+    files.sort_by_cached_key(|file| {
+        (!is_named_in(&file.name, failure), !lectern_frontend::text::languages::is_code(&file.name))
+    });
 
     let mut read = Vec::new();
     for file in files {

@@ -1,10 +1,10 @@
 //! What the screens and the subcommands say about tickets.
 
-use lectern_features::checks::check;
-use lectern_features::coursework::folder::join_names;
-use lectern_features::messages::help_queue::{helper_name, minutes, wait_ms};
+use lectern_frontend::features::checks::check;
+use lectern_frontend::features::coursework::folder::join_names;
+use lectern_frontend::features::messages::help_queue::{helper_name, minutes, wait_ms};
+use lectern_frontend::text;
 use lectern_proto::v1::{self, SharedWork, TicketAction, TicketState};
-use lectern_text as text;
 
 use super::ticket::Details;
 use crate::ui::labels;

@@ -1,7 +1,7 @@
 //! The subcommand `assignment remind`.
 
-use lectern_session::args::AssignmentRef;
-use lectern_session::{Result, Session};
+use lectern_frontend::session::args::AssignmentRef;
+use lectern_frontend::session::{Result, Session};
 use serde_json::json;
 
 use super::{describe, request};

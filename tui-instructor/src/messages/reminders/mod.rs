@@ -5,8 +5,8 @@ pub mod screen;
 #[cfg(test)]
 pub mod tests;
 
+use lectern_frontend::session::args::AssignmentRef;
 use lectern_proto::v1;
-use lectern_session::args::AssignmentRef;
 
 fn request(hw: &AssignmentRef, section: Option<&str>) -> v1::RemindStudentsRequest {
     v1::RemindStudentsRequest {
@@ -20,5 +20,5 @@ fn describe(students: u32) -> String {
     if students == 0 {
         return "Nobody was reminded: everyone has submitted, is excused or can't submit now.".into();
     }
-    format!("Reminded {}.", lectern_text::count(students, "student", "students"))
+    format!("Reminded {}.", lectern_frontend::text::count(students, "student", "students"))
 }

@@ -1,6 +1,6 @@
 //! The dialog that sends a reminder.
 
-use lectern_session::args::AssignmentRef;
+use lectern_frontend::session::args::AssignmentRef;
 use lectern_tui_kit::screen::{Confirm, Tone};
 use lectern_tui_kit::text;
 

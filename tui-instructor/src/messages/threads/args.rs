@@ -1,8 +1,8 @@
 //! Arguments of the `thread` subcommands, which read, answer and moderate students' questions.
 
 use clap::Subcommand;
-use lectern_features::messages::{published, threads, tutor};
-use lectern_session::args::NumberedArg;
+use lectern_frontend::features::messages::{published, threads, tutor};
+use lectern_frontend::session::args::NumberedArg;
 
 use crate::app::cli::ReasonArg;
 use crate::messages::tutor::args::TutorCommand;

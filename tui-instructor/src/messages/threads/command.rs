@@ -1,9 +1,9 @@
 //! The `thread` subcommands, which read, answer and moderate discussion threads.
 
-use lectern_features::json;
-use lectern_features::messages::{published, threads, tutor};
+use lectern_frontend::features::json;
+use lectern_frontend::features::messages::{published, threads, tutor};
+use lectern_frontend::session::{Result, Session};
 use lectern_proto::v1;
-use lectern_session::{Result, Session};
 
 use crate::messages::threads::args::ThreadCommand;
 

@@ -1,7 +1,7 @@
 //! Arguments of the `thread` subcommands that concern the tutor. `tutor` is an alias of `thread`.
 
 use clap::{Subcommand, value_parser};
-use lectern_session::args::{CourseArg, ScopeArg};
+use lectern_frontend::session::args::{CourseArg, ScopeArg};
 
 use super::{DEFAULT_DAYS, Persona};
 

@@ -1,11 +1,11 @@
 //! The `thread stuck` and `thread preview` subcommands.
 
-use lectern_features::json;
-use lectern_features::messages::tutor::answer_labels;
+use lectern_frontend::features::json;
+use lectern_frontend::features::messages::tutor::answer_labels;
+use lectern_frontend::session::{Query as _, Result, Session, input};
+use lectern_frontend::text;
+use lectern_frontend::text::table::{cut, keep};
 use lectern_proto::v1;
-use lectern_session::{Query as _, Result, Session, input};
-use lectern_text as text;
-use lectern_text::table::{cut, keep};
 use serde_json::{Value, json};
 
 use super::args::TutorCommand;

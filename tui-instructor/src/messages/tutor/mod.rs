@@ -11,10 +11,10 @@ pub mod tests;
 
 use clap::ValueEnum;
 use lectern_client::Reason;
+use lectern_frontend::session::{Error, Query, Result, Session};
+use lectern_frontend::text::clean;
 use lectern_proto::v1::ask_event::Event;
 use lectern_proto::v1::{self, EventKind, ExplanationStyle};
-use lectern_session::{Error, Query, Result, Session};
-use lectern_text::clean;
 
 const DEFAULT_DAYS: u32 = 7;
 const NOBODY_STUCK: &str = "No failed tests, difficult topics or unanswered questions.";
@@ -151,7 +151,7 @@ impl Query for Preview {
         let request = v1::AskRequest {
             course: self.course.clone(),
             preview: Some(preview),
-            time_zone: lectern_text::zone::name(),
+            time_zone: lectern_frontend::text::zone::name(),
             ..Default::default()
         };
 

@@ -1,7 +1,7 @@
 //! The screen that shows the tutor's answers to a weak and a strong student.
 
 use crossterm::event::MouseEvent;
-use lectern_features::messages::tutor::answer_labels;
+use lectern_frontend::features::messages::tutor::answer_labels;
 use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, Scope};
 use lectern_tui_kit::operation::Ticket;

@@ -1,6 +1,6 @@
 //! The list of what a class is stuck on: topics, failed tests, and the questions that no page answers.
 
-use lectern_session::args::AssignmentRef;
+use lectern_frontend::session::args::AssignmentRef;
 use lectern_tui_kit::action::{Action, OPEN, Scope};
 use lectern_tui_kit::list_screen::{ListScreen, Listing};
 use lectern_tui_kit::render_context::RenderContext;

@@ -6,10 +6,10 @@ mod snapshot;
 pub mod wording;
 
 use lectern_client::Reason;
-use lectern_lti::Moodle;
+use lectern_frontend::lti::Moodle;
+use lectern_frontend::session::args::AssignmentRef;
+use lectern_frontend::session::{Change, Error, Query, Result, Session};
 use lectern_proto::v1::EventKind;
-use lectern_session::args::AssignmentRef;
-use lectern_session::{Change, Error, Query, Result, Session};
 
 use super::matching::Matching;
 use super::{failed, link};
@@ -54,7 +54,7 @@ impl CompareGrades {
             let existing = plan.find_column(work, &columns);
             let cells = match existing {
                 Some(column) => moodle.cells(column).await.map_err(failed)?,
-                None => lectern_lti::Cells::new(),
+                None => lectern_frontend::lti::Cells::new(),
             };
             let file = existing.map(|column| SnapshotFile::of(column, session));
             let earlier = file.as_ref().map(SnapshotFile::read).transpose()?.flatten();

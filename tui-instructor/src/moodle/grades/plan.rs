@@ -2,9 +2,9 @@
 
 use std::collections::{BTreeSet, HashMap, HashSet};
 
-use lectern_lti::{Cells, Column, ColumnSettings, Points};
+use lectern_frontend::lti::{Cells, Column, ColumnSettings, Points};
+use lectern_frontend::text;
 use lectern_proto::v1;
-use lectern_text as text;
 
 use super::snapshot::Snapshot;
 use crate::moodle::list_names;

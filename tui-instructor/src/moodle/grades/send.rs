@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 
 use futures_util::{StreamExt as _, stream};
-use lectern_lti::{Cells, Column, Error, Moodle, Points, ScoreRefusal};
-use lectern_session::Session;
+use lectern_frontend::lti::{Cells, Column, Error, Moodle, Points, ScoreRefusal};
+use lectern_frontend::session::Session;
 
 use super::snapshot::SnapshotFile;
 use super::wording::score;
@@ -50,7 +50,7 @@ pub(super) async fn run(
     moodle: &Moodle,
     progress: &dyn Fn(usize, usize),
     session: &Session,
-) -> lectern_session::Result<Report> {
+) -> lectern_frontend::session::Result<Report> {
     let mut sender = Sender { plan, moodle, progress, done: 0, total: plan.scores(), report: Report::default() };
     for column in &plan.columns {
         let file = column.existing.as_ref().map(|existing| SnapshotFile::of(existing, session));

@@ -8,8 +8,8 @@ use std::path::PathBuf;
 use std::{fs, io};
 
 use lectern_client::read_regular;
-use lectern_lti::{Cells, Column, Points};
-use lectern_session::{Error, Result, Session};
+use lectern_frontend::lti::{Cells, Column, Points};
+use lectern_frontend::session::{Error, Result, Session};
 use serde::{Deserialize, Serialize};
 
 use crate::moodle::link;
@@ -92,7 +92,7 @@ impl SnapshotFile {
 
     pub(super) fn write(&self, snapshot: &Snapshot) -> Result<()> {
         let bytes = serde_json::to_vec(snapshot).map_err(|error| Error::internal(error.to_string()))?;
-        lectern_atomic_file::write(&self.0, &bytes, 0o600).map_err(|error| Error::io(&self.0, error))
+        lectern_base::atomic_file::write(&self.0, &bytes, 0o600).map_err(|error| Error::io(&self.0, error))
     }
 
     pub(super) fn remove(&self) -> Result<()> {

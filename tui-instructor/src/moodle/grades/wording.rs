@@ -1,7 +1,7 @@
 //! The words for a plan and its result, which the subcommand and the screen share.
 
-use lectern_lti::{ColumnSettings, Points};
-use lectern_text as text;
+use lectern_frontend::lti::{ColumnSettings, Points};
+use lectern_frontend::text;
 
 use super::{ColumnPlan, Plan, Report, ScoreChange};
 

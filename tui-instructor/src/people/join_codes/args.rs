@@ -1,7 +1,7 @@
 //! Arguments of the `join-code` subcommands. Students use a join code to enrol themselves.
 
 use clap::Subcommand;
-use lectern_session::args::CourseArg;
+use lectern_frontend::session::args::CourseArg;
 
 /// The `join-code` subcommands.
 #[derive(Subcommand, Debug)]

@@ -1,12 +1,12 @@
 //! The `join-code` subcommands.
 
 use lectern_client::CreatedSecret;
-use lectern_features::account::revoked_note;
-use lectern_features::json;
+use lectern_frontend::features::account::revoked_note;
+use lectern_frontend::features::json;
+use lectern_frontend::session::{Change as _, Query as _, Result, Session};
+use lectern_frontend::text::table::{cut, keep, spare};
+use lectern_frontend::text::{self as text, format, zone};
 use lectern_proto::v1;
-use lectern_session::{Change as _, Query as _, Result, Session};
-use lectern_text::table::{cut, keep, spare};
-use lectern_text::{self as text, format, zone};
 use serde_json::{Value, json};
 
 use super::args::JoinCodeCommand;

@@ -8,8 +8,8 @@ pub mod screen;
 pub mod tests;
 
 use lectern_client::{CreatedSecret, ListedSecret};
+use lectern_frontend::session::{Change, Query, Result, Session};
 use lectern_proto::v1::{self, EventKind};
-use lectern_session::{Change, Query, Result, Session};
 
 /// A course's join codes, without the codes themselves.
 #[derive(Clone, Debug, PartialEq)]

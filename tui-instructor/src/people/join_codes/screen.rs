@@ -3,9 +3,9 @@
 use std::cell::RefCell;
 use std::rc::Rc;
 
-use lectern_features::account::revoked_note;
+use lectern_frontend::features::account::revoked_note;
+use lectern_frontend::text::zone;
 use lectern_proto::v1;
-use lectern_text::zone;
 use lectern_tui_kit::action::{Action, Scope};
 use lectern_tui_kit::list_screen::{ListScreen, Listing};
 use lectern_tui_kit::render_context::{Canvas, RenderContext};

@@ -3,10 +3,10 @@
 use std::path::PathBuf;
 
 use clap::{Args, Subcommand, ValueEnum};
-use lectern_features::courses::section::SectionArg;
+use lectern_frontend::features::courses::section::SectionArg;
+use lectern_frontend::session::args::{CourseArg, ForceArg};
 use lectern_proto::v1;
-use lectern_session::args::{CourseArg, ForceArg};
-use lectern_sis::SectionColumn;
+use lectern_tables::sis::SectionColumn;
 
 use crate::app::cli::ReasonArg;
 use crate::rule_change::args::{ConsentArgs, ImportArgs};

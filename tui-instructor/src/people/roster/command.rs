@@ -1,11 +1,11 @@
 //! The `roster` subcommands, which manage the people enrolled in a course.
 
-use lectern_features::courses::section::SectionArg;
-use lectern_features::json;
+use lectern_frontend::features::courses::section::SectionArg;
+use lectern_frontend::features::json;
+use lectern_frontend::session::args::CourseArg;
+use lectern_frontend::session::{Change as _, Error, Result, Session, output};
+use lectern_frontend::text;
 use lectern_proto::v1;
-use lectern_session::args::CourseArg;
-use lectern_session::{Change as _, Error, Result, Session, output};
-use lectern_text as text;
 
 use super::args::RosterCommand;
 use super::new_person::{AddNewPerson, unused_id_warning};

@@ -1,7 +1,7 @@
 //! The forms that enrol and import people, change an enrolment and create one-time codes.
 
 use lectern_proto::v1;
-use lectern_sis::SectionColumn;
+use lectern_tables::sis::SectionColumn;
 use lectern_tui_kit::screen::Tone;
 use lectern_tui_kit::widgets::form::{Field, Form, Kind};
 

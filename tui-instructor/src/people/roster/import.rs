@@ -1,7 +1,7 @@
 //! The roster import as the preview screen runs it.
 
+use lectern_frontend::session::{Change, Query, Result, Session};
 use lectern_proto::v1::{self, EventKind};
-use lectern_session::{Change, Query, Result, Session};
 
 use super::registrar::{self, RosterImportOptions, RosterImportPlan};
 use crate::app::Cx;

@@ -3,10 +3,10 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use lectern_frontend::session::{OptionalRead as _, Query as _, Result, Session};
+use lectern_frontend::text;
 use lectern_proto::v1::{self, EnrollmentType, UserState};
-use lectern_session::{OptionalRead as _, Query as _, Result, Session};
-use lectern_sis::{Enrollment, Note, Person};
-use lectern_text as text;
+use lectern_tables::sis::{Enrollment, Note, Person};
 
 use super::Roster;
 use super::members::match_addresses;

@@ -3,10 +3,10 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use lectern_frontend::session::{OptionalRead as _, Result, Session, output};
+use lectern_frontend::text;
 use lectern_proto::v1;
-use lectern_session::{OptionalRead as _, Result, Session, output};
-use lectern_sis::Note;
-use lectern_text as text;
+use lectern_tables::sis::Note;
 
 /// The maximum number of students to name in the suggested `roster excuse` command.
 const MAX_NAMES_SHOWN: usize = 5;

@@ -3,8 +3,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use lectern_proto::v1::{self, EnrollmentState, EnrollmentType};
-use lectern_sis::{Enrollment, Note, Person, Role};
-use lectern_spreadsheet::fold;
+use lectern_tables::sis::{Enrollment, Note, Person, Role};
+use lectern_tables::spreadsheet::fold;
 
 /// The maximum number of notes about people whose name differs in the files.
 const MAX_RENAMED_SHOWN: usize = 20;
@@ -174,7 +174,7 @@ fn username(member: &v1::Enrollment) -> String {
 #[cfg(test)]
 mod tests {
     use jiff::Timestamp;
-    use lectern_sis::{File, read_roster};
+    use lectern_tables::sis::{File, read_roster};
 
     use super::*;
 

@@ -1,8 +1,8 @@
 //! Adds one person by name and email. Instructors can create accounts only by importing, so this imports one row.
 
+use lectern_frontend::session::{Change, Error, Query as _, Result, Session};
 use lectern_proto::v1::{self, EnrollmentState, EnrollmentType};
-use lectern_session::{Change, Error, Query as _, Result, Session};
-use lectern_sis::{Enrollment, People, Person, Role};
+use lectern_tables::sis::{Enrollment, People, Person, Role};
 
 use super::{Roster, known_accounts, update};
 use crate::ui::import_rows::is_refused;
@@ -185,7 +185,7 @@ impl AddNewPerson {
 
         let sections = std::iter::once(&self.enroll.section).chain(&self.enroll.more_sections);
         let rows: Vec<Enrollment> = (FIRST_LINE..).zip(sections).map(row).collect();
-        lectern_sis::Roster::enrollments_csv(&rows)
+        lectern_tables::sis::Roster::enrollments_csv(&rows)
     }
 }
 

@@ -6,15 +6,15 @@ use std::path::PathBuf;
 
 use jiff::Timestamp;
 use lectern_client::BadRow;
-use lectern_features::courses::course;
+use lectern_frontend::features::courses::course;
+use lectern_frontend::session::args::CourseArg;
+use lectern_frontend::session::{Error, Query as _, Result, Session};
+use lectern_frontend::text;
 use lectern_proto::v1::{self, ImportAction, ImportRosterRequest, ImportRosterResponse};
-use lectern_session::args::CourseArg;
-use lectern_session::{Error, Query as _, Result, Session};
-use lectern_sis::{
+use lectern_tables::sis::{
     Enrollment, File, FileError, Note, Person, Role, Roster, SectionColumn, read_people, read_roster,
     read_roster_with_sections,
 };
-use lectern_text as text;
 
 use super::known_accounts::{KnownAccounts, found_note};
 use super::members::{fill_missing_roles, match_addresses, match_by_email, missing_students, renamed_notes};

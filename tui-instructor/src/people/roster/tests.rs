@@ -1,7 +1,7 @@
 use lectern_proto::v1;
+use lectern_test_kit::screens::Harness;
 use lectern_tui_kit::operation::Operation;
 use lectern_tui_kit::remote::Failure;
-use lectern_tui_kit::testkit::Harness;
 
 use super::Roster;
 use super::import::{ImportRosters, PreviewImport};
@@ -186,7 +186,8 @@ fn refused_form_does_not_suggest_a_retry() {
 
 #[test]
 fn remarks_are_labelled_as_notes() {
-    let note = lectern_sis::Note { file: "class.csv".into(), message: "has no roles".into(), ..Default::default() };
+    let note =
+        lectern_tables::sis::Note { file: "class.csv".into(), message: "has no roles".into(), ..Default::default() };
     let rows = crate::ui::import_rows::with_notes(Vec::new(), &[note]);
     let program = Harness::new(signed_in(), PreviewScreen::new(Preview { rows, ..preview() }), NOW);
 

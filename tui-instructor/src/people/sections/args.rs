@@ -1,7 +1,7 @@
 //! Arguments of the `section` subcommands.
 
 use clap::Subcommand;
-use lectern_session::args::CourseArg;
+use lectern_frontend::session::args::CourseArg;
 
 /// The `section` subcommands.
 #[derive(Subcommand, Debug)]

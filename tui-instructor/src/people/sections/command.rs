@@ -1,9 +1,9 @@
 //! The `section` subcommands, which list, create and delete a course's sections.
 
-use lectern_features::json;
+use lectern_frontend::features::json;
+use lectern_frontend::session::{Result, Session};
+use lectern_frontend::text;
 use lectern_proto::v1;
-use lectern_session::{Result, Session};
-use lectern_text as text;
 use serde_json::{Value, json};
 
 use crate::people::sections::args::SectionCommand;

@@ -3,12 +3,12 @@
 use std::collections::BTreeMap;
 
 use lectern_client::{Code, Reason};
-use lectern_features::deadlines::late_rule::balances_json;
-use lectern_features::json;
+use lectern_frontend::features::deadlines::late_rule::balances_json;
+use lectern_frontend::features::json;
+use lectern_frontend::session::args::{AssignmentRef, CourseArg};
+use lectern_frontend::session::{Error, Query as _, Result, Session};
+use lectern_frontend::text;
 use lectern_proto::v1;
-use lectern_session::args::{AssignmentRef, CourseArg};
-use lectern_session::{Error, Query as _, Result, Session};
-use lectern_text as text;
 use serde_json::{Value, json};
 
 use super::{LATE_JOINER_REASON, Student, StudentWork, thread_state};

@@ -6,13 +6,13 @@ pub mod screen;
 #[cfg(test)]
 pub mod tests;
 
-use lectern_features::deadlines::late_rule::balances;
-use lectern_features::grading::course_grade::both_current_grades;
+use lectern_course::questions::format_span;
+use lectern_frontend::features::deadlines::late_rule::balances;
+use lectern_frontend::features::grading::course_grade::both_current_grades;
+use lectern_frontend::session::{Query, Result, Session};
+use lectern_frontend::text;
 use lectern_proto::v1;
 use lectern_proto::v1::EventKind;
-use lectern_questions::format_span;
-use lectern_session::{Query, Result, Session};
-use lectern_text as text;
 
 use super::roster::latecomers::Deadlines;
 use super::roster::section_of;

@@ -3,8 +3,8 @@
 use std::path::PathBuf;
 
 use clap::Subcommand;
-use lectern_features::courses::team;
-use lectern_session::args::CourseArg;
+use lectern_frontend::features::courses::team;
+use lectern_frontend::session::args::CourseArg;
 
 use crate::rule_change::args::{ConsentArgs, ImportArgs};
 

@@ -1,8 +1,8 @@
 //! The `team` subcommands, which manage teams of students who submit work together.
 
-use lectern_features::courses::team;
+use lectern_frontend::features::courses::team;
+use lectern_frontend::session::{Error, Result, Session};
 use lectern_proto::v1;
-use lectern_session::{Error, Result, Session};
 use serde_json::json;
 
 use super::args::TeamCommand;

@@ -1,6 +1,6 @@
 //! The forms for sets of teams and their members.
 
-use lectern_features::courses::team::describe_draw;
+use lectern_frontend::features::courses::team::describe_draw;
 use lectern_proto::v1;
 use lectern_tui_kit::screen::Tone;
 use lectern_tui_kit::widgets::form::{Field, Form, Kind};

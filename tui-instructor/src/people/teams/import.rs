@@ -2,9 +2,9 @@
 
 use std::path::{Path, PathBuf};
 
+use lectern_frontend::session::{Query, Result, Session};
 use lectern_proto::v1::{self, EventKind};
-use lectern_session::{Query, Result, Session};
-use lectern_sis::{Course, EmptyTeam, Note, Student, read_teams};
+use lectern_tables::sis::{Course, EmptyTeam, Note, Student, read_teams};
 
 use super::Teams;
 use crate::app::Cx;
@@ -17,7 +17,7 @@ use crate::ui::records::Roster;
 pub struct TeamFile {
     /// The request that imports the teams.
     pub request: v1::ImportTeamsRequest,
-    contents: lectern_sis::Teams,
+    contents: lectern_tables::sis::Teams,
 }
 
 impl TeamFile {

@@ -1,12 +1,12 @@
 //! Finds members who have no work although a teammate has some. A submission counts only for those who were members at
 //! the time, so a latecomer gets neither the work nor its grade.
 
-use lectern_features::coursework::assignment;
+use lectern_frontend::features::coursework::assignment;
+use lectern_frontend::session::args::AssignmentRef;
+use lectern_frontend::session::{OptionalRead as _, Result, Session};
+use lectern_frontend::text;
 use lectern_grading::doubts;
 use lectern_proto::v1;
-use lectern_session::args::AssignmentRef;
-use lectern_session::{OptionalRead as _, Result, Session};
-use lectern_text as text;
 
 use super::Teams;
 use crate::ui::records::summaries;

@@ -10,8 +10,8 @@ pub mod screen;
 #[cfg(test)]
 pub mod tests;
 
+use lectern_frontend::session::{Query, Result, Session};
 use lectern_proto::v1::{self, EventKind};
-use lectern_session::{Query, Result, Session};
 
 /// A course's sets of teams.
 #[derive(Clone, Debug, PartialEq)]

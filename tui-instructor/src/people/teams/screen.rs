@@ -1,6 +1,6 @@
 //! The lists of a course's team sets and of the teams in a set, with their forms.
 
-use lectern_features::courses::team::members;
+use lectern_frontend::features::courses::team::members;
 use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, OPEN, Scope};
 use lectern_tui_kit::list_screen::{ListScreen, Listing};

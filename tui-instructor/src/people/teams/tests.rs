@@ -1,6 +1,6 @@
 use lectern_proto::v1;
+use lectern_test_kit::screens::Harness;
 use lectern_tui_kit::remote::Failure;
-use lectern_tui_kit::testkit::Harness;
 
 use super::import::PreviewImport;
 use super::{Overview, TeamSets, Teams};

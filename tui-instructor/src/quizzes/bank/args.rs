@@ -3,8 +3,8 @@
 use std::path::PathBuf;
 
 use clap::{Args, Subcommand, ValueEnum};
+use lectern_frontend::session::args::{CourseArg, NumberedArg};
 use lectern_proto::v1;
-use lectern_session::args::{CourseArg, NumberedArg};
 
 const EXAMPLE: &str = concat!("An example of the file:\n\n", include_str!("example.toml"));
 
@@ -244,7 +244,7 @@ mod tests {
     #[test]
     fn help_example_parses_and_matches_guide() {
         let example = include_str!("example.toml");
-        assert_eq!(lectern_questions::read_items(example).map(|items| items.len()), Ok(4));
+        assert_eq!(lectern_course::questions::read_items(example).map(|items| items.len()), Ok(4));
         assert!(include_str!("../../../../docs/teaching/quizzes.md").contains(example));
     }
 }

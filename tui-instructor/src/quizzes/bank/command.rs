@@ -3,14 +3,14 @@
 use std::path::Path;
 
 use lectern_client::{Code, Reason};
-use lectern_features::json;
-use lectern_features::quizzes::quiz_json;
+use lectern_course::questions::{Format, Imported};
+use lectern_frontend::features::json;
+use lectern_frontend::features::quizzes::quiz_json;
+use lectern_frontend::session::args::{CourseArg, NumberedArg};
+use lectern_frontend::session::{Change as _, Error, Query as _, Result, Session, input, output};
+use lectern_frontend::text;
+use lectern_frontend::text::table::{cut, keep, spare};
 use lectern_proto::v1;
-use lectern_questions::{Format, Imported};
-use lectern_session::args::{CourseArg, NumberedArg};
-use lectern_session::{Change as _, Error, Query as _, Result, Session, input, output};
-use lectern_text as text;
-use lectern_text::table::{cut, keep, spare};
 use serde_json::json;
 
 use super::args::{FilterArgs, FormatArg, ItemCommand, ReleaseArgs};
@@ -26,7 +26,7 @@ pub async fn run(command: ItemCommand, session: &Session) -> Result<()> {
             if session.is_json() {
                 return session.show(json!({ "item": quiz_json::item(&found) }), String::new);
             }
-            output::verbatim(&lectern_questions::write_items(&[found.content.unwrap_or_default()]));
+            output::verbatim(&lectern_course::questions::write_items(&[found.content.unwrap_or_default()]));
             Ok(())
         }
         ItemCommand::Add { course, file, dry_run } => {
@@ -99,7 +99,8 @@ fn number(item: &NumberedArg) -> Result<u32> {
 }
 
 fn read_items(file: &Path, text: &str) -> Result<Vec<v1::ItemContent>> {
-    lectern_questions::read_items(text).map_err(|problem| Error::local_file(format!("{}, {problem}", file.display())))
+    lectern_course::questions::read_items(text)
+        .map_err(|problem| Error::local_file(format!("{}, {problem}", file.display())))
 }
 
 /// Adds imported questions to the question bank. A dry run only prints them. In both cases, also prints the import's
@@ -132,7 +133,7 @@ async fn add_imported(
     };
     if dry_run {
         if !session.is_json() {
-            output::verbatim(&lectern_questions::write_items(&items));
+            output::verbatim(&lectern_course::questions::write_items(&items));
         }
         print_notes();
         let notes = imported.notes.iter().map(|note| {
@@ -169,7 +170,10 @@ async fn add(course: &CourseArg, items: Vec<v1::ItemContent>, dry_run: bool, ses
         });
         return session.show(value, || {
             let count = text::count(checked.len(), "question", "questions");
-            format!("{}\n# {count} would be added. Nothing was changed.", lectern_questions::write_items(&checked))
+            format!(
+                "{}\n# {count} would be added. Nothing was changed.",
+                lectern_course::questions::write_items(&checked)
+            )
         });
     }
     let added = super::add(course, items).apply(session).await?;
@@ -183,7 +187,7 @@ async fn edit(item: &NumberedArg, file: Option<&Path>, regrade: bool, lower: boo
     let text = if let Some(file) = file {
         input::read_text(file)?
     } else {
-        let text = lectern_questions::write_items(&[before.content.clone().unwrap_or_default()]);
+        let text = lectern_course::questions::write_items(&[before.content.clone().unwrap_or_default()]);
         editor::edit(&text, session, |text| read_items(name, text).map(drop)).await?
     };
     let mut items = read_items(name, &text)?;

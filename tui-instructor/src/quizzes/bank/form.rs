@@ -1,9 +1,9 @@
 //! The forms for writing and for importing questions. A question's form shows only the fields of the chosen kind.
 
+use lectern_frontend::text::format::{parse_signed_points, points};
 use lectern_grading::decimal::Decimal;
 use lectern_proto::POINT;
 use lectern_proto::v1::{self, ItemContent, ItemKind};
-use lectern_text::format::{parse_signed_points, points};
 use lectern_tui_kit::quiz::question_view::QuestionView;
 use lectern_tui_kit::render_context::RenderContext;
 use lectern_tui_kit::screen::Tone;
@@ -297,7 +297,7 @@ mod tests {
 
     #[test]
     fn untouched_form_keeps_every_kind_of_question() {
-        let mut items = lectern_questions::read_items(include_str!("example.toml")).unwrap();
+        let mut items = lectern_course::questions::read_items(include_str!("example.toml")).unwrap();
         let mut several = ItemContent {
             kind: ItemKind::Choices.into(),
             partial_credit: true,

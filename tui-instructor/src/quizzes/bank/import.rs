@@ -4,10 +4,10 @@ use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
 use lectern_client::{Reason, open_regular};
+use lectern_course::questions::{Format, Imported, Note, Question, read_question_bytes, read_questions};
+use lectern_frontend::session::{Error, Query, Result, Session, input};
 use lectern_proto::v1;
 use lectern_proto::v1::EventKind;
-use lectern_questions::{Format, Imported, Note, Question, read_question_bytes, read_questions};
-use lectern_session::{Error, Query, Result, Session, input};
 
 use crate::app::Cx;
 use crate::ui::import::{Import, Preview, report};
@@ -124,6 +124,6 @@ fn note_row(note: &Note) -> v1::ImportRow {
 
 /// Returns a location's line number. Returns 0 if the import has several files, because line numbers from different
 /// files aren't comparable.
-fn line_of(location: &lectern_questions::Location) -> u64 {
+fn line_of(location: &lectern_course::questions::Location) -> u64 {
     if location.file.is_empty() { location.line as u64 } else { 0 }
 }

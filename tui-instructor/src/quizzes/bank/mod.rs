@@ -14,11 +14,11 @@ use std::cell::RefCell;
 use std::collections::BTreeSet;
 use std::rc::Rc;
 
+use lectern_course::questions::kind_name;
+use lectern_frontend::session::args::AssignmentRef;
+use lectern_frontend::session::{Change, Query, Result, Session};
 use lectern_proto::v1;
 use lectern_proto::v1::EventKind;
-use lectern_questions::kind_name;
-use lectern_session::args::AssignmentRef;
-use lectern_session::{Change, Query, Result, Session};
 
 use crate::courses::course::is_only_assistant;
 use crate::grading::score_notes;
@@ -83,7 +83,7 @@ fn release(course: &str, items: Vec<u32>, withdraw: bool) -> v1::ReleaseItemsReq
 
 /// Says how many questions students can practise, and on a second line how many are held back.
 fn describe_release(course: &str, done: &v1::ReleaseItemsResponse) -> String {
-    let count = lectern_text::count(done.available(), "question", "questions");
+    let count = lectern_frontend::text::count(done.available(), "question", "questions");
     let summary = format!("Students can practise {count} in {course}.");
 
     let quizzes: BTreeSet<String> =

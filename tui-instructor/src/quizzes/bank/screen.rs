@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
+use lectern_course::questions::{read_items, write_items};
 use lectern_proto::v1;
-use lectern_questions::{read_items, write_items};
 use lectern_tui_kit::action::{Action, DOWN, OPEN, Scope};
 use lectern_tui_kit::operation::{LiveData, Ticket};
 use lectern_tui_kit::previews::{ListShape, Previews};

@@ -1,7 +1,7 @@
 //! Arguments of the `mastery` subcommands, which show how well students know each topic.
 
 use clap::Subcommand;
-use lectern_session::args::CourseArg;
+use lectern_frontend::session::args::CourseArg;
 
 /// The `mastery` subcommands.
 #[derive(Subcommand, Debug)]

@@ -1,12 +1,12 @@
 //! The `mastery` subcommands, which show how well students know each topic.
 
-use lectern_features::json;
-use lectern_features::quizzes::practice;
+use lectern_frontend::features::json;
+use lectern_frontend::features::quizzes::practice;
+use lectern_frontend::session::args::CourseArg;
+use lectern_frontend::session::{Query as _, Result, Session};
+use lectern_frontend::text;
+use lectern_frontend::text::table::{cut, keep, spare};
 use lectern_proto::v1;
-use lectern_session::args::CourseArg;
-use lectern_session::{Query as _, Result, Session};
-use lectern_text as text;
-use lectern_text::table::{cut, keep, spare};
 use serde_json::{Value, json};
 
 use super::args::MasteryCommand;

@@ -9,9 +9,9 @@ pub mod stuck_screen;
 #[cfg(test)]
 pub mod tests;
 
+use lectern_frontend::session::{Query, Result, Session};
 use lectern_proto::v1;
 use lectern_proto::v1::EventKind;
-use lectern_session::{Query, Result, Session};
 
 /// A course's topics with the students' results, the hardest first.
 #[derive(Clone, Debug, PartialEq)]

@@ -3,8 +3,8 @@
 use std::collections::BTreeSet;
 
 use futures_util::{StreamExt as _, TryStreamExt as _, stream};
+use lectern_frontend::session::{Query, Result, Session};
 use lectern_proto::v1::{self, EnrollmentState, EnrollmentType, EventKind, ExplanationStyle, ThreadVisibility};
-use lectern_session::{Query, Result, Session};
 
 use crate::ui::records::Roster;
 

@@ -1,7 +1,7 @@
 //! Arguments of the `quiz` subcommands for a running quiz or exam.
 
 use clap::{Args, Subcommand};
-use lectern_session::args::AssignmentRef;
+use lectern_frontend::session::args::AssignmentRef;
 
 use super::parse_minutes;
 use crate::app::cli::ReasonArg;

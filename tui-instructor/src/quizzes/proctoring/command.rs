@@ -1,12 +1,12 @@
 //! The `quiz` subcommands for a running quiz or exam: `live`, `add-time`, `end` and `reopen`.
 
-use lectern_features::json;
-use lectern_features::messages::threads::ExamQuestions;
+use lectern_frontend::features::json;
+use lectern_frontend::features::messages::threads::ExamQuestions;
+use lectern_frontend::session::args::AssignmentRef;
+use lectern_frontend::session::{Change as _, Query as _, Result, Session};
+use lectern_frontend::text;
+use lectern_frontend::text::table::{cut, keep, spare};
 use lectern_proto::v1;
-use lectern_session::args::AssignmentRef;
-use lectern_session::{Change as _, Query as _, Result, Session};
-use lectern_text as text;
-use lectern_text::table::{cut, keep, spare};
 use serde_json::{Value, json};
 
 use super::args::{ExamineeArgs, ProctorCommand};

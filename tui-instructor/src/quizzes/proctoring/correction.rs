@@ -1,7 +1,7 @@
 //! The form that sends a correction to the students who take a quiz or an exam.
 
+use lectern_frontend::session::args::AssignmentRef;
 use lectern_proto::v1;
-use lectern_session::args::AssignmentRef;
 use lectern_tui_kit::widgets::form::{Field, Form};
 
 use crate::app::{Cx, Job, Model};

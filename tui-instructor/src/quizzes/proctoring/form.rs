@@ -1,8 +1,8 @@
 //! The forms for a running quiz that change its attempts.
 
+use lectern_frontend::session::args::AssignmentRef;
+use lectern_frontend::text::span;
 use lectern_proto::v1::ExamineeSelection;
-use lectern_session::args::AssignmentRef;
-use lectern_text::span;
 use lectern_tui_kit::screen::Tone;
 use lectern_tui_kit::text;
 use lectern_tui_kit::widgets::form::{Field, Form};

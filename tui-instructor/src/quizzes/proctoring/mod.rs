@@ -12,12 +12,12 @@ pub mod tests;
 
 mod reopening;
 
+use lectern_frontend::session::args::{AssignmentRef, duration};
+use lectern_frontend::session::pages::PAGE_SIZE;
+use lectern_frontend::session::{Query, Result, Session};
+use lectern_frontend::text;
 use lectern_proto::v1;
 use lectern_proto::v1::{EventKind, ExamineeState};
-use lectern_session::args::{AssignmentRef, duration};
-use lectern_session::pages::PAGE_SIZE;
-use lectern_session::{Query, Result, Session};
-use lectern_text as text;
 
 use self::reopening::{LeaveOut, describe_reopening, reopen};
 

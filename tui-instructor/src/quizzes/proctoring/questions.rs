@@ -1,8 +1,8 @@
 //! The students' questions that wait for the proctor.
 
-use lectern_features::messages::threads::ExamQuestions;
+use lectern_frontend::features::messages::threads::ExamQuestions;
+use lectern_frontend::session::args::AssignmentRef;
 use lectern_proto::v1;
-use lectern_session::args::AssignmentRef;
 use lectern_tui_kit::operation::Live;
 use lectern_tui_kit::render_context::Canvas;
 use lectern_tui_kit::shared::discussion::{Role, ThreadScreen};

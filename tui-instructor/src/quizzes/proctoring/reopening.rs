@@ -1,8 +1,8 @@
 //! Reopens attempts. For a section or the whole class, it leaves out students who may have gone home.
 
+use lectern_frontend::session::args::AssignmentRef;
+use lectern_frontend::text;
 use lectern_proto::v1;
-use lectern_session::args::AssignmentRef;
-use lectern_text as text;
 
 use super::usernames;
 

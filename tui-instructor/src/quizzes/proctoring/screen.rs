@@ -1,8 +1,8 @@
 //! The live view of a quiz or exam: who has started, and their time left. Staff add time, and end or reopen attempts.
 
 use lectern_client::WatchItem;
+use lectern_frontend::session::args::AssignmentRef;
 use lectern_proto::v1::{self, EventKind, ExamineeSelection, ExamineeState};
-use lectern_session::args::AssignmentRef;
 use lectern_tui_kit::action::{Action, Scope};
 use lectern_tui_kit::operation::LiveData;
 use lectern_tui_kit::program::concerns;

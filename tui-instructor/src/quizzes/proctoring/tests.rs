@@ -1,7 +1,7 @@
-use lectern_features::messages::threads::ExamQuestions;
+use lectern_frontend::features::messages::threads::ExamQuestions;
+use lectern_frontend::session::args::AssignmentRef;
 use lectern_proto::v1;
-use lectern_session::args::AssignmentRef;
-use lectern_tui_kit::testkit::Harness;
+use lectern_test_kit::screens::Harness;
 
 use super::screen::{LiveQuizScreen, MAX_FOLLOWED_STUDENTS};
 use super::{Examinees, parse_minutes};

@@ -36,7 +36,7 @@ mod tests {
     #[test]
     fn help_example_parses_and_matches_guide() {
         let example = include_str!("example.toml");
-        assert_eq!(lectern_questions::read_quiz(example).map(|quiz| quiz.entries.len()), Ok(2));
+        assert_eq!(lectern_course::questions::read_quiz(example).map(|quiz| quiz.entries.len()), Ok(2));
         assert!(include_str!("../../../../docs/teaching/quizzes.md").contains(example));
     }
 }

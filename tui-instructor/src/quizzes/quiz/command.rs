@@ -2,15 +2,15 @@
 
 use std::path::Path;
 
-use lectern_features::courses::section::SectionArg;
-use lectern_features::coursework::assignment;
-use lectern_features::json;
-use lectern_features::quizzes::{quiz, quiz_json};
+use lectern_frontend::features::courses::section::SectionArg;
+use lectern_frontend::features::coursework::assignment;
+use lectern_frontend::features::json;
+use lectern_frontend::features::quizzes::{quiz, quiz_json};
+use lectern_frontend::session::args::AssignmentRef;
+use lectern_frontend::session::{Change as _, Error, OptionalRead as _, Result, Session, input, output};
+use lectern_frontend::text::table::{cut, keep, spare};
+use lectern_frontend::text::{self as text, format};
 use lectern_proto::v1::{self, QuizAttemptState, RegradeRule};
-use lectern_session::args::AssignmentRef;
-use lectern_session::{Change as _, Error, OptionalRead as _, Result, Session, input, output};
-use lectern_text::table::{cut, keep, spare};
-use lectern_text::{self as text, format};
 use serde_json::json;
 
 use super::args::RegradeArgs;
@@ -24,7 +24,8 @@ use crate::ui::editor;
 use crate::ui::labels::first_line;
 
 fn read_quiz(file: &Path, text: &str) -> Result<v1::QuizSettings> {
-    lectern_questions::read_quiz(text).map_err(|problem| Error::local_file(format!("{}, {problem}", file.display())))
+    lectern_course::questions::read_quiz(text)
+        .map_err(|problem| Error::local_file(format!("{}, {problem}", file.display())))
 }
 
 pub fn read_file(file: &Path) -> Result<v1::QuizSettings> {
@@ -44,7 +45,7 @@ pub async fn export(quiz: &AssignmentRef, session: &Session) -> Result<()> {
     if session.is_json() {
         return session.show(json!({ "quiz": quiz_json::quiz(&found) }), String::new);
     }
-    output::verbatim(&lectern_questions::write_quiz(&found.settings.unwrap_or_default()));
+    output::verbatim(&lectern_course::questions::write_quiz(&found.settings.unwrap_or_default()));
     Ok(())
 }
 
@@ -77,7 +78,7 @@ pub async fn edit(
     let text = if let Some(file) = file {
         input::read_text(file)?
     } else {
-        let text = lectern_questions::write_quiz(&before.settings.clone().unwrap_or_default());
+        let text = lectern_course::questions::write_quiz(&before.settings.clone().unwrap_or_default());
         editor::edit(&text, session, |text| read_quiz(name, text).map(drop)).await?
     };
     let settings = read_quiz(name, &text)?;

@@ -1,10 +1,10 @@
 //! Creates a quiz in several steps, which can be resumed.
 
 use lectern_client::Reason;
-use lectern_features::quizzes::quiz;
+use lectern_frontend::features::quizzes::quiz;
+use lectern_frontend::session::args::AssignmentRef;
+use lectern_frontend::session::{Change, Result, Session};
 use lectern_proto::v1;
-use lectern_session::args::AssignmentRef;
-use lectern_session::{Change, Result, Session};
 
 /// Returns the default assignment settings for a new quiz. The title is empty, and the points are set later from the
 /// questions.
@@ -70,7 +70,8 @@ async fn find_incomplete(
     };
     let Some(found) = found else { return Ok(None) };
 
-    let settings = lectern_features::coursework::assignment::get(quiz, session).await?.settings.unwrap_or_default();
+    let settings =
+        lectern_frontend::features::coursework::assignment::get(quiz, session).await?.settings.unwrap_or_default();
     let is_match = found.settings.as_ref().is_some_and(|stored| settings_match(stored, quiz_settings));
     Ok((found.revision == 0 || (is_match && !settings.published)).then_some(found))
 }
@@ -115,7 +116,7 @@ pub(super) async fn update_assignment(
     update: impl FnOnce(v1::AssignmentSettings) -> v1::AssignmentSettings,
     session: &Session,
 ) -> Result<()> {
-    let current = lectern_features::coursework::assignment::get(quiz, session).await?;
+    let current = lectern_frontend::features::coursework::assignment::get(quiz, session).await?;
     let request = v1::UpdateAssignmentRequest {
         course: quiz.course.clone(),
         assignment: quiz.assignment.clone(),

@@ -7,10 +7,10 @@
 use std::mem::take;
 
 use jiff::tz::TimeZone;
-use lectern_features::coursework::assignment;
+use lectern_frontend::features::coursework::assignment;
+use lectern_frontend::session::args::AssignmentRef;
+use lectern_frontend::session::{Change, Result, Session};
 use lectern_proto::v1;
-use lectern_session::args::AssignmentRef;
-use lectern_session::{Change, Result, Session};
 
 use super::create::update_assignment;
 use crate::ui::settings::flags::Flags;

@@ -1,8 +1,8 @@
 //! The forms for regrading a quiz question or a topic.
 
-use lectern_features::quizzes::quiz::parse_answer;
+use lectern_frontend::features::quizzes::quiz::parse_answer;
+use lectern_frontend::session::args::AssignmentRef;
 use lectern_proto::v1::{self, ItemKind, RegradeRule};
-use lectern_session::args::AssignmentRef;
 use lectern_tui_kit::screen::Tone;
 use lectern_tui_kit::text;
 use lectern_tui_kit::widgets::form::{Field, Form};

@@ -10,11 +10,11 @@ pub mod screen;
 #[cfg(test)]
 pub mod tests;
 
-use lectern_features::quizzes::quiz;
+use lectern_frontend::features::quizzes::quiz;
+use lectern_frontend::session::args::AssignmentRef;
+use lectern_frontend::session::{Query, Result, Session};
 use lectern_proto::v1;
 use lectern_proto::v1::EventKind;
-use lectern_session::args::AssignmentRef;
-use lectern_session::{Query, Result, Session};
 
 pub use create::{Create, default_settings, publish, set_initial_questions};
 
@@ -101,11 +101,11 @@ fn regrade(hw: &AssignmentRef, regrade: v1::ItemRegrade, reason: String) -> v1::
 fn draw_row(draw: &v1::DrawStatistics) -> v1::ItemStatistics {
     let pool = draw.pool.clone().unwrap_or_default();
     let source = if !pool.topic.is_empty() {
-        lectern_text::clean(&pool.topic)
+        lectern_frontend::text::clean(&pool.topic)
     } else if pool.items.is_empty() {
         "the question bank".into()
     } else {
-        lectern_text::count(pool.items.len(), "question", "questions")
+        lectern_frontend::text::count(pool.items.len(), "question", "questions")
     };
     let difficulty = if pool.difficulty > 0 { format!(", difficulty {}", pool.difficulty) } else { String::new() };
 

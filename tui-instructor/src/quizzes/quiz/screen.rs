@@ -3,10 +3,10 @@
 
 use std::cmp::{Ordering, Reverse};
 
-use lectern_features::quizzes::quiz;
+use lectern_course::questions::{read_quiz, write_quiz};
+use lectern_frontend::features::quizzes::quiz;
+use lectern_frontend::session::args::AssignmentRef;
 use lectern_proto::v1::{self, QuizAttemptState};
-use lectern_questions::{read_quiz, write_quiz};
-use lectern_session::args::AssignmentRef;
 use lectern_tui_kit::action::{Action, OPEN, Scope};
 use lectern_tui_kit::operation::{Live, LiveData, Ticket};
 use lectern_tui_kit::overflow::AtMost as _;
@@ -127,7 +127,7 @@ impl QuizScreen {
         let mut first = vec![
             Span::styled(text::clean(&quiz.title), theme.title),
             Span::styled(text::count(quiz.questions, "question"), theme.dim),
-            Span::styled(lectern_text::with_points(quiz.points_possible), theme.dim),
+            Span::styled(lectern_frontend::text::with_points(quiz.points_possible), theme.dim),
         ];
         first.extend(quiz.exam.then(|| Span::styled("exam", theme.warn)));
         let (mean, possible) = (labels::rounded(statistics.mean), text::points(statistics.points_possible));
@@ -260,7 +260,7 @@ impl Screen<Instructor> for QuizScreen {
             let request = super::set(&self.hw, settings, before.revision, String::new());
             let was_exam = before.settings.as_ref().is_some_and(|settings| settings.exam);
             Ok(Some(Job::change(SaveRules { request, was_exam }, |(set, note), cx| {
-                let worth = format!("The quiz is worth {}.", lectern_text::with_points(set.points_possible));
+                let worth = format!("The quiz is worth {}.", lectern_frontend::text::with_points(set.points_possible));
                 cx.toast(Tone::Good, score_notes::append(worth, note));
             })))
         });

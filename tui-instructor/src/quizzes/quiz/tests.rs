@@ -1,6 +1,6 @@
+use lectern_frontend::session::args::AssignmentRef;
 use lectern_proto::{POINT, v1};
-use lectern_session::args::AssignmentRef;
-use lectern_tui_kit::testkit::Harness;
+use lectern_test_kit::screens::Harness;
 
 use super::exam::SaveRules;
 use super::screen::QuizScreen;

@@ -1,8 +1,8 @@
 //! The list of an assignment's most failed tests. Each opens the students who fail it.
 
+use lectern_frontend::session::args::AssignmentRef;
+use lectern_frontend::session::{Query, Result, Session};
 use lectern_proto::v1::{self, EventKind};
-use lectern_session::args::AssignmentRef;
-use lectern_session::{Query, Result, Session};
 use lectern_tui_kit::action::{Action, OPEN, Scope};
 use lectern_tui_kit::list_screen::{ListScreen, Listing};
 use lectern_tui_kit::screen::Screen;

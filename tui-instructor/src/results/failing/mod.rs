@@ -7,10 +7,10 @@ pub mod screen;
 pub mod tests;
 
 use futures_util::{StreamExt as _, TryStreamExt as _, stream};
-use lectern_features::checks::check;
+use lectern_frontend::features::checks::check;
+use lectern_frontend::session::args::AssignmentRef;
+use lectern_frontend::session::{Query, Result, Session};
 use lectern_proto::v1::{self, EventKind};
-use lectern_session::args::AssignmentRef;
-use lectern_session::{Query, Result, Session};
 
 use crate::ui::{labels, records};
 

@@ -1,14 +1,14 @@
 //! Runs the subcommands for the end of term: `gradebook final`, `grade final` and `grade post --all`.
 
-use lectern_features::courses::section::SectionArg;
-use lectern_features::grading::course_grade::{current_grade, final_grade, with_unposted};
-use lectern_features::json;
+use lectern_frontend::features::courses::section::SectionArg;
+use lectern_frontend::features::grading::course_grade::{current_grade, final_grade, with_unposted};
+use lectern_frontend::features::json;
+use lectern_frontend::session::args::{AssignmentRef, CourseArg};
+use lectern_frontend::session::{Change as _, Query as _, Result, Session, output};
+use lectern_frontend::text::table::{cut, keep, spare};
+use lectern_frontend::text::{self as text, format};
 use lectern_grading::contract;
 use lectern_proto::v1;
-use lectern_session::args::{AssignmentRef, CourseArg};
-use lectern_session::{Change as _, Query as _, Result, Session, output};
-use lectern_text::table::{cut, keep, spare};
-use lectern_text::{self as text, format};
 use serde_json::{Value, json};
 
 use super::report::{exams_to_post, tested_to_post};

@@ -1,9 +1,9 @@
 //! The form for setting a final grade manually.
 
-use lectern_features::grading::course_grade::final_grade;
+use lectern_frontend::features::grading::course_grade::final_grade;
+use lectern_frontend::text::format;
+use lectern_frontend::text::format::{parse_percent, percent_number};
 use lectern_proto::v1;
-use lectern_text::format;
-use lectern_text::format::{parse_percent, percent_number};
 use lectern_tui_kit::screen::Tone;
 use lectern_tui_kit::widgets::form::{Field, Form};
 

@@ -12,10 +12,10 @@ pub mod tests;
 mod unfinished;
 mod warnings;
 
+use lectern_frontend::session::args::AssignmentRef;
+use lectern_frontend::session::{Change, OptionalRead as _, Query, Result, Session};
+use lectern_frontend::text;
 use lectern_proto::v1::{self, EventKind};
-use lectern_session::args::AssignmentRef;
-use lectern_session::{Change, OptionalRead as _, Query, Result, Session};
-use lectern_text as text;
 
 use crate::grading::grades::posting_warnings;
 use crate::grading::{grades, score_notes};

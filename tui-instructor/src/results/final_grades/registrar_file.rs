@@ -3,11 +3,11 @@
 
 use std::path::{Path, PathBuf};
 
+use lectern_frontend::session::{Error, Query, Result, Session};
+use lectern_frontend::text;
 use lectern_grading::{Percent, contract};
 use lectern_proto::v1::{self, EventKind};
-use lectern_session::{Error, Query, Result, Session};
-use lectern_sis::{Person, read_people};
-use lectern_text as text;
+use lectern_tables::sis::{Person, read_people};
 
 use super::Report;
 use crate::people::roster::Roster;
@@ -157,7 +157,7 @@ impl RegistrarFile {
             rows.push(record.iter().map(str::to_owned).collect::<Vec<_>>());
         }
         rows.extend(added);
-        self.csv = lectern_spreadsheet::to_csv(b',', &rows);
+        self.csv = lectern_tables::spreadsheet::to_csv(b',', &rows);
         Ok(())
     }
 }
@@ -179,7 +179,7 @@ fn find_id<'a>(username: &str, email: &str, people: &'a [Person]) -> Result<Opti
 
 #[cfg(test)]
 mod tests {
-    use lectern_sis::File;
+    use lectern_tables::sis::File;
 
     use super::*;
 

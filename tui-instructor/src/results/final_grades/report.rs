@@ -4,11 +4,11 @@
 //! The report is built from the same gradebook rows as the file exported for the registrar, so the two can't disagree.
 //! The final grades screen and subcommand, the exports and `course complete` all take their warnings from this report.
 
-use lectern_features::courses::section::{InSection, Section};
+use lectern_frontend::features::courses::section::{InSection, Section};
+use lectern_frontend::session::Result;
+use lectern_frontend::text;
 use lectern_grading::{contract, timed};
 use lectern_proto::v1;
-use lectern_session::Result;
-use lectern_text as text;
 
 use super::unfinished;
 use super::warnings::{self, Warning};

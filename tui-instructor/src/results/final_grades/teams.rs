@@ -1,10 +1,10 @@
 //! Finds teams whose members have different scores, although nobody graded them individually.
 
+use lectern_frontend::session::args::AssignmentRef;
+use lectern_frontend::session::{Result, Session};
+use lectern_frontend::text;
 use lectern_grading::doubts;
 use lectern_proto::v1;
-use lectern_session::args::AssignmentRef;
-use lectern_session::{Result, Session};
-use lectern_text as text;
 
 use crate::ui::records::summaries;
 

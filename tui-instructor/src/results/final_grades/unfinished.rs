@@ -1,9 +1,9 @@
 //! Describes what blocks the registrar's file and the completion of a course, and how to finish it.
 
 use lectern_client::Reason;
+use lectern_frontend::session::{Error, Result};
+use lectern_frontend::text;
 use lectern_proto::v1::UnfinishedKind;
-use lectern_session::{Error, Result};
-use lectern_text as text;
 
 use super::report::Student;
 use super::warnings::{Warning, join};

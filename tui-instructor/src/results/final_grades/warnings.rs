@@ -2,11 +2,11 @@
 
 use std::collections::BTreeSet;
 
-use lectern_features::grading::course_grade;
+use lectern_frontend::features::grading::course_grade;
+use lectern_frontend::text;
 use lectern_grading::contract;
 use lectern_grading::doubts::{self, Doubt};
 use lectern_proto::v1;
-use lectern_text as text;
 
 use super::report::{Sources, Unfinished};
 use super::teams;

@@ -1,6 +1,6 @@
 //! The screen that shows which students may take an assignment that has a prerequisite.
 
-use lectern_features::grading::course_grade;
+use lectern_frontend::features::grading::course_grade;
 use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, OPEN, Scope};
 use lectern_tui_kit::list_screen::Listing;

@@ -1,9 +1,9 @@
 //! Arguments of the `column`, `result` and `admission` subcommands.
 
 use clap::{Args, Subcommand};
-use lectern_features::courses::section::SectionArg;
-use lectern_session::args::{AssignmentRef, CourseArg};
-use lectern_text::format;
+use lectern_frontend::features::courses::section::SectionArg;
+use lectern_frontend::session::args::{AssignmentRef, CourseArg};
+use lectern_frontend::text::format;
 
 use crate::app::cli::ReasonArg;
 

@@ -1,15 +1,15 @@
 //! The `column`, `result` and `admission` subcommands.
 
 use lectern_client::{Code, Reason};
-use lectern_features::grading::course_grade;
-use lectern_features::json;
+use lectern_frontend::features::grading::course_grade;
+use lectern_frontend::features::json;
+use lectern_frontend::session::args::CourseArg;
+use lectern_frontend::session::{Error, Query as _, Result, Session, input, output};
+use lectern_frontend::text::table::{cut, keep};
+use lectern_frontend::text::{self as text, format};
 use lectern_grading::formula::templates;
 use lectern_grading::results;
 use lectern_proto::v1;
-use lectern_session::args::CourseArg;
-use lectern_session::{Error, Query as _, Result, Session, input, output};
-use lectern_text::table::{cut, keep};
-use lectern_text::{self as text, format};
 use serde_json::json;
 
 use super::{Admissions, add_hurdle, is_admitted, parse_rows, rename_column, save, set_column};

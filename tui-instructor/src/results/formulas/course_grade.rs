@@ -1,7 +1,7 @@
 //! The screen that explains one student's course grade.
 
 use crossterm::event::MouseEvent;
-use lectern_features::grading::course_grade::{explain, explain_during_term};
+use lectern_frontend::features::grading::course_grade::{explain, explain_during_term};
 use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, Scope};
 use lectern_tui_kit::operation::{Live, LiveData};

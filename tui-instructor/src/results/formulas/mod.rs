@@ -9,11 +9,11 @@ pub mod screen;
 #[cfg(test)]
 pub mod tests;
 
+use lectern_frontend::session::args::AssignmentRef;
+use lectern_frontend::session::{Query, Result, Session};
 use lectern_grading::formula::{self, templates};
 use lectern_grading::results;
 use lectern_proto::v1::{self, EventKind};
-use lectern_session::args::AssignmentRef;
-use lectern_session::{Query, Result, Session};
 
 /// Who may take an assignment that has a prerequisite, sorted by username.
 #[derive(Clone, Debug, PartialEq)]

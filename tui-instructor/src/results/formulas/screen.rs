@@ -1,11 +1,11 @@
 //! Shows and edits a course's grading formulas: the gradebook's calculated columns, and the result table, which maps
 //! conditions such as `total >= 50` to course grades.
 
-use lectern_features::grading::course_grade::one_line;
+use lectern_frontend::features::grading::course_grade::one_line;
+use lectern_frontend::text::format::parse_points;
 use lectern_grading::formula::{self, templates};
 use lectern_grading::results;
 use lectern_proto::v1;
-use lectern_text::format::parse_points;
 use lectern_tui_kit::action::{Action, OPEN, Scope};
 use lectern_tui_kit::list_screen::Listing;
 use lectern_tui_kit::operation::Ticket;

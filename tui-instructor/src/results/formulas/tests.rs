@@ -2,7 +2,7 @@
 //! admission lists (who meets an assignment's prerequisite).
 
 use lectern_proto::v1;
-use lectern_tui_kit::testkit::Harness;
+use lectern_test_kit::screens::Harness;
 
 use super::course_grade::CourseGradeScreen;
 use super::{Admissions, add_hurdle, parse_rows, rename_column, set_column};

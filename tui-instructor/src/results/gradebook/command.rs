@@ -2,16 +2,16 @@
 
 use std::path::Path;
 
-use lectern_features::courses::section::{Section, SectionArg};
-use lectern_features::grading::course_grade;
-use lectern_features::grading::course_grade::{current_grade, final_grade, with_unposted};
-use lectern_features::json;
+use lectern_frontend::features::courses::section::{Section, SectionArg};
+use lectern_frontend::features::grading::course_grade;
+use lectern_frontend::features::grading::course_grade::{current_grade, final_grade, with_unposted};
+use lectern_frontend::features::json;
+use lectern_frontend::session::args::{AssignmentRef, ForceArg, ScopeArg};
+use lectern_frontend::session::{Error, Query as _, Result, Session, output};
+use lectern_frontend::text::table::{cut, keep};
+use lectern_frontend::text::{self as text, format};
 use lectern_grading::Percent;
 use lectern_proto::v1;
-use lectern_session::args::{AssignmentRef, ForceArg, ScopeArg};
-use lectern_session::{Error, Query as _, Result, Session, output};
-use lectern_text::table::{cut, keep};
-use lectern_text::{self as text, format};
 use serde_json::json;
 
 use super::fill::{Fill, FilledExport};
@@ -103,14 +103,14 @@ async fn export_like(fill: &Fill, path: Option<&Path>, force: ForceArg, session:
 fn keep_section(exported: &[u8], section: &Section) -> Result<Vec<u8>> {
     let mut rows = Vec::new();
     for record in csv::ReaderBuilder::new().has_headers(false).from_reader(exported).records() {
-        let record =
-            record.map_err(|error| lectern_session::Error::internal(format!("the export is damaged: {error}")))?;
+        let record = record
+            .map_err(|error| lectern_frontend::session::Error::internal(format!("the export is damaged: {error}")))?;
         let student = v1::PersonRef { user_id: record.get(1).unwrap_or_default().into(), ..Default::default() };
         if rows.len() < 2 || section.contains(Some(&student)) {
             rows.push(record.iter().map(str::to_owned).collect::<Vec<_>>());
         }
     }
-    Ok(lectern_spreadsheet::to_csv(b',', &rows))
+    Ok(lectern_tables::spreadsheet::to_csv(b',', &rows))
 }
 
 /// Prints the gradebook.

@@ -4,12 +4,12 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
 
 use clap::Args;
+use lectern_frontend::session::args::AssignmentRef;
+use lectern_frontend::session::{Error, Query, Result, Session};
+use lectern_frontend::text;
 use lectern_proto::v1::{self, EventKind};
-use lectern_session::args::AssignmentRef;
-use lectern_session::{Error, Query, Result, Session};
-use lectern_sis::{FillOptions, Filled, Note, Score, fill_grades};
-use lectern_spreadsheet::to_csv;
-use lectern_text as text;
+use lectern_tables::sis::{FillOptions, Filled, Note, Score, fill_grades};
+use lectern_tables::spreadsheet::to_csv;
 
 use crate::grading::bulk::grade_file::CourseInfo;
 use crate::grading::grades::waiting_tests;

@@ -11,11 +11,11 @@ pub mod statistics;
 #[cfg(test)]
 pub mod tests;
 
-use lectern_features::courses::course;
+use lectern_frontend::features::courses::course;
+use lectern_frontend::session::args::{AssignmentRef, CourseArg};
+use lectern_frontend::session::{Change, Error, Query, Result, Session};
 use lectern_proto::v1::change_grades_request::What;
 use lectern_proto::v1::{self, EventKind};
-use lectern_session::args::{AssignmentRef, CourseArg};
-use lectern_session::{Change, Error, Query, Result, Session};
 use lectern_tui_kit::action::BACK;
 
 use crate::app::distant_keys::CHANGES_IN_GRADEBOOK;
@@ -53,7 +53,7 @@ impl Query for GradebookCsv {
         let waiting_tests = grades::waiting_tests::read(&AssignmentRef::new(&self.course, ""), &[], session).await?;
         let course_id = course::get(&CourseArg::new(&self.course), session).await?.course_id;
         let csv = session.client().export_gradebook(&self.course).await?;
-        Ok(GradeTable { csv: lectern_sis::mark_gradebook(&csv, &course_id), waiting_tests })
+        Ok(GradeTable { csv: lectern_tables::sis::mark_gradebook(&csv, &course_id), waiting_tests })
     }
 }
 
@@ -165,7 +165,7 @@ async fn clear_score(work_ref: WorkRef, base_revision: u64, session: &Session) -
 
     let note = format!(
         "Cleared {}. To undo this, press {BACK}, then {CHANGES_IN_GRADEBOOK}.",
-        lectern_text::count(cleared, "score", "scores")
+        lectern_frontend::text::count(cleared, "score", "scores")
     );
     let grade = grades::Marks { work_ref }.run(session).await?.grade;
     Ok(SavedCell { grade, note: Some(note), ..SavedCell::default() })

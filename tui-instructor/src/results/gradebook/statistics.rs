@@ -1,7 +1,7 @@
 //! The statistics screen, for an assignment's scores or a course's total grades.
 
+use lectern_frontend::text::format;
 use lectern_proto::v1;
-use lectern_text::format;
 use lectern_tui_kit::action::{Action, Scope};
 use lectern_tui_kit::operation::{Live, LiveData};
 use lectern_tui_kit::render_context::{Canvas, RenderContext};
@@ -48,7 +48,7 @@ impl StatisticsScreen {
         let pair = |name: &'static str, number| {
             vec![Span::styled(name, theme.dim), Span::styled(format!(" {}", value(number)), theme.title)]
         };
-        let possible = (!self.is_whole_course()).then(|| lectern_text::with_points(stats.points_possible));
+        let possible = (!self.is_whole_course()).then(|| lectern_frontend::text::with_points(stats.points_possible));
         let mut lines =
             ctx.facts([scored].into_iter().chain(possible).map(|fact| Span::styled(fact, theme.dim)), width);
         let quartiles = [pair("quartiles", stats.lower_quartile), pair(" and", stats.upper_quartile)].concat();

@@ -1,6 +1,6 @@
 use lectern_proto::{POINT, v1};
+use lectern_test_kit::screens::Harness;
 use lectern_tui_kit::remote::Failure;
-use lectern_tui_kit::testkit::Harness;
 
 use super::fill::Fill;
 use super::{GradeTable, GradebookCsv, SavedCell, ScoresCsv, SetCell, Statistics};

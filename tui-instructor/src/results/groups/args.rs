@@ -1,8 +1,8 @@
 //! Arguments of the `group` subcommands, which manage assignment groups, their weights and dropped scores.
 
 use clap::Subcommand;
+use lectern_frontend::session::args::{AssignmentRef, CourseArg};
 use lectern_proto::v1;
-use lectern_session::args::{AssignmentRef, CourseArg};
 
 use crate::app::cli::ReasonArg;
 use crate::rule_change::args::ConsentArgs;

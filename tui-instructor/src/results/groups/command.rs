@@ -2,12 +2,12 @@
 
 use jiff::tz::TimeZone;
 use lectern_client::{Code, Reason};
-use lectern_features::json;
+use lectern_frontend::features::json;
+use lectern_frontend::session::args::{AssignmentRef, CourseArg};
+use lectern_frontend::session::{Error, OptionalRead as _, Query as _, Result, Session};
+use lectern_frontend::text;
+use lectern_frontend::text::table::{cut, keep};
 use lectern_proto::v1;
-use lectern_session::args::{AssignmentRef, CourseArg};
-use lectern_session::{Error, OptionalRead as _, Query as _, Result, Session};
-use lectern_text as text;
-use lectern_text::table::{cut, keep};
 use serde_json::json;
 
 use super::args::GroupCommand;

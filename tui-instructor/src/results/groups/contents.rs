@@ -2,12 +2,12 @@
 //! a group together with its assignments.
 
 use lectern_client::Reason;
-use lectern_features::coursework::assignment;
+use lectern_frontend::features::coursework::assignment;
+use lectern_frontend::session::args::AssignmentRef;
+use lectern_frontend::session::{Change, Query, Result, Session};
+use lectern_frontend::text;
+use lectern_frontend::text::format::percent_number;
 use lectern_proto::v1::{self, EventKind};
-use lectern_session::args::AssignmentRef;
-use lectern_session::{Change, Query, Result, Session};
-use lectern_text as text;
-use lectern_text::format::percent_number;
 
 use crate::results::policy::Policy;
 use crate::rule_change::{self, Consent, ConsentArgs, RuleWrite, send_as_is};

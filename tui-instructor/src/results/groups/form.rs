@@ -4,8 +4,8 @@ use std::cell::OnceCell;
 use std::rc::Rc;
 
 use jiff::tz::TimeZone;
+use lectern_frontend::text::format::parse_percent;
 use lectern_proto::v1;
-use lectern_text::format::parse_percent;
 use lectern_tui_kit::widgets::form::{Field, Form, Kind};
 
 use super::contents::{Contents, CreateFilled, LoadContents};

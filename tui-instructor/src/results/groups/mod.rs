@@ -9,9 +9,9 @@ pub mod screen;
 #[cfg(test)]
 pub mod tests;
 
+use lectern_frontend::session::args::AssignmentRef;
+use lectern_frontend::session::{OptionalRead as _, Query as _, Session};
 use lectern_proto::v1;
-use lectern_session::args::AssignmentRef;
-use lectern_session::{OptionalRead as _, Query as _, Session};
 
 use super::policy::Policy;
 

@@ -1,8 +1,8 @@
 //! Arguments of the `policy` subcommands, which manage a course's grading policy.
 
 use clap::Subcommand;
+use lectern_frontend::session::args::CourseArg;
 use lectern_proto::v1;
-use lectern_session::args::CourseArg;
 
 use crate::app::cli::ReasonArg;
 use crate::rule_change::args::ConsentArgs;

@@ -1,12 +1,12 @@
 //! The `policy` subcommands, which show and change a course's grading scheme and its rules for late and missing work.
 
 use jiff::tz::TimeZone;
-use lectern_course_folder::settings::scheme;
-use lectern_features::deadlines::lateness;
-use lectern_features::json;
+use lectern_course::settings::scheme;
+use lectern_frontend::features::deadlines::lateness;
+use lectern_frontend::features::json;
+use lectern_frontend::session::{Query as _, Result, Session};
+use lectern_frontend::text::{self as text, format};
 use lectern_proto::v1;
-use lectern_session::{Query as _, Result, Session};
-use lectern_text::{self as text, format};
 use serde_json::json;
 
 use super::args::PolicyCommand;
@@ -32,7 +32,7 @@ pub async fn run(command: PolicyCommand, session: &Session) -> Result<()> {
 /// Describes the policy's late deduction, late days and score for missing work, one line each.
 pub(super) fn penalty_lines(policy: &v1::GradingPolicy) -> Vec<String> {
     let late = match &policy.late_rule {
-        Some(rule) => lectern_features::deadlines::late_rule::describe(rule, policy),
+        Some(rule) => lectern_frontend::features::deadlines::late_rule::describe(rule, policy),
         None => lateness::describe_penalty(policy.late, None).unwrap_or_else(|| "no penalty".into()),
     };
     let mut lines = vec![format!("Late    {late}")];

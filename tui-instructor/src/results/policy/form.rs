@@ -1,10 +1,10 @@
 //! The form for a course's grading scheme, late deductions and score for missing work.
 
 use jiff::tz::TimeZone;
-use lectern_course_folder::settings::has_late_steps;
-use lectern_features::deadlines::late_rule;
+use lectern_course::settings::has_late_steps;
+use lectern_frontend::features::deadlines::late_rule;
+use lectern_frontend::text::format::parse_percent;
 use lectern_proto::v1;
-use lectern_text::format::parse_percent;
 use lectern_tui_kit::widgets::form::Form;
 
 use super::{Policy, update};

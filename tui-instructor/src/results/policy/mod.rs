@@ -6,14 +6,14 @@ pub mod form;
 #[cfg(test)]
 pub mod tests;
 
-use lectern_course_folder::settings::scheme;
-pub use lectern_course_folder::settings::scheme::{format_levels, parse_levels};
-use lectern_features::grading::course_grade::one_line;
+use lectern_course::settings::scheme;
+pub use lectern_course::settings::scheme::{format_levels, parse_levels};
+use lectern_frontend::features::grading::course_grade::one_line;
+use lectern_frontend::session::{Query, Result, Session};
+use lectern_frontend::text;
+use lectern_frontend::text::format;
 use lectern_grading::results;
 use lectern_proto::v1::{self, EventKind};
-use lectern_session::{Query, Result, Session};
-use lectern_text as text;
-use lectern_text::format;
 
 use crate::app::{Cx, Job};
 
@@ -63,7 +63,7 @@ pub fn update(
 
 /// Formats the grading scheme, such as `A=90 F=0`. Returns an empty string if there is none.
 pub fn format_scheme(policy: &v1::GradingPolicy) -> String {
-    lectern_text::clean(&scheme::format(policy))
+    lectern_frontend::text::clean(&scheme::format(policy))
 }
 
 /// 100 %, in hundredths of a percent.

@@ -1,5 +1,5 @@
 use jiff::tz::TimeZone;
-use lectern_course_folder::settings::scheme;
+use lectern_course::settings::scheme;
 use lectern_proto::v1;
 
 use super::command::penalty_lines;

@@ -8,10 +8,10 @@ pub(super) mod wording;
 use std::any::Any;
 
 use lectern_client::{AnyResponse, EncodedCall};
+use lectern_frontend::session::{Result, Session};
 use lectern_proto::v1::change_grades_request::What;
 use lectern_proto::v1::score_write::Request;
 use lectern_proto::v1::{self, ScoreWarningKind as Kind};
-use lectern_session::{Result, Session};
 use lectern_tui_kit::program::Reply;
 
 use super::{Answer, Question, User, cancelled};

@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
+use lectern_frontend::text;
 use lectern_proto::v1::{self, ScoreWarningKind as Kind};
-use lectern_text as text;
 
 use super::wording;
 

@@ -1,7 +1,7 @@
 //! Says what happens to a score, and which command brings it back.
 
+use lectern_frontend::text;
 use lectern_proto::v1::{self, ScoreWarningKind as Kind};
-use lectern_text as text;
 
 /// Returns a sentence such as `ada, hw1: the posted 37 falls to 32.5.`
 pub fn describe(warning: &v1::ScoreWarning) -> String {

@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use lectern_course_folder::settings::Settings;
+use lectern_course::settings::Settings;
 
 use crate::ui::settings::flags;
 
@@ -51,7 +51,7 @@ impl fmt::Display for Line {
         let Some(input) = &self.input else { return Ok(()) };
 
         // The shell would run whatever follows the delimiter, so the text must not contain it as it is printed.
-        let input = lectern_text::clean_body(input);
+        let input = lectern_frontend::text::clean_body(input);
         let mut delimiter = String::from("END");
         while input.contains(&delimiter) {
             delimiter.push('_');

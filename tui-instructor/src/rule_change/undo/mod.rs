@@ -3,13 +3,13 @@
 mod line;
 mod settings;
 
-use lectern_features::grading::rubric;
-use lectern_features::quizzes::quiz;
+use lectern_frontend::features::grading::rubric;
+use lectern_frontend::features::quizzes::quiz;
+use lectern_frontend::session::args::AssignmentRef;
+use lectern_frontend::session::{OptionalRead as _, Result, Session};
+use lectern_frontend::text::format::rfc3339;
 use lectern_proto::v1::rule_change::Request;
 use lectern_proto::v1::{self, RegradeRule};
-use lectern_session::args::AssignmentRef;
-use lectern_session::{OptionalRead as _, Result, Session};
-use lectern_text::format::rfc3339;
 
 use self::line::Line;
 use super::Impact;
@@ -119,12 +119,14 @@ async fn of_rubric(hw: &AssignmentRef, session: &Session) -> Result<Line> {
     if criteria.is_empty() {
         return Ok(Line::new("rubric delete", &hw.to_string()));
     }
-    Ok(Line::new("rubric set", &hw.to_string()).word("-").input(lectern_questions::write_rubric(&criteria)))
+    Ok(Line::new("rubric set", &hw.to_string()).word("-").input(lectern_course::questions::write_rubric(&criteria)))
 }
 
 async fn of_quiz(hw: &AssignmentRef, session: &Session) -> Result<Line> {
     let settings = quiz::get(hw, session).await?.quiz.and_then(|quiz| quiz.settings).unwrap_or_default();
-    Ok(Line::new("quiz edit", &hw.to_string()).flag("file", "-").input(lectern_questions::write_quiz(&settings)))
+    Ok(Line::new("quiz edit", &hw.to_string())
+        .flag("file", "-")
+        .input(lectern_course::questions::write_quiz(&settings)))
 }
 
 /// Takes back all regrades of the question, and repeats the earlier ones.

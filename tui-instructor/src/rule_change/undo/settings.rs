@@ -1,11 +1,11 @@
 //! The commands that restore the settings and late rules of a course, a group or an assignment.
 
-use lectern_features::courses::course;
-use lectern_features::coursework::assignment;
+use lectern_frontend::features::courses::course;
+use lectern_frontend::features::coursework::assignment;
+use lectern_frontend::session::args::{AssignmentRef, CourseArg};
+use lectern_frontend::session::{Result, Session};
 use lectern_grading::{late_rule, late_text};
 use lectern_proto::v1;
-use lectern_session::args::{AssignmentRef, CourseArg};
-use lectern_session::{Result, Session};
 
 use super::line::Line;
 

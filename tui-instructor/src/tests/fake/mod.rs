@@ -13,7 +13,7 @@ pub mod shared;
 pub mod teams;
 
 use lectern_client::WatchItem;
-use lectern_extract::Notebook;
+use lectern_documents::extract::Notebook;
 use lectern_proto::{POINT, v1};
 use lectern_tui_kit::remote::Failure;
 use lectern_tui_kit::widgets::form::{Candidate, Candidates, Kind};
@@ -71,7 +71,7 @@ pub struct Fake {
 }
 
 /// An operation that waits for the fake cluster's answer.
-pub type Call<'a> = lectern_tui_kit::testkit::FakeCall<'a, crate::app::Instructor>;
+pub type Call<'a> = lectern_test_kit::screens::FakeCall<'a, crate::app::Instructor>;
 
 /// Each feature's tests answer that feature's operations.
 const FEATURES: &[fn(&mut Call<'_>, &mut Fake)] = &[
@@ -149,7 +149,7 @@ fn candidates(kind: Kind, students: usize) -> Vec<Candidate> {
     }
 }
 
-impl lectern_tui_kit::testkit::FakeServer<crate::app::Instructor> for Fake {
+impl lectern_test_kit::screens::FakeServer<crate::app::Instructor> for Fake {
     fn operation(&mut self, call: &mut Call<'_>) {
         match self.scenario {
             Scenario::Silent => {}

@@ -1,12 +1,12 @@
 //! Answers for the screens that the programs share.
 
 use discussion::{Change, ChangeResult};
-use lectern_features::account::TokenList;
-use lectern_features::courses::calendar::Dates;
-use lectern_features::courses::material::{MaterialDetails, MaterialPages, Materials};
-use lectern_features::courses::search::Search;
-use lectern_features::messages::notification::Notifications;
-use lectern_features::messages::threads::{AnnouncementList, ThreadList, ThreadMessages};
+use lectern_frontend::features::account::TokenList;
+use lectern_frontend::features::courses::calendar::Dates;
+use lectern_frontend::features::courses::material::{MaterialDetails, MaterialPages, Materials};
+use lectern_frontend::features::courses::search::Search;
+use lectern_frontend::features::messages::notification::Notifications;
+use lectern_frontend::features::messages::threads::{AnnouncementList, ThreadList, ThreadMessages};
 use lectern_proto::v1;
 use lectern_tui_kit::remote::Failure;
 use lectern_tui_kit::shared;

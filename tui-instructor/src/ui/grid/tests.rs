@@ -1,6 +1,6 @@
 use crossterm::event::{KeyModifiers, MouseButton};
+use lectern_test_kit::screens::render;
 use lectern_tui_kit::action::DOWN;
-use lectern_tui_kit::testkit::render;
 use lectern_tui_kit::theme::ThemeName;
 
 use super::*;

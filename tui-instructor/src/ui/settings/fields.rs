@@ -1,7 +1,7 @@
 //! The form fields of declared settings.
 
 use jiff::tz::TimeZone;
-use lectern_course_folder::settings::{Edge, Edited, Invalid, Separator, Setting, Settings, Value};
+use lectern_course::settings::{Edge, Edited, Invalid, Separator, Setting, Settings, Value};
 use lectern_tui_kit::widgets::form::{Field, Form};
 
 use crate::ui::form::FieldError;

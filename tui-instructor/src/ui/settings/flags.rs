@@ -5,8 +5,8 @@ use std::path::PathBuf;
 use clap::builder::{PossibleValue, PossibleValuesParser};
 use clap::{Arg, ArgAction, ArgMatches, Args, Command, FromArgMatches, value_parser};
 use jiff::tz::TimeZone;
-use lectern_course_folder::settings::{Choice, Edge, Edited, FlagStyle, Separator, Setting, Settings, Value};
-use lectern_session::{Error, input};
+use lectern_course::settings::{Choice, Edge, Edited, FlagStyle, Separator, Setting, Settings, Value};
+use lectern_frontend::session::{Error, input};
 
 /// The settings of `T` that were given on the command line. Flatten this into a subcommand's arguments.
 #[derive(Debug, Default)]
@@ -29,12 +29,17 @@ impl<T: Settings> Flags<T> {
     }
 
     /// Returns `before` with the given settings. Dates are parsed in `zone`.
-    pub fn apply(&self, before: &T, zone: &TimeZone) -> lectern_session::Result<T> {
+    pub fn apply(&self, before: &T, zone: &TimeZone) -> lectern_frontend::session::Result<T> {
         self.apply_with(before, zone, |_| {})
     }
 
     /// Like [`Self::apply`], but lets `adjust` change the settings before they are checked against each other.
-    pub fn apply_with(&self, before: &T, zone: &TimeZone, adjust: impl FnOnce(&mut T)) -> lectern_session::Result<T> {
+    pub fn apply_with(
+        &self,
+        before: &T,
+        zone: &TimeZone,
+        adjust: impl FnOnce(&mut T),
+    ) -> lectern_frontend::session::Result<T> {
         let mut settings = before.clone();
         for (index, given) in &self.given {
             let setting = &T::ALL[*index];

@@ -1,4 +1,4 @@
-//! Makes flags and form fields of the settings that [`lectern_course_folder::settings`] declares. Both hand typed text to
+//! Makes flags and form fields of the settings that [`lectern_course::settings`] declares. Both hand typed text to
 //! the same parser, so they can't disagree.
 
 pub mod fields;
@@ -9,10 +9,10 @@ mod tests;
 use std::time::Duration;
 
 use jiff::tz::TimeZone;
-use lectern_course_folder::settings::{Choice, Edge, Setting, Settings, Value};
-use lectern_session::args::duration;
-use lectern_text::format::{parse_percent, parse_points, percent_number, points};
-use lectern_text::{dates, now_ms};
+use lectern_course::settings::{Choice, Edge, Setting, Settings, Value};
+use lectern_frontend::session::args::duration;
+use lectern_frontend::text::format::{parse_percent, parse_points, percent_number, points};
+use lectern_frontend::text::{dates, now_ms};
 
 /// Formats a setting's value as it is typed: one text, a list's items, or nothing if it is empty.
 fn get<T: Settings>(setting: &Setting<T>, settings: &T) -> Vec<String> {
@@ -24,7 +24,7 @@ fn get<T: Settings>(setting: &Setting<T>, settings: &T) -> Vec<String> {
         Value::SomeOf(choices, at) => return at(it).iter().filter_map(|number| name(choices, *number)).collect(),
         Value::Custom { get, .. } => return get(it).into_iter().filter(|text| !text.is_empty()).collect(),
         Value::Text(at) | Value::Name(at) | Value::Markdown(at) => Some(at(it).clone()),
-        Value::Formula(at) => Some(lectern_features::grading::course_grade::one_line(at(it))),
+        Value::Formula(at) => Some(lectern_frontend::features::grading::course_grade::one_line(at(it))),
         Value::Switch(at) => Some(at(it).to_string()),
         Value::Count(at) | Value::TimeLimit(at) => number(at(it).to_string()),
         Value::OptionalCount(at) => at(it).map(|count| count.to_string()),
@@ -32,7 +32,7 @@ fn get<T: Settings>(setting: &Setting<T>, settings: &T) -> Vec<String> {
         Value::Points(at) => number(points(*at(it))),
         Value::Percent(at) => number(percent_number((*at(it)).into())),
         Value::OptionalPercent(at) => at(it).map(|percent| percent_number(percent.into())),
-        Value::Date(_, at) => at(it).map(lectern_text::format::rfc3339),
+        Value::Date(_, at) => at(it).map(lectern_frontend::text::format::rfc3339),
         Value::OneOf(choices, at) => name(choices, *at(it)),
         Value::FolderOnly => None,
     };

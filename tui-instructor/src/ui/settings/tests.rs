@@ -5,9 +5,9 @@ use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::path::Path;
 
 use jiff::tz::TimeZone;
-use lectern_course_folder::folder::{self, Today};
-use lectern_course_folder::settings::{Edited, Setting, Settings, Value, update_course_request};
-use lectern_course_folder::{About, Assignment, Checker, Course, Group, Policy};
+use lectern_course::folder::{self, Today};
+use lectern_course::settings::{Edited, Setting, Settings, Value, update_course_request};
+use lectern_course::{About, Assignment, Checker, Course, Group, Policy};
 use lectern_proto::v1;
 use lectern_tui_kit::render_context::RenderContext;
 use lectern_tui_kit::theme::ThemeName;
@@ -197,7 +197,7 @@ fn by_flag<T: Settings>(before: &T, values: &[(&str, String)]) -> T {
     let flag = |(name, typed): &(&str, String)| {
         let setting = T::ALL.iter().find(|it| it.name == *name).unwrap();
         let typed = match (&setting.value, &**typed) {
-            _ if setting.flag_style == lectern_course_folder::settings::FlagStyle::File => {
+            _ if setting.flag_style == lectern_course::settings::FlagStyle::File => {
                 std::fs::write(&file, typed).unwrap();
                 file.path().to_str().unwrap()
             }
@@ -220,7 +220,7 @@ fn form_of<T: Settings>(settings: &T) -> Form {
 fn submit<T: Settings>(mut form: Form, before: &T) -> T {
     let mut ctx = RenderContext::new(ThemeName::Mono, true);
     ctx.zone = TimeZone::UTC;
-    ctx.now_ms = lectern_text::now_ms();
+    ctx.now_ms = lectern_frontend::text::now_ms();
     form.check(&ctx).unwrap();
     fields::read(&form, before).unwrap_or_else(|error| panic!("{}: {}", error.field, error.message))
 }

@@ -3,7 +3,7 @@
 mod shell_only;
 mod signposts;
 
-use lectern_features::coursework::timed;
+use lectern_frontend::features::coursework::timed;
 use lectern_proto::v1;
 use lectern_tui_kit::catalogue::{self, Needs};
 use lectern_tui_kit::list_screen::ListScreen;

@@ -50,7 +50,7 @@ pub const HELP: Help = Help {
 #[cfg(test)]
 mod tests {
     use clap::CommandFactory as _;
-    use lectern_tui_kit::testkit::{check_help, check_released_commands, resolve};
+    use lectern_test_kit::screens::{check_help, check_released_commands, resolve};
 
     use crate::app::cli::Cli;
 

@@ -6,11 +6,11 @@
 mod help;
 
 use clap::{Parser, Subcommand};
-use lectern_features::account::{SharedCommand, ssh};
-use lectern_features::courses::watch::WatchArgs;
-use lectern_features::courses::{calendar, material, search};
-use lectern_features::messages::{notification, threads, tutor};
-use lectern_session::args::GlobalArgs;
+use lectern_frontend::features::account::{SharedCommand, ssh};
+use lectern_frontend::features::courses::watch::WatchArgs;
+use lectern_frontend::features::courses::{calendar, material, search};
+use lectern_frontend::features::messages::{notification, threads, tutor};
+use lectern_frontend::session::args::GlobalArgs;
 use lectern_tui_kit::guide::{GuideCommand, WithHelp as _};
 use lectern_tui_kit::settings::TuiArgs;
 
@@ -159,7 +159,7 @@ pub enum Command {
     Announcement(threads::AnnouncementCommand),
     /// Choose which emails you get.
     #[command(subcommand)]
-    Mail(lectern_features::account::mail::MailCommand),
+    Mail(lectern_frontend::features::account::mail::MailCommand),
     /// Manage your public keys for ssh.
     #[command(subcommand)]
     Key(ssh::KeyCommand),

@@ -8,8 +8,8 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use lectern_client::Call;
+use lectern_frontend::session::Session;
 use lectern_proto::v1;
-use lectern_session::Session;
 use lectern_tui_kit::program::{RETRY_DELAY, Reply};
 use lectern_tui_kit::remote::Failure;
 use lectern_tui_kit::shared;

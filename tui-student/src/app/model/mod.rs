@@ -19,7 +19,7 @@ use crate::app::places::MenuCache;
 use crate::grades::Grades;
 use crate::submissions::Attempts;
 
-pub use lectern_session::args::AssignmentRef;
+pub use lectern_frontend::session::args::AssignmentRef;
 
 /// A result that a screen passes back to the screen below it on the stack.
 #[derive(Clone, Debug, PartialEq, Eq)]

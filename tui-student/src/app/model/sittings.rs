@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use lectern_features::coursework::sitting::Sitting;
-use lectern_features::coursework::sitting::announcements::Announcements;
+use lectern_frontend::features::coursework::sitting::Sitting;
+use lectern_frontend::features::coursework::sitting::announcements::Announcements;
 use lectern_proto::v1;
 
 use crate::app::model::AssignmentRef;

@@ -1,7 +1,7 @@
 //! Reloads the home's data for other screens that need it. The home itself doesn't reload while it is hidden.
 
 use lectern_client::WatchItem;
-use lectern_features::messages::notification;
+use lectern_frontend::features::messages::notification;
 use lectern_proto::v1;
 use lectern_proto::v1::NotificationKind;
 use lectern_tui_kit::operation::{Job, Ticket};

@@ -15,10 +15,10 @@ use std::time::Duration;
 use clap::{CommandFactory as _, Parser as _};
 use lectern_client::Reason;
 use lectern_client::outbox::is_cluster_unavailable;
-use lectern_features::coursework::{assignment, offline, starter};
+use lectern_frontend::features::coursework::{assignment, offline, starter};
+use lectern_frontend::session::args::{AssignmentRef, GlobalArgs};
+use lectern_frontend::session::{Error, Result, Session, guest, output};
 use lectern_proto::v1;
-use lectern_session::args::{AssignmentRef, GlobalArgs};
-use lectern_session::{Error, Result, Session, guest, output};
 
 use self::slot::{Kind, Slot};
 use super::cli::{Cli, Command};

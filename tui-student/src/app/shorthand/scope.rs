@@ -4,10 +4,10 @@ use std::path::Path;
 
 use lectern_client::Reason;
 use lectern_client::outbox::is_cluster_unavailable;
-use lectern_features::courses::course;
-use lectern_features::messages::threads;
-use lectern_session::args::{AssignmentRef, CourseArg, ScopeArg};
-use lectern_session::{Result, Session};
+use lectern_frontend::features::courses::course;
+use lectern_frontend::features::messages::threads;
+use lectern_frontend::session::args::{AssignmentRef, CourseArg, ScopeArg};
+use lectern_frontend::session::{Result, Session};
 
 use super::{assignment_of_folder, current_courses, exists};
 use crate::app::cli::{Command, ThreadCommand};

@@ -4,7 +4,7 @@ use std::any::TypeId;
 use std::ffi::OsString;
 
 use clap::{Arg, Command};
-use lectern_session::args::{AssignmentRef, CourseArg, NumberedArg, ScopeArg};
+use lectern_frontend::session::args::{AssignmentRef, CourseArg, NumberedArg, ScopeArg};
 
 /// What a subcommand's first argument names.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -60,8 +60,10 @@ fn state(item: &Item, ctx: &RenderContext) -> Span<'static> {
             Span::styled(labels::format_score(*score, *possible), labels::score_style(*score, *possible, None, ctx))
         }
         Item::Check(check) => match &check.report {
-            Some(report) => Span::raw(lectern_features::checks::check::score(report)),
-            None if lectern_features::checks::check::is_pending(check) => Span::styled("being tested", theme.info),
+            Some(report) => Span::raw(lectern_frontend::features::checks::check::score(report)),
+            None if lectern_frontend::features::checks::check::is_pending(check) => {
+                Span::styled("being tested", theme.info)
+            }
             None => Span::styled("no result", theme.dim),
         },
         Item::Pledge(_) => Span::styled("NOT submitted", theme.warn),

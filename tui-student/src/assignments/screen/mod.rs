@@ -5,10 +5,10 @@ mod view;
 
 use crossterm::event::{MouseEvent, MouseEventKind};
 use lectern_client::WatchItem;
-use lectern_features::coursework::submission::explain_counted_attempt;
-use lectern_features::coursework::timed;
-use lectern_features::grading::rubric;
-use lectern_features::quizzes::quiz::is_quiz;
+use lectern_frontend::features::coursework::submission::explain_counted_attempt;
+use lectern_frontend::features::coursework::timed;
+use lectern_frontend::features::grading::rubric;
+use lectern_frontend::features::quizzes::quiz::is_quiz;
 use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, BACK, OPEN, Scope, TOP, panel_index};
 use lectern_tui_kit::operation::{Job, Live, LiveData, Ticket};
@@ -149,10 +149,10 @@ impl AssignmentScreen {
             let takes_files = labels::accepts(&settings, &[v1::SubmissionType::Files, v1::SubmissionType::Directory]);
             let hint = match (labels::text_not_accepted_message(&settings), takes_files) {
                 _ if self.awaits_start() || self.assignment().is_some_and(|it| it.content_hidden) => "",
-                (None, true) if lectern_session::guest::is_on() => {
+                (None, true) if lectern_frontend::session::guest::is_on() => {
                     &format!(" Press {WRITE} to write. Files: ssh me@HOST submit")
                 }
-                (Some(_), true) if lectern_session::guest::is_on() => " To send files: ssh me@HOST submit",
+                (Some(_), true) if lectern_frontend::session::guest::is_on() => " To send files: ssh me@HOST submit",
                 (None, true) => &format!(" Press {WRITE} to write, or {PICK_FILES} to choose files."),
                 (None, false) => &format!(" Press {WRITE} to write."),
                 (Some(_), true) => &format!(" Press {PICK_FILES} to choose files."),

@@ -1,6 +1,6 @@
 //! Draws the assignment screen: the header with its dates and status, the description, and the list.
 
-use lectern_features::coursework::timed;
+use lectern_frontend::features::coursework::timed;
 use lectern_proto::v1;
 use lectern_tui_kit::overflow::AtMost as _;
 use lectern_tui_kit::render_context::{Canvas, RenderContext, is_short};
@@ -27,7 +27,7 @@ impl AssignmentScreen {
         let area = self.saver.view(area, canvas);
         let Some(area) = placeholders::draw_load_state(self.assignment.remote(), "the assignment", area, canvas) else {
             // The assignment hasn't loaded, but the student can still write a draft offline.
-            let hint = if lectern_session::guest::is_on() {
+            let hint = if lectern_frontend::session::guest::is_on() {
                 ""
             } else {
                 &canvas.ctx.key_hint(&format!("Press {WRITE} to write your draft. It is saved on this machine."))
@@ -46,13 +46,13 @@ impl AssignmentScreen {
         let settings = assignment.settings.clone().unwrap_or_default();
         let max_lines = header::max_lines_per_group(area);
         let lay_out = |facts: Vec<Span<'static>>| ctx.facts(facts, area.width).at_most(max_lines, ctx);
-        let points = Span::styled(lectern_text::with_points(settings.points_possible), theme.dim);
+        let points = Span::styled(lectern_frontend::text::with_points(settings.points_possible), theme.dim);
         let mut lines: Vec<Line<'static>> =
             lay_out(vec![Span::styled(text::clean(&settings.title), theme.title), points]).collect();
         let time = match self.clock.end(ctx) {
             Some(end) => vec![end],
             None if !self.clock.is_running() => labels::dates(assignment, ctx),
-            None if lectern_session::guest::is_on() => Vec::new(),
+            None if lectern_frontend::session::guest::is_on() => Vec::new(),
             None => vec![Span::raw(ctx.key_hint(&format!("press {START} to open the workbench")))],
         };
         lines.extend(lay_out(time));
@@ -61,12 +61,12 @@ impl AssignmentScreen {
         }
         if let Some(admission) = &assignment.admission {
             let (label, style) = (
-                lectern_features::grading::course_grade::admission(admission),
+                lectern_frontend::features::grading::course_grade::admission(admission),
                 if admission.admitted { theme.dim } else { theme.warn },
             );
             lines.extend(text::wrapped(&label, area.width, style).at_most(max_lines, ctx));
         }
-        for notice in lectern_features::deadlines::late_rule::retake_notice(assignment)
+        for notice in lectern_frontend::features::deadlines::late_rule::retake_notice(assignment)
             .into_iter()
             .chain(extensions::screen::request_status(assignment))
         {
@@ -81,7 +81,7 @@ impl AssignmentScreen {
         }
         if !assignment.team_set.is_empty() {
             let team_line = match &assignment.team {
-                Some(team) => format!("{}: {}", team.name, lectern_features::courses::team::members(team)),
+                Some(team) => format!("{}: {}", team.name, lectern_frontend::features::courses::team::members(team)),
                 None => {
                     ctx.key_hint(&format!("This is team work ({}). Press {TEAM} to join a team.", assignment.team_set))
                 }
@@ -107,7 +107,8 @@ impl AssignmentScreen {
             Span::styled("being submitted", theme.info)
         } else {
             // Leave the test results out of the status, because the header shows them on a separate line.
-            let is_failing = mine.test_summary().as_ref().is_some_and(lectern_features::checks::check::is_failing);
+            let is_failing =
+                mine.test_summary().as_ref().is_some_and(lectern_frontend::features::checks::check::is_failing);
             let mine = Some(v1::MySubmissionState { tests: None, tests_unscored: false, ..mine });
             let status = labels::assignment_status(&v1::Assignment { mine, ..assignment.clone() }, ctx);
             if is_failing { status.style(theme.warn) } else { status }

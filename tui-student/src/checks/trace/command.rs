@@ -4,9 +4,9 @@ use std::time::Duration;
 
 use lectern_diagnosis::SourceFile;
 use lectern_diagnosis::trace::{Kind, Trace};
-use lectern_session::progress::Spinner;
-use lectern_session::{Result, Session};
-use lectern_text as text;
+use lectern_frontend::session::progress::Spinner;
+use lectern_frontend::session::{Result, Session};
+use lectern_frontend::text;
 use lectern_tui_kit::text::width;
 use serde_json::json;
 

@@ -14,13 +14,13 @@ use std::time::Duration;
 use lectern_client::{LocalFile, TestObstacle};
 use lectern_diagnosis::trace::{End, Kind, NoTrace, Trace};
 use lectern_diagnosis::{SourceFile, TestQuestion};
-use lectern_features::checks::public_tests::{self, Run};
-use lectern_features::coursework::{submission, transfer};
-use lectern_files::scratch::Scratch;
+use lectern_frontend::features::checks::public_tests::{self, Run};
+use lectern_frontend::features::coursework::{submission, transfer};
+use lectern_frontend::files::scratch::Scratch;
+use lectern_frontend::session::args::AssignmentRef;
+use lectern_frontend::session::{Error, Query, Result, Session};
 use lectern_proto::v1;
 use lectern_proto::v1::EventKind;
-use lectern_session::args::AssignmentRef;
-use lectern_session::{Error, Query, Result, Session};
 use lectern_tui_kit::subject::FailedTest;
 
 use super::TestedFiles;
@@ -188,12 +188,12 @@ fn describe_focus(trace: &Trace) -> &'static str {
 /// Returns the text of one of the trace's files, safe to draw and with spaces for tabs.
 fn file_text(trace: &Trace, index: usize, files: &[SourceFile]) -> String {
     let file = files.iter().find(|file| file.name == trace.files[index]);
-    file.map_or_default(|file| lectern_text::clean_body(&file.text).replace('\t', "    "))
+    file.map_or_default(|file| lectern_frontend::text::clean_body(&file.text).replace('\t', "    "))
 }
 
 /// Writes the reason for a missing trace as a sentence.
 pub fn sentence(reason: &Untraced) -> String {
-    let reason = lectern_text::clean(&reason.to_string());
+    let reason = lectern_frontend::text::clean(&reason.to_string());
     let mut letters = reason.chars();
     letters.next().into_iter().flat_map(char::to_uppercase).chain(letters).chain(['.']).collect()
 }

@@ -3,8 +3,8 @@
 use lectern_diagnosis::SourceFile;
 use lectern_diagnosis::trace::{NoTrace, Trace};
 use lectern_proto::v1;
+use lectern_test_kit::screens::{Harness, check_picture};
 use lectern_tui_kit::render_context::RenderContext;
-use lectern_tui_kit::testkit::{Harness, check_picture};
 use lectern_tui_kit::theme::ThemeName;
 
 use super::{Traced, TracedTest, command, of_run};

@@ -155,7 +155,7 @@ impl Draft {
     fn state_lines(&self, width: u16, canvas: &Canvas<'_>) -> Vec<Line<'static>> {
         let (local, remote) = (self.local_status(canvas), self.remote_status(canvas));
         // Hide the local status from guests, whose local copy is deleted when they disconnect.
-        let local = (!lectern_session::guest::is_on()).then(|| Line::from(local));
+        let local = (!lectern_frontend::session::guest::is_on()).then(|| Line::from(local));
         let mut lines = canvas.ctx.facts(local.into_iter().chain([Line::from(remote)]), width);
         if let Some(other) = self.remote.other {
             let message = canvas.ctx.key_hint(&format!("{other} is kept, too. Press {SHOW_VERSIONS} to see it."));
@@ -341,7 +341,8 @@ impl Screen<Student> for Draft {
 
     /// Warns a guest if saving to the server failed, because guests have no local draft after they disconnect.
     fn unsaved(&self, _model: &Model) -> Option<Unsaved> {
-        (lectern_session::guest::is_on() && self.remote.failure.is_some()).then(|| Unsaved::Typed("your draft".into()))
+        (lectern_frontend::session::guest::is_on() && self.remote.failure.is_some())
+            .then(|| Unsaved::Typed("your draft".into()))
     }
 
     fn on_quit(&mut self, cx: &mut Cx<'_, Student>) {

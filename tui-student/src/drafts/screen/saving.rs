@@ -85,7 +85,8 @@ impl Draft {
 
     fn pause_before_save(&self) -> Effect {
         // Over ssh, the local copy ends with the connection.
-        let has_local_copy = !lectern_session::guest::is_on() && self.local.failure.is_none() && !self.local.slow;
+        let has_local_copy =
+            !lectern_frontend::session::guest::is_on() && self.local.failure.is_none() && !self.local.slow;
         match self.remote.longer_delay_ms {
             Some(ms) if has_local_copy => Effect::Pause { ms },
             _ => Effect::Pause { ms: SAVE_DELAY_MS },

@@ -15,7 +15,7 @@ use std::collections::BTreeSet;
 
 use crossterm::event::{MouseEvent, MouseEventKind};
 use lectern_client::WatchItem;
-use lectern_features::courses::home::deadline;
+use lectern_frontend::features::courses::home::deadline;
 use lectern_proto::{unread, v1};
 use lectern_tui_kit::action::{Action, BOTTOM, DOWN, OPEN, REFRESH, Scope, TOP, UP, panel_index};
 use lectern_tui_kit::operation::{Live, LiveData, Ticket};
@@ -295,7 +295,7 @@ impl Home {
     }
 
     fn ask_to_sign_out(&mut self, cx: &mut Cx<'_, Student>) {
-        let drafts = if lectern_session::guest::is_on() {
+        let drafts = if lectern_frontend::session::guest::is_on() {
             "Drafts stay on the server."
         } else {
             "Drafts stay on this machine and on the server."

@@ -1,9 +1,9 @@
 //! The preview of the selected row on the home screen.
 
-use lectern_features::courses::home::deadline;
+use lectern_frontend::features::courses::home::deadline;
+use lectern_frontend::text::format::percent;
 use lectern_grading::Percent;
 use lectern_proto::v1;
-use lectern_text::format::percent;
 use lectern_tui_kit::action::OPEN;
 use lectern_tui_kit::render_context::RenderContext;
 use lectern_tui_kit::shared::courses::CourseRow;
@@ -23,7 +23,7 @@ const BAR_WIDTH: u8 = 12;
 pub fn for_task(task: &Task, model: &Model, width: u16, ctx: &RenderContext) -> Preview {
     let item = &task.item;
     let due = deadline(item).map_or_else(|| "no due date".into(), |at| format!("due {}", ctx.time_and_zone(at)));
-    let points = lectern_text::with_points(item.points_possible);
+    let points = lectern_frontend::text::with_points(item.points_possible);
     let opens = item.unlock_at_ms.filter(|at| *at > ctx.now_ms).map(|at| format!("opens {}", ctx.time_and_zone(at)));
     let status = opens.map_or_else(|| task.status(ctx), Span::raw);
     let name = Span::styled(text::clean(&task.assignment_ref().to_string()), ctx.theme.dim);

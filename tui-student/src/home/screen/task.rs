@@ -3,8 +3,8 @@
 
 use std::collections::BTreeMap;
 
-use lectern_features::checks::check;
-use lectern_features::courses::home::deadline;
+use lectern_frontend::features::checks::check;
+use lectern_frontend::features::courses::home::deadline;
 use lectern_proto::v1::{self, NotificationKind};
 use lectern_tui_kit::action::OPEN;
 use lectern_tui_kit::render_context::RenderContext;

@@ -2,7 +2,7 @@
 //! and sums up each round.
 
 use crossterm::event::MouseEvent;
-use lectern_features::quizzes::rounds::{self, Topic, topic_name};
+use lectern_frontend::features::quizzes::rounds::{self, Topic, topic_name};
 use lectern_proto::v1;
 use lectern_proto::v1::Answer;
 use lectern_tui_kit::action::{Action, BACK, BOTTOM, DOWN, PAGE_DOWN, PAGE_UP, Scope, TOP, UP};

@@ -1,7 +1,7 @@
 //! The texts that go beside a question: what to know before answering, the result, and the end of the round.
 
-use lectern_features::quizzes::practice::{describe_difficulty, passage_location};
-use lectern_features::quizzes::rounds::{self, ANSWERS_FOR_LEVEL, Topic, topic_name};
+use lectern_frontend::features::quizzes::practice::{describe_difficulty, passage_location};
+use lectern_frontend::features::quizzes::rounds::{self, ANSWERS_FOR_LEVEL, Topic, topic_name};
 use lectern_proto::v1::{self, ItemKind, PracticeRetry};
 use lectern_tui_kit::quiz::backticks::backticks_of;
 use lectern_tui_kit::quiz::is_answered;

@@ -5,8 +5,8 @@ mod cards;
 mod progress;
 mod view;
 
-use lectern_features::quizzes::practice::{describe_coursework, describe_style};
-use lectern_features::quizzes::rounds::{Topic, topic_name};
+use lectern_frontend::features::quizzes::practice::{describe_coursework, describe_style};
+use lectern_frontend::features::quizzes::rounds::{Topic, topic_name};
 use lectern_proto::v1;
 use lectern_proto::v1::ExplanationStyle;
 use lectern_tui_kit::action::{Action, OPEN, Scope};

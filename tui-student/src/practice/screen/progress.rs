@@ -1,6 +1,6 @@
 //! Draws levels, and the progress of a round.
 
-use lectern_features::quizzes::rounds::{ANSWERS_FOR_LEVEL, Topic, describe_state, short_level};
+use lectern_frontend::features::quizzes::rounds::{ANSWERS_FOR_LEVEL, Topic, describe_state, short_level};
 use lectern_proto::v1::{self, ExplanationStyle};
 use lectern_tui_kit::render_context::RenderContext;
 use ratatui::style::Style;
@@ -36,7 +36,7 @@ pub(super) fn state(topic: &Topic, ctx: &RenderContext) -> Line<'static> {
 
 /// Formats a day, such as `Thu 7 Jan`.
 pub(super) fn day(ms: i64, ctx: &RenderContext) -> String {
-    lectern_text::in_zone(ms, "%a %-d %b", ctx.zone.clone())
+    lectern_frontend::text::in_zone(ms, "%a %-d %b", ctx.zone.clone())
 }
 
 /// Returns a mark for each question of a round. With `is_asking`, the first unanswered one stands out.

@@ -1,6 +1,6 @@
 //! Lays out the practice screen: the round's progress, the question, and the cards beside or below it.
 
-use lectern_features::quizzes::rounds::{describe_place, topic_name};
+use lectern_frontend::features::quizzes::rounds::{describe_place, topic_name};
 use lectern_proto::v1;
 use lectern_tui_kit::quiz::backticks::backticks_of;
 use lectern_tui_kit::quiz::question_view::{QuestionView, instruction_for};

@@ -4,7 +4,7 @@ pub mod sheet;
 pub mod take;
 pub mod view;
 
-use lectern_features::quizzes::quiz;
+use lectern_frontend::features::quizzes::quiz;
 use lectern_proto::v1;
 use lectern_proto::v1::QuizAttemptState;
 use lectern_tui_kit::action::{Action, BACK, OPEN, Scope};
@@ -70,7 +70,7 @@ impl QuizScreen {
         if self.running_attempt().is_some() {
             return None;
         }
-        lectern_features::deadlines::late_rule::quiz_warning(self.assignment()?, self.quiz()?, now_ms)
+        lectern_frontend::features::deadlines::late_rule::quiz_warning(self.assignment()?, self.quiz()?, now_ms)
     }
 
     fn quiz(&self) -> Option<&v1::Quiz> {
@@ -106,7 +106,7 @@ impl QuizScreen {
         let limit = self.quiz().map_or(0, |quiz| quiz.time_limit_seconds);
         let warning = match limit {
             0 => "It counts as one of your attempts.".into(),
-            _ => format!("You have {} once you start.", lectern_text::span(limit.into())),
+            _ => format!("You have {} once you start.", lectern_frontend::text::span(limit.into())),
         };
         let (begun, allowed) = self.attempt_counts();
         let consequence = match labels::last_attempt_warning(begun, allowed) {
@@ -130,7 +130,7 @@ impl QuizScreen {
         let width = area.width;
         let theme = ctx.theme;
         let Some(quiz) = self.quiz() else { return Vec::new() };
-        let points = lectern_text::with_points(quiz.points_possible);
+        let points = lectern_frontend::text::with_points(quiz.points_possible);
         let title = [Span::styled(text::clean(&quiz.title), theme.title), Span::styled(points, theme.dim)];
         let mut lines = ctx.facts(title, width);
         lines.extend(self.assignment().into_iter().flat_map(|it| ctx.facts(labels::dates(it, ctx), width)));

@@ -6,7 +6,7 @@
 
 use crossterm::event::{KeyCode, KeyEvent, MouseEvent};
 use lectern_client::{Reason, WatchItem, new_key};
-use lectern_features::quizzes::quiz::non_numeric_warning;
+use lectern_frontend::features::quizzes::quiz::non_numeric_warning;
 use lectern_proto::v1;
 use lectern_proto::v1::{Answer, ItemKind};
 use lectern_tui_kit::action::{Action, BACK, BOTTOM, DOWN, Scope, TOP, UP};

@@ -88,7 +88,9 @@ fn header_lines(
         let why = if attempt.waits_for_marking > 0 { "not graded yet" } else { "the score is not shown" };
         let score = attempt.score.map_or_else(
             || why.into(),
-            |score| format!("{} of {}", text::points(score), lectern_text::with_points(attempt.points_possible)),
+            |score| {
+                format!("{} of {}", text::points(score), lectern_frontend::text::with_points(attempt.points_possible))
+            },
         );
         vec![
             Span::styled(score, theme.title),

@@ -3,9 +3,9 @@
 use std::path::PathBuf;
 
 use lectern_client::private_file;
-use lectern_features::json;
-use lectern_session::{OptionalRead as _, Query as _, Result, Session, output};
-use lectern_text::{self as text, format};
+use lectern_frontend::features::json;
+use lectern_frontend::session::{OptionalRead as _, Query as _, Result, Session, output};
+use lectern_frontend::text::{self as text, format};
 use serde_json::{Value, json};
 
 use super::{ADVICE, Lost, LostWork};

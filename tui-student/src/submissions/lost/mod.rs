@@ -16,9 +16,9 @@ use std::path::PathBuf;
 
 use lectern_client::Reason;
 use lectern_client::receipt::{self, Receipt};
-use lectern_features::coursework::submission;
+use lectern_frontend::features::coursework::submission;
+use lectern_frontend::session::{Query, Result, Session};
 use lectern_proto::v1::{self, EventKind};
-use lectern_session::{Query, Result, Session};
 
 use crate::app::model::AssignmentRef;
 

@@ -1,4 +1,4 @@
-use lectern_tui_kit::testkit::Harness;
+use lectern_test_kit::screens::Harness;
 
 use super::*;
 use crate::app::program::Student;

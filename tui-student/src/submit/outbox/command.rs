@@ -3,13 +3,13 @@
 
 use lectern_client::outbox::{Outbox, Queued, is_cluster_unavailable, should_queue};
 use lectern_client::{Code, NewSubmission, Reason, SubmitOutcome};
-use lectern_features::coursework::{submission, transfer};
-use lectern_features::deadlines::lateness;
-use lectern_features::json;
-use lectern_session::progress::Bar;
-use lectern_session::{Error, Result, Session, output};
-use lectern_text::table::{cut, keep, spare};
-use lectern_text::{self as text, format};
+use lectern_frontend::features::coursework::{submission, transfer};
+use lectern_frontend::features::deadlines::lateness;
+use lectern_frontend::features::json;
+use lectern_frontend::session::progress::Bar;
+use lectern_frontend::session::{Error, Result, Session, output};
+use lectern_frontend::text::table::{cut, keep, spare};
+use lectern_frontend::text::{self as text, format};
 use serde_json::{Value, json};
 
 use super::args::OutboxCommand;

@@ -8,8 +8,8 @@ use std::time::Duration;
 
 use lectern_client::outbox::{self as work, Outbox, is_cluster_unavailable};
 use lectern_client::{NewSubmission, Reason};
+use lectern_frontend::session::{Change, Error, Query, Session};
 use lectern_proto::v1::EventKind;
-use lectern_session::{Change, Error, Query, Session};
 use lectern_tui_kit::program::{RETRY_DELAY, Reply};
 use lectern_tui_kit::remote::Failure;
 use lectern_tui_kit::shared::check_auth;

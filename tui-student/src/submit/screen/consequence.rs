@@ -28,12 +28,12 @@ pub(super) fn consequence(assignment: &v1::Assignment, now_ms: i64) -> String {
             _ => last.map_or_else(|| RESUBMIT_NOTICE.into(), |last| format!("{last} {RESUBMIT_NOTICE}")),
         };
     }
-    if lectern_features::deadlines::late_rule::keeps_on_time_attempt(assignment) {
+    if lectern_frontend::features::deadlines::late_rule::keeps_on_time_attempt(assignment) {
         let unless = if mine.score.is_some() { "the staff choose" } else { "you choose" };
         return format!(
             "The due date has passed. Your earlier attempt was on time and still counts, unless {unless} this one."
         );
     }
-    let cost = lectern_features::deadlines::late_rule::cost_at(assignment, now_ms, "Submitting now");
+    let cost = lectern_frontend::features::deadlines::late_rule::cost_at(assignment, now_ms, "Submitting now");
     format!("The due date has passed. {}", cost.unwrap_or_else(|| "Submitting now costs nothing.".into()))
 }

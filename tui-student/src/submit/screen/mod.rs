@@ -7,9 +7,9 @@ use std::path::PathBuf;
 
 use crossterm::event::KeyEvent;
 use lectern_client::Reason;
-use lectern_features::coursework::assignment::accepts_directory;
-use lectern_features::coursework::folder::{is_junk, join_names};
-use lectern_features::coursework::missing_files;
+use lectern_frontend::features::coursework::assignment::accepts_directory;
+use lectern_frontend::features::coursework::folder::{is_junk, join_names};
+use lectern_frontend::features::coursework::missing_files;
 use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, BACK, Scope};
 use lectern_tui_kit::remote::{Failure, Remote, RemoteState, RequestId};
@@ -207,8 +207,9 @@ impl SubmitScreen {
         // instead of a late one, so don't promise that this attempt will count.
         let fallback = || "Earlier attempts are kept.".into();
         let notice = known.map_or_else(fallback, |assignment| consequence(assignment, cx.now_ms));
-        let retake =
-            known.and_then(lectern_features::deadlines::late_rule::retake_notice).map(|cost| format!(" {cost}"));
+        let retake = known
+            .and_then(lectern_frontend::features::deadlines::late_rule::retake_notice)
+            .map(|cost| format!(" {cost}"));
         let has_team = known.is_some_and(|assignment| assignment.team.is_some());
         let whose = if has_team { "Your team's" } else { "Your" };
         let left_out = self.unaccepted.describe().map_or_default(|names| format!(" Left out: {names}."));
@@ -288,7 +289,7 @@ impl SubmitScreen {
             Ok(SubmitResult::Submission(stored))
                 if self.is_in_exam(cx.model) && stored.counted.attempt == stored.submission.attempt =>
             {
-                let has_receipt = stored.receipt.is_ok() || lectern_session::guest::is_on();
+                let has_receipt = stored.receipt.is_ok() || lectern_frontend::session::guest::is_on();
                 let receipt = if has_receipt {
                     ""
                 } else {

@@ -1,7 +1,7 @@
 //! Draws the submit screen's three stages: the review, the progress and the receipt.
 
 use lectern_client::Reason;
-use lectern_features::coursework::folder::{Junk, describe_junk, join_names};
+use lectern_frontend::features::coursework::folder::{Junk, describe_junk, join_names};
 use lectern_tui_kit::remote::Failure;
 use lectern_tui_kit::render_context::Canvas;
 use lectern_tui_kit::widgets::progress as transfer;
@@ -177,7 +177,10 @@ fn receipt_notes(stored: &AcceptedAttempt, width: u16, canvas: &Canvas<'_>) -> V
     let AcceptedAttempt { submission, counted, receipt } = stored;
     let mut lines = Vec::new();
     if counted.attempt != submission.attempt {
-        lines.push((lectern_features::coursework::submission::explain_still_counts(submission, counted), theme.warn));
+        lines.push((
+            lectern_frontend::features::coursework::submission::explain_still_counts(submission, counted),
+            theme.warn,
+        ));
         let advice = if counted.locked {
             "Only the staff can make this one count. Ask your instructor.".into()
         } else {
@@ -188,7 +191,7 @@ fn receipt_notes(stored: &AcceptedAttempt, width: u16, canvas: &Canvas<'_>) -> V
         lines.push((advice, theme.dim));
     }
     lines.push(match receipt {
-        _ if lectern_session::guest::is_on() => {
+        _ if lectern_frontend::session::guest::is_on() => {
             let assignment_ref = AssignmentRef::new(&submission.course_slug, &submission.assignment_slug);
             (format!("To print the signed receipt: ssh me@HOST receipt show {assignment_ref}"), theme.text)
         }

@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use lectern_features::coursework::timed;
+use lectern_frontend::features::coursework::timed;
 use lectern_proto::v1;
 use lectern_tui_kit::operation::{Live, LiveData};
 use lectern_tui_kit::render_context::RenderContext;

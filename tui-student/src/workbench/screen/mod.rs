@@ -15,9 +15,9 @@ use std::rc::Rc;
 
 use crossterm::event::{KeyCode, KeyEvent, MouseEvent, MouseEventKind};
 use lectern_client::{TestObstacle, WatchItem};
-use lectern_features::checks::remote_tests;
+use lectern_frontend::features::checks::remote_tests;
+use lectern_frontend::session::guest;
 use lectern_proto::v1;
-use lectern_session::guest;
 use lectern_tui_kit::action::{Action, BACK, DOWN, READER_PAGE_DOWN, READER_PAGE_UP, REFRESH, Scope, UP, panel_index};
 use lectern_tui_kit::operation::{Job, Live, LiveData, Ticket};
 use lectern_tui_kit::placeholders::failure_message;

@@ -37,7 +37,7 @@ pub fn rows(check: &v1::Check) -> Vec<Row> {
         test: test.clone(),
         is_message: false,
     });
-    let advice = lectern_features::checks::check::advice(check).unwrap_or_default();
+    let advice = lectern_frontend::features::checks::check::advice(check).unwrap_or_default();
     let first = message("Messages", &[&check.compiler_errors, &check.failure, advice, &report.limit, &report.output]);
     first.into_iter().chain(tests).chain(message("Log", &[&report.log])).collect()
 }

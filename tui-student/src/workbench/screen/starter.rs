@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use lectern_features::coursework::starter_update::{Outcome, Report};
+use lectern_frontend::features::coursework::starter_update::{Outcome, Report};
 use lectern_tui_kit::operation::Live;
 use lectern_tui_kit::overflow::AtMost as _;
 use lectern_tui_kit::render_context::RenderContext;

@@ -1,7 +1,7 @@
 //! Draws the workbench.
 
 use lectern_client::TestObstacle;
-use lectern_features::checks::{check, remote_tests};
+use lectern_frontend::features::checks::{check, remote_tests};
 use lectern_tui_kit::action::REFRESH;
 use lectern_tui_kit::overflow::AtMost as _;
 use lectern_tui_kit::remote::Failure;

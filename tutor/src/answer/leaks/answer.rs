@@ -1,6 +1,6 @@
 //! Builds the guard for one answer, according to the allowed level of help.
 
-use lectern_fingerprint::Fingerprint;
+use lectern_proto::fingerprint::Fingerprint;
 
 use super::{Guard, is_about_programs};
 use crate::answer::policy::Level;

@@ -1,7 +1,7 @@
 //! Finds and evaluates calculations in a question, such as `85-77`, "the product of 9 and 8" or "how many times 4 goes
 //! into 6".
 
-use lectern_fingerprint::{Number, format_number, numbers};
+use lectern_proto::fingerprint::{Number, format_number, numbers};
 
 /// An operation on two numbers, written with words or symbols.
 #[derive(Clone, Copy, PartialEq, Eq)]

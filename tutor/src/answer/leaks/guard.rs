@@ -2,7 +2,7 @@
 
 use std::collections::HashSet;
 
-use lectern_fingerprint::{
+use lectern_proto::fingerprint::{
     Fingerprint, MAX_PHRASE_WORDS, Number, RUN_WORDS, Word, has_no_spaces, join_words, numbers, phrases, runs,
     word_count, words,
 };

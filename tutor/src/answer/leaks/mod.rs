@@ -1,7 +1,7 @@
 //! The leak check, which decides whether a sentence reveals an answer. Each sentence is checked before the student sees
 //! it.
 //!
-//! The tutor can't read answer keys. Instead, the cluster gives it a [`Fingerprint`](lectern_fingerprint::Fingerprint)
+//! The tutor can't read answer keys. Instead, the cluster gives it a [`Fingerprint`](lectern_proto::fingerprint::Fingerprint)
 //! for each question. A fingerprint can test whether a sentence matches a correct answer without revealing that answer.
 //!
 //! Mentioning a number isn't always a leak: the tutor may repeat a number from the question, calculate with it, or ask

@@ -1,6 +1,6 @@
 //! Tests that the leak check distinguishes revealed answers from harmless mentions.
 
-use lectern_fingerprint::Fingerprint;
+use lectern_proto::fingerprint::Fingerprint;
 
 use super::*;
 

@@ -11,7 +11,7 @@ use std::path::PathBuf;
 use std::process::ExitCode;
 
 use clap::Args;
-use lectern_session::{input, output};
+use lectern_frontend::session::{input, output};
 
 use self::machine::{Machine, format_size};
 use super::doctor::{self, Finding, passed};
@@ -45,7 +45,7 @@ enum SetupError {
     #[error(transparent)]
     Model(#[from] NoModel),
     #[error(transparent)]
-    Question(#[from] lectern_session::Error),
+    Question(#[from] lectern_frontend::session::Error),
     #[error(
         "Ollama is not installed. Install it, and run this again:\n\n  {}\n\nOther ways: https://ollama.com/download",
         machine::INSTALL_COMMAND
@@ -110,7 +110,9 @@ async fn set_up(args: &SetupArgs) -> Result<(), SetupError> {
     let tried = doctor::try_model(&choice, timeouts, &client, &mut chosen, &mut warn).await;
     match &tried {
         Ok(()) => {}
-        Err(end) if end.is_error() => return Err(SetupError::Refused(lectern_text::clean(&describe_end(end)))),
+        Err(end) if end.is_error() => {
+            return Err(SetupError::Refused(lectern_frontend::text::clean(&describe_end(end))));
+        }
         Err(end) => warn(doctor::no_answer(end)),
     }
 

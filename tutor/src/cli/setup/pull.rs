@@ -4,7 +4,7 @@ use std::collections::HashMap;
 use std::time::Duration;
 
 use lectern_client::Progress;
-use lectern_session::progress::Bar;
+use lectern_frontend::session::progress::Bar;
 use ollama_rs::error::OllamaError;
 use tokio::time::timeout;
 use tokio_stream::StreamExt as _;
@@ -25,8 +25,10 @@ pub(super) async fn pull(client: &Client, model: &str, machine: Machine) -> Resu
 }
 
 async fn follow(client: &Client, model: &str, machine: Machine, bar: &Bar) -> Result<(), SetupError> {
-    let failed =
-        |reason: &str| SetupError::Download { model: model.into(), reason: lectern_text::clean(reason.trim()) };
+    let failed = |reason: &str| SetupError::Download {
+        model: model.into(),
+        reason: lectern_frontend::text::clean(reason.trim()),
+    };
     let refused = |error: OllamaError| match error {
         OllamaError::InternalError(error) => failed(&error.message),
         OllamaError::Other(message) => failed(&message),

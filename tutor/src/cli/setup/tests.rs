@@ -1,4 +1,4 @@
-use lectern_fake_ollama::{After, FakeOllama, Reply, answer};
+use lectern_test_kit::fake_ollama::{After, FakeOllama, Reply, answer};
 use serde_json::json;
 
 use super::*;

@@ -5,7 +5,7 @@ use std::fs;
 use std::path::Path;
 
 use lectern_client::v1;
-use lectern_fingerprint::Fingerprint;
+use lectern_proto::fingerprint::Fingerprint;
 use lectern_search::Page;
 use serde::Deserialize;
 

@@ -10,9 +10,9 @@ pub(crate) mod total_line;
 
 use std::collections::{BTreeMap, VecDeque};
 
-use lectern_bundle::expected_tests::{ExpectedTest, ExpectedTests};
-use lectern_bundle::results::{LINE, Results, Scores};
-use lectern_bundle::test_files::list_some;
+use lectern_frontend::bundle::expected_tests::{ExpectedTest, ExpectedTests};
+use lectern_frontend::bundle::results::{LINE, Results, Scores};
+use lectern_frontend::bundle::test_files::list_some;
 
 use super::command::Ended;
 use super::{describe, quote_end};

@@ -3,7 +3,7 @@
 
 use std::collections::BTreeSet;
 
-use lectern_bundle::results::{LINE, PRINTED, Scores};
+use lectern_frontend::bundle::results::{LINE, PRINTED, Scores};
 use lectern_grading::points;
 use serde_json::{Deserializer, Value};
 

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use lectern_bundle::expected_tests::ExpectedTests;
+use lectern_frontend::bundle::expected_tests::ExpectedTests;
 
 use super::noise::{self, Names};
 use super::recorded::{self, Samples};

@@ -1,7 +1,7 @@
-use lectern_bundle::expected_tests::ExpectedTest;
-use lectern_bundle::plan::TestPlan;
-use lectern_bundle::route::Route;
-use lectern_bundle::test_files::TestFiles;
+use lectern_frontend::bundle::expected_tests::ExpectedTest;
+use lectern_frontend::bundle::plan::TestPlan;
+use lectern_frontend::bundle::route::Route;
+use lectern_frontend::bundle::test_files::TestFiles;
 use proptest::prelude::*;
 
 use super::*;
@@ -163,7 +163,7 @@ proptest! {
     /// This lives here because the bundle's crate has no property tests.
     #[test]
     fn any_code_keeps_its_lines(code in r#"(#\[test\]|#\[cfg\(test\)\]|#!\[a\]|//!?|/\*|\*/|r#*"|[{}()\[\];'"\\#é\n ]){0,24}"#) {
-        let restored = lectern_bundle::project::inline_tests::restore(&code, "");
+        let restored = lectern_frontend::bundle::project::inline_tests::restore(&code, "");
         prop_assert_eq!(restored.matches('\n').count(), code.matches('\n').count());
     }
 }

@@ -4,7 +4,7 @@
 
 use std::collections::BTreeMap;
 
-use lectern_bundle::expected_tests::ExpectedTests;
+use lectern_frontend::bundle::expected_tests::ExpectedTests;
 
 use super::masks::{MAX_LINE_BYTES, normalise, without_numbers};
 use super::reading::read;

@@ -2,7 +2,7 @@
 
 use std::collections::{HashMap, HashSet};
 
-use lectern_bundle::expected_tests::{ExpectedTest, ExpectedTests};
+use lectern_frontend::bundle::expected_tests::{ExpectedTest, ExpectedTests};
 
 use super::index::{Index, is_in_word};
 use super::masks::{MASK, MAX_LINE_BYTES, normalise, strip_ending, without_numbers};

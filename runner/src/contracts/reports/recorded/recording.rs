@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 
-use lectern_bundle::expected_tests::ExpectedTest;
+use lectern_frontend::bundle::expected_tests::ExpectedTest;
 
 use super::index::Index;
 use super::masks::{self, MAX_LINE_BYTES, normalise, without_numbers};

@@ -1,4 +1,4 @@
-use lectern_bundle::expected_tests::ExpectedTests;
+use lectern_frontend::bundle::expected_tests::ExpectedTests;
 use proptest::prelude::*;
 use proptest::sample::{select, subsequence};
 

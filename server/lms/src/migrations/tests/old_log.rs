@@ -6,8 +6,8 @@ use lectern_proto::internal::v1::{Command, FoundCluster, outcome};
 use lectern_proto::v1::{self, SubmissionType};
 use prost::Message;
 
+use crate::fixture::files::{chunk, declare, submit_body};
 use crate::fixture::{Class, HOUR_MS, on};
-use crate::fixture_files::{chunk, declare, submit_body};
 use crate::migrations::{is_current, refused_commands, replay};
 use crate::requests::checks::fixture::{CheckFixture, graded, report};
 use crate::requests::quizzes::fixture::{Exam, chosen};

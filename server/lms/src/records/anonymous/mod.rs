@@ -8,7 +8,7 @@
 //! Any view that shows an assignment's work to staff must get its names from [`person`], [`files`] or `write_audit`.
 //! Views that list real names, such as the gradebook, must omit the work while [`is_active`] returns true.
 
-use lectern_fingerprint::has_no_spaces;
+use lectern_proto::fingerprint::has_no_spaces;
 use lectern_proto::internal::v1::{AssignmentRecord, AuditRecord, FileRecord, SubmissionRecord};
 use lectern_proto::v1::{
     AssignmentSettings, Check, EnrollmentType, FileRef, PersonRef, Pledge, Submission, SubmissionSummary,

@@ -1,8 +1,8 @@
 //! Users' SSH public keys. SSH gates identify a user by one of these keys. Each key belongs to one account.
 
+use lectern_base::ssh_key::{KeyError, PublicKey};
 use lectern_proto::internal::v1::{SignInWithSshKey, SshKeyRecord};
 use lectern_proto::v1::{self, SshKey, User, UserState};
-use lectern_ssh_key::{KeyError, PublicKey};
 
 use crate::access::context::{Tx, View};
 use crate::records::account;

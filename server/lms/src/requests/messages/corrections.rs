@@ -3,7 +3,7 @@
 //! A correction gives away a part of the task, so a student gets it only once they have started. Editing the task posts
 //! a correction too. It goes to the students who began with the old task and work on after the edit.
 
-use lectern_markdown::without_comments;
+use lectern_documents::markdown::without_comments;
 use lectern_proto::internal::v1::{AnnouncementRecord, AssignmentRecord};
 
 use crate::access::actor::CourseAccess;

@@ -6,8 +6,8 @@ use std::borrow::Cow;
 
 use lectern_proto::internal::v1::{ImportedRow, RowProblem, Words};
 use lectern_proto::v1::{ImportAction, ImportRow};
-pub(crate) use lectern_spreadsheet::Line;
-use lectern_spreadsheet::{line_at, split};
+pub(crate) use lectern_tables::spreadsheet::Line;
+use lectern_tables::spreadsheet::{line_at, split};
 
 use crate::store::phrases::{Value, because, rows};
 use crate::store::refusal::{Refusal, Result, bad_row, refuse, truncate_values};

@@ -22,7 +22,7 @@
 //!   attempt.
 //! * Correct answers are exposed only by `records/quizzes/results/` and by the staff-only question bank requests.
 //! * Scores are exact. Points are in ten-thousandths and numeric answers are decimals
-//!   (`crates/domain/grading/src/decimal.rs`), so no floating point is used.
+//!   (`crates/grading/src/decimal.rs`), so no floating point is used.
 
 pub(crate) mod attempts;
 pub(crate) mod bank;

@@ -2,8 +2,8 @@ use lectern_proto::internal::v1::{Advance, FileRecord};
 use lectern_proto::v1::{self, AssignmentSettings, CourseState, SubmissionType};
 
 use super::*;
+use crate::fixture::files::{bytes, declare};
 use crate::fixture::{Class, cs101};
-use crate::fixture_files::{bytes, declare};
 use crate::rules::usage;
 use crate::store::tables::Table;
 

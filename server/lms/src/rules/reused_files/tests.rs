@@ -1,8 +1,8 @@
 use lectern_proto::CHUNK_BYTES;
 use lectern_proto::v1::{self, SubmissionType};
 
+use crate::fixture::files::{bytes, chunk, declare};
 use crate::fixture::{Class, HOUR_MS};
-use crate::fixture_files::{bytes, chunk, declare};
 use crate::store::tables::Table;
 
 const FILES: &[(&str, &[u8])] = &[("a", b"one"), ("b", b"two")];

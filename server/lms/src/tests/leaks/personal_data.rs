@@ -2,8 +2,8 @@
 //!
 //! [`POLICY`] must list every table. The tests check the policy against a course that has data in most tables.
 
+use crate::fixture::files::{declare, submit_body};
 use crate::fixture::{Class, HOUR_MS, cs101, on};
-use crate::fixture_files::{declare, submit_body};
 use crate::requests::admin::own_records;
 use crate::requests::coursework::files;
 use crate::rules::disk_purge;

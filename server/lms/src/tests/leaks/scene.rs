@@ -3,9 +3,9 @@
 use lectern_proto::v1::{self, SubmissionType, ThreadVisibility};
 
 use crate::access::context::Event;
+use crate::fixture::files::declare;
+use crate::fixture::send::Command;
 use crate::fixture::{Class, HOUR_MS, cs101, on};
-use crate::fixture_files::declare;
-use crate::fixture_send::Command;
 
 /// A course with a recognisable secret string in every kind of content.
 pub(crate) struct Scene {

@@ -9,19 +9,19 @@ use std::collections::BTreeSet;
 use std::fs;
 use std::path::Path;
 
-use lectern_bundle::plan::TestPlan;
-use lectern_bundle::preparation::Samples;
-use lectern_bundle::test_files::{LIST_FILE, TestFiles, name_some};
-use lectern_bundle::{Bundle, Choices, VISIBILITY_FILE};
+use lectern_base::platform::fs::change_mode;
 use lectern_client::TestObstacle;
-use lectern_course_folder::StoredFile;
-use lectern_course_folder::folder::AssignmentSource;
-use lectern_features::checks::runner::ProjectArgs;
-use lectern_files::scratch::Scratch;
-use lectern_platform::fs::change_mode;
+use lectern_course::StoredFile;
+use lectern_course::folder::AssignmentSource;
+use lectern_frontend::bundle::plan::TestPlan;
+use lectern_frontend::bundle::preparation::Samples;
+use lectern_frontend::bundle::test_files::{LIST_FILE, TestFiles, name_some};
+use lectern_frontend::bundle::{Bundle, Choices, VISIBILITY_FILE};
+use lectern_frontend::features::checks::runner::ProjectArgs;
+use lectern_frontend::files::scratch::Scratch;
+use lectern_frontend::session::{Error, Result, Session, output};
+use lectern_frontend::text;
 use lectern_proto::v1;
-use lectern_session::{Error, Result, Session, output};
-use lectern_text as text;
 use serde_json::{Value, json};
 
 use self::passed::{PassedRun, Run};
@@ -180,7 +180,7 @@ fn with_untested_lines(
 ) -> Vec<(StoredFile, Vec<u8>)> {
     let mut files = TestFiles::default();
     for (file, content) in graded.iter().filter(|(file, _)| file.name == LIST_FILE) {
-        files.add(&file.name, &lectern_encoding::decode(content).text);
+        files.add(&file.name, &lectern_base::encoding::decode(content).text);
     }
 
     if !files.untested.is_empty() && public.iter().all(|(file, _)| file.name != LIST_FILE) {
@@ -386,11 +386,11 @@ mod tests {
 
     #[test]
     fn tests_that_do_not_run_get_a_warning() {
-        let mut files = lectern_bundle::test_files::TestFiles::default();
+        let mut files = lectern_frontend::bundle::test_files::TestFiles::default();
         for name in ["sample_test.py", "test.py"] {
             files.add(name, "def test_a(): assert 1");
         }
-        let notes = files.describe(lectern_bundle::test_files::Layout::UnitTests);
+        let notes = files.describe(lectern_frontend::bundle::test_files::Layout::UnitTests);
 
         let note = in_terms_of_sources(notes.last().unwrap());
         assert!(note.starts_with("Warning: ") && note.contains("not run: test.py. To run them"), "{note}");

@@ -4,9 +4,9 @@ use std::fs;
 use std::path::PathBuf;
 
 use lectern_client::private_file;
-use lectern_course_folder::folder::AssignmentSource;
+use lectern_course::folder::AssignmentSource;
+use lectern_frontend::session::{Result, Session};
 use lectern_proto::v1;
-use lectern_session::{Result, Session};
 use serde_json::{Value, json};
 
 /// What a solution's run has found.

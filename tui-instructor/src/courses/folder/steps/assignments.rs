@@ -1,6 +1,6 @@
 //! Plans the requests that create and update assignments, with their rubrics, quizzes, checkers and extensions.
 
-use lectern_course_folder::{Assignment, Checker, Kind, NEW_ACCESS_CODE, PartId, Quiz};
+use lectern_course::{Assignment, Checker, Kind, NEW_ACCESS_CODE, PartId, Quiz};
 use lectern_proto::v1;
 
 use super::{Planned, Planner, Write};

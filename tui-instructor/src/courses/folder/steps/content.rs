@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use lectern_course_folder::{Kind, PartId};
+use lectern_course::{Kind, PartId};
 use lectern_proto::v1;
 
 use super::{Planner, Write};
@@ -12,7 +12,7 @@ impl Planner<'_> {
     /// that no text uses yet.
     pub(super) fn waits_for_texts(&self, part: &PartId) -> bool {
         let file_name = self.wanted.get(part).and_then(|it| it.get("file")["name"].as_str());
-        self.live.is_published && self.is_new(part) && file_name.is_some_and(lectern_markdown::is_picture)
+        self.live.is_published && self.is_new(part) && file_name.is_some_and(lectern_documents::markdown::is_picture)
     }
 
     /// Returns the new positions that make the server list these modules or materials in the order of `parts`. Returns

@@ -11,11 +11,11 @@ mod questions;
 
 use std::collections::BTreeMap;
 
-use lectern_course_folder::{Course, Kind, Part, PartId, Parts, Policy, StoredFile};
+use lectern_course::{Course, Kind, Part, PartId, Parts, Policy, StoredFile};
+use lectern_frontend::session::{Error, Result, Session};
 use lectern_proto::v1;
 use lectern_proto::v1::rule_change::Request;
 use lectern_proto::{DEFAULT_COURSE_QUOTA, DEFAULT_GRACE_SECONDS, DEFAULT_STUDENT_QUOTA};
-use lectern_session::{Error, Result, Session};
 
 use super::live::Live;
 use crate::rule_change::send_as_is;
@@ -320,7 +320,7 @@ impl Planner<'_> {
 
     /// Returns the target course's allowances (per-student budgets, such as two retakes), plus those that only the
     /// current policy has. Existing allowances keep their order.
-    fn all_allowances(&self) -> Vec<lectern_course_folder::Units> {
+    fn all_allowances(&self) -> Vec<lectern_course::Units> {
         let mut all = self.policy.allowances.clone();
         for wanted in &self.target.policy.allowances {
             match all.iter_mut().find(|it| it.allowance == wanted.allowance) {

@@ -1,6 +1,6 @@
 //! Plans the requests that update a course's question bank.
 
-use lectern_course_folder::{Item, Kind, PartId, VARIANT_OF};
+use lectern_course::{Item, Kind, PartId, VARIANT_OF};
 use lectern_proto::v1;
 
 use super::{Planned, Planner, Step, Write};

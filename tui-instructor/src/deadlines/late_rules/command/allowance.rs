@@ -1,16 +1,16 @@
 //! The `allowance` subcommands. An allowance is a budget, such as three late days, that each student can spend on late
 //! work or retakes.
 
-use lectern_features::courses::section::SectionArg;
-use lectern_features::coursework::assignment;
-use lectern_features::deadlines::late_rule::{balances, balances_json, units};
-use lectern_features::json;
+use lectern_frontend::features::courses::section::SectionArg;
+use lectern_frontend::features::coursework::assignment;
+use lectern_frontend::features::deadlines::late_rule::{balances, balances_json, units};
+use lectern_frontend::features::json;
+use lectern_frontend::session::args::AssignmentRef;
+use lectern_frontend::session::{Result, Session};
+use lectern_frontend::text;
+use lectern_frontend::text::table::{cut, keep};
 use lectern_grading::late_rule::LATE_DAYS;
 use lectern_proto::v1;
-use lectern_session::args::AssignmentRef;
-use lectern_session::{Result, Session};
-use lectern_text as text;
-use lectern_text::table::{cut, keep};
 use serde_json::{Value, json};
 
 use crate::deadlines::late_rules::args::AllowanceCommand;

@@ -2,12 +2,12 @@
 
 pub mod allowance;
 
-use lectern_features::deadlines::late_rule::to_json;
-use lectern_features::json;
+use lectern_frontend::features::deadlines::late_rule::to_json;
+use lectern_frontend::features::json;
+use lectern_frontend::session::{Error, Query as _, Result, Session};
+use lectern_frontend::text;
 use lectern_grading::late_text::{self, format_holidays};
 use lectern_proto::v1;
-use lectern_session::{Error, Query as _, Result, Session};
-use lectern_text as text;
 use serde_json::{Value, json};
 
 use super::args::{LateCommand, LateRuleArgs, RuleOwnerArgs};

@@ -1,8 +1,8 @@
 //! Sends typed grades to the cluster and handles the responses.
 
 use lectern_client::Reason;
+use lectern_frontend::text::format::parse_points;
 use lectern_proto::v1;
-use lectern_text::format::parse_points;
 use lectern_tui_kit::remote::Failure;
 
 use super::GradingSession;

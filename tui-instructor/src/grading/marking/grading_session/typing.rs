@@ -1,6 +1,6 @@
 //! Records typed scores and feedback, and decides which values to display.
 
-use lectern_text::format::points;
+use lectern_frontend::text::format::points;
 use lectern_tui_kit::remote::Remote;
 
 use super::GradingSession;

@@ -1,10 +1,10 @@
 //! Shows and waives the late deduction for the current submission.
 
-use lectern_features::grading::score_parts::ScoreParts;
+use lectern_frontend::features::grading::score_parts::ScoreParts;
+use lectern_frontend::text::format::{parse_points, points};
 use lectern_grading::calendar::Calendar;
 use lectern_grading::late_rule::{self, Rule};
 use lectern_proto::v1;
-use lectern_text::format::{parse_points, points};
 use lectern_tui_kit::render_context::RenderContext;
 use lectern_tui_kit::screen::Tone;
 use ratatui::text::Line;

@@ -1,7 +1,7 @@
 //! Lets the grader comment on individual lines. The grader selects a line with the scroll keys and presses `a` to write
 //! a comment.
 
-use lectern_extract::{CellLine, Notebook};
+use lectern_documents::extract::{CellLine, Notebook};
 use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, BOTTOM, DOWN, PAGE_DOWN, PAGE_UP, READER_PAGE_DOWN, READER_PAGE_UP, TOP, UP};
 use lectern_tui_kit::remote::Remote;

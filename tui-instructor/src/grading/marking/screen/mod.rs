@@ -26,8 +26,8 @@ use std::rc::Rc;
 
 use crossterm::event::{KeyCode, KeyEvent, KeyModifiers, MouseEvent};
 use lectern_client::WatchItem;
+use lectern_frontend::text::format::points;
 use lectern_proto::v1;
-use lectern_text::format::points;
 use lectern_tui_kit::action::{Action, BACK, REFRESH, Scope};
 use lectern_tui_kit::list_screen::ListScreen;
 use lectern_tui_kit::operation::{Live, LiveData, Query as _};

@@ -2,7 +2,7 @@
 
 use std::cell::Cell;
 
-use lectern_text::format::points;
+use lectern_frontend::text::format::points;
 use lectern_tui_kit::remote::{Remote, RequestId};
 use lectern_tui_kit::render_context::{Canvas, RenderContext};
 use lectern_tui_kit::widgets::{markdown, preview};

@@ -1,9 +1,9 @@
 //! Draws the rubric pane. The pane shows each criterion's score, and the selected criterion's levels with the digit key
 //! for each level.
 
-use lectern_features::grading::rubric::level_points;
+use lectern_frontend::features::grading::rubric::level_points;
+use lectern_frontend::text::format::points;
 use lectern_proto::v1::{self, Criterion};
-use lectern_text::format::points;
 use lectern_tui_kit::render_context::{Canvas, RenderContext};
 use lectern_tui_kit::text;
 use ratatui::layout::Rect;

@@ -1,6 +1,6 @@
 //! Saves the entered grade, either on request or when the user moves to another submission.
 
-use lectern_text::format::{parse_points, points};
+use lectern_frontend::text::format::{parse_points, points};
 use lectern_tui_kit::action::{Action, BACK};
 use lectern_tui_kit::screen::{Screen as _, Tone};
 

@@ -4,7 +4,7 @@
 use std::cell::OnceCell;
 use std::rc::Rc;
 
-use lectern_extract::is_notebook;
+use lectern_documents::extract::is_notebook;
 use lectern_proto::v1;
 use lectern_tui_kit::action::REFRESH;
 use lectern_tui_kit::render_context::RenderContext;

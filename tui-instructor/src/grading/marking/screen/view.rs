@@ -2,8 +2,8 @@
 //! A narrow screen stacks the panes vertically.
 
 use lectern_client::Reason;
+use lectern_frontend::text::format::{parse_points, points};
 use lectern_proto::v1;
-use lectern_text::format::{parse_points, points};
 use lectern_tui_kit::remote::Remote;
 use lectern_tui_kit::render_context::{Canvas, RenderContext};
 use lectern_tui_kit::shared::check;
@@ -90,11 +90,11 @@ impl GradingScreen {
             header.push(Line::styled("This attempt does not count.", canvas.ctx.theme.warn));
         }
         if let Some(team) = &work.submission.team {
-            let notice = format!("{}: {}", team.name, lectern_features::courses::team::members(team));
+            let notice = format!("{}: {}", team.name, lectern_frontend::features::courses::team::members(team));
             header.extend(text::wrapped(&text::clean(&notice), content_area.width, canvas.ctx.theme.info));
         }
         header.extend(self.other_grader_lines(model, canvas.ctx));
-        if let Some(note) = lectern_features::coursework::submission::staff_note(&work.submission) {
+        if let Some(note) = lectern_frontend::features::coursework::submission::staff_note(&work.submission) {
             header.extend(text::wrapped(&note, content_area.width, canvas.ctx.theme.info));
         }
         if !work.submission.comment.is_empty() {

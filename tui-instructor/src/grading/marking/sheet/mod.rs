@@ -7,9 +7,9 @@
 use std::collections::BTreeMap;
 
 use lectern_client::Reason;
+use lectern_frontend::text::format::{parse_points, parse_signed_points, points};
 use lectern_grading::rubric;
 use lectern_proto::v1::{self, Criterion, MarkChange, Scoring};
-use lectern_text::format::{parse_points, parse_signed_points, points};
 use lectern_tui_kit::remote::Failure;
 use serde::{Deserialize, Serialize};
 

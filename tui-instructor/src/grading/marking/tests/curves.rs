@@ -1,7 +1,7 @@
 //! Tests that a typed score gets the curves.
 
 use lectern_proto::{POINT, v1};
-use lectern_tui_kit::testkit::Harness;
+use lectern_test_kit::screens::Harness;
 
 use super::saving::open_grading;
 use super::serve_rows;

@@ -1,7 +1,7 @@
 //! Tests that all files of a submission are in one scroll.
 
 use lectern_proto::v1;
-use lectern_tui_kit::testkit::Harness;
+use lectern_test_kit::screens::Harness;
 
 use super::work;
 use crate::app::Instructor;

@@ -6,7 +6,7 @@ mod saving;
 mod slow;
 
 use lectern_proto::v1;
-use lectern_tui_kit::testkit::{FakeServer, Harness};
+use lectern_test_kit::screens::{FakeServer, Harness};
 
 use super::work::{Attempt, FileContent, FileText, Work};
 use crate::app::Instructor;

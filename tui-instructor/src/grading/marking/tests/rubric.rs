@@ -1,10 +1,10 @@
 //! Tests for grading with a rubric and commenting on lines, using only the keyboard.
 
-use lectern_extract::Notebook;
+use lectern_documents::extract::Notebook;
 use lectern_proto::{POINT, v1};
+use lectern_test_kit::screens::Harness;
 use lectern_tui_kit::remote::Failure;
 use lectern_tui_kit::screen::Work;
-use lectern_tui_kit::testkit::Harness;
 
 use super::{serve_effects, serve_work};
 use crate::app::effects::{Effect, Message};

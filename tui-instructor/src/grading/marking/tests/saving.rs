@@ -4,10 +4,10 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use lectern_proto::{POINT, v1};
+use lectern_test_kit::screens::Harness;
 use lectern_tui_kit::app::Input;
 use lectern_tui_kit::program::KitAnswer;
 use lectern_tui_kit::remote::Failure;
-use lectern_tui_kit::testkit::Harness;
 use proptest::prelude::*;
 
 use super::{serve_effects, serve_rows, serve_work};
@@ -588,7 +588,7 @@ proptest! {
         for step in steps {
             world.step(step);
             for (place, score) in &world.scores {
-                prop_assert_eq!(world.grading.score(place), lectern_text::format::points(*score));
+                prop_assert_eq!(world.grading.score(place), lectern_frontend::text::format::points(*score));
             }
             for (place, words) in &world.feedback {
                 prop_assert_eq!(&world.grading.feedback(place), words);

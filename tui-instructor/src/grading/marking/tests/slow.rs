@@ -2,7 +2,7 @@
 
 use std::collections::HashMap;
 
-use lectern_tui_kit::testkit::{FakeServer, Harness};
+use lectern_test_kit::screens::{FakeServer, Harness};
 
 use crate::app::Instructor;
 use crate::app::effects::{Effect, Message};

@@ -13,8 +13,8 @@
 use std::collections::BTreeMap;
 use std::io::{Read, Seek};
 
-use lectern_session::{Error, Result};
-use lectern_text as text;
+use lectern_frontend::session::{Error, Result};
+use lectern_frontend::text;
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
 use zip::ZipArchive;
@@ -183,7 +183,8 @@ impl<R: Read + Seek> Report<R> {
         let name = name.replace('\\', "/");
         if !self.files.contains_key(&name) {
             let bytes = read_entry(&mut self.zip, &format!("files/{name}"))?;
-            self.files.insert(name.clone(), lectern_encoding::decode(&bytes).text.lines().map(str::to_owned).collect());
+            self.files
+                .insert(name.clone(), lectern_base::encoding::decode(&bytes).text.lines().map(str::to_owned).collect());
         }
         let lines = &self.files[&name];
         let passage = start.line.checked_sub(1).and_then(|before| lines.get(before..end.line.min(lines.len())));

@@ -1,6 +1,6 @@
 //! The list of an assignment's failing tests and their answers.
 
-use lectern_session::args::AssignmentRef;
+use lectern_frontend::session::args::AssignmentRef;
 use lectern_tui_kit::action::{Action, OPEN, Scope};
 use lectern_tui_kit::list_screen::{ListScreen, Listing};
 use lectern_tui_kit::screen::{Confirm, Screen};

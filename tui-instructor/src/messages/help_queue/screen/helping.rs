@@ -1,7 +1,7 @@
 //! Taking students and finishing with them, from the list and from a ticket.
 
+use lectern_frontend::session::args::AssignmentRef;
 use lectern_proto::v1::{self, TicketAction, TicketState};
-use lectern_session::args::AssignmentRef;
 use lectern_tui_kit::action::Action;
 use lectern_tui_kit::operation::Ticket;
 use lectern_tui_kit::screen::{Confirm, Tone};

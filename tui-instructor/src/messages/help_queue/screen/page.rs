@@ -1,7 +1,7 @@
 //! Lays out the text of a ticket and of a group.
 
 use lectern_diagnosis::split_hint;
-use lectern_features::checks::check;
+use lectern_frontend::features::checks::check;
 use lectern_proto::v1;
 use lectern_tui_kit::render_context::RenderContext;
 use lectern_tui_kit::widgets::markdown;

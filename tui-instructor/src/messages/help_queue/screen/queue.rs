@@ -1,7 +1,9 @@
 //! The list of the students who wait in a course's help queues.
 
 use lectern_client::WatchItem;
-use lectern_features::messages::help_queue::{self, HelpQueues, helper_name, minutes, minutes_change_at, wait_ms};
+use lectern_frontend::features::messages::help_queue::{
+    self, HelpQueues, helper_name, minutes, minutes_change_at, wait_ms,
+};
 use lectern_proto::v1::{self, EventKind, TicketState};
 use lectern_tui_kit::action::{Action, OPEN, Scope};
 use lectern_tui_kit::operation::{LiveData, Ticket};

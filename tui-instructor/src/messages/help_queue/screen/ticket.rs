@@ -6,7 +6,7 @@ use std::cell::RefCell;
 
 use crossterm::event::MouseEvent;
 use lectern_client::WatchItem;
-use lectern_features::messages::help_queue::{HelpQueues, minutes_change_at};
+use lectern_frontend::features::messages::help_queue::{HelpQueues, minutes_change_at};
 use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, Scope};
 use lectern_tui_kit::operation::{Live, LiveData, Ticket};
@@ -131,7 +131,8 @@ impl TicketScreen {
         let is_allowed = self.desk().is_some_and(|desk| desk.disabled(&TAKE_GROUP, model).is_none());
         let Some(ticket) = self.ticket.as_ref().filter(|_| is_allowed) else { return Vec::new() };
 
-        let others = lectern_text::count(others_with_test(ticket), "more student waits", "more students wait");
+        let others =
+            lectern_frontend::text::count(others_with_test(ticket), "more student waits", "more students wait");
         let hint = ctx.key_hint(&format!("{others} with this failure. Press {TAKE_GROUP} to take them too."));
         text::wrapped(&hint, width, ctx.theme.info).collect()
     }

@@ -1,7 +1,7 @@
 //! The statistics of a course's office hours, with the tests that brought students there.
 
+use lectern_frontend::session::args::AssignmentRef;
 use lectern_proto::v1;
-use lectern_session::args::AssignmentRef;
 use lectern_tui_kit::action::{Action, OPEN, Scope};
 use lectern_tui_kit::list_screen::{ListScreen, Listing};
 use lectern_tui_kit::render_context::Canvas;

@@ -1,11 +1,11 @@
 //! The subcommands `question generate` and `question review`.
 
 use lectern_client::{Code, Reason};
-use lectern_features::json;
-use lectern_features::quizzes::quiz_json;
+use lectern_frontend::features::json;
+use lectern_frontend::features::quizzes::quiz_json;
+use lectern_frontend::session::{Change as _, Error, Query as _, Result, Session};
+use lectern_frontend::text;
 use lectern_proto::v1;
-use lectern_session::{Change as _, Error, Query as _, Result, Session};
-use lectern_text as text;
 use serde_json::json;
 
 use super::Plan;

@@ -3,10 +3,10 @@
 use std::fs;
 
 use lectern_client::TestObstacle;
-use lectern_features::checks::runner;
-use lectern_files::scratch::Scratch;
+use lectern_frontend::features::checks::runner;
+use lectern_frontend::files::scratch::Scratch;
+use lectern_frontend::session::{Error, Result};
 use lectern_proto::v1;
-use lectern_session::{Error, Result};
 use serde::Deserialize;
 use serde_json::Value;
 
@@ -64,7 +64,7 @@ pub(super) async fn questions(language: &Language, examples: &[Example]) -> Resu
     }
     if !ran.status.success() {
         let errors = String::from_utf8_lossy(&ran.stderr);
-        return Err(Error::autograder(lectern_text::clean(errors.trim().trim_start_matches("error: "))));
+        return Err(Error::autograder(lectern_frontend::text::clean(errors.trim().trim_start_matches("error: "))));
     }
 
     let verdicts: Vec<Verdict> = serde_json::from_slice(&ran.stdout)
@@ -90,7 +90,8 @@ fn without_runner(language: &Language, examples: &[Example], problem: &str) -> R
 impl Run {
     fn question(&self, language: &Language, origin: &Origin) -> v1::ItemContent {
         let hint = if self.output.contains('\n') { " Type a space for each line break." } else { "" };
-        let steps: Vec<String> = self.steps.iter().map(|step| format!("- {}", lectern_text::clean(step))).collect();
+        let steps: Vec<String> =
+            self.steps.iter().map(|step| format!("- {}", lectern_frontend::text::clean(step))).collect();
         let content = v1::ItemContent {
             kind: v1::ItemKind::ShortText.into(),
             prompt: format!("What does this print?{hint}\n\n```{}\n{}\n```", language.name, self.code),

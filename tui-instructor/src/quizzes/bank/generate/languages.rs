@@ -1,6 +1,6 @@
 //! The languages whose examples become questions, and how their code blocks are recognised.
 
-use lectern_markdown::CodeBlock;
+use lectern_documents::markdown::CodeBlock;
 
 const MAX_EXAMPLE_BYTES: usize = 16 << 10;
 

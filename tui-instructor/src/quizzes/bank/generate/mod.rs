@@ -18,8 +18,8 @@ mod variants;
 
 use std::collections::BTreeSet;
 
+use lectern_frontend::session::{Change, Query, Result, Session};
 use lectern_proto::v1;
-use lectern_session::{Change, Query, Result, Session};
 
 use super::{Questions, Shelf};
 use languages::Language;

@@ -3,11 +3,11 @@
 use std::collections::BTreeSet;
 
 use lectern_client::{Code, Reason};
-use lectern_features::courses::material::{Library, Materials, is_page};
-use lectern_markdown::{Section, sections};
-use lectern_material_text::Format;
+use lectern_documents::markdown::{Section, sections};
+use lectern_documents::material_text::Format;
+use lectern_frontend::features::courses::material::{Library, Materials, is_page};
+use lectern_frontend::session::{Error, Query, Result, Session};
 use lectern_proto::v1::{self, EventKind, MaterialKind};
-use lectern_session::{Error, Query, Result, Session};
 
 use super::examples::Example;
 use super::languages::{LANGUAGES, Language};
@@ -93,7 +93,7 @@ impl Plan {
             return Err(Error::refused(Code::NotFound, Reason::NotFound, message));
         }
         if !hidden.is_empty() {
-            let count = lectern_text::count(hidden.len(), "material", "materials");
+            let count = lectern_frontend::text::count(hidden.len(), "material", "materials");
             notes.push(format!("Left out {count} that students can't read yet."));
         }
         Ok(released)
@@ -134,7 +134,7 @@ pub(super) fn split(material: &v1::Material, pages: &[v1::Page]) -> Vec<(Origin,
         return pages.iter().map(whole).collect();
     }
 
-    let pages = lectern_material_text::text(Format::of(material).unwrap_or(Format::Plain), pages.to_vec());
+    let pages = lectern_documents::material_text::text(Format::of(material).unwrap_or(Format::Plain), pages.to_vec());
     let text: String = pages.iter().map(|page| page.text.as_str()).collect();
     sections(&text).into_iter().map(|section| locate(page_at(&pages, section.offset), section)).collect()
 }

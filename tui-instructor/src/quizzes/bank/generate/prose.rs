@@ -2,9 +2,9 @@
 
 use std::collections::BTreeSet;
 
-use lectern_markdown::Section;
+use lectern_documents::markdown::Section;
+use lectern_frontend::session::{Result, Session};
 use lectern_proto::v1;
-use lectern_session::{Result, Session};
 
 use super::{Origin, Skip, key_of};
 

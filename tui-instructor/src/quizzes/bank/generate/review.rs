@@ -2,9 +2,9 @@
 
 use std::collections::BTreeMap;
 
+use lectern_frontend::session::{Change, Query, Result, Session};
+use lectern_frontend::text::count;
 use lectern_proto::v1::{self, EventKind};
-use lectern_session::{Change, Query, Result, Session};
-use lectern_text::count;
 
 use crate::quizzes::bank::{self, Questions, Shelf, original_of};
 

@@ -1,6 +1,6 @@
 use std::collections::BTreeSet;
 
-use lectern_markdown::Section;
+use lectern_documents::markdown::Section;
 use lectern_proto::v1;
 use proptest::prelude::*;
 

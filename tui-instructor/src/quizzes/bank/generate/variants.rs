@@ -5,8 +5,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use lectern_frontend::session::{Result, Session};
 use lectern_proto::v1;
-use lectern_session::{Result, Session};
 
 use super::{Generated, key, read_bank, save_drafts};
 

@@ -3,8 +3,8 @@
 mod report;
 
 use lectern_proto::v1;
+use lectern_test_kit::screens::Harness;
 use lectern_tui_kit::remote::Failure;
-use lectern_tui_kit::testkit::Harness;
 
 use super::registrar_file::{Completed, Exported};
 use super::report::exams_to_post;

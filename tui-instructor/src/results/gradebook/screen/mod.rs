@@ -6,7 +6,7 @@ mod typing;
 
 use crossterm::event::{KeyEvent, MouseEvent};
 use lectern_client::WatchItem;
-use lectern_features::grading::explanation;
+use lectern_frontend::features::grading::explanation;
 use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, BACK, OPEN, REFRESH, Scope};
 use lectern_tui_kit::operation::{Live, LiveData, Ticket};
@@ -203,9 +203,9 @@ impl GradebookSection {
     /// Returns the pane's title, which names the section and the selected assignment.
     fn heading(&self) -> String {
         let section = self.grid.section().map_or_default(|section| format!(" of {section}"));
-        let assignment = self
-            .selected_assignment()
-            .map(|column| format!(" · {}, {}", column.title, lectern_text::with_points(column.points_possible)));
+        let assignment = self.selected_assignment().map(|column| {
+            format!(" · {}, {}", column.title, lectern_frontend::text::with_points(column.points_possible))
+        });
         let heading = labels::with_selected(&format!("Gradebook{section}"), self.grid.marked_count());
         text::clean(&(heading + &assignment.unwrap_or_default()))
     }

@@ -1,9 +1,9 @@
 //! Converts gradebook data into the columns and cells of the grid.
 
-use lectern_features::grading::course_grade;
+use lectern_frontend::features::grading::course_grade;
+use lectern_frontend::text::format;
 use lectern_grading::{Percent, points};
 use lectern_proto::v1;
-use lectern_text::format;
 use lectern_tui_kit::text;
 
 use crate::ui::grid::{CellKind, GridCell, GridColumn, GridRow};

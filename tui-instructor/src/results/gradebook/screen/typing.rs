@@ -5,9 +5,9 @@
 //! stays in its cell until the user sends it again or discards it.
 
 use crossterm::event::{KeyCode, KeyEvent};
-use lectern_features::grading::score_parts::ScoreParts;
+use lectern_frontend::features::grading::score_parts::ScoreParts;
+use lectern_frontend::text::format::parse_points;
 use lectern_proto::v1;
-use lectern_text::format::parse_points;
 use lectern_tui_kit::action::{Action, BACK, DOWN, UP};
 use lectern_tui_kit::operation::Ticket;
 use lectern_tui_kit::remote::{Failure, RequestId};

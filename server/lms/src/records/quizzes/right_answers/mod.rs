@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use lectern_fingerprint::{Fingerprint, Quotes};
+use lectern_proto::fingerprint::{Fingerprint, Quotes};
 use lectern_proto::internal::v1::CourseRecord;
 use lectern_proto::v1::{ItemContent, ItemKind};
 

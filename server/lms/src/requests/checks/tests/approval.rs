@@ -2,8 +2,8 @@
 
 use lectern_proto::v1::{self, CheckLease, CheckState, CheckerSettings, Trial};
 
+use crate::fixture::files::declare;
 use crate::fixture::{cs101, on};
-use crate::fixture_files::declare;
 use crate::requests::checks::fixture::{CheckFixture, graded};
 use crate::requests::coursework::files;
 use crate::store::tables::Table;

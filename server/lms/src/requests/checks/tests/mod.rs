@@ -20,8 +20,8 @@ use lectern_proto::v1::{
 };
 use proptest::prelude::*;
 
+use crate::fixture::files::submit_body;
 use crate::fixture::{HOUR_MS, cs101, on};
-use crate::fixture_files::submit_body;
 use crate::requests::checks;
 use crate::requests::checks::fixture::{CheckFixture, graded, report, report_of, test};
 use crate::requests::coursework::files;

@@ -3,8 +3,8 @@
 use lectern_proto::PUBLIC_TESTS;
 use lectern_proto::v1::{self, CheckerSettings};
 
+use crate::fixture::files::declare;
 use crate::fixture::{HOUR_MS, cs101};
-use crate::fixture_files::declare;
 use crate::requests::checks::fixture::{CheckFixture, graded};
 use crate::requests::coursework::files;
 

@@ -4,8 +4,8 @@ use lectern_proto::PUBLIC_TESTS;
 use lectern_proto::internal::v1::command::Body;
 use lectern_proto::v1::{self, CheckState, CheckerSettings, TestVisibility};
 
+use crate::fixture::files::declare;
 use crate::fixture::{HOUR_MS, RunResult, on};
-use crate::fixture_files::declare;
 use crate::requests::checks::fixture::{CheckFixture, graded, report, report_of, test};
 use crate::requests::checks::tests::public::upload;
 use crate::requests::coursework::files;

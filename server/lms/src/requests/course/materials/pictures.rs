@@ -5,7 +5,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use lectern_markdown::{Format, Pictures, is_picture, linked_path, picture_key};
+use lectern_documents::markdown::{Format, Pictures, is_picture, linked_path, picture_key};
 use lectern_proto::internal::v1::{
     AnnouncementRecord, AssignmentRecord, CourseRecord, EnrollmentRecord, ItemRecord, MaterialRecord,
 };

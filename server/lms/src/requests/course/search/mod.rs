@@ -12,7 +12,7 @@
 
 use std::collections::BTreeMap;
 
-use lectern_markdown::without_comments;
+use lectern_documents::markdown::without_comments;
 use lectern_proto::internal::v1::{FileRecord, ThreadMessageRecord};
 use lectern_proto::v1::{self, CourseState, MaterialKind, SearchKind, ThreadVisibility};
 

@@ -1,8 +1,8 @@
 use lectern_proto::v1::{CheckerSettings, CourseState, NotificationKind, SubmissionType};
 
 use super::*;
+use crate::fixture::files::{bytes, declare};
 use crate::fixture::{Class, HOUR_MS, RunResult, cs101, on};
-use crate::fixture_files::{bytes, declare};
 use crate::requests::checks::fixture::{CheckFixture, graded};
 use crate::requests::coursework::files;
 use crate::rules::usage;

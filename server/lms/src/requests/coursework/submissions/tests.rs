@@ -5,8 +5,8 @@ use lectern_proto::{
 };
 use prost::Message;
 
+use crate::fixture::files::{bytes, chunk, submit_body};
 use crate::fixture::{Class, HOUR_MS, RunResult, on};
-use crate::fixture_files::{bytes, chunk, submit_body};
 use crate::requests::coursework::files::open_file;
 
 use super::*;
@@ -193,7 +193,7 @@ fn enforces_submission_type_and_file_limits() {
     assert_eq!(class.pledge("ada", "hw1", &[("a.pdf", &[0; 11])]).unwrap_err(), "TOO_LARGE");
     assert!(class.pledge("ada", "hw1", &[("a.PDF", &[0; 10]), ("b.tar.gz", b"x")]).is_ok());
     let directory = v1::PledgeRequest {
-        files: vec![crate::fixture_files::declare("src/a.pdf", b"x")],
+        files: vec![crate::fixture::files::declare("src/a.pdf", b"x")],
         directory: true,
         ..on("hw1")
     };
@@ -205,7 +205,7 @@ fn file_paths_are_kept_when_directory_is_submitted() {
     let mut class = class_with(|settings| settings.submission_types = vec![SubmissionType::Directory.into()]);
     let files: &[(&str, &[u8])] = &[("src/a.c", b"x"), ("src/b.c", b"y")];
     let request = v1::PledgeRequest {
-        files: files.iter().map(|(name, data)| crate::fixture_files::declare(name, data)).collect(),
+        files: files.iter().map(|(name, data)| crate::fixture::files::declare(name, data)).collect(),
         directory: true,
         ..on("hw1")
     };
@@ -306,7 +306,7 @@ fn student_reads_only_own_attempts() {
 fn rejects_text_changed_after_pledge() {
     let mut class = class();
     let pledge = |text_digest: Vec<u8>| v1::PledgeRequest {
-        files: vec![crate::fixture_files::declare("a", b"x")],
+        files: vec![crate::fixture::files::declare("a", b"x")],
         text_digest,
         ..on("hw1")
     };
@@ -326,7 +326,7 @@ fn rejects_comment_changed_after_pledge() {
     let mut pledge_and_submit = |pledged: &str, comment: &str| {
         let digest = if pledged.is_empty() { Vec::new() } else { blake3::hash(pledged.as_bytes()).as_bytes().to_vec() };
         let request = v1::PledgeRequest {
-            files: vec![crate::fixture_files::declare("a", b"x")],
+            files: vec![crate::fixture::files::declare("a", b"x")],
             comment_digest: digest,
             ..on("hw1")
         };

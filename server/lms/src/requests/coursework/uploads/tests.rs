@@ -4,8 +4,8 @@ use lectern_proto::{
     v1::{EnrollmentState, SubmissionType},
 };
 
+use crate::fixture::files::{bytes, chunk, declare};
 use crate::fixture::{Class, HOUR_MS, RunResult, cs101};
-use crate::fixture_files::{bytes, chunk, declare};
 use crate::store::keys::NO_ID;
 use crate::store::tables::Table;
 

@@ -4,8 +4,8 @@ use lectern_proto::POINT;
 use lectern_proto::internal::v1::command::Body;
 
 use super::*;
+use crate::fixture::late::rule;
 use crate::fixture::{Class, HOUR_MS, RunResult, cs101, on};
-use crate::fixture_late::rule;
 use crate::records::late_terms;
 use crate::requests::quizzes::fixture::Exam;
 

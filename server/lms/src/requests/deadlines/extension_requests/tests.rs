@@ -3,8 +3,8 @@ use lectern_proto::v1::NotificationKind;
 use lectern_proto::v1::TimeRequestState::{Declined, Granted, Pending, Withdrawn};
 
 use super::*;
+use crate::fixture::late::rule;
 use crate::fixture::{Class, HOUR_MS, RunResult, cs101, on};
-use crate::fixture_late::rule;
 
 fn ask(class: &mut Class, who: &str, slug: &str, hours: u32, reason: &str) -> RunResult<v1::TimeRequest> {
     let request = v1::RequestTimeRequest { seconds: hours * 3_600, reason: reason.into(), ..on(slug) };

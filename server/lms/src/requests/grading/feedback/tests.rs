@@ -3,8 +3,8 @@ use lectern_proto::{
     v1::{FileDeclaration, GiveFeedbackRequest, GiveFeedbackResponse, StudentFeedback},
 };
 
+use crate::fixture::files::declare;
 use crate::fixture::{Class, HOUR_MS, RunResult, on};
-use crate::fixture_files::declare;
 use crate::requests::coursework::files;
 
 use super::*;

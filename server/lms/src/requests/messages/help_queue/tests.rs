@@ -6,8 +6,8 @@ use lectern_proto::{PUBLIC_TESTS, hint};
 
 use crate::access::context::Event;
 use crate::access::watch;
+use crate::fixture::files::declare;
 use crate::fixture::{Class, HOUR_MS, RunResult, cs101, on};
-use crate::fixture_files::declare;
 use crate::requests::checks::fixture::{CheckFixture, report_of, test};
 use crate::requests::coursework::files;
 use crate::store::prelude::*;

@@ -6,8 +6,8 @@
 
 use std::collections::BTreeSet;
 
-use lectern_fingerprint::Quotes;
-use lectern_markdown::without_comments;
+use lectern_documents::markdown::without_comments;
+use lectern_proto::fingerprint::Quotes;
 use lectern_proto::internal::v1::{CourseRecord, ThreadRecord};
 use lectern_proto::v1;
 

@@ -2,8 +2,8 @@ use lectern_grading::late_rule::LATE_DAYS;
 use lectern_proto::v1::rule_change::Request;
 use lectern_proto::v1::{self, GradingPolicy};
 
+use crate::fixture::late::rule;
 use crate::fixture::{Class, HOUR_MS, cs101};
-use crate::fixture_late::rule;
 use crate::rules::settle::fixture::{apply, caches, daily, extend, new_policy, recalculate, score, set_grade, update};
 
 /// Returns a policy that deducts 20 % a day. Besides late days, each student has a `tokens` allowance of one unit.

@@ -2,11 +2,11 @@
 
 use std::collections::BTreeMap;
 
-use lectern_bundle::discovery::Framework;
-use lectern_bundle::plan::TestPlan;
-use lectern_bundle::route::Route;
-use lectern_bundle::test_files::TestFiles;
-use lectern_file_kind::{is_leftover, names_solution};
+use lectern_base::file_kind::{is_leftover, names_solution};
+use lectern_frontend::bundle::discovery::Framework;
+use lectern_frontend::bundle::plan::TestPlan;
+use lectern_frontend::bundle::route::Route;
+use lectern_frontend::bundle::test_files::TestFiles;
 
 use super::projects::{Tree, name_of};
 use crate::courses::folder::sources::hidden_tests::is_test_code;

@@ -10,7 +10,7 @@ mod tests;
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write as _;
 
-use lectern_course_folder::slugify;
+use lectern_course::slugify;
 use serde_json::json;
 
 use command::Layout;

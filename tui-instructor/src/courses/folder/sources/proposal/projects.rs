@@ -2,9 +2,9 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use lectern_bundle::project::names::is_build_file;
-use lectern_file_kind::{is_clutter, is_leftover, names_solution};
-use lectern_text::languages;
+use lectern_base::file_kind::{is_clutter, is_leftover, names_solution};
+use lectern_frontend::bundle::project::names::is_build_file;
+use lectern_frontend::text::languages;
 
 use super::STARTERS;
 use crate::courses::folder::sources::hidden_tests::is_test_code;

@@ -2,8 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use lectern_bundle::project::names::is_build_file;
-use lectern_file_kind::names_solution;
+use lectern_base::file_kind::names_solution;
+use lectern_frontend::bundle::project::names::is_build_file;
 
 use super::projects::{Tree, is_among, name_of, parent_of};
 use crate::courses::folder::sources::hidden_tests::is_test_code;

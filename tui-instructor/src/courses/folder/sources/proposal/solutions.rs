@@ -2,8 +2,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use lectern_file_kind::{bare_name, names_solution};
-use lectern_text::languages;
+use lectern_base::file_kind::{bare_name, names_solution};
+use lectern_frontend::text::languages;
 
 use super::projects::{Tree, name_of, parent_of};
 use super::{Repository, quoted};

@@ -1,4 +1,4 @@
-use lectern_course_folder::folder::{self, Today};
+use lectern_course::folder::{self, Today};
 
 use super::*;
 

@@ -1,8 +1,8 @@
 use lectern_proto::v1;
 
 use super::super::tests::class;
+use crate::fixture::files::declare;
 use crate::fixture::{Class, HOUR_MS, on};
-use crate::fixture_files::declare;
 use crate::store::tables::{ALL_TABLES, Table};
 use crate::store::{Order, Store as _};
 

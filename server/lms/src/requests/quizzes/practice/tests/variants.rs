@@ -2,7 +2,7 @@ use lectern_proto::v1::{ItemPools, PracticeRetry};
 
 use super::rounds::play;
 use super::*;
-use crate::fixture_send::Command as _;
+use crate::fixture::send::Command as _;
 
 fn variant(original: u32, prompt: &str) -> ItemContent {
     ItemContent { prompt: prompt.into(), variant_of: original, pools: ItemPools::None.into(), ..item(ItemKind::Choice) }

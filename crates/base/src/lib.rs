@@ -1,0 +1,9 @@
+//! What every program needs: files, text encodings, archives, and differences between platforms.
+
+pub mod atomic_file;
+pub mod encoding;
+pub mod file_kind;
+pub mod manual;
+pub mod metrics;
+pub mod platform;
+pub mod ssh_key;

@@ -1,3 +1,0 @@
-//! Integration tests of this crate.
-
-mod handshakes;
