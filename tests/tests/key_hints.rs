@@ -6,7 +6,7 @@ use crate::layers::{is_for_tests, product_code};
 use crate::layout::{add_sources, root};
 
 const CRATES: [&str; 5] =
-    ["tui-instructor", "tui-student", "tui-monitor", "crates/tui-kit", "crates/frontend/src/features"];
+    ["tui-instructor/src", "tui-student/src", "tui-monitor/src", "crates/tui-kit/src", "crates/frontend/src/features"];
 
 /// These list keys or keywords, and have no sentences for a screen.
 const TABLES: [&str; 4] = ["src/chord.rs", "src/host.rs", "src/code/", "src/guide/"];
@@ -95,7 +95,7 @@ fn spells_out_key(text: &str) -> bool {
 fn all_literals() -> Vec<(String, String)> {
     let mut files = Vec::new();
     for name in CRATES {
-        add_sources(&root().join(name).join("src"), &mut files);
+        add_sources(&root().join(name), &mut files);
     }
 
     let mut found = Vec::new();

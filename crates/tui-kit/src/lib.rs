@@ -42,6 +42,7 @@ mod editor;
 mod escape_sequences;
 pub mod external_programs;
 pub mod files;
+pub mod form_screen;
 pub mod graphics;
 mod guest;
 pub mod guide;

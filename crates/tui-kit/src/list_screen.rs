@@ -8,7 +8,7 @@ use crate::operation::{LiveData, Query};
 use crate::previews::{self, ListShape, PreviewCx, Previews};
 use crate::remote::RequestId;
 use crate::render_context::Canvas;
-use crate::screen::{Cx, Screen, Unsaved};
+use crate::screen::{About, Cx, Event, Screen, Unsaved};
 use crate::selection::Selection;
 use crate::shared::SharedScreens;
 use crate::widgets::Part;
@@ -134,12 +134,8 @@ impl<P: SharedScreens, L: Listing<P>> ListScreen<P, L> {
 }
 
 impl<P: SharedScreens, L: Listing<P>> Screen<P> for ListScreen<P, L> {
-    fn scope(&self) -> &'static Scope {
-        self.listing.scope()
-    }
-
-    fn title(&self, _model: &P::Model) -> String {
-        self.listing.title()
+    fn about(&self, _model: &P::Model) -> About {
+        About::new(self.listing.scope(), self.listing.title())
     }
 
     fn selection(&self, _model: &P::Model, opened_for: Selection) -> Selection {
@@ -161,18 +157,35 @@ impl<P: SharedScreens, L: Listing<P>> Screen<P> for ListScreen<P, L> {
         self.listing.disabled(action, &self.rows).or_else(by_row)
     }
 
-    fn opened(&mut self, cx: &mut Cx<'_, P>) {
-        self.rows.set_cached(self.listing.cached(cx.model));
-        self.listing.opened(cx);
-    }
-
-    fn resumed(&mut self, cx: &mut Cx<'_, P>) {
-        if self.listing.should_close(cx.model) {
-            return cx.pop();
+    fn on(&mut self, event: Event<'_, P>, cx: &mut Cx<'_, P>) {
+        match event {
+            Event::Opened => {
+                self.rows.set_cached(self.listing.cached(cx.model));
+                self.listing.opened(cx);
+            }
+            Event::Resumed => {
+                if self.listing.should_close(cx.model) {
+                    return cx.pop();
+                }
+                self.listing.resumed(cx.model);
+                self.previews.reload();
+                self.rows.live().reload();
+            }
+            Event::Answered => {
+                if let Some(value) = self.rows.live().arrived() {
+                    self.listing.store_in_cache(value, cx.model);
+                }
+                self.listing.answered(&mut self.rows, cx);
+            }
+            Event::Received(request, message) => {
+                self.listing.received(request, message, &mut self.rows, cx);
+            }
+            Event::Saved => {
+                self.previews.reload();
+                self.rows.live().reload();
+            }
+            _ => {}
         }
-        self.listing.resumed(cx.model);
-        self.previews.reload();
-        self.rows.live().reload();
     }
 
     fn act(&mut self, action: &Action, cx: &mut Cx<'_, P>) -> bool {
@@ -189,32 +202,12 @@ impl<P: SharedScreens, L: Listing<P>> Screen<P> for ListScreen<P, L> {
         is_handled
     }
 
-    fn part(&self) -> Option<&dyn Part> {
-        Some(&self.rows)
-    }
-
-    fn part_mut(&mut self) -> Option<&mut dyn Part> {
+    fn part(&mut self) -> Option<&mut dyn Part> {
         Some(&mut self.rows)
     }
 
     fn queries(&mut self) -> Vec<&mut dyn LiveData<P>> {
         vec![&mut self.rows, &mut self.previews]
-    }
-
-    fn answered(&mut self, cx: &mut Cx<'_, P>) {
-        if let Some(value) = self.rows.live().arrived() {
-            self.listing.store_in_cache(value, cx.model);
-        }
-        self.listing.answered(&mut self.rows, cx);
-    }
-
-    fn received(&mut self, request: RequestId, message: P::Message, cx: &mut Cx<'_, P>) {
-        self.listing.received(request, message, &mut self.rows, cx);
-    }
-
-    fn saved(&mut self) {
-        self.previews.reload();
-        self.rows.live().reload();
     }
 
     fn unsaved(&self, _model: &P::Model) -> Option<Unsaved> {

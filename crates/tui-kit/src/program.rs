@@ -43,7 +43,7 @@ pub trait Program: Debug + Sized + 'static {
     /// machine that guards unsent work. Tests can inspect an effect without performing it.
     type Effect: Debug + Send + 'static;
     /// The result of an effect.
-    type Message: Debug + Send + 'static;
+    type Message: Clone + Debug + Send + 'static;
     /// The resources that effects need, such as a client and directories.
     type Env: Clone + Send + Sync + 'static;
 
@@ -161,7 +161,7 @@ pub struct Dockable<P: Program> {
     pub create: fn() -> Box<dyn Screen<P>>,
 }
 
-/// A screen that is always open, and draws its [lines](Screen::banner_lines) above all others. It gets every change
+/// A screen that is always open, and draws in the upper half of its area, above all others. It gets every change
 /// and wake-up, and starts afresh after [`Cx::reset`].
 #[derive(Debug)]
 pub struct Banner<P: Program> {

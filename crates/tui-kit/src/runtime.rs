@@ -391,7 +391,7 @@ mod tests {
     use crate::program::Reply;
     use crate::remote::RequestId;
     use crate::render_context::{Canvas, RenderContext};
-    use crate::screen::{Cx, Screen};
+    use crate::screen::{About, Cx, Event, Screen};
     use crate::theme::ThemeName;
 
     #[test]
@@ -445,26 +445,18 @@ mod tests {
     }
 
     impl Screen<Typist> for Letters {
-        fn scope(&self) -> &'static Scope {
-            &SCOPE
+        fn about(&self, _model: &u32) -> About {
+            About::new(&SCOPE, String::new())
         }
 
-        fn title(&self, _model: &u32) -> String {
-            String::new()
+        fn on(&mut self, event: Event<'_, Typist>, cx: &mut Cx<'_, Typist>) {
+            if let Event::Received(..) | Event::Quit = event {
+                self.save(cx);
+            }
         }
-
-        fn opened(&mut self, _cx: &mut Cx<'_, Typist>) {}
 
         fn act(&mut self, _action: &Action, _cx: &mut Cx<'_, Typist>) -> bool {
             false
-        }
-
-        fn received(&mut self, _request: RequestId, _letter: u32, cx: &mut Cx<'_, Typist>) {
-            self.save(cx);
-        }
-
-        fn on_quit(&mut self, cx: &mut Cx<'_, Typist>) {
-            self.save(cx);
         }
 
         fn view(&self, _model: &u32, _area: Rect, _canvas: &mut Canvas<'_>) {}

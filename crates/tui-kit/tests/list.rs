@@ -14,7 +14,7 @@ use lectern_tui_kit::operation::{LiveData, Query};
 use lectern_tui_kit::program::{Program, Reply};
 use lectern_tui_kit::remote::{Failure, RequestId};
 use lectern_tui_kit::render_context::{Canvas, RenderContext};
-use lectern_tui_kit::screen::{Cx, Screen, Tone};
+use lectern_tui_kit::screen::{About, Cx, Event, Screen, Tone};
 use lectern_tui_kit::shared;
 use lectern_tui_kit::shared::discussion::Role;
 use lectern_tui_kit::shared::{SharedScreens, account};
@@ -122,12 +122,8 @@ impl Roster {
 }
 
 impl Screen<People> for Roster {
-    fn scope(&self) -> &'static Scope {
-        &SCOPE
-    }
-
-    fn title(&self, _model: &account::State) -> String {
-        "people".into()
+    fn about(&self, _model: &account::State) -> About {
+        About::new(&SCOPE, "people")
     }
 
     fn disabled(&self, action: &Action, _model: &account::State) -> Option<String> {
@@ -151,17 +147,15 @@ impl Screen<People> for Roster {
         true
     }
 
-    fn part(&self) -> Option<&dyn Part> {
-        Some(&self.list)
-    }
-
-    fn part_mut(&mut self) -> Option<&mut dyn Part> {
+    fn part(&mut self) -> Option<&mut dyn Part> {
         Some(&mut self.list)
     }
 
-    fn answered(&mut self, cx: &mut Cx<'_, People>) {
-        if let Some(names) = self.list.live().arrived() {
-            cx.toast(Tone::Plain, format!("{} came.", names.len()));
+    fn on(&mut self, event: Event<'_, People>, cx: &mut Cx<'_, People>) {
+        if let Event::Answered = event {
+            if let Some(names) = self.list.live().arrived() {
+                cx.toast(Tone::Plain, format!("{} came.", names.len()));
+            }
         }
     }
 

@@ -14,7 +14,7 @@ use lectern_tui_kit::mutation::Mutation;
 use lectern_tui_kit::program::{Program, Reply};
 use lectern_tui_kit::remote::{Failure, Remote, RemoteState, RequestId};
 use lectern_tui_kit::render_context::Canvas;
-use lectern_tui_kit::screen::{Confirm, Cx, Screen, Tone, Unsaved};
+use lectern_tui_kit::screen::{About, Confirm, Cx, Event, Screen, Tone, Unsaved, UserInput};
 use lectern_tui_kit::widgets::Part as _;
 use lectern_tui_kit::widgets::line::LineInput;
 use ratatui::layout::Rect;
@@ -38,7 +38,7 @@ enum Effect {
     Delete,
 }
 
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 enum Message {
     Loaded(String),
     Saved,
@@ -82,20 +82,30 @@ struct NoteList {
 }
 
 impl Screen<Notes> for NoteList {
-    fn scope(&self) -> &'static Scope {
-        &LIST_SCOPE
-    }
-
-    fn title(&self, _saved: &usize) -> String {
-        "notes".into()
+    fn about(&self, _saved: &usize) -> About {
+        About::new(&LIST_SCOPE, "notes")
     }
 
     fn disabled(&self, action: &Action, _saved: &usize) -> Option<String> {
         (*action == LOCKED).then(|| "notes cannot be locked yet".into())
     }
 
-    fn opened(&mut self, cx: &mut Cx<'_, Notes>) {
-        self.notes.start(cx.request(Effect::Load));
+    fn on(&mut self, event: Event<'_, Notes>, cx: &mut Cx<'_, Notes>) {
+        match event {
+            Event::Opened | Event::Changed(_) => {
+                self.notes.start(cx.request(Effect::Load));
+            }
+            Event::Received(request, message) => {
+                if let Message::Loaded(notes) = message {
+                    self.notes.finish(request, Ok(notes));
+                }
+            }
+            Event::Confirmed(request) => {
+                assert_eq!(self.deletion, Some(request));
+                cx.run(Effect::Delete);
+            }
+            _ => {}
+        }
     }
 
     fn act(&mut self, action: &Action, cx: &mut Cx<'_, Notes>) -> bool {
@@ -110,21 +120,6 @@ impl Screen<Notes> for NoteList {
             _ => return false,
         }
         true
-    }
-
-    fn received(&mut self, request: RequestId, message: Message, _cx: &mut Cx<'_, Notes>) {
-        if let Message::Loaded(notes) = message {
-            self.notes.finish(request, Ok(notes));
-        }
-    }
-
-    fn confirmed(&mut self, request: RequestId, cx: &mut Cx<'_, Notes>) {
-        assert_eq!(self.deletion, Some(request));
-        cx.run(Effect::Delete);
-    }
-
-    fn changed(&mut self, _change: &WatchItem, cx: &mut Cx<'_, Notes>) {
-        self.notes.start(cx.request(Effect::Load));
     }
 
     fn view(&self, _saved: &usize, area: Rect, canvas: &mut Canvas<'_>) {
@@ -142,15 +137,9 @@ struct NoteEditor {
 }
 
 impl Screen<Notes> for NoteEditor {
-    fn scope(&self) -> &'static Scope {
-        &EDITOR_SCOPE
+    fn about(&self, _saved: &usize) -> About {
+        About::new(&EDITOR_SCOPE, "note")
     }
-
-    fn title(&self, _saved: &usize) -> String {
-        "note".into()
-    }
-
-    fn opened(&mut self, _cx: &mut Cx<'_, Notes>) {}
 
     fn act(&mut self, action: &Action, cx: &mut Cx<'_, Notes>) -> bool {
         match *action {
@@ -161,19 +150,21 @@ impl Screen<Notes> for NoteEditor {
         true
     }
 
-    fn text_focus(&self) -> bool {
+    fn text_focus(&mut self) -> bool {
         !self.unfocused
     }
 
-    fn key(&mut self, key: KeyEvent, _cx: &mut Cx<'_, Notes>) {
-        self.text.key(key);
+    fn input(&mut self, input: UserInput<'_>, _cx: &mut Cx<'_, Notes>) {
+        match input {
+            UserInput::Key(key) => {
+                self.text.key(key);
+            }
+            UserInput::Paste(text) => {
+                self.text.paste(text);
+            }
+            UserInput::Mouse(_) => {}
+        }
     }
-
-    fn paste(&mut self, text: &str, _cx: &mut Cx<'_, Notes>) {
-        self.text.paste(text);
-    }
-
-    fn received(&mut self, _request: RequestId, _message: Message, _cx: &mut Cx<'_, Notes>) {}
 
     fn unsaved(&self, _saved: &usize) -> Option<Unsaved> {
         (!self.text.text().is_empty()).then(|| Unsaved::Typed("this note".into()))
@@ -191,28 +182,8 @@ struct LetterScreen {
     confirmation: Option<RequestId>,
 }
 
-impl Screen<Notes> for LetterScreen {
-    fn scope(&self) -> &'static Scope {
-        &EDITOR_SCOPE
-    }
-
-    fn title(&self, _saved: &usize) -> String {
-        "letter".into()
-    }
-
-    fn opened(&mut self, _cx: &mut Cx<'_, Notes>) {}
-
-    fn act(&mut self, action: &Action, cx: &mut Cx<'_, Notes>) -> bool {
-        if *action == SAVE {
-            let request = cx.request(Effect::Save("Dear Ada".into()));
-            self.sending.start(request);
-        } else if *action == REFRESH {
-            cx.push(NoteEditor::default());
-        }
-        *action == SAVE
-    }
-
-    fn received(&mut self, request: RequestId, message: Message, cx: &mut Cx<'_, Notes>) {
+impl LetterScreen {
+    fn on_message(&mut self, request: RequestId, message: Message, cx: &mut Cx<'_, Notes>) {
         match message {
             Message::Sent(result) => {
                 if self.sending.finish(request, result).is_some() {
@@ -226,10 +197,32 @@ impl Screen<Notes> for LetterScreen {
             Message::Saved => {}
         }
     }
+}
 
-    fn confirmed(&mut self, request: RequestId, cx: &mut Cx<'_, Notes>) {
-        assert_eq!(self.confirmation, Some(request));
-        cx.run(Effect::Delete);
+impl Screen<Notes> for LetterScreen {
+    fn about(&self, _saved: &usize) -> About {
+        About::new(&EDITOR_SCOPE, "letter")
+    }
+
+    fn on(&mut self, event: Event<'_, Notes>, cx: &mut Cx<'_, Notes>) {
+        match event {
+            Event::Received(request, message) => self.on_message(request, message, cx),
+            Event::Confirmed(request) => {
+                assert_eq!(self.confirmation, Some(request));
+                cx.run(Effect::Delete);
+            }
+            _ => {}
+        }
+    }
+
+    fn act(&mut self, action: &Action, cx: &mut Cx<'_, Notes>) -> bool {
+        if *action == SAVE {
+            let request = cx.request(Effect::Save("Dear Ada".into()));
+            self.sending.start(request);
+        } else if *action == REFRESH {
+            cx.push(NoteEditor::default());
+        }
+        *action == SAVE
     }
 
     fn unsaved(&self, _saved: &usize) -> Option<Unsaved> {

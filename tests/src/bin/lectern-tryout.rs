@@ -6,7 +6,6 @@ use std::process::ExitCode;
 use std::sync::Arc;
 
 use clap::Parser;
-use crossterm::event::KeyEvent;
 use lectern_frontend::session::Session;
 use lectern_frontend::session::args::GlobalArgs;
 use lectern_tui_kit::action::{Action, Group, Scope};
@@ -14,7 +13,7 @@ use lectern_tui_kit::launch::{InitialState, launch};
 use lectern_tui_kit::program::{KitAnswer, Program, Reply};
 use lectern_tui_kit::remote::RequestId;
 use lectern_tui_kit::render_context::Canvas;
-use lectern_tui_kit::screen::{Cx, KitWork, Screen};
+use lectern_tui_kit::screen::{About, Cx, Event, KitWork, Screen, UserInput};
 use lectern_tui_kit::settings::TuiArgs;
 use lectern_tui_kit::text;
 use lectern_tui_kit::widgets::line::LineInput;
@@ -87,15 +86,21 @@ impl fmt::Display for Page {
 }
 
 impl Screen<Tryout> for Page {
-    fn scope(&self) -> &'static Scope {
-        &SCOPE
+    fn about(&self, (): &()) -> About {
+        About::new(&SCOPE, "tryout")
     }
 
-    fn title(&self, (): &()) -> String {
-        "tryout".into()
+    fn on(&mut self, event: Event<'_, Tryout>, _cx: &mut Cx<'_, Tryout>) {
+        match event {
+            Event::Received(_, message) => match message {},
+            Event::Kit(_, answer) => {
+                if let KitAnswer::Edited(edited) = answer {
+                    self.edited = edited.map_or_else(|failure| failure.message, |text| text.trim().replace('\n', " "));
+                }
+            }
+            _ => {}
+        }
     }
-
-    fn opened(&mut self, _cx: &mut Cx<'_, Tryout>) {}
 
     fn act(&mut self, action: &Action, cx: &mut Cx<'_, Tryout>) -> bool {
         match *action {
@@ -111,27 +116,21 @@ impl Screen<Tryout> for Page {
         true
     }
 
-    fn text_focus(&self) -> bool {
+    fn text_focus(&mut self) -> bool {
         self.writing
     }
 
-    fn key(&mut self, key: KeyEvent, _cx: &mut Cx<'_, Tryout>) {
-        if self.writing && matches!(self.line.key(key), Outcome::Chosen | Outcome::Left) {
-            self.writing = false;
-        }
-    }
-
-    fn paste(&mut self, pasted: &str, _cx: &mut Cx<'_, Tryout>) {
-        self.line.paste(pasted);
-    }
-
-    fn received(&mut self, _request: RequestId, message: Nothing, _cx: &mut Cx<'_, Tryout>) {
-        match message {}
-    }
-
-    fn on_kit_answer(&mut self, _request: RequestId, answer: KitAnswer, _cx: &mut Cx<'_, Tryout>) {
-        if let KitAnswer::Edited(edited) = answer {
-            self.edited = edited.map_or_else(|failure| failure.message, |text| text.trim().replace('\n', " "));
+    fn input(&mut self, input: UserInput<'_>, _cx: &mut Cx<'_, Tryout>) {
+        match input {
+            UserInput::Key(key) => {
+                if self.writing && matches!(self.line.key(key), Outcome::Chosen | Outcome::Left) {
+                    self.writing = false;
+                }
+            }
+            UserInput::Paste(pasted) => {
+                self.line.paste(pasted);
+            }
+            UserInput::Mouse(_) => {}
         }
     }
 

@@ -12,7 +12,7 @@ use lectern_tui_kit::operation::{Live, LiveData};
 use lectern_tui_kit::program::KitAnswer;
 use lectern_tui_kit::remote::RequestId;
 use lectern_tui_kit::render_context::Canvas;
-use lectern_tui_kit::screen::{Screen, Unsaved};
+use lectern_tui_kit::screen::{About, Children, Event, Screen, UserInput};
 use lectern_tui_kit::selection::Selection;
 use lectern_tui_kit::shared::discussion::{Announcements, Role, Threads};
 use lectern_tui_kit::text;
@@ -93,7 +93,7 @@ pub struct CourseScreen {
     request_filter: requests::screen::Filter,
     /// Where each tab was drawn, for the mouse.
     tab_areas: [Cell<Rect>; 8],
-    sections: [Option<Box<dyn Screen<Instructor>>>; 8],
+    sections: Children<Instructor>,
 }
 
 impl CourseScreen {
@@ -108,7 +108,7 @@ impl CourseScreen {
             lowest_grades_first: false,
             request_filter: requests::screen::Filter::default(),
             tab_areas: Default::default(),
-            sections: Default::default(),
+            sections: Children::default(),
         }
     }
 
@@ -149,27 +149,17 @@ impl CourseScreen {
     }
 
     /// Switches to the tab at `index`, wrapping around. The first visit creates the section and loads its data.
-    fn show(&mut self, index: usize, cx: &mut Cx<'_>) {
-        self.active_tab = index % self.tabs(cx.model).len();
-        if self.sections[self.active_tab].is_none() {
-            let mut section = self.create_section(Section::ALL[self.active_tab], cx.model);
-            section.opened(cx);
-            self.sections[self.active_tab] = Some(section);
-        }
+    fn show(&mut self, index: usize, model: &Model) {
+        self.active_tab = index % self.tabs(model).len();
+        let mut sections = std::mem::take(&mut self.sections);
+        sections.show(self.active_tab, || self.create_section(Section::ALL[self.active_tab], model));
+        self.sections = sections;
     }
 
     /// Returns the tabs that the user may open. The last one, the audit log, is for instructors.
     fn tabs(&self, model: &Model) -> &'static [Section] {
         let [for_all_staff @ .., _audit] = &Section::ALL;
         if roles::is_instructor(&self.slug, model) { &Section::ALL } else { for_all_staff }
-    }
-
-    fn section(&self) -> Option<&dyn Screen<Instructor>> {
-        self.sections[self.active_tab].as_deref()
-    }
-
-    fn section_mut(&mut self) -> Option<&mut Box<dyn Screen<Instructor>>> {
-        self.sections[self.active_tab].as_mut()
     }
 
     fn view_tabs(&self, tabs: &[Section], area: Rect, canvas: &mut Canvas<'_>) {
@@ -200,136 +190,71 @@ impl CourseScreen {
 }
 
 impl Screen<Instructor> for CourseScreen {
-    fn scope(&self) -> &'static Scope {
-        self.section().map_or(&ASSIGNMENTS_SCOPE, Screen::scope)
+    fn about(&self, model: &Model) -> About {
+        About::new(self.sections.scope(model).unwrap_or(&ASSIGNMENTS_SCOPE), &self.slug)
     }
 
-    fn title(&self, _model: &Model) -> String {
-        self.slug.clone()
+    fn children(&self) -> Option<&Children<Instructor>> {
+        Some(&self.sections)
+    }
+
+    fn children_mut(&mut self) -> Option<&mut Children<Instructor>> {
+        Some(&mut self.sections)
     }
 
     fn selection(&self, model: &Model, _opened_for: Selection) -> Selection {
         let course = Selection::of_course(&self.slug);
-        self.section().map_or_else(|| course.clone(), |section| section.selection(model, course.clone()))
+        self.sections.shown().map_or_else(|| course.clone(), |section| section.selection(model, course.clone()))
     }
 
     fn disabled(&self, action: &Action, model: &Model) -> Option<String> {
-        if *action == COURSE_SETTINGS && !model.cache.courses.contains_key(&self.slug) {
-            return Some("The course is not loaded yet.".into());
-        }
-        self.section().and_then(|section| section.disabled(action, model))
-    }
-
-    fn opened(&mut self, cx: &mut Cx<'_>) {
-        self.show(self.active_tab, cx);
-    }
-
-    fn resumed(&mut self, cx: &mut Cx<'_>) {
-        if let Some(section) = self.section_mut() {
-            section.resumed(cx);
-        }
+        let is_loaded = model.cache.courses.contains_key(&self.slug);
+        (*action == COURSE_SETTINGS && !is_loaded).then(|| "The course is not loaded yet.".into())
     }
 
     fn act(&mut self, action: &Action, cx: &mut Cx<'_>) -> bool {
         if let Some(index) = SECTIONS.iter().position(|section| section == action) {
-            self.show(index, cx);
+            self.show(index, cx.model);
             return true;
         }
         match *action {
-            NEXT_SECTION => self.show(self.active_tab + 1, cx),
-            PREVIOUS_SECTION => self.show(self.active_tab + self.tabs(cx.model).len() - 1, cx),
+            NEXT_SECTION => self.show(self.active_tab + 1, cx.model),
+            PREVIOUS_SECTION => self.show(self.active_tab + self.tabs(cx.model).len() - 1, cx.model),
             COURSE_SETTINGS => {
                 if let Some(course) = cx.model.cache.courses.get(&self.slug) {
                     cx.push(course::form::edit(course));
                 }
             }
-            _ => return self.section_mut().is_some_and(|section| section.act(action, cx)),
+            _ => return false,
         }
         true
     }
 
-    fn text_focus(&self) -> bool {
-        self.section().is_some_and(Screen::text_focus)
-    }
-
-    fn key(&mut self, key: KeyEvent, cx: &mut Cx<'_>) {
-        if let Some(section) = self.section_mut() {
-            section.key(key, cx);
-        }
-    }
-
-    fn paste(&mut self, text: &str, cx: &mut Cx<'_>) {
-        if let Some(section) = self.section_mut() {
-            section.paste(text, cx);
-        }
-    }
-
-    fn mouse(&mut self, event: MouseEvent, cx: &mut Cx<'_>) {
-        let tab = self.tab_areas.iter().position(|area| area.get().contains(Position::new(event.column, event.row)));
-        if let (Some(tab), MouseEventKind::Down(_)) = (tab, event.kind) {
-            return self.show(tab, cx);
-        }
-        if let Some(section) = self.section_mut() {
-            section.mouse(event, cx);
+    fn input(&mut self, input: UserInput<'_>, cx: &mut Cx<'_>) {
+        match self.tab_areas.iter().position(|area| input.clicks(area.get())) {
+            Some(tab) => self.show(tab, cx.model),
+            None => cx.pass_input(self, input),
         }
     }
 
     fn queries(&mut self) -> Vec<&mut dyn LiveData<Instructor>> {
-        let mut queries = self.sections[self.active_tab].as_mut().map_or_default(|section| section.queries());
-        queries.push(&mut self.course);
-        queries
+        vec![&mut self.course]
     }
 
-    fn answered(&mut self, cx: &mut Cx<'_>) {
-        if let Some(course) = self.course.arrived() {
-            cx.model.cache.courses.insert(self.slug.clone(), course.clone());
-        }
-        for section in self.sections.iter_mut().flatten() {
-            section.answered(cx);
-        }
-    }
-
-    fn saved(&mut self) {
-        if let Some(section) = self.section_mut() {
-            section.saved();
-        }
-    }
-
-    fn received(&mut self, request: RequestId, message: Message, cx: &mut Cx<'_>) {
-        // Pass the response to every open section. Sections ignore responses to requests they didn't make.
-        for section in self.sections.iter_mut().flatten() {
-            section.received(request, message.clone(), cx);
-        }
-    }
-
-    fn on_kit_answer(&mut self, request: RequestId, answer: KitAnswer, cx: &mut Cx<'_>) {
-        for section in self.sections.iter_mut().flatten() {
-            section.on_kit_answer(request, answer.clone(), cx);
-        }
-    }
-
-    fn confirmed(&mut self, request: RequestId, cx: &mut Cx<'_>) {
-        for section in self.sections.iter_mut().flatten() {
-            section.confirmed(request, cx);
+    fn on(&mut self, event: Event<'_, Instructor>, cx: &mut Cx<'_>) {
+        match event {
+            Event::Opened => self.show(self.active_tab, cx.model),
+            Event::Answered => {
+                if let Some(course) = self.course.arrived() {
+                    cx.model.cache.courses.insert(self.slug.clone(), course.clone());
+                }
+            }
+            _ => {}
         }
     }
 
     fn needs_while_hidden(&self, change: &WatchItem, _model: &Model) -> bool {
         Cache::shared_data_changes(change)
-    }
-
-    fn changed(&mut self, change: &WatchItem, cx: &mut Cx<'_>) {
-        for section in self.sections.iter_mut().flatten() {
-            section.notify(change, cx);
-        }
-    }
-
-    fn unsaved(&self, model: &Model) -> Option<Unsaved> {
-        self.sections.iter().flatten().find_map(|section| section.unsaved(model))
-    }
-
-    fn wakes_at(&self, model: &Model, now_ms: i64) -> Option<i64> {
-        self.section().and_then(|section| section.wakes_at(model, now_ms))
     }
 
     fn view(&self, model: &Model, area: Rect, canvas: &mut Canvas<'_>) {
@@ -340,7 +265,7 @@ impl Screen<Instructor> for CourseScreen {
             canvas.line(row, Line::styled(canvas.ctx.key_hint(&warning), canvas.ctx.theme.warn));
             below = rest;
         }
-        if let Some(section) = self.section() {
+        if let Some(section) = self.sections.shown() {
             section.view(model, below, canvas);
         }
     }

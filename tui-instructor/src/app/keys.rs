@@ -1,6 +1,7 @@
 //! The key bindings of every screen.
 
 use lectern_tui_kit::action::Scope;
+use lectern_tui_kit::form_screen::keys::{FILE_FORM_SCOPE, FORM_SCOPE, PICKER_SCOPE, RUN_FORM_SCOPE};
 use lectern_tui_kit::shared::{account, calendar, discussion, material, notifications, search};
 
 use crate::admin::accounts::keys::ACCOUNTS_SCOPE;
@@ -45,10 +46,7 @@ use crate::results::formulas::keys::{ADMISSIONS_SCOPE, COURSE_GRADE_SCOPE, FORMU
 use crate::results::gradebook::keys::{GRADEBOOK_SCOPE, STATISTICS_SCOPE};
 use crate::results::groups::keys::GROUPS_SCOPE;
 use crate::rule_change::keys::CONSENT_SCOPE;
-use crate::ui::keys::{
-    ANNOUNCEMENTS_SCOPE, DETAIL_SCOPE, FILE_FORM_SCOPE, FORM_SCOPE, IMPORT_SCOPE, PICKER_SCOPE, RUN_FORM_SCOPE,
-    THREADS_SCOPE,
-};
+use crate::ui::keys::{ANNOUNCEMENTS_SCOPE, DETAIL_SCOPE, IMPORT_SCOPE, THREADS_SCOPE};
 
 /// The key bindings of every screen.
 pub const SCOPES: &[Scope] = &[

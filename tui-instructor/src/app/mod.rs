@@ -19,5 +19,7 @@ pub use program::{Cx, Instructor};
 
 /// An operation of this program, and what to do when it succeeds.
 pub type Job = lectern_tui_kit::operation::Job<Instructor>;
+/// A form of this program.
+pub type FormScreen = lectern_tui_kit::form_screen::FormScreen<Instructor>;
 /// The table of the listing `L`.
 pub type Rows<L> = lectern_tui_kit::list_screen::Rows<Instructor, L>;

@@ -7,7 +7,7 @@ use lectern_proto::v1::RerunAction;
 use lectern_tui_kit::action::{Action, Scope};
 use lectern_tui_kit::operation::{LiveData, Ticket};
 use lectern_tui_kit::render_context::{Canvas, RenderContext};
-use lectern_tui_kit::screen::{Confirm, Screen};
+use lectern_tui_kit::screen::{About, Confirm, Event, Screen, UserInput};
 use lectern_tui_kit::text;
 use lectern_tui_kit::widgets::live_table::LiveTable;
 use lectern_tui_kit::widgets::table::{Column, Table, Width};
@@ -108,12 +108,8 @@ fn header(status: &RerunStatus, width: u16, ctx: &RenderContext) -> Vec<Line<'st
 }
 
 impl Screen<Instructor> for RerunScreen {
-    fn scope(&self) -> &'static Scope {
-        &RERUN_SCOPE
-    }
-
-    fn title(&self, _model: &Model) -> String {
-        "rerun".into()
+    fn about(&self, _model: &Model) -> About {
+        About::new(&RERUN_SCOPE, "rerun")
     }
 
     fn disabled(&self, action: &Action, _model: &Model) -> Option<String> {
@@ -136,14 +132,16 @@ impl Screen<Instructor> for RerunScreen {
         vec![&mut self.list]
     }
 
-    fn answered(&mut self, _cx: &mut Cx<'_>) {
-        let phase = self.list.live().arrived().map(RerunStatus::phase);
-        if matches!(phase, Some(RerunPhase::Checking | RerunPhase::Updating)) {
-            self.list.live().set(LastRerun { hw: self.hw.clone(), is_poll: true });
-        }
-        // Reload after a refusal too, because the rerun may have moved on.
-        if self.saving.take().is_some() {
-            self.list.live().set(LastRerun { hw: self.hw.clone(), is_poll: false });
+    fn on(&mut self, event: Event<'_, Instructor>, _cx: &mut Cx<'_>) {
+        if let Event::Answered = event {
+            let phase = self.list.live().arrived().map(RerunStatus::phase);
+            if matches!(phase, Some(RerunPhase::Checking | RerunPhase::Updating)) {
+                self.list.live().set(LastRerun { hw: self.hw.clone(), is_poll: true });
+            }
+            // Reload after a refusal too, because the rerun may have moved on.
+            if self.saving.take().is_some() {
+                self.list.live().set(LastRerun { hw: self.hw.clone(), is_poll: false });
+            }
         }
     }
 
@@ -169,15 +167,13 @@ impl Screen<Instructor> for RerunScreen {
         true
     }
 
-    fn part(&self) -> Option<&dyn Part> {
-        Some(&self.list)
-    }
-
-    fn part_mut(&mut self) -> Option<&mut dyn Part> {
+    fn part(&mut self) -> Option<&mut dyn Part> {
         Some(&mut self.list)
     }
 
-    fn on_outcome(&mut self, _outcome: Outcome, _cx: &mut Cx<'_>) {}
+    fn input(&mut self, input: UserInput<'_>, _cx: &mut Cx<'_>) {
+        input.give_to(self.part());
+    }
 
     fn view(&self, _model: &Model, area: Rect, canvas: &mut Canvas<'_>) {
         let inner = canvas.pane(area, &format!("Rerun of {}", self.hw.assignment), true);

@@ -11,9 +11,10 @@ use lectern_tui_kit::action::{Action, OPEN, Scope};
 use lectern_tui_kit::list_screen::Listing;
 use lectern_tui_kit::operation::{Live, LiveData};
 use lectern_tui_kit::render_context::{Canvas, RenderContext};
-use lectern_tui_kit::screen::Screen;
+use lectern_tui_kit::screen::{About, Screen};
 use lectern_tui_kit::selection::Selection;
 use lectern_tui_kit::shared::check;
+use lectern_tui_kit::widgets::Part;
 use lectern_tui_kit::widgets::live_table::LiveTable;
 use lectern_tui_kit::widgets::scroll::Scroll;
 use lectern_tui_kit::widgets::table::{Column, Table, Width};
@@ -189,12 +190,8 @@ struct ResultScreen {
 }
 
 impl Screen<Instructor> for ResultScreen {
-    fn scope(&self) -> &'static Scope {
-        &DETAIL_SCOPE
-    }
-
-    fn title(&self, _model: &Model) -> String {
-        self.user.clone()
+    fn about(&self, _model: &Model) -> About {
+        About::new(&DETAIL_SCOPE, &self.user)
     }
 
     fn queries(&mut self) -> Vec<&mut dyn LiveData<Instructor>> {
@@ -205,8 +202,8 @@ impl Screen<Instructor> for ResultScreen {
         self.scroll.act(action)
     }
 
-    fn mouse(&mut self, event: MouseEvent, _cx: &mut Cx<'_>) {
-        self.scroll.mouse(event);
+    fn part(&mut self) -> Option<&mut dyn Part> {
+        Some(&mut self.scroll)
     }
 
     fn view(&self, _model: &Model, area: Rect, canvas: &mut Canvas<'_>) {

@@ -6,8 +6,9 @@ use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, Scope};
 use lectern_tui_kit::operation::{Live, LiveData, Ticket};
 use lectern_tui_kit::render_context::Canvas;
-use lectern_tui_kit::screen::{Confirm, Screen};
+use lectern_tui_kit::screen::{About, Confirm, Event, Screen};
 use lectern_tui_kit::selection::Selection;
+use lectern_tui_kit::widgets::Part;
 use lectern_tui_kit::widgets::scroll::Scroll;
 use lectern_tui_kit::{placeholders, text};
 use ratatui::layout::Rect;
@@ -73,12 +74,8 @@ impl CheckerScreen {
 }
 
 impl Screen<Instructor> for CheckerScreen {
-    fn scope(&self) -> &'static Scope {
-        &CHECKER_SCOPE
-    }
-
-    fn title(&self, _model: &Model) -> String {
-        "tests".into()
+    fn about(&self, _model: &Model) -> About {
+        About::new(&CHECKER_SCOPE, "tests")
     }
 
     fn selection(&self, _model: &Model, _opened_for: Selection) -> Selection {
@@ -102,30 +99,27 @@ impl Screen<Instructor> for CheckerScreen {
         vec![&mut self.checker, &mut self.rubric]
     }
 
-    fn answered(&mut self, cx: &mut Cx<'_>) {
-        if let Some(found) = self.checker.arrived() {
-            let is_busy = found.queue.is_some_and(|queue| queue.length > 0);
-            self.reload_at_ms = is_busy.then_some(cx.now_ms + QUEUE_INTERVAL_MS);
+    fn on(&mut self, event: Event<'_, Instructor>, cx: &mut Cx<'_>) {
+        match event {
+            Event::Answered => {
+                if let Some(found) = self.checker.arrived() {
+                    let is_busy = found.queue.is_some_and(|queue| queue.length > 0);
+                    self.reload_at_ms = is_busy.then_some(cx.now_ms + QUEUE_INTERVAL_MS);
+                }
+            }
+            Event::Woke => {
+                if self.reload_at_ms.is_some_and(|at_ms| at_ms <= cx.now_ms) {
+                    self.reload_at_ms = Some(cx.now_ms + QUEUE_INTERVAL_MS);
+                    self.checker.reload();
+                }
+            }
+            Event::Saved | Event::Resumed => self.checker.reload(),
+            _ => {}
         }
     }
 
     fn wakes_at(&self, _model: &Model, _now_ms: i64) -> Option<i64> {
         self.reload_at_ms
-    }
-
-    fn woke(&mut self, cx: &mut Cx<'_>) {
-        if self.reload_at_ms.is_some_and(|at_ms| at_ms <= cx.now_ms) {
-            self.reload_at_ms = Some(cx.now_ms + QUEUE_INTERVAL_MS);
-            self.checker.reload();
-        }
-    }
-
-    fn saved(&mut self) {
-        self.checker.reload();
-    }
-
-    fn resumed(&mut self, _cx: &mut Cx<'_>) {
-        self.checker.reload();
     }
 
     fn act(&mut self, action: &Action, cx: &mut Cx<'_>) -> bool {
@@ -142,8 +136,8 @@ impl Screen<Instructor> for CheckerScreen {
         true
     }
 
-    fn mouse(&mut self, event: MouseEvent, _cx: &mut Cx<'_>) {
-        self.scroll.mouse(event);
+    fn part(&mut self) -> Option<&mut dyn Part> {
+        Some(&mut self.scroll)
     }
 
     fn view(&self, _model: &Model, area: Rect, canvas: &mut Canvas<'_>) {

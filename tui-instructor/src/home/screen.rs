@@ -13,7 +13,7 @@ use lectern_tui_kit::operation::{Live, LiveData};
 use lectern_tui_kit::program::concerns;
 use lectern_tui_kit::remote::RequestId;
 use lectern_tui_kit::render_context::{Canvas, RenderContext};
-use lectern_tui_kit::screen::{Confirm, Screen, Tone};
+use lectern_tui_kit::screen::{About, Confirm, Event, Screen, Tone, UserInput};
 use lectern_tui_kit::selection::Selection;
 use lectern_tui_kit::shared::courses::{self, CourseRow};
 use lectern_tui_kit::shared::help_queue::FollowsQueues as _;
@@ -130,7 +130,7 @@ impl HomeScreen {
             return true;
         }
         let course = self.list.selected().map(|row| row.slug().to_owned());
-        let was_used = self.part_mut().is_some_and(|part| part.act(action));
+        let was_used = self.part().is_some_and(|part| part.act(action));
         // Rebuilding the overview's rows copies every assignment, so only rebuild them if the action selected another
         // course.
         if self.list.selected().map(CourseRow::slug) == course.as_deref() {
@@ -298,15 +298,59 @@ impl HomeScreen {
         }
         self.list.table().view(content, canvas, self.focus == Panel::Courses);
     }
+
+    fn on_answers(&mut self, cx: &mut Cx<'_>) {
+        if let Some(me) = self.me.arrived() {
+            cx.set_cluster_time(me.now_ms);
+            cx.model.me.clone_from(&me.user);
+        }
+        if let Some(home) = self.list.live().arrived() {
+            cx.set_cluster_time(home.now_ms);
+            cx.model.cache.home = Some(home.clone());
+        }
+        self.overview.answered(cx);
+        self.update_overview(cx);
+    }
+
+    fn on_message(&mut self, request: RequestId, message: Message, cx: &mut Cx<'_>) {
+        match message {
+            Message::Shared(shared::Message::Account(account::Message::SignOutFinished(result)))
+                if request == self.sign_out_request =>
+            {
+                match result {
+                    Ok(signed_out) => {
+                        cx.model.clear_user_data();
+                        account::finish_sign_out(signed_out, cx);
+                    }
+                    Err(failure) => cx.toast(Tone::Bad, failure.sentence()),
+                }
+            }
+            Message::Shared(shared::Message::Account(account::Message::InvitationAnswered(answer))) => {
+                if self.invitation_reply.finish(request, answer, cx) {
+                    self.list.live().reload();
+                }
+            }
+            Message::Paused => {
+                if self.overview.end_cooldown(cx) {
+                    self.list.live().reload();
+                }
+            }
+            _ => {}
+        }
+        self.update_overview(cx);
+    }
+
+    fn on_outcome(&mut self, outcome: Outcome, cx: &mut Cx<'_>) {
+        if outcome == Outcome::Chosen {
+            cx.try_act(self, &OPEN);
+        }
+        self.update_overview(cx);
+    }
 }
 
 impl Screen<Instructor> for HomeScreen {
-    fn scope(&self) -> &'static Scope {
-        &HOME_SCOPE
-    }
-
-    fn title(&self, _model: &Model) -> String {
-        "home".into()
+    fn about(&self, _model: &Model) -> About {
+        About::new(&HOME_SCOPE, "home").home()
     }
 
     fn selection(&self, _model: &Model, _opened_for: Selection) -> Selection {
@@ -359,32 +403,44 @@ impl Screen<Instructor> for HomeScreen {
         queries
     }
 
-    fn answered(&mut self, cx: &mut Cx<'_>) {
-        if let Some(me) = self.me.arrived() {
-            cx.set_cluster_time(me.now_ms);
-            cx.model.me.clone_from(&me.user);
+    fn on(&mut self, event: Event<'_, Instructor>, cx: &mut Cx<'_>) {
+        match event {
+            Event::Answered => self.on_answers(cx),
+            Event::Opened => {
+                if account::require_sign_in(cx) {
+                    return;
+                }
+                self.list.set_cached(cx.model.cache.home.clone());
+                self.update_overview(cx);
+                cx.run(Effect::Follow);
+            }
+            Event::Resumed => {
+                self.list.live().reload();
+                self.overview.reload();
+                self.update_overview(cx);
+            }
+            Event::Received(request, message) => self.on_message(request, message, cx),
+            Event::Confirmed(request) => {
+                if request == self.sign_out_dialog {
+                    self.sign_out_request = cx.request_shared(shared::Effect::Account(account::Effect::SignOut));
+                }
+                self.invitation_reply.confirmed(request, cx);
+            }
+            Event::Changed(change) => {
+                use v1::EventKind::{Assignment, Enrollment, ExtensionRequest, Grade, Grading, HelpQueue, Submission};
+                // The course list and the task list both show counts of pending work. Reload them together, on the overview's
+                // cooldown, so that their numbers agree.
+                let is_work = concerns(
+                    change,
+                    None,
+                    &[Assignment, Enrollment, ExtensionRequest, Grade, Grading, HelpQueue, Submission],
+                );
+                if is_work && self.overview.reload_soon(cx) {
+                    self.list.live().reload();
+                }
+            }
+            _ => {}
         }
-        if let Some(home) = self.list.live().arrived() {
-            cx.set_cluster_time(home.now_ms);
-            cx.model.cache.home = Some(home.clone());
-        }
-        self.overview.answered(cx);
-        self.update_overview(cx);
-    }
-
-    fn opened(&mut self, cx: &mut Cx<'_>) {
-        if account::require_sign_in(cx) {
-            return;
-        }
-        self.list.set_cached(cx.model.cache.home.clone());
-        self.update_overview(cx);
-        cx.run(Effect::Follow);
-    }
-
-    fn resumed(&mut self, cx: &mut Cx<'_>) {
-        self.list.live().reload();
-        self.overview.reload();
-        self.update_overview(cx);
     }
 
     fn act(&mut self, action: &Action, cx: &mut Cx<'_>) -> bool {
@@ -425,21 +481,13 @@ impl Screen<Instructor> for HomeScreen {
                     yes: "sign out".into(),
                 });
             }
-            REFRESH => self.resumed(cx),
+            REFRESH => self.on(Event::Resumed, cx),
             _ => return self.act_in_panel(action, cx),
         }
         true
     }
 
-    fn part(&self) -> Option<&dyn Part> {
-        match self.focus {
-            Panel::Courses => Some(&self.list),
-            Panel::Tasks => Some(&self.overview.tasks),
-            Panel::Assignments => Some(&self.overview.assignments),
-        }
-    }
-
-    fn part_mut(&mut self) -> Option<&mut dyn Part> {
+    fn part(&mut self) -> Option<&mut dyn Part> {
         match self.focus {
             Panel::Courses => Some(&mut self.list),
             Panel::Tasks => Some(&mut self.overview.tasks),
@@ -447,78 +495,26 @@ impl Screen<Instructor> for HomeScreen {
         }
     }
 
-    fn on_outcome(&mut self, outcome: Outcome, cx: &mut Cx<'_>) {
-        if outcome == Outcome::Chosen {
-            self.try_act(&OPEN, cx);
-        }
-        self.update_overview(cx);
-    }
-
-    fn mouse(&mut self, event: MouseEvent, cx: &mut Cx<'_>) {
-        let (at, before) = (Position::new(event.column, event.row), self.focus);
-        if let Some(index) = self.areas.get().iter().position(|area| area.contains(at))
-            && matches!(event.kind, MouseEventKind::Down(_))
-        {
-            self.focus = Panel::ALL[index];
-        }
-        let outcome = self.part_mut().map_or(Outcome::Ignored, |part| part.mouse(event));
-        // If the click moved the focus to this panel, don't open the clicked row. The panel showed no cursor, so the
-        // user couldn't see that the row was already selected.
-        self.on_outcome(if self.focus == before { outcome } else { Outcome::Changed }, cx);
-    }
-
-    fn received(&mut self, request: RequestId, message: Message, cx: &mut Cx<'_>) {
-        match message {
-            Message::Shared(shared::Message::Account(account::Message::SignOutFinished(result)))
-                if request == self.sign_out_request =>
+    fn input(&mut self, input: UserInput<'_>, cx: &mut Cx<'_>) {
+        if let UserInput::Mouse(event) = input {
+            let (at, before) = (Position::new(event.column, event.row), self.focus);
+            if let Some(index) = self.areas.get().iter().position(|area| area.contains(at))
+                && matches!(event.kind, MouseEventKind::Down(_))
             {
-                match result {
-                    Ok(signed_out) => {
-                        cx.model.clear_user_data();
-                        account::finish_sign_out(signed_out, cx);
-                    }
-                    Err(failure) => cx.toast(Tone::Bad, failure.sentence()),
-                }
+                self.focus = Panel::ALL[index];
             }
-            Message::Shared(shared::Message::Account(account::Message::InvitationAnswered(answer))) => {
-                if self.invitation_reply.finish(request, answer, cx) {
-                    self.list.live().reload();
-                }
-            }
-            Message::Paused => {
-                if self.overview.end_cooldown(cx) {
-                    self.list.live().reload();
-                }
-            }
-            _ => {}
+            let outcome = self.part().map_or(Outcome::Ignored, |part| part.mouse(event));
+            // If the click moved the focus to this panel, don't open the clicked row. The panel showed no cursor, so the
+            // user couldn't see that the row was already selected.
+            self.on_outcome(if self.focus == before { outcome } else { Outcome::Changed }, cx);
+        } else {
+            let outcome = input.give_to(self.part());
+            self.on_outcome(outcome, cx);
         }
-        self.update_overview(cx);
-    }
-
-    fn confirmed(&mut self, request: RequestId, cx: &mut Cx<'_>) {
-        if request == self.sign_out_dialog {
-            self.sign_out_request = cx.request_shared(shared::Effect::Account(account::Effect::SignOut));
-        }
-        self.invitation_reply.confirmed(request, cx);
-    }
-
-    fn is_home(&self) -> bool {
-        true
     }
 
     fn needs_while_hidden(&self, change: &WatchItem, _model: &Model) -> bool {
         Cache::shared_data_changes(change)
-    }
-
-    fn changed(&mut self, change: &WatchItem, cx: &mut Cx<'_>) {
-        use v1::EventKind::{Assignment, Enrollment, ExtensionRequest, Grade, Grading, HelpQueue, Submission};
-        // The course list and the task list both show counts of pending work. Reload them together, on the overview's
-        // cooldown, so that their numbers agree.
-        let is_work =
-            concerns(change, None, &[Assignment, Enrollment, ExtensionRequest, Grade, Grading, HelpQueue, Submission]);
-        if is_work && self.overview.reload_soon(cx) {
-            self.list.live().reload();
-        }
     }
 
     fn wakes_at(&self, _model: &Model, now_ms: i64) -> Option<i64> {

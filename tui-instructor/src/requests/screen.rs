@@ -18,6 +18,7 @@ use ratatui::text::{Line, Span};
 
 use super::keys::{DECLINE, DECLINE_ROW, EXTENSIONS, GRANT, GRANT_ROW, REQUEST_SCOPE, REQUESTS_SCOPE, YOURS_ONLY};
 use super::{Kind, Request, Requests};
+use crate::app::FormScreen;
 use crate::app::previews::Pane;
 use crate::app::{Cx, Instructor, Model, Rows};
 use crate::deadlines::{extensions, late_work};
@@ -27,7 +28,6 @@ use crate::grading::regrades::page::{RegradePage, open_grading};
 use crate::messages::email::keys::EMAIL;
 use crate::messages::email::screen::EmailScreen;
 use crate::ui::detail::DetailScreen;
-use crate::ui::form::FormScreen;
 use crate::ui::keys::REGRADES;
 use crate::ui::section_filter::SectionFilter;
 use crate::ui::{labels, roles};

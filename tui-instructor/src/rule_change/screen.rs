@@ -3,7 +3,7 @@
 use lectern_tui_kit::action::{Action, BACK, Scope};
 use lectern_tui_kit::remote::RequestId;
 use lectern_tui_kit::render_context::Canvas;
-use lectern_tui_kit::screen::Screen;
+use lectern_tui_kit::screen::{About, Event, Screen, UserInput};
 use lectern_tui_kit::text;
 use lectern_tui_kit::widgets::table::{Column, Table, Width};
 use lectern_tui_kit::widgets::{Outcome, Part};
@@ -57,15 +57,17 @@ fn columns() -> Vec<Column<Row>> {
 }
 
 impl Screen<Instructor> for ConsentScreen {
-    fn scope(&self) -> &'static Scope {
-        &CONSENT_SCOPE
+    fn about(&self, _model: &Model) -> About {
+        About::new(&CONSENT_SCOPE, self.prompt.question.title().to_lowercase())
     }
 
-    fn title(&self, _model: &Model) -> String {
-        self.prompt.question.title().to_lowercase()
+    fn on(&mut self, event: Event<'_, Instructor>, _cx: &mut Cx<'_>) {
+        // Cancels the change. The program waits for pending changes before it exits, so an unanswered question would block
+        // the exit.
+        if let Event::Quit = event {
+            self.prompt.answer(Answer::Cancel);
+        }
     }
-
-    fn opened(&mut self, _cx: &mut Cx<'_>) {}
 
     fn act(&mut self, action: &Action, cx: &mut Cx<'_>) -> bool {
         self.prompt.answer(match *action {
@@ -78,22 +80,12 @@ impl Screen<Instructor> for ConsentScreen {
         true
     }
 
-    fn part(&self) -> Option<&dyn Part> {
-        Some(&self.table)
-    }
-
-    fn part_mut(&mut self) -> Option<&mut dyn Part> {
+    fn part(&mut self) -> Option<&mut dyn Part> {
         Some(&mut self.table)
     }
 
-    fn on_outcome(&mut self, _outcome: Outcome, _cx: &mut Cx<'_>) {}
-
-    fn received(&mut self, _request: RequestId, _message: Message, _cx: &mut Cx<'_>) {}
-
-    /// Cancels the change. The program waits for pending changes before it exits, so an unanswered question would block
-    /// the exit.
-    fn on_quit(&mut self, _cx: &mut Cx<'_>) {
-        self.prompt.answer(Answer::Cancel);
+    fn input(&mut self, input: UserInput<'_>, _cx: &mut Cx<'_>) {
+        input.give_to(self.part());
     }
 
     fn view(&self, _model: &Model, area: Rect, canvas: &mut Canvas<'_>) {

@@ -4,15 +4,16 @@ use crossterm::event::MouseEvent;
 use lectern_tui_kit::action::{Action, Scope};
 use lectern_tui_kit::remote::RequestId;
 use lectern_tui_kit::render_context::Canvas;
-use lectern_tui_kit::screen::Screen;
+use lectern_tui_kit::screen::{About, Screen};
 use lectern_tui_kit::text;
+use lectern_tui_kit::widgets::Part;
 use lectern_tui_kit::widgets::scroll::Scroll;
 use ratatui::layout::Rect;
 use ratatui::text::Line;
 
-use super::form::FormScreen;
 use super::keys::DETAIL_SCOPE;
 use super::labels;
+use crate::app::FormScreen;
 use crate::app::effects::Message;
 use crate::app::model::Model;
 use crate::app::program::{Cx, Instructor};
@@ -65,15 +66,9 @@ impl DetailScreen {
 }
 
 impl Screen<Instructor> for DetailScreen {
-    fn scope(&self) -> &'static Scope {
-        self.scope
+    fn about(&self, _model: &Model) -> About {
+        About::new(self.scope, self.title.to_lowercase())
     }
-
-    fn title(&self, _model: &Model) -> String {
-        self.title.to_lowercase()
-    }
-
-    fn opened(&mut self, _cx: &mut Cx<'_>) {}
 
     fn act(&mut self, action: &Action, cx: &mut Cx<'_>) -> bool {
         match (self.form_for_action)(action) {
@@ -83,11 +78,9 @@ impl Screen<Instructor> for DetailScreen {
         true
     }
 
-    fn mouse(&mut self, event: MouseEvent, _cx: &mut Cx<'_>) {
-        self.scroll.mouse(event);
+    fn part(&mut self) -> Option<&mut dyn Part> {
+        Some(&mut self.scroll)
     }
-
-    fn received(&mut self, _request: RequestId, _message: Message, _cx: &mut Cx<'_>) {}
 
     fn view(&self, _model: &Model, area: Rect, canvas: &mut Canvas<'_>) {
         let inner = canvas.pane(area, &self.title, true);

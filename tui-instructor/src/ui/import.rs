@@ -9,7 +9,7 @@ use lectern_tui_kit::action::{Action, Scope};
 use lectern_tui_kit::operation::{Change, Query, Ticket};
 use lectern_tui_kit::remote::Failure;
 use lectern_tui_kit::render_context::Canvas;
-use lectern_tui_kit::screen::{Screen, Tone};
+use lectern_tui_kit::screen::{About, Event, Screen, Tone};
 use lectern_tui_kit::text;
 use lectern_tui_kit::widgets::Part;
 use lectern_tui_kit::widgets::form::Form;
@@ -17,9 +17,9 @@ use lectern_tui_kit::widgets::table::{Column, Table, Width};
 use ratatui::layout::{Constraint, Layout, Rect};
 use ratatui::text::{Line, Span};
 
-use super::form::FieldError;
 use super::keys::{APPLY, IMPORT_SCOPE};
 use crate::app::{Cx, Instructor, Job, Model};
+use lectern_tui_kit::form_screen::FieldError;
 
 /// The height of the selected row's reason, below the table.
 const REASON_ROWS: u16 = 4;
@@ -113,15 +113,33 @@ impl<C: Import> PreviewScreen<C> {
         table.set_rows(rows);
         Self { preview, refused, table, importing: Ticket::default(), failure: None, next_preview: Ticket::default() }
     }
+
+    fn on_answers(&mut self, cx: &mut Cx<'_>) {
+        match self.next_preview.take() {
+            Some(Ok(preview)) => *self = Self { failure: self.failure.take(), ..Self::new(preview) },
+            Some(Err(failure)) => cx.toast(Tone::Bad, failure.sentence()),
+            None => {}
+        }
+        match self.importing.take() {
+            Some(Ok(output)) => {
+                cx.pop();
+                C::finished(output, cx);
+            }
+            Some(Err(failure)) => {
+                cx.toast(Tone::Bad, failure.sentence());
+                if failure.has_reason(Reason::StaleRevision) {
+                    self.next_preview = self.preview.change.preview_again(cx);
+                }
+                self.failure = Some(failure);
+            }
+            None => {}
+        }
+    }
 }
 
 impl<C: Import> Screen<Instructor> for PreviewScreen<C> {
-    fn scope(&self) -> &'static Scope {
-        &IMPORT_SCOPE
-    }
-
-    fn title(&self, _model: &Model) -> String {
-        self.preview.change.title().into()
+    fn about(&self, _model: &Model) -> About {
+        About::new(&IMPORT_SCOPE, self.preview.change.title())
     }
 
     fn disabled(&self, action: &Action, _model: &Model) -> Option<String> {
@@ -144,33 +162,13 @@ impl<C: Import> Screen<Instructor> for PreviewScreen<C> {
         self.table.act(action)
     }
 
-    fn part(&self) -> Option<&dyn Part> {
-        Some(&self.table)
-    }
-
-    fn part_mut(&mut self) -> Option<&mut dyn Part> {
+    fn part(&mut self) -> Option<&mut dyn Part> {
         Some(&mut self.table)
     }
 
-    fn answered(&mut self, cx: &mut Cx<'_>) {
-        match self.next_preview.take() {
-            Some(Ok(preview)) => *self = Self { failure: self.failure.take(), ..Self::new(preview) },
-            Some(Err(failure)) => cx.toast(Tone::Bad, failure.sentence()),
-            None => {}
-        }
-        match self.importing.take() {
-            Some(Ok(output)) => {
-                cx.pop();
-                C::finished(output, cx);
-            }
-            Some(Err(failure)) => {
-                cx.toast(Tone::Bad, failure.sentence());
-                if failure.has_reason(Reason::StaleRevision) {
-                    self.next_preview = self.preview.change.preview_again(cx);
-                }
-                self.failure = Some(failure);
-            }
-            None => {}
+    fn on(&mut self, event: Event<'_, Instructor>, cx: &mut Cx<'_>) {
+        if let Event::Answered = event {
+            self.on_answers(cx);
         }
     }
 

@@ -132,30 +132,6 @@ pub const ADD: Action = Action::new("add", &["a"], "add", "Add an item to this l
 pub const EDIT: Action = Action::new("edit", &["e"], "edit", "Edit the selected item.").in_bar();
 /// Deletes the selected item.
 pub const DELETE: Action = Action::new("delete", &["x", "delete"], "delete", "Delete the selected item.").in_bar();
-/// Opens the file picker, as an alternative to typing a path.
-pub const PICK_FILE: Action =
-    Action::new("pick", &["ctrl-o"], "choose file", "Choose a file on this computer.").in_bar().in_text();
-const PICK_FILE_GROUP: Group = Group { name: "picks", title: "Files", actions: &[PICK_FILE] };
-/// Saves a form.
-pub const SAVE_FORM: Action = Action { label: "save", help: "Save the form.", ..SEND };
-const SAVING: Group = Group { actions: &[SAVE_FORM, NEXT_FIELD, PREVIOUS_FIELD], ..FORM };
-/// Key bindings for forms.
-pub const FORM_SCOPE: Scope = Scope { name: "form", title: "Forms", groups: &[&SAVING, &EDITING] };
-
-/// Sends a form that saves nothing.
-pub const RUN_FORM: Action = Action { label: "run", help: "Run with these settings. Nothing is saved.", ..SEND };
-const RUNNING: Group = Group { actions: &[RUN_FORM, NEXT_FIELD, PREVIOUS_FIELD], ..FORM };
-/// Key bindings for forms that save nothing.
-pub const RUN_FORM_SCOPE: Scope =
-    Scope { name: "run-form", title: "Forms that save nothing", groups: &[&RUNNING, &EDITING] };
-
-/// Key bindings for forms that have a file field.
-pub const FILE_FORM_SCOPE: Scope =
-    Scope { name: "file-form", title: "Forms with a file", groups: &[&SAVING, &PICK_FILE_GROUP, &EDITING] };
-
-/// Key bindings for the file picker.
-pub const PICKER_SCOPE: Scope = Scope { name: "picker", title: "Choosing a file", groups: &[&PICKER] };
-
 /// Saves the changes shown in the import preview.
 pub const APPLY: Action = Action::new("apply", &["ctrl-s"], "apply", "Save the changes that are shown.").in_bar();
 const IMPORTING: Group = Group { name: "preview", title: "Preview", actions: &[APPLY] };

@@ -11,10 +11,11 @@ use lectern_tui_kit::remote::Failure;
 use lectern_tui_kit::screen::Tone;
 use lectern_tui_kit::widgets::form::{Field, Form};
 
-use super::form::{FieldError, FormScreen};
 use super::import::Import;
 use super::table_file::Export;
+use crate::app::FormScreen;
 use crate::app::{Cx, Job};
+use lectern_tui_kit::form_screen::FieldError;
 
 /// Writes a new file that only the user can read. The output is its absolute path.
 #[derive(Clone, Debug, PartialEq)]

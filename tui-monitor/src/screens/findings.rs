@@ -4,8 +4,9 @@ use crossterm::event::MouseEvent;
 use lectern_tui_kit::action::{Action, BACK, CLUSTER, REFRESH, Scope};
 use lectern_tui_kit::remote::RequestId;
 use lectern_tui_kit::render_context::{Canvas, RenderContext};
-use lectern_tui_kit::screen::{Cx, Screen};
+use lectern_tui_kit::screen::{About, Cx, Event, Screen};
 use lectern_tui_kit::text;
+use lectern_tui_kit::widgets::Part;
 use lectern_tui_kit::widgets::scroll::Scroll;
 use ratatui::layout::Rect;
 use ratatui::style::Style;
@@ -123,20 +124,26 @@ pub struct FindingsScreen {
 }
 
 impl Screen<Monitor> for FindingsScreen {
-    fn scope(&self) -> &'static Scope {
-        &SCOPE
-    }
-
-    fn title(&self, _model: &Model) -> String {
-        "doctor".into()
+    fn about(&self, _model: &Model) -> About {
+        About::new(&SCOPE, "doctor")
     }
 
     fn disabled(&self, action: &Action, _model: &Model) -> Option<String> {
         (*action == CLUSTER).then(|| format!("Press {BACK} to see the cluster."))
     }
 
-    fn opened(&mut self, cx: &mut Cx<'_, Monitor>) {
-        cx.request(Effect::Doctor);
+    fn on(&mut self, event: Event<'_, Monitor>, cx: &mut Cx<'_, Monitor>) {
+        match event {
+            Event::Opened => {
+                cx.request(Effect::Doctor);
+            }
+            Event::Received(_, message) => {
+                if let Message::Findings(findings) = message {
+                    cx.model.record_findings(findings);
+                }
+            }
+            _ => {}
+        }
     }
 
     fn act(&mut self, action: &Action, cx: &mut Cx<'_, Monitor>) -> bool {
@@ -147,14 +154,8 @@ impl Screen<Monitor> for FindingsScreen {
         self.scroll.act(action)
     }
 
-    fn mouse(&mut self, event: MouseEvent, _cx: &mut Cx<'_, Monitor>) {
-        self.scroll.mouse(event);
-    }
-
-    fn received(&mut self, _request: RequestId, message: Message, cx: &mut Cx<'_, Monitor>) {
-        if let Message::Findings(findings) = message {
-            cx.model.record_findings(findings);
-        }
+    fn part(&mut self) -> Option<&mut dyn Part> {
+        Some(&mut self.scroll)
     }
 
     fn view(&self, model: &Model, area: Rect, canvas: &mut Canvas<'_>) {

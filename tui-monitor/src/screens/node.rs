@@ -6,8 +6,9 @@ use lectern_proto::v1::NodeStatus;
 use lectern_tui_kit::action::{Action, BACK, CLUSTER, Scope};
 use lectern_tui_kit::remote::RequestId;
 use lectern_tui_kit::render_context::{Canvas, RenderContext};
-use lectern_tui_kit::screen::{Cx, Screen};
+use lectern_tui_kit::screen::{About, Cx, Event, Screen};
 use lectern_tui_kit::text;
+use lectern_tui_kit::widgets::Part;
 use lectern_tui_kit::widgets::graph::{Graph, Unit};
 use lectern_tui_kit::widgets::scroll::Scroll;
 use ratatui::layout::Rect;
@@ -67,12 +68,9 @@ impl NodeScreen {
 }
 
 impl Screen<Monitor> for NodeScreen {
-    fn scope(&self) -> &'static Scope {
-        &SCOPE
-    }
-
-    fn title(&self, model: &Model) -> String {
-        model.shown().row(&self.key).map_or_else(|| self.key.clone(), |row| row.name())
+    fn about(&self, model: &Model) -> About {
+        let title = model.shown().row(&self.key).map_or_else(|| self.key.clone(), |row| row.name());
+        About::new(&SCOPE, title)
     }
 
     fn disabled(&self, action: &Action, model: &Model) -> Option<String> {
@@ -83,7 +81,17 @@ impl Screen<Monitor> for NodeScreen {
         }
     }
 
-    fn opened(&mut self, _cx: &mut Cx<'_, Monitor>) {}
+    fn on(&mut self, event: Event<'_, Monitor>, cx: &mut Cx<'_, Monitor>) {
+        match event {
+            Event::Confirmed(request) => {
+                self.orders.confirmed(request, cx);
+            }
+            Event::Received(request, heard) => {
+                self.orders.heard(request, heard, cx);
+            }
+            _ => {}
+        }
+    }
 
     fn act(&mut self, action: &Action, cx: &mut Cx<'_, Monitor>) -> bool {
         match *action {
@@ -98,16 +106,8 @@ impl Screen<Monitor> for NodeScreen {
         true
     }
 
-    fn mouse(&mut self, event: MouseEvent, _cx: &mut Cx<'_, Monitor>) {
-        self.scroll.mouse(event);
-    }
-
-    fn confirmed(&mut self, request: RequestId, cx: &mut Cx<'_, Monitor>) {
-        self.orders.confirmed(request, cx);
-    }
-
-    fn received(&mut self, request: RequestId, heard: Message, cx: &mut Cx<'_, Monitor>) {
-        self.orders.heard(request, heard, cx);
+    fn part(&mut self) -> Option<&mut dyn Part> {
+        Some(&mut self.scroll)
     }
 
     fn view(&self, model: &Model, area: Rect, canvas: &mut Canvas<'_>) {

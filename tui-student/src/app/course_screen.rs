@@ -2,23 +2,18 @@
 
 use std::cell::Cell;
 
-use crossterm::event::{KeyEvent, MouseEvent, MouseEventKind};
-use lectern_tui_kit::action::{Action, Scope};
+use lectern_tui_kit::action::Action;
 use lectern_tui_kit::list_screen::ListScreen;
-use lectern_tui_kit::operation::LiveData;
-use lectern_tui_kit::program::KitAnswer;
-use lectern_tui_kit::remote::RequestId;
 use lectern_tui_kit::render_context::Canvas;
-use lectern_tui_kit::screen::{Cx, Screen, Unsaved};
+use lectern_tui_kit::screen::{About, Children, Cx, Event, Screen, UserInput};
 use lectern_tui_kit::selection::Selection;
 use lectern_tui_kit::shared::discussion::{Announcements, Role, Threads};
 use lectern_tui_kit::shared::material::MaterialsScreen;
 use lectern_tui_kit::subject::Subject;
 use lectern_tui_kit::text;
-use ratatui::layout::{Position, Rect};
+use ratatui::layout::Rect;
 use ratatui::text::Span;
 
-use crate::app::effects::Message;
 use crate::app::model::Model;
 use crate::app::program::Student;
 use crate::assignments::keys::ASSIGNMENTS_SCOPE;
@@ -30,11 +25,11 @@ use crate::ui::keys::{NEXT_TAB, PREVIOUS_TAB, TAB_1, TAB_2, TAB_3, TAB_4, TAB_5}
 /// The tab titles, in display order.
 pub const TITLES: [&str; 5] = ["Assignments", "Materials", "Threads", "Announcements", "Grades"];
 
-/// Draws a course's tab bar and forwards input to the active tab.
+/// Shows a course as a tab bar above the active tab.
 pub struct Course {
     slug: String,
     /// Each tab is created when it is first opened, and keeps its state after that.
-    tabs: [Option<Box<dyn Screen<Student>>>; 5],
+    tabs: Children<Student>,
     active: usize,
     /// Where each tab title was last drawn, for handling mouse clicks.
     title_areas: Cell<[Rect; 5]>,
@@ -43,7 +38,7 @@ pub struct Course {
 impl Course {
     /// Creates the screen for a course, with the Assignments tab active.
     pub fn new(slug: &str) -> Self {
-        Self { slug: slug.into(), tabs: Default::default(), active: 0, title_areas: Cell::default() }
+        Self { slug: slug.into(), tabs: Children::default(), active: 0, title_areas: Cell::default() }
     }
 
     /// Creates the screen with the given tab active. `tab` is an index into [`TITLES`].
@@ -61,38 +56,21 @@ impl Course {
         Self::on_tab(slug, 3)
     }
 
-    fn create_tab(&self, tab: usize) -> Box<dyn Screen<Student>> {
+    fn create_tab(slug: &str, tab: usize) -> Box<dyn Screen<Student>> {
         match tab {
-            0 => Box::new(ListScreen::new(Assignments::new(&self.slug))),
-            1 => Box::new(MaterialsScreen::new(&self.slug, &MATERIALS_SCOPE)),
-            2 => Box::new(ListScreen::new(Threads::new(&self.slug, Role::Student, &THREADS_SCOPE))),
-            3 => Box::new(ListScreen::new(Announcements::new(&self.slug, Role::Student, &ANNOUNCEMENTS_SCOPE))),
-            _ => Box::new(GradesTab::new(&self.slug)),
+            0 => Box::new(ListScreen::new(Assignments::new(slug))),
+            1 => Box::new(MaterialsScreen::new(slug, &MATERIALS_SCOPE)),
+            2 => Box::new(ListScreen::new(Threads::new(slug, Role::Student, &THREADS_SCOPE))),
+            3 => Box::new(ListScreen::new(Announcements::new(slug, Role::Student, &ANNOUNCEMENTS_SCOPE))),
+            _ => Box::new(GradesTab::new(slug)),
         }
     }
 
     fn select_tab(&mut self, tab: usize, cx: &mut Cx<'_, Student>) {
         self.active = tab;
-        if let Some(screen) = &mut self.tabs[tab] {
-            screen.resumed(cx);
-        } else {
-            let mut screen = self.create_tab(tab);
-            screen.opened(cx);
-            self.tabs[tab] = Some(screen);
-        }
-    }
-
-    fn tab(&self) -> Option<&dyn Screen<Student>> {
-        self.tabs[self.active].as_deref()
-    }
-
-    fn with_tab<T>(&mut self, call: impl FnOnce(&mut (dyn Screen<Student> + 'static)) -> T) -> Option<T> {
-        self.tabs[self.active].as_deref_mut().map(call)
-    }
-
-    fn each_tab(&mut self, mut call: impl FnMut(&mut dyn Screen<Student>)) {
-        for tab in self.tabs.iter_mut().flatten() {
-            call(&mut **tab);
+        let is_new = self.tabs.show(tab, || Self::create_tab(&self.slug, tab));
+        if let Some(screen) = self.tabs.shown_mut().filter(|_| !is_new) {
+            screen.on(Event::Resumed, cx);
         }
     }
 
@@ -118,33 +96,31 @@ impl Course {
 }
 
 impl Screen<Student> for Course {
-    fn scope(&self) -> &'static Scope {
-        self.tab().map_or(&ASSIGNMENTS_SCOPE, Screen::scope)
+    fn about(&self, model: &Model) -> About {
+        About::new(self.tabs.scope(model).unwrap_or(&ASSIGNMENTS_SCOPE), &self.slug)
+    }
+
+    fn children(&self) -> Option<&Children<Student>> {
+        Some(&self.tabs)
+    }
+
+    fn children_mut(&mut self) -> Option<&mut Children<Student>> {
+        Some(&mut self.tabs)
     }
 
     fn subject(&self) -> Option<Subject> {
         Some(Subject::course(&self.slug))
     }
 
-    fn title(&self, _model: &Model) -> String {
-        self.slug.clone()
-    }
-
     fn selection(&self, model: &Model, _opened_for: Selection) -> Selection {
         let course = Selection::of_course(&self.slug);
-        self.tab().map_or_else(|| course.clone(), |tab| tab.selection(model, course.clone()))
+        self.tabs.shown().map_or_else(|| course.clone(), |tab| tab.selection(model, course.clone()))
     }
 
-    fn disabled(&self, action: &Action, model: &Model) -> Option<String> {
-        self.tab().and_then(|tab| tab.disabled(action, model))
-    }
-
-    fn opened(&mut self, cx: &mut Cx<'_, Student>) {
-        self.select_tab(self.active, cx);
-    }
-
-    fn resumed(&mut self, cx: &mut Cx<'_, Student>) {
-        self.with_tab(|tab| tab.resumed(cx));
+    fn on(&mut self, event: Event<'_, Student>, cx: &mut Cx<'_, Student>) {
+        if let Event::Opened = event {
+            self.select_tab(self.active, cx);
+        }
     }
 
     fn act(&mut self, action: &Action, cx: &mut Cx<'_, Student>) -> bool {
@@ -157,67 +133,16 @@ impl Screen<Student> for Course {
             TAB_5 => self.select_tab(4, cx),
             NEXT_TAB => self.select_tab((self.active + 1) % count, cx),
             PREVIOUS_TAB => self.select_tab((self.active + count - 1) % count, cx),
-            _ => return self.with_tab(|tab| tab.act(action, cx)).unwrap_or(false),
+            _ => return false,
         }
         true
     }
 
-    fn text_focus(&self) -> bool {
-        self.tab().is_some_and(Screen::text_focus)
-    }
-
-    fn key(&mut self, key: KeyEvent, cx: &mut Cx<'_, Student>) {
-        self.with_tab(|tab| tab.key(key, cx));
-    }
-
-    fn paste(&mut self, text: &str, cx: &mut Cx<'_, Student>) {
-        self.with_tab(|tab| tab.paste(text, cx));
-    }
-
-    fn mouse(&mut self, event: MouseEvent, cx: &mut Cx<'_, Student>) {
-        let at = Position::new(event.column, event.row);
-        match self.title_areas.get().iter().position(|name| name.contains(at)) {
-            Some(tab) if matches!(event.kind, MouseEventKind::Down(_)) => self.select_tab(tab, cx),
-            _ => drop(self.with_tab(|tab| tab.mouse(event, cx))),
+    fn input(&mut self, input: UserInput<'_>, cx: &mut Cx<'_, Student>) {
+        match self.title_areas.get().iter().position(|area| input.clicks(*area)) {
+            Some(tab) => self.select_tab(tab, cx),
+            None => cx.pass_input(self, input),
         }
-    }
-
-    fn received(&mut self, request: RequestId, message: Message, cx: &mut Cx<'_, Student>) {
-        // Send the message to every tab. Each tab recognizes its own request ids.
-        self.each_tab(|tab| tab.received(request, message.clone(), cx));
-    }
-
-    fn on_kit_answer(&mut self, request: RequestId, answer: KitAnswer, cx: &mut Cx<'_, Student>) {
-        self.each_tab(|tab| tab.on_kit_answer(request, answer.clone(), cx));
-    }
-
-    fn confirmed(&mut self, request: RequestId, cx: &mut Cx<'_, Student>) {
-        self.each_tab(|tab| tab.confirmed(request, cx));
-    }
-
-    fn queries(&mut self) -> Vec<&mut dyn LiveData<Student>> {
-        // The other tabs reload when they are selected.
-        self.tabs[self.active].as_mut().map_or_default(|tab| tab.queries())
-    }
-
-    fn answered(&mut self, cx: &mut Cx<'_, Student>) {
-        self.each_tab(|tab| tab.answered(cx));
-    }
-
-    fn saved(&mut self) {
-        self.with_tab(Screen::saved);
-    }
-
-    fn on_quit(&mut self, cx: &mut Cx<'_, Student>) {
-        self.each_tab(|tab| tab.on_quit(cx));
-    }
-
-    fn unsaved(&self, model: &Model) -> Option<Unsaved> {
-        self.tabs.iter().flatten().find_map(|tab| tab.unsaved(model))
-    }
-
-    fn wakes_at(&self, model: &Model, now_ms: i64) -> Option<i64> {
-        self.tab().and_then(|tab| tab.wakes_at(model, now_ms))
     }
 
     fn view(&self, model: &Model, area: Rect, canvas: &mut Canvas<'_>) {
@@ -225,7 +150,7 @@ impl Screen<Student> for Course {
         // Leave a blank line below the tab bar if the screen is tall enough.
         let used = if area.height > 14 { 2 } else { 1 };
         let below = Rect { y: area.y + used, height: area.height.saturating_sub(used), ..area };
-        if let Some(tab) = self.tab() {
+        if let Some(tab) = self.tabs.shown() {
             tab.view(model, below, canvas);
         }
     }

@@ -1,13 +1,13 @@
 //! Shows the staff's corrections and announcements during a quiz or an exam.
 
-use crossterm::event::MouseEvent;
 use lectern_frontend::features::coursework::sitting::Sitting;
 use lectern_frontend::features::coursework::sitting::announcements::{changed_at_ms, kind};
 use lectern_proto::v1;
-use lectern_tui_kit::action::{Action, Scope};
+use lectern_tui_kit::action::Action;
 use lectern_tui_kit::render_context::{Canvas, RenderContext};
-use lectern_tui_kit::screen::{Cx, Screen};
+use lectern_tui_kit::screen::{About, Cx, Screen};
 use lectern_tui_kit::text;
+use lectern_tui_kit::widgets::Part;
 use lectern_tui_kit::widgets::markdown;
 use lectern_tui_kit::widgets::scroll::Scroll;
 use ratatui::layout::Rect;
@@ -67,20 +67,16 @@ impl AnnouncementsScreen {
 }
 
 impl Screen<Student> for AnnouncementsScreen {
-    fn scope(&self) -> &'static Scope {
-        &QUIZ_ANNOUNCEMENTS_SCOPE
-    }
-
-    fn title(&self, _model: &Model) -> String {
-        "announcements".into()
+    fn about(&self, _model: &Model) -> About {
+        About::new(&QUIZ_ANNOUNCEMENTS_SCOPE, "announcements")
     }
 
     fn act(&mut self, action: &Action, _cx: &mut Cx<'_, Student>) -> bool {
         self.scroll.act(action)
     }
 
-    fn mouse(&mut self, event: MouseEvent, _cx: &mut Cx<'_, Student>) {
-        self.scroll.mouse(event);
+    fn part(&mut self) -> Option<&mut dyn Part> {
+        Some(&mut self.scroll)
     }
 
     fn view(&self, model: &Model, area: Rect, canvas: &mut Canvas<'_>) {

@@ -9,13 +9,13 @@ use lectern_tui_kit::action::{Action, Scope};
 use lectern_tui_kit::operation::LiveData;
 use lectern_tui_kit::remote::RequestId;
 use lectern_tui_kit::render_context::{Canvas, RenderContext};
-use lectern_tui_kit::screen::{Cx, Screen};
+use lectern_tui_kit::screen::{About, Cx, Event, Screen};
 use ratatui::layout::Rect;
 use ratatui::text::{Line, Span};
 
 use super::announcements::{self, AnnouncementsScreen};
 use super::follower::{self, Follower};
-use crate::app::effects::{Effect, Message};
+use crate::app::effects::Effect;
 use crate::app::model::{AssignmentRef, Model, stale_home};
 use crate::app::program::Student;
 use crate::home::keys::HOME_SCOPE;
@@ -77,6 +77,18 @@ impl ExamBanner {
         }
     }
 
+    fn lines(&self, model: &Model, area: Rect, ctx: &RenderContext) -> Vec<Line<'static>> {
+        let has_own_timer = |it: &&Sitting| self.followers.get(&it.name()).is_some_and(|it| it.is_on_screen);
+        let timers = self.shown(model).into_iter().filter(|it| !has_own_timer(it));
+        let mut lines: Vec<_> =
+            timers.filter_map(|it| ctx.facts(timer_facts(it, ctx), area.width).into_iter().next()).collect();
+
+        if !self.is_above(&QUIZ_ANNOUNCEMENTS_SCOPE) {
+            lines.extend(self.announcement_lines(model, area, ctx));
+        }
+        lines
+    }
+
     fn announcement_lines(&self, model: &Model, area: Rect, ctx: &RenderContext) -> Vec<Line<'static>> {
         let shown = announcements::during(self.shown(model), model);
         let width = area.width.saturating_sub(2);
@@ -96,48 +108,8 @@ impl ExamBanner {
         }
         lines
     }
-}
 
-/// Returns the time left first, so that a narrow screen cuts only the rest.
-fn timer_facts(sitting: &Sitting, ctx: &RenderContext) -> Vec<Span<'static>> {
-    let theme = ctx.theme;
-    let name = Span::raw(lectern_tui_kit::text::clean(&sitting.name().to_string()));
-    match sitting.ends_at_ms {
-        None => vec![Span::styled("no time limit", theme.info), name],
-        Some(_) if sitting.awaits_end(ctx.now_ms) => {
-            vec![Span::styled("time is up, unless the server was down", theme.bad), name]
-        }
-        Some(end_ms) => {
-            let style = if follower::warning(sitting, ctx.now_ms).is_some() { theme.bad } else { theme.info };
-            let until = Span::styled(format!("until {}", ctx.time_of_day(end_ms)), theme.dim);
-            vec![Span::styled(time_left(end_ms, ctx.now_ms), theme.title.patch(style)), until, name]
-        }
-    }
-}
-
-impl Screen<Student> for ExamBanner {
-    /// Any scope that binds the banner's action will do.
-    fn scope(&self) -> &'static Scope {
-        &TAKE_QUIZ_SCOPE
-    }
-
-    fn title(&self, _model: &Model) -> String {
-        String::new()
-    }
-
-    fn disabled(&self, _action: &Action, model: &Model) -> Option<String> {
-        self.shown(model).is_empty().then(|| "This works only while your time runs.".into())
-    }
-
-    fn act(&mut self, _action: &Action, cx: &mut Cx<'_, Student>) -> bool {
-        if !self.is_above(&QUIZ_ANNOUNCEMENTS_SCOPE) {
-            let sittings = self.shown(cx.model).into_iter().cloned().collect();
-            cx.push(AnnouncementsScreen::new(sittings));
-        }
-        true
-    }
-
-    fn set_above(&mut self, top: &'static Scope, cx: &mut Cx<'_, Student>) {
+    fn follow_top(&mut self, top: &'static Scope, cx: &mut Cx<'_, Student>) {
         self.top = Some(top);
         if !cx.model.account.signed_in {
             return;
@@ -159,23 +131,7 @@ impl Screen<Student> for ExamBanner {
         }
     }
 
-    fn queries(&mut self) -> Vec<&mut dyn LiveData<Student>> {
-        self.followers.values_mut().flat_map(Follower::queries).collect()
-    }
-
-    fn answered(&mut self, cx: &mut Cx<'_, Student>) {
-        for follower in self.followers.values_mut() {
-            follower.answered(cx);
-        }
-    }
-
-    fn received(&mut self, request: RequestId, _message: Message, cx: &mut Cx<'_, Student>) {
-        if self.retry_timer.take_if(|timer| *timer == request).is_some() && cx.model.account.signed_in {
-            self.followers.values_mut().for_each(Follower::retry);
-        }
-    }
-
-    fn changed(&mut self, change: &WatchItem, cx: &mut Cx<'_, Student>) {
+    fn on_change(&mut self, change: &WatchItem, cx: &mut Cx<'_, Student>) {
         let WatchItem::Event(event) = change else {
             return self.followers.values_mut().for_each(Follower::reload);
         };
@@ -203,32 +159,82 @@ impl Screen<Student> for ExamBanner {
             stale_home::refresh(cx);
         }
     }
+}
+
+/// Returns the time left first, so that a narrow screen cuts only the rest.
+fn timer_facts(sitting: &Sitting, ctx: &RenderContext) -> Vec<Span<'static>> {
+    let theme = ctx.theme;
+    let name = Span::raw(lectern_tui_kit::text::clean(&sitting.name().to_string()));
+    match sitting.ends_at_ms {
+        None => vec![Span::styled("no time limit", theme.info), name],
+        Some(_) if sitting.awaits_end(ctx.now_ms) => {
+            vec![Span::styled("time is up, unless the server was down", theme.bad), name]
+        }
+        Some(end_ms) => {
+            let style = if follower::warning(sitting, ctx.now_ms).is_some() { theme.bad } else { theme.info };
+            let until = Span::styled(format!("until {}", ctx.time_of_day(end_ms)), theme.dim);
+            vec![Span::styled(time_left(end_ms, ctx.now_ms), theme.title.patch(style)), until, name]
+        }
+    }
+}
+
+impl Screen<Student> for ExamBanner {
+    fn about(&self, _model: &Model) -> About {
+        About::new(&TAKE_QUIZ_SCOPE, String::new())
+    }
+
+    fn disabled(&self, _action: &Action, model: &Model) -> Option<String> {
+        self.shown(model).is_empty().then(|| "This works only while your time runs.".into())
+    }
+
+    fn act(&mut self, _action: &Action, cx: &mut Cx<'_, Student>) -> bool {
+        if !self.is_above(&QUIZ_ANNOUNCEMENTS_SCOPE) {
+            let sittings = self.shown(cx.model).into_iter().cloned().collect();
+            cx.push(AnnouncementsScreen::new(sittings));
+        }
+        true
+    }
+
+    fn on(&mut self, event: Event<'_, Student>, cx: &mut Cx<'_, Student>) {
+        match event {
+            Event::Above(top) => self.follow_top(top, cx),
+            Event::Answered => {
+                for follower in self.followers.values_mut() {
+                    follower.answered(cx);
+                }
+            }
+            Event::Received(request, _) => {
+                if self.retry_timer.take_if(|timer| *timer == request).is_some() && cx.model.account.signed_in {
+                    self.followers.values_mut().for_each(Follower::retry);
+                }
+            }
+            Event::Changed(change) => self.on_change(change, cx),
+            // Asks once the time seems to be up, because the event about the end or about added time may be lost.
+            Event::Woke => {
+                for (name, follower) in &mut self.followers {
+                    let awaits_end = cx.model.sittings.running.get(name).is_some_and(|it| it.awaits_end(cx.now_ms));
+                    if awaits_end && cx.model.account.signed_in && !follower.status.is_reloading() {
+                        follower.reload();
+                    }
+                }
+            }
+            _ => {}
+        }
+    }
+
+    fn queries(&mut self) -> Vec<&mut dyn LiveData<Student>> {
+        self.followers.values_mut().flat_map(Follower::queries).collect()
+    }
 
     fn wakes_at(&self, model: &Model, now_ms: i64) -> Option<i64> {
         self.shown(model).into_iter().filter_map(|it| it.ends_at_ms).map(|end| timer_changes_at(end, now_ms)).min()
     }
 
-    /// Asks once the time seems to be up, because the event about the end or about added time may be lost.
-    fn woke(&mut self, cx: &mut Cx<'_, Student>) {
-        for (name, follower) in &mut self.followers {
-            let awaits_end = cx.model.sittings.running.get(name).is_some_and(|it| it.awaits_end(cx.now_ms));
-            if awaits_end && cx.model.account.signed_in && !follower.status.is_reloading() {
-                follower.reload();
-            }
-        }
+    fn height(&self, model: &Model, _width: u16, area: Rect, ctx: &RenderContext) -> Option<u16> {
+        u16::try_from(self.lines(model, area, ctx).len()).ok()
     }
 
-    fn banner_lines(&self, model: &Model, area: Rect, ctx: &RenderContext) -> Vec<Line<'static>> {
-        let has_own_timer = |it: &&Sitting| self.followers.get(&it.name()).is_some_and(|it| it.is_on_screen);
-        let timers = self.shown(model).into_iter().filter(|it| !has_own_timer(it));
-        let mut lines: Vec<_> =
-            timers.filter_map(|it| ctx.facts(timer_facts(it, ctx), area.width).into_iter().next()).collect();
-
-        if !self.is_above(&QUIZ_ANNOUNCEMENTS_SCOPE) {
-            lines.extend(self.announcement_lines(model, area, ctx));
-        }
-        lines
+    fn view(&self, model: &Model, area: Rect, canvas: &mut Canvas<'_>) {
+        canvas.lines(Rect { height: area.height / 2, ..area }, self.lines(model, area, canvas.ctx));
     }
-
-    fn view(&self, _model: &Model, _area: Rect, _canvas: &mut Canvas<'_>) {}
 }

@@ -12,18 +12,17 @@ mod view;
 
 use std::ffi::OsString;
 
-use crossterm::event::{KeyEvent, MouseEvent};
 use lectern_diagnosis::TestQuestion;
 use lectern_frontend::features::messages::tutor::wishes;
 use lectern_proto::v1;
 use lectern_proto::v1::AskedOf;
-use lectern_tui_kit::action::{Action, PAGE_DOWN, PAGE_UP, Scope};
+use lectern_tui_kit::action::{Action, PAGE_DOWN, PAGE_UP};
 use lectern_tui_kit::mutation::Mutation;
 use lectern_tui_kit::operation::{LiveData, Ticket};
 use lectern_tui_kit::program::KitAnswer;
 use lectern_tui_kit::remote::{Failure, RequestId};
 use lectern_tui_kit::render_context::Canvas;
-use lectern_tui_kit::screen::{Confirm, Cx, KitWork, Screen, Tone, Unsaved};
+use lectern_tui_kit::screen::{About, Confirm, Cx, Event, KitWork, Screen, Tone, Unsaved, UserInput};
 use lectern_tui_kit::shared;
 use lectern_tui_kit::shared::discussion;
 use lectern_tui_kit::shared::discussion::ChangeResult;
@@ -243,18 +242,8 @@ impl Chat {
             self.practice_request = cx.fetch(HasPractice(self.subject.course.clone()));
         }
     }
-}
 
-impl Screen<Student> for Chat {
-    fn scope(&self) -> &'static Scope {
-        &CHAT_SCOPE
-    }
-
-    fn title(&self, _model: &Model) -> String {
-        "tutor".into()
-    }
-
-    fn set_beside(&mut self, subject: Option<Subject>, cx: &mut Cx<'_, Student>) {
+    fn follow_subject(&mut self, subject: Option<Subject>, cx: &mut Cx<'_, Student>) {
         self.is_subject_shown = subject.is_some();
         let subject = subject.unwrap_or_else(|| {
             let chosen = cx.model.current_courses().min_by_key(|course| *course != cx.model.chat_course);
@@ -267,6 +256,67 @@ impl Screen<Student> for Chat {
             self.levels.clear();
             self.levels_request = Ticket::default();
             self.load_levels(cx);
+        }
+    }
+
+    fn on_answers(&mut self, cx: &mut Cx<'_, Student>) {
+        self.follow_end();
+        if let Some(Ok(has_practice)) = self.practice_request.take() {
+            self.has_practice = Some(has_practice);
+        }
+        if let Some(Ok(levels)) = self.levels_request.take() {
+            self.levels = levels;
+        }
+        self.find_failed_test(cx);
+        self.attach(cx);
+        if self.dialogue.as_mut().is_some_and(|dialogue| dialogue.answered(&self.subject, cx)) {
+            self.load_levels(cx);
+        }
+    }
+}
+
+impl Screen<Student> for Chat {
+    fn about(&self, _model: &Model) -> About {
+        About::new(&CHAT_SCOPE, "tutor")
+    }
+
+    fn on(&mut self, event: Event<'_, Student>, cx: &mut Cx<'_, Student>) {
+        match event {
+            Event::Beside(subject) => self.follow_subject(subject, cx),
+            Event::Answered => self.on_answers(cx),
+            Event::Confirmed(confirmation) => {
+                if let Some((_, change)) = self.unconfirmed.take_if(|(waiting, _)| *waiting == confirmation) {
+                    self.send(change, cx);
+                }
+            }
+            Event::Received(request, message) => {
+                self.follow_end();
+                let Message::Shared(shared::Message::Discussion(message)) = message else { return };
+                match (message, &mut self.dialogue) {
+                    (discussion::Message::Changed(result), _) => self.on_sent(request, result, cx),
+                    (discussion::Message::Tutor(update), Some(dialogue)) => {
+                        dialogue.on_tutor_update(request, update, cx)
+                    }
+                    _ => {}
+                }
+            }
+            Event::Kit(_, answer) => {
+                if let KitAnswer::Edited(Err(failure)) = answer {
+                    cx.toast(Tone::Bad, failure.sentence());
+                }
+            }
+            Event::Terminating => {
+                if !self.input.is_empty() && !self.sending.is_under_way() {
+                    let change = self.post();
+                    let username = cx.model.account.username.clone();
+                    cx.request(discuss(discussion::Effect::SaveDraft {
+                        username,
+                        key: self.sending.key(&change),
+                        change,
+                    }));
+                }
+            }
+            _ => {}
         }
     }
 
@@ -302,21 +352,6 @@ impl Screen<Student> for Chat {
 
     fn queries(&mut self) -> Vec<&mut dyn LiveData<Student>> {
         self.dialogue.iter_mut().map(|dialogue| &mut dialogue.conversation as _).collect()
-    }
-
-    fn answered(&mut self, cx: &mut Cx<'_, Student>) {
-        self.follow_end();
-        if let Some(Ok(has_practice)) = self.practice_request.take() {
-            self.has_practice = Some(has_practice);
-        }
-        if let Some(Ok(levels)) = self.levels_request.take() {
-            self.levels = levels;
-        }
-        self.find_failed_test(cx);
-        self.attach(cx);
-        if self.dialogue.as_mut().is_some_and(|dialogue| dialogue.answered(&self.subject, cx)) {
-            self.load_levels(cx);
-        }
     }
 
     fn act(&mut self, action: &Action, cx: &mut Cx<'_, Student>) -> bool {
@@ -369,54 +404,26 @@ impl Screen<Student> for Chat {
         true
     }
 
-    fn text_focus(&self) -> bool {
+    fn text_focus(&mut self) -> bool {
         true
     }
 
-    fn key(&mut self, key: KeyEvent, cx: &mut Cx<'_, Student>) {
-        self.input.key(key);
-        if let Some(copied) = self.input.take_copied() {
-            cx.kit(KitWork::Copy(copied));
-        }
-    }
-
-    fn paste(&mut self, text: &str, _cx: &mut Cx<'_, Student>) {
-        self.input.paste(text);
-    }
-
-    fn mouse(&mut self, event: MouseEvent, _cx: &mut Cx<'_, Student>) {
-        if !self.scroll.mouse(event).was_used() {
-            self.input.mouse(event);
-        }
-    }
-
-    fn confirmed(&mut self, confirmation: RequestId, cx: &mut Cx<'_, Student>) {
-        if let Some((_, change)) = self.unconfirmed.take_if(|(waiting, _)| *waiting == confirmation) {
-            self.send(change, cx);
-        }
-    }
-
-    fn received(&mut self, request: RequestId, message: Message, cx: &mut Cx<'_, Student>) {
-        self.follow_end();
-        let Message::Shared(shared::Message::Discussion(message)) = message else { return };
-        match (message, &mut self.dialogue) {
-            (discussion::Message::Changed(result), _) => self.on_sent(request, result, cx),
-            (discussion::Message::Tutor(update), Some(dialogue)) => dialogue.on_tutor_update(request, update, cx),
-            _ => {}
-        }
-    }
-
-    fn on_kit_answer(&mut self, _request: RequestId, answer: KitAnswer, cx: &mut Cx<'_, Student>) {
-        if let KitAnswer::Edited(Err(failure)) = answer {
-            cx.toast(Tone::Bad, failure.sentence());
-        }
-    }
-
-    fn on_terminate(&mut self, cx: &mut Cx<'_, Student>) {
-        if !self.input.is_empty() && !self.sending.is_under_way() {
-            let change = self.post();
-            let username = cx.model.account.username.clone();
-            cx.request(discuss(discussion::Effect::SaveDraft { username, key: self.sending.key(&change), change }));
+    fn input(&mut self, input: UserInput<'_>, cx: &mut Cx<'_, Student>) {
+        match input {
+            UserInput::Key(key) => {
+                self.input.key(key);
+                if let Some(copied) = self.input.take_copied() {
+                    cx.kit(KitWork::Copy(copied));
+                }
+            }
+            UserInput::Paste(text) => {
+                self.input.paste(text);
+            }
+            UserInput::Mouse(event) => {
+                if !self.scroll.mouse(event).was_used() {
+                    self.input.mouse(event);
+                }
+            }
         }
     }
 

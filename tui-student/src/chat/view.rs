@@ -14,7 +14,9 @@ use lectern_tui_kit::widgets::scroll::MARKER_WIDTH;
 use ratatui::layout::{Constraint, Layout, Rect};
 use ratatui::text::{Line, Span};
 
-use super::keys::{CHAT_CODE, CHAT_DEEPER, CHAT_HINT, CHAT_QUEUE, CHAT_QUIZ, CHAT_SEND, CHAT_SETUP, CHAT_SIMPLER};
+use super::keys::{
+    CHAT_CODE, CHAT_DEEPER, CHAT_HINT, CHAT_QUEUE, CHAT_QUIZ, CHAT_SCOPE, CHAT_SEND, CHAT_SETUP, CHAT_SIMPLER,
+};
 use super::{Chat, Dialogue};
 use crate::app::model::{AssignmentRef, Model};
 
@@ -74,7 +76,7 @@ pub(super) fn draw(chat: &Chat, model: &Model, area: Rect, canvas: &mut Canvas<'
 /// Returns the keys that respond to the last answer. They stay in view while a long answer scrolls.
 fn key_hints(chat: &Chat, model: &Model, canvas: &Canvas<'_>) -> Vec<Line<'static>> {
     let ctx = canvas.ctx;
-    let key = |action: &Action| canvas.key_in_text(chat.scope(), action);
+    let key = |action: &Action| canvas.key_in_text(&CHAT_SCOPE, action);
 
     let mut actions = vec![CHAT_SIMPLER, CHAT_DEEPER, CHAT_HINT, CHAT_QUIZ, CHAT_CODE, CHAT_QUEUE];
     let mut answers = chat.dialogue.iter().flat_map(Dialogue::messages).filter_map(|message| message.tutor.as_ref());

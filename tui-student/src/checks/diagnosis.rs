@@ -1,14 +1,14 @@
 //! The screen that explains a failed test, and lets the student ask the tutor or the staff about it.
 
-use crossterm::event::MouseEvent;
 use lectern_diagnosis::{Cause, diagnose_run};
 use lectern_proto::v1::AskedOf;
-use lectern_tui_kit::action::{Action, Scope};
+use lectern_tui_kit::action::Action;
 use lectern_tui_kit::operation::{Job, Live, LiveData, Ticket};
 use lectern_tui_kit::render_context::Canvas;
-use lectern_tui_kit::screen::{Confirm, Cx, Screen, Tone};
+use lectern_tui_kit::screen::{About, Confirm, Cx, Event, Screen, Tone};
 use lectern_tui_kit::shared::discussion::{Role, ThreadScreen};
 use lectern_tui_kit::subject::{FailedTest, Subject};
+use lectern_tui_kit::widgets::Part;
 use lectern_tui_kit::widgets::markdown;
 use lectern_tui_kit::widgets::scroll::Scroll;
 use lectern_tui_kit::{placeholders, text};
@@ -81,16 +81,12 @@ impl DiagnosisScreen {
 }
 
 impl Screen<Student> for DiagnosisScreen {
-    fn scope(&self) -> &'static Scope {
-        &DIAGNOSIS_SCOPE
+    fn about(&self, _model: &Model) -> About {
+        About::new(&DIAGNOSIS_SCOPE, "why")
     }
 
     fn subject(&self) -> Option<Subject> {
         Some(Subject { failed_test: Some(self.failed.clone()), ..Subject::assignment(&self.failed.assignment_ref) })
-    }
-
-    fn title(&self, _model: &Model) -> String {
-        "why".into()
     }
 
     fn disabled(&self, action: &Action, model: &Model) -> Option<String> {
@@ -122,21 +118,24 @@ impl Screen<Student> for DiagnosisScreen {
         true
     }
 
-    fn mouse(&mut self, event: MouseEvent, _cx: &mut Cx<'_, Student>) {
-        self.scroll.mouse(event);
+    fn part(&mut self) -> Option<&mut dyn Part> {
+        Some(&mut self.scroll)
     }
 
-    fn answered(&mut self, cx: &mut Cx<'_, Student>) {
-        self.confirm_question(cx);
-        let output = self.output();
-        if let Some(files) = self.files.arrived() {
-            let trace = of_run(&self.failed.test, &self.failed.report);
-            let mut diagnosis = diagnose_run(&output, files, trace.as_ref().ok());
-            // Without an explanation, the output is all that the student has, and its end often says most.
-            if diagnosis.cause == Cause::Unknown && diagnosis.explanation.is_empty() {
-                diagnosis.evidence = output.lines().filter(|line| !line.trim().is_empty()).map(Into::into).collect();
+    fn on(&mut self, event: Event<'_, Student>, cx: &mut Cx<'_, Student>) {
+        if let Event::Answered = event {
+            self.confirm_question(cx);
+            let output = self.output();
+            if let Some(files) = self.files.arrived() {
+                let trace = of_run(&self.failed.test, &self.failed.report);
+                let mut diagnosis = diagnose_run(&output, files, trace.as_ref().ok());
+                // Without an explanation, the output is all that the student has, and its end often says most.
+                if diagnosis.cause == Cause::Unknown && diagnosis.explanation.is_empty() {
+                    diagnosis.evidence =
+                        output.lines().filter(|line| !line.trim().is_empty()).map(Into::into).collect();
+                }
+                self.diagnosis = text::clean_body(&lectern_diagnosis::with_local_paths(&diagnosis.to_string()));
             }
-            self.diagnosis = text::clean_body(&lectern_diagnosis::with_local_paths(&diagnosis.to_string()));
         }
     }
 

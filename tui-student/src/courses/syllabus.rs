@@ -1,9 +1,9 @@
 //! The screen that shows a course's syllabus.
 
-use lectern_tui_kit::action::{Action, Scope};
+use lectern_tui_kit::action::Action;
 use lectern_tui_kit::operation::{Live, LiveData};
 use lectern_tui_kit::render_context::Canvas;
-use lectern_tui_kit::screen::{Cx, Screen};
+use lectern_tui_kit::screen::{About, Cx, Event, Screen};
 use lectern_tui_kit::shared::material::{InlinePictures, LinksScreen, SHOW_LINKS};
 use lectern_tui_kit::subject::Subject;
 use lectern_tui_kit::widgets::Part;
@@ -38,16 +38,12 @@ impl SyllabusScreen {
 }
 
 impl Screen<Student> for SyllabusScreen {
-    fn scope(&self) -> &'static Scope {
-        &SYLLABUS_SCOPE
+    fn about(&self, _model: &Model) -> About {
+        About::new(&SYLLABUS_SCOPE, "syllabus")
     }
 
     fn subject(&self) -> Option<Subject> {
         Some(Subject::course(&self.slug))
-    }
-
-    fn title(&self, _model: &Model) -> String {
-        "syllabus".into()
     }
 
     fn disabled(&self, action: &Action, _model: &Model) -> Option<String> {
@@ -66,19 +62,17 @@ impl Screen<Student> for SyllabusScreen {
         true
     }
 
-    fn part(&self) -> Option<&dyn Part> {
-        Some(&self.syllabus)
-    }
-
-    fn part_mut(&mut self) -> Option<&mut dyn Part> {
+    fn part(&mut self) -> Option<&mut dyn Part> {
         Some(&mut self.syllabus)
     }
 
-    fn answered(&mut self, cx: &mut Cx<'_, Student>) {
-        self.pictures.answered(&mut self.syllabus, cx);
-        if let Some(course) = self.course.arrived() {
-            self.syllabus.set(&course.syllabus);
-            self.pictures.load(&self.slug, &self.syllabus, cx);
+    fn on(&mut self, event: Event<'_, Student>, cx: &mut Cx<'_, Student>) {
+        if let Event::Answered = event {
+            self.pictures.answered(&mut self.syllabus, cx);
+            if let Some(course) = self.course.arrived() {
+                self.syllabus.set(&course.syllabus);
+                self.pictures.load(&self.slug, &self.syllabus, cx);
+            }
         }
     }
 

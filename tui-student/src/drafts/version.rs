@@ -1,12 +1,12 @@
 //! A read-only viewer for another version of a draft.
 
-use crossterm::event::MouseEvent;
 use lectern_proto::v1;
-use lectern_tui_kit::action::{Action, Scope};
+use lectern_tui_kit::action::Action;
 use lectern_tui_kit::operation::{Live, LiveData};
 use lectern_tui_kit::remote::Failure;
 use lectern_tui_kit::render_context::Canvas;
-use lectern_tui_kit::screen::{Cx, Screen};
+use lectern_tui_kit::screen::{About, Cx, Screen};
+use lectern_tui_kit::widgets::Part;
 use lectern_tui_kit::widgets::scroll::Scroll;
 use lectern_tui_kit::{placeholders, text};
 use ratatui::layout::Rect;
@@ -48,15 +48,12 @@ impl Version {
 }
 
 impl Screen<Student> for Version {
-    fn scope(&self) -> &'static Scope {
-        &VERSION_SCOPE
-    }
-
-    fn title(&self, _model: &Model) -> String {
-        match self.which {
+    fn about(&self, _model: &Model) -> About {
+        let title: String = match self.which {
             OtherVersion::Revision(revision) => format!("revision {revision}"),
             OtherVersion::BeforeTeam => "your own".into(),
-        }
+        };
+        About::new(&VERSION_SCOPE, title)
     }
 
     fn disabled(&self, action: &Action, _model: &Model) -> Option<String> {
@@ -80,8 +77,8 @@ impl Screen<Student> for Version {
         true
     }
 
-    fn mouse(&mut self, event: MouseEvent, _cx: &mut Cx<'_, Student>) {
-        self.scroll.mouse(event);
+    fn part(&mut self) -> Option<&mut dyn Part> {
+        Some(&mut self.scroll)
     }
 
     fn view(&self, _model: &Model, area: Rect, canvas: &mut Canvas<'_>) {

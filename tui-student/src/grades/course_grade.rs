@@ -1,11 +1,11 @@
 //! The screen that explains the student's course grade.
 
-use crossterm::event::MouseEvent;
-use lectern_tui_kit::action::{Action, Scope};
+use lectern_tui_kit::action::Action;
 use lectern_tui_kit::operation::{Live, LiveData};
 use lectern_tui_kit::placeholders;
 use lectern_tui_kit::render_context::Canvas;
-use lectern_tui_kit::screen::{Cx, Screen};
+use lectern_tui_kit::screen::{About, Cx, Screen};
+use lectern_tui_kit::widgets::Part;
 use lectern_tui_kit::widgets::course_grade;
 use lectern_tui_kit::widgets::scroll::Scroll;
 use ratatui::layout::Rect;
@@ -30,12 +30,8 @@ impl CourseGradeScreen {
 }
 
 impl Screen<Student> for CourseGradeScreen {
-    fn scope(&self) -> &'static Scope {
-        &COURSE_GRADE_SCOPE
-    }
-
-    fn title(&self, _model: &Model) -> String {
-        "course grade".into()
+    fn about(&self, _model: &Model) -> About {
+        About::new(&COURSE_GRADE_SCOPE, "course grade")
     }
 
     fn queries(&mut self) -> Vec<&mut dyn LiveData<Student>> {
@@ -46,8 +42,8 @@ impl Screen<Student> for CourseGradeScreen {
         self.scroll.act(action)
     }
 
-    fn mouse(&mut self, event: MouseEvent, _cx: &mut Cx<'_, Student>) {
-        self.scroll.mouse(event);
+    fn part(&mut self) -> Option<&mut dyn Part> {
+        Some(&mut self.scroll)
     }
 
     fn view(&self, model: &Model, area: Rect, canvas: &mut Canvas<'_>) {

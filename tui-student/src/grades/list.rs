@@ -7,11 +7,11 @@ use lectern_frontend::features::grading::{course_grade, what_if};
 use lectern_frontend::text::format;
 use lectern_grading::Percent;
 use lectern_proto::v1;
-use lectern_tui_kit::action::{Action, BACK, OPEN, Scope};
+use lectern_tui_kit::action::{Action, BACK, OPEN};
 use lectern_tui_kit::operation::LiveData;
 use lectern_tui_kit::previews::{ListShape, Previews};
 use lectern_tui_kit::render_context::{Canvas, RenderContext, is_short};
-use lectern_tui_kit::screen::{Cx, Screen, Tone};
+use lectern_tui_kit::screen::{About, Cx, Event, Screen, Tone, UserInput};
 use lectern_tui_kit::selection::Selection;
 use lectern_tui_kit::text;
 use lectern_tui_kit::widgets::line::LineInput;
@@ -151,12 +151,8 @@ impl GradesTab {
 }
 
 impl Screen<Student> for GradesTab {
-    fn scope(&self) -> &'static Scope {
-        &GRADES_SCOPE
-    }
-
-    fn title(&self, _model: &Model) -> String {
-        "grades".into()
+    fn about(&self, _model: &Model) -> About {
+        About::new(&GRADES_SCOPE, "grades")
     }
 
     fn selection(&self, _model: &Model, _opened_for: Selection) -> Selection {
@@ -164,13 +160,22 @@ impl Screen<Student> for GradesTab {
             .with_assignment(self.list.selected().map_or("", |row| &row.mine.assignment_slug))
     }
 
-    fn opened(&mut self, cx: &mut Cx<'_, Student>) {
-        self.list.set_cached(cx.model.grades.get(&self.course).cloned());
-    }
-
-    fn resumed(&mut self, _cx: &mut Cx<'_, Student>) {
-        self.previews.reload();
-        self.load();
+    fn on(&mut self, event: Event<'_, Student>, cx: &mut Cx<'_, Student>) {
+        match event {
+            Event::Opened => {
+                self.list.set_cached(cx.model.grades.get(&self.course).cloned());
+            }
+            Event::Resumed => {
+                self.previews.reload();
+                self.load();
+            }
+            Event::Answered => {
+                if let Some(grades) = self.list.live().arrived() {
+                    cx.model.grades.insert(self.course.clone(), grades.clone());
+                }
+            }
+            _ => {}
+        }
     }
 
     fn disabled(&self, action: &Action, _model: &Model) -> Option<String> {
@@ -195,37 +200,25 @@ impl Screen<Student> for GradesTab {
         true
     }
 
-    fn part(&self) -> Option<&dyn Part> {
-        match &self.score_input {
-            Some((_, line)) => Some(line),
-            None => Some(&self.list),
-        }
-    }
-
-    fn part_mut(&mut self) -> Option<&mut dyn Part> {
+    fn part(&mut self) -> Option<&mut dyn Part> {
         match &mut self.score_input {
             Some((_, line)) => Some(line),
             None => Some(&mut self.list),
         }
     }
 
-    fn on_outcome(&mut self, outcome: Outcome, cx: &mut Cx<'_, Student>) {
+    fn input(&mut self, input: UserInput<'_>, cx: &mut Cx<'_, Student>) {
+        let outcome = input.give_to(self.part());
         match (outcome, self.score_input.is_some()) {
             (Outcome::Chosen, true) => self.apply_typed_score(cx),
             (Outcome::Left, true) => self.score_input = None,
-            (Outcome::Chosen, false) => self.try_act(&OPEN, cx),
+            (Outcome::Chosen, false) => cx.try_act(self, &OPEN),
             _ => {}
         }
     }
 
     fn queries(&mut self) -> Vec<&mut dyn LiveData<Student>> {
         vec![&mut self.list, &mut self.previews]
-    }
-
-    fn answered(&mut self, cx: &mut Cx<'_, Student>) {
-        if let Some(grades) = self.list.live().arrived() {
-            cx.model.grades.insert(self.course.clone(), grades.clone());
-        }
     }
 
     fn wakes_at(&self, _model: &Model, _now_ms: i64) -> Option<i64> {

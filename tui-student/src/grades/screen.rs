@@ -2,17 +2,15 @@
 
 use std::cell::RefCell;
 
-use crossterm::event::{MouseEvent, MouseEventKind};
+use crossterm::event::MouseEventKind;
 use lectern_frontend::features::grading::{explanation, rubric};
 use lectern_frontend::text::format::regrade_state;
 use lectern_proto::v1;
-use lectern_tui_kit::action::{Action, FIND, NEXT_MATCH, PREVIOUS_MATCH, Scope, panel_index};
+use lectern_tui_kit::action::{Action, FIND, NEXT_MATCH, PREVIOUS_MATCH, panel_index};
 use lectern_tui_kit::operation::{Live, LiveData};
 use lectern_tui_kit::overflow::AtMost as _;
-use lectern_tui_kit::program::KitAnswer;
-use lectern_tui_kit::remote::RequestId;
 use lectern_tui_kit::render_context::{Canvas, RenderContext};
-use lectern_tui_kit::screen::{Cx, Screen};
+use lectern_tui_kit::screen::{About, Cx, Event, Screen, UserInput};
 use lectern_tui_kit::shared::discussion::{Role, ThreadScreen, WriteScreen};
 use lectern_tui_kit::shared::material::Saver;
 use lectern_tui_kit::subject::Subject;
@@ -266,19 +264,19 @@ impl GradeScreen {
         lines.extend(fact_lines.at_most(header::max_lines_per_group(area), ctx));
         lines
     }
+
+    fn on_outcome(&mut self, outcome: Outcome, cx: &mut Cx<'_, Student>) {
+        self.saver.on_outcome(outcome, cx);
+    }
 }
 
 impl Screen<Student> for GradeScreen {
-    fn scope(&self) -> &'static Scope {
-        &GRADE_SCOPE
+    fn about(&self, _model: &Model) -> About {
+        About::new(&GRADE_SCOPE, format!("{}/grade", self.assignment_ref))
     }
 
     fn subject(&self) -> Option<Subject> {
         Some(Subject::assignment(&self.assignment_ref))
-    }
-
-    fn title(&self, _model: &Model) -> String {
-        format!("{}/grade", self.assignment_ref)
     }
 
     fn disabled(&self, action: &Action, _model: &Model) -> Option<String> {
@@ -297,22 +295,42 @@ impl Screen<Student> for GradeScreen {
         }
     }
 
-    fn opened(&mut self, cx: &mut Cx<'_, Student>) {
-        if let Some(grades) = cx.model.grades.get(&self.assignment_ref.course) {
-            self.grades.put(grades.clone());
+    fn on(&mut self, event: Event<'_, Student>, cx: &mut Cx<'_, Student>) {
+        match event {
+            Event::Opened => {
+                if let Some(grades) = cx.model.grades.get(&self.assignment_ref.course) {
+                    self.grades.put(grades.clone());
+                }
+                if let Some(attempts) = cx.model.attempts.get(&self.assignment_ref) {
+                    self.attempts.put(attempts.clone());
+                }
+                self.update_panels();
+                mark_read(&self.assignment_ref, &[v1::NotificationKind::Grade], cx);
+            }
+            Event::Resumed => {
+                self.grades.reload();
+                self.regrade_requests.reload();
+                self.attempts.reload();
+                self.explanation.reload();
+            }
+            Event::Kit(request, answer) => self.saver.on_kit_answer(request, &answer, cx),
+            Event::Confirmed(request) => self.saver.confirmed(request, cx),
+            Event::Answered => {
+                let has_attempts = self.attempts.arrived().is_some();
+                if let Some(grades) = self.grades.arrived() {
+                    cx.model.grades.insert(self.assignment_ref.course.clone(), grades.clone());
+                } else if !has_attempts {
+                    return;
+                }
+                self.update_panels();
+            }
+            Event::Received(request, message) => {
+                if let Message::Shared(shared::Message::Material(message)) = message {
+                    self.saver.received(request, message, cx);
+                }
+            }
+            _ => {}
         }
-        if let Some(attempts) = cx.model.attempts.get(&self.assignment_ref) {
-            self.attempts.put(attempts.clone());
-        }
-        self.update_panels();
-        mark_read(&self.assignment_ref, &[v1::NotificationKind::Grade], cx);
-    }
-
-    fn resumed(&mut self, _cx: &mut Cx<'_, Student>) {
-        self.grades.reload();
-        self.regrade_requests.reload();
-        self.attempts.reload();
-        self.explanation.reload();
     }
 
     fn act(&mut self, action: &Action, cx: &mut Cx<'_, Student>) -> bool {
@@ -344,37 +362,28 @@ impl Screen<Student> for GradeScreen {
         true
     }
 
-    fn part(&self) -> Option<&dyn Part> {
-        Some(if self.saver.text_focus() { &self.saver } else { &self.feedback })
-    }
-
-    fn part_mut(&mut self) -> Option<&mut dyn Part> {
+    fn part(&mut self) -> Option<&mut dyn Part> {
         Some(if self.saver.text_focus() { &mut self.saver } else { &mut self.feedback })
     }
 
-    fn on_outcome(&mut self, outcome: Outcome, cx: &mut Cx<'_, Student>) {
-        self.saver.on_outcome(outcome, cx);
-    }
-
-    fn mouse(&mut self, event: MouseEvent, _cx: &mut Cx<'_, Student>) {
-        let at = Position::new(event.column, event.row);
-        let Some((panel, _)) = self.areas.borrow().iter().copied().find(|(_, area)| area.contains(at)) else { return };
-        if matches!(event.kind, MouseEventKind::Down(_)) {
-            self.focus = Some(panel);
+    fn input(&mut self, input: UserInput<'_>, cx: &mut Cx<'_, Student>) {
+        if let UserInput::Mouse(event) = input {
+            let at = Position::new(event.column, event.row);
+            let Some((panel, _)) = self.areas.borrow().iter().copied().find(|(_, area)| area.contains(at)) else {
+                return;
+            };
+            if matches!(event.kind, MouseEventKind::Down(_)) {
+                self.focus = Some(panel);
+            }
+            match panel {
+                Panel::Work => self.source.mouse(event),
+                Panel::Rubric => drop(self.marks.mouse(event)),
+                Panel::Feedback => drop(self.feedback.mouse(event)),
+            }
+        } else {
+            let outcome = input.give_to(self.part());
+            self.on_outcome(outcome, cx);
         }
-        match panel {
-            Panel::Work => self.source.mouse(event),
-            Panel::Rubric => drop(self.marks.mouse(event)),
-            Panel::Feedback => drop(self.feedback.mouse(event)),
-        }
-    }
-
-    fn on_kit_answer(&mut self, request: RequestId, answer: KitAnswer, cx: &mut Cx<'_, Student>) {
-        self.saver.on_kit_answer(request, &answer, cx);
-    }
-
-    fn confirmed(&mut self, request: RequestId, cx: &mut Cx<'_, Student>) {
-        self.saver.confirmed(request, cx);
     }
 
     fn queries(&mut self) -> Vec<&mut dyn LiveData<Student>> {
@@ -385,22 +394,6 @@ impl Screen<Student> for GradeScreen {
             &mut self.explanation,
             &mut self.source.source,
         ]
-    }
-
-    fn answered(&mut self, cx: &mut Cx<'_, Student>) {
-        let has_attempts = self.attempts.arrived().is_some();
-        if let Some(grades) = self.grades.arrived() {
-            cx.model.grades.insert(self.assignment_ref.course.clone(), grades.clone());
-        } else if !has_attempts {
-            return;
-        }
-        self.update_panels();
-    }
-
-    fn received(&mut self, request: RequestId, message: Message, cx: &mut Cx<'_, Student>) {
-        if let Message::Shared(shared::Message::Material(message)) = message {
-            self.saver.received(request, message, cx);
-        }
     }
 
     fn view(&self, _model: &Model, area: Rect, canvas: &mut Canvas<'_>) {

@@ -6,11 +6,11 @@ use std::rc::Rc;
 use lectern_client::LocalFile;
 use lectern_frontend::features::messages::help_queue;
 use lectern_proto::v1;
-use lectern_tui_kit::action::{Action, BACK, SEND, Scope};
+use lectern_tui_kit::action::{Action, BACK, SEND};
 use lectern_tui_kit::operation::{Job, Live, LiveData, Ticket};
-use lectern_tui_kit::remote::{Failure, RequestId};
+use lectern_tui_kit::remote::Failure;
 use lectern_tui_kit::render_context::{Canvas, RenderContext};
-use lectern_tui_kit::screen::{Choice, Confirm, Cx, KitWork, Screen, Unsaved};
+use lectern_tui_kit::screen::{About, Choice, Confirm, Cx, Event, KitWork, Screen, Unsaved, UserInput};
 use lectern_tui_kit::text;
 use lectern_tui_kit::widgets::form::{Field, Form, Kind};
 use lectern_tui_kit::widgets::{Outcome, Part};
@@ -189,12 +189,9 @@ impl TicketForm {
 }
 
 impl Screen<Student> for TicketForm {
-    fn scope(&self) -> &'static Scope {
-        &TICKET_FORM_SCOPE
-    }
-
-    fn title(&self, _model: &Model) -> String {
-        if self.purpose == Purpose::EditSeat { "seat" } else { "join the help queue" }.into()
+    fn about(&self, _model: &Model) -> About {
+        let title = if self.purpose == Purpose::EditSeat { "seat" } else { "join the help queue" };
+        About::new(&TICKET_FORM_SCOPE, title)
     }
 
     fn disabled(&self, action: &Action, _model: &Model) -> Option<String> {
@@ -214,8 +211,29 @@ impl Screen<Student> for TicketForm {
         if *action == SEND && self.purpose != Purpose::EditSeat { "join" } else { action.label }
     }
 
-    fn opened(&mut self, cx: &mut Cx<'_, Student>) {
-        cx.model.help_queues.reload(&self.topic.course);
+    fn on(&mut self, event: Event<'_, Student>, cx: &mut Cx<'_, Student>) {
+        match event {
+            Event::Opened => {
+                cx.model.help_queues.reload(&self.topic.course);
+            }
+            Event::Answered => {
+                self.has_submission.set(self.sharing.value().is_some_and(|it| it.preview.attempt > 0));
+                self.allows_check_off.set(self.sharing.value().is_some_and(|it| it.preview.allows_check_off));
+                match self.sending.take() {
+                    Some(Ok(())) => self.form.mark_saved(),
+                    Some(Err(failure)) => self.failure = Some(failure),
+                    None => {}
+                }
+            }
+            Event::Confirmed(request) => {
+                let Some(sends_files) = self.files_question.and_then(|question| question.answer(request)) else {
+                    return;
+                };
+                let files = self.sharing.value().filter(|_| sends_files).map(|it| it.files.clone());
+                self.join(files.unwrap_or_default(), cx);
+            }
+            _ => {}
+        }
     }
 
     fn queries(&mut self) -> Vec<&mut dyn LiveData<Student>> {
@@ -223,16 +241,6 @@ impl Screen<Student> for TicketForm {
         let mut queries = self.form.queries();
         queries.push(&mut self.sharing);
         queries
-    }
-
-    fn answered(&mut self, _cx: &mut Cx<'_, Student>) {
-        self.has_submission.set(self.sharing.value().is_some_and(|it| it.preview.attempt > 0));
-        self.allows_check_off.set(self.sharing.value().is_some_and(|it| it.preview.allows_check_off));
-        match self.sending.take() {
-            Some(Ok(())) => self.form.mark_saved(),
-            Some(Err(failure)) => self.failure = Some(failure),
-            None => {}
-        }
     }
 
     fn act(&mut self, action: &Action, cx: &mut Cx<'_, Student>) -> bool {
@@ -244,34 +252,24 @@ impl Screen<Student> for TicketForm {
         true
     }
 
-    fn part(&self) -> Option<&dyn Part> {
-        Some(&self.form)
-    }
-
-    fn part_mut(&mut self) -> Option<&mut dyn Part> {
+    fn part(&mut self) -> Option<&mut dyn Part> {
         Some(&mut self.form)
     }
 
-    fn on_outcome(&mut self, outcome: Outcome, cx: &mut Cx<'_, Student>) {
-        if outcome == Outcome::Chosen {
-            self.try_act(&SEND, cx);
+    fn input(&mut self, input: UserInput<'_>, cx: &mut Cx<'_, Student>) {
+        if input.give_to(self.part()) == Outcome::Chosen {
+            cx.try_act(self, &SEND);
         }
         if let Some(copied) = self.form.take_copied() {
             cx.kit(KitWork::Copy(copied));
         }
     }
 
-    fn confirmed(&mut self, request: RequestId, cx: &mut Cx<'_, Student>) {
-        let Some(sends_files) = self.files_question.and_then(|question| question.answer(request)) else { return };
-        let files = self.sharing.value().filter(|_| sends_files).map(|it| it.files.clone());
-        self.join(files.unwrap_or_default(), cx);
-    }
-
     fn unsaved(&self, _model: &Model) -> Option<Unsaved> {
         self.form.is_dirty().then(|| self.sending.unsaved("your request for help"))
     }
 
-    fn popup_height(&self, width: u16, _area: Rect, ctx: &RenderContext) -> Option<u16> {
+    fn height(&self, _model: &Model, width: u16, _area: Rect, ctx: &RenderContext) -> Option<u16> {
         if self.purpose != Purpose::EditSeat {
             return None;
         }

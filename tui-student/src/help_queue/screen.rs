@@ -1,14 +1,14 @@
 //! The screen with a course's help queues and the student's position. The model has its data.
 
-use crossterm::event::MouseEvent;
 use lectern_frontend::features::messages::help_queue::{self, minutes, minutes_change_at, wait_ms};
 use lectern_proto::v1::{self, SharedWork, TicketState};
-use lectern_tui_kit::action::{Action, REFRESH, Scope};
+use lectern_tui_kit::action::{Action, REFRESH};
 use lectern_tui_kit::operation::{Job, Ticket};
 use lectern_tui_kit::remote::Remote;
 use lectern_tui_kit::render_context::{Canvas, RenderContext};
-use lectern_tui_kit::screen::{Confirm, Cx, Screen, Tone};
+use lectern_tui_kit::screen::{About, Confirm, Cx, Event, Screen, Tone};
 use lectern_tui_kit::subject::Subject;
+use lectern_tui_kit::widgets::Part;
 use lectern_tui_kit::widgets::scroll::Scroll;
 use lectern_tui_kit::{placeholders, text};
 use ratatui::layout::Rect;
@@ -115,12 +115,8 @@ fn ticket_lines(ticket: &v1::Ticket, width: u16, ctx: &RenderContext) -> Vec<Lin
 }
 
 impl Screen<Student> for QueueScreen {
-    fn scope(&self) -> &'static Scope {
-        &QUEUE_SCOPE
-    }
-
-    fn title(&self, _model: &Model) -> String {
-        "help queue".into()
+    fn about(&self, _model: &Model) -> About {
+        About::new(&QUEUE_SCOPE, "help queue")
     }
 
     fn subject(&self) -> Option<Subject> {
@@ -142,8 +138,10 @@ impl Screen<Student> for QueueScreen {
         Some(reason.into())
     }
 
-    fn opened(&mut self, cx: &mut Cx<'_, Student>) {
-        cx.model.help_queues.reload(&self.topic.course);
+    fn on(&mut self, event: Event<'_, Student>, cx: &mut Cx<'_, Student>) {
+        if let Event::Opened = event {
+            cx.model.help_queues.reload(&self.topic.course);
+        }
     }
 
     fn act(&mut self, action: &Action, cx: &mut Cx<'_, Student>) -> bool {
@@ -166,14 +164,14 @@ impl Screen<Student> for QueueScreen {
                 };
                 self.sending = cx.start(self.set_state(TicketState::Left).confirm(question));
             }
-            REFRESH => self.opened(cx),
+            REFRESH => self.on(Event::Opened, cx),
             _ => return self.scroll.act(action),
         }
         true
     }
 
-    fn mouse(&mut self, event: MouseEvent, _cx: &mut Cx<'_, Student>) {
-        self.scroll.mouse(event);
+    fn part(&mut self) -> Option<&mut dyn Part> {
+        Some(&mut self.scroll)
     }
 
     fn wakes_at(&self, model: &Model, now_ms: i64) -> Option<i64> {

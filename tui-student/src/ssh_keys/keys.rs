@@ -1,6 +1,6 @@
 //! The actions and key bindings of this feature's screens.
 
-use lectern_tui_kit::action::{Action, Group, ROWS, SEND, Scope};
+use lectern_tui_kit::action::{Action, EDITING, Group, ROWS, SEND, Scope};
 
 /// Adds an ssh key.
 pub const ADD_KEY: Action = Action::new("add", &["a", "+"], "add", "Add a public key by pasting it.").in_bar();
@@ -12,4 +12,5 @@ pub const KEYS_SCOPE: Scope = Scope { name: "ssh-keys", title: "SSH keys", group
 
 const ADD_KEY_GROUP: Group = Group { name: "add-key", title: "Adding a key", actions: &[SEND] };
 /// The screen for adding an ssh key.
-pub const ADD_KEY_SCOPE: Scope = Scope { name: "add-key", title: "Add an ssh key", groups: &[&ADD_KEY_GROUP] };
+pub const ADD_KEY_SCOPE: Scope =
+    Scope { name: "add-key", title: "Add an ssh key", groups: &[&ADD_KEY_GROUP, &EDITING] };

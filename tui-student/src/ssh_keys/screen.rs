@@ -2,22 +2,19 @@
 
 use lectern_frontend::features::account::ssh::add_key_request;
 use lectern_proto::v1;
-use lectern_tui_kit::action::{Action, SEND, Scope};
+use lectern_tui_kit::action::{Action, Scope};
+use lectern_tui_kit::form_screen::{FieldError, FormScreen};
 use lectern_tui_kit::list_screen::Listing;
 use lectern_tui_kit::operation::{Job, Ticket};
-use lectern_tui_kit::render_context::Canvas;
-use lectern_tui_kit::screen::{Confirm, Cx, Screen, Tone};
+use lectern_tui_kit::screen::{Confirm, Cx};
 use lectern_tui_kit::text;
-use lectern_tui_kit::widgets::line::LineInput;
+use lectern_tui_kit::widgets::form::{Field, Form};
 use lectern_tui_kit::widgets::live_table::LiveTable;
 use lectern_tui_kit::widgets::table::{Column, Table, Width};
-use lectern_tui_kit::widgets::{Outcome, Part};
-use ratatui::layout::{Margin, Rect};
 use ratatui::text::Line;
 
 use super::keys::{ADD_KEY, ADD_KEY_SCOPE, KEYS_SCOPE, REMOVE_KEY};
 use crate::app::Rows;
-use crate::app::model::Model;
 use crate::app::program::Student;
 use crate::ssh_keys::SshKeys;
 
@@ -75,7 +72,7 @@ impl Listing<Student> for Keys {
 
     fn act(&mut self, action: &Action, rows: &mut Rows<Self>, cx: &mut Cx<'_, Student>) -> bool {
         match (*action, rows.selected()) {
-            (ADD_KEY, _) => cx.push(AddKey::default()),
+            (ADD_KEY, _) => cx.push(add_form()),
             (REMOVE_KEY, Some(key)) => {
                 let question = Confirm {
                     question: format!("Remove the key “{}”?", text::clean(&key.name)),
@@ -91,67 +88,14 @@ impl Listing<Student> for Keys {
     }
 }
 
-/// The form for adding a public key.
-#[derive(Default)]
-struct AddKey {
-    line: LineInput,
-    adding: Ticket<()>,
-}
-
-impl Screen<Student> for AddKey {
-    fn scope(&self) -> &'static Scope {
-        &ADD_KEY_SCOPE
-    }
-
-    fn title(&self, _model: &Model) -> String {
-        "add".into()
-    }
-
-    fn disabled(&self, action: &Action, _model: &Model) -> Option<String> {
-        match *action {
-            SEND if self.adding.is_running() => Some("Still adding the key.".into()),
-            SEND if self.line.text().trim().is_empty() => Some("Paste your public key first.".into()),
-            _ => None,
-        }
-    }
-
-    fn act(&mut self, action: &Action, cx: &mut Cx<'_, Student>) -> bool {
-        if *action != SEND {
-            return false;
-        }
-        match add_key_request(self.line.text(), String::new()) {
-            Ok(request) => {
-                self.adding = cx.start(Job::save(request).saying("Key added. You can now connect as `me`.").closing());
-            }
-            Err(error) => {
-                // Clear the input, because the user may have pasted a private key. Undo brings back a typo.
-                self.line.replace("");
-                cx.toast(Tone::Bad, format!("Not added: {error}."));
-            }
-        }
-        true
-    }
-
-    fn part(&self) -> Option<&dyn Part> {
-        Some(&self.line)
-    }
-
-    fn part_mut(&mut self) -> Option<&mut dyn Part> {
-        Some(&mut self.line)
-    }
-
-    fn on_outcome(&mut self, outcome: Outcome, cx: &mut Cx<'_, Student>) {
-        if outcome == Outcome::Chosen {
-            self.try_act(&SEND, cx);
-        }
-    }
-
-    fn view(&self, _model: &Model, area: Rect, canvas: &mut Canvas<'_>) {
-        let (area, theme) = (area.inner(Margin::new(1, 0)), canvas.ctx.theme);
-        let mut lines = vec![Line::styled("Add an ssh key", theme.title)];
-        lines.extend(STEPS.iter().flat_map(|step| text::wrapped(step, area.width, theme.text)));
-        let used = u16::try_from(lines.len() + 1).unwrap_or(u16::MAX).min(area.height.saturating_sub(1));
-        canvas.lines(Rect { height: used, ..area }, lines);
-        self.line.view("Key ", Rect { y: area.y + used, height: area.height.min(1), ..area }, canvas, true);
-    }
+/// Asks for a public key.
+fn add_form() -> FormScreen<Student> {
+    let form = Form::new([Field::text("key", "Key").required()]);
+    let screen = FormScreen::new("Add an ssh key", "the key", form, |form| {
+        let request = add_key_request(&form.text("key"), String::new());
+        let request = request.map_err(|error| FieldError { field: "key", message: format!("Not added: {error}.") })?;
+        Ok(Job::save(request).saying("Key added. You can now connect as `me`."))
+    });
+    let screen = screen.sending(&ADD_KEY_SCOPE, "add", "NOT added").clearing_refused_input();
+    STEPS.into_iter().fold(screen, FormScreen::note)
 }

@@ -3,13 +3,11 @@
 
 use lectern_frontend::features::coursework::source::Source;
 use lectern_proto::v1;
-use lectern_tui_kit::action::{Action, OPEN, Scope};
+use lectern_tui_kit::action::{Action, OPEN};
 use lectern_tui_kit::files;
 use lectern_tui_kit::operation::Job;
-use lectern_tui_kit::program::KitAnswer;
-use lectern_tui_kit::remote::RequestId;
 use lectern_tui_kit::render_context::{Canvas, RenderContext};
-use lectern_tui_kit::screen::{Cx, KitWork, Screen, Tone};
+use lectern_tui_kit::screen::{About, Cx, Event, KitWork, Screen, Tone, UserInput};
 use lectern_tui_kit::shared::material::Saver;
 use lectern_tui_kit::widgets::table::{Column, Table, Width};
 use lectern_tui_kit::widgets::{Outcome, Part};
@@ -116,12 +114,8 @@ pub fn clipboard_text(submission: &v1::Submission) -> String {
 }
 
 impl Screen<Student> for Attempt {
-    fn scope(&self) -> &'static Scope {
-        &ATTEMPT_SCOPE
-    }
-
-    fn title(&self, _model: &Model) -> String {
-        format!("attempt {}", self.submission.attempt)
+    fn about(&self, _model: &Model) -> About {
+        About::new(&ATTEMPT_SCOPE, format!("attempt {}", self.submission.attempt))
     }
 
     fn disabled(&self, action: &Action, _model: &Model) -> Option<String> {
@@ -147,32 +141,28 @@ impl Screen<Student> for Attempt {
         true
     }
 
-    fn part(&self) -> Option<&dyn Part> {
-        Some(if self.saver.text_focus() { &self.saver } else { &self.contents })
-    }
-
-    fn part_mut(&mut self) -> Option<&mut dyn Part> {
+    fn part(&mut self) -> Option<&mut dyn Part> {
         Some(if self.saver.text_focus() { &mut self.saver } else { &mut self.contents })
     }
 
-    fn on_outcome(&mut self, outcome: Outcome, cx: &mut Cx<'_, Student>) {
+    fn input(&mut self, input: UserInput<'_>, cx: &mut Cx<'_, Student>) {
+        let outcome = input.give_to(self.part());
         if !self.saver.on_outcome(outcome, cx) && outcome == Outcome::Chosen {
-            self.try_act(&OPEN, cx);
+            cx.try_act(self, &OPEN);
         }
     }
 
-    fn received(&mut self, request: RequestId, message: Message, cx: &mut Cx<'_, Student>) {
-        if let Message::Shared(shared::Message::Material(message)) = message {
-            self.saver.received(request, message, cx);
+    fn on(&mut self, event: Event<'_, Student>, cx: &mut Cx<'_, Student>) {
+        match event {
+            Event::Received(request, message) => {
+                if let Message::Shared(shared::Message::Material(message)) = message {
+                    self.saver.received(request, message, cx);
+                }
+            }
+            Event::Kit(request, answer) => self.saver.on_kit_answer(request, &answer, cx),
+            Event::Confirmed(request) => self.saver.confirmed(request, cx),
+            _ => {}
         }
-    }
-
-    fn on_kit_answer(&mut self, request: RequestId, answer: KitAnswer, cx: &mut Cx<'_, Student>) {
-        self.saver.on_kit_answer(request, &answer, cx);
-    }
-
-    fn confirmed(&mut self, request: RequestId, cx: &mut Cx<'_, Student>) {
-        self.saver.confirmed(request, cx);
     }
 
     fn view(&self, _model: &Model, area: Rect, canvas: &mut Canvas<'_>) {

@@ -3,11 +3,11 @@
 use std::path::PathBuf;
 
 use lectern_frontend::features::coursework::assignment::accepts_directory;
-use lectern_tui_kit::action::{Action, OPEN, REFRESH, Scope};
+use lectern_tui_kit::action::{Action, OPEN, REFRESH};
 use lectern_tui_kit::program::KitAnswer;
 use lectern_tui_kit::remote::RequestId;
 use lectern_tui_kit::render_context::Canvas;
-use lectern_tui_kit::screen::{Cx, KitWork, Screen};
+use lectern_tui_kit::screen::{About, Cx, Event, KitWork, Screen, UserInput};
 use lectern_tui_kit::widgets::file_picker::{FilePicker, MARK};
 use lectern_tui_kit::widgets::{Outcome, Part};
 use ratatui::layout::Rect;
@@ -74,12 +74,8 @@ impl FilesScreen {
 }
 
 impl Screen<Student> for FilesScreen {
-    fn scope(&self) -> &'static Scope {
-        &FILES_SCOPE
-    }
-
-    fn title(&self, _model: &Model) -> String {
-        "files".into()
+    fn about(&self, _model: &Model) -> About {
+        About::new(&FILES_SCOPE, "files")
     }
 
     fn disabled(&self, action: &Action, model: &Model) -> Option<String> {
@@ -104,8 +100,19 @@ impl Screen<Student> for FilesScreen {
         }
     }
 
-    fn opened(&mut self, cx: &mut Cx<'_, Student>) {
-        self.request_listing(cx);
+    fn on(&mut self, event: Event<'_, Student>, cx: &mut Cx<'_, Student>) {
+        match event {
+            Event::Opened => self.request_listing(cx),
+            Event::Kit(request, answer) => {
+                if let KitAnswer::Listed(listing) = answer
+                    && request == self.listing_request
+                {
+                    self.picker.listed(listing);
+                    self.request_listing(cx);
+                }
+            }
+            _ => {}
+        }
     }
 
     fn act(&mut self, action: &Action, cx: &mut Cx<'_, Student>) -> bool {
@@ -134,28 +141,15 @@ impl Screen<Student> for FilesScreen {
         handled
     }
 
-    fn part(&self) -> Option<&dyn Part> {
-        Some(&self.picker)
-    }
-
-    fn part_mut(&mut self) -> Option<&mut dyn Part> {
+    fn part(&mut self) -> Option<&mut dyn Part> {
         Some(&mut self.picker)
     }
 
-    fn on_outcome(&mut self, outcome: Outcome, cx: &mut Cx<'_, Student>) {
-        if outcome == Outcome::Chosen {
+    fn input(&mut self, input: UserInput<'_>, cx: &mut Cx<'_, Student>) {
+        if input.give_to(self.part()) == Outcome::Chosen {
             self.finish_with_chosen(cx);
         }
         self.request_listing(cx);
-    }
-
-    fn on_kit_answer(&mut self, request: RequestId, answer: KitAnswer, cx: &mut Cx<'_, Student>) {
-        if let KitAnswer::Listed(listing) = answer
-            && request == self.listing_request
-        {
-            self.picker.listed(listing);
-            self.request_listing(cx);
-        }
     }
 
     fn view(&self, _model: &Model, area: Rect, canvas: &mut Canvas<'_>) {

@@ -57,8 +57,8 @@ pub fn pending<T: Clone + 'static>(harness: &Harness<Student>) -> Vec<T> {
 fn every_form_obeys_the_rules() {
     let assignment = lectern_proto::v1::Assignment::default();
     let mut walk = FormWalk::default();
-    walk.visit("attend", true, || open(crate::attendance::screen::AttendScreen::default()));
-    walk.visit("extension", true, || open(crate::extensions::screen::MoreTimeScreen::new(&assignment)));
+    walk.visit("attend", true, || open(crate::attendance::screen::form()));
+    walk.visit("extension", true, || open(crate::extensions::screen::form(&assignment)));
     walk.visit("help queue", true, || crate::help_queue::tests::at_home(None, "o"));
     walk.visit("seat", false, || open(crate::help_queue::form::TicketForm::moving("cs101", "window")));
     walk.finish(&Path::new(env!("CARGO_MANIFEST_DIR")).join("src"));

@@ -10,10 +10,10 @@ use lectern_frontend::features::coursework::source::{Source, comments_on};
 use lectern_frontend::session::{Query, Result, Session};
 use lectern_proto::v1;
 use lectern_proto::v1::EventKind;
-use lectern_tui_kit::action::{Action, Scope};
+use lectern_tui_kit::action::Action;
 use lectern_tui_kit::operation::{Live, LiveData};
 use lectern_tui_kit::render_context::{Canvas, RenderContext};
-use lectern_tui_kit::screen::{Cx, Screen};
+use lectern_tui_kit::screen::{About, Cx, Screen, UserInput};
 use lectern_tui_kit::theme::Theme;
 use lectern_tui_kit::widgets::markdown::without_backticks;
 use lectern_tui_kit::widgets::scroll::Scroll;
@@ -234,12 +234,8 @@ impl SourceScreen {
 }
 
 impl Screen<Student> for SourceScreen {
-    fn scope(&self) -> &'static Scope {
-        &ATTEMPT_TEXT_SCOPE
-    }
-
-    fn title(&self, _model: &Model) -> String {
-        self.document.name()
+    fn about(&self, _model: &Model) -> About {
+        About::new(&ATTEMPT_TEXT_SCOPE, self.document.name())
     }
 
     fn disabled(&self, action: &Action, _model: &Model) -> Option<String> {
@@ -255,8 +251,10 @@ impl Screen<Student> for SourceScreen {
         self.view.act(action)
     }
 
-    fn mouse(&mut self, event: MouseEvent, _cx: &mut Cx<'_, Student>) {
-        self.view.mouse(event);
+    fn input(&mut self, input: UserInput<'_>, _cx: &mut Cx<'_, Student>) {
+        if let UserInput::Mouse(event) = input {
+            self.view.mouse(event);
+        }
     }
 
     fn view(&self, _model: &Model, area: Rect, canvas: &mut Canvas<'_>) {

@@ -7,7 +7,7 @@ use crate::action::Action;
 use crate::chord::Chord;
 use crate::program::Program;
 use crate::render_context::Canvas;
-use crate::screen::{Cx, Screen, ScreenId};
+use crate::screen::{Cx, Event, Screen, ScreenId};
 
 impl<P: Program> App<P> {
     pub(super) fn each_banner(&mut self, mut call: impl FnMut(&mut dyn Screen<P>, &mut Cx<'_, P>)) {
@@ -23,8 +23,8 @@ impl<P: Program> App<P> {
             self.banners.push(Layer::new(ScreenId(self.next_screen), (banner.create)()));
             self.next_screen += 1;
         }
-        if let Some(scope) = self.layers.last().map(|layer| layer.screen.scope()) {
-            self.each_banner(|screen, cx| screen.set_above(scope, cx));
+        if let Some(scope) = self.layers.last().map(|layer| layer.about(&self.model).scope) {
+            self.each_banner(|screen, cx| screen.send(Event::Above(scope), cx));
         }
     }
 
@@ -35,7 +35,7 @@ impl<P: Program> App<P> {
 
     pub(super) fn act_on_banner(&mut self, action: &Action) {
         if let Some(id) = self.banner_for(action).map(|layer| layer.id) {
-            self.with_screen(id, |screen, cx| _ = screen.act(action, cx));
+            self.with_screen(id, |screen, cx| _ = screen.perform(action, cx));
         }
     }
 
@@ -43,21 +43,22 @@ impl<P: Program> App<P> {
     pub(super) fn banner_action(&self, chord: Chord) -> Option<&'static Action> {
         self.banners.iter().zip(P::BANNERS).find_map(|(layer, banner)| {
             let action = banner.action?;
-            let is_bound = self.keymap.action(layer.screen.scope(), chord) == Some(action);
-            (is_bound && layer.screen.disabled(action, &self.model).is_none()).then_some(action)
+            let is_bound = self.keymap.action(layer.about(&self.model).scope, chord) == Some(action);
+            (is_bound && layer.screen.refusal(action, &self.model).is_none()).then_some(action)
         })
     }
 
     /// Draws the banners at the top of `area`, and returns the rest.
     pub(super) fn view_banners(&self, area: Rect, canvas: &mut Canvas<'_>) -> Rect {
-        let ctx = canvas.ctx;
-        let lines: Vec<_> = self.banners.iter().flat_map(|it| it.screen.banner_lines(&self.model, area, ctx)).collect();
-        if lines.is_empty() {
-            return area;
+        let mut rest = area;
+        for banner in &self.banners {
+            let height = banner.screen.height(&self.model, rest.width, rest, canvas.ctx).unwrap_or(0);
+            if height > 0 {
+                banner.screen.view(&self.model, rest, canvas);
+            }
+            let height = height.min(rest.height / 2);
+            rest = Rect { y: rest.y + height, height: rest.height - height, ..rest };
         }
-
-        let height = u16::try_from(lines.len()).unwrap_or(u16::MAX).min(area.height / 2);
-        canvas.lines(Rect { height, ..area }, lines);
-        Rect { y: area.y + height, height: area.height - height, ..area }
+        rest
     }
 }

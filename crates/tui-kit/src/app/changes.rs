@@ -12,7 +12,7 @@ use lectern_proto::v1::EventKind;
 
 use super::App;
 use crate::program::{Program, concerns};
-use crate::screen::{Cx, Screen};
+use crate::screen::{About, Event};
 
 /// How long changes are gathered. The rest of five seconds is left for the read.
 const DELAY_MS: Range<i64> = 500..3_500;
@@ -82,7 +82,7 @@ impl<P: Program> App<P> {
 
         // A row that waited could overwrite the result of a later change.
         if has_row(&change) {
-            self.tell_screens_that(&change, |screen| screen.is_home());
+            self.tell_screens_that(&change, |screen| screen.is_home);
         }
         self.gathering.push(change, self.local_ms);
     }
@@ -97,14 +97,17 @@ impl<P: Program> App<P> {
         self.tell_screens_that(change, |_| true);
     }
 
-    fn tell_screens_that(&mut self, change: &WatchItem, is_told: impl Fn(&dyn Screen<P>) -> bool) {
+    fn tell_screens_that(&mut self, change: &WatchItem, is_told: impl Fn(&About) -> bool) {
         let now_ms = self.now_ms();
         let shown = self.layers.last().into_iter().chain(self.shown_dock()).chain(&self.banners);
         let shown: Vec<_> = shown.map(|layer| layer.id).collect();
         let Self { layers, dock, banners, model, out, .. } = self;
-        for layer in layers.iter_mut().chain(dock).chain(banners).filter(|layer| is_told(&*layer.screen)) {
+        for layer in layers.iter_mut().chain(dock).chain(banners) {
+            if !is_told(&layer.about(model)) {
+                continue;
+            }
             if shown.contains(&layer.id) || layer.screen.needs_while_hidden(change, model) {
-                layer.screen.notify(change, &mut Cx { model, now_ms, screen: Some(layer.id), out });
+                layer.update(model, now_ms, out, |screen, cx| screen.send(Event::Changed(change), cx));
             } else {
                 layer.missed.push(change.clone());
             }
@@ -114,14 +117,14 @@ impl<P: Program> App<P> {
     /// Delivers the gathered changes if they are due, and those that the shown screens missed while they were hidden.
     pub(super) fn deliver_deferred(&mut self) {
         for change in self.gathering.take_due(self.local_ms) {
-            self.tell_screens_that(&change, |screen| !screen.is_home() || !has_row(&change));
+            self.tell_screens_that(&change, |screen| !screen.is_home || !has_row(&change));
         }
         let now_ms = self.now_ms();
         let is_dock_shown = self.shown_dock().is_some();
         let Self { layers, dock, model, out, .. } = self;
         for layer in layers.last_mut().into_iter().chain(dock.as_mut().filter(|_| is_dock_shown)) {
             for change in layer.missed.take() {
-                layer.screen.notify(&change, &mut Cx { model, now_ms, screen: Some(layer.id), out });
+                layer.update(model, now_ms, out, |screen, cx| screen.send(Event::Changed(&change), cx));
             }
         }
     }

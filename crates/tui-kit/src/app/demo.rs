@@ -112,7 +112,7 @@ impl<P: Program> App<P> {
     }
 
     fn is_at_home(&self) -> bool {
-        self.focused().is_some_and(|layer| layer.screen.is_home())
+        self.focused().is_some_and(|layer| layer.about(&self.model).is_home)
     }
 
     /// Returns true if the demo shows the dashboard unasked. Other screens and the tutor get the whole width.
@@ -275,10 +275,10 @@ impl<P: Program> App<P> {
     /// Returns the program's own suggestions, which are for its home screen.
     fn tips(&self) -> Vec<Hint> {
         let Some(scope) = self.scope() else { return Vec::new() };
-        let Some(home) = self.focused().filter(|layer| layer.screen.is_home()) else { return Vec::new() };
+        let Some(home) = self.focused().filter(|layer| layer.about(&self.model).is_home) else { return Vec::new() };
 
         let enabled = P::DEMO_TIPS.iter().filter(|(action, _)| self.disabled(action).is_none());
-        let useful = enabled.filter(|(action, _)| home.screen.suggests(action));
+        let useful = enabled.filter(|(action, _)| home.about(&self.model).useless_tip != Some(action));
         let hints = useful.map(|(action, label)| Hint { key: self.keymap.display_key(scope, action), label, action });
         hints.filter(|hint| !hint.key.is_empty()).collect()
     }

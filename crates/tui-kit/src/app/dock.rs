@@ -7,7 +7,7 @@ use crate::action::Action;
 use crate::chord::Chord;
 use crate::program::Program;
 use crate::render_context::is_short;
-use crate::screen::{Cx, Screen, ScreenId};
+use crate::screen::{Cx, Event, Screen, ScreenId};
 
 /// The least width that the dock leaves to the screen beside it.
 const MIN_SCREEN_WIDTH: u16 = 40;
@@ -59,7 +59,7 @@ impl<P: Program> App<P> {
             let id = ScreenId(self.next_screen);
             self.next_screen += 1;
             self.dock = Some(Layer::new(id, (dockable.create)()));
-            self.with_screen(id, |screen, cx| screen.opened(cx));
+            self.with_screen(id, |screen, cx| screen.send(Event::Opened, cx));
         }
     }
 
@@ -88,7 +88,7 @@ impl<P: Program> App<P> {
             }
             top
         });
-        self.with_screen(id, |screen, cx| screen.set_beside(subject, cx));
+        self.with_screen(id, |screen, cx| screen.send(Event::Beside(subject), cx));
     }
 
     /// Splits `area` between the top screen and the dock. Without room for both, the focused one gets all of it. So it

@@ -48,7 +48,7 @@ impl<P: Program> App<P> {
     /// Performs an action of the focused screen. If the screen leaves it alone, runs the catalogue's entry for it.
     pub(super) fn act_on_screen(&mut self, action: &'static Action) {
         let mut is_handled = false;
-        self.with_focused(|screen, cx| is_handled = screen.act(action, cx));
+        self.with_focused(|screen, cx| is_handled = screen.perform(action, cx));
         let Some(entry) = self.entry_for(action).filter(|_| !is_handled) else { return };
 
         let selection = self.selection();
@@ -86,7 +86,7 @@ impl<P: Program> App<P> {
     /// Lets the first screen perform `action`. Its question appears over the current screen, which a "no" keeps.
     fn act_at_home(&mut self, action: &Action) {
         let Some(home) = self.layers.first().map(|layer| layer.id) else { return };
-        self.with_screen(home, |screen, cx| screen.try_act(action, cx));
+        self.with_screen(home, |screen, cx| cx.try_act(screen, action));
 
         if let Some(prompt) = self.out.confirm.take() {
             self.overlay = Some(Overlay::Confirm(ConfirmDialog::of_prompt(prompt)));

@@ -74,7 +74,7 @@ impl<P: Program> App<P> {
             let cursor = canvas.cursor;
             canvas.has_focus = is_focused;
             // A home screen explains its selection in panels of its own.
-            canvas.has_preview = layer.screen.is_home();
+            canvas.has_preview = layer.about(&self.model).is_home;
             layer.screen.view(&self.model, area, canvas);
             if !is_focused {
                 canvas.cursor = cursor;
@@ -118,9 +118,9 @@ impl<P: Program> App<P> {
         let ctx = canvas.ctx;
         let headline = text::clean(&ctx.key_hint(&P::headline(&self.model)));
         let headline_width = u16::try_from(text::width(&headline)).unwrap_or(u16::MAX).min(area.width / 2);
-        let title = |layer: &Layer<P>| text::clean(&layer.screen.title(&self.model));
+        let title = |layer: &Layer<P>| text::clean(&layer.about(&self.model).title);
         let mut titles: Vec<String> = self.layers.iter().map(title).collect();
-        if self.layers.last().is_some_and(|layer| layer.screen.is_home()) {
+        if self.layers.last().is_some_and(|layer| layer.about(&self.model).is_home) {
             titles.insert(0, "Lectern".into());
         }
         let from = |first: usize| breadcrumbs(&titles[first..], ctx);
@@ -214,7 +214,7 @@ impl<P: Program> App<P> {
             return view_keys(area, overlay_keys(overlay), canvas);
         }
         let Some(layer) = self.focused() else { return };
-        let (scope, typing) = (layer.screen.scope(), layer.screen.text_focus());
+        let (scope, typing) = (layer.about(&self.model).scope, layer.is_typing);
         let entry = |action: &'static Action| {
             let key = self.offered_key(scope, action)?.to_string();
             let label = layer.screen.bar_label(action).to_owned();
@@ -223,7 +223,7 @@ impl<P: Program> App<P> {
         };
         let mut x = area.x;
         // There is nothing to go back to from the home.
-        let quits = layer.screen.is_home() && !typing;
+        let quits = layer.about(&self.model).is_home && !typing;
         let actions = scope.actions().filter(|it| it.bar).map(|it| if quits && *it == BACK { &QUIT } else { it });
         let mut entries: Vec<Entry> = actions.filter_map(entry).collect();
         entries.retain(|entry| canvas.can_sort || *entry.action != SORT);

@@ -24,7 +24,7 @@ impl<P: Program> App<P> {
         let own = self.scope().into_iter().flat_map(|scope| scope.actions().map(move |action| (scope, action)));
         let of_dock = P::dock(&self.model).map(|dock| (dock.scope, dock.toggle));
         let banners = self.banners.iter().zip(P::BANNERS);
-        let of_banners = banners.filter_map(|(layer, banner)| Some((layer.screen.scope(), banner.action?)));
+        let of_banners = banners.filter_map(|(layer, banner)| Some((layer.about(&self.model).scope, banner.action?)));
 
         let actions = own.chain(of_dock).chain(of_banners);
         let here = actions.filter_map(|(scope, action)| Some((action, self.key_to_name(scope, action)?.to_string())));

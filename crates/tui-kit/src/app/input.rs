@@ -11,9 +11,8 @@ use crate::action::{
     Action, BACK, CLUSTER, HELP, PALETTE, QUIT, READ_BACK, READ_ON, REDO, REDRAW, REFRESH, SUSPEND, UNDO,
 };
 use crate::chord::Chord;
-use crate::operation::LiveData;
 use crate::program::Program;
-use crate::screen::Tone;
+use crate::screen::{Tone, UserInput};
 use crate::widgets::undo;
 use crate::{guest, keyboard_layout};
 
@@ -41,7 +40,7 @@ impl<P: Program> App<P> {
         match self.bound_action(chord) {
             Some(&QUIT) if self.text_focus() && !chord.is_character() => self.copy_or_quit(key),
             Some(action) if !self.text_focus() || (action.in_text && !chord.edits_text()) => self.act(action),
-            _ => self.with_focused(|screen, cx| screen.key(key, cx)),
+            _ => self.with_focused(|screen, cx| screen.input(UserInput::Key(key), cx)),
         }
     }
 
@@ -55,7 +54,7 @@ impl<P: Program> App<P> {
     /// Handles the quit key in a text field: copies the selection if there is one, and quits otherwise.
     fn copy_or_quit(&mut self, key: KeyEvent) {
         let issued = self.out.issued.len();
-        self.with_focused(|screen, cx| screen.key(key, cx));
+        self.with_focused(|screen, cx| screen.input(UserInput::Key(key), cx));
         if self.out.issued.len() == issued {
             self.act(&QUIT);
         }
@@ -65,7 +64,7 @@ impl<P: Program> App<P> {
         match &mut self.overlay {
             Some(Overlay::Menu(menu)) => menu.paste(text),
             Some(_) => {}
-            None => self.with_focused(|screen, cx| screen.paste(text, cx)),
+            None => self.with_focused(|screen, cx| screen.input(UserInput::Paste(text), cx)),
         }
     }
 
@@ -92,7 +91,7 @@ impl<P: Program> App<P> {
 
         // A right click first selects the row under the pointer.
         if let Some(id) = dock.or(self.top()) {
-            self.with_screen(id, |screen, cx| screen.mouse(event, cx));
+            self.with_screen(id, |screen, cx| screen.input(UserInput::Mouse(event), cx));
         }
         if event.kind == MouseEventKind::Down(MouseButton::Right) {
             self.open_menu(Mode::Keys(Some(at)));
@@ -105,9 +104,9 @@ impl<P: Program> App<P> {
             return Some("Windows can't suspend a program.".into());
         }
         if let Some(banner) = self.banner_for(action) {
-            return banner.screen.disabled(action, &self.model);
+            return banner.screen.refusal(action, &self.model);
         }
-        let by_screen = || self.focused()?.screen.disabled(action, &self.model);
+        let by_screen = || self.focused()?.screen.refusal(action, &self.model);
         let by_catalogue = || self.unavailable(self.entry_for(action)?, &self.selection());
         let by_role = || self.forbidden(action);
         guest::disabled_reason::<P>(action).map(str::to_owned).or_else(by_role).or_else(by_screen).or_else(by_catalogue)
@@ -130,15 +129,15 @@ impl<P: Program> App<P> {
             REDRAW => self.terminal_request.redraw = true,
             SUSPEND => self.terminal_request.suspend = true,
             REFRESH => self.with_focused(|screen, cx| {
-                screen.queries().into_iter().for_each(LiveData::expire);
-                screen.act(action, cx);
+                screen.refresh();
+                screen.perform(action, cx);
             }),
             UNDO | REDO if self.text_focus() => {
-                self.with_focused(|screen, cx| screen.key(undo::key_for(action).into(), cx));
+                self.with_focused(|screen, cx| screen.input(UserInput::Key(undo::key_for(action).into()), cx));
             }
             BACK if self.is_dock_focused() => self.dock_state = DockState::Hidden,
             BACK => {
-                if self.with_top(|screen, cx| screen.act(action, cx)) == Some(false) {
+                if self.with_top(|screen, cx| screen.perform(action, cx)) == Some(false) {
                     self.back();
                 }
             }

@@ -6,7 +6,7 @@ use super::overlay::Overlay;
 use crate::action::QUIT;
 use crate::demo::DemoApp;
 use crate::program::Program;
-use crate::screen::{Navigation, Tone, Unsaved};
+use crate::screen::{Event, Navigation, Tone, Unsaved};
 
 impl<P: Program> App<P> {
     pub(super) fn back(&mut self) {
@@ -50,7 +50,7 @@ impl<P: Program> App<P> {
 
     /// Starts quitting. The program exits once all pending writes have finished.
     pub(super) fn begin_quit(&mut self, discard_unsaved: bool) {
-        self.each_screen(|screen, cx| screen.on_quit(cx));
+        self.each_screen(|screen, cx| screen.send(Event::Quit, cx));
         self.overlay = Some(Overlay::Quitting { discard_unsaved });
     }
 

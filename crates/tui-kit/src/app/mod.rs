@@ -36,7 +36,7 @@ use crate::keymap::Keymap;
 use crate::program::{Incoming, Program};
 use crate::remote::RequestId;
 use crate::render_context::RenderContext;
-use crate::screen::{Cx, Issued, Navigation, Screen, ScreenId, Tone, UpdateOutput};
+use crate::screen::{About, Cx, Event, Issued, Navigation, Screen, ScreenId, Tone, UpdateOutput};
 use crate::selection::Selection;
 use crate::theme::Theme;
 use crate::widgets::Part;
@@ -103,11 +103,32 @@ struct Layer<P: Program> {
     missed: Backlog,
     /// What was selected when the screen opened.
     opened_for: Selection,
+    /// Whether keys are text. Only a mutable screen can tell, so this is noted after each call.
+    is_typing: bool,
 }
 
 impl<P: Program> Layer<P> {
     fn new(id: ScreenId, screen: Box<dyn Screen<P>>) -> Self {
-        Self { id, screen, missed: Backlog::default(), opened_for: Selection::default() }
+        Self { id, screen, missed: Backlog::default(), opened_for: Selection::default(), is_typing: false }
+    }
+
+    /// Lets `call` change the screen.
+    fn update<T>(
+        &mut self,
+        model: &mut P::Model,
+        now_ms: i64,
+        out: &mut UpdateOutput<P>,
+        call: impl FnOnce(&mut dyn Screen<P>, &mut Cx<'_, P>) -> T,
+    ) -> T {
+        let mut cx = Cx { model, now_ms, screen: Some(self.id), out };
+        let result = call(&mut *self.screen, &mut cx);
+        self.screen.open_child(&mut cx);
+        self.is_typing = self.screen.is_typing();
+        result
+    }
+
+    fn about(&self, model: &P::Model) -> About {
+        self.screen.about(model)
     }
 
     fn selection(&self, model: &P::Model) -> Selection {
@@ -309,10 +330,13 @@ impl<P: Program> App<P> {
             // Ignore pointer movement and button releases.
             Input::Mouse(_) => {}
             Input::Wake => {
-                self.each_banner(|screen, cx| screen.woke(cx));
-                self.with_top(|screen, cx| screen.woke(cx));
+                self.each_banner(|screen, cx| screen.send(Event::Woke, cx));
+                self.with_top(|screen, cx| screen.send(Event::Woke, cx));
             }
-            Input::Terminating => self.each_screen(|screen, cx| screen.on_terminate(cx)),
+            Input::Terminating => self.each_screen(|screen, cx| {
+                screen.send(Event::Terminating, cx);
+                screen.send(Event::Quit, cx);
+            }),
             Input::NotCopied => {
                 self.show_toast(Tone::Bad, "Too long for the terminal's clipboard. Nothing was copied.".into());
             }
@@ -334,7 +358,7 @@ impl<P: Program> App<P> {
 
     fn prepare_path_completion(&mut self) {
         self.with_top(|screen, cx| {
-            if let Some(form) = screen.part_mut().and_then(Part::as_form) {
+            if let Some(form) = screen.focused_part().and_then(Part::as_form) {
                 form.request_listing(|work| cx.kit(work));
             }
         });
@@ -362,23 +386,20 @@ impl<P: Program> App<P> {
 
     /// Returns the scope of the screen that has the keyboard.
     pub fn scope(&self) -> Option<&'static Scope> {
-        self.focused().map(|layer| layer.screen.scope())
+        self.focused().map(|layer| layer.about(&self.model).scope)
     }
 
     fn with_top<T>(&mut self, call: impl FnOnce(&mut dyn Screen<P>, &mut Cx<'_, P>) -> T) -> Option<T> {
         let now_ms = self.now_ms();
         let Self { layers, model, out, .. } = self;
-        let layer = layers.last_mut()?;
-        let mut cx = Cx { model, now_ms, screen: Some(layer.id), out };
-        Some(call(&mut *layer.screen, &mut cx))
+        Some(layers.last_mut()?.update(model, now_ms, out, call))
     }
 
     fn with_screen(&mut self, id: ScreenId, call: impl FnOnce(&mut dyn Screen<P>, &mut Cx<'_, P>)) {
         let now_ms = self.now_ms();
         let Self { layers, dock, banners, model, out, .. } = self;
         if let Some(layer) = layers.iter_mut().chain(dock).chain(banners).find(|layer| layer.id == id) {
-            let mut cx = Cx { model, now_ms, screen: Some(id), out };
-            call(&mut *layer.screen, &mut cx);
+            layer.update(model, now_ms, out, call);
         }
     }
 
@@ -386,8 +407,7 @@ impl<P: Program> App<P> {
         let now_ms = self.now_ms();
         let Self { layers, dock, banners, model, out, .. } = self;
         for layer in layers.iter_mut().chain(dock).chain(banners) {
-            let mut cx = Cx { model, now_ms, screen: Some(layer.id), out };
-            call(&mut *layer.screen, &mut cx);
+            layer.update(model, now_ms, out, &mut call);
         }
     }
 
@@ -398,7 +418,7 @@ impl<P: Program> App<P> {
     }
 
     fn text_focus(&self) -> bool {
-        self.focused().is_some_and(|layer| layer.screen.text_focus())
+        self.focused().is_some_and(|layer| layer.is_typing)
     }
 
     fn show_toast(&mut self, tone: Tone, message: String) {
@@ -415,20 +435,20 @@ impl<P: Program> App<P> {
     fn incoming(&mut self, incoming: Incoming<P>) {
         match incoming {
             Incoming::Message { to: Some(id), request, message } if self.is_open(id) => {
-                self.with_screen(id, |screen, cx| screen.received(request, message, cx));
+                self.with_screen(id, |screen, cx| screen.send(Event::Received(request, message), cx));
             }
             Incoming::Message { request, message, .. } => {
                 self.with_model(|cx| P::received(request, message, cx));
-                self.each_screen(|screen, cx| screen.model_changed(cx));
+                self.each_screen(|screen, cx| screen.send(Event::ModelChanged, cx));
             }
             Incoming::Answer(request, answer) => self.operation_answered(request, answer),
             Incoming::Progress(request, progress) => self.operation_progressed(request, progress),
             Incoming::Kit { to: Some(id), request, answer } => {
                 self.with_screen(id, |screen, cx| {
-                    if let Some(form) = screen.part_mut().and_then(Part::as_form) {
+                    if let Some(form) = screen.focused_part().and_then(Part::as_form) {
                         form.receive_listing(request, &answer);
                     }
-                    screen.on_kit_answer(request, answer, cx);
+                    screen.send(Event::Kit(request, answer), cx);
                 });
             }
             Incoming::Kit { to: None, .. } => {}
@@ -457,7 +477,7 @@ impl<P: Program> App<P> {
             // Reads that failed during the outage are not retried, and the server sends no event for them.
             self.with_model(|cx| P::changed(&resync, cx));
             self.tell_screens(&resync);
-            self.with_top(|screen, cx| screen.act(&REFRESH, cx));
+            self.with_top(|screen, cx| screen.perform(&REFRESH, cx));
         }
     }
 

@@ -8,7 +8,7 @@ use super::App;
 use crate::operation::{Answer, Operation, Started};
 use crate::program::Program;
 use crate::remote::RequestId;
-use crate::screen::{Cx, Issued, ScreenId, UpdateOutput, Work};
+use crate::screen::{Cx, Event, Issued, ScreenId, UpdateOutput, Work};
 
 /// The operations that haven't ended.
 pub(crate) struct Operations<P: Program> {
@@ -82,7 +82,7 @@ impl<P: Program> App<P> {
     pub(super) fn accept_dialog(&mut self, screen: ScreenId, dialog: RequestId) {
         match self.out.operations.held.remove(&dialog) {
             Some(started) => self.out.start(started),
-            None => self.with_screen(screen, |screen, cx| screen.confirmed(dialog, cx)),
+            None => self.with_screen(screen, |screen, cx| screen.send(Event::Confirmed(dialog), cx)),
         }
     }
 
@@ -113,12 +113,12 @@ impl<P: Program> App<P> {
         match screen.filter(|id| self.is_open(*id)) {
             Some(id) => self.with_screen(id, |screen, cx| {
                 if is_saved {
-                    screen.saved();
+                    screen.send(Event::Saved, cx);
                 }
                 screen.poll(cx);
-                screen.answered(cx);
+                screen.send(Event::Answered, cx);
             }),
-            None => self.each_screen(|screen, cx| screen.model_changed(cx)),
+            None => self.each_screen(|screen, cx| screen.send(Event::ModelChanged, cx)),
         }
     }
 
@@ -126,7 +126,7 @@ impl<P: Program> App<P> {
     pub(super) fn poll_queries(&mut self) {
         self.each_screen(|screen, cx| {
             while screen.poll(cx) {
-                screen.answered(cx);
+                screen.send(Event::Answered, cx);
             }
         });
     }

@@ -59,7 +59,7 @@ impl<P: Program> App<P> {
             && matches!(top.screen.unsaved(&self.model), None | Some(Unsaved::SavedLocally(_)))
         {
             let count = self.layers.len();
-            if self.with_top(|screen, cx| screen.act(&BACK, cx)) == Some(false) {
+            if self.with_top(|screen, cx| screen.perform(&BACK, cx)) == Some(false) {
                 self.out.moves.push((None, Navigation::Pop));
             }
             if self.out.confirm.take().is_some() {

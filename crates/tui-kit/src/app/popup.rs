@@ -17,14 +17,14 @@ const MIN_WIDTH: u16 = 68;
 impl<P: Program> App<P> {
     /// Returns the focused widget of the top screen.
     pub fn top_part(&mut self) -> Option<&mut dyn Part> {
-        self.layers.last_mut()?.screen.part_mut()
+        self.layers.last_mut()?.screen.focused_part()
     }
 
     /// If the top screen is a popup, draws the screen below it. Returns the area for the top screen.
     pub(super) fn view_below_popup(&self, area: Rect, canvas: &mut Canvas<'_>) -> Rect {
         let Some((top, lower)) = self.layers.split_last() else { return area };
-        let Some(popup) = popup_area(top, area, canvas.ctx) else { return area };
-        let Some(below) = lower.iter().rfind(|layer| popup_area(layer, area, canvas.ctx).is_none()) else {
+        let Some(popup) = popup_area(top, &self.model, area, canvas.ctx) else { return area };
+        let Some(below) = lower.iter().rfind(|layer| popup_area(layer, &self.model, area, canvas.ctx).is_none()) else {
             return area;
         };
 
@@ -32,7 +32,7 @@ impl<P: Program> App<P> {
         let mut backdrop = Canvas::new(canvas.buf, &ctx);
         backdrop.keymap = canvas.keymap;
         backdrop.has_focus = false;
-        backdrop.has_preview = below.screen.is_home();
+        backdrop.has_preview = below.about(&self.model).is_home;
         below.screen.view(&self.model, area, &mut backdrop);
 
         // Without this, the selected row below would look like the focus.
@@ -49,13 +49,13 @@ impl<P: Program> App<P> {
 }
 
 /// Returns where a screen is drawn as a popup, or `None` if it fills `area`.
-fn popup_area<P: Program>(layer: &Layer<P>, area: Rect, ctx: &RenderContext) -> Option<Rect> {
+fn popup_area<P: Program>(layer: &Layer<P>, model: &P::Model, area: Rect, ctx: &RenderContext) -> Option<Rect> {
     let width = WIDTH.min(area.width.saturating_sub(2 * MARGIN));
     if ctx.plain || width < MIN_WIDTH {
         return None;
     }
 
-    let height = layer.screen.popup_height(width, area, ctx)?;
+    let height = layer.screen.height(model, width, area, ctx)?;
     let spare = area.height.checked_sub(height).filter(|spare| *spare > 0)?;
     // A popup grows downwards, so that the field with the cursor stays where it is.
     Some(Rect { x: area.x + (area.width - width) / 2, y: area.y + spare.min(area.height / 8), width, height })

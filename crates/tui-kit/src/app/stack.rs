@@ -4,7 +4,7 @@ use super::overlay::MAX_ESC_PRESSES;
 use super::{App, Layer};
 use crate::action::BACK;
 use crate::program::Program;
-use crate::screen::{Navigation, Screen, ScreenId, Tone, Unsaved};
+use crate::screen::{Event, Navigation, Screen, ScreenId, Tone, Unsaved};
 use crate::selection::Selection;
 
 /// The menu opens everything over the current screen. Beyond this depth, the oldest screens close.
@@ -37,7 +37,7 @@ impl<P: Program> App<P> {
             (Navigation::Pop, Some(at)) if self.layers.len() > 1 => {
                 self.close(at);
                 if at == top {
-                    self.with_top(|screen, cx| screen.resumed(cx));
+                    self.with_top(|screen, cx| screen.send(Event::Resumed, cx));
                 }
             }
             // The screen is the only one left, or is already closed.
@@ -65,12 +65,12 @@ impl<P: Program> App<P> {
         self.next_screen += 1;
         self.layers.insert(at.min(self.layers.len()), Layer { opened_for, ..Layer::new(id, screen) });
         self.uncover_top();
-        self.with_screen(id, |screen, cx| screen.opened(cx));
+        self.with_screen(id, |screen, cx| screen.send(Event::Opened, cx));
     }
 
     pub(super) fn close(&mut self, at: usize) {
         let id = self.layers[at].id;
-        self.with_screen(id, |screen, cx| screen.closing(cx));
+        self.with_screen(id, |screen, cx| screen.send(Event::Closing, cx));
         self.layers.remove(at);
         self.out.operations.close(id);
         self.closed.push(id);
@@ -91,7 +91,7 @@ impl<P: Program> App<P> {
         let can_close = matches!(copy.screen.unsaved(&self.model), None | Some(Unsaved::SavedLocally(_)));
         if can_close && copy.selection(&self.model) != wanted {
             // Esc makes a screen save its work.
-            self.with_screen(copy.id, |copy, cx| _ = (0..MAX_ESC_PRESSES).all(|_| copy.act(&BACK, cx)));
+            self.with_screen(copy.id, |copy, cx| _ = (0..MAX_ESC_PRESSES).all(|_| copy.perform(&BACK, cx)));
             self.close(depth);
             self.open(at - usize::from(depth < at), screen, opened_for);
         } else {
@@ -111,12 +111,17 @@ impl<P: Program> App<P> {
 
     /// Returns the depth at which an exclusive screen is already open for the same assignment.
     fn depth_of_copy(&self, screen: &dyn Screen<P>, selection: &Selection) -> Option<usize> {
-        let is_copy = |layer: &Layer<P>| {
-            layer.screen.scope().name == screen.scope().name
-                && layer.screen.title(&self.model) == screen.title(&self.model)
+        let wanted = screen.about(&self.model);
+        if !wanted.is_exclusive {
+            return None;
+        }
+
+        self.layers.iter().position(|layer| {
+            let open = layer.about(&self.model);
+            open.scope.name == wanted.scope.name
+                && open.title == wanted.title
                 && layer.selection(&self.model).hw() == selection.hw()
-        };
-        if screen.is_exclusive() { self.layers.iter().position(is_copy) } else { None }
+        })
     }
 
     /// Closes one screen if there are too many. The first one, the last two and those with work in progress stay.
@@ -125,7 +130,8 @@ impl<P: Program> App<P> {
             return;
         }
 
-        let is_idle = |layer: &Layer<P>| !layer.screen.is_exclusive() && layer.screen.unsaved(&self.model).is_none();
+        let is_idle =
+            |layer: &Layer<P>| !layer.about(&self.model).is_exclusive && layer.screen.unsaved(&self.model).is_none();
         if let Some(depth) = (1..self.layers.len() - 2).find(|depth| is_idle(&self.layers[*depth])) {
             self.close(depth);
         }

@@ -29,8 +29,8 @@ impl<T> Default for Ticket<T> {
 }
 
 impl<T> Ticket<T> {
-    /// Returns the result once it has arrived, and only once. Call it in
-    /// [`Screen::answered`](crate::screen::Screen::answered).
+    /// Returns the result once it has arrived, and only once. Call it after
+    /// [`Event::Answered`](crate::screen::Event::Answered).
     pub fn take(&mut self) -> Option<Result<T, Failure>> {
         self.result.take()
     }

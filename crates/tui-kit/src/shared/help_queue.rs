@@ -14,7 +14,7 @@ use crate::operation::{Live, LiveData};
 use crate::program::Banner;
 use crate::remote::Remote;
 use crate::render_context::{Canvas, RenderContext};
-use crate::screen::{Cx, Screen};
+use crate::screen::{About, Cx, Event, Screen};
 
 /// A busy server refuses reads, and no event makes up for a turn that was missed that way.
 const RETRY_MS: i64 = 2_000;
@@ -87,29 +87,15 @@ struct Watcher {
 }
 
 impl Watcher {
+    fn lines<P: FollowsQueues>(&self, model: &P::Model, area: Rect, ctx: &RenderContext) -> Vec<Line<'static>> {
+        self.top.map_or_default(|top| P::queue_banner(model, top, area.width, ctx))
+    }
+
     fn follow(&mut self, course: &str) -> &mut Live<HelpQueues> {
         self.followed.entry(course.to_owned()).or_insert_with(|| Live::new(HelpQueues(course.to_owned())))
     }
-}
 
-fn needs_retry(live: &Live<HelpQueues>) -> bool {
-    !live.is_reloading() && live.remote().failure().is_some_and(|failure| failure.transient)
-}
-
-impl<P: FollowsQueues> Screen<P> for Watcher {
-    fn scope(&self) -> &'static Scope {
-        &NO_KEYS
-    }
-
-    fn title(&self, _model: &P::Model) -> String {
-        String::new()
-    }
-
-    fn act(&mut self, _action: &Action, _cx: &mut Cx<'_, P>) -> bool {
-        false
-    }
-
-    fn set_above(&mut self, top: &'static Scope, cx: &mut Cx<'_, P>) {
+    fn follow_top<P: FollowsQueues>(&mut self, top: &'static Scope, cx: &mut Cx<'_, P>) {
         self.top = Some(top);
         if !P::account(cx.model).signed_in {
             self.followed.clear();
@@ -124,17 +110,52 @@ impl<P: FollowsQueues> Screen<P> for Watcher {
             self.follow(&course).reload();
         }
     }
+}
 
-    /// A teammate, or a subcommand, may have joined a queue that isn't followed yet.
-    fn changed(&mut self, change: &WatchItem, cx: &mut Cx<'_, P>) {
-        let WatchItem::Event(event) = change else { return };
-        if event.kind() != EventKind::HelpQueue {
-            return;
-        }
+fn needs_retry(live: &Live<HelpQueues>) -> bool {
+    !live.is_reloading() && live.remote().failure().is_some_and(|failure| failure.transient)
+}
 
-        let courses = P::home(cx.model).into_iter().flat_map(|home| &home.courses);
-        for course in courses.filter(|it| it.course_id.is_empty() || it.course_id == event.course_id) {
-            self.follow(&course.slug);
+impl<P: FollowsQueues> Screen<P> for Watcher {
+    fn about(&self, _model: &P::Model) -> About {
+        About::new(&NO_KEYS, String::new())
+    }
+
+    fn act(&mut self, _action: &Action, _cx: &mut Cx<'_, P>) -> bool {
+        false
+    }
+
+    fn on(&mut self, event: Event<'_, P>, cx: &mut Cx<'_, P>) {
+        match event {
+            Event::Above(top) => self.follow_top(top, cx),
+            // A teammate, or a subcommand, may have joined a queue that isn't followed yet.
+            Event::Changed(change) => {
+                let WatchItem::Event(event) = change else { return };
+                if event.kind() != EventKind::HelpQueue {
+                    return;
+                }
+
+                let courses = P::home(cx.model).into_iter().flat_map(|home| &home.courses);
+                for course in courses.filter(|it| it.course_id.is_empty() || it.course_id == event.course_id) {
+                    self.follow(&course.slug);
+                }
+            }
+            Event::Answered => {
+                for (course, live) in &mut self.followed {
+                    let has_arrived = live.arrived().is_some();
+                    let before = P::queues(cx.model).by_course.insert(course.clone(), live.remote().clone());
+                    if has_arrived && let Some(now) = live.value() {
+                        P::queues_changed(course, before.as_ref().and_then(Remote::value), now, cx);
+                    }
+                }
+                self.retry_at_ms = self.followed.values().any(needs_retry).then_some(cx.now_ms + RETRY_MS);
+            }
+            Event::Woke => {
+                if self.retry_at_ms.take_if(|at_ms| *at_ms <= cx.now_ms).is_some() {
+                    self.followed.values_mut().filter(|live| needs_retry(live)).for_each(Live::reload);
+                }
+            }
+            _ => {}
         }
     }
 
@@ -142,30 +163,15 @@ impl<P: FollowsQueues> Screen<P> for Watcher {
         self.followed.values_mut().map(|live| live as _).collect()
     }
 
-    fn answered(&mut self, cx: &mut Cx<'_, P>) {
-        for (course, live) in &mut self.followed {
-            let has_arrived = live.arrived().is_some();
-            let before = P::queues(cx.model).by_course.insert(course.clone(), live.remote().clone());
-            if has_arrived && let Some(now) = live.value() {
-                P::queues_changed(course, before.as_ref().and_then(Remote::value), now, cx);
-            }
-        }
-        self.retry_at_ms = self.followed.values().any(needs_retry).then_some(cx.now_ms + RETRY_MS);
-    }
-
     fn wakes_at(&self, _model: &P::Model, _now_ms: i64) -> Option<i64> {
         self.retry_at_ms
     }
 
-    fn woke(&mut self, cx: &mut Cx<'_, P>) {
-        if self.retry_at_ms.take_if(|at_ms| *at_ms <= cx.now_ms).is_some() {
-            self.followed.values_mut().filter(|live| needs_retry(live)).for_each(Live::reload);
-        }
+    fn height(&self, model: &P::Model, _width: u16, area: Rect, ctx: &RenderContext) -> Option<u16> {
+        u16::try_from(self.lines::<P>(model, area, ctx).len()).ok()
     }
 
-    fn banner_lines(&self, model: &P::Model, area: Rect, ctx: &RenderContext) -> Vec<Line<'static>> {
-        self.top.map_or_default(|top| P::queue_banner(model, top, area.width, ctx))
+    fn view(&self, model: &P::Model, area: Rect, canvas: &mut Canvas<'_>) {
+        canvas.lines(Rect { height: area.height / 2, ..area }, self.lines::<P>(model, area, canvas.ctx));
     }
-
-    fn view(&self, _model: &P::Model, _area: Rect, _canvas: &mut Canvas<'_>) {}
 }

@@ -2,7 +2,7 @@
 
 use std::marker::PhantomData;
 
-use crossterm::event::{KeyCode, KeyEvent, MouseEvent};
+use crossterm::event::KeyCode;
 use lectern_frontend::features::courses::search::{Search, kind, location};
 use lectern_proto::v1;
 use lectern_proto::v1::SearchKind;
@@ -15,7 +15,7 @@ use crate::action::{Action, BACK, DOWN, Group, OPEN, REFRESH, Scope, TOP, UP};
 use crate::operation::{Live, LiveData};
 use crate::program::Program;
 use crate::render_context::{Canvas, RenderContext};
-use crate::screen::{Cx, Screen};
+use crate::screen::{About, Cx, Event, Screen, UserInput};
 use crate::text;
 use crate::widgets::line::LineInput;
 use crate::widgets::live_table::LiveTable;
@@ -136,12 +136,8 @@ impl<P: SharedScreens> SearchScreen<P> {
 }
 
 impl<P: SharedScreens> Screen<P> for SearchScreen<P> {
-    fn scope(&self) -> &'static Scope {
-        &SCOPE
-    }
-
-    fn title(&self, _model: &P::Model) -> String {
-        "find".into()
+    fn about(&self, _model: &P::Model) -> About {
+        About::new(&SCOPE, "find")
     }
 
     fn disabled(&self, action: &Action, _model: &P::Model) -> Option<String> {
@@ -171,43 +167,45 @@ impl<P: SharedScreens> Screen<P> for SearchScreen<P> {
         true
     }
 
-    fn text_focus(&self) -> bool {
+    fn text_focus(&mut self) -> bool {
         true
     }
 
-    fn key(&mut self, key: KeyEvent, cx: &mut Cx<'_, P>) {
-        match key.code {
-            KeyCode::PageDown => drop(self.list.act(&crate::action::PAGE_DOWN)),
-            KeyCode::PageUp => drop(self.list.act(&crate::action::PAGE_UP)),
-            _ => match self.query_input.key(key) {
-                Outcome::Chosen => self.open_when_current(cx),
-                Outcome::Changed => self.search(),
-                _ => {}
+    fn input(&mut self, input: UserInput<'_>, cx: &mut Cx<'_, P>) {
+        match input {
+            UserInput::Key(key) => match key.code {
+                KeyCode::PageDown => drop(self.list.act(&crate::action::PAGE_DOWN)),
+                KeyCode::PageUp => drop(self.list.act(&crate::action::PAGE_UP)),
+                _ => match self.query_input.key(key) {
+                    Outcome::Chosen => self.open_when_current(cx),
+                    Outcome::Changed => self.search(),
+                    _ => {}
+                },
             },
+            UserInput::Paste(pasted) => {
+                self.query_input.paste(pasted);
+                self.search();
+            }
+            UserInput::Mouse(event) => {
+                if self.list.mouse(event) == Outcome::Chosen {
+                    self.open(cx);
+                }
+            }
         }
     }
 
-    fn paste(&mut self, pasted: &str, _cx: &mut Cx<'_, P>) {
-        self.query_input.paste(pasted);
-        self.search();
-    }
+    fn on(&mut self, event: Event<'_, P>, cx: &mut Cx<'_, P>) {
+        if let Event::Answered = event {
+            if !self.is_new_query || self.list.live().is_reloading() {
+                return;
+            }
+            self.is_new_query = false;
+            self.list.act(&TOP);
 
-    fn mouse(&mut self, event: MouseEvent, cx: &mut Cx<'_, P>) {
-        if self.list.mouse(event) == Outcome::Chosen {
-            self.open(cx);
-        }
-    }
-
-    fn answered(&mut self, cx: &mut Cx<'_, P>) {
-        if !self.is_new_query || self.list.live().is_reloading() {
-            return;
-        }
-        self.is_new_query = false;
-        self.list.act(&TOP);
-
-        let has_failed = self.list.live().remote().failure().is_some();
-        if std::mem::take(&mut self.opens_best_hit) && !has_failed {
-            self.open(cx);
+            let has_failed = self.list.live().remote().failure().is_some();
+            if std::mem::take(&mut self.opens_best_hit) && !has_failed {
+                self.open(cx);
+            }
         }
     }
 

@@ -60,13 +60,17 @@ pub trait Part {
     fn act(&mut self, action: &Action) -> bool;
 
     /// Returns true if the user is typing in the widget, so that keys are treated as text instead of shortcuts.
-    fn text_focus(&self) -> bool;
+    fn text_focus(&self) -> bool {
+        false
+    }
 
     /// Handles a key that isn't bound to an action.
-    fn key(&mut self, key: KeyEvent) -> Outcome;
+    fn key(&mut self, _key: KeyEvent) -> Outcome {
+        Outcome::Ignored
+    }
 
     /// Handles pasted text. Widgets without a text input ignore it.
-    fn paste(&mut self, pasted: &str);
+    fn paste(&mut self, _pasted: &str) {}
 
     /// Handles a click or the mouse wheel. The event's position is in screen coordinates.
     fn mouse(&mut self, event: MouseEvent) -> Outcome;

@@ -6,7 +6,7 @@ use crossterm::event::{MouseEvent, MouseEventKind};
 use ratatui::layout::Rect;
 use ratatui::text::Line;
 
-use super::Outcome;
+use super::{Outcome, Part};
 use crate::action::{Action, BOTTOM, DOWN, PAGE_DOWN, PAGE_UP, READER_PAGE_DOWN, READER_PAGE_UP, TOP, UP};
 use crate::render_context::Canvas;
 
@@ -98,6 +98,16 @@ impl Scroll {
         let first = self.first();
         canvas.lines(area, (first..count.min(first + height)).map(line));
         canvas.scroll_markers(area, first > 0, first + height < count);
+    }
+}
+
+impl Part for Scroll {
+    fn act(&mut self, action: &Action) -> bool {
+        Scroll::act(self, action)
+    }
+
+    fn mouse(&mut self, event: MouseEvent) -> Outcome {
+        Scroll::mouse(self, event)
     }
 }
 

@@ -3,7 +3,7 @@
 use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, Scope};
 use lectern_tui_kit::render_context::Canvas;
-use lectern_tui_kit::screen::{Confirm, KitWork, Screen, Tone, Unsaved};
+use lectern_tui_kit::screen::{About, Confirm, KitWork, Screen, Tone, Unsaved};
 use lectern_tui_kit::text;
 use lectern_tui_kit::widgets::Part;
 use lectern_tui_kit::widgets::table::{Column, Table, Width};
@@ -51,12 +51,8 @@ impl CodesScreen {
 }
 
 impl Screen<Instructor> for CodesScreen {
-    fn scope(&self) -> &'static Scope {
-        &CODES_SCOPE
-    }
-
-    fn title(&self, _model: &Model) -> String {
-        "codes".into()
+    fn about(&self, _model: &Model) -> About {
+        About::new(&CODES_SCOPE, "codes")
     }
 
     fn disabled(&self, action: &Action, _model: &Model) -> Option<String> {
@@ -83,11 +79,7 @@ impl Screen<Instructor> for CodesScreen {
         true
     }
 
-    fn part(&self) -> Option<&dyn Part> {
-        Some(&self.table)
-    }
-
-    fn part_mut(&mut self) -> Option<&mut dyn Part> {
+    fn part(&mut self) -> Option<&mut dyn Part> {
         Some(&mut self.table)
     }
 

@@ -12,8 +12,8 @@ use ratatui::text::Line;
 
 use super::keys::TERMS_SCOPE;
 use super::{Terms, delete};
+use crate::app::FormScreen;
 use crate::app::{Cx, Instructor, Job, Rows};
-use crate::ui::form::FormScreen;
 use crate::ui::keys::{ADD, DELETE, EDIT};
 
 /// Returns the screen that lists the academic terms.

@@ -8,13 +8,13 @@ use super::course::open_tab;
 use super::{Entry, refuse, with};
 use crate::admin::codes::keys::CODES_SCOPE;
 use crate::app::Cx;
+use crate::app::FormScreen;
 use crate::app::course_screen::Section;
 use crate::people::join_codes::keys::JOIN_CODES_SCOPE;
 use crate::people::roster::keys::{CODES, JOIN_CODES, PEOPLE_SCOPE, REMOVE, ROLE, TEAM_SETS};
 use crate::people::roster::{Roster, form};
 use crate::people::teams::keys::{TEAM_SETS_SCOPE, TEAMS_SCOPE};
 use crate::people::{join_codes, teams};
-use crate::ui::form::FormScreen;
 use crate::ui::keys::{ADD, IMPORT};
 use crate::ui::roles;
 

@@ -10,6 +10,7 @@ use lectern_tui_kit::widgets::form::{Field, Form, Kind};
 use ratatui::text::Line;
 
 use super::{Assignment, Attachments, Create, Update, default_settings, is_published, reference, update};
+use crate::app::FormScreen;
 use crate::app::distant_keys::{QUIZ_IN_ASSIGNMENTS, TEAM_SETS_IN_PEOPLE};
 use crate::app::model::AssignmentRef;
 use crate::app::{Job, Model, open};
@@ -17,11 +18,11 @@ use crate::assignments::rehearsal::page;
 use crate::courses::materials::slug_of;
 use crate::ui::course_fields::{check_slug, group_field, zone_of};
 use crate::ui::fields::{earlier_date, reason, toggle};
-use crate::ui::form::{FieldError, FormScreen};
 use crate::ui::import::one_path;
 use crate::ui::keys::PUBLISH;
 use crate::ui::roles;
 use crate::ui::settings::fields;
+use lectern_tui_kit::form_screen::FieldError;
 
 /// The common sets of submission types, with their labels.
 const SUBMISSION_TYPES: [(&str, &str); 6] = [

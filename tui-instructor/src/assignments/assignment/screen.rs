@@ -16,12 +16,12 @@ use ratatui::text::{Line, Span};
 
 use super::keys::{ADD_QUIZ, ADMISSIONS, ASSIGNMENTS_SCOPE, ATTENDANCE, DUPLICATE, MEETING, MOVE_DATES, OVERRIDES};
 use super::{batch, delete, form, is_on_paper, is_published, reference, update};
+use crate::app::FormScreen;
 use crate::app::model::Model;
 use crate::app::{Cx, Instructor, Job, Rows, open};
 use crate::grading::marking::queue::QueueScreen;
 use crate::results::policy;
 use crate::ui::fields::{name_confirmation, reason};
-use crate::ui::form::FormScreen;
 use crate::ui::keys::{ADD, BUILD, DELETE, EDIT, LIVE_QUIZ, PUBLISH, QUIZ, SELECT_ROW};
 use crate::ui::labels;
 use crate::ui::section_filter::SectionFilter;

@@ -9,10 +9,10 @@ use lectern_tui_kit::widgets::form::{Field, Form};
 
 use super::screen::AttendanceScreen;
 use super::{MEETING_PREFIX, todays_meeting};
+use crate::app::FormScreen;
 use crate::app::{Cx, Job};
 use crate::ui::course_fields::{group_field, zone_of};
 use crate::ui::fields::toggle;
-use crate::ui::form::FormScreen;
 use crate::ui::roles;
 
 /// Opens the attendance list of today's meeting. If `all` has no such meeting, a form creates it first.

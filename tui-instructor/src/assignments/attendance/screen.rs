@@ -10,7 +10,7 @@ use lectern_tui_kit::action::{Action, DOWN, Scope};
 use lectern_tui_kit::operation::{LiveData, Ticket};
 use lectern_tui_kit::remote::RequestId;
 use lectern_tui_kit::render_context::{Canvas, RenderContext};
-use lectern_tui_kit::screen::{Confirm, Screen, Tone};
+use lectern_tui_kit::screen::{About, Confirm, Event, Screen, Tone};
 use lectern_tui_kit::selection::Selection;
 use lectern_tui_kit::text;
 use lectern_tui_kit::widgets::Part;
@@ -24,8 +24,8 @@ use super::keys::{
     ABSENT, ADD_GUEST, ATTENDANCE_SCOPE, PRESENT, REST_ABSENT, REST_PRESENT, ROOM_CODE, SHOW_CODE, UNMARK,
 };
 use super::{MarkPresent, NO_STUDENTS, Room, describe_close};
+use crate::app::FormScreen;
 use crate::app::{Cx, Instructor, Job, Model};
-use crate::ui::form::FormScreen;
 use crate::ui::keys::SECTION_FILTER;
 use crate::ui::labels;
 use crate::ui::section_filter::{next_name, with_section};
@@ -212,12 +212,8 @@ fn large_digits(code: &str, row: usize, block: &str) -> String {
 }
 
 impl Screen<Instructor> for AttendanceScreen {
-    fn scope(&self) -> &'static Scope {
-        &ATTENDANCE_SCOPE
-    }
-
-    fn title(&self, _model: &Model) -> String {
-        format!("{} attendance", self.hw.assignment)
+    fn about(&self, _model: &Model) -> About {
+        About::new(&ATTENDANCE_SCOPE, format!("{} attendance", self.hw.assignment))
     }
 
     fn selection(&self, _model: &Model, _opened_for: Selection) -> Selection {
@@ -245,12 +241,26 @@ impl Screen<Instructor> for AttendanceScreen {
         vec![&mut self.list]
     }
 
-    fn resumed(&mut self, _cx: &mut Cx<'_>) {
-        self.list.live().reload();
-    }
-
-    fn saved(&mut self) {
-        self.list.live().reload();
+    fn on(&mut self, event: Event<'_, Instructor>, cx: &mut Cx<'_>) {
+        match event {
+            Event::Resumed | Event::Saved => self.list.live().reload(),
+            Event::Answered => {
+                self.marks.retain(Ticket::is_running);
+                if self.new_code.take() == Some(Ok(())) {
+                    self.showing_code = true;
+                }
+                if self.rest_absent.take() == Some(Ok(())) {
+                    self.showing_code = false;
+                }
+            }
+            // Marks the rest as present. They are chosen only now, because a colleague may have marked some meanwhile.
+            Event::Confirmed(_) => {
+                let users = self.unmarked().map(|row| labels::username(row.student.as_ref())).collect();
+                self.rest_present =
+                    cx.start(Job::save(MarkPresent { room: self.room(), users }).saying("Marked as present."));
+            }
+            _ => {}
+        }
     }
 
     fn act(&mut self, action: &Action, cx: &mut Cx<'_>) -> bool {
@@ -269,28 +279,8 @@ impl Screen<Instructor> for AttendanceScreen {
         true
     }
 
-    fn part(&self) -> Option<&dyn Part> {
-        if self.showing_code { None } else { Some(&self.list) }
-    }
-
-    fn part_mut(&mut self) -> Option<&mut dyn Part> {
+    fn part(&mut self) -> Option<&mut dyn Part> {
         if self.showing_code { None } else { Some(&mut self.list) }
-    }
-
-    fn answered(&mut self, _cx: &mut Cx<'_>) {
-        self.marks.retain(Ticket::is_running);
-        if self.new_code.take() == Some(Ok(())) {
-            self.showing_code = true;
-        }
-        if self.rest_absent.take() == Some(Ok(())) {
-            self.showing_code = false;
-        }
-    }
-
-    /// Marks the rest as present. They are chosen only now, because a colleague may have marked some meanwhile.
-    fn confirmed(&mut self, _request: RequestId, cx: &mut Cx<'_>) {
-        let users = self.unmarked().map(|row| labels::username(row.student.as_ref())).collect();
-        self.rest_present = cx.start(Job::save(MarkPresent { room: self.room(), users }).saying("Marked as present."));
     }
 
     fn wakes_at(&self, _model: &Model, now_ms: i64) -> Option<i64> {

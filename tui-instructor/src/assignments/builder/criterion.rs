@@ -7,11 +7,12 @@ use lectern_proto::v1::{self, Scoring};
 use lectern_tui_kit::widgets::form::{Field, Form};
 use lectern_tui_kit::widgets::markdown;
 
+use crate::app::FormScreen;
 use crate::assignments::blueprint::Blueprint;
 use crate::grading::rubrics;
 use crate::ui::fields::{Choice, choice, chosen, toggle};
-use crate::ui::form::{FieldError, FormScreen};
 use crate::ui::slots::{Slots, in_list, text_field};
+use lectern_tui_kit::form_screen::FieldError;
 
 const SCORINGS: [Choice<Scoring>; 3] =
     [("one", "pick one", Scoring::One), ("add", "add up", Scoring::Add), ("deduct", "deduct", Scoring::Deduct)];

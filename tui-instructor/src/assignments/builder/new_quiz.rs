@@ -8,6 +8,7 @@ use lectern_tui_kit::screen::Tone;
 use lectern_tui_kit::widgets::form::{Field, Form};
 
 use super::quiz::{RESULTS_WHEN, question_numbers};
+use crate::app::FormScreen;
 use crate::app::distant_keys::{BUILD_IN_ASSIGNMENTS, PUBLISH_IN_ASSIGNMENTS};
 use crate::app::{Cx, Job, Model};
 use crate::assignments::assignment;
@@ -17,7 +18,7 @@ use crate::quizzes::quiz::{Create, default_settings};
 use crate::ui::course_fields;
 use crate::ui::course_fields::{check_slug, zone_of};
 use crate::ui::fields::{check_number, choice, chosen, number};
-use crate::ui::form::{FieldError, FormScreen};
+use lectern_tui_kit::form_screen::FieldError;
 
 const MAIN_FIELDS: [&str; 6] = ["slug", "title", "items", "group", "due", "time"];
 

@@ -6,10 +6,10 @@ use lectern_tui_kit::render_context::RenderContext;
 use lectern_tui_kit::text;
 
 use super::{criterion, quiz, test_form};
+use crate::app::FormScreen;
 use crate::app::Job;
 use crate::assignments::assignment;
 use crate::assignments::blueprint::{Blueprint, IoTest, Load};
-use crate::ui::form::FormScreen;
 use crate::ui::labels::first_line;
 
 /// A row of the builder. It names its subject by key, because colleagues may reorder the lists meanwhile.

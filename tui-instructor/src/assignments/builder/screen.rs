@@ -6,8 +6,9 @@ use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, OPEN, Scope};
 use lectern_tui_kit::operation::{Live, LiveData, Ticket};
 use lectern_tui_kit::render_context::{Canvas, RenderContext};
-use lectern_tui_kit::screen::{Confirm, Screen};
+use lectern_tui_kit::screen::{About, Confirm, Event, Screen, UserInput};
 use lectern_tui_kit::selection::Selection;
+use lectern_tui_kit::widgets::Outcome;
 use lectern_tui_kit::widgets::cursor::Cursor;
 use lectern_tui_kit::widgets::markdown;
 use lectern_tui_kit::widgets::preview::{Preview, beside, content_width};
@@ -185,12 +186,8 @@ impl BuilderScreen {
 }
 
 impl Screen<Instructor> for BuilderScreen {
-    fn scope(&self) -> &'static Scope {
-        &BUILDER_SCOPE
-    }
-
-    fn title(&self, _model: &Model) -> String {
-        self.hw.to_string()
+    fn about(&self, _model: &Model) -> About {
+        About::new(&BUILDER_SCOPE, self.hw.to_string())
     }
 
     fn selection(&self, _model: &Model, _opened_for: Selection) -> Selection {
@@ -227,12 +224,24 @@ impl Screen<Instructor> for BuilderScreen {
         vec![&mut self.blueprint]
     }
 
-    fn opened(&mut self, cx: &mut Cx<'_>) {
-        policy::load(&self.hw.course, cx);
-    }
-
-    fn resumed(&mut self, _cx: &mut Cx<'_>) {
-        self.blueprint.reload();
+    fn on(&mut self, event: Event<'_, Instructor>, cx: &mut Cx<'_>) {
+        match event {
+            Event::Opened => {
+                policy::load(&self.hw.course, cx);
+            }
+            Event::Resumed => self.blueprint.reload(),
+            Event::Answered => {
+                if let Some(parts) = self.blueprint.arrived().map(outline::parts) {
+                    let row = parts.iter().position(|part| part == self.selected());
+                    self.cursor.select(row.unwrap_or(self.cursor.selected()), parts.len());
+                    self.parts = parts;
+                }
+                if self.change.take().is_some() {
+                    self.blueprint.reload();
+                }
+            }
+            _ => {}
+        }
     }
 
     fn act(&mut self, action: &Action, cx: &mut Cx<'_>) -> bool {
@@ -253,19 +262,11 @@ impl Screen<Instructor> for BuilderScreen {
         true
     }
 
-    fn mouse(&mut self, event: MouseEvent, cx: &mut Cx<'_>) {
-        let outcome = self.cursor.mouse(event, self.parts.len());
-        self.on_outcome(outcome, cx);
-    }
-
-    fn answered(&mut self, _cx: &mut Cx<'_>) {
-        if let Some(parts) = self.blueprint.arrived().map(outline::parts) {
-            let row = parts.iter().position(|part| part == self.selected());
-            self.cursor.select(row.unwrap_or(self.cursor.selected()), parts.len());
-            self.parts = parts;
-        }
-        if self.change.take().is_some() {
-            self.blueprint.reload();
+    fn input(&mut self, input: UserInput<'_>, cx: &mut Cx<'_>) {
+        if let UserInput::Mouse(event) = input
+            && self.cursor.mouse(event, self.parts.len()) == Outcome::Chosen
+        {
+            cx.try_act(self, &OPEN);
         }
     }
 

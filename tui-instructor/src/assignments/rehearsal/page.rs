@@ -6,7 +6,7 @@ use lectern_frontend::features::grading::rubric;
 use lectern_frontend::features::quizzes::quiz;
 use lectern_tui_kit::action::{Action, Scope};
 use lectern_tui_kit::render_context::{Canvas, RenderContext};
-use lectern_tui_kit::screen::Screen;
+use lectern_tui_kit::screen::{About, Screen, UserInput};
 use lectern_tui_kit::text;
 use lectern_tui_kit::widgets::Part as _;
 use lectern_tui_kit::widgets::markdown::{self, MarkdownView};
@@ -18,7 +18,7 @@ use crate::assignments::blueprint::Blueprint;
 use crate::ui::keys::DETAIL_SCOPE;
 
 /// The title of every pane that shows what students see.
-pub const TITLE: &str = crate::ui::form::STUDENT_VIEW_TITLE;
+pub const TITLE: &str = lectern_tui_kit::form_screen::STUDENT_VIEW_TITLE;
 /// A preview lays out only this many rows ahead, so that a long text doesn't slow down the keys.
 pub const PREVIEW_ROWS: u16 = 60;
 
@@ -78,20 +78,18 @@ impl PageScreen {
 }
 
 impl Screen<Instructor> for PageScreen {
-    fn scope(&self) -> &'static Scope {
-        &DETAIL_SCOPE
-    }
-
-    fn title(&self, _model: &Model) -> String {
-        "as a student".into()
+    fn about(&self, _model: &Model) -> About {
+        About::new(&DETAIL_SCOPE, "as a student")
     }
 
     fn act(&mut self, action: &Action, _cx: &mut Cx<'_>) -> bool {
         self.text.act(action)
     }
 
-    fn mouse(&mut self, event: MouseEvent, _cx: &mut Cx<'_>) {
-        self.text.mouse(event);
+    fn input(&mut self, input: UserInput<'_>, _cx: &mut Cx<'_>) {
+        if let UserInput::Mouse(event) = input {
+            self.text.mouse(event);
+        }
     }
 
     fn view(&self, _model: &Model, area: Rect, canvas: &mut Canvas<'_>) {

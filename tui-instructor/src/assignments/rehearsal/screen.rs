@@ -13,7 +13,7 @@ use lectern_tui_kit::quiz::scroll::QuestionScroll;
 use lectern_tui_kit::quiz::{essay, is_answered, is_complete, is_typed, pick_option, removal_question};
 use lectern_tui_kit::remote::RequestId;
 use lectern_tui_kit::render_context::{Canvas, RenderContext};
-use lectern_tui_kit::screen::{Confirm, Screen};
+use lectern_tui_kit::screen::{About, Confirm, Event, Screen, UserInput};
 use lectern_tui_kit::text;
 use lectern_tui_kit::widgets::{Outcome, Part};
 use ratatui::layout::Rect;
@@ -129,15 +129,19 @@ impl RehearsalScreen {
         }
         ctx.facts(facts, width)
     }
+
+    fn on_outcome(&mut self, outcome: Outcome) {
+        match outcome {
+            Outcome::Chosen if self.index + 1 < self.attempt.questions.len() => self.go_to(self.index + 1),
+            Outcome::Chosen | Outcome::Left => self.leave_question(),
+            Outcome::Changed | Outcome::Ignored => {}
+        }
+    }
 }
 
 impl Screen<Instructor> for RehearsalScreen {
-    fn scope(&self) -> &'static Scope {
-        &REHEARSAL_SCOPE
-    }
-
-    fn title(&self, _model: &Model) -> String {
-        "as a student".into()
+    fn about(&self, _model: &Model) -> About {
+        About::new(&REHEARSAL_SCOPE, "as a student")
     }
 
     fn disabled(&self, action: &Action, _model: &Model) -> Option<String> {
@@ -149,8 +153,18 @@ impl Screen<Instructor> for RehearsalScreen {
         (answers && self.attempt.is_finished()).then(|| "This trial is over. Go back to start another.".into())
     }
 
-    fn opened(&mut self, _cx: &mut Cx<'_>) {
-        self.go_to(0);
+    fn on(&mut self, event: Event<'_, Instructor>, _cx: &mut Cx<'_>) {
+        match event {
+            Event::Opened => self.go_to(0),
+            Event::Confirmed(request) => {
+                if self.clear_prompt.take() == Some(request) {
+                    self.attempt.questions[self.index].answer = None;
+                } else {
+                    self.finish();
+                }
+            }
+            _ => {}
+        }
     }
 
     fn act(&mut self, action: &Action, cx: &mut Cx<'_>) -> bool {
@@ -188,33 +202,18 @@ impl Screen<Instructor> for RehearsalScreen {
         true
     }
 
-    fn part(&self) -> Option<&dyn Part> {
-        self.input.as_ref().map(|field| field as &dyn Part)
-    }
-
-    fn part_mut(&mut self) -> Option<&mut dyn Part> {
+    fn part(&mut self) -> Option<&mut dyn Part> {
         self.input.as_mut().map(|field| field as &mut dyn Part)
     }
 
-    fn mouse(&mut self, event: MouseEvent, _cx: &mut Cx<'_>) {
-        if !self.input.as_mut().is_some_and(|field| field.mouse(event).was_used()) {
-            self.scroll.mouse(event);
-        }
-    }
-
-    fn on_outcome(&mut self, outcome: Outcome, _cx: &mut Cx<'_>) {
-        match outcome {
-            Outcome::Chosen if self.index + 1 < self.attempt.questions.len() => self.go_to(self.index + 1),
-            Outcome::Chosen | Outcome::Left => self.leave_question(),
-            Outcome::Changed | Outcome::Ignored => {}
-        }
-    }
-
-    fn confirmed(&mut self, request: RequestId, _cx: &mut Cx<'_>) {
-        if self.clear_prompt.take() == Some(request) {
-            self.attempt.questions[self.index].answer = None;
+    fn input(&mut self, input: UserInput<'_>, _cx: &mut Cx<'_>) {
+        if let UserInput::Mouse(event) = input {
+            if !self.input.as_mut().is_some_and(|field| field.mouse(event).was_used()) {
+                self.scroll.mouse(event);
+            }
         } else {
-            self.finish();
+            let outcome = input.give_to(self.part());
+            self.on_outcome(outcome);
         }
     }
 

@@ -9,13 +9,13 @@ use lectern_tui_kit::screen::Tone;
 use lectern_tui_kit::widgets::form::{Field, Form, Kind};
 
 use super::{Course, Create, SetState, time_zone};
+use crate::app::FormScreen;
 use crate::app::{Cx, Job, open};
 use crate::courses::folder::{CopyOptions, PreviewCopy};
 use crate::results::final_grades::Complete;
 use crate::results::final_grades::screen::FinalGradesScreen;
 use crate::ui::course_fields::check_slug;
 use crate::ui::fields::{Choice, choice, chosen, name_confirmation};
-use crate::ui::form::FormScreen;
 use crate::ui::import::{self, Import};
 use crate::ui::settings::fields;
 

@@ -15,11 +15,12 @@ use lectern_tui_kit::widgets::form::{Field, Form, Kind};
 
 use super::started::{self, NewDates};
 use super::{Extensions, Target};
+use crate::app::FormScreen;
 use crate::app::{Cx, Job, Model};
 use crate::ui::course_fields::zone_of;
 use crate::ui::fields::{check_number, earlier_date, number, reason, toggle};
-use crate::ui::form::{FieldError, FormScreen};
 use crate::ui::labels;
+use lectern_tui_kit::form_screen::FieldError;
 
 /// Opens the form for one student, after loading any extension that the student already has.
 pub fn open(hw: AssignmentRef, student: v1::PersonRef, cx: &mut Cx<'_>) {

@@ -9,9 +9,10 @@ use lectern_tui_kit::screen::Tone;
 use lectern_tui_kit::widgets::form::{Field, Form};
 
 use super::decide;
+use crate::app::FormScreen;
 use crate::app::Job;
-use crate::ui::form::{FieldError, FormScreen};
 use crate::ui::labels;
+use lectern_tui_kit::form_screen::FieldError;
 
 /// Returns the request's labelled values. Empty ones are left out.
 pub fn facts(request: &v1::TimeRequest) -> Vec<(&'static str, String)> {

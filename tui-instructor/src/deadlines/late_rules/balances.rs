@@ -15,12 +15,13 @@ use ratatui::text::Line;
 
 use super::keys::{BALANCES_SCOPE, GIVE_UNITS};
 use super::{Allowances, given_message};
+use crate::app::FormScreen;
 use crate::app::previews::{self, Pane};
 use crate::app::{Cx, Instructor, Job, Rows};
 use crate::ui::fields::reason;
-use crate::ui::form::{FieldError, FormScreen};
 use crate::ui::section_filter::SectionFilter;
 use crate::ui::{labels, names};
+use lectern_tui_kit::form_screen::FieldError;
 
 /// Returns the screen that lists the students of a course with their allowances.
 pub fn list(course: &str) -> impl Screen<Instructor> + use<> {

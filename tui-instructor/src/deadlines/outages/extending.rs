@@ -6,7 +6,7 @@ use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, REFRESH, Scope};
 use lectern_tui_kit::operation::{LiveData, Ticket};
 use lectern_tui_kit::render_context::{Canvas, RenderContext};
-use lectern_tui_kit::screen::{Confirm, Screen, Tone, Unsaved};
+use lectern_tui_kit::screen::{About, Confirm, Event, Screen, Tone, Unsaved};
 use lectern_tui_kit::text;
 use lectern_tui_kit::widgets::Part;
 use lectern_tui_kit::widgets::live_table::LiveTable;
@@ -131,12 +131,8 @@ fn describe_moved(count: usize) -> String {
 }
 
 impl Screen<Instructor> for ExtendScreen {
-    fn scope(&self) -> &'static Scope {
-        &EXTENDING_SCOPE
-    }
-
-    fn title(&self, _model: &Model) -> String {
-        "more time".into()
+    fn about(&self, _model: &Model) -> About {
+        About::new(&EXTENDING_SCOPE, "more time")
     }
 
     fn disabled(&self, action: &Action, _model: &Model) -> Option<String> {
@@ -181,32 +177,30 @@ impl Screen<Instructor> for ExtendScreen {
                 self.is_on_students = !self.is_on_students;
                 return true;
             }
-            _ => return self.part_mut().is_some_and(|part| part.act(action)),
+            _ => return self.part().is_some_and(|part| part.act(action)),
         }
         self.list.live().set(Plan(self.extension.clone()));
         true
     }
 
-    fn part(&self) -> Option<&dyn Part> {
-        if self.is_on_students { Some(&self.students) } else { Some(&self.list) }
-    }
-
-    fn part_mut(&mut self) -> Option<&mut dyn Part> {
+    fn part(&mut self) -> Option<&mut dyn Part> {
         if self.is_on_students { Some(&mut self.students) } else { Some(&mut self.list) }
     }
 
-    fn answered(&mut self, _cx: &mut Cx<'_>) {
-        if let Some(plan) = self.list.value() {
-            self.students.set_rows(plan.missed.clone());
-            self.is_on_students &= !plan.missed.is_empty();
-        }
+    fn on(&mut self, event: Event<'_, Instructor>, _cx: &mut Cx<'_>) {
+        if let Event::Answered = event {
+            if let Some(plan) = self.list.value() {
+                self.students.set_rows(plan.missed.clone());
+                self.is_on_students &= !plan.missed.is_empty();
+            }
 
-        if self
-            .change
-            .take()
-            .is_some_and(|result| result.is_err_and(|failure| failure.has_reason(Reason::StaleRevision)))
-        {
-            self.list.live().reload();
+            if self
+                .change
+                .take()
+                .is_some_and(|result| result.is_err_and(|failure| failure.has_reason(Reason::StaleRevision)))
+            {
+                self.list.live().reload();
+            }
         }
     }
 

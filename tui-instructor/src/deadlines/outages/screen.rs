@@ -16,9 +16,10 @@ use ratatui::text::Line;
 use super::extending::ExtendScreen;
 use super::keys::{ADD_PERIOD, OUTAGES_SCOPE};
 use super::{CourseOutages, Plan, default_extension, describe_length, length_seconds};
+use crate::app::FormScreen;
 use crate::app::{Cx, Instructor, Job, Rows};
 use crate::ui::course_fields::zone_of;
-use crate::ui::form::{FieldError, FormScreen};
+use lectern_tui_kit::form_screen::FieldError;
 
 /// Returns the screen that lists the cluster's outages. Opening one lets the user extend the course's dates.
 pub fn list(course: &str) -> impl Screen<Instructor> + use<> {

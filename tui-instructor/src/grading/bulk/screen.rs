@@ -17,13 +17,14 @@ use super::choices::{Choices, ScoreKind};
 use super::grade_file::GradeImport;
 use super::keys::CHANGES_SCOPE;
 use super::{BulkChange, PastChanges, PreviewChange};
+use crate::app::FormScreen;
 use crate::app::model::AssignmentRef;
 use crate::app::{Cx, Instructor, Model, Rows};
 use crate::ui::fields::reason;
-use crate::ui::form::{FieldError, FormScreen};
 use crate::ui::import::{one_path, preview};
 use crate::ui::labels;
 use crate::ui::roles;
+use lectern_tui_kit::form_screen::FieldError;
 
 /// Builds the form for importing grades from a file.
 pub fn import(course: &str) -> FormScreen {

@@ -17,7 +17,7 @@ use lectern_tui_kit::overflow::AtMost as _;
 use lectern_tui_kit::program::concerns;
 use lectern_tui_kit::remote::RequestId;
 use lectern_tui_kit::render_context::{Canvas, RenderContext};
-use lectern_tui_kit::screen::Screen;
+use lectern_tui_kit::screen::{About, Event, Screen, UserInput};
 use lectern_tui_kit::selection::Selection;
 use lectern_tui_kit::text;
 use lectern_tui_kit::widgets::live_table::LiveTable;
@@ -331,15 +331,30 @@ impl QueueScreen {
             Span::raw(format!("{posted} posted")),
         ]
     }
+
+    fn on_answers(&mut self, cx: &mut Cx<'_>) {
+        self.section.answered(self.list.table_mut(), cx);
+        if self.team_queue.query().is_none() {
+            self.load_team_queue();
+        }
+        if self.team_queue.value().is_some() {
+            self.apply_filters(cx.model);
+        }
+        if let Some(mut rows) = self.list.live().arrived().cloned() {
+            cx.model.set_submissions(&self.hw, &mut rows);
+            self.list.set_cached(Some(rows));
+            self.preview.select(self.selected_work(), cx);
+        }
+        if let Some(all) = self.extensions_query.arrived() {
+            let own = |it: &v1::Override| Some((it.student.as_ref()?.username.clone(), it.settings?));
+            self.extensions.replace(all.iter().filter_map(own).collect());
+        }
+    }
 }
 
 impl Screen<Instructor> for QueueScreen {
-    fn scope(&self) -> &'static Scope {
-        &QUEUE_SCOPE
-    }
-
-    fn title(&self, _model: &Model) -> String {
-        self.hw.to_string()
+    fn about(&self, _model: &Model) -> About {
+        About::new(&QUEUE_SCOPE, self.hw.to_string())
     }
 
     fn bar_label(&self, action: &Action) -> &'static str {
@@ -398,20 +413,42 @@ impl Screen<Instructor> for QueueScreen {
         }
     }
 
-    fn opened(&mut self, cx: &mut Cx<'_>) {
-        self.apply_filters(cx.model);
-        self.list.set_cached(cx.model.cache.submissions.get(&self.hw).cloned());
-        self.reload();
-        // The assignment form needs the course's assignment groups. These groups aren't cached yet if the user came
-        // here from the list of work to grade.
-        if !cx.model.cache.policies.contains_key(&self.hw.course) {
-            policy::load(&self.hw.course, cx);
+    fn on(&mut self, event: Event<'_, Instructor>, cx: &mut Cx<'_>) {
+        match event {
+            Event::Opened => {
+                self.apply_filters(cx.model);
+                self.list.set_cached(cx.model.cache.submissions.get(&self.hw).cloned());
+                self.reload();
+                // The assignment form needs the course's assignment groups. These groups aren't cached yet if the user came
+                // here from the list of work to grade.
+                if !cx.model.cache.policies.contains_key(&self.hw.course) {
+                    policy::load(&self.hw.course, cx);
+                }
+            }
+            Event::Resumed => {
+                self.list.set_cached(cx.model.cache.submissions.get(&self.hw).cloned());
+                self.reload();
+            }
+            Event::Answered => self.on_answers(cx),
+            Event::Saved => self.reload(),
+            Event::Received(request, message) => {
+                if matches!(message, Message::Paused) {
+                    self.preview.on_debounce_elapsed(request, self.selected_work(), cx);
+                }
+            }
+            Event::Changed(change) => {
+                // The assignment's counts follow its submissions, and posting ends anonymous grading.
+                if concerns(change, cx.model.course_id(&self.hw.course), Submissions::EVENTS) {
+                    self.assignment.reload();
+                }
+            }
+            Event::Woke => {
+                if self.preview.is_unrequested(self.selected_work().as_ref(), cx.model) {
+                    self.preview.select(self.selected_work(), cx);
+                }
+            }
+            _ => {}
         }
-    }
-
-    fn resumed(&mut self, cx: &mut Cx<'_>) {
-        self.list.set_cached(cx.model.cache.submissions.get(&self.hw).cloned());
-        self.reload();
     }
 
     fn act(&mut self, action: &Action, cx: &mut Cx<'_>) -> bool {
@@ -464,17 +501,13 @@ impl Screen<Instructor> for QueueScreen {
         true
     }
 
-    fn part(&self) -> Option<&dyn Part> {
-        Some(&self.list)
-    }
-
-    fn part_mut(&mut self) -> Option<&mut dyn Part> {
+    fn part(&mut self) -> Option<&mut dyn Part> {
         Some(&mut self.list)
     }
 
-    fn on_outcome(&mut self, outcome: Outcome, cx: &mut Cx<'_>) {
-        if outcome == Outcome::Chosen {
-            self.try_act(&OPEN, cx);
+    fn input(&mut self, input: UserInput<'_>, cx: &mut Cx<'_>) {
+        if input.give_to(self.part()) == Outcome::Chosen {
+            cx.try_act(self, &OPEN);
         }
         self.preview.select(self.selected_work(), cx);
     }
@@ -483,44 +516,8 @@ impl Screen<Instructor> for QueueScreen {
         vec![&mut self.list, &mut self.assignment, &mut self.extensions_query, &mut self.team_queue]
     }
 
-    fn answered(&mut self, cx: &mut Cx<'_>) {
-        self.section.answered(self.list.table_mut(), cx);
-        if self.team_queue.query().is_none() {
-            self.load_team_queue();
-        }
-        if self.team_queue.value().is_some() {
-            self.apply_filters(cx.model);
-        }
-        if let Some(mut rows) = self.list.live().arrived().cloned() {
-            cx.model.set_submissions(&self.hw, &mut rows);
-            self.list.set_cached(Some(rows));
-            self.preview.select(self.selected_work(), cx);
-        }
-        if let Some(all) = self.extensions_query.arrived() {
-            let own = |it: &v1::Override| Some((it.student.as_ref()?.username.clone(), it.settings?));
-            self.extensions.replace(all.iter().filter_map(own).collect());
-        }
-    }
-
-    fn saved(&mut self) {
-        self.reload();
-    }
-
-    fn received(&mut self, request: RequestId, message: Message, cx: &mut Cx<'_>) {
-        if matches!(message, Message::Paused) {
-            self.preview.on_debounce_elapsed(request, self.selected_work(), cx);
-        }
-    }
-
     fn needs_while_hidden(&self, change: &WatchItem, _model: &Model) -> bool {
         Cache::shared_data_changes(change)
-    }
-
-    fn changed(&mut self, change: &WatchItem, cx: &mut Cx<'_>) {
-        // The assignment's counts follow its submissions, and posting ends anonymous grading.
-        if concerns(change, cx.model.course_id(&self.hw.course), Submissions::EVENTS) {
-            self.assignment.reload();
-        }
     }
 
     fn wakes_at(&self, model: &Model, now_ms: i64) -> Option<i64> {
@@ -528,12 +525,6 @@ impl Screen<Instructor> for QueueScreen {
             return Some(now_ms);
         }
         self.assignment.value().and_then(class_due_at_ms).map(|due| text::relative_time_changes_at(due, now_ms))
-    }
-
-    fn woke(&mut self, cx: &mut Cx<'_>) {
-        if self.preview.is_unrequested(self.selected_work().as_ref(), cx.model) {
-            self.preview.select(self.selected_work(), cx);
-        }
     }
 
     fn view(&self, model: &Model, area: Rect, canvas: &mut Canvas<'_>) {

@@ -9,11 +9,12 @@ use lectern_tui_kit::text;
 use lectern_tui_kit::widgets::form::{Field, Form, Kind};
 
 use super::{Decide, Decision, RegradeRequests, open_regrade, reassign};
+use crate::app::FormScreen;
 use crate::app::Job;
 use crate::app::model::AssignmentRef;
 use crate::grading::score_notes::{self, WithNote};
-use crate::ui::form::{FieldError, FormScreen};
 use crate::ui::labels;
+use lectern_tui_kit::form_screen::FieldError;
 
 /// Builds the form for granting or declining a regrade request. Either decision requires a message to the student.
 pub(super) fn decision_form(thread: &v1::Thread, regrade: &v1::Regrade, grant: bool) -> FormScreen {

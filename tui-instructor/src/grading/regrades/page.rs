@@ -10,7 +10,7 @@ use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, BACK, REFRESH, Scope};
 use lectern_tui_kit::operation::{Live, LiveData};
 use lectern_tui_kit::render_context::{Canvas, RenderContext};
-use lectern_tui_kit::screen::{Screen, Unsaved};
+use lectern_tui_kit::screen::{About, Children, Event, Screen, Unsaved, UserInput};
 use lectern_tui_kit::selection::Selection;
 use lectern_tui_kit::shared::discussion::{Role, ThreadScreen};
 use lectern_tui_kit::widgets::scroll::Scroll;
@@ -22,11 +22,11 @@ use ratatui::text::Line;
 use super::form::{decision_form, reassign_form};
 use super::keys::{DENY, GRADE, GRANT, NEXT_REQUEST, OTHER_PANEL, REASSIGN, REGRADE_SCOPE, REPLY};
 use super::{decided_reason, open_regrade};
+use crate::app::FormScreen;
 use crate::app::model::AssignmentRef;
 use crate::app::{Cx, Instructor, Model};
 use crate::grading::marking::keys::NEXT_PART;
 use crate::grading::marking::screen::{GradingScreen, WorkPane};
-use crate::ui::form::FormScreen;
 use crate::ui::labels;
 use crate::ui::roles;
 
@@ -45,7 +45,7 @@ pub struct RegradePage {
     work: WorkPane,
     is_work_focused: bool,
     /// The form for granting or declining. It has the keyboard while it is open, and saving it closes the page.
-    decision: Option<FormScreen>,
+    decision: Children<Instructor>,
 }
 
 impl RegradePage {
@@ -57,13 +57,15 @@ impl RegradePage {
             following,
             scroll: Scroll::default(),
             is_work_focused: true,
-            decision: None,
+            decision: Children::default(),
         }
     }
 
     /// Opens the form that grants or declines the request.
     pub fn decide(&mut self, grant: bool) {
-        self.decision = open_regrade(&self.thread).map(|regrade| decision_form(&self.thread, regrade, grant));
+        if let Some(regrade) = open_regrade(&self.thread) {
+            self.decision.show(0, || Box::new(decision_form(&self.thread, regrade, grant)));
+        }
     }
 
     /// Takes over the request's latest state, and marks its messages as read.
@@ -106,7 +108,7 @@ impl RegradePage {
 
     fn view_request(&self, model: &Model, area: Rect, canvas: &mut Canvas<'_>) {
         let title = format!("Regrade request: {}", regrade_state(&self.thread.regrade.clone().unwrap_or_default()));
-        let inner = canvas.pane(area, &title, self.decision.is_none() && !self.is_work_focused);
+        let inner = canvas.pane(area, &title, self.decision.shown().is_none() && !self.is_work_focused);
         if let Some(content) = placeholders::draw_load_state(self.conversation.remote(), "the request", inner, canvas) {
             let lines = self.request_lines(model, content.width, canvas.ctx);
             self.scroll.view(lines.len(), |at| lines[at].clone(), content, canvas);
@@ -126,12 +128,9 @@ pub fn open_grading(thread: &v1::Thread, cx: &mut Cx<'_>) {
 }
 
 impl Screen<Instructor> for RegradePage {
-    fn scope(&self) -> &'static Scope {
-        self.decision.as_ref().map_or(&REGRADE_SCOPE, FormScreen::scope)
-    }
-
-    fn title(&self, _model: &Model) -> String {
-        format!("request {}", self.thread.number)
+    fn about(&self, model: &Model) -> About {
+        let scope = self.decision.scope(model).unwrap_or(&REGRADE_SCOPE);
+        About::new(scope, format!("request {}", self.thread.number))
     }
 
     fn selection(&self, _model: &Model, _opened_for: Selection) -> Selection {
@@ -144,7 +143,7 @@ impl Screen<Instructor> for RegradePage {
             GRANT | DENY | REASSIGN => decided_reason(&self.thread).or_else(|| roles::regraders(&self.thread, model)),
             NEXT_REQUEST if self.following.is_empty() => Some("No more pending requests.".into()),
             NEXT_PART => self.work.next_file_disabled_reason(model),
-            _ => self.decision.as_ref()?.disabled(action, model),
+            _ => None,
         }
     }
 
@@ -152,28 +151,24 @@ impl Screen<Instructor> for RegradePage {
         vec![&mut self.conversation]
     }
 
-    fn opened(&mut self, cx: &mut Cx<'_>) {
-        self.work.load(cx);
-    }
-
-    fn resumed(&mut self, _cx: &mut Cx<'_>) {
-        self.conversation.reload();
-    }
-
-    fn answered(&mut self, cx: &mut Cx<'_>) {
-        self.on_loaded(cx);
-        if let Some(form) = &mut self.decision {
-            form.answered(cx);
+    fn on(&mut self, event: Event<'_, Instructor>, cx: &mut Cx<'_>) {
+        match event {
+            Event::Opened => {
+                self.work.load(cx);
+            }
+            Event::Resumed => self.conversation.reload(),
+            Event::Answered => self.on_loaded(cx),
+            _ => {}
         }
     }
 
     fn act(&mut self, action: &Action, cx: &mut Cx<'_>) -> bool {
-        if let Some(form) = &mut self.decision {
-            if *action != BACK || form.unsaved(cx.model).is_some() {
-                return form.act(action, cx);
+        if self.decision.shown().is_some() {
+            let closes_form = *action == BACK && self.unsaved(cx.model).is_none();
+            if closes_form {
+                self.decision = Children::default();
             }
-            self.decision = None;
-            return true;
+            return closes_form;
         }
 
         match *action {
@@ -195,34 +190,24 @@ impl Screen<Instructor> for RegradePage {
         true
     }
 
-    fn part(&self) -> Option<&dyn Part> {
-        self.decision.as_ref()?.part()
+    fn children(&self) -> Option<&Children<Instructor>> {
+        Some(&self.decision)
     }
 
-    fn part_mut(&mut self) -> Option<&mut dyn Part> {
-        self.decision.as_mut()?.part_mut()
+    fn children_mut(&mut self) -> Option<&mut Children<Instructor>> {
+        Some(&mut self.decision)
     }
 
-    fn on_outcome(&mut self, outcome: Outcome, cx: &mut Cx<'_>) {
-        if let Some(form) = &mut self.decision {
-            form.on_outcome(outcome, cx);
+    fn input(&mut self, input: UserInput<'_>, cx: &mut Cx<'_>) {
+        match input {
+            _ if self.decision.shown().is_some() => cx.pass_input(self, input),
+            UserInput::Mouse(event) if self.is_work_focused => self.work.mouse(event),
+            _ => _ = input.give_to(Some(&mut self.scroll)),
         }
-    }
-
-    fn mouse(&mut self, event: MouseEvent, cx: &mut Cx<'_>) {
-        match &mut self.decision {
-            Some(form) => form.mouse(event, cx),
-            None if self.is_work_focused => self.work.mouse(event),
-            None => _ = self.scroll.mouse(event),
-        }
-    }
-
-    fn unsaved(&self, model: &Model) -> Option<Unsaved> {
-        self.decision.as_ref()?.unsaved(model)
     }
 
     fn view(&self, model: &Model, area: Rect, canvas: &mut Canvas<'_>) {
-        let form_rows = if self.decision.is_some() { FORM_ROWS } else { 0 };
+        let form_rows = if self.decision.shown().is_some() { FORM_ROWS } else { 0 };
         let [above, below] = Layout::vertical([Constraint::Fill(1), Constraint::Length(form_rows)]).areas(area);
         let [work, request] = if area.width >= MIN_SIDE_BY_SIDE_WIDTH && !canvas.ctx.plain {
             Layout::horizontal([Constraint::Fill(3), Constraint::Fill(2)]).areas(above)
@@ -232,10 +217,10 @@ impl Screen<Instructor> for RegradePage {
         };
 
         let title = format!("{}: {}", self.thread.assignment_slug, labels::name(self.thread.author.as_ref()));
-        let inner = canvas.pane(work, &title, self.decision.is_none() && self.is_work_focused);
+        let inner = canvas.pane(work, &title, self.decision.shown().is_none() && self.is_work_focused);
         self.work.view(model, inner, canvas);
         self.view_request(model, request, canvas);
-        if let Some(form) = &self.decision {
+        if let Some(form) = self.decision.shown() {
             form.view(model, below, canvas);
         }
     }

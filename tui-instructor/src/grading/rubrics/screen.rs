@@ -10,7 +10,7 @@ use lectern_tui_kit::operation::{Live, LiveData, Ticket};
 use lectern_tui_kit::program::KitAnswer;
 use lectern_tui_kit::remote::RequestId;
 use lectern_tui_kit::render_context::Canvas;
-use lectern_tui_kit::screen::{Confirm, Screen, Tone, Unsaved};
+use lectern_tui_kit::screen::{About, Confirm, Event, Screen, Tone, Unsaved, UserInput};
 use lectern_tui_kit::selection::Selection;
 use lectern_tui_kit::widgets::Part;
 use lectern_tui_kit::widgets::markdown::MarkdownView;
@@ -75,12 +75,8 @@ pub fn save(request: v1::SetRubricRequest) -> Job {
 }
 
 impl Screen<Instructor> for RubricScreen {
-    fn scope(&self) -> &'static Scope {
-        &RUBRIC_SCOPE
-    }
-
-    fn title(&self, _model: &Model) -> String {
-        "rubric".into()
+    fn about(&self, _model: &Model) -> About {
+        About::new(&RUBRIC_SCOPE, "rubric")
     }
 
     fn selection(&self, _model: &Model, _opened_for: Selection) -> Selection {
@@ -102,12 +98,28 @@ impl Screen<Instructor> for RubricScreen {
         vec![&mut self.rubric]
     }
 
-    fn resumed(&mut self, _cx: &mut Cx<'_>) {
-        self.rubric.reload();
-    }
-
-    fn saved(&mut self) {
-        self.rubric.reload();
+    fn on(&mut self, event: Event<'_, Instructor>, cx: &mut Cx<'_>) {
+        match event {
+            Event::Resumed | Event::Saved => self.rubric.reload(),
+            Event::Answered => {
+                self.editor.answered();
+                if let Some(found) = self.rubric.arrived() {
+                    self.markdown.set(&rubric::to_markdown(found));
+                    cx.model.grading.set_rubric(&self.hw, found.clone());
+                }
+            }
+            Event::Kit(request, answer) => {
+                let is_untouched = self.editor.finish(request, answer, cx, |before, text| {
+                    let criteria = read_rubric(text).map_err(|problem| problem.to_string())?;
+                    Ok((criteria != before.criteria)
+                        .then(|| save(super::set(&self.hw, criteria, before.revision, String::new()))))
+                });
+                if is_untouched && self.criteria().is_empty() {
+                    cx.toast(Tone::Plain, "The example was not changed, so no rubric was saved.");
+                }
+            }
+            _ => {}
+        }
     }
 
     fn act(&mut self, action: &Action, cx: &mut Cx<'_>) -> bool {
@@ -119,26 +131,9 @@ impl Screen<Instructor> for RubricScreen {
         true
     }
 
-    fn mouse(&mut self, event: MouseEvent, _cx: &mut Cx<'_>) {
-        self.markdown.mouse(event);
-    }
-
-    fn answered(&mut self, cx: &mut Cx<'_>) {
-        self.editor.answered();
-        if let Some(found) = self.rubric.arrived() {
-            self.markdown.set(&rubric::to_markdown(found));
-            cx.model.grading.set_rubric(&self.hw, found.clone());
-        }
-    }
-
-    fn on_kit_answer(&mut self, request: RequestId, answer: KitAnswer, cx: &mut Cx<'_>) {
-        let is_untouched = self.editor.finish(request, answer, cx, |before, text| {
-            let criteria = read_rubric(text).map_err(|problem| problem.to_string())?;
-            Ok((criteria != before.criteria)
-                .then(|| save(super::set(&self.hw, criteria, before.revision, String::new()))))
-        });
-        if is_untouched && self.criteria().is_empty() {
-            cx.toast(Tone::Plain, "The example was not changed, so no rubric was saved.");
+    fn input(&mut self, input: UserInput<'_>, _cx: &mut Cx<'_>) {
+        if let UserInput::Mouse(event) = input {
+            self.markdown.mouse(event);
         }
     }
 

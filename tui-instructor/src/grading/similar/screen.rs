@@ -8,7 +8,7 @@ use lectern_tui_kit::action::{Action, OPEN, REFRESH, Scope};
 use lectern_tui_kit::operation::{Live, LiveData};
 use lectern_tui_kit::overflow::AtMost as _;
 use lectern_tui_kit::render_context::{Canvas, RenderContext};
-use lectern_tui_kit::screen::{Screen, Tone};
+use lectern_tui_kit::screen::{About, Event, Screen, Tone};
 use lectern_tui_kit::widgets::Part;
 use lectern_tui_kit::widgets::form::{Field, Form, Kind};
 use lectern_tui_kit::widgets::live_table::LiveTable;
@@ -22,6 +22,7 @@ use ratatui::text::{Line, Span};
 use super::Passages;
 use super::keys::{OPEN_CASE, PASSAGES_SCOPE, SIMILAR_SCOPE};
 use super::layout::default_dir;
+use crate::app::FormScreen;
 use crate::app::Job;
 use crate::app::model::{AssignmentRef, Model};
 use crate::app::program::{Cx, Instructor};
@@ -29,8 +30,8 @@ use crate::grading::similar::{
     CompareOptions, Comparison, LineRange, ListedPair, PairDetails, Passage, case_request, describe_range, percent,
 };
 use crate::ui::fields::{Choice, choice, chosen};
-use crate::ui::form::{FieldError, FormScreen};
 use crate::ui::import::one_path;
+use lectern_tui_kit::form_screen::FieldError;
 
 const STEPS: [Choice<bool>; 2] = [("new", "compare the current work", true), ("last", "show the last result", false)];
 /// How many identical files are named above the pairs.
@@ -125,12 +126,8 @@ fn findings(comparison: &Comparison, hw: &AssignmentRef) -> Vec<String> {
 }
 
 impl Screen<Instructor> for SimilarScreen {
-    fn scope(&self) -> &'static Scope {
-        &SIMILAR_SCOPE
-    }
-
-    fn title(&self, _model: &Model) -> String {
-        "similar".into()
+    fn about(&self, _model: &Model) -> About {
+        About::new(&SIMILAR_SCOPE, "similar")
     }
 
     fn disabled(&self, action: &Action, _model: &Model) -> Option<String> {
@@ -141,8 +138,21 @@ impl Screen<Instructor> for SimilarScreen {
         }
     }
 
-    fn opened(&mut self, cx: &mut Cx<'_>) {
-        self.load(cx);
+    fn on(&mut self, event: Event<'_, Instructor>, cx: &mut Cx<'_>) {
+        match event {
+            Event::Opened => self.load(cx),
+            Event::Answered => {
+                self.is_comparing &= !self.list.poll(cx);
+                if let Some(comparison) = self.list.live().arrived() {
+                    // Export the submissions only once. Later refreshes just reread the comparison's result.
+                    if std::mem::take(&mut self.options.export) {
+                        self.findings = findings(comparison, &self.options.assignment);
+                    }
+                    self.command = comparison.command.clone().or_else(|| self.command.take());
+                }
+            }
+            _ => {}
+        }
     }
 
     fn act(&mut self, action: &Action, cx: &mut Cx<'_>) -> bool {
@@ -163,23 +173,8 @@ impl Screen<Instructor> for SimilarScreen {
         true
     }
 
-    fn part(&self) -> Option<&dyn Part> {
-        Some(&self.list)
-    }
-
-    fn part_mut(&mut self) -> Option<&mut dyn Part> {
+    fn part(&mut self) -> Option<&mut dyn Part> {
         Some(&mut self.list)
-    }
-
-    fn answered(&mut self, cx: &mut Cx<'_>) {
-        self.is_comparing &= !self.list.poll(cx);
-        if let Some(comparison) = self.list.live().arrived() {
-            // Export the submissions only once. Later refreshes just reread the comparison's result.
-            if std::mem::take(&mut self.options.export) {
-                self.findings = findings(comparison, &self.options.assignment);
-            }
-            self.command = comparison.command.clone().or_else(|| self.command.take());
-        }
     }
 
     fn view(&self, _model: &Model, area: Rect, canvas: &mut Canvas<'_>) {
@@ -291,12 +286,8 @@ fn separator(ctx: &RenderContext) -> Span<'static> {
 }
 
 impl Screen<Instructor> for PassagesScreen {
-    fn scope(&self) -> &'static Scope {
-        &PASSAGES_SCOPE
-    }
-
-    fn title(&self, _model: &Model) -> String {
-        format!("pair {}", self.number)
+    fn about(&self, _model: &Model) -> About {
+        About::new(&PASSAGES_SCOPE, format!("pair {}", self.number))
     }
 
     fn disabled(&self, action: &Action, _model: &Model) -> Option<String> {
@@ -315,8 +306,8 @@ impl Screen<Instructor> for PassagesScreen {
         true
     }
 
-    fn mouse(&mut self, event: MouseEvent, _cx: &mut Cx<'_>) {
-        self.scroll.mouse(event);
+    fn part(&mut self) -> Option<&mut dyn Part> {
+        Some(&mut self.scroll)
     }
 
     fn view(&self, _model: &Model, area: Rect, canvas: &mut Canvas<'_>) {

@@ -5,11 +5,12 @@ use lectern_tui_kit::screen::Tone;
 use lectern_tui_kit::widgets::form::{Field, Form};
 
 use super::{SubmitForStudent, describe_submitted};
+use crate::app::FormScreen;
 use crate::app::Job;
 use crate::app::model::{AssignmentRef, Model};
 use crate::ui::course_fields::zone_of;
-use crate::ui::form::{FieldError, FormScreen};
 use crate::ui::labels;
+use lectern_tui_kit::form_screen::FieldError;
 
 /// Returns true if staff can submit on a student's behalf, which requires an assignment that accepts text or files.
 pub fn is_possible(settings: &v1::AssignmentSettings) -> bool {

@@ -6,7 +6,7 @@ use lectern_tui_kit::operation::LiveData;
 use lectern_tui_kit::program::KitAnswer;
 use lectern_tui_kit::remote::RequestId;
 use lectern_tui_kit::render_context::{Canvas, RenderContext};
-use lectern_tui_kit::screen::{KitWork, Screen, Tone};
+use lectern_tui_kit::screen::{About, Event, KitWork, Screen, Tone, UserInput};
 use lectern_tui_kit::selection::Selection;
 use lectern_tui_kit::text;
 use lectern_tui_kit::widgets::live_table::LiveTable;
@@ -82,12 +82,8 @@ impl EmailScreen {
 }
 
 impl Screen<Instructor> for EmailScreen {
-    fn scope(&self) -> &'static Scope {
-        &RECIPIENTS_SCOPE
-    }
-
-    fn title(&self, _model: &Model) -> String {
-        "email".into()
+    fn about(&self, _model: &Model) -> About {
+        About::new(&RECIPIENTS_SCOPE, "email")
     }
 
     fn selection(&self, _model: &Model, _opened_for: Selection) -> Selection {
@@ -124,27 +120,27 @@ impl Screen<Instructor> for EmailScreen {
         true
     }
 
-    fn part(&self) -> Option<&dyn Part> {
-        Some(&self.list)
-    }
-
-    fn part_mut(&mut self) -> Option<&mut dyn Part> {
+    fn part(&mut self) -> Option<&mut dyn Part> {
         Some(&mut self.list)
     }
 
     /// A row has nothing to open.
-    fn on_outcome(&mut self, _outcome: Outcome, _cx: &mut Cx<'_>) {}
+    fn input(&mut self, input: UserInput<'_>, _cx: &mut Cx<'_>) {
+        input.give_to(self.part());
+    }
 
-    fn on_kit_answer(&mut self, request: RequestId, answer: KitAnswer, cx: &mut Cx<'_>) {
-        if request != self.opening {
-            return;
-        }
-        if matches!(answer, KitAnswer::Opened(Ok(()))) {
-            return cx.toast(Tone::Plain, "Write and send the email in your mail program.");
-        }
+    fn on(&mut self, event: Event<'_, Instructor>, cx: &mut Cx<'_>) {
+        if let Event::Kit(request, answer) = event {
+            if request != self.opening {
+                return;
+            }
+            if matches!(answer, KitAnswer::Opened(Ok(()))) {
+                return cx.toast(Tone::Plain, "Write and send the email in your mail program.");
+            }
 
-        let copied = self.copy(cx);
-        cx.toast(Tone::Bad, format!("No mail program opened. {copied}"));
+            let copied = self.copy(cx);
+            cx.toast(Tone::Bad, format!("No mail program opened. {copied}"));
+        }
     }
 
     fn view(&self, _model: &Model, area: Rect, canvas: &mut Canvas<'_>) {

@@ -7,8 +7,9 @@ use lectern_tui_kit::action::{Action, Scope};
 use lectern_tui_kit::operation::Ticket;
 use lectern_tui_kit::remote::Failure;
 use lectern_tui_kit::render_context::Canvas;
-use lectern_tui_kit::screen::Screen;
+use lectern_tui_kit::screen::{About, Event, Screen};
 use lectern_tui_kit::text;
+use lectern_tui_kit::widgets::Part;
 use lectern_tui_kit::widgets::form::{Field, Form, Kind};
 use lectern_tui_kit::widgets::markdown;
 use lectern_tui_kit::widgets::scroll::Scroll;
@@ -16,9 +17,9 @@ use ratatui::layout::Rect;
 use ratatui::text::Line;
 
 use super::{Persona, Preview, preview_text};
+use crate::app::FormScreen;
 use crate::app::model::Model;
 use crate::app::{Cx, Instructor};
-use crate::ui::form::FormScreen;
 use crate::ui::keys::DETAIL_SCOPE;
 
 /// Returns the form that asks for the question to preview.
@@ -60,22 +61,20 @@ impl PreviewScreen {
 }
 
 impl Screen<Instructor> for PreviewScreen {
-    fn scope(&self) -> &'static Scope {
-        &DETAIL_SCOPE
+    fn about(&self, _model: &Model) -> About {
+        About::new(&DETAIL_SCOPE, "preview")
     }
 
-    fn title(&self, _model: &Model) -> String {
-        "preview".into()
-    }
-
-    fn opened(&mut self, cx: &mut Cx<'_>) {
-        self.ask_next(cx);
-    }
-
-    fn answered(&mut self, cx: &mut Cx<'_>) {
-        if let Some(answer) = self.asking.take() {
-            self.answers.push(answer);
-            self.ask_next(cx);
+    fn on(&mut self, event: Event<'_, Instructor>, cx: &mut Cx<'_>) {
+        match event {
+            Event::Opened => self.ask_next(cx),
+            Event::Answered => {
+                if let Some(answer) = self.asking.take() {
+                    self.answers.push(answer);
+                    self.ask_next(cx);
+                }
+            }
+            _ => {}
         }
     }
 
@@ -83,8 +82,8 @@ impl Screen<Instructor> for PreviewScreen {
         self.scroll.act(action)
     }
 
-    fn mouse(&mut self, event: MouseEvent, _cx: &mut Cx<'_>) {
-        self.scroll.mouse(event);
+    fn part(&mut self) -> Option<&mut dyn Part> {
+        Some(&mut self.scroll)
     }
 
     fn view(&self, _model: &Model, area: Rect, canvas: &mut Canvas<'_>) {

@@ -8,7 +8,7 @@ use lectern_tui_kit::action::{Action, Scope};
 use lectern_tui_kit::operation::{Live, LiveData, Ticket};
 use lectern_tui_kit::placeholders::draw_load_state;
 use lectern_tui_kit::render_context::{Canvas, RenderContext};
-use lectern_tui_kit::screen::{Screen, Tone, Unsaved};
+use lectern_tui_kit::screen::{About, Event, Screen, Tone, Unsaved};
 use lectern_tui_kit::text;
 use lectern_tui_kit::widgets::Part;
 use lectern_tui_kit::widgets::table::{Column, Table, Width};
@@ -89,20 +89,12 @@ impl GradesScreen {
 }
 
 impl Screen<Instructor> for GradesScreen {
-    fn scope(&self) -> &'static Scope {
-        &MOODLE_GRADES_SCOPE
-    }
-
-    fn title(&self, _model: &Model) -> String {
-        "grades for Moodle".into()
+    fn about(&self, _model: &Model) -> About {
+        About::new(&MOODLE_GRADES_SCOPE, "grades for Moodle").exclusive()
     }
 
     fn queries(&mut self) -> Vec<&mut dyn LiveData<Instructor>> {
         vec![&mut self.plan]
-    }
-
-    fn is_exclusive(&self) -> bool {
-        true
     }
 
     fn disabled(&self, action: &Action, _model: &Model) -> Option<String> {
@@ -125,24 +117,22 @@ impl Screen<Instructor> for GradesScreen {
         true
     }
 
-    fn part(&self) -> Option<&dyn Part> {
-        Some(&self.table)
-    }
-
-    fn part_mut(&mut self) -> Option<&mut dyn Part> {
+    fn part(&mut self) -> Option<&mut dyn Part> {
         Some(&mut self.table)
     }
 
-    fn answered(&mut self, _cx: &mut Cx<'_>) {
-        if let Some(plan) = self.plan.arrived() {
-            self.table.set_rows(plan.rows());
-        }
-        if let Some(result) = self.sending.take() {
-            if let Err(failure) = result {
-                self.outcome.replace(Outcome { sentences: vec![failure.sentence()], is_complete: false });
+    fn on(&mut self, event: Event<'_, Instructor>, _cx: &mut Cx<'_>) {
+        if let Event::Answered = event {
+            if let Some(plan) = self.plan.arrived() {
+                self.table.set_rows(plan.rows());
             }
-            // Even after a failure, the old preview may be wrong.
-            self.plan = Live::new(CompareGrades { scope: self.scope.clone() });
+            if let Some(result) = self.sending.take() {
+                if let Err(failure) = result {
+                    self.outcome.replace(Outcome { sentences: vec![failure.sentence()], is_complete: false });
+                }
+                // Even after a failure, the old preview may be wrong.
+                self.plan = Live::new(CompareGrades { scope: self.scope.clone() });
+            }
         }
     }
 

@@ -5,8 +5,9 @@ use lectern_tui_kit::action::{Action, Scope};
 use lectern_tui_kit::operation::{Live, LiveData};
 use lectern_tui_kit::placeholders::draw_load_state;
 use lectern_tui_kit::render_context::{Canvas, RenderContext};
-use lectern_tui_kit::screen::{Confirm, KitWork, Screen, Tone};
+use lectern_tui_kit::screen::{About, Confirm, Event, KitWork, Screen, Tone};
 use lectern_tui_kit::text;
+use lectern_tui_kit::widgets::Part;
 use lectern_tui_kit::widgets::scroll::Scroll;
 use ratatui::layout::Rect;
 use ratatui::style::Style;
@@ -44,25 +45,19 @@ impl LinkScreen {
 }
 
 impl Screen<Instructor> for LinkScreen {
-    fn scope(&self) -> &'static Scope {
-        &MOODLE_SCOPE
-    }
-
-    fn title(&self, _model: &Model) -> String {
-        "Moodle".into()
+    fn about(&self, _model: &Model) -> About {
+        About::new(&MOODLE_SCOPE, "Moodle")
     }
 
     fn queries(&mut self) -> Vec<&mut dyn LiveData<Instructor>> {
         vec![&mut self.state]
     }
 
-    fn saved(&mut self) {
-        self.state.reload();
-        self.scroll.to_start();
-    }
-
-    fn resumed(&mut self, _cx: &mut Cx<'_>) {
-        self.saved();
+    fn on(&mut self, event: Event<'_, Instructor>, _cx: &mut Cx<'_>) {
+        if let Event::Saved | Event::Resumed = event {
+            self.state.reload();
+            self.scroll.to_start();
+        }
     }
 
     fn disabled(&self, action: &Action, _model: &Model) -> Option<String> {
@@ -99,8 +94,8 @@ impl Screen<Instructor> for LinkScreen {
         true
     }
 
-    fn mouse(&mut self, event: MouseEvent, _cx: &mut Cx<'_>) {
-        self.scroll.mouse(event);
+    fn part(&mut self) -> Option<&mut dyn Part> {
+        Some(&mut self.scroll)
     }
 
     fn view(&self, _model: &Model, area: Rect, canvas: &mut Canvas<'_>) {

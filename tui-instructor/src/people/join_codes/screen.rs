@@ -19,10 +19,11 @@ use ratatui::text::Line;
 
 use super::keys::{JOIN_CODES_SCOPE, REVOKE_CODE};
 use super::{Create, JoinCodes, revoke, state, uses};
+use crate::app::FormScreen;
 use crate::app::{Cx, Instructor, Job, Rows};
 use crate::ui::fields::{check_number, number};
-use crate::ui::form::{FieldError, FormScreen};
 use crate::ui::keys::{ADD, COPY_CODE};
+use lectern_tui_kit::form_screen::FieldError;
 
 /// Returns the screen that lists the join codes of the course with this slug.
 pub fn list(course: &str) -> impl Screen<Instructor> + use<> {

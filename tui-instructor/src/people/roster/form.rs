@@ -10,11 +10,12 @@ use super::new_person::{AddNewPerson, unused_id_warning};
 use super::registrar::RosterImportOptions;
 use super::{state_label, update};
 use crate::admin::codes;
+use crate::app::FormScreen;
 use crate::app::{Cx, Job};
 use crate::ui::fields::{Choice, choice, chosen, reason};
-use crate::ui::form::{FieldError, FormScreen};
 use crate::ui::import::{PREVIEW_NOTE, one_path, preview};
 use crate::ui::labels;
+use lectern_tui_kit::form_screen::FieldError;
 
 const ROLES: [Choice<v1::EnrollmentType>; 3] = [
     ("student", "student", v1::EnrollmentType::Student),

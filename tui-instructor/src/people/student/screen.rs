@@ -4,7 +4,7 @@ use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, OPEN, Scope, panel_index};
 use lectern_tui_kit::operation::LiveData;
 use lectern_tui_kit::render_context::{Canvas, RenderContext};
-use lectern_tui_kit::screen::Screen;
+use lectern_tui_kit::screen::{About, Event, Screen};
 use lectern_tui_kit::selection::Selection;
 use lectern_tui_kit::shared::discussion::{Role, ThreadScreen};
 use lectern_tui_kit::text;
@@ -101,12 +101,8 @@ impl StudentScreen {
 }
 
 impl Screen<Instructor> for StudentScreen {
-    fn scope(&self) -> &'static Scope {
-        &STUDENT_SCOPE
-    }
-
-    fn title(&self, _model: &Model) -> String {
-        self.student.username.clone()
+    fn about(&self, _model: &Model) -> About {
+        About::new(&STUDENT_SCOPE, &self.student.username)
     }
 
     fn selection(&self, _model: &Model, _opened_for: Selection) -> Selection {
@@ -133,8 +129,16 @@ impl Screen<Instructor> for StudentScreen {
         vec![&mut self.work]
     }
 
-    fn resumed(&mut self, _cx: &mut Cx<'_>) {
-        self.work.live().reload();
+    fn on(&mut self, event: Event<'_, Instructor>, _cx: &mut Cx<'_>) {
+        match event {
+            Event::Resumed => self.work.live().reload(),
+            Event::Answered => {
+                if let Some(report) = self.work.live().arrived() {
+                    self.threads.set_rows(report.threads.clone());
+                }
+            }
+            _ => {}
+        }
     }
 
     fn act(&mut self, action: &Action, cx: &mut Cx<'_>) -> bool {
@@ -152,24 +156,14 @@ impl Screen<Instructor> for StudentScreen {
             NEXT_PANEL => self.is_on_threads = !self.is_on_threads,
             _ => match panel_index(action) {
                 Some(index) => self.is_on_threads = index == 1,
-                None => return self.part_mut().is_some_and(|part| part.act(action)),
+                None => return self.part().is_some_and(|part| part.act(action)),
             },
         }
         true
     }
 
-    fn part(&self) -> Option<&dyn Part> {
-        if self.is_on_threads { Some(&self.threads) } else { Some(&self.work) }
-    }
-
-    fn part_mut(&mut self) -> Option<&mut dyn Part> {
+    fn part(&mut self) -> Option<&mut dyn Part> {
         if self.is_on_threads { Some(&mut self.threads) } else { Some(&mut self.work) }
-    }
-
-    fn answered(&mut self, _cx: &mut Cx<'_>) {
-        if let Some(report) = self.work.live().arrived() {
-            self.threads.set_rows(report.threads.clone());
-        }
     }
 
     fn view(&self, _model: &Model, area: Rect, canvas: &mut Canvas<'_>) {

@@ -7,12 +7,13 @@ use lectern_tui_kit::widgets::form::{Field, Form, Kind};
 
 use super::import::PreviewImport;
 use super::{Teams, screen};
+use crate::app::FormScreen;
 use crate::app::Job;
 use crate::ui::course_fields::check_slug;
 use crate::ui::fields::{check_number, number, toggle};
-use crate::ui::form::{FieldError, FormScreen};
 use crate::ui::import::{PREVIEW_NOTE, one_path, preview};
 use crate::ui::labels;
+use lectern_tui_kit::form_screen::FieldError;
 
 pub fn set(course: &str, set: Option<&v1::TeamSet>) -> FormScreen {
     let existing = set.cloned().unwrap_or_default();

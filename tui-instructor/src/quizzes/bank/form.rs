@@ -12,12 +12,13 @@ use ratatui::text::Line;
 
 use super::import::PreviewImport;
 use super::{Questions, Shelf, Update};
+use crate::app::FormScreen;
 use crate::app::Job;
 use crate::ui;
 use crate::ui::fields::{Choice, choice, chosen, number, split_commas, toggle};
-use crate::ui::form::{FieldError, FormScreen};
 use crate::ui::import::{PREVIEW_NOTE, one_path};
 use crate::ui::slots::{Slots, in_list, text_field};
+use lectern_tui_kit::form_screen::FieldError;
 
 const KINDS: [Choice<ItemKind>; 6] = [
     ("choice", "choose one", ItemKind::Choice),

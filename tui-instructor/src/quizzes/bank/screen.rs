@@ -10,7 +10,7 @@ use lectern_tui_kit::previews::{ListShape, Previews};
 use lectern_tui_kit::program::KitAnswer;
 use lectern_tui_kit::remote::RequestId;
 use lectern_tui_kit::render_context::Canvas;
-use lectern_tui_kit::screen::{Confirm, Screen, Tone, Unsaved};
+use lectern_tui_kit::screen::{About, Confirm, Event, Screen, Tone, Unsaved};
 use lectern_tui_kit::text;
 use lectern_tui_kit::widgets::Part;
 use lectern_tui_kit::widgets::live_table::LiveTable;
@@ -153,12 +153,8 @@ impl BankScreen {
 }
 
 impl Screen<Instructor> for BankScreen {
-    fn scope(&self) -> &'static Scope {
-        &BANK_SCOPE
-    }
-
-    fn title(&self, _model: &Model) -> String {
-        "question bank".into()
+    fn about(&self, _model: &Model) -> About {
+        About::new(&BANK_SCOPE, "question bank")
     }
 
     fn disabled(&self, action: &Action, _model: &Model) -> Option<String> {
@@ -191,19 +187,25 @@ impl Screen<Instructor> for BankScreen {
         vec![&mut self.list]
     }
 
-    fn opened(&mut self, cx: &mut Cx<'_>) {
-        // The form for a new quiz needs the course's assignment groups.
-        if !cx.model.cache.policies.contains_key(&self.course) {
-            policy::load(&self.course, cx);
+    fn on(&mut self, event: Event<'_, Instructor>, cx: &mut Cx<'_>) {
+        match event {
+            Event::Opened => {
+                // The form for a new quiz needs the course's assignment groups.
+                if !cx.model.cache.policies.contains_key(&self.course) {
+                    policy::load(&self.course, cx);
+                }
+            }
+            Event::Resumed | Event::Saved => self.list.live().reload(),
+            Event::Answered => {
+                self.editor_texts.values_mut().for_each(ExternalEdit::answered);
+            }
+            Event::Kit(request, answer) => {
+                if let Some(editor) = self.editor_texts.values_mut().find(|editor| editor.awaits(request)) {
+                    editor.finish(request, answer, cx, |item, text| save_text(&self.course, item, text));
+                }
+            }
+            _ => {}
         }
-    }
-
-    fn resumed(&mut self, _cx: &mut Cx<'_>) {
-        self.list.live().reload();
-    }
-
-    fn saved(&mut self) {
-        self.list.live().reload();
     }
 
     fn act(&mut self, action: &Action, cx: &mut Cx<'_>) -> bool {
@@ -223,22 +225,8 @@ impl Screen<Instructor> for BankScreen {
         true
     }
 
-    fn part(&self) -> Option<&dyn Part> {
-        Some(&self.list)
-    }
-
-    fn part_mut(&mut self) -> Option<&mut dyn Part> {
+    fn part(&mut self) -> Option<&mut dyn Part> {
         Some(&mut self.list)
-    }
-
-    fn answered(&mut self, _cx: &mut Cx<'_>) {
-        self.editor_texts.values_mut().for_each(ExternalEdit::answered);
-    }
-
-    fn on_kit_answer(&mut self, request: RequestId, answer: KitAnswer, cx: &mut Cx<'_>) {
-        if let Some(editor) = self.editor_texts.values_mut().find(|editor| editor.awaits(request)) {
-            editor.finish(request, answer, cx, |item, text| save_text(&self.course, item, text));
-        }
     }
 
     fn unsaved(&self, _model: &Model) -> Option<Unsaved> {

@@ -8,7 +8,7 @@ use lectern_tui_kit::operation::LiveData;
 use lectern_tui_kit::program::concerns;
 use lectern_tui_kit::remote::RequestId;
 use lectern_tui_kit::render_context::Canvas;
-use lectern_tui_kit::screen::Screen;
+use lectern_tui_kit::screen::{About, Event, Screen};
 use lectern_tui_kit::selection::Selection;
 use lectern_tui_kit::text;
 use lectern_tui_kit::widgets::Part;
@@ -81,6 +81,19 @@ impl LiveQuizScreen {
             None => (ExamineeSelection { everyone: true, ..Default::default() }, "everyone".into()),
         }
     }
+
+    fn on_answers(&mut self, cx: &mut Cx<'_>) {
+        if let Some(loaded) = self.list.live().arrived() {
+            cx.set_cluster_time(loaded.now_ms);
+        }
+
+        if !self.shows_submissions && self.room().any(submits_files) {
+            let mut with_submissions = table(vec![submission_column()]);
+            with_submissions.set_rows(self.list.table().rows().to_vec());
+            *self.list.table_mut() = with_submissions;
+            self.shows_submissions = true;
+        }
+    }
 }
 
 fn is_running(examinee: &v1::Examinee) -> bool {
@@ -88,12 +101,8 @@ fn is_running(examinee: &v1::Examinee) -> bool {
 }
 
 impl Screen<Instructor> for LiveQuizScreen {
-    fn scope(&self) -> &'static Scope {
-        &LIVE_QUIZ_SCOPE
-    }
-
-    fn title(&self, _model: &Model) -> String {
-        format!("{} live", self.hw.assignment)
+    fn about(&self, _model: &Model) -> About {
+        About::new(&LIVE_QUIZ_SCOPE, format!("{} live", self.hw.assignment))
     }
 
     fn selection(&self, _model: &Model, _opened_for: Selection) -> Selection {
@@ -118,14 +127,31 @@ impl Screen<Instructor> for LiveQuizScreen {
         vec![&mut self.list, &mut self.questions.live]
     }
 
-    fn opened(&mut self, cx: &mut Cx<'_>) {
-        // Poll, because the cluster sends staff no event when a student saves an answer or an outage ends.
-        cx.request(Effect::Poll);
-    }
-
-    fn resumed(&mut self, _cx: &mut Cx<'_>) {
-        self.list.live().reload();
-        self.questions.live.reload();
+    fn on(&mut self, event: Event<'_, Instructor>, cx: &mut Cx<'_>) {
+        match event {
+            Event::Opened => {
+                // Poll, because the cluster sends staff no event when a student saves an answer or an outage ends.
+                cx.request(Effect::Poll);
+            }
+            Event::Resumed => {
+                self.list.live().reload();
+                self.questions.live.reload();
+            }
+            Event::Answered => self.on_answers(cx),
+            Event::Received(_, message) => {
+                if matches!(message, Message::Paused) {
+                    self.list.live().reload();
+                    cx.request(Effect::Poll);
+                }
+            }
+            Event::Changed(change) => {
+                let is_small = self.list.table().rows().len() <= MAX_FOLLOWED_STUDENTS;
+                if is_small && concerns(change, cx.model.course_id(&self.hw.course), &[EventKind::Quiz]) {
+                    self.list.live().reload();
+                }
+            }
+            _ => {}
+        }
     }
 
     fn act(&mut self, action: &Action, cx: &mut Cx<'_>) -> bool {
@@ -157,39 +183,8 @@ impl Screen<Instructor> for LiveQuizScreen {
         true
     }
 
-    fn part(&self) -> Option<&dyn Part> {
-        Some(&self.list)
-    }
-
-    fn part_mut(&mut self) -> Option<&mut dyn Part> {
+    fn part(&mut self) -> Option<&mut dyn Part> {
         Some(&mut self.list)
-    }
-
-    fn answered(&mut self, cx: &mut Cx<'_>) {
-        if let Some(loaded) = self.list.live().arrived() {
-            cx.set_cluster_time(loaded.now_ms);
-        }
-
-        if !self.shows_submissions && self.room().any(submits_files) {
-            let mut with_submissions = table(vec![submission_column()]);
-            with_submissions.set_rows(self.list.table().rows().to_vec());
-            *self.list.table_mut() = with_submissions;
-            self.shows_submissions = true;
-        }
-    }
-
-    fn received(&mut self, _request: RequestId, message: Message, cx: &mut Cx<'_>) {
-        if matches!(message, Message::Paused) {
-            self.list.live().reload();
-            cx.request(Effect::Poll);
-        }
-    }
-
-    fn changed(&mut self, change: &WatchItem, cx: &mut Cx<'_>) {
-        let is_small = self.list.table().rows().len() <= MAX_FOLLOWED_STUDENTS;
-        if is_small && concerns(change, cx.model.course_id(&self.hw.course), &[EventKind::Quiz]) {
-            self.list.live().reload();
-        }
     }
 
     fn wakes_at(&self, _model: &Model, now_ms: i64) -> Option<i64> {

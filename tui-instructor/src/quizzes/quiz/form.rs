@@ -7,10 +7,11 @@ use lectern_tui_kit::screen::Tone;
 use lectern_tui_kit::text;
 use lectern_tui_kit::widgets::form::{Field, Form};
 
+use crate::app::FormScreen;
 use crate::app::Job;
 use crate::grading::score_notes::{self, WithNote};
 use crate::ui::fields::{Choice, choice, chosen, reason};
-use crate::ui::form::{FieldError, FormScreen};
+use lectern_tui_kit::form_screen::FieldError;
 
 /// The choices for how to regrade a question.
 const RULES: [Choice<RegradeRule>; 5] = [

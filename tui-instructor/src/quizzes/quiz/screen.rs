@@ -13,7 +13,7 @@ use lectern_tui_kit::overflow::AtMost as _;
 use lectern_tui_kit::program::KitAnswer;
 use lectern_tui_kit::remote::RequestId;
 use lectern_tui_kit::render_context::{Canvas, RenderContext};
-use lectern_tui_kit::screen::{Screen, Tone, Unsaved};
+use lectern_tui_kit::screen::{About, Event, Screen, Tone, Unsaved};
 use lectern_tui_kit::selection::Selection;
 use lectern_tui_kit::widgets::Part;
 use lectern_tui_kit::widgets::table::{Column, Table, Width};
@@ -161,15 +161,41 @@ impl QuizScreen {
         self.items.view(table, canvas, true);
         canvas.lines(footer, lines);
     }
+
+    fn on_answers(&mut self, cx: &mut Cx<'_>) {
+        self.section.answered(&mut self.attempts, cx);
+        self.settings.answered();
+        if let Some(results) = self.results.arrived() {
+            let draws = results.statistics.draws.iter().map(draw_row);
+            self.items.set_rows(draws.chain(results.statistics.items.iter().cloned()).collect());
+            self.attempts.set_rows(results.attempts.clone());
+        }
+        match self.attempt.take() {
+            Some(Ok(attempt)) => cx.push(attempt_screen(&attempt, cx.now_ms)),
+            Some(Err(failure)) => cx.toast(Tone::Bad, failure.sentence()),
+            None => {}
+        }
+    }
+
+    fn on_kit_answer(&mut self, request: RequestId, answer: KitAnswer, cx: &mut Cx<'_>) {
+        self.settings.finish(request, answer, cx, |before, text| {
+            let settings = read_quiz(text).map_err(|problem| problem.to_string())?;
+            if Some(&settings) == before.settings.as_ref() {
+                return Ok(None);
+            }
+            let request = super::set(&self.hw, settings, before.revision, String::new());
+            let was_exam = before.settings.as_ref().is_some_and(|settings| settings.exam);
+            Ok(Some(Job::change(SaveRules { request, was_exam }, |(set, note), cx| {
+                let worth = format!("The quiz is worth {}.", lectern_frontend::text::with_points(set.points_possible));
+                cx.toast(Tone::Good, score_notes::append(worth, note));
+            })))
+        });
+    }
 }
 
 impl Screen<Instructor> for QuizScreen {
-    fn scope(&self) -> &'static Scope {
-        &QUIZ_SCOPE
-    }
-
-    fn title(&self, _model: &Model) -> String {
-        format!("quiz {}", self.hw.assignment)
+    fn about(&self, _model: &Model) -> About {
+        About::new(&QUIZ_SCOPE, format!("quiz {}", self.hw.assignment))
     }
 
     fn selection(&self, _model: &Model, _opened_for: Selection) -> Selection {
@@ -204,12 +230,13 @@ impl Screen<Instructor> for QuizScreen {
         vec![&mut self.results]
     }
 
-    fn resumed(&mut self, _cx: &mut Cx<'_>) {
-        self.results.reload();
-    }
-
-    fn saved(&mut self) {
-        self.results.reload();
+    fn on(&mut self, event: Event<'_, Instructor>, cx: &mut Cx<'_>) {
+        match event {
+            Event::Resumed | Event::Saved => self.results.reload(),
+            Event::Answered => self.on_answers(cx),
+            Event::Kit(request, answer) => self.on_kit_answer(request, answer, cx),
+            _ => {}
+        }
     }
 
     fn act(&mut self, action: &Action, cx: &mut Cx<'_>) -> bool {
@@ -228,42 +255,8 @@ impl Screen<Instructor> for QuizScreen {
         true
     }
 
-    fn part(&self) -> Option<&dyn Part> {
-        Some(if self.showing_attempts { &self.attempts } else { &self.items })
-    }
-
-    fn part_mut(&mut self) -> Option<&mut dyn Part> {
+    fn part(&mut self) -> Option<&mut dyn Part> {
         Some(self.table())
-    }
-
-    fn answered(&mut self, cx: &mut Cx<'_>) {
-        self.section.answered(&mut self.attempts, cx);
-        self.settings.answered();
-        if let Some(results) = self.results.arrived() {
-            let draws = results.statistics.draws.iter().map(draw_row);
-            self.items.set_rows(draws.chain(results.statistics.items.iter().cloned()).collect());
-            self.attempts.set_rows(results.attempts.clone());
-        }
-        match self.attempt.take() {
-            Some(Ok(attempt)) => cx.push(attempt_screen(&attempt, cx.now_ms)),
-            Some(Err(failure)) => cx.toast(Tone::Bad, failure.sentence()),
-            None => {}
-        }
-    }
-
-    fn on_kit_answer(&mut self, request: RequestId, answer: KitAnswer, cx: &mut Cx<'_>) {
-        self.settings.finish(request, answer, cx, |before, text| {
-            let settings = read_quiz(text).map_err(|problem| problem.to_string())?;
-            if Some(&settings) == before.settings.as_ref() {
-                return Ok(None);
-            }
-            let request = super::set(&self.hw, settings, before.revision, String::new());
-            let was_exam = before.settings.as_ref().is_some_and(|settings| settings.exam);
-            Ok(Some(Job::change(SaveRules { request, was_exam }, |(set, note), cx| {
-                let worth = format!("The quiz is worth {}.", lectern_frontend::text::with_points(set.points_possible));
-                cx.toast(Tone::Good, score_notes::append(worth, note));
-            })))
-        });
     }
 
     fn unsaved(&self, _model: &Model) -> Option<Unsaved> {

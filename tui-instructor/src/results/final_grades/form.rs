@@ -8,11 +8,12 @@ use lectern_tui_kit::screen::Tone;
 use lectern_tui_kit::widgets::form::{Field, Form};
 
 use super::{SetFinalGrade, Total};
+use crate::app::FormScreen;
 use crate::app::Job;
 use crate::results::policy::{format_levels, parse_levels};
 use crate::ui::fields::reason;
-use crate::ui::form::{FieldError, FormScreen};
 use crate::ui::pairs;
+use lectern_tui_kit::form_screen::FieldError;
 
 /// Builds the form that overrides a student's calculated final grade.
 /// `page_token` names the student's gradebook page, which is read again after a conflict.

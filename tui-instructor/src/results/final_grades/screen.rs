@@ -5,7 +5,7 @@ use lectern_tui_kit::action::{Action, OPEN, Scope};
 use lectern_tui_kit::operation::{LiveData, Ticket};
 use lectern_tui_kit::previews::{ListShape, Previews};
 use lectern_tui_kit::render_context::Canvas;
-use lectern_tui_kit::screen::{Confirm, Screen, Tone};
+use lectern_tui_kit::screen::{About, Confirm, Event, Screen, Tone};
 use lectern_tui_kit::selection::Selection;
 use lectern_tui_kit::widgets::Part;
 use lectern_tui_kit::widgets::form::{Field, Form};
@@ -18,6 +18,7 @@ use ratatui::text::Line;
 use super::keys::{EXPORT_FINAL_GRADES, FINAL_GRADES_SCOPE, POST_ALL, SET_FINAL_GRADE, WARNINGS};
 use super::registrar_file::{Completed, Exported};
 use super::{FinalGrades, PostAll, form};
+use crate::app::FormScreen;
 use crate::app::Job;
 use crate::app::distant_keys::FINAL_GRADES_IN_GRADEBOOK;
 use crate::app::model::Model;
@@ -27,12 +28,12 @@ use crate::grading::grades::running_exams::StillWorking;
 use crate::grading::grades::screen::{confirm_posting, with_warning};
 use crate::results::final_grades::{Report, Student};
 use crate::ui::detail::DetailScreen;
-use crate::ui::form::{FieldError, FormScreen};
 use crate::ui::import::{one_path, preview};
 use crate::ui::names;
 use crate::ui::private_files::save_as;
 use crate::ui::section_filter::SectionFilter;
 use crate::ui::table_file::Export;
+use lectern_tui_kit::form_screen::FieldError;
 
 fn warnings_hint() -> String {
     format!("There are warnings. Press {FINAL_GRADES_IN_GRADEBOOK} in the gradebook to see them.")
@@ -122,12 +123,8 @@ pub fn missing_ids_form(course: &str, missing: u32) -> FormScreen {
 }
 
 impl Screen<Instructor> for FinalGradesScreen {
-    fn scope(&self) -> &'static Scope {
-        &FINAL_GRADES_SCOPE
-    }
-
-    fn title(&self, _model: &Model) -> String {
-        "final grades".into()
+    fn about(&self, _model: &Model) -> About {
+        About::new(&FINAL_GRADES_SCOPE, "final grades")
     }
 
     fn selection(&self, _model: &Model, _opened_for: Selection) -> Selection {
@@ -148,12 +145,14 @@ impl Screen<Instructor> for FinalGradesScreen {
         vec![&mut self.list, &mut self.previews]
     }
 
-    fn resumed(&mut self, _cx: &mut Cx<'_>) {
-        self.list.live().reload();
-    }
-
-    fn saved(&mut self) {
-        self.list.live().reload();
+    fn on(&mut self, event: Event<'_, Instructor>, cx: &mut Cx<'_>) {
+        match event {
+            Event::Resumed | Event::Saved => self.list.live().reload(),
+            Event::Answered => {
+                self.section.answered(self.list.table_mut(), cx);
+            }
+            _ => {}
+        }
     }
 
     fn act(&mut self, action: &Action, cx: &mut Cx<'_>) -> bool {
@@ -194,16 +193,8 @@ impl Screen<Instructor> for FinalGradesScreen {
         true
     }
 
-    fn part(&self) -> Option<&dyn Part> {
-        Some(&self.list)
-    }
-
-    fn part_mut(&mut self) -> Option<&mut dyn Part> {
+    fn part(&mut self) -> Option<&mut dyn Part> {
         Some(&mut self.list)
-    }
-
-    fn answered(&mut self, cx: &mut Cx<'_>) {
-        self.section.answered(self.list.table_mut(), cx);
     }
 
     fn wakes_at(&self, _model: &Model, _now_ms: i64) -> Option<i64> {

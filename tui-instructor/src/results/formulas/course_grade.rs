@@ -6,7 +6,8 @@ use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, Scope};
 use lectern_tui_kit::operation::{Live, LiveData};
 use lectern_tui_kit::render_context::Canvas;
-use lectern_tui_kit::screen::Screen;
+use lectern_tui_kit::screen::{About, Screen};
+use lectern_tui_kit::widgets::Part;
 use lectern_tui_kit::widgets::course_grade;
 use lectern_tui_kit::widgets::scroll::Scroll;
 use lectern_tui_kit::{placeholders, text};
@@ -52,12 +53,8 @@ impl CourseGradeScreen {
 }
 
 impl Screen<Instructor> for CourseGradeScreen {
-    fn scope(&self) -> &'static Scope {
-        &COURSE_GRADE_SCOPE
-    }
-
-    fn title(&self, _model: &Model) -> String {
-        "course grade".into()
+    fn about(&self, _model: &Model) -> About {
+        About::new(&COURSE_GRADE_SCOPE, "course grade")
     }
 
     fn queries(&mut self) -> Vec<&mut dyn LiveData<Instructor>> {
@@ -73,8 +70,8 @@ impl Screen<Instructor> for CourseGradeScreen {
         true
     }
 
-    fn mouse(&mut self, event: MouseEvent, _cx: &mut Cx<'_>) {
-        self.scroll.mouse(event);
+    fn part(&mut self) -> Option<&mut dyn Part> {
+        Some(&mut self.scroll)
     }
 
     fn view(&self, _model: &Model, area: Rect, canvas: &mut Canvas<'_>) {

@@ -20,11 +20,12 @@ use ratatui::text::Line;
 
 use super::keys::{BEST_OF, CAP, FORMULAS_SCOPE, HURDLE, RESULT_TABLE};
 use super::{add_hurdle, parse_rows, rename_column, save, set_column};
+use crate::app::FormScreen;
 use crate::app::{Cx, Instructor, Job, Rows};
 use crate::results::policy::Policy;
 use crate::ui::fields::reason;
-use crate::ui::form::{FieldError, FormScreen};
 use crate::ui::keys::{ADD, DELETE, EDIT};
+use lectern_tui_kit::form_screen::FieldError;
 
 /// Lists a course's calculated columns, followed by the rows of its result table.
 pub struct Formulas {

@@ -3,7 +3,7 @@
 use lectern_tui_kit::widgets::form::{Field, Form, Kind};
 
 use super::fill::{Fill, FillArgs};
-use crate::ui::form::FormScreen;
+use crate::app::FormScreen;
 use crate::ui::import::{one_path, preview};
 
 /// Builds the form for filling the scores into an export of Canvas or Moodle.

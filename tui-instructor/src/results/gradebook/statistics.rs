@@ -5,7 +5,7 @@ use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, Scope};
 use lectern_tui_kit::operation::{Live, LiveData};
 use lectern_tui_kit::render_context::{Canvas, RenderContext};
-use lectern_tui_kit::screen::Screen;
+use lectern_tui_kit::screen::{About, Screen};
 use lectern_tui_kit::widgets::chart::{Bucket, histogram};
 use lectern_tui_kit::{placeholders, text};
 use ratatui::layout::Rect;
@@ -60,12 +60,10 @@ impl StatisticsScreen {
 }
 
 impl Screen<Instructor> for StatisticsScreen {
-    fn scope(&self) -> &'static Scope {
-        &STATISTICS_SCOPE
-    }
-
-    fn title(&self, _model: &Model) -> String {
-        if self.is_whole_course() { "statistics".into() } else { format!("statistics of {}", self.hw.assignment) }
+    fn about(&self, _model: &Model) -> About {
+        let title: String =
+            if self.is_whole_course() { "statistics".into() } else { format!("statistics of {}", self.hw.assignment) };
+        About::new(&STATISTICS_SCOPE, title)
     }
 
     fn queries(&mut self) -> Vec<&mut dyn LiveData<Instructor>> {

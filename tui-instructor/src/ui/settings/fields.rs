@@ -4,17 +4,16 @@ use jiff::tz::TimeZone;
 use lectern_course::settings::{Edge, Edited, Invalid, Separator, Setting, Settings, Value};
 use lectern_tui_kit::widgets::form::{Field, Form};
 
-use crate::ui::form::FieldError;
 use crate::ui::pairs;
+use lectern_tui_kit::form_screen::FieldError;
 
 /// The settings that flags write as `key=value`. A form shows them in words, and so has its own hint.
 const SCHEME: &str = "scheme";
 const CRITERIA: &str = "criteria";
 
-impl From<Invalid> for FieldError {
-    fn from(Invalid { setting, message }: Invalid) -> Self {
-        Self { field: setting, message }
-    }
+/// Puts the message of an invalid setting beside its field.
+fn field_error(Invalid { setting, message }: Invalid) -> FieldError {
+    FieldError { field: setting, message }
 }
 
 /// Builds a field for each setting, with those named in `first` at the top. `adjust` gets each field with its name, to
@@ -55,7 +54,7 @@ pub fn read<T: Settings>(form: &Form, before: &T) -> Result<T, FieldError> {
             super::set(setting, &mut settings, &typed, &TimeZone::UTC).map_err(invalid)?;
         }
     }
-    settings.finish(before, &edited)?;
+    settings.finish(before, &edited).map_err(field_error)?;
     Ok(settings)
 }
 

@@ -12,7 +12,7 @@ use crossterm::event::{MouseButton, MouseEvent, MouseEventKind};
 use lectern_tui_kit::action::{self, Action, LIST, OPEN, Scope};
 use lectern_tui_kit::remote::RequestId;
 use lectern_tui_kit::render_context::{Canvas, RenderContext};
-use lectern_tui_kit::screen::{Cx, Screen};
+use lectern_tui_kit::screen::{About, Cx, Event, Screen, UserInput};
 use lectern_tui_kit::widgets::Part;
 use lectern_tui_kit::widgets::table::Table;
 use ratatui::layout::{Position, Rect};
@@ -23,7 +23,6 @@ use super::node::NodeScreen;
 use super::orders::{self, CommandFlow, MEMBERSHIP};
 use crate::actions::{DOCTOR, HOLD, LEFT, NEXT_PANE, OVERVIEW, RIGHT};
 use crate::effects::{Effect, Message, Monitor};
-use crate::events::Event;
 use crate::model::{Live, Model, Row};
 use tables::{log_table, nodes_table};
 
@@ -43,7 +42,7 @@ enum Pane {
 /// The overview screen, which lists all nodes and recent events.
 pub struct Overview {
     nodes: Table<Row>,
-    log: Table<Event>,
+    log: Table<crate::events::Event>,
     pane: Pane,
     orders: CommandFlow,
     /// Where the log was last drawn, used to route mouse clicks.
@@ -118,19 +117,51 @@ impl Overview {
             Pane::Log => &mut self.log,
         }
     }
+
+    fn on_message(&mut self, request: RequestId, heard: Message, cx: &mut Cx<'_, Monitor>) {
+        let answer = match (heard, &mut self.demo) {
+            (Message::Status(answer), _) => answer,
+            (Message::Findings(findings), _) => {
+                self.doctor.finish();
+                return cx.model.record_findings(findings);
+            }
+            (Message::ClassProgress(state), _) => return cx.model.record_class(state),
+            (Message::ClassStopped(outcome), Some(demo)) => return demo.class_stopped(outcome, cx),
+            (other, _) => return self.orders.heard(request, other, cx),
+        };
+        for address in cx.model.record_answer(answer, cx.now_ms) {
+            cx.request(Effect::Poll { address });
+        }
+        self.doctor.run_if_due(cx);
+        if !cx.model.is_paused() {
+            self.refresh(cx.model.shown());
+        }
+    }
+
+    fn on_mouse(&mut self, event: MouseEvent, cx: &mut Cx<'_, Monitor>) {
+        let at = Position::new(event.column, event.row);
+        let is_click = matches!(event.kind, MouseEventKind::Down(_));
+        let may_open = event.kind == MouseEventKind::Down(MouseButton::Left);
+        self.selects_leader &= !is_click;
+        if may_open && self.doctor_area.get().contains(at) {
+            return cx.push(FindingsScreen::default());
+        }
+        let in_log = self.log_area.get().contains(at);
+        if !in_log && !self.card_areas.get_mut().is_empty() {
+            if is_click {
+                self.click_card(at, may_open, cx);
+            }
+            return;
+        }
+        self.pane = if in_log { Pane::Log } else { Pane::Nodes };
+        cx.pass_input(self, UserInput::Mouse(event));
+    }
 }
 
 impl Screen<Monitor> for Overview {
-    fn scope(&self) -> &'static Scope {
-        if self.demo.is_some() { &DEMO_SCOPE } else { &SCOPE }
-    }
-
-    fn is_home(&self) -> bool {
-        true
-    }
-
-    fn title(&self, _model: &Model) -> String {
-        "cluster".into()
+    fn about(&self, _model: &Model) -> About {
+        let scope = if self.demo.is_some() { &DEMO_SCOPE } else { &SCOPE };
+        About::new(scope, "cluster").home()
     }
 
     fn disabled(&self, action: &Action, model: &Model) -> Option<String> {
@@ -152,15 +183,24 @@ impl Screen<Monitor> for Overview {
         }
     }
 
-    fn opened(&mut self, cx: &mut Cx<'_, Monitor>) {
-        let addresses: Vec<String> = cx.model.shown().addresses().map(ToOwned::to_owned).collect();
-        for address in addresses {
-            cx.request(Effect::Poll { address });
+    fn on(&mut self, event: Event<'_, Monitor>, cx: &mut Cx<'_, Monitor>) {
+        match event {
+            Event::Opened => {
+                let addresses: Vec<String> = cx.model.shown().addresses().map(ToOwned::to_owned).collect();
+                for address in addresses {
+                    cx.request(Effect::Poll { address });
+                }
+                if let Some(demo) = &mut self.demo {
+                    demo.start_class(cx);
+                }
+                self.refresh(cx.model.shown());
+            }
+            Event::Confirmed(request) => {
+                self.orders.confirmed(request, cx);
+            }
+            Event::Received(request, heard) => self.on_message(request, heard, cx),
+            _ => {}
         }
-        if let Some(demo) = &mut self.demo {
-            demo.start_class(cx);
-        }
-        self.refresh(cx.model.shown());
     }
 
     fn act(&mut self, action: &Action, cx: &mut Cx<'_, Monitor>) -> bool {
@@ -199,59 +239,15 @@ impl Screen<Monitor> for Overview {
         true
     }
 
-    fn part(&self) -> Option<&dyn Part> {
-        Some(match self.pane {
-            Pane::Nodes => &self.nodes,
-            Pane::Log => &self.log,
-        })
-    }
-
-    fn part_mut(&mut self) -> Option<&mut dyn Part> {
+    fn part(&mut self) -> Option<&mut dyn Part> {
         Some(self.table())
     }
 
-    fn mouse(&mut self, event: MouseEvent, cx: &mut Cx<'_, Monitor>) {
-        let at = Position::new(event.column, event.row);
-        let is_click = matches!(event.kind, MouseEventKind::Down(_));
-        let may_open = event.kind == MouseEventKind::Down(MouseButton::Left);
-        self.selects_leader &= !is_click;
-        if may_open && self.doctor_area.get().contains(at) {
-            return cx.push(FindingsScreen::default());
+    fn input(&mut self, input: UserInput<'_>, cx: &mut Cx<'_, Monitor>) {
+        if let UserInput::Mouse(event) = input {
+            return self.on_mouse(event, cx);
         }
-        let in_log = self.log_area.get().contains(at);
-        if !in_log && !self.card_areas.get_mut().is_empty() {
-            if is_click {
-                self.click_card(at, may_open, cx);
-            }
-            return;
-        }
-        self.pane = if in_log { Pane::Log } else { Pane::Nodes };
-        let outcome = self.table().mouse(event);
-        self.on_outcome(outcome, cx);
-    }
-
-    fn confirmed(&mut self, request: RequestId, cx: &mut Cx<'_, Monitor>) {
-        self.orders.confirmed(request, cx);
-    }
-
-    fn received(&mut self, request: RequestId, heard: Message, cx: &mut Cx<'_, Monitor>) {
-        let answer = match (heard, &mut self.demo) {
-            (Message::Status(answer), _) => answer,
-            (Message::Findings(findings), _) => {
-                self.doctor.finish();
-                return cx.model.record_findings(findings);
-            }
-            (Message::ClassProgress(state), _) => return cx.model.record_class(state),
-            (Message::ClassStopped(outcome), Some(demo)) => return demo.class_stopped(outcome, cx),
-            (other, _) => return self.orders.heard(request, other, cx),
-        };
-        for address in cx.model.record_answer(answer, cx.now_ms) {
-            cx.request(Effect::Poll { address });
-        }
-        self.doctor.run_if_due(cx);
-        if !cx.model.is_paused() {
-            self.refresh(cx.model.shown());
-        }
+        cx.pass_input(self, input);
     }
 
     fn view(&self, model: &Model, area: Rect, canvas: &mut Canvas<'_>) {

@@ -22,13 +22,12 @@ use crate::app::places::{QUIZ, TEAM_WORK};
 use crate::app::program::Student;
 use crate::assignments::keys::{ASSIGNMENT_SCOPE, ASSIGNMENTS_SCOPE, FEEDBACK, PICK_FILES, TEAM, WRITE};
 use crate::assignments::screen::AssignmentScreen;
-use crate::attendance::screen::AttendScreen;
 use crate::checks::keys::{DIAGNOSIS_SCOPE, TRACE_SCOPE};
 use crate::courses::keys::{ANNOUNCEMENTS_SCOPE, MATERIALS_SCOPE, SYLLABUS_SCOPE, THREADS_SCOPE};
 use crate::courses::syllabus::SyllabusScreen;
 use crate::drafts::keys::{DRAFT_SCOPE, HISTORY_SCOPE, VERSION_SCOPE};
 use crate::drafts::screen::Draft;
-use crate::extensions::screen::MoreTimeScreen;
+use crate::extensions::screen as more_time;
 use crate::grades::course_grade::CourseGradeScreen;
 use crate::grades::keys::{EXPLAIN_GRADE, GRADE_SCOPE, GRADES_SCOPE, REGRADE};
 use crate::grades::screen::GradeScreen;
@@ -127,7 +126,7 @@ const FOR_AN_ASSIGNMENT: &[Entry] = &[
         .covers(&["regrade list"])
         .keys(&[REGRADE]),
     Entry::new("Request an extension", Needs::ASSIGNMENT, |it, cx| {
-        with_assignment(it, cx, MoreTimeScreen::open);
+        with_assignment(it, cx, more_time::open);
     })
     .words(
         "ask for more time, need more days, extend a deadline, postpone, sick, ill, more time on an \
@@ -136,7 +135,7 @@ const FOR_AN_ASSIGNMENT: &[Entry] = &[
     .command("extend request {} --by 2d --reason TEXT")
     .covers(&["extend list"])
     .keys(&[MORE_TIME])
-    .unless(|it, model| MoreTimeScreen::unavailable(Some(cached(it, model)?))),
+    .unless(|it, model| more_time::unavailable(Some(cached(it, model)?))),
     Entry::new("Join a team", Needs::assignment(TEAM_WORK), |it, cx| {
         with_assignment(it, cx, |assignment, cx| {
             cx.push(ListScreen::new(TeamSignUp::new(&assignment.course_slug, &assignment.team_set)));
@@ -269,7 +268,7 @@ const FOR_A_COURSE: &[Entry] = &[
 ];
 
 const FOR_THE_ACCOUNT: &[Entry] = &[
-    Entry::new("Check in to a class", Needs::NOTHING, |_, cx| cx.push(AttendScreen::default()))
+    Entry::new("Check in to a class", Needs::NOTHING, |_, cx| cx.push(crate::attendance::screen::form()))
         .words(
             "mark my attendance, enter the attendance code, mark myself present, room code, attend a lecture, \
              roll call, sign in to a lecture, say that I am in class",

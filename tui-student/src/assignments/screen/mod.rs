@@ -3,19 +3,18 @@
 mod items;
 mod view;
 
-use crossterm::event::{MouseEvent, MouseEventKind};
+use crossterm::event::MouseEventKind;
 use lectern_client::WatchItem;
 use lectern_frontend::features::coursework::submission::explain_counted_attempt;
 use lectern_frontend::features::coursework::timed;
 use lectern_frontend::features::grading::rubric;
 use lectern_frontend::features::quizzes::quiz::is_quiz;
 use lectern_proto::v1;
-use lectern_tui_kit::action::{Action, BACK, OPEN, Scope, TOP, panel_index};
+use lectern_tui_kit::action::{Action, BACK, OPEN, TOP, panel_index};
 use lectern_tui_kit::operation::{Job, Live, LiveData, Ticket};
-use lectern_tui_kit::program::{KitAnswer, concerns};
-use lectern_tui_kit::remote::RequestId;
+use lectern_tui_kit::program::concerns;
 use lectern_tui_kit::render_context::Canvas;
-use lectern_tui_kit::screen::{Confirm, Cx, Screen, Tone};
+use lectern_tui_kit::screen::{About, Confirm, Cx, Event, Screen, Tone, UserInput};
 use lectern_tui_kit::shared::discussion::{Role, WriteScreen};
 use lectern_tui_kit::shared::material::{InlinePictures, LinksScreen, SHOW_LINKS, Saver};
 use lectern_tui_kit::subject::Subject;
@@ -36,7 +35,7 @@ use crate::exam_questions::{self, keys::ASK_STAFF};
 use crate::exams::clock::ExamClock;
 use crate::exams::keys::FINISH_EXAM;
 use crate::exams::start::StartPrompt;
-use crate::extensions::screen::MoreTimeScreen;
+use crate::extensions::screen as more_time;
 use crate::grades::screen::GradeScreen;
 use crate::quizzes::screen::QuizScreen;
 use crate::submissions::screen::Attempt;
@@ -233,19 +232,71 @@ impl AssignmentScreen {
     fn team_set(&self) -> String {
         self.assignment().map_or_default(|assignment| assignment.team_set.clone())
     }
+
+    fn on_open(&mut self, cx: &mut Cx<'_, Student>) {
+        match cx.model.assignment(&self.assignment_ref) {
+            Some(known) => self.assignment.put((known.clone(), cx.now_ms)),
+            None => self.saved_copy = cx.fetch(SavedAssignment(self.assignment_ref.clone())),
+        }
+        if let Some(known) = cx.model.attempts.get(&self.assignment_ref) {
+            self.attempts.put(known.clone());
+        }
+        self.rebuild();
+        let kinds = [
+            v1::NotificationKind::Assignment,
+            v1::NotificationKind::Dates,
+            v1::NotificationKind::Extension,
+            v1::NotificationKind::Reminder,
+            v1::NotificationKind::Starter,
+            v1::NotificationKind::TimeDeclined,
+        ];
+        mark_read(&self.assignment_ref, &kinds, cx);
+    }
+
+    fn on_answers(&mut self, cx: &mut Cx<'_, Student>) {
+        if let Some(Ok(Some(saved))) = self.saved_copy.take() {
+            self.show_saved_copy(saved, cx);
+        }
+        if let Some((assignment, now_ms)) = self.assignment.arrived() {
+            cx.set_cluster_time(*now_ms);
+            cx.model.update_assignment(&self.assignment_ref, assignment);
+            if is_quiz(assignment) {
+                // Quizzes have their own screen.
+                return cx.replace(QuizScreen::new(self.assignment_ref.clone()));
+            }
+            if self.check.needs_load() {
+                self.load_check();
+            }
+        }
+        if let Some(attempts) = self.attempts.arrived() {
+            cx.model.attempts.insert(self.assignment_ref.clone(), attempts.clone());
+            self.load_check();
+        }
+        self.check.answered(cx);
+        self.pictures.answered(&mut self.description, cx);
+        self.rebuild();
+        self.pictures.load(&self.assignment_ref.course, &self.description, cx);
+    }
+
+    fn on_outcome(&mut self, outcome: Outcome, cx: &mut Cx<'_, Student>) {
+        match outcome {
+            _ if self.start.code.is_none() => {
+                self.saver.on_outcome(outcome, cx);
+            }
+            Outcome::Chosen => self.advance_start(cx),
+            Outcome::Left => self.start.code = None,
+            Outcome::Changed | Outcome::Ignored => {}
+        }
+    }
 }
 
 impl Screen<Student> for AssignmentScreen {
-    fn scope(&self) -> &'static Scope {
-        &ASSIGNMENT_SCOPE
+    fn about(&self, _model: &Model) -> About {
+        About::new(&ASSIGNMENT_SCOPE, self.assignment_ref.to_string())
     }
 
     fn subject(&self) -> Option<Subject> {
         Some(Subject::assignment(&self.assignment_ref))
-    }
-
-    fn title(&self, _model: &Model) -> String {
-        self.assignment_ref.to_string()
     }
 
     fn bar_label(&self, action: &Action) -> &'static str {
@@ -278,7 +329,7 @@ impl Screen<Student> for AssignmentScreen {
             },
             SHOW_LINKS if !self.description.has_links() => Some("The description has no links.".into()),
             OPEN if self.items.selected().is_none() => Some("There is nothing to open.".into()),
-            MORE_TIME => MoreTimeScreen::unavailable(self.assignment()),
+            MORE_TIME => more_time::unavailable(self.assignment()),
             FEEDBACK if self.score().is_none() => Some("There is no grade yet.".into()),
             TESTS if !self.assignment().is_some_and(|it| it.has_checker) => {
                 Some("This assignment has no tests.".into())
@@ -290,32 +341,33 @@ impl Screen<Student> for AssignmentScreen {
         }
     }
 
-    fn opened(&mut self, cx: &mut Cx<'_, Student>) {
-        match cx.model.assignment(&self.assignment_ref) {
-            Some(known) => self.assignment.put((known.clone(), cx.now_ms)),
-            None => self.saved_copy = cx.fetch(SavedAssignment(self.assignment_ref.clone())),
+    fn on(&mut self, event: Event<'_, Student>, cx: &mut Cx<'_, Student>) {
+        match event {
+            Event::Opened => self.on_open(cx),
+            Event::Resumed => {
+                if cx.model.take_screen_result(&self.assignment_ref).is_some() {
+                    self.list_focused = true;
+                    self.items.act(&TOP);
+                }
+                self.reload();
+            }
+            Event::Answered => self.on_answers(cx),
+            Event::Saved => {
+                // A whole hall starts at once, and a start adds no attempt.
+                if self.awaits_start() {
+                    self.assignment.reload();
+                } else {
+                    self.reload();
+                }
+            }
+            Event::Received(request, message) => match message {
+                Message::Shared(shared::Message::Material(message)) => self.saver.received(request, message, cx),
+                _ => self.check.received(request),
+            },
+            Event::Kit(request, answer) => self.saver.on_kit_answer(request, &answer, cx),
+            Event::Confirmed(request) => self.saver.confirmed(request, cx),
+            _ => {}
         }
-        if let Some(known) = cx.model.attempts.get(&self.assignment_ref) {
-            self.attempts.put(known.clone());
-        }
-        self.rebuild();
-        let kinds = [
-            v1::NotificationKind::Assignment,
-            v1::NotificationKind::Dates,
-            v1::NotificationKind::Extension,
-            v1::NotificationKind::Reminder,
-            v1::NotificationKind::Starter,
-            v1::NotificationKind::TimeDeclined,
-        ];
-        mark_read(&self.assignment_ref, &kinds, cx);
-    }
-
-    fn resumed(&mut self, cx: &mut Cx<'_, Student>) {
-        if cx.model.take_screen_result(&self.assignment_ref).is_some() {
-            self.list_focused = true;
-            self.items.act(&TOP);
-        }
-        self.reload();
     }
 
     fn act(&mut self, action: &Action, cx: &mut Cx<'_, Student>) -> bool {
@@ -338,7 +390,7 @@ impl Screen<Student> for AssignmentScreen {
             )),
             MORE_TIME => {
                 if let Some(assignment) = self.assignment() {
-                    MoreTimeScreen::open(assignment, cx);
+                    more_time::open(assignment, cx);
                 }
             }
             START => cx.push(Workbench::starting(self.assignment_ref.clone())),
@@ -368,95 +420,33 @@ impl Screen<Student> for AssignmentScreen {
         true
     }
 
-    fn part(&self) -> Option<&dyn Part> {
-        if let Some(code) = &self.start.code {
-            return Some(code);
-        }
-        Some(if self.saver.text_focus() { &self.saver } else { &self.description })
-    }
-
-    fn part_mut(&mut self) -> Option<&mut dyn Part> {
+    fn part(&mut self) -> Option<&mut dyn Part> {
         if let Some(code) = &mut self.start.code {
             return Some(code);
         }
         Some(if self.saver.text_focus() { &mut self.saver } else { &mut self.description })
     }
 
-    fn on_outcome(&mut self, outcome: Outcome, cx: &mut Cx<'_, Student>) {
-        match outcome {
-            _ if self.start.code.is_none() => {
-                self.saver.on_outcome(outcome, cx);
+    fn input(&mut self, input: UserInput<'_>, cx: &mut Cx<'_, Student>) {
+        if let UserInput::Mouse(event) = input {
+            let wheel = matches!(event.kind, MouseEventKind::ScrollDown | MouseEventKind::ScrollUp);
+            if wheel && !self.list_focused {
+                self.description.mouse(event);
+                return;
             }
-            Outcome::Chosen => self.advance_start(cx),
-            Outcome::Left => self.start.code = None,
-            Outcome::Changed | Outcome::Ignored => {}
-        }
-    }
-
-    fn mouse(&mut self, event: MouseEvent, cx: &mut Cx<'_, Student>) {
-        let wheel = matches!(event.kind, MouseEventKind::ScrollDown | MouseEventKind::ScrollUp);
-        if wheel && !self.list_focused {
-            self.description.mouse(event);
-            return;
-        }
-        match self.items.mouse(event) {
-            Outcome::Chosen if self.list_focused => self.open(cx),
-            Outcome::Changed | Outcome::Chosen => self.list_focused = true,
-            Outcome::Ignored | Outcome::Left => self.list_focused = false,
+            match self.items.mouse(event) {
+                Outcome::Chosen if self.list_focused => self.open(cx),
+                Outcome::Changed | Outcome::Chosen => self.list_focused = true,
+                Outcome::Ignored | Outcome::Left => self.list_focused = false,
+            }
+        } else {
+            let outcome = input.give_to(self.part());
+            self.on_outcome(outcome, cx);
         }
     }
 
     fn queries(&mut self) -> Vec<&mut dyn LiveData<Student>> {
         vec![&mut self.assignment, &mut self.attempts, &mut self.check.check]
-    }
-
-    fn answered(&mut self, cx: &mut Cx<'_, Student>) {
-        if let Some(Ok(Some(saved))) = self.saved_copy.take() {
-            self.show_saved_copy(saved, cx);
-        }
-        if let Some((assignment, now_ms)) = self.assignment.arrived() {
-            cx.set_cluster_time(*now_ms);
-            cx.model.update_assignment(&self.assignment_ref, assignment);
-            if is_quiz(assignment) {
-                // Quizzes have their own screen.
-                return cx.replace(QuizScreen::new(self.assignment_ref.clone()));
-            }
-            if self.check.needs_load() {
-                self.load_check();
-            }
-        }
-        if let Some(attempts) = self.attempts.arrived() {
-            cx.model.attempts.insert(self.assignment_ref.clone(), attempts.clone());
-            self.load_check();
-        }
-        self.check.answered(cx);
-        self.pictures.answered(&mut self.description, cx);
-        self.rebuild();
-        self.pictures.load(&self.assignment_ref.course, &self.description, cx);
-    }
-
-    fn saved(&mut self) {
-        // A whole hall starts at once, and a start adds no attempt.
-        if self.awaits_start() {
-            self.assignment.reload();
-        } else {
-            self.reload();
-        }
-    }
-
-    fn received(&mut self, request: RequestId, message: Message, cx: &mut Cx<'_, Student>) {
-        match message {
-            Message::Shared(shared::Message::Material(message)) => self.saver.received(request, message, cx),
-            _ => self.check.received(request),
-        }
-    }
-
-    fn on_kit_answer(&mut self, request: RequestId, answer: KitAnswer, cx: &mut Cx<'_, Student>) {
-        self.saver.on_kit_answer(request, &answer, cx);
-    }
-
-    fn confirmed(&mut self, request: RequestId, cx: &mut Cx<'_, Student>) {
-        self.saver.confirmed(request, cx);
     }
 
     /// The editor and the review before submitting show this assignment's dates and attempts.

@@ -2,12 +2,12 @@
 
 use std::cell::RefCell;
 
-use crossterm::event::{MouseEvent, MouseEventKind};
+use crossterm::event::MouseEventKind;
 use lectern_diagnosis::trace::Trace;
-use lectern_tui_kit::action::{Action, Scope};
+use lectern_tui_kit::action::Action;
 use lectern_tui_kit::operation::{Live, LiveData};
 use lectern_tui_kit::render_context::Canvas;
-use lectern_tui_kit::screen::{Cx, Screen};
+use lectern_tui_kit::screen::{About, Cx, Event, Screen, UserInput};
 use lectern_tui_kit::subject::{FailedTest, Subject};
 use lectern_tui_kit::{placeholders, text};
 use ratatui::layout::Rect;
@@ -63,16 +63,12 @@ impl TraceScreen {
 }
 
 impl Screen<Student> for TraceScreen {
-    fn scope(&self) -> &'static Scope {
-        &TRACE_SCOPE
+    fn about(&self, _model: &Model) -> About {
+        About::new(&TRACE_SCOPE, "trace")
     }
 
     fn subject(&self) -> Option<Subject> {
         Some(Subject { failed_test: Some(self.failed.clone()), ..Subject::assignment(&self.failed.assignment_ref) })
-    }
-
-    fn title(&self, _model: &Model) -> String {
-        "trace".into()
     }
 
     fn disabled(&self, action: &Action, _model: &Model) -> Option<String> {
@@ -88,18 +84,22 @@ impl Screen<Student> for TraceScreen {
         self.go(action)
     }
 
-    fn mouse(&mut self, event: MouseEvent, _cx: &mut Cx<'_, Student>) {
-        match event.kind {
-            MouseEventKind::ScrollDown => self.go(&STEP_FORWARD),
-            MouseEventKind::ScrollUp => self.go(&STEP_BACK),
-            _ => false,
-        };
+    fn input(&mut self, input: UserInput<'_>, _cx: &mut Cx<'_, Student>) {
+        if let UserInput::Mouse(event) = input {
+            match event.kind {
+                MouseEventKind::ScrollDown => self.go(&STEP_FORWARD),
+                MouseEventKind::ScrollUp => self.go(&STEP_BACK),
+                _ => false,
+            };
+        }
     }
 
-    fn answered(&mut self, _cx: &mut Cx<'_, Student>) {
-        if self.traced.arrived().is_some() {
-            self.code.take();
-            self.go(&WRONG_STEP);
+    fn on(&mut self, event: Event<'_, Student>, _cx: &mut Cx<'_, Student>) {
+        if let Event::Answered = event {
+            if self.traced.arrived().is_some() {
+                self.code.take();
+                self.go(&WRONG_STEP);
+            }
         }
     }
 

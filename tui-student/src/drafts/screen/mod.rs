@@ -5,15 +5,14 @@
 
 mod saving;
 
-use crossterm::event::{KeyCode, KeyEvent, MouseEvent};
-use lectern_client::WatchItem;
+use crossterm::event::{KeyCode, KeyEvent};
 use lectern_proto::v1;
-use lectern_tui_kit::action::{Action, BACK, REFRESH, Scope};
+use lectern_tui_kit::action::{Action, BACK, REFRESH};
 use lectern_tui_kit::list_screen::ListScreen;
 use lectern_tui_kit::program::{KitAnswer, concerns};
 use lectern_tui_kit::remote::{Failure, RequestId};
 use lectern_tui_kit::render_context::Canvas;
-use lectern_tui_kit::screen::{Cx, KitWork, Screen, Tone, Unsaved};
+use lectern_tui_kit::screen::{About, Cx, Event, KitWork, Screen, Tone, Unsaved, UserInput};
 use lectern_tui_kit::widgets::editor::Editor;
 use lectern_tui_kit::{placeholders, text};
 use ratatui::layout::Rect;
@@ -163,37 +162,8 @@ impl Draft {
         }
         lines
     }
-}
 
-impl Screen<Student> for Draft {
-    fn scope(&self) -> &'static Scope {
-        &DRAFT_SCOPE
-    }
-
-    fn title(&self, _model: &Model) -> String {
-        "draft".into()
-    }
-
-    fn is_exclusive(&self) -> bool {
-        true
-    }
-
-    fn disabled(&self, action: &Action, model: &Model) -> Option<String> {
-        match *action {
-            SUBMIT_DRAFT if self.editor.is_empty() => Some("Write something first.".into()),
-            SUBMIT_DRAFT if model.sending.contains(&self.assignment_ref) => Some("Still submitting.".into()),
-            SUBMIT_DRAFT => {
-                self.editor.excess().map(|bytes| format!("The text is too long by {}.", text::size(bytes as u64)))
-            }
-            SHOW_VERSIONS if self.remote.other.is_none() && self.remote.base == 0 => {
-                Some("No version is saved on the server yet.".into())
-            }
-            TYPE if self.typing => Some("You are typing.".into()),
-            _ => None,
-        }
-    }
-
-    fn opened(&mut self, cx: &mut Cx<'_, Student>) {
+    fn on_open(&mut self, cx: &mut Cx<'_, Student>) {
         let limit = cx
             .model
             .assignment(&self.assignment_ref)
@@ -208,7 +178,7 @@ impl Screen<Student> for Draft {
         self.remote.reading = Some(self.opening);
     }
 
-    fn resumed(&mut self, cx: &mut Cx<'_, Student>) {
+    fn on_resume(&mut self, cx: &mut Cx<'_, Student>) {
         match cx.model.take_screen_result(&self.assignment_ref) {
             Some(ScreenResult::Submitted) => {
                 // Pass the result on to the assignment screen below.
@@ -227,71 +197,7 @@ impl Screen<Student> for Draft {
         self.text_changed(cx);
     }
 
-    fn act(&mut self, action: &Action, cx: &mut Cx<'_, Student>) -> bool {
-        match *action {
-            SUBMIT_DRAFT => self.submit(cx),
-            EXTERNAL_EDITOR if self.buffered_input.is_some() => {
-                cx.toast(Tone::Plain, "Your draft is still loading. Try again in a moment.");
-            }
-            EXTERNAL_EDITOR => {
-                let work = KitWork::Edit {
-                    text: self.editor.text(),
-                    about: self.assignment_ref.to_string(),
-                    extension: "md".into(),
-                };
-                self.external_edit = Some(cx.kit(work));
-            }
-            SHOW_VERSIONS => match self.remote.other {
-                Some(other) => cx.push(Version::draft(self.assignment_ref.clone(), other)),
-                None => cx.push(ListScreen::new(History::new(self.assignment_ref.clone()))),
-            },
-            TYPE => self.typing = true,
-            REFRESH => self.read_server(cx),
-            BACK if self.typing => self.typing = false,
-            BACK => {
-                self.on_quit(cx);
-                return false;
-            }
-            _ => return self.apply_edit(|editor| editor.act(action), cx),
-        }
-        true
-    }
-
-    fn text_focus(&self) -> bool {
-        self.typing
-    }
-
-    fn key(&mut self, key: KeyEvent, cx: &mut Cx<'_, Student>) {
-        if let Some(buffered) = &mut self.buffered_input {
-            return buffered.push(BufferedInput::Key(key));
-        }
-        if !self.typing {
-            // Outside typing mode, the up, down and page keys still move through the text.
-            if matches!(key.code, KeyCode::Down | KeyCode::Up | KeyCode::PageDown | KeyCode::PageUp) {
-                self.editor.key(key);
-            }
-            return;
-        }
-        self.apply_edit(|editor| editor.key(key), cx);
-        if let Some(copied) = self.editor.take_copied() {
-            cx.kit(KitWork::Copy(copied));
-        }
-    }
-
-    fn paste(&mut self, pasted: &str, cx: &mut Cx<'_, Student>) {
-        self.typing = true;
-        if let Some(buffered) = &mut self.buffered_input {
-            return buffered.push(BufferedInput::Paste(pasted.to_owned()));
-        }
-        self.editor.paste(pasted);
-        self.text_changed(cx);
-    }
-
-    fn mouse(&mut self, event: MouseEvent, _cx: &mut Cx<'_, Student>) {
-        self.editor.mouse(event);
-    }
-
-    fn received(&mut self, request: RequestId, message: Message, cx: &mut Cx<'_, Student>) {
+    fn on_message(&mut self, request: RequestId, message: Message, cx: &mut Cx<'_, Student>) {
         match message {
             Message::KeptDraft(local_draft) if request == self.opening => self.on_local_loaded(local_draft, cx),
             Message::ServerDraft(draft) if self.remote.reading == Some(request) => self.on_remote_loaded(draft, cx),
@@ -333,18 +239,6 @@ impl Screen<Student> for Draft {
         }
     }
 
-    fn changed(&mut self, change: &WatchItem, cx: &mut Cx<'_, Student>) {
-        if concerns(change, None, &[v1::EventKind::Draft]) {
-            self.on_remote_changed(change, cx);
-        }
-    }
-
-    /// Warns a guest if saving to the server failed, because guests have no local draft after they disconnect.
-    fn unsaved(&self, _model: &Model) -> Option<Unsaved> {
-        (lectern_frontend::session::guest::is_on() && self.remote.failure.is_some())
-            .then(|| Unsaved::Typed("your draft".into()))
-    }
-
     fn on_quit(&mut self, cx: &mut Cx<'_, Student>) {
         if self.buffered_input.is_some() {
             // The draft hasn't loaded yet, so there are no edits to save.
@@ -359,6 +253,117 @@ impl Screen<Student> for Draft {
         self.remote.loaded = true;
         self.remote.saving.take_if(|saving| saving.revision != revision);
         self.save_remote(cx);
+    }
+
+    fn on_key(&mut self, key: KeyEvent, cx: &mut Cx<'_, Student>) {
+        if let Some(buffered) = &mut self.buffered_input {
+            return buffered.push(BufferedInput::Key(key));
+        }
+        if !self.typing {
+            // Outside typing mode, the up, down and page keys still move through the text.
+            if matches!(key.code, KeyCode::Down | KeyCode::Up | KeyCode::PageDown | KeyCode::PageUp) {
+                self.editor.key(key);
+            }
+            return;
+        }
+        self.apply_edit(|editor| editor.key(key), cx);
+        if let Some(copied) = self.editor.take_copied() {
+            cx.kit(KitWork::Copy(copied));
+        }
+    }
+}
+
+impl Screen<Student> for Draft {
+    fn about(&self, _model: &Model) -> About {
+        About::new(&DRAFT_SCOPE, "draft").exclusive()
+    }
+
+    fn disabled(&self, action: &Action, model: &Model) -> Option<String> {
+        match *action {
+            SUBMIT_DRAFT if self.editor.is_empty() => Some("Write something first.".into()),
+            SUBMIT_DRAFT if model.sending.contains(&self.assignment_ref) => Some("Still submitting.".into()),
+            SUBMIT_DRAFT => {
+                self.editor.excess().map(|bytes| format!("The text is too long by {}.", text::size(bytes as u64)))
+            }
+            SHOW_VERSIONS if self.remote.other.is_none() && self.remote.base == 0 => {
+                Some("No version is saved on the server yet.".into())
+            }
+            TYPE if self.typing => Some("You are typing.".into()),
+            _ => None,
+        }
+    }
+
+    fn on(&mut self, event: Event<'_, Student>, cx: &mut Cx<'_, Student>) {
+        match event {
+            Event::Opened => self.on_open(cx),
+            Event::Resumed => self.on_resume(cx),
+            Event::Received(request, message) => self.on_message(request, message, cx),
+            Event::Kit(request, answer) => self.on_kit_answer(request, answer, cx),
+            Event::Changed(change) => {
+                if concerns(change, None, &[v1::EventKind::Draft]) {
+                    self.on_remote_changed(change, cx);
+                }
+            }
+            Event::Quit => self.on_quit(cx),
+            _ => {}
+        }
+    }
+
+    fn act(&mut self, action: &Action, cx: &mut Cx<'_, Student>) -> bool {
+        match *action {
+            SUBMIT_DRAFT => self.submit(cx),
+            EXTERNAL_EDITOR if self.buffered_input.is_some() => {
+                cx.toast(Tone::Plain, "Your draft is still loading. Try again in a moment.");
+            }
+            EXTERNAL_EDITOR => {
+                let work = KitWork::Edit {
+                    text: self.editor.text(),
+                    about: self.assignment_ref.to_string(),
+                    extension: "md".into(),
+                };
+                self.external_edit = Some(cx.kit(work));
+            }
+            SHOW_VERSIONS => match self.remote.other {
+                Some(other) => cx.push(Version::draft(self.assignment_ref.clone(), other)),
+                None => cx.push(ListScreen::new(History::new(self.assignment_ref.clone()))),
+            },
+            TYPE => self.typing = true,
+            REFRESH => self.read_server(cx),
+            BACK if self.typing => self.typing = false,
+            BACK => {
+                self.on_quit(cx);
+                return false;
+            }
+            _ => return self.apply_edit(|editor| editor.act(action), cx),
+        }
+        true
+    }
+
+    fn text_focus(&mut self) -> bool {
+        self.typing
+    }
+
+    fn input(&mut self, input: UserInput<'_>, cx: &mut Cx<'_, Student>) {
+        match input {
+            UserInput::Key(key) => self.on_key(key, cx),
+            UserInput::Paste(pasted) => {
+                self.typing = true;
+                if let Some(buffered) = &mut self.buffered_input {
+                    return buffered.push(BufferedInput::Paste(pasted.to_owned()));
+                }
+                self.editor.paste(pasted);
+                self.text_changed(cx);
+            }
+            UserInput::Mouse(event) => {
+                self.editor.mouse(event);
+            }
+        }
+    }
+
+    /// Warns a guest if saving to the server failed, because guests have no local draft after they disconnect.
+    fn unsaved(&self, _model: &Model) -> Option<Unsaved> {
+        (lectern_frontend::session::guest::is_on() && self.remote.failure.is_some())
+            .then(|| Unsaved::Typed("your draft".into()))
     }
 
     fn wakes_at(&self, model: &Model, now_ms: i64) -> Option<i64> {

@@ -5,7 +5,7 @@ use lectern_client::{WatchItem, new_key};
 use lectern_proto::v1;
 use lectern_tui_kit::action::UNDO;
 use lectern_tui_kit::remote::{Failure, RequestId};
-use lectern_tui_kit::screen::{Cx, Screen as _, Tone};
+use lectern_tui_kit::screen::{Cx, Screen as _, Tone, UserInput};
 
 use super::{BufferedInput, Draft};
 use crate::app::effects::Effect;
@@ -190,8 +190,8 @@ impl Draft {
         }
         for typed in buffered {
             match typed {
-                BufferedInput::Key(key) => self.key(key, cx),
-                BufferedInput::Paste(text) => self.paste(&text, cx),
+                BufferedInput::Key(key) => self.input(UserInput::Key(key), cx),
+                BufferedInput::Paste(text) => self.input(UserInput::Paste(&text), cx),
             }
         }
     }

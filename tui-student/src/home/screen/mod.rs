@@ -13,20 +13,21 @@ mod week;
 use std::cell::Cell;
 use std::collections::BTreeSet;
 
-use crossterm::event::{MouseEvent, MouseEventKind};
+use crossterm::event::MouseEventKind;
 use lectern_client::WatchItem;
 use lectern_frontend::features::courses::home::deadline;
 use lectern_proto::{unread, v1};
-use lectern_tui_kit::action::{Action, BOTTOM, DOWN, OPEN, REFRESH, Scope, TOP, UP, panel_index};
+use lectern_tui_kit::action::{Action, BOTTOM, DOWN, OPEN, REFRESH, TOP, UP, panel_index};
 use lectern_tui_kit::operation::{Live, LiveData, Ticket};
 use lectern_tui_kit::program::concerns;
 use lectern_tui_kit::remote::RequestId;
 use lectern_tui_kit::render_context::Canvas;
-use lectern_tui_kit::screen::{Confirm, Cx, Screen, Tone};
+use lectern_tui_kit::screen::{About, Confirm, Cx, Event, Screen, Tone, UserInput};
 use lectern_tui_kit::selection::Selection;
 use lectern_tui_kit::shared::account;
 use lectern_tui_kit::shared::courses::CourseRow;
 use lectern_tui_kit::shared::discussion::{Role, ThreadScreen, open_announcement};
+use lectern_tui_kit::widgets::Outcome;
 use lectern_tui_kit::widgets::Part;
 use lectern_tui_kit::widgets::table::Table;
 use lectern_tui_kit::{placeholders, shared, text};
@@ -357,15 +358,83 @@ impl Home {
             self.update_tables(cx);
         }
     }
+
+    fn on_open(&mut self, cx: &mut Cx<'_, Student>) {
+        if account::require_sign_in(cx) {
+            return;
+        }
+        if let Some(home) = &cx.model.home {
+            self.home.put(home.clone());
+        }
+        self.update_tables(cx);
+        if cx.model.home.is_none() {
+            cx.request(Effect::LastHome { username: cx.model.account.username.clone() });
+        }
+        // Following chooses the node that serves the reads, so it starts first.
+        cx.run(Effect::Follow);
+        self.load(cx);
+        cx.run(Effect::SendQueued { username: cx.model.account.username.clone() });
+    }
+
+    fn on_answers(&mut self, cx: &mut Cx<'_, Student>) {
+        if let Some(home) = self.home.arrived().cloned() {
+            self.show_loaded(home, cx);
+            if self.lost_work.query().is_none() {
+                self.lost_work.set(LostWork);
+            }
+            for post in std::mem::take(&mut self.early_posts) {
+                self.show_post(&post, cx);
+            }
+        }
+        if let Some(Ok(found)) = self.quiz_requests.iter_mut().find_map(Ticket::take) {
+            let quiz = found.quiz.unwrap_or_default();
+            let running = found.attempts.into_iter().find(sheet::is_open);
+            self.running_attempts.extend(running.map(|it| (AssignmentRef::new(&quiz.course_slug, &quiz.slug), it)));
+            self.update_tables(cx);
+        }
+    }
+
+    fn on_message(&mut self, request: RequestId, message: Message, cx: &mut Cx<'_, Student>) {
+        match message {
+            Message::LastHome(Some(home)) => self.show_cached(*home, cx),
+            Message::Shared(shared::Message::Account(account::Message::SignOutFinished(left))) => match left {
+                Ok(signed_out) => {
+                    cx.run(Effect::ForgetHome { username: cx.model.account.username.clone() });
+                    account::finish_sign_out(signed_out, cx);
+                }
+                Err(failure) => {
+                    cx.toast(Tone::Bad, format!("Not signed out: {}", placeholders::failure_message(&failure)));
+                }
+            },
+            Message::Shared(shared::Message::Account(account::Message::InvitationAnswered(answer))) => {
+                if self.invitation_reply.finish(request, answer, cx) {
+                    self.load(cx);
+                }
+            }
+            _ => {}
+        }
+    }
+
+    fn on_change(&mut self, change: &WatchItem, cx: &mut Cx<'_, Student>) {
+        if let WatchItem::Event(v1::WatchEvent { unread: Some(post), .. }) = change
+            && self.show_post(post, cx)
+        {
+            return;
+        }
+
+        let kind = if let WatchItem::Event(event) = change { Some(event.kind()) } else { None };
+        if kind.is_none_or(|kind| kind == v1::EventKind::Assignment) {
+            self.requested_courses.clear();
+        }
+        if !matches!(kind, Some(v1::EventKind::Audit | v1::EventKind::HelpQueue | v1::EventKind::HelpPosition)) {
+            self.load(cx);
+        }
+    }
 }
 
 impl Screen<Student> for Home {
-    fn scope(&self) -> &'static Scope {
-        &HOME_SCOPE
-    }
-
-    fn title(&self, _model: &Model) -> String {
-        "home".into()
+    fn about(&self, _model: &Model) -> About {
+        About::new(&HOME_SCOPE, "home").home()
     }
 
     fn selection(&self, _model: &Model, _opened_for: Selection) -> Selection {
@@ -391,31 +460,27 @@ impl Screen<Student> for Home {
         Some(reason.into())
     }
 
-    fn opened(&mut self, cx: &mut Cx<'_, Student>) {
-        if account::require_sign_in(cx) {
-            return;
+    fn on(&mut self, event: Event<'_, Student>, cx: &mut Cx<'_, Student>) {
+        match event {
+            Event::Opened => self.on_open(cx),
+            Event::Resumed => {
+                self.running_attempts.clear();
+                self.update_tables(cx);
+                self.load(cx);
+            }
+            Event::ModelChanged => self.update_tables(cx),
+            Event::Answered => self.on_answers(cx),
+            Event::Received(request, message) => self.on_message(request, message, cx),
+            Event::Confirmed(request) => {
+                if request == self.sign_out_prompt {
+                    cx.request_shared(shared::Effect::Account(account::Effect::SignOut));
+                }
+                self.invitation_reply.confirmed(request, cx);
+            }
+            Event::Changed(change) => self.on_change(change, cx),
+            Event::Woke => self.load_preview_data(cx),
+            _ => {}
         }
-        if let Some(home) = &cx.model.home {
-            self.home.put(home.clone());
-        }
-        self.update_tables(cx);
-        if cx.model.home.is_none() {
-            cx.request(Effect::LastHome { username: cx.model.account.username.clone() });
-        }
-        // Following chooses the node that serves the reads, so it starts first.
-        cx.run(Effect::Follow);
-        self.load(cx);
-        cx.run(Effect::SendQueued { username: cx.model.account.username.clone() });
-    }
-
-    fn resumed(&mut self, cx: &mut Cx<'_, Student>) {
-        self.running_attempts.clear();
-        self.update_tables(cx);
-        self.load(cx);
-    }
-
-    fn model_changed(&mut self, cx: &mut Cx<'_, Student>) {
-        self.update_tables(cx);
     }
 
     fn act(&mut self, action: &Action, cx: &mut Cx<'_, Student>) -> bool {
@@ -444,34 +509,27 @@ impl Screen<Student> for Home {
         true
     }
 
-    fn part(&self) -> Option<&dyn Part> {
-        // Only the focused table gets keys. A filter that was started in another section resumes when that section is
-        // focused again.
-        Some(match self.focus {
-            Section::Due => &self.due,
-            Section::Courses => &self.courses,
-            Section::Unread => &self.unread,
-            Section::Grades => &self.grades,
-        })
-    }
-
-    fn part_mut(&mut self) -> Option<&mut dyn Part> {
+    fn part(&mut self) -> Option<&mut dyn Part> {
         Some(self.focused_table())
     }
 
-    fn mouse(&mut self, event: MouseEvent, cx: &mut Cx<'_, Student>) {
-        let at = Position::new(event.column, event.row);
-        let hit = self.areas.get().iter().position(|area| area.contains(at));
-        let Some(section) = hit.map(|at| Section::ALL[at]) else { return };
-        // The first click on a section only focuses the section. A row opens only if it is already selected when the
-        // user clicks it.
-        let had_focus = section == self.focus;
-        if had_focus || matches!(event.kind, MouseEventKind::Down(_)) {
-            self.focus = section;
-            let outcome = self.focused_table().mouse(event);
-            if had_focus {
-                self.on_outcome(outcome, cx);
+    fn input(&mut self, input: UserInput<'_>, cx: &mut Cx<'_, Student>) {
+        if let UserInput::Mouse(event) = input {
+            let at = Position::new(event.column, event.row);
+            let hit = self.areas.get().iter().position(|area| area.contains(at));
+            let Some(section) = hit.map(|at| Section::ALL[at]) else { return };
+            // The first click on a section only focuses the section. A row opens only if it is already selected when the
+            // user clicks it.
+            let had_focus = section == self.focus;
+            if had_focus || matches!(event.kind, MouseEventKind::Down(_)) {
+                self.focus = section;
+                let outcome = self.focused_table().mouse(event);
+                if had_focus && outcome == Outcome::Chosen {
+                    cx.try_act(self, &OPEN);
+                }
             }
+        } else {
+            cx.pass_input(self, input);
         }
     }
 
@@ -479,84 +537,10 @@ impl Screen<Student> for Home {
         vec![&mut self.home, &mut self.lost_work]
     }
 
-    fn answered(&mut self, cx: &mut Cx<'_, Student>) {
-        if let Some(home) = self.home.arrived().cloned() {
-            self.show_loaded(home, cx);
-            if self.lost_work.query().is_none() {
-                self.lost_work.set(LostWork);
-            }
-            for post in std::mem::take(&mut self.early_posts) {
-                self.show_post(&post, cx);
-            }
-        }
-        if let Some(Ok(found)) = self.quiz_requests.iter_mut().find_map(Ticket::take) {
-            let quiz = found.quiz.unwrap_or_default();
-            let running = found.attempts.into_iter().find(sheet::is_open);
-            self.running_attempts.extend(running.map(|it| (AssignmentRef::new(&quiz.course_slug, &quiz.slug), it)));
-            self.update_tables(cx);
-        }
-    }
-
-    fn received(&mut self, request: RequestId, message: Message, cx: &mut Cx<'_, Student>) {
-        match message {
-            Message::LastHome(Some(home)) => self.show_cached(*home, cx),
-            Message::Shared(shared::Message::Account(account::Message::SignOutFinished(left))) => match left {
-                Ok(signed_out) => {
-                    cx.run(Effect::ForgetHome { username: cx.model.account.username.clone() });
-                    account::finish_sign_out(signed_out, cx);
-                }
-                Err(failure) => {
-                    cx.toast(Tone::Bad, format!("Not signed out: {}", placeholders::failure_message(&failure)));
-                }
-            },
-            Message::Shared(shared::Message::Account(account::Message::InvitationAnswered(answer))) => {
-                if self.invitation_reply.finish(request, answer, cx) {
-                    self.load(cx);
-                }
-            }
-            _ => {}
-        }
-    }
-
-    fn confirmed(&mut self, request: RequestId, cx: &mut Cx<'_, Student>) {
-        if request == self.sign_out_prompt {
-            cx.request_shared(shared::Effect::Account(account::Effect::SignOut));
-        }
-        self.invitation_reply.confirmed(request, cx);
-    }
-
-    fn changed(&mut self, change: &WatchItem, cx: &mut Cx<'_, Student>) {
-        if let WatchItem::Event(v1::WatchEvent { unread: Some(post), .. }) = change
-            && self.show_post(post, cx)
-        {
-            return;
-        }
-
-        let kind = if let WatchItem::Event(event) = change { Some(event.kind()) } else { None };
-        if kind.is_none_or(|kind| kind == v1::EventKind::Assignment) {
-            self.requested_courses.clear();
-        }
-        if !matches!(kind, Some(v1::EventKind::Audit | v1::EventKind::HelpQueue | v1::EventKind::HelpPosition)) {
-            self.load(cx);
-        }
-    }
-
     /// Other screens take the list of courses from the home.
     fn needs_while_hidden(&self, change: &WatchItem, _model: &Model) -> bool {
         matches!(change, WatchItem::Event(_))
             && concerns(change, None, &[v1::EventKind::Course, v1::EventKind::Enrollment])
-    }
-
-    fn is_home(&self) -> bool {
-        true
-    }
-
-    fn suggests(&self, tip: &Action) -> bool {
-        *tip != TESTS || self.tested_task().is_some_and(Task::is_failing)
-    }
-
-    fn woke(&mut self, cx: &mut Cx<'_, Student>) {
-        self.load_preview_data(cx);
     }
 
     fn wakes_at(&self, model: &Model, now_ms: i64) -> Option<i64> {

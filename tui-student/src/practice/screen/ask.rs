@@ -1,18 +1,17 @@
 //! A practice session. It asks one question at a time, shows the correct answer as soon as the student has answered,
 //! and sums up each round.
 
-use crossterm::event::MouseEvent;
 use lectern_frontend::features::quizzes::rounds::{self, Topic, topic_name};
 use lectern_proto::v1;
 use lectern_proto::v1::Answer;
-use lectern_tui_kit::action::{Action, BACK, BOTTOM, DOWN, PAGE_DOWN, PAGE_UP, Scope, TOP, UP};
+use lectern_tui_kit::action::{Action, BACK, BOTTOM, DOWN, PAGE_DOWN, PAGE_UP, TOP, UP};
 use lectern_tui_kit::operation::Ticket;
 use lectern_tui_kit::quiz::actions::{OPTIONS, SCROLL_DOWN, SCROLL_UP};
 use lectern_tui_kit::quiz::question_view::instruction_for;
 use lectern_tui_kit::quiz::scroll::QuestionScroll;
-use lectern_tui_kit::remote::{Failure, RequestId};
+use lectern_tui_kit::remote::Failure;
 use lectern_tui_kit::render_context::Canvas;
-use lectern_tui_kit::screen::{Cx, Screen, Tone, Unsaved};
+use lectern_tui_kit::screen::{About, Cx, Event, Screen, Tone, Unsaved, UserInput};
 use lectern_tui_kit::shared::material;
 use lectern_tui_kit::subject::Subject;
 use lectern_tui_kit::widgets::line::LineInput;
@@ -218,6 +217,34 @@ impl PracticeScreen {
         let Some(citation) = self.passage.as_ref().and_then(|passage| passage.citation.clone()) else { return };
         material::open_citation(&self.course, &citation, cx);
     }
+
+    fn on_answers(&mut self, cx: &mut Cx<'_, Student>) {
+        match self.question_request.take() {
+            Some(Ok(asked)) => self.show_question(asked, cx),
+            Some(Err(failure)) if self.current.is_none() => self.failure = Some(failure),
+            Some(Err(failure)) => show_failure(&failure, "No question", cx),
+            None => {}
+        }
+        match self.answer_request.take() {
+            Some(Ok(answered)) => self.show_feedback(answered, cx),
+            Some(Err(failure)) => show_failure(&failure, "Not answered", cx),
+            None => {}
+        }
+        if let Some(Ok(passage)) = self.passage_request.take() {
+            self.passage = passage;
+        }
+        if let Some(Ok(topics)) = self.topics_request.take() {
+            self.topics = topics.into_iter().filter(|topic| topic.practice.is_some()).collect();
+        }
+    }
+
+    fn on_outcome(&mut self, outcome: Outcome, cx: &mut Cx<'_, Student>) {
+        match outcome {
+            Outcome::Chosen => cx.try_act(self, &SUBMIT_ANSWER),
+            Outcome::Left => self.commit_input(),
+            Outcome::Changed | Outcome::Ignored => {}
+        }
+    }
 }
 
 fn show_failure(failure: &Failure, prefix: &str, cx: &mut Cx<'_, Student>) {
@@ -225,8 +252,13 @@ fn show_failure(failure: &Failure, prefix: &str, cx: &mut Cx<'_, Student>) {
 }
 
 impl Screen<Student> for PracticeScreen {
-    fn scope(&self) -> &'static Scope {
-        &PRACTICE_SCOPE
+    fn about(&self, _model: &Model) -> About {
+        let title: String = match self.round() {
+            Some(round) => topic_name(&round.topic),
+            None if self.topic.is_empty() => "question".into(),
+            None => text::clean(&self.topic),
+        };
+        About::new(&PRACTICE_SCOPE, title)
     }
 
     fn subject(&self) -> Option<Subject> {
@@ -236,14 +268,6 @@ impl Screen<Student> for PracticeScreen {
             (cited.material_title.clone(), v1::OpenPage { material_id: cited.material_id.clone(), page })
         });
         Some(Subject { reading, ..Subject::course(&self.course) })
-    }
-
-    fn title(&self, _model: &Model) -> String {
-        match self.round() {
-            Some(round) => topic_name(&round.topic),
-            None if self.topic.is_empty() => "question".into(),
-            None => text::clean(&self.topic),
-        }
     }
 
     fn bar_label(&self, action: &Action) -> &'static str {
@@ -279,8 +303,13 @@ impl Screen<Student> for PracticeScreen {
         }
     }
 
-    fn opened(&mut self, cx: &mut Cx<'_, Student>) {
-        self.request_next_question(cx);
+    fn on(&mut self, event: Event<'_, Student>, cx: &mut Cx<'_, Student>) {
+        match event {
+            Event::Opened => self.request_next_question(cx),
+            Event::Answered => self.on_answers(cx),
+            Event::Confirmed(_) => self.reveal_answer(cx),
+            _ => {}
+        }
     }
 
     fn act(&mut self, action: &Action, cx: &mut Cx<'_, Student>) -> bool {
@@ -291,7 +320,7 @@ impl Screen<Student> for PracticeScreen {
         match *action {
             BACK if self.input.is_some() => self.commit_input(),
             SUBMIT_ANSWER if self.question_request.is_running() => {}
-            SUBMIT_ANSWER if self.feedback.is_some() => self.try_act(&NEXT_PRACTICE, cx),
+            SUBMIT_ANSWER if self.feedback.is_some() => cx.try_act(self, &NEXT_PRACTICE),
             SUBMIT_ANSWER => {
                 self.commit_input();
                 let Some(question) = self.question() else { return true };
@@ -325,51 +354,20 @@ impl Screen<Student> for PracticeScreen {
         true
     }
 
-    fn part(&self) -> Option<&dyn Part> {
-        self.input.as_ref().map(|line| line as &dyn Part)
-    }
-
-    fn part_mut(&mut self) -> Option<&mut dyn Part> {
+    fn part(&mut self) -> Option<&mut dyn Part> {
         self.input.as_mut().map(|line| line as &mut dyn Part)
     }
 
-    fn mouse(&mut self, event: MouseEvent, _cx: &mut Cx<'_, Student>) {
-        self.scroll.mouse(event);
-        for scroll in &mut self.card_scrolls {
-            scroll.mouse(event);
+    fn input(&mut self, input: UserInput<'_>, cx: &mut Cx<'_, Student>) {
+        if let UserInput::Mouse(event) = input {
+            self.scroll.mouse(event);
+            for scroll in &mut self.card_scrolls {
+                scroll.mouse(event);
+            }
+        } else {
+            let outcome = input.give_to(self.part());
+            self.on_outcome(outcome, cx);
         }
-    }
-
-    fn on_outcome(&mut self, outcome: Outcome, cx: &mut Cx<'_, Student>) {
-        match outcome {
-            Outcome::Chosen => self.try_act(&SUBMIT_ANSWER, cx),
-            Outcome::Left => self.commit_input(),
-            Outcome::Changed | Outcome::Ignored => {}
-        }
-    }
-
-    fn answered(&mut self, cx: &mut Cx<'_, Student>) {
-        match self.question_request.take() {
-            Some(Ok(asked)) => self.show_question(asked, cx),
-            Some(Err(failure)) if self.current.is_none() => self.failure = Some(failure),
-            Some(Err(failure)) => show_failure(&failure, "No question", cx),
-            None => {}
-        }
-        match self.answer_request.take() {
-            Some(Ok(answered)) => self.show_feedback(answered, cx),
-            Some(Err(failure)) => show_failure(&failure, "Not answered", cx),
-            None => {}
-        }
-        if let Some(Ok(passage)) = self.passage_request.take() {
-            self.passage = passage;
-        }
-        if let Some(Ok(topics)) = self.topics_request.take() {
-            self.topics = topics.into_iter().filter(|topic| topic.practice.is_some()).collect();
-        }
-    }
-
-    fn confirmed(&mut self, _request: RequestId, cx: &mut Cx<'_, Student>) {
-        self.reveal_answer(cx);
     }
 
     fn unsaved(&self, _model: &Model) -> Option<Unsaved> {

@@ -7,12 +7,12 @@ pub mod view;
 use lectern_frontend::features::quizzes::quiz;
 use lectern_proto::v1;
 use lectern_proto::v1::QuizAttemptState;
-use lectern_tui_kit::action::{Action, BACK, OPEN, Scope};
+use lectern_tui_kit::action::{Action, BACK, OPEN};
 use lectern_tui_kit::mutation::Mutation;
 use lectern_tui_kit::operation::{Live, LiveData};
 use lectern_tui_kit::remote::RequestId;
 use lectern_tui_kit::render_context::{Canvas, RenderContext, is_short};
-use lectern_tui_kit::screen::{Confirm, Cx, Screen, Tone};
+use lectern_tui_kit::screen::{About, Confirm, Cx, Event, Screen, Tone, UserInput};
 use lectern_tui_kit::subject::Subject;
 use lectern_tui_kit::widgets::line::LineInput;
 use lectern_tui_kit::widgets::table::{Column, Table, Width};
@@ -26,7 +26,7 @@ use crate::app::model::{AssignmentRef, Model, stale_home};
 use crate::app::program::Student;
 use crate::courses::AssignmentDetails;
 use crate::extensions;
-use crate::extensions::screen::MoreTimeScreen;
+use crate::extensions::screen as more_time;
 use crate::quizzes::QuizOverview;
 use crate::quizzes::keys::{QUIZ_SCOPE, START_ATTEMPT};
 use crate::ui::keys::MORE_TIME;
@@ -161,24 +161,39 @@ impl QuizScreen {
         }
         lines
     }
+
+    fn on_message(&mut self, request: RequestId, message: Message, cx: &mut Cx<'_, Student>) {
+        let Message::QuizStarted(answer) = message else { return };
+        if let Some(begun) = self.start_request.finish(request, answer) {
+            self.code_input = None;
+            cx.set_cluster_time(begun.now_ms);
+            cx.push(QuizAttemptScreen::started(self.assignment_ref.clone(), begun));
+        } else if let Some(failure) = self.start_request.failure() {
+            cx.toast(Tone::Bad, format!("Not started: {}", placeholders::failure_message(failure)));
+            cx.model.sittings.starting = None;
+
+            // The attempt may have started all the same, and its event was ignored.
+            if failure.transient {
+                cx.model.stale_home.is_stale = true;
+                stale_home::refresh(cx);
+            }
+            self.on(Event::Resumed, cx);
+        }
+    }
 }
 
 impl Screen<Student> for QuizScreen {
-    fn scope(&self) -> &'static Scope {
-        &QUIZ_SCOPE
+    fn about(&self, _model: &Model) -> About {
+        About::new(&QUIZ_SCOPE, self.assignment_ref.to_string())
     }
 
     fn subject(&self) -> Option<Subject> {
         Some(Subject::assignment(&self.assignment_ref))
     }
 
-    fn title(&self, _model: &Model) -> String {
-        self.assignment_ref.to_string()
-    }
-
     fn disabled(&self, action: &Action, _model: &Model) -> Option<String> {
         match *action {
-            MORE_TIME => MoreTimeScreen::unavailable(self.assignment()),
+            MORE_TIME => more_time::unavailable(self.assignment()),
             START_ATTEMPT if self.quiz().is_none() => Some("The quiz is not loaded yet.".into()),
             START_ATTEMPT if self.start_request.is_under_way() => Some("The attempt is starting.".into()),
             START_ATTEMPT if self.quiz().is_some_and(|quiz| quiz.barred) => {
@@ -200,17 +215,27 @@ impl Screen<Student> for QuizScreen {
         vec![&mut self.quiz, &mut self.assignment]
     }
 
-    fn answered(&mut self, cx: &mut Cx<'_, Student>) {
-        if let Some(found) = self.quiz.arrived() {
-            cx.set_cluster_time(found.now_ms);
-            // List the latest attempt first, since it is the one the student usually wants.
-            self.attempts.set_rows(found.attempts.iter().rev().cloned().collect());
+    fn on(&mut self, event: Event<'_, Student>, cx: &mut Cx<'_, Student>) {
+        match event {
+            Event::Answered => {
+                if let Some(found) = self.quiz.arrived() {
+                    cx.set_cluster_time(found.now_ms);
+                    // List the latest attempt first, since it is the one the student usually wants.
+                    self.attempts.set_rows(found.attempts.iter().rev().cloned().collect());
+                }
+            }
+            Event::Resumed => {
+                self.quiz.reload();
+                self.assignment.reload();
+            }
+            Event::Received(request, message) => self.on_message(request, message, cx),
+            Event::Confirmed(request) => {
+                if self.start_prompt.take_if(|prompt| *prompt == request).is_some() {
+                    self.start_attempt(String::new(), cx);
+                }
+            }
+            _ => {}
         }
-    }
-
-    fn resumed(&mut self, _cx: &mut Cx<'_, Student>) {
-        self.quiz.reload();
-        self.assignment.reload();
     }
 
     fn act(&mut self, action: &Action, cx: &mut Cx<'_, Student>) -> bool {
@@ -219,63 +244,35 @@ impl Screen<Student> for QuizScreen {
             START_ATTEMPT => self.begin(cx),
             MORE_TIME => {
                 if let Some(assignment) = self.assignment() {
-                    MoreTimeScreen::open(assignment, cx);
+                    more_time::open(assignment, cx);
                 }
             }
             OPEN => match self.attempts.selected() {
                 Some(attempt) => cx.push(QuizAttemptScreen::new(self.assignment_ref.clone(), attempt.attempt)),
-                None => self.try_act(&START_ATTEMPT, cx),
+                None => cx.try_act(self, &START_ATTEMPT),
             },
             _ => return self.attempts.act(action),
         }
         true
     }
 
-    fn part(&self) -> Option<&dyn Part> {
-        Some(self.code_input.as_ref().map_or(&self.attempts as &dyn Part, |code| code as &dyn Part))
-    }
-
-    fn part_mut(&mut self) -> Option<&mut dyn Part> {
+    fn part(&mut self) -> Option<&mut dyn Part> {
         Some(match &mut self.code_input {
             Some(code) => code,
             None => &mut self.attempts,
         })
     }
 
-    fn on_outcome(&mut self, outcome: Outcome, cx: &mut Cx<'_, Student>) {
+    fn input(&mut self, input: UserInput<'_>, cx: &mut Cx<'_, Student>) {
+        let outcome = input.give_to(self.part());
         match (outcome, &self.code_input) {
             (Outcome::Chosen, Some(code)) => {
                 let code = code.text().trim().to_owned();
                 self.start_attempt(code, cx);
             }
             (Outcome::Left, Some(_)) => self.code_input = None,
-            (Outcome::Chosen, None) => self.try_act(&OPEN, cx),
+            (Outcome::Chosen, None) => cx.try_act(self, &OPEN),
             _ => {}
-        }
-    }
-
-    fn received(&mut self, request: RequestId, message: Message, cx: &mut Cx<'_, Student>) {
-        let Message::QuizStarted(answer) = message else { return };
-        if let Some(begun) = self.start_request.finish(request, answer) {
-            self.code_input = None;
-            cx.set_cluster_time(begun.now_ms);
-            cx.push(QuizAttemptScreen::started(self.assignment_ref.clone(), begun));
-        } else if let Some(failure) = self.start_request.failure() {
-            cx.toast(Tone::Bad, format!("Not started: {}", placeholders::failure_message(failure)));
-            cx.model.sittings.starting = None;
-
-            // The attempt may have started all the same, and its event was ignored.
-            if failure.transient {
-                cx.model.stale_home.is_stale = true;
-                stale_home::refresh(cx);
-            }
-            self.resumed(cx);
-        }
-    }
-
-    fn confirmed(&mut self, request: RequestId, cx: &mut Cx<'_, Student>) {
-        if self.start_prompt.take_if(|prompt| *prompt == request).is_some() {
-            self.start_attempt(String::new(), cx);
         }
     }
 

@@ -4,12 +4,12 @@
 //! automatically. Typed text is saved periodically and when the student leaves the field. The cluster's clock decides
 //! when the attempt ends, regardless of the timer on this screen.
 
-use crossterm::event::{KeyCode, KeyEvent, MouseEvent};
+use crossterm::event::{KeyCode, KeyEvent};
 use lectern_client::{Reason, WatchItem, new_key};
 use lectern_frontend::features::quizzes::quiz::non_numeric_warning;
 use lectern_proto::v1;
 use lectern_proto::v1::{Answer, ItemKind};
-use lectern_tui_kit::action::{Action, BACK, BOTTOM, DOWN, Scope, TOP, UP};
+use lectern_tui_kit::action::{Action, BACK, BOTTOM, DOWN, TOP, UP};
 use lectern_tui_kit::chord::Chord;
 use lectern_tui_kit::mutation::Mutation;
 use lectern_tui_kit::operation::{Live, LiveData};
@@ -20,7 +20,7 @@ use lectern_tui_kit::quiz::field::Field;
 use lectern_tui_kit::quiz::scroll::QuestionScroll;
 use lectern_tui_kit::remote::{Failure, RequestId};
 use lectern_tui_kit::render_context::Canvas;
-use lectern_tui_kit::screen::{Confirm, Cx, KitWork, Screen, Tone, Unsaved};
+use lectern_tui_kit::screen::{About, Confirm, Cx, Event, KitWork, Screen, Tone, Unsaved, UserInput};
 use lectern_tui_kit::widgets::{Outcome, Part};
 use lectern_tui_kit::{placeholders, program, quiz};
 use ratatui::layout::Rect;
@@ -367,43 +367,8 @@ impl QuizAttemptScreen {
             }
         }
     }
-}
 
-impl Screen<Student> for QuizAttemptScreen {
-    fn scope(&self) -> &'static Scope {
-        &TAKE_QUIZ_SCOPE
-    }
-
-    fn title(&self, _model: &Model) -> String {
-        format!("attempt {}", self.number)
-    }
-
-    fn is_exclusive(&self) -> bool {
-        true
-    }
-
-    fn disabled(&self, action: &Action, model: &Model) -> Option<String> {
-        let modifies_attempt =
-            *action == PICK || *action == CLEAR_ANSWER || *action == FINISH || OPTIONS.contains(action);
-        match *action {
-            _ if modifies_attempt && self.attempt.is_none() => Some("The attempt is not loaded yet.".into()),
-            _ if modifies_attempt && !self.is_open() => Some("This attempt is over.".into()),
-            SCROLL_DOWN | SCROLL_UP => self.scroll.disabled_reason(),
-            ASK_STAFF => exam_questions::screen::disabled_reason(&self.assignment_ref, self.is_open(), model),
-            FINISH if self.waits_to_finish || self.finish_request.is_under_way() => Some("Still submitting.".into()),
-            FINISH if self.first_refused().is_some() => self.refusal(),
-            FINISH if self.save_error.is_some() && !self.sheet.all_saved() => {
-                Some("An answer is still being saved. Wait a moment.".into())
-            }
-            _ => None,
-        }
-    }
-
-    fn queries(&mut self) -> Vec<&mut dyn LiveData<Student>> {
-        vec![&mut self.loaded]
-    }
-
-    fn answered(&mut self, cx: &mut Cx<'_, Student>) {
+    fn on_answers(&mut self, cx: &mut Cx<'_, Student>) {
         let Some((loaded, now_ms)) = self.loaded.arrived().cloned() else { return };
         cx.set_cluster_time(now_ms);
         if loaded.reopened {
@@ -430,88 +395,7 @@ impl Screen<Student> for QuizAttemptScreen {
         }
     }
 
-    fn resumed(&mut self, cx: &mut Cx<'_, Student>) {
-        // Retry refused answers, for example after the session expired and the student signed in again.
-        let questions = self.attempt.as_ref().map_or_default(|attempt| attempt.questions.as_slice());
-        for to_send in self.sheet.retry_refused(questions) {
-            self.send(Some(to_send), cx);
-        }
-    }
-
-    fn act(&mut self, action: &Action, cx: &mut Cx<'_, Student>) -> bool {
-        match *action {
-            BACK if self.input.is_some() => self.stop_typing(cx),
-            ASK_STAFF => exam_questions::screen::open(&self.assignment_ref, cx),
-            NEXT_QUESTION => self.go_to_question(self.question_index + 1, cx),
-            PREVIOUS_QUESTION => self.go_to_question(self.question_index.saturating_sub(1), cx),
-            TOP => self.go_to_question(0, cx),
-            BOTTOM => self.go_to_question(usize::MAX, cx),
-            DOWN | UP | SCROLL_DOWN | SCROLL_UP => {
-                let options = self.question().map_or(0, |question| question.options.len());
-                self.scroll.act(action, &mut self.cursor, options);
-            }
-            PICK if self.question().is_some_and(is_typed) => self.open_input(),
-            PICK if self.is_picked() => self.on_outcome(Outcome::Chosen, cx),
-            PICK => self.pick(self.cursor, cx),
-            CLEAR_ANSWER => self.ask_to_clear(cx),
-            FINISH => self.ask_to_finish(cx),
-            _ => match OPTIONS.iter().position(|option| option == action) {
-                // For a typed answer, the digit key starts the text instead of picking an option.
-                Some(option) if self.question().is_some_and(is_typed) => {
-                    self.open_input();
-                    self.paste(&(option + 1).to_string(), cx);
-                }
-                Some(option) => self.pick(option, cx),
-                None => return false,
-            },
-        }
-        true
-    }
-
-    fn part(&self) -> Option<&dyn Part> {
-        self.input.as_ref().map(|field| field as &dyn Part)
-    }
-
-    fn part_mut(&mut self) -> Option<&mut dyn Part> {
-        self.input.as_mut().map(|field| field as &mut dyn Part)
-    }
-
-    /// Passes the key to the input field. If the question takes a typed answer, Backspace or any character without a
-    /// key binding opens the field first.
-    fn key(&mut self, key: KeyEvent, cx: &mut Cx<'_, Student>) {
-        if Chord::of(&key).is_character() || key.code == KeyCode::Backspace {
-            self.open_input_if_needed();
-        }
-        if let Some(field) = &mut self.input {
-            let (outcome, copied) = (field.key(key), field.take_copied());
-            if let Some(copied) = copied {
-                cx.kit(KitWork::Copy(copied));
-            }
-            self.on_outcome(outcome, cx);
-        }
-    }
-
-    fn mouse(&mut self, event: MouseEvent, _cx: &mut Cx<'_, Student>) {
-        if !self.input.as_mut().is_some_and(|field| field.mouse(event).was_used()) {
-            self.scroll.mouse(event);
-        }
-    }
-
-    fn on_outcome(&mut self, outcome: Outcome, cx: &mut Cx<'_, Student>) {
-        match outcome {
-            Outcome::Changed if self.autosave_timer.is_none() => {
-                self.autosave_timer = Some(cx.request(Effect::Pause { ms: self.autosave_delay_ms(cx.now_ms) }));
-            }
-            // Advance to the next question, unless this is the last one.
-            Outcome::Chosen if self.attempt.as_ref().is_some_and(|it| self.question_index + 1 < it.questions.len()) => {
-                self.go_to_question(self.question_index + 1, cx);
-            }
-            Outcome::Chosen | Outcome::Left => self.stop_typing(cx),
-            Outcome::Changed | Outcome::Ignored => {}
-        }
-    }
-
-    fn received(&mut self, request: RequestId, message: Message, cx: &mut Cx<'_, Student>) {
+    fn on_message(&mut self, request: RequestId, message: Message, cx: &mut Cx<'_, Student>) {
         match message {
             Message::WaitingAnswers(stored) => {
                 for waiting in stored {
@@ -551,37 +435,158 @@ impl Screen<Student> for QuizAttemptScreen {
         }
     }
 
-    fn confirmed(&mut self, request: RequestId, cx: &mut Cx<'_, Student>) {
-        if self.clear_prompt.take() == Some(request) && self.is_open() {
-            self.set_answer(Answer::default(), cx);
+    /// Passes the key to the input field. If the question takes a typed answer, Backspace or any character without a
+    /// key binding opens the field first.
+    fn on_key(&mut self, key: KeyEvent, cx: &mut Cx<'_, Student>) {
+        if Chord::of(&key).is_character() || key.code == KeyCode::Backspace {
+            self.open_input_if_needed();
         }
-        if self.finish_prompt.take_if(|prompt| *prompt == request).is_some() {
-            self.waits_to_finish = true;
-            self.finish_if_saved(cx);
-        }
-    }
-
-    fn changed(&mut self, change: &WatchItem, _cx: &mut Cx<'_, Student>) {
-        use v1::EventKind::{Assignment, Grade, Quiz};
-        if program::concerns(change, None, &[Assignment, Grade]) {
-            self.loaded.reload();
-        } else if program::concerns(change, None, &[Quiz]) {
-            self.held_events.push(change.clone());
-            self.release_held_events();
+        if let Some(field) = &mut self.input {
+            let (outcome, copied) = (field.key(key), field.take_copied());
+            if let Some(copied) = copied {
+                cx.kit(KitWork::Copy(copied));
+            }
+            self.on_outcome(outcome, cx);
         }
     }
 
-    fn on_quit(&mut self, cx: &mut Cx<'_, Student>) {
-        self.stop_typing(cx);
+    fn on_outcome(&mut self, outcome: Outcome, cx: &mut Cx<'_, Student>) {
+        match outcome {
+            Outcome::Changed if self.autosave_timer.is_none() => {
+                self.autosave_timer = Some(cx.request(Effect::Pause { ms: self.autosave_delay_ms(cx.now_ms) }));
+            }
+            // Advance to the next question, unless this is the last one.
+            Outcome::Chosen if self.attempt.as_ref().is_some_and(|it| self.question_index + 1 < it.questions.len()) => {
+                self.go_to_question(self.question_index + 1, cx);
+            }
+            Outcome::Chosen | Outcome::Left => self.stop_typing(cx),
+            Outcome::Changed | Outcome::Ignored => {}
+        }
+    }
+}
+
+impl Screen<Student> for QuizAttemptScreen {
+    fn about(&self, _model: &Model) -> About {
+        About::new(&TAKE_QUIZ_SCOPE, format!("attempt {}", self.number)).exclusive()
     }
 
-    fn closing(&mut self, cx: &mut Cx<'_, Student>) {
-        for (request, number, answer) in self.sheet.queued_answers() {
-            let (username, assignment_ref) = (cx.model.account.username.clone(), self.assignment_ref.clone());
-            let (attempt, answer) = (self.number, answer.clone());
-            let next =
-                Effect::SaveAnswer { key: new_key(), username, assignment_ref, attempt, number, answer, base: 0 };
-            cx.model.next_answers.insert(request, next);
+    fn disabled(&self, action: &Action, model: &Model) -> Option<String> {
+        let modifies_attempt =
+            *action == PICK || *action == CLEAR_ANSWER || *action == FINISH || OPTIONS.contains(action);
+        match *action {
+            _ if modifies_attempt && self.attempt.is_none() => Some("The attempt is not loaded yet.".into()),
+            _ if modifies_attempt && !self.is_open() => Some("This attempt is over.".into()),
+            SCROLL_DOWN | SCROLL_UP => self.scroll.disabled_reason(),
+            ASK_STAFF => exam_questions::screen::disabled_reason(&self.assignment_ref, self.is_open(), model),
+            FINISH if self.waits_to_finish || self.finish_request.is_under_way() => Some("Still submitting.".into()),
+            FINISH if self.first_refused().is_some() => self.refusal(),
+            FINISH if self.save_error.is_some() && !self.sheet.all_saved() => {
+                Some("An answer is still being saved. Wait a moment.".into())
+            }
+            _ => None,
+        }
+    }
+
+    fn queries(&mut self) -> Vec<&mut dyn LiveData<Student>> {
+        vec![&mut self.loaded]
+    }
+
+    fn on(&mut self, event: Event<'_, Student>, cx: &mut Cx<'_, Student>) {
+        match event {
+            Event::Answered => self.on_answers(cx),
+            Event::Resumed => {
+                // Retry refused answers, for example after the session expired and the student signed in again.
+                let questions = self.attempt.as_ref().map_or_default(|attempt| attempt.questions.as_slice());
+                for to_send in self.sheet.retry_refused(questions) {
+                    self.send(Some(to_send), cx);
+                }
+            }
+            Event::Received(request, message) => self.on_message(request, message, cx),
+            Event::Confirmed(request) => {
+                if self.clear_prompt.take() == Some(request) && self.is_open() {
+                    self.set_answer(Answer::default(), cx);
+                }
+                if self.finish_prompt.take_if(|prompt| *prompt == request).is_some() {
+                    self.waits_to_finish = true;
+                    self.finish_if_saved(cx);
+                }
+            }
+            Event::Changed(change) => {
+                use v1::EventKind::{Assignment, Grade, Quiz};
+                if program::concerns(change, None, &[Assignment, Grade]) {
+                    self.loaded.reload();
+                } else if program::concerns(change, None, &[Quiz]) {
+                    self.held_events.push(change.clone());
+                    self.release_held_events();
+                }
+            }
+            Event::Quit => self.stop_typing(cx),
+            Event::Closing => {
+                for (request, number, answer) in self.sheet.queued_answers() {
+                    let (username, assignment_ref) = (cx.model.account.username.clone(), self.assignment_ref.clone());
+                    let (attempt, answer) = (self.number, answer.clone());
+                    let next = Effect::SaveAnswer {
+                        key: new_key(),
+                        username,
+                        assignment_ref,
+                        attempt,
+                        number,
+                        answer,
+                        base: 0,
+                    };
+                    cx.model.next_answers.insert(request, next);
+                }
+            }
+            _ => {}
+        }
+    }
+
+    fn act(&mut self, action: &Action, cx: &mut Cx<'_, Student>) -> bool {
+        match *action {
+            BACK if self.input.is_some() => self.stop_typing(cx),
+            ASK_STAFF => exam_questions::screen::open(&self.assignment_ref, cx),
+            NEXT_QUESTION => self.go_to_question(self.question_index + 1, cx),
+            PREVIOUS_QUESTION => self.go_to_question(self.question_index.saturating_sub(1), cx),
+            TOP => self.go_to_question(0, cx),
+            BOTTOM => self.go_to_question(usize::MAX, cx),
+            DOWN | UP | SCROLL_DOWN | SCROLL_UP => {
+                let options = self.question().map_or(0, |question| question.options.len());
+                self.scroll.act(action, &mut self.cursor, options);
+            }
+            PICK if self.question().is_some_and(is_typed) => self.open_input(),
+            PICK if self.is_picked() => self.on_outcome(Outcome::Chosen, cx),
+            PICK => self.pick(self.cursor, cx),
+            CLEAR_ANSWER => self.ask_to_clear(cx),
+            FINISH => self.ask_to_finish(cx),
+            _ => match OPTIONS.iter().position(|option| option == action) {
+                // For a typed answer, the digit key starts the text instead of picking an option.
+                Some(option) if self.question().is_some_and(is_typed) => {
+                    self.open_input();
+                    self.input(UserInput::Paste(&(option + 1).to_string()), cx);
+                }
+                Some(option) => self.pick(option, cx),
+                None => return false,
+            },
+        }
+        true
+    }
+
+    fn part(&mut self) -> Option<&mut dyn Part> {
+        self.input.as_mut().map(|field| field as &mut dyn Part)
+    }
+
+    fn input(&mut self, input: UserInput<'_>, cx: &mut Cx<'_, Student>) {
+        match input {
+            UserInput::Key(key) => self.on_key(key, cx),
+            UserInput::Mouse(event) => {
+                if !self.input.as_mut().is_some_and(|field| field.mouse(event).was_used()) {
+                    self.scroll.mouse(event);
+                }
+            }
+            UserInput::Paste(_) => {
+                let outcome = input.give_to(self.part());
+                self.on_outcome(outcome, cx);
+            }
         }
     }
 

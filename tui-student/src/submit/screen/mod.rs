@@ -5,16 +5,15 @@ mod view;
 
 use std::path::PathBuf;
 
-use crossterm::event::KeyEvent;
 use lectern_client::Reason;
 use lectern_frontend::features::coursework::assignment::accepts_directory;
 use lectern_frontend::features::coursework::folder::{is_junk, join_names};
 use lectern_frontend::features::coursework::missing_files;
 use lectern_proto::v1;
-use lectern_tui_kit::action::{Action, BACK, Scope};
+use lectern_tui_kit::action::{Action, BACK};
 use lectern_tui_kit::remote::{Failure, Remote, RemoteState, RequestId};
 use lectern_tui_kit::render_context::Canvas;
-use lectern_tui_kit::screen::{Confirm, Cx, KitWork, Screen, Tone, Unsaved};
+use lectern_tui_kit::screen::{About, Confirm, Cx, Event, KitWork, Screen, Tone, Unsaved, UserInput};
 use lectern_tui_kit::widgets::line::LineInput;
 use lectern_tui_kit::widgets::{Outcome, Part as _, progress as transfer};
 use lectern_tui_kit::{placeholders, text};
@@ -332,6 +331,53 @@ impl SubmitScreen {
         }
         parts.join(" and ")
     }
+
+    fn on_resume(&mut self, cx: &mut Cx<'_, Student>) {
+        if let Some(ScreenResult::Files(paths)) = cx.model.take_screen_result(&self.assignment_ref) {
+            self.paths = paths;
+            self.source = Source::Picker;
+            self.test_warning = None;
+            self.scan_files(cx);
+        }
+        if self.failure.as_ref().is_some_and(|failure| failure.has_reason(Reason::Queued)) {
+            // The work is now in the outbox. Close this screen, since submitting again would create a second attempt.
+            cx.pop();
+        }
+    }
+
+    fn on_message(&mut self, request: RequestId, message: Message, cx: &mut Cx<'_, Student>) {
+        match message {
+            Message::Queued(Ok(queued)) => cx.model.queued = queued,
+            Message::LookedAt(mut scan) => {
+                let unaccepted = scan.as_mut().ok().and_then(|picked| self.leave_out_unaccepted(picked, cx.model));
+                if self.scan.finish(request, scan) {
+                    self.unaccepted = unaccepted.unwrap_or_default();
+                    self.confirm_deferred_submit(cx);
+                }
+            }
+            Message::Progress(progress) => self.handle_progress(request, progress, cx),
+            Message::HandedIn { outcome, .. } => self.handle_outcome(outcome, cx),
+            Message::KeptDraft(Ok(Some(local))) if self.draft_request == Some(request) => {
+                // If the local draft has unsynced text, use it. Otherwise wait for the server's draft, which may have
+                // been edited on another machine.
+                self.draft_request.take_if(|_| !local.synced && !local.text.is_empty());
+                self.text = local.text;
+            }
+            Message::ServerDraft(draft) if self.draft_request.take_if(|pending| *pending == request).is_some() => {
+                match draft {
+                    Ok(Some(draft)) => self.text = draft.text,
+                    Ok(None) if self.text.is_empty() => cx.toast(Tone::Plain, "There is no draft."),
+                    Ok(None) => {}
+                    Err(failure) => {
+                        let how =
+                            if self.text.is_empty() { "is not submitted" } else { "on this machine will be submitted" };
+                        cx.toast(Tone::Bad, format!("The draft {how}: {}", placeholders::failure_message(&failure)));
+                    }
+                }
+            }
+            _ => {}
+        }
+    }
 }
 
 /// Returns an error message if the assignment won't accept `file`, because of its extension or its size.
@@ -345,12 +391,9 @@ fn file_validation_error(file: &PickedFile, settings: &v1::AssignmentSettings) -
 }
 
 impl Screen<Student> for SubmitScreen {
-    fn scope(&self) -> &'static Scope {
-        if matches!(self.stage, Stage::Done(_)) { &RECEIPT_SCOPE } else { &SUBMISSION_SCOPE }
-    }
-
-    fn title(&self, _model: &Model) -> String {
-        "submit".into()
+    fn about(&self, _model: &Model) -> About {
+        let scope = if matches!(self.stage, Stage::Done(_)) { &RECEIPT_SCOPE } else { &SUBMISSION_SCOPE };
+        About::new(scope, "submit")
     }
 
     fn disabled(&self, action: &Action, model: &Model) -> Option<String> {
@@ -374,20 +417,17 @@ impl Screen<Student> for SubmitScreen {
         }
     }
 
-    fn opened(&mut self, cx: &mut Cx<'_, Student>) {
-        self.scan_files(cx);
-    }
-
-    fn resumed(&mut self, cx: &mut Cx<'_, Student>) {
-        if let Some(ScreenResult::Files(paths)) = cx.model.take_screen_result(&self.assignment_ref) {
-            self.paths = paths;
-            self.source = Source::Picker;
-            self.test_warning = None;
-            self.scan_files(cx);
-        }
-        if self.failure.as_ref().is_some_and(|failure| failure.has_reason(Reason::Queued)) {
-            // The work is now in the outbox. Close this screen, since submitting again would create a second attempt.
-            cx.pop();
+    fn on(&mut self, event: Event<'_, Student>, cx: &mut Cx<'_, Student>) {
+        match event {
+            Event::Opened => self.scan_files(cx),
+            Event::Resumed => self.on_resume(cx),
+            Event::Received(request, message) => self.on_message(request, message, cx),
+            Event::Confirmed(request) => {
+                if request == self.submit_prompt && matches!(self.stage, Stage::Review) {
+                    self.send(cx);
+                }
+            }
+            _ => {}
         }
     }
 
@@ -425,59 +465,23 @@ impl Screen<Student> for SubmitScreen {
         true
     }
 
-    fn text_focus(&self) -> bool {
+    fn text_focus(&mut self) -> bool {
         self.editing_note
     }
 
-    fn key(&mut self, key: KeyEvent, _cx: &mut Cx<'_, Student>) {
-        if self.editing_note && matches!(self.note.key(key), Outcome::Chosen | Outcome::Left) {
-            self.editing_note = false;
-        }
-    }
-
-    fn paste(&mut self, pasted: &str, _cx: &mut Cx<'_, Student>) {
-        if self.editing_note {
-            self.note.paste(pasted);
-        }
-    }
-
-    fn received(&mut self, request: RequestId, message: Message, cx: &mut Cx<'_, Student>) {
-        match message {
-            Message::Queued(Ok(queued)) => cx.model.queued = queued,
-            Message::LookedAt(mut scan) => {
-                let unaccepted = scan.as_mut().ok().and_then(|picked| self.leave_out_unaccepted(picked, cx.model));
-                if self.scan.finish(request, scan) {
-                    self.unaccepted = unaccepted.unwrap_or_default();
-                    self.confirm_deferred_submit(cx);
+    fn input(&mut self, input: UserInput<'_>, _cx: &mut Cx<'_, Student>) {
+        match input {
+            UserInput::Key(key) => {
+                if self.editing_note && matches!(self.note.key(key), Outcome::Chosen | Outcome::Left) {
+                    self.editing_note = false;
                 }
             }
-            Message::Progress(progress) => self.handle_progress(request, progress, cx),
-            Message::HandedIn { outcome, .. } => self.handle_outcome(outcome, cx),
-            Message::KeptDraft(Ok(Some(local))) if self.draft_request == Some(request) => {
-                // If the local draft has unsynced text, use it. Otherwise wait for the server's draft, which may have
-                // been edited on another machine.
-                self.draft_request.take_if(|_| !local.synced && !local.text.is_empty());
-                self.text = local.text;
-            }
-            Message::ServerDraft(draft) if self.draft_request.take_if(|pending| *pending == request).is_some() => {
-                match draft {
-                    Ok(Some(draft)) => self.text = draft.text,
-                    Ok(None) if self.text.is_empty() => cx.toast(Tone::Plain, "There is no draft."),
-                    Ok(None) => {}
-                    Err(failure) => {
-                        let how =
-                            if self.text.is_empty() { "is not submitted" } else { "on this machine will be submitted" };
-                        cx.toast(Tone::Bad, format!("The draft {how}: {}", placeholders::failure_message(&failure)));
-                    }
+            UserInput::Paste(pasted) => {
+                if self.editing_note {
+                    self.note.paste(pasted);
                 }
             }
-            _ => {}
-        }
-    }
-
-    fn confirmed(&mut self, request: RequestId, cx: &mut Cx<'_, Student>) {
-        if request == self.submit_prompt && matches!(self.stage, Stage::Review) {
-            self.send(cx);
+            UserInput::Mouse(_) => {}
         }
     }
 

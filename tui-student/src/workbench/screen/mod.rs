@@ -13,18 +13,18 @@ use std::cell::{Cell, RefCell};
 use std::path::PathBuf;
 use std::rc::Rc;
 
-use crossterm::event::{KeyCode, KeyEvent, MouseEvent, MouseEventKind};
-use lectern_client::{TestObstacle, WatchItem};
+use crossterm::event::{KeyCode, MouseEvent, MouseEventKind};
+use lectern_client::TestObstacle;
 use lectern_frontend::features::checks::remote_tests;
 use lectern_frontend::session::guest;
 use lectern_proto::v1;
-use lectern_tui_kit::action::{Action, BACK, DOWN, READER_PAGE_DOWN, READER_PAGE_UP, REFRESH, Scope, UP, panel_index};
+use lectern_tui_kit::action::{Action, BACK, DOWN, READER_PAGE_DOWN, READER_PAGE_UP, REFRESH, UP, panel_index};
 use lectern_tui_kit::operation::{Job, Live, LiveData, Ticket};
 use lectern_tui_kit::placeholders::failure_message;
 use lectern_tui_kit::program::{KitAnswer, concerns};
 use lectern_tui_kit::remote::{Failure, RequestId};
 use lectern_tui_kit::render_context::Canvas;
-use lectern_tui_kit::screen::{Confirm, Cx, KitWork, Screen, Tone};
+use lectern_tui_kit::screen::{About, Confirm, Cx, Event, KitWork, Screen, Tone, UserInput};
 use lectern_tui_kit::subject::{FailedTest, Subject};
 use lectern_tui_kit::text;
 use lectern_tui_kit::widgets::line::LineInput;
@@ -33,7 +33,6 @@ use lectern_tui_kit::widgets::table::Table;
 use lectern_tui_kit::widgets::{Outcome, Part};
 use ratatui::layout::{Position, Rect};
 
-use crate::app::effects::Message;
 use crate::app::model::{AssignmentRef, Model};
 use crate::app::open;
 use crate::app::program::Student;
@@ -376,7 +375,7 @@ impl Workbench {
         if self.tests.rows().iter().any(|row| row.key == key && row.test.passed) {
             cx.toast(Tone::Good, "That test passes now.");
         } else {
-            self.try_act(&action, cx);
+            cx.try_act(self, &action);
         }
     }
 
@@ -426,23 +425,75 @@ impl Workbench {
             }
         }
     }
+
+    fn on_answers(&mut self, cx: &mut Cx<'_, Student>) {
+        match self.locating.take() {
+            Some(Ok(Some(folder))) => self.use_folder(folder, cx),
+            Some(_) if self.starts_folder => cx.try_act(self, &START),
+            _ => {}
+        }
+        if let Some(folder) = self.created.take() {
+            self.prefers_folder = true;
+            self.use_folder(folder, cx);
+        }
+        if let Some(files) = self.watch.take() {
+            self.folder_changed(files, cx);
+        }
+        if let Some(result) = self.server.pending.take() {
+            self.server_ran(result, cx);
+        }
+        match self.paths_to_submit.take() {
+            Some(Ok(work)) => {
+                let review = SubmitScreen::for_working_folder(self.assignment_ref.clone(), work.paths, work.left_out);
+                cx.push(review.with_test_warning(self.test_warning()));
+            }
+            Some(Err(failure)) => cx.toast(Tone::Bad, format!("Nothing was submitted: {}", failure_message(&failure))),
+            None => {}
+        }
+        self.tests_ran(cx);
+        self.submitted.answered(cx);
+        self.exam.answered(cx);
+        self.starter.answered();
+        self.update_tests();
+        self.explain_after_run(cx);
+        self.update_code();
+    }
+
+    fn on_mouse(&mut self, event: MouseEvent) {
+        let at = Position::new(event.column, event.row);
+        let Some(index) = self.areas.get().iter().position(|area| area.contains(at)) else { return };
+        if matches!(event.kind, MouseEventKind::Down(_)) {
+            self.focus = PANELS[index];
+        }
+        match (PANELS[index], event.kind) {
+            (Panel::Result, _) => drop(self.scroll.mouse(event)),
+            (Panel::Files, _) => drop(self.files.mouse(event)),
+            (Panel::Tests, MouseEventKind::ScrollDown) => drop(self.tests.act(&DOWN)),
+            (Panel::Tests, MouseEventKind::ScrollUp) => drop(self.tests.act(&UP)),
+            (Panel::Tests, _) => drop(self.tests.mouse(event)),
+            (Panel::Code, _) => self.code.mouse(event),
+        }
+        self.update_code();
+    }
+
+    fn on_outcome(&mut self, outcome: Outcome, cx: &mut Cx<'_, Student>) {
+        let Some(input) = self.new_name.as_ref().filter(|_| outcome == Outcome::Chosen) else { return };
+        let name = input.text().trim();
+        if let Some(problem) = new_file::problem(name, self.files.rows()) {
+            return cx.toast(Tone::Bad, problem);
+        }
+        self.open_editor(name, None, cx);
+        self.new_name = None;
+    }
 }
 
 impl Screen<Student> for Workbench {
-    fn scope(&self) -> &'static Scope {
-        &WORKBENCH_SCOPE
+    fn about(&self, _model: &Model) -> About {
+        About::new(&WORKBENCH_SCOPE, format!("{}/tests", self.assignment_ref)).exclusive()
     }
 
     fn subject(&self) -> Option<Subject> {
         Some(Subject { failed_test: self.failed_test(), ..Subject::assignment(&self.assignment_ref) })
-    }
-
-    fn title(&self, _model: &Model) -> String {
-        format!("{}/tests", self.assignment_ref)
-    }
-
-    fn is_exclusive(&self) -> bool {
-        true
     }
 
     fn bar_label(&self, action: &Action) -> &'static str {
@@ -481,26 +532,50 @@ impl Screen<Student> for Workbench {
         Some(reason.into())
     }
 
-    fn opened(&mut self, cx: &mut Cx<'_, Student>) {
-        self.exam.opened(cx);
-        self.submitted.load(&self.assignment_ref);
-        if !guest::is_on() {
-            self.locating = cx.fetch(WorkingFolder(self.assignment_ref.clone()));
+    fn on(&mut self, event: Event<'_, Student>, cx: &mut Cx<'_, Student>) {
+        match event {
+            Event::Opened => {
+                self.exam.opened(cx);
+                self.submitted.load(&self.assignment_ref);
+                if !guest::is_on() {
+                    self.locating = cx.fetch(WorkingFolder(self.assignment_ref.clone()));
+                }
+                self.update_tests();
+            }
+            Event::Saved => self.exam.reload(),
+            Event::Resumed => {
+                self.exam.reload();
+                if cx.model.take_screen_result(&self.assignment_ref).is_some() {
+                    self.prefers_folder = false;
+                }
+                self.submitted.load(&self.assignment_ref);
+                self.update_tests();
+            }
+            Event::Answered => self.on_answers(cx),
+            Event::Received(request, _) => {
+                self.submitted.received(request);
+            }
+            Event::Kit(_, answer) => {
+                if let KitAnswer::Edited(Err(failure)) | KitAnswer::Opened(Err(failure)) = answer {
+                    cx.toast(Tone::Bad, failure.sentence());
+                }
+            }
+            Event::Confirmed(request) => {
+                if self.setup_prompt == Some(request) {
+                    self.allow_setup = true;
+                    self.run_tests();
+                } else if self.server.prompt == Some(request) {
+                    self.run_on_server(cx);
+                }
+            }
+            Event::Changed(change) => {
+                // The staff may have answered the test that the student waits with.
+                if concerns(change, None, ASSIGNMENT_EVENTS) || concerns(change, None, &[v1::EventKind::HelpQueue]) {
+                    self.submitted.load(&self.assignment_ref);
+                }
+            }
+            _ => {}
         }
-        self.update_tests();
-    }
-
-    fn saved(&mut self) {
-        self.exam.reload();
-    }
-
-    fn resumed(&mut self, cx: &mut Cx<'_, Student>) {
-        self.exam.reload();
-        if cx.model.take_screen_result(&self.assignment_ref).is_some() {
-            self.prefers_folder = false;
-        }
-        self.submitted.load(&self.assignment_ref);
-        self.update_tests();
     }
 
     fn act(&mut self, action: &Action, cx: &mut Cx<'_, Student>) -> bool {
@@ -546,52 +621,30 @@ impl Screen<Student> for Workbench {
         true
     }
 
-    fn part(&self) -> Option<&dyn Part> {
-        self.new_name.as_ref().map(|input| input as &dyn Part)
-    }
-
-    fn part_mut(&mut self) -> Option<&mut dyn Part> {
+    fn part(&mut self) -> Option<&mut dyn Part> {
         self.new_name.as_mut().map(|input| input as &mut dyn Part)
     }
 
-    /// The page keys also work while the student types a name, which the task or the code may give.
-    fn key(&mut self, key: KeyEvent, cx: &mut Cx<'_, Student>) {
-        let Some(input) = &mut self.new_name else { return };
-        match key.code {
-            KeyCode::PageDown => _ = self.turn_page(&READER_PAGE_DOWN),
-            KeyCode::PageUp => _ = self.turn_page(&READER_PAGE_UP),
-            _ => {
-                let outcome = input.key(key);
+    fn input(&mut self, input: UserInput<'_>, cx: &mut Cx<'_, Student>) {
+        match input {
+            // The page keys also work while the student types a name, which the task or the code may give.
+            UserInput::Key(key) => {
+                let Some(input) = &mut self.new_name else { return };
+                match key.code {
+                    KeyCode::PageDown => _ = self.turn_page(&READER_PAGE_DOWN),
+                    KeyCode::PageUp => _ = self.turn_page(&READER_PAGE_UP),
+                    _ => {
+                        let outcome = input.key(key);
+                        self.on_outcome(outcome, cx);
+                    }
+                }
+            }
+            UserInput::Mouse(event) => self.on_mouse(event),
+            UserInput::Paste(_) => {
+                let outcome = input.give_to(self.part());
                 self.on_outcome(outcome, cx);
             }
         }
-    }
-
-    fn on_outcome(&mut self, outcome: Outcome, cx: &mut Cx<'_, Student>) {
-        let Some(input) = self.new_name.as_ref().filter(|_| outcome == Outcome::Chosen) else { return };
-        let name = input.text().trim();
-        if let Some(problem) = new_file::problem(name, self.files.rows()) {
-            return cx.toast(Tone::Bad, problem);
-        }
-        self.open_editor(name, None, cx);
-        self.new_name = None;
-    }
-
-    fn mouse(&mut self, event: MouseEvent, _cx: &mut Cx<'_, Student>) {
-        let at = Position::new(event.column, event.row);
-        let Some(index) = self.areas.get().iter().position(|area| area.contains(at)) else { return };
-        if matches!(event.kind, MouseEventKind::Down(_)) {
-            self.focus = PANELS[index];
-        }
-        match (PANELS[index], event.kind) {
-            (Panel::Result, _) => drop(self.scroll.mouse(event)),
-            (Panel::Files, _) => drop(self.files.mouse(event)),
-            (Panel::Tests, MouseEventKind::ScrollDown) => drop(self.tests.act(&DOWN)),
-            (Panel::Tests, MouseEventKind::ScrollUp) => drop(self.tests.act(&UP)),
-            (Panel::Tests, _) => drop(self.tests.mouse(event)),
-            (Panel::Code, _) => self.code.mouse(event),
-        }
-        self.update_code();
     }
 
     fn queries(&mut self) -> Vec<&mut dyn LiveData<Student>> {
@@ -604,65 +657,6 @@ impl Screen<Student> for Workbench {
         ];
         queries.extend(self.exam.queries());
         queries
-    }
-
-    fn answered(&mut self, cx: &mut Cx<'_, Student>) {
-        match self.locating.take() {
-            Some(Ok(Some(folder))) => self.use_folder(folder, cx),
-            Some(_) if self.starts_folder => self.try_act(&START, cx),
-            _ => {}
-        }
-        if let Some(folder) = self.created.take() {
-            self.prefers_folder = true;
-            self.use_folder(folder, cx);
-        }
-        if let Some(files) = self.watch.take() {
-            self.folder_changed(files, cx);
-        }
-        if let Some(result) = self.server.pending.take() {
-            self.server_ran(result, cx);
-        }
-        match self.paths_to_submit.take() {
-            Some(Ok(work)) => {
-                let review = SubmitScreen::for_working_folder(self.assignment_ref.clone(), work.paths, work.left_out);
-                cx.push(review.with_test_warning(self.test_warning()));
-            }
-            Some(Err(failure)) => cx.toast(Tone::Bad, format!("Nothing was submitted: {}", failure_message(&failure))),
-            None => {}
-        }
-        self.tests_ran(cx);
-        self.submitted.answered(cx);
-        self.exam.answered(cx);
-        self.starter.answered();
-        self.update_tests();
-        self.explain_after_run(cx);
-        self.update_code();
-    }
-
-    fn received(&mut self, request: RequestId, _message: Message, _cx: &mut Cx<'_, Student>) {
-        self.submitted.received(request);
-    }
-
-    fn on_kit_answer(&mut self, _request: RequestId, answer: KitAnswer, cx: &mut Cx<'_, Student>) {
-        if let KitAnswer::Edited(Err(failure)) | KitAnswer::Opened(Err(failure)) = answer {
-            cx.toast(Tone::Bad, failure.sentence());
-        }
-    }
-
-    fn confirmed(&mut self, request: RequestId, cx: &mut Cx<'_, Student>) {
-        if self.setup_prompt == Some(request) {
-            self.allow_setup = true;
-            self.run_tests();
-        } else if self.server.prompt == Some(request) {
-            self.run_on_server(cx);
-        }
-    }
-
-    fn changed(&mut self, change: &WatchItem, _cx: &mut Cx<'_, Student>) {
-        // The staff may have answered the test that the student waits with.
-        if concerns(change, None, ASSIGNMENT_EVENTS) || concerns(change, None, &[v1::EventKind::HelpQueue]) {
-            self.submitted.load(&self.assignment_ref);
-        }
     }
 
     fn view(&self, model: &Model, area: Rect, canvas: &mut Canvas<'_>) {

@@ -72,12 +72,12 @@ impl<P: Program> App<P> {
 
     /// Returns the reason why the menu can't open the screen `scope`.
     fn out_of_reach(&self, scope: &Scope) -> Option<String> {
-        if self.layers.first().is_some_and(|home| home.screen.scope().name == scope.name) {
+        if self.layers.first().is_some_and(|home| home.about(&self.model).scope.name == scope.name) {
             return None;
         }
         match way_to::<P>(scope) {
             Some((_, entry)) => self.unavailable(entry, &Selection::default()),
-            None if self.layers.first().is_some_and(|home| home.screen.scope().includes(scope)) => None,
+            None if self.layers.first().is_some_and(|home| home.about(&self.model).scope.includes(scope)) => None,
             None => Some(format!("This works only on the screen \"{}\".", scope.title)),
         }
     }

@@ -90,7 +90,7 @@ impl<P: Program> App<P> {
             return part.person.is_some();
         }
 
-        let is_at_work = self.layers.last().is_some_and(|layer| layer.screen.is_exclusive());
+        let is_at_work = self.layers.last().is_some_and(|layer| layer.about(&self.model).is_exclusive);
         part == Needs::ASSIGNMENT && !is_at_work
     }
 }

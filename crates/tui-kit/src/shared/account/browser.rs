@@ -8,10 +8,10 @@ use ratatui::text::Line;
 use super::form::{AccountForm, below};
 use super::screens::on_signed_in;
 use super::{BROWSER_SCOPE, COPY_LINK, Effect, Message, START_OVER};
-use crate::action::{Action, BACK, SEND, Scope};
+use crate::action::{Action, BACK, SEND};
 use crate::remote::RequestId;
 use crate::render_context::Canvas;
-use crate::screen::{Cx, KitWork, Screen, Tone};
+use crate::screen::{About, Cx, Event, KitWork, Screen, Tone, UserInput};
 use crate::shared::{self, SharedScreens};
 use crate::widgets::line::LineInput;
 use crate::widgets::{Outcome, Part};
@@ -41,15 +41,27 @@ impl BrowserSignIn {
     fn sign_in_awaiting_url(&self) -> Option<&v1::BeginSingleSignOnResponse> {
         self.started.as_ref().filter(|started| started.user_code.is_empty())
     }
+
+    fn on_message<P: SharedScreens>(&mut self, request: RequestId, message: P::Message, cx: &mut Cx<'_, P>) {
+        let Some(shared::Message::Account(message)) = P::into_shared(message) else { return };
+        match message {
+            Message::BrowserSignInStarted(started) => self.started = Some(started),
+            Message::SignedIn(Ok(signed_in)) => on_signed_in(signed_in, self.is_reauth, cx),
+            Message::SignedIn(Err(failure)) if request == self.sign_in_request => {
+                (self.started, self.error) = (None, Some(placeholders::failure_message(&failure)));
+            }
+            Message::SignedIn(failed) => {
+                self.form.sending.finish(request, failed);
+                self.form.fields.clear(0);
+            }
+            _ => {}
+        }
+    }
 }
 
 impl<P: SharedScreens> Screen<P> for BrowserSignIn {
-    fn scope(&self) -> &'static Scope {
-        &BROWSER_SCOPE
-    }
-
-    fn title(&self, _model: &P::Model) -> String {
-        "browser".into()
+    fn about(&self, _model: &P::Model) -> About {
+        About::new(&BROWSER_SCOPE, "browser")
     }
 
     fn disabled(&self, action: &Action, _model: &P::Model) -> Option<String> {
@@ -60,8 +72,12 @@ impl<P: SharedScreens> Screen<P> for BrowserSignIn {
         }
     }
 
-    fn opened(&mut self, cx: &mut Cx<'_, P>) {
-        self.sign_in_request = cx.request_shared(shared::Effect::Account(Effect::BeginInBrowser));
+    fn on(&mut self, event: Event<'_, P>, cx: &mut Cx<'_, P>) {
+        match event {
+            Event::Opened => self.sign_in_request = cx.request_shared(shared::Effect::Account(Effect::BeginInBrowser)),
+            Event::Received(request, message) => self.on_message(request, message, cx),
+            _ => {}
+        }
     }
 
     fn act(&mut self, action: &Action, cx: &mut Cx<'_, P>) -> bool {
@@ -81,33 +97,13 @@ impl<P: SharedScreens> Screen<P> for BrowserSignIn {
         true
     }
 
-    fn part(&self) -> Option<&dyn Part> {
-        self.sign_in_awaiting_url().map(|_| &self.form.fields as &dyn Part)
-    }
-
-    fn part_mut(&mut self) -> Option<&mut dyn Part> {
+    fn part(&mut self) -> Option<&mut dyn Part> {
         self.sign_in_awaiting_url().is_some().then_some(&mut self.form.fields as &mut dyn Part)
     }
 
-    fn on_outcome(&mut self, outcome: Outcome, cx: &mut Cx<'_, P>) {
-        if outcome == Outcome::Chosen {
-            self.try_act(&SEND, cx);
-        }
-    }
-
-    fn received(&mut self, request: RequestId, message: P::Message, cx: &mut Cx<'_, P>) {
-        let Some(shared::Message::Account(message)) = P::into_shared(message) else { return };
-        match message {
-            Message::BrowserSignInStarted(started) => self.started = Some(started),
-            Message::SignedIn(Ok(signed_in)) => on_signed_in(signed_in, self.is_reauth, cx),
-            Message::SignedIn(Err(failure)) if request == self.sign_in_request => {
-                (self.started, self.error) = (None, Some(placeholders::failure_message(&failure)));
-            }
-            Message::SignedIn(failed) => {
-                self.form.sending.finish(request, failed);
-                self.form.fields.clear(0);
-            }
-            _ => {}
+    fn input(&mut self, input: UserInput<'_>, cx: &mut Cx<'_, P>) {
+        if input.give_to(Screen::<P>::part(self)) == Outcome::Chosen {
+            cx.try_act(self, &SEND);
         }
     }
 

@@ -11,7 +11,7 @@ use crate::action::{Action, SEND, Scope};
 use crate::mutation::Mutation;
 use crate::remote::RequestId;
 use crate::render_context::{Canvas, RenderContext};
-use crate::screen::{Cx, Screen};
+use crate::screen::{About, Cx, Event, Screen, UserInput};
 use crate::shared::{self, SharedScreens};
 use crate::widgets::line::LineInput;
 use crate::widgets::{Outcome, Part};
@@ -153,19 +153,23 @@ pub(super) trait AccountFormScreen {
 }
 
 impl<P: SharedScreens, S: AccountFormScreen> Screen<P> for S {
-    fn scope(&self) -> &'static Scope {
-        S::SCOPE
-    }
-
-    fn title(&self, _model: &P::Model) -> String {
-        S::TITLE.into()
+    fn about(&self, _model: &P::Model) -> About {
+        About::new(S::SCOPE, S::TITLE)
     }
 
     fn disabled(&self, action: &Action, _model: &P::Model) -> Option<String> {
         self.disabled_reason(action)
     }
 
-    fn opened(&mut self, _cx: &mut Cx<'_, P>) {}
+    fn on(&mut self, event: Event<'_, P>, cx: &mut Cx<'_, P>) {
+        if let Event::Received(request, message) = event {
+            match P::into_shared(message) {
+                Some(shared::Message::Account(Message::Queued(estimate))) => self.form_mut().queued(request, estimate),
+                Some(shared::Message::Account(message)) => self.finish(request, message, cx),
+                _ => {}
+            }
+        }
+    }
 
     fn act(&mut self, action: &Action, cx: &mut Cx<'_, P>) -> bool {
         if *action == SEND {
@@ -176,29 +180,17 @@ impl<P: SharedScreens, S: AccountFormScreen> Screen<P> for S {
         self.form_mut().fields.act(action)
     }
 
-    fn part(&self) -> Option<&dyn Part> {
-        Some(&self.form().fields)
-    }
-
-    fn part_mut(&mut self) -> Option<&mut dyn Part> {
+    fn part(&mut self) -> Option<&mut dyn Part> {
         Some(&mut self.form_mut().fields)
     }
 
-    fn on_outcome(&mut self, outcome: Outcome, cx: &mut Cx<'_, P>) {
-        if outcome == Outcome::Chosen {
-            self.try_act(&SEND, cx);
+    fn input(&mut self, input: UserInput<'_>, cx: &mut Cx<'_, P>) {
+        if input.give_to(Some(&mut self.form_mut().fields)) == Outcome::Chosen {
+            cx.try_act(self, &SEND);
         }
     }
 
-    fn received(&mut self, request: RequestId, message: P::Message, cx: &mut Cx<'_, P>) {
-        match P::into_shared(message) {
-            Some(shared::Message::Account(Message::Queued(estimate))) => self.form_mut().queued(request, estimate),
-            Some(shared::Message::Account(message)) => self.finish(request, message, cx),
-            _ => {}
-        }
-    }
-
-    fn popup_height(&self, width: u16, _area: Rect, ctx: &RenderContext) -> Option<u16> {
+    fn height(&self, _model: &P::Model, width: u16, _area: Rect, ctx: &RenderContext) -> Option<u16> {
         let status = self.form().status_lines(S::PROGRESS_TEXT, width - 2, ctx).len().max(1);
         let text_rows = u16::try_from(explanation::<S>(width - 2, ctx).len() + status).ok()?;
         // The border takes two rows, and there is a blank row above and below the fields.

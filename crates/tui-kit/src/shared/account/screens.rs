@@ -11,7 +11,7 @@ use super::{
 use crate::action::{Action, BACK, SEND, Scope};
 use crate::remote::RequestId;
 use crate::render_context::Canvas;
-use crate::screen::{Cx, Screen, Tone};
+use crate::screen::{About, Cx, Event, Screen, Tone, UserInput};
 use crate::shared::{self, SharedScreens};
 use crate::widgets::line::LineInput;
 use crate::widgets::{Outcome, Part};
@@ -128,68 +128,8 @@ impl SignIn {
         let password = Secret::new(self.form.fields.text(PASSWORD));
         self.form.send(Effect::SignIn { username, password }, cx);
     }
-}
 
-impl<P: SharedScreens> Screen<P> for SignIn {
-    fn scope(&self) -> &'static Scope {
-        &SIGN_IN_SCOPE
-    }
-
-    fn title(&self, _model: &P::Model) -> String {
-        "sign in".into()
-    }
-
-    fn disabled(&self, action: &Action, _model: &P::Model) -> Option<String> {
-        if *action == OTHER_CLUSTER && self.is_reauth {
-            return Some("Go back and sign out first. The open screens belong to this server.".into());
-        }
-        self.form.disabled(action)
-    }
-
-    fn opened(&mut self, cx: &mut Cx<'_, P>) {
-        let state = P::account(cx.model);
-        state.sign_in_open = true;
-        self.server.clone_from(&state.server);
-    }
-
-    fn resumed(&mut self, cx: &mut Cx<'_, P>) {
-        // Close this screen if the user has just used another screen to sign in with a code or a browser.
-        if self.is_reauth && P::account(cx.model).signed_in {
-            cx.pop();
-        }
-    }
-
-    fn act(&mut self, action: &Action, cx: &mut Cx<'_, P>) -> bool {
-        match *action {
-            SEND => self.send(cx),
-            USE_CODE => cx.push(Activate::new(self.form.fields.text(USERNAME), self.is_reauth)),
-            USE_BROWSER => cx.push(BrowserSignIn::new(self.is_reauth)),
-            OTHER_CLUSTER => cx.push(Connect::default()),
-            BACK if !self.form.fields.text_focus() => {
-                // If the user dismisses the prompt, the next refused call opens it again.
-                P::account(cx.model).sign_in_open = !self.is_reauth;
-                return false;
-            }
-            _ => return self.form.fields.act(action),
-        }
-        true
-    }
-
-    fn part(&self) -> Option<&dyn Part> {
-        Some(&self.form.fields)
-    }
-
-    fn part_mut(&mut self) -> Option<&mut dyn Part> {
-        Some(&mut self.form.fields)
-    }
-
-    fn on_outcome(&mut self, outcome: Outcome, cx: &mut Cx<'_, P>) {
-        if outcome == Outcome::Chosen {
-            self.try_act(&SEND, cx);
-        }
-    }
-
-    fn received(&mut self, request: RequestId, message: P::Message, cx: &mut Cx<'_, P>) {
+    fn on_message<P: SharedScreens>(&mut self, request: RequestId, message: P::Message, cx: &mut Cx<'_, P>) {
         let answer = match P::into_shared(message) {
             Some(shared::Message::Account(Message::SignedIn(answer))) => answer,
             Some(shared::Message::Account(Message::Queued(estimate))) => return self.form.queued(request, estimate),
@@ -209,6 +149,63 @@ impl<P: SharedScreens> Screen<P> for SignIn {
                 self.form.fields.clear(PASSWORD);
             }
             None => {}
+        }
+    }
+}
+
+impl<P: SharedScreens> Screen<P> for SignIn {
+    fn about(&self, _model: &P::Model) -> About {
+        About::new(&SIGN_IN_SCOPE, "sign in")
+    }
+
+    fn disabled(&self, action: &Action, _model: &P::Model) -> Option<String> {
+        if *action == OTHER_CLUSTER && self.is_reauth {
+            return Some("Go back and sign out first. The open screens belong to this server.".into());
+        }
+        self.form.disabled(action)
+    }
+
+    fn on(&mut self, event: Event<'_, P>, cx: &mut Cx<'_, P>) {
+        match event {
+            Event::Opened => {
+                let state = P::account(cx.model);
+                state.sign_in_open = true;
+                self.server.clone_from(&state.server);
+            }
+            Event::Resumed => {
+                // Close this screen if the user has just used another screen to sign in with a code or a browser.
+                if self.is_reauth && P::account(cx.model).signed_in {
+                    cx.pop();
+                }
+            }
+            Event::Received(request, message) => self.on_message(request, message, cx),
+            _ => {}
+        }
+    }
+
+    fn act(&mut self, action: &Action, cx: &mut Cx<'_, P>) -> bool {
+        match *action {
+            SEND => self.send(cx),
+            USE_CODE => cx.push(Activate::new(self.form.fields.text(USERNAME), self.is_reauth)),
+            USE_BROWSER => cx.push(BrowserSignIn::new(self.is_reauth)),
+            OTHER_CLUSTER => cx.push(Connect::default()),
+            BACK if !self.form.fields.text_focus() => {
+                // If the user dismisses the prompt, the next refused call opens it again.
+                P::account(cx.model).sign_in_open = !self.is_reauth;
+                return false;
+            }
+            _ => return self.form.fields.act(action),
+        }
+        true
+    }
+
+    fn part(&mut self) -> Option<&mut dyn Part> {
+        Some(&mut self.form.fields)
+    }
+
+    fn input(&mut self, input: UserInput<'_>, cx: &mut Cx<'_, P>) {
+        if input.give_to(Some(&mut self.form.fields)) == Outcome::Chosen {
+            cx.try_act(self, &SEND);
         }
     }
 

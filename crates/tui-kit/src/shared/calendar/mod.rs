@@ -7,7 +7,7 @@ use std::cell::RefCell;
 use std::marker::PhantomData;
 use std::path::{Path, PathBuf};
 
-use crossterm::event::{MouseEvent, MouseEventKind};
+use crossterm::event::MouseEventKind;
 use jiff::tz::TimeZone;
 use lectern_frontend::features::courses::calendar;
 use lectern_frontend::features::courses::calendar::{DateFilterArgs, Dates, kind};
@@ -22,7 +22,7 @@ use crate::action::{Action, BACK, Group, LIST, OPEN, Scope};
 use crate::operation::{Job, LiveData, Ticket};
 use crate::program::Program;
 use crate::render_context::{Canvas, RenderContext};
-use crate::screen::{Cx, Screen, Tone};
+use crate::screen::{About, Cx, Event, Screen, Tone, UserInput};
 use crate::widgets::line::LineInput;
 use crate::widgets::live_table::LiveTable;
 use crate::widgets::table::{Column, Table, Width};
@@ -156,15 +156,24 @@ impl<P: SharedScreens> CalendarScreen<P> {
         });
         self.export = cx.start(job.failing("No file was written"));
     }
+
+    fn on_outcome(&mut self, outcome: Outcome, cx: &mut Cx<'_, P>) {
+        match (outcome, &self.path) {
+            (Outcome::Chosen, Some(_)) if self.export.is_running() => cx.toast(Tone::Plain, STILL_WRITING),
+            (Outcome::Chosen, Some(path)) => {
+                self.sent_path = path.text().to_owned();
+                self.export(cx);
+            }
+            (Outcome::Left, Some(_)) => self.path = None,
+            (Outcome::Chosen, None) => cx.try_act(self, &OPEN),
+            _ => {}
+        }
+    }
 }
 
 impl<P: SharedScreens> Screen<P> for CalendarScreen<P> {
-    fn scope(&self) -> &'static Scope {
-        &SCOPE
-    }
-
-    fn title(&self, _model: &P::Model) -> String {
-        "calendar".into()
+    fn about(&self, _model: &P::Model) -> About {
+        About::new(&SCOPE, "calendar")
     }
 
     fn disabled(&self, action: &Action, _model: &P::Model) -> Option<String> {
@@ -181,13 +190,15 @@ impl<P: SharedScreens> Screen<P> for CalendarScreen<P> {
         vec![&mut self.list]
     }
 
-    fn resumed(&mut self, _cx: &mut Cx<'_, P>) {
-        self.list.live().reload();
-    }
-
-    fn answered(&mut self, _cx: &mut Cx<'_, P>) {
-        if let Some(Ok(())) = self.export.take() {
-            self.path.take_if(|path| path.text() == self.sent_path);
+    fn on(&mut self, event: Event<'_, P>, _cx: &mut Cx<'_, P>) {
+        match event {
+            Event::Resumed => self.list.live().reload(),
+            Event::Answered => {
+                if let Some(Ok(())) = self.export.take() {
+                    self.path.take_if(|path| path.text() == self.sent_path);
+                }
+            }
+            _ => {}
         }
     }
 
@@ -210,44 +221,30 @@ impl<P: SharedScreens> Screen<P> for CalendarScreen<P> {
         true
     }
 
-    fn part(&self) -> Option<&dyn Part> {
-        match &self.path {
-            Some(path) => Some(path),
-            None => Some(&self.list),
-        }
-    }
-
-    fn part_mut(&mut self) -> Option<&mut dyn Part> {
+    fn part(&mut self) -> Option<&mut dyn Part> {
         match &mut self.path {
             Some(path) => Some(path),
             None => Some(&mut self.list),
         }
     }
 
-    fn mouse(&mut self, event: MouseEvent, cx: &mut Cx<'_, P>) {
-        let at = Position::new(event.column, event.row);
-        let pointed = self.drawn.get_mut().dates.iter().find(|(area, _)| area.contains(at)).map(|(_, key)| key.clone());
-        if pointed.is_some() && matches!(event.kind, MouseEventKind::Down(_)) {
-            return self.select(pointed);
-        }
-
-        let outcome = match &mut self.path {
-            Some(path) => path.mouse(event),
-            None => self.list.mouse(event),
-        };
-        self.on_outcome(outcome, cx);
-    }
-
-    fn on_outcome(&mut self, outcome: Outcome, cx: &mut Cx<'_, P>) {
-        match (outcome, &self.path) {
-            (Outcome::Chosen, Some(_)) if self.export.is_running() => cx.toast(Tone::Plain, STILL_WRITING),
-            (Outcome::Chosen, Some(path)) => {
-                self.sent_path = path.text().to_owned();
-                self.export(cx);
+    fn input(&mut self, input: UserInput<'_>, cx: &mut Cx<'_, P>) {
+        if let UserInput::Mouse(event) = input {
+            let at = Position::new(event.column, event.row);
+            let pointed =
+                self.drawn.get_mut().dates.iter().find(|(area, _)| area.contains(at)).map(|(_, key)| key.clone());
+            if pointed.is_some() && matches!(event.kind, MouseEventKind::Down(_)) {
+                return self.select(pointed);
             }
-            (Outcome::Left, Some(_)) => self.path = None,
-            (Outcome::Chosen, None) => self.try_act(&OPEN, cx),
-            _ => {}
+
+            let outcome = match &mut self.path {
+                Some(path) => path.mouse(event),
+                None => self.list.mouse(event),
+            };
+            self.on_outcome(outcome, cx);
+        } else {
+            let outcome = input.give_to(self.part());
+            self.on_outcome(outcome, cx);
         }
     }
 

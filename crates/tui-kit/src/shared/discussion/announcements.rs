@@ -2,7 +2,6 @@
 
 use std::marker::PhantomData;
 
-use crossterm::event::MouseEvent;
 use lectern_frontend::features::messages::threads::{AnnouncementList, audience_label, edited_label};
 use lectern_proto::v1;
 use ratatui::layout::Rect;
@@ -15,9 +14,10 @@ use crate::list_screen::{Listing, Rows};
 use crate::operation::{Job, Live, LiveData};
 use crate::program::Program;
 use crate::render_context::{Canvas, RenderContext};
-use crate::screen::{Confirm, Cx, Screen};
+use crate::screen::{About, Confirm, Cx, Event, Screen};
 use crate::shared::SharedScreens;
 use crate::text;
+use crate::widgets::Part;
 use crate::widgets::live_table::LiveTable;
 use crate::widgets::markdown;
 use crate::widgets::scroll::Scroll;
@@ -144,27 +144,27 @@ impl<P: SharedScreens> AnnouncementScreen<P> {
 }
 
 impl<P: SharedScreens> Screen<P> for AnnouncementScreen<P> {
-    fn scope(&self) -> &'static Scope {
-        if self.role == Role::Staff { &STAFF_ANNOUNCEMENT_SCOPE } else { &ANNOUNCEMENT_SCOPE }
+    fn about(&self, _model: &P::Model) -> About {
+        let scope = if self.role == Role::Staff { &STAFF_ANNOUNCEMENT_SCOPE } else { &ANNOUNCEMENT_SCOPE };
+        let title = self.announcement.value().map_or_default(|it| it.title.clone());
+        About::new(scope, title)
     }
 
-    fn title(&self, _model: &P::Model) -> String {
-        self.announcement.value().map_or_default(|it| it.title.clone())
-    }
-
-    fn opened(&mut self, cx: &mut Cx<'_, P>) {
-        if let Some(it) = self.announcement.value().filter(|it| it.unread) {
-            let request = v1::MarkReadRequest {
-                course: it.course_slug.clone(),
-                announcement_id: it.announcement_id.clone(),
-                ..Default::default()
-            };
-            cx.mark_seen(request);
+    fn on(&mut self, event: Event<'_, P>, cx: &mut Cx<'_, P>) {
+        match event {
+            Event::Opened => {
+                if let Some(it) = self.announcement.value().filter(|it| it.unread) {
+                    let request = v1::MarkReadRequest {
+                        course: it.course_slug.clone(),
+                        announcement_id: it.announcement_id.clone(),
+                        ..Default::default()
+                    };
+                    cx.mark_seen(request);
+                }
+            }
+            Event::Resumed => self.announcement.reload(),
+            _ => {}
         }
-    }
-
-    fn resumed(&mut self, _cx: &mut Cx<'_, P>) {
-        self.announcement.reload();
     }
 
     fn act(&mut self, action: &Action, cx: &mut Cx<'_, P>) -> bool {
@@ -176,8 +176,8 @@ impl<P: SharedScreens> Screen<P> for AnnouncementScreen<P> {
         true
     }
 
-    fn mouse(&mut self, event: MouseEvent, _cx: &mut Cx<'_, P>) {
-        self.scroll.mouse(event);
+    fn part(&mut self) -> Option<&mut dyn Part> {
+        Some(&mut self.scroll)
     }
 
     fn queries(&mut self) -> Vec<&mut dyn LiveData<P>> {

@@ -4,7 +4,6 @@ use std::cell::Cell;
 use std::collections::VecDeque;
 use std::marker::PhantomData;
 
-use crossterm::event::{KeyEvent, MouseEvent};
 use lectern_client::merge_citations;
 use lectern_frontend::features::messages::published;
 use lectern_frontend::features::messages::threads::ThreadMessages;
@@ -17,14 +16,14 @@ use super::tutor::{
     BRIEFER, CITED, CORRECT, ENDORSE, HAND_OVER, LONGER, PUBLISH, PendingAnswer, WITH_EXAMPLE, has_page,
 };
 use super::{ChangeResult, Conversation, Effect, Message, Role, THREAD_SCOPE, Unsent, WriteScreen, messages, tutor};
-use crate::action::{Action, BACK, Group, REFRESH, SEND, Scope};
+use crate::action::{Action, BACK, Group, REFRESH, SEND};
 use crate::list_screen::ListScreen;
 use crate::mutation::Mutation;
 use crate::operation::{Live, LiveData};
 use crate::program::{KitAnswer, Program};
 use crate::remote::{Failure, RequestId};
 use crate::render_context::{Canvas, RenderContext, is_short};
-use crate::screen::{Cx, KitWork, Screen, Tone, Unsaved};
+use crate::screen::{About, Cx, Event, KitWork, Screen, Tone, Unsaved, UserInput};
 use crate::shared::{SharedScreens, material};
 use crate::subject::Subject;
 use crate::widgets::Outcome;
@@ -483,19 +482,56 @@ impl<P: SharedScreens> ThreadScreen<P> {
         let inner = canvas.pane(area, &canvas.ctx.key_hint(title), self.writing);
         self.reply_editor.view(inner, canvas, self.writing);
     }
+
+    fn on_message(&mut self, request: RequestId, message: P::Message, cx: &mut Cx<'_, P>) {
+        match P::into_shared(message) {
+            Some(shared::Message::Discussion(Message::Changed(result))) => self.on_change_result(request, result, cx),
+            Some(shared::Message::Discussion(Message::DraftSaved(key))) if self.review.awaits(request) => {
+                self.review.mark_saved(key);
+            }
+            Some(shared::Message::Discussion(Message::DraftSaved(key))) => self.reply_draft.mark_saved(key),
+            Some(shared::Message::Discussion(Message::DraftLoaded(Some(unsent)))) => {
+                self.restore_draft(request, unsent, cx);
+            }
+            Some(shared::Message::Discussion(Message::Tutor(update))) => {
+                if self.tutor.apply(request, update) {
+                    self.conversation.reload();
+                }
+                // Follow the answer as it grows, unless the user is reading further up.
+                if self.scroll.is_at_end() {
+                    self.scroll.to_end();
+                }
+            }
+            _ => {}
+        }
+    }
+
+    fn on_kit_answer(&mut self, request: RequestId, answer: KitAnswer, cx: &mut Cx<'_, P>) {
+        let corrected = self.correcting.take_if(|(asked, _)| *asked == request);
+        match answer {
+            KitAnswer::Edited(Ok(text)) if corrected.is_some() => {
+                if let Some((_, answer)) = corrected {
+                    self.send_correction(&answer, &text, cx);
+                }
+            }
+            KitAnswer::Edited(Ok(text)) => self.reply_editor.replace(text.trim_end()),
+            KitAnswer::Interrupted(text) if corrected.is_none() => {
+                self.reply_editor.replace(text.trim_end());
+                self.on(Event::Terminating, cx);
+            }
+            KitAnswer::Edited(Err(failure)) => cx.toast(Tone::Bad, failure.sentence()),
+            _ => {}
+        }
+    }
 }
 
 impl<P: SharedScreens> Screen<P> for ThreadScreen<P> {
-    fn scope(&self) -> &'static Scope {
-        &THREAD_SCOPE
+    fn about(&self, _model: &P::Model) -> About {
+        About::new(&THREAD_SCOPE, format!("thread {}", self.number))
     }
 
     fn subject(&self) -> Option<Subject> {
         Some(Subject::course(&self.course))
-    }
-
-    fn title(&self, _model: &P::Model) -> String {
-        format!("thread {}", self.number)
     }
 
     fn disabled(&self, action: &Action, _model: &P::Model) -> Option<String> {
@@ -527,19 +563,25 @@ impl<P: SharedScreens> Screen<P> for ThreadScreen<P> {
         }
     }
 
-    fn opened(&mut self, cx: &mut Cx<'_, P>) {
-        self.username.clone_from(&P::account(cx.model).username);
-        ComposeDraft::load(self.reply_change(), cx);
-    }
-
-    fn on_terminate(&mut self, cx: &mut Cx<'_, P>) {
-        if !self.reply_editor.is_empty() {
-            self.reply_draft.on_terminate(self.reply_change(), cx);
+    fn on(&mut self, event: Event<'_, P>, cx: &mut Cx<'_, P>) {
+        match event {
+            Event::Opened => {
+                self.username.clone_from(&P::account(cx.model).username);
+                ComposeDraft::load(self.reply_change(), cx);
+            }
+            Event::Terminating => {
+                if !self.reply_editor.is_empty() {
+                    self.reply_draft.on_terminate(self.reply_change(), cx);
+                }
+            }
+            Event::Closing => {
+                self.reply_draft.closing(&self.reply_change(), cx);
+            }
+            Event::Received(request, message) => self.on_message(request, message, cx),
+            Event::Kit(request, answer) => self.on_kit_answer(request, answer, cx),
+            Event::Answered => self.on_loaded(cx),
+            _ => {}
         }
-    }
-
-    fn closing(&mut self, cx: &mut Cx<'_, P>) {
-        self.reply_draft.closing(&self.reply_change(), cx);
     }
 
     fn act(&mut self, action: &Action, cx: &mut Cx<'_, P>) -> bool {
@@ -580,78 +622,35 @@ impl<P: SharedScreens> Screen<P> for ThreadScreen<P> {
         true
     }
 
-    fn text_focus(&self) -> bool {
+    fn text_focus(&mut self) -> bool {
         self.writing
     }
 
-    fn key(&mut self, key: KeyEvent, cx: &mut Cx<'_, P>) {
-        if self.writing && self.reply_editor.key(key) == Outcome::Left {
-            self.writing = false;
-        }
-        if let Some(copied) = self.reply_editor.take_copied() {
-            cx.kit(KitWork::Copy(copied));
-        }
-    }
-
-    fn paste(&mut self, text: &str, _cx: &mut Cx<'_, P>) {
-        if self.writing {
-            self.reply_editor.paste(text);
-        }
-    }
-
-    fn mouse(&mut self, event: MouseEvent, _cx: &mut Cx<'_, P>) {
-        if !(self.writing && self.reply_editor.mouse(event).was_used()) {
-            self.scroll.mouse(event);
-        }
-    }
-
-    fn received(&mut self, request: RequestId, message: P::Message, cx: &mut Cx<'_, P>) {
-        match P::into_shared(message) {
-            Some(shared::Message::Discussion(Message::Changed(result))) => self.on_change_result(request, result, cx),
-            Some(shared::Message::Discussion(Message::DraftSaved(key))) if self.review.awaits(request) => {
-                self.review.mark_saved(key);
-            }
-            Some(shared::Message::Discussion(Message::DraftSaved(key))) => self.reply_draft.mark_saved(key),
-            Some(shared::Message::Discussion(Message::DraftLoaded(Some(unsent)))) => {
-                self.restore_draft(request, unsent, cx);
-            }
-            Some(shared::Message::Discussion(Message::Tutor(update))) => {
-                if self.tutor.apply(request, update) {
-                    self.conversation.reload();
+    fn input(&mut self, input: UserInput<'_>, cx: &mut Cx<'_, P>) {
+        match input {
+            UserInput::Key(key) => {
+                if self.writing && self.reply_editor.key(key) == Outcome::Left {
+                    self.writing = false;
                 }
-                // Follow the answer as it grows, unless the user is reading further up.
-                if self.scroll.is_at_end() {
-                    self.scroll.to_end();
+                if let Some(copied) = self.reply_editor.take_copied() {
+                    cx.kit(KitWork::Copy(copied));
                 }
             }
-            _ => {}
-        }
-    }
-
-    fn on_kit_answer(&mut self, request: RequestId, answer: KitAnswer, cx: &mut Cx<'_, P>) {
-        let corrected = self.correcting.take_if(|(asked, _)| *asked == request);
-        match answer {
-            KitAnswer::Edited(Ok(text)) if corrected.is_some() => {
-                if let Some((_, answer)) = corrected {
-                    self.send_correction(&answer, &text, cx);
+            UserInput::Paste(text) => {
+                if self.writing {
+                    self.reply_editor.paste(text);
                 }
             }
-            KitAnswer::Edited(Ok(text)) => self.reply_editor.replace(text.trim_end()),
-            KitAnswer::Interrupted(text) if corrected.is_none() => {
-                self.reply_editor.replace(text.trim_end());
-                self.on_terminate(cx);
+            UserInput::Mouse(event) => {
+                if !(self.writing && self.reply_editor.mouse(event).was_used()) {
+                    self.scroll.mouse(event);
+                }
             }
-            KitAnswer::Edited(Err(failure)) => cx.toast(Tone::Bad, failure.sentence()),
-            _ => {}
         }
     }
 
     fn queries(&mut self) -> Vec<&mut dyn LiveData<P>> {
         vec![&mut self.conversation]
-    }
-
-    fn answered(&mut self, cx: &mut Cx<'_, P>) {
-        self.on_loaded(cx);
     }
 
     fn unsaved(&self, _model: &P::Model) -> Option<Unsaved> {

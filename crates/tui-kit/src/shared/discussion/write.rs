@@ -3,7 +3,7 @@
 
 use std::marker::PhantomData;
 
-use crossterm::event::{KeyEvent, MouseEvent};
+use crossterm::event::KeyEvent;
 use lectern_client::Reason;
 use lectern_frontend::features::messages::published;
 use lectern_proto::v1;
@@ -13,12 +13,12 @@ use ratatui::text::Line;
 use super::compose_drafts::ComposeDraft;
 use super::theirs::TheirVersion;
 use super::{AnnouncementDetails, Audiences, Change, ChangeResult, Message, Role, ThreadScreen, Unsent, WRITE_SCOPE};
-use crate::action::{Action, BACK, Group, NEXT_FIELD, PREVIOUS_FIELD, SEND, Scope};
+use crate::action::{Action, BACK, Group, NEXT_FIELD, PREVIOUS_FIELD, SEND};
 use crate::operation::Ticket;
 use crate::program::{KitAnswer, Program};
 use crate::remote::{Failure, RequestId};
 use crate::render_context::Canvas;
-use crate::screen::{Cx, KitWork, Screen, Tone, Unsaved};
+use crate::screen::{About, Cx, Event, KitWork, Screen, Tone, Unsaved, UserInput};
 use crate::shared::SharedScreens;
 use crate::widgets::editor::Editor;
 use crate::widgets::line::{LineInput, split_title};
@@ -409,150 +409,8 @@ impl<P: SharedScreens> WriteScreen<P> {
             }
         }
     }
-}
 
-impl<P: SharedScreens> Screen<P> for WriteScreen<P> {
-    fn scope(&self) -> &'static Scope {
-        &WRITE_SCOPE
-    }
-
-    fn title(&self, _model: &P::Model) -> String {
-        self.heading().to_lowercase()
-    }
-
-    fn disabled(&self, action: &Action, _model: &P::Model) -> Option<String> {
-        let busy = self.draft.is_under_way();
-        match *action {
-            SEND | TYPE | EDIT | AUDIENCE | ANONYMOUS | TUTOR if busy => Some("Still sending.".into()),
-            SEND if self.validated_change().is_none() => Some(self.required_fields_message().into()),
-            AUDIENCE if matches!(self.kind, Kind::Edit { .. }) => Some("An edit keeps the audience.".into()),
-            ANONYMOUS if matches!(self.kind, Kind::Announcement | Kind::Edit { .. }) => {
-                Some("An announcement shows your name.".into())
-            }
-            AUDIENCE | ANONYMOUS | TUTOR if self.is_exam_question() => {
-                Some("This question goes to the staff, with your name.".into())
-            }
-            AUDIENCE | ANONYMOUS if self.is_publication() => {
-                Some("A published answer is for the whole course, with your name.".into())
-            }
-            AUDIENCE | ANONYMOUS if self.is_regrade() => {
-                Some("A regrade request goes to the staff, with your name.".into())
-            }
-            TUTOR if !matches!(self.kind, Kind::Question { role: Role::Student, .. }) => {
-                Some("Students ask the tutor; you see its answers in their threads.".into())
-            }
-            AUDIENCE | ANONYMOUS if matches!(self.kind, Kind::Question { tutor: true, .. }) => {
-                Some("Only you and the staff see questions to the tutor.".into())
-            }
-            ANONYMOUS if matches!(self.kind, Kind::Question { private: true, .. }) => {
-                Some("Only the staff see this question, with your name.".into())
-            }
-            _ => None,
-        }
-    }
-
-    fn opened(&mut self, cx: &mut Cx<'_, P>) {
-        ComposeDraft::load(self.to_change(), cx);
-    }
-
-    fn on_terminate(&mut self, cx: &mut Cx<'_, P>) {
-        if self.title_and_body() != self.initial {
-            self.draft.on_terminate(self.to_change(), cx);
-        }
-    }
-
-    fn closing(&mut self, cx: &mut Cx<'_, P>) {
-        self.draft.closing(&self.to_change(), cx);
-    }
-
-    fn act(&mut self, action: &Action, cx: &mut Cx<'_, P>) -> bool {
-        match *action {
-            SEND => self.send(cx),
-            NEXT_FIELD | PREVIOUS_FIELD if !self.draft.is_under_way() => self.cycle_focus(*action == PREVIOUS_FIELD),
-            TYPE if self.title.text().is_empty() && !self.is_regrade() && !self.is_exam_question() => {
-                self.focus = Focus::Title;
-            }
-            TYPE => self.focus = Focus::Body,
-            EDIT => drop(cx.kit(KitWork::Edit {
-                text: self.body.text(),
-                about: self.course.clone(),
-                extension: "md".into(),
-            })),
-            AUDIENCE if self.kind == Kind::Announcement => {
-                self.audiences = cx.fetch(Audiences { course: self.course.clone() });
-            }
-            AUDIENCE | ANONYMOUS => {
-                if let Kind::Question { private, anonymous, .. } = &mut self.kind {
-                    let flag = if *action == AUDIENCE { private } else { anonymous };
-                    *flag = !*flag;
-                }
-            }
-            TUTOR => {
-                if let Kind::Question { tutor, role: Role::Student, .. } = &mut self.kind {
-                    *tutor = !*tutor;
-                }
-            }
-            BACK if self.focus != Focus::Nothing => self.focus = Focus::Nothing,
-            _ => return self.body.act(action),
-        }
-        true
-    }
-
-    fn text_focus(&self) -> bool {
-        self.focus != Focus::Nothing
-    }
-
-    fn key(&mut self, key: KeyEvent, cx: &mut Cx<'_, P>) {
-        match self.focus {
-            Focus::Title => {
-                if self.title.key(key) == Outcome::Chosen {
-                    self.focus = Focus::Body;
-                }
-            }
-            Focus::Body | Focus::Theirs => {
-                let theirs = self.theirs.as_mut().filter(|_| self.focus == Focus::Theirs);
-                let editor = theirs.map_or(&mut self.body, |theirs| &mut theirs.text);
-                editor.key(key);
-                if let Some(copied) = editor.take_copied() {
-                    cx.kit(KitWork::Copy(copied));
-                }
-            }
-            Focus::Nothing => {}
-        }
-    }
-
-    fn paste(&mut self, text: &str, _cx: &mut Cx<'_, P>) {
-        match self.focus {
-            Focus::Title => match split_title(text) {
-                Some((title, rest)) => {
-                    self.title.paste(title);
-                    self.body.paste_below(rest);
-                    self.focus = Focus::Body;
-                }
-                None => self.title.paste(text),
-            },
-            Focus::Body => self.body.paste(text),
-            Focus::Theirs | Focus::Nothing => {}
-        }
-    }
-
-    fn mouse(&mut self, event: MouseEvent, _cx: &mut Cx<'_, P>) {
-        let is_theirs = self.theirs.as_mut().is_some_and(|theirs| theirs.text.mouse(event).was_used());
-        if (is_theirs || self.body.mouse(event).was_used()) && !self.draft.is_under_way() {
-            self.focus = if is_theirs { Focus::Theirs } else { Focus::Body };
-        }
-    }
-
-    fn answered(&mut self, cx: &mut Cx<'_, P>) {
-        if let Some(names) = self.audiences.take() {
-            self.select_next_section(names, cx);
-        }
-        if let Some(theirs) = self.their_version.take() {
-            self.show_their_version(theirs, cx);
-        }
-    }
-
-    fn received(&mut self, request: RequestId, message: P::Message, cx: &mut Cx<'_, P>) {
+    fn on_message(&mut self, request: RequestId, message: P::Message, cx: &mut Cx<'_, P>) {
         let result = match P::into_shared(message) {
             Some(shared::Message::Discussion(Message::Changed(result))) => result,
             Some(shared::Message::Discussion(Message::DraftSaved(key))) => return self.draft.mark_saved(key),
@@ -589,15 +447,159 @@ impl<P: SharedScreens> Screen<P> for WriteScreen<P> {
         }
     }
 
-    fn on_kit_answer(&mut self, _request: RequestId, answer: KitAnswer, cx: &mut Cx<'_, P>) {
-        match answer {
-            KitAnswer::Edited(Ok(text)) => self.body.replace(text.trim_end()),
-            KitAnswer::Interrupted(text) => {
-                self.body.replace(text.trim_end());
-                self.on_terminate(cx);
+    fn on_key(&mut self, key: KeyEvent, cx: &mut Cx<'_, P>) {
+        match self.focus {
+            Focus::Title => {
+                if self.title.key(key) == Outcome::Chosen {
+                    self.focus = Focus::Body;
+                }
             }
-            KitAnswer::Edited(Err(failure)) => cx.toast(Tone::Bad, failure.sentence()),
+            Focus::Body | Focus::Theirs => {
+                let theirs = self.theirs.as_mut().filter(|_| self.focus == Focus::Theirs);
+                let editor = theirs.map_or(&mut self.body, |theirs| &mut theirs.text);
+                editor.key(key);
+                if let Some(copied) = editor.take_copied() {
+                    cx.kit(KitWork::Copy(copied));
+                }
+            }
+            Focus::Nothing => {}
+        }
+    }
+
+    fn on_paste(&mut self, text: &str) {
+        match self.focus {
+            Focus::Title => match split_title(text) {
+                Some((title, rest)) => {
+                    self.title.paste(title);
+                    self.body.paste_below(rest);
+                    self.focus = Focus::Body;
+                }
+                None => self.title.paste(text),
+            },
+            Focus::Body => self.body.paste(text),
+            Focus::Theirs | Focus::Nothing => {}
+        }
+    }
+}
+
+impl<P: SharedScreens> Screen<P> for WriteScreen<P> {
+    fn about(&self, _model: &P::Model) -> About {
+        About::new(&WRITE_SCOPE, self.heading().to_lowercase())
+    }
+
+    fn disabled(&self, action: &Action, _model: &P::Model) -> Option<String> {
+        let busy = self.draft.is_under_way();
+        match *action {
+            SEND | TYPE | EDIT | AUDIENCE | ANONYMOUS | TUTOR if busy => Some("Still sending.".into()),
+            SEND if self.validated_change().is_none() => Some(self.required_fields_message().into()),
+            AUDIENCE if matches!(self.kind, Kind::Edit { .. }) => Some("An edit keeps the audience.".into()),
+            ANONYMOUS if matches!(self.kind, Kind::Announcement | Kind::Edit { .. }) => {
+                Some("An announcement shows your name.".into())
+            }
+            AUDIENCE | ANONYMOUS | TUTOR if self.is_exam_question() => {
+                Some("This question goes to the staff, with your name.".into())
+            }
+            AUDIENCE | ANONYMOUS if self.is_publication() => {
+                Some("A published answer is for the whole course, with your name.".into())
+            }
+            AUDIENCE | ANONYMOUS if self.is_regrade() => {
+                Some("A regrade request goes to the staff, with your name.".into())
+            }
+            TUTOR if !matches!(self.kind, Kind::Question { role: Role::Student, .. }) => {
+                Some("Students ask the tutor; you see its answers in their threads.".into())
+            }
+            AUDIENCE | ANONYMOUS if matches!(self.kind, Kind::Question { tutor: true, .. }) => {
+                Some("Only you and the staff see questions to the tutor.".into())
+            }
+            ANONYMOUS if matches!(self.kind, Kind::Question { private: true, .. }) => {
+                Some("Only the staff see this question, with your name.".into())
+            }
+            _ => None,
+        }
+    }
+
+    fn on(&mut self, event: Event<'_, P>, cx: &mut Cx<'_, P>) {
+        match event {
+            Event::Opened => {
+                ComposeDraft::load(self.to_change(), cx);
+            }
+            Event::Terminating => {
+                if self.title_and_body() != self.initial {
+                    self.draft.on_terminate(self.to_change(), cx);
+                }
+            }
+            Event::Closing => {
+                self.draft.closing(&self.to_change(), cx);
+            }
+            Event::Answered => {
+                if let Some(names) = self.audiences.take() {
+                    self.select_next_section(names, cx);
+                }
+                if let Some(theirs) = self.their_version.take() {
+                    self.show_their_version(theirs, cx);
+                }
+            }
+            Event::Received(request, message) => self.on_message(request, message, cx),
+            Event::Kit(_, answer) => match answer {
+                KitAnswer::Edited(Ok(text)) => self.body.replace(text.trim_end()),
+                KitAnswer::Interrupted(text) => {
+                    self.body.replace(text.trim_end());
+                    self.on(Event::Terminating, cx);
+                }
+                KitAnswer::Edited(Err(failure)) => cx.toast(Tone::Bad, failure.sentence()),
+                _ => {}
+            },
             _ => {}
+        }
+    }
+
+    fn act(&mut self, action: &Action, cx: &mut Cx<'_, P>) -> bool {
+        match *action {
+            SEND => self.send(cx),
+            NEXT_FIELD | PREVIOUS_FIELD if !self.draft.is_under_way() => self.cycle_focus(*action == PREVIOUS_FIELD),
+            TYPE if self.title.text().is_empty() && !self.is_regrade() && !self.is_exam_question() => {
+                self.focus = Focus::Title;
+            }
+            TYPE => self.focus = Focus::Body,
+            EDIT => drop(cx.kit(KitWork::Edit {
+                text: self.body.text(),
+                about: self.course.clone(),
+                extension: "md".into(),
+            })),
+            AUDIENCE if self.kind == Kind::Announcement => {
+                self.audiences = cx.fetch(Audiences { course: self.course.clone() });
+            }
+            AUDIENCE | ANONYMOUS => {
+                if let Kind::Question { private, anonymous, .. } = &mut self.kind {
+                    let flag = if *action == AUDIENCE { private } else { anonymous };
+                    *flag = !*flag;
+                }
+            }
+            TUTOR => {
+                if let Kind::Question { tutor, role: Role::Student, .. } = &mut self.kind {
+                    *tutor = !*tutor;
+                }
+            }
+            BACK if self.focus != Focus::Nothing => self.focus = Focus::Nothing,
+            _ => return self.body.act(action),
+        }
+        true
+    }
+
+    fn text_focus(&mut self) -> bool {
+        self.focus != Focus::Nothing
+    }
+
+    fn input(&mut self, input: UserInput<'_>, cx: &mut Cx<'_, P>) {
+        match input {
+            UserInput::Key(key) => self.on_key(key, cx),
+            UserInput::Paste(text) => self.on_paste(text),
+            UserInput::Mouse(event) => {
+                let is_theirs = self.theirs.as_mut().is_some_and(|theirs| theirs.text.mouse(event).was_used());
+                if (is_theirs || self.body.mouse(event).was_used()) && !self.draft.is_under_way() {
+                    self.focus = if is_theirs { Focus::Theirs } else { Focus::Body };
+                }
+            }
         }
     }
 

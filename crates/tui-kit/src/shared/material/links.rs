@@ -10,17 +10,17 @@ use ratatui::text::Line;
 
 use super::target::{Target, resolve};
 use super::{LINKS_SCOPE, ReaderScreen, Saver, VIEW};
-use crate::action::{Action, Group, OPEN, REFRESH, Scope};
+use crate::action::{Action, Group, OPEN, REFRESH};
 use crate::operation::Ticket;
 use crate::program::KitAnswer;
 use crate::remote::RequestId;
 use crate::render_context::Canvas;
-use crate::screen::{Cx, KitWork, Screen, Tone};
+use crate::screen::{About, Cx, Event, KitWork, Screen, Tone};
 use crate::shared;
 use crate::shared::SharedScreens;
+use crate::widgets::Part;
 use crate::widgets::markdown::{Link, MarkdownView};
 use crate::widgets::table::{Column, Table, Width};
-use crate::widgets::{Outcome, Part};
 
 /// List the links and pictures of a text.
 pub const SHOW_LINKS: Action =
@@ -112,24 +112,38 @@ fn copy<P: SharedScreens>(address: String, cx: &mut Cx<'_, P>) {
 }
 
 impl<P: SharedScreens> Screen<P> for LinksScreen<P> {
-    fn scope(&self) -> &'static Scope {
-        &LINKS_SCOPE
-    }
-
-    fn title(&self, _model: &P::Model) -> String {
-        "links".into()
+    fn about(&self, _model: &P::Model) -> About {
+        About::new(&LINKS_SCOPE, "links")
     }
 
     fn disabled(&self, action: &Action, _model: &P::Model) -> Option<String> {
         (matches!(*action, OPEN | COPY) && self.table.selected().is_none()).then(|| "No link is selected.".into())
     }
 
-    fn answered(&mut self, cx: &mut Cx<'_, P>) {
-        let Some((ticket, address)) = &mut self.following else { return };
-        match (ticket.take(), address.clone()) {
-            (Some(Ok(library)), address) => self.follow(address, Some(library.materials.as_slice()), cx),
-            (Some(Err(failure)), _) => cx.toast(Tone::Bad, failure.sentence()),
-            (None, _) => {}
+    fn on(&mut self, event: Event<'_, P>, cx: &mut Cx<'_, P>) {
+        match event {
+            Event::Answered => {
+                let Some((ticket, address)) = &mut self.following else { return };
+                match (ticket.take(), address.clone()) {
+                    (Some(Ok(library)), address) => self.follow(address, Some(library.materials.as_slice()), cx),
+                    (Some(Err(failure)), _) => cx.toast(Tone::Bad, failure.sentence()),
+                    (None, _) => {}
+                }
+            }
+            Event::Received(request, message) => {
+                if let Some(shared::Message::Material(message)) = P::into_shared(message) {
+                    self.saver.received(request, message, cx);
+                }
+            }
+            Event::Kit(request, answer) => match (self.browsing.take_if(|(pending, _)| *pending == request), &answer) {
+                (Some(_), KitAnswer::Opened(Ok(()))) => cx.toast(Tone::Good, "Opened the link in your browser."),
+                (Some((_, address)), _) => {
+                    cx.toast(Tone::Bad, format!("Could not open a browser. Copied {address}"));
+                    cx.kit(KitWork::Copy(address));
+                }
+                (None, _) => self.saver.on_kit_answer(request, &answer, cx),
+            },
+            _ => {}
         }
     }
 
@@ -143,35 +157,8 @@ impl<P: SharedScreens> Screen<P> for LinksScreen<P> {
         true
     }
 
-    fn part(&self) -> Option<&dyn Part> {
-        Some(&self.table)
-    }
-
-    fn part_mut(&mut self) -> Option<&mut dyn Part> {
+    fn part(&mut self) -> Option<&mut dyn Part> {
         Some(&mut self.table)
-    }
-
-    fn on_outcome(&mut self, outcome: Outcome, cx: &mut Cx<'_, P>) {
-        if outcome == Outcome::Chosen {
-            self.try_act(&OPEN, cx);
-        }
-    }
-
-    fn received(&mut self, request: RequestId, message: P::Message, cx: &mut Cx<'_, P>) {
-        if let Some(shared::Message::Material(message)) = P::into_shared(message) {
-            self.saver.received(request, message, cx);
-        }
-    }
-
-    fn on_kit_answer(&mut self, request: RequestId, answer: KitAnswer, cx: &mut Cx<'_, P>) {
-        match (self.browsing.take_if(|(pending, _)| *pending == request), &answer) {
-            (Some(_), KitAnswer::Opened(Ok(()))) => cx.toast(Tone::Good, "Opened the link in your browser."),
-            (Some((_, address)), _) => {
-                cx.toast(Tone::Bad, format!("Could not open a browser. Copied {address}"));
-                cx.kit(KitWork::Copy(address));
-            }
-            (None, _) => self.saver.on_kit_answer(request, &answer, cx),
-        }
     }
 
     fn view(&self, _model: &P::Model, area: Rect, canvas: &mut Canvas<'_>) {

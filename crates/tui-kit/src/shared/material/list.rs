@@ -10,10 +10,8 @@ use super::{Library, ReaderScreen, Saver};
 use crate::action::{Action, OPEN, REFRESH, Scope};
 use crate::operation::LiveData;
 use crate::previews::{ListShape, Previews};
-use crate::program::KitAnswer;
-use crate::remote::RequestId;
 use crate::render_context::{Canvas, RenderContext};
-use crate::screen::{Cx, Screen};
+use crate::screen::{About, Cx, Event, Screen, UserInput};
 use crate::shared::SharedScreens;
 use crate::widgets::live_table::LiveTable;
 use crate::widgets::table::{Column, Table, Width};
@@ -88,12 +86,8 @@ fn rows(library: &Library, folds: &Folds) -> Vec<Row> {
 }
 
 impl<P: SharedScreens> Screen<P> for MaterialsScreen<P> {
-    fn scope(&self) -> &'static Scope {
-        self.scope
-    }
-
-    fn title(&self, _model: &P::Model) -> String {
-        "materials".into()
+    fn about(&self, _model: &P::Model) -> About {
+        About::new(self.scope, "materials")
     }
 
     fn disabled(&self, action: &Action, _model: &P::Model) -> Option<String> {
@@ -107,8 +101,18 @@ impl<P: SharedScreens> Screen<P> for MaterialsScreen<P> {
         vec![&mut self.list, &mut self.previews]
     }
 
-    fn resumed(&mut self, _cx: &mut Cx<'_, P>) {
-        self.reload();
+    fn on(&mut self, event: Event<'_, P>, cx: &mut Cx<'_, P>) {
+        match event {
+            Event::Resumed => self.reload(),
+            Event::Received(request, message) => {
+                if let Some(shared::Message::Material(message)) = P::into_shared(message) {
+                    self.saver.received(request, message, cx);
+                }
+            }
+            Event::Kit(request, answer) => self.saver.on_kit_answer(request, &answer, cx),
+            Event::Confirmed(request) => self.saver.confirmed(request, cx),
+            _ => {}
+        }
     }
 
     fn act(&mut self, action: &Action, cx: &mut Cx<'_, P>) -> bool {
@@ -121,32 +125,15 @@ impl<P: SharedScreens> Screen<P> for MaterialsScreen<P> {
         true
     }
 
-    fn part(&self) -> Option<&dyn Part> {
-        Some(if self.saver.text_focus() { &self.saver } else { &self.list })
-    }
-
-    fn part_mut(&mut self) -> Option<&mut dyn Part> {
+    fn part(&mut self) -> Option<&mut dyn Part> {
         Some(if self.saver.text_focus() { &mut self.saver } else { &mut self.list })
     }
 
-    fn on_outcome(&mut self, outcome: Outcome, cx: &mut Cx<'_, P>) {
+    fn input(&mut self, input: UserInput<'_>, cx: &mut Cx<'_, P>) {
+        let outcome = input.give_to(self.part());
         if !self.saver.on_outcome(outcome, cx) && outcome == Outcome::Chosen {
-            self.try_act(&OPEN, cx);
+            cx.try_act(self, &OPEN);
         }
-    }
-
-    fn received(&mut self, request: RequestId, message: P::Message, cx: &mut Cx<'_, P>) {
-        if let Some(shared::Message::Material(message)) = P::into_shared(message) {
-            self.saver.received(request, message, cx);
-        }
-    }
-
-    fn on_kit_answer(&mut self, request: RequestId, answer: KitAnswer, cx: &mut Cx<'_, P>) {
-        self.saver.on_kit_answer(request, &answer, cx);
-    }
-
-    fn confirmed(&mut self, request: RequestId, cx: &mut Cx<'_, P>) {
-        self.saver.confirmed(request, cx);
     }
 
     fn wakes_at(&self, _model: &P::Model, _now_ms: i64) -> Option<i64> {

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use std::marker::PhantomData;
 use std::ops::Range;
 
-use crossterm::event::{MouseEvent, MouseEventKind};
+use crossterm::event::MouseEventKind;
 use lectern_frontend::features::courses::material::MaterialPages;
 use lectern_proto::v1;
 use ratatui::layout::Rect;
@@ -13,13 +13,12 @@ use ratatui::text::Line;
 
 use super::pictures::{InlinePictures, PagePicture};
 use super::{LinksScreen, READER_SCOPE, SAVE, SHOW_LINKS, Saver, VIEW, list, pictures};
-use crate::action::{Action, BACK, DOWN, FIND, Group, NEXT_MATCH, PREVIOUS_MATCH, REFRESH, Scope, UP};
+use crate::action::{Action, BACK, DOWN, FIND, Group, NEXT_MATCH, PREVIOUS_MATCH, REFRESH, UP};
 use crate::graphics::Graphics;
 use crate::operation::Ticket;
-use crate::program::KitAnswer;
-use crate::remote::{Failure, RequestId};
+use crate::remote::Failure;
 use crate::render_context::Canvas;
-use crate::screen::{Cx, Screen, Tone};
+use crate::screen::{About, Cx, Event, Screen, Tone, UserInput};
 use crate::shared::SharedScreens;
 use crate::subject::Subject;
 use crate::widgets::line::LineInput;
@@ -73,15 +72,7 @@ enum Text {
 }
 
 impl Text {
-    fn part(&self) -> Option<&dyn Part> {
-        match self {
-            Self::Paged(reader) => Some(reader),
-            Self::Markdown { view, .. } => Some(view),
-            Self::None => None,
-        }
-    }
-
-    fn part_mut(&mut self) -> Option<&mut dyn Part> {
+    fn part(&mut self) -> Option<&mut dyn Part> {
         match self {
             Self::Paged(reader) => Some(reader),
             Self::Markdown { view, .. } => Some(view),
@@ -331,21 +322,41 @@ impl<P: SharedScreens> ReaderScreen<P> {
             }
         }
     }
+
+    fn on_answers(&mut self, cx: &mut Cx<'_, P>) {
+        if let Text::Markdown { view, .. } = &mut self.text {
+            self.inline_pictures.answered(view, cx);
+        }
+        if let Some(is_loaded) = self.picture.as_mut().and_then(PagePicture::answered) {
+            if is_loaded {
+                self.mark_opened(cx);
+            }
+            self.fetch(cx);
+        }
+        let mut pending = self.pending_pages.iter_mut().enumerate();
+        if let Some((at, answer)) = pending.find_map(|(at, (ticket, _))| Some((at, ticket.take()?))) {
+            let (_, requested) = self.pending_pages.remove(at);
+            self.on_pages_loaded(requested, answer, cx);
+        }
+    }
+
+    fn on_outcome(&mut self, outcome: Outcome, cx: &mut Cx<'_, P>) {
+        if !self.saver.on_outcome(outcome, cx) {
+            self.on_page_input(outcome, cx);
+            self.fetch(cx);
+        }
+    }
 }
 
 impl<P: SharedScreens> Screen<P> for ReaderScreen<P> {
-    fn scope(&self) -> &'static Scope {
-        &READER_SCOPE
+    fn about(&self, _model: &P::Model) -> About {
+        About::new(&READER_SCOPE, &self.material.title)
     }
 
     fn subject(&self) -> Option<Subject> {
         let page = if let Text::Paged(reader) = &self.text { reader.current_page() } else { 0 };
         let open = v1::OpenPage { material_id: self.material.material_id.clone(), page };
         Some(Subject { reading: Some((self.material.title.clone(), open)), ..Subject::course(&self.course) })
-    }
-
-    fn title(&self, _model: &P::Model) -> String {
-        self.material.title.clone()
     }
 
     fn disabled(&self, action: &Action, _model: &P::Model) -> Option<String> {
@@ -381,12 +392,19 @@ impl<P: SharedScreens> Screen<P> for ReaderScreen<P> {
         self.saver.disabled(action, self.material.file.as_ref())
     }
 
-    fn opened(&mut self, cx: &mut Cx<'_, P>) {
-        self.fetch(cx);
-    }
-
-    fn resumed(&mut self, cx: &mut Cx<'_, P>) {
-        self.fetch(cx);
+    fn on(&mut self, event: Event<'_, P>, cx: &mut Cx<'_, P>) {
+        match event {
+            Event::Opened | Event::Resumed => self.fetch(cx),
+            Event::Answered => self.on_answers(cx),
+            Event::Received(request, message) => {
+                if let Some(shared::Message::Material(message)) = P::into_shared(message) {
+                    self.saver.received(request, message, cx);
+                }
+            }
+            Event::Kit(request, answer) => self.saver.on_kit_answer(request, &answer, cx),
+            Event::Confirmed(request) => self.saver.confirmed(request, cx),
+            _ => {}
+        }
     }
 
     fn act(&mut self, action: &Action, cx: &mut Cx<'_, P>) -> bool {
@@ -400,7 +418,7 @@ impl<P: SharedScreens> Screen<P> for ReaderScreen<P> {
         match *action {
             BACK if self.page_input.is_some() => self.page_input = None,
             BACK if self.picture.is_none() || matches!(self.text, Text::None) => {
-                return self.text.part_mut().is_some_and(|text| text.act(action));
+                return self.text.part().is_some_and(|text| text.act(action));
             }
             BACK | SHOW_PAGE => {
                 self.toggle_picture();
@@ -440,7 +458,7 @@ impl<P: SharedScreens> Screen<P> for ReaderScreen<P> {
             _ => {
                 let handled = match &mut self.picture {
                     Some(picture) => picture.scroll(action),
-                    None => self.text.part_mut().is_some_and(|text| text.act(action)),
+                    None => self.text.part().is_some_and(|text| text.act(action)),
                 };
                 self.fetch(cx);
                 return handled;
@@ -449,69 +467,28 @@ impl<P: SharedScreens> Screen<P> for ReaderScreen<P> {
         true
     }
 
-    fn part(&self) -> Option<&dyn Part> {
-        match &self.page_input {
-            _ if self.saver.text_focus() => Some(&self.saver),
+    fn part(&mut self) -> Option<&mut dyn Part> {
+        match &mut self.page_input {
+            _ if self.saver.text_focus() => Some(&mut self.saver),
             Some(line) => Some(line),
             None => self.text.part(),
         }
     }
 
-    fn part_mut(&mut self) -> Option<&mut dyn Part> {
-        match &mut self.page_input {
-            _ if self.saver.text_focus() => Some(&mut self.saver),
-            Some(line) => Some(line),
-            None => self.text.part_mut(),
-        }
-    }
-
-    fn on_outcome(&mut self, outcome: Outcome, cx: &mut Cx<'_, P>) {
-        if !self.saver.on_outcome(outcome, cx) {
-            self.on_page_input(outcome, cx);
-            self.fetch(cx);
-        }
-    }
-
-    /// Sends mouse events to the text, so that it scrolls even while a prompt below it has the focus.
-    fn mouse(&mut self, event: MouseEvent, cx: &mut Cx<'_, P>) {
-        match (&mut self.picture, event.kind, self.text.part_mut()) {
-            (Some(picture), MouseEventKind::ScrollDown, _) => _ = picture.scroll(&DOWN),
-            (Some(picture), MouseEventKind::ScrollUp, _) => _ = picture.scroll(&UP),
-            (None, _, Some(text)) => _ = text.mouse(event),
-            _ => {}
-        }
-        self.fetch(cx);
-    }
-
-    fn answered(&mut self, cx: &mut Cx<'_, P>) {
-        if let Text::Markdown { view, .. } = &mut self.text {
-            self.inline_pictures.answered(view, cx);
-        }
-        if let Some(is_loaded) = self.picture.as_mut().and_then(PagePicture::answered) {
-            if is_loaded {
-                self.mark_opened(cx);
+    fn input(&mut self, input: UserInput<'_>, cx: &mut Cx<'_, P>) {
+        // Sends mouse events to the text, so that it scrolls even while a prompt below it has the focus.
+        if let UserInput::Mouse(event) = input {
+            match (&mut self.picture, event.kind, self.text.part()) {
+                (Some(picture), MouseEventKind::ScrollDown, _) => _ = picture.scroll(&DOWN),
+                (Some(picture), MouseEventKind::ScrollUp, _) => _ = picture.scroll(&UP),
+                (None, _, Some(text)) => _ = text.mouse(event),
+                _ => {}
             }
             self.fetch(cx);
+        } else {
+            let outcome = input.give_to(self.part());
+            self.on_outcome(outcome, cx);
         }
-        let mut pending = self.pending_pages.iter_mut().enumerate();
-        if let Some((at, answer)) = pending.find_map(|(at, (ticket, _))| Some((at, ticket.take()?))) {
-            let (_, requested) = self.pending_pages.remove(at);
-            self.on_pages_loaded(requested, answer, cx);
-        }
-    }
-
-    fn received(&mut self, request: RequestId, message: P::Message, cx: &mut Cx<'_, P>) {
-        if let Some(shared::Message::Material(message)) = P::into_shared(message) {
-            self.saver.received(request, message, cx);
-        }
-    }
-
-    fn on_kit_answer(&mut self, request: RequestId, answer: KitAnswer, cx: &mut Cx<'_, P>) {
-        self.saver.on_kit_answer(request, &answer, cx);
-    }
-
-    fn confirmed(&mut self, request: RequestId, cx: &mut Cx<'_, P>) {
-        self.saver.confirmed(request, cx);
     }
 
     fn view(&self, _model: &P::Model, area: Rect, canvas: &mut Canvas<'_>) {

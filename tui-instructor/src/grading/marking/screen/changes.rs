@@ -6,7 +6,8 @@ use crossterm::event::MouseEvent;
 use lectern_tui_kit::action::{Action, Scope};
 use lectern_tui_kit::operation::{Live, LiveData};
 use lectern_tui_kit::render_context::Canvas;
-use lectern_tui_kit::screen::Screen;
+use lectern_tui_kit::screen::{About, Event, Screen};
+use lectern_tui_kit::widgets::Part;
 use lectern_tui_kit::widgets::scroll::Scroll;
 use lectern_tui_kit::{placeholders, text};
 use ratatui::layout::Rect;
@@ -50,12 +51,8 @@ impl ChangesScreen {
 }
 
 impl Screen<Instructor> for ChangesScreen {
-    fn scope(&self) -> &'static Scope {
-        &ATTEMPT_CHANGES_SCOPE
-    }
-
-    fn title(&self, _model: &Model) -> String {
-        "changes".into()
+    fn about(&self, _model: &Model) -> About {
+        About::new(&ATTEMPT_CHANGES_SCOPE, "changes")
     }
 
     fn queries(&mut self) -> Vec<&mut dyn LiveData<Instructor>> {
@@ -73,12 +70,14 @@ impl Screen<Instructor> for ChangesScreen {
         true
     }
 
-    fn mouse(&mut self, event: MouseEvent, _cx: &mut Cx<'_>) {
-        self.scroll.mouse(event);
+    fn part(&mut self) -> Option<&mut dyn Part> {
+        Some(&mut self.scroll)
     }
 
-    fn answered(&mut self, _cx: &mut Cx<'_>) {
-        self.rows.take();
+    fn on(&mut self, event: Event<'_, Instructor>, _cx: &mut Cx<'_>) {
+        if let Event::Answered = event {
+            self.rows.take();
+        }
     }
 
     fn view(&self, _model: &Model, area: Rect, canvas: &mut Canvas<'_>) {

@@ -34,7 +34,7 @@ use lectern_tui_kit::operation::{Live, LiveData, Query as _};
 use lectern_tui_kit::program::{KitAnswer, concerns};
 use lectern_tui_kit::remote::{Remote, RequestId};
 use lectern_tui_kit::render_context::Canvas;
-use lectern_tui_kit::screen::{Confirm, KitWork, Screen, Tone};
+use lectern_tui_kit::screen::{About, Confirm, Event, KitWork, Screen, Tone, UserInput};
 use lectern_tui_kit::selection::Selection;
 use lectern_tui_kit::shared::{self, material};
 use lectern_tui_kit::widgets::editor::Editor;
@@ -328,19 +328,92 @@ impl GradingScreen {
         cx.model.grading.expire(&self.hw);
         self.prefetch(cx);
     }
+
+    fn on_open(&mut self, cx: &mut Cx<'_>) {
+        self.course_id = cx.model.course_id(&self.hw.course).map(ToOwned::to_owned);
+        cx.run(Effect::LoadDrafts { username: cx.model.account.username.clone(), hw: self.hw.clone() });
+        loading::load_rubric(&self.hw, cx);
+        // If this screen was opened from the submission list, the submissions and the policy are already cached. If the
+        // screen was opened from the gradebook, that data may be missing.
+        if !cx.model.cache.submissions.contains_key(&self.hw) {
+            self.load_submissions();
+        }
+        if !cx.model.cache.policies.contains_key(&self.hw.course) {
+            policy::load(&self.hw.course, cx);
+        }
+        // Change events were missed while this screen was closed.
+        self.reload_work(cx);
+        self.begin_marking(cx);
+    }
+
+    fn on_kit_answer(&mut self, request: RequestId, answer: KitAnswer, cx: &mut Cx<'_>) {
+        self.saver.on_kit_answer(request, &answer, cx);
+        match answer {
+            KitAnswer::Edited(Ok(edited)) => {
+                self.feedback.replace(edited.trim_end());
+                // Leave the text field, so that letters act as shortcuts again.
+                self.stop_writing(cx);
+            }
+            KitAnswer::Interrupted(partial) => {
+                self.feedback.replace(partial.trim_end());
+                self.sync_feedback(cx);
+            }
+            KitAnswer::Edited(Err(failure)) => {
+                cx.toast(Tone::Bad, failure.sentence());
+            }
+            _ => {}
+        }
+    }
+
+    fn on_change(&mut self, change: &WatchItem, cx: &mut Cx<'_>) {
+        let id = self.course_id.clone();
+        let id = id.as_deref();
+        if concerns(change, id, &[v1::EventKind::Submission, v1::EventKind::ExtensionRequest]) {
+            self.reload_work(cx);
+        }
+        if concerns(change, id, &[v1::EventKind::Grade]) {
+            self.load_marks(cx);
+        }
+        if concerns(change, id, &[v1::EventKind::Rubric]) {
+            self.pin_criterion(cx.model);
+            loading::load_rubric(&self.hw, cx);
+        }
+        if concerns(change, id, &[v1::EventKind::GradingHold]) {
+            loading::load_holds(&self.hw, cx);
+        }
+        if concerns(change, id, Submissions::EVENTS) {
+            self.load_submissions();
+        }
+    }
+
+    fn on_key(&mut self, key: KeyEvent, cx: &mut Cx<'_>) {
+        self.renew_hold(cx);
+        if self.saver.text_focus() {
+            let outcome = self.saver.key(key);
+            self.saver.on_outcome(outcome, cx);
+            return;
+        }
+        if !self.writing {
+            match key.modifiers.intersects(KeyModifiers::CONTROL | KeyModifiers::ALT) {
+                true => {}
+                false if self.rubric(cx.model).is_some() => self.handle_rubric_key(key, cx),
+                false => self.type_score(key, cx),
+            }
+            return persist_drafts(&self.hw, cx);
+        }
+        if self.feedback.key(key) == Outcome::Left {
+            return self.stop_writing(cx);
+        }
+        self.sync_feedback(cx);
+        if let Some(copied) = self.feedback.take_copied() {
+            cx.kit(KitWork::Copy(copied));
+        }
+    }
 }
 
 impl Screen<Instructor> for GradingScreen {
-    fn scope(&self) -> &'static Scope {
-        &GRADING_SCOPE
-    }
-
-    fn title(&self, _model: &Model) -> String {
-        format!("{}/grading", self.hw.assignment)
-    }
-
-    fn is_exclusive(&self) -> bool {
-        true
+    fn about(&self, _model: &Model) -> About {
+        About::new(&GRADING_SCOPE, format!("{}/grading", self.hw.assignment)).exclusive()
     }
 
     fn selection(&self, _model: &Model, _opened_for: Selection) -> Selection {
@@ -379,31 +452,47 @@ impl Screen<Instructor> for GradingScreen {
         }
     }
 
-    fn opened(&mut self, cx: &mut Cx<'_>) {
-        self.course_id = cx.model.course_id(&self.hw.course).map(ToOwned::to_owned);
-        cx.run(Effect::LoadDrafts { username: cx.model.account.username.clone(), hw: self.hw.clone() });
-        loading::load_rubric(&self.hw, cx);
-        // If this screen was opened from the submission list, the submissions and the policy are already cached. If the
-        // screen was opened from the gradebook, that data may be missing.
-        if !cx.model.cache.submissions.contains_key(&self.hw) {
-            self.load_submissions();
-        }
-        if !cx.model.cache.policies.contains_key(&self.hw.course) {
-            policy::load(&self.hw.course, cx);
-        }
-        // Change events were missed while this screen was closed.
-        self.reload_work(cx);
-        self.begin_marking(cx);
-    }
-
-    fn resumed(&mut self, cx: &mut Cx<'_>) {
-        if let Some(at) = self.jump.take() {
-            self.go_to(at, cx);
-        }
-        if let Some(text) = self.comment_to_insert.take() {
-            self.start_writing(None, cx);
-            self.feedback.paste(&text);
-            self.sync_feedback(cx);
+    fn on(&mut self, event: Event<'_, Instructor>, cx: &mut Cx<'_>) {
+        match event {
+            Event::Opened => self.on_open(cx),
+            Event::Resumed => {
+                if let Some(at) = self.jump.take() {
+                    self.go_to(at, cx);
+                }
+                if let Some(text) = self.comment_to_insert.take() {
+                    self.start_writing(None, cx);
+                    self.feedback.paste(&text);
+                    self.sync_feedback(cx);
+                }
+            }
+            Event::Answered => {
+                if let Some(rows) = self.submissions.arrived() {
+                    cx.model.set_submissions(&self.hw, &mut rows.clone());
+                }
+                if let Some(other) = &mut self.other_attempt {
+                    other.load_next_file(cx);
+                }
+            }
+            Event::Received(request, message) => {
+                if let Message::Shared(shared::Message::Material(message)) = message {
+                    self.saver.received(request, message, cx);
+                }
+            }
+            Event::Kit(request, answer) => self.on_kit_answer(request, answer, cx),
+            Event::Changed(change) => self.on_change(change, cx),
+            Event::Confirmed(request) => {
+                self.saver.confirmed(request, cx);
+                if let Some((_, action)) = self.extra_credit_question.take_if(|(asked, _)| *asked == request) {
+                    self.save_confirmed(&action, cx);
+                }
+                if request == self.revert_request {
+                    let work_ref = self.work_ref();
+                    cx.model.grading.discard(&work_ref);
+                    persist_drafts(&self.hw, cx);
+                }
+            }
+            Event::Quit => self.save_on_leave(cx),
+            _ => {}
         }
     }
 
@@ -508,47 +597,27 @@ impl Screen<Instructor> for GradingScreen {
         true
     }
 
-    fn text_focus(&self) -> bool {
+    fn text_focus(&mut self) -> bool {
         self.writing || self.saver.text_focus()
     }
 
-    fn key(&mut self, key: KeyEvent, cx: &mut Cx<'_>) {
-        self.renew_hold(cx);
-        if self.saver.text_focus() {
-            let outcome = self.saver.key(key);
-            self.saver.on_outcome(outcome, cx);
-            return;
-        }
-        if !self.writing {
-            match key.modifiers.intersects(KeyModifiers::CONTROL | KeyModifiers::ALT) {
-                true => {}
-                false if self.rubric(cx.model).is_some() => self.handle_rubric_key(key, cx),
-                false => self.type_score(key, cx),
+    fn input(&mut self, input: UserInput<'_>, cx: &mut Cx<'_>) {
+        match input {
+            UserInput::Key(key) => self.on_key(key, cx),
+            UserInput::Paste(text) => {
+                if self.saver.text_focus() {
+                    self.saver.paste(text);
+                } else if self.writing {
+                    self.feedback.paste(text);
+                    self.sync_feedback(cx);
+                }
             }
-            return persist_drafts(&self.hw, cx);
-        }
-        if self.feedback.key(key) == Outcome::Left {
-            return self.stop_writing(cx);
-        }
-        self.sync_feedback(cx);
-        if let Some(copied) = self.feedback.take_copied() {
-            cx.kit(KitWork::Copy(copied));
-        }
-    }
-
-    fn paste(&mut self, text: &str, cx: &mut Cx<'_>) {
-        if self.saver.text_focus() {
-            self.saver.paste(text);
-        } else if self.writing {
-            self.feedback.paste(text);
-            self.sync_feedback(cx);
-        }
-    }
-
-    fn mouse(&mut self, event: MouseEvent, cx: &mut Cx<'_>) {
-        if !(self.writing && self.feedback.mouse(event).was_used()) {
-            self.scroll.mouse(event);
-            self.click(event, cx);
+            UserInput::Mouse(event) => {
+                if !(self.writing && self.feedback.mouse(event).was_used()) {
+                    self.scroll.mouse(event);
+                    self.click(event, cx);
+                }
+            }
         }
     }
 
@@ -560,86 +629,15 @@ impl Screen<Instructor> for GradingScreen {
         queries
     }
 
-    fn answered(&mut self, cx: &mut Cx<'_>) {
-        if let Some(rows) = self.submissions.arrived() {
-            cx.model.set_submissions(&self.hw, &mut rows.clone());
-        }
-        if let Some(other) = &mut self.other_attempt {
-            other.load_next_file(cx);
-        }
-    }
-
-    fn received(&mut self, request: RequestId, message: Message, cx: &mut Cx<'_>) {
-        if let Message::Shared(shared::Message::Material(message)) = message {
-            self.saver.received(request, message, cx);
-        }
-    }
-
-    fn on_kit_answer(&mut self, request: RequestId, answer: KitAnswer, cx: &mut Cx<'_>) {
-        self.saver.on_kit_answer(request, &answer, cx);
-        match answer {
-            KitAnswer::Edited(Ok(edited)) => {
-                self.feedback.replace(edited.trim_end());
-                // Leave the text field, so that letters act as shortcuts again.
-                self.stop_writing(cx);
-            }
-            KitAnswer::Interrupted(partial) => {
-                self.feedback.replace(partial.trim_end());
-                self.sync_feedback(cx);
-            }
-            KitAnswer::Edited(Err(failure)) => {
-                cx.toast(Tone::Bad, failure.sentence());
-            }
-            _ => {}
-        }
-    }
-
     fn needs_while_hidden(&self, _change: &WatchItem, _model: &Model) -> bool {
         // The list of students above this screen shows the grades that this screen loads.
         true
-    }
-
-    fn changed(&mut self, change: &WatchItem, cx: &mut Cx<'_>) {
-        let id = self.course_id.clone();
-        let id = id.as_deref();
-        if concerns(change, id, &[v1::EventKind::Submission, v1::EventKind::ExtensionRequest]) {
-            self.reload_work(cx);
-        }
-        if concerns(change, id, &[v1::EventKind::Grade]) {
-            self.load_marks(cx);
-        }
-        if concerns(change, id, &[v1::EventKind::Rubric]) {
-            self.pin_criterion(cx.model);
-            loading::load_rubric(&self.hw, cx);
-        }
-        if concerns(change, id, &[v1::EventKind::GradingHold]) {
-            loading::load_holds(&self.hw, cx);
-        }
-        if concerns(change, id, Submissions::EVENTS) {
-            self.load_submissions();
-        }
-    }
-
-    fn confirmed(&mut self, request: RequestId, cx: &mut Cx<'_>) {
-        self.saver.confirmed(request, cx);
-        if let Some((_, action)) = self.extra_credit_question.take_if(|(asked, _)| *asked == request) {
-            self.save_confirmed(&action, cx);
-        }
-        if request == self.revert_request {
-            let work_ref = self.work_ref();
-            cx.model.grading.discard(&work_ref);
-            persist_drafts(&self.hw, cx);
-        }
     }
 
     fn wakes_at(&self, model: &Model, now_ms: i64) -> Option<i64> {
         // Redraw when the next hold expires, since another grader is only shown until that grader's hold expires.
         let holds = model.cache.holds.get(&self.hw)?;
         holds.iter().map(|hold| hold.expires_at_ms).filter(|at| *at > now_ms).min()
-    }
-
-    fn on_quit(&mut self, cx: &mut Cx<'_>) {
-        self.save_on_leave(cx);
     }
 
     fn view(&self, model: &Model, area: Rect, canvas: &mut Canvas<'_>) {

@@ -6,7 +6,7 @@ use std::rc::Rc;
 use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, OPEN, Scope};
 use lectern_tui_kit::render_context::{Canvas, RenderContext};
-use lectern_tui_kit::screen::Screen;
+use lectern_tui_kit::screen::{About, Event, Screen};
 use lectern_tui_kit::text;
 use lectern_tui_kit::widgets::Part;
 use lectern_tui_kit::widgets::table::{Column, Table, Width};
@@ -78,18 +78,20 @@ impl StudentsScreen {
 }
 
 impl Screen<Instructor> for StudentsScreen {
-    fn scope(&self) -> &'static Scope {
-        &STUDENTS_SCOPE
+    fn about(&self, _model: &Model) -> About {
+        About::new(&STUDENTS_SCOPE, "students")
     }
 
-    fn title(&self, _model: &Model) -> String {
-        "students".into()
-    }
-
-    fn opened(&mut self, cx: &mut Cx<'_>) {
-        self.refresh_rows(&cx.model.grading);
-        if let Some(person) = self.people.get(self.initial_index) {
-            self.table.select_key(&person.username);
+    fn on(&mut self, event: Event<'_, Instructor>, cx: &mut Cx<'_>) {
+        match event {
+            Event::Opened => {
+                self.refresh_rows(&cx.model.grading);
+                if let Some(person) = self.people.get(self.initial_index) {
+                    self.table.select_key(&person.username);
+                }
+            }
+            Event::Changed(_) => self.refresh_rows(&cx.model.grading),
+            _ => {}
         }
     }
 
@@ -102,16 +104,8 @@ impl Screen<Instructor> for StudentsScreen {
         self.table.act(action)
     }
 
-    fn part(&self) -> Option<&dyn Part> {
-        Some(&self.table)
-    }
-
-    fn part_mut(&mut self) -> Option<&mut dyn Part> {
+    fn part(&mut self) -> Option<&mut dyn Part> {
         Some(&mut self.table)
-    }
-
-    fn changed(&mut self, _change: &lectern_client::WatchItem, cx: &mut Cx<'_>) {
-        self.refresh_rows(&cx.model.grading);
     }
 
     fn view(&self, model: &Model, area: Rect, canvas: &mut Canvas<'_>) {

@@ -9,7 +9,7 @@ use lectern_tui_kit::action::{Action, OPEN, Scope};
 use lectern_tui_kit::operation::{LiveData, Ticket};
 use lectern_tui_kit::program::concerns;
 use lectern_tui_kit::render_context::{Canvas, RenderContext};
-use lectern_tui_kit::screen::{Confirm, Screen, Tone};
+use lectern_tui_kit::screen::{About, Confirm, Event, Screen, Tone};
 use lectern_tui_kit::selection::Selection;
 use lectern_tui_kit::text;
 use lectern_tui_kit::widgets::Part;
@@ -126,12 +126,8 @@ impl HelpQueueScreen {
 }
 
 impl Screen<Instructor> for HelpQueueScreen {
-    fn scope(&self) -> &'static Scope {
-        &HELP_QUEUE_SCOPE
-    }
-
-    fn title(&self, _model: &Model) -> String {
-        format!("{}/help queue", self.course)
+    fn about(&self, _model: &Model) -> About {
+        About::new(&HELP_QUEUE_SCOPE, format!("{}/help queue", self.course))
     }
 
     fn selection(&self, model: &Model, _opened_for: Selection) -> Selection {
@@ -166,23 +162,20 @@ impl Screen<Instructor> for HelpQueueScreen {
         vec![&mut self.rows]
     }
 
-    fn answered(&mut self, cx: &mut Cx<'_>) {
-        if let Some(found) = self.rows.live().arrived() {
-            cx.set_cluster_time(found.now_ms);
-        }
-    }
-
-    fn saved(&mut self) {
-        self.rows.live().reload();
-    }
-
-    fn resumed(&mut self, _cx: &mut Cx<'_>) {
-        self.rows.live().reload();
-    }
-
-    fn changed(&mut self, change: &WatchItem, _cx: &mut Cx<'_>) {
-        if brings_result(change, self.rows.value()) {
-            self.rows.live().reload();
+    fn on(&mut self, event: Event<'_, Instructor>, cx: &mut Cx<'_>) {
+        match event {
+            Event::Answered => {
+                if let Some(found) = self.rows.live().arrived() {
+                    cx.set_cluster_time(found.now_ms);
+                }
+            }
+            Event::Saved | Event::Resumed => self.rows.live().reload(),
+            Event::Changed(change) => {
+                if brings_result(change, self.rows.value()) {
+                    self.rows.live().reload();
+                }
+            }
+            _ => {}
         }
     }
 
@@ -204,11 +197,7 @@ impl Screen<Instructor> for HelpQueueScreen {
         true
     }
 
-    fn part(&self) -> Option<&dyn Part> {
-        Some(&self.rows)
-    }
-
-    fn part_mut(&mut self) -> Option<&mut dyn Part> {
+    fn part(&mut self) -> Option<&mut dyn Part> {
         Some(&mut self.rows)
     }
 

@@ -11,9 +11,10 @@ use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, Scope};
 use lectern_tui_kit::operation::{Live, LiveData, Ticket};
 use lectern_tui_kit::render_context::{Canvas, RenderContext};
-use lectern_tui_kit::screen::Screen;
+use lectern_tui_kit::screen::{About, Event, Screen};
 use lectern_tui_kit::selection::Selection;
 use lectern_tui_kit::theme::Theme;
+use lectern_tui_kit::widgets::Part;
 use lectern_tui_kit::widgets::scroll::Scroll;
 use lectern_tui_kit::{placeholders, text};
 use ratatui::layout::Rect;
@@ -152,12 +153,9 @@ impl TicketScreen {
 }
 
 impl Screen<Instructor> for TicketScreen {
-    fn scope(&self) -> &'static Scope {
-        &TICKET_SCOPE
-    }
-
-    fn title(&self, _model: &Model) -> String {
-        self.number.map_or_else(|| "group".into(), |number| format!("ticket {number}"))
+    fn about(&self, _model: &Model) -> About {
+        let title: String = self.number.map_or_else(|| "group".into(), |number| format!("ticket {number}"));
+        About::new(&TICKET_SCOPE, title)
     }
 
     fn selection(&self, model: &Model, _opened_for: Selection) -> Selection {
@@ -201,24 +199,21 @@ impl Screen<Instructor> for TicketScreen {
         vec![&mut self.queues, &mut self.details]
     }
 
-    fn answered(&mut self, cx: &mut Cx<'_>) {
-        if self.details.arrived().is_some() {
-            self.layout.take();
-        }
-        self.follow_ticket(cx.model);
-    }
-
-    fn saved(&mut self) {
-        self.queues.reload();
-    }
-
-    fn resumed(&mut self, _cx: &mut Cx<'_>) {
-        self.queues.reload();
-    }
-
-    fn changed(&mut self, change: &WatchItem, _cx: &mut Cx<'_>) {
-        if brings_result(change, self.queues.value()) {
-            self.queues.reload();
+    fn on(&mut self, event: Event<'_, Instructor>, cx: &mut Cx<'_>) {
+        match event {
+            Event::Answered => {
+                if self.details.arrived().is_some() {
+                    self.layout.take();
+                }
+                self.follow_ticket(cx.model);
+            }
+            Event::Saved | Event::Resumed => self.queues.reload(),
+            Event::Changed(change) => {
+                if brings_result(change, self.queues.value()) {
+                    self.queues.reload();
+                }
+            }
+            _ => {}
         }
     }
 
@@ -234,8 +229,8 @@ impl Screen<Instructor> for TicketScreen {
         true
     }
 
-    fn mouse(&mut self, event: MouseEvent, _cx: &mut Cx<'_>) {
-        self.scroll.mouse(event);
+    fn part(&mut self) -> Option<&mut dyn Part> {
+        Some(&mut self.scroll)
     }
 
     fn wakes_at(&self, _model: &Model, now_ms: i64) -> Option<i64> {

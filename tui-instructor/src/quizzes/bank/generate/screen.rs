@@ -4,7 +4,7 @@ use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, OPEN, Scope};
 use lectern_tui_kit::operation::{LiveData, Ticket};
 use lectern_tui_kit::render_context::{Canvas, RenderContext};
-use lectern_tui_kit::screen::{Confirm, Screen, Tone};
+use lectern_tui_kit::screen::{About, Confirm, Event, Screen, Tone};
 use lectern_tui_kit::text;
 use lectern_tui_kit::widgets::live_table::LiveTable;
 use lectern_tui_kit::widgets::preview::{Preview, content_width};
@@ -128,48 +128,8 @@ impl PracticeDraftsScreen {
         };
         text::wrapped(&text::clean(&status), width, style).collect()
     }
-}
 
-impl Screen<Instructor> for PracticeDraftsScreen {
-    fn scope(&self) -> &'static Scope {
-        &PRACTICE_DRAFTS_SCOPE
-    }
-
-    fn title(&self, _model: &Model) -> String {
-        self.original.map_or_else(|| "practice drafts".into(), |number| format!("variants of {number}"))
-    }
-
-    fn disabled(&self, action: &Action, _model: &Model) -> Option<String> {
-        let reason = match *action {
-            APPROVE_ALL | GENERATE | VARIANTS if self.original.is_some() => "Go back to all drafts for that.",
-            OPEN | EDIT | DECLINE | APPROVE_ALL | VARIANTS if self.list.selected().is_none() => "No draft is listed.",
-            VARIANTS if self.list.selected().is_some_and(|it| it.variants.is_empty()) => "This draft has no variants.",
-            DECLINE | APPROVE_ALL if self.change.is_running() => "The last change is still being saved.",
-            GENERATE if self.planning.is_running() || self.step.is_running() => "Drafts are being generated.",
-            _ => return None,
-        };
-        Some(reason.into())
-    }
-
-    fn queries(&mut self) -> Vec<&mut dyn LiveData<Instructor>> {
-        vec![&mut self.list]
-    }
-
-    fn opened(&mut self, cx: &mut Cx<'_>) {
-        if self.generates_on_opening {
-            self.generate(cx);
-        }
-    }
-
-    fn resumed(&mut self, _cx: &mut Cx<'_>) {
-        self.list.live().reload();
-    }
-
-    fn saved(&mut self) {
-        self.list.live().reload();
-    }
-
-    fn answered(&mut self, cx: &mut Cx<'_>) {
+    fn on_answers(&mut self, cx: &mut Cx<'_>) {
         match self.planning.take() {
             Some(Ok(progress)) => self.progress = Some(progress),
             Some(Err(failure)) => cx.toast(Tone::Bad, failure.sentence()),
@@ -191,6 +151,43 @@ impl Screen<Instructor> for PracticeDraftsScreen {
         let empty = if self.step.is_running() { "No drafts yet." } else { &no_drafts() };
         self.list.table_mut().set_empty_message(empty);
     }
+}
+
+impl Screen<Instructor> for PracticeDraftsScreen {
+    fn about(&self, _model: &Model) -> About {
+        let title: String =
+            self.original.map_or_else(|| "practice drafts".into(), |number| format!("variants of {number}"));
+        About::new(&PRACTICE_DRAFTS_SCOPE, title)
+    }
+
+    fn disabled(&self, action: &Action, _model: &Model) -> Option<String> {
+        let reason = match *action {
+            APPROVE_ALL | GENERATE | VARIANTS if self.original.is_some() => "Go back to all drafts for that.",
+            OPEN | EDIT | DECLINE | APPROVE_ALL | VARIANTS if self.list.selected().is_none() => "No draft is listed.",
+            VARIANTS if self.list.selected().is_some_and(|it| it.variants.is_empty()) => "This draft has no variants.",
+            DECLINE | APPROVE_ALL if self.change.is_running() => "The last change is still being saved.",
+            GENERATE if self.planning.is_running() || self.step.is_running() => "Drafts are being generated.",
+            _ => return None,
+        };
+        Some(reason.into())
+    }
+
+    fn queries(&mut self) -> Vec<&mut dyn LiveData<Instructor>> {
+        vec![&mut self.list]
+    }
+
+    fn on(&mut self, event: Event<'_, Instructor>, cx: &mut Cx<'_>) {
+        match event {
+            Event::Opened => {
+                if self.generates_on_opening {
+                    self.generate(cx);
+                }
+            }
+            Event::Resumed | Event::Saved => self.list.live().reload(),
+            Event::Answered => self.on_answers(cx),
+            _ => {}
+        }
+    }
 
     fn act(&mut self, action: &Action, cx: &mut Cx<'_>) -> bool {
         match (*action, self.list.selected().cloned()) {
@@ -207,11 +204,7 @@ impl Screen<Instructor> for PracticeDraftsScreen {
         true
     }
 
-    fn part(&self) -> Option<&dyn Part> {
-        Some(&self.list)
-    }
-
-    fn part_mut(&mut self) -> Option<&mut dyn Part> {
+    fn part(&mut self) -> Option<&mut dyn Part> {
         Some(&mut self.list)
     }
 

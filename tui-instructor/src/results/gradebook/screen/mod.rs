@@ -14,7 +14,7 @@ use lectern_tui_kit::previews::{ListShape, Previews};
 use lectern_tui_kit::program::concerns;
 use lectern_tui_kit::remote::RequestId;
 use lectern_tui_kit::render_context::Canvas;
-use lectern_tui_kit::screen::{Screen, Unsaved};
+use lectern_tui_kit::screen::{About, Event, Screen, Unsaved, UserInput};
 use lectern_tui_kit::selection::Selection;
 use lectern_tui_kit::widgets::{Outcome, Part};
 use lectern_tui_kit::{placeholders, text};
@@ -253,6 +253,27 @@ impl GradebookSection {
         let hw = AssignmentRef { course: self.course.clone(), assignment: column.slug.clone() };
         cx.push(GradingScreen::new(hw, column.points_possible, students, index));
     }
+
+    fn on_answers(&mut self, cx: &mut Cx<'_>) {
+        self.finish_scores(cx);
+        if !self.page.poll(cx) {
+            return;
+        }
+        let Some(page) = self.page.arrived().cloned() else { return self.pages.mark_failed(self.requested_page) };
+        if self.requested_page == 0 {
+            cx.model.cache.gradebooks.insert(self.course.clone(), page.clone());
+        }
+        self.insert_page(page, cx);
+        self.is_seeking_lowest &= !self.pages.all_loaded();
+        self.load_next_page(cx);
+    }
+
+    fn on_outcome(&mut self, outcome: Outcome, cx: &mut Cx<'_>) {
+        if outcome == Outcome::Chosen {
+            cx.try_act(self, &OPEN);
+        }
+        self.load_next_page(cx);
+    }
 }
 
 /// Returns the job that shows how each of a student's scores is calculated.
@@ -265,12 +286,8 @@ pub fn explain_scores(course: &str, user: &str) -> Job {
 }
 
 impl Screen<Instructor> for GradebookSection {
-    fn scope(&self) -> &'static Scope {
-        &GRADEBOOK_SCOPE
-    }
-
-    fn title(&self, _model: &Model) -> String {
-        "gradebook".into()
+    fn about(&self, _model: &Model) -> About {
+        About::new(&GRADEBOOK_SCOPE, "gradebook")
     }
 
     fn selection(&self, _model: &Model, _opened_for: Selection) -> Selection {
@@ -304,16 +321,29 @@ impl Screen<Instructor> for GradebookSection {
         }
     }
 
-    fn opened(&mut self, cx: &mut Cx<'_>) {
-        if let Some(page) = cx.model.cache.gradebooks.get(&self.course) {
-            self.page.put(page.clone());
-            self.insert_page(page.clone(), cx);
+    fn on(&mut self, event: Event<'_, Instructor>, cx: &mut Cx<'_>) {
+        match event {
+            Event::Opened => {
+                if let Some(page) = cx.model.cache.gradebooks.get(&self.course) {
+                    self.page.put(page.clone());
+                    self.insert_page(page.clone(), cx);
+                }
+                self.load_next_page(cx);
+            }
+            Event::Resumed => self.expire(Reload::WhenVisible, cx),
+            Event::Confirmed(request) => self.confirm_score(request, cx),
+            Event::Answered => self.on_answers(cx),
+            Event::Changed(change) => {
+                use v1::EventKind::{Assignment, Enrollment, Grade, Grading, Submission};
+                let id = cx.model.course_id(&self.course);
+                if concerns(change, id, &[Enrollment]) {
+                    self.expire(Reload::Now, cx);
+                } else if concerns(change, id, &[Assignment, Grade, Grading, Submission]) {
+                    self.expire(Reload::WhenVisible, cx);
+                }
+            }
+            _ => {}
         }
-        self.load_next_page(cx);
-    }
-
-    fn resumed(&mut self, cx: &mut Cx<'_>) {
-        self.expire(Reload::WhenVisible, cx);
     }
 
     fn act(&mut self, action: &Action, cx: &mut Cx<'_>) -> bool {
@@ -359,70 +389,37 @@ impl Screen<Instructor> for GradebookSection {
         true
     }
 
-    fn text_focus(&self) -> bool {
+    fn text_focus(&mut self) -> bool {
         self.typing.is_active() || self.grid.text_focus()
     }
 
-    fn key(&mut self, key: KeyEvent, cx: &mut Cx<'_>) {
-        if self.typing.is_active() {
-            return self.type_key(key, cx);
+    fn input(&mut self, input: UserInput<'_>, cx: &mut Cx<'_>) {
+        match input {
+            UserInput::Key(key) => {
+                if self.typing.is_active() {
+                    return self.type_key(key, cx);
+                }
+                let outcome = self.grid.key(key);
+                self.on_outcome(outcome, cx);
+            }
+            UserInput::Paste(pasted) => {
+                if self.typing.is_active() {
+                    return self.edit_text(|input| input.paste(pasted), cx);
+                }
+                self.grid.paste(pasted);
+                self.load_next_page(cx);
+            }
+            UserInput::Mouse(event) => {
+                if !self.typing.is_active() {
+                    let outcome = self.grid.mouse(event);
+                    self.on_outcome(outcome, cx);
+                }
+            }
         }
-        let outcome = self.grid.key(key);
-        self.on_outcome(outcome, cx);
-    }
-
-    fn paste(&mut self, pasted: &str, cx: &mut Cx<'_>) {
-        if self.typing.is_active() {
-            return self.edit_text(|input| input.paste(pasted), cx);
-        }
-        self.grid.paste(pasted);
-        self.load_next_page(cx);
-    }
-
-    fn mouse(&mut self, event: MouseEvent, cx: &mut Cx<'_>) {
-        if !self.typing.is_active() {
-            let outcome = self.grid.mouse(event);
-            self.on_outcome(outcome, cx);
-        }
-    }
-
-    fn confirmed(&mut self, request: RequestId, cx: &mut Cx<'_>) {
-        self.confirm_score(request, cx);
     }
 
     fn unsaved(&self, _model: &Model) -> Option<Unsaved> {
         self.typing.unsaved()
-    }
-
-    fn on_outcome(&mut self, outcome: Outcome, cx: &mut Cx<'_>) {
-        if outcome == Outcome::Chosen {
-            self.try_act(&OPEN, cx);
-        }
-        self.load_next_page(cx);
-    }
-
-    fn answered(&mut self, cx: &mut Cx<'_>) {
-        self.finish_scores(cx);
-        if !self.page.poll(cx) {
-            return;
-        }
-        let Some(page) = self.page.arrived().cloned() else { return self.pages.mark_failed(self.requested_page) };
-        if self.requested_page == 0 {
-            cx.model.cache.gradebooks.insert(self.course.clone(), page.clone());
-        }
-        self.insert_page(page, cx);
-        self.is_seeking_lowest &= !self.pages.all_loaded();
-        self.load_next_page(cx);
-    }
-
-    fn changed(&mut self, change: &WatchItem, cx: &mut Cx<'_>) {
-        use v1::EventKind::{Assignment, Enrollment, Grade, Grading, Submission};
-        let id = cx.model.course_id(&self.course);
-        if concerns(change, id, &[Enrollment]) {
-            self.expire(Reload::Now, cx);
-        } else if concerns(change, id, &[Assignment, Grade, Grading, Submission]) {
-            self.expire(Reload::WhenVisible, cx);
-        }
     }
 
     fn queries(&mut self) -> Vec<&mut dyn LiveData<Instructor>> {

@@ -1,28 +1,32 @@
-//! A generic screen for a form that makes one change, such as editing a role, module, account or assignment. The user's
+//! A generic screen for a form that makes one change, such as editing a module or asking for an extension. The user's
 //! input is kept until the server has accepted the change.
+
+pub mod keys;
+mod pick;
 
 use std::cell::OnceCell;
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
 
+use crate::action::{Action, BACK, SEND, Scope};
+use crate::operation::{Job, LiveData, Query, Ticket};
+use crate::program::Program;
+use crate::remote::Failure;
+use crate::render_context::{Canvas, RenderContext};
+use crate::screen::{About, Confirm, Cx, Event, KitWork, Screen, Tone, Unsaved, UserInput};
+use crate::shared::SharedScreens;
+use crate::text;
+use crate::theme::ThemeName;
+use crate::widgets::form::Form;
+use crate::widgets::preview::{Preview, beside, content_width};
+use crate::widgets::{Outcome, Part};
 use jiff::tz::TimeZone;
 use lectern_client::Reason;
-use lectern_tui_kit::action::{Action, BACK, SEND, Scope};
-use lectern_tui_kit::operation::{LiveData, Query, Ticket};
-use lectern_tui_kit::remote::{Failure, RequestId};
-use lectern_tui_kit::render_context::{Canvas, RenderContext};
-use lectern_tui_kit::screen::{Confirm, KitWork, Screen, Tone, Unsaved};
-use lectern_tui_kit::text;
-use lectern_tui_kit::theme::ThemeName;
-use lectern_tui_kit::widgets::form::Form;
-use lectern_tui_kit::widgets::preview::{Preview, beside, content_width};
-use lectern_tui_kit::widgets::{Outcome, Part};
 use ratatui::layout::Rect;
 use ratatui::text::Line;
 
-use super::keys::{FILE_FORM_SCOPE, FORM_SCOPE, PICK_FILE, RUN_FORM, RUN_FORM_SCOPE, SAVE_FORM};
-use super::pick::{PickScreen, Picked};
-use crate::app::{Cx, Instructor, Job, Model};
+use self::keys::{FILE_FORM_SCOPE, FORM_SCOPE, PICK_FILE, RUN_FORM, RUN_FORM_SCOPE, SAVE_FORM};
+use self::pick::{PickScreen, Picked};
 
 /// The title of a pane that shows something as students will see it.
 pub const STUDENT_VIEW_TITLE: &str = "Student's view";
@@ -36,57 +40,65 @@ pub struct FieldError {
 }
 
 /// Acts on the form's input, usually by starting the job that saves it.
-type BuildFn = Box<dyn Fn(&Form, &mut Cx<'_>) -> Result<Ticket<()>, FieldError>>;
+type BuildFn<P> = Box<dyn Fn(&Form, &mut Cx<'_, P>) -> Result<Ticket<()>, FieldError>>;
 /// Starts fetching the latest version of the edited item. The returned function builds a form from it, once it is there.
-type ReloadFn = Box<dyn Fn(&mut Cx<'_>) -> LatestFn>;
+type ReloadFn<P> = Box<dyn Fn(&mut Cx<'_, P>) -> LatestFn<P>>;
 /// Returns `None` while the latest version is loading, and `Some(None)` if it gives no form.
-type LatestFn = Box<dyn FnMut(&Form, &Model) -> Option<Option<FormScreen>>>;
+type LatestFn<P> = Box<dyn FnMut(&Form, &<P as Program>::Model) -> Option<Option<FormScreen<P>>>>;
 /// Returns the question to ask before saving this input, if it looks like a mistake.
 type DoubtFn = Box<dyn Fn(&Form) -> Option<Confirm>>;
 /// Renders the input as students will see it, at the given width.
 type PreviewFn = Box<dyn Fn(&Form, u16, &RenderContext) -> Vec<Line<'static>>>;
-
+/// Words a note for the time and zone in which it is drawn.
+type NoteFn = Box<dyn Fn(&RenderContext) -> String>;
 /// Starts fetching what the form's explanations need.
-type LoadFn = Box<dyn FnOnce(&mut Cx<'_>)>;
+type LoadFn<P> = Box<dyn FnOnce(&mut Cx<'_, P>)>;
 
 /// The width that a form keeps beside its preview, so that labels fit beside their fields.
 const WIDTH_BESIDE_PREVIEW: u16 = 76;
 
 /// Shows a form, validates and sends its input, and handles errors and edit conflicts.
-pub struct FormScreen {
+pub struct FormScreen<P: SharedScreens> {
     title: String,
     unsaved_label: &'static str,
     form: Form,
     zone: TimeZone,
-    build: BuildFn,
-    on_conflict: Option<ReloadFn>,
-    latest: Option<LatestFn>,
+    build: BuildFn<P>,
+    on_conflict: Option<ReloadFn<P>>,
+    latest: Option<LatestFn<P>>,
     /// After a conflict, tells the user that someone else changed the item and how to proceed.
     conflict_notice: Option<String>,
     sending: Ticket<()>,
     failure: Option<Failure>,
-    notes: Vec<String>,
+    notes: Vec<NoteFn>,
     warning: Option<String>,
     /// The names of the fields that hold file paths. The file picker can fill them in.
     file_fields: &'static [&'static str],
     picked: Picked,
     doubt: DoubtFn,
     preview: Option<PreviewFn>,
-    load: Option<LoadFn>,
+    load: Option<LoadFn<P>>,
     has_dates: bool,
     scope: &'static Scope,
     /// What the key bar calls sending the form.
     verb: &'static str,
+    /// The action of `scope` that sends the form.
+    send_action: &'static Action,
+    /// The name for the title line, if it isn't the title.
+    name: Option<&'static str>,
+    /// The words before the reason of a failure.
+    failure_label: &'static str,
+    clears_refused_input: bool,
 }
 
-impl FormScreen {
+impl<P: SharedScreens> FormScreen<P> {
     /// Creates the screen. `unsaved_label` is a phrase such as `the new module`. The warning about unsaved changes uses
     /// this phrase to refer to the form's input. The form closes when the job from `build` has succeeded.
     pub fn new(
         title: impl Into<String>,
         unsaved_label: &'static str,
         form: Form,
-        build: impl Fn(&Form) -> Result<Job, FieldError> + 'static,
+        build: impl Fn(&Form) -> Result<Job<P>, FieldError> + 'static,
     ) -> Self {
         Self::with(
             title.into(),
@@ -97,20 +109,25 @@ impl FormScreen {
     }
 
     /// Creates a form that saves nothing, and is replaced by the screen from `build`.
-    pub fn opening<S: Screen<Instructor> + 'static>(
+    pub fn opening<S: Screen<P> + 'static>(
         title: String,
         unsaved_label: &'static str,
         form: Form,
         build: impl Fn(&Form) -> Result<S, FieldError> + 'static,
     ) -> Self {
-        let open: BuildFn = Box::new(move |form, cx| {
+        let open: BuildFn<P> = Box::new(move |form, cx| {
             cx.replace(build(form)?);
             Ok(Ticket::default())
         });
-        Self { scope: &RUN_FORM_SCOPE, ..Self::with(title, unsaved_label, form, open) }
+        Self {
+            scope: &RUN_FORM_SCOPE,
+            send_action: &RUN_FORM,
+            verb: RUN_FORM.label,
+            ..Self::with(title, unsaved_label, form, open)
+        }
     }
 
-    fn with(title: String, unsaved_label: &'static str, form: Form, build: BuildFn) -> Self {
+    fn with(title: String, unsaved_label: &'static str, form: Form, build: BuildFn<P>) -> Self {
         Self {
             title,
             unsaved_label,
@@ -132,7 +149,24 @@ impl FormScreen {
             has_dates: false,
             scope: &FORM_SCOPE,
             verb: SAVE_FORM.label,
+            send_action: &SAVE_FORM,
+            name: None,
+            failure_label: "NOT saved",
+            clears_refused_input: false,
         }
+    }
+
+    /// Makes this a form that sends something, with keys of its own. `scope` must have [`SEND`]. The title line shows
+    /// `name`, and a failure starts with `failure_label`, such as `NOT sent`.
+    #[must_use]
+    pub fn sending(self, scope: &'static Scope, name: &'static str, failure_label: &'static str) -> Self {
+        Self { scope, send_action: &SEND, verb: SEND.label, name: Some(name), failure_label, ..self }
+    }
+
+    /// Empties a field whose input `build` refuses, because it may be a secret that was pasted by mistake.
+    #[must_use]
+    pub fn clearing_refused_input(self) -> Self {
+        Self { clears_refused_input: true, ..self }
     }
 
     /// Shows `verb`, such as `delete`, in the key bar instead of `save`.
@@ -146,12 +180,13 @@ impl FormScreen {
     #[must_use]
     pub fn file_fields(mut self, file_fields: &'static [&'static str]) -> Self {
         self.file_fields = file_fields;
+        self.send_action = &SAVE_FORM;
         self
     }
 
     /// Opens the file picker for the focused field. If that field isn't a file field, the picker opens for the first
     /// file field instead.
-    fn open_file_picker(&mut self, cx: &mut Cx<'_>) {
+    fn open_file_picker(&mut self, cx: &mut Cx<'_, P>) {
         let focused = self.form.focused();
         let Some(field) = self.file_fields.iter().find(|field| **field == focused).or_else(|| self.file_fields.first())
         else {
@@ -204,8 +239,15 @@ impl FormScreen {
 
     /// Adds a note above the fields.
     #[must_use]
-    pub fn note(mut self, note: impl Into<String>) -> Self {
-        self.notes.push(note.into());
+    pub fn note(self, note: impl Into<String>) -> Self {
+        let note = note.into();
+        self.timed_note(move |_| note.clone())
+    }
+
+    /// Adds a note that names a time.
+    #[must_use]
+    pub fn timed_note(mut self, note: impl Fn(&RenderContext) -> String + 'static) -> Self {
+        self.notes.push(Box::new(note));
         self
     }
 
@@ -225,7 +267,7 @@ impl FormScreen {
     pub fn on_conflict<Q: Query>(
         mut self,
         query: Q,
-        rebuild: impl Fn(Q::Output, &Form, &Model) -> Option<Self> + 'static,
+        rebuild: impl Fn(Q::Output, &Form, &P::Model) -> Option<Self> + 'static,
     ) -> Self {
         let rebuild = Rc::new(rebuild);
         self.on_conflict = Some(Box::new(move |cx| {
@@ -237,7 +279,7 @@ impl FormScreen {
     }
 
     /// Takes over the form that was built from the latest version after a conflict, and carries over the user's edits.
-    fn merge_latest(&mut self, latest: Option<Self>, cx: &mut Cx<'_>) {
+    fn merge_latest(&mut self, latest: Option<Self>, cx: &mut Cx<'_, P>) {
         let Some(latest) = latest else {
             // The latest version couldn't be loaded, so report the original error.
             return self.failure.iter().for_each(|failure| cx.toast(Tone::Bad, failure.sentence()));
@@ -264,11 +306,11 @@ impl FormScreen {
     }
 
     /// Returns the time and the zone in which the form's dates are read.
-    fn date_context(&self, cx: &Cx<'_>) -> RenderContext {
+    fn date_context(&self, cx: &Cx<'_, P>) -> RenderContext {
         RenderContext { zone: self.zone.clone(), now_ms: cx.now_ms, ..RenderContext::new(ThemeName::Mono, true) }
     }
 
-    fn send(&mut self, cx: &mut Cx<'_>) {
+    fn send(&mut self, cx: &mut Cx<'_, P>) {
         if self.sending.is_running() {
             return;
         }
@@ -281,10 +323,13 @@ impl FormScreen {
         }
     }
 
-    fn send_checked(&mut self, cx: &mut Cx<'_>) {
+    fn send_checked(&mut self, cx: &mut Cx<'_, P>) {
         self.sending = match (self.build)(&self.form, cx) {
             Ok(ticket) => ticket,
             Err(error) => {
+                if self.clears_refused_input {
+                    self.form.set(error.field, "");
+                }
                 self.form.set_error(error.field, &error.message);
                 return;
             }
@@ -300,7 +345,7 @@ impl FormScreen {
         let theme = ctx.theme;
         let mut lines: Vec<Line<'static>> = Vec::new();
         for note in &self.notes {
-            lines.extend(text::wrapped(&text::clean_body(&ctx.key_hint(note)), width, theme.dim));
+            lines.extend(text::wrapped(&text::clean_body(&ctx.key_hint(&note(ctx))), width, theme.dim));
         }
         let [ours, theirs] = [&self.zone, &ctx.zone].map(|zone| text::zone_name(ctx.now_ms, zone));
         if self.has_dates && ours != theirs {
@@ -324,9 +369,11 @@ impl FormScreen {
         } else if let Some(failure) = &self.failure {
             let status = match &self.conflict_notice {
                 Some(notice) => format!("Failed. {notice}"),
-                None if failure.transient => format!("NOT saved: {} (press {SEND} to try again)", failure.sentence()),
+                None if failure.transient => {
+                    format!("{}: {} (press {SEND} to try again)", self.failure_label, failure.sentence())
+                }
                 // The same input would be refused again.
-                None => format!("NOT saved: {}", failure.sentence()),
+                None => format!("{}: {}", self.failure_label, failure.sentence()),
             };
             lines.extend(text::wrapped(&text::clean_body(&ctx.key_hint(&status)), width, theme.bad));
         }
@@ -344,7 +391,7 @@ impl FormScreen {
         Some((left, right.filter(|_| left.width >= WIDTH_BESIDE_PREVIEW)?, self.preview.as_ref()?))
     }
 
-    fn fail(&mut self, failure: Failure, cx: &mut Cx<'_>) {
+    fn fail(&mut self, failure: Failure, cx: &mut Cx<'_, P>) {
         self.form.set_busy(false);
         match &self.on_conflict {
             // Fetch the latest version first. The conflict is reported once that version arrives.
@@ -355,102 +402,99 @@ impl FormScreen {
     }
 }
 
-impl Screen<Instructor> for FormScreen {
-    fn scope(&self) -> &'static Scope {
-        if self.file_fields.is_empty() { self.scope } else { &FILE_FORM_SCOPE }
-    }
+impl<P: SharedScreens> Screen<P> for FormScreen<P> {
+    fn about(&self, _model: &P::Model) -> About {
+        let scope = if self.file_fields.is_empty() { self.scope } else { &FILE_FORM_SCOPE };
 
-    fn title(&self, _model: &Model) -> String {
         // Lowercase only the first character, because the rest may contain a name.
-        let mut chars = self.title.chars();
-        chars.next().into_iter().flat_map(char::to_lowercase).chain(chars).collect()
+        let mut chars = self.name.unwrap_or(&self.title).chars();
+        let title: String = chars.next().into_iter().flat_map(char::to_lowercase).chain(chars).collect();
+        About::new(scope, title)
     }
 
-    fn disabled(&self, action: &Action, _model: &Model) -> Option<String> {
-        (*action == SAVE_FORM && self.sending.is_running()).then(|| "Saving …".into())
+    fn disabled(&self, action: &Action, _model: &P::Model) -> Option<String> {
+        (action == self.send_action && self.sending.is_running()).then(|| "Saving …".into())
     }
 
     fn bar_label(&self, action: &Action) -> &'static str {
-        if *action == SAVE_FORM { self.verb } else { action.label }
+        if action == self.send_action { self.verb } else { action.label }
     }
 
-    fn queries(&mut self) -> Vec<&mut dyn LiveData<Instructor>> {
+    fn queries(&mut self) -> Vec<&mut dyn LiveData<P>> {
         self.form.queries()
     }
 
-    fn opened(&mut self, cx: &mut Cx<'_>) {
-        if let Some(load) = self.load.take() {
-            load(cx);
+    fn on(&mut self, event: Event<'_, P>, cx: &mut Cx<'_, P>) {
+        match event {
+            Event::Opened => {
+                if let Some(load) = self.load.take() {
+                    load(cx);
+                }
+            }
+            Event::Resumed => {
+                let paths: Vec<String> = self.picked.take().iter().map(|path| quote_path(path)).collect();
+                if !paths.is_empty() {
+                    let field = self.form.focused().to_owned();
+                    self.form.set(&field, &paths.join(" "));
+                }
+            }
+            Event::Answered => {
+                match self.sending.take() {
+                    Some(Ok(())) => self.form.mark_saved(),
+                    Some(Err(failure)) => self.fail(failure, cx),
+                    None => {}
+                }
+                if let Some(latest) = self.latest.as_mut().and_then(|latest| latest(&self.form, cx.model)) {
+                    self.merge_latest(latest, cx);
+                }
+            }
+            Event::Confirmed(_) => self.send_checked(cx),
+            _ => {}
         }
     }
 
-    fn resumed(&mut self, _cx: &mut Cx<'_>) {
-        let paths: Vec<String> = self.picked.take().iter().map(|path| quote_path(path)).collect();
-        if !paths.is_empty() {
-            let field = self.form.focused().to_owned();
-            self.form.set(&field, &paths.join(" "));
-        }
-    }
-
-    fn act(&mut self, action: &Action, cx: &mut Cx<'_>) -> bool {
+    fn act(&mut self, action: &Action, cx: &mut Cx<'_, P>) -> bool {
         match *action {
             PICK_FILE => self.open_file_picker(cx),
-            SAVE_FORM | RUN_FORM => self.send(cx),
+            _ if action == self.send_action => self.send(cx),
             BACK => return false,
             _ => return self.form.act(action),
         }
         true
     }
 
-    fn part(&self) -> Option<&dyn Part> {
-        Some(&self.form)
-    }
-
-    fn part_mut(&mut self) -> Option<&mut dyn Part> {
+    fn part(&mut self) -> Option<&mut dyn Part> {
         Some(&mut self.form)
     }
 
-    fn on_outcome(&mut self, outcome: Outcome, cx: &mut Cx<'_>) {
+    fn input(&mut self, input: UserInput<'_>, cx: &mut Cx<'_, P>) {
+        let outcome = input.give_to(self.part());
         self.form.move_linked_dates(&self.date_context(cx));
         if outcome == Outcome::Chosen {
-            self.try_act(&SAVE_FORM, cx);
+            let send = self.send_action;
+            cx.try_act(self, send);
         }
         if let Some(copied) = self.form.take_copied() {
             cx.kit(KitWork::Copy(copied));
         }
     }
 
-    fn answered(&mut self, cx: &mut Cx<'_>) {
-        match self.sending.take() {
-            Some(Ok(())) => self.form.mark_saved(),
-            Some(Err(failure)) => self.fail(failure, cx),
-            None => {}
-        }
-        if let Some(latest) = self.latest.as_mut().and_then(|latest| latest(&self.form, cx.model)) {
-            self.merge_latest(latest, cx);
-        }
-    }
-
-    fn confirmed(&mut self, _request: RequestId, cx: &mut Cx<'_>) {
-        self.send_checked(cx);
-    }
-
-    fn unsaved(&self, _model: &Model) -> Option<Unsaved> {
+    fn unsaved(&self, _model: &P::Model) -> Option<Unsaved> {
         self.form.is_dirty().then(|| self.sending.unsaved(self.unsaved_label))
     }
 
-    fn wakes_at(&self, _model: &Model, _now_ms: i64) -> Option<i64> {
+    fn wakes_at(&self, _model: &P::Model, _now_ms: i64) -> Option<i64> {
         self.form.wakes_at()
     }
 
-    fn popup_height(&self, width: u16, area: Rect, ctx: &RenderContext) -> Option<u16> {
+    fn height(&self, _model: &P::Model, width: u16, area: Rect, ctx: &RenderContext) -> Option<u16> {
         if self.beside_preview(area, ctx).is_some() {
             return None;
         }
         self.form.popup_height(width, self.header(width - 2, ctx).len(), &self.in_course_zone(ctx))
     }
 
-    fn view(&self, _model: &Model, area: Rect, canvas: &mut Canvas<'_>) {
+    fn view(&self, _model: &P::Model, area: Rect, canvas: &mut Canvas<'_>) {
         let area = match self.beside_preview(area, canvas.ctx) {
             Some((left, right, preview)) => {
                 let lines = preview(&self.form, content_width(right), &self.in_course_zone(canvas.ctx));
