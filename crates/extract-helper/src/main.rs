@@ -5,10 +5,6 @@
 //! by hand.
 //!
 //! Start at `main`. The `confine` module sets the limits, and this crate's library reads the document.
-//!
-//! `pdf_oxide` extracts the text, because `oxidize-pdf` joins words in files from LaTeX, and `pdf-extract` panics on
-//! many unusual files. It misses large brackets and some superscripts, so formulas are rebuilt from the glyphs that
-//! `hayro` reports.
 
 mod confine;
 

@@ -4,14 +4,13 @@ use std::io::Cursor;
 use std::path::Path;
 
 use hayro::hayro_interpret::InterpreterSettings;
-use hayro::hayro_syntax::{LoadPdfError, Pdf};
 use hayro::vello_cpu::color::palette::css::WHITE;
-use hayro::{RenderCache, RenderSettings};
+use hayro::{PixmapSettings, RenderCache, RenderSettings};
 use image::metadata::Orientation;
 use image::{DynamicImage, ImageDecoder as _, ImageFormat, ImageReader, Rgb, RgbImage, RgbaImage};
 use lectern_documents::extract::{Failure, FailureKind, MAX_IMAGE_BYTES, PageImage};
 
-use crate::parse::failure;
+use crate::parse::{failure, open};
 
 /// Returns the requested page of `file` as a PNG image. A PNG or JPEG file has one page.
 pub fn render(file: &Path, wanted: PageImage) -> Result<Vec<u8>, Failure> {
@@ -48,10 +47,7 @@ fn picture(bytes: &[u8], format: ImageFormat, wanted: PageImage) -> Result<RgbaI
 }
 
 fn pdf_page(bytes: Vec<u8>, wanted: PageImage) -> Result<RgbaImage, Failure> {
-    let pdf = Pdf::new(bytes).map_err(|error| match error {
-        LoadPdfError::Decryption(_) => failure(FailureKind::Encrypted, &"it needs a password"),
-        LoadPdfError::Invalid => failure(FailureKind::Damaged, &"it is not a valid PDF, PNG or JPEG file"),
-    })?;
+    let pdf = open(bytes, "it is not a valid PDF, PNG or JPEG file")?;
     let pages = pdf.pages();
     let page = (wanted.page as usize).checked_sub(1).and_then(|index| pages.get(index));
     let page = page.ok_or_else(|| failure(FailureKind::NoSuchPage, &pages.len()))?;
@@ -60,8 +56,14 @@ fn pdf_page(bytes: Vec<u8>, wanted: PageImage) -> Result<RgbaImage, Failure> {
     if !(width * scale >= 1.0 && height * scale >= 1.0) {
         return Err(failure(FailureKind::Damaged, &"the page has no area"));
     }
-    let settings = RenderSettings { x_scale: scale, y_scale: scale, bg_color: WHITE, ..RenderSettings::default() };
-    let pixmap = hayro::render(page, &RenderCache::new(), &InterpreterSettings::default(), &settings);
+    let settings = PixmapSettings { x_scale: scale, y_scale: scale, bg_color: WHITE };
+    let pixmap = hayro::render(
+        page,
+        &RenderCache::new(),
+        &InterpreterSettings::default(),
+        &RenderSettings::default(),
+        &settings,
+    );
     RgbaImage::from_raw(pixmap.width().into(), pixmap.height().into(), pixmap.data_as_u8_slice().to_vec())
         .ok_or_else(|| failure(FailureKind::Damaged, &"the page was not drawn completely"))
 }

@@ -152,7 +152,8 @@ fn survives_deeply_nested_pdf() {
 
 #[test]
 fn reports_exceeded_memory_limit() {
-    let file = temp_file(&pdf::document(&[&"a line of text on a page that is long\n".repeat(400_000)]));
+    // The text is one line, because lines below the page are dropped and take no memory.
+    let file = temp_file(&pdf::document(&[&"a line of text on a page that is long ".repeat(400_000)]));
     let limits = Limits { address_space_bytes: 150 << 20, ..Limits::default() };
     let error = extract_pages(Path::new(HELPER), file.path(), &limits).unwrap_err();
     assert!(matches!(error, ExtractError::TooLarge { .. }), "{error:?}");
@@ -244,7 +245,7 @@ fn extracts_sample_course_notes() {
         let last = pages.last().unwrap();
         assert!(normalized(last).contains(closing), "{name}: {}", last.text);
 
-        // The parser can mistake a page with much inline code for two columns, which tears its sentences apart.
+        // A page with much inline code must not be mistaken for two columns, which would tear its sentences apart.
         let letters = |text: &str| text.replace(|c: char| !c.is_ascii_alphabetic(), "");
         let lines = pages.iter().flat_map(|page| page.text.lines());
         let text: String = lines.filter(|line| !line.replace('⋅', "·").contains("CS 101 ·")).map(letters).collect();

@@ -80,6 +80,72 @@ fn picture_becomes_placeholder_at_its_position() {
     }
 }
 
+/// Returns the lines of a page that have text.
+fn lines(operators: &[String]) -> Vec<String> {
+    read(operators).text.lines().filter(|line| !line.is_empty()).map(str::to_owned).collect()
+}
+
+/// Each of these rows is 132 points wide.
+const LEFT: [&str; 4] =
+    ["A loop ends as soon as", "It restarts as soon as", "It never runs if there", "It runs forever unless"];
+const RIGHT: [&str; 4] =
+    ["it reaches the word break.", "it reaches a continue.", "is nothing to loop over.", "its condition changes."];
+
+/// Draws each row of `LEFT` and then of `RIGHT`, with `gap` points between them.
+fn rows(gap: f32) -> Vec<String> {
+    let row = |at: u8| {
+        let rise = -12.0 * f32::from(at);
+        [text(72.0, rise, 10, LEFT[usize::from(at)]), text(204.0 + gap, rise, 10, RIGHT[usize::from(at)])]
+    };
+    (0..4).flat_map(row).collect()
+}
+
+#[test]
+fn one_column_keeps_its_sentences() {
+    let sentences: Vec<String> = LEFT.iter().zip(RIGHT).map(|(left, right)| format!("{left} {right}")).collect();
+    for order in [[0, 1, 2, 3, 4, 5, 6, 7], [1, 0, 3, 2, 5, 4, 7, 6]] {
+        assert_eq!(lines(&order.map(|at: usize| rows(6.0).remove(at))), sentences, "{order:?}");
+    }
+}
+
+#[test]
+fn two_columns_stay_apart_in_any_drawing_order() {
+    for order in [[0, 1, 2, 3, 4, 5, 6, 7], [0, 2, 4, 6, 1, 3, 5, 7], [1, 3, 5, 7, 0, 2, 4, 6]] {
+        assert_eq!(lines(&order.map(|at: usize| rows(10.0).remove(at))), [LEFT, RIGHT].concat(), "{order:?}");
+    }
+}
+
+#[test]
+fn table_keeps_its_rows() {
+    let row =
+        |at: u8| text(72.0, -12.0 * f32::from(at), 10, "break") + &text(204.0, -12.0 * f32::from(at), 10, RIGHT[0]);
+    assert_eq!(lines(&[0, 1, 2, 3].map(row)), ["break it reaches the word break."; 4]);
+}
+
+#[test]
+fn title_comes_first_even_if_drawn_last() {
+    assert_eq!(
+        lines(&[text(72.0, -40.0, 10, "They repeat."), text(72.0, 0.0, 20, "Loops")]),
+        ["Loops", "They repeat."]
+    );
+}
+
+#[test]
+fn overprinted_text_is_read_once() {
+    assert_eq!(read(&[text(72.0, 0.0, 10, "All loops"), text(72.3, 0.0, 10, "All loops")]).text, "All loops");
+}
+
+#[test]
+fn sideways_page_is_turned() {
+    let page = ["0 1 -1 0 800 0 cm ".into(), text(72.0, 0.0, 10, "It has 2"), text(120.0, 3.6, 7, "8")];
+    assert_eq!(read(&page).text, "It has 2⁸");
+}
+
+#[test]
+fn line_that_runs_off_the_page_keeps_its_end() {
+    assert_eq!(read(&[text(560.0, 0.0, 10, "run"), text(582.0, 0.0, 10, "./configure")]).text, "run ./configure");
+}
+
 #[test]
 fn pdf_pages_and_pictures_are_rendered_as_png() {
     let document = pdf::typeset("1 0 0 rg 0 421 595 421 re f");

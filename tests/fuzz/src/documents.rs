@@ -28,27 +28,18 @@ fn plus_signs(text: &str) -> usize {
 /// Lays out a PDF page. No glyph may be repeated, and none may be lost without a placeholder.
 pub(crate) fn pdf_layout(bytes: &[u8]) {
     let mut ink = Ink { page: Rect::new(0.0, 0.0, 595.0, 842.0), ..Ink::default() };
-    let mut columns = [String::new(), String::new()];
-    for (index, line) in String::from_utf8_lossy(bytes).lines().take(MAX_PAGE_ITEMS).enumerate() {
-        let start = ink.glyphs.len();
+    for line in String::from_utf8_lossy(bytes).lines().take(MAX_PAGE_ITEMS) {
         draw(&mut ink, line);
         ink.glyphs.truncate(MAX_PAGE_ITEMS);
-
-        let column = &mut columns[index % 2];
-        column.extend(ink.glyphs[start..].iter().map(|glyph| glyph.text.as_str()));
-        column.push('\n');
     }
 
-    // The text parser may read a page in drawing order, or as two columns.
-    let in_order: String = ink.glyphs.iter().map(|glyph| glyph.text.as_str()).collect();
-    for source in [in_order, columns.concat()] {
-        let text = page_text(&ink, &source, || source.clone());
-        // An unreadable symbol at the start of a line becomes a bullet.
-        let has_placeholder = text.contains(FORMULA_MARK) || text.contains('•');
-        let before = plus_signs(&source);
-        let after = plus_signs(&text);
-        assert!(after == before || (has_placeholder && after < before), "{source:?} became {text:?}");
-    }
+    let source: String = ink.glyphs.iter().map(|glyph| glyph.text.as_str()).collect();
+    let text = page_text(ink);
+    // An unreadable symbol at the start of a line becomes a bullet.
+    let has_placeholder = text.contains(FORMULA_MARK) || text.contains('•');
+    let before = plus_signs(&source);
+    let after = plus_signs(&text);
+    assert!(after == before || (has_placeholder && after < before), "{source:?} became {text:?}");
 }
 
 /// Adds a line `KIND X Y SIZE TEXT` or `KIND X Y WIDTH HEIGHT` to a page. Numbers are in tenths of a point. Returns
@@ -79,7 +70,6 @@ fn draw(ink: &mut Ink, line: &str) -> Option<()> {
             size,
             bounds: Rect::new(x, y - height, x + advance, y),
             upright: name != "rotated",
-            has_outline: true,
             is_math: name == "math",
         });
         x += advance;

@@ -5,7 +5,7 @@
 
 use std::ops::Range;
 
-use hayro::vello_cpu::kurbo::Rect;
+use hayro::kurbo::Rect;
 use lectern_documents::math::{Part, accented};
 
 use super::ink::{Shape, ShapeKind};

@@ -1,107 +1,122 @@
-//! Detects a page that the text parser has mistaken for two columns.
+//! Puts the lines of a page into reading order.
 //!
-//! The parser looks for columns among runs of text in one font. If several lines change font near the middle of the
-//! page, as they do for inline code, it reads their left halves first. Unlike real columns, those halves have no gutter
-//! between them.
+//! Most PDFs draw their text in reading order. Some draw two columns row by row, or draw a slide's title last.
 
-use std::collections::HashSet;
+use hayro::kurbo::Rect;
 
 use super::Line;
-use super::symbol::Symbol;
+use super::symbol::{self, Symbol};
 
 /// The narrowest gutter, in ems. A monospaced space is 0.6 wide, and LaTeX's default gutter at least 0.83.
 const MIN_GUTTER: f64 = 0.75;
-/// The smallest distance between two baselines of one column, in ems.
-const MIN_LINE_SPACING: f64 = 0.8;
-/// How many lines may be drawn out of order. This allows for a header and a footer.
-const MAX_JUMPS: usize = 2;
-/// A shorter piece of a line, such as a page number, says nothing about columns.
-const MIN_PIECE_BYTES: usize = 4;
-/// Longer lines are skipped, because the search for a cut takes quadratic time.
-const MAX_LINE_BYTES: usize = 1000;
+/// The narrowest column of prose, in ems. Most cells of a table are narrower.
+const MIN_COLUMN_WIDTH: f64 = 12.0;
+/// The fewest rows of prose that make two columns.
+const MIN_ROWS: usize = 4;
+/// The widest gap between two lines of one block, in ems.
+const MAX_LINE_GAP: f64 = 4.0;
+/// A page with more blocks keeps its drawing order, because sorting them takes cubic time.
+const MAX_BLOCKS: usize = 100;
 
-/// Returns true if a line has a gap that is wide enough to separate columns.
-pub(super) fn has_gutter(symbols: &[Symbol]) -> bool {
-    symbols.windows(2).any(|pair| pair[1].left - pair[0].right > MIN_GUTTER * pair[0].size.max(pair[1].size))
-}
+/// Separates two columns that are drawn row by row. The rows of a table stay whole.
+pub(super) fn separate(mut rows: &[Vec<Symbol>]) -> Vec<&[Symbol]> {
+    let mut lines = Vec::new();
+    while let Some(first) = rows.first() {
+        let Some(gutter) = gutter(first) else {
+            lines.push(first.as_slice());
+            rows = &rows[1..];
+            continue;
+        };
 
-/// Returns true if `parsed` tears the page's lines apart, and the drawing order of `lines` can replace it.
-pub(super) fn is_torn(lines: &[Line], parsed: &str) -> bool {
-    let jumps = lines.windows(2).filter(|pair| pair[1].baseline - pair[0].baseline < MIN_LINE_SPACING * pair[1].size);
-    if jumps.count() > MAX_JUMPS {
-        return false;
+        let halves: Vec<_> = rows.iter().map_while(|row| cut(row, gutter)).collect();
+        let (section, rest) = rows.split_at(halves.len().max(1));
+        let prose_rows = halves.iter().filter(|(left, right)| is_prose(left) && is_prose(right)).count();
+        if prose_rows >= MIN_ROWS && 2 * prose_rows > section.len() {
+            lines.extend(halves.iter().map(|(left, _)| *left));
+            lines.extend(halves.iter().map(|(_, right)| *right));
+        } else {
+            lines.extend(section.iter().map(Vec::as_slice));
+        }
+        rows = rest;
     }
 
-    let page = alphanumerics(parsed);
-    let pieces: HashSet<String> = parsed.lines().map(alphanumerics).filter(|it| it.len() >= MIN_PIECE_BYTES).collect();
-    let is_cut = |line: &&Line| {
-        let text = alphanumerics(&line.text);
-        text.len() <= MAX_LINE_BYTES
-            && text.char_indices().any(|(at, _)| pieces.contains(&text[..at]) && pieces.contains(&text[at..]))
-            && !page.contains(&text)
+    lines.retain(|line| !line.is_empty());
+    lines
+}
+
+/// Returns a horizontal position just before the row's second column, if it has one.
+fn gutter(row: &[Symbol]) -> Option<f64> {
+    let [_, first] = row.array_windows().find(|[before, after]| is_gutter(before, after))?;
+    Some(first.left - 0.5 * first.size)
+}
+
+/// Returns true if a gap is wide enough to separate columns. Code aligns its comments with spaces, and columns don't.
+fn is_gutter(before: &Symbol, after: &Symbol) -> bool {
+    after.spaces <= 1 && after.left - before.right > MIN_GUTTER * before.size.max(after.size)
+}
+
+/// Cuts a row in two at `gutter`. Returns `None` if its text runs across the gutter.
+fn cut(row: &[Symbol], gutter: f64) -> Option<(&[Symbol], &[Symbol])> {
+    let (left, right) = row.split_at(row.iter().take_while(|symbol| symbol.right < gutter).count());
+    let is_clear = match (left.last(), right.first()) {
+        (Some(before), Some(after)) => is_gutter(before, after),
+        (None, Some(first)) => first.left > gutter,
+        (_, None) => true,
     };
-
-    // Real columns may be drawn row by row. The parser is right to cut those rows.
-    let (rows, torn): (Vec<&Line>, Vec<&Line>) = lines.iter().filter(is_cut).partition(|line| line.has_gutter);
-    torn.len() > rows.len()
+    is_clear.then_some((left, right))
 }
 
-/// Drops spaces and punctuation, on which the parser and the glyphs can disagree.
-fn alphanumerics(text: &str) -> String {
-    text.chars().filter(|c| c.is_alphanumeric()).collect()
+/// Returns true if `line` is long and has no wide gaps.
+fn is_prose(line: &[Symbol]) -> bool {
+    let (left, right) = symbol::extent(line);
+    line.first().is_some_and(|first| right - left > MIN_COLUMN_WIDTH * first.size) && gutter(line).is_none()
 }
 
-#[cfg(test)]
-mod tests {
-    use hayro::vello_cpu::kurbo::{Point, Rect};
+/// Lines that are drawn one below the other.
+struct Block {
+    lines: Vec<Line>,
+    bounds: Rect,
+}
 
-    use crate::layout::{Glyph, Ink, page_text};
+impl Block {
+    fn is_continued_by(&self, line: &Line) -> bool {
+        let gap = (line.bounds.center().y - self.bounds.y1) / line.size;
+        (0.0..MAX_LINE_GAP).contains(&gap) && share_columns(self.bounds, line.bounds)
+    }
 
-    /// The parser's output for each test page: the left halves, then the right halves.
-    const AS_COLUMNS: &str = "A loop ends \nIt restarts \n\n\nat break.\nat continue.";
+    /// Returns true if this block is directly above `other`, or directly to its left. A page number follows all that is above it.
+    fn precedes(&self, other: &Self) -> bool {
+        let is_page_number = matches!(other.lines.as_slice(), [line] if line.text.parse::<u32>().is_ok());
+        let (one, other) = (self.bounds, other.bounds);
+        if is_page_number || share_columns(one, other) {
+            return one.y1 < other.y0;
+        }
+        one.x1 < other.x0 && one.y0 < other.y1 && other.y0 < one.y1
+    }
+}
 
-    /// Reads a page that draws each text at its `x` and `y`. Every glyph is 6 points wide.
-    fn read(runs: &[(f64, f64, &str)]) -> String {
-        let mut ink = Ink { page: Rect::new(0.0, 0.0, 595.0, 842.0), ..Ink::default() };
-        for &(mut x, y, text) in runs {
-            for letter in text.chars() {
-                ink.glyphs.push(Glyph {
-                    text: letter.to_string(),
-                    origin: Point::new(x, y),
-                    advance: 6.0,
-                    size: 10.0,
-                    bounds: Rect::new(x, y - 7.0, x + 5.0, y),
-                    upright: true,
-                    has_outline: true,
-                    is_math: false,
-                });
-                x += 6.0;
+fn share_columns(one: Rect, other: Rect) -> bool {
+    one.x0 < other.x1 && other.x0 < one.x1
+}
+
+/// Sorts blocks of lines from top to bottom and from left to right. Where positions don't decide, the drawing order does.
+pub(super) fn sort(lines: Vec<Line>) -> Vec<Line> {
+    let mut blocks: Vec<Block> = Vec::new();
+    for line in lines {
+        match blocks.last_mut() {
+            Some(block) if block.is_continued_by(&line) => {
+                block.bounds = block.bounds.union(line.bounds);
+                block.lines.push(line);
             }
-        }
-
-        page_text(&ink, AS_COLUMNS, String::new)
-    }
-
-    /// Returns two rows whose right halves start `gap` points after the left halves end.
-    fn rows(gap: f64) -> [(f64, f64, &'static str); 4] {
-        [
-            (0.0, 100.0, "A loop ends"),
-            (66.0 + gap, 100.0, "at break."),
-            (0.0, 112.0, "It restarts"),
-            (66.0 + gap, 112.0, "at continue."),
-        ]
-    }
-
-    #[test]
-    fn one_column_keeps_its_sentences() {
-        assert_eq!(read(&rows(6.0)), "A loop ends at break.\nIt restarts at continue.");
-    }
-
-    #[test]
-    fn two_columns_stay_apart_in_any_drawing_order() {
-        let runs = rows(10.0);
-        for order in [[0, 1, 2, 3], [0, 2, 1, 3], [1, 3, 0, 2]] {
-            assert_eq!(read(&order.map(|at: usize| runs[at])), AS_COLUMNS, "{order:?}");
+            _ => blocks.push(Block { bounds: line.bounds, lines: vec![line] }),
         }
     }
+
+    let mut sorted = Vec::new();
+    while (1..=MAX_BLOCKS).contains(&blocks.len()) {
+        let next = blocks.iter().position(|block| !blocks.iter().any(|other| other.precedes(block)));
+        sorted.extend(blocks.remove(next.unwrap_or(0)).lines);
+    }
+    sorted.extend(blocks.into_iter().flat_map(|block| block.lines));
+    sorted
 }

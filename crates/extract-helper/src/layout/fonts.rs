@@ -1,11 +1,13 @@
-//! Corrects the characters of mathematical fonts. PDFs often map these fonts' glyphs to the wrong Unicode characters.
+//! Names the glyphs that a PDF leaves unnamed or maps to the wrong Unicode characters. Most are in mathematical fonts.
 
 use std::collections::{HashMap, HashSet};
+use std::sync::Arc;
 
-use hayro::hayro_interpret::CacheKey as _;
 use hayro::hayro_interpret::hayro_cmap::{BfString, CMap};
+use hayro::hayro_interpret::{CacheKey as _, InterpreterSettings};
 use hayro::hayro_syntax::object::{Array, Dict, Name, Stream};
 use hayro::hayro_syntax::page::Page;
+use hayro_font::{CharCode, Font, FontCache, FontGlyph, FontResolverFn, OutlineGlyph, StandardFont};
 use lectern_documents::math::styled;
 
 /// The placeholder for a glyph that the PDF definitely maps to the wrong character.
@@ -18,6 +20,13 @@ const MAX_DEPTH: usize = 8;
 const TEX_SYMBOLS: (&str, &str) = ("0123689bcdefghijknpr!)(,;:>?[^_", "′∞∈∋\u{338}∀∃⌊⌋⌈⌉{}⟨⟩|‖∖√∇→⇒⇐⇔∅¬⊤⊥∪∧∨");
 const TEX_EXTENSION: (&str, &str) = ("PXQYRZSTpqrs", "∑∑∏∏∫∫⋃⋂√√√√");
 const TEX_ITALIC: (&str, &str) = ("`@~", "ℓ∂\u{20d7}");
+/// The characters of TeX's extension font, by code. A space stands for a glyph that has no character of its own.
+const TEX_EXTENSION_CODES: &str = concat!(
+    "()[]⌊⌋⌈⌉{}⟨⟩|‖/\\()()[]⌊⌋⌈⌉{}⟨⟩/\\",
+    "()[]⌊⌋⌈⌉{}⟨⟩/\\/\\                ",
+    "    ⟨⟩  ∮∮  ⨁⨁⨂⨂∑∏∫⋃⋂ ⋀⋁∑∏∫⋃⋂ ⋀⋁",
+    "∐∐ˆˆˆ˜˜˜[]⌊⌋⌈⌉{}√√√√",
+);
 /// Office on Windows exports Cambria Math's large operators and accents as unrelated characters. This table maps them
 /// back.
 const OFFICE: (&str, &str) =
@@ -25,11 +34,18 @@ const OFFICE: (&str, &str) =
 
 /// A font that needs corrections.
 #[derive(Debug)]
-pub enum MathFont {
+pub enum FontKind {
     TexSymbols,
-    TexExtension,
+    TexExtension {
+        /// False if the PDF has renumbered the glyphs.
+        has_tex_codes: bool,
+    },
     TexItalic,
     Blackboard,
+    /// The Symbol font, which Office maps to Unicode's private use area. The list holds the character for each code.
+    Symbol(Vec<String>),
+    /// A text font without a Unicode map. If it numbers its glyphs instead of naming them, their codes are usually ASCII.
+    Unmapped,
     /// A font with Unicode's mathematical characters.
     ///
     /// In PDFs from macOS, subscript and superscript glyphs have no Unicode mapping, so parsers misread their codes as
@@ -37,21 +53,45 @@ pub enum MathFont {
     Unicode(Option<Vec<(String, f32)>>),
 }
 
-impl MathFont {
-    fn of(font: &Dict<'_>) -> Option<Self> {
+impl FontKind {
+    fn of(font: &Dict<'_>, cache: &FontCache<'_>) -> Option<Self> {
         let name = font.get::<Name<'_>>(b"BaseFont")?;
         let name = name.as_str().rsplit('+').next()?.to_uppercase();
         let is = |parts: &[&str]| parts.iter().any(|part| name.contains(part));
         if is(&["CMSY", "CMBSY", "LMMATHSYMBOLS"]) {
             Some(Self::TexSymbols)
         } else if is(&["CMEX", "LMMATHEXTENSION"]) {
-            Some(Self::TexExtension)
+            // macOS renumbers glyphs from 33, and a composite font has no `FirstChar`.
+            let is_renumbered = font.get::<u32>(b"FirstChar").is_none_or(|first| first == 33);
+            Some(Self::TexExtension { has_tex_codes: !is_renumbered })
         } else if is(&["CMMI", "LMMATHITALIC"]) {
             Some(Self::TexItalic)
         } else if is(&["MSBM"]) {
             Some(Self::Blackboard)
+        } else if name.starts_with("SYMBOL") {
+            let standard = cache.standard_font(StandardFont::Symbol, &InterpreterSettings::default().font_resolver)?;
+            let texts = (0..256).map(|code| outline_glyph(&standard, code)?.as_unicode().map(to_string));
+            Some(Self::Symbol(texts.map(Option::unwrap_or_default).collect()))
+        } else if is(&["MATH"]) {
+            Some(Self::Unicode(named_glyphs(font)))
         } else {
-            is(&["MATH"]).then(|| Self::Unicode(named_glyphs(font)))
+            let has_ascii_codes = font.contains_key(b"FirstChar") && !is(&["MSAM", "SYMBOL", "DING", "XSY"]);
+            (has_ascii_codes && !font.contains_key(b"ToUnicode")).then_some(Self::Unmapped)
+        }
+    }
+
+    pub fn is_math(&self) -> bool {
+        !matches!(self, Self::Symbol(_) | Self::Unmapped)
+    }
+
+    /// Returns the character of an unnamed glyph, if its code tells.
+    pub fn char_at(&self, code: u32) -> Option<char> {
+        match self {
+            Self::TexExtension { has_tex_codes: true } => {
+                TEX_EXTENSION_CODES.chars().nth(code as usize).filter(|c| *c != ' ')
+            }
+            Self::Unmapped => char::from_u32(code).filter(char::is_ascii_graphic),
+            _ => None,
         }
     }
 
@@ -62,6 +102,8 @@ impl MathFont {
         let Some(c) = chars.next() else { return text };
         let second = chars.next();
         let corrected = match self {
+            Self::Symbol(texts) if ('\u{f020}'..='\u{f0ff}').contains(&c) => return texts[c as usize & 0xff].clone(),
+            Self::Symbol(_) | Self::Unmapped => return text,
             Self::Unicode(Some(named)) if !named.iter().any(|it| it.0 == text && (it.1 - width).abs() < 0.5) => {
                 MISNAMED
             }
@@ -80,14 +122,34 @@ impl MathFont {
             Self::TexSymbols if c.is_ascii_uppercase() => styled("mathcal", c).unwrap_or(c),
             Self::TexSymbols if "{}|\\*-".contains(c) => c,
             Self::TexSymbols => replace(c, TEX_SYMBOLS).unwrap_or(MISNAMED),
-            Self::TexExtension if "()[]{}|/\\^~".contains(c) => c,
-            Self::TexExtension => replace(c, TEX_EXTENSION).unwrap_or(MISNAMED),
+            Self::TexExtension { .. } if "()[]{}|/\\^~".contains(c) => c,
+            Self::TexExtension { .. } => replace(c, TEX_EXTENSION).unwrap_or(MISNAMED),
             Self::TexItalic => replace(c, TEX_ITALIC).unwrap_or(c),
             Self::Blackboard if c.is_ascii_uppercase() || c == 'k' => styled("mathbb", c).unwrap_or(c),
             Self::Blackboard => MISNAMED,
         };
         corrected.to_string()
     }
+}
+
+/// Returns the character at `code` in TeX's text fonts. Its bitmap fonts number their glyphs instead of naming them.
+pub fn tex_text(code: u32) -> Option<char> {
+    Some(match u8::try_from(code).ok()? {
+        // The OT1 encoding has its ligatures from 11, and T1 from 27.
+        11 | 27 => 'ﬀ',
+        12 | 28 => 'ﬁ',
+        13 | 29 => 'ﬂ',
+        14 | 30 => 'ﬃ',
+        15 | 31 => 'ﬄ',
+        16 => '“',
+        17 => '”',
+        21 => '–',
+        22 => '—',
+        136 => '•',
+        255 => 'ß',
+        code @ (32..=126 | 192..) => code.into(),
+        _ => return None,
+    })
 }
 
 fn replace(c: char, (from, to): (&str, &str)) -> Option<char> {
@@ -113,27 +175,35 @@ pub fn to_string(text: BfString) -> String {
     }
 }
 
-/// Returns the mathematical fonts of a page, indexed by the PDF renderer's cache key for each font.
-pub fn of_page(page: &Page<'_>) -> HashMap<u128, MathFont> {
-    let (mut found, mut seen) = (HashMap::new(), HashSet::new());
-    for resources in std::iter::successors(Some(page.resources()), |resources| resources.parent()) {
-        collect(&resources.fonts, &resources.x_objects, 0, &mut found, &mut seen);
-    }
-    found
+/// Returns the embedded fonts of a page that need corrections, indexed by the key that a glyph has for its font program.
+pub fn of_page<'a>(page: &Page<'a>, cache: &FontCache<'a>) -> HashMap<u128, FontKind> {
+    let resources = page.resources();
+    let mut fonts = Vec::new();
+    collect(&resources.fonts, &resources.x_objects, 0, &mut fonts, &mut HashSet::new());
+
+    // A substitute for a missing font also draws other fonts' glyphs, so its key wouldn't identify the font.
+    let no_substitutes: FontResolverFn = Arc::new(|_| None);
+    let cmaps = InterpreterSettings::default().cmap_resolver;
+    let identified = fonts.iter().filter_map(|dict| {
+        let kind = FontKind::of(dict, cache)?;
+        let font = cache.font(dict, &no_substitutes, &cmaps)?;
+        Some((outline_glyph(&font, 0)?.identifier().font_key(), kind))
+    });
+    identified.collect()
 }
 
-/// Adds the mathematical fonts in `fonts` to `found`, then recurses into the PDF form objects in `forms`. `seen`
-/// prevents searching the same resource dictionary twice.
-fn collect(
-    fonts: &Dict<'_>,
-    forms: &Dict<'_>,
-    depth: usize,
-    found: &mut HashMap<u128, MathFont>,
-    seen: &mut HashSet<u128>,
-) {
-    for font in fonts.keys().filter_map(|name| fonts.get::<Dict<'_>>(name)) {
-        found.extend(MathFont::of(&font).map(|math| (font.cache_key(), math)));
+fn outline_glyph(font: &Font<'_>, code: u32) -> Option<OutlineGlyph> {
+    let code = CharCode { value: code, len: 1 };
+    match font.glyph(font.map_code(code), code) {
+        FontGlyph::Outline(glyph) => Some(glyph),
+        FontGlyph::Type3(_) => None,
     }
+}
+
+/// Adds the fonts in `fonts` to `found`, then recurses into the PDF form objects in `forms`. `seen`
+/// prevents searching the same resource dictionary twice.
+fn collect<'a>(fonts: &Dict<'a>, forms: &Dict<'a>, depth: usize, found: &mut Vec<Dict<'a>>, seen: &mut HashSet<u128>) {
+    found.extend(fonts.keys().filter_map(|name| fonts.get::<Dict<'_>>(name)));
     for form in forms.keys().filter_map(|name| forms.get::<Stream<'_>>(name)) {
         if let Some(resources) = form.dict().get::<Dict<'_>>(b"Resources")
             && depth < MAX_DEPTH
@@ -158,14 +228,24 @@ mod tests {
 
     #[test]
     fn tex_font_codes_are_mapped_to_unicode() {
-        assert_eq!(MathFont::TexSymbols.correct("2".into(), 667.0, 500.0), "∈");
-        assert_eq!(MathFont::Blackboard.correct("R".into(), 722.0, 700.0), "ℝ");
-        assert_eq!(MathFont::TexExtension.correct("6".into(), 667.0, 600.0), MISNAMED.to_string());
+        assert_eq!(FontKind::TexSymbols.correct("2".into(), 667.0, 500.0), "∈");
+        assert_eq!(FontKind::Blackboard.correct("R".into(), 722.0, 700.0), "ℝ");
+        assert_eq!(
+            FontKind::TexExtension { has_tex_codes: true }.correct("6".into(), 667.0, 600.0),
+            MISNAMED.to_string()
+        );
+    }
+
+    #[test]
+    fn unnamed_glyph_is_read_by_its_code() {
+        let font = FontKind::TexExtension { has_tex_codes: true };
+        assert_eq!([18, 88, 112].map(|code| font.char_at(code)), ['(', '∑', '√'].map(Some));
+        assert_eq!(FontKind::TexExtension { has_tex_codes: false }.char_at(88), None);
     }
 
     #[test]
     fn unmapped_glyph_is_not_read_as_ascii() {
-        let font = MathFont::Unicode(Some(vec![("2".into(), 554.0)]));
+        let font = FontKind::Unicode(Some(vec![("2".into(), 554.0)]));
         assert_eq!(font.correct("2".into(), 554.0, 660.0), "2");
         assert_eq!(font.correct("2".into(), 673.0, 470.0), MISNAMED.to_string());
     }

@@ -1,33 +1,39 @@
 //! Records what a PDF page draws, and where.
 //!
-//! The text parser reports neither the shapes of glyphs nor the order in which they are drawn, and it drops TeX's large
-//! brackets. So the page is also run through the renderer's interpreter, with an output device that records the drawing
-//! operations instead of painting them.
+//! The page is run through hayro's interpreter, with an output device that records the drawing operations instead of
+//! painting them.
 
 use std::collections::HashMap;
+use std::f64::consts::FRAC_PI_2;
 
-use hayro::hayro_interpret::font::Glyph as FontGlyph;
+use hayro::hayro_interpret::font::{Glyph as FontGlyph, GlyphRun, Type3Glyph};
 use hayro::hayro_interpret::{
-    BlendMode, CacheKey as _, ClipPath, Context, Device, GlyphDrawMode, Image, InterpreterCache, InterpreterSettings,
-    Paint, PathDrawMode, SoftMask, TransformExt as _, interpret_page,
+    BlendMode, CacheKey as _, ClipPath, Context, Device, DrawMode, DrawProps, Image, ImageDrawProps, InterpreterCache,
+    InterpreterSettings, Paint, SoftMask, TransformExt as _, interpret_page,
 };
+use hayro::hayro_syntax::object::{self, Dict};
 use hayro::hayro_syntax::page::Page;
-use hayro::vello_cpu::kurbo::{Affine, BezPath, PathSeg, Point, Rect, Shape as _};
+use hayro::kurbo::{Affine, BezPath, PathSeg, Point, Rect, Shape as _};
+use hayro_font::FontCache;
 
-use super::fonts::{self, MathFont};
+use super::fonts::{self, FontKind};
+use super::symbol::is_unknown;
 
 /// The number of font units in one em. Glyph outlines are measured in these units.
 const UNITS_PER_EM: f64 = 1000.0;
 /// The maximum height, in points, of a filled path that can be part of a formula.
 const MAX_FORMULA_HEIGHT: f64 = 150.0;
+/// The smallest plausible font size, in points. Bitmap fonts can report less, because they give the size of one pixel
+/// instead.
+const MIN_FONT_SIZE: f64 = 1.5;
+/// How many of the latest glyphs are searched for one that is being drawn again. This covers a long line.
+const REPEAT_WINDOW: usize = 150;
 
 /// The contents of a page in drawing order. Coordinates are in points, and `y` grows downwards.
 #[derive(Debug, Default)]
 pub struct Ink {
     /// The bounds of the page.
     pub page: Rect,
-    /// Converts the PDF's own coordinates to the page coordinates used in this struct.
-    pub transform: Affine,
     /// The characters.
     pub glyphs: Vec<Glyph>,
     /// The paths and images.
@@ -49,8 +55,6 @@ pub struct Glyph {
     pub bounds: Rect,
     /// False for rotated text, such as the label of an axis.
     pub upright: bool,
-    /// False for a glyph of a Type 3 font, whose width and bounds are only guessed.
-    pub has_outline: bool,
     /// True if the font is only used for mathematics.
     pub is_math: bool,
 }
@@ -79,28 +83,127 @@ pub enum ShapeKind {
     Image,
 }
 
-/// Records the contents of `page`.
-pub fn record<'a>(page: &Page<'a>, cache: &InterpreterCache<'a>) -> Ink {
+/// What the pages of one document share.
+#[derive(Default)]
+pub struct Caches<'a> {
+    interpreter: InterpreterCache<'a>,
+    fonts: FontCache<'a>,
+}
+
+/// Records the contents of `page`. If most of its text runs up or down, as in a wide table, the page is turned first.
+pub fn record<'a>(page: &Page<'a>, caches: &Caches<'a>) -> Ink {
+    let ink = record_turned(page, caches, Affine::IDENTITY);
+    if is_mostly_upright(&ink) {
+        return ink;
+    }
+
+    let turned = [FRAC_PI_2, -FRAC_PI_2, 2.0 * FRAC_PI_2].into_iter();
+    turned.map(|angle| record_turned(page, caches, Affine::rotate(angle))).find(is_mostly_upright).unwrap_or(ink)
+}
+
+fn is_mostly_upright(ink: &Ink) -> bool {
+    2 * ink.glyphs.iter().filter(|glyph| glyph.upright).count() >= ink.glyphs.len()
+}
+
+fn record_turned<'a>(page: &Page<'a>, caches: &Caches<'a>, turn: Affine) -> Ink {
     let (width, height) = page.render_dimensions();
-    let area = Rect::new(0.0, 0.0, width.into(), height.into());
-    let transform = page.initial_transform(true).to_kurbo();
-    let mut context = Context::new(transform, area, cache, page.xref(), InterpreterSettings::default());
-    let ink = Ink { page: area, transform, ..Ink::default() };
-    let mut recorder = Recorder { ink, fonts: fonts::of_page(page), clips: Vec::new(), outlines: HashMap::new() };
+    let area = turn.transform_rect_bbox(Rect::new(0.0, 0.0, width.into(), height.into()));
+    let transform = turn * page.initial_transform(true).to_kurbo();
+    let mut context = Context::new(transform, area, &caches.interpreter, page.xref(), InterpreterSettings::default());
+
+    let mut recorder = Recorder { fonts: fonts::of_page(page, &caches.fonts), ..Recorder::new(area) };
     interpret_page(page, &mut context, &mut recorder);
+    estimate_bitmap_sizes(&mut recorder.ink.glyphs);
     recorder.ink
 }
 
+/// Replaces implausible font sizes with twice the median width of the lowercase letters, which is about one em.
+fn estimate_bitmap_sizes(glyphs: &mut [Glyph]) {
+    let letters =
+        glyphs.iter().filter(|glyph| glyph.size < MIN_FONT_SIZE && glyph.text.starts_with(char::is_lowercase));
+    let mut advances: Vec<f64> = letters.map(|glyph| glyph.advance).collect();
+    advances.sort_by(f64::total_cmp);
+    let size = advances.get(advances.len() / 2).map_or(10.0, |advance| 2.0 * advance);
+
+    for glyph in glyphs.iter_mut().filter(|glyph| glyph.size < MIN_FONT_SIZE && glyph.advance > 2.0 * glyph.size) {
+        glyph.size = size.max(MIN_FONT_SIZE);
+    }
+}
+
+/// Returns the bounding box of a Type 3 glyph, in font units. Such a glyph is a drawing program instead of an outline.
+fn type3_bounds<'a>(glyph: &Type3Glyph<'a>, paint: &Paint<'a>) -> Rect {
+    let mut recorder = Recorder::new(Rect::new(f64::MIN, f64::MIN, f64::MAX, f64::MAX));
+    glyph.interpret(&mut recorder, Affine::IDENTITY, Affine::IDENTITY, paint);
+    recorder.ink.shapes.iter().map(|shape| shape.bounds).reduce(|one, other| one.union(other)).unwrap_or_default()
+}
+
+#[derive(Default)]
 struct Recorder {
     ink: Ink,
-    fonts: HashMap<u128, MathFont>,
+    fonts: HashMap<u128, FontKind>,
     /// The stack of active clipping regions, as bounding boxes. Each lies within the previous one.
     clips: Vec<Rect>,
     /// The bounding box of each glyph seen so far, in font units.
     outlines: HashMap<u128, Rect>,
+    /// The stack of open marked-content sequences: the index of each one's first glyph, and its `ActualText`.
+    sequences: Vec<(usize, Option<String>)>,
 }
 
 impl Recorder {
+    fn new(page: Rect) -> Self {
+        Self { ink: Ink { page, ..Ink::default() }, ..Self::default() }
+    }
+
+    fn glyph<'a>(&mut self, glyph: &FontGlyph<'a>, transform: Affine, paint: &Paint<'a>) -> Glyph {
+        let mut text = glyph.as_unicode().map_or_default(fonts::to_string);
+        let mut is_math = false;
+        let (outline, width) = match glyph {
+            FontGlyph::Outline(glyph) => {
+                let id = glyph.identifier();
+                let outline = *self.outlines.entry(id.glyph_key()).or_insert_with(|| glyph.outline().bounding_box());
+                let width = glyph.advance_width();
+                if let Some(font) = self.fonts.get(&id.font_key()) {
+                    if text.is_empty() {
+                        text.extend(font.char_at(glyph.char_code()));
+                    }
+                    text = font.correct(text, width.unwrap_or(0.0), outline.height());
+                    is_math = font.is_math();
+                }
+                (outline, width)
+            }
+            FontGlyph::Type3(glyph) => {
+                if text.is_empty() {
+                    text = fonts::tex_text(glyph.char_code()).map_or_default(String::from);
+                }
+                let outline = *self.outlines.entry(glyph.cache_key()).or_insert_with(|| type3_bounds(glyph, paint));
+                (outline, glyph.advance_width())
+            }
+        };
+
+        let [x_scale, skew, _, y_scale, ..] = transform.as_coeffs();
+        let upright = x_scale > 0.0 && skew.abs() < 0.02 * x_scale;
+        Glyph {
+            text,
+            origin: transform * Point::ZERO,
+            advance: width.map_or(outline.x1, f64::from) * x_scale.hypot(skew),
+            size: UNITS_PER_EM * if upright { y_scale.abs() } else { x_scale.hypot(skew) },
+            bounds: transform.transform_rect_bbox(outline),
+            upright,
+            is_math,
+        }
+    }
+
+    /// Returns true if `glyph` has just been drawn in nearly the same place, for an outline, a shadow or a bold look.
+    fn is_repeat(&self, glyph: &Glyph) -> bool {
+        let reach = 0.1 * glyph.size;
+        let is_same = |other: &Glyph| {
+            (other.origin.x - glyph.origin.x).abs() < reach
+                && (other.origin.y - glyph.origin.y).abs() < reach
+                && other.text == glyph.text
+        };
+        self.ink.glyphs.iter().rev().take(REPEAT_WINDOW).any(is_same)
+    }
+
     fn clip(&self) -> Rect {
         self.clips.last().copied().unwrap_or(self.ink.page)
     }
@@ -133,56 +236,52 @@ impl Recorder {
 }
 
 impl<'a> Device<'a> for Recorder {
-    fn draw_glyph(
-        &mut self,
-        glyph: &FontGlyph<'a>,
-        transform: Affine,
-        glyph_transform: Affine,
-        _paint: &Paint<'a>,
-        _mode: &GlyphDrawMode,
-    ) {
-        let transform = transform * glyph_transform;
-        let [x_scale, skew, _, y_scale, ..] = transform.as_coeffs();
-        let mut text = glyph.as_unicode().map_or_default(fonts::to_string);
-        let (outline, advance, is_math) = match glyph {
-            FontGlyph::Outline(glyph) => {
-                let key = glyph.identifier().cache_key();
-                let outline = *self.outlines.entry(key).or_insert_with(|| glyph.outline().bounding_box());
-                let (width, font) = (glyph.advance_width(), self.fonts.get(&glyph.font_cache_key()));
-                if let Some(font) = font {
-                    text = font.correct(text, width.unwrap_or(0.0), outline.height());
-                }
-                (outline, width.map_or(outline.x1, f64::from), font.is_some())
+    fn draw_glyph_run(&mut self, run: &GlyphRun<'_, 'a>, props: DrawProps<'a>, _mode: &DrawMode) {
+        // Runs are repeated as a whole, so the search ends at the first new glyph.
+        let mut is_repeat = true;
+        let mut is_visible = false;
+        for glyph in run.glyphs() {
+            let glyph = self.glyph(glyph, props.transform * glyph.transform(), &props.paint);
+            // Keep the end of a line that runs off the page, as long lines of code do.
+            is_visible |= glyph.bounds.overlaps(self.clip());
+            if !(is_visible && glyph.bounds.is_finite() && glyph.size > 0.0) {
+                continue;
             }
-            // Type 3 glyphs are drawing programs without an outline, so assume a typical size.
-            FontGlyph::Type3(_) => (Rect::new(0.0, 0.0, 500.0, 700.0), 500.0, false),
-        };
-        let upright = x_scale > 0.0 && skew.abs() < 0.02 * x_scale;
-        let glyph = Glyph {
-            text,
-            origin: transform * Point::ZERO,
-            advance: advance * x_scale.hypot(skew),
-            size: UNITS_PER_EM * if upright { y_scale.abs() } else { x_scale.hypot(skew) },
-            bounds: transform.transform_rect_bbox(outline),
-            upright,
-            is_math,
-            has_outline: matches!(glyph, FontGlyph::Outline(_)),
-        };
-        // Text that is both filled and stroked is drawn twice.
-        let is_repeat = |last: &Glyph| last.text == glyph.text && last.origin.distance(glyph.origin) < 0.01;
-        let is_visible = glyph.bounds.is_finite() && glyph.bounds.overlaps(self.clip()) && glyph.size > 0.0;
-        if is_visible && !self.ink.glyphs.last().is_some_and(is_repeat) {
-            self.ink.glyphs.push(glyph);
+
+            is_repeat = is_repeat && self.is_repeat(&glyph);
+            if !is_repeat {
+                self.ink.glyphs.push(glyph);
+            }
         }
     }
 
-    fn draw_path(&mut self, path: &BezPath, transform: Affine, paint: &Paint<'a>, mode: &PathDrawMode) {
-        if let Paint::Color(colour) = paint
+    fn begin_marked_content(&mut self, _tag: &[u8], properties: Option<&Dict<'_>>) {
+        let actual = properties.and_then(|properties| properties.get::<object::String<'_>>(b"ActualText"));
+        let text = actual.map(|text| match text.as_bytes() {
+            [0xfe, 0xff, utf16 @ ..] => String::from_utf16be_lossy(utf16),
+            bytes => String::from_utf8_lossy(bytes).into_owned(),
+        });
+        self.sequences.push((self.ink.glyphs.len(), text));
+    }
+
+    /// Browsers leave ligatures unnamed in the font, and give their letters as the `ActualText` of a sequence.
+    fn end_marked_content(&mut self) {
+        if let Some((start, Some(text))) = self.sequences.pop()
+            && let [glyph] = &mut self.ink.glyphs[start..]
+            && is_unknown(&glyph.text)
+        {
+            glyph.text = text;
+        }
+    }
+
+    fn draw_path(&mut self, path: &BezPath, props: DrawProps<'a>, mode: &DrawMode) {
+        if let Paint::Color(colour) = &props.paint
             && colour.to_rgba().to_rgba8()[3] == 0
         {
             return;
         }
-        let (path, is_filled) = (transform * path, matches!(mode, PathDrawMode::Fill(_)));
+        let path = props.transform * path;
+        let is_filled = matches!(mode, DrawMode::Fill(_) | DrawMode::FillAndStroke(..));
         if is_filled && path.bounding_box().height() < MAX_FORMULA_HEIGHT {
             // Split the path into its pieces, because Microsoft Office draws all brackets and bars of a formula as one
             // path.
@@ -194,26 +293,22 @@ impl<'a> Device<'a> for Recorder {
         }
     }
 
-    fn draw_image(&mut self, image: Image<'a, '_>, transform: Affine) {
+    fn draw_image(&mut self, image: Image<'a, '_>, props: ImageDrawProps<'a>) {
         let pixels = Rect::new(0.0, 0.0, image.width().into(), image.height().into());
         // TeX's `dvips` draws straight lines, such as fraction bars, by stretching a one-pixel image.
         let kind = if pixels.area() <= 4.0 { ShapeKind::Straight } else { ShapeKind::Image };
-        self.add_shape(transform.transform_rect_bbox(pixels), kind, false);
+        self.add_shape(props.transform.transform_rect_bbox(pixels), kind, false);
     }
 
     fn push_clip_path(&mut self, clip: &ClipPath) {
         self.clips.push(clip.path.bounding_box().intersect(self.clip()));
     }
 
-    fn pop_clip_path(&mut self) {
+    fn pop_clip(&mut self) {
         self.clips.pop();
     }
 
-    fn set_soft_mask(&mut self, _mask: Option<SoftMask<'a>>) {}
-
-    fn set_blend_mode(&mut self, _mode: BlendMode) {}
-
-    fn push_transparency_group(&mut self, _opacity: f32, _mask: Option<SoftMask<'a>>, _mode: BlendMode) {}
+    fn push_transparency_group(&mut self, _: f32, _: Option<SoftMask<'a>>, _: BlendMode, _: bool, _: bool) {}
 
     fn pop_transparency_group(&mut self) {}
 }

@@ -23,7 +23,22 @@ pub fn split(mut symbols: &[Symbol]) -> Vec<Vec<Symbol>> {
             at += 1;
         }
     }
-    lines
+
+    let is_same_row = |one: &Vec<Symbol>, next: &Vec<Symbol>| one[0].is_level(&next[0]);
+    lines.chunk_by(is_same_row).flat_map(mend).collect()
+}
+
+/// Joins the pieces of a line of prose that were drawn out of order, such as its italic words last. Pieces that overlap
+/// or lie far apart stay separate.
+fn mend(pieces: &[Vec<Symbol>]) -> Vec<Vec<Symbol>> {
+    if pieces.len() == 1 || pieces.iter().flatten().any(|symbol| symbol.is_math || !symbol.upright) {
+        return pieces.to_vec();
+    }
+
+    let mut line = pieces.concat();
+    line.sort_by(|one, other| one.left.total_cmp(&other.left));
+    let fits = line.array_windows().all(|[one, next]| (-0.3..1.0).contains(&((next.left - one.right) / next.size)));
+    if fits { vec![line] } else { pieces.to_vec() }
 }
 
 /// Checks whether line `at` is really a subscript, a superscript or an operator's limit that was drawn out of order. If

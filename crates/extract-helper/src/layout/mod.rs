@@ -1,24 +1,21 @@
-//! Recovers the formulas and pictures of a PDF page from the positions of its glyphs and shapes.
-//!
-//! The text parser reads 2⁸ as `28`, and ignores pictures. A page with any mathematics or pictures is therefore
-//! written again here, in the order in which it was drawn. So is a page that the parser mistakes for two columns (see
-//! `columns`). Other pages keep the parser's text.
+//! Recovers the text, formulas and pictures of a PDF page from the positions of its glyphs and shapes.
 //!
 //! ```text
-//! ink      glyphs and shapes; `fonts` and `identify` name the glyphs
+//! ink      glyphs and shapes; `fonts` names the glyphs
 //! symbol   glyphs become symbols; accents and slashes join the symbols under them
 //! bars     fractions, roots and overlines each become one symbol
 //! lines    symbols are split into lines
-//! row      scripts are attached, and a line becomes text
+//! row      scripts are attached, and a line becomes text; `bidi` reverses right-to-left text
+//! columns  lines are put into reading order
 //! ```
 //!
 //! A formula whose layout is not understood is replaced by a mark as a whole. Distances are in ems unless noted, and
 //! leave room around the values that TeX uses.
 
 mod bars;
+mod bidi;
 mod columns;
 mod fonts;
-mod identify;
 mod ink;
 mod lines;
 mod pictures;
@@ -27,11 +24,10 @@ mod symbol;
 
 use std::collections::HashSet;
 
-use hayro::vello_cpu::kurbo::Rect;
+use hayro::kurbo::Rect;
 use lectern_documents::extract::{FORMULA_MARK, PICTURE_MARK};
 
-pub use identify::{ParsedChar, identify, needs_parser};
-pub use ink::{Glyph, Ink, Shape, ShapeKind, record};
+pub use ink::{Caches, Glyph, Ink, Shape, ShapeKind, record};
 
 /// The line spacing, in ems, above which two lines belong to different paragraphs.
 const PARAGRAPH_GAP: f64 = 1.7;
@@ -42,7 +38,6 @@ struct Line {
     bounds: Rect,
     baseline: f64,
     size: f64,
-    has_gutter: bool,
 }
 
 impl Line {
@@ -54,38 +49,47 @@ impl Line {
     }
 }
 
-/// Returns the text of a page. `parsed` is the text parser's output. If the glyphs can't be read, falls back to
-/// `marked`, which must return that output with placeholders for its formulas.
-pub fn page_text(ink: &Ink, parsed: &str, marked: impl FnOnce() -> String) -> String {
+/// Returns the text of a page.
+pub fn page_text(mut ink: Ink) -> String {
+    // If the fonts don't say which letters they draw, the page can only be read as a picture.
+    let is_legible = 3 * ink.glyphs.iter().filter(|glyph| is_unnamed_letter(glyph)).count() <= ink.glyphs.len();
+    if !is_legible {
+        ink.glyphs.retain(|glyph| !is_unnamed_letter(glyph));
+    }
+
+    bidi::to_visual_order(&mut ink.glyphs);
     let mut symbols = symbol::from_glyphs(&ink.glyphs);
-    let is_legible =
-        ink.glyphs.iter().filter(|glyph| glyph.text.is_empty() && !glyph.is_math).count() * 3 <= ink.glyphs.len();
-    let pictures = pictures::find(ink, &mut symbols);
+    let mut pictures = pictures::find(&ink, &mut symbols);
+    pictures.extend((!is_legible).then_some(ink.page));
     bars::apply(&mut symbols, &ink.shapes);
-    let (mut lines, mut has_formula) = (Vec::<Line>::new(), false);
-    for symbols in &lines::split(&symbols) {
+
+    let mut lines = Vec::new();
+    let mut has_formula = false;
+    for symbols in columns::separate(&lines::split(&symbols)) {
         let (text, is_formula) = row::line_text(symbols);
-        let anchor = symbol::anchor(symbols);
         has_formula |= is_formula;
-        let (baseline, size) = (anchor.baseline(anchor.size), anchor.size);
-        let has_gutter = columns::has_gutter(symbols);
-        lines.push(Line { text, bounds: symbol::bounds(symbols), baseline, size, has_gutter });
+        let anchor = symbol::anchor(symbols);
+        lines.push(Line {
+            text: bidi::to_logical_order(text),
+            bounds: symbol::bounds(symbols),
+            baseline: anchor.baseline(anchor.size),
+            size: anchor.size,
+        });
     }
     lines.dedup_by(|line, before| line.text == FORMULA_MARK && before.text == FORMULA_MARK);
-    // Right-to-left text is drawn in reverse order. Only the text parser corrects that, so use its output for such a
-    // page.
-    let is_reversed = symbols.iter().any(|symbol| symbol.text().contains(is_right_to_left));
-    match (is_legible && !is_reversed, pictures.is_empty()) {
-        (true, true) if !has_formula && !columns::is_torn(&lines, parsed) => parsed.to_owned(),
-        (true, _) if !lines.is_empty() || parsed.trim().is_empty() => join(&lines, &pictures, ink.page),
-        (_, true) => marked(),
-        (true, false) => format!("{}\n{PICTURE_MARK}", parsed.trim_end()),
-        (false, false) => format!("{}\n{PICTURE_MARK}", marked().trim_end()),
+
+    // Sorting would scatter the labels of a picture and the rows of a formula, and swap right-to-left columns.
+    if pictures.is_empty() && !has_formula && !lines.iter().any(|line| line.text.contains(bidi::is_right_to_left)) {
+        lines = columns::sort(lines);
     }
+
+    // A middle dot only stands for multiplication on a page with mathematics.
+    let text = join(&lines, &pictures, ink.page);
+    if has_formula { text } else { text.replace('⋅', "·") }
 }
 
-fn is_right_to_left(c: char) -> bool {
-    matches!(c, '\u{590}'..='\u{8ff}' | '\u{fb1d}'..='\u{fdff}' | '\u{fe70}'..='\u{fefc}')
+fn is_unnamed_letter(glyph: &Glyph) -> bool {
+    glyph.text.is_empty() && !glyph.is_math
 }
 
 /// Returns the line index at which to insert the placeholder for `picture`. This is the picture's first label, or else

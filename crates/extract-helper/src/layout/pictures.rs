@@ -2,7 +2,7 @@
 //!
 //! Sizes are in points.
 
-use hayro::vello_cpu::kurbo::{Point, Rect};
+use hayro::kurbo::{Point, Rect};
 use lectern_documents::extract::PICTURE_MARK;
 use lectern_documents::math::Part;
 

@@ -8,9 +8,10 @@ use super::symbol::{self, Symbol};
 /// The maximum nesting depth of subscripts and superscripts. A deeper formula is treated as unreadable.
 const MAX_DEPTH: usize = 6;
 /// A gap wider than this many ems counts as a space.
-const WORD_GAP: f64 = 0.14;
+pub const WORD_GAP: f64 = 0.14;
 /// Relation signs that may have small text above or below them, such as "def" over `=`.
 const RELATIONS: &str = "=→⇒⇔≤≥≈∼";
+const BULLETS: &str = "•◦▪■□●○◆❖➢➤►▶✓";
 /// Long arrows, which TeX puts together from two glyphs.
 const LONG_ARROWS: [(&str, &str); 5] = [("⇐⇒", "⇔"), ("=⇒", "⇒"), ("⇐=", "⇐"), ("−→", "→"), ("←−", "←")];
 
@@ -142,7 +143,8 @@ fn items(symbols: &[Symbol]) -> Vec<Item<'_>> {
     while let Some(first) = symbols.get(at) {
         if is_base(first) {
             let left = limit.first().map_or(first.left, |limit| limit.left.min(first.left));
-            let spaces = right.map_or(first.spaces, |right| spaces_before(first, (left - right) / anchor.size));
+            let spaces =
+                right.map_or(first.spaces, |right| spaces_before(first, &symbols[..at], (left - right) / anchor.size));
             right = Some(first.right.max(symbol::extent(limit).1));
             let above = std::mem::take(&mut limit).to_vec();
             items.push(Item { base: Some(first), spaces, above, damaged: first.damaged, ..Item::default() });
@@ -165,9 +167,20 @@ fn items(symbols: &[Symbol]) -> Vec<Item<'_>> {
     items
 }
 
-/// Returns the number of spaces before `symbol`, which follows a gap of `gap` ems.
-fn spaces_before(symbol: &Symbol, gap: f64) -> usize {
-    let min_gap = if symbol.is_one_of(".,;)]") { 0.3 } else { WORD_GAP };
+/// Returns the number of spaces before `symbol`, which follows the symbols in `before` after a gap of `gap` ems.
+fn spaces_before(symbol: &Symbol, before: &[Symbol], gap: f64) -> usize {
+    // A wide bullet can touch its text.
+    if matches!(before, [bullet] if bullet.is_one_of(BULLETS)) {
+        return symbol.spaces.max(1);
+    }
+
+    // Formulas leave a little room before punctuation. In prose, such a gap is a space, as in "run ./configure".
+    let follows_word = matches!(before, [.., last] if !last.is_math && last.is_level(symbol) && last.text().starts_with(char::is_alphabetic));
+    let min_gap = match (symbol.is_one_of(".,;)]"), follows_word) {
+        (true, false) => 0.3,
+        (true, true) => 0.2,
+        (false, _) => WORD_GAP,
+    };
     if !symbol.upright || (symbol.spaces > 0 && gap > 0.05) { symbol.spaces } else { usize::from(gap > min_gap) }
 }
 

@@ -1,11 +1,12 @@
 //! Turns glyphs into symbols: characters with their accents, and brackets that are drawn in pieces.
 
-use hayro::vello_cpu::kurbo::{Point, Rect};
+use hayro::kurbo::{Point, Rect};
 use lectern_documents::math::{Part, accented, negated};
 use unicode_normalization::UnicodeNormalization as _;
 use unicode_normalization::char::is_combining_mark;
 
 use super::ink::Glyph;
+use super::row::WORD_GAP;
 
 /// The height of the math axis above the baseline, in ems. Fraction bars and minus signs lie on this axis.
 const AXIS: f64 = 0.25;
@@ -65,7 +66,7 @@ pub struct Symbol {
     pub upright: bool,
     /// True if the symbol, or any part of it, couldn't be recognised.
     pub damaged: bool,
-    /// True if the symbol is mathematical notation that the text parser would misread.
+    /// True if the symbol is mathematical notation.
     pub is_math: bool,
 }
 
@@ -166,11 +167,15 @@ pub fn is_unknown(text: &str) -> bool {
 /// Turns the glyphs of a page into symbols, in the same order.
 pub fn from_glyphs(glyphs: &[Glyph]) -> Vec<Symbol> {
     let (mut symbols, mut spaces) = (Vec::<Symbol>::new(), Vec::new());
-    for glyph in glyphs {
+    for (at, glyph) in glyphs.iter().enumerate() {
         let is_space = !glyph.text.is_empty() && glyph.text.trim().is_empty();
         if is_space || (is_unknown(&glyph.text) && glyph.bounds.size().max_side() <= 0.0) {
             spaces.push(glyph.origin);
             continue;
+        }
+        // `row` only measures horizontal gaps, so the spaces of rotated text are found here.
+        if !glyph.upright && spaces.is_empty() && at > 0 && is_next_rotated_word(&glyphs[at - 1], glyph) {
+            spaces.push(glyph.origin);
         }
         // Only count spaces on this glyph's own line, so that the previous line's trailing spaces don't indent it.
         let is_before = |space: &Point| !glyph.upright || (space.y - glyph.origin.y).abs() < 0.7 * glyph.size;
@@ -192,6 +197,11 @@ pub fn from_glyphs(glyphs: &[Glyph]) -> Vec<Symbol> {
         }
     }
     symbols
+}
+
+fn is_next_rotated_word(before: &Glyph, glyph: &Glyph) -> bool {
+    let gap = before.origin.distance(glyph.origin) - before.advance;
+    !before.upright && (WORD_GAP..1.5).contains(&(gap / glyph.size))
 }
 
 fn from_glyph(glyph: &Glyph, spaces: usize) -> Symbol {
