@@ -6,17 +6,17 @@
 
 # Each total is the sum of `look_up_cost` over the crates of that build.
 # shellcheck disable=SC2034 # the scripts that build use these
-FIRST_SCREEN_COST=1300 ALL_PROGRAMS_COST=1560 TESTS_COST=2600
+FIRST_SCREEN_COST=1300 ALL_PROGRAMS_COST=1465 TESTS_COST=2505
 ROCKSDB_COST=650
 
 # Sets `cost` for a crate.
 look_up_cost() {
   case $1 in
     lectern_instructor) cost=110 ;;
-    lectern_lms | lectern_server | pdf_oxide) cost=70 ;;
+    lectern_lms | lectern_server) cost=70 ;;
     lectern_raft | lectern_student | office_oxide | tantivy) cost=40 ;;
     lectern_course | lectern_frontend | lectern_proto | lectern_tui_kit | lectern_tutor | end_to_end) cost=24 ;;
-    bitpacking | clap_builder | ring | tokio | vello_cpu | write_fonts) cost=24 ;;
+    bitpacking | clap_builder | ring | tokio | vello_cpu | read_fonts) cost=24 ;;
     lectern_* | integration) cost=8 ;;
     build-script-*) cost=0 ;;
     *) cost=1 ;;
