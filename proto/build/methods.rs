@@ -16,6 +16,10 @@ pub struct Method {
     pub custom: bool,
     /// True if repeating the write with a new idempotency key can add something twice.
     pub additive: bool,
+    /// The names of the events that outdate a read's answer, such as `COURSE`.
+    pub events: Vec<String>,
+    /// True if the request has a string field `course`.
+    pub has_course: bool,
 }
 
 /// A type of Raft command, declared as a field of the `Command.body` oneof.
@@ -153,6 +157,8 @@ mod tests {
                 rules,
                 custom: false,
                 additive: false,
+                events: Vec::new(),
+                has_course: false,
             }],
             commands: vec![
                 Command { number: 10, name: "advance".into(), message: "Advance".into(), has_course: false, rules },

@@ -1,7 +1,7 @@
 //! Reads the RPC methods and Raft commands, with their protobuf options, from the compiled `.proto` files.
 
 use protox::prost_reflect::{
-    DescriptorPool, DynamicMessage, FieldDescriptor, Kind, MethodDescriptor, ReflectMessage as _,
+    DescriptorPool, DynamicMessage, FieldDescriptor, Kind, MessageDescriptor, MethodDescriptor, ReflectMessage as _,
 };
 
 use crate::methods::{Command, Contract, Method, Rules};
@@ -29,6 +29,8 @@ fn read_method(method: &MethodDescriptor) -> Method {
         rules: rules(&option),
         custom: flag(&option, "custom"),
         additive: flag(&option, "additive"),
+        events: events(&option),
+        has_course: has_course(&method.input()),
     }
 }
 
@@ -38,7 +40,7 @@ fn read_command(field: &FieldDescriptor) -> Command {
         number: field.number(),
         name: field.name().into(),
         message: message.full_name().into(),
-        has_course: message.get_field_by_name("course").is_some_and(|it| it.kind() == Kind::String),
+        has_course: has_course(&message),
         rules: rules(&extension(field.parent_pool(), &field.options(), "lectern.internal.v1.command")),
     }
 }
@@ -64,4 +66,13 @@ fn rules(option: &DynamicMessage) -> Rules {
 
 fn flag(option: &DynamicMessage, name: &str) -> bool {
     option.get_field_by_name(name).and_then(|flag| flag.as_bool()).expect("the option has this flag")
+}
+
+fn events(option: &DynamicMessage) -> Vec<String> {
+    let events = option.get_field_by_name("events").expect("the option has this list");
+    events.as_list().into_iter().flatten().filter_map(|name| name.as_str()).map(str::to_owned).collect()
+}
+
+fn has_course(message: &MessageDescriptor) -> bool {
+    message.get_field_by_name("course").is_some_and(|field| field.kind() == Kind::String)
 }

@@ -16,6 +16,7 @@ pub fn generate(contract: &Contract) -> String {
     [
         command_rules(contract),
         write_rules(contract),
+        read_rules(contract),
         commands(contract),
         unary_methods(contract),
         keyed_writes(contract),
@@ -56,6 +57,23 @@ fn write_rules(contract: &Contract) -> String {
         let request = short(&method.request);
         let constants = format!("const ROLE: i32 = {role}; const REACH: i32 = {reach};");
         let _ = writeln!(code, "impl crate::WriteRules for crate::v1::{request} {{ {constants} }}");
+    }
+    code
+}
+
+/// Implements `ReadRules` for the request of every read. A misspelt event doesn't compile.
+fn read_rules(contract: &Contract) -> String {
+    let mut code = String::new();
+    for method in contract.methods.iter().filter(|method| method.kind.as_deref() == Some("READ")) {
+        let variants =
+            method.events.iter().map(|name| format!("crate::v1::EventKind::{}", camel(&name.to_lowercase())));
+        let mut items =
+            format!("const EVENTS: &[crate::v1::EventKind] = &[{}];", variants.collect::<Vec<_>>().join(", "));
+        if method.has_course {
+            items += "fn course(&self) -> &str { &self.course }";
+            items += "fn set_course(&mut self, course: &str) { course.clone_into(&mut self.course); }";
+        }
+        let _ = writeln!(code, "impl crate::ReadRules for crate::v1::{} {{ {items} }}", short(&method.request));
     }
     code
 }

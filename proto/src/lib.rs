@@ -58,6 +58,20 @@ pub trait WriteRules {
     const REACH: i32;
 }
 
+/// What the contract declares for a read's request. The apps use it to keep the answer current.
+pub trait ReadRules {
+    /// The events after which the answer may be out of date.
+    const EVENTS: &[v1::EventKind];
+
+    /// Returns the course that the request is about, or an empty string.
+    fn course(&self) -> &str {
+        Default::default()
+    }
+
+    /// Sets the course, if the request has one.
+    fn set_course(&mut self, _course: &str) {}
+}
+
 /// The encoded `FileDescriptorSet` of the public package, for server reflection.
 pub const V1_DESCRIPTORS: &[u8] = include_bytes!(concat!(env!("OUT_DIR"), "/lectern_v1_descriptors.bin"));
 

@@ -11,7 +11,6 @@ use lectern_tui_kit::program::{Program, Reply};
 use lectern_tui_kit::remote::{Failure, RequestId};
 use lectern_tui_kit::screen::Cx;
 use lectern_tui_kit::signpost::{RelatedCommand, Signpost};
-use lectern_tui_kit::text;
 
 use crate::connection::describe_failure;
 use crate::doctor::{self, Checkup};
@@ -152,7 +151,7 @@ impl Program for Monitor {
         match model.operator() {
             _ if model.is_demo() => live.into(),
             Some(UNNAMED_OPERATOR) => format!("operator · {live}"),
-            Some(name) => format!("operator: {} · {live}", text::clean(name)),
+            Some(name) => format!("operator: {} · {live}", name),
             None => live.into(),
         }
     }

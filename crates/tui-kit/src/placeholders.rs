@@ -27,10 +27,9 @@ pub fn draw_load_state<T>(remote: &Remote<T>, what: &str, area: Rect, canvas: &m
         RemoteState::Ready { failure: None, .. } => Some(area),
         RemoteState::Ready { failure: Some(failure), .. } => {
             let row = Rect { y: area.bottom().saturating_sub(1), height: area.height.min(1), ..area };
-            let warning = canvas.ctx.key_hint(&format!(
-                "This may be out of date: {} ({REFRESH} tries again)",
-                text::clean(&failure_message(failure))
-            ));
+            let warning = canvas
+                .ctx
+                .key_hint(&format!("This may be out of date: {} ({REFRESH} tries again)", failure_message(failure)));
             canvas.line(row, Line::styled(warning, canvas.ctx.theme.warn));
             Some(Rect { height: area.height.saturating_sub(1), ..area })
         }

@@ -130,6 +130,8 @@ pub struct RenderContext {
     pub now_ms: i64,
     /// Whether the text is only needed to sort by. Times are then written as numbers.
     pub is_for_sorting: bool,
+    /// Whether a subcommand prints the text. Times are then written in full.
+    pub is_printed: bool,
     /// The position in text that doesn't fit, and has no keys of its own.
     pub overflow: Overflow,
 }
@@ -150,6 +152,7 @@ impl RenderContext {
             zone: TimeZone::UTC,
             now_ms: 0,
             is_for_sorting: false,
+            is_printed: false,
             overflow: Overflow::default(),
         }
     }
@@ -161,6 +164,9 @@ impl RenderContext {
 
     /// Formats a time in the user's zone, such as `Tue 1 Dec 23:59`. Distant dates show their year.
     pub fn time(&self, ms: i64) -> String {
+        if self.is_printed {
+            return lectern_frontend::text::time(ms);
+        }
         if self.is_for_sorting { ms.to_string() } else { text::time(ms, self.now_ms, &self.zone) }
     }
 
@@ -284,14 +290,15 @@ impl<'a> Canvas<'a> {
         }
     }
 
-    /// Draws one line of text at the top of `area`, truncating it with an ellipsis if it is too wide. In plain mode,
-    /// typographic characters are replaced with ASCII.
+    /// Draws one line of text at the top of `area`, truncating it with an ellipsis if it is too wide. Nothing in it can
+    /// control the terminal. In plain mode, typographic characters are replaced with ASCII.
     pub fn line<'t>(&mut self, area: Rect, line: impl Into<Line<'t>>) {
         let area = area.intersection(self.buf.area);
         if area.is_empty() {
             return;
         }
-        let line = if self.ctx.plain { text::with_ascii_symbols(line.into()) } else { line.into() };
+        let line = text::clean_line(line.into());
+        let line = if self.ctx.plain { text::with_ascii_symbols(line) } else { line };
         let line = text::fit_line(line, area.width.into(), self.ctx.glyphs.ellipsis);
         self.buf.set_line(area.x, area.y, &line, area.width);
     }
@@ -412,7 +419,10 @@ impl<'a> Canvas<'a> {
         if !title.is_empty() {
             let title_width = usize::from(area.width).saturating_sub(4);
             block = block.title(Line::styled(
-                format!(" {} ", text::fit(title, title_width.saturating_sub(2), self.ctx.glyphs.ellipsis)),
+                format!(
+                    " {} ",
+                    text::fit(&text::clean(title), title_width.saturating_sub(2), self.ctx.glyphs.ellipsis)
+                ),
                 theme.title,
             ));
         }
@@ -433,6 +443,18 @@ fn is_wide(cell: &Cell) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn drawn_text_cannot_control_the_terminal() {
+        let hostile = "a\u{1b}\u{202e}\u{e0041}\u{fe0f}b";
+        let (buffer, _) = crate::testkit::draw(20, 6, &RenderContext::new(ThemeName::Mono, false), |area, canvas| {
+            let inner = canvas.pane(area, hostile, true);
+            let wrapped = text::wrapped(hostile, inner.width, Style::new());
+            canvas.lines(inner, wrapped.chain([Line::raw(hostile)]));
+        });
+
+        assert_eq!(crate::testkit::buffer_text(&buffer).matches("ab").count(), 3);
+    }
     use crate::testkit::render;
 
     #[test]

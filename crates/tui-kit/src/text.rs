@@ -125,10 +125,20 @@ pub fn wrap(text: &str, max_width: usize) -> Vec<String> {
         return Vec::new();
     }
     let mut lines = Vec::new();
-    for paragraph in text.split('\n') {
+    for paragraph in clean_body(text).split('\n') {
         wrap_paragraph(&paragraph.replace('\t', "    "), max_width, &mut lines);
     }
     lines
+}
+
+/// Removes the characters that a terminal might interpret.
+pub(crate) fn clean_line(mut line: Line<'_>) -> Line<'_> {
+    for span in &mut line.spans {
+        if span.content.contains(lectern_frontend::text::is_unsafe) {
+            span.content = clean(&span.content).into();
+        }
+    }
+    line
 }
 
 /// Like `wrap`, but returns lines in the given style, ready to draw.

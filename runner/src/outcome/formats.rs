@@ -13,19 +13,7 @@ pub fn to_plain(text: &str, format: &str) -> Option<String> {
 
 /// Removes terminal escape sequences, such as colours (ECMA-48).
 pub fn without_escapes(text: &str) -> String {
-    let mut pieces = text.split('\u{1b}');
-    let first = pieces.next().unwrap_or_default();
-    let rest = pieces.map(|piece| {
-        let after = |text: &str, is_last: fn(char) -> bool| text.find(is_last).map(|at| at + 1);
-        let end = match piece.chars().next() {
-            Some('[') => after(&piece[1..], |c| ('@'..='~').contains(&c)).map(|end| end + 1),
-            // `ESC ]` starts a window title or a hyperlink. The sequence ends at a BEL character, or at the next ESC.
-            Some(']') => after(piece, |c| c == '\u{7}').or(Some(piece.len())),
-            _ => after(piece, |c| ('0'..='~').contains(&c)).filter(|end| *end <= 2),
-        };
-        &piece[end.unwrap_or_default()..]
-    });
-    std::iter::once(first).chain(rest).collect()
+    anstream::adapter::strip_str(text).to_string()
 }
 
 /// Removes the white space at the end of each line.

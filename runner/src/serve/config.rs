@@ -54,7 +54,8 @@ impl Config {
                 path.display()
             )));
         }
-        let text = std::fs::read_to_string(path).map_err(|error| Error::io(path, error))?;
+        let bytes = std::fs::read(path).map_err(|error| Error::io(path, error))?;
+        let text = lectern_base::encoding::decode(&bytes).text;
         let invalid = |reason: String| Error::local_file(format!("{}: {reason}", path.display()));
         let mut config: Self = toml::from_str(&text).map_err(|error| invalid(error.to_string()))?;
         let folder = path.parent().unwrap_or(Path::new(""));

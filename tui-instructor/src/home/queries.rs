@@ -10,17 +10,7 @@ use lectern_proto::v1::{self, EventKind};
 use crate::assignments::assignment::Assignments;
 
 /// The signed-in user.
-#[derive(Clone, Debug, PartialEq)]
-pub struct Me;
-
-impl Query for Me {
-    type Output = v1::WhoAmIResponse;
-    const EVENTS: &[EventKind] = &[EventKind::Account];
-
-    async fn run(&self, session: &Session) -> Result<Self::Output> {
-        session.call(v1::WhoAmIRequest {}).await
-    }
-}
+pub type Me = v1::WhoAmIRequest;
 
 /// The user's courses, and the counts of their pending work.
 #[derive(Clone, Debug, PartialEq)]

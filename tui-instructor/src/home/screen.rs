@@ -95,7 +95,7 @@ impl Default for HomeScreen {
         let show_past = Rc::new(Cell::new(false));
         let shared_show_past = Rc::clone(&show_past);
         Self {
-            me: Live::new(Me),
+            me: Live::new(Me {}),
             list: LiveTable::with_rows(Home, table, "your courses", move |home: &v1::GetHomeResponse| {
                 courses::rows(home, shared_show_past.get())
             }),

@@ -147,7 +147,7 @@ fn view_tests(activity: &v1::GetActivityResponse, area: Rect, canvas: &mut Canva
             spans.extend(ctx.meter(test.students.into(), activity.tested.into(), bar_width, ctx.theme.bad));
             spans.push(Span::raw(" "));
         }
-        spans.push(Span::raw(text::clean(&test.name)));
+        spans.push(Span::raw(test.name.clone()));
         Line::from(spans)
     };
     canvas.lines(below(area), activity.failed_tests.iter().map(line));
@@ -160,7 +160,7 @@ fn plain_lines(assignment: &v1::Assignment, data: &ChartData, ctx: &RenderContex
     let submissions: Vec<String> = [describe_submissions(assignment, activity)].into_iter().chain(days).collect();
     let mut lines = vec![submissions.join("; "), format!("Scores: {}", describe_scores(&data.statistics, u16::MAX))];
     let failed = activity.failed_tests.iter().take(3);
-    let failed: Vec<String> = failed.map(|test| format!("{} ({})", text::clean(&test.name), test.students)).collect();
+    let failed: Vec<String> = failed.map(|test| format!("{} ({})", test.name, test.students)).collect();
     lines.extend((!failed.is_empty()).then(|| format!("Most failed tests: {}", failed.join(", "))));
     lines
 }

@@ -181,7 +181,7 @@ pub fn table() -> Table<Task> {
         let mut spans = match task.assignment.as_ref().and_then(|it| it.settings.as_ref()) {
             Some(settings) => vec![
                 Span::styled(format!("{:<LABEL_WIDTH$}  ", task.label()), style),
-                Span::raw(text::clean(&settings.title)),
+                Span::raw(settings.title.clone()),
             ],
             None => vec![Span::styled(task.label(), style)],
         };

@@ -92,7 +92,7 @@ impl FakeServer<Instructor> for CoolingDown<'_> {
 fn loads_data_and_subscribes_concurrently() {
     let program = at_home();
     assert_eq!(program.effects().collect::<Vec<_>>(), [&Effect::Follow]);
-    assert_eq!(format!("{:?}", program.operations()), "[Reading(Me), Reading(Home)]");
+    assert_eq!(format!("{:?}", program.operations()), "[Reading(WhoAmIRequest), Reading(Home)]");
 }
 
 #[test]

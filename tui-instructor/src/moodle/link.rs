@@ -227,7 +227,7 @@ impl Linked {
     pub fn describe(&self) -> String {
         let learners = text::count(self.learners, "learner", "learners");
         let matched = text::count(self.matched, "matches a student", "match students");
-        format!("Linked to \"{}\". It has {learners}, and {matched} here.", text::clean(&self.title))
+        format!("Linked to \"{}\". It has {learners}, and {matched} here.", self.title)
     }
 }
 

@@ -190,7 +190,7 @@ impl Query for Requests {
         let late_work =
             session.list(v1::ListExtensionRequestsRequest { course: course(), ..Default::default() }).await?;
 
-        let regrades = RegradeRequests { course: course() }.run(session).await?;
+        let regrades = RegradeRequests::of(&course()).run(session).await?;
         let extensions = if self.is_instructor {
             session.list(v1::ListTimeRequestsRequest { course: course(), ..Default::default() }).await?
         } else {

@@ -269,14 +269,14 @@ fn student(request: &Request, _ctx: &RenderContext) -> Line<'static> {
 fn subject(request: &Request, _ctx: &RenderContext) -> Line<'static> {
     Line::raw(match request.regrade().map_or("", |regrade| &regrade.criterion) {
         "" => request.assignment().to_owned(),
-        criterion => format!("{}: {}", request.assignment(), text::clean(criterion)),
+        criterion => format!("{}: {}", request.assignment(), criterion),
     })
 }
 
 fn note(request: &Request, _ctx: &RenderContext) -> Line<'static> {
     Line::raw(match request {
-        Request::Extension(it) => format!("{}: {}", span(it.seconds.into()), text::clean(&it.reason)),
-        Request::LateWork(it) => text::clean(&it.comment),
+        Request::Extension(it) => format!("{}: {}", span(it.seconds.into()), it.reason),
+        Request::LateWork(it) => it.comment.clone(),
         Request::Regrade(it) => it.regrade.as_ref().map_or_default(scores),
     })
 }

@@ -95,7 +95,7 @@ impl Screen<Instructor> for ConsentScreen {
         if let Some(impact) = &question.impact {
             lines.extend(text::wrapped(&format!("Grades: {}.", impact.summary()), inner.width, theme.title));
         }
-        lines.extend(text::wrapped(&text::clean(&question.text), inner.width, theme.warn));
+        lines.extend(text::wrapped(&question.text, inner.width, theme.warn));
         let choices = [
             Some(format!("{ANSWER_YES} {}", question.yes)),
             question.no.map(|no| format!("{ANSWER_NO} {no}")),

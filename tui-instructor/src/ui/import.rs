@@ -173,12 +173,12 @@ impl<C: Import> Screen<Instructor> for PreviewScreen<C> {
     }
 
     fn view(&self, _model: &Model, area: Rect, canvas: &mut Canvas<'_>) {
-        let inner = canvas.pane(area, &text::clean(&self.preview.change.heading()), true);
+        let inner = canvas.pane(area, &self.preview.change.heading(), true);
         let theme = canvas.ctx.theme;
         let line = if self.importing.is_running() {
             Line::styled("Saving", theme.info)
         } else if let Some(failure) = &self.failure {
-            Line::styled(format!("Failed: {}", text::clean(&failure.sentence())), theme.bad)
+            Line::styled(format!("Failed: {}", failure.sentence()), theme.bad)
         } else if self.refused == 0 && self.preview.change.is_empty() {
             Line::raw(format!("Nothing would change: {}", format_totals(&self.preview.counts)))
         } else if self.refused > 0 {

@@ -2,6 +2,7 @@
 
 use std::time::Duration;
 
+use lectern_frontend::session::All;
 use lectern_frontend::session::args::AssignmentRef;
 use lectern_frontend::session::pages::PAGE_SIZE;
 use lectern_frontend::session::{Query, Result, Session};
@@ -130,31 +131,7 @@ mod tests {
 }
 
 /// A course's enrolments.
-#[derive(Clone, Debug, PartialEq)]
-pub struct Roster {
-    /// The course's slug.
-    pub course: String,
-}
-
-impl Roster {
-    /// Creates the query for the course with this slug.
-    pub fn of(course: &str) -> Self {
-        Self { course: course.to_owned() }
-    }
-}
-
-impl Query for Roster {
-    type Output = Vec<v1::Enrollment>;
-    const EVENTS: &[EventKind] = &[EventKind::Enrollment, EventKind::Account];
-
-    fn course(&self) -> Option<&str> {
-        Some(&self.course)
-    }
-
-    async fn run(&self, session: &Session) -> Result<Self::Output> {
-        session.list(v1::ListEnrollmentsRequest { course: self.course.clone(), ..Default::default() }).await
-    }
-}
+pub type Roster = All<v1::ListEnrollmentsRequest>;
 
 /// One assignment.
 #[derive(Clone, Debug, PartialEq)]

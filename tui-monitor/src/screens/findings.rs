@@ -1,8 +1,6 @@
 //! Shows the findings of `doctor`: in brief on the overview, and with their remedies on a screen of their own.
 
-use crossterm::event::MouseEvent;
 use lectern_tui_kit::action::{Action, BACK, CLUSTER, REFRESH, Scope};
-use lectern_tui_kit::remote::RequestId;
 use lectern_tui_kit::render_context::{Canvas, RenderContext};
 use lectern_tui_kit::screen::{About, Cx, Event, Screen};
 use lectern_tui_kit::text;
@@ -84,7 +82,7 @@ pub fn summary(live: &Live, ctx: &RenderContext) -> Span<'static> {
 pub fn lines(live: &Live, with_remedies: bool, width: u16, ctx: &RenderContext) -> Vec<Line<'static>> {
     let findings = match &live.findings {
         None => return vec![Line::styled("Checking …", ctx.theme.dim)],
-        Some(Err(failure)) => return text::wrapped(&text::clean(&failure.sentence()), width, ctx.theme.bad).collect(),
+        Some(Err(failure)) => return text::wrapped(&failure.sentence(), width, ctx.theme.bad).collect(),
         Some(Ok(findings)) => findings,
     };
     let check_width = if with_remedies && width >= MIN_WIDTH_FOR_CHECKS { CHECK_WIDTH } else { 0 };

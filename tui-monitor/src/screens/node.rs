@@ -1,10 +1,8 @@
 //! The detail screen for one node: its own status, how other nodes see it, and its events.
 
-use crossterm::event::MouseEvent;
 use lectern_client::cluster::NodeState;
 use lectern_proto::v1::NodeStatus;
 use lectern_tui_kit::action::{Action, BACK, CLUSTER, Scope};
-use lectern_tui_kit::remote::RequestId;
 use lectern_tui_kit::render_context::{Canvas, RenderContext};
 use lectern_tui_kit::screen::{About, Cx, Event, Screen};
 use lectern_tui_kit::text;
@@ -17,7 +15,7 @@ use ratatui::text::{Line, Span};
 use super::labels;
 use super::orders::{self, CommandFlow, MEMBERSHIP};
 use crate::actions::{HOLD, NEXT_NODE, ONE_NODE, PREVIOUS_NODE, SCROLL};
-use crate::effects::{Message, Monitor};
+use crate::effects::Monitor;
 use crate::members::membership_label;
 use crate::model::{Live, Model, Row};
 use crate::orders::sentence;
@@ -182,7 +180,7 @@ fn headline(row: &Row, ctx: &RenderContext) -> (String, ratatui::style::Style) {
                 Some(_) => format!("Last seen: {}", labels::answered(row, ctx.now_ms)),
                 None => "Not seen since the monitor started".into(),
             };
-            let message = format!("{name} is unreachable: {}. {seen}", text::clean(problem));
+            let message = format!("{name} is unreachable: {}. {seen}", problem);
             (sentence(&message), theme.bad)
         }
         (None, Some(term)) if row.is_leader => {
@@ -200,13 +198,13 @@ fn headline(row: &Row, ctx: &RenderContext) -> (String, ratatui::style::Style) {
 type Fact = (&'static str, Line<'static>);
 
 fn facts(row: &Row, ctx: &RenderContext) -> Vec<Fact> {
-    let mut facts: Vec<Fact> = vec![("address", Line::raw(text::clean(&row.address)))];
+    let mut facts: Vec<Fact> = vec![("address", Line::raw(row.address.clone()))];
     if let Some(member) = &row.member {
         facts.push(("membership", Line::raw(membership_label(member))));
     }
     let Some(status) = &row.status else { return facts };
-    facts.push(("peer address", Line::raw(text::clean(&status.peer_address))));
-    facts.push(("version", Line::raw(text::clean(&status.version))));
+    facts.push(("peer address", Line::raw(status.peer_address.clone())));
+    facts.push(("version", Line::raw(status.version.clone())));
     facts.push(("up for", Line::raw(text::span(status.uptime_seconds))));
     facts.push(("committed", Line::raw(status.commit_index.to_string())));
     facts.push(("applied", Line::raw(status.applied_index.to_string())));

@@ -56,7 +56,7 @@ pub fn load_preview(place: &Place, cx: &mut Cx<'_, Student>) {
         return;
     }
     let (course, slug) = place.split();
-    let query = MaterialPages { course: course.into(), material: slug.into(), first: 1, count: 1 };
+    let query = MaterialPages { course: course.into(), material: slug.into(), first_page: 1, page_count: 1 };
     let name = place.name.clone();
     let job = Job::query(query, |found, cx: &mut Cx<'_, Student>| {
         cx.model.menu.first_pages.insert(name, found.pages.into_iter().map(|page| page.text).collect());

@@ -82,7 +82,9 @@ pub fn grade(course: &str, row: &v1::MyGrade, pane: &Pane<'_>) -> Preview {
 
 /// Explains the course grade. Returns nothing until that is loaded.
 fn course_grade_lines(course: &str, pane: &Pane<'_>) -> Vec<Line<'static>> {
-    let Ok(explanation) = pane.load(CourseGrade(course.to_owned())) else { return Vec::new() };
+    let Ok(explanation) = pane.load(CourseGrade { course: course.to_owned(), ..Default::default() }) else {
+        return Vec::new();
+    };
     let theme = pane.ctx.theme;
     let mut lines = Vec::new();
 
@@ -103,7 +105,7 @@ fn mark_line(mark: &v1::CriterionMark, pane: &Pane<'_>) -> Line<'static> {
     let score = format!("{}/{}", text::points(mark.points), text::points(mark.points_possible));
 
     let mut spans = ctx.meter(mark.points, mark.points_possible, BAR_WIDTH, style).to_vec();
-    spans.push(Span::raw(format!(" {score:>7}  {}", text::clean(&mark.title))));
+    spans.push(Span::raw(format!(" {score:>7}  {}", mark.title)));
     Line::from(spans)
 }
 

@@ -51,7 +51,7 @@ pub fn compact_lines(shown: &[&v1::Announcement], width: u16, ctx: &RenderContex
 
 fn heading(announcement: &v1::Announcement, ctx: &RenderContext) -> String {
     let time = ctx.time_of_day(changed_at_ms(announcement));
-    format!("{}, {time}: {}", kind(announcement), text::clean(&announcement.title))
+    format!("{}, {time}: {}", kind(announcement), announcement.title)
 }
 
 /// Shows the announcements in full.

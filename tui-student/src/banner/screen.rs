@@ -164,7 +164,7 @@ impl ExamBanner {
 /// Returns the time left first, so that a narrow screen cuts only the rest.
 fn timer_facts(sitting: &Sitting, ctx: &RenderContext) -> Vec<Span<'static>> {
     let theme = ctx.theme;
-    let name = Span::raw(lectern_tui_kit::text::clean(&sitting.name().to_string()));
+    let name = Span::raw(sitting.name().to_string());
     match sitting.ends_at_ms {
         None => vec![Span::styled("no time limit", theme.info), name],
         Some(_) if sitting.awaits_end(ctx.now_ms) => {

@@ -42,7 +42,7 @@ pub(super) fn draw(chat: &Chat, model: &Model, area: Rect, canvas: &mut Canvas<'
     let input_rows = u16::try_from(typed_rows).unwrap_or(u16::MAX).min(MAX_INPUT_ROWS).min(area.height.div_ceil(4));
 
     let keys = key_hints(chat, model, canvas);
-    let status = Line::from(Span::styled(text::clean(&status_text(chat)), ctx.theme.info));
+    let status = Line::from(Span::styled(status_text(chat), ctx.theme.info));
     let footer: Vec<_> = if is_short {
         ctx.facts(std::iter::once(status).chain(keys), area.width).into_iter().take(1).collect()
     } else {
@@ -107,7 +107,7 @@ fn topic<'a>(chat: &'a Chat, model: &Model) -> Option<&'a v1::TopicMastery> {
 }
 
 fn level_line(topic: &v1::TopicMastery, ctx: &RenderContext) -> Line<'static> {
-    let mut spans = vec![Span::styled(format!("{}: ", text::clean(&topic.topic)), ctx.theme.title)];
+    let mut spans = vec![Span::styled(format!("{}: ", topic.topic), ctx.theme.title)];
     if let Some(percent) = topic.percent {
         spans.extend(ctx.meter(percent.into(), 100, METER_WIDTH, ctx.theme.accent));
         spans.push(Span::raw(format!(" {percent}% {}", level(topic))));
@@ -169,7 +169,7 @@ fn transcript(chat: &Chat, dialogue: &Dialogue, area: Rect, ctx: &RenderContext)
         let mut labels = answer_labels(message);
         labels.retain(|label| label != "a full explanation");
         let labels: String = labels.iter().flat_map(|label| [" ", ctx.glyphs.separator, " ", label.as_str()]).collect();
-        lines.push(Line::from(vec![Span::styled(text::clean(name), theme.title), Span::styled(labels, theme.dim)]));
+        lines.push(Line::from(vec![Span::styled(name.to_owned(), theme.title), Span::styled(labels, theme.dim)]));
         let notes = dialogue.quiz.notes.iter().filter(|note| note.after_message == message.number);
         let notes: Vec<_> =
             notes.map(|note| markdown::question(note.backticks, &note.text, width.into(), theme.text, ctx)).collect();
@@ -184,7 +184,7 @@ fn transcript(chat: &Chat, dialogue: &Dialogue, area: Rect, ctx: &RenderContext)
         lines.extend(dialogue.answer.lines(&format!("Press {CHAT_SEND} to ask again, or ask a person."), width, ctx));
     }
     if let Some(failure) = dialogue.conversation.remote().failure() {
-        lines.extend(text::wrapped(&text::clean(&failure.sentence()), width, theme.bad));
+        lines.extend(text::wrapped(&failure.sentence(), width, theme.bad));
     }
     lines.push(Line::default());
     if dialogue.shows_start.take() && chat.scroll.is_at_end() {

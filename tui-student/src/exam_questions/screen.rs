@@ -80,7 +80,7 @@ impl Listing<Student> for OwnQuestions {
 
 fn columns() -> Vec<Column<v1::Thread>> {
     vec![
-        Column::new("question", Width::Fill(1), |it: &v1::Thread, _| Line::raw(text::clean(&it.title))),
+        Column::new("question", Width::Fill(1), |it: &v1::Thread, _| Line::raw(it.title.clone())),
         Column::new("state", Width::Fixed(10), |it: &v1::Thread, ctx| match it.state() {
             _ if has_new_answer(it) => Line::styled("new answer", ctx.theme.good),
             v1::ThreadState::Open => Line::styled("open", ctx.theme.warn),

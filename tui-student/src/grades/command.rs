@@ -21,7 +21,7 @@ pub async fn run(command: GradeCommand, session: &Session) -> Result<()> {
     match command {
         GradeCommand::List { course } => list(&course, session).await,
         GradeCommand::Explain { course } => {
-            let explanation = CourseGrade(course.to_string()).run(session).await?;
+            let explanation = CourseGrade { course: course.to_string(), ..Default::default() }.run(session).await?;
             session.show(course_grade::explanation_json(&explanation), || course_grade::explain_as_text(&explanation))
         }
         GradeCommand::WhatIf { course, scores } => what_if(&course, &scores, session).await,
@@ -170,7 +170,7 @@ fn describe(
     assignment: &AssignmentRef,
 ) -> String {
     let grade = row.grade.clone().unwrap_or_default();
-    let mut lines = vec![format!("{}: {} ({})", text::clean(&row.title), score(row), status(row, work))];
+    let mut lines = vec![format!("{}: {} ({})", row.title, score(row), status(row, work))];
     lines.extend(explanation::of_grade(&grade, explanation));
     lines.extend(rubric::describe_marks(&grade.marks, grade.adjustment));
     if !grade.feedback.is_empty() {

@@ -25,7 +25,11 @@ pub struct CourseGradeScreen {
 impl CourseGradeScreen {
     /// Creates the screen for the course with the given slug.
     pub fn new(course: &str) -> Self {
-        Self { course: course.into(), explanation: Live::new(CourseGrade(course.into())), scroll: Scroll::default() }
+        Self {
+            course: course.into(),
+            explanation: Live::new(CourseGrade { course: course.into(), ..Default::default() }),
+            scroll: Scroll::default(),
+        }
     }
 }
 

@@ -269,7 +269,7 @@ fn group_facts(group: &v1::AssignmentGroup, total: &v1::GroupTotal, ctx: &Render
         weight if settings.bonus => format!(" (bonus of up to {})", format::percent(Some(weight.into()))),
         weight => format!(" (weight {})", format::percent(Some(weight.into()))),
     };
-    let name = Span::styled(format!("{}{weight} ", text::clean(&settings.name)), theme.dim);
+    let name = Span::styled(format!("{}{weight} ", settings.name), theme.dim);
     if (total.current_score, total.current_possible) == (0, 0) {
         return vec![Line::from(vec![name, Span::styled("nothing graded yet", theme.dim)])];
     }

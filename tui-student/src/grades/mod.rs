@@ -15,6 +15,7 @@ use std::collections::BTreeMap;
 
 use lectern_frontend::features::coursework::assignment;
 use lectern_frontend::features::grading::{explanation, what_if};
+use lectern_frontend::session::All;
 use lectern_frontend::session::{Query, Result, Session};
 use lectern_proto::v1;
 use lectern_proto::v1::EventKind;
@@ -133,21 +134,7 @@ async fn fetch_with(
 }
 
 /// How the student's grade in the course with this slug was calculated.
-#[derive(Clone, Debug, PartialEq)]
-pub struct CourseGrade(pub String);
-
-impl Query for CourseGrade {
-    type Output = v1::ExplainCourseGradeResponse;
-    const EVENTS: &[EventKind] = GRADE_EVENTS;
-
-    fn course(&self) -> Option<&str> {
-        Some(&self.0)
-    }
-
-    async fn run(&self, session: &Session) -> Result<Self::Output> {
-        session.call(v1::ExplainCourseGradeRequest { course: self.0.clone(), ..Default::default() }).await
-    }
-}
+pub type CourseGrade = v1::ExplainCourseGradeRequest;
 
 /// An explanation of the student's score in an assignment, if the server provides one.
 #[derive(Clone, Debug, PartialEq)]
@@ -167,21 +154,7 @@ impl Query for Explanation {
 }
 
 /// The student's regrade requests in the course with this slug.
-#[derive(Clone, Debug, PartialEq)]
-pub struct Regrades(pub String);
-
-impl Query for Regrades {
-    type Output = Vec<v1::Thread>;
-    const EVENTS: &[EventKind] = &[EventKind::Grade, EventKind::ReadState, EventKind::Thread];
-
-    fn course(&self) -> Option<&str> {
-        Some(&self.0)
-    }
-
-    async fn run(&self, session: &Session) -> Result<Self::Output> {
-        session.list(v1::ListRegradesRequest { course: self.0.clone(), ..Default::default() }).await
-    }
-}
+pub type Regrades = All<v1::ListRegradesRequest>;
 
 /// Points out the tried scores that take the place of a curved one.
 fn replaced_curves(rows: &[v1::MyGrade], scores: &what_if::Scores) -> Option<String> {

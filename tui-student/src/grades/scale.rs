@@ -70,7 +70,7 @@ impl<'a> Scale<'a> {
         for level in self.levels {
             let start = self.cell_of(level.from, cells);
             let room = usize::try_from(end - start).unwrap_or(0);
-            let name = format!("╵{}", text::clean(&level.name));
+            let name = format!("╵{}", level.name);
             let with_threshold = (level.from > 0).then(|| format!("{name} {}", format::percent(Some(level.from))));
 
             let label = with_threshold.filter(|it| text::width(it) < room);

@@ -72,7 +72,7 @@ impl GradeScreen {
     pub fn new(assignment_ref: AssignmentRef) -> Self {
         Self {
             grades: Live::new(MyGrades::of(&assignment_ref.course)),
-            regrade_requests: Live::new(Regrades(assignment_ref.course.clone())),
+            regrade_requests: Live::new(Regrades::of(&assignment_ref.course)),
             attempts: Live::new(MyAttempts(assignment_ref.clone())),
             explanation: Live::new(Explanation(assignment_ref.clone())),
             assignment_ref,
@@ -239,7 +239,7 @@ impl GradeScreen {
 
     fn header_lines(&self, row: &v1::MyGrade, area: Rect, ctx: &RenderContext) -> Vec<Line<'static>> {
         let theme = ctx.theme;
-        let mut lines = vec![Line::styled(text::clean(&row.title), theme.title)];
+        let mut lines = vec![Line::styled(row.title.clone(), theme.title)];
         let Some(grade) = &row.grade else {
             let work = self.grades.value().and_then(|grades| grades.unsubmitted.get(&row.assignment_slug));
             lines.push(Line::from(vec![labels::grade_status(row, work, ctx), Span::raw(", no grade yet")]));
@@ -256,7 +256,7 @@ impl GradeScreen {
         }
         let grader = match &grade.grader {
             None if grade.by_checker => Some("graded by the autograder".into()),
-            grader => grader.as_ref().map(|who| format!("graded by {}", text::clean(&who.name))),
+            grader => grader.as_ref().map(|who| format!("graded by {}", who.name)),
         };
         let attempt = (grade.attempt > 0).then(|| format!("attempt {}", grade.attempt));
         let facts = grader.into_iter().chain([ctx.time(grade.graded_at_ms)]).chain(attempt);

@@ -184,7 +184,7 @@ impl TicketForm {
         for queue in queues.iter().flat_map(|found| &found.queues) {
             paragraphs.push((help_queue::describe(queue, ctx.now_ms), theme.dim));
         }
-        paragraphs.iter().flat_map(|(paragraph, style)| text::wrapped(&text::clean(paragraph), width, *style)).collect()
+        paragraphs.iter().flat_map(|(paragraph, style)| text::wrapped(paragraph, width, *style)).collect()
     }
 }
 

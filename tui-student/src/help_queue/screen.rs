@@ -109,9 +109,7 @@ fn ticket_lines(ticket: &v1::Ticket, width: u16, ctx: &RenderContext) -> Vec<Lin
     ];
 
     let given = facts.into_iter().filter(|(_, value, _)| !value.is_empty());
-    given
-        .flat_map(|(label, value, style)| text::wrapped(&text::clean_body(&format!("{label}: {value}")), width, style))
-        .collect()
+    given.flat_map(|(label, value, style)| text::wrapped(&format!("{label}: {value}"), width, style)).collect()
 }
 
 impl Screen<Student> for QueueScreen {

@@ -44,9 +44,9 @@ impl Listing<Student> for Keys {
 
     fn list(&self) -> Rows<Self> {
         let columns = vec![
-            Column::new("name", Width::Fill(1), |key: &v1::SshKey, _| Line::raw(text::clean(&key.name))).min_width(12),
+            Column::new("name", Width::Fill(1), |key: &v1::SshKey, _| Line::raw(key.name.clone())).min_width(12),
             Column::new("fingerprint", Width::Fill(2), |key: &v1::SshKey, ctx| {
-                Line::styled(text::clean(&key.fingerprint), ctx.theme.dim)
+                Line::styled(key.fingerprint.clone(), ctx.theme.dim)
             })
             .min_width(20),
             Column::new("last used", Width::Fixed(18), |key: &v1::SshKey, ctx| {
@@ -75,7 +75,7 @@ impl Listing<Student> for Keys {
             (ADD_KEY, _) => cx.push(add_form()),
             (REMOVE_KEY, Some(key)) => {
                 let question = Confirm {
-                    question: format!("Remove the key “{}”?", text::clean(&key.name)),
+                    question: format!("Remove the key “{}”?", key.name),
                     consequence: "Connections that use it are signed out at once.".into(),
                     yes: "remove".into(),
                 };

@@ -56,8 +56,7 @@ pub fn view(submission: &v1::Submission, signed: bool, area: Rect, canvas: &mut 
 /// digests of the text and files.
 fn lines(submission: &v1::Submission, signed: bool, width: u16, ctx: &RenderContext) -> Vec<Line<'static>> {
     let (theme, glyphs) = (ctx.theme, ctx.glyphs);
-    let assignment_ref =
-        format!("{}/{}", text::clean(&submission.course_slug), text::clean(&submission.assignment_slug));
+    let assignment_ref = format!("{}/{}", submission.course_slug, submission.assignment_slug);
     let heading = format!("{assignment_ref} {} attempt {}", glyphs.separator, submission.attempt);
     let timely = labels::timeliness(submission, ctx);
     let mark = if submission.late { String::new() } else { format!("{} ", glyphs.done) };
@@ -78,7 +77,7 @@ fn lines(submission: &v1::Submission, signed: bool, width: u16, ctx: &RenderCont
     }
     lines.extend(submission.files.iter().map(|file| part(&file.name, &file.digest)));
     if !submission.comment.is_empty() {
-        lines.extend(text::wrapped(&format!("Note: {}", text::clean(&submission.comment)), width, theme.text));
+        lines.extend(text::wrapped(&format!("Note: {}", submission.comment), width, theme.text));
     }
     lines
 }

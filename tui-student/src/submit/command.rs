@@ -414,10 +414,10 @@ fn confirmation_text(
         lines.push(submission::explain_still_counts_with_hint(submission, counted));
     }
     match signed {
-        Some((signed, _)) if guest::is_on() => lines.push(format!("\n{}", text::clean_body(&signed.text))),
+        Some((signed, _)) if guest::is_on() => lines.push(format!("\n{}", signed.text)),
         Some((signed, path)) => lines.push(format!(
             "\n{}\nThe receipt is saved as {}. To verify it: receipt verify FILE",
-            text::clean_body(&signed.text),
+            signed.text,
             path.display()
         )),
         None => lines.extend(digest_lines(submission)),

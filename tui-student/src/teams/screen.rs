@@ -123,7 +123,7 @@ impl Listing<Student> for TeamSignUp {
         };
 
         let theme = canvas.ctx.theme;
-        let mut lines: Vec<_> = text::wrapped(&text::clean(&status), content_area.width, theme.info).collect();
+        let mut lines: Vec<_> = text::wrapped(&status, content_area.width, theme.info).collect();
         for work in &set.unshared_work {
             lines.extend(text::wrapped(&super::describe_unshared(work), content_area.width, theme.warn));
         }

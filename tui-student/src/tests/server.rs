@@ -200,7 +200,7 @@ fn shared_answers(mode: ServerMode, call: &mut Call<'_>) {
     call.accept::<v1::RevokeTokenRequest>();
     call.query(|_: &Materials| sample(mode, library));
     call.query(|_: &MaterialDetails| sample(mode, || library().materials.remove(0)));
-    call.query(|it: &MaterialPages| sample(mode, || pages(it.first, it.count)));
+    call.query(|it: &MaterialPages| sample(mode, || pages(it.first_page, it.page_count)));
     call.refuse::<material::PictureRequest>(Failure::local("the page is damaged"));
     call.query(|it: &Dates| sample(mode, || dates(it.0.all)));
     call.query(|_: &Notifications| sample(mode, sample_notifications));

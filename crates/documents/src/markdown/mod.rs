@@ -2,6 +2,7 @@
 //! resolves links, so that the server, the reader and `course check` agree on where one leads.
 
 mod comments;
+mod fences;
 mod paths;
 mod pictures;
 mod sections;
@@ -10,6 +11,7 @@ mod title;
 use pulldown_cmark::{Options, Parser};
 
 pub use comments::without_comments;
+pub use fences::{code_in_blocks, split_at_fence};
 pub use paths::{MaterialIndex, is_index, linked_path, local_path, path_key};
 pub use pictures::{Pictures, html_addresses, is_picture, markdown_cells, picture_key};
 pub use sections::{CodeBlock, Section, sections};

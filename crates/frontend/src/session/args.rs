@@ -1,5 +1,6 @@
 //! Command-line arguments that several subcommands share.
 
+use jiff::{Span, SpanRelativeTo};
 use std::fmt;
 use std::path::PathBuf;
 use std::str::FromStr;
@@ -81,18 +82,12 @@ pub struct PagesArg {
 
 /// Parses a duration such as `500ms`, `10s`, `2m`, `1h` or `7d`. A bare number means seconds.
 pub fn duration(text: &str) -> Result<Duration, String> {
-    let problem = || format!("`{text}` is not a duration; write 500ms, 10s, 2m or 1h");
-    let digits = text.find(|c: char| !c.is_ascii_digit()).unwrap_or(text.len());
-    let number: u64 = text[..digits].parse().map_err(|_| problem())?;
-    let seconds = |unit_seconds: u64| number.checked_mul(unit_seconds).map(Duration::from_secs).ok_or_else(problem);
-    match &text[digits..] {
-        "ms" => Ok(Duration::from_millis(number)),
-        "" | "s" => seconds(1),
-        "m" => seconds(60),
-        "h" => seconds(3_600),
-        "d" => seconds(86_400),
-        _ => Err(problem()),
+    if let Ok(seconds) = text.parse() {
+        return Ok(Duration::from_secs(seconds));
     }
+
+    let length = text.parse().and_then(|span: Span| span.to_duration(SpanRelativeTo::days_are_24_hours()));
+    length.and_then(Duration::try_from).map_err(|_| format!("`{text}` is not a duration; write 500ms, 10s, 2m or 1h"))
 }
 
 /// A course argument, given as a slug such as `cs101`.

@@ -44,7 +44,7 @@ use std::process::ExitCode;
 
 pub use command_line::{no_subcommand, parse, parse_or_complete};
 pub use lectern_client::ClientError as Error;
-pub use operation::{Change, Query};
+pub use operation::{All, Change, Query};
 pub use optional_read::{OptionalRead, could_not_read};
 pub use review::{Review, Reviewer};
 pub use screen_link::{Observer, RetryMemory};

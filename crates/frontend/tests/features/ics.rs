@@ -1,4 +1,4 @@
-//! Tests exported calendar files by reading them with an independent parser.
+//! Tests exported calendar files by reading them back.
 
 use icalendar::{Calendar, CalendarComponent, Component as _};
 use lectern_frontend::features::courses::ics::{calendar, is_unchanged_export};

@@ -156,7 +156,7 @@ impl ConfirmDialog {
     fn answers(&self, ctx: &RenderContext) -> Line<'static> {
         let style = |reply| if self.selected == Some(reply) { ctx.theme.selected } else { ctx.theme.text };
         Line::from(vec![
-            Span::styled(format!(" {} (y) ", text::clean(&self.confirm.yes)), style(Reply::Yes)),
+            Span::styled(format!(" {} (y) ", self.confirm.yes), style(Reply::Yes)),
             Span::raw("  "),
             Span::styled(format!(" {} (n) ", self.cancel_label), style(Reply::No)),
         ])

@@ -189,8 +189,7 @@ impl<P: Program> App<P> {
             self.link.warning(self.local_ms, usize::from(area.width).saturating_sub(2), P::outbox(&self.model));
         if let Some(warning) = &link_warning {
             canvas.clear(area);
-            canvas
-                .line(area, Line::styled(format!("{} {}", canvas.ctx.glyphs.failed, text::clean(warning)), theme.warn));
+            canvas.line(area, Line::styled(format!("{} {}", canvas.ctx.glyphs.failed, warning), theme.warn));
         }
         if let Some(title) = self.loading_errand().filter(|_| link_warning.is_none()) {
             canvas.clear(area);
@@ -317,7 +316,7 @@ fn overlay_keys(overlay: &Overlay) -> Vec<(&str, &str)> {
 fn view_keys(area: Rect, keys: Vec<(&str, &str)>, canvas: &mut Canvas<'_>) {
     let theme = canvas.ctx.theme;
     let spans = keys.into_iter().flat_map(|(key, label)| {
-        [Span::styled(key.to_owned(), theme.key), Span::styled(format!(" {}  ", text::clean(label)), theme.bar)]
+        [Span::styled(key.to_owned(), theme.key), Span::styled(format!(" {}  ", label), theme.bar)]
     });
     canvas.line(area, spans.collect::<Line<'_>>());
 }

@@ -345,7 +345,7 @@ impl<P: SharedScreens> FormScreen<P> {
         let theme = ctx.theme;
         let mut lines: Vec<Line<'static>> = Vec::new();
         for note in &self.notes {
-            lines.extend(text::wrapped(&text::clean_body(&ctx.key_hint(&note(ctx))), width, theme.dim));
+            lines.extend(text::wrapped(&ctx.key_hint(&note(ctx)), width, theme.dim));
         }
         let [ours, theirs] = [&self.zone, &ctx.zone].map(|zone| text::zone_name(ctx.now_ms, zone));
         if self.has_dates && ours != theirs {
@@ -353,7 +353,7 @@ impl<P: SharedScreens> FormScreen<P> {
             lines.extend(text::wrapped(&note, width, theme.dim));
         }
         if let Some(warning) = &self.warning {
-            lines.extend(text::wrapped(&text::clean_body(&ctx.key_hint(warning)), width, theme.warn));
+            lines.extend(text::wrapped(&ctx.key_hint(warning), width, theme.warn));
         }
         if self.sending.is_running() {
             let status = match self.sending.progress() {
@@ -375,7 +375,7 @@ impl<P: SharedScreens> FormScreen<P> {
                 // The same input would be refused again.
                 None => format!("{}: {}", self.failure_label, failure.sentence()),
             };
-            lines.extend(text::wrapped(&text::clean_body(&ctx.key_hint(&status)), width, theme.bad));
+            lines.extend(text::wrapped(&ctx.key_hint(&status), width, theme.bad));
         }
         lines
     }
@@ -503,7 +503,7 @@ impl<P: SharedScreens> Screen<P> for FormScreen<P> {
             }
             None => area,
         };
-        let inner = canvas.pane(area, &text::clean(&self.title), true);
+        let inner = canvas.pane(area, &self.title, true);
         let header = self.header(inner.width, canvas.ctx);
 
         let ctx = self.in_course_zone(canvas.ctx);

@@ -64,12 +64,12 @@ impl<P: SharedScreens> PreviewCx<'_, P> {
 
     /// Renders the start of a plain text.
     pub fn text(&self, source: &str) -> Vec<Line<'static>> {
-        text::wrapped(&text::clean_body(self.excerpt(source)), self.width, self.ctx.theme.text).collect()
+        text::wrapped(self.excerpt(source), self.width, self.ctx.theme.text).collect()
     }
 
     /// Renders a remark, such as why there is nothing to show.
     pub fn note(&self, remark: &str) -> Vec<Line<'static>> {
-        text::wrapped(&text::clean(&self.ctx.key_hint(remark)), self.width, self.ctx.theme.dim).collect()
+        text::wrapped(&self.ctx.key_hint(remark), self.width, self.ctx.theme.dim).collect()
     }
 
     /// Renders values with their labels in front, and leaves out the empty ones.

@@ -25,12 +25,11 @@ fn tell_options_apart(options: &[String]) -> bool {
 /// Returns true if `text` speaks of backticks, or has code that uses them.
 fn has_own_backticks(text: &str) -> bool {
     let lower = text.to_lowercase();
-    let mut blocks = text.split("```").skip(1).step_by(2);
     // Between two backticks, an author has already said which ones are code.
     let mut lines = text.lines().filter(|line| !line.contains("``"));
 
     ["backtick", "backquote"].iter().any(|word| lower.contains(word))
-        || blocks.any(|code| code.contains('`'))
+        || lectern_documents::markdown::code_in_blocks(text).contains('`')
         || lines.any(has_backtick_syntax)
 }
 

@@ -19,7 +19,7 @@ pub fn status(check: &v1::Check, ctx: &RenderContext) -> Span<'static> {
         }
         _ => theme.text,
     };
-    Span::styled(format!("tests: {}", text::clean(&check::status_text(check))), style)
+    Span::styled(format!("tests: {}", check::status_text(check)), style)
 }
 
 /// Lists the test names side by side, each marked as passed or failed. Lines are wrapped to `width`.
@@ -50,7 +50,7 @@ pub fn lines(check: &v1::Check, is_staff: bool, width: u16, ctx: &RenderContext)
     let mut lines: Vec<Line<'static>> = text::wrapped(&status(check, ctx).content, width, ctx.theme.title).collect();
     for part in check::parts(check, is_staff) {
         match part {
-            Part::Remark(remark) => lines.extend(text::wrapped(&text::clean_body(&remark), width, ctx.theme.dim)),
+            Part::Remark(remark) => lines.extend(text::wrapped(&remark, width, ctx.theme.dim)),
             Part::Test(title, passed) => {
                 let line = Line::from(with_result_mark(&title, passed, ctx));
                 lines.push(text::fit_line(line, width.into(), ctx.glyphs.ellipsis));

@@ -17,7 +17,6 @@ use ratatui::layout::Rect;
 use ratatui::text::Line;
 
 use crate::render_context::{Canvas, RenderContext};
-use crate::text;
 
 /// The minimum width for showing a list and a preview side by side.
 pub const MIN_SPLIT_WIDTH: u16 = 100;
@@ -53,7 +52,7 @@ pub struct Preview {
 impl Preview {
     /// Draws as many lines as fit, starting with the first. If there are more lines, the border shows an arrow.
     pub fn view(self, area: Rect, canvas: &mut Canvas<'_>) {
-        let inner = canvas.pane(area, &text::clean(&self.title), false);
+        let inner = canvas.pane(area, &self.title, false);
         let is_long = self.lines.len() > inner.height.into();
 
         let padded = Rect { x: inner.x.saturating_add(1), width: inner.width.saturating_sub(2), ..inner };

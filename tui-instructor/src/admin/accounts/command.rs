@@ -1,6 +1,7 @@
 //! Runs the `account` subcommands, which manage the server's user accounts.
 
 use lectern_frontend::features::json;
+use lectern_frontend::session::All;
 use lectern_frontend::session::{Query as _, Result, Session, input};
 use lectern_frontend::text;
 use lectern_frontend::text::table::{cut, keep, spare};
@@ -144,7 +145,7 @@ async fn create(args: CreateAccountArgs, session: &Session) -> Result<()> {
 }
 
 async fn list(contains: String, session: &Session) -> Result<()> {
-    let users = Accounts { contains }.run(session).await?;
+    let users = All(v1::ListUsersRequest { contains, ..Default::default() }).run(session).await?;
     let value = json::list("users", users.iter().map(json::user).collect());
     session.show(value, || {
         let rows = users.iter().map(|user| {

@@ -9,24 +9,12 @@ pub mod screen;
 #[cfg(test)]
 pub mod tests;
 
+use lectern_frontend::session::All;
 use lectern_frontend::session::{Query, Result, Session};
 use lectern_proto::v1::{self, EventKind};
 
 /// The server's accounts.
-#[derive(Clone, Debug, PartialEq)]
-pub struct Accounts {
-    /// The text to search for. If it is empty, all accounts are listed.
-    pub contains: String,
-}
-
-impl Query for Accounts {
-    type Output = Vec<v1::User>;
-    const EVENTS: &[EventKind] = &[EventKind::Account];
-
-    async fn run(&self, session: &Session) -> Result<Self::Output> {
-        session.list(v1::ListUsersRequest { contains: self.contains.clone(), ..Default::default() }).await
-    }
-}
+pub type Accounts = All<v1::ListUsersRequest>;
 
 /// Suspends or reactivates an account.
 fn set_state(user: &str, state: v1::UserState, reason: String) -> v1::UpdateUserRequest {

@@ -34,7 +34,7 @@ impl Listing<Instructor> for List {
 
     fn list(&self) -> Rows<Self> {
         let table = Table::new(columns(), |user: &v1::User| user.user_id.clone(), "No accounts.");
-        LiveTable::new(Accounts { contains: String::new() }, table, "the accounts")
+        LiveTable::new(Accounts::default(), table, "the accounts")
     }
 
     fn title(&self) -> String {

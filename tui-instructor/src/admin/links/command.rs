@@ -14,7 +14,7 @@ use super::{Links, account, linked_message, person_at_provider, state, unlink_ac
 
 /// Lists all links between accounts and single sign-on identities.
 pub async fn list(session: &Session) -> Result<()> {
-    let links = Links.run(session).await?;
+    let links = Links::default().run(session).await?;
     session.show(json::list("links", links.iter().map(to_json).collect()), || {
         let rows = links.iter().map(|link| {
             let account = account(link).to_owned();

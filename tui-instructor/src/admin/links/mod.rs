@@ -8,22 +8,13 @@ pub mod screen;
 pub mod tests;
 
 use lectern_frontend::features::json;
+use lectern_frontend::session::All;
 use lectern_frontend::session::{Query, Result, Session};
 use lectern_frontend::text;
 use lectern_proto::v1::{self, EventKind};
 
 /// All links between accounts and identity providers.
-#[derive(Clone, Debug, PartialEq)]
-pub struct Links;
-
-impl Query for Links {
-    type Output = Vec<v1::AccountLink>;
-    const EVENTS: &[EventKind] = &[EventKind::Account];
-
-    async fn run(&self, session: &Session) -> Result<Self::Output> {
-        session.list(v1::ListLinksRequest::default()).await
-    }
-}
+pub type Links = All<v1::ListLinksRequest>;
 
 fn unlink_account(user: &str, provider: &str, reason: &str) -> v1::UnlinkAccountRequest {
     v1::UnlinkAccountRequest { user: user.to_owned(), provider: provider.to_owned(), reason: reason.to_owned() }

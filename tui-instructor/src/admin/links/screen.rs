@@ -37,7 +37,7 @@ impl Listing<Instructor> for List {
         let key =
             |link: &v1::AccountLink| format!("{} {} {} {}", account(link), link.provider, link.subject, link.username);
         LiveTable::new(
-            Links,
+            Links::default(),
             Table::new(columns(), key, format!("No accounts are linked. Press {LINK} to link one.")),
             "the links",
         )

@@ -4,9 +4,11 @@ use lectern_frontend::features::json;
 use lectern_frontend::session::{Query as _, Result, Session};
 use lectern_frontend::text::{self as text, zone};
 use lectern_proto::v1;
+use lectern_tui_kit::widgets::table;
 use serde_json::json;
 
 use super::args::{TermCommand, TermDates};
+use super::screen::columns;
 use super::{Terms, delete};
 use crate::ui::dates;
 
@@ -18,7 +20,8 @@ pub async fn run(command: TermCommand, session: &Session) -> Result<()> {
             show(&session.call(request).await?.term.unwrap_or_default(), session)
         }
         TermCommand::Update { term, name, dates } => {
-            let before = Terms.run(session).await?.into_iter().find(|it| it.term_id == term || has_name(it, &term));
+            let before =
+                Terms::default().run(session).await?.into_iter().find(|it| it.term_id == term || has_name(it, &term));
             let before = before.unwrap_or_else(|| v1::Term { name: term.clone(), ..Default::default() });
             let request = v1::UpdateTermRequest {
                 term,
@@ -33,17 +36,10 @@ pub async fn run(command: TermCommand, session: &Session) -> Result<()> {
             session.show(json!({"deleted": term}), || format!("Deleted term {}.", text::clean(&term)))
         }
         TermCommand::List => {
-            let mut terms = Terms.run(session).await?;
+            let mut terms = Terms::default().run(session).await?;
             terms.sort_by_key(|term| std::cmp::Reverse(term.starts_at_ms));
             session.show(json::list("terms", terms.iter().map(json::term).collect()), || {
-                let rows = terms.iter().map(|term| {
-                    vec![
-                        term.name.clone(),
-                        text::optional_time(term.starts_at_ms),
-                        text::optional_time(term.ends_at_ms),
-                    ]
-                });
-                text::table(&["term", "starts", "ends"], rows, "No terms yet.")
+                table::print(&columns(), &terms, "No terms yet.")
             })
         }
     }

@@ -7,21 +7,12 @@ pub mod screen;
 #[cfg(test)]
 pub mod tests;
 
+use lectern_frontend::session::All;
 use lectern_frontend::session::{Query, Result, Session};
 use lectern_proto::v1::{self, EventKind};
 
 /// All academic terms.
-#[derive(Clone, Debug, PartialEq)]
-pub struct Terms;
-
-impl Query for Terms {
-    type Output = Vec<v1::Term>;
-    const EVENTS: &[EventKind] = &[EventKind::Course];
-
-    async fn run(&self, session: &Session) -> Result<Self::Output> {
-        session.list(v1::ListTermsRequest::default()).await
-    }
-}
+pub type Terms = All<v1::ListTermsRequest>;
 
 /// Deletes the term with this name or id.
 fn delete(term: &str) -> v1::DeleteTermRequest {

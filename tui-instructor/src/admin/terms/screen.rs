@@ -37,7 +37,7 @@ impl Listing<Instructor> for List {
     fn list(&self) -> Rows<Self> {
         let empty = format!("No terms yet. Press {ADD} to add one.");
         let table = Table::new(columns(), |term: &v1::Term| term.term_id.clone(), empty).dated(timing);
-        LiveTable::new(Terms, table, "the terms")
+        LiveTable::new(Terms::default(), table, "the terms")
     }
 
     fn title(&self) -> String {
@@ -92,7 +92,7 @@ fn timing(term: &v1::Term, now_ms: i64) -> Timing {
     Timing { is_finished: term.ends_at_ms.is_some_and(|end| end < now_ms), date_ms: term.ends_at_ms }
 }
 
-fn columns() -> Vec<Column<v1::Term>> {
+pub(super) fn columns() -> Vec<Column<v1::Term>> {
     type Row = v1::Term;
     vec![
         Column::new("term", Width::Fill(1), |term: &Row, _| Line::raw(term.name.clone()))

@@ -44,7 +44,7 @@ fn facts(assignment: &v1::Assignment, settings: &v1::AssignmentSettings, pane: &
             settings.anonymous_grading.then(|| "graded anonymously".into()),
         ]);
     }
-    ctx.facts(facts.into_iter().flatten().map(|fact| Span::styled(text::clean(&fact), ctx.theme.dim)), pane.width)
+    ctx.facts(facts.into_iter().flatten().map(|fact| Span::styled(fact.clone(), ctx.theme.dim)), pane.width)
 }
 
 fn task(settings: &v1::AssignmentSettings, pane: &Pane<'_>) -> Vec<Line<'static>> {

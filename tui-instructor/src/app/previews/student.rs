@@ -32,9 +32,9 @@ pub fn student(course: &str, student: &v1::PersonRef, pane: &Pane<'_>) -> Previe
 fn facts(report: &StudentReport, pane: &Pane<'_>) -> Vec<Line<'static>> {
     let ctx = pane.ctx;
     let [identity, standing] = report.facts();
-    let mut lines = ctx.facts(identity.iter().map(|fact| Span::styled(text::clean(fact), ctx.theme.dim)), pane.width);
+    let mut lines = ctx.facts(identity.iter().map(|fact| Span::styled(fact.to_owned(), ctx.theme.dim)), pane.width);
     for fact in standing {
-        lines.extend(text::wrapped(&text::clean(&fact), pane.width, ctx.theme.title));
+        lines.extend(text::wrapped(&fact, pane.width, ctx.theme.title));
     }
     lines
 }
@@ -45,7 +45,7 @@ fn missing(report: &StudentReport, pane: &Pane<'_>) -> Vec<Line<'static>> {
     if slugs.is_empty() {
         return Vec::new();
     }
-    text::wrapped(&text::clean(&format!("Missing: {}", slugs.join(", "))), pane.width, pane.ctx.theme.bad).collect()
+    text::wrapped(&format!("Missing: {}", slugs.join(", ")), pane.width, pane.ctx.theme.bad).collect()
 }
 
 fn scores(report: &StudentReport, pane: &Pane<'_>) -> Vec<Line<'static>> {

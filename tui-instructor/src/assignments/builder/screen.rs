@@ -84,7 +84,7 @@ impl BuilderScreen {
             Part::Test(_) => "Results stay until you rerun the tests.",
             _ => "Questions stay in the question bank.",
         };
-        let question = format!("Delete \"{}\" from {}?", text::clean(&part.summary(blueprint)?.0), self.hw.assignment);
+        let question = format!("Delete \"{}\" from {}?", part.summary(blueprint)?.0, self.hw.assignment);
         let question = Confirm { question, consequence: consequence.into(), yes: "delete".into() };
         Some(part.relocate(None, blueprint)?.confirm(question))
     }
@@ -166,7 +166,7 @@ impl BuilderScreen {
                         test.get(field)
                             .lines()
                             .take(ctx.overflow.lines_needed(page::PREVIEW_ROWS))
-                            .map(|line| Line::raw(text::clean(line))),
+                            .map(|line| Line::raw(line.to_owned())),
                     );
                 }
                 return Preview { title: if test.is_public { "Public test" } else { "Test" }.into(), lines };

@@ -39,7 +39,7 @@ pub fn start(blueprint: &Blueprint, width: u16, ctx: &RenderContext) -> Vec<Line
 fn header(blueprint: &Blueprint, width: u16, ctx: &RenderContext) -> Vec<Line<'static>> {
     let Some(settings) = &blueprint.assignment.settings else { return Vec::new() };
     let points = Span::styled(lectern_frontend::text::with_points(settings.points_possible), ctx.theme.dim);
-    let mut lines = ctx.facts([Span::styled(text::clean(&settings.title), ctx.theme.title), points], width);
+    let mut lines = ctx.facts([Span::styled(settings.title.clone(), ctx.theme.title), points], width);
     let dates = [("opens", settings.unlock_at_ms), ("due", settings.due_at_ms), ("closes", settings.lock_at_ms)];
     lines.extend(
         ctx.facts(dates.into_iter().filter_map(|(name, ms)| Some(format!("{name} {}", ctx.time_and_zone(ms?)))), width),

@@ -111,7 +111,7 @@ impl RehearsalScreen {
     fn header(&self, width: u16, ctx: &RenderContext) -> Vec<Line<'static>> {
         let questions = &self.attempt.questions;
         let mut facts = vec![
-            Span::styled(text::clean(&self.quiz.title), ctx.theme.title),
+            Span::styled(self.quiz.title.clone(), ctx.theme.title),
             Span::styled("trial: nothing is saved", ctx.theme.warn),
         ];
         if self.attempt.is_finished() {

@@ -10,6 +10,7 @@ pub mod screen;
 pub mod tests;
 pub mod time_zone;
 
+use lectern_frontend::session::All;
 use lectern_frontend::session::args::CourseArg;
 use lectern_frontend::session::{Change, Query, Result, Session};
 use lectern_proto::v1::{self, EventKind};
@@ -53,17 +54,7 @@ impl Query for Course {
 }
 
 /// All courses on the server, for administrators.
-#[derive(Clone, Debug, PartialEq)]
-pub struct AllCourses;
-
-impl Query for AllCourses {
-    type Output = Vec<v1::Course>;
-    const EVENTS: &[EventKind] = &[EventKind::Course];
-
-    async fn run(&self, session: &Session) -> Result<Self::Output> {
-        session.list(v1::ListCoursesRequest { all: true, ..Default::default() }).await
-    }
-}
+pub type AllCourses = All<v1::ListCoursesRequest>;
 
 /// Creates a course. An empty code becomes the short name, and an empty time zone the user's own.
 #[derive(Clone, Debug, PartialEq)]

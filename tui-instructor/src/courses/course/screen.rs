@@ -1,5 +1,6 @@
 //! The administrator's list of all courses on the server.
 
+use lectern_frontend::session::All;
 use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, OPEN, Scope};
 use lectern_tui_kit::list_screen::Listing;
@@ -30,7 +31,7 @@ impl Listing<Instructor> for Courses {
 
     fn list(&self) -> Rows<Self> {
         let table = Table::new(columns(), |course: &v1::Course| course.course_id.clone(), "No courses yet.");
-        LiveTable::new(AllCourses, table, "the courses")
+        LiveTable::new(All(v1::ListCoursesRequest { all: true, ..Default::default() }), table, "the courses")
     }
 
     fn title(&self) -> String {

@@ -19,7 +19,7 @@ impl OldKeys {
         for ((quiz, topic), numbers) in &self.0 {
             let targets = match topic {
                 Some(topic) if numbers.len() >= MIN_FOR_TOPIC => {
-                    vec![format!("--topic '{}'", topic.replace('\'', r"'\''"))]
+                    vec![format!("--topic {}", shell_words::quote(topic))]
                 }
                 _ => numbers.iter().map(u32::to_string).collect(),
             };

@@ -3,6 +3,7 @@
 use lectern_frontend::features::courses::section::SectionArg;
 use lectern_frontend::features::courses::{course, material};
 use lectern_frontend::features::json;
+use lectern_frontend::session::All;
 use lectern_frontend::session::args::{AssignmentRef, CourseArg};
 use lectern_frontend::session::{Change as _, Error, Query as _, Result, Session};
 use lectern_frontend::text;
@@ -25,7 +26,7 @@ pub async fn module(command: ModuleCommand, session: &Session) -> Result<()> {
             session.show(json::module(&module), || format!("Created module {}.", text::clean(&module.name)))
         }
         ModuleCommand::List { course } => {
-            let modules = Modules { course: course.to_string() }.run(session).await?;
+            let modules = Modules::of(&course).run(session).await?;
             let value = json::list("modules", modules.iter().map(json::module).collect());
             session.show(value, || {
                 let rows = modules.iter().map(|module| {
@@ -115,8 +116,13 @@ pub async fn run(command: MaterialCommand, session: &Session) -> Result<()> {
 }
 
 async fn list_openings(material: &AssignmentRef, section: &SectionArg, session: &Session) -> Result<()> {
-    let openings =
-        Openings { course: material.course.clone(), material: material.assignment.clone() }.run(session).await?;
+    let openings = All(v1::ListOpeningsRequest {
+        course: material.course.clone(),
+        material: material.assignment.clone(),
+        ..Default::default()
+    })
+    .run(session)
+    .await?;
     let openings = section.filter(&material.course, openings, session).await?;
     session.show(json::list("openings", openings.iter().map(json::opening).collect()), || {
         let rows = openings.iter().map(|opening| {
@@ -132,7 +138,7 @@ async fn find_module(course: &CourseArg, name: &str, session: &Session) -> Resul
     if name.is_empty() {
         return Ok(String::new());
     }
-    let modules = Modules { course: course.to_string() }.run(session).await?;
+    let modules = Modules::of(&course).run(session).await?;
     let found = modules.into_iter().find(|module| module.name == name || module.module_id == name);
     found
         .map(|module| module.module_id)

@@ -60,7 +60,7 @@ pub fn add(course: &str, modules: &[v1::Module], zone: TimeZone) -> FormScreen {
             } else {
                 describe_visibility(release_ms, state, cx.now_ms, &zone)
             };
-            cx.toast(Tone::Good, format!("Added \"{}\". {visibility}", text::clean(&material.title)));
+            cx.toast(Tone::Good, format!("Added \"{}\". {visibility}", material.title));
         }))
     })
     .zone(zone)

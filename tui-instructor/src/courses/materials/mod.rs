@@ -17,6 +17,7 @@ use lectern_course::questions::{key_from, read_text};
 use lectern_course::title_from;
 use lectern_frontend::bundle::VISIBILITY_FILE;
 use lectern_frontend::features::courses::material::{self, path_of, replacement};
+use lectern_frontend::session::All;
 use lectern_frontend::session::args::AssignmentRef;
 use lectern_frontend::session::{Change, Error, Query, Result, Session};
 use lectern_proto::NEVER;
@@ -29,47 +30,10 @@ use crate::gate::{self, Destination, File, Gate};
 const NO_OPENINGS: &str = "No student has opened it yet.";
 
 /// A course's modules, in course order.
-#[derive(Clone, Debug, PartialEq)]
-pub struct Modules {
-    /// The course's slug.
-    pub course: String,
-}
-
-impl Query for Modules {
-    type Output = Vec<v1::Module>;
-    const EVENTS: &[EventKind] = &[EventKind::Module];
-
-    fn course(&self) -> Option<&str> {
-        Some(&self.course)
-    }
-
-    async fn run(&self, session: &Session) -> Result<Self::Output> {
-        session.list(v1::ListModulesRequest { course: self.course.clone(), ..Default::default() }).await
-    }
-}
+pub type Modules = All<v1::ListModulesRequest>;
 
 /// The students who opened a material.
-#[derive(Clone, Debug, PartialEq)]
-pub struct Openings {
-    /// The course's slug.
-    pub course: String,
-    /// The material's slug.
-    pub material: String,
-}
-
-impl Query for Openings {
-    type Output = Vec<v1::Opening>;
-    const EVENTS: &[EventKind] = &[EventKind::Material];
-
-    fn course(&self) -> Option<&str> {
-        Some(&self.course)
-    }
-
-    async fn run(&self, session: &Session) -> Result<Self::Output> {
-        let Self { course, material } = self.clone();
-        session.list(v1::ListOpeningsRequest { course, material, ..Default::default() }).await
-    }
-}
+pub type Openings = All<v1::ListOpeningsRequest>;
 
 /// Uploads a file, and adds it to a course as a material.
 #[derive(Clone, Debug, PartialEq)]

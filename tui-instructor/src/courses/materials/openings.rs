@@ -1,5 +1,6 @@
 //! The list of students who opened a material, with the time each first opened it.
 
+use lectern_frontend::session::All;
 use lectern_proto::v1::{self, Opening};
 use lectern_tui_kit::action::{Action, Scope};
 use lectern_tui_kit::list_screen::{ListScreen, Listing};
@@ -19,7 +20,11 @@ use crate::ui::section_filter::SectionFilter;
 
 /// Returns the screen that lists the students who opened a material.
 pub fn list(course: &str, material: &v1::Material) -> impl Screen<Instructor> + use<> {
-    let query = Openings { course: course.to_owned(), material: material.slug.clone() };
+    let query = All(v1::ListOpeningsRequest {
+        course: course.to_owned(),
+        material: material.slug.clone(),
+        ..Default::default()
+    });
     ListScreen::new(List { query, title: text::clean(&material.title), filter: SectionFilter::new(course) })
 }
 
@@ -66,7 +71,7 @@ impl Listing<Instructor> for List {
     }
 
     fn preview(&self, row: &Opening, pane: &Pane<'_>) -> Option<Preview> {
-        Some(previews::student(&self.query.course, row.student.as_ref()?, pane))
+        Some(previews::student(&self.query.0.course, row.student.as_ref()?, pane))
     }
 }
 

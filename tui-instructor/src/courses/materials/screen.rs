@@ -144,7 +144,7 @@ fn material_deletion(course: &str, material: &v1::Material) -> Job {
         count => format!("{} opened it.", text::count(count, "student")),
     };
     Job::save(delete(course, &material.slug)).saying("Material deleted.").confirm(Confirm {
-        question: format!("Delete the material {} ({})?", material.slug, text::clean(&material.title)),
+        question: format!("Delete the material {} ({})?", material.slug, material.title),
         consequence: format!("{opened} This also deletes its file."),
         yes: "delete".into(),
     })
@@ -152,7 +152,7 @@ fn material_deletion(course: &str, material: &v1::Material) -> Job {
 
 fn module_deletion(course: &str, module: &v1::Module) -> Job {
     Job::save(delete_module(course, &module.module_id)).saying("Module deleted.").confirm(Confirm {
-        question: format!("Delete the module {}?", text::clean(&module.name)),
+        question: format!("Delete the module {}?", module.name),
         consequence: "It contains no materials.".into(),
         yes: "delete".into(),
     })

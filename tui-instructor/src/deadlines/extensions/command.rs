@@ -186,7 +186,7 @@ async fn list(assignment: &AssignmentRef, section: &SectionArg, session: &Sessio
     let all = Extensions::of(assignment).run(session).await?;
     let all = section.filter(&assignment.course, all, session).await?;
     let value = json::list("overrides", all.iter().map(json::extension).collect());
-    let outages = Outages.run(session).await.if_available()?.unwrap_or_default();
+    let outages = Outages::default().run(session).await.if_available()?.unwrap_or_default();
     session.show(value, || {
         let rows = all.iter().map(|it| vec![target_name(it), describe_after(it, &outages)]);
         text::table(&[keep("for"), cut("instead")], rows, "No extensions yet.")

@@ -250,6 +250,6 @@ fn settings(form: &Form) -> Result<v1::OverrideSettings, FieldError> {
 pub fn target_label(extension: &v1::Override) -> String {
     match &extension.student {
         Some(student) => labels::name(Some(student)),
-        None => format!("all of {}", text::clean(&extension.section)),
+        None => format!("all of {}", extension.section),
     }
 }

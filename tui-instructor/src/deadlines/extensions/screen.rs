@@ -104,7 +104,7 @@ impl Listing<Instructor> for List {
     }
 
     fn opened(&mut self, cx: &mut Cx<'_>) {
-        self.loading_outages = cx.fetch(Outages);
+        self.loading_outages = cx.fetch(Outages::default());
     }
 
     fn answered(&mut self, rows: &mut Rows<Self>, cx: &mut Cx<'_>) {

@@ -35,7 +35,7 @@ pub async fn run(command: OutageCommand, session: &Session) -> Result<()> {
 }
 
 async fn list(session: &Session) -> Result<()> {
-    let outages = Outages.run(session).await?;
+    let outages = Outages::default().run(session).await?;
     let periods = full_disks(session).await?;
 
     let mut value = json::list("outages", outages.iter().map(outage_json).collect());
@@ -124,7 +124,7 @@ async fn choose(course: &CourseArg, time: &TimeArgs, session: &Session) -> Resul
     }
 
     if let Some(began) = &time.began {
-        let outages = merged(&Outages.run(session).await?, &full_disks(session).await?);
+        let outages = merged(&Outages::default().run(session).await?, &full_disks(session).await?);
         let outage = outages.into_iter().find(|outage| rfc3339(outage.started_at_ms) == *began).ok_or_else(|| {
             Error::usage(format!(
                 "no outage began at `{began}`; `outage list` shows when each began, such as 2026-10-01T12:00:00Z. {STATE_A_PERIOD}"

@@ -13,6 +13,7 @@ mod warnings;
 use std::cmp::Reverse;
 
 use lectern_client::Reason;
+use lectern_frontend::session::All;
 use lectern_frontend::session::{Query, Result, Session};
 use lectern_proto::v1;
 use lectern_proto::v1::EventKind;
@@ -28,17 +29,7 @@ const DEFAULT_REACH_SECONDS: u32 = 24 * HOUR;
 const NOTHING_MOVES: &str = "No date is affected, or all students already have this much time.";
 
 /// The cluster's outages, newest first. It needs no events: everything is reloaded when an outage ends.
-#[derive(Clone, Debug, PartialEq)]
-pub struct Outages;
-
-impl Query for Outages {
-    type Output = Vec<v1::Outage>;
-    const EVENTS: &[EventKind] = &[];
-
-    async fn run(&self, session: &Session) -> Result<Self::Output> {
-        session.list(v1::ListOutagesRequest::default()).await
-    }
-}
+pub type Outages = All<v1::ListOutagesRequest>;
 
 /// Returns the past periods in which the cluster refused files, newest first.
 async fn full_disks(session: &Session) -> Result<Vec<v1::Outage>> {
@@ -68,7 +59,7 @@ impl Query for CourseOutages {
     const EVENTS: &[EventKind] = &[];
 
     async fn run(&self, session: &Session) -> Result<Self::Output> {
-        let outages = Outages.run(session).await?;
+        let outages = Outages::default().run(session).await?;
         let all = merged(&outages, &full_disks(session).await?);
         let Some(latest) = outages.first() else { return Ok(OutageList { outages: all, suggested: None }) };
         let suggested = match default_outage(&self.0, *latest, DEFAULT_REACH_SECONDS, session).await {

@@ -11,6 +11,7 @@ pub mod screen;
 #[cfg(test)]
 pub mod tests;
 
+use lectern_frontend::session::All;
 use lectern_frontend::session::{Change, Error, Query, Result, Session};
 use lectern_proto::v1::change_grades_request::What;
 use lectern_proto::v1::grade_rule::How;
@@ -23,24 +24,7 @@ use grade_file::GradeImport;
 pub use preview::PreviewChange;
 
 /// A course's latest imports and curves, newest first.
-#[derive(Clone, Debug, PartialEq)]
-pub struct PastChanges {
-    /// The course's slug.
-    pub course: String,
-}
-
-impl Query for PastChanges {
-    type Output = Vec<v1::PastGradeChange>;
-    const EVENTS: &[EventKind] = &[EventKind::Grade];
-
-    fn course(&self) -> Option<&str> {
-        Some(&self.course)
-    }
-
-    async fn run(&self, session: &Session) -> Result<Self::Output> {
-        session.list(v1::ListGradeChangesRequest { course: self.course.clone(), ..Default::default() }).await
-    }
-}
+pub type PastChanges = All<v1::ListGradeChangesRequest>;
 
 /// An import, a curve or an undo. An undo without an id undoes the latest change.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -161,7 +145,7 @@ async fn plan_request(
 
 /// Returns the id of the latest change that hasn't been undone and isn't itself an undo.
 async fn latest_undoable_change(course: &str, session: &Session) -> Result<String> {
-    let changes = PastChanges { course: course.into() }.run(session).await?;
+    let changes = PastChanges::of(course).run(session).await?;
     let undoable =
         changes.into_iter().find(|change| change.undone_at_ms.is_none() && !change.what.starts_with("undone"));
     undoable

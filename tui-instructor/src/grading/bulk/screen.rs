@@ -143,7 +143,7 @@ impl Listing<Instructor> for List {
 
     fn list(&self) -> Rows<Self> {
         let table = Table::new(columns(), |it: &PastGradeChange| it.change_id.clone(), "No imports or curves yet.");
-        LiveTable::new(PastChanges { course: self.course.clone() }, table, "the changes")
+        LiveTable::new(PastChanges::of(&self.course), table, "the changes")
     }
 
     fn title(&self) -> String {

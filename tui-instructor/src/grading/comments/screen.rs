@@ -67,7 +67,7 @@ impl Listing<Instructor> for Comments {
         let columns = vec![
             Column::new("comment", Width::Fill(3), |it: &v1::SavedComment, _| Line::raw(first_line(it))).min_width(24),
             Column::new("whose", Width::Fixed(18), |it: &v1::SavedComment, ctx| match (it.shared, &it.author) {
-                (true, Some(author)) => Line::raw(format!("shared, {}", text::clean(&author.username))),
+                (true, Some(author)) => Line::raw(format!("shared, {}", author.username)),
                 _ => Line::styled("yours", ctx.theme.dim),
             })
             .drop_order(1),

@@ -23,7 +23,7 @@ pub fn warning(slug: &str, rows: &[v1::SubmissionSummary], users: &[String]) -> 
         if is_to_post && is_automatic && raw_score > grade.points_possible {
             let score = text::points(raw_score);
             let possible = text::points(grade.points_possible);
-            found.push(format!("{} has {score} of {possible}", text::clean(&student.username)));
+            found.push(format!("{} has {score} of {possible}", student.username));
         }
     }
     if found.is_empty() {

@@ -26,29 +26,7 @@ use crate::app::model::WorkRef;
 pub const EXCUSED_NOTE: &str = "excused, so it doesn't count";
 
 /// How a student's course grade came about.
-#[derive(Clone, Debug, PartialEq)]
-pub struct CourseGrade {
-    /// The course's slug.
-    pub course: String,
-    /// The student's username or id.
-    pub user: String,
-    /// Whether to leave out hidden grades, as the student sees it.
-    pub posted_only: bool,
-}
-
-impl Query for CourseGrade {
-    type Output = v1::ExplainCourseGradeResponse;
-    const EVENTS: &[EventKind] = &[EventKind::Assignment, EventKind::Grade, EventKind::Grading, EventKind::Submission];
-
-    fn course(&self) -> Option<&str> {
-        Some(&self.course)
-    }
-
-    async fn run(&self, session: &Session) -> Result<Self::Output> {
-        let Self { course, user, posted_only } = self.clone();
-        session.call(v1::ExplainCourseGradeRequest { course, user, posted_only }).await
-    }
-}
+pub type CourseGrade = v1::ExplainCourseGradeRequest;
 
 /// How a student's scores came about.
 #[derive(Clone, Debug, PartialEq)]

@@ -44,12 +44,12 @@ pub(super) fn decision_form(thread: &v1::Thread, regrade: &v1::Regrade, grant: b
                 let regrade = thread.regrade.unwrap_or_default();
                 cx.toast(
                     Tone::Good,
-                    score_notes::append(format!("{}: {}.", text::clean(&thread.title), regrade_state(&regrade)), note),
+                    score_notes::append(format!("{}: {}.", thread.title, regrade_state(&regrade)), note),
                 );
             }))
         },
     )
-    .on_conflict(RegradeRequests { course: thread.course_slug.clone() }, move |latest, _, _| {
+    .on_conflict(RegradeRequests::of(&thread.course_slug), move |latest, _, _| {
         let thread = latest.iter().find(|it| it.number == number)?;
         Some(decision_form(thread, open_regrade(thread)?, grant))
     })

@@ -8,29 +8,13 @@ pub mod page;
 #[cfg(test)]
 pub mod tests;
 
+use lectern_frontend::session::All;
 use lectern_frontend::session::{Change, Query, Result, Session};
 use lectern_frontend::text::format::regrade_state;
 use lectern_proto::v1::{self, EventKind};
 
 /// A course's regrade requests, including decided ones.
-#[derive(Clone, Debug, PartialEq)]
-pub struct RegradeRequests {
-    /// The course's slug.
-    pub course: String,
-}
-
-impl Query for RegradeRequests {
-    type Output = Vec<v1::Thread>;
-    const EVENTS: &[EventKind] = &[EventKind::Enrollment, EventKind::Grade, EventKind::ReadState, EventKind::Thread];
-
-    fn course(&self) -> Option<&str> {
-        Some(&self.course)
-    }
-
-    async fn run(&self, session: &Session) -> Result<Self::Output> {
-        session.list(v1::ListRegradesRequest { course: self.course.clone(), ..Default::default() }).await
-    }
-}
+pub type RegradeRequests = All<v1::ListRegradesRequest>;
 
 /// What the staff answer to a regrade request.
 #[derive(Clone, Debug, Default, PartialEq)]

@@ -92,7 +92,7 @@ impl RegradePage {
             [("Disputed score", scores(&regrade)), ("About", regrade.criterion.clone()), ("Team", team(&regrade))]
         {
             if !value.is_empty() {
-                lines.extend(text::wrapped(&text::clean(&format!("{label}: {value}")), width, ctx.theme.info));
+                lines.extend(text::wrapped(&format!("{label}: {value}"), width, ctx.theme.info));
             }
         }
 

@@ -209,18 +209,12 @@ fn jplag_arguments(dir: &Path, language: &str, has_starter: bool, earlier: &[Str
 
 /// Builds the shell command that runs JPlag.
 pub fn shell_command(arguments: &[String]) -> String {
-    let words = arguments
-        .iter()
-        .map(|it| if it.starts_with("--") && !it.contains('/') { it.clone() } else { quoted(Path::new(it)) });
-    format!("java -jar jplag.jar {}", words.collect::<Vec<_>>().join(" "))
+    format!("java -jar jplag.jar {}", shell_words::join(arguments))
 }
 
 /// Quotes a path for the shell, if necessary.
 pub fn quoted(path: &Path) -> String {
-    let path = path.display().to_string();
-    let is_plain =
-        path.chars().all(|c| c.is_ascii_alphanumeric() || "/._-+~@".contains(c)) && !path.starts_with(['-', '~']);
-    if is_plain { path } else { format!("'{}'", path.replace('\'', r"'\''")) }
+    shell_words::quote(&path.to_string_lossy()).into_owned()
 }
 
 #[cfg(test)]

@@ -92,8 +92,8 @@ impl SimilarScreen {
     /// Creates the screen. The comparison starts when it opens.
     pub fn new(options: CompareOptions) -> Self {
         let columns = vec![
-            Column::new("first", Width::Fill(1), |row: &ListedPair, _| Line::raw(text::clean(&row.labels[0]))),
-            Column::new("second", Width::Fill(1), |row: &ListedPair, _| Line::raw(text::clean(&row.labels[1]))),
+            Column::new("first", Width::Fill(1), |row: &ListedPair, _| Line::raw(row.labels[0].clone())),
+            Column::new("second", Width::Fill(1), |row: &ListedPair, _| Line::raw(row.labels[1].clone())),
             Column::new("similar", Width::Fixed(7), |row: &ListedPair, _| Line::raw(percent(row.pair.average))).right(),
             Column::new("of one", Width::Fixed(7), |row: &ListedPair, _| Line::raw(percent(row.pair.highest)))
                 .right()

@@ -157,7 +157,7 @@ fn columns() -> Vec<Column<Recipient>> {
         Column::new("student", Width::Fill(2), |it: &Recipient, _| Line::raw(labels::name(Some(&it.person))))
             .min_width(16),
         Column::new("address", Width::Fill(3), |it: &Recipient, ctx| match &it.address {
-            Some(address) => Line::raw(text::clean(address)),
+            Some(address) => Line::raw(address.to_owned()),
             None if is_pseudonym(&it.person) => Line::styled("graded anonymously", ctx.theme.warn),
             None => Line::styled("no address", ctx.theme.warn),
         })

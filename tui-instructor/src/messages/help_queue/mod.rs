@@ -97,22 +97,4 @@ impl Query for AnswerableTests {
 }
 
 /// Who came to a course's office hours.
-#[derive(Clone, Debug, PartialEq)]
-pub struct Visits {
-    course: String,
-    /// Only the queues of this many days count. 0 means all.
-    days: u32,
-}
-
-impl Query for Visits {
-    type Output = v1::GetHelpStatisticsResponse;
-    const EVENTS: &[EventKind] = &[EventKind::HelpQueue];
-
-    fn course(&self) -> Option<&str> {
-        Some(&self.course)
-    }
-
-    async fn run(&self, session: &Session) -> Result<Self::Output> {
-        session.call(v1::GetHelpStatisticsRequest { course: self.course.clone(), days: self.days }).await
-    }
-}
+pub type Visits = v1::GetHelpStatisticsRequest;

@@ -62,7 +62,7 @@ impl Listing<Instructor> for List {
     }
 
     fn heading(&self, _rows: &Rows<Self>) -> String {
-        format!("Who asked: {}", lectern_frontend::text::clean(&self.question))
+        format!("Who asked: {}", self.question)
     }
 
     fn act(&mut self, action: &Action, rows: &mut Rows<Self>, cx: &mut Cx<'_>) -> bool {

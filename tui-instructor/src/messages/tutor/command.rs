@@ -6,20 +6,18 @@ use lectern_frontend::session::{Query as _, Result, Session, input};
 use lectern_frontend::text;
 use lectern_frontend::text::table::{cut, keep};
 use lectern_proto::v1;
+use lectern_tui_kit::widgets::table;
 use serde_json::{Value, json};
 
 use super::args::TutorCommand;
+use super::screen::columns;
 use super::{Difficulties, NOBODY_STUCK, Persona, Preview, Row, preview_text};
 
 pub async fn run(command: TutorCommand, session: &Session) -> Result<()> {
     match command {
         TutorCommand::Stuck { course, days } => {
             let found = Difficulties { course: course.to_string(), days }.run(session).await?;
-            session.show(to_json(&found), || {
-                let rows =
-                    Row::all(&found).into_iter().map(|row| vec![row.kind().into(), row.subject(), row.students()]);
-                text::table(&[keep("kind"), cut("stuck on"), keep("students")], rows, NOBODY_STUCK)
-            })
+            session.show(to_json(&found), || table::print(&columns(), &Row::all(&found), NOBODY_STUCK))
         }
         TutorCommand::Preview { scope, question, persona } => {
             let question = input::text_or_stdin(&question)?;
@@ -39,7 +37,7 @@ pub async fn run(command: TutorCommand, session: &Session) -> Result<()> {
                 values.push(json!({"student": persona.name(), "body": message.body, "answer": answer}));
                 let heading =
                     [vec![format!("To a {} student", persona.name())], answer_labels(&message)].concat().join(" · ");
-                texts.push(format!("{heading}\n\n{}", text::clean_body(preview_text(&message, previous.as_ref()))));
+                texts.push(format!("{heading}\n\n{}", preview_text(&message, previous.as_ref())));
                 previous = Some(message);
             }
             session.show(json::list("previews", values), || texts.join("\n\n"))

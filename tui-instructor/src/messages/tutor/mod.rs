@@ -20,23 +20,7 @@ const DEFAULT_DAYS: u32 = 7;
 const NOBODY_STUCK: &str = "No failed tests, difficult topics or unanswered questions.";
 
 /// What a class was stuck on in the last days.
-#[derive(Clone, Debug, PartialEq)]
-pub struct Difficulties {
-    /// The course's slug.
-    pub course: String,
-    /// How many days to cover.
-    pub days: u32,
-}
-
-impl Query for Difficulties {
-    type Output = v1::GetDifficultiesResponse;
-    // The query reads every student's latest results, which is too much to repeat after each submission.
-    const EVENTS: &[EventKind] = &[];
-
-    async fn run(&self, session: &Session) -> Result<Self::Output> {
-        session.call(v1::GetDifficultiesRequest { course: self.course.clone(), days: self.days }).await
-    }
-}
+pub type Difficulties = v1::GetDifficultiesRequest;
 
 /// One thing that students are stuck on.
 #[derive(Clone, Debug)]

@@ -88,7 +88,7 @@ impl Screen<Instructor> for PreviewScreen {
 
     fn view(&self, _model: &Model, area: Rect, canvas: &mut Canvas<'_>) {
         let ctx = canvas.ctx;
-        let area = canvas.pane(area, &text::clean(&self.query.question), true);
+        let area = canvas.pane(area, &self.query.question, true);
         let mut lines = Vec::new();
         let mut previous = None;
         for (at, persona) in Persona::ALL.iter().enumerate() {
@@ -104,7 +104,7 @@ impl Screen<Instructor> for PreviewScreen {
                     previous = Some(message);
                 }
                 Some(Err(failure)) => {
-                    lines.extend(text::wrapped(&text::clean(&failure.sentence()), area.width, ctx.theme.bad));
+                    lines.extend(text::wrapped(&failure.sentence(), area.width, ctx.theme.bad));
                 }
                 None => lines.push(Line::styled("Waiting for the tutor.", ctx.theme.dim)),
             }

@@ -44,12 +44,7 @@ impl Listing<Instructor> for List {
     }
 
     fn list(&self) -> Rows<Self> {
-        let columns = vec![
-            Column::new("kind", Width::Fixed(11), |row: &Row, ctx| Line::styled(row.kind(), ctx.theme.dim)),
-            Column::new("stuck on", Width::Fill(1), |row: &Row, _| Line::raw(row.subject())).min_width(16),
-            Column::new("students", Width::Fixed(25), students),
-        ];
-        let table = Table::new(columns, |row: &Row| format!("{} {}", row.kind(), row.subject()), NOBODY_STUCK);
+        let table = Table::new(columns(), |row: &Row| format!("{} {}", row.kind(), row.subject()), NOBODY_STUCK);
         LiveTable::with_rows(self.query(), table, "the class's difficulties", Row::all)
     }
 
@@ -93,9 +88,19 @@ impl Listing<Instructor> for List {
     }
 }
 
+pub(super) fn columns() -> Vec<Column<Row>> {
+    vec![
+        Column::new("kind", Width::Fixed(11), |row: &Row, ctx| Line::styled(row.kind(), ctx.theme.dim)),
+        Column::new("stuck on", Width::Fill(1), |row: &Row, _| Line::raw(row.subject())).min_width(16),
+        Column::new("students", Width::Fixed(25), students),
+    ]
+}
+
 fn students(row: &Row, ctx: &RenderContext) -> Line<'static> {
     let mut spans = Vec::new();
-    if let Row::Test(test) = row {
+    if let Row::Test(test) = row
+        && !ctx.is_printed
+    {
         spans.extend(ctx.meter(test.failing.into(), test.tested.into(), METER_WIDTH, ctx.theme.bad));
         spans.push(Span::raw(" "));
     }

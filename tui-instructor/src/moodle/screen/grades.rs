@@ -142,7 +142,7 @@ impl Screen<Instructor> for GradesScreen {
 
     fn view(&self, _model: &Model, area: Rect, canvas: &mut Canvas<'_>) {
         let heading = match self.plan.value() {
-            Some(plan) => format!("Grades for \"{}\" in Moodle", text::clean(&plan.title)),
+            Some(plan) => format!("Grades for \"{}\" in Moodle", plan.title),
             None => "Grades for Moodle".into(),
         };
         let inner = canvas.pane(area, &heading, true);

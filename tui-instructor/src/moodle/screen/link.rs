@@ -108,7 +108,7 @@ impl Screen<Instructor> for LinkScreen {
             if paragraph.is_empty() {
                 lines.push(Line::default());
             } else {
-                lines.extend(text::wrapped(&text::clean(&paragraph), inner.width, style));
+                lines.extend(text::wrapped(&paragraph, inner.width, style));
             }
         }
         self.scroll.view(lines.len(), |at| lines[at].clone(), inner, canvas);

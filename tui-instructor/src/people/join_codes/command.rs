@@ -7,9 +7,11 @@ use lectern_frontend::session::{Change as _, Query as _, Result, Session};
 use lectern_frontend::text::table::{cut, keep, spare};
 use lectern_frontend::text::{self as text, format, zone};
 use lectern_proto::v1;
+use lectern_tui_kit::widgets::table;
 use serde_json::{Value, json};
 
 use super::args::JoinCodeCommand;
+use super::screen::columns;
 use super::{Create, JoinCodes, revoke, state, uses};
 use crate::ui::dates;
 
@@ -40,28 +42,15 @@ pub async fn run(command: JoinCodeCommand, session: &Session) -> Result<()> {
         }
         JoinCodeCommand::List { course } => {
             let codes = JoinCodes::of(&course).run(session).await?;
-            session.show(json::list("join_codes", codes.iter().map(to_json).collect()), || table(&codes))
+            session.show(json::list("join_codes", codes.iter().map(to_json).collect()), || {
+                table::print(&columns(), &codes, "No join codes yet.")
+            })
         }
         JoinCodeCommand::Revoke { course, number } => {
             let code = revoke(&course, number).apply(session).await?.join_code.unwrap_or_default();
             session.show(to_json(&code), || format!("Join code {number} of {course} no longer works."))
         }
     }
-}
-
-fn table(codes: &[v1::JoinCode]) -> String {
-    let rows = codes.iter().map(|code| {
-        vec![
-            code.number.to_string(),
-            code.label.clone(),
-            code.section.clone(),
-            uses(code),
-            state(code).into(),
-            text::time(code.expires_at_ms),
-        ]
-    });
-    let columns = [keep("#"), cut("label"), spare("section"), keep("joined"), keep("state"), spare("until")];
-    text::table(&columns, rows, "No join codes yet.")
 }
 
 fn to_json(code: &v1::JoinCode) -> Value {

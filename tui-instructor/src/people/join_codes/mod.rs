@@ -8,35 +8,12 @@ pub mod screen;
 pub mod tests;
 
 use lectern_client::{CreatedSecret, ListedSecret};
+use lectern_frontend::session::All;
 use lectern_frontend::session::{Change, Query, Result, Session};
 use lectern_proto::v1::{self, EventKind};
 
 /// A course's join codes, without the codes themselves.
-#[derive(Clone, Debug, PartialEq)]
-pub struct JoinCodes {
-    /// The course's slug.
-    pub course: String,
-}
-
-impl JoinCodes {
-    /// Creates the query for the course with this slug.
-    pub fn of(course: &str) -> Self {
-        Self { course: course.to_owned() }
-    }
-}
-
-impl Query for JoinCodes {
-    type Output = Vec<v1::JoinCode>;
-    const EVENTS: &[EventKind] = &[EventKind::Course];
-
-    fn course(&self) -> Option<&str> {
-        Some(&self.course)
-    }
-
-    async fn run(&self, session: &Session) -> Result<Self::Output> {
-        session.list(v1::ListJoinCodesRequest { course: self.course.clone(), ..Default::default() }).await
-    }
-}
+pub type JoinCodes = All<v1::ListJoinCodesRequest>;
 
 /// Creates a join code. If an earlier try got no answer, the code that it may have created is revoked.
 #[derive(Clone, Debug, PartialEq)]

@@ -151,7 +151,7 @@ fn form(course: &str, new_code: Rc<RefCell<Option<NewCode>>>) -> FormScreen {
     .note("Anyone with the code can enrol as a student. You see the code only once.")
 }
 
-fn columns() -> Vec<Column<v1::JoinCode>> {
+pub(super) fn columns() -> Vec<Column<v1::JoinCode>> {
     type Row = v1::JoinCode;
     let state_cell = |code: &Row, ctx: &RenderContext| {
         Line::styled(state(code), if code.works { ctx.theme.good } else { ctx.theme.dim })

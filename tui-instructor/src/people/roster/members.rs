@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use lectern_proto::v1::{self, EnrollmentState, EnrollmentType};
 use lectern_tables::sis::{Enrollment, Note, Person, Role};
 use lectern_tables::spreadsheet::fold;
+use shell_words::quote;
 
 /// The maximum number of notes about people whose name differs in the files.
 const MAX_RENAMED_SHOWN: usize = 20;
@@ -116,7 +117,6 @@ pub(super) fn renamed_notes(people: &[Person], members: &[v1::Enrollment], slug:
     let with_id = members.iter().filter(|member| !member.sis_user_id.is_empty());
     let known: BTreeMap<&str, &v1::PersonRef> =
         with_id.filter_map(|member| Some((&*member.sis_user_id, member.person.as_ref()?))).collect();
-    let quote = |text: &str| format!("'{}'", text.replace('\'', "'\\''"));
     let describe = |person: &Person| {
         let account = known.get(&*person.user_id)?;
         // A missing login defaults to the email address, and a missing name to the login.

@@ -93,9 +93,9 @@ impl StudentScreen {
     fn header_lines(&self, report: &StudentReport, width: u16, ctx: &RenderContext) -> Vec<Line<'static>> {
         let [identity, standing] = report.facts();
         let name = Span::styled(labels::name(Some(&self.student)), ctx.theme.title);
-        let identity = identity.iter().map(|fact| Span::styled(text::clean(fact), ctx.theme.dim));
+        let identity = identity.iter().map(|fact| Span::styled(fact.to_owned(), ctx.theme.dim));
         let mut lines = ctx.facts([name].into_iter().chain(identity), width);
-        lines.extend(ctx.facts(standing.iter().map(|fact| Span::raw(text::clean(fact))), width));
+        lines.extend(ctx.facts(standing.iter().map(|fact| Span::raw(fact.to_owned())), width));
         lines
     }
 }

@@ -282,7 +282,7 @@ pub fn columns(marked: SelectedQuestions) -> Vec<Column<v1::Item>> {
         Column::new("asks", Width::Fill(2), move |it: &v1::Item, _| Line::raw(super::summary(&content(it))))
             .min_width(27),
         Column::new("topics", Width::Fill(1), move |it: &v1::Item, ctx| {
-            Line::styled(text::clean(&content(it).topics.join(", ")), ctx.theme.dim)
+            Line::styled(content(it).topics.join(", "), ctx.theme.dim)
         })
         .drop_order(3),
         Column::new("practice", Width::Fixed(8), |it: &v1::Item, ctx| {

@@ -76,7 +76,7 @@ fn bar(topic: &TopicStanding, ctx: &RenderContext) -> Line<'static> {
 
 fn columns() -> Vec<Column<TopicStanding>> {
     vec![
-        Column::new("topic", Width::Fill(1), |row: &TopicStanding, _| Line::raw(text::clean(&row.topic)))
+        Column::new("topic", Width::Fill(1), |row: &TopicStanding, _| Line::raw(row.topic.clone()))
             .min_width(12)
             .sorted_by(|a, b| a.topic.cmp(&b.topic)),
         Column::new("mean", Width::Fixed(5), |row: &TopicStanding, ctx| match row.percent {

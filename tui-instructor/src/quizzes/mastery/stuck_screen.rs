@@ -58,7 +58,7 @@ impl Listing<Instructor> for List {
     }
 
     fn heading(&self, rows: &Rows<Self>) -> String {
-        let heading = format!("Stuck on {}", text::clean(&self.query.topic));
+        let heading = format!("Stuck on {}", self.query.topic);
         labels::with_selected(&self.section.heading(&heading), rows.table().marked().len())
     }
 

@@ -51,7 +51,7 @@ impl Questions {
         }
         for thread in waiting.iter().take(MAX_SHOWN) {
             let time = ctx.time_of_day(thread.updated_at_ms);
-            let line = format!("{time} {}: {}", labels::name(thread.author.as_ref()), text::clean(&thread.title));
+            let line = format!("{time} {}: {}", labels::name(thread.author.as_ref()), thread.title);
             lines.push(Line::styled(text::fit(&line, area.width.into(), ctx.glyphs.ellipsis), ctx.theme.warn));
         }
         canvas.header(area, lines)

@@ -215,8 +215,7 @@ fn time_columns() -> Vec<Column<v1::Examinee>> {
         Column::new("student", Width::Fill(2), move |it: &Row, _| Line::raw(name(it)))
             .min_width(18)
             .sorted_by(move |a, b| name(a).cmp(&name(b))),
-        Column::new("section", Width::Fill(1), |it: &Row, _| Line::raw(text::clean(&it.sections.join(", "))))
-            .drop_order(2),
+        Column::new("section", Width::Fill(1), |it: &Row, _| Line::raw(it.sections.join(", "))).drop_order(2),
         Column::new("state", Width::Fixed(12), |it: &Row, ctx| {
             let style = match it.state() {
                 ExamineeState::InProgress => ctx.theme.good,

@@ -125,7 +125,7 @@ impl QuizScreen {
         let theme = ctx.theme;
         let running = attempts.iter().filter(|it| it.state() == QuizAttemptState::InProgress).count();
         let mut first = vec![
-            Span::styled(text::clean(&quiz.title), theme.title),
+            Span::styled(quiz.title.clone(), theme.title),
             Span::styled(text::count(quiz.questions, "question"), theme.dim),
             Span::styled(lectern_frontend::text::with_points(quiz.points_possible), theme.dim),
         ];
@@ -349,7 +349,7 @@ fn attempts_table() -> Table<v1::QuizAttempt> {
     let columns = vec![
         Column::new("student", Width::Fixed(10), move |row: &v1::QuizAttempt, _| Line::raw(name(row).username))
             .sorted_by(move |a, b| name(a).username.cmp(&name(b).username)),
-        Column::new("name", Width::Fill(1), move |row: &v1::QuizAttempt, _| Line::raw(text::clean(&name(row).name)))
+        Column::new("name", Width::Fill(1), move |row: &v1::QuizAttempt, _| Line::raw(name(row).name.clone()))
             .drop_order(3),
         Column::new("attempt", Width::Fixed(7), |row: &v1::QuizAttempt, _| Line::raw(row.attempt.to_string()))
             .right()

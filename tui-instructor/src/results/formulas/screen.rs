@@ -70,7 +70,7 @@ impl Listing<Instructor> for Formulas {
         let kind = |rule: &Rule| rule.position.map_or_else(|| "column".into(), |at| format!("result {at}"));
         let columns = vec![
             Column::new("kind", Width::Fixed(9), move |rule: &Rule, ctx| Line::styled(kind(rule), ctx.theme.dim)),
-            Column::new("name", Width::Fixed(14), |rule: &Rule, _| Line::raw(text::clean(&rule.name))),
+            Column::new("name", Width::Fixed(14), |rule: &Rule, _| Line::raw(rule.name.clone())),
             Column::new("formula", Width::Fill(1), |rule: &Rule, ctx| match &*rule.formula {
                 "" => Line::styled("otherwise", ctx.theme.dim),
                 formula => Line::raw(one_line(formula)),
@@ -109,7 +109,7 @@ impl Listing<Instructor> for Formulas {
         let warnings = response.rule_warnings.iter().map(|it| (format!("Warning: {it}."), theme.warn));
         let notes = warnings.chain(response.meanings.iter().map(|it| (it.clone(), theme.dim)));
         let lines: Vec<Line<'static>> =
-            notes.flat_map(|(note, style)| text::wrapped(&text::clean(&note), area.width, style)).collect();
+            notes.flat_map(|(note, style)| text::wrapped(&note, area.width, style)).collect();
         let height = u16::try_from(lines.len()).unwrap_or(u16::MAX).min(area.height / 2);
         rows.view(Rect { height: area.height - height, ..area }, canvas);
         canvas.lines(Rect { y: area.bottom() - height, height, ..area }, lines);
@@ -243,7 +243,7 @@ fn delete(course: &str, response: &v1::GetGradingPolicyResponse, name: &str) -> 
     let mut policy = response.policy.clone().unwrap_or_default();
     policy.columns.retain(|column| column.name != name);
     let question = Confirm {
-        question: format!("Delete the column {}?", text::clean(name)),
+        question: format!("Delete the column {}?", name),
         consequence: "This works only if no other formula uses it.".into(),
         yes: "delete".into(),
     };

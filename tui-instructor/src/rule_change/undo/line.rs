@@ -61,8 +61,7 @@ impl fmt::Display for Line {
 }
 
 fn quote(word: &str) -> String {
-    let is_plain = !word.is_empty() && word.chars().all(|c| c.is_ascii_alphanumeric() || "/._-+@:,=".contains(c));
-    if is_plain { word.into() } else { format!("'{}'", word.replace('\'', r"'\''")) }
+    shell_words::quote(word).into_owned()
 }
 
 #[cfg(test)]

@@ -41,7 +41,7 @@ pub fn arrange(count: usize, room: Rect) -> Vec<Rect> {
 
 pub fn view(row: &Row, live: &Live, is_selected: bool, area: Rect, canvas: &mut Canvas<'_>) {
     let ctx = canvas.ctx;
-    let inner = canvas.pane(area, &text::clean(&row.name()), is_selected);
+    let inner = canvas.pane(area, &row.name(), is_selected);
     if let Some(term) = row.term.map(|term| format!("term {term}")) {
         let title_width = u16::try_from(row.name().len() + 2).unwrap_or(u16::MAX).min(inner.width);
         let border = Rect { x: inner.x + title_width, y: area.y, width: inner.width - title_width, height: 1 };
@@ -65,7 +65,7 @@ pub fn view(row: &Row, live: &Live, is_selected: bool, area: Rect, canvas: &mut 
         }
         lines.extend(wrapped.into_iter().map(|line| Line::styled(line, style)));
     }
-    lines.push(Line::styled(text::clean(&row.address), ctx.theme.dim));
+    lines.push(Line::styled(row.address.clone(), ctx.theme.dim));
     if row.reachable {
         lines.extend(row.status.iter().flat_map(|status| card.machine(status)));
     }

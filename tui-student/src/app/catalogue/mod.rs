@@ -394,7 +394,7 @@ fn request_regrade(selection: &Selection, cx: &mut Cx<'_>) {
     }
 
     let hw = selection.hw();
-    cx.start(Job::query(Regrades(hw.course.clone()), move |threads, cx: &mut Cx<'_>| {
+    cx.start(Job::query(Regrades::of(&hw.course), move |threads, cx: &mut Cx<'_>| {
         match grades::open_regrade(&threads, &hw.assignment, "") {
             Some(thread) => cx.push(ThreadScreen::new(thread.clone(), Role::Student)),
             None => cx.push(WriteScreen::regrade(&hw.course, &hw.assignment)),

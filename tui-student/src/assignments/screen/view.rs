@@ -48,7 +48,7 @@ impl AssignmentScreen {
         let lay_out = |facts: Vec<Span<'static>>| ctx.facts(facts, area.width).at_most(max_lines, ctx);
         let points = Span::styled(lectern_frontend::text::with_points(settings.points_possible), theme.dim);
         let mut lines: Vec<Line<'static>> =
-            lay_out(vec![Span::styled(text::clean(&settings.title), theme.title), points]).collect();
+            lay_out(vec![Span::styled(settings.title.clone(), theme.title), points]).collect();
         let time = match self.clock.end(ctx) {
             Some(end) => vec![end],
             None if !self.clock.is_running() => labels::dates(assignment, ctx),
@@ -86,7 +86,7 @@ impl AssignmentScreen {
                     ctx.key_hint(&format!("This is team work ({}). Press {TEAM} to join a team.", assignment.team_set))
                 }
             };
-            lines.push(Line::styled(text::clean(&team_line), theme.info));
+            lines.push(Line::styled(team_line.clone(), theme.info));
         }
         lines
     }

@@ -81,7 +81,7 @@ impl Shown<'_> {
     }
 
     fn header_lines(&self, width: u16, ctx: &RenderContext) -> Vec<Line<'static>> {
-        let name = format!("{} {}", ctx.glyphs.failed, text::clean(&self.failed.test.name));
+        let name = format!("{} {}", ctx.glyphs.failed, self.failed.test.name);
         let position = format!("step {} of {}", self.step + 1, self.trace.steps.len());
         let mut lines = ctx.facts([Line::styled(name, ctx.theme.title), Line::raw(position)], width);
 
@@ -97,7 +97,7 @@ impl Shown<'_> {
     fn draw_code(&self, cache: &mut Option<CodeRows>, area: Rect, canvas: &mut Canvas<'_>) {
         let step = &self.trace.steps[self.step];
         let ctx = canvas.ctx;
-        let inner = canvas.pane(area, &text::clean(&self.trace.files[step.file]), true);
+        let inner = canvas.pane(area, &self.trace.files[step.file], true);
         let width = usize::from(inner.width).saturating_sub(GUTTER_WIDTH).max(1);
 
         let key = (step.file, inner.width, ctx.theme);
@@ -163,7 +163,7 @@ impl Shown<'_> {
         for (name, value) in &frame.variables {
             let is_changed = changed.iter().any(|(changed, _)| changed == name);
             let style = if is_changed { ctx.theme.warn } else { ctx.theme.text };
-            let rows = wrap_code(&[Span::raw(text::clean(&format!("{name} = {value}")))], width.max(1).into());
+            let rows = wrap_code(&[Span::raw(format!("{name} = {value}"))], width.max(1).into());
             lines.extend(rows.into_iter().map(|spans| Line::from(spans).style(style)));
         }
 

@@ -26,7 +26,7 @@ pub fn for_task(task: &Task, model: &Model, width: u16, ctx: &RenderContext) -> 
     let points = lectern_frontend::text::with_points(item.points_possible);
     let opens = item.unlock_at_ms.filter(|at| *at > ctx.now_ms).map(|at| format!("opens {}", ctx.time_and_zone(at)));
     let status = opens.map_or_else(|| task.status(ctx), Span::raw);
-    let name = Span::styled(text::clean(&task.assignment_ref().to_string()), ctx.theme.dim);
+    let name = Span::styled(task.assignment_ref().to_string(), ctx.theme.dim);
     let mut lines = ctx.facts([name, Span::raw(due), Span::raw(points), status], width);
     lines.extend(time_bar(item, ctx));
     if let Some(explanation) = task.explanation() {
@@ -83,7 +83,7 @@ pub fn for_course<'a>(
 
 /// Builds the preview of an unread item: its title, course and time.
 pub fn for_unread(item: &v1::UnreadItem, width: u16, ctx: &RenderContext) -> Preview {
-    let facts = [format!("in {}", text::clean(&item.course_slug)), ctx.time(item.at_ms)];
+    let facts = [format!("in {}", item.course_slug), ctx.time(item.at_ms)];
     let mut lines = ctx.facts(facts.map(Line::from), width);
     lines.push(Line::styled(ctx.key_hint(&format!("Press {OPEN} to read it.")), ctx.theme.dim));
     Preview { title: item.title.clone(), lines }
@@ -95,7 +95,7 @@ pub fn for_grade(grade: &v1::HomeGrade, width: u16, ctx: &RenderContext) -> Prev
     let share = Percent::of(grade.score, grade.points_possible).map(|percent| percent.0);
     let style = labels::score_style(grade.score, grade.points_possible, None, ctx);
     let bar = share.map(|_| Line::from(ctx.meter(grade.score, grade.points_possible, BAR_WIDTH, style).to_vec()));
-    let assignment_ref = format!("{}/{}", text::clean(&grade.course_slug), text::clean(&grade.assignment_slug));
+    let assignment_ref = format!("{}/{}", grade.course_slug, grade.assignment_slug);
     let facts = [assignment_ref, score, percent(share), format!("posted {}", ctx.time(grade.posted_at_ms))];
     let mut lines = ctx.facts(facts.map(Line::from), width);
     lines.extend(bar);

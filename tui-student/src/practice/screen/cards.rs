@@ -128,7 +128,7 @@ impl Cards<'_> {
         let style = self.ctx.theme.good;
         if result.right_options.is_empty() {
             // A typed answer is shown exactly as it must be typed.
-            return self.add(card, &format!("The answer is {}", text::clean(&result.right_texts.join(" or "))), style);
+            return self.add(card, &format!("The answer is {}", result.right_texts.join(" or ")), style);
         }
 
         let mut label = match question.kind() {
@@ -211,7 +211,7 @@ impl Cards<'_> {
             card.lines.extend(self.prose(&question, &prompt, theme.text));
 
             if let Some(miss) = typed.iter().rfind(|miss| miss.prompt.starts_with(&missed.prompt)) {
-                self.add(&mut card, &format!("You answered {}", text::clean(&miss.answer)), theme.dim);
+                self.add(&mut card, &format!("You answered {}", miss.answer), theme.dim);
             }
         }
         if summary.missed.is_empty() {

@@ -234,11 +234,12 @@ fn view_side(screen: &PracticeScreen, mut card: Card, passage: Option<Card>, are
 /// Returns a title, and the question to draw below it. A short sentence before a code block becomes the title.
 fn titled_question(asked: &v1::PracticeQuestion, width: u16) -> (String, v1::Question) {
     let question = asked.question.clone().unwrap_or_default();
-    if let Some((first, rest)) = question.prompt.split_once("\n\n```")
+    if let Some((first, rest)) = lectern_documents::markdown::split_at_fence(&question.prompt)
+        && let Some(first) = first.strip_suffix("\n\n")
         && !first.contains(['\n', '`', '$'])
         && text::width(first) + usize::from(BORDER) <= width.into()
     {
-        return (text::clean(first), v1::Question { prompt: format!("```{rest}"), ..question.clone() });
+        return (text::clean(first), v1::Question { prompt: rest.to_owned(), ..question.clone() });
     }
 
     let number = asked.round.as_ref().map_or(asked.number as usize, |round| round.results.len() + 1);

@@ -131,7 +131,7 @@ impl QuizScreen {
         let theme = ctx.theme;
         let Some(quiz) = self.quiz() else { return Vec::new() };
         let points = lectern_frontend::text::with_points(quiz.points_possible);
-        let title = [Span::styled(text::clean(&quiz.title), theme.title), Span::styled(points, theme.dim)];
+        let title = [Span::styled(quiz.title.clone(), theme.title), Span::styled(points, theme.dim)];
         let mut lines = ctx.facts(title, width);
         lines.extend(self.assignment().into_iter().flat_map(|it| ctx.facts(labels::dates(it, ctx), width)));
         if let Some(attempt) = self.running_attempt() {

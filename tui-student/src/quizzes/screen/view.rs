@@ -64,7 +64,7 @@ fn header_lines(
     ctx: &RenderContext,
 ) -> Vec<Line<'static>> {
     let theme = ctx.theme;
-    let mut first = vec![Span::styled(text::clean(&attempt.title), theme.title)];
+    let mut first = vec![Span::styled(attempt.title.clone(), theme.title)];
     first.extend(attempt.exam.then(|| Span::styled("exam", theme.warn)));
     let second = if is_open(attempt) {
         let left = match attempt.ends_at_ms {

@@ -42,21 +42,17 @@ impl SubmitScreen {
         }
         if let Some(found) = self.scan.value() {
             if let Some(folder) = self.paths.first().filter(|_| found.directory) {
-                lines.push(Line::from(vec![label("folder"), Span::raw(text::clean(&files::display(folder)))]));
+                lines.push(Line::from(vec![label("folder"), Span::raw(files::display(folder))]));
             }
             lines
                 .extend(self.unaccepted.describe().map(|names| Line::styled(format!("left out: {names}"), theme.warn)));
             lines.extend(self.junk_line(&found.junk, canvas));
             for skipped in &found.skipped {
-                lines.push(Line::styled(format!("left out: {}", text::clean(skipped)), theme.warn));
+                lines.push(Line::styled(format!("left out: {}", skipped), theme.warn));
             }
             for file in self.files() {
                 let size = text::pad_left(&text::size(file.size), 10, "");
-                lines.push(Line::from(vec![
-                    label("file"),
-                    Span::raw(size),
-                    Span::raw(format!("  {}", text::clean(&file.name))),
-                ]));
+                lines.push(Line::from(vec![label("file"), Span::raw(size), Span::raw(format!("  {}", file.name))]));
             }
         }
         lines
@@ -79,15 +75,12 @@ impl SubmitScreen {
         let mut lines = self.review_lines(model, canvas);
         let mut footer = Vec::new();
         if let Some(failure) = &self.failure {
-            let message = format!(
-                "{} Not submitted: {}",
-                canvas.ctx.glyphs.failed,
-                text::clean_body(&placeholders::failure_message(failure))
-            );
+            let message =
+                format!("{} Not submitted: {}", canvas.ctx.glyphs.failed, placeholders::failure_message(failure));
             footer.extend(text::wrapped(&message, area.width, theme.bad));
             let advice = self.scan.value().and_then(|scan| scan.largest_folder_hint.as_ref());
             if let Some(advice) = advice.filter(|_| failure.has_reason(Reason::TooMany)) {
-                footer.extend(text::wrapped(&text::clean(advice), area.width, theme.text));
+                footer.extend(text::wrapped(advice, area.width, theme.text));
             }
         } else if let Some(why) = self.validation_error(model).or_else(|| self.file_warning(model)) {
             footer.extend(text::wrapped(&why, area.width, theme.warn));
@@ -207,7 +200,7 @@ fn receipt_notes(stored: &AcceptedAttempt, width: u16, canvas: &Canvas<'_>) -> V
             )
         }
     });
-    lines.into_iter().flat_map(|(message, style)| text::wrapped(&text::clean_body(&message), width, style)).collect()
+    lines.into_iter().flat_map(|(message, style)| text::wrapped(&message, width, style)).collect()
 }
 
 /// Describes the submission's progress, wrapped to `width`.
@@ -231,7 +224,7 @@ fn progress_lines(progress: &Progress, width: u16, canvas: &Canvas<'_>) -> Vec<L
         }
         Progress::LocalSaveFailed(why) => (placeholders::failure_message(why), theme.warn),
     };
-    text::wrapped(&text::clean_body(&message), width, style).collect()
+    text::wrapped(&message, width, style).collect()
 }
 
 /// Says what to do while the app keeps trying, and which time will count. The error's own advice is left out, because

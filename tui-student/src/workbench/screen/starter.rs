@@ -59,6 +59,6 @@ impl StarterUpdates {
             return Vec::new();
         }
         let max_rows = header::max_lines_per_group(area).min(MAX_ROWS);
-        text::wrapped(&text::clean(&notice), area.width, ctx.theme.warn).at_most(max_rows, ctx).collect()
+        text::wrapped(&notice, area.width, ctx.theme.warn).at_most(max_rows, ctx).collect()
     }
 }

@@ -97,7 +97,7 @@ impl Workbench {
     /// Returns the last component of the working folder's path, such as `hw1/`.
     fn folder_name(&self) -> String {
         let name = self.folder.as_ref().and_then(|folder| folder.file_name()).unwrap_or_default();
-        format!("{}/", text::clean(&name.to_string_lossy()))
+        format!("{}/", name.to_string_lossy())
     }
 
     fn header_lines(&self, model: &Model, area: Rect, ctx: &RenderContext) -> Vec<Line<'static>> {
@@ -116,7 +116,7 @@ impl Workbench {
                 );
                 facts.extend((found.hidden_tests > 0).then(|| Line::raw(format!("{} hidden", found.hidden_tests))));
             }
-            Some(found) => facts.push(Line::styled(text::clean(&check::status_text(found)), theme.info)),
+            Some(found) => facts.push(Line::styled(check::status_text(found), theme.info)),
             None => {}
         }
         let server_run = self.server.latest.as_ref().filter(|_| self.shows_folder());

@@ -4,13 +4,13 @@ pub mod mail;
 pub mod single_sign_on;
 pub mod ssh;
 
+use crate::session::All;
 use crate::session::{Connected, Error, Query, Result, Session, input, output};
 use crate::text;
 use crate::text::table::{cut, keep, spare};
 use clap::{ArgGroup, Args, Subcommand};
 use lectern_client::{ClusterAddress, CreatedSecret, ListedSecret};
 use lectern_proto::v1;
-use lectern_proto::v1::EventKind;
 use serde_json::json;
 
 use crate::features::json;
@@ -284,7 +284,8 @@ async fn token(command: TokenCommand, session: &Session) -> Result<()> {
 
 async fn create_token(name: String, lifetime_days: u32, session: &Session) -> Result<()> {
     let list = async || {
-        let tokens = TokenList.run(session).await?.into_iter().filter(|it| it.name == name.trim() && !it.current);
+        let tokens =
+            TokenList::default().run(session).await?.into_iter().filter(|it| it.name == name.trim() && !it.current);
         let listed = tokens.map(|it| ListedSecret {
             id: it.token_id,
             created_at_ms: it.created_at_ms,
@@ -319,20 +320,10 @@ pub fn revoked_note(revoked: &[String]) -> String {
 }
 
 /// The tokens of the caller's devices and scripts.
-#[derive(Clone, Debug, PartialEq)]
-pub struct TokenList;
-
-impl Query for TokenList {
-    type Output = Vec<v1::Token>;
-    const EVENTS: &[EventKind] = &[];
-
-    async fn run(&self, session: &Session) -> Result<Self::Output> {
-        session.list(v1::ListTokensRequest::default()).await
-    }
-}
+pub type TokenList = All<v1::ListTokensRequest>;
 
 async fn list_tokens(session: &Session) -> Result<()> {
-    let tokens = TokenList.run(session).await?;
+    let tokens = TokenList::default().run(session).await?;
     let value = json::list("tokens", tokens.iter().map(token_json).collect());
     session.show(value, || {
         let rows = tokens.iter().map(|token| {

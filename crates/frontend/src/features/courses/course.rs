@@ -58,7 +58,7 @@ pub async fn join(code: String, session: &Session) -> Result<()> {
             v1::CourseState::Unpublished => " You see it once it is published.",
             _ => "",
         };
-        format!("You are enrolled in {} ({}).{unpublished_note}", text::clean(&joined.course_title), joined.course_slug)
+        format!("You are enrolled in {} ({}).{unpublished_note}", joined.course_title, joined.course_slug)
     })
 }
 
@@ -118,10 +118,8 @@ pub fn describe(course: &v1::Course) -> String {
         text::count(course.student_count, "student", "students"),
     ];
     facts.retain(|fact| !fact.is_empty());
-    let mut lines = vec![
-        format!("{} – {} ({})", text::clean(&course.code), text::clean(&course.title), course.slug),
-        facts.join(" · "),
-    ];
+    let mut lines =
+        vec![format!("{} – {} ({})", text::clean(&course.code), course.title, course.slug), facts.join(" · ")];
     if !course.sis_course_id.is_empty() {
         lines.push(format!("The registrar's files call it {}.", text::clean(&course.sis_course_id)));
     }

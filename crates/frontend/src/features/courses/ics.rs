@@ -5,38 +5,32 @@
 //!   existing events and removes cancelled ones.
 //! * The file has no `METHOD` property. Importing works without it, and `METHOD:PUBLISH` would require an organizer in
 //!   each event.
-//! * Lines end in CRLF and are folded at 75 octets, never within a character.
 
 use crate::text;
+use icalendar::{Calendar, Component as _, Event};
 use jiff::Timestamp;
 use jiff::tz::TimeZone;
 use lectern_proto::v1::{CalendarDate, DateKind};
 
 /// The start of the line that holds a digest of the rest of the file.
 const DIGEST: &str = "X-LECTERN-DIGEST:";
-/// The line that identifies Lectern's calendar files.
-const PRODUCT: &str = "PRODID:-//Lectern//Calendar//EN";
-/// The maximum line length in octets, excluding the CRLF.
-const MAX_LINE_OCTETS: usize = 75;
+/// Identifies Lectern's calendar files.
+const PRODUCT: &str = "-//Lectern//Calendar//EN";
 /// 2020-01-01T00:00:00Z in Unix seconds. `SEQUENCE` counts seconds since this time, so that its value fits in 31 bits
 /// until 2088.
 const SEQUENCE_EPOCH: i64 = 1_577_836_800;
 
 /// Returns an iCalendar file with one event for each date. `now_ms` is the time of the export.
 pub fn calendar(dates: &[CalendarDate], now_ms: i64) -> String {
-    let mut file = IcsWriter::default();
-    file.raw("BEGIN:VCALENDAR");
-    file.raw("VERSION:2.0");
-    file.raw(PRODUCT);
-    file.raw("CALSCALE:GREGORIAN");
-    let header_len = file.0.len();
-    for date in dates {
-        write_event(&mut file, date, now_ms);
+    let mut calendar = Calendar::empty();
+    for property in [("VERSION", "2.0"), ("PRODID", PRODUCT), ("CALSCALE", "GREGORIAN")] {
+        calendar.append_property(property);
     }
-    file.raw("END:VCALENDAR");
-    let digest = digest_line(&file.0);
-    file.0.insert_str(header_len, &digest);
-    file.0
+    calendar.extend(dates.iter().map(|date| event(date, now_ms)));
+
+    let file = calendar.to_string();
+    let last_header = "CALSCALE:GREGORIAN\r\n";
+    file.replacen(last_header, &format!("{last_header}{}", digest_line(&file)), 1)
 }
 
 fn digest_line(rest: &str) -> String {
@@ -48,29 +42,29 @@ fn digest_line(rest: &str) -> String {
 pub fn is_unchanged_export(file: &str) -> bool {
     match file.split_inclusive('\n').find(|line| line.starts_with(DIGEST)) {
         Some(line) => line == digest_line(&file.replacen(line, "", 1)),
-        None => file.lines().any(|line| line == PRODUCT),
+        None => file.lines().any(|line| line.strip_prefix("PRODID:") == Some(PRODUCT)),
     }
 }
 
-fn write_event(file: &mut IcsWriter, date: &CalendarDate, now_ms: i64) {
+fn event(date: &CalendarDate, now_ms: i64) -> Event {
     let (kind, label) = match date.kind() {
         DateKind::Opens => ("opens", "Opens"),
         DateKind::Closes => ("closes", "Closes"),
         DateKind::Due | DateKind::Unspecified => ("due", "Due"),
     };
     let sequence = (now_ms / 1000 - SEQUENCE_EPOCH).max(0);
-    file.raw("BEGIN:VEVENT");
-    file.raw(&format!("UID:{}-{kind}@lectern", date.assignment_id));
-    file.raw(&format!("DTSTAMP:{}", utc(now_ms)));
-    file.raw(&format!("SEQUENCE:{sequence}"));
-    file.raw(&format!("DTSTART:{}", utc(date.at_ms)));
-    file.text("SUMMARY", &format!("{label}: {} [{}]", date.title, date.course_slug));
-    file.text("DESCRIPTION", &description(date, label));
-    file.text("CATEGORIES", &date.course_slug);
-    file.raw(if date.cancelled { "STATUS:CANCELLED" } else { "STATUS:CONFIRMED" });
-    // A deadline shouldn't mark the user as busy.
-    file.raw("TRANSP:TRANSPARENT");
-    file.raw("END:VEVENT");
+    Event::new()
+        .uid(&format!("{}-{kind}@lectern", date.assignment_id))
+        .add_property("DTSTAMP", utc(now_ms))
+        .add_property("SEQUENCE", sequence.to_string())
+        .add_property("DTSTART", utc(date.at_ms))
+        .summary(&text::clean_body(&format!("{label}: {} [{}]", date.title, date.course_slug)))
+        .description(&text::clean_body(&description(date, label)))
+        .add_property("CATEGORIES", &date.course_slug)
+        .add_property("STATUS", if date.cancelled { "CANCELLED" } else { "CONFIRMED" })
+        // A deadline shouldn't mark the user as busy.
+        .add_property("TRANSP", "TRANSPARENT")
+        .done()
 }
 
 /// Formats an event's description as two lines, such as `cs101/hw2, Introduction to Programming` and
@@ -86,37 +80,4 @@ fn description(date: &CalendarDate, label: &str) -> String {
 fn utc(ms: i64) -> String {
     let time = Timestamp::from_millisecond(ms).unwrap_or_default();
     time.strftime("%Y%m%dT%H%M%SZ").to_string()
-}
-
-/// Builds the text of an iCalendar file line by line.
-#[derive(Default)]
-struct IcsWriter(String);
-
-impl IcsWriter {
-    /// Adds a free-text property, escaping special characters in its value.
-    fn text(&mut self, name: &str, value: &str) {
-        let mut line = format!("{name}:");
-        for c in text::clean_body(value).chars() {
-            match c {
-                '\n' => line.push_str("\\n"),
-                '\\' | ';' | ',' => line.extend(['\\', c]),
-                c => line.push(c),
-            }
-        }
-        self.raw(&line);
-    }
-
-    /// Adds a line, and folds it if it is too long.
-    fn raw(&mut self, line: &str) {
-        let mut octets = 0;
-        for c in line.chars() {
-            if octets + c.len_utf8() > MAX_LINE_OCTETS {
-                self.0.push_str("\r\n ");
-                octets = 1;
-            }
-            self.0.push(c);
-            octets += c.len_utf8();
-        }
-        self.0.push_str("\r\n");
-    }
 }

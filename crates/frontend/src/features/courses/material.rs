@@ -243,7 +243,7 @@ pub async fn list(course: &CourseArg, viewer: Viewer, every_file: bool, session:
 
 async fn read_pages(material: &AssignmentRef, pages: PagesArg, session: &Session) -> Result<()> {
     let AssignmentRef { course, assignment: slug } = material.clone();
-    let query = MaterialPages { course, material: slug, first: pages.page, count: pages.pages };
+    let query = MaterialPages { course, material: slug, first_page: pages.page, page_count: pages.pages };
     let response = match query.run(session).await {
         Ok(response) => response,
         Err(error) => return Err(with_advice(error, material, session).await),
@@ -347,31 +347,7 @@ impl Query for MaterialDetails {
 }
 
 /// A range of pages of a material's text.
-#[derive(Clone, Debug, PartialEq)]
-pub struct MaterialPages {
-    /// The course's slug.
-    pub course: String,
-    /// The material's slug or id.
-    pub material: String,
-    /// The first page, counted from 1.
-    pub first: u32,
-    /// The number of pages.
-    pub count: u32,
-}
-
-impl Query for MaterialPages {
-    type Output = v1::ReadPagesResponse;
-    const EVENTS: &[EventKind] = &[EventKind::Material];
-
-    fn course(&self) -> Option<&str> {
-        Some(&self.course)
-    }
-
-    async fn run(&self, session: &Session) -> Result<Self::Output> {
-        let Self { course, material, first, count } = self.clone();
-        session.call(v1::ReadPagesRequest { course, material, first_page: first, page_count: count }).await
-    }
-}
+pub type MaterialPages = v1::ReadPagesRequest;
 
 #[cfg(test)]
 mod tests {

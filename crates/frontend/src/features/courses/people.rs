@@ -31,11 +31,7 @@ impl Names {
     pub fn name(&self, person: &PersonRef) -> String {
         let is_shared = self.ids_by_prefix.get(&visible_prefix(person)).is_some_and(|ids| ids.len() > 1);
         let name = text::clean(&person.name);
-        if is_shared && !person.username.is_empty() {
-            format!("{} ({name})", text::clean(&person.username))
-        } else {
-            name
-        }
+        if is_shared && !person.username.is_empty() { format!("{} ({name})", person.username) } else { name }
     }
 }
 

@@ -19,7 +19,7 @@ pub fn describe_check_in(response: &v1::CheckInResponse) -> String {
         || "You see the points once they are posted.".to_owned(),
         |score| format!("{} of {}.", text::points(score), text::with_points(response.points_possible)),
     );
-    format!("{verb} to {} in {}{guest}. {points}", text::clean(&response.title), response.course_slug)
+    format!("{verb} to {} in {}{guest}. {points}", response.title, response.course_slug)
 }
 
 /// Returns a student's attendance as a word.

@@ -188,7 +188,7 @@ pub fn describe(submission: &v1::Submission) -> String {
         lines.push(format!("  {digest}  {} ({})", text::clean(&file.name), text::size(file.size)));
     }
     if !submission.comment.is_empty() {
-        lines.push(format!("Note: {}", text::clean_body(&submission.comment)));
+        lines.push(format!("Note: {}", submission.comment));
     }
     if let Some(grade) = &submission.grade {
         let posted = if grade.posted { "posted" } else { "hidden" };

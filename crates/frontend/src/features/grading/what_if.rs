@@ -18,7 +18,7 @@ pub fn deductions(scores: &Scores, projection: &v1::GradeProjection) -> Option<S
     let describe = |left: &v1::WhatIfScore| {
         let raw_score = (*scores.get(&left.assignment_slug)?)?;
         let parts = super::score_parts::ScoreParts { raw_score, late_penalty: raw_score - left.score(), curve: 0 };
-        Some(format!("{}: {parts}, counts as {}.", text::clean(&left.assignment_slug), text::points(left.score())))
+        Some(format!("{}: {parts}, counts as {}.", left.assignment_slug, text::points(left.score())))
     };
     let sentences: Vec<String> = projection.after_deductions.iter().filter_map(describe).collect();
     (!sentences.is_empty()).then(|| sentences.join(" "))

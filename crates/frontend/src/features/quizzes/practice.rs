@@ -75,12 +75,7 @@ pub async fn style(course: &CourseArg, style: Option<StyleArg>, session: &Sessio
 /// Describes the assignments that count towards a topic's level, such as `hw1 80%, hw2 tests 50%`.
 pub fn describe_coursework(topic: &v1::TopicMastery) -> String {
     let describe = |work: &v1::Coursework| {
-        format!(
-            "{}{} {}%",
-            text::clean(&work.assignment_slug),
-            if work.from_tests { " tests" } else { "" },
-            work.percent
-        )
+        format!("{}{} {}%", work.assignment_slug, if work.from_tests { " tests" } else { "" }, work.percent)
     };
     topic.coursework.iter().map(describe).collect::<Vec<_>>().join(", ")
 }
@@ -192,7 +187,8 @@ pub fn passage_query(asked: &v1::PracticeQuestion, answered: &v1::AnswerPractice
     let prompt = asked.question.as_ref().map_or("", |question| question.prompt.as_str());
     // If there is feedback, leave the question's code out of the query. The feedback names the concept that the student
     // missed, whereas the code would only match similar code.
-    let prompt = if result.feedback.is_empty() { prompt } else { prompt.split("```").next().unwrap_or_default() };
+    let parts = lectern_documents::markdown::split_at_fence(prompt).filter(|_| !result.feedback.is_empty());
+    let prompt = parts.map_or(prompt, |(before_code, _)| before_code);
     Some(format!("{}\n{prompt}\n{}", result.feedback, asked.topics.join(" ")))
 }
 

@@ -215,7 +215,7 @@ fn describe_question(question: &v1::Question) -> Vec<String> {
     let mut lines = vec![format!(
         "{}. {} ({}, {}{case})",
         question.number,
-        text::clean_body(&question.prompt),
+        question.prompt,
         text::with_points(question.points),
         kind_name(question.kind()).replace('_', " ")
     )];

@@ -100,7 +100,7 @@ impl<P: Program> App<P> {
     fn explain(&self, item: &Item, menu: &Menu, width: u16, ctx: &RenderContext) -> Vec<Line<'static>> {
         let is_for_selection = menu.is_for_selection(menu.cursor.selected());
         let mut lines = Vec::new();
-        let mut say = |sentence: &str, style: Style| lines.extend(text::wrapped(&text::clean(sentence), width, style));
+        let mut say = |sentence: &str, style: Style| lines.extend(text::wrapped(sentence, width, style));
         if let Some(reason) = item.reason.as_ref().filter(|_| is_for_selection) {
             say(&ctx.key_hint(reason), ctx.theme.warn);
         }
@@ -145,7 +145,7 @@ impl<P: Program> App<P> {
             Choice::Home(_) => say("Go to the home screen.", ctx.theme.text),
             Choice::Place(place) | Choice::Page(_, place) => {
                 let facts = std::iter::once(&place.name).chain(&place.facts);
-                lines = ctx.facts(facts.map(|fact| Span::styled(text::clean(fact), ctx.theme.dim)), width);
+                lines = ctx.facts(facts.map(|fact| Span::styled(fact.to_owned(), ctx.theme.dim)), width);
                 if let Mode::Ask(question) = &menu.mode {
                     let selection = question.intent.selection.clone().with_place(place);
                     lines.extend(command_lines::<P>(question.intent.entry, &selection, width, ctx));
@@ -171,7 +171,7 @@ fn command_lines<P: Program>(
 }
 
 fn shell_lines(command: &str, width: u16, ctx: &RenderContext) -> Vec<Line<'static>> {
-    text::wrapped(&text::clean(&format!("$ {command}")), width, ctx.theme.key).collect()
+    text::wrapped(&format!("$ {command}"), width, ctx.theme.key).collect()
 }
 
 /// Returns the areas of the results and of the preview, given the heights that they want. The preview goes beside the

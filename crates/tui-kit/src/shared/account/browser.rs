@@ -110,7 +110,7 @@ impl<P: SharedScreens> Screen<P> for BrowserSignIn {
     fn view(&self, _model: &P::Model, area: Rect, canvas: &mut Canvas<'_>) {
         let theme = canvas.ctx.theme;
         let ctx = canvas.ctx;
-        let wrap = |message: &str, style| text::wrapped(&text::clean(&ctx.key_hint(message)), area.width, style);
+        let wrap = |message: &str, style| text::wrapped(&ctx.key_hint(message), area.width, style);
         let Some(started) = &self.started else {
             let lines: Vec<_> = match &self.error {
                 Some(error) => wrap(&format!("{} {error}", canvas.ctx.glyphs.failed), theme.bad)

@@ -113,7 +113,7 @@ impl AccountForm {
             return text::wrapped(notice, width, ctx.theme.info).chain(advice).collect();
         }
         let Some(failure) = self.sending.failure() else { return Vec::new() };
-        let message = format!("{} {}", ctx.glyphs.failed, text::clean_body(&placeholders::failure_message(failure)));
+        let message = format!("{} {}", ctx.glyphs.failed, placeholders::failure_message(failure));
         text::wrapped(&message, width, ctx.theme.bad).collect()
     }
 }

@@ -32,7 +32,7 @@ impl<P: SharedScreens> Listing<P> for Tokens {
 
     fn list(&self) -> Rows<P, Self> {
         let table = Table::new(columns(), |token: &v1::Token| token.token_id.clone(), "There are no tokens.");
-        LiveTable::new(TokenList, table, "your tokens")
+        LiveTable::new(TokenList::default(), table, "your tokens")
     }
 
     fn title(&self) -> String {

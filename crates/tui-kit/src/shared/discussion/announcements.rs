@@ -16,7 +16,6 @@ use crate::program::Program;
 use crate::render_context::{Canvas, RenderContext};
 use crate::screen::{About, Confirm, Cx, Event, Screen};
 use crate::shared::SharedScreens;
-use crate::text;
 use crate::widgets::Part;
 use crate::widgets::live_table::LiveTable;
 use crate::widgets::markdown;
@@ -43,7 +42,7 @@ pub const ANNOUNCEMENT: Group = Group { name: "announcement", title: "An announc
 /// Returns the job that deletes an announcement, once the user has confirmed it.
 fn deletion<P: SharedScreens>(announcement: &v1::Announcement) -> Job<P> {
     let question = Confirm {
-        question: format!("Delete the announcement “{}”?", text::clean(&announcement.title)),
+        question: format!("Delete the announcement “{}”?", announcement.title),
         consequence: "It disappears for everybody in the course.".into(),
         yes: "delete".into(),
     };
@@ -187,7 +186,7 @@ impl<P: SharedScreens> Screen<P> for AnnouncementScreen<P> {
     fn view(&self, _model: &<P as Program>::Model, area: Rect, canvas: &mut Canvas<'_>) {
         let Some(it) = self.announcement.value() else { return };
         let ctx = canvas.ctx;
-        let inner = canvas.pane(area, &text::clean(&it.title), true);
+        let inner = canvas.pane(area, &it.title, true);
         let lines = announcement_lines(it, inner.width, ctx);
         self.scroll.view(lines.len(), |at| lines[at].clone(), inner, canvas);
     }
@@ -203,8 +202,7 @@ fn announcement_lines(announcement: &v1::Announcement, width: u16, ctx: &RenderC
 
 /// Formats an announcement's author, time and audience.
 pub(super) fn head_lines(announcement: &v1::Announcement, ctx: &RenderContext) -> Vec<Line<'static>> {
-    let author_prefix =
-        announcement.author.as_ref().map(|author| format!("{} {} ", text::clean(&author.name), ctx.glyphs.separator));
+    let author_prefix = announcement.author.as_ref().map(|author| format!("{} {} ", author.name, ctx.glyphs.separator));
     let head = format!("{}{}", author_prefix.unwrap_or_default(), ctx.time(announcement.created_at_ms));
     let mut lines = vec![Line::styled(head, ctx.theme.dim)];
     lines.extend(audience_label(announcement).map(|it| Line::styled(it, ctx.theme.dim)));

@@ -75,7 +75,7 @@ impl Moderation {
             return;
         }
         let question = Confirm {
-            question: format!("Hide message {} by {}?", message.number, text::clean(&author(message))),
+            question: format!("Hide message {} by {}?", message.number, author(message)),
             consequence: "Its author and the staff can still read it, and you can show it again.".into(),
             yes: "hide it".into(),
         };
@@ -84,7 +84,7 @@ impl Moderation {
 
     fn make_private<P: SharedScreens>(&mut self, cx: &mut Cx<'_, P>) {
         let question = Confirm {
-            question: format!("Make the thread “{}” private?", text::clean(&self.thread().title)),
+            question: format!("Make the thread “{}” private?", self.thread().title),
             consequence: "Only the author and the staff can see it then. This cannot be undone.".into(),
             yes: "make it private".into(),
         };
@@ -122,7 +122,7 @@ impl<P: SharedScreens> Listing<P> for Moderation {
             v1::ThreadVisibility::Course => "the whole course sees it",
             _ => "private",
         };
-        format!("{} ({visibility})", text::clean(&self.thread().title))
+        format!("{} ({visibility})", self.thread().title)
     }
 
     fn cached(&self, _model: &P::Model) -> Option<Conversation> {

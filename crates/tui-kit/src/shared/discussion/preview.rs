@@ -20,7 +20,7 @@ pub fn thread<P: SharedScreens>(thread: &v1::Thread, pane: &PreviewCx<'_, P>) ->
         facts.insert(0, Span::styled(label, ctx.theme.info).into());
     }
     if !thread.assignment_slug.is_empty() {
-        facts.push(dim(format!("on {}", text::clean(&thread.assignment_slug))));
+        facts.push(dim(format!("on {}", thread.assignment_slug)));
     }
     let mut head = ctx.facts(facts, pane.width);
     if let Some(regrade) = &thread.regrade {

@@ -30,7 +30,7 @@ use crate::widgets::Outcome;
 use crate::widgets::editor::Editor;
 use crate::widgets::preview::MIN_SPLIT_WIDTH;
 use crate::widgets::scroll::Scroll;
-use crate::{placeholders, shared, text};
+use crate::{placeholders, shared};
 
 /// Moves the focus to the reply editor.
 pub const REPLY: Action = Action::new("reply", &["r", "enter"], "answer", "Write an answer, or continue one.").in_bar();
@@ -659,7 +659,7 @@ impl<P: SharedScreens> Screen<P> for ThreadScreen<P> {
 
     fn view(&self, _model: &<P as Program>::Model, area: Rect, canvas: &mut Canvas<'_>) {
         let [thread, reply] = self.split(area, canvas.ctx);
-        let inner = canvas.pane(thread, &text::clean(&self.title), !self.writing);
+        let inner = canvas.pane(thread, &self.title, !self.writing);
         if let Some(content_area) =
             placeholders::draw_load_state(self.conversation.remote(), "the thread", inner, canvas)
             && let Some(conversation) = self.conversation.value()

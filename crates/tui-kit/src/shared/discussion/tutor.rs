@@ -133,7 +133,7 @@ impl PendingAnswer {
     pub fn lines(&self, advice: &str, width: u16, ctx: &RenderContext) -> Vec<Line<'static>> {
         let theme = ctx.theme;
         if let Some(failure) = &self.failure {
-            let message = format!("The tutor does not answer: {}", text::clean(&failure.message));
+            let message = format!("The tutor does not answer: {}", failure.message);
             let mut lines = vec![Line::default()];
             lines.extend(text::wrapped(&message, width, theme.bad));
             lines.extend(text::wrapped(&ctx.key_hint(advice), width, theme.dim));

@@ -20,7 +20,7 @@ pub fn preview<P: SharedScreens>(course: &str, entry: &Entry, pane: &PreviewCx<'
 
     // One line more than fits, so that the border shows its arrow.
     let files = entry.files().iter().take(pane.ctx.overflow.lines_needed(pane.height));
-    Preview { title: entry.title(), lines: files.map(|it| Line::raw(text::clean(path_of(it)))).collect() }
+    Preview { title: entry.title(), lines: files.map(|it| Line::raw(path_of(it).to_owned())).collect() }
 }
 
 fn first_page<P: SharedScreens>(course: &str, material: &v1::Material, pane: &PreviewCx<'_, P>) -> Vec<Line<'static>> {
@@ -32,7 +32,7 @@ fn first_page<P: SharedScreens>(course: &str, material: &v1::Material, pane: &Pr
         return no_text();
     }
 
-    let query = MaterialPages { course: course.into(), material: material.slug.clone(), first: 1, count: 1 };
+    let query = MaterialPages { course: course.into(), material: material.slug.clone(), first_page: 1, page_count: 1 };
     let answer = match pane.load(query) {
         Ok(answer) => answer,
         Err(placeholder) => return placeholder,

@@ -195,7 +195,8 @@ impl<P: SharedScreens> ReaderScreen<P> {
         if let Some(pages) = wanted {
             let (first, count) = (pages.start, pages.end - pages.start);
             let (course, material) = (self.course.clone(), self.material.slug.clone());
-            self.pending_pages.push((cx.fetch(MaterialPages { course, material, first, count }), pages));
+            self.pending_pages
+                .push((cx.fetch(MaterialPages { course, material, first_page: first, page_count: count }), pages));
         }
     }
 

@@ -438,7 +438,7 @@ impl FilePicker {
         }
         if let Some((dir, _)) = &self.awaited {
             let name = dir.file_name().unwrap_or(dir.as_os_str()).to_string_lossy();
-            parts.push(format!("reading {}{}", text::clean(&name), ctx.glyphs.ellipsis));
+            parts.push(format!("reading {}{}", name, ctx.glyphs.ellipsis));
         }
         if parts.is_empty() { String::new() } else { format!("  {}", parts.join("  ")) }
     }

@@ -363,7 +363,7 @@ impl Field {
         self.set(&old.raw());
         let is_changed_by_others = self.is_dirty() && self.initial != old.initial;
         if is_changed_by_others && matches!(self.input, Input::Line(..)) {
-            self.error = Some(format!("Someone changed it to \"{}\".", text::clean(&self.initial)));
+            self.error = Some(format!("Someone changed it to \"{}\".", self.initial));
         }
         is_changed_by_others || (self.is_dirty() && self.hint != old.hint)
     }

@@ -16,6 +16,7 @@
 
 mod column;
 mod details;
+mod print;
 mod sort_key;
 #[cfg(test)]
 mod tests;
@@ -40,6 +41,7 @@ use crate::text;
 use crate::theme::ThemeName;
 
 pub use column::{Column, Width};
+pub use print::print;
 pub use timing::Timing;
 
 type RowStyleFn<R> = Box<dyn Fn(&R, &RenderContext) -> Style>;

@@ -85,17 +85,11 @@ fn escape_control_chars(value: &str) -> String {
     value.chars().flat_map(|c| if c.is_control() { c.escape_unicode().collect() } else { vec![c] }).collect()
 }
 
-/// Decodes a receipt that may have been saved on Windows or sent by email. Removes a byte order mark, decodes UTF-16
-/// (which PowerShell's `>` writes), and converts line endings if they are all CRLF.
+/// Decodes a receipt that may have been saved on Windows or sent by email, and converts line endings if they are all CRLF.
 fn decode(bytes: &[u8]) -> Option<String> {
-    let text = match bytes.strip_prefix(b"\xff\xfe").map(<[u8]>::as_chunks::<2>) {
-        Some((units, [])) => {
-            String::from_utf16(&units.iter().copied().map(u16::from_le_bytes).collect::<Vec<_>>()).ok()?
-        }
-        _ => std::str::from_utf8(bytes).ok()?.trim_start_matches('\u{feff}').to_owned(),
-    };
+    let text = lectern_base::encoding::decode(bytes).unless_binary()?;
     let is_crlf = text.matches("\r\n").count() == text.matches('\n').count();
-    Some(if is_crlf { text.replace("\r\n", "\n") } else { text })
+    Some(if is_crlf { text.replace("\r\n", "\n") } else { text.into_owned() })
 }
 
 /// A parsed receipt. Don't trust its content until [`Receipt::verify`] succeeds.
@@ -112,7 +106,7 @@ impl Receipt {
         if bytes.len() as u64 > MAX_RECEIPT_BYTES {
             return Err(malformed("it is too large"));
         }
-        let text = decode(bytes).ok_or(malformed("it is not UTF-8 text"))?;
+        let text = decode(bytes).ok_or(malformed("it is not text"))?;
         if text.lines().next() != Some(HEADING) {
             return Err(malformed("its first line is wrong"));
         }

@@ -26,7 +26,7 @@ impl GradingScreen {
         ctx: &RenderContext,
     ) -> Vec<Line<'static>> {
         let Some(question) = self.question(model) else { return Vec::new() };
-        let prompt = format!("{}: {}", question.title, text::clean_body(&question.prompt));
+        let prompt = format!("{}: {}", question.title, question.prompt);
         let mut lines: Vec<_> = prompt.lines().flat_map(|line| text::wrapped(line, width, ctx.theme.info)).collect();
         if lines.len() > max_lines {
             lines.truncate(max_lines.saturating_sub(1));

@@ -151,7 +151,7 @@ impl GradingScreen {
             let author = it.author.clone().unwrap_or_default();
             let is_at = |spot: &LineRef| (spot.cell, spot.line) == (it.cell, it.line);
             let replaced = author.username == me && own.iter().any(|(spot, ..)| is_at(spot));
-            let label = format!("{}: {}", text::clean(&author.name), without_backticks(&it.text));
+            let label = format!("{}: {}", author.name, without_backticks(&it.text));
             (!replaced).then(|| Note { line: line(it.cell, it.line), text: label })
         });
         let unsaved = own.iter().filter(|(_, text, _)| !text.is_empty()).map(|(spot, text, refused)| {

@@ -116,7 +116,7 @@ pub(super) fn score_lines(model: &Model, work_ref: &WorkRef, width: u16, ctx: &R
                 let worth = sheet.mark(&criterion.key).awarded_points(criterion);
                 let earned = worth.map_or_else(|| ctx.glyphs.dash.to_owned(), points);
                 let style = if worth.is_some() { theme.text } else { theme.accent };
-                Span::styled(format!("{} {earned}/{}", text::clean(&criterion.title), points(criterion.points)), style)
+                Span::styled(format!("{} {earned}/{}", criterion.title, points(criterion.points)), style)
             });
             lines.extend(ctx.facts(facts, width));
         }
@@ -129,7 +129,7 @@ pub(super) fn score_lines(model: &Model, work_ref: &WorkRef, width: u16, ctx: &R
         (None, None) => lines.push(Line::styled("not graded", theme.accent)),
     }
     let feedback = markdown::without_backticks(&model.grading.feedback(work_ref));
-    let feedback = text::wrapped(&text::clean_body(feedback.trim()), width, theme.dim);
+    let feedback = text::wrapped(feedback.trim(), width, theme.dim);
     lines.extend(feedback.filter(|line| line.width() > 0));
     lines
 }

@@ -189,7 +189,7 @@ impl<'a> Sections<'a> {
             }
         };
 
-        Body::Lines(text::wrapped(&text::clean(&notice), self.width, style).collect(), hint)
+        Body::Lines(text::wrapped(&notice, self.width, style).collect(), hint)
     }
 }
 

@@ -91,14 +91,14 @@ impl GradingScreen {
         }
         if let Some(team) = &work.submission.team {
             let notice = format!("{}: {}", team.name, lectern_frontend::features::courses::team::members(team));
-            header.extend(text::wrapped(&text::clean(&notice), content_area.width, canvas.ctx.theme.info));
+            header.extend(text::wrapped(&notice, content_area.width, canvas.ctx.theme.info));
         }
         header.extend(self.other_grader_lines(model, canvas.ctx));
         if let Some(note) = lectern_frontend::features::coursework::submission::staff_note(&work.submission) {
             header.extend(text::wrapped(&note, content_area.width, canvas.ctx.theme.info));
         }
         if !work.submission.comment.is_empty() {
-            let note = format!("Note: {}", text::clean(&work.submission.comment));
+            let note = format!("Note: {}", work.submission.comment);
             header.extend(text::wrapped(&note, content_area.width, canvas.ctx.theme.info));
         }
         if let Some(found) = &work.check {
@@ -318,7 +318,7 @@ impl GradingScreen {
         }
         let title = match (&self.marking.comment_on, self.writing) {
             _ if self.line_comment_edit.is_some() => "Comment on the line".into(),
-            (Some(_), true) => format!("Comment: {}", text::clean(self.criterion(model).map_or("", |it| &it.title))),
+            (Some(_), true) => format!("Comment: {}", self.criterion(model).map_or("", |it| &it.title)),
             _ => "Feedback".to_owned(),
         };
         let inner = canvas.pane(area, &title, self.writing);
@@ -466,7 +466,7 @@ pub(super) fn state_lines(model: &Model, work_ref: &WorkRef, ctx: &RenderContext
     let mut label = grade_status(status).to_owned();
     match model.grading.save_state(work_ref) {
         Some(SaveState::Waiting(failure)) if status == GradeState::Waiting => {
-            label = format!("waiting for the server, retrying: {}", text::clean(&failure.message));
+            label = format!("waiting for the server, retrying: {}", failure.message);
         }
         Some(SaveState::Failed(failure)) if status == GradeState::Failed => {
             let next = if failure.has_reason(Reason::InvalidArgument) {

@@ -22,7 +22,7 @@ struct Page<'a> {
 impl Page<'_> {
     fn text(&mut self, text: &str, style: Style) {
         if !text.trim().is_empty() {
-            self.lines.extend(text::wrapped(&text::clean_body(text.trim_end()), self.width, style));
+            self.lines.extend(text::wrapped(text.trim_end(), self.width, style));
         }
     }
 

@@ -122,7 +122,7 @@ impl TicketScreen {
             _ => ctx.facts(wording::facts(ticket, ctx.now_ms).into_iter().map(Span::raw), width),
         };
         if !ticket.question.is_empty() {
-            lines.extend(text::wrapped(&text::clean_body(&ticket.question), width, ctx.theme.accent));
+            lines.extend(text::wrapped(&ticket.question, width, ctx.theme.accent));
         }
         lines.extend(self.group_advice(model, width, ctx));
         lines

@@ -87,7 +87,7 @@ impl Progress {
         if lacks_model {
             self.notes.push("No questions on prose: no tutor with a language model answers.".into());
         } else if self.problem.is_none() {
-            self.problem = Some(format!("{}: {message}", clean(&step.title)));
+            self.problem = Some(format!("{}: {message}", step.title));
         }
 
         if lacks_model || self.failures_in_a_row >= MAX_FAILURES_IN_A_ROW {
@@ -129,6 +129,6 @@ impl Progress {
             }
         };
         let left = self.steps.iter().filter(|other| discriminant(&other.input) == discriminant(&step.input)).count();
-        format!("[{}/{total}] {}: {work}", total + 1 - left, clean(&step.title))
+        format!("[{}/{total}] {}: {work}", total + 1 - left, step.title)
     }
 }

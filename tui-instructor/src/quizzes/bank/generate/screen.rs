@@ -126,7 +126,7 @@ impl PracticeDraftsScreen {
                 None => (progress.summary(), ctx.theme.text),
             },
         };
-        text::wrapped(&text::clean(&status), width, style).collect()
+        text::wrapped(&status, width, style).collect()
     }
 
     fn on_answers(&mut self, cx: &mut Cx<'_>) {
@@ -237,7 +237,7 @@ fn columns() -> Vec<Column<Family>> {
         }),
         Column::new("topic", Width::Fill(1), |it: &Family, _| {
             let topics = it.question.content.as_ref().map(|content| content.topics.join(", "));
-            Line::raw(text::clean(&topics.unwrap_or_default()))
+            Line::raw(topics.unwrap_or_default())
         }),
         Column::new("level", Width::Fixed(5), move |it: &Family, _| Line::raw(difficulty(it).to_string())).right(),
     ]

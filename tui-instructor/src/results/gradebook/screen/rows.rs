@@ -29,7 +29,7 @@ pub fn columns(page: &v1::GetGradebookResponse) -> Vec<GridColumn> {
         is_hidden_while_empty,
     };
     let assignment = |column: &v1::GradebookColumn| GridColumn {
-        title: format!("{}/{}", text::clean(&column.slug), text::points(column.points_possible)),
+        title: format!("{}/{}", column.slug, text::points(column.points_possible)),
         max_value: column.points_possible,
         format_mean: labels::rounded,
         is_hidden_while_empty: false,
