@@ -151,7 +151,7 @@ impl Program for Monitor {
         match model.operator() {
             _ if model.is_demo() => live.into(),
             Some(UNNAMED_OPERATOR) => format!("operator · {live}"),
-            Some(name) => format!("operator: {} · {live}", name),
+            Some(name) => format!("operator: {name} · {live}"),
             None => live.into(),
         }
     }

@@ -107,6 +107,17 @@ impl Glyphs {
     };
 }
 
+/// What a text is made for.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Purpose {
+    /// A screen, where times are short.
+    Screen,
+    /// Sorting a table, for which times are numbers.
+    Sorting,
+    /// A subcommand's output, where times are written in full.
+    Printing,
+}
+
 /// The settings and current time that determine how content is drawn.
 #[derive(Clone, Debug)]
 pub struct RenderContext {
@@ -128,10 +139,8 @@ pub struct RenderContext {
     pub zone: TimeZone,
     /// The cluster time of this frame, in Unix milliseconds. Views use this instead of reading a clock.
     pub now_ms: i64,
-    /// Whether the text is only needed to sort by. Times are then written as numbers.
-    pub is_for_sorting: bool,
-    /// Whether a subcommand prints the text. Times are then written in full.
-    pub is_printed: bool,
+    /// What the text is for, which decides how times are written.
+    pub purpose: Purpose,
     /// The position in text that doesn't fit, and has no keys of its own.
     pub overflow: Overflow,
 }
@@ -151,8 +160,7 @@ impl RenderContext {
             hints: Hints::default(),
             zone: TimeZone::UTC,
             now_ms: 0,
-            is_for_sorting: false,
-            is_printed: false,
+            purpose: Purpose::Screen,
             overflow: Overflow::default(),
         }
     }
@@ -164,10 +172,11 @@ impl RenderContext {
 
     /// Formats a time in the user's zone, such as `Tue 1 Dec 23:59`. Distant dates show their year.
     pub fn time(&self, ms: i64) -> String {
-        if self.is_printed {
-            return lectern_frontend::text::time(ms);
+        match self.purpose {
+            Purpose::Screen => text::time(ms, self.now_ms, &self.zone),
+            Purpose::Sorting => ms.to_string(),
+            Purpose::Printing => lectern_frontend::text::time(ms),
         }
-        if self.is_for_sorting { ms.to_string() } else { text::time(ms, self.now_ms, &self.zone) }
     }
 
     /// Formats a time followed by the name of its zone, for places where the zone could be ambiguous.
@@ -179,7 +188,7 @@ impl RenderContext {
     pub fn time_of_day(&self, ms: i64) -> String {
         let at = |ms: i64| jiff::Timestamp::from_millisecond(ms).map(|at| at.to_zoned_datetime(self.zone.clone()));
         match (at(ms), at(self.now_ms)) {
-            _ if self.is_for_sorting => ms.to_string(),
+            _ if self.purpose == Purpose::Sorting => ms.to_string(),
             (Ok(time), Ok(now)) if time.date() == now.date() => time.strftime("%H:%M:%S").to_string(),
             (Ok(time), _) => time.strftime("%-d %b %H:%M").to_string(),
             (Err(_), _) => self.glyphs.dash.into(),
@@ -193,7 +202,11 @@ impl RenderContext {
 
     /// Formats a time relative to now, such as `in 2 days 3 hours`.
     pub fn relative_time(&self, ms: i64) -> String {
-        if self.is_for_sorting { ms.to_string() } else { lectern_frontend::text::relative_time(ms, self.now_ms) }
+        if self.purpose == Purpose::Sorting {
+            ms.to_string()
+        } else {
+            lectern_frontend::text::relative_time(ms, self.now_ms)
+        }
     }
 
     /// Returns a progress bar of `width` cells that shows `part` out of `whole`. Partial progress is never rounded to a

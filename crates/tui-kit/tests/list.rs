@@ -152,10 +152,10 @@ impl Screen<People> for Roster {
     }
 
     fn on(&mut self, event: Event<'_, People>, cx: &mut Cx<'_, People>) {
-        if let Event::Answered = event {
-            if let Some(names) = self.list.live().arrived() {
-                cx.toast(Tone::Plain, format!("{} came.", names.len()));
-            }
+        if let Event::Answered = event
+            && let Some(names) = self.list.live().arrived()
+        {
+            cx.toast(Tone::Plain, format!("{} came.", names.len()));
         }
     }
 

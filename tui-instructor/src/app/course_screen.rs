@@ -2,25 +2,21 @@
 
 use std::cell::Cell;
 
-use crossterm::event::{KeyEvent, MouseEvent, MouseEventKind};
 use lectern_client::WatchItem;
 use lectern_frontend::features::courses::course::{describe_storage, is_nearly_full};
 use lectern_proto::v1;
-use lectern_tui_kit::action::{Action, Scope};
+use lectern_tui_kit::action::Action;
 use lectern_tui_kit::list_screen::ListScreen;
 use lectern_tui_kit::operation::{Live, LiveData};
-use lectern_tui_kit::program::KitAnswer;
-use lectern_tui_kit::remote::RequestId;
 use lectern_tui_kit::render_context::Canvas;
 use lectern_tui_kit::screen::{About, Children, Event, Screen, UserInput};
 use lectern_tui_kit::selection::Selection;
 use lectern_tui_kit::shared::discussion::{Announcements, Role, Threads};
 use lectern_tui_kit::text;
-use ratatui::layout::{Position, Rect};
+use ratatui::layout::Rect;
 use ratatui::text::{Line, Span};
 
 use crate::admin::audit;
-use crate::app::effects::Message;
 use crate::app::model::{Cache, Model};
 use crate::app::program::{Cx, Instructor};
 use crate::assignments::assignment::keys::ASSIGNMENTS_SCOPE;

@@ -4,14 +4,14 @@
 //! The rerun's progress and results are stored on the server, so the user can leave the screen and come back.
 
 use lectern_proto::v1::RerunAction;
-use lectern_tui_kit::action::{Action, Scope};
+use lectern_tui_kit::action::Action;
 use lectern_tui_kit::operation::{LiveData, Ticket};
 use lectern_tui_kit::render_context::{Canvas, RenderContext};
 use lectern_tui_kit::screen::{About, Confirm, Event, Screen, UserInput};
 use lectern_tui_kit::text;
+use lectern_tui_kit::widgets::Part;
 use lectern_tui_kit::widgets::live_table::LiveTable;
 use lectern_tui_kit::widgets::table::{Column, Table, Width};
-use lectern_tui_kit::widgets::{Outcome, Part};
 use ratatui::layout::Rect;
 use ratatui::text::{Line, Span};
 

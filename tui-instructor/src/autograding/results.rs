@@ -4,7 +4,6 @@ use std::cell::Cell;
 use std::collections::HashMap;
 use std::rc::Rc;
 
-use crossterm::event::MouseEvent;
 use lectern_frontend::features::courses::section::InSection;
 use lectern_proto::v1::{self, CheckState};
 use lectern_tui_kit::action::{Action, OPEN, Scope};

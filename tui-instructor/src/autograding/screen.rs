@@ -1,9 +1,8 @@
 //! The screen for an assignment's automatic tests. It shows the tests' settings and the queue. If a test is faulty, the
 //! instructor can stop all tests here.
 
-use crossterm::event::MouseEvent;
 use lectern_proto::v1;
-use lectern_tui_kit::action::{Action, Scope};
+use lectern_tui_kit::action::Action;
 use lectern_tui_kit::operation::{Live, LiveData, Ticket};
 use lectern_tui_kit::render_context::Canvas;
 use lectern_tui_kit::screen::{About, Confirm, Event, Screen};

@@ -3,12 +3,12 @@
 use std::cell::Cell;
 use std::rc::Rc;
 
-use crossterm::event::{MouseEvent, MouseEventKind};
+use crossterm::event::MouseEventKind;
 use lectern_client::WatchItem;
 use lectern_frontend::features::coursework::assignment::class_due_at_ms;
 use lectern_frontend::features::messages::notification;
 use lectern_proto::v1;
-use lectern_tui_kit::action::{Action, OPEN, REFRESH, Scope, panel_index};
+use lectern_tui_kit::action::{Action, OPEN, REFRESH, panel_index};
 use lectern_tui_kit::operation::{Live, LiveData};
 use lectern_tui_kit::program::concerns;
 use lectern_tui_kit::remote::RequestId;

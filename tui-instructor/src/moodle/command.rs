@@ -106,7 +106,7 @@ fn describe_link(course: &str, state: &LinkState) -> String {
         return format!("{}\nThen run: sync link {course} --address 'URL' --client-id ID", instructions(state));
     };
 
-    let trust = if tool.ca.is_some() { "your campus's certificate" } else { "public certificate authorities" };
+    let trust = if tool.ca.is_some() { "your campus's certificate" } else { "this computer's certificate authorities" };
     let facts = [
         format!("{course} is linked to {}", tool.address),
         format!("Client ID: {}", text::clean(&tool.client_id)),

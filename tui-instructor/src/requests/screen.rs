@@ -9,7 +9,6 @@ use lectern_tui_kit::render_context::{Canvas, RenderContext};
 use lectern_tui_kit::screen::Screen;
 use lectern_tui_kit::selection::Selection;
 use lectern_tui_kit::shared::discussion;
-use lectern_tui_kit::text;
 use lectern_tui_kit::widgets::live_table::LiveTable;
 use lectern_tui_kit::widgets::preview::Preview;
 use lectern_tui_kit::widgets::table::{Column, Table, Width};

@@ -1,18 +1,16 @@
 //! The screen that shows how a change to the grading rules affects grades, and asks the user to confirm the change.
 
-use lectern_tui_kit::action::{Action, BACK, Scope};
-use lectern_tui_kit::remote::RequestId;
+use lectern_tui_kit::action::{Action, BACK};
 use lectern_tui_kit::render_context::Canvas;
 use lectern_tui_kit::screen::{About, Event, Screen, UserInput};
 use lectern_tui_kit::text;
+use lectern_tui_kit::widgets::Part;
 use lectern_tui_kit::widgets::table::{Column, Table, Width};
-use lectern_tui_kit::widgets::{Outcome, Part};
 use ratatui::layout::Rect;
 use ratatui::text::Line;
 
 use super::keys::{ANSWER_NO, ANSWER_YES, CONSENT_SCOPE};
 use super::review::{self, Row};
-use crate::app::effects::Message;
 use crate::app::model::Model;
 use crate::app::program::{Cx, Instructor};
 use crate::rule_change::{Answer, Prompt};

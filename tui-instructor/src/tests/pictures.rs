@@ -17,8 +17,6 @@ use crate::app::program::Instructor;
 use crate::home::screen::HomeScreen;
 use crate::quizzes::quiz::screen::QuizScreen;
 
-const SIZES: [(u16, u16); 3] = [(80, 24), (120, 40), (40, 12)];
-
 /// The screen states to snapshot, each with the cluster behaviour that produces it.
 const STATES: [(&str, Scenario); 4] =
     [("loading", Scenario::Silent), ("empty", Scenario::Empty), ("ready", Scenario::Busy), ("failed", Scenario::Down)];
@@ -59,9 +57,8 @@ fn with_rubric() -> Fake {
 /// Renders the screen at each size and compares it with the snapshot called `name`.
 fn check_snapshot(name: &str, mut program: Harness<Instructor>) {
     let mut text = String::new();
-    for size in SIZES {
-        program.size = size;
-        let _ = writeln!(text, "=== {}x{} ===\n{}", size.0, size.1, program.picture());
+    for (size, picture) in program.pictures() {
+        let _ = writeln!(text, "=== {size} ===\n{picture}");
     }
     insta::with_settings!({ omit_expression => true, prepend_module_to_snapshot => false }, {
         insta::assert_snapshot!(name, text);

@@ -1,8 +1,6 @@
 //! A generic screen that shows one item in full, optionally with actions such as deciding a request.
 
-use crossterm::event::MouseEvent;
 use lectern_tui_kit::action::{Action, Scope};
-use lectern_tui_kit::remote::RequestId;
 use lectern_tui_kit::render_context::Canvas;
 use lectern_tui_kit::screen::{About, Screen};
 use lectern_tui_kit::text;
@@ -14,7 +12,6 @@ use ratatui::text::Line;
 use super::keys::DETAIL_SCOPE;
 use super::labels;
 use crate::app::FormScreen;
-use crate::app::effects::Message;
 use crate::app::model::Model;
 use crate::app::program::{Cx, Instructor};
 

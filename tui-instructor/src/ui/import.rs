@@ -5,7 +5,7 @@ use std::path::PathBuf;
 
 use lectern_client::Reason;
 use lectern_proto::v1;
-use lectern_tui_kit::action::{Action, Scope};
+use lectern_tui_kit::action::Action;
 use lectern_tui_kit::operation::{Change, Query, Ticket};
 use lectern_tui_kit::remote::Failure;
 use lectern_tui_kit::render_context::Canvas;

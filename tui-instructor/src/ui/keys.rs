@@ -1,10 +1,7 @@
 //! The actions and key bindings that several features share.
 
-use lectern_tui_kit::action::{
-    Action, EDITING, FORM, Group, LIST, NEXT_FIELD, PREVIOUS_FIELD, READER_MOVES, ROWS, SEND, Scope,
-};
+use lectern_tui_kit::action::{Action, Group, LIST, READER_MOVES, ROWS, Scope};
 use lectern_tui_kit::shared::{discussion, search};
-use lectern_tui_kit::widgets::file_picker::PICKER;
 
 /// Filters a list of students by course section. Each press selects the next section, and finally all students again.
 pub const SECTION_FILTER: Action =

@@ -174,7 +174,7 @@ impl Finding {
 
     fn text(&self) -> String {
         let remedy = (!self.remedy.is_empty()).then(|| format!("Remedy: {}", self.remedy));
-        let wrap = |part: &String| text::wrapped(part, Some(WIDTH - INDENT));
+        let wrap = |part: &String| text::wrapped(&text::clean(part), Some(WIDTH - INDENT));
         let body = [&self.message].into_iter().chain(&remedy).map(wrap).collect::<Vec<_>>().join("\n");
         let body = body.replace('\n', &format!("\n{:INDENT$}", ""));
         format!("{:8}{:14}{body}", self.level.name(), self.check)

@@ -221,11 +221,11 @@ impl EventKind {
             Self::FirstResponse => "connected".into(),
             Self::Restarted => "restarted".into(),
             Self::VersionChanged { now, before } => {
-                format!("version changed from {} to {}", before, now)
+                format!("version changed from {} to {}", text::clean(before), text::clean(now))
             }
             Self::Notice(notice) => text::clean(notice.strip_prefix("this node's ").unwrap_or(notice)),
             Self::NoticeCleared(notice) if notice.starts_with("this node's clock") => "clock verified".into(),
-            Self::NoticeCleared(notice) => format!("resolved ({})", notice),
+            Self::NoticeCleared(notice) => format!("resolved ({})", text::clean(notice)),
             Self::Behind(entries) => format!("{entries} entries behind"),
             Self::CaughtUp => "caught up".into(),
             Self::SendingSnapshot { to, bytes } => format!("sending node {to} a snapshot of {}", text::size(*bytes)),

@@ -28,7 +28,7 @@ pub fn headline(live: &Live, ctx: &RenderContext) -> (String, Style) {
         return ("Connecting …".into(), theme.dim);
     }
     if health.is_offline() {
-        let why = live.first_problem().map(|(address, problem)| format!("{}: {}", address, problem));
+        let why = live.first_problem().map(|(address, problem)| format!("{address}: {problem}"));
         return (format!("No node is reachable ({}). Retrying.", why.unwrap_or_default()), theme.bad);
     }
 

@@ -180,7 +180,7 @@ fn headline(row: &Row, ctx: &RenderContext) -> (String, ratatui::style::Style) {
                 Some(_) => format!("Last seen: {}", labels::answered(row, ctx.now_ms)),
                 None => "Not seen since the monitor started".into(),
             };
-            let message = format!("{name} is unreachable: {}. {seen}", problem);
+            let message = format!("{name} is unreachable: {problem}. {seen}");
             (sentence(&message), theme.bad)
         }
         (None, Some(term)) if row.is_leader => {

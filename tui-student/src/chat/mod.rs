@@ -282,7 +282,7 @@ impl Screen<Student> for Chat {
 
     fn on(&mut self, event: Event<'_, Student>, cx: &mut Cx<'_, Student>) {
         match event {
-            Event::Beside(subject) => self.follow_subject(subject, cx),
+            Event::Beside(subject) => self.follow_subject(subject.cloned(), cx),
             Event::Answered => self.on_answers(cx),
             Event::Confirmed(confirmation) => {
                 if let Some((_, change)) = self.unconfirmed.take_if(|(waiting, _)| *waiting == confirmation) {
@@ -295,7 +295,7 @@ impl Screen<Student> for Chat {
                 match (message, &mut self.dialogue) {
                     (discussion::Message::Changed(result), _) => self.on_sent(request, result, cx),
                     (discussion::Message::Tutor(update), Some(dialogue)) => {
-                        dialogue.on_tutor_update(request, update, cx)
+                        dialogue.on_tutor_update(request, update, cx);
                     }
                     _ => {}
                 }

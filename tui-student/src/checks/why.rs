@@ -119,7 +119,7 @@ pub async fn run(args: WhyArgs, session: &Session) -> Result<()> {
     let names: Vec<&str> = failed.iter().map(|it| &*it.name).collect();
     let value =
         json!({"attempt": found.attempt, "test": test.name, "failed_tests": names, "diagnosis": to_json(&diagnosis)});
-    session.show(value, || format!("{}\n\n{}", found.heading(), diagnosis.to_string()))?;
+    session.show(value, || format!("{}\n\n{}", found.heading(), diagnosis))?;
     if !session.is_json() {
         let others = list(failed.iter().copied().filter(|it| it.name != test.name));
         let others =

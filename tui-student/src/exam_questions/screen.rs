@@ -7,7 +7,6 @@ use lectern_tui_kit::list_screen::{ListScreen, Listing, Rows};
 use lectern_tui_kit::operation::Job;
 use lectern_tui_kit::screen::Cx;
 use lectern_tui_kit::shared::discussion::{Role, ThreadScreen, WriteScreen};
-use lectern_tui_kit::text;
 use lectern_tui_kit::widgets::live_table::LiveTable;
 use lectern_tui_kit::widgets::table::{Column, Table, Width};
 use ratatui::text::Line;

@@ -62,7 +62,7 @@ async fn mirror(
 
 fn files(course_info: &v1::Course, modules: &[v1::Module], materials: &[v1::Material]) -> Vec<MirrorFile> {
     let mut files = Vec::new();
-    let mut index = format!("# {}\n", course_info.title);
+    let mut index = format!("# {}\n", text::clean(&course_info.title));
     let bytes =
         |path: &str, text: &str| MirrorFile { path: path.into(), content: Content::Bytes(text.as_bytes().into()) };
     if !course_info.syllabus.is_empty() {

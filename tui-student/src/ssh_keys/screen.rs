@@ -7,7 +7,6 @@ use lectern_tui_kit::form_screen::{FieldError, FormScreen};
 use lectern_tui_kit::list_screen::Listing;
 use lectern_tui_kit::operation::{Job, Ticket};
 use lectern_tui_kit::screen::{Confirm, Cx};
-use lectern_tui_kit::text;
 use lectern_tui_kit::widgets::form::{Field, Form};
 use lectern_tui_kit::widgets::live_table::LiveTable;
 use lectern_tui_kit::widgets::table::{Column, Table, Width};
@@ -89,7 +88,7 @@ impl Listing<Student> for Keys {
 }
 
 /// Asks for a public key.
-fn add_form() -> FormScreen<Student> {
+pub(crate) fn add_form() -> FormScreen<Student> {
     let form = Form::new([Field::text("key", "Key").required()]);
     let screen = FormScreen::new("Add an ssh key", "the key", form, |form| {
         let request = add_key_request(&form.text("key"), String::new());

@@ -61,6 +61,7 @@ fn every_form_obeys_the_rules() {
     walk.visit("extension", true, || open(crate::extensions::screen::form(&assignment)));
     walk.visit("help queue", true, || crate::help_queue::tests::at_home(None, "o"));
     walk.visit("seat", false, || open(crate::help_queue::form::TicketForm::moving("cs101", "window")));
+    walk.visit("ssh key", true, || open(crate::ssh_keys::screen::add_form()));
     walk.finish(&Path::new(env!("CARGO_MANIFEST_DIR")).join("src"));
 }
 

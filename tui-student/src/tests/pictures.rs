@@ -47,8 +47,6 @@ use crate::submit::sending::Progress;
 use crate::tests::server::WithEffects;
 use crate::ui::source::{Document, SourceScreen};
 
-const SIZES: [(u16, u16); 3] = [(80, 24), (120, 40), (40, 12)];
-
 pub fn model() -> Model {
     Model::new(account::State::signed_in("zoe"))
 }
@@ -58,9 +56,8 @@ pub fn model() -> Model {
 pub fn snapshot(name: &str, make: impl Fn(RenderContext) -> Harness<Student>) {
     let mut text = String::new();
     let mut harness = make(RenderContext::new(ThemeName::Dark, false));
-    for size in SIZES {
-        harness.size = size;
-        let _ = writeln!(text, "══ {}x{}\n{}", size.0, size.1, harness.picture());
+    for (size, picture) in harness.pictures() {
+        let _ = writeln!(text, "══ {size}\n{picture}");
     }
     let plain = make(RenderContext::new(ThemeName::Mono, true));
     let _ = writeln!(text, "══ 80x24 plain\n{}", plain.screen());

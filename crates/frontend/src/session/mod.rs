@@ -27,6 +27,7 @@
 
 pub mod args;
 mod command_line;
+mod connection;
 pub mod guest;
 pub mod input;
 pub mod operation;
@@ -36,19 +37,18 @@ pub mod pages;
 pub mod progress;
 mod review;
 mod screen_link;
-mod session;
 pub mod waiting;
 
 use std::future::Future;
 use std::process::ExitCode;
 
 pub use command_line::{no_subcommand, parse, parse_or_complete};
+pub use connection::{Connected, EndpointTracker, Session};
 pub use lectern_client::ClientError as Error;
 pub use operation::{All, Change, Query};
 pub use optional_read::{OptionalRead, could_not_read};
 pub use review::{Review, Reviewer};
 pub use screen_link::{Observer, RetryMemory};
-pub use session::{Connected, EndpointTracker, Session};
 
 use args::GlobalArgs;
 

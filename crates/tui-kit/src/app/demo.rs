@@ -222,7 +222,7 @@ impl<P: Program> App<P> {
             Failover::Ended(result) => (result, theme.good),
             Failover::Idle | Failover::Requested => return self.view_hints(badge(" Try "), area, canvas),
         };
-        let status = Span::styled(format!(" {}", status), style);
+        let status = Span::styled(format!(" {status}"), style);
         canvas.line(area, Line::from(vec![badge(" Demo "), status]));
     }
 

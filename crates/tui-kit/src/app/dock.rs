@@ -88,7 +88,7 @@ impl<P: Program> App<P> {
             }
             top
         });
-        self.with_screen(id, |screen, cx| screen.send(Event::Beside(subject), cx));
+        self.with_screen(id, |screen, cx| screen.send(Event::Beside(subject.as_ref()), cx));
     }
 
     /// Splits `area` between the top screen and the dock. Without room for both, the focused one gets all of it. So it

@@ -316,7 +316,7 @@ fn overlay_keys(overlay: &Overlay) -> Vec<(&str, &str)> {
 fn view_keys(area: Rect, keys: Vec<(&str, &str)>, canvas: &mut Canvas<'_>) {
     let theme = canvas.ctx.theme;
     let spans = keys.into_iter().flat_map(|(key, label)| {
-        [Span::styled(key.to_owned(), theme.key), Span::styled(format!(" {}  ", label), theme.bar)]
+        [Span::styled(key.to_owned(), theme.key), Span::styled(format!(" {label}  "), theme.bar)]
     });
     canvas.line(area, spans.collect::<Line<'_>>());
 }

@@ -43,7 +43,7 @@ pub enum Event<'a, P: Program> {
     /// text that quitting would discard.
     Terminating,
     /// Tells the docked screen what is beside it, after every input.
-    Beside(Option<Subject>),
+    Beside(Option<&'a Subject>),
     /// Tells a banner which screen is on top, after every input.
     Above(&'static Scope),
 }
@@ -64,7 +64,7 @@ impl<P: Program> Clone for Event<'_, P> {
             Self::Woke => Self::Woke,
             Self::Quit => Self::Quit,
             Self::Terminating => Self::Terminating,
-            Self::Beside(subject) => Self::Beside(subject.clone()),
+            Self::Beside(subject) => Self::Beside(*subject),
             Self::Above(scope) => Self::Above(scope),
         }
     }

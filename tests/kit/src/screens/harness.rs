@@ -314,6 +314,26 @@ impl<P: Program> Harness<P> {
         text
     }
 
+    /// Draws the screen in three sizes, and returns each size as `80x24` with its picture. The largest is left out if it
+    /// only has more room around the same words, apart from the key bar.
+    pub fn pictures(&mut self) -> Vec<(String, String)> {
+        let mut pictures = Vec::new();
+        let mut previous_words = Vec::new();
+        for size in [(80, 24), (120, 40), (40, 12)] {
+            self.size = size;
+            let screen = self.screen();
+            let above_keys = screen.trim_end().rsplit_once('\n').map_or("", |(above, _)| above);
+            let words = above_keys.split(|c: char| !c.is_alphanumeric()).filter(|word| !word.is_empty());
+            let words: Vec<String> = words.map(str::to_owned).collect();
+
+            if size != (120, 40) || words != previous_words {
+                pictures.push((format!("{}x{}", size.0, size.1), self.picture()));
+            }
+            previous_words = words;
+        }
+        pictures
+    }
+
     /// Returns an SVG screenshot for the guides.
     pub fn svg(&self, scheme: &Scheme) -> String {
         let (buf, cursor) = self.draw();

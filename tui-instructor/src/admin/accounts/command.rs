@@ -9,7 +9,7 @@ use lectern_proto::v1;
 use serde_json::json;
 
 use super::args::{AccountCommand, CreateAccountArgs, UpdateAccountArgs};
-use super::{Accounts, format_rights, import, state_label};
+use super::{format_rights, import, state_label};
 use crate::admin::{codes, links};
 use crate::app::cli::ReasonArg;
 use crate::ui::deleted_work;

@@ -10,8 +10,7 @@ pub mod screen;
 pub mod tests;
 
 use lectern_frontend::session::All;
-use lectern_frontend::session::{Query, Result, Session};
-use lectern_proto::v1::{self, EventKind};
+use lectern_proto::v1::{self};
 
 /// The server's accounts.
 pub type Accounts = All<v1::ListUsersRequest>;

@@ -1,7 +1,7 @@
 //! The screen that shows newly issued one-time codes. The codes can't be displayed again later.
 
 use lectern_proto::v1;
-use lectern_tui_kit::action::{Action, Scope};
+use lectern_tui_kit::action::Action;
 use lectern_tui_kit::render_context::Canvas;
 use lectern_tui_kit::screen::{About, Confirm, KitWork, Screen, Tone, Unsaved};
 use lectern_tui_kit::text;

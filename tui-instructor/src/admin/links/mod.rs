@@ -9,9 +9,8 @@ pub mod tests;
 
 use lectern_frontend::features::json;
 use lectern_frontend::session::All;
-use lectern_frontend::session::{Query, Result, Session};
 use lectern_frontend::text;
-use lectern_proto::v1::{self, EventKind};
+use lectern_proto::v1::{self};
 
 /// All links between accounts and identity providers.
 pub type Links = All<v1::ListLinksRequest>;

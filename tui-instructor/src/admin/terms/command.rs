@@ -8,7 +8,7 @@ use lectern_tui_kit::widgets::table;
 use serde_json::json;
 
 use super::args::{TermCommand, TermDates};
-use super::screen::columns;
+use super::columns::columns;
 use super::{Terms, delete};
 use crate::ui::dates;
 

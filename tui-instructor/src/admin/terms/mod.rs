@@ -1,6 +1,7 @@
 //! The academic terms that all courses share.
 
 pub mod args;
+mod columns;
 pub mod command;
 pub mod keys;
 pub mod screen;
@@ -8,8 +9,7 @@ pub mod screen;
 pub mod tests;
 
 use lectern_frontend::session::All;
-use lectern_frontend::session::{Query, Result, Session};
-use lectern_proto::v1::{self, EventKind};
+use lectern_proto::v1::{self};
 
 /// All academic terms.
 pub type Terms = All<v1::ListTermsRequest>;

@@ -1,5 +1,6 @@
 //! The list of academic terms, and the form with which administrators add and edit them.
 
+use super::columns::columns;
 use lectern_frontend::text::zone;
 use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, OPEN, Scope};
@@ -90,17 +91,4 @@ fn form(term: Option<&v1::Term>) -> FormScreen {
 
 fn timing(term: &v1::Term, now_ms: i64) -> Timing {
     Timing { is_finished: term.ends_at_ms.is_some_and(|end| end < now_ms), date_ms: term.ends_at_ms }
-}
-
-pub(super) fn columns() -> Vec<Column<v1::Term>> {
-    type Row = v1::Term;
-    vec![
-        Column::new("term", Width::Fill(1), |term: &Row, _| Line::raw(term.name.clone()))
-            .sorted_by(|a, b| a.name.cmp(&b.name)),
-        Column::new("starts", Width::Fixed(18), |term: &Row, ctx| Line::raw(ctx.optional_time(term.starts_at_ms)))
-            .sorted_by(|a, b| a.starts_at_ms.cmp(&b.starts_at_ms)),
-        Column::new("ends", Width::Fixed(18), |term: &Row, ctx| Line::raw(ctx.optional_time(term.ends_at_ms)))
-            .drop_order(1)
-            .sorted_by(|a, b| a.ends_at_ms.cmp(&b.ends_at_ms)),
-    ]
 }

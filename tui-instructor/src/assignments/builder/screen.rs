@@ -1,9 +1,8 @@
 //! The builder's screen: the outline of an assignment beside the student's view.
 
-use crossterm::event::MouseEvent;
 use lectern_frontend::session::args::AssignmentRef;
 use lectern_proto::v1;
-use lectern_tui_kit::action::{Action, OPEN, Scope};
+use lectern_tui_kit::action::{Action, OPEN};
 use lectern_tui_kit::operation::{Live, LiveData, Ticket};
 use lectern_tui_kit::render_context::{Canvas, RenderContext};
 use lectern_tui_kit::screen::{About, Confirm, Event, Screen, UserInput};

@@ -1,10 +1,9 @@
 //! An assignment's page and a quiz's questions, as students see them.
 
-use crossterm::event::MouseEvent;
 use lectern_frontend::features::coursework::assignment;
 use lectern_frontend::features::grading::rubric;
 use lectern_frontend::features::quizzes::quiz;
-use lectern_tui_kit::action::{Action, Scope};
+use lectern_tui_kit::action::Action;
 use lectern_tui_kit::render_context::{Canvas, RenderContext};
 use lectern_tui_kit::screen::{About, Screen, UserInput};
 use lectern_tui_kit::text;

@@ -1,6 +1,5 @@
 //! The screen for a trial attempt. It has the widgets and keys of the student's screen.
 
-use crossterm::event::MouseEvent;
 use lectern_proto::v1::{self, Answer, ItemKind};
 use lectern_tui_kit::action::{Action, BACK, BOTTOM, DOWN, EDITING, Scope, TOP, UP};
 use lectern_tui_kit::quiz::actions::{

@@ -48,6 +48,6 @@ mod tests {
         let [single, variants] = &old_keys.notes("cs101")[..] else { panic!("expected two notes") };
 
         assert!(single.contains("quiz regrade cs101/quiz1 1 --new-key"), "{single}");
-        assert!(variants.contains("quiz regrade cs101/quiz1 --topic 'sums' --new-key"), "{variants}");
+        assert!(variants.contains("quiz regrade cs101/quiz1 --topic sums --new-key"), "{variants}");
     }
 }

@@ -13,7 +13,7 @@ use serde_json::json;
 
 use super::args::MaterialCommand;
 use super::module_args::ModuleCommand;
-use super::{Add, Modules, NO_OPENINGS, Openings, Update, delete, delete_module, file_stem};
+use super::{Add, Modules, NO_OPENINGS, Update, delete, delete_module, file_stem};
 use crate::ui::dates;
 
 pub async fn module(command: ModuleCommand, session: &Session) -> Result<()> {
@@ -138,7 +138,7 @@ async fn find_module(course: &CourseArg, name: &str, session: &Session) -> Resul
     if name.is_empty() {
         return Ok(String::new());
     }
-    let modules = Modules::of(&course).run(session).await?;
+    let modules = Modules::of(course).run(session).await?;
     let found = modules.into_iter().find(|module| module.name == name || module.module_id == name);
     found
         .map(|module| module.module_id)

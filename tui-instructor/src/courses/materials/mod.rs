@@ -19,9 +19,9 @@ use lectern_frontend::bundle::VISIBILITY_FILE;
 use lectern_frontend::features::courses::material::{self, path_of, replacement};
 use lectern_frontend::session::All;
 use lectern_frontend::session::args::AssignmentRef;
-use lectern_frontend::session::{Change, Error, Query, Result, Session};
+use lectern_frontend::session::{Change, Error, Result, Session};
 use lectern_proto::NEVER;
-use lectern_proto::v1::{self, EventKind};
+use lectern_proto::v1::{self};
 
 use crate::gate::hidden_tests::may_have_tests;
 use crate::gate::{self, Destination, File, Gate};

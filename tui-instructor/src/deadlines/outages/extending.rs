@@ -3,7 +3,7 @@
 
 use lectern_client::Reason;
 use lectern_proto::v1;
-use lectern_tui_kit::action::{Action, REFRESH, Scope};
+use lectern_tui_kit::action::{Action, REFRESH};
 use lectern_tui_kit::operation::{LiveData, Ticket};
 use lectern_tui_kit::render_context::{Canvas, RenderContext};
 use lectern_tui_kit::screen::{About, Confirm, Event, Screen, Tone, Unsaved};

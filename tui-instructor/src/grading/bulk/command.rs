@@ -178,7 +178,7 @@ fn points(score: Option<i64>) -> String {
 }
 
 async fn list(course: &CourseArg, session: &Session) -> Result<()> {
-    let changes = PastChanges::of(&course).run(session).await?;
+    let changes = PastChanges::of(course).run(session).await?;
     let value = changes.iter().map(|change| {
         json!({
             "id": change.change_id, "at": rfc3339(change.at_ms), "actor": json::person(change.actor.as_ref()),

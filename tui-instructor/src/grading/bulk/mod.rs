@@ -16,7 +16,7 @@ use lectern_frontend::session::{Change, Error, Query, Result, Session};
 use lectern_proto::v1::change_grades_request::What;
 use lectern_proto::v1::grade_rule::How;
 use lectern_proto::v1::score_write::Request;
-use lectern_proto::v1::{self, EventKind};
+use lectern_proto::v1::{self};
 
 use crate::rule_change::ScoreReview;
 use choices::Controls;

@@ -8,7 +8,6 @@ use lectern_tui_kit::action::{Action, OPEN, Scope};
 use lectern_tui_kit::list_screen::Listing;
 use lectern_tui_kit::operation::Ticket;
 use lectern_tui_kit::screen::Confirm;
-use lectern_tui_kit::text;
 use lectern_tui_kit::widgets::live_table::LiveTable;
 use lectern_tui_kit::widgets::table::{Column, Table, Width};
 use ratatui::text::Line;

@@ -5,7 +5,6 @@ use lectern_frontend::features::grading::score_parts::ScoreParts;
 use lectern_frontend::text::format::{parse_points, points, regrade_state};
 use lectern_proto::v1;
 use lectern_tui_kit::screen::Tone;
-use lectern_tui_kit::text;
 use lectern_tui_kit::widgets::form::{Field, Form, Kind};
 
 use super::{Decide, Decision, RegradeRequests, open_regrade, reassign};

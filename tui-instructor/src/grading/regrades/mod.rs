@@ -9,9 +9,9 @@ pub mod page;
 pub mod tests;
 
 use lectern_frontend::session::All;
-use lectern_frontend::session::{Change, Query, Result, Session};
+use lectern_frontend::session::{Change, Result, Session};
 use lectern_frontend::text::format::regrade_state;
-use lectern_proto::v1::{self, EventKind};
+use lectern_proto::v1::{self};
 
 /// A course's regrade requests, including decided ones.
 pub type RegradeRequests = All<v1::ListRegradesRequest>;

@@ -2,19 +2,18 @@
 
 use std::collections::VecDeque;
 
-use crossterm::event::MouseEvent;
 use lectern_frontend::features::grading::regrade::{scores, team};
 use lectern_frontend::features::messages::threads::ThreadMessages;
 use lectern_frontend::text::format::regrade_state;
 use lectern_proto::v1;
-use lectern_tui_kit::action::{Action, BACK, REFRESH, Scope};
+use lectern_tui_kit::action::{Action, BACK, REFRESH};
 use lectern_tui_kit::operation::{Live, LiveData};
 use lectern_tui_kit::render_context::{Canvas, RenderContext};
-use lectern_tui_kit::screen::{About, Children, Event, Screen, Unsaved, UserInput};
+use lectern_tui_kit::screen::{About, Children, Event, Screen, UserInput};
 use lectern_tui_kit::selection::Selection;
 use lectern_tui_kit::shared::discussion::{Role, ThreadScreen};
 use lectern_tui_kit::widgets::scroll::Scroll;
-use lectern_tui_kit::widgets::{Outcome, Part, markdown};
+use lectern_tui_kit::widgets::{Part, markdown};
 use lectern_tui_kit::{placeholders, text};
 use ratatui::layout::{Constraint, Layout, Rect};
 use ratatui::text::Line;
@@ -22,7 +21,6 @@ use ratatui::text::Line;
 use super::form::{decision_form, reassign_form};
 use super::keys::{DENY, GRADE, GRANT, NEXT_REQUEST, OTHER_PANEL, REASSIGN, REGRADE_SCOPE, REPLY};
 use super::{decided_reason, open_regrade};
-use crate::app::FormScreen;
 use crate::app::model::AssignmentRef;
 use crate::app::{Cx, Instructor, Model};
 use crate::grading::marking::keys::NEXT_PART;

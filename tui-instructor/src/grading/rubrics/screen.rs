@@ -1,14 +1,11 @@
 //! The screen that shows an assignment's rubric.
 
-use crossterm::event::MouseEvent;
 use lectern_course::questions::read_rubric;
 use lectern_frontend::features::grading::rubric;
 use lectern_frontend::session::args::AssignmentRef;
 use lectern_proto::v1;
-use lectern_tui_kit::action::{Action, Scope};
+use lectern_tui_kit::action::Action;
 use lectern_tui_kit::operation::{Live, LiveData, Ticket};
-use lectern_tui_kit::program::KitAnswer;
-use lectern_tui_kit::remote::RequestId;
 use lectern_tui_kit::render_context::Canvas;
 use lectern_tui_kit::screen::{About, Confirm, Event, Screen, Tone, Unsaved, UserInput};
 use lectern_tui_kit::selection::Selection;

@@ -3,8 +3,7 @@
 
 use std::collections::HashSet;
 
-use crossterm::event::MouseEvent;
-use lectern_tui_kit::action::{Action, OPEN, REFRESH, Scope};
+use lectern_tui_kit::action::{Action, OPEN, REFRESH};
 use lectern_tui_kit::operation::{Live, LiveData};
 use lectern_tui_kit::overflow::AtMost as _;
 use lectern_tui_kit::render_context::{Canvas, RenderContext};

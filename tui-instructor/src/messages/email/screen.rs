@@ -1,7 +1,7 @@
 //! The screen that shows who gets an email, and hands their addresses to the user's mail program.
 
 use lectern_proto::v1;
-use lectern_tui_kit::action::{Action, Scope};
+use lectern_tui_kit::action::Action;
 use lectern_tui_kit::operation::LiveData;
 use lectern_tui_kit::program::KitAnswer;
 use lectern_tui_kit::remote::RequestId;
@@ -9,9 +9,9 @@ use lectern_tui_kit::render_context::{Canvas, RenderContext};
 use lectern_tui_kit::screen::{About, Event, KitWork, Screen, Tone, UserInput};
 use lectern_tui_kit::selection::Selection;
 use lectern_tui_kit::text;
+use lectern_tui_kit::widgets::Part;
 use lectern_tui_kit::widgets::live_table::LiveTable;
 use lectern_tui_kit::widgets::table::{Column, Table, Width};
-use lectern_tui_kit::widgets::{Outcome, Part};
 use ratatui::layout::Rect;
 use ratatui::text::{Line, Span};
 

@@ -3,14 +3,12 @@
 use lectern_frontend::features::json;
 use lectern_frontend::features::messages::tutor::answer_labels;
 use lectern_frontend::session::{Query as _, Result, Session, input};
-use lectern_frontend::text;
-use lectern_frontend::text::table::{cut, keep};
 use lectern_proto::v1;
 use lectern_tui_kit::widgets::table;
 use serde_json::{Value, json};
 
 use super::args::TutorCommand;
-use super::screen::columns;
+use super::columns::columns;
 use super::{Difficulties, NOBODY_STUCK, Persona, Preview, Row, preview_text};
 
 pub async fn run(command: TutorCommand, session: &Session) -> Result<()> {

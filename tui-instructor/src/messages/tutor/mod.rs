@@ -2,6 +2,7 @@
 
 pub mod args;
 mod chats;
+mod columns;
 pub mod command;
 pub mod keys;
 pub mod preview;

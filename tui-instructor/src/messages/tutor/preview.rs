@@ -1,9 +1,8 @@
 //! The screen that shows the tutor's answers to a weak and a strong student.
 
-use crossterm::event::MouseEvent;
 use lectern_frontend::features::messages::tutor::answer_labels;
 use lectern_proto::v1;
-use lectern_tui_kit::action::{Action, Scope};
+use lectern_tui_kit::action::Action;
 use lectern_tui_kit::operation::Ticket;
 use lectern_tui_kit::remote::Failure;
 use lectern_tui_kit::render_context::Canvas;

@@ -1,5 +1,6 @@
 //! The list of what a class is stuck on: topics, failed tests, and the questions that no page answers.
 
+use super::columns::columns;
 use lectern_frontend::session::args::AssignmentRef;
 use lectern_tui_kit::action::{Action, OPEN, Scope};
 use lectern_tui_kit::list_screen::{ListScreen, Listing};
@@ -18,7 +19,6 @@ use crate::quizzes::mastery::stuck_screen;
 use crate::results::failing::{self, Attempt, Failing};
 
 const DAY_MS: i64 = 86_400_000;
-const METER_WIDTH: u8 = 6;
 
 /// Returns the screen for the course with this slug.
 pub fn list(course: &str) -> impl Screen<Instructor> + use<> {
@@ -86,24 +86,4 @@ impl Listing<Instructor> for List {
         }
         true
     }
-}
-
-pub(super) fn columns() -> Vec<Column<Row>> {
-    vec![
-        Column::new("kind", Width::Fixed(11), |row: &Row, ctx| Line::styled(row.kind(), ctx.theme.dim)),
-        Column::new("stuck on", Width::Fill(1), |row: &Row, _| Line::raw(row.subject())).min_width(16),
-        Column::new("students", Width::Fixed(25), students),
-    ]
-}
-
-fn students(row: &Row, ctx: &RenderContext) -> Line<'static> {
-    let mut spans = Vec::new();
-    if let Row::Test(test) = row
-        && !ctx.is_printed
-    {
-        spans.extend(ctx.meter(test.failing.into(), test.tested.into(), METER_WIDTH, ctx.theme.bad));
-        spans.push(Span::raw(" "));
-    }
-    spans.push(Span::raw(row.students()));
-    Line::from(spans)
 }

@@ -4,7 +4,7 @@ use std::cell::RefCell;
 use std::rc::Rc;
 
 use lectern_frontend::session::args::AssignmentRef;
-use lectern_tui_kit::action::{Action, Scope};
+use lectern_tui_kit::action::Action;
 use lectern_tui_kit::operation::{Live, LiveData, Ticket};
 use lectern_tui_kit::placeholders::draw_load_state;
 use lectern_tui_kit::render_context::{Canvas, RenderContext};

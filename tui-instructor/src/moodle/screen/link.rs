@@ -1,7 +1,6 @@
 //! Shows a course's link to Moodle, or leads through setting it up.
 
-use crossterm::event::MouseEvent;
-use lectern_tui_kit::action::{Action, Scope};
+use lectern_tui_kit::action::Action;
 use lectern_tui_kit::operation::{Live, LiveData};
 use lectern_tui_kit::placeholders::draw_load_state;
 use lectern_tui_kit::render_context::{Canvas, RenderContext};

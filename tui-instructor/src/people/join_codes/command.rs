@@ -4,15 +4,14 @@ use lectern_client::CreatedSecret;
 use lectern_frontend::features::account::revoked_note;
 use lectern_frontend::features::json;
 use lectern_frontend::session::{Change as _, Query as _, Result, Session};
-use lectern_frontend::text::table::{cut, keep, spare};
 use lectern_frontend::text::{self as text, format, zone};
 use lectern_proto::v1;
 use lectern_tui_kit::widgets::table;
 use serde_json::{Value, json};
 
 use super::args::JoinCodeCommand;
-use super::screen::columns;
-use super::{Create, JoinCodes, revoke, state, uses};
+use super::columns::columns;
+use super::{Create, JoinCodes, revoke};
 use crate::ui::dates;
 
 pub async fn run(command: JoinCodeCommand, session: &Session) -> Result<()> {

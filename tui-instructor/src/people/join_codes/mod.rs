@@ -1,6 +1,7 @@
 //! Join codes, with which students enrol themselves.
 
 pub mod args;
+mod columns;
 pub mod command;
 pub mod keys;
 pub mod screen;
@@ -10,7 +11,7 @@ pub mod tests;
 use lectern_client::{CreatedSecret, ListedSecret};
 use lectern_frontend::session::All;
 use lectern_frontend::session::{Change, Query, Result, Session};
-use lectern_proto::v1::{self, EventKind};
+use lectern_proto::v1::{self};
 
 /// A course's join codes, without the codes themselves.
 pub type JoinCodes = All<v1::ListJoinCodesRequest>;

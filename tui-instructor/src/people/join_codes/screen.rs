@@ -3,6 +3,7 @@
 use std::cell::RefCell;
 use std::rc::Rc;
 
+use super::columns::columns;
 use lectern_frontend::features::account::revoked_note;
 use lectern_frontend::text::zone;
 use lectern_proto::v1;
@@ -149,19 +150,4 @@ fn form(course: &str, new_code: Rc<RefCell<Option<NewCode>>>) -> FormScreen {
     })
     .zone(zone::current())
     .note("Anyone with the code can enrol as a student. You see the code only once.")
-}
-
-pub(super) fn columns() -> Vec<Column<v1::JoinCode>> {
-    type Row = v1::JoinCode;
-    let state_cell = |code: &Row, ctx: &RenderContext| {
-        Line::styled(state(code), if code.works { ctx.theme.good } else { ctx.theme.dim })
-    };
-    vec![
-        Column::new("#", Width::Fixed(3), |code: &Row, _| Line::raw(code.number.to_string())).right(),
-        Column::new("label", Width::Fill(1), |code: &Row, _| Line::raw(code.label.clone())).min_width(16),
-        Column::new("section", Width::Fixed(12), |code: &Row, _| Line::raw(code.section.clone())).drop_order(2),
-        Column::new("joined", Width::Fixed(10), |code: &Row, _| Line::raw(uses(code))).right(),
-        Column::new("state", Width::Fixed(7), state_cell),
-        Column::new("until", Width::Fixed(18), |code: &Row, ctx| Line::raw(ctx.time(code.expires_at_ms))).drop_order(1),
-    ]
 }

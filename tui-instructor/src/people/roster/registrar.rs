@@ -684,7 +684,7 @@ mod tests {
         let members = [v1::Enrollment { person, sis_user_id: "s1".into(), ..v1::Enrollment::default() }];
         let notes = |text: &str| renamed_notes(&roster(text, "").people.people, &members, "cs101");
         let message = &notes("user_id,login_id,name\ns1,dan,Dan O'New\n")[0].message;
-        assert!(message.ends_with(r"account edit dora --username 'dan' --name 'Dan O'\''New'"), "{message}");
+        assert!(message.ends_with(r"account edit dora --username dan --name 'Dan O'\''New'"), "{message}");
         assert_eq!(notes("user_id,email\ns1,dora@example.org\n"), []);
     }
 }

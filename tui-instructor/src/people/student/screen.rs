@@ -1,7 +1,7 @@
 //! One student's page: grades, extensions, late days and questions.
 
 use lectern_proto::v1;
-use lectern_tui_kit::action::{Action, OPEN, Scope, panel_index};
+use lectern_tui_kit::action::{Action, OPEN, panel_index};
 use lectern_tui_kit::operation::LiveData;
 use lectern_tui_kit::render_context::{Canvas, RenderContext};
 use lectern_tui_kit::screen::{About, Event, Screen};

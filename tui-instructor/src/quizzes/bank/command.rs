@@ -108,10 +108,11 @@ fn read_items(file: &Path, text: &str) -> Result<Vec<v1::ItemContent>> {
 async fn add_imported(
     course: &CourseArg,
     file: &Path,
-    imported: Imported,
+    mut imported: Imported,
     dry_run: bool,
     session: &Session,
 ) -> Result<()> {
+    let known = import::skip_known(&mut imported, course, session).await?;
     let left_out = imported.left_out();
     let print_notes = || {
         for note in &imported.notes {
@@ -119,7 +120,10 @@ async fn add_imported(
         }
     };
     let items: Vec<v1::ItemContent> = imported.questions.iter().map(|question| question.content.clone()).collect();
-    if items.is_empty() {
+    if known > 0 {
+        output::note(&format!("The bank already has {} of this file.", text::count(known, "question", "questions")));
+    }
+    if items.is_empty() && known == 0 {
         print_notes();
         return Err(Error::local_file(format!(
             "{} contains no question that can be imported; nothing was added",
@@ -147,6 +151,10 @@ async fn add_imported(
         return session.show(value, || format!("# {count} would be added{skipped_suffix}. Nothing was changed."));
     }
     print_notes();
+    if items.is_empty() {
+        return session.show(json!({ "first": 0, "count": 0, "left_out": left_out }), || "Nothing was added.".into());
+    }
+
     let added = super::add(course, items).apply(session).await?;
     let value = json!({ "first": added.first_number, "count": added.count, "left_out": left_out });
     session.show(value, || format!("{}{skipped_suffix}.", added_message(course, added)))

@@ -51,6 +51,21 @@ pub async fn read(
     Ok(imported)
 }
 
+/// Removes the questions that the bank already has, so that importing a file again doubles nothing. Returns their number.
+pub async fn skip_known(imported: &mut Imported, course: &str, session: &Session) -> Result<usize> {
+    let bank = super::Questions::on(super::Shelf::Active, course).run(session).await?;
+    let mut by_prompt: BTreeMap<&str, Vec<&v1::ItemContent>> = BTreeMap::new();
+    for content in bank.iter().filter_map(|item| item.content.as_ref()) {
+        by_prompt.entry(&content.prompt).or_default().push(content);
+    }
+
+    let before = imported.questions.len();
+    imported.questions.retain(|Question { content, .. }| {
+        by_prompt.get(content.prompt.as_str()).is_none_or(|known| !known.contains(&content))
+    });
+    Ok(before - imported.questions.len())
+}
+
 /// Removes from `imported` the questions that the server rejected with `error`, and adds a note for each. Returns
 /// `error` if that error doesn't identify any question.
 fn skip_rejected(imported: &mut Imported, error: Error) -> Result<()> {
@@ -89,9 +104,14 @@ impl Query for PreviewImport {
     const EVENTS: &[EventKind] = &[];
 
     async fn run(&self, session: &Session) -> Result<Self::Output> {
-        let imported = read(&self.course, &self.file, None, &self.topics, self.difficulty, session).await?;
+        let mut imported = read(&self.course, &self.file, None, &self.topics, self.difficulty, session).await?;
+        let known = skip_known(&mut imported, &self.course, session).await?;
         let count = |rows: usize| u32::try_from(rows).unwrap_or(u32::MAX);
-        let counts = vec![(count(imported.questions.len()), "added"), (count(imported.left_out()), "left out")];
+        let counts = vec![
+            (count(imported.questions.len()), "added"),
+            (count(known), "unchanged"),
+            (count(imported.left_out()), "left out"),
+        ];
         let rows = imported.questions.iter().map(question_row).chain(imported.notes.iter().map(note_row)).collect();
         let items = imported.questions.into_iter().map(|question| question.content).collect();
         Ok(Preview { change: super::add(&self.course, items), rows, counts })
@@ -99,6 +119,10 @@ impl Query for PreviewImport {
 }
 
 impl Import for v1::CreateItemsRequest {
+    fn is_empty(&self) -> bool {
+        self.items.is_empty()
+    }
+
     fn finished(added: v1::CreateItemsResponse, cx: &mut Cx<'_>) {
         report(&vec![(added.count, "added")], cx);
     }

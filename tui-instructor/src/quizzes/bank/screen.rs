@@ -4,11 +4,9 @@ use std::collections::BTreeMap;
 
 use lectern_course::questions::{read_items, write_items};
 use lectern_proto::v1;
-use lectern_tui_kit::action::{Action, DOWN, OPEN, Scope};
+use lectern_tui_kit::action::{Action, DOWN, OPEN};
 use lectern_tui_kit::operation::{LiveData, Ticket};
 use lectern_tui_kit::previews::{ListShape, Previews};
-use lectern_tui_kit::program::KitAnswer;
-use lectern_tui_kit::remote::RequestId;
 use lectern_tui_kit::render_context::Canvas;
 use lectern_tui_kit::screen::{About, Confirm, Event, Screen, Tone, Unsaved};
 use lectern_tui_kit::text;

@@ -5,7 +5,6 @@ use lectern_tui_kit::action::{Action, OPEN, Scope};
 use lectern_tui_kit::list_screen::{ListScreen, Listing};
 use lectern_tui_kit::render_context::RenderContext;
 use lectern_tui_kit::screen::Screen;
-use lectern_tui_kit::text;
 use lectern_tui_kit::widgets::live_table::LiveTable;
 use lectern_tui_kit::widgets::table::{Column, Table, Width};
 use ratatui::text::{Line, Span};

@@ -5,7 +5,6 @@ use lectern_tui_kit::list_screen::{ListScreen, Listing};
 use lectern_tui_kit::render_context::Canvas;
 use lectern_tui_kit::screen::Screen;
 use lectern_tui_kit::selection::Selection;
-use lectern_tui_kit::text;
 use lectern_tui_kit::widgets::live_table::LiveTable;
 use lectern_tui_kit::widgets::table::{Column, Table, Width};
 use ratatui::layout::Rect;

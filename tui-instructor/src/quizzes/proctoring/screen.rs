@@ -1,16 +1,13 @@
 //! The live view of a quiz or exam: who has started, and their time left. Staff add time, and end or reopen attempts.
 
-use lectern_client::WatchItem;
 use lectern_frontend::session::args::AssignmentRef;
 use lectern_proto::v1::{self, EventKind, ExamineeSelection, ExamineeState};
-use lectern_tui_kit::action::{Action, Scope};
+use lectern_tui_kit::action::Action;
 use lectern_tui_kit::operation::LiveData;
 use lectern_tui_kit::program::concerns;
-use lectern_tui_kit::remote::RequestId;
 use lectern_tui_kit::render_context::Canvas;
 use lectern_tui_kit::screen::{About, Event, Screen};
 use lectern_tui_kit::selection::Selection;
-use lectern_tui_kit::text;
 use lectern_tui_kit::widgets::Part;
 use lectern_tui_kit::widgets::live_table::LiveTable;
 use lectern_tui_kit::widgets::table::{Column, Restriction, Table, Width};

@@ -55,7 +55,7 @@ pub fn regrade_topic(hw: &AssignmentRef, topic: String) -> FormScreen {
     // Another answer can only be accepted for one question.
     let rules = &RULES[1..];
     let form = Form::new([choice("rule", "Scoring", rules, RegradeRule::NewKey), reason().required()]);
-    let title = format!("All questions on {}", topic);
+    let title = format!("All questions on {topic}");
 
     let hw = hw.clone();
     FormScreen::new(title, "this", form, move |form| {

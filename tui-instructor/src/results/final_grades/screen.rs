@@ -1,7 +1,7 @@
 //! The final grades screen: the grade that the registrar will get for each student, and the unfinished work.
 
 use lectern_frontend::features::grading::course_grade::{current_grade, final_grade, with_unposted};
-use lectern_tui_kit::action::{Action, OPEN, Scope};
+use lectern_tui_kit::action::{Action, OPEN};
 use lectern_tui_kit::operation::{LiveData, Ticket};
 use lectern_tui_kit::previews::{ListShape, Previews};
 use lectern_tui_kit::render_context::Canvas;

@@ -1,9 +1,8 @@
 //! The screen that explains one student's course grade.
 
-use crossterm::event::MouseEvent;
 use lectern_frontend::features::grading::course_grade::{explain, explain_during_term};
 use lectern_proto::v1;
-use lectern_tui_kit::action::{Action, Scope};
+use lectern_tui_kit::action::Action;
 use lectern_tui_kit::operation::{Live, LiveData};
 use lectern_tui_kit::render_context::Canvas;
 use lectern_tui_kit::screen::{About, Screen};

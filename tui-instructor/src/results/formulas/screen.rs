@@ -243,7 +243,7 @@ fn delete(course: &str, response: &v1::GetGradingPolicyResponse, name: &str) -> 
     let mut policy = response.policy.clone().unwrap_or_default();
     policy.columns.retain(|column| column.name != name);
     let question = Confirm {
-        question: format!("Delete the column {}?", name),
+        question: format!("Delete the column {name}?"),
         consequence: "This works only if no other formula uses it.".into(),
         yes: "delete".into(),
     };

@@ -49,14 +49,14 @@ fn notes(live: &Live, ctx: &RenderContext) -> Vec<Line<'static>> {
         notes.push(Line::styled(labels::non_member_warning(*number, address), theme.warn));
     }
     for (number, notice) in live.notices() {
-        notes.push(Line::styled(format!("Node {number}: {}", notice), theme.warn));
+        notes.push(Line::styled(format!("Node {number}: {notice}"), theme.warn));
     }
     if live.cluster.membership.as_ref().is_some_and(|membership| membership.joint) {
         notes.push(Line::styled(labels::JOINT_CONSENSUS_NOTICE, theme.info));
     }
     for (number, degraded, next) in live.pending_changes() {
         let style = if degraded { theme.bad } else { theme.info };
-        notes.push(Line::styled(format!("Node {number} {}", next), style));
+        notes.push(Line::styled(format!("Node {number} {next}"), style));
     }
     for (number, transfer) in live.transfers() {
         notes.push(Line::styled(format!("Node {number} {}", labels::snapshot(transfer)), theme.info));

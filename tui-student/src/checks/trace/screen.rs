@@ -95,11 +95,11 @@ impl Screen<Student> for TraceScreen {
     }
 
     fn on(&mut self, event: Event<'_, Student>, _cx: &mut Cx<'_, Student>) {
-        if let Event::Answered = event {
-            if self.traced.arrived().is_some() {
-                self.code.take();
-                self.go(&WRONG_STEP);
-            }
+        if let Event::Answered = event
+            && self.traced.arrived().is_some()
+        {
+            self.code.take();
+            self.go(&WRONG_STEP);
         }
     }
 

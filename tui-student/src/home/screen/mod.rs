@@ -434,7 +434,8 @@ impl Home {
 
 impl Screen<Student> for Home {
     fn about(&self, _model: &Model) -> About {
-        About::new(&HOME_SCOPE, "home").home()
+        let has_failing_test = self.tested_task().is_some_and(Task::is_failing);
+        About::new(&HOME_SCOPE, "home").home().without_tip((!has_failing_test).then_some(&TESTS))
     }
 
     fn selection(&self, _model: &Model, _opened_for: Selection) -> Selection {

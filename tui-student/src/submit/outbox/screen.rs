@@ -139,7 +139,7 @@ impl Listing<Student> for OutboxListing {
 fn state_label(state: &QueuedState) -> String {
     match state {
         QueuedState::Pending => "waiting for the server".into(),
-        QueuedState::Refused(why) => format!("refused: {}", why),
+        QueuedState::Refused(why) => format!("refused: {why}"),
         QueuedState::Uncertain => "may be submitted already".into(),
         QueuedState::OtherAccount => "from another account".into(),
     }
@@ -150,7 +150,7 @@ fn state_explanation(state: &QueuedState) -> String {
     match state {
         QueuedState::Pending => "Keep this app open. It sends the work as soon as the server takes it.".into(),
         QueuedState::Refused(why) => {
-            format!("The server refused it: {}. Send it again, or withdraw it.", why)
+            format!("The server refused it: {why}. Send it again, or withdraw it.")
         }
         QueuedState::Uncertain => {
             format!(

@@ -48,7 +48,7 @@ impl SubmitScreen {
                 .extend(self.unaccepted.describe().map(|names| Line::styled(format!("left out: {names}"), theme.warn)));
             lines.extend(self.junk_line(&found.junk, canvas));
             for skipped in &found.skipped {
-                lines.push(Line::styled(format!("left out: {}", skipped), theme.warn));
+                lines.push(Line::styled(format!("left out: {skipped}"), theme.warn));
             }
             for file in self.files() {
                 let size = text::pad_left(&text::size(file.size), 10, "");

@@ -91,7 +91,7 @@ pub fn kind(hit: &v1::SearchHit) -> String {
 }
 
 fn describe(hit: &v1::SearchHit) -> String {
-    let head = format!("{} ({} {})", hit.title, kind(hit), location(hit));
+    let head = format!("{} ({} {})", text::clean(&hit.title), kind(hit), location(hit));
     let excerpt: String = hit.excerpt.iter().map(|part| part.text.as_str()).collect();
     if excerpt.is_empty() { head } else { format!("{head}\n  … {} …", text::clean(&excerpt)) }
 }

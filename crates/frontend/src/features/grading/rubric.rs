@@ -27,14 +27,18 @@ pub fn describe(rubric: &v1::Rubric) -> String {
     }
     let mut lines = Vec::new();
     for criterion in &rubric.criteria {
-        lines.push(format!("{} ({})", criterion.title, describe_points(criterion)));
+        lines.push(format!("{} ({})", text::clean(&criterion.title), describe_points(criterion)));
         if !criterion.description.is_empty() {
             lines.extend(text::clean_body(&criterion.description).lines().map(|line| format!("    {line}")));
         }
         for level in &criterion.levels {
             let separator = if level.description.is_empty() { "" } else { ": " };
             let description = text::clean(&level.description);
-            lines.push(format!("  {:>5}  {}{separator}{description}", level_points(criterion, level), level.title));
+            lines.push(format!(
+                "  {:>5}  {}{separator}{description}",
+                level_points(criterion, level),
+                text::clean(&level.title)
+            ));
         }
     }
     lines.join("\n")
@@ -79,7 +83,7 @@ pub fn format_adjustment(adjustment: i64) -> String {
 pub fn describe_marks(marks: &[CriterionMark], adjustment: i64) -> Vec<String> {
     let mut lines = Vec::new();
     for mark in marks.iter().filter(|mark| !mark.cleared) {
-        lines.push(format!("{}: {}", mark.title, describe_mark(mark)));
+        lines.push(format!("{}: {}", text::clean(&mark.title), describe_mark(mark)));
         lines.extend(text::clean_body(&mark.comment).lines().map(|line| format!("    {line}")));
     }
     if adjustment != 0 {
@@ -117,7 +121,7 @@ pub fn line_comments(submission: &v1::Submission) -> Vec<String> {
         let file_prefix = file.map_or_default(|file| format!("{}, ", text::clean(&file.name)));
         let author = it.author.as_ref().map_or_default(|author| text::clean(&author.name));
         let cell = if it.cell > 0 { format!("cell {}, ", it.cell) } else { String::new() };
-        format!("{file_prefix}{cell}line {} ({author}): {}", it.line, it.text)
+        format!("{file_prefix}{cell}line {} ({author}): {}", it.line, text::clean_body(&it.text))
     };
     submission.line_comments.iter().map(comment).collect()
 }

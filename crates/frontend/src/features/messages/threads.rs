@@ -190,7 +190,7 @@ async fn show(thread: &NumberedArg, session: &Session) -> Result<()> {
     });
     session.show(value, || {
         let state = json::enum_name(head.state().as_str_name(), "THREAD_STATE");
-        let mut blocks = vec![format!("{thread} – {} ({state})", head.title)];
+        let mut blocks = vec![format!("{thread} – {} ({state})", text::clean(&head.title))];
         let regrade_status =
             |regrade| format!("Regrade request: {}", regrade::describe_status(regrade, regrade::STAFF));
         blocks.extend(head.regrade.as_ref().map(regrade_status));
@@ -204,7 +204,7 @@ async fn show(thread: &NumberedArg, session: &Session) -> Result<()> {
             let who = author(message.author.as_ref(), &names, "anonymous");
             let body = if message.held && message.body.is_empty() { tutor::HELD } else { &message.body };
             let (number, at) = (message.number, text::time(message.created_at_ms));
-            format!("{number}. {who}{role}, {at}:\n{}", body)
+            format!("{number}. {who}{role}, {at}:\n{}", text::clean_body(body))
         }));
         blocks.join("\n\n")
     })
@@ -315,7 +315,7 @@ pub fn audience_label(announcement: &v1::Announcement) -> Option<String> {
     }
 
     let sections = sections.map_or_default(|it| format!(" {it}"));
-    Some(format!("correction of {}{sections}", announcement.assignment_slug))
+    Some(format!("correction of {}{sections}", text::clean(&announcement.assignment_slug)))
 }
 
 fn describe_announcement(announcement: &v1::Announcement) -> String {
@@ -324,11 +324,11 @@ fn describe_announcement(announcement: &v1::Announcement) -> String {
     let audience = audience_label(announcement).map_or_default(|it| format!(", {it}"));
     format!(
         "{} – {}, {}{audience}{edited} ({}){new}\n{}",
-        announcement.title,
+        text::clean(&announcement.title),
         author(announcement.author.as_ref(), &Names::default(), "staff"),
         text::time(announcement.created_at_ms),
         announcement.announcement_id,
-        announcement.body
+        text::clean_body(&announcement.body)
     )
 }
 

@@ -288,7 +288,7 @@ fn print_event(course: &str, number: u64, event: &Event, streamed: &str) {
             let answer = done.answer.clone().unwrap_or_default();
             let rest = remaining_text(&done.body, streamed);
             if !rest.is_empty() || !streamed.ends_with("\n\n") {
-                output::bytes(format!("{}\n\n", rest).as_bytes());
+                output::bytes(format!("{}\n\n", text::clean_body(&rest)).as_bytes());
             }
             if is_model_written(&answer) {
                 let limit = describe_level(&answer.level).filter(|_| answer.level != "full_explanation");
@@ -324,7 +324,7 @@ fn is_model_written(answer: &v1::TutorAnswer) -> bool {
 /// Returns the command that opens a cited page. Only materials have pages.
 fn read_command(course: &str, citation: &v1::Citation) -> Option<String> {
     let page = citation.pages.first()?;
-    Some(format!("lectern-student material read {course}/{} --page {page}", citation.material_slug))
+    Some(format!("lectern-student material read {course}/{} --page {page}", text::clean(&citation.material_slug)))
 }
 
 fn event_json(course: &str, number: u64, event: &Event) -> Value {

@@ -36,6 +36,7 @@ use super::cursor::Cursor;
 use super::line::LineInput;
 use super::{Outcome, Part};
 use crate::action::{Action, BACK, FILTER, SORT};
+use crate::render_context::Purpose;
 use crate::render_context::RenderContext;
 use crate::text;
 use crate::theme::ThemeName;
@@ -283,7 +284,7 @@ impl<R> Table<R> {
             return indexes.sort_by(|a, b| directed(order(&self.rows[*a], &self.rows[*b])));
         }
 
-        let ctx = RenderContext { is_for_sorting: true, ..self.ctx.borrow().clone() };
+        let ctx = RenderContext { purpose: Purpose::Sorting, ..self.ctx.borrow().clone() };
         let keys: Vec<_> = self.rows.iter().map(|row| sort_key::of(&plain_text(&(column.cell)(row, &ctx)))).collect();
         indexes.sort_by(|a, b| directed(keys[*a].cmp(&keys[*b])));
     }

@@ -3,7 +3,7 @@
 use lectern_frontend::text::table::{cut, keep, spare, table};
 
 use super::{Column, Width};
-use crate::render_context::RenderContext;
+use crate::render_context::{Purpose, RenderContext};
 use crate::theme::ThemeName;
 
 /// Returns the rows as a table of text, or `empty` if there are none. A narrow terminal loses what a narrow screen loses.
@@ -17,7 +17,7 @@ pub fn print<R>(columns: &[Column<R>], rows: &[R], empty: &str) -> String {
         });
     }
 
-    let ctx = RenderContext { is_printed: true, ..RenderContext::new(ThemeName::Mono, false) };
+    let ctx = RenderContext { purpose: Purpose::Printing, ..RenderContext::new(ThemeName::Mono, false) };
     let cells = rows.iter().map(|row| columns.iter().map(|column| (column.cell)(row, &ctx).to_string()).collect());
     table(&headings, cells, empty)
 }

@@ -2,8 +2,7 @@
 
 use std::cell::RefCell;
 
-use crossterm::event::MouseEvent;
-use lectern_tui_kit::action::{Action, Scope};
+use lectern_tui_kit::action::Action;
 use lectern_tui_kit::operation::{Live, LiveData};
 use lectern_tui_kit::render_context::Canvas;
 use lectern_tui_kit::screen::{About, Event, Screen};

@@ -6,7 +6,6 @@ use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, BOTTOM, DOWN, PAGE_DOWN, PAGE_UP, READER_PAGE_DOWN, READER_PAGE_UP, TOP, UP};
 use lectern_tui_kit::remote::Remote;
 use lectern_tui_kit::screen::Tone;
-use lectern_tui_kit::text;
 use lectern_tui_kit::widgets::markdown::without_backticks;
 
 use super::GradingScreen;

@@ -24,11 +24,11 @@ mod work_scroll;
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
 
-use crossterm::event::{KeyCode, KeyEvent, KeyModifiers, MouseEvent};
+use crossterm::event::{KeyCode, KeyEvent, KeyModifiers};
 use lectern_client::WatchItem;
 use lectern_frontend::text::format::points;
 use lectern_proto::v1;
-use lectern_tui_kit::action::{Action, BACK, REFRESH, Scope};
+use lectern_tui_kit::action::{Action, BACK, REFRESH};
 use lectern_tui_kit::list_screen::ListScreen;
 use lectern_tui_kit::operation::{Live, LiveData, Query as _};
 use lectern_tui_kit::program::{KitAnswer, concerns};

@@ -5,7 +5,7 @@ use lectern_frontend::features::messages::help_queue::{
     self, HelpQueues, helper_name, minutes, minutes_change_at, wait_ms,
 };
 use lectern_proto::v1::{self, EventKind, TicketState};
-use lectern_tui_kit::action::{Action, OPEN, Scope};
+use lectern_tui_kit::action::{Action, OPEN};
 use lectern_tui_kit::operation::{LiveData, Ticket};
 use lectern_tui_kit::program::concerns;
 use lectern_tui_kit::render_context::{Canvas, RenderContext};

@@ -4,11 +4,9 @@
 
 use std::cell::RefCell;
 
-use crossterm::event::MouseEvent;
-use lectern_client::WatchItem;
 use lectern_frontend::features::messages::help_queue::{HelpQueues, minutes_change_at};
 use lectern_proto::v1;
-use lectern_tui_kit::action::{Action, Scope};
+use lectern_tui_kit::action::Action;
 use lectern_tui_kit::operation::{Live, LiveData, Ticket};
 use lectern_tui_kit::render_context::{Canvas, RenderContext};
 use lectern_tui_kit::screen::{About, Event, Screen};

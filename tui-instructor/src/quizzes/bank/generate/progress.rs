@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::mem::discriminant;
 
 use lectern_client::Reason;
-use lectern_frontend::text::{clean, count};
+use lectern_frontend::text::count;
 
 use super::review::count_both;
 use super::{Generated, Input, Outcome, Skip, Step};

@@ -1,7 +1,7 @@
 //! The screen that generates practice drafts, and shows each with its answer for review.
 
 use lectern_proto::v1;
-use lectern_tui_kit::action::{Action, OPEN, Scope};
+use lectern_tui_kit::action::{Action, OPEN};
 use lectern_tui_kit::operation::{LiveData, Ticket};
 use lectern_tui_kit::render_context::{Canvas, RenderContext};
 use lectern_tui_kit::screen::{About, Confirm, Event, Screen, Tone};

@@ -4,15 +4,12 @@ mod pages;
 mod rows;
 mod typing;
 
-use crossterm::event::{KeyEvent, MouseEvent};
-use lectern_client::WatchItem;
 use lectern_frontend::features::grading::explanation;
 use lectern_proto::v1;
-use lectern_tui_kit::action::{Action, BACK, OPEN, REFRESH, Scope};
+use lectern_tui_kit::action::{Action, BACK, OPEN, REFRESH};
 use lectern_tui_kit::operation::{Live, LiveData, Ticket};
 use lectern_tui_kit::previews::{ListShape, Previews};
 use lectern_tui_kit::program::concerns;
-use lectern_tui_kit::remote::RequestId;
 use lectern_tui_kit::render_context::Canvas;
 use lectern_tui_kit::screen::{About, Event, Screen, Unsaved, UserInput};
 use lectern_tui_kit::selection::Selection;

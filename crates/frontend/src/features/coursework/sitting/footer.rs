@@ -128,7 +128,7 @@ fn describe(sitting: &Sitting, announcements: &Announcements, now_ms: i64) -> St
 fn announcement_lines(announcement: &v1::Announcement) -> Vec<String> {
     let kind = announcements::kind(announcement);
     let time = text::time(announcements::changed_at_ms(announcement));
-    let heading = format!("{kind}, {time}: {}", announcement.title);
+    let heading = format!("{kind}, {time}: {}", text::clean(&announcement.title));
 
     let body = body_lines(announcement).take(MAX_BODY_LINES).map(|line| format!("  {line}"));
     [heading].into_iter().chain(body).collect()
