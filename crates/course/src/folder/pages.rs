@@ -4,6 +4,7 @@ use super::extension;
 
 const TOML_FENCE: &str = "+++";
 const YAML_FENCE: &str = "---";
+/// Materials are split without being decoded, because their stored bytes must not change.
 const BYTE_ORDER_MARK: &str = "\u{feff}";
 
 /// The block of settings that a Markdown file may start with.

@@ -59,7 +59,7 @@ fn unindent(text: &str) -> String {
 
 /// Returns the text of each Markdown cell of a notebook.
 pub fn markdown_cells(notebook: &str) -> Vec<String> {
-    let notebook: Value = serde_json::from_str(notebook.trim_start_matches('\u{feff}')).unwrap_or_default();
+    let notebook: Value = serde_json::from_str(notebook).unwrap_or_default();
     let cells = notebook["cells"].as_array().into_iter().flatten();
     let source = |cell: &Value| match &cell["source"] {
         Value::Array(lines) => lines.iter().filter_map(Value::as_str).collect(),

@@ -12,7 +12,7 @@ pub fn title(text: &str, format: Format) -> Option<String> {
 /// Returns the first heading of a page or notebook, and the headings that follow it without any text between.
 pub fn opening_headings(text: &str, format: Format) -> Vec<String> {
     match format {
-        Format::Page | Format::Literate => headings(text.trim_start_matches('\u{feff}')),
+        Format::Page | Format::Literate => headings(text),
         Format::Notebook => {
             let cells = markdown_cells(text);
             let Some(first) = cells.iter().position(|cell| !headings(cell).is_empty()) else { return Vec::new() };

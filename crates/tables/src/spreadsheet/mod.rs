@@ -105,6 +105,10 @@ impl Table {
         check_size([bytes])?;
         let decoded = lectern_base::encoding::decode(bytes);
         let (encoding_warning, mut text) = (decoded.warning(), decoded.text.into_owned());
+        // Some systems export HTML or XML under the name `.xls`.
+        if text.trim_start().starts_with('<') && text.to_ascii_lowercase().contains("<table") {
+            return Err(TableError::Unsupported("a web page or XML, which a spreadsheet can open"));
+        }
         if text.trim_end_matches('\0').contains('\0') {
             return Err(TableError::Unsupported("binary data, or UTF-16 without its byte order mark"));
         }
@@ -214,6 +218,8 @@ mod tests {
             ("sep=;\nstudent;hw1\nada;1,5", 2),
             ("\"sep=;\"\r\nstudent;hw1\r\nada;1,5", 2),
             ("```csv\nstudent;hw1\nada;1,5\n```\n", 2),
+            ("\r\n````csv\r\nstudent;hw1\r\nada;1,5\r\n````\r\n", 3),
+            ("```\nstudent;hw1\nada;1,5", 2),
             ("\n\nstudent; hw1\n;\nada; \"1,5\"\n;;;\n", 3),
             ("student;hw1\rada;1,5\r", 1),
         ] {

@@ -87,13 +87,12 @@ impl Notebook {
         if bytes.len() as u64 > MAX_NOTEBOOK_BYTES {
             return Err(NotebookError::TooLarge);
         }
-        let bytes = bytes.strip_prefix("\u{feff}".as_bytes()).unwrap_or(bytes);
+        let text = lectern_base::encoding::decode(bytes).text;
         let mut cells = Cells::default();
-        if json::read(bytes, &mut Sheet(&mut cells)).is_err() || !cells.is_found {
+        if json::read(text.as_bytes(), &mut Sheet(&mut cells)).is_err() || !cells.is_found {
             return Err(cells.exceeded.unwrap_or(NotebookError::Invalid));
         }
-        let sources = str::from_utf8(bytes).map_or_default(sources::locate_sources);
-        Ok(Self { sources, ..cells.notebook })
+        Ok(Self { sources: sources::locate_sources(&text), ..cells.notebook })
     }
 
     /// Returns the rendered text, which is safe to show on a terminal.
@@ -315,6 +314,16 @@ mod tests {
             [Some((1, 1)), Some((1, 2)), Some((2, 1)), Some((3, 3))]
         );
         assert_eq!([at("none"), at("stream"), at("metadata")], [None; 3]);
+    }
+
+    #[test]
+    fn reads_notebooks_with_a_byte_order_mark() {
+        let file = format!("\u{feff}{}", json!({"cells": [{"cell_type": "markdown", "source": "Größe"}]}));
+        let utf16: Vec<u8> = file.encode_utf16().flat_map(u16::to_le_bytes).collect();
+
+        for bytes in [file.as_bytes(), &utf16] {
+            assert!(Notebook::read(bytes).unwrap().text().contains("Größe"));
+        }
     }
 
     #[test]
