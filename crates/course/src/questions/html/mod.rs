@@ -3,6 +3,9 @@
 //!
 //! Questions can't contain pictures. Each picture is replaced with a placeholder and reported, so that the instructor
 //! can share the picture some other way. `page` converts the pages of a whole course, whose pictures are available.
+//!
+//! A converted question's key comes from its prompt, so a change in wording can make it a new question. That rules out
+//! `htmd`, which always escapes text. It also drops lettered lists and tables without a header row.
 
 mod math;
 mod names;

@@ -172,3 +172,12 @@ fn unclosed_tags_and_comments_are_treated_as_text() {
     assert_eq!(fenced(&"`".repeat(200_000)).len(), 600_004);
     assert_eq!(without_base64(&"a;base64,QUJD.".repeat(100_000)), "a.".repeat(100_000));
 }
+
+#[test]
+fn deep_nesting_does_not_overflow_the_stack() {
+    for tag in ["div", "b", "blockquote", "ul", "table"] {
+        let source = format!("kept{}{}", format!("<{tag}>").repeat(20_000), format!("</{tag}>").repeat(20_000));
+        assert!(html(&source).starts_with("kept"), "{tag}");
+    }
+    assert_eq!(html(&("<div>".repeat(20_000) + "deep")), "deep");
+}
