@@ -1,13 +1,15 @@
 //! The certificates of a campus's own certificate authority (CA).
 
+use lectern_base::encoding::decode;
 use lectern_tls::{CertificateDer, Validity};
+use pem::{EncodeConfig, LineEnding, Pem};
 use serde::{Deserialize, Serialize};
 
-use crate::lti::{Error, pem};
+use crate::lti::Error;
 
 const LABEL: &str = "CERTIFICATE";
 
-/// One or more certificates, which are trusted instead of the public CAs.
+/// One or more certificates, which are trusted instead of the system's CAs.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(try_from = "String", into = "String")]
 pub struct Certificates(pub(crate) Vec<CertificateDer<'static>>);
@@ -15,12 +17,13 @@ pub struct Certificates(pub(crate) Vec<CertificateDer<'static>>);
 impl Certificates {
     /// Reads a PEM file, or a binary one as Windows exports it. Anything else in the file, such as a key, is dropped.
     pub fn parse(file: &[u8]) -> Result<Self, Error> {
-        let mut blocks = pem::decode(LABEL, &String::from_utf8_lossy(file)).ok_or(Error::NoCertificate)?;
-        if blocks.is_empty() {
-            blocks.push(file.to_vec());
-        }
+        let blocks = pem::parse_many(&*decode(file).text).map_err(|_| Error::NoCertificate)?;
+        let blocks = blocks.into_iter().filter(|block| block.tag() == LABEL);
 
-        let certificates: Vec<_> = blocks.into_iter().map(CertificateDer::from).collect();
+        let mut certificates: Vec<_> = blocks.map(|block| CertificateDer::from(block.into_contents())).collect();
+        if certificates.is_empty() {
+            certificates.push(file.to_vec().into());
+        }
         if certificates.iter().any(|certificate| Validity::of(certificate).is_err()) {
             return Err(Error::NoCertificate);
         }
@@ -38,7 +41,8 @@ impl TryFrom<String> for Certificates {
 
 impl From<Certificates> for String {
     fn from(certificates: Certificates) -> Self {
-        certificates.0.iter().map(|certificate| pem::encode(LABEL, certificate)).collect()
+        let config = EncodeConfig::new().set_line_ending(LineEnding::LF);
+        certificates.0.iter().map(|certificate| pem::encode_config(&Pem::new(LABEL, &**certificate), config)).collect()
     }
 }
 

@@ -25,7 +25,6 @@ mod json;
 mod key;
 mod link_header;
 mod members;
-mod pem;
 mod retry;
 mod token;
 mod transport;

@@ -1,42 +1,41 @@
 //! The tool's RSA key. Moodle accepts no other kind.
-
-mod der;
-mod generate;
+//!
+//! ring signs with the key, but can't generate or encode one, so the `rsa` crate does that.
 
 use std::fmt;
 use std::sync::Arc;
 
+use getrandom::SysRng;
 use ring::rand::SystemRandom;
 use ring::signature::{RSA_PKCS1_SHA256, RsaKeyPair};
+use rsa::pkcs1::{DecodeRsaPublicKey as _, EncodeRsaPrivateKey as _};
+use rsa::pkcs8::{EncodePublicKey as _, LineEnding};
 use serde::{Deserialize, Serialize};
 
-use crate::lti::{Error, pem};
+use crate::lti::Error;
 
-const PRIVATE_LABEL: &str = "RSA PRIVATE KEY";
+const KEY_BITS: usize = 2_048;
 
 /// The key with which Lectern proves to Moodle that it is the tool.
 #[derive(Clone, Serialize, Deserialize)]
 #[serde(try_from = "String", into = "String")]
 pub struct PrivateKey {
-    pkcs1: Vec<u8>,
+    private_pem: String,
+    public_pem: String,
     pair: Arc<RsaKeyPair>,
 }
 
 impl PrivateKey {
     /// Generates a key of 2,048 bits. This takes about a tenth of a second.
     pub fn generate() -> Result<Self, Error> {
-        Self::from_pkcs1(generate::private_key(&SystemRandom::new()).map_err(|_| Error::NoRandomness)?)
-    }
-
-    /// ring checks the sizes of the numbers, and that they belong together.
-    fn from_pkcs1(pkcs1: Vec<u8>) -> Result<Self, Error> {
-        let pair = RsaKeyPair::from_der(&pkcs1).map_err(|_| Error::DamagedKey)?;
-        Ok(Self { pkcs1, pair: Arc::new(pair) })
+        let key = rsa::PrivateKey::new(&mut SysRng, KEY_BITS).map_err(|_| Error::NoRandomness)?;
+        let text = key.to_pkcs1_pem(LineEnding::LF).map_err(|_| Error::DamagedKey)?;
+        Self::try_from(text.as_str().to_owned())
     }
 
     /// Returns the public key, as Moodle's form takes it.
     pub fn public_pem(&self) -> String {
-        pem::encode("PUBLIC KEY", &der::subject_public_key_info(self.pair.public().as_ref()))
+        self.public_pem.clone()
     }
 
     /// Signs with RS256 (RFC 7518, section 3.3).
@@ -56,15 +55,20 @@ impl fmt::Debug for PrivateKey {
 impl TryFrom<String> for PrivateKey {
     type Error = Error;
 
-    fn try_from(text: String) -> Result<Self, Error> {
-        let block = pem::decode(PRIVATE_LABEL, &text).and_then(|mut blocks| blocks.pop());
-        Self::from_pkcs1(block.ok_or(Error::DamagedKey)?)
+    fn try_from(private_pem: String) -> Result<Self, Error> {
+        let block = pem::parse(&private_pem).map_err(|_| Error::DamagedKey)?;
+        // ring checks the sizes of the numbers, and that they belong together.
+        let pair = RsaKeyPair::from_der(block.contents()).map_err(|_| Error::DamagedKey)?;
+
+        let public = rsa::PublicKey::from_pkcs1_der(pair.public().as_ref()).map_err(|_| Error::DamagedKey)?;
+        let public_pem = public.to_public_key_pem(LineEnding::LF).map_err(|_| Error::DamagedKey)?;
+        Ok(Self { private_pem, public_pem, pair: Arc::new(pair) })
     }
 }
 
 impl From<PrivateKey> for String {
     fn from(key: PrivateKey) -> Self {
-        pem::encode(PRIVATE_LABEL, &key.pkcs1)
+        key.private_pem
     }
 }
 
