@@ -4,12 +4,14 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::thread;
 use std::time::{Duration, Instant};
 
+use backon::{Backoff, BackoffBuilder as _, BlockingRetryable as _, ExponentialBuilder};
+
 use crate::s3::Error;
 
 /// How long a transfer waits for a server that has worked before.
 pub const MAX_OUTAGE: Duration = Duration::from_mins(10);
 /// The number of retries of every request. They take about six seconds.
-const BRIEF_RETRIES: u32 = 5;
+const BRIEF_RETRIES: usize = 5;
 /// The pause before the first retry. It doubles with each further one, up to [`MAX_PAUSE`].
 const FIRST_PAUSE: Duration = Duration::from_millis(250);
 const MAX_PAUSE: Duration = Duration::from_secs(15);
@@ -34,15 +36,7 @@ impl Retries {
 
     /// Retries for a few seconds.
     pub(crate) fn briefly<T>(&self, attempt: impl Fn() -> Result<T, Error>) -> Result<T, Error> {
-        let mut result = attempt();
-        for retry in 0..BRIEF_RETRIES {
-            if !result.as_ref().is_err_and(Error::is_transient) {
-                break;
-            }
-            self.pause(retry);
-            result = attempt();
-        }
-
+        let result = attempt.retry(self.pauses().take(BRIEF_RETRIES)).when(Error::is_transient).call();
         self.has_worked.fetch_or(result.is_ok(), Ordering::Relaxed);
         result
     }
@@ -52,7 +46,7 @@ impl Retries {
         let started = Instant::now();
         let mut result = self.briefly(&attempt);
 
-        for retry in BRIEF_RETRIES.. {
+        for (retry, pause) in self.pauses().enumerate().skip(BRIEF_RETRIES) {
             let Some(error) = result.as_ref().err().filter(|error| error.is_outage()) else { break };
             if !self.has_worked.load(Ordering::Relaxed) || started.elapsed() >= self.max_outage {
                 self.has_worked.store(false, Ordering::Relaxed);
@@ -62,17 +56,16 @@ impl Retries {
             if retry == BRIEF_RETRIES {
                 (self.on_outage)(error);
             }
-            self.pause(retry);
+            thread::sleep(pause);
             result = attempt();
         }
         result
     }
 
-    /// Sleeps for a random 50% to 100% of the pause, so that a recovering server's clients don't all return at once.
-    fn pause(&self, retry: u32) {
-        let longest = self.first_pause.saturating_mul(2_u32.saturating_pow(retry)).min(MAX_PAUSE);
-        let percent = 50 + u32::try_from(ulid::Ulid::generate().random() % 51).unwrap_or_default();
-
-        thread::sleep(longest * percent / 100);
+    /// Returns a random 50% to 100% of each pause, so that a recovering server's clients don't all return at once.
+    fn pauses(&self) -> impl Backoff + use<> {
+        // The jitter adds up to 100%, so both limits are halved.
+        let pauses = ExponentialBuilder::new().with_min_delay(self.first_pause / 2).with_max_delay(MAX_PAUSE / 2);
+        pauses.with_jitter().without_max_times().build()
     }
 }
