@@ -1,8 +1,10 @@
 //! Reads certificates from PEM files and checks their validity periods.
 
+use std::fs;
 use std::path::Path;
 
 use jiff::Timestamp;
+use lectern_base::encoding::decode;
 pub use rustls::pki_types::CertificateDer;
 use rustls::pki_types::pem::PemObject as _;
 use x509_parser::prelude::{FromDer as _, X509Certificate};
@@ -50,8 +52,10 @@ pub fn lacks_host(certificate: &CertificateDer<'_>, host: &str) -> bool {
 /// Reads all certificates from a PEM file. Fails if the file contains none.
 pub fn read_certificates(path: &Path) -> Result<Chain, MaterialError> {
     let problem = |problem: String| MaterialError::File { path: path.to_owned(), problem };
-    let found = CertificateDer::pem_file_iter(path).and_then(Iterator::collect::<Result<Chain, _>>);
-    match found {
+    let bytes = fs::read(path).map_err(|error| problem(error.to_string()))?;
+    let text = decode(&bytes).text;
+
+    match CertificateDer::pem_slice_iter(text.as_bytes()).collect::<Result<Chain, _>>() {
         Ok(certificates) if certificates.is_empty() => Err(problem("it contains no certificate".into())),
         Ok(certificates) => Ok(certificates),
         Err(error) => Err(problem(describe_pem_error(&error))),
@@ -70,4 +74,22 @@ pub(crate) fn describe_pem_error(error: &rustls::pki_types::pem::Error) -> Strin
 /// Formats a Unix time as a UTC timestamp for error messages.
 pub(crate) fn format_timestamp(unix_seconds: i64) -> String {
     Timestamp::from_second(unix_seconds).map_or_else(|_| "a day out of range".into(), |at| at.to_string())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn reads_certificates_as_windows_saves_them() {
+        let certificate = rcgen::generate_simple_self_signed([]).unwrap().cert;
+        let text = format!("\u{feff}{}", certificate.pem());
+        let utf16: Vec<u8> = text.encode_utf16().flat_map(u16::to_le_bytes).collect();
+
+        let file = tempfile::NamedTempFile::new().unwrap();
+        for bytes in [text.into_bytes(), utf16] {
+            fs::write(&file, bytes).unwrap();
+            assert_eq!(read_certificates(file.path()).unwrap(), [certificate.der().clone()]);
+        }
+    }
 }

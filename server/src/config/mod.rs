@@ -7,6 +7,7 @@ use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
 
 use crate::identity::SignInSettings;
+use lectern_base::encoding::decode;
 use lectern_raft::membership::Settings;
 use lectern_tls::Paths;
 use serde::Deserialize;
@@ -316,14 +317,12 @@ impl Config {
     pub fn load(path: &Path) -> Result<Self, ConfigError> {
         let read_error = |source| ConfigError::Read { path: path.to_path_buf(), source };
         let parse_error = |problem| ConfigError::Parse { path: path.to_path_buf(), problem };
-        let mut text = String::new();
-        File::open(path)
-            .and_then(|file| file.take(MAX_FILE_BYTES + 1).read_to_string(&mut text))
-            .map_err(read_error)?;
-        if text.len() as u64 > MAX_FILE_BYTES {
+        let mut bytes = Vec::new();
+        File::open(path).and_then(|file| file.take(MAX_FILE_BYTES + 1).read_to_end(&mut bytes)).map_err(read_error)?;
+        if bytes.len() as u64 > MAX_FILE_BYTES {
             return Err(parse_error("it is larger than 1 MiB; is this another file?".into()));
         }
-        let mut config = Self::parse(&text).map_err(|problem| parse_error(problem.to_string()))?;
+        let mut config = Self::parse(&decode(&bytes).text).map_err(|problem| parse_error(problem.to_string()))?;
         config.resolve_paths(path.parent().unwrap_or(Path::new("")))?;
         config.check()?;
         Ok(config)

@@ -68,7 +68,7 @@ fn append_output(text: &mut String, line: &str, is_last: bool) {
 fn without_front_matter(text: &str) -> &str {
     let mut lines = text.split_inclusive('\n');
     let first = lines.next().unwrap_or_default();
-    let fence = first.trim_start_matches('\u{feff}').trim_end();
+    let fence = first.trim_end();
     // A horizontal rule looks the same, but no key follows it.
     let key = lines.clone().next().and_then(|line| line.split_once([':', '=']));
     if !matches!(fence, "---" | "+++") || key.is_none_or(|(key, _)| key.trim().contains(' ')) {

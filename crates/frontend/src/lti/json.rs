@@ -1,5 +1,6 @@
 //! Reads the JSON of Moodle's replies.
 
+use lectern_base::encoding::decode;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Deserializer};
 use serde_json::Value;
@@ -12,8 +13,7 @@ const MAX_REASON_CHARS: usize = 200;
 /// Parses the body of a successful reply. The error doesn't quote it, because it may hold a token.
 pub(crate) fn body<T: DeserializeOwned>(response: &Response) -> Result<T, Error> {
     // A PHP file that was saved with a byte order mark puts it before every reply.
-    let body = response.body().strip_prefix("\u{feff}".as_bytes()).unwrap_or(response.body());
-    serde_json::from_slice(body)
+    serde_json::from_str(&decode(response.body()).text)
         .map_err(|error| Error::Malformed(if error.is_data() { "unexpected fields" } else { "not JSON" }.into()))
 }
 
