@@ -4,19 +4,10 @@ use std::sync::Arc;
 
 use rustls::client::WebPkiServerVerifier;
 use rustls::client::danger::{HandshakeSignatureValid, ServerCertVerified, ServerCertVerifier};
-use rustls::crypto::CryptoProvider;
 use rustls::pki_types::{CertificateDer, ServerName, UnixTime};
-use rustls::{CertificateError, ClientConfig, DigitallySignedStruct, RootCertStore, SignatureScheme};
+use rustls::{CertificateError, DigitallySignedStruct, RootCertStore, SignatureScheme};
 
-use crate::{Validity, provider};
-
-/// Returns the configuration of an HTTPS client that trusts only `bundle`. Unlike a connection to a node, it verifies
-/// host names.
-pub fn web_client_config(bundle: Vec<CertificateDer<'static>>) -> Result<ClientConfig, rustls::Error> {
-    let verifier = Arc::new(BundleVerifier::new(bundle, provider())?);
-    let builder = ClientConfig::builder_with_provider(provider()).with_safe_default_protocol_versions()?;
-    Ok(builder.dangerous().with_custom_certificate_verifier(verifier).with_no_client_auth())
-}
+use crate::{Chain, NoAuthority, Validity, provider};
 
 /// Accepts a certificate that a CA in the bundle has signed, or that is itself in the bundle.
 ///
@@ -24,18 +15,18 @@ pub fn web_client_config(bundle: Vec<CertificateDer<'static>>) -> Result<ClientC
 /// for both. The user has named exactly this certificate, so only its dates are checked. The server must still
 /// prove that it has the key.
 #[derive(Debug)]
-struct BundleVerifier {
-    bundle: Vec<CertificateDer<'static>>,
+pub(crate) struct BundleVerifier {
+    bundle: Chain,
     standard: Arc<WebPkiServerVerifier>,
 }
 
 impl BundleVerifier {
-    fn new(bundle: Vec<CertificateDer<'static>>, provider: Arc<CryptoProvider>) -> Result<Self, rustls::Error> {
+    pub(crate) fn new(bundle: Chain) -> Result<Self, NoAuthority> {
         let mut roots = RootCertStore::empty();
         roots.add_parsable_certificates(bundle.clone());
 
-        let standard = WebPkiServerVerifier::builder_with_provider(Arc::new(roots), provider).build();
-        let standard = standard.map_err(|error| rustls::Error::General(error.to_string()))?;
+        let standard = WebPkiServerVerifier::builder_with_provider(Arc::new(roots), provider()).build();
+        let standard = standard.map_err(|_| NoAuthority::InBundle)?;
         Ok(Self { bundle, standard })
     }
 }
@@ -101,7 +92,7 @@ mod tests {
     #[test]
     fn accepts_self_signed_certificate_only_from_bundle() {
         let [trusted, expired, other] = [2999, 2001, 2999].map(self_signed);
-        let verifier = BundleVerifier::new(vec![trusted.clone(), expired.clone()], provider()).unwrap();
+        let verifier = BundleVerifier::new(vec![trusted.clone(), expired.clone()]).unwrap();
 
         let name = ServerName::try_from("localhost").unwrap();
         let is_accepted = |it| verifier.verify_server_cert(&it, &[], &name, &[], UnixTime::now()).is_ok();

@@ -2,7 +2,7 @@
 //! verify both.
 //!
 //! Start with `Name` for identities, `Material` for a node's certificate and key, and `Trust` and `Connector` for
-//! clients.
+//! clients. [`web_client`] reaches servers outside the cluster.
 //!
 //! Each cluster has its own CA. It signs four kinds of certificates, distinguished by a URI in the subject alternative
 //! names:
@@ -47,8 +47,8 @@ mod stream;
 mod trust;
 mod untrusted;
 mod verify;
+mod web;
 
-pub use bundle::web_client_config;
 pub use certificate::{CertificateDer, Chain, Validity, lacks_host, read_certificates};
 pub use connector::Connector;
 pub use fingerprint::Fingerprint;
@@ -58,6 +58,7 @@ pub use rustls::{ClientConfig, ServerConfig};
 pub use stream::{ClientStream, Io, Problem};
 pub use trust::{OwnCertificate, ProgramTls, Trust};
 pub use untrusted::Untrusted;
+pub use web::{NoAuthority, certificate_error, is_loopback, root_cause, web_client, web_client_config};
 
 use std::sync::Arc;
 

@@ -10,13 +10,15 @@
 //! | `ldap` | password sign-in with a directory, such as `OpenLDAP` or Active Directory |
 //! | `oidc` | browser sign-in with an OpenID Connect provider, such as Entra ID, Keycloak or Shibboleth |
 //! | `access_token` | OAuth access tokens for the node itself, which it needs to send mail |
-//! | `trust` | verification of the providers' TLS certificates |
 
 mod access_token;
 mod ldap;
 mod oidc;
 mod settings;
-mod trust;
+
+use std::path::Path;
+
+use lectern_tls::{Chain, read_certificates};
 
 pub use access_token::{AccessTokenSettings, AccessTokenSource};
 pub use ldap::{Candidate, Directory};
@@ -94,4 +96,15 @@ pub enum ProviderError {
     /// The provider's response is unusable, because a setting is wrong in Lectern or at the provider.
     #[error("{0}")]
     Misconfigured(String),
+}
+
+impl ProviderError {
+    fn misconfigured(problem: impl std::error::Error) -> Self {
+        Self::Misconfigured(problem.to_string())
+    }
+}
+
+/// Reads a provider's `ca` file, if it has one.
+fn read_ca(path: Option<&Path>) -> Result<Option<Chain>, ProviderError> {
+    path.map(read_certificates).transpose().map_err(ProviderError::misconfigured)
 }

@@ -6,14 +6,15 @@ use std::time::Duration;
 
 use base64::prelude::{BASE64_STANDARD, Engine as _};
 use bytes::Bytes;
+use lectern_tls::{read_certificates, root_cause, web_client};
 use md5::{Digest as _, Md5};
 use reqwest::header::{CONTENT_LENGTH, HeaderMap};
-use reqwest::{Client, Method, StatusCode, redirect};
+use reqwest::{Client, Method, StatusCode};
 use tokio::runtime::{Builder, Runtime};
 use tokio::time::timeout;
-use url::{Host, Position, Url};
+use url::{Position, Url};
 
-use crate::s3::{Error, response, tls};
+use crate::s3::{Error, response};
 
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(8);
 /// How long the server may stay silent.
@@ -24,7 +25,7 @@ const MIN_UPLOAD_BYTES_PER_SECOND: u64 = 32 << 10;
 /// The header that a bucket with Object Lock requires of uploads. It also lets the server detect a damaged upload.
 pub(crate) const CONTENT_MD5: &str = "content-md5";
 
-pub(crate) type Cause = Box<dyn std::error::Error>;
+type Cause = Box<dyn std::error::Error>;
 
 /// The body of a `PUT` request.
 pub(crate) struct Upload {
@@ -52,24 +53,25 @@ pub(crate) struct Http {
 
 impl Http {
     pub(crate) fn new(endpoint: &Url, ca_bundle: Option<&Path>) -> Result<Self, Error> {
-        let mut client = Client::builder().redirect(redirect::Policy::none()).connect_timeout(CONNECT_TIMEOUT);
-        if endpoint.scheme() == "https" {
-            let invalid = |cause: Cause| Error::Setting { name: "AWS_CA_BUNDLE", problem: cause.to_string() };
-            client = client.use_preconfigured_tls(tls::config(ca_bundle).map_err(invalid)?);
-        }
-        if is_loopback(endpoint) {
-            client = client.no_proxy();
-        }
+        let invalid = |cause: Cause| Error::Setting { name: "AWS_CA_BUNDLE", problem: cause.to_string() };
+        let bundle = match ca_bundle {
+            Some(path) if endpoint.scheme() == "https" => {
+                Some(read_certificates(path).map_err(|it| invalid(it.into()))?)
+            }
+            _ => None,
+        };
+        let builder = web_client(endpoint, bundle).map_err(|it| invalid(it.into()))?;
+        let client = builder.connect_timeout(CONNECT_TIMEOUT).build().map_err(io::Error::other)?;
 
         let runtime = Builder::new_multi_thread().worker_threads(1).enable_all().build()?;
-        Ok(Self { client: client.build().map_err(io::Error::other)?, runtime })
+        Ok(Self { client, runtime })
     }
 
     /// Returns a successful response.
     pub(crate) fn send(&self, method: Method, url: &Url, upload: Option<&Upload>) -> Result<Response, Error> {
         let host = url[Position::BeforeHost..Position::AfterPort].to_owned();
         let response = self.runtime.block_on(self.exchange(method, url, upload));
-        let response = response.map_err(|error| Error::Network { host, cause: root_cause(&*error) })?;
+        let response = response.map_err(|error| Error::Network { host, cause: root_cause(&*error).to_string() })?;
 
         if response.status.is_success() {
             Ok(response)
@@ -96,19 +98,4 @@ impl Http {
         }
         Ok(Response { status: response.status(), headers: response.headers().clone(), body: received })
     }
-}
-
-fn is_loopback(url: &Url) -> bool {
-    match url.host() {
-        Some(Host::Ipv4(address)) => address.is_loopback(),
-        Some(Host::Ipv6(address)) => address.is_loopback(),
-        host => host == Some(Host::Domain("localhost")),
-    }
-}
-
-fn root_cause(mut error: &(dyn std::error::Error + 'static)) -> String {
-    while let Some(source) = error.source() {
-        error = source;
-    }
-    error.to_string()
 }

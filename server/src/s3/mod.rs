@@ -18,7 +18,6 @@ mod retry;
 mod settings;
 #[cfg(test)]
 mod tests;
-mod tls;
 mod xml;
 
 pub use bucket::{Bucket, Object};

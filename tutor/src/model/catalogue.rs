@@ -113,7 +113,7 @@ impl Catalogue {
     /// Returns the host of an OpenAI-compatible server on another machine. Nothing in that API says who runs it.
     pub fn foreign_host(&self) -> Option<&str> {
         let url = self.client.url();
-        url.host_str().filter(|_| self.api() == Api::OpenAi && !host::is_loopback(url))
+        url.host_str().filter(|_| self.api() == Api::OpenAi && !lectern_tls::is_loopback(url))
     }
 
     /// Looks up a name in the list. An unlisted model gets an entry without a digest.

@@ -1,17 +1,16 @@
 //! An HTTP client for the server of the language model. Every request has a timeout.
 
-use std::error::Error;
 use std::path::Path;
 use std::time::Duration;
 
+use lectern_tls::{certificate_error, read_certificates, root_cause, web_client};
 use ollama_rs::Ollama;
 use reqwest::header::{AUTHORIZATION, HeaderMap, HeaderValue};
 use reqwest::redirect::Policy;
-use reqwest::{Certificate, ClientBuilder, StatusCode, Url};
+use reqwest::{StatusCode, Url};
 use serde::Deserialize;
 use serde_json::Value;
 use tokio::time::{Instant, timeout, timeout_at};
-use tokio_rustls::rustls::RootCertStore;
 
 use super::form::Form;
 use super::stream::{Counts, End, Reader, error_message};
@@ -45,7 +44,7 @@ pub struct Server<'a> {
     pub api: Api,
     /// A bearer token to send with each request.
     pub token: Option<&'a str>,
-    /// The PEM file with the CAs to trust. By default, the public CAs and those of the system are trusted.
+    /// The PEM file with the CAs to trust. By default, those of the system are trusted.
     pub ca: Option<&'a Path>,
 }
 
@@ -86,6 +85,9 @@ pub enum ClientError {
     /// The file with the CAs can't be used.
     #[error("ollama.ca: {0}")]
     Authority(#[from] lectern_tls::MaterialError),
+    /// There is no CA to trust.
+    #[error("ollama.ca: {0}")]
+    NoAuthority(#[from] lectern_tls::NoAuthority),
     /// The HTTP client could not be created.
     #[error("cannot create an HTTP client: {0}")]
     Http(#[from] reqwest::Error),
@@ -141,19 +143,19 @@ impl Client {
 
         let url = Url::parse(&format!("{}/", server.address.trim_end_matches('/'))).ok().filter(Url::has_host);
         let mut url = url.ok_or_else(|| ClientError::Address(host::without_credentials(server.address)))?;
+        let ca = if url.scheme() == "https" { server.ca.map(read_certificates).transpose()? } else { None };
+
         // Bypass proxies. Prompts contain student data, and the model is nearby and addressed directly.
-        let mut builder = reqwest::Client::builder().connect_timeout(connect).default_headers(headers).no_proxy();
+        let mut builder = web_client(&url, ca)?.connect_timeout(connect).default_headers(headers).no_proxy();
         if server.api == Api::OpenAi {
-            // The operator has only agreed to this host.
-            builder = builder.redirect(Policy::none());
             // llama.cpp closes a connection after a stream without saying so, and a request on it then fails.
             builder = builder.pool_max_idle_per_host(0);
             if url.path() == "/" {
                 url.set_path("/v1/");
             }
-        }
-        if url.scheme() == "https" {
-            builder = with_authorities(builder, server.ca)?;
+        } else {
+            // Only Ollama may redirect. For any other server, the operator has agreed to this host alone.
+            builder = builder.redirect(Policy::default());
         }
 
         let http = builder.build()?;
@@ -268,22 +270,6 @@ impl Client {
     }
 }
 
-/// Trusts only the CAs in the file `ca`, or else those of the system besides the built-in ones.
-fn with_authorities(builder: ClientBuilder, ca: Option<&Path>) -> Result<ClientBuilder, ClientError> {
-    let mut certificates = match ca {
-        Some(path) => lectern_tls::read_certificates(path)?,
-        None => rustls_native_certs::load_native_certs().certs,
-    };
-    // One odd certificate in the system's store must not make the others unusable.
-    certificates.retain(|it| RootCertStore::empty().add(it.clone()).is_ok());
-
-    let mut builder = builder.tls_built_in_root_certs(ca.is_none());
-    for certificate in certificates {
-        builder = builder.add_root_certificate(Certificate::from_der(&certificate)?);
-    }
-    Ok(builder)
-}
-
 /// Sends a request, and returns the JSON response.
 async fn call(request: reqwest::RequestBuilder, time_limit: Duration) -> Result<Value, CallError> {
     let deadline = Instant::now() + time_limit;
@@ -305,41 +291,17 @@ async fn call(request: reqwest::RequestBuilder, time_limit: Duration) -> Result<
 impl CallError {
     /// Returns true if nothing listens at the server's address.
     pub fn is_unreachable(&self) -> bool {
-        matches!(self, CallError::Request(error) if error.is_connect() && !is_certificate_error(error))
+        matches!(self, CallError::Request(error) if error.is_connect() && certificate_error(error).is_none())
     }
 }
 
 fn describe_request_error(error: &reqwest::Error) -> String {
     let cause = root_cause(error);
-    if is_certificate_error(error) {
+    if certificate_error(error).is_some() {
         return format!("its certificate is not trusted ({cause}); if a private CA signed it, set ollama.ca");
     }
     let summary = if error.is_connect() { "it can't be reached" } else { "the request failed" };
     format!("{summary}: {cause}")
-}
-
-/// The error of rustls is wrapped in I/O errors, whose `source` skips what they wrap.
-fn is_certificate_error(error: &reqwest::Error) -> bool {
-    let mut cause: Option<&(dyn Error + 'static)> = Some(error);
-    while let Some(error) = cause {
-        if let Some(tokio_rustls::rustls::Error::InvalidCertificate(_)) = error.downcast_ref() {
-            return true;
-        }
-        cause = match error.downcast_ref::<std::io::Error>().and_then(std::io::Error::get_ref) {
-            Some(wrapped) => Some(wrapped),
-            None => error.source(),
-        };
-    }
-    false
-}
-
-/// Returns the message of the innermost error. The outer errors only add the HTTP library's own wording.
-fn root_cause(error: &dyn Error) -> String {
-    let mut innermost = error;
-    while let Some(source) = innermost.source() {
-        innermost = source;
-    }
-    innermost.to_string()
 }
 
 /// Converts an HTTP error response into an `End`.

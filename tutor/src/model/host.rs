@@ -29,12 +29,6 @@ pub fn url(variable: &str) -> String {
     format!("{scheme}://{host}:{port}/{path}").trim_end_matches('/').into()
 }
 
-/// Returns true if a URL's host is this machine.
-pub fn is_loopback(url: &reqwest::Url) -> bool {
-    let host = url.host_str().unwrap_or_default().trim_matches(['[', ']']);
-    host == "localhost" || host.parse().is_ok_and(|ip: IpAddr| ip.is_loopback())
-}
-
 /// Removes the user and password from a URL, which need not be valid, so that it can be shown.
 pub fn without_credentials(url: &str) -> String {
     let Some((before, host)) = url.rsplit_once('@') else { return url.into() };

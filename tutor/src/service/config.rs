@@ -4,6 +4,7 @@ use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
+use lectern_base::encoding::decode;
 use lectern_client::{Client, ClientError, ClientOptions, Secret, Trust};
 use lectern_tls::Paths;
 use reqwest::Url;
@@ -139,16 +140,13 @@ impl OllamaConfig {
         let token_file = if origin(address) == origin(&self.url) { self.token_file.as_ref() } else { None };
         let client = self.client_at(address, token_file)?;
 
-        let is_own = !self.cloud && (self.own_server || host::is_loopback(client.url()));
+        let is_own = !self.cloud && (self.own_server || lectern_tls::is_loopback(client.url()));
         let is_allowed = self.api == Api::Ollama || is_own;
         Ok((is_allowed && !self.embedding.is_empty()).then_some(client))
     }
 
     fn client_at(&self, address: &str, token_file: Option<&PathBuf>) -> Result<Ollama, ConfigError> {
-        let read = |path: &PathBuf| {
-            std::fs::read_to_string(path).map_err(|source| ConfigError::Unreadable { path: path.clone(), source })
-        };
-        let token = token_file.map(read).transpose()?;
+        let token = token_file.map(|path| read_text(path)).transpose()?;
         let token = token.as_deref().map(str::trim);
         let server = Server { address, api: self.api, token, ca: self.ca.as_deref() };
         Ok(Ollama::for_server(server, Limits::COLD.connect)?)
@@ -272,8 +270,7 @@ pub enum ConfigError {
 impl Config {
     /// Reads and validates a configuration file. Paths in the file are relative to the file's directory.
     pub fn load(path: &Path) -> Result<Config, ConfigError> {
-        let source = |source| ConfigError::Unreadable { path: path.into(), source };
-        let text = std::fs::read_to_string(path).map_err(source)?;
+        let text = read_text(path)?;
         let parsed: Result<Config, _> = toml::from_str(&text);
         let mut config =
             parsed.map_err(|source| ConfigError::Malformed { path: path.into(), source: Box::new(source) })?;
@@ -383,8 +380,7 @@ impl Config {
 
     /// Creates a cluster client that authenticates as the tutor's own account.
     pub fn own_client(&self) -> Result<Client, ConfigError> {
-        let unreadable = |source| ConfigError::Unreadable { path: self.token_file.clone(), source };
-        let token = std::fs::read_to_string(&self.token_file).map_err(unreadable)?;
+        let token = read_text(&self.token_file)?;
         let mut options = ClientOptions::new(self.nodes.clone());
         if let Some(ca) = &self.ca {
             let trust = Trust::from_file(ca);
@@ -394,6 +390,11 @@ impl Config {
         options.refuses_older_server = true;
         Ok(Client::connect(options.with_token(Some(Secret::new(token.trim()))))?)
     }
+}
+
+fn read_text(path: &Path) -> Result<String, ConfigError> {
+    let bytes = std::fs::read(path).map_err(|source| ConfigError::Unreadable { path: path.into(), source })?;
+    Ok(decode(&bytes).text.into_owned())
 }
 
 #[cfg(test)]
@@ -418,6 +419,14 @@ mod tests {
         let config = load(MINIMAL).expect("usable");
         assert_eq!(config.token_file, Path::new("token"));
         assert_eq!((config.ceiling, config.limits.waiting, config.ollama.parallel), (Level::AnalogousExample, 32, 1));
+    }
+
+    #[test]
+    fn loads_config_saved_as_utf16() {
+        let file = tempfile::NamedTempFile::new().expect("a file");
+        let bytes: Vec<u8> = format!("\u{feff}{MINIMAL}").encode_utf16().flat_map(u16::to_le_bytes).collect();
+        std::fs::write(&file, bytes).expect("writable");
+        assert_eq!(Config::load(file.path()).expect("usable").nodes, ["127.0.0.1:7600"]);
     }
 
     #[test]

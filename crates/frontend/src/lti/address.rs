@@ -3,8 +3,9 @@
 use std::fmt;
 use std::str::FromStr;
 
+use lectern_tls::is_loopback;
 use serde::{Deserialize, Serialize};
-use url::{Host, Url};
+use url::Url;
 
 const EDIT_PAGE: &str = "/mod/lti/coursetooledit.php";
 
@@ -50,10 +51,6 @@ impl Address {
     /// Returns the site's host, with its port if that isn't the usual one.
     pub fn host(&self) -> &str {
         self.origin.authority()
-    }
-
-    pub(crate) fn is_loopback(&self) -> bool {
-        is_loopback(&self.origin)
     }
 
     /// Returns true if `url` has this site's scheme, host and port.
@@ -146,14 +143,6 @@ fn is_canvas(url: &Url) -> bool {
         || course.starts_with(|first: char| first.is_ascii_digit())
 }
 
-fn is_loopback(url: &Url) -> bool {
-    match url.host() {
-        Some(Host::Ipv4(address)) => address.is_loopback(),
-        Some(Host::Ipv6(address)) => address.is_loopback(),
-        host => host == Some(Host::Domain("localhost")),
-    }
-}
-
 #[cfg(test)]
 mod tests {
     use proptest::prelude::*;
@@ -208,7 +197,7 @@ mod tests {
                 prop_assert_eq!(address.to_string().parse(), Ok(address.clone()));
                 for url in [address.token(), address.members(), address.columns()] {
                     prop_assert!(address.is_same_origin(&url.as_str().parse().unwrap()));
-                    prop_assert!(url.scheme() == "https" || address.is_loopback());
+                    prop_assert!(url.scheme() == "https" || is_loopback(&address.origin));
                 }
             }
         }

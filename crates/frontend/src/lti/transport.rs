@@ -1,11 +1,10 @@
 //! Sends one HTTP request, and waits for the whole response.
 
-use std::error::Error as StdError;
-use std::io;
 use std::pin::Pin;
 use std::time::Duration;
 
-use reqwest::{Client, redirect};
+use lectern_tls::{NoAuthority, certificate_error, root_cause, web_client};
+use reqwest::Client;
 
 use crate::lti::{Address, Certificates, Error};
 
@@ -35,23 +34,21 @@ pub struct Network {
 }
 
 impl Network {
-    /// Trusts `certificates`, or else Mozilla's list of public CAs.
+    /// Trusts `certificates`, or else the system's CAs.
     pub fn new(address: &Address, certificates: Option<&Certificates>) -> Result<Self, Error> {
-        let mut builder = Client::builder()
-            .user_agent(concat!("lectern/", env!("CARGO_PKG_VERSION")))
-            .redirect(redirect::Policy::none())
-            .connect_timeout(CONNECT_TIMEOUT)
-            .timeout(REQUEST_TIMEOUT);
-        if let Some(Certificates(bundle)) = certificates {
-            let config = lectern_tls::web_client_config(bundle.clone()).map_err(|_| Error::NoCertificate)?;
-            builder = builder.use_preconfigured_tls(config);
-        }
-        if address.is_loopback() {
-            builder = builder.no_proxy();
-        }
-
         let host = address.host().to_owned();
-        Ok(Self { client: builder.build().map_err(|error| explain(&host, &error))?, host })
+        let bundle = certificates.map(|Certificates(bundle)| bundle.clone());
+        let builder = web_client(&address.token(), bundle).map_err(|error| match error {
+            NoAuthority::InBundle => Error::NoCertificate,
+            NoAuthority::InSystem => Error::Untrusted { host: host.clone(), cause: error.to_string() },
+        })?;
+
+        let client = builder
+            .user_agent(concat!("lectern/", env!("CARGO_PKG_VERSION")))
+            .connect_timeout(CONNECT_TIMEOUT)
+            .timeout(REQUEST_TIMEOUT)
+            .build();
+        Ok(Self { client: client.map_err(|error| explain(&host, &error))?, host })
     }
 
     async fn exchange(&self, request: Request) -> Result<Response, Error> {
@@ -79,25 +76,16 @@ impl Transport for Network {
 
 fn explain(host: &str, error: &reqwest::Error) -> Error {
     let host = host.to_owned();
-    let cause = root_cause(error);
-    if let Some(rustls::Error::InvalidCertificate(problem)) = cause.downcast_ref() {
+    if let Some(problem) = certificate_error(error) {
         return Error::Untrusted { host, cause: problem.to_string() };
     }
 
-    let cause = if error.is_timeout() { "timed out".into() } else { cause.to_string() };
+    let cause = if error.is_timeout() { "timed out".into() } else { root_cause(error).to_string() };
     if error.is_connect() || error.is_builder() {
         Error::Unreachable { host, cause }
     } else {
         Error::NoReply { host, cause }
     }
-}
-
-fn root_cause<'a>(error: &'a (dyn StdError + 'static)) -> &'a (dyn StdError + 'static) {
-    // `io::Error::source` skips the error that it wraps.
-    if let Some(wrapped) = error.downcast_ref::<io::Error>().and_then(io::Error::get_ref) {
-        return root_cause(wrapped);
-    }
-    error.source().map_or(error, root_cause)
 }
 
 #[cfg(test)]

@@ -17,10 +17,11 @@ use ldap3::{
     Ldap, LdapConnAsync, LdapConnSettings, LdapError, LdapResult, Scope, SearchEntry, SearchOptions, dn_escape,
     ldap_escape,
 };
-use rustls::ClientConfig;
+use lectern_base::encoding::decode;
+use lectern_tls::{ClientConfig, web_client_config};
 
 use crate::identity::settings::{LdapSettings, USERNAME_PLACEHOLDER};
-use crate::identity::{Claims, GroupList, ProviderError, trust};
+use crate::identity::{Claims, GroupList, ProviderError, read_ca};
 use failover::{Failover, Failures};
 
 /// LDAP result codes that mean the user was rejected. They stand for "no such entry", "no password to compare", "wrong
@@ -60,12 +61,13 @@ impl Directory {
     /// Creates a client from validated settings. Fails if the CA certificates can't be loaded.
     pub fn new(settings: LdapSettings) -> Result<Self, ProviderError> {
         let is_plain = settings.url.iter().all(|url| url.starts_with("ldap://")) && !settings.start_tls;
-        let tls = if is_plain { None } else { Some(trust::client_config(settings.ca.as_deref())) };
-        Ok(Self {
-            tls: tls.transpose().map_err(ProviderError::Misconfigured)?,
-            settings,
-            failures: Failures::default(),
-        })
+        let tls = if is_plain {
+            None
+        } else {
+            let ca = read_ca(settings.ca.as_deref())?;
+            Some(Arc::new(web_client_config(ca).map_err(ProviderError::misconfigured)?))
+        };
+        Ok(Self { tls, settings, failures: Failures::default() })
     }
 
     /// Returns the directory's settings.
@@ -160,7 +162,8 @@ impl Directory {
     async fn bind_service(&self, ldap: &mut Ldap) -> Result<(), ProviderError> {
         let Some(path) = &self.settings.service_password_file else { return Ok(()) };
         let unusable = |problem: &str| ProviderError::Misconfigured(format!("{}: {problem}", path.display()));
-        let text = fs::read_to_string(path).map_err(|error| unusable(&error.to_string()))?;
+        let bytes = fs::read(path).map_err(|error| unusable(&error.to_string()))?;
+        let text = decode(&bytes).text;
         let password = text.trim_end_matches(['\r', '\n']);
         if password.is_empty() {
             return Err(unusable("it is empty; write the service account's password into it"));

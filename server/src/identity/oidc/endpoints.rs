@@ -1,18 +1,19 @@
 //! HTTP requests to an OpenID Connect provider. Nothing is cached, so rotated keys work immediately. A cache isn't
 //! needed, because users only sign in every few months.
 
-use std::error::Error;
 use std::fs;
 use std::path::Path;
 use std::time::Duration;
 
-use reqwest::{Client, RequestBuilder, StatusCode, header, redirect};
+use lectern_base::encoding::decode;
+use lectern_tls::{root_cause, web_client};
+use reqwest::{Client, RequestBuilder, StatusCode, header};
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
 use url::{Url, form_urlencoded};
 
-use crate::identity::settings::{is_loopback, is_secure};
-use crate::identity::{OidcSettings, ProviderError, trust};
+use crate::identity::settings::is_secure;
+use crate::identity::{OidcSettings, ProviderError, read_ca};
 
 /// The maximum size of a response. A token with hundreds of groups takes a few tens of KiB.
 const MAX_RESPONSE_BYTES: usize = 1 << 20;
@@ -67,16 +68,10 @@ impl Endpoints {
     /// Creates a client for the provider at `address`. It trusts `ca`, or else the system's CAs.
     pub(crate) fn new(address: &str, ca: Option<&Path>) -> Result<Self, ProviderError> {
         let url = parse_secure_url(address)?;
-        let mut client = Client::builder().redirect(redirect::Policy::none()).user_agent("lectern-server");
-        client = client.pool_idle_timeout(IDLE_TIMEOUT);
-        if url.scheme() == "https" {
-            let tls = trust::client_config(ca).map_err(ProviderError::Misconfigured)?;
-            client = client.use_preconfigured_tls(rustls::ClientConfig::clone(&tls));
-        }
-        if is_loopback(&url) {
-            client = client.no_proxy();
-        }
-        Ok(Self { client: client.build().map_err(|error| ProviderError::Misconfigured(format_error_chain(&error)))? })
+        let ca = if url.scheme() == "https" { read_ca(ca)? } else { None };
+        let builder = web_client(&url, ca).map_err(ProviderError::misconfigured)?;
+        let client = builder.user_agent("lectern-server").pool_idle_timeout(IDLE_TIMEOUT).build();
+        Ok(Self { client: client.map_err(ProviderError::misconfigured)? })
     }
 
     /// Fetches the provider's discovery document and checks its issuer.
@@ -162,8 +157,8 @@ pub(super) fn parse_secure_url(address: &str) -> Result<Url, ProviderError> {
 pub(crate) fn read_secret(path: &Path) -> Result<String, ProviderError> {
     let unusable =
         |problem: &dyn std::fmt::Display| ProviderError::Misconfigured(format!("{}: {problem}", path.display()));
-    let text = fs::read_to_string(path).map_err(|error| unusable(&error))?;
-    match text.trim_start_matches('\u{feff}').trim() {
+    let bytes = fs::read(path).map_err(|error| unusable(&error))?;
+    match decode(&bytes).text.trim() {
         "" => Err(unusable(&"it is empty")),
         secret => Ok(secret.to_owned()),
     }
@@ -171,7 +166,7 @@ pub(crate) fn read_secret(path: &Path) -> Result<String, ProviderError> {
 
 async fn send(request: RequestBuilder, address: &str) -> Result<(StatusCode, Vec<u8>), ProviderError> {
     let unreachable = |problem: String| ProviderError::Unreachable { address: address.to_owned(), problem };
-    let transport_error = |error: reqwest::Error| unreachable(format_error_chain(&error.without_url()));
+    let transport_error = |error: reqwest::Error| unreachable(root_cause(&error.without_url()).to_string());
     let mut response = request.header(header::ACCEPT, "application/json").send().await.map_err(transport_error)?;
     if response.status().is_server_error() {
         return Err(unreachable(format!("it answers {}", response.status())));
@@ -193,11 +188,4 @@ fn parse<T: DeserializeOwned>(address: &str, status: StatusCode, body: &[u8]) ->
     serde_json::from_slice(body).map_err(|error| {
         ProviderError::Misconfigured(format!("the answer of {address} is not the expected JSON: {error}"))
     })
-}
-
-/// Formats an error with all of its sources. The innermost source has the useful detail, such as a refused connection
-/// or a bad certificate.
-fn format_error_chain(error: &(dyn Error + 'static)) -> String {
-    let causes = std::iter::successors(Some(error), |&error| error.source());
-    causes.map(ToString::to_string).collect::<Vec<_>>().join(": ")
 }

@@ -4,7 +4,8 @@
 //! a URL for the user to open, and [`OpenIdProvider::finish`] asks the provider who signed in. The node acts as the
 //! OAuth client, so Lectern's programs never see the provider's tokens.
 //!
-//! The `openidconnect` crate would add about 50 dependencies for five calls, so they are made with reqwest and ring.
+//! The five calls are made with reqwest, and tokens are verified with ring. `openidconnect` and `jsonwebtoken` would
+//! each add a second implementation of three elliptic curves, and the providers' quirks would still need our code.
 
 mod claims;
 pub(crate) mod endpoints;

@@ -3,9 +3,9 @@
 mod ldap;
 mod oidc;
 
-use std::net::IpAddr;
 use std::path::PathBuf;
 
+use lectern_tls::is_loopback;
 use serde::{Deserialize, Deserializer};
 use url::Url;
 
@@ -97,12 +97,6 @@ fn check_timeout(key: &'static str, seconds: u64) -> Result<(), SettingsError> {
         return Ok(());
     }
     Err(invalid_setting(key, format!("it must be from 1 to {MAX_TIMEOUT_SECONDS}")))
-}
-
-/// Returns true if the URL's host is `localhost` or a loopback address.
-pub(crate) fn is_loopback(url: &Url) -> bool {
-    let host = url.host_str().unwrap_or_default().trim_start_matches('[').trim_end_matches(']');
-    host == "localhost" || host.parse().is_ok_and(|address: IpAddr| address.is_loopback())
 }
 
 /// Returns true if it is safe to send secrets to the URL: it uses HTTPS, or HTTP on a loopback address.

@@ -12,7 +12,6 @@ use reqwest::Url;
 use super::SetupError;
 use crate::cli::doctor::{Finding, passed};
 use crate::model::catalogue::Catalogue;
-use crate::model::host;
 use crate::service::config::OllamaConfig;
 
 /// How to install Ollama on this system.
@@ -96,7 +95,7 @@ pub(super) async fn find_or_start_ollama(
 }
 
 fn is_local(settings: &OllamaConfig) -> bool {
-    Url::parse(&settings.url).is_ok_and(|url| url.scheme() == "http" && host::is_loopback(&url))
+    Url::parse(&settings.url).is_ok_and(|url| url.scheme() == "http" && lectern_tls::is_loopback(&url))
 }
 
 fn free_memory() -> Option<u64> {
