@@ -171,8 +171,8 @@ fn finished_files_are_published_with_a_sync() {
 
 fn app_sources() -> Vec<PathBuf> {
     let mut sources = Vec::new();
-    for app in ["tui-student", "tui-instructor", "crates/frontend/src/features", "crates/frontend/src/git"] {
-        add_sources(&root().join(app).join("src"), &mut sources);
+    for app in ["tui-student/src", "tui-instructor/src", "crates/frontend/src/features", "crates/frontend/src/git"] {
+        add_sources(&root().join(app), &mut sources);
     }
     sources
 }

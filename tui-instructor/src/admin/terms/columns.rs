@@ -1,9 +1,8 @@
 //! The columns in which the screen and the subcommand show terms.
 
 use lectern_proto::v1;
-use lectern_tui_kit::render_context::{Purpose, RenderContext};
 use lectern_tui_kit::widgets::table::{Column, Width};
-use ratatui::text::{Line, Span};
+use ratatui::text::Line;
 
 pub(super) fn columns() -> Vec<Column<v1::Term>> {
     type Row = v1::Term;

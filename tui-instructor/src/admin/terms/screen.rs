@@ -8,8 +8,7 @@ use lectern_tui_kit::list_screen::{ListScreen, Listing};
 use lectern_tui_kit::screen::{Confirm, Screen};
 use lectern_tui_kit::widgets::form::{Field, Form};
 use lectern_tui_kit::widgets::live_table::LiveTable;
-use lectern_tui_kit::widgets::table::{Column, Table, Timing, Width};
-use ratatui::text::Line;
+use lectern_tui_kit::widgets::table::{Table, Timing};
 
 use super::keys::TERMS_SCOPE;
 use super::{Terms, delete};

@@ -1,6 +1,5 @@
 //! The columns in which the screen and the subcommand show the class's difficulties.
 
-use lectern_proto::v1;
 use lectern_tui_kit::render_context::{Purpose, RenderContext};
 use lectern_tui_kit::widgets::table::{Column, Width};
 use ratatui::text::{Line, Span};

@@ -4,12 +4,10 @@ use super::columns::columns;
 use lectern_frontend::session::args::AssignmentRef;
 use lectern_tui_kit::action::{Action, OPEN, Scope};
 use lectern_tui_kit::list_screen::{ListScreen, Listing};
-use lectern_tui_kit::render_context::RenderContext;
 use lectern_tui_kit::screen::Screen;
 use lectern_tui_kit::shared::discussion::{Role, ThreadScreen, WriteScreen};
 use lectern_tui_kit::widgets::live_table::LiveTable;
-use lectern_tui_kit::widgets::table::{Column, Table, Width};
-use ratatui::text::{Line, Span};
+use lectern_tui_kit::widgets::table::Table;
 
 use super::keys::{PREVIEW, PUBLISH_ANSWER, STUCK_SCOPE};
 use super::{DEFAULT_DAYS, Difficulties, NOBODY_STUCK, Row, chats, preview};

@@ -1,9 +1,9 @@
 //! The columns in which the screen and the subcommand show join codes.
 
 use lectern_proto::v1;
-use lectern_tui_kit::render_context::{Purpose, RenderContext};
+use lectern_tui_kit::render_context::RenderContext;
 use lectern_tui_kit::widgets::table::{Column, Width};
-use ratatui::text::{Line, Span};
+use ratatui::text::Line;
 
 use super::{state, uses};
 
