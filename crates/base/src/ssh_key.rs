@@ -1,6 +1,6 @@
 //! Parses OpenSSH public keys in `.pub` format and computes their fingerprints. See `PublicKey`.
 //!
-//! This crate only validates a key's format. sshd verifies signatures.
+//! This module only validates a key's format. sshd verifies signatures.
 
 use std::fmt;
 use std::str::FromStr;

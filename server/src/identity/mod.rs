@@ -1,7 +1,7 @@
 //! Authenticates users against the institution's identity providers. A single node handles each request to a provider.
 //!
 //! A successful sign-in returns [`Claims`] that describe the user. These claims are the only data that the node passes
-//! on. The provider's passwords, codes and tokens never leave this crate. Every request to a provider has a timeout.
+//! on. The provider's passwords, codes and tokens never leave this module. Every request to a provider has a timeout.
 //! Start reading at `Providers`.
 //!
 //! | module | contents |

@@ -1,6 +1,6 @@
 //! Reads and writes questions, quizzes and rubrics in Lectern's TOML formats, and imports questions from other systems
 //! (GIFT, Moodle XML and QTI 1.2). The API calls a question an *item*. The readers of XML and HTML are public, because
-//! the Canvas converter in `lectern-course-folder` uses them too.
+//! the Canvas converter uses them too.
 //!
 //! Start with `read_questions` for imports, and with `read_items`, `read_quiz` and `read_rubric` for TOML. The parsers
 //! are pure: they turn text or bytes into values such as [`ItemContent`](lectern_proto::v1::ItemContent), or return a

@@ -1,4 +1,4 @@
-//! The JSON lines that the child process sends to its parent. Both processes use the same version of this crate, so the
+//! The JSON lines that the child process sends to its parent. Both processes use the same version of this module, so the
 //! format can change between versions.
 
 use serde::{Deserialize, Serialize};

@@ -135,7 +135,7 @@ impl FontKind {
 /// Returns the character at `code` in TeX's text fonts. Its bitmap fonts number their glyphs instead of naming them.
 pub fn tex_text(code: u32) -> Option<char> {
     Some(match u8::try_from(code).ok()? {
-        // The OT1 encoding has its ligatures from 11, and T1 from 27.
+        // TeX's original encoding has its ligatures from 11, and T1 from 27.
         11 | 27 => 'ﬀ',
         12 | 28 => 'ﬁ',
         13 | 29 => 'ﬂ',

@@ -1,4 +1,4 @@
-//! The crate's error type.
+//! The errors of creating and loading certificates.
 
 use std::io;
 use std::path::PathBuf;

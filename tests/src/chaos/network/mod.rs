@@ -36,7 +36,7 @@ pub const PEER_PORT: u16 = 7601;
 ///   is one more slot than there are nodes, so that a new node can join.
 /// * Its *member id* is the number that the cluster knows it by. Nodes are replaced oldest first, so the ids in use are
 ///   always consecutive.
-/// * Its *node number* goes from 1 to `nodes`, and is used by the rest of this crate. Node I is always the member with
+/// * Its *node number* goes from 1 to `nodes`, and is used by the rest of the chaos test. Node I is always the member with
 ///   the I-th lowest id in use.
 #[derive(Clone, Debug)]
 pub struct Addresses {

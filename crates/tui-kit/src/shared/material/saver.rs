@@ -103,7 +103,7 @@ impl Saver {
     }
 
     /// Handles the outcome of a key press in the path prompt, and starts the download on Enter. Call this from
-    /// [`crate::screen::Screen::on_outcome`]. Returns false if the prompt isn't open.
+    /// [`crate::screen::Screen::input`]. Returns false if the prompt isn't open.
     pub fn on_outcome<P: SharedScreens>(&mut self, outcome: Outcome, cx: &mut Cx<'_, P>) -> bool {
         if outcome == Outcome::Chosen
             && let Some((line, file)) = self.prompt.take()
