@@ -31,19 +31,18 @@ mod ui;
 use std::process::ExitCode;
 use std::sync::Arc;
 
+use app::effects::Env;
+use app::model::Model;
+pub use app::program::Instructor;
+use app::{cli, dispatch};
 use clap::{CommandFactory as _, FromArgMatches as _};
+use home::screen::HomeScreen;
 use lectern_frontend::session::args::GlobalArgs;
 use lectern_frontend::session::{Error, Session};
 use lectern_tui_kit::headless::{RunningSubcommand, Simulated};
 use lectern_tui_kit::launch::{InitialState, launch};
 use lectern_tui_kit::screen::Screen;
 use lectern_tui_kit::shared::account;
-
-use app::effects::Env;
-use app::model::Model;
-pub use app::program::Instructor;
-use app::{cli, dispatch};
-use home::screen::HomeScreen;
 
 /// Runs `lectern-instructor`.
 pub fn main() -> ExitCode {

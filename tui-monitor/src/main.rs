@@ -32,11 +32,10 @@ mod wait_healthy;
 use std::process::ExitCode;
 use std::sync::Arc;
 
-use lectern_tui_kit::demo::Launcher;
-use lectern_tui_kit::launch::{InitialState, launch};
-
 use effects::{Env, Monitor};
 use launcher::DemoCluster;
+use lectern_tui_kit::demo::Launcher;
+use lectern_tui_kit::launch::{InitialState, launch};
 use model::Model;
 use screens::Overview;
 

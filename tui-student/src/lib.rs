@@ -36,7 +36,11 @@ mod workbench;
 
 use std::process::ExitCode;
 
+use app::effects::Env;
+use app::model::Model;
+pub use app::program::Student;
 use clap::FromArgMatches as _;
+use home::screen::Home;
 use lectern_frontend::features::coursework::sitting::footer::run_with_footer;
 use lectern_frontend::session::args::GlobalArgs;
 use lectern_frontend::session::{Error, Session};
@@ -46,10 +50,6 @@ use lectern_tui_kit::screen::Screen;
 use lectern_tui_kit::shared::account;
 
 use crate::app::{cli, dispatch, guest, shorthand};
-use app::effects::Env;
-use app::model::Model;
-pub use app::program::Student;
-use home::screen::Home;
 
 /// Runs `lectern-student`.
 pub fn main() -> ExitCode {

@@ -10,16 +10,15 @@ use crate::admin::{accounts, audit, receipts, terms};
 use crate::app::cli::{Cli, Command};
 use crate::app::keys::SCOPES;
 use crate::assignments::{assignment, attendance};
-use crate::autograding;
 use crate::courses::{course, materials};
 use crate::deadlines::{extensions, late_rules, late_work, outages};
 use crate::grading::{comments, graders, offline, regrades, rubrics, similar, submissions};
 use crate::messages::{announcements, help_queue, threads};
-use crate::moodle;
 use crate::people::roster::args::RosterCommand;
 use crate::people::{join_codes, roster, sections, student, teams};
 use crate::quizzes::{bank, mastery};
 use crate::results::{formulas, gradebook, groups, policy};
+use crate::{autograding, moodle};
 
 /// Runs one subcommand.
 pub async fn run(command: Command, session: Session) -> Result<()> {

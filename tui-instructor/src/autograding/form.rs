@@ -3,18 +3,17 @@
 use jiff::tz::TimeZone;
 use lectern_frontend::bundle::Choices;
 use lectern_proto::v1::{self, CheckScores};
+use lectern_tui_kit::form_screen::FieldError;
 use lectern_tui_kit::screen::Tone;
 use lectern_tui_kit::widgets::form::{Field, Form};
 
 use super::{Checker, SetTests, request};
-use crate::app::FormScreen;
 use crate::app::model::AssignmentRef;
-use crate::app::{Job, Model};
+use crate::app::{FormScreen, Job, Model};
 use crate::ui::detail::DetailScreen;
 use crate::ui::fields::{reason, toggle};
 use crate::ui::import::one_path;
 use crate::ui::settings::fields;
-use lectern_tui_kit::form_screen::FieldError;
 
 const FIRST_FIELDS: [&str; 5] = ["scores", "total", "criteria", "results_per_day", "runs_per_day"];
 

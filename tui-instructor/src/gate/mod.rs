@@ -22,7 +22,6 @@ use lectern_client::{LocalFile, read_regular};
 use lectern_frontend::session::Result;
 use lectern_frontend::text::{self as text, languages};
 use lectern_proto::MAX_FILE_BYTES;
-
 pub use review::{Objection, Pass, Review, describe};
 pub use stored::{Closings, section_dates};
 pub use upload::{download, is_none, upload, upload_declared};

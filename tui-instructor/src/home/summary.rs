@@ -29,7 +29,7 @@ pub fn view(
     canvas: &mut Canvas<'_>,
 ) {
     let ctx = canvas.ctx;
-    let title = assignment.settings.as_ref().map_or_default(|settings| text::clean(&settings.title));
+    let title = assignment.settings.as_ref().map_or_default(|settings| settings.title.clone());
     let data = match data {
         Some(Ok(data)) => data,
         Some(Err(failure)) => {

@@ -8,8 +8,7 @@ use lectern_tui_kit::text;
 use lectern_tui_kit::widgets::table::{Column, Table, Width};
 use ratatui::text::{Line, Span};
 
-use crate::app::Model;
-use crate::app::{Cx, open};
+use crate::app::{Cx, Model, open};
 use crate::assignments::assignment::reference;
 use crate::autograding::trial;
 use crate::deadlines::outages::extending::ExtendScreen;

@@ -1,14 +1,13 @@
 //! The form that links a course to a tool in Moodle.
 
 use lectern_frontend::lti::{Address, AddressError};
+use lectern_tui_kit::form_screen::FieldError;
 use lectern_tui_kit::screen::Tone;
 use lectern_tui_kit::widgets::form::{Field, Form};
 
 use super::link::{LAST_STEP, Link, Tool};
-use crate::app::FormScreen;
-use crate::app::Job;
+use crate::app::{FormScreen, Job};
 use crate::ui::import::one_path;
-use lectern_tui_kit::form_screen::FieldError;
 
 /// Returns the form. An empty field keeps the value of the `current` tool.
 pub fn link(course: &str, current: Option<Tool>) -> FormScreen {

@@ -17,9 +17,8 @@ use ratatui::text::{Line, Span};
 
 use super::keys::{DECLINE, DECLINE_ROW, EXTENSIONS, GRANT, GRANT_ROW, REQUEST_SCOPE, REQUESTS_SCOPE, YOURS_ONLY};
 use super::{Kind, Request, Requests};
-use crate::app::FormScreen;
 use crate::app::previews::Pane;
-use crate::app::{Cx, Instructor, Model, Rows};
+use crate::app::{Cx, FormScreen, Instructor, Model, Rows};
 use crate::deadlines::{extensions, late_work};
 use crate::grading::regrades::form::reassign_form;
 use crate::grading::regrades::keys::{REASSIGN, SEE_WORK};

@@ -19,13 +19,12 @@ pub mod screen;
 mod undo;
 mod writes;
 
-use lectern_frontend::session::{Result, Session};
-use lectern_proto::v1::rule_change::Request;
-
 pub use args::{ConsentArgs, ImportArgs};
 pub use command::{apply, apply_all, cancelled, confirm_import, send_as_is, user};
 pub use impact::{Impact, preview};
 pub use intercept::intercept;
+use lectern_frontend::session::{Result, Session};
+use lectern_proto::v1::rule_change::Request;
 pub use question::{Answer, Prompt, Question, User};
 pub use scaling::Scaling;
 pub use scores::ScoreReview;

@@ -20,13 +20,13 @@ mod tasks;
 mod teams;
 mod writing;
 
+use fake::{Fake, NOW, Scenario};
 use lectern_test_kit::screens::Harness;
 use lectern_tui_kit::shared::account;
 
 use crate::app::model::Model;
 use crate::app::program::Instructor;
 use crate::home::screen::HomeScreen;
-use fake::{Fake, NOW, Scenario};
 
 /// Returns the model of a signed-in user.
 pub fn signed_in() -> Model {

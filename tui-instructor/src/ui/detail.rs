@@ -86,13 +86,13 @@ impl Screen<Instructor> for DetailScreen {
         let mut lines: Vec<Line<'static>> = Vec::new();
         let times = self.times.iter().map(|(label, ms)| (*label, labels::date_and_distance(*ms, ctx)));
         for (label, value) in times.chain(self.facts.iter().cloned()) {
-            let mut rest = text::wrap(&text::clean_body(&value), width.saturating_sub(11).max(1)).into_iter();
+            let mut rest = text::wrap(&value, width.saturating_sub(11).max(1)).into_iter();
             lines.push(labels::labelled_value(label, rest.next().unwrap_or_default(), ctx));
             lines.extend(rest.map(|line| labels::labelled_value("", line, ctx)));
         }
         if !self.body.is_empty() {
             lines.push(Line::default());
-            lines.extend(text::wrap(&text::clean_body(&self.body), width).into_iter().map(Line::from));
+            lines.extend(text::wrap(&self.body, width).into_iter().map(Line::from));
         }
         self.scroll.view(lines.len(), |at| lines[at].clone(), inner, canvas);
     }

@@ -6,6 +6,7 @@ use std::path::PathBuf;
 use lectern_client::Reason;
 use lectern_proto::v1;
 use lectern_tui_kit::action::Action;
+use lectern_tui_kit::form_screen::FieldError;
 use lectern_tui_kit::operation::{Change, Query, Ticket};
 use lectern_tui_kit::remote::Failure;
 use lectern_tui_kit::render_context::Canvas;
@@ -19,7 +20,6 @@ use ratatui::text::{Line, Span};
 
 use super::keys::{APPLY, IMPORT_SCOPE};
 use crate::app::{Cx, Instructor, Job, Model};
-use lectern_tui_kit::form_screen::FieldError;
 
 /// The height of the selected row's reason, below the table.
 const REASON_ROWS: u16 = 4;
@@ -204,7 +204,7 @@ impl<C: Import> Screen<Instructor> for PreviewScreen<C> {
         let is_repeated = |row: &&v1::ImportRow| {
             row.action() == v1::ImportAction::Refused || row.message.len() > usize::from(below.width / 2)
         };
-        let reason = self.table.selected().filter(is_repeated).map_or_default(|row| text::clean(&row.message));
+        let reason = self.table.selected().filter(is_repeated).map_or_default(|row| row.message.clone());
         // A table with rows to spare shows what it has cut by itself.
         let has_spare_rows = self.preview.rows.len() + usize::from(2 * REASON_ROWS) <= usize::from(below.height);
         let needs_footer =

@@ -7,15 +7,14 @@ use std::path::{Path, PathBuf};
 use lectern_base::platform::fs::private_options;
 use lectern_frontend::session::{Change, Error, Session};
 use lectern_tui_kit::files::expand_tilde;
+use lectern_tui_kit::form_screen::FieldError;
 use lectern_tui_kit::remote::Failure;
 use lectern_tui_kit::screen::Tone;
 use lectern_tui_kit::widgets::form::{Field, Form};
 
 use super::import::Import;
 use super::table_file::Export;
-use crate::app::FormScreen;
-use crate::app::{Cx, Job};
-use lectern_tui_kit::form_screen::FieldError;
+use crate::app::{Cx, FormScreen, Job};
 
 /// Writes a new file that only the user can read. The output is its absolute path.
 #[derive(Clone, Debug, PartialEq)]

@@ -2,10 +2,9 @@
 
 use std::time::Duration;
 
-use lectern_frontend::session::All;
 use lectern_frontend::session::args::AssignmentRef;
 use lectern_frontend::session::pages::PAGE_SIZE;
-use lectern_frontend::session::{Query, Result, Session};
+use lectern_frontend::session::{All, Query, Result, Session};
 use lectern_proto::v1::{self, EventKind};
 
 /// How often to ask whether a recalculation has finished.

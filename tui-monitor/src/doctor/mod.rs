@@ -17,11 +17,11 @@ use lectern_frontend::session::{Error, Result, Session};
 use lectern_frontend::text;
 use lectern_proto::v1::{ListWorkersRequest, ListWorkersResponse, WorkerKind, WorkerStatus};
 use lectern_tls::{Connector, ProgramTls};
+pub use queue::Queue;
 use serde_json::{Value, json};
 
 use crate::launcher;
 use crate::local_node::LocalNode;
-pub use queue::Queue;
 
 /// How long a tutor may take to accept a connection.
 const PROBE_TIMEOUT: Duration = Duration::from_secs(5);

@@ -104,7 +104,7 @@ pub fn lines(live: &Live, with_remedies: bool, width: u16, ctx: &RenderContext) 
         }
         let mut label = finding.level.name();
         for (part, part_style) in parts {
-            for row in text::wrap(&text::clean(&part), text_width) {
+            for row in text::wrap(&part, text_width) {
                 let label =
                     Span::styled(text::pad(std::mem::take(&mut label), LEVEL_WIDTH, ""), style(finding.level, ctx));
                 let name = Span::styled(text::pad(std::mem::take(&mut check), check_width, ""), ctx.theme.title);

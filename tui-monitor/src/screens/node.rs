@@ -132,14 +132,14 @@ fn lines(live: &Live, key: &str, width: u16, ctx: &RenderContext) -> Vec<Line<'s
     let mut lines: Vec<Line<'static>> = Vec::new();
     let (sentence, style) = headline(&row, ctx);
     lines.extend(text::wrapped(&sentence, width, style));
-    if let Some(notice) = row.status.as_ref().map(|status| text::clean(&status.notice)).filter(|_| row.reachable)
+    if let Some(notice) = row.status.as_ref().map(|status| status.notice.clone()).filter(|_| row.reachable)
         && !notice.is_empty()
     {
         lines.extend(text::wrapped(&format!("Warning: {notice}"), width, ctx.theme.warn));
     }
     if let Some(member) = row.member.as_ref().filter(|member| !live.next_step(member).is_empty()) {
         let style = if member.degraded { ctx.theme.bad } else { ctx.theme.info };
-        let next = text::clean(&live.next_step_with_state(member));
+        let next = live.next_step_with_state(member);
         lines.extend(text::wrapped(&next_change_sentence(&next), width, style));
     }
     lines.extend(transfers(&row, ctx));
@@ -172,7 +172,7 @@ fn next_change_sentence(description: &str) -> String {
 }
 
 fn headline(row: &Row, ctx: &RenderContext) -> (String, ratatui::style::Style) {
-    let name = text::clean(&row.name());
+    let name = row.name();
     let theme = ctx.theme;
     match (&row.problem, row.term) {
         (Some(problem), _) => {

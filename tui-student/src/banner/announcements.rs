@@ -7,9 +7,8 @@ use lectern_tui_kit::action::Action;
 use lectern_tui_kit::render_context::{Canvas, RenderContext};
 use lectern_tui_kit::screen::{About, Cx, Screen};
 use lectern_tui_kit::text;
-use lectern_tui_kit::widgets::Part;
-use lectern_tui_kit::widgets::markdown;
 use lectern_tui_kit::widgets::scroll::Scroll;
+use lectern_tui_kit::widgets::{Part, markdown};
 use ratatui::layout::Rect;
 use ratatui::text::Line;
 

@@ -12,6 +12,7 @@ mod view;
 
 use std::ffi::OsString;
 
+use dialogue::Dialogue;
 use lectern_diagnosis::TestQuestion;
 use lectern_frontend::features::messages::tutor::wishes;
 use lectern_proto::v1;
@@ -43,7 +44,6 @@ use crate::checks::TestResults;
 use crate::checks::failed_test::{describe_sending, to_request, visible_output};
 use crate::checks::trace::{Traced, TracedTest};
 use crate::practice::{HasPractice, Topics};
-use dialogue::Dialogue;
 
 const MAX_MESSAGE_BYTES: usize = 32 * 1024;
 

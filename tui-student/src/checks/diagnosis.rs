@@ -8,9 +8,8 @@ use lectern_tui_kit::render_context::Canvas;
 use lectern_tui_kit::screen::{About, Confirm, Cx, Event, Screen, Tone};
 use lectern_tui_kit::shared::discussion::{Role, ThreadScreen};
 use lectern_tui_kit::subject::{FailedTest, Subject};
-use lectern_tui_kit::widgets::Part;
-use lectern_tui_kit::widgets::markdown;
 use lectern_tui_kit::widgets::scroll::Scroll;
+use lectern_tui_kit::widgets::{Part, markdown};
 use lectern_tui_kit::{placeholders, text};
 use ratatui::layout::Rect;
 use ratatui::text::Line;
@@ -134,7 +133,7 @@ impl Screen<Student> for DiagnosisScreen {
                     diagnosis.evidence =
                         output.lines().filter(|line| !line.trim().is_empty()).map(Into::into).collect();
                 }
-                self.diagnosis = text::clean_body(&lectern_diagnosis::with_local_paths(&diagnosis.to_string()));
+                self.diagnosis = lectern_diagnosis::with_local_paths(&diagnosis.to_string());
             }
         }
     }

@@ -10,14 +10,13 @@ pub mod screen;
 pub mod tests;
 pub mod version;
 
-pub use local::{Drafts, LOST_REVISION, LocalDraft, contains_text};
-
 use std::fmt;
 
 use lectern_client::Reason;
 use lectern_frontend::session::{Query, Result, Session};
 use lectern_proto::v1;
 use lectern_proto::v1::EventKind;
+pub use local::{Drafts, LOST_REVISION, LocalDraft, contains_text};
 
 use crate::app::model::AssignmentRef;
 

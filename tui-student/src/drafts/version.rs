@@ -95,7 +95,7 @@ impl Screen<Student> for Version {
         let Some(area) = placeholders::draw_load_state(self.draft.remote(), "this version", area, canvas) else {
             return;
         };
-        let lines = text::wrap(&text::clean_body(self.text().unwrap_or_default()), area.width.into());
+        let lines = text::wrap(self.text().unwrap_or_default(), area.width.into());
         self.scroll.view(lines.len(), |at| Line::raw(lines[at].clone()), area, canvas);
     }
 }

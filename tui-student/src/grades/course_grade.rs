@@ -5,9 +5,8 @@ use lectern_tui_kit::operation::{Live, LiveData};
 use lectern_tui_kit::placeholders;
 use lectern_tui_kit::render_context::Canvas;
 use lectern_tui_kit::screen::{About, Cx, Screen};
-use lectern_tui_kit::widgets::Part;
-use lectern_tui_kit::widgets::course_grade;
 use lectern_tui_kit::widgets::scroll::Scroll;
+use lectern_tui_kit::widgets::{Part, course_grade};
 use ratatui::layout::Rect;
 
 use super::keys::COURSE_GRADE_SCOPE;

@@ -15,8 +15,7 @@ use std::collections::BTreeMap;
 
 use lectern_frontend::features::coursework::assignment;
 use lectern_frontend::features::grading::{explanation, what_if};
-use lectern_frontend::session::All;
-use lectern_frontend::session::{Query, Result, Session};
+use lectern_frontend::session::{All, Query, Result, Session};
 use lectern_proto::v1;
 use lectern_proto::v1::EventKind;
 

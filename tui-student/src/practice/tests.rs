@@ -1,6 +1,7 @@
 //! Fixtures and tests for practice questions.
 
 use lectern_frontend::features::courses::material::MaterialDetails;
+use lectern_frontend::features::quizzes::rounds::Topic;
 use lectern_proto::v1;
 use lectern_proto::v1::{Answer, ExplanationStyle, ItemKind, TopicMastery};
 use lectern_test_kit::screens::Harness;
@@ -11,7 +12,6 @@ use crate::practice::NextQuestion;
 use crate::practice::screen::{Mastery, PracticeScreen};
 use crate::tests::server::ServerMode;
 use crate::tests::{NOW_MS, open, pending};
-use lectern_frontend::features::quizzes::rounds::Topic;
 
 /// Returns the student's mastery of each topic, weakest first.
 pub fn topics() -> Vec<TopicMastery> {

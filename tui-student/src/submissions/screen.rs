@@ -4,14 +4,13 @@
 use lectern_frontend::features::coursework::source::Source;
 use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, OPEN};
-use lectern_tui_kit::files;
 use lectern_tui_kit::operation::Job;
 use lectern_tui_kit::render_context::{Canvas, RenderContext};
 use lectern_tui_kit::screen::{About, Cx, Event, KitWork, Screen, Tone, UserInput};
 use lectern_tui_kit::shared::material::Saver;
 use lectern_tui_kit::widgets::table::{Column, Table, Width};
 use lectern_tui_kit::widgets::{Outcome, Part};
-use lectern_tui_kit::{shared, text};
+use lectern_tui_kit::{files, shared, text};
 use ratatui::layout::Rect;
 use ratatui::text::{Line, Span};
 

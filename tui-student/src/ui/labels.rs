@@ -4,6 +4,7 @@ use std::path::Path;
 
 use lectern_client::Reason;
 use lectern_frontend::features::checks::check;
+pub use lectern_frontend::features::coursework::assignment::{accepted, accepts, accepts_file};
 use lectern_frontend::features::coursework::timed;
 use lectern_frontend::features::deadlines::lateness;
 use lectern_proto::v1;
@@ -11,8 +12,6 @@ use lectern_tui_kit::render_context::RenderContext;
 use lectern_tui_kit::{files, text};
 use ratatui::style::Style;
 use ratatui::text::Span;
-
-pub use lectern_frontend::features::coursework::assignment::{accepted, accepts, accepts_file};
 
 /// Explains that work has become a late-work request, because the assignment is closed or the allowance can't pay.
 pub const KEPT_AS_REQUEST: &str =

@@ -55,8 +55,8 @@ impl Document {
     pub fn name(&self) -> String {
         match self {
             Self::Text(_) => "text".into(),
-            Self::File(file, _) => text::clean(&file.name),
-            Self::Local(path, ..) => text::clean(&path.file_name().unwrap_or_default().to_string_lossy()),
+            Self::File(file, _) => file.name.clone(),
+            Self::Local(path, ..) => path.file_name().unwrap_or_default().to_string_lossy(),
         }
     }
 
@@ -209,7 +209,7 @@ fn lay_out(source: &Source, name: &str, width: u16, ctx: &RenderContext) -> Rows
 
 fn add_comment(rows: &mut Rows, comment: &v1::LineComment, prefix: &str, indent: usize, ctx: &RenderContext) {
     let author = comment.author.as_ref().map_or_default(|author| format!(" ({})", author.name));
-    let body = text::clean_body(&format!("{prefix}{}{author}", without_backticks(comment.text.trim_end())));
+    let body = format!("{prefix}{}{author}", without_backticks(comment.text.trim_end()));
     let mut mark = if ctx.plain { "^" } else { "╰" };
     rows.comments.push(rows.lines.len());
     for row in text::wrap(&body, usize::from(rows.key.0).saturating_sub(indent + 2).max(1)) {

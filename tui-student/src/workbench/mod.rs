@@ -9,10 +9,9 @@ pub mod screen;
 #[cfg(test)]
 pub mod tests;
 
-pub use folder::{FolderWork, WorkFile};
-
 use std::path::PathBuf;
 
+pub use folder::{FolderWork, WorkFile};
 use lectern_frontend::features::coursework::starter;
 use lectern_frontend::features::coursework::starter_update::{self, Report};
 use lectern_frontend::session::{Change, Error, Query, Result, Session};

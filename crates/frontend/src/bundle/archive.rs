@@ -5,10 +5,6 @@ use std::fs::{self, File};
 use std::io::{self, Write as _};
 use std::path::{Path, PathBuf};
 
-use crate::files::line_ends;
-use crate::files::scratch::Scratch;
-use crate::files::zip_file::decode_entry_name;
-use crate::session::{Error, Result};
 use lectern_base::file_kind::Junk;
 use zip::write::SimpleFileOptions;
 use zip::{ZipArchive, ZipWriter};
@@ -16,6 +12,10 @@ use zip::{ZipArchive, ZipWriter};
 use crate::bundle::contents::ENTRY_POINTS;
 use crate::bundle::plan::is_runner_guard;
 use crate::bundle::project::names::is_built_folder;
+use crate::files::line_ends;
+use crate::files::scratch::Scratch;
+use crate::files::zip_file::decode_entry_name;
+use crate::session::{Error, Result};
 
 /// A zip file, with the temporary folder that holds it if it is our own.
 #[derive(Debug)]

@@ -5,8 +5,6 @@ use std::fs::File;
 use std::io::{self, Read as _};
 use std::path::Path;
 
-use crate::files::zip_file::check_size;
-use crate::session::{Error, Result};
 use zip::ZipArchive;
 
 use crate::bundle::archive::list_files;
@@ -19,6 +17,8 @@ use crate::bundle::sheet::{self, Sheet};
 use crate::bundle::test_files::{LIST_FILE, Layout, TestFiles};
 use crate::bundle::weights::{POINTS_FILE, Weights};
 use crate::bundle::{MAX_FILES, MAX_LIST_BYTES, SETUP, VISIBILITY_FILE};
+use crate::files::zip_file::check_size;
+use crate::session::{Error, Result};
 
 /// The files that identify a Gradescope, Autolab or GitHub Classroom test bundle.
 pub(crate) const ENTRY_POINTS: [&str; 6] = [

@@ -1,10 +1,10 @@
 //! The list of the tests that count, taken from the solution's run. It travels in the bundle's [plan](crate::bundle::plan).
 
-use crate::session::{Error, Result};
 use lectern_grading::points::{self, POINT};
 use serde_json::{Value, json};
 
 use crate::bundle::results::{parse_maximum, parse_visibility};
+use crate::session::{Error, Result};
 
 /// A test that the solution's run reported.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]

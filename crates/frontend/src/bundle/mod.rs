@@ -27,8 +27,6 @@ pub mod weights;
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
-use crate::files::scratch::Scratch;
-use crate::session::{Error, Result};
 use lectern_client::LocalFile;
 use lectern_proto::PUBLIC_TESTS;
 
@@ -41,6 +39,8 @@ use crate::bundle::protection::{Judge, Protection};
 use crate::bundle::route::{Route, explain_no_tests};
 use crate::bundle::solution::{Comparison, Folders};
 use crate::bundle::test_files::{LIST_FILE, Layout};
+use crate::files::scratch::Scratch;
+use crate::session::{Error, Result};
 
 /// The script that installs the tests' dependencies.
 const SETUP: &str = "setup.sh";

@@ -4,13 +4,13 @@ use std::collections::BTreeSet;
 use std::fs::File;
 use std::path::Path;
 
-use crate::session::{Error, Result};
 use serde_json::{Value, json};
 use zip::ZipArchive;
 
 use crate::bundle::archive::list_files;
 use crate::bundle::expected_tests::{ExpectedTest, ExpectedTests};
 use crate::bundle::results::Results;
+use crate::session::{Error, Result};
 
 /// The file with the plan, at the top of a bundle.
 pub const PLAN_FILE: &str = "lectern-tests.json";

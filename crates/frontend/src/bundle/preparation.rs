@@ -9,8 +9,6 @@ use std::fs::File;
 use std::io::{Read, Seek};
 use std::path::Path;
 
-use crate::files::zip_file::decode_entry_name;
-use crate::session::{Error, Result};
 use lectern_base::file_kind::Junk;
 use lectern_client::LocalFile;
 use zip::ZipArchive;
@@ -18,6 +16,8 @@ use zip::ZipArchive;
 use crate::bundle::archive::{Built, Zip};
 use crate::bundle::plan::{PLAN_FILE, TestPlan, is_runner_guard};
 use crate::bundle::project::{self, Project};
+use crate::files::zip_file::decode_entry_name;
+use crate::session::{Error, Result};
 
 /// The maximum number of bytes to read from one file in a zip archive.
 const MAX_TEXT_BYTES: u64 = 1 << 20;

@@ -1,11 +1,10 @@
 //! Decides how to run a bundle whose files go beside the submission. Runners and the instructor app share this.
 
-use crate::session::Result;
-
 use crate::bundle::discovery::{Framework, UnitTests};
 use crate::bundle::plan::TestPlan;
 use crate::bundle::project::Project;
 use crate::bundle::test_files::{TestFiles, file_name, name_some};
+use crate::session::Result;
 
 /// How a bundle's tests are run.
 #[derive(Clone, Debug, PartialEq)]

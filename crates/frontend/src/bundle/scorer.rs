@@ -2,11 +2,10 @@
 
 use std::cmp::Reverse;
 
-use crate::text;
-
 use crate::bundle::plan::TestPlan;
 use crate::bundle::project::{Project, command_line, names};
 use crate::bundle::test_files::{TestFiles, file_name};
+use crate::text;
 
 /// Names the part of the manual about a course's own scores.
 pub const MANUAL: &str = "\"Your own scores\" in the manual";

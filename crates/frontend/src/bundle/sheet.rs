@@ -5,7 +5,6 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::session::{Error, Result};
 use lectern_grading::points::POINT;
 use lectern_grading::test_names::{matches, selects};
 
@@ -13,6 +12,7 @@ use crate::bundle::discovery::{Discovery, UnitTests, test_name};
 use crate::bundle::expected_tests::{ExpectedTest, ExpectedTests};
 use crate::bundle::test_files::{file_name, list_some};
 use crate::bundle::weights::{POINTS_FILE, Rule, Weights, Worth};
+use crate::session::{Error, Result};
 
 /// One test, or one case of a parameterised test.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]

@@ -8,8 +8,6 @@ use std::fs::{self, File};
 use std::io::{self, Read as _};
 use std::path::{Path, PathBuf};
 
-use crate::session::{Error, Result};
-use crate::text::languages;
 use lectern_base::file_kind::is_solved_folder;
 use zip::ZipArchive;
 
@@ -17,6 +15,8 @@ use crate::bundle::archive::{Built, Edits, Listing, list_files};
 use crate::bundle::contents::Contents;
 use crate::bundle::project::{Project, inline_tests, names};
 use crate::bundle::test_files::file_name;
+use crate::session::{Error, Result};
+use crate::text::languages;
 
 /// What the solution says about a bundle's files.
 #[derive(Clone, Debug, Default)]

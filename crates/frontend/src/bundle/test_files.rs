@@ -3,8 +3,6 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::session::{Error, Result};
-use crate::text;
 use lectern_base::file_kind::Junk;
 
 use crate::bundle::discovery::{Discovery, UnitTests};
@@ -12,6 +10,8 @@ use crate::bundle::project;
 use crate::bundle::protection::WITHHELD_FILES;
 use crate::bundle::scorer::Scorer;
 use crate::bundle::weights::POINTS_FILE;
+use crate::session::{Error, Result};
+use crate::text;
 
 /// An optional list of a bundle's test files and folders, one on each line. It replaces the guess from their names.
 /// A line that starts with `!` names a file or folder of the students, and leaves the rest of the guess as it is.

@@ -1,11 +1,11 @@
 use std::fs::{self, File};
 
-use crate::files::zip_file::decode_entry_name;
 use lectern_grading::points::POINT;
 use lectern_proto::v1::{self, CheckerSettings};
 use zip::ZipArchive;
 
 use super::*;
+use crate::files::zip_file::decode_entry_name;
 
 pub(crate) fn folder(files: &[(&str, &str)]) -> tempfile::TempDir {
     let folder = tempfile::tempdir().unwrap();

@@ -1,10 +1,10 @@
 //! Proposes the total of a checker from the points of its tests.
 
-use crate::session::{Result, Session};
-use crate::text;
 use lectern_proto::v1::{self, TotalSource};
 
 use crate::bundle::Bundle;
+use crate::session::{Result, Session};
+use crate::text;
 
 impl Bundle {
     /// Makes the declared points the total of the checker that `request` sets. An existing checker keeps a total that

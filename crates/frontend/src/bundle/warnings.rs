@@ -1,6 +1,5 @@
 //! Tells the instructor what they should know about a bundle.
 
-use crate::text;
 use lectern_grading::test_names;
 use lectern_proto::v1::{self, CheckerSettings};
 
@@ -10,6 +9,7 @@ use crate::bundle::project::{Project, inline_tests};
 use crate::bundle::route::Route;
 use crate::bundle::test_files::{LIST_FILE, Layout, file_name, name_some};
 use crate::bundle::{Bundle, SETUP, scorer};
+use crate::text;
 
 impl Bundle {
     /// Returns warnings for the instructor about unprotected tests, an unapproved setup script, or a missing git history.

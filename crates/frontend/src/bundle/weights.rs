@@ -2,10 +2,11 @@
 
 use std::collections::BTreeMap;
 
-use crate::session::{Error, Result};
 use lectern_grading::points;
 use serde::Deserialize;
 use toml::Value;
+
+use crate::session::{Error, Result};
 
 /// The file with the weights, at the top of a bundle.
 pub const POINTS_FILE: &str = "points.toml";

@@ -1,13 +1,13 @@
 //! Converts API messages to the JSON that `--json` prints. Times are RFC 3339 in UTC, scores are decimal strings,
 //! digests are lower-case hexadecimal, and enum values are lower-case names.
 
-use crate::text::format::{hex, points, rfc3339};
 use lectern_course::questions::scoring_name;
 use lectern_grading::Percent;
 use lectern_proto::v1;
 use serde_json::{Value, json};
 
 use crate::features::grading::score_parts::ScoreParts;
+use crate::text::format::{hex, points, rfc3339};
 
 /// Converts Unix milliseconds to an RFC 3339 string, or `None` to `null`.
 pub fn time(ms: Option<i64>) -> Value {

@@ -4,12 +4,12 @@
 use std::collections::BTreeMap;
 use std::io::{self, Cursor, Read};
 
-use crate::text;
 use flate2::read::MultiGzDecoder;
 use lectern_base::file_kind::Junk;
 use zip::ZipArchive;
 
 use crate::files::zip_file;
+use crate::text;
 
 /// The maximum number of lines in a listing. Further lines are only counted.
 const MAX_LINES: usize = 2_000;

@@ -6,9 +6,10 @@
 
 use std::collections::{HashMap, HashSet};
 
-use crate::text;
 use lectern_base::platform::System;
 use lectern_base::platform::names::{self, is_reserved_char};
+
+use crate::text;
 
 /// The maximum length of a name in bytes. A longer name is changed. The limit leaves room for the suffix that is added
 /// to the name during a download.

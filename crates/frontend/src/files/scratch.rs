@@ -2,8 +2,9 @@
 
 use std::path::{Path, PathBuf};
 
-use crate::session::Result;
 use lectern_client::private_file;
+
+use crate::session::Result;
 
 /// A temporary folder that only the current user can access. It is deleted on drop.
 #[derive(Debug)]

@@ -5,14 +5,14 @@ use std::fs::{self, File};
 use std::io::{self, BufReader, Read, Seek as _};
 use std::path::Path;
 
-use crate::session::{Error, Result, output};
-use crate::text;
 use flate2::read::MultiGzDecoder;
 use lectern_base::file_kind::Junk;
 use tar::{Archive, Entry, EntryType};
 
 use crate::files::safe_filename::LocalNames;
 use crate::files::zip_file;
+use crate::session::{Error, Result, output};
+use crate::text;
 
 const BLOCK: usize = 512;
 /// The maximum uncompressed size of an archive.

@@ -7,8 +7,6 @@ use std::fs::{self, File};
 use std::io::{self, Read, Seek, Write as _};
 use std::path::Path;
 
-use crate::session::{Error, Result};
-use crate::text;
 use encoding_rs::{SHIFT_JIS, WINDOWS_1252};
 use lectern_base::file_kind::Junk;
 use unicode_normalization::UnicodeNormalization as _;
@@ -16,6 +14,8 @@ use zip::ZipArchive;
 use zip::result::ZipError;
 
 use crate::files::safe_filename::LocalNames;
+use crate::session::{Error, Result};
+use crate::text;
 
 /// The maximum total size of the files unpacked from one archive.
 const MAX_UNPACKED_BYTES: u64 = 2 << 30;

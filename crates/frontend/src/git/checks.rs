@@ -2,10 +2,11 @@
 
 use std::time::{Duration, Instant};
 
+use lectern_proto::v1::{self, CheckState, TestResult};
+
 use crate::features::checks::check::advice;
 use crate::session::{OptionalRead as _, Session, output};
 use crate::text;
-use lectern_proto::v1::{self, CheckState, TestResult};
 
 /// How long to wait for test results.
 const RESULTS_TIMEOUT: Duration = Duration::from_secs(15);

@@ -11,11 +11,12 @@ use std::ops::Bound;
 use std::path::Path;
 use std::process::{Child, ChildStdin, ChildStdout, Command, Stdio};
 
+use lectern_client::{LocalFile, make_executable};
+use lectern_proto::{MAX_FILES, MAX_UPLOAD_BYTES};
+
 use crate::features::coursework::folder;
 use crate::session::{Error, Result, output};
 use crate::text;
-use lectern_client::{LocalFile, make_executable};
-use lectern_proto::{MAX_FILES, MAX_UPLOAD_BYTES};
 
 /// The size limit for symlink targets and Git LFS pointers, which are read into memory.
 const MAX_SMALL_BLOB_BYTES: u64 = 4096;

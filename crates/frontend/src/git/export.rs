@@ -3,13 +3,13 @@
 use std::fs;
 use std::path::Path;
 
-use crate::session::args::AssignmentRef;
-use crate::session::{Error, Result, Session};
 use lectern_client::Reason;
 
 use crate::git::history::History;
 use crate::git::rebuild::Rebuild;
 use crate::git::repository::{Repository, git, init, run};
+use crate::session::args::AssignmentRef;
+use crate::session::{Error, Result, Session};
 
 /// A file in `.git` that marks a repository as one that [`save_history`] may update.
 const MARKER: &str = "lectern-history";

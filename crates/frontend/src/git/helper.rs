@@ -6,11 +6,10 @@
 use std::io::{self, Read as _};
 
 use crate::features::coursework::starter;
-use crate::session::args::AssignmentRef;
-use crate::session::{Error, Result, Session, output};
-
 use crate::git::local::Local;
 use crate::git::service::{self, Caller, Service};
+use crate::session::args::AssignmentRef;
+use crate::session::{Error, Result, Session, output};
 
 /// The maximum length of a command line from git.
 const MAX_LINE_BYTES: usize = 4096;

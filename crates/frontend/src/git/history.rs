@@ -1,11 +1,12 @@
 //! Reads a student's attempts and the versions of the starter files from the cluster.
 
+use lectern_client::Reason;
+use lectern_proto::v1;
+
 use crate::features::coursework::{assignment, starter, timed, transfer};
 use crate::session::args::AssignmentRef;
 use crate::session::{Error, Result, Session};
 use crate::text;
-use lectern_client::Reason;
-use lectern_proto::v1;
 
 /// A submission made by `git push` has a comment that consists of this prefix and the commit id.
 pub const COMMENT_PREFIX: &str = "git commit ";

@@ -6,9 +6,8 @@ use std::io::Write as _;
 use std::path::{Path, PathBuf};
 
 use crate::features::coursework::folder;
-use crate::session::{Error, Result};
-
 use crate::git::repository::{Repository, inherited_git, run};
+use crate::session::{Error, Result};
 
 /// Begins our part of `.git/info/exclude`.
 const EXCLUDE_HEADING: &str = "# Files of editors and tools, added by Lectern. To commit one: git add --force FILE";

@@ -37,16 +37,16 @@ mod verdict;
 use std::path::Path;
 use std::process::ExitCode;
 
+use address::Address;
+use clap::Parser;
+pub use export::save_history;
+use lectern_client::Reason;
+use service::Caller;
+pub use service::{Request, Service};
+
 use crate::features::coursework::sitting::footer::run_with_footer;
 use crate::session::args::GlobalArgs;
 use crate::session::{Error, Result, Session};
-use clap::Parser;
-use lectern_client::Reason;
-
-use address::Address;
-pub use export::save_history;
-use service::Caller;
-pub use service::{Request, Service};
 
 /// Submit work with `git push` and get it back with `git clone`. Git runs this program for addresses such as
 /// `lectern::cs101/hw1`.

@@ -3,9 +3,6 @@
 use std::fs;
 use std::io::{self, Read as _};
 
-use crate::session::args::AssignmentRef;
-use crate::session::{Error, Result, Session, output, waiting};
-use crate::text;
 use lectern_client::Reason;
 use serde::{Deserialize, Serialize};
 
@@ -15,6 +12,9 @@ use crate::git::repository::{self, Repository, inherited_git};
 use crate::git::submission::{self, Push};
 use crate::git::team_change::{self, TeamChange};
 use crate::git::{pushed, starter, verdict};
+use crate::session::args::AssignmentRef;
+use crate::session::{Error, Result, Session, output, waiting};
+use crate::text;
 
 /// The maximum size of the hook's input, which is git's list of ref updates.
 const MAX_UPDATES_BYTES: u64 = 1 << 20;

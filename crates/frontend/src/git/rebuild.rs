@@ -7,19 +7,19 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::{fs, io};
 
-use crate::features::coursework::assignment::accepts_file;
-use crate::files::zip_file;
-use crate::session::args::AssignmentRef;
-use crate::session::{Error, Result, Session, output};
-use crate::text;
 use lectern_client::{STARTER_FILE, SmallFiles};
 use lectern_proto::v1;
 use serde::{Deserialize, Serialize};
 use tokio::task::JoinSet;
 
+use crate::features::coursework::assignment::accepts_file;
+use crate::files::zip_file;
 use crate::git::history::{History, pushed_commit};
 use crate::git::repository::{Repository, open, run, run_for_bytes};
 use crate::git::starter;
+use crate::session::args::AssignmentRef;
+use crate::session::{Error, Result, Session, output};
+use crate::text;
 
 /// The number of files to download at a time.
 const CONCURRENT_DOWNLOADS: usize = 4;

@@ -2,8 +2,6 @@
 
 use std::str::FromStr;
 
-use crate::session::args::AssignmentRef;
-use crate::session::{Error, Result, Session, output};
 use lectern_base::platform::process::{Signal, Signals};
 
 use crate::git::address::Address;
@@ -14,6 +12,8 @@ use crate::git::rebuild::Rebuild;
 use crate::git::repository::{Repository, run};
 use crate::git::team_change::{self, TeamChange};
 use crate::git::{commit, starter, submission, verdict};
+use crate::session::args::AssignmentRef;
+use crate::session::{Error, Result, Session, output};
 
 /// A server-side git program that handles a connection.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

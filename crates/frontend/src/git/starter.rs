@@ -11,15 +11,15 @@ use std::collections::BTreeSet;
 use std::fs;
 use std::path::{Path, PathBuf};
 
+use lectern_proto::v1::{self, SubmissionType};
+
 use crate::features::coursework::starter;
 use crate::features::coursework::transfer::Download;
+use crate::git::commit::summarize;
+use crate::git::repository::{EMAIL, Repository, inherited_git, open, run};
 use crate::session::args::{AssignmentRef, ForceArg};
 use crate::session::{Error, Result, Session};
 use crate::text;
-use lectern_proto::v1::{self, SubmissionType};
-
-use crate::git::commit::summarize;
-use crate::git::repository::{EMAIL, Repository, inherited_git, open, run};
 
 /// The maximum number of files that a suggested command names.
 const MAX_NAMED_FILES: usize = 10;

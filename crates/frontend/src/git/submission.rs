@@ -4,21 +4,21 @@ use std::collections::BTreeSet;
 use std::path::Path;
 use std::time::Duration;
 
-use crate::features::coursework::assignment::{accepted, accepts, accepts_file};
-use crate::features::coursework::{folder, missing_files, receipt, starter, submission};
-use crate::features::deadlines::lateness;
-use crate::session::args::AssignmentRef;
-use crate::session::{Error, Result, Session, guest, output};
-use crate::text;
 use lectern_base::file_kind::Junk;
 use lectern_client::{LocalFile, NewPush, NewSubmission, Reason, STARTER_FILE, Stage, submit_work_once};
 use lectern_proto::MAX_FILE_BYTES;
 use lectern_proto::v1::{self, SubmissionType};
 
+use crate::features::coursework::assignment::{accepted, accepts, accepts_file};
+use crate::features::coursework::{folder, missing_files, receipt, starter, submission};
+use crate::features::deadlines::lateness;
 use crate::git::history::COMMENT_PREFIX;
 use crate::git::pre_receive::Connection;
 use crate::git::repository::{inherited_git, run};
 use crate::git::{checks, commit, pack, verdict};
+use crate::session::args::AssignmentRef;
+use crate::session::{Error, Result, Session, guest, output};
+use crate::text;
 
 /// The directory inside the temporary repository that the commit's files are exported to.
 const FILES_DIR: &str = "lectern-files";

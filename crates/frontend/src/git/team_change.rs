@@ -1,13 +1,13 @@
 //! Keeps the work of a student's former team out of their new team's submission.
 
-use crate::features::coursework::assignment;
-use crate::session::args::AssignmentRef;
-use crate::session::{Result, Session};
-use crate::text;
 use lectern_proto::v1;
 use serde::{Deserialize, Serialize};
 
+use crate::features::coursework::assignment;
 use crate::git::history::pushed_commit;
+use crate::session::args::AssignmentRef;
+use crate::session::{Result, Session};
+use crate::text;
 
 /// A student's move to another team, after the former team had submitted.
 #[derive(Debug, Serialize, Deserialize)]

@@ -7,9 +7,8 @@
 use std::fs;
 use std::io::{self, ErrorKind, Read, Write};
 
-use crate::session::{Error, Result, output};
-
 use crate::git::repository::Repository;
+use crate::session::{Error, Result, output};
 
 /// The file in the temporary repository that holds [`ACCEPTED`] or the reason for a refusal.
 const VERDICT_FILE: &str = "lectern-verdict";

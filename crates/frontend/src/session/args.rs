@@ -1,12 +1,12 @@
 //! Command-line arguments that several subcommands share.
 
-use jiff::{Span, SpanRelativeTo};
 use std::fmt;
 use std::path::PathBuf;
 use std::str::FromStr;
 use std::time::Duration;
 
 use clap::Args;
+use jiff::{Span, SpanRelativeTo};
 
 /// The help heading for global options. Any option declared after the global ones needs its own heading, because clap
 /// keeps using the most recent heading.

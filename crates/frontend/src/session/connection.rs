@@ -4,7 +4,6 @@ use std::any::Any;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
-use crate::text::{self as text, dates, format, zone};
 use lectern_client::{
     AnyResponse, Client, ClientOptions, ClusterAddress, ClusterTrust, CreatedSecret, Dirs, EncodedCall, Identity, Kind,
     ListedSecret, Overrides, Profiles, Reason, RetryJournal, SavedToken, Trust, WriteOutcome, receipt,
@@ -17,6 +16,7 @@ use crate::session::args::GlobalArgs;
 use crate::session::review::Reviewer;
 use crate::session::screen_link::{Observer, RetryMemory, ScreenLink};
 use crate::session::{Error, Result, guest, output};
+use crate::text::{self as text, dates, format, zone};
 
 /// One run of a program. Holds the client, the user's profile and the output format. Subcommands use it to call the
 /// server and print results.

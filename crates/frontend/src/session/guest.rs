@@ -8,11 +8,11 @@ use std::io::{self, Write as _};
 use std::sync::LazyLock;
 use std::time::{Duration, Instant};
 
-use crate::text;
 use lectern_base::platform::process;
 use lectern_client::Secret;
 
 use crate::session::{Error, Result};
+use crate::text;
 
 /// The environment variable that holds the gate pass for this ssh connection.
 pub const PASS_VARIABLE: &str = "LECTERN_GATE_PASS";

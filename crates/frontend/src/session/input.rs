@@ -3,11 +3,11 @@
 use std::io::{self, BufRead, IsTerminal, Read as _};
 use std::path::Path;
 
-use crate::text;
 use lectern_client::{Reason, read_at_most, read_regular};
 use lectern_proto::MAX_REQUEST_BYTES;
 
 use crate::session::{Error, Result, Session, guest, output};
+use crate::text;
 
 /// The argument that means standard input.
 const STDIN: &str = "-";

@@ -42,6 +42,7 @@ pub mod waiting;
 use std::future::Future;
 use std::process::ExitCode;
 
+use args::GlobalArgs;
 pub use command_line::{no_subcommand, parse, parse_or_complete};
 pub use connection::{Connected, EndpointTracker, Session};
 pub use lectern_client::ClientError as Error;
@@ -49,8 +50,6 @@ pub use operation::{All, Change, Query};
 pub use optional_read::{OptionalRead, could_not_read};
 pub use review::{Review, Reviewer};
 pub use screen_link::{Observer, RetryMemory};
-
-use args::GlobalArgs;
 
 /// The result of a subcommand.
 pub type Result<T> = std::result::Result<T, Error>;

@@ -7,11 +7,11 @@ use std::io::{self, IsTerminal, Write};
 use std::process::ExitCode;
 use std::sync::atomic::{AtomicBool, Ordering};
 
-use crate::text;
 use lectern_client::BadRow;
 use serde_json::{Map, Value, json};
 
 use crate::session::Error;
+use crate::text;
 
 /// The schema version of the programs' JSON output.
 pub const SCHEMA_VERSION: u32 = 1;

@@ -2,11 +2,11 @@
 
 use std::sync::Arc;
 
-use crate::text;
 use indicatif::{ProgressBar, ProgressDrawTarget, ProgressStyle};
 use lectern_client::Progress;
 
 use crate::session::{Observer, Session, output};
+use crate::text;
 
 /// A progress bar for a file transfer. It is hidden if standard error isn't a terminal or the output is JSON.
 pub struct Bar {

@@ -2,10 +2,10 @@
 
 use std::time::Duration;
 
-use crate::text;
 use lectern_client::{Client, Link};
 
 use crate::session::output;
+use crate::text;
 
 /// How long calls may fail before the user is told. A leader election takes at most this long.
 const NOTICE_DELAY: Duration = Duration::from_secs(3);

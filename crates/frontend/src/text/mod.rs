@@ -8,15 +8,15 @@ pub mod screen_time;
 pub mod table;
 pub mod zone;
 
-pub use crate::text::clean::is_unsafe;
-pub use crate::text::clean::{clean, clean_body};
-pub use crate::text::format::{hex, points};
-pub use crate::text::table::table;
 use jiff::Timestamp;
 use jiff::tz::TimeZone;
 pub use lectern_client::now_ms;
 use lectern_proto::POINT;
 use textwrap::{Options, WordSplitter};
+
+pub use crate::text::clean::{clean, clean_body, is_unsafe};
+pub use crate::text::format::{hex, points};
+pub use crate::text::table::table;
 
 /// Wraps text at spaces to fit `max_width`. With `None`, returns the text unchanged.
 pub fn wrapped(text: &str, max_width: Option<usize>) -> String {

@@ -25,9 +25,18 @@ mod stack;
 
 use std::collections::{BTreeSet, VecDeque};
 
+use changes::{Backlog, Gathering};
+use confirm::ConfirmDialog;
 use crossterm::event::{KeyEvent, KeyEventKind, MouseEvent, MouseEventKind};
+use dock::DockState;
+use errand::Errand;
+pub use inspect::{Focus, Offer};
 use jiff::tz::TimeZone;
 use lectern_client::{Link, WatchItem};
+use link::LinkStatus;
+use menu::ShellCommand;
+pub(crate) use operations::Operations;
+use overlay::Overlay;
 use ratatui::layout::Rect;
 
 use crate::action::{Action, REFRESH, Scope};
@@ -40,15 +49,6 @@ use crate::screen::{About, Cx, Event, Issued, Navigation, Screen, ScreenId, Tone
 use crate::selection::Selection;
 use crate::theme::Theme;
 use crate::widgets::Part;
-use changes::{Backlog, Gathering};
-use confirm::ConfirmDialog;
-use dock::DockState;
-use errand::Errand;
-pub use inspect::{Focus, Offer};
-use link::LinkStatus;
-use menu::ShellCommand;
-pub(crate) use operations::Operations;
-use overlay::Overlay;
 
 /// How long a toast (a message at the bottom of the screen) is shown, in milliseconds. Errors are shown longer.
 const TOAST_MS: i64 = 4_000;

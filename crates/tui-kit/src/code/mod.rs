@@ -8,11 +8,11 @@ mod languages;
 
 use std::ops::Range;
 
+pub use languages::{Language, language, language_named};
 use ratatui::style::Style;
 use ratatui::text::Span;
 
 use crate::theme::Theme;
-pub use languages::{Language, language, language_named};
 
 /// The kind of a highlighted token.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -8,6 +8,13 @@ use std::cell::OnceCell;
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
 
+use jiff::tz::TimeZone;
+use lectern_client::Reason;
+use ratatui::layout::Rect;
+use ratatui::text::Line;
+
+use self::keys::{FILE_FORM_SCOPE, FORM_SCOPE, PICK_FILE, RUN_FORM, RUN_FORM_SCOPE, SAVE_FORM};
+use self::pick::{PickScreen, Picked};
 use crate::action::{Action, BACK, SEND, Scope};
 use crate::operation::{Job, LiveData, Query, Ticket};
 use crate::program::Program;
@@ -20,13 +27,6 @@ use crate::theme::ThemeName;
 use crate::widgets::form::Form;
 use crate::widgets::preview::{Preview, beside, content_width};
 use crate::widgets::{Outcome, Part};
-use jiff::tz::TimeZone;
-use lectern_client::Reason;
-use ratatui::layout::Rect;
-use ratatui::text::Line;
-
-use self::keys::{FILE_FORM_SCOPE, FORM_SCOPE, PICK_FILE, RUN_FORM, RUN_FORM_SCOPE, SAVE_FORM};
-use self::pick::{PickScreen, Picked};
 
 /// The title of a pane that shows something as students will see it.
 pub const STUDENT_VIEW_TITLE: &str = "Student's view";

@@ -4,6 +4,9 @@ use std::cell::RefCell;
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
 
+use ratatui::layout::Rect;
+
+use super::keys::PICKER_SCOPE;
 use crate::action::{Action, OPEN};
 use crate::program::KitAnswer;
 use crate::remote::RequestId;
@@ -12,9 +15,6 @@ use crate::screen::{About, Cx, Event, KitWork, Screen, UserInput};
 use crate::shared::SharedScreens;
 use crate::widgets::file_picker::FilePicker;
 use crate::widgets::{Outcome, Part};
-use ratatui::layout::Rect;
-
-use super::keys::PICKER_SCOPE;
 
 /// The slot through which the chosen files are passed back to the form.
 pub(super) type Picked = Rc<RefCell<Vec<PathBuf>>>;

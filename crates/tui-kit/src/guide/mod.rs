@@ -6,11 +6,10 @@ mod keys;
 mod manual;
 
 use clap::{CommandFactory, Subcommand};
-use lectern_base::manual::ManualCommand;
-use lectern_frontend::session::{Error, Result, output};
-
 pub use help::{Help, WithHelp};
 pub use keys::keys;
+use lectern_base::manual::ManualCommand;
+use lectern_frontend::session::{Error, Result, output};
 
 use crate::action::{GLOBAL, Group, Scope};
 

@@ -17,11 +17,10 @@ mod ticket;
 
 pub use erased::{Answer, Operation};
 pub use job::Job;
+pub(crate) use job::Started;
 pub use lectern_frontend::session::{Change, Query};
 pub use live::{Live, LiveData};
 pub use ticket::Ticket;
-
-pub(crate) use job::Started;
 
 use crate::remote::Failure;
 use crate::screen::Cx;

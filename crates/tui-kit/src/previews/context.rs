@@ -80,7 +80,7 @@ impl<P: SharedScreens> PreviewCx<'_, P> {
 
         let mut lines = Vec::new();
         for (mut label, value) in fields {
-            for row in text::wrap(&text::clean_body(self.excerpt(&value)), width) {
+            for row in text::wrap(self.excerpt(&value), width) {
                 let label = text::pad(std::mem::take(&mut label), indent, "");
                 lines.push(Line::from(vec![Span::styled(label, self.ctx.theme.dim), Span::raw(row)]));
             }

@@ -10,6 +10,10 @@ mod layout;
 
 use std::any::Any;
 
+use cache::Cache;
+pub use cache::REST_MS;
+pub use context::PreviewCx;
+pub use layout::ListShape;
 use lectern_client::WatchItem;
 use lectern_proto::v1;
 use ratatui::layout::Rect;
@@ -20,11 +24,6 @@ use crate::screen::Cx;
 use crate::shared::{SharedScreens, discussion};
 use crate::text;
 use crate::widgets::preview::{Preview, content_width};
-use cache::Cache;
-
-pub use cache::REST_MS;
-pub use context::PreviewCx;
-pub use layout::ListShape;
 
 /// Draws the previews of one list, and holds what they have loaded.
 pub struct Previews<P: SharedScreens> {
@@ -58,7 +57,7 @@ impl<P: SharedScreens> Previews<P> {
         let Some((list, pane, mut preview)) = placed else { return area };
 
         // The border would cut a long title, as the list probably has.
-        let title = text::clean(&preview.title);
+        let title = preview.title.clone();
         if text::width(&title) + 2 > content_width(pane).into() {
             preview.lines.splice(0..0, text::wrapped(&title, content_width(pane), ctx.theme.title));
             preview.title.clear();

@@ -35,7 +35,7 @@ pub fn view(
 /// Formats the student's answer, followed by the grading result if there is one.
 fn answer_lines(shown: &QuestionView<'_>, width: u16, ctx: &RenderContext) -> Vec<Line<'static>> {
     let theme = ctx.theme;
-    let answer = shown.answer.map_or_default(|answer| text::clean_body(&answer.text));
+    let answer = shown.answer.map_or_default(|answer| answer.text.clone());
     let mut lines = vec![Line::default()];
     if answer.trim().is_empty() {
         lines.push(Line::styled("No answer.", theme.dim));

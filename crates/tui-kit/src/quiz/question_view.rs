@@ -138,7 +138,7 @@ impl<'a> QuestionView<'a> {
         let focus_start = option_starts.get(self.cursor).copied().unwrap_or(lines.len());
 
         if is_typed(self.question) && self.input.is_none() {
-            match self.answer.map(|answer| text::clean(&answer.text)).filter(|text| !text.is_empty()) {
+            match self.answer.map(|answer| answer.text.clone()).filter(|text| !text.is_empty()) {
                 Some(given) => lines.extend(text::wrapped(&format!("Answer: {given}"), width, theme.text)),
                 None => lines.push(Line::from(vec![Span::raw("Answer: "), Span::styled("none yet", theme.dim)])),
             }

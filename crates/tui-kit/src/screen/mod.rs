@@ -6,13 +6,12 @@ mod children;
 mod cx;
 mod event;
 
-use lectern_client::WatchItem;
-use ratatui::layout::Rect;
-
 pub use children::Children;
 pub use cx::{Choice, Confirm, Cx, Issued, KitWork, Tone, Unsaved, Work};
 pub(crate) use cx::{Navigation, Prompt, UpdateOutput};
 pub use event::{Event, UserInput};
+use lectern_client::WatchItem;
+use ratatui::layout::Rect;
 
 use crate::action::{Action, Scope};
 use crate::operation::LiveData;

@@ -29,7 +29,7 @@ pub fn tests(check: &v1::Check, width: u16, max_lines: usize, ctx: &RenderContex
     let mut tests: Vec<&v1::TestResult> = check.report.iter().flat_map(|report| &report.tests).collect();
     let total = tests.len();
     let lay_out = |shown: &[&v1::TestResult]| {
-        let names = shown.iter().map(|test| Line::from(with_result_mark(&text::clean(&test.name), test.passed, ctx)));
+        let names = shown.iter().map(|test| Line::from(with_result_mark(&test.name, test.passed, ctx)));
         let rest = (shown.len() < total).then(|| Line::styled(format!("{} more", total - shown.len()), ctx.theme.dim));
         ctx.facts(names.chain(rest), width)
     };
@@ -57,10 +57,7 @@ pub fn lines(check: &v1::Check, is_staff: bool, width: u16, ctx: &RenderContext)
             }
             Part::Output(output) => {
                 let output_width = usize::from(width).saturating_sub(2).max(1);
-                let rows = text::clean_body(&output)
-                    .lines()
-                    .flat_map(|line| text::wrap(line, output_width))
-                    .collect::<Vec<_>>();
+                let rows = output.clone().lines().flat_map(|line| text::wrap(line, output_width)).collect::<Vec<_>>();
                 lines.extend(rows.into_iter().map(|row| Line::raw(format!("  {row}"))));
             }
         }

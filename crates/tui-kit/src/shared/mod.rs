@@ -17,7 +17,6 @@ pub mod notifications;
 pub mod search;
 
 pub use follow::ChangeWatcher;
-
 use lectern_client::{Call, ClientError};
 use lectern_frontend::session::{Change, Session};
 use lectern_proto::v1;

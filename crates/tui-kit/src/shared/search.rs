@@ -252,7 +252,7 @@ fn title_and_excerpt(hit: &v1::SearchHit, ctx: &RenderContext) -> Line<'static> 
     let title = text::fit(&text::clean(&hit.title), MAX_TITLE_WIDTH, ctx.glyphs.ellipsis);
     let mut spans = vec![Span::styled(title, theme.title), Span::raw("  ")];
     for (at, part) in hit.excerpt.iter().enumerate() {
-        let fragment = text::clean(&part.text);
+        let fragment = part.text.clone();
         let fragment = if at == 0 && !part.found { trim_leading_context(&fragment) } else { fragment };
         spans.push(Span::styled(fragment, if part.found { theme.accent } else { theme.dim }));
     }

@@ -3,13 +3,13 @@
 use std::collections::BTreeSet;
 
 use lectern_proto::v1;
-
-use super::{Harness, resolve};
 use lectern_tui_kit::action::Scope;
 use lectern_tui_kit::app::App;
 use lectern_tui_kit::catalogue;
 use lectern_tui_kit::program::Program;
 use lectern_tui_kit::selection::Selection;
+
+use super::{Harness, resolve};
 
 /// Asserts that the menu finds every action from the screen that `program` shows, and that no destructive one leads a
 /// partial match.

@@ -4,11 +4,12 @@ use std::collections::BTreeSet;
 use std::fs;
 use std::path::Path;
 
-use super::Harness;
-use super::features::rust_files;
 use lectern_tui_kit::program::Program;
 use lectern_tui_kit::render_context::RenderContext;
 use lectern_tui_kit::theme::ThemeName;
+
+use super::Harness;
+use super::features::rust_files;
 
 const CONSTRUCTORS: [&str; 3] = ["Form::new(", "Form::with_more(", "Form::folded("];
 

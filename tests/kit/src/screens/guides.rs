@@ -3,13 +3,13 @@
 use std::path::Path;
 
 use clap::CommandFactory;
-
-use super::{DARK, Harness, LIGHT, cluster_status};
 use lectern_tui_kit::action::Scope;
 use lectern_tui_kit::guide;
 use lectern_tui_kit::program::Program;
 use lectern_tui_kit::render_context::RenderContext;
 use lectern_tui_kit::theme::{Theme, ThemeName};
+
+use super::{DARK, Harness, LIGHT, cluster_status};
 
 /// Checks the key reference (`reference/keys/NAME.md`) and manual page (`man/lectern-NAME.1`) of `C` in the `docs`
 /// directory.

@@ -5,11 +5,6 @@ use std::fmt::Write as _;
 
 use crossterm::event::{KeyCode, KeyEvent, KeyModifiers, MouseButton, MouseEvent, MouseEventKind};
 use lectern_client::{Link, StatusSample, WatchItem};
-use ratatui::buffer::Buffer;
-use ratatui::layout::{Position, Rect};
-
-use super::buffer_text;
-use super::{FakeCall, FakeServer, Scheme, key_rules, picture, svg};
 use lectern_tui_kit::action::{Action, Scope};
 use lectern_tui_kit::app::{App, Input};
 use lectern_tui_kit::chord::Chord;
@@ -22,6 +17,10 @@ use lectern_tui_kit::remote::Failure;
 use lectern_tui_kit::render_context::RenderContext;
 use lectern_tui_kit::screen::{Issued, KitWork, Screen, Work};
 use lectern_tui_kit::theme::ThemeName;
+use ratatui::buffer::Buffer;
+use ratatui::layout::{Position, Rect};
+
+use super::{FakeCall, FakeServer, Scheme, buffer_text, key_rules, picture, svg};
 
 /// The maximum number of steps in `settle`. If a program needs more, it is assumed to loop forever and the test fails.
 const MAX_SETTLE_STEPS: usize = 10_000;

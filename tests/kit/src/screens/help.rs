@@ -5,7 +5,6 @@ use std::path::Path;
 
 use clap::Command;
 use clap::error::ErrorKind;
-
 use lectern_tui_kit::guide::Help;
 
 /// Verbs that may only be aliases, because the glossary has another word for their act.

@@ -94,8 +94,9 @@ pub fn check_released_keys(program: &str, scopes: &'static [Scope], released: &P
 
 #[cfg(test)]
 mod tests {
-    use super::*;
     use lectern_tui_kit::action::Group;
+
+    use super::*;
 
     const ADD: Action = Action::new("add", &["a"], "add", "Add a row.");
     const ADD_OTHER: Action = Action::new("other", &["n"], "other", "Create a folder.");

@@ -2,12 +2,11 @@
 
 use std::fmt::Write as _;
 
+use lectern_tui_kit::headless::buffer_text;
+use lectern_tui_kit::render_context::{Canvas, RenderContext};
 use ratatui::buffer::{Buffer, Cell};
 use ratatui::layout::{Position, Rect};
 use ratatui::style::{Color, Modifier};
-
-use lectern_tui_kit::headless::buffer_text;
-use lectern_tui_kit::render_context::{Canvas, RenderContext};
 
 /// Draws `view` into a new buffer, and returns the buffer and the cursor position. Useful for tests that only check
 /// that drawing doesn't panic.

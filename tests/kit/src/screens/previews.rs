@@ -1,11 +1,11 @@
 //! Loads previews in tests, and checks the rules that all of them follow.
 
 use lectern_client::WatchItem;
-
-use super::{FakeServer, Harness};
 use lectern_tui_kit::previews::REST_MS;
 use lectern_tui_kit::shared::SharedScreens;
 use lectern_tui_kit::shared::discussion::Role;
+
+use super::{FakeServer, Harness};
 
 /// A screen on which every list has room for its preview.
 const ROOMY: (u16, u16) = (120, 40);

@@ -6,12 +6,11 @@
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
 
+use lectern_tui_kit::contrast::{Rgb, TerminalColours};
 use ratatui::buffer::{Buffer, Cell};
 use ratatui::layout::{Position, Rect};
 use ratatui::style::{Color, Modifier};
 use unicode_width::UnicodeWidthStr as _;
-
-use lectern_tui_kit::contrast::{Rgb, TerminalColours};
 
 /// The width and height of a cell, in pixels.
 const CELL: (u32, u32) = (10, 20);

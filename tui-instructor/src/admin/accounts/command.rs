@@ -1,8 +1,7 @@
 //! Runs the `account` subcommands, which manage the server's user accounts.
 
 use lectern_frontend::features::json;
-use lectern_frontend::session::All;
-use lectern_frontend::session::{Query as _, Result, Session, input};
+use lectern_frontend::session::{All, Query as _, Result, Session, input};
 use lectern_frontend::text;
 use lectern_frontend::text::table::{cut, keep, spare};
 use lectern_proto::v1;

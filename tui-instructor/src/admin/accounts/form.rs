@@ -6,9 +6,8 @@ use lectern_tui_kit::widgets::form::{Field, Form};
 
 use super::import::PreviewImport;
 use super::{set_state, state_label};
-use crate::app::FormScreen;
-use crate::app::Job;
 use crate::app::distant_keys::CODE_IN_ACCOUNTS;
+use crate::app::{FormScreen, Job};
 use crate::ui::fields::{changed, name_confirmation, reason, toggle};
 use crate::ui::import::{PREVIEW_NOTE, one_path, preview};
 

@@ -11,8 +11,7 @@ use ratatui::text::Line;
 
 use super::keys::{LINK, LINKS_SCOPE, UNLINK};
 use super::{Links, account, linked_message, name_at_provider, state, unlink_account};
-use crate::app::FormScreen;
-use crate::app::{Cx, Instructor, Job, Rows};
+use crate::app::{Cx, FormScreen, Instructor, Job, Rows};
 use crate::ui::fields::reason;
 
 /// Returns the screen that lists the links between accounts and users of an identity provider.

@@ -1,6 +1,5 @@
 //! The list of academic terms, and the form with which administrators add and edit them.
 
-use super::columns::columns;
 use lectern_frontend::text::zone;
 use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, OPEN, Scope};
@@ -10,10 +9,10 @@ use lectern_tui_kit::widgets::form::{Field, Form};
 use lectern_tui_kit::widgets::live_table::LiveTable;
 use lectern_tui_kit::widgets::table::{Table, Timing};
 
+use super::columns::columns;
 use super::keys::TERMS_SCOPE;
 use super::{Terms, delete};
-use crate::app::FormScreen;
-use crate::app::{Cx, Instructor, Job, Rows};
+use crate::app::{Cx, FormScreen, Instructor, Job, Rows};
 use crate::ui::keys::{ADD, DELETE, EDIT};
 
 /// Returns the screen that lists the academic terms.

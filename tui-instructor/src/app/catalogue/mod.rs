@@ -16,11 +16,11 @@ use lectern_proto::v1;
 use lectern_tui_kit::catalogue;
 use lectern_tui_kit::screen::Tone;
 use lectern_tui_kit::selection::Selection;
+pub use shell_only::SHELL_ONLY;
+pub use signposts::{RELATED_COMMANDS, SIGNPOSTS};
 
 use crate::app::{Cx, Instructor, Job};
 use crate::ui::records;
-pub use shell_only::SHELL_ONLY;
-pub use signposts::{RELATED_COMMANDS, SIGNPOSTS};
 
 type Entry = catalogue::Entry<Instructor>;
 

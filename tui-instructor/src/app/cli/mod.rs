@@ -13,6 +13,7 @@ use lectern_frontend::features::messages::notification;
 use lectern_frontend::session::args::GlobalArgs;
 use lectern_tui_kit::guide::{GuideCommand, WithHelp as _};
 use lectern_tui_kit::settings::TuiArgs;
+use quiz::QuizCommand;
 
 use crate::admin::accounts::args::AccountCommand;
 use crate::admin::audit::args::AuditCommand;
@@ -49,7 +50,6 @@ use crate::results::formulas::args::{AdmissionCommand, ColumnCommand, ResultComm
 use crate::results::gradebook::args::GradebookCommand;
 use crate::results::groups::args::GroupCommand;
 use crate::results::policy::args::PolicyCommand;
-use quiz::QuizCommand;
 
 /// Lectern for instructors, teaching assistants and administrators. Without a subcommand it opens full screen.
 #[derive(Parser, Debug)]

@@ -2,8 +2,6 @@
 
 use std::collections::BTreeMap;
 
-use crate::ui::names;
-
 use lectern_client::WatchItem;
 pub use lectern_frontend::session::args::AssignmentRef;
 use lectern_proto::v1;
@@ -13,6 +11,7 @@ use lectern_tui_kit::shared::account;
 use lectern_tui_kit::shared::help_queue::QueueStates;
 
 use crate::grading::marking::grading_session::GradingSession;
+use crate::ui::names;
 
 /// Identifies one student's work on an assignment.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]

@@ -7,19 +7,18 @@ use lectern_course::settings::dates;
 use lectern_frontend::session::Change;
 use lectern_grading::late_text::parse_length;
 use lectern_proto::v1;
+use lectern_tui_kit::form_screen::FieldError;
 use lectern_tui_kit::screen::Tone;
 use lectern_tui_kit::text;
 use lectern_tui_kit::widgets::form::{Field, Form};
 
 use super::duplicate::{self, Copies};
 use super::{Excuse, Several, due_at_ms, update};
-use crate::app::FormScreen;
 use crate::app::model::AssignmentRef;
-use crate::app::{Job, Model};
+use crate::app::{FormScreen, Job, Model};
 use crate::ui::course_fields::{check_slug, zone_of};
 use crate::ui::fields::{check_number, number, reason, toggle};
 use crate::ui::labels;
-use lectern_tui_kit::form_screen::FieldError;
 
 /// Returns the job that makes `changes`, and then says `done` or how far it got.
 pub fn several<C: Change>(changes: impl IntoIterator<Item = C>, done: impl Into<String>) -> Job {

@@ -3,6 +3,7 @@
 use lectern_course::questions::parse_span;
 use lectern_course::settings::check_date_order;
 use lectern_proto::v1::{self, SubmissionType};
+use lectern_tui_kit::form_screen::FieldError;
 use lectern_tui_kit::render_context::RenderContext;
 use lectern_tui_kit::screen::Tone;
 use lectern_tui_kit::text;
@@ -10,10 +11,9 @@ use lectern_tui_kit::widgets::form::{Field, Form, Kind};
 use ratatui::text::Line;
 
 use super::{Assignment, Attachments, Create, Update, default_settings, is_published, reference, update};
-use crate::app::FormScreen;
 use crate::app::distant_keys::{QUIZ_IN_ASSIGNMENTS, TEAM_SETS_IN_PEOPLE};
 use crate::app::model::AssignmentRef;
-use crate::app::{Job, Model, open};
+use crate::app::{FormScreen, Job, Model, open};
 use crate::assignments::rehearsal::page;
 use crate::courses::materials::slug_of;
 use crate::ui::course_fields::{check_slug, group_field, zone_of};
@@ -22,7 +22,6 @@ use crate::ui::import::one_path;
 use crate::ui::keys::PUBLISH;
 use crate::ui::roles;
 use crate::ui::settings::fields;
-use lectern_tui_kit::form_screen::FieldError;
 
 /// The common sets of submission types, with their labels.
 const SUBMISSION_TYPES: [(&str, &str); 6] = [
@@ -208,7 +207,7 @@ fn withheld_note(assignment: &v1::Assignment) -> Option<String> {
     let withheld = &assignment.attachment_notes.as_ref()?.withheld;
     let first = withheld.first()?;
     let more = if withheld.len() > 1 { format!(" and {} more", withheld.len() - 1) } else { String::new() };
-    Some(text::clean(&format!(" Withheld {} ({}){more}.", first.name, first.reason)))
+    Some(format!(" Withheld {} ({}){more}.", first.name, first.reason))
 }
 
 /// Reads the settings. If a time limit lacks its closing date, the error is shown where that date is typed.

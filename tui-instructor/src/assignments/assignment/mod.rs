@@ -14,16 +14,16 @@ pub mod student_files;
 pub mod tests;
 mod writes;
 
+pub use attachments::Attachments;
 use jiff::tz::TimeZone;
 use lectern_frontend::session::args::{AssignmentRef, CourseArg};
 use lectern_frontend::session::{Query, Result, Session};
 use lectern_proto::POINT;
 use lectern_proto::v1::{self, EventKind};
+pub use writes::{Create, Excuse, Several, Update, create_with_settings, delete, update};
 
 use crate::ui::records;
 pub use crate::ui::records::{Assignment, is_on_paper};
-pub use attachments::Attachments;
-pub use writes::{Create, Excuse, Several, Update, create_with_settings, delete, update};
 
 /// A course's assignments, in the order of their due dates.
 #[derive(Clone, Debug, PartialEq)]

@@ -16,9 +16,8 @@ use ratatui::text::{Line, Span};
 
 use super::keys::{ADD_QUIZ, ADMISSIONS, ASSIGNMENTS_SCOPE, ATTENDANCE, DUPLICATE, MEETING, MOVE_DATES, OVERRIDES};
 use super::{batch, delete, form, is_on_paper, is_published, reference, update};
-use crate::app::FormScreen;
 use crate::app::model::Model;
-use crate::app::{Cx, Instructor, Job, Rows, open};
+use crate::app::{Cx, FormScreen, Instructor, Job, Rows, open};
 use crate::grading::marking::queue::QueueScreen;
 use crate::results::policy;
 use crate::ui::fields::{name_confirmation, reason};
@@ -71,7 +70,7 @@ pub fn toggle_published(assignment: &v1::Assignment) -> Job {
 }
 
 fn slug_and_title(assignment: &v1::Assignment) -> String {
-    let title = assignment.settings.as_ref().map_or_default(|settings| text::clean(&settings.title));
+    let title = assignment.settings.as_ref().map_or_default(|settings| settings.title.clone());
     format!("{} ({title})", assignment.slug)
 }
 

@@ -9,8 +9,7 @@ use lectern_tui_kit::widgets::form::{Field, Form};
 
 use super::screen::AttendanceScreen;
 use super::{MEETING_PREFIX, todays_meeting};
-use crate::app::FormScreen;
-use crate::app::{Cx, Job};
+use crate::app::{Cx, FormScreen, Job};
 use crate::ui::course_fields::{group_field, zone_of};
 use crate::ui::fields::toggle;
 use crate::ui::roles;

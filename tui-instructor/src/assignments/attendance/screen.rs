@@ -23,8 +23,7 @@ use super::keys::{
     ABSENT, ADD_GUEST, ATTENDANCE_SCOPE, PRESENT, REST_ABSENT, REST_PRESENT, ROOM_CODE, SHOW_CODE, UNMARK,
 };
 use super::{MarkPresent, NO_STUDENTS, Room, describe_close};
-use crate::app::FormScreen;
-use crate::app::{Cx, Instructor, Job, Model};
+use crate::app::{Cx, FormScreen, Instructor, Job, Model};
 use crate::ui::keys::SECTION_FILTER;
 use crate::ui::labels;
 use crate::ui::section_filter::{next_name, with_section};

@@ -2,6 +2,7 @@
 
 mod io_tests;
 
+pub use io_tests::{IoTest, WriteTests};
 use lectern_frontend::features::coursework::assignment;
 use lectern_frontend::features::quizzes::quiz;
 use lectern_frontend::session::args::AssignmentRef;
@@ -13,8 +14,6 @@ use crate::grading::rubrics;
 use crate::grading::rubrics::Rubric;
 use crate::quizzes::bank::{Questions, Shelf};
 use crate::quizzes::quiz::settings_of;
-
-pub use io_tests::{IoTest, WriteTests};
 
 /// An assignment with its rubric and tests, or a quiz with its questions.
 #[derive(Clone, Debug, Default, PartialEq)]

@@ -4,6 +4,7 @@ use lectern_course::questions::key_from;
 use lectern_frontend::features::grading::rubric::to_markdown;
 use lectern_frontend::text::format::points;
 use lectern_proto::v1::{self, Scoring};
+use lectern_tui_kit::form_screen::FieldError;
 use lectern_tui_kit::widgets::form::{Field, Form};
 use lectern_tui_kit::widgets::markdown;
 
@@ -12,7 +13,6 @@ use crate::assignments::blueprint::Blueprint;
 use crate::grading::rubrics;
 use crate::ui::fields::{Choice, choice, chosen, toggle};
 use crate::ui::slots::{Slots, in_list, text_field};
-use lectern_tui_kit::form_screen::FieldError;
 
 const SCORINGS: [Choice<Scoring>; 3] =
     [("one", "pick one", Scoring::One), ("add", "add up", Scoring::Add), ("deduct", "deduct", Scoring::Deduct)];

@@ -18,13 +18,12 @@ use lectern_frontend::session::args::AssignmentRef;
 use lectern_frontend::session::{Change, Query, Result, Session};
 use lectern_proto::v1::{self, EventKind};
 use lectern_tui_kit::remote::Failure;
+pub use outline::Part;
+pub use screen::BuilderScreen;
 
 use crate::assignments::blueprint::{Blueprint, Load};
 use crate::quizzes;
 use crate::quizzes::bank;
-
-pub use outline::Part;
-pub use screen::BuilderScreen;
 
 /// A quiz's blueprint that also follows changes to the question bank.
 #[derive(Clone, Debug, PartialEq)]

@@ -4,13 +4,13 @@ use lectern_course::questions::parse_span;
 use lectern_frontend::session::args::AssignmentRef;
 use lectern_proto::v1;
 use lectern_proto::v1::ResultsWhen;
+use lectern_tui_kit::form_screen::FieldError;
 use lectern_tui_kit::screen::Tone;
 use lectern_tui_kit::widgets::form::{Field, Form};
 
 use super::quiz::{RESULTS_WHEN, question_numbers};
-use crate::app::FormScreen;
 use crate::app::distant_keys::{BUILD_IN_ASSIGNMENTS, PUBLISH_IN_ASSIGNMENTS};
-use crate::app::{Cx, Job, Model};
+use crate::app::{Cx, FormScreen, Job, Model};
 use crate::assignments::assignment;
 use crate::assignments::assignment::form::dates;
 use crate::quizzes::bank::SelectedQuestions;
@@ -18,7 +18,6 @@ use crate::quizzes::quiz::{Create, default_settings};
 use crate::ui::course_fields;
 use crate::ui::course_fields::{check_slug, zone_of};
 use crate::ui::fields::{check_number, choice, chosen, number};
-use lectern_tui_kit::form_screen::FieldError;
 
 const MAIN_FIELDS: [&str; 6] = ["slug", "title", "items", "group", "due", "time"];
 

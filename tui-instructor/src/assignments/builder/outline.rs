@@ -6,8 +6,7 @@ use lectern_tui_kit::render_context::RenderContext;
 use lectern_tui_kit::text;
 
 use super::{criterion, quiz, test_form};
-use crate::app::FormScreen;
-use crate::app::Job;
+use crate::app::{FormScreen, Job};
 use crate::assignments::assignment;
 use crate::assignments::blueprint::{Blueprint, IoTest, Load};
 use crate::ui::labels::first_line;

@@ -5,19 +5,18 @@ use lectern_frontend::session::Change;
 use lectern_frontend::session::args::AssignmentRef;
 use lectern_frontend::text::format::points;
 use lectern_proto::v1::{self, KeepScore, ResultsWhen};
+use lectern_tui_kit::form_screen::FieldError;
 use lectern_tui_kit::screen::Tone;
 use lectern_tui_kit::widgets::form::{Field, Form};
 
 use super::{AddQuestion, SaveQuestion};
-use crate::app::FormScreen;
-use crate::app::Job;
+use crate::app::{FormScreen, Job};
 use crate::assignments::blueprint::Blueprint;
 use crate::grading::score_notes;
 use crate::quizzes::bank::Update;
 use crate::quizzes::bank::form::{blank, question};
 use crate::quizzes::quiz::exam::SaveRules;
 use crate::ui::fields::{Choice, check_number, choice, chosen, number, split_names, toggle};
-use lectern_tui_kit::form_screen::FieldError;
 
 /// The choices for when students see their scores or the right answers.
 pub(super) const RESULTS_WHEN: [Choice<ResultsWhen>; 3] = [

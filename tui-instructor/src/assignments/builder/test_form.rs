@@ -2,14 +2,13 @@
 
 use lectern_frontend::text::format::points;
 use lectern_proto::v1::CheckScores;
+use lectern_tui_kit::form_screen::FieldError;
 use lectern_tui_kit::widgets::form::{Field, Form};
 
-use crate::app::FormScreen;
-use crate::app::Job;
+use crate::app::{FormScreen, Job};
 use crate::assignments::blueprint::{Blueprint, IoTest};
 use crate::ui::fields::toggle;
 use crate::ui::slots::text_field;
-use lectern_tui_kit::form_screen::FieldError;
 
 const COMPARISONS: [(&str, &str); 3] =
     [("exact", "equal it"), ("included", "contain it"), ("regex", "match it as a regex")];

@@ -48,7 +48,7 @@ fn header(blueprint: &Blueprint, width: u16, ctx: &RenderContext) -> Vec<Line<'s
         Some(quiz) => quiz::describe_rules(quiz, &[]),
         None => vec![format!("accepts {}", assignment::accepted(settings))],
     };
-    facts.extend(blueprint.assignment.attachments.iter().map(|file| text::clean(&file.name)));
+    facts.extend(blueprint.assignment.attachments.iter().map(|file| file.name.clone()));
     lines.extend(text::wrapped(&facts.join(&format!(" {} ", ctx.glyphs.separator)), width, ctx.theme.dim));
     lines
 }

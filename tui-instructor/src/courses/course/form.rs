@@ -9,8 +9,7 @@ use lectern_tui_kit::screen::Tone;
 use lectern_tui_kit::widgets::form::{Field, Form, Kind};
 
 use super::{Course, Create, SetState, time_zone};
-use crate::app::FormScreen;
-use crate::app::{Cx, Job, open};
+use crate::app::{Cx, FormScreen, Job, open};
 use crate::courses::folder::{CopyOptions, PreviewCopy};
 use crate::results::final_grades::Complete;
 use crate::results::final_grades::screen::FinalGradesScreen;

@@ -10,9 +10,8 @@ pub mod screen;
 pub mod tests;
 pub mod time_zone;
 
-use lectern_frontend::session::All;
 use lectern_frontend::session::args::CourseArg;
-use lectern_frontend::session::{Change, Query, Result, Session};
+use lectern_frontend::session::{All, Change, Query, Result, Session};
 use lectern_proto::v1::{self, EventKind};
 
 /// Returns true if the user is a TA of `course`, and no administrator.

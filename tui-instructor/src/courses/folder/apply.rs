@@ -4,8 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
 use lectern_client::{Code, Reason};
-use lectern_course::folder::Folder;
-use lectern_course::folder::{AssignmentSource, would_change_source};
+use lectern_course::folder::{AssignmentSource, Folder, would_change_source};
 use lectern_course::merge::{Detail, Difference, Side};
 use lectern_course::{Assignment, Base, Course, Kind, Parts, Rename, Uncommitted};
 use lectern_frontend::session::{Error, Result, Session, input, output};

@@ -39,15 +39,14 @@ mod sources;
 mod steps;
 mod test_notes;
 
-use lectern_client::OnProgress;
-use lectern_frontend::session::progress::Bar;
-use lectern_frontend::session::{Error, Result, Session};
-
 pub use apply::{apply, check, plan};
 pub use copy::{CopyOptions, PreviewCopy, run as copy_command};
 pub use export::run as export;
 pub use import::run as import;
 pub use init::run as init;
+use lectern_client::OnProgress;
+use lectern_frontend::session::progress::Bar;
+use lectern_frontend::session::{Error, Result, Session};
 pub use line_ends::write_git_attributes;
 pub use load::run as load;
 pub use pull::run as pull;

@@ -3,9 +3,8 @@
 use lectern_frontend::features::courses::section::SectionArg;
 use lectern_frontend::features::courses::{course, material};
 use lectern_frontend::features::json;
-use lectern_frontend::session::All;
 use lectern_frontend::session::args::{AssignmentRef, CourseArg};
-use lectern_frontend::session::{Change as _, Error, Query as _, Result, Session};
+use lectern_frontend::session::{All, Change as _, Error, Query as _, Result, Session};
 use lectern_frontend::text;
 use lectern_frontend::text::table::{cut, keep, spare};
 use lectern_proto::v1;

@@ -7,8 +7,7 @@ use lectern_tui_kit::text;
 use lectern_tui_kit::widgets::form::{Field, Form};
 
 use super::{Add, Update};
-use crate::app::FormScreen;
-use crate::app::Job;
+use crate::app::{FormScreen, Job};
 use crate::ui::course_fields::check_slug;
 use crate::ui::fields::{changed, changed_date, check_number};
 use crate::ui::import::one_path;

@@ -17,9 +17,8 @@ use lectern_course::questions::{key_from, read_text};
 use lectern_course::title_from;
 use lectern_frontend::bundle::VISIBILITY_FILE;
 use lectern_frontend::features::courses::material::{self, path_of, replacement};
-use lectern_frontend::session::All;
 use lectern_frontend::session::args::AssignmentRef;
-use lectern_frontend::session::{Change, Error, Result, Session};
+use lectern_frontend::session::{All, Change, Error, Result, Session};
 use lectern_proto::NEVER;
 use lectern_proto::v1::{self};
 

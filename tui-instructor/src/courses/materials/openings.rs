@@ -25,7 +25,7 @@ pub fn list(course: &str, material: &v1::Material) -> impl Screen<Instructor> + 
         material: material.slug.clone(),
         ..Default::default()
     });
-    ListScreen::new(List { query, title: text::clean(&material.title), filter: SectionFilter::new(course) })
+    ListScreen::new(List { query, title: material.title.clone(), filter: SectionFilter::new(course) })
 }
 
 struct List {

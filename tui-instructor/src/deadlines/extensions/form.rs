@@ -8,6 +8,7 @@ use lectern_frontend::session::Change;
 use lectern_frontend::session::args::AssignmentRef;
 use lectern_grading::late_text::parse_length;
 use lectern_proto::v1;
+use lectern_tui_kit::form_screen::FieldError;
 use lectern_tui_kit::render_context::RenderContext;
 use lectern_tui_kit::screen::Tone;
 use lectern_tui_kit::text;
@@ -15,12 +16,10 @@ use lectern_tui_kit::widgets::form::{Field, Form, Kind};
 
 use super::started::{self, NewDates};
 use super::{Extensions, Target};
-use crate::app::FormScreen;
-use crate::app::{Cx, Job, Model};
+use crate::app::{Cx, FormScreen, Job, Model};
 use crate::ui::course_fields::zone_of;
 use crate::ui::fields::{check_number, earlier_date, number, reason, toggle};
 use crate::ui::labels;
-use lectern_tui_kit::form_screen::FieldError;
 
 /// Opens the form for one student, after loading any extension that the student already has.
 pub fn open(hw: AssignmentRef, student: v1::PersonRef, cx: &mut Cx<'_>) {

@@ -18,7 +18,6 @@ use lectern_frontend::session::{Query, Result, Session};
 use lectern_frontend::text;
 use lectern_proto::v1;
 use lectern_proto::v1::EventKind;
-
 pub use warnings::{warn_fixed_extra_time, warn_overtaken_extensions};
 
 /// An assignment's extensions and excused students.

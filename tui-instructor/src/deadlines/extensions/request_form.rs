@@ -5,14 +5,13 @@ use lectern_frontend::session::args::AssignmentRef;
 use lectern_frontend::text::span;
 use lectern_grading::late_text::{format_duration, parse_length};
 use lectern_proto::v1;
+use lectern_tui_kit::form_screen::FieldError;
 use lectern_tui_kit::screen::Tone;
 use lectern_tui_kit::widgets::form::{Field, Form};
 
 use super::decide;
-use crate::app::FormScreen;
-use crate::app::Job;
+use crate::app::{FormScreen, Job};
 use crate::ui::labels;
-use lectern_tui_kit::form_screen::FieldError;
 
 /// Returns the request's labelled values. Empty ones are left out.
 pub fn facts(request: &v1::TimeRequest) -> Vec<(&'static str, String)> {

@@ -4,6 +4,7 @@ use lectern_frontend::features::deadlines::late_rule::balances;
 use lectern_grading::late_rule::LATE_DAYS;
 use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, OPEN, Scope};
+use lectern_tui_kit::form_screen::FieldError;
 use lectern_tui_kit::list_screen::{ListScreen, Listing};
 use lectern_tui_kit::screen::{Screen, Tone};
 use lectern_tui_kit::selection::Selection;
@@ -15,13 +16,11 @@ use ratatui::text::Line;
 
 use super::keys::{BALANCES_SCOPE, GIVE_UNITS};
 use super::{Allowances, given_message};
-use crate::app::FormScreen;
 use crate::app::previews::{self, Pane};
-use crate::app::{Cx, Instructor, Job, Rows};
+use crate::app::{Cx, FormScreen, Instructor, Job, Rows};
 use crate::ui::fields::reason;
 use crate::ui::section_filter::SectionFilter;
 use crate::ui::{labels, names};
-use lectern_tui_kit::form_screen::FieldError;
 
 /// Returns the screen that lists the students of a course with their allowances.
 pub fn list(course: &str) -> impl Screen<Instructor> + use<> {

@@ -4,15 +4,14 @@ use lectern_grading::late_rule::LATE_DAYS;
 use lectern_grading::late_text;
 use lectern_grading::late_text::format_holidays;
 use lectern_proto::v1;
+use lectern_tui_kit::form_screen::FieldError;
 use lectern_tui_kit::widgets::form::{Field, Form};
 
 use super::days_off::{format_weekend, parse_holidays, parse_weekend};
 use super::{CourseRules, LateRules, Owner, RuleInForce, Save, penalty};
-use crate::app::FormScreen;
-use crate::app::Job;
+use crate::app::{FormScreen, Job};
 use crate::ui::fields::{check_number, number, reason, split_names};
 use crate::ui::{late_example, pairs};
-use lectern_tui_kit::form_screen::FieldError;
 
 /// The option with the deductions, which is written in words.
 const PENALTY: &str = "steps";

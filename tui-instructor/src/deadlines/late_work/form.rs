@@ -6,8 +6,7 @@ use lectern_tui_kit::text;
 use lectern_tui_kit::widgets::form::{Field, Form};
 
 use super::{LateWork, accepted_message, decide};
-use crate::app::FormScreen;
-use crate::app::Job;
+use crate::app::{FormScreen, Job};
 use crate::ui::labels;
 
 /// Returns the request's labelled values. Empty ones are left out.

@@ -13,8 +13,7 @@ mod warnings;
 use std::cmp::Reverse;
 
 use lectern_client::Reason;
-use lectern_frontend::session::All;
-use lectern_frontend::session::{Query, Result, Session};
+use lectern_frontend::session::{All, Query, Result, Session};
 use lectern_proto::v1;
 use lectern_proto::v1::EventKind;
 

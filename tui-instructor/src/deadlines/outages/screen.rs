@@ -3,6 +3,7 @@
 use jiff::tz::TimeZone;
 use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, OPEN, Scope};
+use lectern_tui_kit::form_screen::FieldError;
 use lectern_tui_kit::list_screen::{ListScreen, Listing};
 use lectern_tui_kit::render_context::Canvas;
 use lectern_tui_kit::screen::Screen;
@@ -16,10 +17,8 @@ use ratatui::text::Line;
 use super::extending::ExtendScreen;
 use super::keys::{ADD_PERIOD, OUTAGES_SCOPE};
 use super::{CourseOutages, Plan, default_extension, describe_length, length_seconds};
-use crate::app::FormScreen;
-use crate::app::{Cx, Instructor, Job, Rows};
+use crate::app::{Cx, FormScreen, Instructor, Job, Rows};
 use crate::ui::course_fields::zone_of;
-use lectern_tui_kit::form_screen::FieldError;
 
 /// Returns the screen that lists the cluster's outages. Opening one lets the user extend the course's dates.
 pub fn list(course: &str) -> impl Screen<Instructor> + use<> {

@@ -11,17 +11,16 @@ pub mod screen;
 #[cfg(test)]
 pub mod tests;
 
-use lectern_frontend::session::All;
-use lectern_frontend::session::{Change, Error, Query, Result, Session};
+use choices::Controls;
+use grade_file::GradeImport;
+use lectern_frontend::session::{All, Change, Error, Query, Result, Session};
 use lectern_proto::v1::change_grades_request::What;
 use lectern_proto::v1::grade_rule::How;
 use lectern_proto::v1::score_write::Request;
 use lectern_proto::v1::{self};
+pub use preview::PreviewChange;
 
 use crate::rule_change::ScoreReview;
-use choices::Controls;
-use grade_file::GradeImport;
-pub use preview::PreviewChange;
 
 /// A course's latest imports and curves, newest first.
 pub type PastChanges = All<v1::ListGradeChangesRequest>;

@@ -5,6 +5,7 @@ use lectern_proto::v1::change_grades_request::What;
 use lectern_proto::v1::grade_rule::How;
 use lectern_proto::v1::{self, PastGradeChange};
 use lectern_tui_kit::action::{Action, OPEN, Scope};
+use lectern_tui_kit::form_screen::FieldError;
 use lectern_tui_kit::list_screen::{ListScreen, Listing};
 use lectern_tui_kit::operation::Ticket;
 use lectern_tui_kit::screen::Screen;
@@ -17,14 +18,11 @@ use super::choices::{Choices, ScoreKind};
 use super::grade_file::GradeImport;
 use super::keys::CHANGES_SCOPE;
 use super::{BulkChange, PastChanges, PreviewChange};
-use crate::app::FormScreen;
 use crate::app::model::AssignmentRef;
-use crate::app::{Cx, Instructor, Model, Rows};
+use crate::app::{Cx, FormScreen, Instructor, Model, Rows};
 use crate::ui::fields::reason;
 use crate::ui::import::{one_path, preview};
-use crate::ui::labels;
-use crate::ui::roles;
-use lectern_tui_kit::form_screen::FieldError;
+use crate::ui::{labels, roles};
 
 /// Builds the form for importing grades from a file.
 pub fn import(course: &str) -> FormScreen {

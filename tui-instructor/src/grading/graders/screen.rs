@@ -14,9 +14,8 @@ use ratatui::text::Line;
 
 use super::keys::GRADERS_SCOPE;
 use super::{Progress, assign, reassigned_message};
-use crate::app::FormScreen;
 use crate::app::model::AssignmentRef;
-use crate::app::{Cx, Instructor, Job, Rows};
+use crate::app::{Cx, FormScreen, Instructor, Job, Rows};
 use crate::ui::fields::reason;
 use crate::ui::keys::EDIT;
 use crate::ui::labels;

@@ -538,7 +538,7 @@ impl Screen<Instructor> for QueueScreen {
         };
         // A long title would push out the filter.
         let title_width = usize::from(area.width).saturating_sub(FILTER_WIDTH);
-        let title = text::clean(&self.settings().title);
+        let title = self.settings().title.clone();
         let is_filtered = self.shown != Shown::All || self.mine_only;
         let title = if is_filtered { text::fit(&title, title_width, canvas.ctx.glyphs.ellipsis) } else { title };
         let title = match (self.shown, self.mine_only) {

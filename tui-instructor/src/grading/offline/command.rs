@@ -6,8 +6,7 @@
 
 use std::collections::BTreeMap;
 
-use lectern_client::LocalFile;
-use lectern_client::{BadRow, Code, Reason};
+use lectern_client::{BadRow, Code, LocalFile, Reason};
 use lectern_frontend::features::grading::score_parts::ScoreParts;
 use lectern_frontend::features::json;
 use lectern_frontend::session::args::AssignmentRef;

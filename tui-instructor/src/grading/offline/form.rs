@@ -6,8 +6,7 @@ use lectern_tui_kit::screen::Tone;
 use lectern_tui_kit::widgets::form::{Field, Form};
 
 use super::Download;
-use crate::app::FormScreen;
-use crate::app::Job;
+use crate::app::{FormScreen, Job};
 use crate::ui::import::one_path;
 
 /// Builds the form.

@@ -20,10 +20,9 @@ mod teams;
 pub mod tests;
 mod written;
 
-pub use fetch::{Download, Downloaded, fetch_submissions};
-
 use std::path::Path;
 
+pub use fetch::{Download, Downloaded, fetch_submissions};
 use lectern_frontend::features::courses::mirror_dir::MirrorDir;
 use lectern_frontend::files::safe_filename;
 use lectern_frontend::session::Result;

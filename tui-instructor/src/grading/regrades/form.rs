@@ -4,16 +4,15 @@ use lectern_frontend::features::grading::regrade::{reviewer, team};
 use lectern_frontend::features::grading::score_parts::ScoreParts;
 use lectern_frontend::text::format::{parse_points, points, regrade_state};
 use lectern_proto::v1;
+use lectern_tui_kit::form_screen::FieldError;
 use lectern_tui_kit::screen::Tone;
 use lectern_tui_kit::widgets::form::{Field, Form, Kind};
 
 use super::{Decide, Decision, RegradeRequests, open_regrade, reassign};
-use crate::app::FormScreen;
-use crate::app::Job;
 use crate::app::model::AssignmentRef;
+use crate::app::{FormScreen, Job};
 use crate::grading::score_notes::{self, WithNote};
 use crate::ui::labels;
-use lectern_tui_kit::form_screen::FieldError;
 
 /// Builds the form for granting or declining a regrade request. Either decision requires a message to the student.
 pub(super) fn decision_form(thread: &v1::Thread, regrade: &v1::Regrade, grant: bool) -> FormScreen {

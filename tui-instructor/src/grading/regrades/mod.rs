@@ -8,8 +8,7 @@ pub mod page;
 #[cfg(test)]
 pub mod tests;
 
-use lectern_frontend::session::All;
-use lectern_frontend::session::{Change, Result, Session};
+use lectern_frontend::session::{All, Change, Result, Session};
 use lectern_frontend::text::format::regrade_state;
 use lectern_proto::v1::{self};
 

@@ -25,8 +25,7 @@ use crate::app::model::AssignmentRef;
 use crate::app::{Cx, Instructor, Model};
 use crate::grading::marking::keys::NEXT_PART;
 use crate::grading::marking::screen::{GradingScreen, WorkPane};
-use crate::ui::labels;
-use crate::ui::roles;
+use crate::ui::{labels, roles};
 
 /// The height of the decision's form.
 const FORM_ROWS: u16 = 10;

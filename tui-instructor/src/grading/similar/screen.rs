@@ -4,6 +4,7 @@
 use std::collections::HashSet;
 
 use lectern_tui_kit::action::{Action, OPEN, REFRESH};
+use lectern_tui_kit::form_screen::FieldError;
 use lectern_tui_kit::operation::{Live, LiveData};
 use lectern_tui_kit::overflow::AtMost as _;
 use lectern_tui_kit::render_context::{Canvas, RenderContext};
@@ -21,16 +22,14 @@ use ratatui::text::{Line, Span};
 use super::Passages;
 use super::keys::{OPEN_CASE, PASSAGES_SCOPE, SIMILAR_SCOPE};
 use super::layout::default_dir;
-use crate::app::FormScreen;
-use crate::app::Job;
 use crate::app::model::{AssignmentRef, Model};
 use crate::app::program::{Cx, Instructor};
+use crate::app::{FormScreen, Job};
 use crate::grading::similar::{
     CompareOptions, Comparison, LineRange, ListedPair, PairDetails, Passage, case_request, describe_range, percent,
 };
 use crate::ui::fields::{Choice, choice, chosen};
 use crate::ui::import::one_path;
-use lectern_tui_kit::form_screen::FieldError;
 
 const STEPS: [Choice<bool>; 2] = [("new", "compare the current work", true), ("last", "show the last result", false)];
 /// How many identical files are named above the pairs.

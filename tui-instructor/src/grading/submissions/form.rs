@@ -1,16 +1,15 @@
 //! The form with which staff submit work on a student's behalf.
 
 use lectern_proto::v1::{self, SubmissionType};
+use lectern_tui_kit::form_screen::FieldError;
 use lectern_tui_kit::screen::Tone;
 use lectern_tui_kit::widgets::form::{Field, Form};
 
 use super::{SubmitForStudent, describe_submitted};
-use crate::app::FormScreen;
-use crate::app::Job;
 use crate::app::model::{AssignmentRef, Model};
+use crate::app::{FormScreen, Job};
 use crate::ui::course_fields::zone_of;
 use crate::ui::labels;
-use lectern_tui_kit::form_screen::FieldError;
 
 /// Returns true if staff can submit on a student's behalf, which requires an assignment that accepts text or files.
 pub fn is_possible(settings: &v1::AssignmentSettings) -> bool {

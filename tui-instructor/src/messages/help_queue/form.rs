@@ -2,13 +2,12 @@
 
 use lectern_frontend::session::args::AssignmentRef;
 use lectern_proto::v1;
+use lectern_tui_kit::form_screen::FieldError;
 use lectern_tui_kit::widgets::form::{Field, Form};
 
 use super::{set_answer, wording};
-use crate::app::FormScreen;
-use crate::app::Job;
+use crate::app::{FormScreen, Job};
 use crate::quizzes::proctoring::parse_minutes;
-use lectern_tui_kit::form_screen::FieldError;
 
 /// Returns the form that opens a queue. `place` is that of an existing queue, or empty.
 pub fn open(course: &str, place: &str, now_ms: i64) -> FormScreen {

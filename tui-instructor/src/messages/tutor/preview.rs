@@ -8,17 +8,15 @@ use lectern_tui_kit::remote::Failure;
 use lectern_tui_kit::render_context::Canvas;
 use lectern_tui_kit::screen::{About, Event, Screen};
 use lectern_tui_kit::text;
-use lectern_tui_kit::widgets::Part;
 use lectern_tui_kit::widgets::form::{Field, Form, Kind};
-use lectern_tui_kit::widgets::markdown;
 use lectern_tui_kit::widgets::scroll::Scroll;
+use lectern_tui_kit::widgets::{Part, markdown};
 use ratatui::layout::Rect;
 use ratatui::text::Line;
 
 use super::{Persona, Preview, preview_text};
-use crate::app::FormScreen;
 use crate::app::model::Model;
-use crate::app::{Cx, Instructor};
+use crate::app::{Cx, FormScreen, Instructor};
 use crate::ui::keys::DETAIL_SCOPE;
 
 /// Returns the form that asks for the question to preview.

@@ -1,6 +1,5 @@
 //! The list of what a class is stuck on: topics, failed tests, and the questions that no page answers.
 
-use super::columns::columns;
 use lectern_frontend::session::args::AssignmentRef;
 use lectern_tui_kit::action::{Action, OPEN, Scope};
 use lectern_tui_kit::list_screen::{ListScreen, Listing};
@@ -9,6 +8,7 @@ use lectern_tui_kit::shared::discussion::{Role, ThreadScreen, WriteScreen};
 use lectern_tui_kit::widgets::live_table::LiveTable;
 use lectern_tui_kit::widgets::table::Table;
 
+use super::columns::columns;
 use super::keys::{PREVIEW, PUBLISH_ANSWER, STUCK_SCOPE};
 use super::{DEFAULT_DAYS, Difficulties, NOBODY_STUCK, Row, chats, preview};
 use crate::app::{Cx, Instructor, Rows};

@@ -10,14 +10,14 @@ use lectern_frontend::lti::Moodle;
 use lectern_frontend::session::args::AssignmentRef;
 use lectern_frontend::session::{Change, Error, Query, Result, Session};
 use lectern_proto::v1::EventKind;
+pub use plan::{ColumnPlan, Plan, ScoreChange};
+pub use send::Report;
+use snapshot::SnapshotFile;
 
 use super::matching::Matching;
 use super::{failed, link};
 use crate::grading::grades::waiting_tests;
 use crate::ui::records::{self, Roster};
-pub use plan::{ColumnPlan, Plan, ScoreChange};
-pub use send::Report;
-use snapshot::SnapshotFile;
 
 /// The differences between the posted grades and Lectern's columns in Moodle.
 #[derive(Clone, Debug, PartialEq)]

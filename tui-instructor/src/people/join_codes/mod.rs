@@ -9,8 +9,7 @@ pub mod screen;
 pub mod tests;
 
 use lectern_client::{CreatedSecret, ListedSecret};
-use lectern_frontend::session::All;
-use lectern_frontend::session::{Change, Query, Result, Session};
+use lectern_frontend::session::{All, Change, Query, Result, Session};
 use lectern_proto::v1::{self};
 
 /// A course's join codes, without the codes themselves.

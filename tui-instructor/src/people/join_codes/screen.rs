@@ -3,11 +3,11 @@
 use std::cell::RefCell;
 use std::rc::Rc;
 
-use super::columns::columns;
 use lectern_frontend::features::account::revoked_note;
 use lectern_frontend::text::zone;
 use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, Scope};
+use lectern_tui_kit::form_screen::FieldError;
 use lectern_tui_kit::list_screen::{ListScreen, Listing};
 use lectern_tui_kit::render_context::Canvas;
 use lectern_tui_kit::screen::{Confirm, KitWork, Screen, Tone, Unsaved};
@@ -18,13 +18,12 @@ use lectern_tui_kit::widgets::table::Table;
 use ratatui::layout::Rect;
 use ratatui::text::Line;
 
+use super::columns::columns;
 use super::keys::{JOIN_CODES_SCOPE, REVOKE_CODE};
 use super::{Create, JoinCodes, revoke};
-use crate::app::FormScreen;
-use crate::app::{Cx, Instructor, Job, Rows};
+use crate::app::{Cx, FormScreen, Instructor, Job, Rows};
 use crate::ui::fields::{check_number, number};
 use crate::ui::keys::{ADD, COPY_CODE};
-use lectern_tui_kit::form_screen::FieldError;
 
 /// Returns the screen that lists the join codes of the course with this slug.
 pub fn list(course: &str) -> impl Screen<Instructor> + use<> {

@@ -2,6 +2,7 @@
 
 use lectern_proto::v1;
 use lectern_tables::sis::SectionColumn;
+use lectern_tui_kit::form_screen::FieldError;
 use lectern_tui_kit::screen::Tone;
 use lectern_tui_kit::widgets::form::{Field, Form, Kind};
 
@@ -10,12 +11,10 @@ use super::new_person::{AddNewPerson, unused_id_warning};
 use super::registrar::RosterImportOptions;
 use super::{state_label, update};
 use crate::admin::codes;
-use crate::app::FormScreen;
-use crate::app::{Cx, Job};
+use crate::app::{Cx, FormScreen, Job};
 use crate::ui::fields::{Choice, choice, chosen, reason};
 use crate::ui::import::{PREVIEW_NOTE, one_path, preview};
 use crate::ui::labels;
-use lectern_tui_kit::form_screen::FieldError;
 
 const ROLES: [Choice<v1::EnrollmentType>; 3] = [
     ("student", "student", v1::EnrollmentType::Student),

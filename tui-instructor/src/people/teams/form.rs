@@ -2,18 +2,17 @@
 
 use lectern_frontend::features::courses::team::describe_draw;
 use lectern_proto::v1;
+use lectern_tui_kit::form_screen::FieldError;
 use lectern_tui_kit::screen::Tone;
 use lectern_tui_kit::widgets::form::{Field, Form, Kind};
 
 use super::import::PreviewImport;
 use super::{Teams, screen};
-use crate::app::FormScreen;
-use crate::app::Job;
+use crate::app::{FormScreen, Job};
 use crate::ui::course_fields::check_slug;
 use crate::ui::fields::{check_number, number, toggle};
 use crate::ui::import::{PREVIEW_NOTE, one_path, preview};
 use crate::ui::labels;
-use lectern_tui_kit::form_screen::FieldError;
 
 pub fn set(course: &str, set: Option<&v1::TeamSet>) -> FormScreen {
     let existing = set.cloned().unwrap_or_default();

@@ -4,6 +4,7 @@ use lectern_frontend::text::format::{parse_signed_points, points};
 use lectern_grading::decimal::Decimal;
 use lectern_proto::POINT;
 use lectern_proto::v1::{self, ItemContent, ItemKind};
+use lectern_tui_kit::form_screen::FieldError;
 use lectern_tui_kit::quiz::question_view::QuestionView;
 use lectern_tui_kit::render_context::RenderContext;
 use lectern_tui_kit::screen::Tone;
@@ -12,13 +13,11 @@ use ratatui::text::Line;
 
 use super::import::PreviewImport;
 use super::{Questions, Shelf, Update};
-use crate::app::FormScreen;
-use crate::app::Job;
+use crate::app::{FormScreen, Job};
 use crate::ui;
 use crate::ui::fields::{Choice, choice, chosen, number, split_commas, toggle};
 use crate::ui::import::{PREVIEW_NOTE, one_path};
 use crate::ui::slots::{Slots, in_list, text_field};
-use lectern_tui_kit::form_screen::FieldError;
 
 const KINDS: [Choice<ItemKind>; 6] = [
     ("choice", "choose one", ItemKind::Choice),

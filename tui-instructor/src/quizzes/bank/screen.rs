@@ -20,8 +20,7 @@ use super::keys::{
     ADD_TOML, APPROVE, ARCHIVE, ARCHIVED, BANK_SCOPE, DRAFTS, NEW_QUIZ, PRACTICE_DRAFTS, RELEASE, SELECT_QUESTION,
 };
 use super::{Questions, SelectedQuestions, Shelf, form, kind_label, release};
-use crate::app::previews;
-use crate::app::{Cx, Instructor, Job, Model, open};
+use crate::app::{Cx, Instructor, Job, Model, open, previews};
 use crate::results::policy;
 use crate::ui::keys::{ADD, EDIT, EDIT_TOML};
 use crate::ui::labels::first_line;

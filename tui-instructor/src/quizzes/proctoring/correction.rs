@@ -4,8 +4,7 @@ use lectern_frontend::session::args::AssignmentRef;
 use lectern_proto::v1;
 use lectern_tui_kit::widgets::form::{Field, Form};
 
-use crate::app::FormScreen;
-use crate::app::{Cx, Job, Model};
+use crate::app::{Cx, FormScreen, Job, Model};
 
 /// Opens the form.
 pub fn open(hw: AssignmentRef, section: Option<String>, cx: &mut Cx<'_>) {

@@ -3,16 +3,15 @@
 use lectern_frontend::session::args::AssignmentRef;
 use lectern_frontend::text::span;
 use lectern_proto::v1::ExamineeSelection;
+use lectern_tui_kit::form_screen::FieldError;
 use lectern_tui_kit::screen::Tone;
 use lectern_tui_kit::text;
 use lectern_tui_kit::widgets::form::{Field, Form};
 
 use super::{describe_reopening, left_ms, parse_minutes};
-use crate::app::FormScreen;
-use crate::app::Job;
+use crate::app::{FormScreen, Job};
 use crate::ui::fields::{reason, toggle};
 use crate::ui::labels;
-use lectern_tui_kit::form_screen::FieldError;
 
 pub(super) fn add_time(hw: &AssignmentRef, selection: ExamineeSelection, name: &str) -> FormScreen {
     let minutes = Field::text("time", "Minutes").required().hint("such as 10");

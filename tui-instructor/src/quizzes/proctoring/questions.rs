@@ -40,7 +40,7 @@ impl Questions {
         let ctx = canvas.ctx;
         let mut lines = Vec::new();
         if let Some(failure) = self.live.remote().failure() {
-            let reason = text::clean(&failure.sentence());
+            let reason = failure.sentence();
             lines.push(Line::styled(format!("Can't load the questions: {reason}"), ctx.theme.bad));
         }
 

@@ -14,12 +14,13 @@ use lectern_tui_kit::widgets::table::{Column, Restriction, Table, Width};
 use ratatui::layout::Rect;
 use ratatui::text::Line;
 
-use super::keys::{ADD_TIME, ADD_TIME_FOR_ALL, ANNOUNCE_DURING_QUIZ, END_ATTEMPT, LIVE_QUIZ_SCOPE, REOPEN, REOPEN_ALL};
-use super::{
-    Examinees, NO_EXAMINEES, added, answered, form, has_ended, last_submission, left_ms, state, submits_files, summary,
-    time_left,
+use super::keys::{
+    ADD_TIME, ADD_TIME_FOR_ALL, ANNOUNCE_DURING_QUIZ, ANSWER_QUESTION, END_ATTEMPT, LIVE_QUIZ_SCOPE, REOPEN, REOPEN_ALL,
 };
-use super::{correction, keys::ANSWER_QUESTION, questions};
+use super::{
+    Examinees, NO_EXAMINEES, added, answered, correction, form, has_ended, last_submission, left_ms, questions, state,
+    submits_files, summary, time_left,
+};
 use crate::app::effects::{Effect, Message};
 use crate::app::{Cx, Instructor, Model};
 use crate::ui::keys::SECTION_FILTER;

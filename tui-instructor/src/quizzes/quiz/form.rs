@@ -3,15 +3,14 @@
 use lectern_frontend::features::quizzes::quiz::parse_answer;
 use lectern_frontend::session::args::AssignmentRef;
 use lectern_proto::v1::{self, ItemKind, RegradeRule};
+use lectern_tui_kit::form_screen::FieldError;
 use lectern_tui_kit::screen::Tone;
 use lectern_tui_kit::text;
 use lectern_tui_kit::widgets::form::{Field, Form};
 
-use crate::app::FormScreen;
-use crate::app::Job;
+use crate::app::{FormScreen, Job};
 use crate::grading::score_notes::{self, WithNote};
 use crate::ui::fields::{Choice, choice, chosen, reason};
-use lectern_tui_kit::form_screen::FieldError;
 
 /// The choices for how to regrade a question.
 const RULES: [Choice<RegradeRule>; 5] = [

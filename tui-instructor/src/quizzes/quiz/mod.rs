@@ -10,13 +10,12 @@ pub mod screen;
 #[cfg(test)]
 pub mod tests;
 
+pub use create::{Create, default_settings, publish, set_initial_questions};
 use lectern_frontend::features::quizzes::quiz;
 use lectern_frontend::session::args::AssignmentRef;
 use lectern_frontend::session::{Query, Result, Session};
 use lectern_proto::v1;
 use lectern_proto::v1::EventKind;
-
-pub use create::{Create, default_settings, publish, set_initial_questions};
 
 /// A quiz with its attempts and the statistics of its questions.
 #[derive(Clone, Debug, Default)]

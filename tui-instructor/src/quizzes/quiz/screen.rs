@@ -28,11 +28,10 @@ use crate::app::{Cx, Instructor, Job, Model, open};
 use crate::grading::score_notes;
 use crate::ui::detail::DetailScreen;
 use crate::ui::keys::{EDIT, EDIT_TOML, SECTION_FILTER};
-use crate::ui::labels;
 use crate::ui::labels::first_line;
-use crate::ui::roles;
 use crate::ui::section_filter::SectionFilter;
 use crate::ui::writing::ExternalEdit;
+use crate::ui::{labels, roles};
 
 /// Explains the column whose full name is too wide for its heading.
 const DISCRIMINATION_NOTE: &str = "discrim. (discrimination) says whether students who did well on the other \

@@ -72,7 +72,7 @@ impl Listing<Instructor> for List {
     }
 
     fn heading(&self, rows: &Rows<Self>) -> String {
-        let heading = text::clean(&format!("{}/{}", self.query.hw.assignment, self.query.test));
+        let heading = format!("{}/{}", self.query.hw.assignment, self.query.test);
         labels::with_selected(&self.section.heading(&heading), rows.table().marked().len())
     }
 

@@ -4,16 +4,15 @@ use lectern_frontend::features::grading::course_grade::final_grade;
 use lectern_frontend::text::format;
 use lectern_frontend::text::format::{parse_percent, percent_number};
 use lectern_proto::v1;
+use lectern_tui_kit::form_screen::FieldError;
 use lectern_tui_kit::screen::Tone;
 use lectern_tui_kit::widgets::form::{Field, Form};
 
 use super::{SetFinalGrade, Total};
-use crate::app::FormScreen;
-use crate::app::Job;
+use crate::app::{FormScreen, Job};
 use crate::results::policy::{format_levels, parse_levels};
 use crate::ui::fields::reason;
 use crate::ui::pairs;
-use lectern_tui_kit::form_screen::FieldError;
 
 /// Builds the form that overrides a student's calculated final grade.
 /// `page_token` names the student's gradebook page, which is read again after a conflict.

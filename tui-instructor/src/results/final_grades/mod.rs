@@ -16,13 +16,13 @@ use lectern_frontend::session::args::AssignmentRef;
 use lectern_frontend::session::{Change, OptionalRead as _, Query, Result, Session};
 use lectern_frontend::text;
 use lectern_proto::v1::{self, EventKind};
+pub use report::{Report, Sources, Student};
+use report::{hidden_grades, is_being_graded_anonymously, tested_to_post};
+pub use warnings::uncounted_slugs;
 
 use crate::grading::grades::posting_warnings;
 use crate::grading::{grades, score_notes};
 use crate::ui::records::{self, GradebookPage};
-pub use report::{Report, Sources, Student};
-use report::{hidden_grades, is_being_graded_anonymously, tested_to_post};
-pub use warnings::uncounted_slugs;
 
 /// The maximum number of grades that the server posts in one request.
 const MAX_POSTED: u32 = 20_000;

@@ -2,6 +2,7 @@
 
 use lectern_frontend::features::grading::course_grade::{current_grade, final_grade, with_unposted};
 use lectern_tui_kit::action::{Action, OPEN};
+use lectern_tui_kit::form_screen::FieldError;
 use lectern_tui_kit::operation::{LiveData, Ticket};
 use lectern_tui_kit::previews::{ListShape, Previews};
 use lectern_tui_kit::render_context::Canvas;
@@ -18,12 +19,10 @@ use ratatui::text::Line;
 use super::keys::{EXPORT_FINAL_GRADES, FINAL_GRADES_SCOPE, POST_ALL, SET_FINAL_GRADE, WARNINGS};
 use super::registrar_file::{Completed, Exported};
 use super::{FinalGrades, PostAll, form};
-use crate::app::FormScreen;
-use crate::app::Job;
 use crate::app::distant_keys::FINAL_GRADES_IN_GRADEBOOK;
 use crate::app::model::Model;
-use crate::app::previews;
 use crate::app::program::{Cx, Instructor};
+use crate::app::{FormScreen, Job, previews};
 use crate::grading::grades::running_exams::StillWorking;
 use crate::grading::grades::screen::{confirm_posting, with_warning};
 use crate::results::final_grades::{Report, Student};
@@ -33,7 +32,6 @@ use crate::ui::names;
 use crate::ui::private_files::save_as;
 use crate::ui::section_filter::SectionFilter;
 use crate::ui::table_file::Export;
-use lectern_tui_kit::form_screen::FieldError;
 
 fn warnings_hint() -> String {
     format!("There are warnings. Press {FINAL_GRADES_IN_GRADEBOOK} in the gradebook to see them.")
@@ -218,7 +216,7 @@ impl Screen<Instructor> for FinalGradesScreen {
             lines.clear();
             let unfinished = report.unfinished.iter().map(|it| (it, theme.bad));
             for (warning, style) in unfinished.chain(report.warnings.iter().map(|it| (it, theme.warn))) {
-                let message = text::clean(&warning.message);
+                let message = warning.message.clone();
                 if is_wrapped {
                     lines.extend(text::wrapped(&message, content.width, style));
                 } else {

@@ -6,9 +6,8 @@ use lectern_tui_kit::action::Action;
 use lectern_tui_kit::operation::{Live, LiveData};
 use lectern_tui_kit::render_context::Canvas;
 use lectern_tui_kit::screen::{About, Screen};
-use lectern_tui_kit::widgets::Part;
-use lectern_tui_kit::widgets::course_grade;
 use lectern_tui_kit::widgets::scroll::Scroll;
+use lectern_tui_kit::widgets::{Part, course_grade};
 use lectern_tui_kit::{placeholders, text};
 use ratatui::layout::{Constraint, Layout, Rect};
 

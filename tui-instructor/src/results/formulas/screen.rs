@@ -7,6 +7,7 @@ use lectern_grading::formula::{self, templates};
 use lectern_grading::results;
 use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, OPEN, Scope};
+use lectern_tui_kit::form_screen::FieldError;
 use lectern_tui_kit::list_screen::Listing;
 use lectern_tui_kit::operation::Ticket;
 use lectern_tui_kit::render_context::Canvas;
@@ -20,12 +21,10 @@ use ratatui::text::Line;
 
 use super::keys::{BEST_OF, CAP, FORMULAS_SCOPE, HURDLE, RESULT_TABLE};
 use super::{add_hurdle, parse_rows, rename_column, save, set_column};
-use crate::app::FormScreen;
-use crate::app::{Cx, Instructor, Job, Rows};
+use crate::app::{Cx, FormScreen, Instructor, Job, Rows};
 use crate::results::policy::Policy;
 use crate::ui::fields::reason;
 use crate::ui::keys::{ADD, DELETE, EDIT};
-use lectern_tui_kit::form_screen::FieldError;
 
 /// Lists a course's calculated columns, followed by the rows of its result table.
 pub struct Formulas {

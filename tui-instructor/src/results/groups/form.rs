@@ -6,17 +6,16 @@ use std::rc::Rc;
 use jiff::tz::TimeZone;
 use lectern_frontend::text::format::parse_percent;
 use lectern_proto::v1;
+use lectern_tui_kit::form_screen::FieldError;
 use lectern_tui_kit::widgets::form::{Field, Form, Kind};
 
 use super::contents::{Contents, CreateFilled, LoadContents};
-use crate::app::FormScreen;
-use crate::app::Job;
+use crate::app::{FormScreen, Job};
 use crate::courses::materials::slug_of;
 use crate::results::policy::Policy;
 use crate::ui::course_fields::check_slug;
 use crate::ui::fields::reason;
 use crate::ui::settings::fields;
-use lectern_tui_kit::form_screen::FieldError;
 
 /// The course's groups and assignments, once they are loaded.
 type Loaded = Rc<OnceCell<Contents>>;

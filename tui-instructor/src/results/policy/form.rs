@@ -8,8 +8,7 @@ use lectern_proto::v1;
 use lectern_tui_kit::widgets::form::Form;
 
 use super::{Policy, update};
-use crate::app::FormScreen;
-use crate::app::Job;
+use crate::app::{FormScreen, Job};
 use crate::ui::fields::reason;
 use crate::ui::late_example;
 use crate::ui::settings::fields;

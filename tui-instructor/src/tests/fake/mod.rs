@@ -12,19 +12,18 @@ pub mod rubrics;
 pub mod shared;
 pub mod teams;
 
+pub use data::{PAGE_SIZE, grade_from_request, me, person};
+use data::{assignments, course, people, policy};
 use lectern_client::WatchItem;
 use lectern_documents::extract::Notebook;
 use lectern_proto::{POINT, v1};
 use lectern_tui_kit::remote::Failure;
 use lectern_tui_kit::widgets::form::{Candidate, Candidates, Kind};
+pub use rubrics::{Rubrics, check, rubric};
 
 use crate::app::effects::{Effect, Message};
 use crate::grading::marking::effects;
 use crate::grading::marking::grade_drafts::Drafts;
-use data::{assignments, course, people, policy};
-
-pub use data::{PAGE_SIZE, grade_from_request, me, person};
-pub use rubrics::{Rubrics, check, rubric};
 
 /// Tue 24 Nov 2026, 12:00 UTC.
 pub const NOW: i64 = 1_795_521_600_000;

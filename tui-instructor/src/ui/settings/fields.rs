@@ -2,10 +2,10 @@
 
 use jiff::tz::TimeZone;
 use lectern_course::settings::{Edge, Edited, Invalid, Separator, Setting, Settings, Value};
+use lectern_tui_kit::form_screen::FieldError;
 use lectern_tui_kit::widgets::form::{Field, Form};
 
 use crate::ui::pairs;
-use lectern_tui_kit::form_screen::FieldError;
 
 /// The settings that flags write as `key=value`. A form shows them in words, and so has its own hint.
 const SCHEME: &str = "scheme";

@@ -57,7 +57,7 @@ pub fn view(row: &Row, live: &Live, is_selected: bool, area: Rect, canvas: &mut 
     // Trouble takes the place of the machine's details.
     for (note, style) in card.notes() {
         let room = usize::from(inner.height).saturating_sub(lines.len());
-        let mut wrapped = text::wrap(&text::clean(note), card.width);
+        let mut wrapped = text::wrap(note, card.width);
         if room > 0 && wrapped.len() > room {
             // The overlong last line gets an ellipsis when it is drawn.
             let rest = wrapped.split_off(room - 1).join(" ");

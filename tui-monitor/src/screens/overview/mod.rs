@@ -16,6 +16,7 @@ use lectern_tui_kit::screen::{About, Cx, Event, Screen, UserInput};
 use lectern_tui_kit::widgets::Part;
 use lectern_tui_kit::widgets::table::Table;
 use ratatui::layout::{Position, Rect};
+use tables::{log_table, nodes_table};
 
 use super::demo::{self, DEMO, Demo};
 use super::findings::{FindingsScreen, Schedule};
@@ -24,7 +25,6 @@ use super::orders::{self, CommandFlow, MEMBERSHIP};
 use crate::actions::{DOCTOR, HOLD, LEFT, NEXT_PANE, OVERVIEW, RIGHT};
 use crate::effects::{Effect, Message, Monitor};
 use crate::model::{Live, Model, Row};
-use tables::{log_table, nodes_table};
 
 /// The actions available on the overview screen.
 pub const SCOPE: Scope = Scope { name: "overview", title: "All nodes", groups: &[&MEMBERSHIP, &OVERVIEW, &LIST] };

@@ -15,6 +15,8 @@ use lectern_tui_kit::shared::discussion::{self, Role, ThreadScreen, WriteScreen}
 use lectern_tui_kit::shared::notifications::{self, NotificationList};
 use lectern_tui_kit::shared::search::{self, SearchScreen};
 use lectern_tui_kit::shared::{account, material};
+pub use shell_only::SHELL_ONLY;
+pub use signposts::SIGNPOSTS;
 
 use crate::app::course_screen::{Course, TITLES};
 use crate::app::model::Model;
@@ -51,8 +53,6 @@ use crate::ui::keys::{ATTEMPT_TEXT_SCOPE, HELP_QUEUE, MORE_TIME, PRACTISE, START
 use crate::ui::labels;
 use crate::workbench::keys::WORKBENCH_SCOPE;
 use crate::workbench::screen::Workbench;
-pub use shell_only::SHELL_ONLY;
-pub use signposts::SIGNPOSTS;
 
 type Entry = catalogue::Entry<Student>;
 type Cx<'a> = screen::Cx<'a, Student>;

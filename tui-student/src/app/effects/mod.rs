@@ -14,6 +14,7 @@ use lectern_tui_kit::program::{RETRY_DELAY, Reply};
 use lectern_tui_kit::remote::Failure;
 use lectern_tui_kit::shared;
 use lectern_tui_kit::shared::{ChangeWatcher, call_with_key, check_auth};
+pub use message::Message;
 
 use crate::app::model::AssignmentRef;
 use crate::app::program::Student;
@@ -23,8 +24,6 @@ use crate::quizzes::answers::PendingAnswer;
 use crate::submit::sending::SubmitRequest;
 use crate::submit::{outbox, sending};
 use crate::{drafts, quizzes};
-
-pub use message::Message;
 
 /// The shared state that effects need in order to run. Cheap to clone.
 #[derive(Clone)]

@@ -7,6 +7,7 @@ pub mod stale_home;
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
 
+pub use lectern_frontend::session::args::AssignmentRef;
 use lectern_proto::v1;
 use lectern_tui_kit::remote::RequestId;
 use lectern_tui_kit::shared::account;
@@ -18,8 +19,6 @@ use crate::app::model::stale_home::StaleHome;
 use crate::app::places::MenuCache;
 use crate::grades::Grades;
 use crate::submissions::Attempts;
-
-pub use lectern_frontend::session::args::AssignmentRef;
 
 /// A result that a screen passes back to the screen below it on the stack.
 #[derive(Clone, Debug, PartialEq, Eq)]

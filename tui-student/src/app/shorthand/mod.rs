@@ -6,8 +6,6 @@
 mod scope;
 mod slot;
 
-pub use scope::complete_scope;
-
 use std::ffi::OsString;
 use std::path::Path;
 use std::time::Duration;
@@ -19,6 +17,7 @@ use lectern_frontend::features::coursework::{assignment, offline, starter};
 use lectern_frontend::session::args::{AssignmentRef, GlobalArgs};
 use lectern_frontend::session::{Error, Result, Session, guest, output};
 use lectern_proto::v1;
+pub use scope::complete_scope;
 
 use self::slot::{Kind, Slot};
 use super::cli::{Cli, Command};

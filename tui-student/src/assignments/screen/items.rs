@@ -27,7 +27,7 @@ pub(super) enum Item {
 
 /// Describes the status of a late-work request.
 pub(super) fn late_work_message(request: &v1::ExtensionRequest) -> String {
-    let reason = text::clean(&request.reason);
+    let reason = request.reason.clone();
     let suffix = if reason.is_empty() { String::new() } else { format!(": {reason}") };
     match request.state() {
         v1::ExtensionState::Accepted => format!("Your late-work request was granted{suffix}"),

@@ -4,6 +4,7 @@ mod items;
 mod view;
 
 use crossterm::event::MouseEventKind;
+use items::{Item, late_work_message};
 use lectern_client::WatchItem;
 use lectern_frontend::features::coursework::submission::explain_counted_attempt;
 use lectern_frontend::features::coursework::timed;
@@ -31,7 +32,8 @@ use crate::app::model::{AssignmentRef, Model};
 use crate::app::program::Student;
 use crate::checks::poller::CheckPoller;
 use crate::courses::{AssignmentDetails, SavedAssignment};
-use crate::exam_questions::{self, keys::ASK_STAFF};
+use crate::exam_questions::keys::ASK_STAFF;
+use crate::exam_questions::{self};
 use crate::exams::clock::ExamClock;
 use crate::exams::keys::FINISH_EXAM;
 use crate::exams::start::StartPrompt;
@@ -43,7 +45,6 @@ use crate::submissions::{self, Attempts, MyAttempts};
 use crate::ui::keys::{MORE_TIME, START, TESTS};
 use crate::ui::labels;
 use crate::workbench::screen::Workbench;
-use items::{Item, late_work_message};
 
 /// Shows an assignment's description above a list of its attempts and files.
 pub struct AssignmentScreen {

@@ -150,7 +150,7 @@ impl Shown<'_> {
 
         let mut mark = if ctx.plain { "^" } else { "╰" };
         let effects = step.effects();
-        let rows = effects.iter().flat_map(|effect| text::wrap(&text::clean(effect), width.saturating_sub(2).max(1)));
+        let rows = effects.iter().flat_map(|effect| text::wrap(effect, width.saturating_sub(2).max(1)));
         rows.map(|row| Line::styled(format!("{:GUTTER_WIDTH$}{} {row}", "", std::mem::replace(&mut mark, " ")), style))
             .collect()
     }
@@ -168,7 +168,7 @@ impl Shown<'_> {
         }
 
         let title = if frame.name.is_empty() { "Variables".into() } else { format!("Variables of {}", frame.name) };
-        (text::clean(&title), lines)
+        (title.clone(), lines)
     }
 
     fn output_lines(&self, width: u16, ctx: &RenderContext) -> Vec<Line<'static>> {

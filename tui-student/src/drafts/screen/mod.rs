@@ -17,6 +17,7 @@ use lectern_tui_kit::widgets::editor::Editor;
 use lectern_tui_kit::{placeholders, text};
 use ratatui::layout::Rect;
 use ratatui::text::{Line, Span};
+use saving::{Local, Remote};
 
 use crate::app::effects::{Effect, Message};
 use crate::app::model::{AssignmentRef, Model, ScreenResult};
@@ -26,7 +27,6 @@ use crate::drafts::history::History;
 use crate::drafts::keys::{DRAFT_SCOPE, EXTERNAL_EDITOR, SHOW_VERSIONS, SUBMIT_DRAFT, TYPE};
 use crate::drafts::version::Version;
 use crate::ui::labels;
-use saving::{Local, Remote};
 
 /// The maximum text size if the assignment sets no limit.
 const MAX_BYTES: u64 = 1 << 20;

@@ -27,11 +27,12 @@ use lectern_tui_kit::selection::Selection;
 use lectern_tui_kit::shared::account;
 use lectern_tui_kit::shared::courses::CourseRow;
 use lectern_tui_kit::shared::discussion::{Role, ThreadScreen, open_announcement};
-use lectern_tui_kit::widgets::Outcome;
-use lectern_tui_kit::widgets::Part;
 use lectern_tui_kit::widgets::table::Table;
+use lectern_tui_kit::widgets::{Outcome, Part};
 use lectern_tui_kit::{placeholders, shared, text};
 use ratatui::layout::{Position, Rect};
+use tables::{CourseEntry, courses_table, grades_table, unread_table};
+use task::Task;
 
 use crate::app::effects::{Effect, Message};
 use crate::app::model::{AssignmentRef, Model};
@@ -47,8 +48,6 @@ use crate::quizzes::screen::sheet;
 use crate::quizzes::screen::view::timer_changes_at;
 use crate::submissions::lost::LostWork;
 use crate::ui::keys::{HELP_QUEUE, TESTS};
-use tables::{CourseEntry, courses_table, grades_table, unread_table};
-use task::Task;
 
 /// Moving the focus forward by this many sections is the same as moving it back by one, because the focus wraps around.
 const STEP_BACK: usize = Section::ALL.len() - 1;

@@ -34,7 +34,7 @@ fn days<'a>(tasks: &'a [Task], ctx: &RenderContext) -> Vec<(Date, Vec<&'a Task>)
 }
 
 fn entry(task: &Task, ctx: &RenderContext) -> Line<'static> {
-    let (theme, title) = (ctx.theme, text::clean(&task.item.title));
+    let (theme, title) = (ctx.theme, task.item.title.clone());
     match task.urgency(ctx.now_ms) {
         Urgency::Done => Line::styled(format!("◇ {title}"), theme.dim),
         _ if task.is_failing() => Line::from(vec![Span::styled("✗ ", theme.bad), Span::raw(title)]),

@@ -256,7 +256,7 @@ impl Screen<Student> for PracticeScreen {
         let title: String = match self.round() {
             Some(round) => topic_name(&round.topic),
             None if self.topic.is_empty() => "question".into(),
-            None => text::clean(&self.topic),
+            None => self.topic.clone(),
         };
         About::new(&PRACTICE_SCOPE, title)
     }

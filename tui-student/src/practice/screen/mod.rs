@@ -5,6 +5,7 @@ mod cards;
 mod progress;
 mod view;
 
+pub use ask::PracticeScreen;
 use lectern_frontend::features::quizzes::practice::{describe_coursework, describe_style};
 use lectern_frontend::features::quizzes::rounds::{Topic, topic_name};
 use lectern_proto::v1;
@@ -24,8 +25,6 @@ use crate::app::Rows;
 use crate::app::program::Student;
 use crate::practice::keys::{MASTERY_SCOPE, PRACTISE_ANY, TUTOR_STYLE};
 use crate::practice::{ChosenStyle, Plan};
-
-pub use ask::PracticeScreen;
 
 /// Lists a course's topics with the student's mastery level in each.
 pub struct Mastery {

@@ -59,7 +59,7 @@ fn header_lines(
 ) -> Vec<Line<'static>> {
     let Some(round) = screen.round() else {
         let (right, all) = screen.tally;
-        let topics = (!asked.topics.is_empty()).then(|| text::clean(&asked.topics.join(", ")));
+        let topics = (!asked.topics.is_empty()).then(|| asked.topics.join(", "));
         let facts = topics.into_iter().chain((all > 0).then(|| format!("{right} of {all} right")));
         return ctx.facts(facts.map(|fact| Span::styled(fact, ctx.theme.title)), width);
     };
@@ -239,7 +239,7 @@ fn titled_question(asked: &v1::PracticeQuestion, width: u16) -> (String, v1::Que
         && !first.contains(['\n', '`', '$'])
         && text::width(first) + usize::from(BORDER) <= width.into()
     {
-        return (text::clean(first), v1::Question { prompt: rest.to_owned(), ..question.clone() });
+        return (first.to_owned(), v1::Question { prompt: rest.to_owned(), ..question.clone() });
     }
 
     let number = asked.round.as_ref().map_or(asked.number as usize, |round| round.results.len() + 1);

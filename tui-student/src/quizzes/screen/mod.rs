@@ -20,6 +20,7 @@ use lectern_tui_kit::widgets::{Outcome, Part};
 use lectern_tui_kit::{placeholders, text};
 use ratatui::layout::Rect;
 use ratatui::text::{Line, Span};
+use take::QuizAttemptScreen;
 
 use crate::app::effects::{Effect, Message};
 use crate::app::model::{AssignmentRef, Model, stale_home};
@@ -31,7 +32,6 @@ use crate::quizzes::QuizOverview;
 use crate::quizzes::keys::{QUIZ_SCOPE, START_ATTEMPT};
 use crate::ui::keys::MORE_TIME;
 use crate::ui::{header, labels};
-use take::QuizAttemptScreen;
 
 /// Shows a quiz's rules and the student's attempts, and lets the student start or continue an attempt.
 pub struct QuizScreen {

@@ -37,7 +37,7 @@ impl SubmitScreen {
         if let Source::WorkingFolder { left_out } = &self.source
             && !left_out.is_empty()
         {
-            let names = text::clean(&join_names(left_out.iter().cloned()));
+            let names = join_names(left_out.iter().cloned());
             lines.push(Line::styled(format!("left out: {names}"), theme.warn));
         }
         if let Some(found) = self.scan.value() {
@@ -61,7 +61,7 @@ impl SubmitScreen {
     /// Returns a line that lists the junk files and says whether they will be submitted. Returns `None` if there are no
     /// junk files.
     fn junk_line(&self, junk: &[Junk], canvas: &Canvas<'_>) -> Option<Line<'static>> {
-        let names = text::clean(&describe_junk(junk));
+        let names = describe_junk(junk);
         let message = if self.with_junk {
             canvas.ctx.key_hint(&format!("included: {names}. Press the {TOGGLE_JUNK} key to leave it out."))
         } else {
@@ -141,7 +141,7 @@ impl SubmitScreen {
             }
             None => ("You can leave this screen. It continues in the background.".into(), theme.dim),
         };
-        let message = text::clean_body(&message);
+        let message = message.clone();
         // If there is only one row, don't wrap the text. Unwrapped text is visibly truncated, so the student can tell
         // that there is more.
         let lines = if last.height > 1 { text::wrap(&message, last.width.into()) } else { vec![message] };

@@ -14,6 +14,7 @@ use std::path::PathBuf;
 use std::rc::Rc;
 
 use crossterm::event::{KeyCode, MouseEvent, MouseEventKind};
+use exam::ExamWork;
 use lectern_client::TestObstacle;
 use lectern_frontend::features::checks::remote_tests;
 use lectern_frontend::session::guest;
@@ -32,6 +33,8 @@ use lectern_tui_kit::widgets::scroll::Scroll;
 use lectern_tui_kit::widgets::table::Table;
 use lectern_tui_kit::widgets::{Outcome, Part};
 use ratatui::layout::{Position, Rect};
+use results::Row;
+use starter::StarterUpdates;
 
 use crate::app::model::{AssignmentRef, Model};
 use crate::app::open;
@@ -41,7 +44,8 @@ use crate::checks::keys::TRACE;
 use crate::checks::poller::CheckPoller;
 use crate::checks::trace::screen::TraceScreen;
 use crate::courses::ASSIGNMENT_EVENTS;
-use crate::exam_questions::{self, keys::ASK_STAFF};
+use crate::exam_questions::keys::ASK_STAFF;
+use crate::exam_questions::{self};
 use crate::exams::keys::FINISH_EXAM;
 use crate::submit::screen::SubmitScreen;
 use crate::ui::keys::{HELP_QUEUE, NEXT_PANEL, START};
@@ -51,9 +55,6 @@ use crate::workbench::keys::{EDIT_FILE, NEW_FILE, RUN_ON_SERVER, SUBMIT_FOLDER, 
 use crate::workbench::{
     FolderChange, FolderPaths, FolderWork, LocalTests, RemoteTests, StartFolder, WorkFile, WorkingFolder,
 };
-use exam::ExamWork;
-use results::Row;
-use starter::StarterUpdates;
 
 /// A panel of the workbench.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -63,7 +63,7 @@ impl Workbench {
         let code = Rect { y: result.bottom(), height: code_height, ..result };
         self.areas.set([tests, result, files, code]);
         if code_height > 0 {
-            let name = self.target.as_ref().map_or_else(|| "Code".into(), |(file, _)| text::clean(&file.name));
+            let name = self.target.as_ref().map_or_else(|| "Code".into(), |(file, _)| file.name.clone());
             let inner = canvas.numbered_pane(code, 4, &name, self.focus == Panel::Code);
             if self.target.is_some() {
                 self.code.view(inner, canvas);
@@ -143,7 +143,7 @@ impl Workbench {
                 theme.warn,
             ),
             _ if self.missing.is_some() => {
-                let name = text::clean(self.missing.as_deref().unwrap_or_default());
+                let name = self.missing.as_deref().unwrap_or_default().to_owned();
                 (format!("This test needs {name}. Press {EDIT_FILE} to create it."), theme.warn)
             }
             _ if server_run.is_some() && self.server.sent.as_deref() != Some(self.files.rows()) => {
@@ -166,7 +166,7 @@ impl Workbench {
                 ("There are no public tests. Your submissions are tested.".into(), theme.dim)
             }
             (Some(failure), _) => {
-                let why = text::clean(&placeholders::failure_message(failure));
+                let why = placeholders::failure_message(failure);
                 (format!("Press {RUN_ON_SERVER} to test on the server. Not run on this machine: {why}."), theme.warn)
             }
             (None, Some(_)) if self.shows_folder() && is_short(area) => return lines,
@@ -202,7 +202,7 @@ impl Workbench {
 
     fn draw_result(&self, area: Rect, canvas: &mut Canvas<'_>) {
         let selected = self.tests.selected();
-        let title = selected.map_or_else(|| "Result".into(), |row| text::clean(&row.test.name));
+        let title = selected.map_or_else(|| "Result".into(), |row| row.test.name.clone());
         let inner = canvas.numbered_pane(area, 2, &title, self.focus == Panel::Result);
         let Some(row) = selected else {
             // Otherwise the page keys would go on scrolling the text that was here before.

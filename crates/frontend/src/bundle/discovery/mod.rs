@@ -12,9 +12,9 @@ mod tokens;
 
 use std::collections::BTreeMap;
 
-use crate::session::{Error, Result};
-
 pub use c::CLibrary;
+
+use crate::session::{Error, Result};
 
 /// The ids of the tests in each file.
 pub type UnitTests = BTreeMap<String, Vec<String>>;

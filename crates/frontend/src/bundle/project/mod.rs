@@ -9,14 +9,14 @@ mod scripts;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::session::{Error, Result};
-use crate::text;
-
-use crate::bundle::plan::TestPlan;
-use crate::bundle::test_files::{TestFiles, file_name};
 use recipes::RECIPES;
 pub use recipes::Recipe;
 pub use scripts::Scripts;
+
+use crate::bundle::plan::TestPlan;
+use crate::bundle::test_files::{TestFiles, file_name};
+use crate::session::{Error, Result};
+use crate::text;
 
 /// A repository with tests, and the commands that run them.
 #[derive(Clone, Debug, PartialEq)]

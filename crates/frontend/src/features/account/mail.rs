@@ -1,9 +1,10 @@
 //! The `mail` subcommands, which show and change the kinds of email that the user receives.
 
-use crate::session::{Result, Session};
 use clap::{Subcommand, ValueEnum};
 use lectern_proto::v1::{self, MailKind, MailSettings};
 use serde_json::{Value, json};
+
+use crate::session::{Result, Session};
 
 /// Subcommands for mail settings.
 #[derive(Subcommand, Debug)]

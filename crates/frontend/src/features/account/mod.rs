@@ -4,16 +4,15 @@ pub mod mail;
 pub mod single_sign_on;
 pub mod ssh;
 
-use crate::session::All;
-use crate::session::{Connected, Error, Query, Result, Session, input, output};
-use crate::text;
-use crate::text::table::{cut, keep, spare};
 use clap::{ArgGroup, Args, Subcommand};
 use lectern_client::{ClusterAddress, CreatedSecret, ListedSecret};
 use lectern_proto::v1;
 use serde_json::json;
 
 use crate::features::json;
+use crate::session::{All, Connected, Error, Query, Result, Session, input, output};
+use crate::text;
+use crate::text::table::{cut, keep, spare};
 
 /// The connection, account and token subcommands.
 #[derive(Subcommand, Debug)]

@@ -10,8 +10,6 @@ use std::io::{self, BufRead as _, IsTerminal as _};
 use std::net::Ipv4Addr;
 use std::time::Duration;
 
-use crate::session::{Error, Result, Session, guest, output};
-use crate::text;
 use lectern_base::platform::System;
 use lectern_base::platform::desktop::Opener;
 use lectern_client::Reason;
@@ -20,6 +18,9 @@ use tokio::io::{AsyncBufReadExt as _, AsyncReadExt as _, AsyncWriteExt as _, Buf
 use tokio::net::{TcpListener, TcpStream};
 use tokio::sync::mpsc;
 use tokio::task::JoinSet;
+
+use crate::session::{Error, Result, Session, guest, output};
+use crate::text;
 
 /// How much each `slow_down` response adds to the polling interval (RFC 8628, section 3.5).
 const SLOW_DOWN_STEP: Duration = Duration::from_secs(5);

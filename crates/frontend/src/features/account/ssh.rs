@@ -2,15 +2,15 @@
 
 use std::path::{Path, PathBuf};
 
-use crate::session::{Error, Result, Session, input};
-use crate::text;
-use crate::text::table::{cut, keep, spare};
 use clap::Subcommand;
 use lectern_base::ssh_key::PublicKey;
 use lectern_proto::v1;
 use serde_json::{Value, json};
 
 use crate::features::json;
+use crate::session::{Error, Result, Session, input};
+use crate::text;
+use crate::text::table::{cut, keep, spare};
 
 /// Subcommands for managing your ssh keys.
 #[derive(Subcommand, Debug)]

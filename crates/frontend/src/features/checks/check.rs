@@ -2,15 +2,15 @@
 
 use std::collections::BTreeMap;
 
-use crate::session::args::AssignmentRef;
-use crate::session::{Result, Session};
-use crate::text;
 use lectern_diagnosis::{HINT_PREFIX, split_hint, with_local_paths};
 use lectern_proto::POINT;
 use lectern_proto::v1::{self, CheckState, TestVisibility};
 use serde_json::{Value, json};
 
 use crate::features::json;
+use crate::session::args::AssignmentRef;
+use crate::session::{Result, Session};
+use crate::text;
 
 /// One part of a check's result, for display.
 #[derive(Clone, Debug, PartialEq, Eq)]

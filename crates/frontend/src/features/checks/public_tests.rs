@@ -6,9 +6,6 @@ use std::path::Path;
 use std::process::{Command, Output};
 use std::time::Duration;
 
-use crate::files::scratch::Scratch;
-use crate::session::args::AssignmentRef;
-use crate::session::{Error, Result, Session, output};
 use lectern_base::platform::System;
 use lectern_client::outbox::is_cluster_unavailable;
 use lectern_client::{Link, LocalFile, Reason, TestObstacle};
@@ -18,6 +15,9 @@ use serde_json::Value;
 
 use crate::features::checks::{check, runner};
 use crate::features::coursework::{assignment, offline, timed, transfer};
+use crate::files::scratch::Scratch;
+use crate::session::args::AssignmentRef;
+use crate::session::{Error, Result, Session, output};
 
 /// How long to wait for the cluster before using the saved tests.
 const FETCH_TIMEOUT: Duration = Duration::from_secs(3);

@@ -2,12 +2,12 @@
 
 use std::time::Duration;
 
-use crate::session::args::AssignmentRef;
-use crate::session::{Error, Result, Session};
 use lectern_client::{Code, LocalFile, Reason, declare, upload};
 use lectern_proto::v1;
 
 use crate::features::checks::check;
+use crate::session::args::AssignmentRef;
+use crate::session::{Error, Result, Session};
 
 /// How often to poll a run's status.
 const POLL_INTERVAL: Duration = Duration::from_millis(500);

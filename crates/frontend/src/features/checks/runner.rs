@@ -4,10 +4,11 @@ use std::io::{self, ErrorKind};
 use std::path::PathBuf;
 use std::process::{Command, ExitStatus, Output, Stdio};
 
-use crate::bundle::Choices;
-use crate::session::{Error, Result};
 use lectern_client::TestObstacle;
 use lectern_proto::v1;
+
+use crate::bundle::Choices;
+use crate::session::{Error, Result};
 
 const PROGRAM: &str = "lectern-runner";
 /// Stands for `verify --record-tests`.

@@ -2,10 +2,11 @@
 
 use std::collections::BTreeMap;
 
+use toml::Spanned;
+
 use crate::bundle::VISIBILITY_FILE;
 use crate::session::{Error, Result};
 use crate::text;
-use toml::Spanned;
 
 const VALUES: &str = "after_due_date, after_published, hidden or visible";
 

@@ -2,11 +2,6 @@
 
 use std::path::{Path, PathBuf};
 
-use crate::session::args::{CourseArg, ForceArg};
-use crate::session::{Error, Query, Result, Session, output};
-use crate::text;
-use crate::text::format::rfc3339;
-use crate::text::table::{cut, keep, spare};
 use clap::{Args, Subcommand};
 use lectern_client::{Destination, Reason, read_regular};
 use lectern_proto::v1::EventKind;
@@ -15,6 +10,11 @@ use serde_json::{Value, json};
 
 use crate::features::courses::ics;
 use crate::features::json;
+use crate::session::args::{CourseArg, ForceArg};
+use crate::session::{Error, Query, Result, Session, output};
+use crate::text;
+use crate::text::format::rfc3339;
+use crate::text::table::{cut, keep, spare};
 
 /// Commands for listing and exporting assignment dates.
 #[derive(Subcommand, Debug)]

@@ -1,13 +1,13 @@
 //! Subcommands that list, show and join courses.
 
-use crate::session::args::CourseArg;
-use crate::session::{Result, Session, input};
-use crate::text;
-use crate::text::table::{cut, keep, spare};
 use lectern_proto::v1;
 use serde_json::json;
 
 use crate::features::json;
+use crate::session::args::CourseArg;
+use crate::session::{Result, Session, input};
+use crate::text;
+use crate::text::table::{cut, keep, spare};
 
 /// The message shown when the user has no courses.
 pub const NO_COURSES: &str = "You have no courses yet. A course appears here once its instructor publishes it.";

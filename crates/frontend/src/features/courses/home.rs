@@ -1,12 +1,12 @@
 //! The `next` and `status` subcommands, which give the user an overview of their courses and deadlines.
 
-use crate::session::{Result, Session};
-use crate::text;
-use crate::text::table::{cut, keep, spare};
 use lectern_proto::v1;
 
 use crate::features::checks::check;
 use crate::features::json;
+use crate::session::{Result, Session};
+use crate::text;
+use crate::text::table::{cut, keep, spare};
 
 /// Fetches the home view. The response includes the account's time zone, which is then used to show times.
 pub async fn get(session: &Session) -> Result<v1::GetHomeResponse> {

@@ -6,11 +6,12 @@
 //! * The file has no `METHOD` property. Importing works without it, and `METHOD:PUBLISH` would require an organizer in
 //!   each event.
 
-use crate::text;
 use icalendar::{Calendar, Component as _, Event};
 use jiff::Timestamp;
 use jiff::tz::TimeZone;
 use lectern_proto::v1::{CalendarDate, DateKind};
+
+use crate::text;
 
 /// The start of the line that holds a digest of the rest of the file.
 const DIGEST: &str = "X-LECTERN-DIGEST:";

@@ -3,11 +3,6 @@
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
-use crate::session::args::{AssignmentRef, CourseArg, ForceArg, PagesArg};
-use crate::session::{Error, OptionalRead as _, Query, Result, Session};
-use crate::text;
-use crate::text::languages;
-use crate::text::table::{cut, keep, spare};
 use clap::Subcommand;
 use lectern_client::{Code, LocalFile, Reason};
 use lectern_proto::v1;
@@ -17,6 +12,11 @@ use serde_json::json;
 use super::material_rows::{Entry, Folds};
 use crate::features::coursework::transfer;
 use crate::features::json;
+use crate::session::args::{AssignmentRef, CourseArg, ForceArg, PagesArg};
+use crate::session::{Error, OptionalRead as _, Query, Result, Session};
+use crate::text;
+use crate::text::languages;
+use crate::text::table::{cut, keep, spare};
 
 /// If more materials have a key like a mistyped one, the list is of more use.
 const MAX_SUGGESTIONS: usize = 4;

@@ -2,10 +2,10 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::text;
 use lectern_proto::v1;
 
 use super::material::path_of;
+use crate::text;
 
 const DOCUMENTS: [&str; 17] = [
     "adoc", "doc", "docx", "epub", "html", "ipynb", "markdown", "md", "odp", "odt", "pdf", "ppt", "pptx", "qmd", "rmd",

@@ -2,8 +2,9 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::text;
 use lectern_proto::v1::PersonRef;
+
+use crate::text;
 
 /// The number of characters of a name that fit in a narrow table. Two names look identical there if they agree in this
 /// many leading characters.

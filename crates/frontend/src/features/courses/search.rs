@@ -1,14 +1,14 @@
 //! The `search` subcommand: full-text search of everything that the user may see.
 
-use crate::session::args::CourseArg;
-use crate::session::{Query, Result, Session};
-use crate::text;
 use clap::{Args, ValueEnum};
 use lectern_proto::v1;
 use lectern_proto::v1::EventKind;
 use serde_json::{Value, json};
 
 use crate::features::json;
+use crate::session::args::CourseArg;
+use crate::session::{Query, Result, Session};
+use crate::text;
 
 /// The search terms and filters.
 #[derive(Args, Clone, Debug)]

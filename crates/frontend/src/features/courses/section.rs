@@ -4,14 +4,14 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::session::args::AssignmentRef;
-use crate::session::{Error, Result, Session};
-use crate::text;
 use clap::Args;
 use lectern_client::{Code, Reason};
 use lectern_proto::v1;
 
 use crate::features::coursework::assignment;
+use crate::session::args::AssignmentRef;
+use crate::session::{Error, Result, Session};
+use crate::text;
 
 /// A section and its members.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]

@@ -1,8 +1,5 @@
 //! Lists and formats teams, for both students and staff.
 
-use crate::session::args::CourseArg;
-use crate::session::{Result, Session};
-use crate::text;
 use clap::Subcommand;
 use lectern_proto::v1;
 use serde_json::{Value, json};
@@ -10,6 +7,9 @@ use serde_json::{Value, json};
 use crate::features::courses::people::Names;
 use crate::features::courses::section::SectionArg;
 use crate::features::json;
+use crate::session::args::CourseArg;
+use crate::session::{Result, Session};
+use crate::text;
 
 /// Team subcommands available to both students and staff.
 #[derive(Subcommand, Debug)]

@@ -1,13 +1,13 @@
 //! The `watch` subcommand, which prints changes as they happen, one per line.
 
-use crate::session::args::CourseArg;
-use crate::session::{Result, Session, output};
-use crate::text;
 use clap::Args;
 use lectern_client::WatchItem;
 use serde_json::json;
 
 use crate::features::json;
+use crate::session::args::CourseArg;
+use crate::session::{Result, Session, output};
+use crate::text;
 
 /// The arguments of `watch`.
 #[derive(Args, Debug)]

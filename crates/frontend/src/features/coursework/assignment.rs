@@ -1,9 +1,5 @@
 //! The `assignment list` and `assignment show` subcommands, and helpers that describe assignments.
 
-use crate::session::args::{AssignmentRef, CourseArg};
-use crate::session::{OptionalRead as _, Result, Session, output};
-use crate::text;
-use crate::text::table::{cut, keep, spare};
 use clap::Subcommand;
 use lectern_client::outbox::is_cluster_unavailable;
 use lectern_proto::v1;
@@ -16,6 +12,10 @@ use crate::features::deadlines::late_rule;
 use crate::features::grading::rubric;
 use crate::features::json;
 use crate::features::messages::tutor;
+use crate::session::args::{AssignmentRef, CourseArg};
+use crate::session::{OptionalRead as _, Result, Session, output};
+use crate::text;
+use crate::text::table::{cut, keep, spare};
 
 /// Commands for viewing assignments.
 #[derive(Subcommand, Debug)]

@@ -1,7 +1,8 @@
 //! Formats attendance as text, for both the command line and the terminal UI.
 
-use crate::text;
 use lectern_proto::v1;
+
+use crate::text;
 
 /// Formats the code that students type to check in to a class, in two groups such as `482 913`.
 pub fn format_code(code: &str) -> String {

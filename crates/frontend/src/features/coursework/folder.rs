@@ -9,14 +9,14 @@ use std::fs::File;
 use std::io::Read as _;
 use std::path::{Path, PathBuf};
 
-use crate::session::{Error, Result, Session, input, output};
-use crate::text;
 use clap::Args;
 use lectern_base::file_kind::{Junk as Sort, is_private_key};
 use lectern_client::{Ignored, LocalFile, Walk, walk_directory, walk_whole_directory};
 use lectern_proto::v1;
 
 use crate::features::coursework::assignment::accepts_file;
+use crate::session::{Error, Result, Session, input, output};
+use crate::text;
 
 /// The sorts of junk that are rarely part of a student's work. A build may be.
 const SUBMISSION_JUNK: [Sort; 5] = [Sort::System, Sort::Editor, Sort::Cache, Sort::Settings, Sort::Packages];

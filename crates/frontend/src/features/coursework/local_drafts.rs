@@ -4,11 +4,12 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use crate::session::Session;
 use lectern_client::private_file;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use tokio::sync::Mutex;
+
+use crate::session::Session;
 
 /// Ensures that reads and updates of draft files run one at a time, in the order they were requested.
 static FILE_LOCK: Mutex<()> = Mutex::const_new(());

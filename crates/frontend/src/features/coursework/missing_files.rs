@@ -4,12 +4,13 @@
 
 use std::collections::BTreeSet;
 
+use lectern_diagnosis::is_archive;
+use lectern_proto::v1;
+
 use crate::bundle::renamed_files;
 use crate::bundle::test_files::{file_name, name_some};
 use crate::text;
 use crate::text::languages::is_code;
-use lectern_diagnosis::is_archive;
-use lectern_proto::v1;
 
 /// The number of files that are looked for. A server lists no more.
 const MAX_EXPECTED: usize = 50;

@@ -6,11 +6,12 @@
 use std::fs;
 use std::path::PathBuf;
 
-use crate::session::args::AssignmentRef;
-use crate::session::{Session, guest};
 use lectern_client::private_file;
 use lectern_proto::v1;
 use prost::Message as _;
+
+use crate::session::args::AssignmentRef;
+use crate::session::{Session, guest};
 
 /// Returns the path of the offline copy called `name`. Returns `None` on an SSH gate, where files aren't kept.
 pub(super) fn path(session: &Session, name: &str) -> Option<PathBuf> {

@@ -2,16 +2,16 @@
 
 use std::path::{Path, PathBuf};
 
-use crate::session::args::AssignmentRef;
-use crate::session::{Result, Session, output};
-use crate::text::table::{cut, keep, spare};
-use crate::text::{self as text, format};
 use clap::Subcommand;
 use lectern_client::receipt::{self, PublicKey, SignedReceipt};
 use lectern_proto::v1;
 use serde_json::{Value, json};
 
 use crate::features::json;
+use crate::session::args::AssignmentRef;
+use crate::session::{Result, Session, output};
+use crate::text::table::{cut, keep, spare};
+use crate::text::{self as text, format};
 
 /// Receipt subcommands for both students and staff.
 #[derive(Subcommand, Debug)]

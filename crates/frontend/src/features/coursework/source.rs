@@ -1,12 +1,12 @@
 //! A submitted file or text together with the graders' line comments.
 
-use crate::session::{OptionalRead as _, Result, Session};
-use crate::text;
 use lectern_documents::extract::{CellLine, MAX_NOTEBOOK_BYTES, Notebook, is_notebook};
 use lectern_proto::v1;
 
 use crate::features::coursework::transfer;
 use crate::features::grading::rubric;
+use crate::session::{OptionalRead as _, Result, Session};
+use crate::text;
 
 /// The size of the largest file that is displayed. Notebooks have their own limit.
 const MAX_TEXT_BYTES: u64 = 512 << 10;

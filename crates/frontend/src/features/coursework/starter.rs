@@ -4,12 +4,6 @@ use std::collections::BTreeMap;
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use crate::files::zip_file;
-use crate::files::zip_file::Unpacked;
-use crate::session::args::{AssignmentRef, ForceArg};
-use crate::session::{Error, Result, Session, output};
-use crate::text;
-use crate::text::languages;
 use lectern_client::{LocalFile, STARTER_FILE, Saved, walk_directory};
 use lectern_proto::v1::{self, SubmissionType};
 use serde::{Deserialize, Serialize};
@@ -18,6 +12,12 @@ use crate::features::coursework::assignment::{accepts, accepts_file};
 use crate::features::coursework::folder::FolderArgs;
 use crate::features::coursework::transfer::Download;
 use crate::features::coursework::{folder, offline, transfer};
+use crate::files::zip_file;
+use crate::files::zip_file::Unpacked;
+use crate::session::args::{AssignmentRef, ForceArg};
+use crate::session::{Error, Result, Session, output};
+use crate::text;
+use crate::text::languages;
 
 /// The contents of `.lectern.toml`: everything needed to prepare a submission while the cluster is unreachable.
 #[derive(Serialize, Deserialize)]

@@ -1,9 +1,5 @@
 //! Fetches and prints submissions, and explains which attempt counts for the grade.
 
-use crate::files::archive;
-use crate::session::args::{AssignmentRef, PagesArg};
-use crate::session::{Error, Result, Session};
-use crate::text;
 use lectern_client::Reason;
 use lectern_proto::v1;
 use serde_json::json;
@@ -14,6 +10,10 @@ use crate::features::deadlines::lateness;
 use crate::features::grading::rubric;
 use crate::features::grading::score_parts::ScoreParts;
 use crate::features::json;
+use crate::files::archive;
+use crate::session::args::{AssignmentRef, PagesArg};
+use crate::session::{Error, Result, Session};
+use crate::text;
 
 /// Fetches an attempt by `user`, or by the caller if `user` is empty. Attempt 0 selects the attempt that counts.
 pub async fn get(assignment: &AssignmentRef, user: &str, attempt: u32, session: &Session) -> Result<v1::Submission> {

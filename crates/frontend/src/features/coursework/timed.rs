@@ -1,13 +1,13 @@
 //! A student's clock in a timed assignment, such as a programming exam: its requests and its wording.
 
-use crate::session::args::AssignmentRef;
-use crate::session::{Change, Error, Result, Session};
-use crate::text;
 use lectern_proto::v1;
 use serde_json::{Value, json};
 
 use crate::features::coursework::offline;
 use crate::features::json;
+use crate::session::args::AssignmentRef;
+use crate::session::{Change, Error, Result, Session};
+use crate::text;
 
 /// Returns the caller's clock, or `None` unless they are a student and the assignment is timed.
 pub fn clock(assignment: &v1::Assignment) -> Option<v1::Clock> {

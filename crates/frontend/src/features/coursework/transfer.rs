@@ -2,18 +2,18 @@
 
 use std::path::{Path, PathBuf};
 
-use crate::files::safe_filename;
-use crate::files::safe_filename::LocalNames;
-use crate::session::args::{ForceArg, SaveDirArg};
-use crate::session::progress::Bar;
-use crate::session::{Error, Result, Session, output};
-use crate::text;
 use lectern_base::platform::System;
 use lectern_client::{Destination, NewSubmission, Saved, SmallFiles, Stage, SubmitOutcome, submit_work};
 use lectern_proto::v1;
 use serde_json::{Value, json};
 
 use crate::features::json;
+use crate::files::safe_filename;
+use crate::files::safe_filename::LocalNames;
+use crate::session::args::{ForceArg, SaveDirArg};
+use crate::session::progress::Bar;
+use crate::session::{Error, Result, Session, output};
+use crate::text;
 
 /// Submits work while showing a progress bar.
 pub async fn submit(submission: &NewSubmission, session: &Session) -> Result<SubmitOutcome> {

@@ -1,9 +1,5 @@
 //! Lists and describes requests for an extension.
 
-use crate::session::args::ScopeArg;
-use crate::session::{Result, Session};
-use crate::text;
-use crate::text::table::{cut, keep};
 use lectern_proto::v1;
 use lectern_proto::v1::TimeRequestState;
 use serde_json::{Value, json};
@@ -11,6 +7,10 @@ use serde_json::{Value, json};
 use crate::features::courses::section::SectionArg;
 use crate::features::deadlines::late_rule;
 use crate::features::json;
+use crate::session::args::ScopeArg;
+use crate::session::{Result, Session};
+use crate::text;
+use crate::text::table::{cut, keep};
 
 /// Prints the extension requests that the signed-in user may see.
 pub async fn list(scope: &ScopeArg, pending_only: bool, section: &SectionArg, session: &Session) -> Result<()> {

@@ -3,7 +3,6 @@
 //!
 //! The cost comes from `lectern_grading::late_quote`, which uses the same code that calculates the grade.
 
-use crate::text::{self as text, format};
 use jiff::tz::TimeZone;
 use lectern_grading::calendar::{Calendar, DAY_SECONDS};
 use lectern_grading::late_quote::{self, Share};
@@ -13,6 +12,7 @@ use lectern_proto::v1::{self, DeductionBasis};
 use serde_json::{Value, json};
 
 use crate::features::deadlines::lateness;
+use crate::text::{self as text, format};
 
 /// Formats an amount of an allowance: `2 late days`, or `1 of the tokens` for an allowance named "tokens".
 pub fn units(count: u32, allowance: &str) -> String {

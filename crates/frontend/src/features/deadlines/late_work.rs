@@ -1,13 +1,13 @@
 //! Late-work requests, which ask the staff to accept work that was sent after the assignment closed.
 
-use crate::session::args::ScopeArg;
-use crate::session::{Result, Session};
-use crate::text;
-use crate::text::table::{cut, keep, spare};
 use lectern_proto::v1;
 
 use crate::features::courses::section::SectionArg;
 use crate::features::json;
+use crate::session::args::ScopeArg;
+use crate::session::{Result, Session};
+use crate::text;
+use crate::text::table::{cut, keep, spare};
 
 /// Returns a request's state as a word.
 pub fn state(request: &v1::ExtensionRequest) -> &'static str {

@@ -1,10 +1,10 @@
 //! Describes lateness to the user: whether work was on time, the deduction, and the remaining late days.
 
-use crate::session::args::AssignmentRef;
-use crate::text::{self as text, format};
 use lectern_proto::v1;
 
 use crate::features::deadlines::late_rule;
+use crate::session::args::AssignmentRef;
+use crate::text::{self as text, format};
 
 /// Describes the penalty for late work, such as `2 late days left, then 10% off per day or part of a day`. Returns `None` if
 /// there are no late days and no deduction.

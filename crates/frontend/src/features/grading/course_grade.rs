@@ -1,12 +1,12 @@
 //! Describes a course grade and how it was calculated, as text and as JSON. Students and staff see the same wording.
 
-use crate::text::{self as text, format};
 use lectern_grading::{Percent, contract};
 use lectern_proto::POINT;
 use lectern_proto::v1::{self, ConditionState, GroupUse};
 use serde_json::{Value, json};
 
 use crate::features::json;
+use crate::text::{self as text, format};
 
 /// What is shown in place of a value that cannot be calculated.
 pub const NOT_CALCULABLE: &str = "cannot be calculated";

@@ -1,11 +1,12 @@
 //! Explains in sentences how a score came about: `Raw score 90. 2 days late: 1 late day used, 1 day at 10%. 80 of 100.`
 
-use crate::session::args::AssignmentRef;
-use crate::session::{OptionalRead as _, Result, Session};
-use crate::text::{self as text, format};
 use lectern_proto::POINT;
 use lectern_proto::v1::{self, CountsBecause, DeductionBasis, DeductionLimit, ScoreStepKind as Kind};
 use serde_json::{Value, json};
+
+use crate::session::args::AssignmentRef;
+use crate::session::{OptionalRead as _, Result, Session};
+use crate::text::{self as text, format};
 
 const DAY_SECONDS: u32 = 86_400;
 const HOUR_SECONDS: u32 = 3_600;

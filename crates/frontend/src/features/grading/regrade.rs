@@ -1,16 +1,16 @@
 //! Lists and formats regrade requests for students and staff.
 
-use crate::session::args::CourseArg;
-use crate::session::{Result, Session};
-use crate::text;
-use crate::text::format::regrade_state;
-use crate::text::table::{cut, keep, spare};
 use lectern_proto::v1;
 use serde_json::json;
 
 use crate::features::courses::section::SectionArg;
 use crate::features::grading::score_parts::ScoreParts;
 use crate::features::json;
+use crate::session::args::CourseArg;
+use crate::session::{Result, Session};
+use crate::text;
+use crate::text::format::regrade_state;
+use crate::text::table::{cut, keep, spare};
 
 /// Returns the name of the request's reviewer, as shown to the staff. Returns an empty string once the request is
 /// decided.

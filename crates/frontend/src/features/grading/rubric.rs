@@ -1,12 +1,12 @@
 //! Formats rubrics and rubric scores as text, Markdown and JSON.
 
-use crate::session::args::AssignmentRef;
-use crate::session::{Result, Session};
-use crate::text;
 use lectern_proto::v1::{self, Criterion, CriterionMark, Scoring};
 use serde_json::json;
 
 use crate::features::json;
+use crate::session::args::AssignmentRef;
+use crate::session::{Result, Session};
+use crate::text;
 
 /// Fetches the rubric of an assignment.
 pub async fn get(assignment: &AssignmentRef, session: &Session) -> Result<v1::Rubric> {

@@ -2,10 +2,10 @@
 
 use std::fmt;
 
-use crate::text;
 use lectern_proto::v1;
 
 use super::rubric::format_adjustment;
+use crate::text;
 
 /// The parts of a score, which is the raw score, minus the late penalty, plus the curve.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]

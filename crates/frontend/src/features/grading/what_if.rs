@@ -2,8 +2,9 @@
 
 use std::collections::BTreeMap;
 
-use crate::text;
 use lectern_proto::v1;
+
+use crate::text;
 
 /// Maps assignment slugs to hypothetical scores, where `None` means no score.
 pub type Scores = BTreeMap<String, Option<i64>>;

@@ -1,12 +1,12 @@
 //! The help queue for office hours: its query, and the wording and JSON that students and staff share.
 
-use crate::session::{Query, Result, Session};
-use crate::text::{self as text, format, zone};
 use lectern_proto::v1::{self, EventKind, TicketState};
 use serde_json::{Value, json};
 
 use crate::features::checks::check;
 use crate::features::json;
+use crate::session::{Query, Result, Session};
+use crate::text::{self as text, format, zone};
 
 const MINUTE_MS: i64 = 60_000;
 

@@ -2,16 +2,16 @@
 
 use std::collections::BTreeMap;
 
-use crate::session::{Change, Query, Result, Session};
-use crate::text;
-use crate::text::format::rfc3339;
-use crate::text::table::{cut, keep, spare};
 use clap::{Args, Subcommand};
 use lectern_proto::v1;
 use lectern_proto::v1::{EventKind, Notification, NotificationKind};
 use serde_json::{Value, json};
 
 use crate::features::json;
+use crate::session::{Change, Query, Result, Session};
+use crate::text;
+use crate::text::format::rfc3339;
+use crate::text::table::{cut, keep, spare};
 
 /// List notifications and mark them as read.
 #[derive(Subcommand, Debug)]

@@ -1,15 +1,15 @@
 //! Published answers. The staff reword a question and publish it with an answer, and the tutor shows that answer to
 //! students who ask the same question.
 
-use crate::session::args::{NumberedArg, ScopeArg};
-use crate::session::{Error, Result, Session, input};
-use crate::text;
 use clap::Args;
 use lectern_client::{Code, Reason};
 use lectern_proto::v1;
 
 use crate::features::json;
 use crate::features::messages::threads;
+use crate::session::args::{NumberedArg, ScopeArg};
+use crate::session::{Error, Result, Session, input};
+use crate::text;
 
 /// `find_name` ignores name parts shorter than this, because they are initials or particles such as "de".
 const MIN_NAME_CHARS: usize = 3;

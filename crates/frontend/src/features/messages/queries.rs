@@ -1,11 +1,12 @@
 //! Reads threads and announcements.
 
-use crate::session::args::AssignmentRef;
-use crate::session::pages::PAGE_SIZE;
-use crate::session::{Error, Query, Result, Session};
 use lectern_client::{Code, Reason};
 use lectern_proto::v1;
 use lectern_proto::v1::EventKind;
+
+use crate::session::args::AssignmentRef;
+use crate::session::pages::PAGE_SIZE;
+use crate::session::{Error, Query, Result, Session};
 
 /// A course's threads.
 #[derive(Clone, Debug, PartialEq)]

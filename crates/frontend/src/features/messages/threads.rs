@@ -1,25 +1,24 @@
 //! Subcommands for threads and announcements, for both students and staff.
 
-pub use super::queries::{
-    AnnouncementList, Conversation, ExamQuestions, ThreadList, ThreadMessages, closed_forum_note, list_threads,
-};
-
 use std::path::PathBuf;
 
-use crate::session::args::{CourseArg, NumberedArg, ScopeArg};
-use crate::session::{Error, Query as _, Result, Session, input};
-use crate::text;
-use crate::text::table::{cut, keep, spare};
 use clap::{Args, Subcommand};
 use lectern_client::{Code, Reason};
 use lectern_proto::v1;
 use serde_json::json;
 
+pub use super::queries::{
+    AnnouncementList, Conversation, ExamQuestions, ThreadList, ThreadMessages, closed_forum_note, list_threads,
+};
 use crate::features::courses::people::Names;
 use crate::features::courses::section::SectionArg;
 use crate::features::grading::regrade;
 use crate::features::json;
 use crate::features::messages::tutor;
+use crate::session::args::{CourseArg, NumberedArg, ScopeArg};
+use crate::session::{Error, Query as _, Result, Session, input};
+use crate::text;
+use crate::text::table::{cut, keep, spare};
 
 /// The message number of the answer in a published thread. Message 1 is the question.
 pub(crate) const PUBLISHED_ANSWER: u32 = 2;

@@ -1,8 +1,5 @@
 //! Subcommands for asking the staff or the tutor a question, and for showing and reviewing the tutor's answers.
 
-use crate::session::args::{NumberedArg, ScopeArg};
-use crate::session::{Error, Result, Session, input, output};
-use crate::text;
 use clap::{Args, Subcommand};
 use lectern_client::Reason;
 use lectern_client::v1::ask_event::Event;
@@ -11,6 +8,9 @@ use serde_json::{Value, json};
 
 use crate::features::json;
 use crate::features::quizzes::practice;
+use crate::session::args::{NumberedArg, ScopeArg};
+use crate::session::{Error, Result, Session, input, output};
+use crate::text;
 
 /// A title derived from a question is truncated to this many bytes.
 const MAX_TITLE_BYTES: usize = 100;

@@ -2,10 +2,6 @@
 
 use std::time::Duration;
 
-use crate::session::args::CourseArg;
-use crate::session::{OptionalRead as _, Result, Session};
-use crate::text;
-use crate::text::table::{cut, keep, spare};
 use clap::ValueEnum;
 use lectern_client::{ClientError, citation_label};
 use lectern_course::questions::kind_name;
@@ -17,6 +13,10 @@ use crate::features::json;
 use crate::features::json::time;
 use crate::features::quizzes::quiz::{describe_options, describe_result};
 use crate::features::quizzes::{quiz_json, rounds};
+use crate::session::args::CourseArg;
+use crate::session::{OptionalRead as _, Result, Session};
+use crate::text;
+use crate::text::table::{cut, keep, spare};
 
 /// How long to wait for the tutor to find a passage.
 const PASSAGE_TIMEOUT: Duration = Duration::from_secs(5);

@@ -1,9 +1,5 @@
 //! Subcommands that list and show quizzes, and text formatting for questions, answers and attempts.
 
-use crate::session::args::{AssignmentRef, CourseArg};
-use crate::session::{Result, Session};
-use crate::text;
-use crate::text::table::{cut, keep, spare};
 use clap::Subcommand;
 use lectern_course::questions::{keep_name, kind_name, when_name};
 use lectern_grading::decimal::Decimal;
@@ -14,6 +10,10 @@ use serde_json::json;
 
 use crate::features::json;
 use crate::features::quizzes::quiz_json;
+use crate::session::args::{AssignmentRef, CourseArg};
+use crate::session::{Result, Session};
+use crate::text;
+use crate::text::table::{cut, keep, spare};
 
 /// Quiz subcommands for both students and staff.
 #[derive(Subcommand, Debug)]

@@ -1,11 +1,11 @@
 //! Converts questions, quizzes and attempts to the JSON that `--json` prints.
 
-use crate::text::format::{points, rfc3339};
 use lectern_course::questions::{keep_name, kind_name, when_name};
 use lectern_proto::v1;
 use serde_json::{Value, json};
 
 use crate::features::json::{enum_name, person, score, time};
+use crate::text::format::{points, rfc3339};
 
 /// Converts a question from the question bank to JSON.
 pub fn item(item: &v1::Item) -> Value {

@@ -1,13 +1,13 @@
 //! The wording and JSON of practice rounds, and of a course's practice topics.
 
-use crate::session::{Result, Session};
-use crate::text;
-use crate::text::table::{cut, keep, spare};
 use lectern_proto::v1::{self, ExplanationStyle, PracticeRetry};
 use serde_json::{Value, json};
 
 use crate::features::json::{self, time};
 use crate::features::quizzes::practice::{level, topic_json};
+use crate::session::{Result, Session};
+use crate::text;
+use crate::text::table::{cut, keep, spare};
 
 /// The number of counted answers that give a topic its first level.
 pub const ANSWERS_FOR_LEVEL: u32 = 5;

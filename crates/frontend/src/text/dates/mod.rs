@@ -4,11 +4,10 @@ mod informal;
 
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
+use informal::Direction;
 use jiff::civil::{Date, DateTime, Time};
 use jiff::tz::{AmbiguousOffset, TimeZone};
 use jiff::{Span, Timestamp};
-
-use informal::Direction;
 
 /// The relative dates (such as `+3d`) that this process has parsed. Each entry holds the resulting timestamp and a hash
 /// of the typed text.

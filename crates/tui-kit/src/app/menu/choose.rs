@@ -8,13 +8,12 @@ use super::sections::is_menu_key;
 use super::{Extent, Intent, Menu, Mode, Outcome, Question};
 use crate::action::{Action, BACK, HELP, Scope};
 use crate::app::{App, Overlay};
-use crate::catalogue;
 use crate::chord::Chord;
-use crate::keyboard_layout;
 use crate::place::COURSE;
 use crate::program::Program;
 use crate::screen::Tone;
 use crate::selection::Selection;
+use crate::{catalogue, keyboard_layout};
 
 impl<P: Program> App<P> {
     pub(in crate::app) fn open_menu(&mut self, mode: Mode) {

@@ -14,7 +14,9 @@ mod view;
 use std::cell::Cell;
 use std::collections::HashMap;
 
+pub(super) use commands::ShellCommand;
 use crossterm::event::{KeyCode, KeyEvent, KeyModifiers, MouseEvent, MouseEventKind};
+use item::Item;
 use ratatui::layout::{Position, Rect};
 
 use crate::action::{Action, BOTTOM, DOWN, PAGE_DOWN, PAGE_UP, TOP, UP};
@@ -22,8 +24,6 @@ use crate::place::Place;
 use crate::selection::Selection;
 use crate::text;
 use crate::widgets::cursor::Cursor;
-pub(super) use commands::ShellCommand;
-use item::Item;
 
 /// The menu's state.
 pub(super) struct Menu {

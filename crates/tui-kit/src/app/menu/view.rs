@@ -8,13 +8,12 @@ use super::item::{Choice, Item};
 use super::{Menu, Mode, Row};
 use crate::app::App;
 use crate::app::frame::centred;
-use crate::catalogue;
 use crate::program::Program;
 use crate::render_context::{Canvas, RenderContext};
 use crate::selection::Selection;
-use crate::text;
 use crate::widgets::markdown;
 use crate::widgets::preview::{MIN_SPLIT_WIDTH, Preview, content_width};
+use crate::{catalogue, text};
 
 /// The largest size of the list of keys, and of the search with its preview.
 const MAX_KEYS_SIZE: (u16, u16) = (72, 32);

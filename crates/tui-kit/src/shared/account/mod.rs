@@ -15,24 +15,23 @@ mod zone;
 
 use std::time::Duration;
 
+pub use joining::{InvitationPrompt, Join};
 use lectern_client::{Call, ClientError, ClusterAddress, Reason, Secret};
 use lectern_frontend::features::account::single_sign_on::PendingSignIn;
 use lectern_frontend::features::account::{set_time_zone, single_sign_on};
 use lectern_frontend::session::{Connected, Session};
 use lectern_proto::v1;
+pub use password::NewPassword;
+pub use screens::{Activate, Connect, SignIn};
+pub use tokens::Tokens;
 use tokio::sync::Notify;
+pub use zone::Zone;
 
 use super::SharedScreens;
 use crate::action::{Action, FORM, Group, ROWS, Scope};
 use crate::program::Reply;
 use crate::remote::Failure;
 use crate::screen::{Cx, Tone};
-
-pub use joining::{InvitationPrompt, Join};
-pub use password::NewPassword;
-pub use screens::{Activate, Connect, SignIn};
-pub use tokens::Tokens;
-pub use zone::Zone;
 
 /// Activate an account with a one-time code.
 pub const USE_CODE: Action = Action::new(

@@ -13,6 +13,7 @@ use lectern_frontend::features::courses::calendar;
 use lectern_frontend::features::courses::calendar::{DateFilterArgs, Dates, kind};
 use lectern_frontend::session::{Change, Result, Session};
 use lectern_proto::v1;
+use month::Month;
 use ratatui::layout::{Position, Rect};
 use ratatui::style::Style;
 use ratatui::text::Line;
@@ -28,7 +29,6 @@ use crate::widgets::live_table::LiveTable;
 use crate::widgets::table::{Column, Table, Width};
 use crate::widgets::{Outcome, Part};
 use crate::{files, text};
-use month::Month;
 
 /// Open the calendar.
 pub const CALENDAR: Action =

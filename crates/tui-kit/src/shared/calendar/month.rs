@@ -238,7 +238,7 @@ fn view_dates<'a>(
 }
 
 fn name(date: &v1::CalendarDate, width: u16) -> String {
-    text::clean(if width < MIN_TITLE_WIDTH { &date.assignment_slug } else { &date.title })
+    if width < MIN_TITLE_WIDTH { &date.assignment_slug } else { &date.title }.to_owned()
 }
 
 /// Names a date, and says what happens unless the work is simply due.

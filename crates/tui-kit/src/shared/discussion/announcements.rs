@@ -16,11 +16,10 @@ use crate::program::Program;
 use crate::render_context::{Canvas, RenderContext};
 use crate::screen::{About, Confirm, Cx, Event, Screen};
 use crate::shared::SharedScreens;
-use crate::widgets::Part;
 use crate::widgets::live_table::LiveTable;
-use crate::widgets::markdown;
 use crate::widgets::scroll::Scroll;
 use crate::widgets::table::{Column, Table, Width};
+use crate::widgets::{Part, markdown};
 
 /// Write a new announcement.
 pub const ANNOUNCE: Action =

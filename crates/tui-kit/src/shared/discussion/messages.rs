@@ -93,7 +93,7 @@ pub(super) fn regrade_line(regrade: &v1::Regrade, role: Role, ctx: &RenderContex
 pub(super) fn message_header(message: &v1::ThreadMessage, thread: &v1::Thread, ctx: &RenderContext) -> Line<'static> {
     let theme = ctx.theme;
     let name = match &message.author {
-        Some(author) if !author.name.is_empty() => text::clean(&author.name),
+        Some(author) if !author.name.is_empty() => author.name.clone(),
         _ if thread.anonymous => "anonymous".into(),
         _ => "somebody".into(),
     };

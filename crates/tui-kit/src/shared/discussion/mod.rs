@@ -15,11 +15,19 @@ mod write;
 
 use std::path::Path;
 
+pub use announcements::{ANNOUNCE, ANNOUNCEMENT, AnnouncementScreen, Announcements, STAFF_ANNOUNCEMENTS};
+pub use compose_drafts::Unsent;
 use lectern_client::{ClientError, Code, Reason, new_key};
 use lectern_frontend::features::messages::threads::AnnouncementList;
+pub use lectern_frontend::features::messages::threads::Conversation;
 use lectern_frontend::session::{Query, Session};
 use lectern_proto::v1;
 use lectern_proto::v1::EventKind;
+pub use moderation::{MODERATION, Moderation};
+pub use thread::{THREAD, ThreadScreen};
+pub use threads::{ASK, THREADS, Threads};
+pub use tutor::{PendingAnswer, TutorUpdate};
+pub use write::{WRITE, WriteScreen};
 
 use super::{SharedScreens, check_auth};
 use crate::action::{EDITING, LIST, READER_MOVES, ROWS, Scope};
@@ -27,15 +35,6 @@ use crate::operation::Job;
 use crate::program::Reply;
 use crate::remote::{Failure, RequestId};
 use crate::screen::Cx;
-
-pub use announcements::{ANNOUNCE, ANNOUNCEMENT, AnnouncementScreen, Announcements, STAFF_ANNOUNCEMENTS};
-pub use compose_drafts::Unsent;
-pub use lectern_frontend::features::messages::threads::Conversation;
-pub use moderation::{MODERATION, Moderation};
-pub use thread::{THREAD, ThreadScreen};
-pub use threads::{ASK, THREADS, Threads};
-pub use tutor::{PendingAnswer, TutorUpdate};
-pub use write::{WRITE, WriteScreen};
 
 /// The scope of [`Threads`] as a standalone screen. A program that shows the list in a tab passes a different scope.
 pub const THREADS_SCOPE: Scope = Scope { name: "threads", title: "Threads", groups: &[&THREADS, &LIST] };

@@ -221,7 +221,7 @@ pub(super) fn has_page(citation: &v1::Citation) -> bool {
 }
 
 fn place(citation: &v1::Citation) -> String {
-    text::clean(&format!("  {}", citation_label(&citation.material_title, &citation.pages)))
+    format!("  {}", citation_label(&citation.material_title, &citation.pages))
 }
 
 /// Renders the labels that follow an author's name. A label says, for example, that the answer was endorsed or

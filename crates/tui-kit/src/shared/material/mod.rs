@@ -12,10 +12,17 @@ mod target;
 use std::path::{Path, PathBuf};
 
 use lectern_client::{ClientError, Progress};
+pub use lectern_frontend::features::courses::material::Library;
 use lectern_frontend::features::courses::material::MaterialDetails;
 use lectern_frontend::features::coursework::transfer;
 use lectern_frontend::session::Session;
 use lectern_proto::v1;
+pub use links::{LINKS, LinksScreen, SHOW_LINKS};
+pub use list::{MaterialsScreen, kind};
+pub use pictures::{InlinePictures, PictureRequest};
+pub use preview::preview;
+pub use reader::{ReaderScreen, TEXT};
+pub use saver::{FILES, SAVE, Saver, VIEW};
 
 use super::{SharedScreens, check_auth};
 use crate::action::{LIST, READER, Scope};
@@ -24,14 +31,6 @@ use crate::operation::Job;
 use crate::program::Reply;
 use crate::remote::Failure;
 use crate::screen::Cx;
-
-pub use lectern_frontend::features::courses::material::Library;
-pub use links::{LINKS, LinksScreen, SHOW_LINKS};
-pub use list::{MaterialsScreen, kind};
-pub use pictures::{InlinePictures, PictureRequest};
-pub use preview::preview;
-pub use reader::{ReaderScreen, TEXT};
-pub use saver::{FILES, SAVE, Saver, VIEW};
 
 /// The scope of [`MaterialsScreen`] as a standalone screen. A program that shows the list in a tab passes a different
 /// scope.

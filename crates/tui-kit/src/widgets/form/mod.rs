@@ -50,15 +50,14 @@ use std::collections::BTreeSet;
 use std::panic::Location;
 use std::path::PathBuf;
 
-use crossterm::event::{KeyCode, KeyEvent, MouseButton, MouseEvent, MouseEventKind};
-use ratatui::layout::Position;
-
 pub use candidates::{Candidate, Candidates, Kind};
+use crossterm::event::{KeyCode, KeyEvent, MouseButton, MouseEvent, MouseEventKind};
 pub use field::Field;
 use field::Input;
 pub(super) use field::split_paths;
 pub use fold::MAX_OPEN_FIELDS;
 pub use inspect::{FieldKind, FocusedField};
+use ratatui::layout::Position;
 
 use super::editor::Editor;
 use super::line::split_title;

@@ -21,16 +21,16 @@ mod table;
 mod typed;
 mod view;
 
+use parse::{Block, Kind, Mark, Style};
 use pulldown_cmark::{Event, Parser};
+pub use question::{Backticks, question};
 use ratatui::text::Line;
+pub use view::{Link, MarkdownView};
 
 use super::reading::ink::{Piece, Row, TextStyle, Tone};
 use super::reading::{MAX_TEXT_WIDTH, wrap};
 use crate::render_context::{Glyphs, RenderContext};
 use crate::text;
-use parse::{Block, Kind, Mark, Style};
-pub use question::{Backticks, question};
-pub use view::{Link, MarkdownView};
 
 /// The indentation of code blocks. Wrapped lines show a continuation marker in this space.
 const CODE_INDENT: usize = 2;

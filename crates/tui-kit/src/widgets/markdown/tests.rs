@@ -10,7 +10,8 @@ use crate::render_context::Canvas;
 use crate::testkit::{draw, render};
 use crate::theme::ThemeName;
 use crate::widgets::Part as _;
-use crate::widgets::picture::{Framing, tests::flag};
+use crate::widgets::picture::Framing;
+use crate::widgets::picture::tests::flag;
 
 const SAMPLE: &str = "\
 # Consensus

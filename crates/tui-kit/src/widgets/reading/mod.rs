@@ -12,6 +12,8 @@ use std::ops::Range;
 use std::rc::Rc;
 
 use crossterm::event::{KeyEvent, MouseEvent, MouseEventKind};
+use find::Query;
+use ink::{Highlight, Row, Run};
 use ratatui::layout::Rect;
 use ratatui::text::Line;
 
@@ -23,8 +25,6 @@ use crate::action::{
 };
 use crate::render_context::Canvas;
 use crate::text;
-use find::Query;
-use ink::{Highlight, Row, Run};
 
 /// The maximum width of a text. Longer lines are hard to read.
 pub const MAX_TEXT_WIDTH: u16 = 100;

@@ -27,23 +27,21 @@ use std::cell::{Cell, RefCell};
 use std::cmp::Ordering;
 use std::collections::BTreeSet;
 
+pub use column::{Column, Width};
 use crossterm::event::{KeyCode, KeyEvent, MouseButton, MouseEvent, MouseEventKind};
+pub use print::print;
 use ratatui::layout::{Position, Rect};
 use ratatui::style::Style;
 use ratatui::text::Line;
+pub use timing::Timing;
 
 use super::cursor::Cursor;
 use super::line::LineInput;
 use super::{Outcome, Part};
 use crate::action::{Action, BACK, FILTER, SORT};
-use crate::render_context::Purpose;
-use crate::render_context::RenderContext;
+use crate::render_context::{Purpose, RenderContext};
 use crate::text;
 use crate::theme::ThemeName;
-
-pub use column::{Column, Width};
-pub use print::print;
-pub use timing::Timing;
 
 type RowStyleFn<R> = Box<dyn Fn(&R, &RenderContext) -> Style>;
 /// Decides whether a row is shown.

@@ -13,9 +13,8 @@ use std::collections::BTreeMap;
 
 use lectern_course::{Course, Kind, Part, PartId, Parts, Policy, StoredFile};
 use lectern_frontend::session::{Error, Result, Session};
-use lectern_proto::v1;
 use lectern_proto::v1::rule_change::Request;
-use lectern_proto::{DEFAULT_COURSE_QUOTA, DEFAULT_GRACE_SECONDS, DEFAULT_STUDENT_QUOTA};
+use lectern_proto::{DEFAULT_COURSE_QUOTA, DEFAULT_GRACE_SECONDS, DEFAULT_STUDENT_QUOTA, v1};
 
 use super::live::Live;
 use crate::rule_change::send_as_is;

@@ -24,6 +24,7 @@ mod work_scroll;
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
 
+use attempts::OtherAttempt;
 use crossterm::event::{KeyCode, KeyEvent, KeyModifiers};
 use lectern_client::WatchItem;
 use lectern_frontend::text::format::points;
@@ -39,7 +40,13 @@ use lectern_tui_kit::selection::Selection;
 use lectern_tui_kit::shared::{self, material};
 use lectern_tui_kit::widgets::editor::Editor;
 use lectern_tui_kit::widgets::{Outcome, Part as _};
+use marking::Marking;
+use parts::{Part, RowCache};
+pub use preview::Preview;
 use ratatui::layout::Rect;
+use students::StudentsScreen;
+pub use work_pane::WorkPane;
+use work_scroll::WorkScroll;
 
 use crate::app::distant_keys::RUBRIC_IN_SUBMISSIONS;
 use crate::app::effects::{Effect, Message};
@@ -61,13 +68,6 @@ use crate::grading::marking::work::Work;
 use crate::grading::submissions::Submissions;
 use crate::results::policy;
 use crate::ui::labels;
-use attempts::OtherAttempt;
-use marking::Marking;
-use parts::{Part, RowCache};
-pub use preview::Preview;
-use students::StudentsScreen;
-pub use work_pane::WorkPane;
-use work_scroll::WorkScroll;
 
 /// The number of upcoming submissions to prefetch. The previous submission is also prefetched.
 const PREFETCH_COUNT: usize = 3;

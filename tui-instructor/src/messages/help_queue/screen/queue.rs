@@ -77,7 +77,7 @@ impl HelpQueueScreen {
 
     fn close(&self, cx: &mut Cx<'_>) {
         let Some(queue) = self.queue_to_close() else { return };
-        let place = text::clean(&queue.place);
+        let place = queue.place.clone();
         let question = if queue.open {
             Confirm {
                 question: format!("Close the queue in {place}?"),

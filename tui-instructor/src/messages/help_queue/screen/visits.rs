@@ -70,7 +70,7 @@ impl Listing<Instructor> for List {
                 let counts = row.counts.unwrap_or_default();
                 let facts = [
                     ctx.time(queue.opened_at_ms),
-                    text::clean(&queue.place),
+                    queue.place.clone(),
                     text::count(counts.tickets, "visit"),
                     format!("median wait {}", wording::optional_wait(counts.median_wait_ms)),
                 ];

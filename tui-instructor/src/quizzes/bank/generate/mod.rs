@@ -18,12 +18,12 @@ mod variants;
 
 use std::collections::BTreeSet;
 
+use languages::Language;
 use lectern_frontend::session::{Change, Query, Result, Session};
 use lectern_proto::v1;
+use plan::Plan;
 
 use super::{Questions, Shelf};
-use languages::Language;
-use plan::Plan;
 
 /// Two questions at each of three difficulties are enough for a level, which takes five answers.
 pub const PER_DIFFICULTY: u8 = 2;

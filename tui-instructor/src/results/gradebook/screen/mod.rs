@@ -15,15 +15,17 @@ use lectern_tui_kit::screen::{About, Event, Screen, Unsaved, UserInput};
 use lectern_tui_kit::selection::Selection;
 use lectern_tui_kit::widgets::{Outcome, Part};
 use lectern_tui_kit::{placeholders, text};
+use pages::{Pages, Reload};
 use ratatui::layout::Rect;
 use ratatui::text::Line;
+use rows::{CURRENT_COLUMN, TOTAL_COLUMNS, columns};
+use typing::Typing;
 
 use super::exports;
 use super::statistics::StatisticsScreen;
-use crate::app::Job;
 use crate::app::model::{AssignmentRef, Model};
-use crate::app::previews;
 use crate::app::program::{Cx, Instructor};
+use crate::app::{Job, previews};
 use crate::assignments::assignment;
 use crate::assignments::assignment::batch;
 use crate::deadlines::extensions;
@@ -41,9 +43,6 @@ use crate::ui::grid::{Grid, GridColumn, GridRow};
 use crate::ui::keys::{EXCUSE, EXPLAIN_GRADE, OVERRIDE, RIGHT, SECTION_FILTER, SECTIONS, SELECT_ROW, STUDENT_PAGE};
 use crate::ui::records::GradebookPage;
 use crate::ui::{labels, names};
-use pages::{Pages, Reload};
-use rows::{CURRENT_COLUMN, TOTAL_COLUMNS, columns};
-use typing::Typing;
 
 /// The rows that the gradebook needs beyond those of a plain list, for its means and its legend.
 const EXTRA_ROWS: usize = 2;
@@ -204,7 +203,7 @@ impl GradebookSection {
             format!(" · {}, {}", column.title, lectern_frontend::text::with_points(column.points_possible))
         });
         let heading = labels::with_selected(&format!("Gradebook{section}"), self.grid.marked_count());
-        text::clean(&(heading + &assignment.unwrap_or_default()))
+        (heading + &assignment.unwrap_or_default())
     }
 
     /// Returns the selected column's index among the assignments, or `None` for a total or group column.

@@ -12,16 +12,17 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 
-use crate::files::safe_filename::LocalNames;
-use crate::session::args::ForceArg;
-use crate::session::progress::Bar;
-use crate::session::{Error, Result, Session};
-use crate::text::{self as text, format};
 use lectern_client::{Destination, Progress, SmallFiles, private_file};
 use lectern_proto::v1;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use tokio::task::JoinSet;
+
+use crate::files::safe_filename::LocalNames;
+use crate::session::args::ForceArg;
+use crate::session::progress::Bar;
+use crate::session::{Error, Result, Session};
+use crate::text::{self as text, format};
 
 /// The name of the journal file inside the mirrored folder.
 pub const JOURNAL: &str = ".lectern-folder";

@@ -1,6 +1,5 @@
-use crate::session::args::GlobalArgs;
-
 use super::*;
+use crate::session::args::GlobalArgs;
 
 /// Opens a session with a dummy address. These tests make no network calls.
 fn session() -> Session {

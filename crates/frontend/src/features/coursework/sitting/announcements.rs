@@ -2,13 +2,13 @@
 
 use std::cmp::Reverse;
 
-use crate::session::{Query, Result, Session};
 use lectern_proto::v1::{self, EventKind};
 use prost::Message as _;
 
 use super::Sitting;
 use crate::features::coursework::offline;
 use crate::features::messages::threads::AnnouncementList;
+use crate::session::{Query, Result, Session};
 
 /// How many of a course's newest announcements are read.
 const LIMIT: usize = 50;

@@ -6,9 +6,6 @@ use std::collections::BTreeSet;
 use std::process::ExitCode;
 use std::time::Duration;
 
-use crate::session::args::{AssignmentRef, GlobalArgs};
-use crate::session::{Query as _, Result, Session, guest, output};
-use crate::text;
 use lectern_client::Link;
 use lectern_proto::v1;
 
@@ -16,6 +13,9 @@ use super::announcements::{self, Announcements, LatestAnnouncements};
 use super::{Sitting, SittingStatus, save, saved};
 use crate::features::courses::home;
 use crate::features::coursework::timed;
+use crate::session::args::{AssignmentRef, GlobalArgs};
+use crate::session::{Query as _, Result, Session, guest, output};
+use crate::text;
 
 /// How long a finished command waits for the server, before it falls back on what this machine knows.
 const TIMEOUT: Duration = Duration::from_secs(2);

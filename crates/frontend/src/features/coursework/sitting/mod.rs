@@ -3,13 +3,13 @@
 pub mod announcements;
 pub mod footer;
 
-use crate::session::args::AssignmentRef;
-use crate::session::{Query, Result, Session};
 use lectern_proto::v1::{self, EventKind, QuizAttemptState};
 use serde::{Deserialize, Serialize};
 
 use crate::features::coursework::{assignment, offline, timed};
 use crate::features::quizzes::quiz;
+use crate::session::args::AssignmentRef;
+use crate::session::{Query, Result, Session};
 
 /// The name of the offline copy of the running sittings.
 const SAVED: &str = "sittings";

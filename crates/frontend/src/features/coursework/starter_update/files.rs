@@ -5,14 +5,14 @@ use std::fs;
 use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
 
-use crate::files::line_ends;
-use crate::session::{Error, Result};
-use crate::text;
 use lectern_client::{Destination, NEW_VERSIONS_DIR, STARTER_FILE, make_executable, new_key};
 
 use super::{Outcome, REMOVED_DIR, WHOLE_SET};
 use crate::features::coursework::starter::{Digests, hex_digest};
 use crate::features::coursework::transfer;
+use crate::files::line_ends;
+use crate::session::{Error, Result};
+use crate::text;
 
 /// Larger files aren't checked for converted line ends.
 const MAX_TEXT_BYTES: u64 = 1 << 20;

@@ -17,19 +17,19 @@ use std::fs::{self, File, TryLockError};
 use std::path::Path;
 use std::time::Duration;
 
+use files::{Folder, Local, Starter};
+use lectern_client::NEW_VERSIONS_DIR;
+use lectern_proto::v1;
+pub use report::{Outcome, Report};
+
+use crate::features::coursework::transfer::{self, Download};
+use crate::features::coursework::{offline, starter, submission};
 use crate::files::git::git;
 use crate::files::safe_filename::LocalNames;
 use crate::files::zip_file::{self, Unpacked};
 use crate::session::args::{AssignmentRef, ForceArg};
 use crate::session::{Error, Result, Session};
 use crate::text;
-use lectern_client::NEW_VERSIONS_DIR;
-use lectern_proto::v1;
-
-use crate::features::coursework::transfer::{self, Download};
-use crate::features::coursework::{offline, starter, submission};
-use files::{Folder, Local, Starter};
-pub use report::{Outcome, Report};
 
 /// The key of the digest of the whole set of attachments, which is empty while an update is incomplete. No file has this
 /// name.

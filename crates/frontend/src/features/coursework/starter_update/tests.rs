@@ -3,12 +3,12 @@
 use std::collections::BTreeMap;
 use std::fs;
 
-use crate::text;
 use lectern_client::{NEW_VERSIONS_DIR, walk_directory};
 use tempfile::TempDir;
 
 use super::Outcome::{self, Added, Kept, Removed, Updated, Withdrawn};
 use super::files::{Folder, Starter};
+use crate::text;
 
 type Files<'a> = &'a [(&'a str, &'a str)];
 

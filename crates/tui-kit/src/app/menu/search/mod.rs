@@ -15,14 +15,14 @@ use std::mem::discriminant;
 
 use nucleo_matcher::pattern::{AtomKind, CaseMatching, Normalization, Pattern};
 use nucleo_matcher::{Config, Matcher, Utf32Str};
-
-use super::item::Item;
-use crate::place::{PAGE, THREAD};
-use crate::text;
 use query::Query;
 use score::Score;
 pub(super) use score::Wording;
 use vocabulary::Class;
+
+use super::item::Item;
+use crate::place::{PAGE, THREAD};
+use crate::text;
 
 /// A job is listed only if it has this share of the best job's points.
 const MIN_SHARE_OF_BEST: f32 = 0.6;

@@ -10,12 +10,11 @@ mod tests;
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write as _;
 
-use lectern_course::slugify;
-use serde_json::json;
-
 use command::Layout;
 pub use command::Tests;
+use lectern_course::slugify;
 use projects::{Tree, name_of, parent_of};
+use serde_json::json;
 pub use solutions::Solution;
 
 const ASSIGNMENTS: &str = "assignments";
