@@ -4,7 +4,6 @@ use lectern_proto::v1;
 use ratatui::text::Line;
 
 use crate::render_context::RenderContext;
-use crate::text;
 
 /// Renders the unread marker, or an empty line if `unread` is false.
 pub(super) fn unread_marker(unread: bool, ctx: &RenderContext) -> Line<'static> {
