@@ -42,6 +42,7 @@ pub(crate) fn contain<T>(work: impl FnOnce() -> T) -> Option<T> {
 
 fn exit(message: &str, code: u8) -> ! {
     tracing::error!("{message}");
+    crate::logging::finish();
     print_error(&format!("lectern-server stops: {message}"));
     std::process::exit(code.into())
 }

@@ -10,6 +10,7 @@ use slog::KV as _;
 use tracing::callsite::Identifier;
 use tracing::level_filters::LevelFilter;
 use tracing::{Event, Level, Metadata};
+use tracing_appender::non_blocking::{NonBlockingBuilder, WorkerGuard};
 use tracing_subscriber::filter::FilterExt as _;
 use tracing_subscriber::layer::{Context, Filter, SubscriberExt as _};
 use tracing_subscriber::util::SubscriberInitExt as _;
@@ -27,14 +28,22 @@ const HTTP2: &str = "h2";
 const RAFT: &str = "raft";
 /// The minimum interval between HTTP/2 warnings from the same call site.
 const LOG_INTERVAL: Duration = Duration::from_secs(10);
+/// How many lines wait for a slow reader of standard error. Further lines are dropped.
+const MAX_WAITING_LINES: usize = 10_000;
 
-/// Installs the global logger, which writes to standard error.
+static WRITER: Mutex<Option<WorkerGuard>> = Mutex::new(None);
+
+/// Installs the global logger. One thread writes to standard error, so that a reader who hangs stops no other.
 pub fn start(log: &Log) -> Result<(), CliError> {
     let filter = match filter_from_env()? {
         Some(filter) => filter,
         None => filter(&log.filter)?,
     };
-    let lines = tracing_subscriber::fmt::layer().with_writer(std::io::stderr);
+    let (writer, guard) =
+        NonBlockingBuilder::default().buffered_lines_limit(MAX_WAITING_LINES).finish(std::io::stderr());
+    *WRITER.lock().unwrap_or_else(PoisonError::into_inner) = Some(guard);
+
+    let lines = tracing_subscriber::fmt::layer().with_writer(writer);
     // Boxed because each format has a different layer type.
     let lines: Box<dyn Layer<Registry> + Send + Sync> = match log.format {
         LogFormat::Human => lines.with_target(false).with_ansi(false).boxed(),
@@ -42,6 +51,11 @@ pub fn start(log: &Log) -> Result<(), CliError> {
     };
     let filtered = lines.with_filter(filter.and(Http2WarningFilter::default()));
     Ok(tracing_subscriber::registry().with(filtered).try_init()?)
+}
+
+/// Waits up to a second for the last lines to be written. Call it before the process ends.
+pub fn finish() {
+    WRITER.lock().unwrap_or_else(PoisonError::into_inner).take();
 }
 
 /// Parses a log filter, which must include a default level. Without this requirement, a mistyped level would be parsed

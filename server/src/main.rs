@@ -18,7 +18,10 @@ static ALLOCATOR: tikv_jemallocator::Jemalloc = tikv_jemallocator::Jemalloc;
 
 fn main() -> ExitCode {
     fatal::abort_on_panic();
-    match Cli::parse().run() {
+    let result = Cli::parse().run();
+    lectern_server::logging::finish();
+
+    match result {
         Ok(()) => ExitCode::SUCCESS,
         Err(problem) => {
             let _ignored = writeln!(std::io::stderr(), "lectern-server: {problem}");

@@ -353,15 +353,20 @@ fn faulty_runner_is_shown_as_paused() {
     let runs = checked.runners.path("first/runs");
     fs::remove_dir_all(&runs).unwrap();
     fs::write(&runs, "not a folder").unwrap();
-    for answer in ["1", "2", "3"] {
-        checked.submit(&checked.class.student, answer, 0);
-    }
+    checked.submit(&checked.class.student, "42", 0);
     let show = ["checker", "show", "cs101/hw1"];
     let paused = wait::until("the pause", TIMEOUT, || {
         checked.class.instructor.run(&show).json()["paused_runners"].get(0).cloned()
     });
     assert!(paused["reason"].as_str().unwrap().contains("Not a directory") && paused["until"].is_string(), "{paused}");
     assert!(checked.class.instructor.text_output(&show).contains("PAUSED"));
+
+    fs::remove_file(&runs).unwrap();
+    fs::create_dir(&runs).unwrap();
+    wait::until("the result", TIMEOUT, || {
+        let shown = checked.class.instructor.run(&show).json();
+        (shown["checked"] == 1 && shown["paused_runners"].get(0).is_none()).then_some(())
+    });
 }
 
 #[test]

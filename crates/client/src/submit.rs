@@ -227,6 +227,9 @@ pub(crate) async fn submit_with_journal(
         match outcome {
             Ok(response) => {
                 let v1::SubmitResponse { submission, extension_request, counted } = response;
+                if submission.is_some() {
+                    crate::outbox::Outbox::new(dirs, owner).drop_replaced_by(work);
+                }
                 return Ok((SubmitOutcome { submission, extension_request, counted, resumed }, path));
             }
             // Start over with new keys, at most once. This is needed if the upload expired, either between runs or

@@ -18,7 +18,7 @@ pub const METRICS: &[Metric] = &[
     Metric::gauge("lectern_build_info", "1, with the version of this program").labelled(),
     Metric::counter("lectern_runner_checks_total", "Test runs, by outcome").labelled(),
     Metric::gauge("lectern_runner_checks_running", "Test runs in progress"),
-    Metric::gauge("lectern_runner_paused", "1 while this runner pauses after three failures of its own in a row"),
+    Metric::gauge("lectern_runner_paused", "1 while this runner pauses because it fails its self-test"),
     Metric::histogram("lectern_runner_check_seconds", "Time to test one submission"),
 ];
 

@@ -3,16 +3,17 @@
 //! ```text
 //! cluster ── lease ──► worker: download, environment, Runner::check ──► report ──► cluster
 //!                        │
-//!                        └──► health: three failures of this machine in a row, and it pauses
+//!                        └──► after an error, a self-test: if that fails too, the runner pauses
 //! ```
 //!
-//! A failure counts against this machine only if the machine's self-test also fails. If this runner is killed, its
-//! leased checks go to another runner once the leases expire or this runner restarts.
+//! A submission can cause almost any error, so only the self-test decides that the machine is faulty. Otherwise one
+//! student could pause the runners of all courses. The work of a faulty runner waits again without using a try.
+//!
+//! If this runner is killed, its checks go to another runner once the leases expire or this runner restarts.
 
 mod config;
 mod connect;
 mod downloads;
-mod health;
 mod join;
 mod metadata;
 mod metrics;
@@ -35,7 +36,6 @@ use tokio::task::JoinSet;
 
 pub use config::{Config, default_path};
 pub use connect::connect;
-use health::Health;
 pub use join::join;
 use processes::Processes;
 pub use report::to_proto_report;
@@ -48,6 +48,10 @@ const SHUTDOWN_GRACE: Duration = Duration::from_secs(45);
 const RETRY_DELAY: Duration = Duration::from_secs(5);
 /// How often a fully busy runner contacts the cluster to show that it is still alive.
 const HEARTBEAT_INTERVAL: Duration = Duration::from_secs(30);
+/// How often a paused runner repeats its self-test.
+const SELF_TEST_INTERVAL: Duration = Duration::from_secs(5);
+/// How long the cluster shows a pause that isn't reported again.
+const PAUSE_SHOWN_MS: u32 = 60_000;
 /// The minimum and maximum polling delay. When the cluster has no work, it tells the runner how long to wait before
 /// polling again.
 const POLL_DELAY_RANGE: (Duration, Duration) = (Duration::from_millis(100), Duration::from_secs(30));
@@ -76,7 +80,6 @@ pub async fn serve(config: &Config, runner: Runner, shutdown: impl Future<Output
         processes,
         unanswered: None,
         jobs,
-        health: Health::default(),
         pause_reason: None,
         running: JoinSet::new(),
         abort: watch::Sender::new(false),
@@ -92,7 +95,7 @@ pub async fn serve(config: &Config, runner: Runner, shutdown: impl Future<Output
             Err(error) => break Err(error),
         };
         tokio::select! {
-            Some(finished) = service.running.join_next() => service.ended(finished.ok()),
+            Some(finished) = service.running.join_next() => service.pause_for(finished.ok().flatten()),
             () = tokio::time::sleep(pause) => {}
             () = &mut shutdown => break Ok(()),
         }
@@ -143,12 +146,10 @@ struct Service {
     /// leases, so the same request must be retried.
     unanswered: Option<(String, v1::LeaseChecksRequest)>,
     jobs: usize,
-    health: Health,
     /// The fault that began the current pause.
     pause_reason: Option<String>,
-    /// The running checks. Each returns its check ID, along with the error message if this machine failed to run the
-    /// check.
-    running: JoinSet<(String, Option<String>)>,
+    /// The running checks. Each returns the fault that it found in this machine, if any.
+    running: JoinSet<Option<String>>,
     /// Set to true to abort the running checks and return them to the cluster.
     abort: watch::Sender<bool>,
 }
@@ -157,16 +158,18 @@ impl Service {
     /// Leases checks for all free slots and starts them. Returns how long to wait before asking again.
     async fn lease(&mut self) -> Result<Duration> {
         self.worker.clean();
-        if let Some(remaining) = self.health.remaining_pause(Instant::now()) {
-            self.report_pause(remaining).await;
-            return Ok(self.health.remaining_pause(Instant::now()).unwrap_or_default().min(HEARTBEAT_INTERVAL));
-        }
-        if self.pause_reason.take().is_some() {
+        if self.pause_reason.is_some() {
+            if self.worker.fault().await.is_some() {
+                self.report_pause().await;
+                return Ok(SELF_TEST_INTERVAL);
+            }
+            self.pause_reason = None;
             metrics::set_paused(false);
-            tracing::info!("the pause is over, and this runner tries one check");
+            tracing::info!("this runner passes its self-test again, and takes work");
             notify_supervisor(Phase::Ready);
         }
-        let free = self.health.max_concurrency(self.jobs).saturating_sub(self.running.len());
+
+        let free = self.jobs.saturating_sub(self.running.len());
         let most = u32::try_from(free).unwrap_or(u32::MAX);
         let (key, request) = self.unanswered.take().unwrap_or_else(|| {
             let (process, ended) = (self.processes.own_name.clone(), self.processes.ended());
@@ -190,10 +193,10 @@ impl Service {
     }
 
     /// Tells the cluster about the pause, so that the staff see it.
-    async fn report_pause(&self, remaining: Duration) {
+    async fn report_pause(&self) {
         let pause = v1::RunnerPause {
             reason: self.pause_reason.clone().unwrap_or_default(),
-            remaining_ms: u32::try_from(remaining.as_millis()).unwrap_or(u32::MAX),
+            remaining_ms: PAUSE_SHOWN_MS,
             has_other_format: false,
         };
         let process = self.processes.own_name.clone();
@@ -203,20 +206,16 @@ impl Service {
         }
     }
 
-    /// Records a finished check, and pauses the runner if this machine keeps failing.
-    fn ended(&mut self, ended: Option<(String, Option<String>)>) {
-        // A panicked task counts as a runner failure.
-        let (check_id, runner_error) = ended.unwrap_or_else(|| (new_key(), Some("a check ended in a panic".into())));
-        let Some(pause) = self.health.record(check_id, runner_error.as_deref(), Instant::now()) else { return };
+    /// Pauses the runner if a check has found a fault in this machine.
+    fn pause_for(&mut self, fault: Option<String>) {
+        let Some(reason) = fault else { return };
         metrics::set_paused(true);
-        let reason = runner_error.unwrap_or_default();
         tracing::error!(
-            "this runner has failed three times in a row, and pauses for {} minutes: {reason}. `lectern-runner check` \
-             says what the machine lacks",
-            pause.as_secs() / 60
+            "this runner pauses until it passes its self-test: {reason}. `lectern-runner check` says what the machine \
+             lacks"
         );
         let summary = reason.lines().next().unwrap_or_default();
-        notify_supervisor(Phase::Waiting(&format!("paused after three failures: {summary}")));
+        notify_supervisor(Phase::Waiting(&format!("paused: {summary}")));
         self.pause_reason = Some(summary.to_owned());
     }
 
@@ -235,13 +234,8 @@ impl Service {
     }
 }
 
-/// Checks one submission and reports the result to the cluster. Returns the check ID, along with the error message if
-/// this machine failed to run the check.
-async fn check(
-    worker: Arc<Worker>,
-    lease: v1::CheckLease,
-    mut abort: watch::Receiver<bool>,
-) -> (String, Option<String>) {
+/// Checks one submission and reports the result. Returns the fault that it found in this machine, if any.
+async fn check(worker: Arc<Worker>, lease: v1::CheckLease, mut abort: watch::Receiver<bool>) -> Option<String> {
     let began = Instant::now();
     let running = metrics::RunningGuard::begin();
     // The check gets its own task, so that a panic is reported too.
@@ -250,7 +244,7 @@ async fn check(
         async move { worker.check(&lease).await }
     });
     let verdict = tokio::select! {
-        verdict = &mut task => verdict.unwrap_or_else(|_| Verdict::RunnerFailed("a check ended in a panic".into())),
+        verdict = &mut task => verdict.unwrap_or_else(|_| Verdict::TestsFailed("a check ended in a panic".into())),
         _ = abort.wait_for(|abort| *abort) => Verdict::GivenBack("the runner was stopped".into()),
     };
     task.abort();
@@ -262,8 +256,7 @@ async fn check(
     let assignment = checker.map_or_default(|it| format!("{}/{}", it.course_slug, it.assignment_slug));
     tracing::info!("{assignment}: {} after {:.1} s", verdict.summary(), began.elapsed().as_secs_f64());
     report::send(worker.client(), &lease, &verdict).await;
-    let runner_error = if let Verdict::RunnerFailed(reason) = verdict { Some(reason) } else { None };
-    (lease.check_id, runner_error)
+    if let Verdict::RunnerFailed(reason) = verdict { Some(reason) } else { None }
 }
 
 /// Runs `serve` on a new Tokio runtime until SIGTERM or SIGINT. Any programs still running in sandboxes are killed when

@@ -83,6 +83,7 @@ fn request(lease: &v1::CheckLease, verdict: &Verdict) -> v1::ReportCheckRequest 
         trial,
         compiler_errors,
         unreadable: matches!(verdict, Verdict::Unreadable(_)),
+        runner_is_faulty: matches!(verdict, Verdict::RunnerFailed(_)),
     }
 }
 

@@ -157,12 +157,15 @@ impl Worker {
     /// The error alone doesn't show the cause, because submissions and checkers can provoke almost any error. If the
     /// machine is faulty, the verdict contains the self-test's error, which doesn't mention any user's files.
     async fn diagnose(&self, error: String) -> Verdict {
+        self.fault().await.map_or(Verdict::TestsFailed(error), Verdict::RunnerFailed)
+    }
+
+    /// Runs the self-test, and returns what is wrong with this machine.
+    pub async fn fault(&self) -> Option<String> {
         let runner = Arc::clone(&self.runner);
-        let tested = tokio::task::spawn_blocking(move || runner.self_test()).await;
-        match tested.map(|tested| tested.and_then(|()| self.downloads.self_test())) {
-            Ok(Ok(())) => Verdict::TestsFailed(error),
-            Ok(Err(fault)) => runner_failure(fault),
-            Err(panic) => runner_failure(panic),
+        match tokio::task::spawn_blocking(move || runner.self_test()).await {
+            Ok(tested) => tested.and_then(|()| self.downloads.self_test()).err().map(|fault| fault.to_string()),
+            Err(panic) => Some(panic.to_string()),
         }
     }
 

@@ -338,8 +338,22 @@ impl DataDir {
 
 /// Returns the available and total bytes of the file system containing `path`, or zeros if they are unknown.
 pub fn disk_space(path: &Path) -> (u64, u64) {
-    rustix::fs::statvfs(path)
-        .map_or_default(|fs| (fs.f_bavail.saturating_mul(fs.f_frsize), fs.f_blocks.saturating_mul(fs.f_frsize)))
+    let Ok(fs) = rustix::fs::statvfs(path) else { return (0, 0) };
+    let free = fs.f_bavail.saturating_mul(fs.f_frsize);
+    // Some file systems make inodes as they go, and report none.
+    let free_inodes = (fs.f_files > 0).then_some(fs.f_favail);
+    (usable(free, free_inodes), fs.f_blocks.saturating_mul(fs.f_frsize))
+}
+
+/// Counts the last inodes as space, so that a node refuses files before it can't create one.
+fn usable(free_bytes: u64, free_inodes: Option<u64>) -> u64 {
+    const FEW_INODES: u64 = 8192;
+    const BYTES_PER_INODE: u64 = 128 << 10;
+
+    match free_inodes {
+        Some(inodes) if inodes < FEW_INODES => free_bytes.min(inodes * BYTES_PER_INODE),
+        _ => free_bytes,
+    }
 }
 
 /// Syncs a directory, so that changes to its entries survive a crash.
@@ -372,6 +386,15 @@ fn remove_if_exists(path: &Path) -> io::Result<()> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn last_inodes_count_as_space() {
+        let terabyte = 1 << 40;
+
+        assert_eq!(usable(terabyte, Some(8)), 1 << 20);
+        assert_eq!(usable(terabyte, Some(100_000)), terabyte);
+        assert_eq!(usable(terabyte, None), terabyte);
+    }
 
     #[test]
     fn lock_is_exclusive() {

@@ -153,6 +153,31 @@ fn postponing_due_date_removes_late_deduction() {
 }
 
 #[test]
+#[ignore = "slow"]
+fn newest_version_gets_the_last_attempt() {
+    let mut class = class(1);
+    for slug in ["queued", "direct"] {
+        class.assignment(slug, &["--attempts", "1"]);
+    }
+    let (draft, corrected) = (class.file("draft.txt", "draft\n"), class.file("corrected.txt", "corrected\n"));
+
+    class.cluster.kill(1);
+    for (assignment, file) in [("cs101/queued", &draft), ("cs101/queued", &corrected), ("cs101/direct", &draft)] {
+        class.student.run(&["submit", assignment, file, "--timeout", "1s"]).refused(5, "QUEUED");
+    }
+    class.cluster.start_all();
+    class.cluster.await_leader();
+    class.student.run(&["submit", "cs101/direct", &corrected]).ok();
+    class.student.run(&["status"]).ok();
+
+    for assignment in ["cs101/queued", "cs101/direct"] {
+        let attempts = class.student.run(&["submission", "list", assignment]).json().to_string();
+        assert!(attempts.contains("corrected.txt") && !attempts.contains("draft.txt"), "{attempts}");
+    }
+    assert_eq!(class.student.run(&["outbox", "list"]).json()["queued"], serde_json::json!([]));
+}
+
+#[test]
 fn offline_submission_is_queued_and_sent_once() {
     let mut class = class(3);
     let work = class.file("work.py", "written on a train\n");

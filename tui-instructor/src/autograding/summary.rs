@@ -70,7 +70,7 @@ pub fn describe(checker: &v1::Checker, found: &v1::GetCheckerResponse) -> Vec<St
     });
     lines.extend(found.paused_runners.iter().map(|runner| {
         let (name, reason) = (text::clean(&runner.name), text::clean(&runner.reason));
-        format!("PAUSED   {name} until {}: {reason}", text::time(runner.until_ms))
+        format!("PAUSED   {name}: {reason}")
     }));
     if let Some(rerun) = &found.rerun {
         lines.push(format!("Rerun    {}", format_rerun(rerun)));

@@ -44,6 +44,14 @@ pub(crate) async fn check_no_newer_work(client: &Client, item: &Queued) -> Resul
     Err(ClientError::refused(Code::FailedPrecondition, Reason::NewerWork, message))
 }
 
+/// Returns true if an attempt has the content of `item`.
+pub(super) async fn is_submitted(client: &Client, item: &Queued) -> Result<bool, ClientError> {
+    match list_attempts(client, item).await {
+        Err(error) if !error.is_transient() => Ok(false),
+        attempts => Ok(attempts?.iter().any(|attempt| has_same_content(attempt, item))),
+    }
+}
+
 async fn list_attempts(client: &Client, item: &Queued) -> Result<Vec<v1::Submission>, ClientError> {
     let (mut attempts, mut page_token) = (Vec::new(), String::new());
     loop {

@@ -5,13 +5,15 @@
 //! - Listing the outbox returns the items of all owners.
 //! - An item is only sent automatically if it definitely belongs to the signed-in user. Other items must be sent or
 //!   deleted by id.
-//! - An item is held back if newer work was submitted from somewhere else (see `conflicts.rs`).
+//! - An item is held back if newer work was submitted from somewhere else (see `conflicts.rs`), or if it would take
+//!   the last attempt from another version (see `attempts.rs`).
 //!
 //! Each item is a directory under `outbox` in the state directory. It contains `item.json` and copies of the files. The
 //! item's name is derived from its owner and content, so identical work is queued only once. The submission's journal
 //! is named in the same way (see `submit.rs`). Every retry therefore uses the same idempotency keys, and a lost
 //! response can't cause a duplicate submission.
 
+mod attempts;
 pub(crate) mod conflicts;
 mod direct;
 
@@ -44,10 +46,12 @@ pub struct Outbox {
     dirs: Dirs,
     owner: String,
     root: PathBuf,
+    /// True if a newer version follows the items without being queued.
+    has_unqueued_work: bool,
 }
 
 /// An outbox item: work that is waiting to be submitted.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Queued {
     /// The item's id, derived from its owner and content.
     pub id: String,
@@ -90,6 +94,15 @@ pub struct Queued {
     /// True if the item was sent but no response arrived, so the item may already have been submitted.
     #[serde(default)]
     pub uncertain: bool,
+    /// When full disks first refused the files, according to this machine's clock. That set the time that counts.
+    #[serde(default)]
+    pledged_at_ms: Option<i64>,
+    /// True if the user has asked again for this very version.
+    #[serde(default)]
+    is_chosen: bool,
+    /// True if the item was held back to leave an attempt to another version. It is deleted once that is submitted.
+    #[serde(default)]
+    gave_way: bool,
     /// The directory that holds the item.
     #[serde(skip)]
     place: PathBuf,
@@ -164,7 +177,7 @@ pub fn should_queue(error: &ClientError) -> bool {
 impl Outbox {
     /// Opens this machine's outbox for `owner`.
     pub fn new(dirs: &Dirs, owner: &str) -> Self {
-        Self { dirs: dirs.clone(), owner: owner.to_owned(), root: dirs.state.join("outbox") }
+        Self { dirs: dirs.clone(), owner: owner.to_owned(), root: dirs.state.join("outbox"), has_unqueued_work: false }
     }
 
     /// Returns true if the item definitely belongs to the signed-in user.
@@ -235,8 +248,11 @@ impl Outbox {
         let temp_dir = self.root.join(format!(".{}", ulid::Ulid::generate()));
         private_file::make_directory(&temp_dir)?;
         let uncertain = matches!(cause, ClientError::OutcomeUnknown { .. });
+        let pledged_at_ms = cause.is_refused_for(Reason::DisksFull).then(now_ms);
         let queued = match self.copy(submission, &temp_dir).await {
-            Ok(item) => private_file::while_locked(&self.root, || self.put(Queued { uncertain, ..item }, &temp_dir)),
+            Ok(item) => private_file::while_locked(&self.root, || {
+                self.put(Queued { uncertain, pledged_at_ms, ..item }, &temp_dir)
+            }),
             Err(error) => Err(error),
         };
         // Clean up after an error. If the directory was renamed, this does nothing.
@@ -273,6 +289,8 @@ impl Outbox {
             newest_at_ms: now_ms(),
             newest_since_start: SinceStart::now(),
             problem: None,
+            is_chosen: true,
+            gave_way: false,
             uncertain: uncertain || item.uncertain,
             ..item.clone()
         };
@@ -318,6 +336,9 @@ impl Outbox {
             after_attempt: 0,
             problem: None,
             uncertain: false,
+            pledged_at_ms: None,
+            is_chosen: false,
+            gave_way: false,
         })
     }
 
@@ -332,7 +353,7 @@ impl Outbox {
         on_stage: OnStage<'_>,
     ) -> Result<Option<SubmitOutcome>, ClientError> {
         let Some(_lock) = try_lock_item(&item.place)? else { return Ok(None) };
-        let sent = match conflicts::check_no_newer_work(client, item).await {
+        let sent = match self.check(client, item).await {
             Ok(()) => {
                 submit_with_journal(client, &self.dirs, &item.owner, &item.to_submission(), Some(item), None, on_stage)
                     .await
@@ -359,6 +380,47 @@ impl Outbox {
                 Err(error)
             }
         }
+    }
+
+    /// Fails if sending `item` would push other work aside.
+    async fn check(&self, client: &Client, item: &Queued) -> Result<(), ClientError> {
+        conflicts::check_no_newer_work(client, item).await?;
+        // Sending it again only repeats a lost answer.
+        if item.uncertain && conflicts::is_submitted(client, item).await? {
+            return Ok(());
+        }
+
+        let submission = item.to_submission();
+        let mut older = self.list().unwrap_or_default();
+        older.retain(|other| other.owner == item.owner && other.has_same_assignment(&submission));
+        let Some(at) = older.iter().position(|other| other.id == item.id) else { return Ok(()) };
+        let from_item = older.split_off(at);
+
+        let queued_later = from_item[1..].iter().filter(|other| self.can_auto_send(other)).count();
+        let newer = queued_later + usize::from(self.has_unqueued_work);
+        let checked = attempts::check(client, &from_item[0], &attempts::OtherVersions { older, newer }).await;
+        if checked.as_ref().is_err_and(|error| error.is_refused_for(Reason::NewerWork)) {
+            let held = Queued { gave_way: true, ..from_item[0].clone() };
+            private_file::while_locked(&self.root, || write(&item.place, &held))?;
+        }
+        checked
+    }
+
+    /// Deletes the versions that left their attempt to `submitted`. Otherwise the work would still look unsubmitted.
+    pub(crate) fn drop_replaced_by(&self, submitted: &NewSubmission) {
+        for item in self.list().unwrap_or_default() {
+            if item.gave_way && self.is_own(&item) && item.has_same_assignment(submitted) {
+                // If this fails, the item stays in the list, where the user can delete it.
+                let _ = self.discard(&item);
+            }
+        }
+    }
+
+    /// Returns this outbox for sending the items [ahead of](Self::ahead_of) a submission. If that isn't queued itself as
+    /// `item`, they leave it an attempt.
+    #[must_use]
+    pub fn making_way_for(&self, item: Option<&Queued>) -> Self {
+        Self { has_unqueued_work: item.is_none(), ..self.clone() }
     }
 
     /// Submits a queued item. If another process is sending the item, waits up to `call_deadline` for that process to
@@ -405,7 +467,8 @@ impl Outbox {
             let Some(before) = read(&item.place)? else { return Ok(()) };
             let problem = (error.is_permanent_refusal() && self.is_own(item)).then(|| error.to_string());
             let uncertain = before.uncertain || matches!(error, ClientError::OutcomeUnknown { .. });
-            let after = Queued { problem, uncertain, ..before.clone() };
+            let pledged_at_ms = before.pledged_at_ms.or_else(|| error.is_refused_for(Reason::DisksFull).then(now_ms));
+            let after = Queued { problem, uncertain, pledged_at_ms, ..before.clone() };
             if after == before { Ok(()) } else { write(&item.place, &after) }
         })
     }

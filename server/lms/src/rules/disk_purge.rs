@@ -8,6 +8,7 @@ use lectern_proto::internal::v1::schedule_record::What;
 use lectern_proto::internal::v1::{DiskPurgeRecord, ScheduleRecord, ScheduledDiskPurge};
 
 use crate::access::context::Tx;
+use crate::records::full_disks;
 use crate::rules::schedule;
 use crate::store::tables::{self, Table};
 use crate::store::{Order, Store, StoreExt, StoreResult, decode};
@@ -27,9 +28,15 @@ pub fn requested_index(store: &dyn Store) -> StoreResult<u64> {
     Ok(store.get(tables::DiskPurge, KEY)?.map_or(0, |record| record.index))
 }
 
-/// Schedules a purge for the next full hour.
-pub(crate) fn schedule_next(tx: &mut Tx<'_, '_>) {
+/// Schedules a purge for the next full hour, or for now if the disks are full.
+pub(crate) fn schedule_next(tx: &mut Tx<'_, '_>) -> StoreResult<()> {
+    if full_disks::is_ongoing(tx.store)? {
+        schedule_at(tx, schedule::LOW_PRIORITY);
+        return Ok(());
+    }
+
     schedule_at(tx, (tx.now_ms().div_euclid(INTERVAL_MS) + 1).saturating_mul(INTERVAL_MS));
+    Ok(())
 }
 
 /// Starts a purge, or postpones it if other jobs are due, because those jobs may still be deleting rows and chunks.

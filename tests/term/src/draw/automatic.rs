@@ -110,7 +110,10 @@ impl Author {
                 });
             let report = message!(CheckReport { score: tests[0].score + tests[1].score, max_score: 20 * POINT, tests });
             let request = if self.dice.chance(5) {
-                message!(ReportCheckRequest { failure: "no disk" })
+                message!(ReportCheckRequest {
+                    failure: "no disk",
+                    runner_is_faulty: self.dice.split("faulty").chance(50)
+                })
             } else if self.dice.split("unreadable").chance(5) {
                 message!(ReportCheckRequest { failure: "the results are cut off", unreadable: true })
             } else {

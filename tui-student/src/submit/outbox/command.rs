@@ -42,7 +42,13 @@ pub async fn run(command: OutboxCommand, session: &Session) -> Result<()> {
 
 /// Queues work that couldn't be submitted, and returns the error to show the user.
 pub async fn queue(work: &NewSubmission, cause: Error, session: &Session) -> Error {
-    match open(session).queue(work, &cause).await {
+    let outbox = open(session);
+    let queued = outbox.queue(work, &cause).await;
+    if !session.is_json() && queued.as_ref().is_ok_and(|item| !outbox.ahead_of(work, Some(item)).is_empty()) {
+        output::note("An older version is queued too. If you have too few attempts for both, this one is submitted.");
+    }
+
+    match queued {
         // Scripts know this refusal by its reason and its exit code.
         Ok(item) if cause.is_refused_for(Reason::DisksFull) => {
             Error::refused(Code::ResourceExhausted, Reason::DisksFull, queued_message(&cause, &item.id))
@@ -95,7 +101,8 @@ pub async fn send_earlier(work: &NewSubmission, session: &Session) -> Result<Opt
         None
     });
     for item in outbox.ahead_of(work, already_queued.as_ref()) {
-        match outbox.send_when_unlocked(session.client(), &item, &|_| {}).await {
+        match outbox.making_way_for(already_queued.as_ref()).send_when_unlocked(session.client(), &item, &|_| {}).await
+        {
             Err(error) if is_cluster_unavailable(&error) => return Err(error),
             sent => report_outcome(&item, &record(sent, session).await, session),
         }

@@ -151,7 +151,7 @@ pub async fn send_earlier(
     item: Option<&work::Queued>,
 ) -> Result<(), Error> {
     for earlier in outbox.ahead_of(submission, item) {
-        match outbox.send_when_unlocked(session.client(), &earlier, &|_| {}).await {
+        match outbox.making_way_for(item).send_when_unlocked(session.client(), &earlier, &|_| {}).await {
             Err(error) if is_cluster_unavailable(&error) => return Err(error),
             Ok(None) | Err(_) => {}
             // Save the receipt, as for any other submission.

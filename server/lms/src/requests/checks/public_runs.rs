@@ -257,6 +257,8 @@ pub(super) fn record_report(tx: &mut Tx<'_, '_>, request: &v1::ReportCheckReques
     let failure = report::truncate_reason(&request.failure);
     if request.unreadable && request.report.is_none() {
         public_runs::end_unreadable(tx, run, failure)?;
+    } else if request.runner_is_faulty && request.report.is_none() {
+        public_runs::give_back(tx, run)?;
     } else {
         public_runs::end_lease(tx, run, request.report.as_ref(), failure)?;
     }

@@ -226,6 +226,7 @@ pub(crate) fn report_check(tx: &mut Tx<'_, '_>, request: &v1::ReportCheckRequest
     };
     match report {
         Some(report) => outcome::finish(tx, &check, Some(&report::without_traces(report)))?,
+        None if request.runner_is_faulty => leases::requeue(tx, &check, check.clone())?,
         None => leases::fail(tx, &check, failed)?,
     }
     Ok(v1::ReportCheckResponse { accepted: true })

@@ -146,6 +146,11 @@ pub(crate) fn fail(tx: &mut Tx<'_, '_>, before: &CheckRecord, failed: CheckTryRe
     if check.tries.len() >= MAX_TRIES || is_final {
         return outcome::finish(tx, &check, None);
     }
+    requeue(tx, before, check)
+}
+
+/// Ends the lease of `before`, and stores `check` as waiting for a runner.
+pub(crate) fn requeue(tx: &mut Tx<'_, '_>, before: &CheckRecord, mut check: CheckRecord) -> StoreResult<()> {
     release(tx, before)?;
     check.lease = None;
     check.set_state(CheckState::Waiting);

@@ -129,6 +129,11 @@ pub(crate) fn end_lease(
     }
 }
 
+/// Lets a run wait again, without counting the try of a faulty runner.
+pub(crate) fn give_back(tx: &mut Tx<'_, '_>, run: PublicRunRecord) -> StoreResult<()> {
+    set_state(tx, PublicRunRecord { tries: run.tries.saturating_sub(1), ..run }, CheckState::Waiting)
+}
+
 /// Ends a run whose results can't be read, without another try. After its first line, `failure` may quote hidden tests.
 pub(crate) fn end_unreadable(tx: &mut Tx<'_, '_>, run: PublicRunRecord, failure: &str) -> StoreResult<()> {
     let failure = failure.lines().next().unwrap_or_default().into();

@@ -48,7 +48,7 @@ fn courses(tx: &mut Tx<'_, '_>, after: Option<&[u8]>) -> StoreResult<Vec<Vec<u8>
                 answers::begin(tx, UserId::EMPTY, vec![course.course_id.clone()], entry.index)?;
             }
         } else if retention::is_deleted(course) {
-            disk_purge::schedule_next(tx);
+            disk_purge::schedule_next(tx)?;
         }
     }
     Ok(rows.into_iter().map(|(key, _)| key).collect())
@@ -70,7 +70,7 @@ fn erasures(tx: &mut Tx<'_, '_>, after: Option<&[u8]>) -> StoreResult<Vec<Vec<u8
         if is_recent(tx, entry) {
             answers::begin(tx, user.id(), course_ids, entry.index)?;
         }
-        disk_purge::schedule_next(tx);
+        disk_purge::schedule_next(tx)?;
     }
     Ok(rows.into_iter().map(|(key, _)| key).collect())
 }

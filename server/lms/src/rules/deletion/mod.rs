@@ -134,7 +134,7 @@ fn start(tx: &mut Tx<'_, '_>, whose: &Scope<'_>, repeated: bool) {
     };
     let (course_id, user_id) = (course_id.to_string(), user_id.to_string());
     schedule_batch(tx, ScheduledDeletion { course_id, user_id, with_grades, repeated, ..ScheduledDeletion::default() });
-    disk_purge::schedule_next(tx);
+    disk_purge::schedule_next(tx)?;
 }
 
 fn schedule_batch(tx: &mut Tx<'_, '_>, deletion: ScheduledDeletion) {

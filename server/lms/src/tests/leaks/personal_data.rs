@@ -321,6 +321,16 @@ fn disk_purge_is_requested_an_hour_after_erasure() {
 }
 
 #[test]
+fn deletion_on_full_disks_purges_at_once() {
+    let mut class = Class::new();
+    class.send("", Advance { disks_full: Some(true), ..Advance::default() }).unwrap();
+    erase(&mut class, "bob", false);
+    class.advance(1);
+
+    assert_ne!(disk_purge::requested_index(&class.world.store), Ok(0));
+}
+
+#[test]
 fn manual_disk_purge_waits_for_pending_deletions() {
     let mut class = Scene::new().class;
     set_state(&mut class, CourseState::Completed, false);

@@ -104,7 +104,7 @@ pub(crate) fn erase_user(tx: &mut Tx<'_, '_>, request: &v1::EraseUserRequest) ->
     audit::write(tx, entry);
     let index = tx.context.index;
     deletion::answers::begin(tx, user.id(), scopes.iter().filter(|scope| *scope != NO_ID).cloned().collect(), index)?;
-    disk_purge::schedule_next(tx);
+    disk_purge::schedule_next(tx)?;
     if request.with_work {
         for course_id in scopes.iter().filter(|scope| *scope != NO_ID).map(String::as_str).chain([""]) {
             deletion::begin(tx, &Scope::Person { course_id: CourseId::new(course_id), user_id: user.id() });

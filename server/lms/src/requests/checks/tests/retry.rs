@@ -100,3 +100,21 @@ fn retries_do_not_wait_for_paused_runner() {
     checked.fail("robin", &lease);
     assert_eq!(checked.lease("robin", 1).len(), 1);
 }
+
+#[test]
+fn faulty_runner_uses_no_try() {
+    let mut checked = CheckFixture::new(graded());
+    checked.submit("ada", "answer");
+
+    for _ in 0..10 {
+        let [lease] = &checked.lease("robin", 1)[..] else { panic!("the work no longer waits") };
+        let request = v1::ReportCheckRequest {
+            check_id: lease.check_id.clone(),
+            lease: lease.lease.clone(),
+            failure: "the disk is full".into(),
+            runner_is_faulty: true,
+            ..Default::default()
+        };
+        assert!(checked.class.send("robin", request).unwrap().accepted);
+    }
+}
