@@ -56,7 +56,7 @@ impl Document {
         match self {
             Self::Text(_) => "text".into(),
             Self::File(file, _) => file.name.clone(),
-            Self::Local(path, ..) => path.file_name().unwrap_or_default().to_string_lossy(),
+            Self::Local(path, ..) => path.file_name().unwrap_or_default().to_string_lossy().into_owned(),
         }
     }
 

@@ -1,10 +1,22 @@
 //! Decides which queued versions get an assignment's last attempts. The newest do, unless that would make the work late.
 
 use lectern_proto::v1;
+use serde::{Deserialize, Serialize};
 use tonic::Code;
 
 use super::Queued;
 use crate::{Client, ClientError, Reason, now_ms};
+
+/// How a queued version stands beside the others.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub(super) enum Standing {
+    #[default]
+    Queued,
+    /// The user has asked again for this very version.
+    Chosen,
+    /// It was held back to leave an attempt to another version, and is deleted once that is submitted.
+    GaveWay,
+}
 
 /// The other versions of an item's work that haven't been submitted.
 pub(super) struct OtherVersions {
@@ -56,7 +68,7 @@ fn objection(
         let counts_at_ms = version.pledged_at_ms.map_or(now_ms, |pledged_ms| pledged_ms + clock_offset_ms);
         mine.due_at_ms.is_none_or(|due_ms| counts_at_ms <= due_ms)
     };
-    if left > 1 || item.is_chosen || is_on_time(item) {
+    if left > 1 || item.standing == Standing::Chosen || is_on_time(item) {
         return None;
     }
 
@@ -104,6 +116,6 @@ mod tests {
 
         assert!(ask(&late, Some(DUE_MS)).unwrap().contains("`outbox send old`"));
         assert_eq!(ask(&late, None), None, "both are late");
-        assert_eq!(ask(&Queued { is_chosen: true, ..late }, Some(DUE_MS)), None);
+        assert_eq!(ask(&Queued { standing: Standing::Chosen, ..late }, Some(DUE_MS)), None);
     }
 }

@@ -31,6 +31,7 @@ use crate::submit::{
 };
 use crate::{Client, ClientError, Dirs, Reason, now_ms, private_file, v1};
 
+use attempts::Standing;
 pub use direct::{SafetyCopy, Sent};
 
 const ITEM_FILE: &str = "item.json";
@@ -97,12 +98,9 @@ pub struct Queued {
     /// When full disks first refused the files, according to this machine's clock. That set the time that counts.
     #[serde(default)]
     pledged_at_ms: Option<i64>,
-    /// True if the user has asked again for this very version.
+    /// How the item stands beside other versions of the same work.
     #[serde(default)]
-    is_chosen: bool,
-    /// True if the item was held back to leave an attempt to another version. It is deleted once that is submitted.
-    #[serde(default)]
-    gave_way: bool,
+    standing: Standing,
     /// The directory that holds the item.
     #[serde(skip)]
     place: PathBuf,
@@ -289,8 +287,7 @@ impl Outbox {
             newest_at_ms: now_ms(),
             newest_since_start: SinceStart::now(),
             problem: None,
-            is_chosen: true,
-            gave_way: false,
+            standing: Standing::Chosen,
             uncertain: uncertain || item.uncertain,
             ..item.clone()
         };
@@ -337,8 +334,7 @@ impl Outbox {
             problem: None,
             uncertain: false,
             pledged_at_ms: None,
-            is_chosen: false,
-            gave_way: false,
+            standing: Standing::Queued,
         })
     }
 
@@ -400,7 +396,7 @@ impl Outbox {
         let newer = queued_later + usize::from(self.has_unqueued_work);
         let checked = attempts::check(client, &from_item[0], &attempts::OtherVersions { older, newer }).await;
         if checked.as_ref().is_err_and(|error| error.is_refused_for(Reason::NewerWork)) {
-            let held = Queued { gave_way: true, ..from_item[0].clone() };
+            let held = Queued { standing: Standing::GaveWay, ..from_item[0].clone() };
             private_file::while_locked(&self.root, || write(&item.place, &held))?;
         }
         checked
@@ -409,7 +405,7 @@ impl Outbox {
     /// Deletes the versions that left their attempt to `submitted`. Otherwise the work would still look unsubmitted.
     pub(crate) fn drop_replaced_by(&self, submitted: &NewSubmission) {
         for item in self.list().unwrap_or_default() {
-            if item.gave_way && self.is_own(&item) && item.has_same_assignment(submitted) {
+            if item.standing == Standing::GaveWay && self.is_own(&item) && item.has_same_assignment(submitted) {
                 // If this fails, the item stays in the list, where the user can delete it.
                 let _ = self.discard(&item);
             }

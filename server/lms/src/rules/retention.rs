@@ -79,5 +79,5 @@ fn delete(tx: &mut Tx<'_, '_>, mut course: CourseRecord) {
         ..Entry::default()
     };
     audit::write(tx, entry);
-    deletion::begin(tx, &deletion::Scope::Everybody { course_id: course.id(), with_grades: false });
+    deletion::begin(tx, &deletion::Scope::Everybody { course_id: course.id(), with_grades: false })?;
 }

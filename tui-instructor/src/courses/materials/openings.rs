@@ -6,7 +6,6 @@ use lectern_tui_kit::action::{Action, Scope};
 use lectern_tui_kit::list_screen::{ListScreen, Listing};
 use lectern_tui_kit::screen::Screen;
 use lectern_tui_kit::selection::Selection;
-use lectern_tui_kit::text;
 use lectern_tui_kit::widgets::live_table::LiveTable;
 use lectern_tui_kit::widgets::preview::Preview;
 use lectern_tui_kit::widgets::table::{Column, Table, Width};

@@ -42,7 +42,7 @@ fn courses(tx: &mut Tx<'_, '_>, after: Option<&[u8]>) -> StoreResult<Vec<Vec<u8>
     let rows = tx.store.records(tables::Courses, (), after, Order::Ascending, BATCH)?;
     for (_, course) in &rows {
         if course.state() == CourseState::Deleted {
-            deletion::start(tx, &Scope::Everybody { course_id: course.id(), with_grades: true }, true);
+            deletion::start(tx, &Scope::Everybody { course_id: course.id(), with_grades: true }, true)?;
             let last_entry = tx.store.records(tables::Audit, course.id(), None, Order::Descending, 1)?;
             if let Some((_, entry)) = last_entry.first().filter(|(_, entry)| is_recent(tx, entry)) {
                 answers::begin(tx, UserId::EMPTY, vec![course.course_id.clone()], entry.index)?;
@@ -64,7 +64,7 @@ fn erasures(tx: &mut Tx<'_, '_>, after: Option<&[u8]>) -> StoreResult<Vec<Vec<u8
         let course_ids: Vec<String> = enrollments.into_iter().map(|enrollment| enrollment.course_id).collect();
         if entry.after_words == Some(audit_messages::erased_with_work()) {
             for course_id in &course_ids {
-                deletion::start(tx, &Scope::Person { course_id: CourseId::new(course_id), user_id: user.id() }, true);
+                deletion::start(tx, &Scope::Person { course_id: CourseId::new(course_id), user_id: user.id() }, true)?;
             }
         }
         if is_recent(tx, entry) {

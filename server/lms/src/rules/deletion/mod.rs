@@ -123,18 +123,18 @@ pub(crate) enum Scope<'a> {
 }
 
 /// Schedules the deletion of the work in `scope`.
-pub(crate) fn begin(tx: &mut Tx<'_, '_>, scope: &Scope<'_>) {
-    start(tx, scope, false);
+pub(crate) fn begin(tx: &mut Tx<'_, '_>, scope: &Scope<'_>) -> StoreResult<()> {
+    start(tx, scope, false)
 }
 
-fn start(tx: &mut Tx<'_, '_>, whose: &Scope<'_>, repeated: bool) {
+fn start(tx: &mut Tx<'_, '_>, whose: &Scope<'_>, repeated: bool) -> StoreResult<()> {
     let (course_id, user_id, with_grades) = match *whose {
         Scope::Everybody { course_id, with_grades } => (course_id, UserId::EMPTY, with_grades),
         Scope::Person { course_id, user_id } => (course_id, user_id, false),
     };
     let (course_id, user_id) = (course_id.to_string(), user_id.to_string());
     schedule_batch(tx, ScheduledDeletion { course_id, user_id, with_grades, repeated, ..ScheduledDeletion::default() });
-    disk_purge::schedule_next(tx)?;
+    disk_purge::schedule_next(tx)
 }
 
 fn schedule_batch(tx: &mut Tx<'_, '_>, deletion: ScheduledDeletion) {

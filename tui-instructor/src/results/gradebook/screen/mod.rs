@@ -203,7 +203,7 @@ impl GradebookSection {
             format!(" · {}, {}", column.title, lectern_frontend::text::with_points(column.points_possible))
         });
         let heading = labels::with_selected(&format!("Gradebook{section}"), self.grid.marked_count());
-        (heading + &assignment.unwrap_or_default())
+        heading + &assignment.unwrap_or_default()
     }
 
     /// Returns the selected column's index among the assignments, or `None` for a total or group column.

@@ -107,7 +107,7 @@ pub(crate) fn erase_user(tx: &mut Tx<'_, '_>, request: &v1::EraseUserRequest) ->
     disk_purge::schedule_next(tx)?;
     if request.with_work {
         for course_id in scopes.iter().filter(|scope| *scope != NO_ID).map(String::as_str).chain([""]) {
-            deletion::begin(tx, &Scope::Person { course_id: CourseId::new(course_id), user_id: user.id() });
+            deletion::begin(tx, &Scope::Person { course_id: CourseId::new(course_id), user_id: user.id() })?;
         }
         if before.state() == UserState::Deleted && before.name == ERASED_NAME {
             return Ok(v1::EraseUserResponse { user: Some(user) });

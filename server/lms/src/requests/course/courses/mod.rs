@@ -160,7 +160,7 @@ pub(crate) fn update_course(tx: &mut Tx<'_, '_>, request: &UpdateCourseRequest) 
             tx.delete(tables::CoursesBySlug, &course.slug);
             purge::begin(tx, course.id());
             // Even a course without submissions and grades can have threads and drafts.
-            deletion::begin(tx, &Scope::Everybody { course_id: course.id(), with_grades: true });
+            deletion::begin(tx, &Scope::Everybody { course_id: course.id(), with_grades: true })?;
             let index = tx.context.index;
             deletion::answers::begin(tx, UserId::EMPTY, vec![course.course_id.clone()], index)?;
         }
