@@ -46,7 +46,7 @@ pub(crate) fn run(tx: &mut Tx<'_, '_>, entry: &ScheduledRetention) -> StoreResul
     }
     let Some(course) = tx.store.get(tables::Courses, entry.course_id())? else { return Ok(0) };
     match retention::deletes_at_ms(&*tx.store, &course)? {
-        Some(at_ms) if at_ms <= tx.now_ms() => delete(tx, course),
+        Some(at_ms) if at_ms <= tx.now_ms() => delete(tx, course)?,
         // The deletion was postponed. An entry for the new time already exists, unless the rule has only just changed.
         Some(_) => schedule_deletion(tx, &course)?,
         None => {}
@@ -66,7 +66,7 @@ fn reschedule_batch(tx: &mut Tx<'_, '_>, after: &str) -> StoreResult<usize> {
     Ok(courses.len())
 }
 
-fn delete(tx: &mut Tx<'_, '_>, mut course: CourseRecord) {
+fn delete(tx: &mut Tx<'_, '_>, mut course: CourseRecord) -> StoreResult<()> {
     let deleted_at_ms = Some(tx.now_ms());
     course.retention = Some(CourseRetentionRecord { deleted_at_ms, ..course.retention.unwrap_or_default() });
     tx.put(tables::Courses, course.id(), &course);
@@ -79,5 +79,5 @@ fn delete(tx: &mut Tx<'_, '_>, mut course: CourseRecord) {
         ..Entry::default()
     };
     audit::write(tx, entry);
-    deletion::begin(tx, &deletion::Scope::Everybody { course_id: course.id(), with_grades: false })?;
+    deletion::begin(tx, &deletion::Scope::Everybody { course_id: course.id(), with_grades: false })
 }

@@ -4,7 +4,6 @@ use jiff::Timestamp;
 use jiff::civil::Date;
 use lectern_frontend::features::courses::home::deadline;
 use lectern_tui_kit::render_context::{Canvas, RenderContext};
-use lectern_tui_kit::text;
 use ratatui::layout::Rect;
 use ratatui::text::{Line, Span};
 

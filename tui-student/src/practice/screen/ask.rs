@@ -17,7 +17,7 @@ use lectern_tui_kit::subject::Subject;
 use lectern_tui_kit::widgets::line::LineInput;
 use lectern_tui_kit::widgets::scroll::Scroll;
 use lectern_tui_kit::widgets::{Outcome, Part};
-use lectern_tui_kit::{placeholders, quiz, text};
+use lectern_tui_kit::{placeholders, quiz};
 use ratatui::layout::Rect;
 
 use crate::app::model::Model;
