@@ -11,6 +11,7 @@ use lectern_client::{Call, Client, ClientOptions, Kind, now_ms};
 use lectern_proto::FORMAT;
 use lectern_proto::{CHUNK_BYTES, v1};
 use lectern_rpc::v1::announcement_service_server::{AnnouncementService, AnnouncementServiceServer};
+use lectern_rpc::v1::assignment_service_server::{AssignmentService, AssignmentServiceServer};
 use lectern_rpc::v1::auth_service_server::{AuthService, AuthServiceServer};
 use lectern_rpc::v1::cluster_service_server::{ClusterService, ClusterServiceServer};
 use lectern_rpc::v1::feedback_service_server::{FeedbackService, FeedbackServiceServer};
@@ -130,7 +131,8 @@ macro_rules! unanswered {
 
 unanswered! {
     ActivateRequest SignOutRequest ChangePasswordRequest BeginUploadRequest WithdrawPledgeRequest ChooseAttemptRequest ListSubmissionsRequest SaveDraftRequest GetDraftRequest
-    SubmitForStudentRequest
+    SubmitForStudentRequest CreateAssignmentRequest UpdateAssignmentRequest DeleteAssignmentRequest RemindStudentsRequest
+    ListAssignmentsRequest
     ListDraftRevisionsRequest ListExtensionRequestsRequest DecideExtensionRequestRequest UpdateAnnouncementRequest
     ListAnnouncementsRequest GetHistoryRequest MarkStarterFetchedRequest GiveFeedbackRequest
 }
@@ -229,6 +231,11 @@ impl Handler for v1::GetSubmissionRequest {
     fn handle(self, world: &mut World) -> Result<v1::GetSubmissionResponse, Status> {
         let attempts = world.applied.iter().filter(|path| **path == v1::SubmitRequest::PATH).count();
         Ok(v1::GetSubmissionResponse { attempts: u32::try_from(attempts).unwrap(), ..Default::default() })
+    }
+}
+impl Handler for v1::GetAssignmentRequest {
+    fn handle(self, _world: &mut World) -> Result<v1::GetAssignmentResponse, Status> {
+        Ok(v1::GetAssignmentResponse::default())
     }
 }
 impl Handler for v1::ListAttemptsRequest {
@@ -332,6 +339,15 @@ macro_rules! service {
         }
     };
 }
+
+service!(AssignmentService {
+    create_assignment: CreateAssignmentRequest => CreateAssignmentResponse,
+    update_assignment: UpdateAssignmentRequest => UpdateAssignmentResponse,
+    delete_assignment: DeleteAssignmentRequest => DeleteAssignmentResponse,
+    remind_students: RemindStudentsRequest => RemindStudentsResponse,
+    get_assignment: GetAssignmentRequest => GetAssignmentResponse,
+    list_assignments: ListAssignmentsRequest => ListAssignmentsResponse,
+});
 
 service!(AuthService {
     sign_in: SignInRequest => SignInResponse,
@@ -557,6 +573,7 @@ impl Cluster {
                 let listener = tokio::net::TcpListener::from_std(listener).unwrap();
                 tonic::transport::Server::builder()
                     .add_service(AnnouncementServiceServer::new(node.clone()))
+                    .add_service(AssignmentServiceServer::new(node.clone()))
                     .add_service(AuthServiceServer::new(node.clone()))
                     .add_service(SubmissionServiceServer::new(node.clone()))
                     .add_service(FeedbackServiceServer::new(node.clone()))
