@@ -29,6 +29,8 @@ pub fn open(assignment: &v1::Assignment, cx: &mut Cx<'_, Student>) {
 /// Asks how much more time the student needs, and why.
 pub(crate) fn form(assignment: &v1::Assignment) -> FormScreen<Student> {
     let hint = if is_pending(assignment) { "such as 2d; 0 withdraws your request" } else { "such as 12h or 2d" };
+    let request = assignment.late_terms.as_ref().and_then(|terms| terms.request.as_ref());
+    let reason = request.filter(|_| is_pending(assignment)).map_or("", |request| &request.reason);
     let due_ms = assignment.mine.and_then(|mine| mine.due_at_ms);
     let form = Form::new([
         Field::text("time", "More time").required().hint(hint).explain(move |typed, ctx| {
@@ -36,7 +38,7 @@ pub(crate) fn form(assignment: &v1::Assignment) -> FormScreen<Student> {
             let span = Span::new().days(seconds / 86_400).seconds(seconds % 86_400);
             Some(format!("until {}", ctx.time_and_zone(dates::shift(due_ms?, span, &ctx.zone)?)))
         }),
-        Field::text("reason", "Reason").hint("only your instructors can read it"),
+        Field::text("reason", "Reason").value(reason).hint("needed if your instructor decides; only they can read it"),
     ]);
 
     let parse = if is_pending(assignment) { parse_duration } else { parse_length };

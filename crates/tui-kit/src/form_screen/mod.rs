@@ -396,6 +396,8 @@ impl<P: SharedScreens> FormScreen<P> {
         match &self.on_conflict {
             // Fetch the latest version first. The conflict is reported once that version arrives.
             Some(reload) if failure.has_reason(Reason::StaleRevision) => self.latest = Some(reload(cx)),
+            // A form that sends is short, so the reason above its fields is always in view.
+            _ if self.name.is_some() => {}
             _ => cx.toast(Tone::Bad, failure.sentence()),
         }
         self.failure = Some(failure);
