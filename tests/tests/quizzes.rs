@@ -269,6 +269,7 @@ fn question_import_matches_dry_run() {
     assert_eq!(class.instructor.run(&["item", "list", "cs101"]).json()["items"].as_array().map(Vec::len), Some(0));
     class.instructor.run(&["item", "import", "cs101", &file]).ok();
     assert_eq!(class.instructor.run(&["item", "import", "cs101", &file]).json()["count"], 0);
+    assert_eq!(class.instructor.run(&["item", "import", "cs101", &file, "--topic", "other"]).json()["count"], 0);
     let imported = class.instructor.run(&["item", "list", "cs101", "--topic", "loops"]).json();
     let contents: Vec<&Value> =
         imported["items"].as_array().expect("items").iter().map(|item| &item["content"]).collect();

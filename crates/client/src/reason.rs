@@ -65,6 +65,7 @@ reasons! {
     NotUnlocked = "NOT_UNLOCKED",
     NoTutor = "NO_TUTOR",
     NotYet = "NOT_YET",
+    OlderVersion = "OLDER_VERSION",
     OldCheckout = "OLD_CHECKOUT",
     OtherCluster = "OTHER_CLUSTER",
     OutcomeUnknown = "OUTCOME_UNKNOWN",

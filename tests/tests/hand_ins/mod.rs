@@ -175,6 +175,16 @@ fn newest_version_gets_the_last_attempt() {
         assert!(attempts.contains("corrected.txt") && !attempts.contains("draft.txt"), "{attempts}");
     }
     assert_eq!(class.student.run(&["outbox", "list"]).json()["queued"], serde_json::json!([]));
+
+    // Skipping the older version is no failure.
+    class.assignment("sent", &["--attempts", "1"]);
+    class.cluster.kill(1);
+    for file in [&draft, &corrected] {
+        class.student.run(&["submit", "cs101/sent", file, "--timeout", "1s"]).refused(5, "QUEUED");
+    }
+    class.cluster.start_all();
+    class.cluster.await_leader();
+    class.student.run(&["outbox", "send"]).ok();
 }
 
 #[test]

@@ -29,8 +29,7 @@ pub fn open(assignment: &v1::Assignment, cx: &mut Cx<'_, Student>) {
 /// Asks how much more time the student needs, and why.
 pub(crate) fn form(assignment: &v1::Assignment) -> FormScreen<Student> {
     let hint = if is_pending(assignment) { "such as 2d; 0 withdraws your request" } else { "such as 12h or 2d" };
-    let request = assignment.late_terms.as_ref().and_then(|terms| terms.request.as_ref());
-    let reason = request.filter(|_| is_pending(assignment)).map_or("", |request| &request.reason);
+    let reason = pending_request(assignment).map_or("", |request| &request.reason);
     let due_ms = assignment.mine.and_then(|mine| mine.due_at_ms);
     let form = Form::new([
         Field::text("time", "More time").required().hint(hint).explain(move |typed, ctx| {
@@ -85,6 +84,10 @@ pub fn request_status(assignment: &v1::Assignment) -> Option<String> {
 }
 
 fn is_pending(assignment: &v1::Assignment) -> bool {
-    let request = assignment.late_terms.as_ref().and_then(|terms| terms.request.as_ref());
-    request.is_some_and(|request| request.state() == v1::TimeRequestState::Pending)
+    pending_request(assignment).is_some()
+}
+
+fn pending_request(assignment: &v1::Assignment) -> Option<&v1::TimeRequest> {
+    let request = assignment.late_terms.as_ref()?.request.as_ref()?;
+    (request.state() == v1::TimeRequestState::Pending).then_some(request)
 }

@@ -349,7 +349,11 @@ impl Outbox {
         on_stage: OnStage<'_>,
     ) -> Result<Option<SubmitOutcome>, ClientError> {
         let Some(_lock) = try_lock_item(&item.place)? else { return Ok(None) };
-        let sent = match self.check(client, item).await {
+        let checked = match conflicts::check_no_newer_work(client, item).await {
+            Ok(()) => self.check_attempts(client, item).await,
+            Err(error) => Err(error),
+        };
+        let sent = match checked {
             Ok(()) => {
                 submit_with_journal(client, &self.dirs, &item.owner, &item.to_submission(), Some(item), None, on_stage)
                     .await
@@ -376,47 +380,6 @@ impl Outbox {
                 Err(error)
             }
         }
-    }
-
-    /// Fails if sending `item` would push other work aside.
-    async fn check(&self, client: &Client, item: &Queued) -> Result<(), ClientError> {
-        conflicts::check_no_newer_work(client, item).await?;
-        // Sending it again only repeats a lost answer.
-        if item.uncertain && conflicts::is_submitted(client, item).await? {
-            return Ok(());
-        }
-
-        let submission = item.to_submission();
-        let mut older = self.list().unwrap_or_default();
-        older.retain(|other| other.owner == item.owner && other.has_same_assignment(&submission));
-        let Some(at) = older.iter().position(|other| other.id == item.id) else { return Ok(()) };
-        let from_item = older.split_off(at);
-
-        let queued_later = from_item[1..].iter().filter(|other| self.can_auto_send(other)).count();
-        let newer = queued_later + usize::from(self.has_unqueued_work);
-        let checked = attempts::check(client, &from_item[0], &attempts::OtherVersions { older, newer }).await;
-        if checked.as_ref().is_err_and(|error| error.is_refused_for(Reason::NewerWork)) {
-            let held = Queued { standing: Standing::GaveWay, ..from_item[0].clone() };
-            private_file::while_locked(&self.root, || write(&item.place, &held))?;
-        }
-        checked
-    }
-
-    /// Deletes the versions that left their attempt to `submitted`. Otherwise the work would still look unsubmitted.
-    pub(crate) fn drop_replaced_by(&self, submitted: &NewSubmission) {
-        for item in self.list().unwrap_or_default() {
-            if item.standing == Standing::GaveWay && self.is_own(&item) && item.has_same_assignment(submitted) {
-                // If this fails, the item stays in the list, where the user can delete it.
-                let _ = self.discard(&item);
-            }
-        }
-    }
-
-    /// Returns this outbox for sending the items [ahead of](Self::ahead_of) a submission. If that isn't queued itself as
-    /// `item`, they leave it an attempt.
-    #[must_use]
-    pub fn making_way_for(&self, item: Option<&Queued>) -> Self {
-        Self { has_unqueued_work: item.is_none(), ..self.clone() }
     }
 
     /// Submits a queued item. If another process is sending the item, waits up to `call_deadline` for that process to

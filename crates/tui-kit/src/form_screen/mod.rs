@@ -397,7 +397,7 @@ impl<P: SharedScreens> FormScreen<P> {
             // Fetch the latest version first. The conflict is reported once that version arrives.
             Some(reload) if failure.has_reason(Reason::StaleRevision) => self.latest = Some(reload(cx)),
             // A form that sends is short, so the reason above its fields is always in view.
-            _ if self.name.is_some() => {}
+            _ if *self.send_action == SEND => {}
             _ => cx.toast(Tone::Bad, failure.sentence()),
         }
         self.failure = Some(failure);

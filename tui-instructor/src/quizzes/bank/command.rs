@@ -121,7 +121,7 @@ async fn add_imported(
     };
     let items: Vec<v1::ItemContent> = imported.questions.iter().map(|question| question.content.clone()).collect();
     if known > 0 {
-        output::note(&format!("The bank already has {} of this file.", text::count(known, "question", "questions")));
+        output::note(&format!("The bank already has {} from this file.", text::count(known, "question", "questions")));
     }
     if items.is_empty() && known == 0 {
         print_notes();

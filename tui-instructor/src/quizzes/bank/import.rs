@@ -54,16 +54,21 @@ pub async fn read(
 /// Removes the questions that the bank already has, so that importing a file again doubles nothing. Returns their number.
 pub async fn skip_known(imported: &mut Imported, course: &str, session: &Session) -> Result<usize> {
     let bank = super::Questions::on(super::Shelf::Active, course).run(session).await?;
-    let mut by_prompt: BTreeMap<&str, Vec<&v1::ItemContent>> = BTreeMap::new();
+    let mut by_prompt: BTreeMap<String, Vec<v1::ItemContent>> = BTreeMap::new();
     for content in bank.iter().filter_map(|item| item.content.as_ref()) {
-        by_prompt.entry(&content.prompt).or_default().push(content);
+        by_prompt.entry(content.prompt.clone()).or_default().push(without_filing(content));
     }
 
     let before = imported.questions.len();
     imported.questions.retain(|Question { content, .. }| {
-        by_prompt.get(content.prompt.as_str()).is_none_or(|known| !known.contains(&content))
+        by_prompt.get(&content.prompt).is_none_or(|known| !known.contains(&without_filing(content)))
     });
     Ok(before - imported.questions.len())
+}
+
+/// Returns a question without its topics and difficulty, which don't make it another question.
+fn without_filing(content: &v1::ItemContent) -> v1::ItemContent {
+    v1::ItemContent { topics: Vec::new(), difficulty: 0, ..content.clone() }
 }
 
 /// Removes from `imported` the questions that the server rejected with `error`, and adds a note for each. Returns

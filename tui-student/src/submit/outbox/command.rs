@@ -13,6 +13,7 @@ use lectern_frontend::text::{self as text, format};
 use serde_json::{Value, json};
 
 use super::args::OutboxCommand;
+use super::must_stop;
 use super::open;
 use crate::submit::delivered::{Attempt, Delivered};
 use crate::ui::labels;
@@ -93,7 +94,7 @@ async fn record(sent: Result<Option<SubmitOutcome>>, session: &Session) -> Resul
 /// Sends any older queued work for the same assignment as `work`. Call this before submitting `work`, so that the older
 /// work doesn't become the latest attempt. If `work` itself is already queued, returns its outbox item.
 ///
-/// Refused items are reported and stay queued. Fails only if the cluster is unreachable.
+/// Refused items are reported and stay queued. Fails only if the cluster is unreachable, or the user must choose.
 pub async fn send_earlier(work: &NewSubmission, session: &Session) -> Result<Option<Queued>> {
     let outbox = open(session);
     let already_queued = outbox.requeue_if_present(work).await.unwrap_or_else(|error| {
@@ -103,7 +104,7 @@ pub async fn send_earlier(work: &NewSubmission, session: &Session) -> Result<Opt
     for item in outbox.ahead_of(work, already_queued.as_ref()) {
         match outbox.making_way_for(already_queued.as_ref()).send_when_unlocked(session.client(), &item, &|_| {}).await
         {
-            Err(error) if is_cluster_unavailable(&error) => return Err(error),
+            Err(error) if must_stop(&error) => return Err(error),
             sent => report_outcome(&item, &record(sent, session).await, session),
         }
     }
@@ -153,6 +154,9 @@ fn report_outcome(item: &Queued, sent: &Result<Option<Delivered>>, session: &Ses
 }
 
 fn still_queued_message(item: &Queued, error: &Error) -> String {
+    if error.is_refused_for(Reason::OlderVersion) {
+        return format!("{}: {error}.", assignment_label(item));
+    }
     format!("{} is still queued and NOT submitted: {}", assignment_label(item), describe(error))
 }
 
@@ -179,6 +183,9 @@ impl SendReport {
                 }
             }
             Ok(None) => self.lines.push(format!("Another program is submitting {label}.")),
+            Err(error) if error.is_refused_for(Reason::OlderVersion) => {
+                self.lines.push(still_queued_message(item, &error));
+            }
             Err(error) => {
                 if is_one_of_several {
                     self.lines.push(still_queued_message(item, &error));

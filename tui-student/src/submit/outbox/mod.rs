@@ -140,10 +140,15 @@ pub async fn notify_queued(session: &Session, reply: &Reply<Student>) {
     reply.send(Message::Queued(assignments.map_err(Failure::from))).await;
 }
 
+/// Returns true if this failure of an older version also keeps the newer one from being sent.
+fn must_stop(error: &Error) -> bool {
+    is_cluster_unavailable(error) || error.is_refused_for(Reason::NeedsChoice)
+}
+
 /// Sends the queued work that must be submitted before `submission`. If `submission` is itself queued, `item` is its
 /// outbox item.
 ///
-/// Refused items stay queued and are shown as such. Fails only if the cluster is unreachable.
+/// Refused items stay queued and are shown as such. Fails only if the cluster is unreachable, or the user must choose.
 pub async fn send_earlier(
     session: &Session,
     outbox: &Outbox,
@@ -152,7 +157,7 @@ pub async fn send_earlier(
 ) -> Result<(), Error> {
     for earlier in outbox.ahead_of(submission, item) {
         match outbox.making_way_for(item).send_when_unlocked(session.client(), &earlier, &|_| {}).await {
-            Err(error) if is_cluster_unavailable(&error) => return Err(error),
+            Err(error) if must_stop(&error) => return Err(error),
             Ok(None) | Err(_) => {}
             // Save the receipt, as for any other submission.
             Ok(Some(response)) => drop(finish_submission(response, session).await),
@@ -177,6 +182,7 @@ pub async fn send_all(session: &Session, username: &str, reply: &Reply<Student>)
                     waiting.push(item);
                     continue;
                 }
+                Some(Err(failure)) if failure.has_reason(Reason::OlderVersion) => {}
                 Some(outcome) => reply.send(Message::HandedIn { place: assignment_of(&item), outcome }).await,
                 None => {}
             }

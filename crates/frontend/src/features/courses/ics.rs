@@ -62,7 +62,7 @@ fn event(date: &CalendarDate, now_ms: i64) -> Event {
         .summary(&text::clean_body(&format!("{label}: {} [{}]", date.title, date.course_slug)))
         .description(&text::clean_body(&description(date, label)))
         .add_property("CATEGORIES", &date.course_slug)
-        // The library sorts properties by name, and writes these last. Scripts rely on the status following the summary.
+        // The library sorts other properties by name, which would put the status before the summary.
         .add_multi_property("STATUS", if date.cancelled { "CANCELLED" } else { "CONFIRMED" })
         // A deadline shouldn't mark the user as busy.
         .add_property("TRANSP", "TRANSPARENT")
