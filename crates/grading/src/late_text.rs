@@ -102,7 +102,7 @@ pub fn set_option(rule: &mut LateRule, name: &str, value: &str) -> Result<(), St
         "auto-extend" => extensions.automatic_seconds = parse_duration(value)?,
         "auto-allowance" => extensions.allowance = allowance,
         "auto-cost" => extensions.costs_per_day = either("extension", "day")?,
-        "earn-back" if is_none => earning.percent = 0,
+        "earn-back" if is_none || parse_share(value)? == 0 => earning = EarnBackRule::default(),
         "earn-back" => earning.percent = parse_share(value)?,
         "earn-back-within" if is_none => earning.within_seconds = 0,
         "earn-back-within" => {

@@ -2,6 +2,7 @@
 
 use lectern_frontend::features::coursework::timed;
 use lectern_frontend::features::grading::course_grade::{self, LineKind};
+use lectern_frontend::features::grading::rubric;
 use lectern_proto::v1;
 use lectern_tui_kit::previews::PreviewCx;
 use lectern_tui_kit::text;
@@ -60,7 +61,7 @@ pub fn grade(course: &str, row: &v1::MyGrade, pane: &Pane<'_>) -> Preview {
         .take(pane.ctx.overflow.lines_needed(pane.height))
         .map(|mark| mark_line(mark, pane))
         .collect();
-    let groups = [ctx.facts(facts.into_iter().flatten(), pane.width), pane.message(&grade.feedback), marks];
+    let groups = [ctx.facts(facts.into_iter().flatten(), pane.width), pane.message(&rubric::feedback(grade)), marks];
     let mut lines = pane.paragraphs(groups);
 
     // Short feedback leaves its room to the assignment, and then to the course grade.

@@ -148,6 +148,7 @@ pub fn due_item_status(item: &v1::DueItem, ctx: &RenderContext) -> Span<'static>
     let theme = ctx.theme;
     match item {
         v1::DueItem { under_way: true, .. } => Span::styled(IN_PROGRESS, theme.warn),
+        v1::DueItem { earn_back_until_ms: Some(_), .. } => Span::styled("can resubmit", theme.info),
         v1::DueItem { score: Some(score), .. } => {
             let style = score_style(*score, item.points_possible, item.test_summary(), ctx);
             Span::styled(format!("graded {}", format_score(*score, item.points_possible)), style)

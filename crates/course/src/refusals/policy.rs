@@ -57,6 +57,7 @@ impl Rules<'_> {
         if let Some(earning) = &rule.earn_back {
             longest = longest.max(earning.within_seconds);
             self.percentage(FIELD, earning.percent);
+            self.require(earning.percent > 0, FIELD, "a time or a cost for resubmitting needs a share in `earn-back`");
         }
         for step in &rule.steps {
             longest = longest.max(step.after_seconds).max(step.every_seconds);

@@ -251,6 +251,7 @@ pub fn grade(grade: Option<&v1::Grade>) -> Value {
         "grade_matches_current_submission": grade.grade_matches_current_submission, "revision": grade.revision,
         "automatic": grade.automatic, "by_checker": grade.by_checker, "late_waived": grade.late_waived, "adjustment": points(grade.adjustment),
         "marks": marks(&grade.marks), "is_resubmission": grade.is_resubmission,
+        "feedback_attempt": grade.feedback_attempt,
         "feedback_files": files(&grade.feedback_files),
     })
 }
@@ -560,6 +561,7 @@ pub fn due(item: &v1::DueItem) -> Value {
         "due_at": time(item.due_at_ms), "lock_at": time(item.lock_at_ms), "submitted": item.submitted,
         "missing": item.missing, "has_draft": item.has_draft, "uploading": item.uploading, "score": score(item.score),
         "under_way": item.under_way, "late_work_waits": item.late_work_waits,
+        "earn_back_until": time(item.earn_back_until_ms),
         "tests": crate::features::checks::check::summary_json(item.tests),
     })
 }

@@ -10,14 +10,7 @@ use crate::late_rule::{self, Limit};
 /// `frozen` is the score that the student sees instead, if any.
 pub fn explain(work: &Work, outcome: &Outcome, frozen: Option<Score>) -> Vec<ScoreStep> {
     let Some(score) = frozen.or(outcome.score) else { return Vec::new() };
-    let mut steps = Vec::new();
-    if work.attempts.len() > 1 && !work.is_averaged() {
-        let because = reason(work, outcome).into();
-        steps.push(ScoreStep { count: outcome.counted, because, ..step(ScoreStepKind::Attempt) });
-    }
-    if score.attempt != outcome.counted && score.attempt > 0 && outcome.counted > 0 {
-        steps.push(ScoreStep { count: score.attempt, ..step(ScoreStepKind::OtherAttempt) });
-    }
+    let mut steps = attempts(work, outcome, &score);
     steps.push(source(work, &score));
     if work.keeps_earlier_score(score.attempt) {
         steps.extend(resubmission(work, &score, frozen.is_some()));
@@ -41,6 +34,23 @@ pub fn explain(work: &Work, outcome: &Outcome, frozen: Option<Score>) -> Vec<Sco
 
 fn step(kind: ScoreStepKind) -> ScoreStep {
     ScoreStep { kind: kind.into(), ..ScoreStep::default() }
+}
+
+/// Explains which attempt counts, and whether the score is for that one.
+fn attempts(work: &Work, outcome: &Outcome, score: &Score) -> Vec<ScoreStep> {
+    if score.attempt < outcome.counted && work.keeps_earlier_score(outcome.counted) {
+        return vec![ScoreStep { count: outcome.counted, ..step(ScoreStepKind::Resubmitted) }];
+    }
+
+    let mut steps = Vec::new();
+    if work.attempts.len() > 1 && !work.is_averaged() {
+        let because = reason(work, outcome).into();
+        steps.push(ScoreStep { count: outcome.counted, because, ..step(ScoreStepKind::Attempt) });
+    }
+    if score.attempt != outcome.counted && score.attempt > 0 && outcome.counted > 0 {
+        steps.push(ScoreStep { count: score.attempt, ..step(ScoreStepKind::OtherAttempt) });
+    }
+    steps
 }
 
 fn reason(work: &Work, outcome: &Outcome) -> CountsBecause {

@@ -10,10 +10,13 @@ use lectern_proto::v1::{CheckScores, CourseState, EarnBackObstacle, EarnBackRule
 use crate::access::context::View;
 use crate::access::enrollment;
 use crate::records::allowances::Book;
+use crate::records::assignment::points_possible;
 use crate::records::checks::checker;
 use crate::records::dates::{self, EffectiveDates};
 use crate::records::origin::Origin;
-use crate::records::{audience, curves, effective_attempt, grade, late_rules, lateness, policy, submission, team};
+use crate::records::{
+    audience, curves, effective_attempt, grade, late_rules, lateness, marking, policy, submission, team,
+};
 use crate::store::memo::{self, Memo};
 use crate::store::prelude::*;
 use crate::store::refusal::Result;
@@ -36,8 +39,8 @@ pub(crate) struct Window {
     /// When the student first saw the score of `first_attempt`.
     pub seen_at_ms: i64,
     pub until_ms: i64,
-    begins_ms: i64,
-    has_resubmitted: bool,
+    pub begins_ms: i64,
+    pub has_resubmitted: bool,
 }
 
 impl Window {
@@ -128,6 +131,12 @@ impl Window {
         })
     }
 
+    /// Returns true if the student has lost points, and nothing at `at_ms` keeps them from earning some back.
+    pub(crate) fn can_gain(&self, store: &dyn Store, assignment: &AssignmentRecord, at_ms: i64) -> StoreResult<bool> {
+        let has_full_marks = curves::shown_raw_score(&self.grade) >= points_possible(assignment);
+        Ok(!has_full_marks && self.obstacle(store, assignment, at_ms)?.is_none())
+    }
+
     /// Raises an attempt limit of `usual` so that it allows one resubmission. 0 means no limit.
     pub(crate) fn allowed_attempts(&self, store: &dyn Store, usual: u32, at_ms: i64) -> StoreResult<u32> {
         if usual == 0 {
@@ -187,6 +196,27 @@ pub(crate) fn resubmission(
 /// Returns true if the grade is for a resubmission.
 pub(crate) fn is_graded_in(store: &dyn Store, assignment: &AssignmentRecord, grade: &GradeRecord) -> StoreResult<bool> {
     Ok(resubmission(store, assignment.id(), grade.user_id(), grade.attempt)?.is_some())
+}
+
+/// Returns the earlier attempt that a grade's feedback was written for, if a resubmission has kept it unchanged.
+pub(crate) fn feedback_attempt(
+    store: &dyn Store,
+    assignment: &AssignmentRecord,
+    grade: &GradeRecord,
+) -> Result<Option<u32>> {
+    if grade.feedback.is_empty() {
+        return Ok(None);
+    }
+
+    let user_id = grade.user_id();
+    let Some(resubmission) = resubmission(store, assignment.id(), user_id, grade.attempt)? else { return Ok(None) };
+    for attempt in resubmission.first_attempt..grade.attempt {
+        let earlier = marking::read(store, assignment, user_id, attempt)?;
+        if earlier.is_some_and(|earlier| earlier.feedback == grade.feedback) {
+            return Ok(Some(attempt));
+        }
+    }
+    Ok(None)
 }
 
 /// Returns the attempt whose lateness applies to `attempt`. That is another one only for a resubmission.

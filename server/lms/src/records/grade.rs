@@ -79,6 +79,7 @@ pub(crate) fn to_proto(store: &dyn Store, assignment: &AssignmentRecord, record:
         skips_curves: !record.skipped_curve_ids.is_empty(),
         waived_by_final: record.waived_by_final,
         is_resubmission: earn_back::is_graded_in(store, assignment, record)?,
+        feedback_attempt: earn_back::feedback_attempt(store, assignment, record)?,
         feedback_files: file::file_refs(store, &record.feedback_file_ids)?,
         ..marking::of_grade(store, assignment, record)?
     })

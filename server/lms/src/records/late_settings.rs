@@ -121,6 +121,9 @@ fn check_rule(policy: &GradingPolicy, rule: Option<&LateRule>) -> Result<()> {
         if earning.percent > HUNDRED_PERCENT {
             return refuse(because::earns_back_too_much());
         }
+        if earning.percent == 0 {
+            return refuse(because::earning_back_needs_share());
+        }
     }
     if rule.closes_in_working_days && !closes.is_multiple_of(DAY_SECONDS) {
         return refuse(because::partial_working_day());

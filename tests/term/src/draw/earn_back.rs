@@ -17,7 +17,8 @@ impl Author {
             ("earn-back-within", self.dice.pick(&["3015m", "10095m", "10095m"])),
             ("earn-back-allowance", self.dice.pick(&["none", "none", "tokens"])),
         ];
-        for (name, value) in options {
+        // The share comes last, because `none` also removes the other two.
+        for (name, value) in options.into_iter().rev() {
             late_text::set_option(rule, name, value).expect("the option is valid");
         }
     }

@@ -72,6 +72,8 @@ impl Task {
         let opens_later = item.unlock_at_ms.is_some_and(|at| at > now_ms);
         match item {
             _ if self.queued || self.sending || item.under_way => Urgency::Now,
+            _ if item.earn_back_until_ms.is_some() && is_soon => Urgency::Now,
+            _ if item.earn_back_until_ms.is_some() => Urgency::Next,
             _ if self.is_failing() && !item.is_settled && !is_past(item.lock_at_ms) => Urgency::Fix,
             _ if self.is_being_tested() && !is_past(item.lock_at_ms) => Urgency::Wait,
             _ if item.late_work_waits => Urgency::Wait,
@@ -104,6 +106,9 @@ impl Task {
     pub fn explanation(&self) -> Option<String> {
         if self.queued {
             return Some("Queued on this machine, NOT submitted. Keep this app open, and it is sent.".into());
+        }
+        if self.item.earn_back_until_ms.is_some() {
+            return Some(format!("You can resubmit to earn back points. Press {OPEN} to see how many."));
         }
         if self.item.late_work_waits {
             return Some("You missed the closing date. Your instructor decides whether to accept it.".into());
@@ -207,6 +212,8 @@ mod tests {
         assert_eq!(urgency(v1::DueItem { submitted: true, ..due(NOW_MS + 1) }), Urgency::Done);
         assert_eq!(urgency(v1::DueItem { unlock_at_ms: Some(NOW_MS + 1), ..due(NOW_MS + 2) }), Urgency::Next);
         assert_eq!(urgency(due(later)), Urgency::Next);
+        let graded = v1::DueItem { submitted: true, score: Some(POINT), ..due(NOW_MS - 1) };
+        assert_eq!(urgency(v1::DueItem { earn_back_until_ms: Some(later), ..graded }), Urgency::Next);
         assert_eq!(
             urgency(v1::DueItem { under_way: true, submitted: true, ..due(later) }),
             Urgency::Now,

@@ -40,9 +40,9 @@ pub async fn status(session: &Session) -> Result<()> {
     })
 }
 
-/// Returns an item's due date, or its closing date if it has no due date.
+/// Returns the end of the time to earn back points, or else the item's due date, or else its closing date.
 pub fn deadline(item: &v1::DueItem) -> Option<i64> {
-    item.due_at_ms.or(item.lock_at_ms)
+    item.earn_back_until_ms.or(item.due_at_ms).or(item.lock_at_ms)
 }
 
 fn due_table(home: &v1::GetHomeResponse) -> String {
@@ -63,7 +63,8 @@ fn item_status(item: &v1::DueItem, now_ms: i64) -> String {
     match item {
         v1::DueItem { under_way: true, .. } => "in progress".into(),
         v1::DueItem { score: Some(score), .. } => {
-            format!("graded {} / {}", text::points(*score), text::points(item.points_possible))
+            let offer = if item.earn_back_until_ms.is_some() { ", can resubmit" } else { "" };
+            format!("graded {} / {}{offer}", text::points(*score), text::points(item.points_possible))
         }
         v1::DueItem { submitted: true, .. } => check::with_summary("submitted", item.test_summary()),
         v1::DueItem { late_work_waits: true, .. } => "late-work request pending".into(),

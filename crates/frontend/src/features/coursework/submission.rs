@@ -201,7 +201,7 @@ pub fn describe(submission: &v1::Submission) -> String {
         lines.extend(ScoreParts::of_grade(grade).sentence());
         lines.extend(rubric::describe_marks(&grade.marks, grade.adjustment));
         if !grade.feedback.is_empty() {
-            lines.push(text::clean_body(&grade.feedback));
+            lines.push(text::clean_body(&rubric::feedback(grade)));
         }
     }
     if !submission.text.is_empty() {

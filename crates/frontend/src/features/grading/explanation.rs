@@ -113,6 +113,7 @@ fn phrase(step: &v1::ScoreStep) -> String {
             format!("attempt {count} counts, because {reason}")
         }
         Kind::OtherAttempt => format!("the score is for attempt {count}, which is not the one that counts"),
+        Kind::Resubmitted => format!("attempt {count} isn't graded yet, so the earlier score stands"),
         Kind::Given => format!("raw score {points}"),
         Kind::Tests => format!("{points} from the tests"),
         Kind::Quiz if count > 1 => format!("{points} in the quiz, the mean of {count} attempts"),

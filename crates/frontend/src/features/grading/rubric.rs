@@ -108,9 +108,17 @@ pub fn feedback_sections(grade: &v1::Grade) -> Vec<(String, String)> {
 
     if !grade.feedback.trim().is_empty() {
         let rule = if sections.is_empty() { "" } else { "---" };
-        sections.push((rule.to_owned(), grade.feedback.clone()));
+        sections.push((rule.to_owned(), feedback(grade)));
     }
     sections
+}
+
+/// Returns a grade's overall feedback. If that is about an earlier attempt, it says so.
+pub fn feedback(grade: &v1::Grade) -> String {
+    match grade.feedback_attempt {
+        Some(attempt) => format!("Feedback on attempt {attempt}:\n\n{}", grade.feedback),
+        None => grade.feedback.clone(),
+    }
 }
 
 /// Formats each line comment with its location, such as `minutes.py, line 3 (Tom Thumb): Why?`. In a notebook the

@@ -484,8 +484,8 @@ impl<'a> Facts<'a> {
         };
 
         // A resubmission counts even if its result is worse, because it keeps the earlier score.
-        let is_resubmitted =
-            work.attempts.iter().rfind(|it| !it.receipt_late).is_some_and(|it| it.resubmission.is_some());
+        let last_on_time = work.attempts.iter().rfind(|attempt| !attempt.receipt_late);
+        let is_resubmitted = last_on_time.is_some_and(|attempt| attempt.resubmission.is_some());
         match self.counted.filter(|choice| choice.chosen_at_ms.is_some() && !is_released(choice)) {
             Some(choice) => Selection::Chosen(choice.attempt),
             None if best_counts && !is_resubmitted => Selection::Best,

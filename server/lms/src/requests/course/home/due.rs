@@ -1,5 +1,7 @@
 //! The home's list of due work.
 
+use std::ops::RangeInclusive;
+
 use lectern_proto::internal::v1::AssignmentRecord;
 use lectern_proto::v1;
 
@@ -7,6 +9,7 @@ use crate::access::actor::CourseAccess;
 use crate::access::context::View;
 use crate::records::assignment::{self, points_possible};
 use crate::records::dates::{self, EffectiveDates};
+use crate::records::earn_back::Window;
 use crate::records::quizzes::{attempt, quiz};
 use crate::records::{attempt_lock, submission};
 use crate::requests::checks::summary;
@@ -26,10 +29,12 @@ pub(super) struct Candidate {
     is_submitted: bool,
     is_under_way: bool,
     has_pending_late_work: bool,
+    /// When the caller can earn back points. `None` once they have resubmitted.
+    earn_back_ms: Option<RangeInclusive<i64>>,
 }
 
 impl Candidate {
-    /// Reads the caller's state in an assignment. Returns `None` if the assignment isn't due.
+    /// Reads the caller's state in an assignment. Returns `None` if the assignment isn't due, and won't become due.
     pub(super) fn read(
         view: &View<'_>,
         access: &CourseAccess,
@@ -44,14 +49,20 @@ impl Candidate {
             is_submitted: submission::attempts_used(view.store, id, user_id)? > 0,
             is_under_way: quiz::has_clock(&assignment) && attempt::has_open_attempt(view.store, id, user_id)?,
             has_pending_late_work,
+            earn_back_ms: if score.is_some() { earn_back_period(view, access, &assignment)? } else { None },
             assignment,
         };
-        Ok(candidate.is_due(view.now_ms).then_some(candidate))
+        Ok((candidate.is_due(view.now_ms) || candidate.earn_back_ms.is_some()).then_some(candidate))
+    }
+
+    fn earn_back_until_ms(&self, now_ms: i64) -> Option<i64> {
+        self.earn_back_ms.as_ref().filter(|period| period.contains(&now_ms)).map(|period| *period.end())
     }
 
     /// Returns true if the caller isn't excused from the assignment, and:
     ///
     /// * it is due in the future,
+    /// * the caller can earn back points on it,
     /// * it is a quiz or timed assignment that the caller is currently taking, or
     /// * it still accepts submissions and the caller hasn't submitted.
     ///
@@ -60,7 +71,8 @@ impl Candidate {
         let Some(settings) = self.assignment.settings.as_ref().filter(|_| !self.dates.excused) else { return false };
         let is_upcoming = self.is_under_way || self.dates.due_at_ms.is_some_and(|due_at_ms| due_at_ms >= now_ms);
         let is_closed = self.dates.is_past_lock(now_ms) && !self.has_pending_late_work;
-        is_upcoming || (!is_closed && !self.is_submitted && dates::takes_submissions(settings))
+        let can_earn_back = self.earn_back_until_ms(now_ms).is_some();
+        is_upcoming || can_earn_back || (!is_closed && !self.is_submitted && dates::takes_submissions(settings))
     }
 
     fn to_item(&self, view: &View<'_>, access: &CourseAccess) -> Result<v1::DueItem> {
@@ -93,14 +105,30 @@ impl Candidate {
             late_work_waits: self.has_pending_late_work,
             tests,
             tests_unscored,
+            earn_back_until_ms: self.earn_back_until_ms(view.now_ms),
         })
     }
+}
+
+fn earn_back_period(
+    view: &View<'_>,
+    access: &CourseAccess,
+    assignment: &AssignmentRecord,
+) -> Result<Option<RangeInclusive<i64>>> {
+    let Some(window) = Window::read(view.store, &access.course, assignment, view.actor.user_id())? else {
+        return Ok(None);
+    };
+    let is_worthwhile = !window.has_resubmitted && window.can_gain(view.store, assignment, view.now_ms)?;
+    Ok(is_worthwhile.then_some(window.begins_ms..=window.until_ms))
 }
 
 /// Returns the work that is due soonest. Work without a due date is sorted by its closing date, and work with neither
 /// comes last.
 pub(super) fn soonest(view: &View<'_>, mut all: Vec<(&CourseAccess, &Candidate)>) -> Result<Vec<v1::DueItem>> {
     all.retain(|(_, candidate)| candidate.is_due(view.now_ms));
-    all.sort_by_key(|(_, candidate)| candidate.dates.due_at_ms.or(candidate.dates.lock_at_ms).unwrap_or(i64::MAX));
+    all.sort_by_key(|(_, candidate)| {
+        let own_date = candidate.dates.due_at_ms.or(candidate.dates.lock_at_ms);
+        candidate.earn_back_until_ms(view.now_ms).or(own_date).unwrap_or(i64::MAX)
+    });
     all.into_iter().take(MAX_DUE).map(|(access, candidate)| candidate.to_item(view, access)).collect()
 }

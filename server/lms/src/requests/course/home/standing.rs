@@ -46,7 +46,7 @@ pub(super) struct Standing {
     pub current_percent: Option<i64>,
     /// The latest posted grades, each with the time of its posting or its last change, whichever is later.
     pub grades: Vec<(i64, v1::HomeGrade)>,
-    /// The work that was due when the standing was calculated. As time passes, work only leaves this list.
+    /// The work that was due when the standing was calculated, or becomes due as time passes.
     pub due: Vec<due::Candidate>,
     pub announcements: Unread,
     pub notifications: Unread,

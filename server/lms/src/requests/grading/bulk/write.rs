@@ -12,7 +12,7 @@ use crate::records::{self, assignment, effective_attempt, grade, team};
 use crate::rules::checks::scores;
 use crate::rules::rubrics::marking;
 use crate::rules::settle::{Cause, batches};
-use crate::rules::{anonymity, audit, counts, saved_grades, settle, team_files, usage, waiver};
+use crate::rules::{anonymity, audit, counts, earlier_attempts, saved_grades, settle, team_files, usage, waiver};
 use crate::store::phrases::audit_messages;
 use crate::store::prelude::*;
 use crate::store::refusal::Result;
@@ -188,7 +188,11 @@ fn write_grade(tx: &mut Tx<'_, '_>, plan: &Plan, change: &Change) -> Result<Opti
         }
         NewGrade::Grade(planned) => {
             let given = GradeRecord { revision, ..complete_record(tx, assignment, change, planned)? };
-            Some(store(tx, assignment, change, given, Cause::Grader)?)
+            let stored = store(tx, assignment, change, given, Cause::Grader)?;
+            if let Some(before) = before {
+                earlier_attempts::keep_feedback(tx, assignment, before, stored.attempt)?;
+            }
+            Some(stored)
         }
     };
 

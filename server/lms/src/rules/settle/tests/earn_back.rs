@@ -97,6 +97,8 @@ fn earlier_score_counts_until_the_resubmission_is_graded() {
     let mut class = graded_class(&[]);
     resubmit(&mut class, "ada");
     assert_eq!(class.seen_by("ada", "hw1").mine.unwrap().score, Some(90 * POINT));
+    use ScoreStepKind::{Given, Resubmitted, Result};
+    assert_eq!(steps(&class, "ada", "").unwrap(), [(Resubmitted, 0), (Given, 90), (Result, 90)]);
 
     // A correction of the first attempt moves the starting point.
     grade_as_assistant(&mut class, "ada", 1, 50, false);
@@ -113,6 +115,48 @@ fn best_of_several_resubmissions_counts_and_the_week_does_not_restart() {
         assert_eq!(resubmit_for(&mut class, "ada", raw_score), expected);
         assert_eq!(offer(&class, "ada").unwrap().until_ms, until_ms);
     }
+}
+
+#[test]
+fn home_lists_the_offer_until_it_is_taken_or_ends() {
+    let listed = |class: &Class, user| {
+        let due = class.view_of(user).home().unwrap().due;
+        due.iter().map(|item| item.earn_back_until_ms).collect::<Vec<_>>()
+    };
+    let mut class = graded_class(&[]);
+    assert_eq!(listed(&class, "ada"), [Some(class.world.now_ms + WEEK_MS)]);
+
+    resubmit(&mut class, "ada");
+    assert_eq!(listed(&class, "ada"), []);
+
+    for (raw_score, count) in [(100, 0), (0, 0), (50, 1)] {
+        set_grade(&mut class, "hw1", "bob", 1, raw_score, false);
+        assert_eq!(listed(&class, "bob").len(), count, "{raw_score}");
+    }
+    class.advance(WEEK_MS + 1);
+    assert_eq!(listed(&class, "bob"), []);
+}
+
+#[test]
+fn kept_feedback_names_its_attempt() {
+    let comment = |class: &mut Class, user: &str, attempt, feedback: &str| {
+        let base_revision = stored(class, "hw1", user).unwrap().revision;
+        let request = v1::SetGradeRequest { user: user.into(), score: 95 * POINT, attempt, base_revision, ..on("hw1") };
+        let saved = class.send("tom", v1::SetGradeRequest { feedback: feedback.into(), ..request }).unwrap();
+        saved.grade.unwrap().feedback_attempt
+    };
+    let mut class = graded_class(&[]);
+    for user in ["ada", "bob"] {
+        assert_eq!(comment(&mut class, user, 1, "Off by one."), None);
+        resubmit(&mut class, user);
+    }
+
+    assert_eq!(comment(&mut class, "ada", 2, "Off by one."), Some(1));
+    assert_eq!(comment(&mut class, "ada", 2, "Fixed."), None);
+
+    let what = Some(What::Csv("student,score\nbob,100\n".into()));
+    class.send("ines", v1::ChangeGradesRequest { what, raw_scores: true, ..on("hw1") }).unwrap();
+    assert_eq!(comment(&mut class, "bob", 2, "Off by one."), Some(1));
 }
 
 #[test]
@@ -406,6 +450,9 @@ fn absurd_rules_are_refused() {
     let mut class = graded_class(&[]);
     assert_eq!(class.set_policy(policy(&[("earn-back", "120%")])).unwrap_err(), "INVALID_ARGUMENT");
     assert!(class.set_policy(policy(&[("earn-back-allowance", "nothing")])).is_err());
+    let without_share = policy(&[("earn-back", "none"), ("earn-back-within", "3d")]);
+    assert_eq!(class.set_policy(without_share).unwrap_err(), "INVALID_ARGUMENT");
+    class.set_policy(policy(&[("earn-back-within", "3d"), ("earn-back", "none")])).unwrap();
 
     let mut exam = Exam::new();
     let own_rule = exam.class.by("ines").update_assignment("q1", |it| it.late_rule = policy(&[]).late_rule);

@@ -16,6 +16,8 @@ refusals! {
     allowance_in_use(name, by) WrongState: "`{by}` still spends the allowance `{name}`", "change that first";
     retake_spends_late_days() InvalidArgument: "a retake can't spend late days", "create an allowance for it";
     earns_back_too_much() InvalidArgument: "students can earn back at most 100% of what they gain";
+    earning_back_needs_share() InvalidArgument: "the rule has a time or a cost for resubmitting, but earns nothing back",
+        "give `earn-back` a share, such as 80%";
     earning_back_does_not_fit() InvalidArgument:
         "students can't earn back points on a quiz, a timed exam, work without submissions or points for submitting",
         "set `earn-back` to none in the assignment's late rule";

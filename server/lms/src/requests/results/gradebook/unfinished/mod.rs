@@ -14,7 +14,7 @@ use crate::records::checks::pending;
 use crate::records::earn_back::Window;
 use crate::records::gradebook_rows::Cell;
 use crate::records::quizzes::{attempt, quiz};
-use crate::records::{anonymous, assignment_counts, audience, curves, dates, effective_attempt, grade, marking};
+use crate::records::{anonymous, assignment_counts, audience, dates, effective_attempt, grade, marking};
 use crate::store::prelude::*;
 use crate::store::refusal::Result;
 
@@ -155,8 +155,7 @@ impl Gradebook<'_> {
 
         let store = self.view.store;
         let Some(window) = Window::read(store, &self.access.course, assignment, user_id)? else { return Ok(false) };
-        let has_full_marks = curves::shown_raw_score(&window.grade) >= points_possible(assignment);
-        Ok(!has_full_marks && window.obstacle(store, assignment, self.view.now_ms)?.is_none())
+        Ok(window.can_gain(store, assignment, self.view.now_ms)?)
     }
 
     /// Returns true if work without a submission has a partly scored rubric. No grading queue lists such work.
