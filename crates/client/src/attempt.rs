@@ -41,6 +41,7 @@ const BULK_CALLS: [&str; 9] = [
     v1::ImportRosterRequest::PATH,
     v1::ImportTeamsRequest::PATH,
     v1::ImportUsersRequest::PATH,
+    v1::PrepareGradeRequest::PATH,
     v1::PreviewDeletionRequest::PATH,
     v1::PreviewFeedbackRequest::PATH,
     v1::PreviewRuleChangesRequest::PATH,

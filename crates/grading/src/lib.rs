@@ -41,6 +41,7 @@ pub mod drops;
 pub mod earn_back;
 mod edition;
 pub mod formula;
+pub mod grade_edit;
 pub mod late;
 pub mod late_quote;
 pub mod late_rule;

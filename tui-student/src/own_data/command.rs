@@ -180,7 +180,7 @@ async fn assignment_files(name: &AssignmentRef, dir: &str, session: &Session) ->
         files.push(json_file(&format!("{attempt_dir}.json"), &json::extension_request(request)));
         files.extend(request.files.iter().map(|file| stored_file(&attempt_dir, file)));
     }
-    let quiz_attempts = match session.call(v1::GetQuizRequest { course, assignment }).await {
+    let quiz_attempts = match session.call(v1::GetQuizRequest { course, assignment, with_assignment: false }).await {
         Ok(found) => found.attempts.len(),
         Err(error) if matches!(Reason::named(error.reason()), Some(Reason::NotFound | Reason::WrongType)) => 0,
         Err(error) => return Err(error),

@@ -6,13 +6,12 @@ use lectern_frontend::features::deadlines::late_rule;
 use lectern_frontend::features::json;
 use lectern_frontend::features::quizzes::{quiz, quiz_json};
 use lectern_frontend::session::args::AssignmentRef;
-use lectern_frontend::session::{Change as _, Error, Query as _, Result, Session, input, output};
+use lectern_frontend::session::{Change as _, Error, Result, Session, input, output};
 use lectern_frontend::text;
 use lectern_proto::v1;
 use serde_json::json;
 
 use super::args::QuizCommand;
-use crate::quizzes::QuizOverview;
 
 pub async fn run(command: QuizCommand, session: &Session) -> Result<()> {
     match command {
@@ -45,10 +44,8 @@ pub async fn run(command: QuizCommand, session: &Session) -> Result<()> {
 /// Returns a warning if starting an attempt has a cost, such as a late penalty. Returns `None` if an attempt is in
 /// progress, since resuming it is free.
 async fn cost_warning(quiz: &AssignmentRef, session: &Session) -> Result<Option<String>> {
-    let found = QuizOverview(quiz.clone()).run(session).await?;
+    let found = quiz::get_with_assignment(quiz, session).await?;
     let rules = found.quiz.unwrap_or_default();
-    let AssignmentRef { course, assignment } = quiz.clone();
-    let found = session.call(v1::GetAssignmentRequest { course, assignment }).await?;
     let assignment = found.assignment.filter(|assignment| assignment.mine.is_some_and(|mine| !mine.under_way));
     Ok(assignment.and_then(|assignment| late_rule::quiz_warning(&assignment, &rules, found.now_ms)))
 }
@@ -134,12 +131,13 @@ async fn finish_timed(
 }
 
 async fn finish(quiz: &AssignmentRef, yes: bool, session: &Session) -> Result<()> {
-    let details = assignment::fetch(quiz, session).await?;
+    let (details, attempt) = tokio::join!(assignment::fetch(quiz, session), current_attempt(quiz, session));
+    let details = details?;
     if let Some(found) = details.assignment.filter(|it| timed::clock(it).is_some()) {
         return finish_timed(quiz, &found, details.now_ms, yes, session).await;
     }
 
-    let attempt = current_attempt(quiz, session).await?;
+    let attempt = attempt?;
     let question = format!(
         "Submit attempt {} at {quiz}? You answered {} of {} questions. You can't change it afterwards.",
         attempt.attempt, attempt.questions_answered, attempt.questions_total

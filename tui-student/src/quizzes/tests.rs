@@ -46,6 +46,7 @@ pub fn quiz() -> v1::GetQuizResponse {
         quiz: Some(quiz),
         attempts: vec![without_questions(attempt(1)), without_questions(attempt(2))],
         now_ms: NOW_MS,
+        assignment: None,
     }
 }
 
@@ -605,7 +606,7 @@ fn start_without_an_answer_is_found() {
 fn start_single_attempt_quiz(attempts: &[v1::QuizAttempt]) -> Harness<Student> {
     let mut harness = open(QuizScreen::new(place()));
     let once = quiz().quiz.map(|quiz| v1::Quiz { allowed_attempts: 1, ..quiz });
-    let found = v1::GetQuizResponse { quiz: once, attempts: attempts.to_vec(), now_ms: NOW_MS };
+    let found = v1::GetQuizResponse { quiz: once, attempts: attempts.to_vec(), ..quiz() };
     harness.serve_with(&mut ServerMode::Ready, |call| call.query(|_: &QuizOverview| found.clone()));
     harness.keys("b");
     harness

@@ -422,7 +422,7 @@ async fn read_details(found: &v1::Assignment, session: &Session) -> Result<Detai
     let quiz_or_rubric = async {
         let (course, assignment) = names();
         Ok::<_, Error>(if quiz::is_quiz(found) {
-            (session.call(v1::GetQuizRequest { course, assignment }).await?.quiz, None)
+            (session.call(v1::GetQuizRequest { course, assignment, with_assignment: false }).await?.quiz, None)
         } else {
             (None, session.call(v1::GetRubricRequest { course, assignment }).await?.rubric)
         })

@@ -59,6 +59,10 @@ async fn quiz_rules(assignment: &v1::Assignment, session: &Session) -> Result<v1
     if !is_quiz(assignment) {
         return Ok(v1::QuizSettings::default());
     }
-    let request = v1::GetQuizRequest { course: assignment.course_slug.clone(), assignment: assignment.slug.clone() };
+    let request = v1::GetQuizRequest {
+        course: assignment.course_slug.clone(),
+        assignment: assignment.slug.clone(),
+        with_assignment: false,
+    };
     Ok(session.call(request).await?.quiz.and_then(|quiz| quiz.settings).unwrap_or_default())
 }

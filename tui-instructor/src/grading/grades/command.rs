@@ -9,63 +9,53 @@ use lectern_frontend::session::args::{AssignmentRef, ScopeArg};
 use lectern_frontend::session::{Change as _, Error, Query as _, Result, Session, input};
 use lectern_frontend::text;
 use lectern_proto::v1;
+use lectern_proto::v1::score_write::Request;
 use serde_json::json;
 
 use super::args::SetGradeArgs;
 use super::running_exams::StillWorking;
-use super::{CourseGrade, Scores, current_attempt_and_grade, excused_warning, graded_attempt, parts_note, set_score};
+use super::{CourseGrade, Scores, excused_warning, graded_attempt, parts_note};
 use crate::grading::score_notes;
 use crate::people::teams::latecomers;
+use crate::rule_change::{self, ScoreReview};
 
 /// Runs `grade set`.
 pub async fn set(args: SetGradeArgs, session: &Session) -> Result<()> {
-    let SetGradeArgs {
-        assignment,
-        user,
-        score,
-        is_final,
-        feedback,
-        feedback_file,
-        attempt,
-        waive_late,
-        keep_curve,
-        only,
-        base,
-        reason,
-    } = args;
-
-    let (latest, current) = current_attempt_and_grade(&assignment, &user, session).await?;
-    let is_only_score = feedback.is_none() && feedback_file.is_none() && waive_late.is_none() && only.is_none();
-    let (score, attempt) = match (score, &current) {
-        (Some(score), _) => (score, graded_attempt(attempt, latest, &user)?),
-        (None, Some(grade)) if attempt.is_none_or(|attempt| attempt == grade.attempt) => {
-            (grade.raw_score(), grade.attempt)
-        }
-        (None, _) => {
-            return Err(Error::usage(format!("this work of {user} has no score yet; give one with the waiver")));
-        }
+    let assignment = &args.assignment;
+    let user = &args.user;
+    let edit = v1::PrepareGradeRequest {
+        course: assignment.course.clone(),
+        assignment: assignment.assignment.clone(),
+        user: user.clone(),
+        score: args.score,
+        feedback: feedback_text(args.feedback, args.feedback_file)?,
+        attempt: args.attempt,
+        base_revision: args.base,
+        reason: args.reason.reason,
+        waive_late: args.waive_late,
+        only_this_student: args.only,
+        keep_curve: args.keep_curve,
+        is_final: args.is_final,
     };
-
-    let mut kept = set_score(&assignment, &user, score, attempt, current.clone());
-    // A score that comes alone is a raw score, even if it repeats a final one.
-    if is_only_score && let Some(current) = &current {
-        kept.keep_curve = true;
-        kept.waive_late &= !current.waived_by_final;
+    let prepared = session.call(edit).await?;
+    let Some(request) = prepared.write else {
+        return Err(Error::usage(format!("this work of {user} has no score yet; give one with the waiver")));
+    };
+    if args.score.is_some() {
+        graded_attempt(args.attempt, prepared.counted_attempt, user)?;
     }
 
-    let request = v1::SetGradeRequest {
-        feedback: feedback_text(feedback, feedback_file)?.unwrap_or(kept.feedback),
-        base_revision: base.unwrap_or(kept.base_revision),
-        reason: reason.reason,
-        waive_late: waive_late.unwrap_or(kept.waive_late),
-        only_this_student: only.unwrap_or(kept.only_this_student),
-        keep_curve: keep_curve || (kept.keep_curve && !is_final),
-        is_final,
-        ..kept
-    };
-    save(request, current.as_ref(), session).await?;
-    score_notes::warn_after_grading(&assignment, &user, session).await;
-    latecomers::warn_after_grading(&assignment, &user, session).await;
+    let review = ScoreReview::new(Request::SetGrade(request.clone()), prepared.preview.unwrap_or_default());
+    let saved = rule_change::send_as_is(request, session).await?;
+    review.warn("", session);
+    show_saved(user, saved, prepared.grade.as_ref(), session)?;
+
+    if let Some(note) = score_notes::describe_for_grader(&prepared.notes) {
+        session.note(&note);
+    }
+    if prepared.is_team_work {
+        latecomers::warn_after_grading(assignment, user, session).await;
+    }
     Ok(())
 }
 
@@ -77,9 +67,7 @@ fn feedback_text(feedback: Option<String>, file: Option<PathBuf>) -> Result<Opti
     }
 }
 
-async fn save(request: v1::SetGradeRequest, before: Option<&v1::Grade>, session: &Session) -> Result<()> {
-    let user = request.user.clone();
-    let set = session.call(request).await?;
+fn show_saved(user: &str, set: v1::SetGradeResponse, before: Option<&v1::Grade>, session: &Session) -> Result<()> {
     let grade = set.grade.unwrap_or_default();
     let mut value = json::grade(Some(&grade));
     value["above_maximum"] = is_above_maximum(&grade).into();
@@ -88,7 +76,7 @@ async fn save(request: v1::SetGradeRequest, before: Option<&v1::Grade>, session:
     let value = json!({ "grade": value, "before": json::grade(before), "also": also, "also_scores": also_scores });
     session.show(value, || {
         let replaced = describe_replaced(before, &grade);
-        describe_grade(&user, &grade) + &replaced + &describe_teammates(&grade, &also, &set.also_scores)
+        describe_grade(user, &grade) + &replaced + &describe_teammates(&grade, &also, &set.also_scores)
     })
 }
 

@@ -12,8 +12,6 @@ pub mod screen;
 pub mod tests;
 pub mod waiting_tests;
 
-use lectern_client::Reason;
-use lectern_frontend::features::coursework::submission;
 use lectern_frontend::features::grading::explanation;
 use lectern_frontend::features::grading::score_parts::ScoreParts;
 use lectern_frontend::session::args::AssignmentRef;
@@ -52,25 +50,6 @@ impl Query for Scores {
     }
 }
 
-/// Returns the number of the attempt that counts for a student, or 0 if nothing was submitted. Also returns the
-/// student's current grade, even if the grade is hidden.
-///
-/// The caller sets the new grade on the returned attempt, even if the student submits again in the meantime.
-pub async fn current_attempt_and_grade(
-    assignment: &AssignmentRef,
-    user: &str,
-    session: &Session,
-) -> Result<(u32, Option<v1::Grade>)> {
-    match submission::get(assignment, user, 0, session).await {
-        Ok(submission) => Ok((submission.attempt, submission.grade)),
-        // There may be a grade without a submission.
-        Err(error) if error.is_refused_for(Reason::NotFound) => {
-            Ok((0, Marks { work_ref: WorkRef { hw: assignment.clone(), user: user.into() } }.run(session).await?.grade))
-        }
-        Err(error) => Err(error),
-    }
-}
-
 /// A student's grade, and the rubric scores of the attempt that counts.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Marks {
@@ -90,42 +69,6 @@ impl Query for Marks {
         let WorkRef { hw: AssignmentRef { course, assignment }, user } = self.work_ref.clone();
         session.call(v1::GetMarkingRequest { course, assignment, user, attempt: 0 }).await
     }
-}
-
-/// Changes only the score of the `current` grade. A waived late deduction stays waived, unless the attempt is another.
-pub fn set_score(
-    hw: &AssignmentRef,
-    user: &str,
-    score: i64,
-    attempt: u32,
-    current: Option<v1::Grade>,
-) -> v1::SetGradeRequest {
-    let keep_curve = is_new_score(current.as_ref(), score, attempt);
-    let current = current.unwrap_or_default();
-    // A raw score in place of a final one pays its late penalty again.
-    let ends_waiver = keep_curve && current.waived_by_final;
-    v1::SetGradeRequest {
-        course: hw.course.clone(),
-        assignment: hw.assignment.clone(),
-        user: user.into(),
-        score,
-        attempt,
-        base_revision: current.revision,
-        waive_late: current.late_waived && current.attempt == attempt && !ends_waiver,
-        only_this_student: current.own,
-        feedback: current.feedback,
-        reason: String::new(),
-        keep_curve,
-        is_final: false,
-    }
-}
-
-/// Returns false if `score` repeats the raw score of `current`. A new score gets the curves, and a repeated one stays as
-/// it is, even if it was final.
-pub fn is_new_score(current: Option<&v1::Grade>, score: i64, attempt: u32) -> bool {
-    let Some(current) = current else { return true };
-    let is_for_missing_work = current.automatic && current.attempt == 0;
-    is_for_missing_work || current.attempt != attempt || current.raw_score() != score
 }
 
 /// Posts or hides the grades of `users`. An empty list means all students.

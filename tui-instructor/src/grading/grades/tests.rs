@@ -2,9 +2,8 @@ use lectern_proto::v1;
 use lectern_test_kit::screens::Harness;
 
 use super::running_exams::{StillWorking, warning};
-use super::{CourseGrade, Marks, Scores, set_score};
+use super::{CourseGrade, Marks, Scores};
 use crate::app::Instructor;
-use crate::app::model::AssignmentRef;
 use crate::grading::marking::queue::QueueScreen;
 use crate::grading::submissions::Submissions;
 use crate::tests::fake::formulas::course_grade;
@@ -20,21 +19,6 @@ pub fn answer(call: &mut Call<'_>, fake: &mut Fake) {
         grade: None,
     });
     call.change(|_: &v1::PostGradesRequest| v1::PostGradesResponse { changed: 1, awaiting_tests: 0 });
-}
-
-#[test]
-fn new_score_keeps_the_waiver_only_for_the_same_attempt() {
-    let current = v1::Grade {
-        attempt: 1,
-        revision: 4,
-        late_waived: true,
-        own: true,
-        feedback: "Good.".into(),
-        ..Default::default()
-    };
-    let set = |attempt| set_score(&AssignmentRef::new("cs101", "hw1"), "ada", 7, attempt, Some(current.clone()));
-    assert!(set(1).waive_late && !set(2).waive_late);
-    assert_eq!((set(2).base_revision, &*set(2).feedback, set(2).only_this_student), (4, "Good.", true));
 }
 
 /// Opens the grading queue of hw1 with the given time limit, and presses the key that posts its grades.

@@ -82,7 +82,8 @@ pub fn username(note: &v1::ScoreNote) -> String {
     note.student.as_ref().map_or_default(|student| text::clean(&student.username))
 }
 
-fn describe_for_grader(notes: &[v1::ScoreNote]) -> Option<String> {
+/// Words the notes that concern somebody who has just graded the student.
+pub fn describe_for_grader(notes: &[v1::ScoreNote]) -> Option<String> {
     let describe = |note: &v1::ScoreNote| {
         let name = username(note);
         match note.kind() {

@@ -11,9 +11,12 @@ pub mod statistics;
 #[cfg(test)]
 pub mod tests;
 
+use lectern_client::Reason;
 use lectern_frontend::features::courses::course;
+use lectern_frontend::features::coursework::submission;
 use lectern_frontend::session::args::{AssignmentRef, CourseArg};
 use lectern_frontend::session::{Change, Error, Query, Result, Session};
+use lectern_grading::grade_edit;
 use lectern_proto::v1::change_grades_request::What;
 use lectern_proto::v1::{self, EventKind};
 use lectern_tui_kit::action::BACK;
@@ -173,7 +176,7 @@ async fn clear_score(work_ref: WorkRef, base_revision: u64, session: &Session) -
 
 async fn set_score(typed: TypedScore, session: &Session) -> Result<SavedCell> {
     let TypedScore { work_ref: WorkRef { hw, user }, score, base_revision, attempts } = typed;
-    let (attempt, grade) = grades::current_attempt_and_grade(&hw, &user, session).await?;
+    let (attempt, grade) = current_attempt_and_grade(&hw, &user, session).await?;
     if attempt > attempts {
         return Err(Error::usage("the student has just submitted new work"));
     }
@@ -183,11 +186,28 @@ async fn set_score(typed: TypedScore, session: &Session) -> Result<SavedCell> {
     let saved = match &grade {
         Some(current) if is_set(current) => v1::SetGradeResponse { grade, ..Default::default() },
         _ => {
-            let request = grades::set_score(&hw, &user, score, attempt, grade);
-            session.call(v1::SetGradeRequest { base_revision, ..request }).await?
+            let AssignmentRef { course, assignment } = hw.clone();
+            let kept = grade_edit::with_score(grade.as_ref(), score, attempt);
+            session.call(v1::SetGradeRequest { course, assignment, user: user.clone(), base_revision, ..kept }).await?
         }
     };
 
     let note = score_notes::after_grading(&hw, &user, session).await;
     Ok(SavedCell { grade: saved.grade, teammates: saved.also.len(), note, ..SavedCell::default() })
+}
+
+/// Returns the number of the attempt that counts, or 0 if nothing was submitted, and the current grade.
+async fn current_attempt_and_grade(
+    hw: &AssignmentRef,
+    user: &str,
+    session: &Session,
+) -> Result<(u32, Option<v1::Grade>)> {
+    match submission::get(hw, user, 0, session).await {
+        Ok(submission) => Ok((submission.attempt, submission.grade)),
+        // There may be a grade without a submission.
+        Err(error) if error.is_refused_for(Reason::NotFound) => {
+            Ok((0, grades::Marks { work_ref: WorkRef { hw: hw.clone(), user: user.into() } }.run(session).await?.grade))
+        }
+        Err(error) => Err(error),
+    }
 }

@@ -83,20 +83,25 @@ pub struct ScoreReview {
 }
 
 impl ScoreReview {
+    /// Takes the server's preview of a write that hasn't been sent.
+    pub fn new(write: Request, mut found: v1::PreviewScoreWriteResponse) -> Self {
+        report::sort(&mut found.warnings);
+        Self { write, found }
+    }
+
     /// Asks the server about a write that hasn't been sent.
     pub async fn of(write: Request, session: &Session) -> Result<Self> {
         let request = v1::PreviewScoreWriteRequest {
             course: course(&write).into(),
             write: Some(v1::ScoreWrite { request: Some(write.clone()) }),
         };
-        let mut found = match session.call(request).await {
+        let found = match session.call(request).await {
             Ok(response) => response,
             Err(error) if error.is_transient() => return Err(error),
             // The write decides the outcome. It may resume an earlier attempt, after which its preview is refused.
             Err(_) => v1::PreviewScoreWriteResponse::default(),
         };
-        report::sort(&mut found.warnings);
-        Ok(Self { write, found })
+        Ok(Self::new(write, found))
     }
 
     /// Asks the user of a screen, if there is something to warn about. Fails if they cancel.

@@ -12,6 +12,7 @@ use crate::features::deadlines::{earn_back, late_rule};
 use crate::features::grading::rubric;
 use crate::features::json;
 use crate::features::messages::tutor;
+use crate::features::quizzes::quiz;
 use crate::session::args::{AssignmentRef, CourseArg};
 use crate::session::{OptionalRead as _, Result, Session, output};
 use crate::text;
@@ -171,9 +172,13 @@ async fn show(assignment: &AssignmentRef, session: &Session) -> Result<()> {
         response => response?,
     };
     let found = response.assignment.unwrap_or_default();
-    let shown = with_quiz_rules(&found, session).await;
-    let mut blocks = vec![describe(&shown, &group_slug(&found, session).await, response.now_ms)];
-    blocks.extend(uncounted_attempt_note(assignment, &found, session).await);
+    let (shown, group, note) = tokio::join!(
+        with_quiz_rules(&found, session),
+        group_slug(&found, session),
+        uncounted_attempt_note(assignment, &found, session),
+    );
+    let mut blocks = vec![describe(&shown, &group, response.now_ms)];
+    blocks.extend(note);
     session.show(json::assignment(&found), || blocks.join("\n\n"))
 }
 
@@ -191,8 +196,7 @@ async fn uncounted_attempt_note(name: &AssignmentRef, found: &v1::Assignment, se
 
 /// Prints an assignment that was just created or changed, without its description.
 pub async fn show_settings(assignment: &v1::Assignment, session: &Session) -> Result<()> {
-    let group = group_slug(assignment, session).await;
-    let shown = with_quiz_rules(assignment, session).await;
+    let (shown, group) = tokio::join!(with_quiz_rules(assignment, session), group_slug(assignment, session));
     session.show(json::assignment(assignment), || summary_lines(&shown, &group, text::now_ms()).join("\n"))
 }
 
@@ -205,8 +209,8 @@ async fn with_quiz_rules(assignment: &v1::Assignment, session: &Session) -> v1::
         return shown;
     }
 
-    let request = v1::GetQuizRequest { course: assignment.course_slug.clone(), assignment: assignment.slug.clone() };
-    if let Some(rules) = session.call(request).await.or_warn("the quiz's rules").and_then(|it| it.quiz?.settings) {
+    let name = AssignmentRef::new(&assignment.course_slug, &assignment.slug);
+    if let Some(rules) = quiz::get(&name, session).await.or_warn("the quiz's rules").and_then(|it| it.quiz?.settings) {
         settings.time_limit_seconds = rules.time_limit_seconds;
         settings.access_code = rules.access_code;
         settings.exam = rules.exam;

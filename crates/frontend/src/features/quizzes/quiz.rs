@@ -35,15 +35,11 @@ pub async fn read(command: &ReadCommand, session: &Session) -> Result<()> {
     match command {
         ReadCommand::List { course } => list(course, session).await,
         ReadCommand::Show { quiz } => {
-            let found = get(quiz, session).await?;
+            let found = get_with_assignment(quiz, session).await?;
             let shown = found.quiz.clone().unwrap_or_default();
             let attempts = found.attempts.iter().map(quiz_json::attempt).collect::<serde_json::Value>();
             let value = json!({ "quiz": quiz_json::quiz(&shown), "attempts": attempts });
-            let due = if session.is_json() {
-                None
-            } else {
-                due_at_ms(&crate::features::coursework::assignment::get(quiz, session).await?)
-            };
+            let due = found.assignment.as_ref().and_then(due_at_ms);
             session.show(value, || describe(&shown, due, &found.attempts, found.now_ms))
         }
     }
@@ -51,7 +47,14 @@ pub async fn read(command: &ReadCommand, session: &Session) -> Result<()> {
 
 /// Fetches a quiz and the caller's attempts at it.
 pub async fn get(quiz: &AssignmentRef, session: &Session) -> Result<v1::GetQuizResponse> {
-    session.call(v1::GetQuizRequest { course: quiz.course.clone(), assignment: quiz.assignment.clone() }).await
+    let AssignmentRef { course, assignment } = quiz.clone();
+    session.call(v1::GetQuizRequest { course, assignment, with_assignment: false }).await
+}
+
+/// Fetches a quiz, the caller's attempts at it, and its assignment.
+pub async fn get_with_assignment(quiz: &AssignmentRef, session: &Session) -> Result<v1::GetQuizResponse> {
+    let AssignmentRef { course, assignment } = quiz.clone();
+    session.call(v1::GetQuizRequest { course, assignment, with_assignment: true }).await
 }
 
 /// Fetches a quiz attempt with its questions. Returns the attempt and the current cluster time. An `attempt` of 0 means

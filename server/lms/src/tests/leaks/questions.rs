@@ -185,7 +185,7 @@ impl Scene {
             ask!(rubrics::get_rubric, GetRubricRequest { course: course(), assignment: named() });
             ask!(graders::get_grading_progress, GetGradingProgressRequest { course: course(), assignment: named() });
             ask!(graders::list_grading_holds, ListGradingHoldsRequest { course: course(), assignment: named() });
-            ask!(quizzes::get_quiz, GetQuizRequest { course: course(), assignment: named() });
+            ask!(quizzes::get_quiz, GetQuizRequest { course: course(), assignment: named(), with_assignment: true });
             ask!(quizzes::list_quiz_attempts, ListQuizAttemptsRequest { course: course(), assignment: named() });
             ask!(quizzes::get_item_statistics, GetItemStatisticsRequest { course: course(), assignment: named() });
             ask!(checks::get_checker, GetCheckerRequest { course: course(), assignment: named() });
@@ -210,6 +210,10 @@ impl Scene {
             let import = v1::ChangeGradesRequest { course: course(), assignment: named(), what, ..Default::default() };
             let write = Some(v1::ScoreWrite { request: Some(v1::score_write::Request::ChangeGrades(import)) });
             ask!(recalculation::preview_score_write, PreviewScoreWriteRequest { course: course(), write: write });
+            ask!(
+                recalculation::prepare_grade,
+                PrepareGradeRequest { course: course(), assignment: named(), user: "bob".into(), score: Some(0) }
+            );
             ask!(feedback::preview_feedback, PreviewFeedbackRequest { feedback: Some(given) });
         }
         for id in &self.file_ids {

@@ -2,13 +2,13 @@
 
 use lectern_client::Reason;
 use lectern_frontend::text::format::parse_points;
+use lectern_grading::grade_edit;
 use lectern_proto::v1;
 use lectern_tui_kit::remote::Failure;
 
 use super::GradingSession;
 use crate::app::effects::Effect;
 use crate::app::model::{AssignmentRef, WorkRef};
-use crate::grading::grades;
 use crate::grading::marking::save::{ParsedGrade, Save, SaveState};
 
 impl GradingSession {
@@ -72,7 +72,7 @@ impl GradingSession {
             reason: String::new(),
             waive_late: parsed.waived,
             only_this_student: parsed.individual,
-            keep_curve: grades::is_new_score(self.grades.get(work_ref), parsed.score, parsed.attempt),
+            keep_curve: grade_edit::is_new_score(self.grades.get(work_ref), parsed.score, parsed.attempt),
             is_final: false,
         };
         let key = lectern_client::new_key();

@@ -3,6 +3,7 @@
 pub(crate) mod catch_up;
 mod comparison;
 mod explanation;
+mod prepared_grade;
 mod preview;
 mod score_warnings;
 mod score_write;
@@ -25,6 +26,7 @@ use crate::store::refusal::{Result, refuse};
 use crate::store::{limits, validate};
 
 pub use explanation::explain_scores;
+pub use prepared_grade::prepare_grade;
 pub use preview::preview_rule_changes;
 pub use score_write::preview_score_write;
 

@@ -43,11 +43,22 @@ pub fn preview_score_write(
         return refuse(because::unknown_rule_change());
     };
 
-    let mut response = catch_up::before_preview(view, &request.course, |before| {
+    let (response, ()) = preview_and_read(view, &access, write, |_| Ok(()))?;
+    Ok(response)
+}
+
+/// Previews `write`, and runs `query` on the state that it would leave.
+pub(super) fn preview_and_read<T>(
+    view: &View<'_>,
+    access: &CourseAccess,
+    write: &Request,
+    query: impl FnOnce(&View<'_>) -> Result<T>,
+) -> Result<(v1::PreviewScoreWriteResponse, T)> {
+    let (mut response, answer) = catch_up::before_preview(view, &access.course.slug, |before| {
         preview::run(before, |tx| {
             play(tx, write)?;
             finish_score_write(tx)?;
-            compare(before, tx, &access, write)
+            Ok((compare(before, tx, access, write)?, query(&View { store: &*tx.store, ..*before })?))
         })
     })?;
 
@@ -55,7 +66,7 @@ pub fn preview_score_write(
     response
         .warnings
         .sort_by_cached_key(|it| (it.assignment_slug.clone(), it.student.clone().map(|student| student.username)));
-    Ok(response)
+    Ok((response, answer))
 }
 
 /// Runs the write's handler, with the checks of role and reach that apply makes.

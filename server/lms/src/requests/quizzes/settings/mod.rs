@@ -8,9 +8,10 @@ use lectern_proto::v1::{self, EventKind, ItemPool, KeepScore, QuizEntry, QuizSet
 
 use crate::access::actor::{CourseAccess, Role};
 use crate::access::context::{Audience, Tx, View};
-use crate::records::quizzes::quiz::{self, Bank};
+use crate::records::quizzes::quiz::{self, Pools};
 use crate::records::quizzes::{attempt, bank, time};
 use crate::records::{assignment, dates, extension};
+use crate::requests::coursework::assignments;
 use crate::requests::quizzes::content;
 use crate::rules::quizzes::closing;
 use crate::rules::{audit, settle, unknown_fields};
@@ -115,7 +116,14 @@ pub fn get_quiz(view: &View<'_>, request: &v1::GetQuizRequest) -> Result<v1::Get
         next_attempt,
     };
     let attempts = if access.is_student() { attempt::own(view, &access, &assignment)? } else { Vec::new() };
-    Ok(v1::GetQuizResponse { quiz: Some(quiz), attempts, now_ms: view.now_ms })
+
+    let mut response = v1::GetQuizResponse { quiz: Some(quiz), attempts, now_ms: view.now_ms, assignment: None };
+    if request.with_assignment {
+        let request =
+            v1::GetAssignmentRequest { course: request.course.clone(), assignment: request.assignment.clone() };
+        response.assignment = assignments::get_assignment(view, &request)?.assignment;
+    }
+    Ok(response)
 }
 
 /// Adds a student's extra time to a time limit. A limit of 0 means unlimited and stays 0.
@@ -216,11 +224,10 @@ fn check_draws(
     singles: &BTreeSet<u32>,
 ) -> Result<()> {
     let mut earlier_pools: Vec<(BTreeSet<u32>, usize)> = Vec::new();
-    let mut bank = Bank::new(store, access.course.id());
-    for pool in settings.entries.iter().filter_map(|entry| entry.pool.as_ref()) {
-        let items = bank.in_pool(pool)?;
-        let available: BTreeSet<u32> =
-            items.iter().map(|item| item.number).filter(|number| !singles.contains(number)).collect();
+    let pools = Pools::of(store, access.course.id(), &settings.entries)?;
+    for (entry, numbers) in settings.entries.iter().zip(&pools.0) {
+        let Some(pool) = &entry.pool else { continue };
+        let available: BTreeSet<u32> = numbers.iter().copied().filter(|number| !singles.contains(number)).collect();
         let taken: usize =
             earlier_pools.iter().map(|(other, draw)| other.intersection(&available).count().min(*draw)).sum();
         let (left, draw) = (available.len().saturating_sub(taken), pool.draw as usize);
