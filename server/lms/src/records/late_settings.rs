@@ -121,7 +121,7 @@ fn check_rule(policy: &GradingPolicy, rule: Option<&LateRule>) -> Result<()> {
         if earning.percent > HUNDRED_PERCENT {
             return refuse(because::earns_back_too_much());
         }
-        if earning.percent == 0 {
+        if earning.percent == 0 && *earning != lectern_proto::v1::EarnBackRule::default() {
             return refuse(because::earning_back_needs_share());
         }
     }
