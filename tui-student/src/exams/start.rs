@@ -22,6 +22,11 @@ pub struct StartPrompt {
 }
 
 impl StartPrompt {
+    /// Returns true while the server's answer to the start is awaited.
+    pub fn is_running(&self) -> bool {
+        self.request.is_running()
+    }
+
     /// Takes the next step: opens the field for the code, sends the code, or asks whether to start.
     pub fn advance(&mut self, name: &AssignmentRef, assignment: &v1::Assignment, cx: &mut Cx<'_, Student>) {
         if self.request.is_running() {

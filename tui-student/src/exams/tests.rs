@@ -182,6 +182,21 @@ fn wrong_code_can_be_corrected() {
 }
 
 #[test]
+fn start_reads_only_the_assignment() {
+    let mut app = Sitting::new().app;
+    let reads = |app: &Harness<Student>| (app.sent::<AssignmentDetails>().len(), app.sent::<MyAttempts>().len());
+    let (assignments, attempts) = reads(&app);
+
+    app.keys("enter");
+    app.type_text("owl");
+    app.keys("enter");
+    app.change(WatchItem::Event(v1::WatchEvent { kind: v1::EventKind::Assignment.into(), ..Default::default() }));
+    app.answer_change::<v1::StartQuizAttemptRequest>(Ok(v1::StartQuizAttemptResponse::default()));
+    app.answer_query::<AssignmentDetails>(Ok((v1::Assignment::default(), NOW_MS)));
+    assert_eq!(reads(&app), (assignments + 1, attempts));
+}
+
+#[test]
 fn starting_without_a_code_asks_first() {
     let mut sitting = Sitting::new();
     sitting.clock.needs_access_code = false;

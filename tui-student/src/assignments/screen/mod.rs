@@ -354,11 +354,11 @@ impl Screen<Student> for AssignmentScreen {
             }
             Event::Answered => self.on_answers(cx),
             Event::Saved => {
-                // A whole hall starts at once, and a start adds no attempt.
-                if self.awaits_start() {
-                    self.assignment.reload();
-                } else {
+                // A whole hall starts at once. A start adds no attempt, and its event may have come first.
+                if !self.awaits_start() {
                     self.reload();
+                } else if !self.assignment.is_reloading() {
+                    self.assignment.reload();
                 }
             }
             Event::Received(request, message) => match message {
@@ -447,6 +447,10 @@ impl Screen<Student> for AssignmentScreen {
     }
 
     fn queries(&mut self) -> Vec<&mut dyn LiveData<Student>> {
+        // The event about a start would reload the attempts too.
+        if self.awaits_start() && (self.start.is_running() || self.assignment.is_reloading()) {
+            return vec![&mut self.assignment];
+        }
         vec![&mut self.assignment, &mut self.attempts, &mut self.check.check]
     }
 
