@@ -44,6 +44,7 @@ pub(in crate::requests::grading::bulk) fn plan(
         }
     }
 
+    super::unskip_curved(plan);
     if record != stored {
         plan.curves = Some(record);
     }

@@ -46,6 +46,7 @@ fn replace(view: &View<'_>, plan: &mut Plan, record: CurvesRecord) -> Result<()>
         Ok(())
     })?;
 
+    unskip_curved(plan);
     plan.curves = Some(record);
     Ok(())
 }
@@ -54,11 +55,16 @@ fn replace(view: &View<'_>, plan: &mut Plan, record: CurvesRecord) -> Result<()>
 fn add_change(view: &View<'_>, plan: &mut Plan, before: GradeRecord, after: GradeRecord) -> Result<()> {
     let user_id = before.user_id().to_owned();
     let student = anonymous::person(view, &plan.assignments[0], &user_id)?;
-    plan.skipped.retain(|skipped| skipped.student != student);
-
     let after = NewGrade::Curved(Box::new(after));
     plan.changes.push(Change { line: 0, user_id, student, assignment: 0, before: Some(before), after });
     Ok(())
+}
+
+/// Removes the students whose curves change from the list of skipped ones.
+fn unskip_curved(plan: &mut Plan) {
+    let curved = plan.changes.iter().filter(|change| matches!(change.after, NewGrade::Curved(_)));
+    let curved: BTreeSet<_> = curved.map(|change| &change.student.user_id).collect();
+    plan.skipped.retain(|skipped| !curved.contains(&skipped.student.user_id));
 }
 
 /// Plans to scale the curves, because the class's typed scores are scaled from `former_points`.
