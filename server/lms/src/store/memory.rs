@@ -36,9 +36,10 @@ impl MemoryStore {
 
 impl Store for MemoryStore {
     fn value(&self, table: Table, key: &[u8]) -> Result<Option<Vec<u8>>, StoreError> {
+        let value = self.rows.get(&(table, key.to_vec()));
         #[cfg(test)]
-        self.probe.count(1);
-        Ok(self.rows.get(&(table, key.to_vec())).cloned())
+        self.probe.count_read(1, value.map_or(0, Vec::len));
+        Ok(value.cloned())
     }
 
     fn range(
@@ -62,7 +63,7 @@ impl Store for MemoryStore {
             Order::Descending => rows.rev().skip_while(|at| !is_in_table(at)).take(limit).map(row).collect(),
         };
         #[cfg(test)]
-        self.probe.count(rows.len().max(1));
+        self.probe.count_read(rows.len(), rows.iter().map(|(_, value)| value.len()).sum());
         Ok(rows)
     }
 

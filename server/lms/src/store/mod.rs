@@ -17,7 +17,7 @@ pub(crate) mod refusal;
 pub mod shapes;
 pub mod tables;
 #[cfg(test)]
-mod test_probe;
+pub(crate) mod test_probe;
 mod typed_ids;
 pub mod validate;
 

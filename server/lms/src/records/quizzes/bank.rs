@@ -10,7 +10,7 @@ use crate::access::actor::CourseAccess;
 use crate::store::phrases::because;
 use crate::store::prelude::*;
 use crate::store::refusal::Result;
-use crate::store::{Store, StoreExt, StoreResult, tables};
+use crate::store::{Store, StoreExt, StoreResult, limits, tables};
 
 /// Returns whether a question has the given topic and difficulty. An empty topic or a difficulty of 0 matches any
 /// question.
@@ -36,6 +36,11 @@ pub(crate) fn mastery_topics(topics: &[String]) -> Vec<String> {
 /// Returns the question with the given number in the course's question bank.
 pub(crate) fn read(store: &dyn Store, course_id: &CourseId, number: u32) -> StoreResult<Option<ItemRecord>> {
     store.get(tables::Items, (course_id, number))
+}
+
+/// Returns all of a course's questions, ordered by number.
+pub(crate) fn all(store: &dyn Store, course_id: &CourseId) -> StoreResult<Vec<ItemRecord>> {
+    store.scan(tables::Items, course_id, limits::ITEMS_PER_COURSE)
 }
 
 /// Returns the original of a variant, or `None` if the question isn't a variant.

@@ -6,6 +6,8 @@
 //! The numbers come from a hash of the log index at which the attempt started, the student's id and a cluster secret.
 //! The secret is needed because log indexes and ids are public.
 
+use std::io::{BufReader, Read as _};
+
 use crate::access::context::Context;
 use crate::records::anonymous::secret_hasher;
 use crate::store::prelude::*;
@@ -16,7 +18,8 @@ const PURPOSE: &str = "lectern 2026 what a quiz attempt draws";
 
 /// A deterministic random number generator for one quiz attempt.
 pub(crate) struct Draw {
-    pub(crate) numbers: blake3::OutputReader,
+    /// Buffered, because each read of the hash calculates a whole block.
+    numbers: BufReader<blake3::OutputReader>,
 }
 
 impl Draw {
@@ -34,14 +37,14 @@ impl Draw {
         hasher.update(subject_id.as_bytes());
         hasher.update(user_id.as_bytes());
         hasher.update(&attempt.to_be_bytes());
-        Ok(Self { numbers: hasher.finalize_xof() })
+        Ok(Self { numbers: BufReader::with_capacity(1_024, hasher.finalize_xof()) })
     }
 
     /// Returns a random number below `bound`. `bound` must not be 0. The number is scaled down from 64 random bits,
     /// with a bias below one in 2³².
     pub(crate) fn below(&mut self, bound: usize) -> usize {
         let mut bytes = [0; 8];
-        self.numbers.fill(&mut bytes);
+        self.numbers.read_exact(&mut bytes).expect("the output of a hash has no end");
         let scaled = (u128::from(u64::from_be_bytes(bytes)) * bound as u128) >> 64;
         usize::try_from(scaled).expect("the value fits in usize")
     }

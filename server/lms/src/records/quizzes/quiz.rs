@@ -3,7 +3,8 @@
 use std::sync::Arc;
 
 use lectern_proto::internal::v1::{AssignmentRecord, CourseRecord, ItemRecord, QuizRecord};
-use lectern_proto::v1::{self, CourseState, ItemPool, RegradeRule, ResultsWhen, SubmissionType};
+use lectern_proto::v1::{self, CourseState, ItemPool, QuizEntry, RegradeRule, ResultsWhen, SubmissionType};
+use prost::Message;
 
 use crate::access::actor::CourseAccess;
 use crate::access::context::View;
@@ -14,7 +15,7 @@ use crate::store::phrases::because;
 use crate::store::prelude::*;
 use crate::store::refusal::{Result, refuse};
 use crate::store::tables::Table;
-use crate::store::{Store, StoreExt, StoreResult, limits, paging, tables};
+use crate::store::{Store, StoreExt, StoreResult, tables};
 
 /// Looks up a quiz by name. Refuses if the caller can't see the assignment, or if it isn't a quiz.
 pub(crate) fn open(store: &dyn Store, access: &CourseAccess, name: &str) -> Result<AssignmentRecord> {
@@ -49,8 +50,7 @@ pub(crate) fn time_limit_seconds(store: &dyn Store, assignment: &AssignmentRecor
     }
 
     // Every saved answer asks for this.
-    let quiz: Option<Arc<QuizRecord>> = store.get_shared(tables::Quizzes, (assignment.course_id(), assignment.id()))?;
-    Ok(quiz.and_then(|quiz| Some(quiz.settings.as_ref()?.time_limit_seconds)))
+    Ok(read_shared(store, assignment)?.and_then(|quiz| Some(quiz.settings.as_ref()?.time_limit_seconds)))
 }
 
 /// Returns whether an assignment is a quiz.
@@ -73,43 +73,51 @@ pub(crate) fn read(store: &dyn Store, assignment: &AssignmentRecord) -> StoreRes
     store.get(tables::Quizzes, (assignment.course_id(), assignment.id()))
 }
 
-/// Caches a course's question bank while questions are drawn for a quiz's pools. The bank is read at most once, even if
-/// several pools need all of it. Speed matters here, because a whole class starts an exam within a minute.
-pub(crate) struct Bank<'a> {
-    pub(crate) store: &'a dyn Store,
-    pub(crate) course_id: &'a CourseId,
-    pub(crate) all: Option<Vec<ItemRecord>>,
+/// Like [`read`], but a node decodes the record only once for a whole exam hall.
+pub(crate) fn read_shared(store: &dyn Store, assignment: &AssignmentRecord) -> StoreResult<Option<Arc<QuizRecord>>> {
+    store.get_shared(tables::Quizzes, (assignment.course_id(), assignment.id()))
 }
 
-impl<'a> Bank<'a> {
-    pub(crate) fn new(store: &'a dyn Store, course_id: &'a CourseId) -> Self {
-        Self { store, course_id, all: None }
+/// The numbers of the questions that each of a quiz's entries can draw from. A single question's entry has none.
+pub(crate) struct Pools(pub Vec<Vec<u32>>);
+
+impl Memo for Pools {
+    fn bytes(&self) -> usize {
+        self.0.iter().map(|numbers| size_of::<Vec<u32>>() + size_of_val(numbers.as_slice())).sum()
+    }
+}
+
+impl Pools {
+    /// Reads only the question bank. A node remembers the result, because a whole class starts an exam at once.
+    pub(crate) fn of(store: &dyn Store, course_id: &CourseId, entries: &[QuizEntry]) -> Result<Arc<Self>> {
+        let mut key = course_id.as_bytes().to_vec();
+        key.extend(entries.iter().flat_map(Message::encode_length_delimited_to_vec));
+        memo::remember(store, &key, |_| true, |store| Self::read(store, course_id, entries))
     }
 
-    /// Returns the questions that a pool can currently draw from.
-    pub(crate) fn in_pool(&mut self, pool: &ItemPool) -> Result<Vec<ItemRecord>> {
-        let mut items = Vec::new();
-        if pool.items.is_empty() {
-            items.extend(self.all()?.iter().filter(|item| matches_pool(pool, item)).cloned());
-        } else {
-            for number in &pool.items {
-                items.extend(bank::read(self.store, self.course_id, *number)?.filter(|item| matches_pool(pool, item)));
+    fn read(store: &dyn Store, course_id: &CourseId, entries: &[QuizEntry]) -> Result<Self> {
+        let searches_bank = entries.iter().filter_map(|entry| entry.pool.as_ref()).any(|pool| pool.items.is_empty());
+        let all = if searches_bank { bank::all(store, course_id)? } else { Vec::new() };
+
+        let mut pools = Vec::new();
+        for entry in entries {
+            let mut numbers = Vec::new();
+            match &entry.pool {
+                None => {}
+                Some(pool) if pool.items.is_empty() => {
+                    numbers.extend(all.iter().filter(|item| matches_pool(pool, item)).map(|item| item.number));
+                }
+                Some(pool) => {
+                    for &number in &pool.items {
+                        if bank::read(store, course_id, number)?.is_some_and(|item| matches_pool(pool, &item)) {
+                            numbers.push(number);
+                        }
+                    }
+                }
             }
+            pools.push(numbers);
         }
-        Ok(items)
-    }
-
-    pub(crate) fn all(&mut self) -> Result<&[ItemRecord]> {
-        if self.all.is_none() {
-            let mut all = Vec::new();
-            let course = self.course_id;
-            paging::each(self.store, tables::Items, course, limits::ITEMS_PER_COURSE, |item| {
-                all.push(item);
-                Ok(())
-            })?;
-            self.all = Some(all);
-        }
-        Ok(self.all.as_deref().unwrap_or_default())
+        Ok(Self(pools))
     }
 }
 

@@ -139,9 +139,13 @@ impl CheckFixture {
 
     /// Completes all waiting checks, using each submission's text as its score.
     pub(crate) fn check_all(&mut self) {
+        self.check_all_with(|text| text.parse().unwrap());
+    }
+
+    /// Completes all waiting checks with the score that `score` gives to each submission's text.
+    pub(crate) fn check_all_with(&mut self, score: impl Fn(&str) -> i64) {
         while let Some(lease) = self.lease("robin", 1).pop() {
-            let score = lease.text.parse().unwrap();
-            assert!(self.report("robin", &lease, report(score)));
+            assert!(self.report("robin", &lease, report(score(&lease.text))));
         }
     }
 

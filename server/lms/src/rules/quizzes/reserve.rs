@@ -6,24 +6,33 @@ use lectern_proto::internal::v1::{AttemptQuestionRecord, QuizRecord};
 
 use crate::access::context::Tx;
 use crate::records::quizzes::attempt;
+use crate::records::quizzes::quiz::Pools;
 use crate::store::prelude::*;
 use crate::store::refusal::Result;
 use crate::store::tables;
 
-/// Reserves the questions of an attempt that is starting.
+/// Reserves the questions of an attempt that is starting, because it keeps them even if the quiz or the question bank
+/// changes later.
 ///
-/// The attempt keeps these questions even if the quiz or the question bank changes later.
+/// The rest of the pools is reserved with them, so only the first start in a hall writes the quiz's record.
 pub(crate) fn reserve_questions(
     tx: &mut Tx<'_, '_>,
-    mut quiz: QuizRecord,
+    quiz: &QuizRecord,
+    pools: &Pools,
     questions: &[AttemptQuestionRecord],
 ) -> Result<()> {
+    let is_first = attempt::has_no_open_attempts(&*tx.store, quiz.assignment_id())?;
+    if !is_first && questions.iter().all(|question| quiz.asked.binary_search(&question.item).is_ok()) {
+        return Ok(());
+    }
+
     let mut asked: BTreeSet<u32> = questions.iter().map(|question| question.item).collect();
-    if !attempt::has_no_open_attempts(&*tx.store, quiz.assignment_id())? {
+    asked.extend(pools.0.iter().flatten());
+    if !is_first {
         asked.extend(&quiz.asked);
     }
     if !asked.iter().eq(&quiz.asked) {
-        quiz.asked = asked.into_iter().collect();
+        let quiz = QuizRecord { asked: asked.into_iter().collect(), ..quiz.clone() };
         tx.put(tables::Quizzes, (quiz.course_id(), quiz.assignment_id()), &quiz);
     }
     Ok(())

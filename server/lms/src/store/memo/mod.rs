@@ -1,7 +1,7 @@
 //! Remembers the results of expensive queries on one node, until a row that they read changes.
 //!
-//! A result is always the one that the caller's snapshot would give. Commands never use memos, because an `Overlay` has
-//! none.
+//! A result is always the one that the caller's snapshot would give. An `Overlay` has no memos, so a command uses them
+//! only for a table that it hasn't changed (`Overlay::reader_of`).
 //!
 //! Reads and changes are compared by *scope*: a table and the first zero, one or two ids of a key. A write notes the
 //! index at which its scopes change before it becomes visible. A result that was calculated at index `i` is therefore

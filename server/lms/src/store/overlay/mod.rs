@@ -120,6 +120,11 @@ impl<'a> Overlay<'a> {
         Ok(now_ms)
     }
 
+    /// Returns a store for reading only `table`. That is the base, which has the node's memos, unless the table changed.
+    pub(crate) fn reader_of(&self, table: Table) -> &dyn Store {
+        if self.running.contains_key(&table) || self.kept.contains_key(&table) { self } else { self.base }
+    }
+
     /// Returns the latest change to a key, from the running command or an earlier one.
     pub(crate) fn changed(&self, table: Table, key: &[u8]) -> Option<Changed<'_>> {
         let mut layers = [&self.running, &self.kept].into_iter();

@@ -39,7 +39,7 @@ pub(crate) fn summary(
     attempt: &QuizAttemptRecord,
 ) -> Result<v1::QuizAttempt> {
     view.record_read(access, assignment.id(), attempt.user_id());
-    let quiz = quiz::read(view.store, assignment)?.unwrap_or_default();
+    let quiz = quiz::read_shared(view.store, assignment)?.unwrap_or_default();
     let visible = visibility(view, access, assignment, &quiz, attempt)?;
     let running = attempt::is_in_progress(attempt);
     let ends_at_ms = if running { time::ends_at(view.store, &access.course, assignment, attempt)? } else { None };
@@ -76,7 +76,7 @@ pub(crate) fn with_questions(
     assignment: &AssignmentRecord,
     attempt: &QuizAttemptRecord,
 ) -> Result<v1::QuizAttempt> {
-    let quiz = quiz::read(view.store, assignment)?.unwrap_or_default();
+    let quiz = quiz::read_shared(view.store, assignment)?.unwrap_or_default();
     let visible = visibility(view, access, assignment, &quiz, attempt)?;
     let mut response = summary(view, access, assignment, attempt)?;
     if visible.questions {
@@ -140,7 +140,7 @@ pub(crate) fn are_scores_shown(
     assignment: &AssignmentRecord,
     user_id: &UserId,
 ) -> Result<bool> {
-    let quiz = quiz::read(view.store, assignment)?.unwrap_or_default();
+    let quiz = quiz::read_shared(view.store, assignment)?.unwrap_or_default();
     Ok(student_visibility(view, course, assignment, &quiz, user_id)?.scores)
 }
 

@@ -28,9 +28,7 @@ impl CheckFixture {
 
     /// Completes the waiting checks. Work that had 5 points gets `for_five`, and any other gets `for_others`.
     fn finish_with(&mut self, for_five: i64, for_others: i64) {
-        while let Some(lease) = self.lease("robin", 1).pop() {
-            self.report("robin", &lease, report(if lease.text == "5" { for_five } else { for_others }));
-        }
+        self.check_all_with(|text| if text == "5" { for_five } else { for_others });
     }
 
     /// Returns Ada's and Bob's scores after any penalty.

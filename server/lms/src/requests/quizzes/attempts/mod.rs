@@ -3,12 +3,16 @@
 //! Attempts are timed by cluster time only. An attempt ends when the student submits it, or when its time runs out. In
 //! the second case, the saved answers are submitted (`closing/`), even if the client has disconnected.
 
-use lectern_proto::internal::v1::{AssignmentRecord, AttemptQuestionRecord, QuizAttemptRecord, QuizRecord};
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+use lectern_proto::internal::v1::{AssignmentRecord, AttemptQuestionRecord, ItemRecord, QuizAttemptRecord};
 use lectern_proto::v1::{self, EventKind, ItemKind, QuizAttemptState};
 
 use crate::access::actor::{CourseAccess, Role};
 use crate::access::context::{Audience, Tx, View};
 use crate::records::quizzes::draw::Draw;
+use crate::records::quizzes::quiz::Pools;
 use crate::records::quizzes::{attempt, bank, quiz, results, time};
 use crate::records::submission::resolve_user;
 use crate::records::{admission, dates, late_terms, timed};
@@ -19,14 +23,14 @@ use crate::store::phrases::because;
 use crate::store::prelude::*;
 use crate::store::refusal::{Refusal, Result, check_revision, refuse};
 use crate::store::tables::{self, Table};
-use crate::store::{Order, StoreExt, limits};
+use crate::store::{Order, Store, StoreExt, limits};
 
 /// Starts a new attempt, or resumes the attempt in progress.
 pub(crate) fn start_quiz_attempt(
     tx: &mut Tx<'_, '_>,
     request: &v1::StartQuizAttemptRequest,
 ) -> Result<v1::StartQuizAttemptResponse> {
-    let access = open_as_student(tx, &request.course)?;
+    let access = tx.course(&request.course, Role::Student)?;
     let assignment = quiz::open_with_clock(&*tx.store, &access, &request.assignment)?;
     if timed::is_timed(&assignment) {
         return start_timed(tx, &access, &assignment, request);
@@ -53,15 +57,18 @@ pub(crate) fn start_quiz_attempt(
     late_terms::require_retake_paid(&*tx.store, &assignment, &user_id)?;
     late_cost::require_lateness_paid(&tx.view(), &access.course, &assignment, &user_id, tx.now_ms())?;
     let slug = &assignment.slug;
-    let Some(quiz) = quiz::read(&*tx.store, &assignment)? else {
+    let quiz = quiz::read_shared(&*tx.store, &assignment)?.unwrap_or_default();
+    let Some(quiz_settings) = &quiz.settings else {
         return refuse(because::quiz_is_empty(&slug));
     };
-    let quiz_settings = quiz.settings.clone().unwrap_or_default();
     if quiz_settings.access_code != request.access_code.trim() {
         return refuse(because::wrong_access_code(&slug));
     }
-    let questions = draw_questions(tx, &assignment, &quiz, &user_id, used + 1)?;
-    reserve::reserve_questions(tx, quiz, &questions)?;
+
+    let pools = Pools::of(tx.store.reader_of(Table::Items), assignment.course_id(), &quiz_settings.entries)?;
+    let draw = Draw::new(&*tx.store, &tx.context, assignment.id(), &user_id, used + 1)?;
+    let questions = draw_questions(&*tx.store, &assignment, quiz_settings, &pools, draw)?;
+    reserve::reserve_questions(tx, &quiz, &pools, &questions)?;
     let attempt = QuizAttemptRecord {
         course_id: assignment.course_id.clone(),
         assignment_id: assignment.assignment_id.clone(),
@@ -131,7 +138,7 @@ fn start_timed(
 
 /// Saves the answer to one question of an attempt in progress.
 pub(crate) fn save_answer(tx: &mut Tx<'_, '_>, request: &v1::SaveAnswerRequest) -> Result<v1::SaveAnswerResponse> {
-    let access = open_as_student(tx, &request.course)?;
+    let access = tx.course(&request.course, Role::Student)?;
     let assignment = quiz::open(&*tx.store, &access, &request.assignment)?;
     let mut attempt = own_attempt(tx, &assignment, request.attempt)?;
     let ends_at_ms = time::ends_at(&*tx.store, &access.course, &assignment, &attempt)?;
@@ -161,7 +168,7 @@ pub(crate) fn finish_quiz_attempt(
     tx: &mut Tx<'_, '_>,
     request: &v1::FinishQuizAttemptRequest,
 ) -> Result<v1::FinishQuizAttemptResponse> {
-    let access = open_as_student(tx, &request.course)?;
+    let access = tx.course(&request.course, Role::Student)?;
     let assignment = quiz::open_with_clock(&*tx.store, &access, &request.assignment)?;
     let mut attempt = own_attempt(tx, &assignment, request.attempt)?;
     if attempt::is_in_progress(&attempt) {
@@ -212,11 +219,6 @@ pub fn list_quiz_attempts(
     Ok(v1::ListQuizAttemptsResponse { attempts, next_page_token })
 }
 
-fn open_as_student(tx: &Tx<'_, '_>, course: &str) -> Result<CourseAccess> {
-    let access = tx.course(course, Role::Student)?;
-    Ok(access)
-}
-
 fn own_attempt(tx: &Tx<'_, '_>, assignment: &AssignmentRecord, attempt: u32) -> Result<QuizAttemptRecord> {
     let key = (assignment.id(), tx.actor.user_id(), attempt);
     tx.store
@@ -264,42 +266,38 @@ fn require_attempts_left(assignment: &AssignmentRecord, dates: &dates::Effective
 
 /// Selects the questions for a new attempt, and shuffles questions and options if required.
 fn draw_questions(
-    tx: &Tx<'_, '_>,
+    store: &dyn Store,
     assignment: &AssignmentRecord,
-    quiz: &QuizRecord,
-    user_id: &UserId,
-    attempt: u32,
+    quiz_settings: &v1::QuizSettings,
+    pools: &Pools,
+    mut draw: Draw,
 ) -> Result<Vec<AttemptQuestionRecord>> {
-    let quiz_settings = quiz.settings.clone().unwrap_or_default();
-    let mut draw = Draw::new(&*tx.store, &tx.context, assignment.id(), user_id, attempt)?;
-    let singles: Vec<u32> = quiz_settings.entries.iter().map(|entry| entry.item).filter(|item| *item > 0).collect();
-    let (mut asked, mut questions) = (singles, Vec::new());
-    let mut question_bank = quiz::Bank::new(&*tx.store, quiz.course_id());
-    for entry in &quiz_settings.entries {
-        let items = match &entry.pool {
-            None => bank::read(&*tx.store, quiz.course_id(), entry.item)?.into_iter().collect(),
-            Some(pool) => {
-                let mut items = question_bank.in_pool(pool)?;
-                items.retain(|item| !asked.contains(&item.number));
-                let drawn = draw.choose(items, pool.draw as usize);
-                if drawn.len() < pool.draw as usize {
-                    let slug = &assignment.slug;
-                    return refuse(because::cannot_draw_questions(&slug));
-                }
-                drawn
+    let mut asked: BTreeSet<u32> = quiz_settings.entries.iter().map(|entry| entry.item).collect();
+    let mut questions = Vec::new();
+    for (entry, in_pool) in quiz_settings.entries.iter().zip(&pools.0) {
+        let mut numbers = vec![entry.item];
+        if let Some(pool) = &entry.pool {
+            let unasked = in_pool.iter().copied().filter(|number| !asked.contains(number)).collect();
+            numbers = draw.choose(unasked, pool.draw as usize);
+            if numbers.len() < pool.draw as usize {
+                return refuse(because::cannot_draw_questions(&assignment.slug));
             }
-        };
-        for item in items {
-            asked.push(item.number);
+        }
+
+        for number in numbers {
+            let item: Option<Arc<ItemRecord>> = store.get_shared(tables::Items, (assignment.course_id(), number))?;
+            let Some(item) = item else { continue };
+            asked.insert(number);
+
             let outline = |it: &v1::ItemContent| (it.kind(), it.options.len(), it.topics.clone());
-            let (kind, options, topics) = bank::with_version(&*tx.store, &item.item_id, item.version, outline)?;
+            let (kind, options, topics) = bank::with_version(store, &item.item_id, item.version, outline)?;
             let mut order: Vec<u32> = (1..).take(options).collect();
             if quiz_settings.shuffle_options || kind == ItemKind::Ordering {
                 draw.shuffle(&mut order);
             }
             questions.push(AttemptQuestionRecord {
-                item_id: item.item_id,
-                item: item.number,
+                item_id: item.item_id.clone(),
+                item: number,
                 version: item.version,
                 topics,
                 points: entry.points,

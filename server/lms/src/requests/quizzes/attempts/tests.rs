@@ -1,19 +1,9 @@
-use std::cell::Cell;
-use std::collections::BTreeSet;
-
-use lectern_proto::internal::v1::{Command, command::Body, outcome};
-use lectern_proto::{
-    POINT,
-    v1::{Answer, ItemContent, ItemPool, QuizEntry, QuizSettings},
-};
-use prost::Message;
+use lectern_proto::POINT;
+use lectern_proto::v1::{Answer, ItemContent, ItemPool, QuizEntry, QuizSettings};
 
 use crate::fixture::{cs101, on};
-use crate::requests::quizzes::fixture::{Exam, LIMIT_MS, add_items, chosen, item, settings, single, typed};
-use crate::store::memory::MemoryStore;
+use crate::requests::quizzes::fixture::{Exam, LIMIT_MS, add_items, chosen, draw, item, settings, single, typed};
 use crate::store::overlay::Overlay;
-use crate::store::{Rows, Store, StoreResult};
-use crate::testing::token;
 
 use super::*;
 
@@ -116,46 +106,45 @@ fn questions_from_pool_are_random_and_distinct() {
     assert_eq!(draws.len(), 2, "ada and bob draw different questions");
 }
 
-/// A store wrapper that counts the question rows returned by range scans.
-struct CountingStore<'a> {
-    store: &'a MemoryStore,
-    items_read: Cell<usize>,
-}
-
-impl Store for CountingStore<'_> {
-    fn value(&self, table: Table, key: &[u8]) -> StoreResult<Option<Vec<u8>>> {
-        self.store.value(table, key)
-    }
-
-    fn range(&self, table: Table, from: &[u8], to: Option<&[u8]>, order: Order, limit: usize) -> StoreResult<Rows> {
-        let rows = self.store.range(table, from, to, order, limit)?;
-        if table == Table::Items {
-            self.items_read.set(self.items_read.get() + rows.len());
-        }
-        Ok(rows)
-    }
-}
-
 #[test]
 fn question_bank_is_scanned_once_for_multiple_pools() {
-    let mut exam = Exam::new();
-    let pool = ItemPool { draw: 1, topic: "loops".into(), ..ItemPool::default() };
-    let entry = QuizEntry { pool: Some(pool), points: POINT, ..QuizEntry::default() };
-    exam.set(settings(vec![entry; 4])).unwrap();
-    let world = &mut exam.class.world;
-    let request = v1::StartQuizAttemptRequest { ..on("q1") };
-    let command = Command {
-        version: 1,
-        stamped_at_ms: world.now_ms,
-        token_id: token("ada"),
-        id_seed: world.id(),
-        body: Some(Body::StartQuizAttempt(request)),
-        ..Command::default()
+    let rows_of_start = |questions: usize| {
+        let mut exam = Exam::new();
+        exam.set(settings(vec![draw(1, "loops"); 4])).unwrap();
+        add_items(&mut exam.class, vec![item(ItemKind::Choice); questions]).unwrap();
+
+        exam.class.world.store.probe.take();
+        exam.start("ada").unwrap();
+        exam.class.world.store.probe.take().rows_read
     };
-    let store = CountingStore { store: &world.store, items_read: Cell::new(0) };
-    let begun = crate::apply(world.index + 1, 1, &command.encode_to_vec(), &mut Overlay::new(&store)).unwrap();
-    assert!(matches!(begun.outcome.result, Some(outcome::Result::Response(_))), "{:?}", begun.outcome);
-    assert_eq!(store.items_read.get(), 5);
+    assert_eq!(rows_of_start(101) - rows_of_start(1), 100);
+}
+
+/// A node remembers the pools for the whole hall. An earlier command of the same batch isn't stored yet.
+#[test]
+fn draw_follows_changes_to_the_bank() {
+    for is_stored in [true, false] {
+        let mut exam = Exam::new();
+        exam.set(settings(vec![draw(5, "loops")])).unwrap();
+        exam.start("ada").unwrap();
+
+        let archive = v1::ArchiveItemRequest { number: 1, archived: true, ..cs101() };
+        let mut later = exam.class.world.clone();
+        later.send("tom", archive.clone()).unwrap();
+        let key = tables::Items.key((exam.class.course_id(), 1));
+        let archived = later.store.value(Table::Items, &key).unwrap().unwrap();
+        if is_stored {
+            exam.class.send("tom", archive).unwrap();
+        }
+
+        let mut batch = Overlay::new(&exam.class.world.store);
+        if !is_stored {
+            batch.put(Table::Items, key, archived);
+            batch.keep();
+        }
+        let pools = Pools::of(batch.reader_of(Table::Items), exam.class.course_id(), &[draw(5, "loops")]).unwrap();
+        assert_eq!(pools.0, [[2, 3, 4, 5]]);
+    }
 }
 
 #[test]

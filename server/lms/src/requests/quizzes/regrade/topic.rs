@@ -28,7 +28,7 @@ pub(super) fn questions(
             || !quiz::regrades_of(quiz, item.number).is_empty()
     };
 
-    let mut items = quiz::Bank::new(store, course.id()).all()?.to_vec();
+    let mut items = bank::all(store, course.id())?;
     items.retain(|item| bank::matches_filter(item, topic, 0) && is_in_quiz(item));
     if items.is_empty() {
         return refuse(because::no_topic_to_regrade(&topic));

@@ -33,7 +33,8 @@ struct Draw {
 impl Draws {
     pub(super) fn read(store: &dyn Store, assignment: &AssignmentRecord) -> Result<Self> {
         let settings = quiz::read(store, assignment)?.and_then(|quiz| quiz.settings).unwrap_or_default();
-        let mut question_bank = quiz::Bank::new(store, assignment.course_id());
+        let has_pools = settings.entries.iter().any(|entry| entry.pool.is_some());
+        let question_bank = if has_pools { bank::all(store, assignment.course_id())? } else { Vec::new() };
 
         let mut singles = BTreeSet::new();
         let mut draws = Vec::new();
@@ -42,7 +43,7 @@ impl Draws {
                 singles.insert(entry.item);
                 continue;
             };
-            let in_pool = question_bank.all()?.iter().filter(|item| bank::is_in_pool(item, &pool));
+            let in_pool = question_bank.iter().filter(|item| bank::is_in_pool(item, &pool));
             let items = in_pool.map(|item| item.number).collect();
             draws.push(Draw { entry: position, pool, items, tally: Tally::default() });
         }

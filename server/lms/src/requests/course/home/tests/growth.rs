@@ -16,9 +16,9 @@ fn home(class: &mut Class) -> v1::GetHomeResponse {
 }
 
 fn rows_of_home(class: &Class, who: &str) -> usize {
-    class.world.store.probe.take_rows();
+    class.world.store.probe.take();
     class.view_of(who).home().unwrap();
-    class.world.store.probe.take_rows()
+    class.world.store.probe.take().rows()
 }
 
 fn play_week(class: &mut Class, week: u64) {

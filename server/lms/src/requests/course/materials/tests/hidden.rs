@@ -68,12 +68,12 @@ fn downloading_all_pictures_is_linear() {
 
         // A mirror lists first. That also fills the cache of parsed pages, which all tests share.
         class.view_of("ada").materials().unwrap();
-        class.world.store.probe.take_rows();
+        class.world.store.probe.take();
         for file_id in &file_ids {
             class.world.now_ms += 1;
             class.world.query("ada", |view| files::open_download(view, file_id)).unwrap();
         }
-        class.world.store.probe.take_rows()
+        class.world.store.probe.take().rows()
     };
     let [few, many] = [5, 20].map(rows_read);
     assert!(many <= 5 * few, "{few} rows for 5 pictures, and {many} for 20");
