@@ -21,10 +21,8 @@ use crate::rules::quizzes::closing;
 use crate::rules::rubrics::rescoring;
 use crate::rules::schedule::{self, LOW_PRIORITY};
 use crate::rules::{deadline_sweep, stored_files};
+use crate::store::decode;
 use crate::store::prelude::*;
-use crate::store::refusal::Result;
-use crate::store::tables::{self, Table};
-use crate::store::{Order, Store, StoreExt, StoreResult, decode};
 
 /// The maximum number of entries and chunks handled by one `Advance`. With this limit, applying an `Advance` only takes
 /// milliseconds, however large the backlog is.

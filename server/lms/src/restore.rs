@@ -21,8 +21,7 @@ use crate::store::lookup::{self, CLUSTER_KEY};
 use crate::store::overlay::Overlay;
 use crate::store::phrases::audit_messages;
 use crate::store::prelude::*;
-use crate::store::tables::{self, Table};
-use crate::store::{Order, Store, StoreError, StoreExt, decode, encode, phrases};
+use crate::store::{StoreError, decode, encode, phrases};
 
 /// The parameters of a restore.
 #[derive(Clone, Copy, Debug)]

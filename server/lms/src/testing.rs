@@ -17,7 +17,7 @@ use crate::store::memory::MemoryStore;
 use crate::store::overlay::{Change, Overlay};
 use crate::store::prelude::*;
 use crate::store::tables::{Key, Keyed};
-use crate::store::{StoreExt, encode, limits, lookup, phrases, refusal, tables};
+use crate::store::{encode, limits, lookup, phrases, refusal};
 
 /// An in-memory state machine with a clock and a log index that tests control.
 #[derive(Clone)]

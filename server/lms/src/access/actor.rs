@@ -8,10 +8,9 @@ use lectern_proto::v1::{AccountRights, CourseState, EnrollmentState, EnrollmentT
 use crate::access::delegation::Delegation;
 use crate::access::enrollment;
 use crate::access::gate::Guest;
-use crate::store::phrases::because;
+use crate::store::lookup;
 use crate::store::prelude::*;
-use crate::store::refusal::{Failure, Reason, Result, refuse};
-use crate::store::{Store, StoreExt, lookup, tables};
+use crate::store::refusal::{Failure, Reason};
 
 /// The caller of a command or query.
 #[derive(Clone, Debug, PartialEq)]

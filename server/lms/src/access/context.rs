@@ -8,13 +8,12 @@ use prost::Message;
 
 use crate::access::actor::{Actor, CourseAccess, Role};
 use crate::access::read_recorder::ReadRecorder;
+use crate::store::encode;
 use crate::store::ids::IdSource;
 use crate::store::keys::Parts as _;
 use crate::store::overlay::Overlay;
 use crate::store::prelude::*;
-use crate::store::refusal::Result;
 use crate::store::tables::{Holds, Keyed, Prefix};
-use crate::store::{Store, StoreExt, StoreResult, encode};
 
 /// The log position and time at which a command is applied.
 #[derive(Clone, Debug, PartialEq, Eq)]

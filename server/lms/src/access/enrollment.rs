@@ -7,10 +7,10 @@ use lectern_proto::v1::{self, EnrollmentState, EnrollmentType};
 
 use crate::access::actor::CourseAccess;
 use crate::access::context::View;
-use crate::store::phrases::{because, names};
+use crate::store::phrases::names;
 use crate::store::prelude::*;
-use crate::store::refusal::{Failure, Result, refuse};
-use crate::store::{Order, Store, StoreError, StoreExt, StoreResult, limits, lookup, tables};
+use crate::store::refusal::Failure;
+use crate::store::{limits, lookup};
 
 /// Returns true if this is an active or invited student. Students who have never signed in are included, because they
 /// may submit on paper.
@@ -58,21 +58,17 @@ pub(crate) fn leaves_or_returns(before: &EnrollmentRecord, after: &EnrollmentRec
 }
 
 /// Returns a user's enrolment in a course, regardless of its state.
-pub fn find(
-    store: &dyn Store,
-    course_id: &CourseId,
-    user_id: &UserId,
-) -> std::result::Result<Option<EnrollmentRecord>, StoreError> {
+pub fn find(store: &dyn Store, course_id: &CourseId, user_id: &UserId) -> StoreResult<Option<EnrollmentRecord>> {
     store.get(tables::Enrollments, (course_id, user_id))
 }
 
 /// Returns all enrolments in a course, regardless of state, ordered by user id.
-pub fn of_course(store: &dyn Store, course_id: &CourseId) -> std::result::Result<Vec<EnrollmentRecord>, StoreError> {
+pub fn of_course(store: &dyn Store, course_id: &CourseId) -> StoreResult<Vec<EnrollmentRecord>> {
     store.scan(tables::Enrollments, course_id, usize::MAX)
 }
 
 /// Returns all of a user's enrolments, regardless of state, ordered by course id.
-pub fn of_user(store: &dyn Store, user_id: &UserId) -> std::result::Result<Vec<EnrollmentRecord>, StoreError> {
+pub fn of_user(store: &dyn Store, user_id: &UserId) -> StoreResult<Vec<EnrollmentRecord>> {
     let rows = store.prefix(tables::EnrollmentsByUser, user_id, None, Order::Ascending, usize::MAX)?;
     let mut enrollments = Vec::with_capacity(rows.len());
     for (key, _) in rows {
@@ -83,11 +79,7 @@ pub fn of_user(store: &dyn Store, user_id: &UserId) -> std::result::Result<Vec<E
 }
 
 /// Returns the ids of the `limit` newest courses that the user is or was enrolled in, ordered oldest first.
-pub(crate) fn courses_of(
-    store: &dyn Store,
-    user_id: &UserId,
-    limit: usize,
-) -> std::result::Result<Vec<CourseIdBuf>, StoreError> {
+pub(crate) fn courses_of(store: &dyn Store, user_id: &UserId, limit: usize) -> StoreResult<Vec<CourseIdBuf>> {
     let rows = store.prefix(tables::EnrollmentsByUser, user_id, None, Order::Descending, limit)?;
     let ids = rows.into_iter().map(|(key, _)| tables::EnrollmentsByUser.parts(&key).1.to_owned());
     let mut courses: Vec<_> = ids.collect();

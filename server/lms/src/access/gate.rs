@@ -12,10 +12,7 @@ use lectern_proto::v1::EnrollmentType;
 
 use crate::access::actor::Actor;
 use crate::access::enrollment;
-use crate::store::phrases::because;
 use crate::store::prelude::*;
-use crate::store::refusal::{Result, refuse};
-use crate::store::{Store, StoreResult};
 
 /// The restrictions on a session that was signed in through an ssh gate.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -4,8 +4,8 @@ use lectern_proto::v1::{CourseState, EnrollmentType, EventKind};
 
 use crate::access::context::{Audience, Event};
 use crate::access::{cases, enrollment, sections};
+use crate::store::StoreError;
 use crate::store::prelude::*;
-use crate::store::{Store, StoreError, StoreExt, tables};
 
 /// A group of watchers. Topics rule out most events without reading the state, and [`may_see`] decides on the others.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -134,7 +134,6 @@ mod tests {
 
     use super::*;
     use crate::fixture::Class;
-    use crate::store::tables::Table;
 
     fn event(class: &Class, kind: EventKind, audience: Audience) -> Event {
         Event { index: 9, kind, course_id: class.course_id.clone(), id: "x".into(), at_ms: 0, audience }

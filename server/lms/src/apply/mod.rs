@@ -65,22 +65,12 @@ pub enum ApplyError {
 /// Applies the command in the log entry at `index` and `term`, leaving its changes in `store`.
 ///
 /// This is deterministic: applying the same entries to the same tables gives the same changes on every node.
-pub fn apply(
-    index: u64,
-    term: u64,
-    command: &[u8],
-    store: &mut Overlay<'_>,
-) -> std::result::Result<Applied, ApplyError> {
+pub fn apply(index: u64, term: u64, command: &[u8], store: &mut Overlay<'_>) -> Result<Applied, ApplyError> {
     apply_buffer(index, term, command, store)
 }
 
 /// Like [`apply`], for any buffer. If the buffer is a `Bytes`, file chunks are decoded without being copied.
-pub fn apply_buffer(
-    index: u64,
-    term: u64,
-    command: impl Buf,
-    store: &mut Overlay<'_>,
-) -> std::result::Result<Applied, ApplyError> {
+pub fn apply_buffer(index: u64, term: u64, command: impl Buf, store: &mut Overlay<'_>) -> Result<Applied, ApplyError> {
     let command =
         Command::decode(command).map_err(|problem| ApplyError::Undecodable { index, problem: problem.to_string() })?;
     apply_decoded(index, term, &command, store)
@@ -91,7 +81,7 @@ pub(crate) fn apply_decoded(
     term: u64,
     command: &Command,
     store: &mut Overlay<'_>,
-) -> std::result::Result<Applied, ApplyError> {
+) -> Result<Applied, ApplyError> {
     let (Some(body), COMMAND_VERSION) = (&command.body, command.version) else {
         return Err(ApplyError::UnknownCommand { index, version: command.version });
     };

@@ -16,7 +16,7 @@ fn advance(stamped_at_ms: i64) -> Command {
 }
 
 /// Applies an encoded command to `store` and commits the changes.
-fn run(store: &mut MemoryStore, bytes: &[u8]) -> std::result::Result<Applied, ApplyError> {
+fn run(store: &mut MemoryStore, bytes: &[u8]) -> Result<Applied, ApplyError> {
     let mut overlay = Overlay::new(store);
     let applied = apply(2, 1, bytes, &mut overlay)?;
     let changes = overlay.into_changes();

@@ -7,8 +7,8 @@ use lectern_proto::internal::v1::{AbsenceRecord, AssignmentRecord, EnrollmentRec
 
 use crate::access::enrollment;
 use crate::records::{account, dates};
+use crate::store::lookup;
 use crate::store::prelude::*;
-use crate::store::{Store, StoreExt, StoreResult, lookup, tables};
 
 /// The number of absences that an enrolment keeps. Older ones are merged.
 const KEPT: usize = 16;

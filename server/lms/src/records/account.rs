@@ -4,11 +4,10 @@ use lectern_proto::internal::v1::{EnrollmentRecord, UserRecord, Words};
 use lectern_proto::v1::{AccountRights, EnrollmentState, EnrollmentType, User, UserState};
 
 use crate::access::enrollment;
-use crate::store::phrases::{because, names};
+use crate::store::phrases::names;
 use crate::store::prelude::*;
-use crate::store::refusal::{Result, refuse};
 use crate::store::tables::{Key, Keyed};
-use crate::store::{Store, StoreError, StoreExt, limits, lookup, tables, validate};
+use crate::store::{limits, lookup, validate};
 
 /// Looks up an account by username or id. Refuses if it doesn't exist.
 pub(crate) fn existing(store: &dyn Store, name_or_id: &str) -> Result<UserRecord> {
@@ -17,17 +16,17 @@ pub(crate) fn existing(store: &dyn Store, name_or_id: &str) -> Result<UserRecord
 }
 
 /// Looks up an account by username, ignoring case. Doesn't accept user ids.
-pub(crate) fn by_username(store: &dyn Store, username: &str) -> std::result::Result<Option<UserRecord>, StoreError> {
+pub(crate) fn by_username(store: &dyn Store, username: &str) -> StoreResult<Option<UserRecord>> {
     by_index(store, tables::UsersByName, &username.to_lowercase())
 }
 
 /// Looks up an account by its student information system (SIS) id.
-pub(crate) fn by_sis_id(store: &dyn Store, sis_user_id: &str) -> std::result::Result<Option<UserRecord>, StoreError> {
+pub(crate) fn by_sis_id(store: &dyn Store, sis_user_id: &str) -> StoreResult<Option<UserRecord>> {
     by_index(store, tables::UsersBySis, sis_user_id)
 }
 
 /// Returns true if the account has account-wide rights, or is an instructor or TA of any course.
-pub(crate) fn is_staff(store: &dyn Store, user: &User) -> std::result::Result<bool, StoreError> {
+pub(crate) fn is_staff(store: &dyn Store, user: &User) -> StoreResult<bool> {
     let teaches = |enrollment: &EnrollmentRecord| {
         enrollment.r#type() != EnrollmentType::Student && enrollment.state() != EnrollmentState::Deleted
     };
@@ -35,11 +34,7 @@ pub(crate) fn is_staff(store: &dyn Store, user: &User) -> std::result::Result<bo
         || enrollment::of_user(store, user.id())?.iter().any(teaches))
 }
 
-fn by_index<T: Keyed>(
-    store: &dyn Store,
-    index: T,
-    name: Key<'_, T>,
-) -> std::result::Result<Option<UserRecord>, StoreError> {
+fn by_index<T: Keyed>(store: &dyn Store, index: T, name: Key<'_, T>) -> StoreResult<Option<UserRecord>> {
     let Some(user_id) = store.get_raw(index, name)? else { return Ok(None) };
     store.get(tables::Users, UserId::decode(&user_id))
 }

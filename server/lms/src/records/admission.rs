@@ -8,10 +8,7 @@ use lectern_proto::v1::{Admission, ConditionState};
 
 use crate::records::course_totals::Ledger;
 use crate::records::{extension, grade, timed};
-use crate::store::Store;
-use crate::store::phrases::because;
 use crate::store::prelude::*;
-use crate::store::refusal::{Result, refuse};
 
 /// Returns an assignment's prerequisite, or an empty string if it has none.
 pub(crate) fn prerequisite(assignment: &AssignmentRecord) -> &str {

@@ -8,10 +8,8 @@ use lectern_proto::v1::SubmissionType;
 use crate::access::actor::CourseAccess;
 use crate::access::context::View;
 use crate::records::{assignment_counts, audience, dates};
-use crate::store::phrases::because;
 use crate::store::prelude::*;
-use crate::store::refusal::Result;
-use crate::store::{Store, StoreExt, StoreResult, limits, lookup, paging, tables};
+use crate::store::{limits, lookup, paging};
 
 /// The maximum number of assignments per course that lists and totals include.
 pub(crate) const MAX_ASSIGNMENTS: usize = 1_000;

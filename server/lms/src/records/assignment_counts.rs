@@ -3,7 +3,6 @@
 use lectern_proto::internal::v1::AssignmentCountsRecord;
 
 use crate::store::prelude::*;
-use crate::store::{Store, StoreExt, StoreResult, tables};
 
 /// Returns an assignment's counts, or zeros if none are stored.
 pub fn of(store: &dyn Store, assignment_id: &AssignmentId) -> StoreResult<AssignmentCountsRecord> {

@@ -22,8 +22,6 @@ use crate::records::outline::StoredOutline;
 use crate::records::quizzes::quiz;
 use crate::records::{anonymous, audience, dates, final_grade, lateness, make_ups, submission};
 use crate::store::prelude::*;
-use crate::store::refusal::Result;
-use crate::store::{Store, StoreExt, StoreResult, tables};
 
 /// The inputs to a course's grade calculation: its assignments, groups and grading policy.
 pub(crate) struct Ledger {

@@ -12,8 +12,6 @@ use crate::records::checks::{check, checker, has_ended, of_attempt, total};
 use crate::records::quizzes::quiz;
 use crate::records::{anonymous, assignment, earn_back, grade, submission};
 use crate::store::prelude::*;
-use crate::store::refusal::Result;
-use crate::store::{StoreExt, tables};
 
 /// One assignment result weighs as much as this many answers to questions. A mastery level is reported once a
 /// student's results and answers together have this weight, or a round of practice has ended.

@@ -12,7 +12,6 @@ use crate::records::assignment::points_possible;
 use crate::records::origin::Origin;
 use crate::records::quizzes::quiz;
 use crate::store::prelude::*;
-use crate::store::{Store, StoreExt, StoreResult, tables};
 
 pub(crate) fn read(store: &dyn Store, assignment: &AssignmentRecord) -> StoreResult<CurvesRecord> {
     Ok(store.get(tables::Curves, (assignment.course_id(), assignment.id()))?.unwrap_or_default())

@@ -9,9 +9,8 @@ use lectern_proto::v1::{OverriddenDate, OverrideSettings};
 use crate::access::sections;
 use crate::records::quizzes::{attempt, quiz};
 use crate::records::{absence, audience, dates, team_dates};
+use crate::store::paging;
 use crate::store::prelude::*;
-use crate::store::refusal::Result;
-use crate::store::{Store, StoreExt, StoreResult, paging, tables};
 
 /// Returns the extension that applies to a student. The result combines the student's own extension, the extensions of
 /// the student's sections and teammates, and the student's course-wide extra time for quizzes.

@@ -14,7 +14,6 @@ use crate::records::gradebook_rows::{Cell, Row};
 use crate::records::quizzes::{attempt, time};
 use crate::records::{anonymous, dates, earn_back, effective_attempt, late_rules, late_terms, lateness, team_dates};
 use crate::store::prelude::*;
-use crate::store::refusal::Result;
 
 /// Prices a student's work on the assignments at `indexes` in the ledger. Overdue work counts as if it were submitted
 /// now, in that order.

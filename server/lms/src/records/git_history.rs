@@ -8,7 +8,6 @@ use lectern_proto::v1;
 
 use crate::records::{file, submission, team};
 use crate::store::prelude::*;
-use crate::store::{Order, Store, StoreExt, StoreResult, tables};
 
 /// The maximum length of a chain of git packs. Each pack builds on the earlier ones, so restoring a commit needs them
 /// all.

@@ -11,10 +11,9 @@ use crate::records::course_totals::Ledger;
 use crate::records::origin::Origin;
 use crate::records::quizzes::{attempt, quiz};
 use crate::records::{anonymous, audience, dates, earn_back, effective_attempt, extension, file, marking, submission};
-use crate::store::phrases::{Value, audit_messages, because};
+use crate::store::phrases::{Value, audit_messages};
 use crate::store::prelude::*;
-use crate::store::refusal::{Result, refuse};
-use crate::store::{Store, StoreExt, StoreResult, limits, lookup, tables, validate};
+use crate::store::{limits, lookup, validate};
 
 /// Returns a student's grade, whether or not it is posted.
 pub(crate) fn grade(store: &dyn Store, assignment_id: &AssignmentId, user_id: &UserId) -> Result<Option<GradeRecord>> {

@@ -3,10 +3,8 @@
 use lectern_proto::internal::v1::AssignmentRecord;
 use lectern_proto::v1::AssignmentGroup;
 
-use crate::store::phrases::because;
+use crate::store::limits;
 use crate::store::prelude::*;
-use crate::store::refusal::{Result, refuse};
-use crate::store::{Store, StoreExt, StoreResult, limits, tables};
 
 /// Returns a course's assignment groups, oldest first.
 pub(crate) fn list(store: &dyn Store, course_id: &CourseId) -> StoreResult<Vec<AssignmentGroup>> {

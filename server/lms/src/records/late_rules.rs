@@ -7,7 +7,6 @@ use lectern_proto::v1::{GradingPolicy, LateRule};
 
 use crate::records::{policy, time_zone};
 use crate::store::prelude::*;
-use crate::store::{Store, StoreExt, StoreResult, tables};
 
 /// Returns a course's calendar. This parses the time zone, so reuse the result for several assignments.
 pub(crate) fn calendar(course: &CourseRecord, policy: &GradingPolicy) -> Calendar {

@@ -9,10 +9,8 @@ use lectern_grading::{earn_back, late_text};
 use lectern_proto::v1::{AssignmentSettings, DaysOff, DeductionBasis, GradingPolicy, LateRule, LateStep};
 
 use crate::records::{allowances, group, policy};
-use crate::store::phrases::because;
 use crate::store::prelude::*;
-use crate::store::refusal::{Result, refuse};
-use crate::store::{Store, validate};
+use crate::store::validate;
 
 /// 100 %, in hundredths of a percent.
 const HUNDRED_PERCENT: u32 = 10_000;

@@ -8,10 +8,8 @@ use lectern_proto::v1::{self, LatePayer, LateRule};
 use crate::access::enrollment;
 use crate::records::allowances::Book;
 use crate::records::{dates, policy, team};
-use crate::store::phrases::because;
+use crate::store::lookup;
 use crate::store::prelude::*;
-use crate::store::refusal::{Result, refuse};
-use crate::store::{Store, StoreResult, lookup};
 
 /// Returns `user_id`, followed by the ids of their teammates who are still students in the course.
 pub(crate) fn submitters(

@@ -4,8 +4,8 @@ use std::collections::BTreeSet;
 
 use lectern_proto::v1::ExtensionState;
 
+use crate::store::limits;
 use crate::store::prelude::*;
-use crate::store::{Order, Store, StoreExt, StoreResult, limits, tables};
 
 /// Returns the ids of the assignments for which a student has a pending late-work request.
 pub(crate) fn pending_assignment_ids(

@@ -7,8 +7,7 @@ use crate::access::actor::CourseAccess;
 use crate::access::context::View;
 use crate::records::{assignment, grade, team};
 use crate::store::prelude::*;
-use crate::store::refusal::Result;
-use crate::store::{Order, Store, StoreExt, StoreResult, limits, lookup, tables};
+use crate::store::{limits, lookup};
 
 /// Returns the user under whom an attempt's comments are stored. Comments on a team submission are stored once, under
 /// the member with the lowest user id.

@@ -4,7 +4,6 @@ use lectern_proto::internal::v1::{MailPersonRecord, UserRecord};
 use lectern_proto::v1::{MailKind, User, UserState};
 
 use crate::store::prelude::*;
-use crate::store::{Store, StoreExt, StoreResult, tables};
 
 /// The key of the only record in [`tables::Mailing`].
 pub(crate) const MAILING: &str = "mailing";

@@ -6,9 +6,8 @@ use lectern_proto::v1::{self, Criterion};
 use crate::records::origin::Origin;
 use crate::records::quizzes::written;
 use crate::records::{curves, earn_back, rubric};
+use crate::store::lookup;
 use crate::store::prelude::*;
-use crate::store::refusal::Result;
-use crate::store::{Store, StoreExt, StoreResult, lookup, tables};
 
 /// Returns a marking without any marks. If the attempt already has a non-automatic grade, the marking gets that grade's
 /// feedback and late waiver.

@@ -8,9 +8,8 @@ use lectern_proto::v1::{AssignmentGroup, GradingPolicy};
 
 use crate::records::assignment::{self, MAX_ASSIGNMENTS};
 use crate::records::{admission, group, policy};
+use crate::store::paging;
 use crate::store::prelude::*;
-use crate::store::refusal::Result;
-use crate::store::{Store, paging, tables};
 
 /// The records behind an [`Outline`].
 #[derive(Clone)]

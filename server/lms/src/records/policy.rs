@@ -3,7 +3,6 @@
 use lectern_proto::internal::v1::GradingPolicyRecord;
 
 use crate::store::prelude::*;
-use crate::store::{Store, StoreExt, StoreResult, tables};
 
 /// Returns a course's grading policy, or the default policy if none was set.
 pub(crate) fn read(store: &dyn Store, course_id: &CourseId) -> StoreResult<GradingPolicyRecord> {

@@ -6,7 +6,6 @@ use lectern_proto::v1::{CourseTotal, PostedGrade};
 use crate::records::course_totals::Ledger;
 use crate::records::gradebook_rows::Row;
 use crate::store::prelude::*;
-use crate::store::{Store, StoreResult};
 
 /// Adds the student's figure to the staff's `total`, if unposted scores make the two differ.
 pub(crate) fn add(

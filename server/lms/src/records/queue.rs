@@ -11,8 +11,6 @@ use crate::records::{anonymous, assignment, submission, team};
 use crate::store::hex::to_hex;
 use crate::store::paging::{self, PAGE_BYTES, PageRequest};
 use crate::store::prelude::*;
-use crate::store::refusal::Result;
-use crate::store::{Order, StoreExt, tables};
 
 /// Returns a page of an assignment's grading queue, and the next page token.
 pub(crate) fn of_assignment(

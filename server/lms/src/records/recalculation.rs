@@ -4,9 +4,8 @@ use lectern_proto::internal::v1::ScheduleRecord;
 use lectern_proto::internal::v1::schedule_record::What;
 
 use crate::records::checks;
+use crate::store::decode;
 use crate::store::prelude::*;
-use crate::store::tables::{self, Table};
-use crate::store::{Order, Store, StoreExt, StoreResult, decode};
 
 /// The maximum number of scheduled jobs to scan. Only an overloaded cluster has this many jobs due at once.
 const MAX_JOBS: usize = 5_000;

@@ -8,9 +8,7 @@ use crate::records::admission::Admissions;
 use crate::records::gradebook_rows::Row;
 use crate::records::quizzes::attempt;
 use crate::records::{dates, grade, late_work};
-use crate::store::Store;
 use crate::store::prelude::*;
-use crate::store::refusal::Result;
 
 /// Returns when a member was last reminded. Returns `None` if they couldn't submit then, or no longer need to.
 pub(crate) fn latest_at_ms(

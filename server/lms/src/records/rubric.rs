@@ -7,10 +7,7 @@ use lectern_proto::v1::{self, AssignmentSettings, SubmissionType};
 use crate::access::actor::CourseAccess;
 use crate::access::context::View;
 use crate::records::assignment::{self, points_possible};
-use crate::store::phrases::because;
 use crate::store::prelude::*;
-use crate::store::refusal::{Result, refuse};
-use crate::store::{Store, StoreExt, StoreResult, tables};
 
 /// Returns an assignment's rubric, or `None` if it has none or the assignment hasn't opened for the caller yet.
 pub(crate) fn of_assignment(

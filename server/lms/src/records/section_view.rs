@@ -7,9 +7,8 @@ use lectern_proto::internal::v1::{AssignmentCountsRecord, AssignmentRecord, Mate
 use crate::access::actor::CourseAccess;
 use crate::access::enrollment;
 use crate::records::gradebook_rows::Row;
+use crate::store::paging;
 use crate::store::prelude::*;
-use crate::store::refusal::Result;
-use crate::store::{Store, StoreExt, StoreResult, paging, tables};
 
 /// The students that a section-limited TA can see, with counts of their work.
 pub(crate) struct SectionView {

@@ -15,7 +15,6 @@ use lectern_proto::v1::{self, SubmissionType};
 use crate::records::assignment_settings::accepts_type;
 use crate::records::{file, team};
 use crate::store::prelude::*;
-use crate::store::{Order, Store, StoreExt, StoreResult, tables};
 
 /// The maximum number of old versions of its starter files that an assignment keeps.
 pub(crate) const MAX_REPLACED: usize = 30;

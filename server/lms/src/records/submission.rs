@@ -18,10 +18,8 @@ use crate::records::{
     anonymous, assigned_grader, attempt_lock, audience, dates, earn_back, grade, lateness, line_comments, marking,
     team, upload,
 };
-use crate::store::phrases::because;
 use crate::store::prelude::*;
-use crate::store::refusal::Result;
-use crate::store::{Order, Store, StoreExt, StoreResult, limits, lookup, paging, tables};
+use crate::store::{limits, lookup, paging};
 
 /// Returns a student's latest attempt.
 pub fn latest(

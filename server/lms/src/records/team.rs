@@ -11,10 +11,9 @@ use crate::access::actor::CourseAccess;
 use crate::access::context::View;
 use crate::access::enrollment;
 use crate::records::{absence, anonymous, effective_attempt, grade, submission};
-use crate::store::phrases::{Value, because, names};
+use crate::store::phrases::{Value, names};
 use crate::store::prelude::*;
-use crate::store::refusal::{Result, refuse};
-use crate::store::{Order, Store, StoreExt, StoreResult, limits, lookup, tables};
+use crate::store::{limits, lookup};
 
 /// Returns a course's team sets, oldest first.
 pub(crate) fn sets(store: &dyn Store, course_id: &CourseId) -> StoreResult<Vec<TeamSetRecord>> {

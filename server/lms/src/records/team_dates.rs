@@ -7,7 +7,6 @@ use crate::records::dates::{self, EffectiveDates};
 use crate::records::extension;
 use crate::records::team::{self, member_ids, team_for_assignment};
 use crate::store::prelude::*;
-use crate::store::{Store, StoreResult};
 
 /// A student's dates with and without their team members' extensions.
 ///

@@ -3,9 +3,9 @@
 use lectern_proto::internal::v1::{AssignmentRecord, CourseRecord, TimeRequestRecord};
 use lectern_proto::v1;
 
+use crate::store::lookup;
 use crate::store::prelude::*;
 use crate::store::tables::Key;
-use crate::store::{Store, StoreExt, StoreResult, lookup, tables};
 
 /// Returns the key of a student's extension request in both `TimeRequests` and `PendingTimeRequests`.
 pub(crate) fn key<'a>(assignment: &'a AssignmentRecord, user_id: &'a UserId) -> Key<'a, tables::TimeRequests> {

@@ -11,7 +11,6 @@ use crate::records::dates::EffectiveDates;
 use crate::records::extension;
 use crate::records::quizzes::{attempt, time};
 use crate::store::prelude::*;
-use crate::store::{Store, StoreResult};
 
 /// Returns true if the assignment has a time limit. It is false for every quiz.
 pub(crate) fn is_timed(assignment: &AssignmentRecord) -> bool {

@@ -8,8 +8,8 @@ use crate::access::context::{Audience, Tx};
 use crate::records::anonymous::{self, BATCH, SHORT_TRIES};
 use crate::records::submission;
 use crate::rules::{audit, schedule};
+use crate::store::phrases;
 use crate::store::prelude::*;
-use crate::store::{Order, StoreExt, StoreResult, phrases, tables};
 
 /// Assigns an anonymous number to a submitter who doesn't have one yet. Does nothing unless the assignment is graded
 /// anonymously.

@@ -13,8 +13,6 @@ use crate::rules::checks::scores;
 use crate::rules::rubrics::score;
 use crate::rules::settle::{self, Cause};
 use crate::store::prelude::*;
-use crate::store::refusal::Result;
-use crate::store::{Store, StoreExt, tables};
 
 /// Returns the raw score that the rubric, the tests or the quiz give the graded attempt. An average of attempts has none.
 pub(crate) fn raw_score(store: &dyn Store, assignment: &AssignmentRecord, grade: &GradeRecord) -> Result<Option<i64>> {

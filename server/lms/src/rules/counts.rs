@@ -16,8 +16,6 @@ use crate::records::gradebook_rows::{self, Row};
 use crate::records::{assignment, assignment_counts};
 use crate::rules::gradebook_cells;
 use crate::store::prelude::*;
-use crate::store::refusal::Result;
-use crate::store::{Store, StoreExt, StoreResult, tables};
 
 /// Counts a student's first submission for an assignment.
 pub(crate) fn first_attempt(tx: &mut Tx<'_, '_>, assignment_id: &AssignmentId) -> StoreResult<()> {

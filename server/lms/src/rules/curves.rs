@@ -12,10 +12,8 @@ use crate::records::assignment::points_possible;
 use crate::records::checks::checker;
 use crate::records::quizzes::quiz;
 use crate::records::{curves, grade};
-use crate::store::phrases::because;
 use crate::store::prelude::*;
-use crate::store::refusal::{Result, refuse};
-use crate::store::{Store, StoreResult, limits, paging, tables};
+use crate::store::{limits, paging};
 
 pub(crate) fn put(tx: &mut Tx<'_, '_>, assignment: &AssignmentRecord, record: &CurvesRecord) {
     let key = (assignment.course_id(), assignment.id());

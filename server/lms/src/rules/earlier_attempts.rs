@@ -15,7 +15,6 @@ use crate::rules::settle::Cause;
 use crate::rules::{calculated_score, counts, minimum, team_grades};
 use crate::store::phrases::audit_messages;
 use crate::store::prelude::*;
-use crate::store::refusal::Result;
 
 /// Returns the totals to store with a grade for `attempt` that replaces `before`.
 pub(crate) fn totals(before: &GradeRecord, attempt: u32) -> Vec<EarlierTotalRecord> {

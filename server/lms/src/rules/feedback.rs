@@ -12,7 +12,6 @@ use crate::rules::typed_score::TypedScore;
 use crate::rules::{grading, usage};
 use crate::store::phrases::Value;
 use crate::store::prelude::*;
-use crate::store::refusal::Result;
 
 /// Returns true if `request` repeats the stored score only because `SetGrade` can't send feedback without one.
 ///

@@ -20,8 +20,6 @@ use crate::records::{anonymous, final_grade, grade, policy};
 use crate::rules::settle::batches;
 use crate::rules::{formulas, schedule};
 use crate::store::prelude::*;
-use crate::store::refusal::Result;
-use crate::store::{Store, StoreExt, StoreResult, tables};
 
 /// The number of students in one batch.
 const BATCH: usize = 50;

@@ -6,7 +6,6 @@ use crate::access::context::Tx;
 use crate::records::gradebook_rows::{Cell, Row};
 use crate::rules::grade_review;
 use crate::store::prelude::*;
-use crate::store::{StoreResult, tables};
 
 /// Applies `update` to a student's gradebook cell for an assignment.
 pub(crate) fn change(

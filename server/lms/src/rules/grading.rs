@@ -15,7 +15,6 @@ use crate::rules::typed_score::{Meaning, TypedScore};
 use crate::rules::{anonymity, audit, counts, earlier_attempts, minimum, settle, usage, waiver};
 use crate::store::phrases::Value;
 use crate::store::prelude::*;
-use crate::store::refusal::Result;
 use crate::store::{limits, validate};
 
 /// Applies a `SetGrade` request to `student` only. Ignores the user named in the request, and doesn't grade teammates.

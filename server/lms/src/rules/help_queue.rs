@@ -22,7 +22,6 @@ use crate::records::help_queue::{self, LINGER_MS, Line, answers, work};
 use crate::rules::checks::public_runs;
 use crate::rules::schedule;
 use crate::store::prelude::*;
-use crate::store::{StoreExt, StoreResult, tables};
 
 /// How many of a ticket's changes can be undone.
 const MAX_CHANGES: usize = 5;

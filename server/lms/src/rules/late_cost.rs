@@ -14,10 +14,8 @@ use crate::records::dates::{self, EffectiveDates};
 use crate::records::late_terms::{payers, submitters};
 use crate::records::{late_rules, policy, team_dates, time_request};
 use crate::rules::{resubmissions, settle};
-use crate::store::phrases::because;
+use crate::store::lookup;
 use crate::store::prelude::*;
-use crate::store::refusal::{Result, refuse};
-use crate::store::{StoreResult, lookup};
 
 /// Corrects the units of the payers whose grade has a waiver, because a new attempt ends it.
 fn correct_units(

@@ -12,7 +12,6 @@ use lectern_proto::v1::EventKind;
 use crate::access::context::{Audience, Event, Tx};
 use crate::records::mail;
 use crate::store::prelude::*;
-use crate::store::{StoreExt, StoreResult, tables};
 
 /// Marks everything that the current command changed, if the cluster sends email.
 pub(crate) fn mark(tx: &mut Tx<'_, '_>) -> StoreResult<()> {

@@ -15,10 +15,9 @@ use crate::records::{curves, grade};
 use crate::rules::grading::Report;
 use crate::rules::settle::{self, Cause};
 use crate::rules::{calculated_score, counts};
+use crate::store::lookup;
 use crate::store::phrases::audit_messages;
 use crate::store::prelude::*;
-use crate::store::refusal::Result;
-use crate::store::{Store, lookup};
 
 /// Returns the minimum that regrading `before` to the raw score `granted` sets. Returns `None` if the new score is exact,
 /// because it is lower, corrects a typed score, or has no calculated score beneath it.

@@ -10,8 +10,6 @@ use crate::records::submission;
 use crate::rules::settle::Cause;
 use crate::rules::{anonymity, checks, counts, gradebook_cells, settle, what_counts};
 use crate::store::prelude::*;
-use crate::store::refusal::Result;
-use crate::store::{StoreExt, tables};
 
 /// A student's validated work: text, files or both.
 pub(crate) struct Work {

@@ -8,11 +8,9 @@ use crate::access::context::{Context, Tx, View};
 use crate::records::{anonymous, grade};
 use crate::rules::settle::batches::{self, Consent};
 use crate::store::ids::{self, IdSource};
+use crate::store::lookup;
 use crate::store::overlay::Overlay;
 use crate::store::prelude::*;
-use crate::store::refusal::Result;
-use crate::store::tables::{self, Table};
-use crate::store::{Order, Store, StoreExt, StoreResult, lookup};
 
 /// The log index of a previewed command, which is newer than every real entry.
 const INDEX: u64 = u64::MAX / 2;

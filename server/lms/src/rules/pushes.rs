@@ -10,10 +10,8 @@ use lectern_proto::v1::{FileDeclaration, GitPush};
 use crate::access::context::Tx;
 use crate::records::git_history;
 use crate::rules::usage;
-use crate::store::phrases::because;
+use crate::store::limits;
 use crate::store::prelude::*;
-use crate::store::refusal::{Result, refuse};
-use crate::store::{StoreExt, StoreResult, limits, tables};
 
 /// The file name under which every git pack is stored.
 const PACK_NAME: &str = "git-history.pack";

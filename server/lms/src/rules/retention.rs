@@ -13,7 +13,6 @@ use crate::rules::audit::{self, Entry};
 use crate::rules::{deletion, schedule};
 use crate::store::phrases::audit_messages;
 use crate::store::prelude::*;
-use crate::store::{Order, StoreExt, StoreResult, tables};
 
 /// The number of courses to reschedule per batch after the cluster-wide retention rule changes.
 const BATCH: usize = 100;

@@ -5,7 +5,6 @@ use lectern_proto::internal::v1::{ScheduleRecord, ScheduledRelease};
 
 use crate::access::context::Tx;
 use crate::store::prelude::*;
-use crate::store::tables;
 
 /// A special time for low-priority entries, which run only after all due entries.
 pub(crate) const LOW_PRIORITY: i64 = 0;

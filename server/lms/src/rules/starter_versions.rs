@@ -10,7 +10,6 @@ use crate::records::{assignment, starter};
 use crate::rules::stored_files;
 use crate::store::keys::time_value;
 use crate::store::prelude::*;
-use crate::store::{Store, StoreExt, StoreResult, tables};
 
 /// Updates the history of starter files when an assignment is edited. Saves the previous version if students could see
 /// it, and deletes files that no version uses any more. If `forget` is set, deletes all earlier versions instead.

@@ -16,11 +16,8 @@ use crate::access::context::Tx;
 use crate::records::file_tree::{chunk_count, merge};
 use crate::records::upload;
 use crate::rules::{schedule, usage};
-use crate::store::phrases::because;
+use crate::store::StoreError;
 use crate::store::prelude::*;
-use crate::store::refusal::{Result, refuse};
-use crate::store::tables::{self, Table};
-use crate::store::{Store, StoreError, StoreExt, StoreResult};
 
 /// Ends an upload session and turns it into stored files that belong to `used_by_id`.
 ///
@@ -157,7 +154,7 @@ fn check_digest(declaration: &FileDeclaration, chunks: &[(Vec<u8>, UploadChunkRe
         [(_, only)] => only.digest.clone(),
         _ => {
             let values = chunks.iter().map(|(_, chunk)| <[u8; 32]>::try_from(&*chunk.chaining_value));
-            let values: std::result::Result<Vec<_>, _> = values.collect();
+            let values: Result<Vec<_>, _> = values.collect();
             let values = values.map_err(|problem| StoreError::Damaged {
                 table: Table::UploadChunks,
                 problem: format!("a chaining value: {problem}"),

@@ -11,8 +11,6 @@ use crate::records::{curves, former_students, grade, team};
 use crate::rules::rubrics::marking;
 use crate::rules::settle::{self, Cause};
 use crate::store::prelude::*;
-use crate::store::refusal::Result;
-use crate::store::{Store, StoreResult};
 
 /// Returns true if this rule applies to a file's score that replaces `before`. A grade that a person made individual
 /// stays so.

@@ -13,7 +13,6 @@ use crate::rules::settle::Cause;
 use crate::rules::typed_score::{Meaning, TypedScore};
 use crate::rules::{feedback, grading, settle, waiver};
 use crate::store::prelude::*;
-use crate::store::refusal::Result;
 
 /// A grade for a student and, unless the request says otherwise, for their team.
 pub(crate) struct TeamGrade<'a> {

@@ -12,8 +12,6 @@ use crate::records::{effective_attempt, git_history, submission, team_dates};
 use crate::rules::resubmissions::Arrival;
 use crate::rules::{new_attempt, stored_files};
 use crate::store::prelude::*;
-use crate::store::refusal::Result;
-use crate::store::{StoreExt, StoreResult, tables};
 
 /// Adds a submission as the next attempt of the submitter and all their teammates.
 ///

@@ -9,7 +9,6 @@ use lectern_proto::v1;
 use crate::records::curves;
 use crate::records::origin::Origin;
 use crate::store::prelude::*;
-use crate::store::{Store, StoreResult};
 
 /// How a person means the score in a `SetGrade` request.
 #[derive(Clone, Copy, PartialEq, Eq)]

@@ -14,8 +14,6 @@ use crate::rules::rubrics::score;
 use crate::rules::settle::{self, Cause};
 use crate::rules::typed_score::TypedScore;
 use crate::store::prelude::*;
-use crate::store::refusal::Result;
-use crate::store::{Store, StoreExt, StoreResult, tables};
 
 /// Returns true if `request` begins or ends a waiver, and repeats the stored score only because `SetGrade` needs one.
 pub(crate) fn is_alone(before: &GradeRecord, request: &v1::SetGradeRequest) -> bool {

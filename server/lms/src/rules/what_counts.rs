@@ -10,9 +10,7 @@ use crate::records::effective_attempt::{self, EffectiveAttempt};
 use crate::rules::settle::Cause;
 use crate::rules::{checks, counts, settle};
 use crate::store::prelude::*;
-use crate::store::refusal::Result;
 use crate::store::tables::Key;
-use crate::store::{StoreExt, StoreResult, tables};
 
 /// Checks whether the counted attempt has a posted grade that the `new` attempt must not replace. If so, the graded
 /// attempt keeps counting and is returned. Otherwise returns `None`.

@@ -15,9 +15,7 @@ use crate::records::course_totals::Ledger;
 use crate::records::{curves, effective_attempt, final_grade, forecast, grade};
 use crate::rules::preview;
 use crate::rules::settle::{self, Cause};
-use crate::store::phrases::because;
 use crate::store::prelude::*;
-use crate::store::refusal::{Result, refuse};
 use crate::store::validate;
 
 /// Maps the index of an assignment in the ledger to the score to try. `None` tries the work without a score.

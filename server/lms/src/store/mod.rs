@@ -21,10 +21,15 @@ pub(crate) mod test_probe;
 mod typed_ids;
 pub mod validate;
 
-/// The typed ids, and the traits that read them from records.
+/// The typed ids, and the traits that read them from records. Inside this crate, it also has what nearly every module
+/// needs to read tables and to refuse.
 pub mod prelude {
     pub use super::accessors::*;
+    pub(crate) use super::phrases::because;
+    pub(crate) use super::refusal::{Result, refuse};
+    pub(crate) use super::tables::{self, Table};
     pub use super::typed_ids::{AssignmentId, AssignmentIdBuf, CourseId, CourseIdBuf, UserId, UserIdBuf};
+    pub(crate) use super::{Order, Store, StoreExt, StoreResult};
 }
 
 use std::any::Any;

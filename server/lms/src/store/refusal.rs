@@ -199,7 +199,7 @@ impl From<StoreError> for Failure {
 }
 
 /// The result of handlers and queries.
-pub type Result<T> = std::result::Result<T, Failure>;
+pub type Result<T, E = Failure> = std::result::Result<T, E>;
 
 /// Refuses a change that is based on a stale revision. Skips the check if `expected` is `None`.
 pub(crate) fn check_revision(

@@ -11,8 +11,8 @@ use lectern_proto::internal::v1::ThreadRecord;
 use lectern_proto::v1::{CourseState, EnrollmentType, ThreadVisibility};
 
 use crate::access::{enrollment, sections};
+use crate::store::lookup;
 use crate::store::prelude::*;
-use crate::store::{Store, StoreExt, StoreResult, lookup, tables};
 
 /// A student named in the title of a similarity case.
 struct Subject<'a> {

@@ -13,10 +13,8 @@ use lectern_proto::v1::{EnrollmentType, SectionLimit};
 
 use crate::access::actor::CourseAccess;
 use crate::access::enrollment;
-use crate::store::phrases::because;
+use crate::store::limits;
 use crate::store::prelude::*;
-use crate::store::refusal::{Result, refuse};
-use crate::store::{Store, StoreExt, StoreResult, limits, tables};
 
 impl CourseAccess {
     /// Returns true if the caller is a TA who can only see the students in certain sections.

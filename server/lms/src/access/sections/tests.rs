@@ -2,7 +2,6 @@ use lectern_proto::v1::{self, EnrollmentState, ThreadVisibility};
 
 use super::*;
 use crate::fixture::{Class, RunResult, cs101, on};
-use crate::store::tables::Table;
 
 fn update(class: &mut Class, user: &str, change: v1::UpdateEnrollmentRequest) -> RunResult<v1::Enrollment> {
     let request = v1::UpdateEnrollmentRequest { course: "cs101".into(), user: user.into(), ..change };

@@ -25,13 +25,10 @@ use crate::access::enrollment;
 use crate::records::assignment_settings::accepts_type;
 use crate::records::checks::checker;
 use crate::records::{assignment_counts, lateness, receipt_key, submission, team};
+use crate::store::lookup;
 use crate::store::lookup::ANONYMOUS_PREFIX as PREFIX;
 use crate::store::paging::{self, PageRequest};
-use crate::store::phrases::because;
 use crate::store::prelude::*;
-use crate::store::refusal::{Result, refuse};
-use crate::store::tables::{self};
-use crate::store::{Order, Store, StoreExt, StoreResult, lookup};
 
 /// The number of attempts to process per batch when assigning anonymous numbers.
 pub(crate) const BATCH: usize = 200;

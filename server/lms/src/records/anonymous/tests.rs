@@ -1,6 +1,5 @@
 use super::*;
 use crate::fixture::{Class, RunResult, on};
-use crate::store::tables::Table;
 use lectern_proto::internal::v1::command::Body;
 use lectern_proto::{POINT, v1};
 

@@ -16,7 +16,6 @@ use crate::records::gradebook_rows::{Cell, CellContext, Row};
 use crate::records::quizzes::{attempt, quiz};
 use crate::records::{dates, extension, timed};
 use crate::store::prelude::*;
-use crate::store::{Store, StoreExt, StoreResult, tables};
 
 /// Whether an assignment applies to a student, based on the student's sections.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -8,7 +8,7 @@ use crate::records::assignment::points_possible;
 use crate::records::checks::{check, checker, parse_attempt_key, total};
 use crate::records::lateness;
 use crate::store::prelude::*;
-use crate::store::{Order, Store, StoreExt, StoreResult, limits, lookup, tables};
+use crate::store::{limits, lookup};
 
 /// Returns the attempt with the highest check score after late deductions. Ties go to the latest attempt. Returns
 /// `None` if the checker isn't set to count the best attempt, or if there are no results yet.

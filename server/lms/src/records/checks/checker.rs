@@ -6,7 +6,6 @@ use lectern_proto::v1::{self, CheckerSettings};
 
 use crate::records::file;
 use crate::store::prelude::*;
-use crate::store::{Store, StoreExt, StoreResult, tables};
 
 /// Returns the assignment's checker, or `None` if it has never had one.
 pub(crate) fn of(store: &dyn Store, assignment: &AssignmentRecord) -> StoreResult<Option<CheckerRecord>> {

@@ -6,8 +6,8 @@ use lectern_proto::v1::{CheckMetadata, CheckState, CheckSubmitter, EarlierAttemp
 use crate::records::checks::{check, of_attempt};
 use crate::records::dates::{self, EffectiveDates};
 use crate::records::{anonymous, submission};
+use crate::store::lookup;
 use crate::store::prelude::*;
-use crate::store::{Order, Store, StoreExt, StoreResult, lookup, tables};
 
 /// The maximum number of earlier attempts that tests are told about.
 const MAX_EARLIER_ATTEMPTS: usize = 200;

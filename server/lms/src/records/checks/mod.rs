@@ -16,7 +16,6 @@ use lectern_proto::internal::v1::{CheckRecord, CheckedAttemptRecord};
 use lectern_proto::v1::CheckState;
 
 use crate::store::prelude::*;
-use crate::store::{Store, StoreExt, StoreResult, tables};
 
 /// Looks up a check by id.
 pub(crate) fn check(store: &dyn Store, check_id: &str) -> StoreResult<Option<CheckRecord>> {

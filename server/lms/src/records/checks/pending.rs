@@ -5,8 +5,8 @@ use lectern_proto::v1::{CheckScores, CheckState, Counted, CountsBecause};
 
 use crate::records::checks::{check, checker, has_ended, of_attempt};
 use crate::records::{effective_attempt, grade};
+use crate::store::limits;
 use crate::store::prelude::*;
-use crate::store::{Order, Store, StoreExt, StoreResult, limits, tables};
 
 /// Returns the rerun that a change of the tests has started, until it is applied or dropped.
 pub(crate) fn automatic_rerun(record: &CheckerRecord) -> Option<&RerunRecord> {

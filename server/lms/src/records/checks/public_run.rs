@@ -7,9 +7,9 @@ use lectern_proto::{DEFAULT_RUNS_PER_DAY, PUBLIC_TESTS};
 
 use crate::records::checks::{checker, queue};
 use crate::records::file;
+use crate::store::lookup;
 use crate::store::prelude::*;
-use crate::store::tables::{self, Key, Table};
-use crate::store::{Order, Store, StoreExt, StoreResult, lookup};
+use crate::store::tables::Key;
 
 /// How long a run of the public tests counts towards the user's daily quota.
 pub(crate) const QUOTA_WINDOW_MS: i64 = 24 * 60 * 60 * 1000;

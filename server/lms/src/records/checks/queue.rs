@@ -14,9 +14,9 @@ use lectern_proto::v1::{CheckState, QueueStatus};
 
 use crate::records::checks::{check, checker};
 use crate::store::keys::ID_BYTES;
+use crate::store::prefix_end;
 use crate::store::prelude::*;
-use crate::store::tables::{self, Key, Table};
-use crate::store::{Order, Store, StoreExt, StoreResult, prefix_end};
+use crate::store::tables::Key;
 
 /// The queue's priority classes. Each queue key starts with its class.
 const INTERACTIVE: u32 = 0;

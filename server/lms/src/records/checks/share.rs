@@ -5,7 +5,6 @@ use lectern_proto::v1::{CheckScores, CheckState};
 
 use crate::records::checks::{check, checker, of_attempt, total};
 use crate::store::prelude::*;
-use crate::store::{Store, StoreResult};
 
 /// Returns an attempt's check result as `(score, total)`, if there is a result.
 pub(crate) fn of_result(

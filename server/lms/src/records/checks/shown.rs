@@ -10,9 +10,8 @@ use crate::access::context::View;
 use crate::records::checks::parse_attempt_key;
 use crate::records::quizzes::quiz;
 use crate::records::{earn_back, grade, submission, timed};
+use crate::store::limits;
 use crate::store::prelude::*;
-use crate::store::refusal::Result;
-use crate::store::{Order, Store, StoreExt, StoreResult, limits, tables};
 
 const DAY_MS: i64 = 24 * 60 * 60 * 1000;
 

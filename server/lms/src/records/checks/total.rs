@@ -9,7 +9,6 @@ use lectern_proto::v1::TotalSource;
 
 use crate::records::checks::checker;
 use crate::store::prelude::*;
-use crate::store::{Store, StoreResult};
 
 /// Returns the total for a check's score: the 10 in "7 out of 10".
 pub(crate) fn of_check(check: &CheckRecord) -> i64 {

@@ -6,7 +6,6 @@ use lectern_proto::v1::{CheckScores, CheckState, Counted, CountsBecause};
 use crate::records::checks::{check, checker, of_attempt};
 use crate::records::grade;
 use crate::store::prelude::*;
-use crate::store::{Store, StoreExt, StoreResult, tables};
 
 /// Returns true if a runner has withheld the check's score, because the run says nothing about the work.
 pub(crate) fn is_withheld(check: &CheckRecord) -> bool {

@@ -22,8 +22,7 @@ use crate::records::quizzes::{quiz, results};
 use crate::records::{grade, lateness, submission};
 use crate::store::phrases::audit_messages;
 use crate::store::prelude::*;
-use crate::store::refusal::Result;
-use crate::store::{Order, Store, StoreExt, StoreResult, limits, phrases, tables};
+use crate::store::{limits, phrases};
 
 /// A summary of a student's attempts at an assignment.
 #[derive(Clone, Debug, Default, PartialEq)]

@@ -9,9 +9,8 @@ use lectern_grading::Mark;
 use lectern_proto::internal::v1::{GradeRecord, GradebookRowRecord};
 
 use crate::records::grade;
+use crate::store::StoreError;
 use crate::store::prelude::*;
-use crate::store::tables::{self, Table};
-use crate::store::{Store, StoreError, StoreExt, StoreResult};
 
 const GRADED: u32 = 1;
 const POSTED: u32 = 2;

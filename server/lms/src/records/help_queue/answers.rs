@@ -3,8 +3,8 @@
 use lectern_proto::internal::v1::TestAnswerRecord;
 use lectern_proto::v1;
 
+use crate::store::lookup;
 use crate::store::prelude::*;
-use crate::store::{Store, StoreExt, StoreResult, lookup, tables};
 
 /// The maximum number of answers for one assignment.
 pub(crate) const MAX_ANSWERS: usize = 100;

@@ -14,10 +14,8 @@ use lectern_proto::v1::{self, TicketState};
 use prost::Message as _;
 
 use crate::store::memo::{self, Memo};
-use crate::store::phrases::because;
+use crate::store::paging;
 use crate::store::prelude::*;
-use crate::store::refusal::{Result, refuse};
-use crate::store::{Order, Store, StoreExt, StoreResult, paging, tables};
 
 pub(crate) const HOUR_MS: i64 = 60 * 60 * 1000;
 /// How long tickets outlast the closing of their queue.

@@ -11,8 +11,8 @@ use crate::records::anonymous;
 use crate::records::checks::shown::{self, Reader};
 use crate::records::checks::{self, checker, public_run, total};
 use crate::records::help_queue::{find, is_taken_by};
+use crate::store::lookup;
 use crate::store::prelude::*;
-use crate::store::{Store, StoreExt, StoreResult, lookup, tables};
 
 /// Returns true if the caller is staff who may read the ticket: they see its student, or have taken it.
 pub(crate) fn is_open_to_staff(view: &View<'_>, access: &CourseAccess, ticket: &TicketRecord) -> StoreResult<bool> {

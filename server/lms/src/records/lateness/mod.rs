@@ -10,10 +10,8 @@ use lectern_proto::v1::{GradingPolicy, LateInterval};
 use crate::records::assignment::points_possible;
 use crate::records::gradebook_rows::{Cell, Row};
 use crate::records::policy;
-use crate::store::phrases::{audit_messages, because};
+use crate::store::phrases::audit_messages;
 use crate::store::prelude::*;
-use crate::store::refusal::{Result, refuse};
-use crate::store::{Store, StoreResult};
 
 /// 100%, in hundredths of a percent.
 const HUNDRED_PERCENT: u32 = 10_000;

@@ -6,11 +6,10 @@ use lectern_proto::v1::{self, Answer, ItemKind, QuizAttemptState};
 use crate::access::actor::CourseAccess;
 use crate::access::context::View;
 use crate::records::quizzes::results;
-use crate::store::phrases::{because, names};
+use crate::store::phrases::names;
 use crate::store::prelude::*;
-use crate::store::refusal::{Result, refuse};
 use crate::store::tables::Key;
-use crate::store::{Order, Store, StoreExt, StoreResult, tables, validate};
+use crate::store::validate;
 
 /// The maximum length of a typed answer, in bytes.
 const MAX_ANSWER_BYTES: usize = 2_000;

@@ -7,10 +7,8 @@ use lectern_proto::internal::v1::{ItemRecord, ItemVersionRecord};
 use lectern_proto::v1::{ItemContent, ItemKind, ItemPool};
 
 use crate::access::actor::CourseAccess;
-use crate::store::phrases::because;
+use crate::store::limits;
 use crate::store::prelude::*;
-use crate::store::refusal::Result;
-use crate::store::{Store, StoreExt, StoreResult, limits, tables};
 
 /// Returns whether a question has the given topic and difficulty. An empty topic or a difficulty of 0 matches any
 /// question.

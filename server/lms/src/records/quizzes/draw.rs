@@ -11,7 +11,6 @@ use std::io::{BufReader, Read as _};
 use crate::access::context::Context;
 use crate::records::anonymous::secret_hasher;
 use crate::store::prelude::*;
-use crate::store::{Store, StoreResult};
 
 /// The BLAKE3 key derivation context, which separates these numbers from other uses of the cluster secret.
 const PURPOSE: &str = "lectern 2026 what a quiz attempt draws";

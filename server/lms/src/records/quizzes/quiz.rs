@@ -11,11 +11,7 @@ use crate::access::context::View;
 use crate::records::quizzes::{attempt, bank};
 use crate::records::{assignment, dates, extension, timed};
 use crate::store::memo::{self, Memo};
-use crate::store::phrases::because;
 use crate::store::prelude::*;
-use crate::store::refusal::{Result, refuse};
-use crate::store::tables::Table;
-use crate::store::{Store, StoreExt, StoreResult, tables};
 
 /// Looks up a quiz by name. Refuses if the caller can't see the assignment, or if it isn't a quiz.
 pub(crate) fn open(store: &dyn Store, access: &CourseAccess, name: &str) -> Result<AssignmentRecord> {

@@ -9,8 +9,7 @@ use lectern_proto::v1::ItemPool;
 use crate::access::context::View;
 use crate::records::quizzes::{attempt, bank, quiz};
 use crate::store::prelude::*;
-use crate::store::refusal::Result;
-use crate::store::{Store, StoreResult, limits, lookup, paging, tables};
+use crate::store::{limits, lookup, paging};
 
 /// The questions that a course's quizzes may still ask, or are asking in attempts in progress. Includes unpublished
 /// quizzes.

@@ -7,7 +7,6 @@ use crate::records::dates::{self, EffectiveDates};
 use crate::records::extension;
 use crate::records::quizzes::quiz;
 use crate::store::prelude::*;
-use crate::store::{Store, StoreExt, StoreResult, tables};
 
 /// Returns when an attempt ends, or `None` if it has no deadline. The attempt ends at the time limit or the closing
 /// date, whichever comes first. Extra time and outages postpone the end. A reopened attempt has its own time instead.

@@ -9,7 +9,6 @@ use lectern_proto::v1::{self, Criterion, Scoring};
 use crate::records::marking;
 use crate::records::quizzes::{bank, quiz};
 use crate::store::prelude::*;
-use crate::store::{Store, StoreExt, StoreResult, tables};
 
 /// Returns a quiz attempt if it has written answers for a person to grade.
 pub(crate) fn attempt(

@@ -8,10 +8,8 @@ use crate::access::context::{Tx, View};
 use crate::records::account;
 use crate::requests::admin::{auth, identities};
 use crate::rules::audit::{self, Entry};
-use crate::store::phrases::because;
 use crate::store::prelude::*;
-use crate::store::refusal::{Result, refuse};
-use crate::store::{Store, StoreExt, StoreResult, limits, lookup, tables, validate};
+use crate::store::{limits, lookup, validate};
 
 /// Parses a public key. The API layer also calls this, so that a private key is rejected before it reaches the Raft
 /// log.

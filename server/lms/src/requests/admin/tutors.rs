@@ -23,10 +23,8 @@ use crate::requests::grading::grades;
 use crate::requests::messages::{announcements, threads};
 use crate::requests::quizzes;
 use crate::rules::quizzes::exams;
-use crate::store::phrases::because;
 use crate::store::prelude::*;
-use crate::store::refusal::{Result, refuse};
-use crate::store::{Order, StoreExt, lookup, tables, validate};
+use crate::store::{lookup, validate};
 
 /// The maximum number of tutors that `list_tutors` returns.
 const MAX_TUTORS: usize = 64;

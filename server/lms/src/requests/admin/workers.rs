@@ -15,10 +15,7 @@ use crate::records::checks::queue;
 use crate::requests::admin::{accounts, auth};
 use crate::rules::audit::{self, Entry};
 use crate::rules::checks::leases;
-use crate::store::phrases::because;
 use crate::store::prelude::*;
-use crate::store::refusal::{Result, refuse};
-use crate::store::{Order, Store, StoreExt, tables};
 
 /// The number of accounts to read at a time.
 const BATCH: usize = 1_000;

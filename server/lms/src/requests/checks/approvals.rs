@@ -12,8 +12,7 @@ use crate::rules::audit;
 use crate::rules::checks::{approval, trials, walk};
 use crate::store::phrases::audit_messages;
 use crate::store::prelude::*;
-use crate::store::refusal::Result;
-use crate::store::{Store, StoreExt, StoreResult, tables, validate};
+use crate::store::validate;
 
 /// The maximum number of checkers that `list_approvals` returns.
 const MAX_LISTED: usize = 200;

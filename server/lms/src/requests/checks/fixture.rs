@@ -2,7 +2,6 @@
 
 use crate::fixture::{Class, RunResult, on};
 use crate::store::prelude::*;
-use crate::store::{StoreExt, tables};
 use lectern_proto::POINT;
 use lectern_proto::internal::v1::GradeRecord;
 use lectern_proto::v1::{

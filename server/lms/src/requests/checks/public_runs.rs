@@ -18,10 +18,7 @@ use crate::requests::coursework::uploads::{self, NewSession};
 use crate::requests::messages::help_queue::answers;
 use crate::rules::checks::public_runs;
 use crate::rules::stored_files;
-use crate::store::phrases::because;
 use crate::store::prelude::*;
-use crate::store::refusal::{Result, refuse};
-use crate::store::{Store, StoreExt, StoreResult, tables};
 
 /// The maximum total size of a public run's files. These files don't count towards storage quotas, so they can't use up
 /// the space that a student needs for submissions.

@@ -8,8 +8,7 @@ use lectern_proto::v1::{CheckReport, ReportCheckRequest, TestResult};
 use prost::Message as _;
 
 use crate::store::limits;
-use crate::store::phrases::because;
-use crate::store::refusal::{Result, refuse};
+use crate::store::prelude::*;
 
 /// The maximum combined size of a report's texts (test outputs, overall output and log).
 const MAX_TOTAL_TEXT_BYTES: usize = 256 * 1024;

@@ -9,10 +9,9 @@ use crate::records::checks::{checker, pending};
 use crate::records::{anonymous, assignment, effective_attempt};
 use crate::rules::checks::{rerun, retest, storage, walk};
 use crate::rules::{anonymity, audit};
-use crate::store::phrases::{audit_messages, because};
+use crate::store::phrases::audit_messages;
 use crate::store::prelude::*;
-use crate::store::refusal::{Result, refuse};
-use crate::store::{Store, StoreExt, StoreResult, lookup, tables, validate};
+use crate::store::{lookup, validate};
 
 /// Starts, applies, drops or undoes a rerun.
 pub(crate) fn rerun_checks(tx: &mut Tx<'_, '_>, request: &v1::RerunChecksRequest) -> Result<v1::RerunChecksResponse> {

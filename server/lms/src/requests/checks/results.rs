@@ -12,9 +12,7 @@ use crate::records::{anonymous, assignment, submission};
 use crate::requests::messages::help_queue::answers;
 use crate::store::paging::{self, PageRequest};
 use crate::store::prelude::*;
-use crate::store::refusal::Result;
-use crate::store::tables::{self, Table};
-use crate::store::{Order, StoreExt, decode, limits};
+use crate::store::{decode, limits};
 
 /// The failure message shown for a failed check when the runner gave no reason.
 const TIMEOUT_REASON: &str = "the runner did not report in time";

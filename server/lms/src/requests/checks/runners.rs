@@ -15,10 +15,8 @@ use crate::requests::checks::{public_runs, report};
 use crate::rules::checks::public_runs::grant as grant_run;
 use crate::rules::checks::{leases, outcome, storage, trials};
 use crate::store::paging::PAGE_BYTES;
-use crate::store::phrases::because;
 use crate::store::prelude::*;
-use crate::store::refusal::{Result, refuse};
-use crate::store::{Order, Store, StoreExt, StoreResult, lookup, tables, validate};
+use crate::store::{lookup, validate};
 
 /// The maximum number of checks leased in one request.
 const MAX_LEASES_PER_REQUEST: usize = 16;

@@ -17,10 +17,10 @@ use crate::requests::coursework::uploads;
 use crate::rules::checks::leases::MAX_CHECK_SECONDS;
 use crate::rules::checks::{approval, bundle, rerun, storage, totals, trials, walk};
 use crate::rules::{audit, help_queue, stored_files, unknown_fields};
-use crate::store::phrases::{Value, audit_messages, because};
+use crate::store::phrases::{Value, audit_messages};
 use crate::store::prelude::*;
-use crate::store::refusal::{Result, check_revision, refuse};
-use crate::store::{Store, StoreResult, lookup, paging, tables, validate};
+use crate::store::refusal::check_revision;
+use crate::store::{lookup, paging, validate};
 
 /// The maximum number of tests (given by name, number or tag) that one rubric criterion can list.
 const MAX_TESTS_PER_CRITERION: usize = 200;

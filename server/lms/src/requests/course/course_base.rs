@@ -9,11 +9,8 @@ use lectern_proto::v1;
 use crate::access::actor::{CourseAccess, Role};
 use crate::access::context::{Tx, View};
 use crate::store::paging::{self, PageRequest};
-use crate::store::phrases::because;
 use crate::store::prelude::*;
-use crate::store::refusal::{Result, refuse};
-use crate::store::tables::{self, Table};
-use crate::store::{Order, StoreExt, decode, validate};
+use crate::store::{decode, validate};
 
 /// The maximum number of entries that one request can write or remove.
 const MAX_BATCH: usize = 500;

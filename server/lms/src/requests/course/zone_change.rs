@@ -14,9 +14,8 @@ use crate::requests::course::materials;
 use crate::requests::coursework::assignments;
 use crate::rules::quizzes::closing;
 use crate::rules::{deadline_sweep, missing, schedule};
+use crate::store::limits;
 use crate::store::prelude::*;
-use crate::store::refusal::Result;
-use crate::store::{Order, StoreExt, limits, tables};
 
 /// The number of records that are read at once.
 const BATCH: usize = 100;

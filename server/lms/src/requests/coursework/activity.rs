@@ -12,8 +12,7 @@ use crate::access::context::View;
 use crate::access::enrollment;
 use crate::records::{anonymous, assignment, checks, earn_back, effective_attempt};
 use crate::store::prelude::*;
-use crate::store::refusal::Result;
-use crate::store::{Store, StoreExt, limits, paging, tables};
+use crate::store::{limits, paging};
 
 /// The maximum number of tests to return.
 const MAX_TESTS: usize = 20;

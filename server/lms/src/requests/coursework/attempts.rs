@@ -12,11 +12,8 @@ use crate::records::{anonymous, assignment, queue, submission, team};
 use crate::requests::grading::rubrics;
 use crate::rules::{anonymity, audit, earlier_attempts, late_cost, what_counts};
 use crate::store::paging::{self, PageRequest};
-use crate::store::phrases::because;
 use crate::store::prelude::*;
-use crate::store::refusal::Result;
-use crate::store::tables::{self, Table};
-use crate::store::{Order, Store, StoreExt, decode, lookup, validate};
+use crate::store::{decode, lookup, validate};
 
 /// Returns a single attempt. Students can get their own attempts, and staff can get any student's.
 pub fn get_submission(view: &View<'_>, request: &v1::GetSubmissionRequest) -> Result<v1::GetSubmissionResponse> {

@@ -10,10 +10,9 @@ use crate::records::{anonymous, assignment, document, file, git_history, starter
 use crate::requests::checks;
 use crate::requests::course::materials;
 use crate::requests::grading::feedback;
-use crate::store::phrases::because;
+use crate::store::lookup;
 use crate::store::prelude::*;
-use crate::store::refusal::{Failure, Reason, Result};
-use crate::store::{Store, StoreExt, StoreResult, lookup, tables};
+use crate::store::refusal::{Failure, Reason};
 
 pub use crate::records::document::is_page;
 

@@ -10,9 +10,7 @@ use crate::rules::audit;
 use crate::store::keys::NO_ID;
 use crate::store::paging::{self, PageRequest};
 use crate::store::prelude::*;
-use crate::store::refusal::Result;
-use crate::store::tables::{self, Table};
-use crate::store::{Order, decode, ids, lookup};
+use crate::store::{decode, ids, lookup};
 
 /// The largest assumed gap between an entry's timestamp and the time encoded in the entry's id. The id is generated
 /// when a change is requested, but the timestamp is set when the change is applied.

@@ -16,11 +16,10 @@ use crate::requests::messages::corrections;
 use crate::rules::{audit, usage};
 use crate::store::ids::is_id;
 use crate::store::paging::{self, PageRequest};
-use crate::store::phrases::{Value, audit_messages, because};
+use crate::store::phrases::{Value, audit_messages};
 use crate::store::prelude::*;
-use crate::store::refusal::{Result, check_revision, refuse};
-use crate::store::tables::{self, Table};
-use crate::store::{Order, Store, StoreExt, StoreResult, decode, limits, lookup, validate};
+use crate::store::refusal::check_revision;
+use crate::store::{decode, limits, lookup, validate};
 
 /// How many of a course's most recent announcements are considered for the unread count.
 const MAX_COUNTED: usize = 200;

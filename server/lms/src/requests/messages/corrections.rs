@@ -12,10 +12,7 @@ use crate::records::quizzes::{attempt, quiz};
 use crate::records::{assignment, starter};
 use crate::requests::messages::announcements;
 use crate::rules::usage;
-use crate::store::phrases::because;
 use crate::store::prelude::*;
-use crate::store::refusal::{Result, refuse};
-use crate::store::{Store, StoreExt, StoreResult, tables};
 
 /// Returns the id of the assignment that a new announcement corrects, or an empty string if `name` is empty.
 pub(super) fn resolve(store: &dyn Store, access: &CourseAccess, name: &str) -> Result<String> {

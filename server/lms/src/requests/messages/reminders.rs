@@ -8,10 +8,7 @@ use crate::access::context::{Audience, Tx};
 use crate::access::sections;
 use crate::records::{anonymous, assignment, dates, reminder};
 use crate::rules::{audit, mail};
-use crate::store::phrases::because;
 use crate::store::prelude::*;
-use crate::store::refusal::{Result, refuse};
-use crate::store::{Store, tables};
 
 /// Records a reminder, from which notifications and emails are derived. Changes nothing if it concerns nobody.
 pub(crate) fn remind_students(

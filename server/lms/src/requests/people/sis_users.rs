@@ -15,8 +15,8 @@ use crate::records::account;
 use crate::requests::people::sis::{self, Column, Row, Sheet};
 use crate::store::phrases::{Value, names, rows};
 use crate::store::prelude::*;
-use crate::store::refusal::{Failure, Result, bad_row};
-use crate::store::{Store, paging, phrases, tables, validate};
+use crate::store::refusal::{Failure, bad_row};
+use crate::store::{paging, phrases, validate};
 
 /// The file name shown in messages.
 pub(crate) const FILE: &str = "users.csv";

@@ -11,7 +11,6 @@ use lectern_proto::v1::{
 use crate::fixture::{Class, HOUR_MS, RunResult, cs101, on};
 use crate::jobs;
 use crate::store::prelude::*;
-use crate::store::{StoreExt, tables};
 
 /// The quiz's time limit (half an hour).
 pub(crate) const LIMIT_MS: i64 = HOUR_MS / 2;

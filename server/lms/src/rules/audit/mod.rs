@@ -4,9 +4,9 @@ use lectern_proto::internal::v1::AuditRecord;
 use lectern_proto::v1::EventKind;
 
 use crate::access::context::{Audience, Tx};
+use crate::store::phrases;
 use crate::store::phrases::Value;
 use crate::store::prelude::*;
-use crate::store::{phrases, tables};
 
 /// A change to record in the audit trail.
 #[derive(Clone)]

@@ -3,7 +3,6 @@ use lectern_proto::v1::{AccountRights, CreateUserRequest, EnrollmentType, ListAu
 use super::*;
 use crate::store::encode;
 use crate::store::overlay::Change;
-use crate::store::tables::Table;
 use crate::testing::World;
 
 #[test]

@@ -11,7 +11,6 @@ use crate::access::context::Tx;
 use crate::records::checks::checker;
 use crate::rules::checks::bundle;
 use crate::store::prelude::*;
-use crate::store::{Order, StoreExt, StoreResult, tables};
 
 /// Checks whether newly uploaded tests can inherit the approval of an earlier upload. Returns the version of that
 /// earlier upload, or 0 if they can't.

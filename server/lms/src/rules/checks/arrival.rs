@@ -9,7 +9,6 @@ use crate::records::quizzes::quiz;
 use crate::records::submission;
 use crate::rules::checks::{outcome, storage};
 use crate::store::prelude::*;
-use crate::store::{Order, StoreExt, StoreResult, tables};
 
 /// Queues a check for a newly stored attempt, if the assignment has a checker.
 pub(crate) fn queue_check(

@@ -8,7 +8,6 @@ use crate::records::checks::checker;
 use crate::rules::checks::trials;
 use crate::rules::stored_files;
 use crate::store::prelude::*;
-use crate::store::{Order, StoreExt, StoreResult, tables};
 
 /// Takes a reference to the bundle that a new check needs.
 pub(crate) fn hold(tx: &mut Tx<'_, '_>, check: &CheckRecord) -> StoreResult<()> {

@@ -13,7 +13,6 @@ use crate::records::dates;
 use crate::rules::checks::{outcome, storage};
 use crate::rules::schedule;
 use crate::store::prelude::*;
-use crate::store::{Order, StoreExt, StoreResult, tables};
 
 /// The maximum duration of a check, in seconds.
 pub(crate) const MAX_CHECK_SECONDS: u32 = 2_400;

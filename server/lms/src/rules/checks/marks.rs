@@ -11,7 +11,6 @@ use crate::rules::checks::scores::{self, Work};
 use crate::rules::rubrics::{half_scored, score};
 use crate::rules::{anonymity, audit};
 use crate::store::prelude::*;
-use crate::store::refusal::Result;
 
 /// Stores `points_by_criterion` as the checker's rubric scores. Clears the checker's scores for all other criteria.
 /// Criteria that a person has scored are left alone.

@@ -13,9 +13,8 @@ use crate::records::effective_attempt;
 use crate::rules::checks::{bundle, leases, rerun, retest, scores, storage, totals};
 use crate::rules::settle::Cause;
 use crate::rules::{help_queue, schedule, settle, usage};
+use crate::store::lookup;
 use crate::store::prelude::*;
-use crate::store::refusal::Result;
-use crate::store::{Order, Store as _, StoreExt, StoreResult, lookup, tables};
 
 /// The maximum number of attempts that one job delivers an outcome to.
 const BATCH: usize = 50;

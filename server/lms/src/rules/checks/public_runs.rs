@@ -23,7 +23,6 @@ use crate::rules::checks::leases;
 use crate::rules::{help_queue, schedule, stored_files};
 use crate::store::keys::Parts as _;
 use crate::store::prelude::*;
-use crate::store::{StoreExt, StoreResult, tables};
 
 /// How long a public run may stay in the uploading or waiting state, and how long its result is kept.
 const STATE_TIMEOUT_MS: i64 = 10 * 60 * 1000;

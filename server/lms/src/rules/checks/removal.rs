@@ -11,7 +11,6 @@ use crate::records::checks::{check, has_ended, parse_attempt_key};
 use crate::rules::checks::{bundle, leases, storage};
 use crate::rules::usage;
 use crate::store::prelude::*;
-use crate::store::{Order, StoreExt, StoreResult, tables};
 
 /// Detaches an attempt from its current check and from the checks of its last rerun. `key` is the attempt's key in
 /// [`tables::CheckedAttempts`].

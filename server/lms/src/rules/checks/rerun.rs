@@ -16,9 +16,8 @@ use crate::records::{effective_attempt, grade};
 use crate::rules::checks::walk::switch_results;
 use crate::rules::checks::{storage, walk};
 use crate::rules::preview;
+use crate::store::limits;
 use crate::store::prelude::*;
-use crate::store::refusal::Result;
-use crate::store::{Order, Store, StoreExt, StoreResult, limits, tables};
 
 /// What has started a rerun.
 #[derive(Clone, Copy, PartialEq, Eq)]

@@ -11,10 +11,9 @@ use crate::records::{effective_attempt, grade};
 use crate::rules::checks::scores::{self, Occasion, Work};
 use crate::rules::settle::{self, Cause};
 use crate::rules::{grading, saved_grades};
+use crate::store::lookup;
 use crate::store::phrases::audit_messages;
 use crate::store::prelude::*;
-use crate::store::refusal::Result;
-use crate::store::{Store, lookup};
 
 /// Grades the rerun's result. Returns the earlier grade, if an undo needs it.
 pub(super) fn apply(

@@ -10,10 +10,7 @@ use crate::records::checks::{check, checker, has_ended, of_attempt};
 use crate::records::{submission, team};
 use crate::rules::checks::walk::switch_results;
 use crate::rules::checks::{removal, scores, storage};
-use crate::store::phrases::because;
 use crate::store::prelude::*;
-use crate::store::refusal::{Result, refuse};
-use crate::store::{StoreExt, tables};
 
 /// Queues a new check for `work` and for the teammates' copies of it, even if equal work has a result.
 pub(crate) fn start(tx: &mut Tx<'_, '_>, record: &CheckerRecord, work: &SubmissionRecord) -> Result<()> {

@@ -19,10 +19,9 @@ use crate::rules::checks::marks;
 use crate::rules::grading::{self, NewGrade};
 use crate::rules::settle::Cause;
 use crate::rules::{anonymity, audit, counts, minimum, settle, usage};
+use crate::store::lookup;
 use crate::store::phrases::audit_messages;
 use crate::store::prelude::*;
-use crate::store::refusal::Result;
-use crate::store::{Store, StoreExt, StoreResult, lookup, tables};
 
 /// The student's attempt whose grade is being updated.
 pub(crate) struct Work<'a> {

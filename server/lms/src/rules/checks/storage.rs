@@ -9,7 +9,6 @@ use crate::records::submission;
 use crate::rules::checks::bundle;
 use crate::store::prelude::*;
 use crate::store::tables::Key;
-use crate::store::{StoreExt, StoreResult, tables};
 
 /// Stores a check, and moves its queue entry if its position has changed since `before`.
 pub(crate) fn put(tx: &mut Tx<'_, '_>, before: Option<&CheckRecord>, check: &CheckRecord) {

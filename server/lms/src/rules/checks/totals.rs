@@ -8,10 +8,8 @@ use crate::access::context::Tx;
 use crate::records::assignment::points_possible;
 use crate::records::checks::{checker, total};
 use crate::rules::checks::storage;
-use crate::store::phrases::because;
 use crate::store::prelude::*;
-use crate::store::refusal::{Result, refuse};
-use crate::store::{StoreResult, limits, lookup, tables};
+use crate::store::{limits, lookup};
 
 /// The total of a checker version, and where it comes from.
 pub(crate) struct Total {

@@ -14,8 +14,8 @@ use crate::records::checks::checker;
 use crate::records::checks::queue::{self, Next};
 use crate::records::{assignment, file};
 use crate::rules::checks::{approval, leases};
+use crate::store::lookup;
 use crate::store::prelude::*;
-use crate::store::{Store, StoreExt, StoreResult, lookup, tables};
 
 /// The maximum number of queued trials. If the queue is full, the oldest trial is dropped.
 const MAX_WAITING: usize = 200;

@@ -21,8 +21,6 @@ use crate::records::{assignment, assignment_counts, dates, policy, team};
 use crate::rules::settle::{self, batches};
 use crate::rules::{missing, schedule};
 use crate::store::prelude::*;
-use crate::store::refusal::Result;
-use crate::store::{Store as _, StoreExt, StoreResult, tables};
 
 /// The maximum number of students per batch.
 pub(crate) const BATCH: usize = 250;

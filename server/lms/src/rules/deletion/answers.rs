@@ -26,11 +26,8 @@ use crate::access::enrollment;
 use crate::rules::schedule;
 use crate::store::ids::is_id;
 use crate::store::keys::ID_BYTES;
-use crate::store::phrases::because;
 use crate::store::prelude::*;
 use crate::store::refusal::Reason;
-use crate::store::tables::Table;
-use crate::store::{Order, Store, StoreExt, StoreResult, tables};
 
 /// The number of stored responses that the redaction job reads per batch.
 const BATCH: usize = 1_000;

@@ -13,9 +13,9 @@ use crate::records::retention;
 use crate::rules::deletion::{self, Scope, answers};
 use crate::rules::{disk_purge, schedule};
 use crate::store::limits::IDEMPOTENCY_MS;
+use crate::store::lookup;
 use crate::store::phrases::audit_messages;
 use crate::store::prelude::*;
-use crate::store::{Order, StoreExt, StoreResult, lookup, tables};
 
 /// The number of courses or audit entries that one step reads.
 const BATCH: usize = 200;

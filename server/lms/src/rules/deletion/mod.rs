@@ -18,11 +18,9 @@ use crate::access::context::{Audience, Tx};
 use crate::rules::audit::{self, Entry};
 use crate::rules::{disk_purge, schedule};
 use crate::store::keys::Parts as _;
+use crate::store::lookup;
 use crate::store::phrases::audit_messages;
 use crate::store::prelude::*;
-use crate::store::refusal::Result;
-use crate::store::tables::{self, Table};
-use crate::store::{Order, StoreExt, StoreResult, lookup};
 
 /// The number of rows and chunks after which one job stops deleting.
 const BATCH: usize = 200;

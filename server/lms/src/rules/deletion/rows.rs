@@ -17,9 +17,7 @@ use crate::rules::rubrics::score;
 use crate::rules::{counts, schedule, stored_files, usage};
 use crate::store::keys::{ID_BYTES, Parts as _};
 use crate::store::prelude::*;
-use crate::store::refusal::Result;
-use crate::store::tables::{self, Table};
-use crate::store::{Order, StoreExt, StoreResult, decode, limits};
+use crate::store::{decode, limits};
 
 /// The offset of the student id in a key of the `Accesses` table. The student id comes after the course, the day and
 /// the reader.

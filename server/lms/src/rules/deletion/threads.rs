@@ -6,9 +6,6 @@ use crate::access::context::Tx;
 use crate::rules::deletion::ROWS_PER_READ;
 use crate::rules::{help_queue, usage};
 use crate::store::prelude::*;
-use crate::store::refusal::Result;
-use crate::store::tables::Table;
-use crate::store::{Order, StoreExt, StoreResult, tables};
 
 /// Deletes the next batch of a thread's messages. If one user's work is being deleted and the thread belongs to someone
 /// else, only erases that user's messages.

@@ -10,8 +10,6 @@ use crate::access::context::{Audience, Tx};
 use crate::records::outline::StoredOutline;
 use crate::records::policy;
 use crate::store::prelude::*;
-use crate::store::refusal::Result;
-use crate::store::tables;
 
 /// Stores what a course's formulas refer to, after a formula or an assignment has changed.
 pub(crate) fn bind(tx: &mut Tx<'_, '_>, course_id: &CourseId, occasion: Occasion) -> Result<()> {

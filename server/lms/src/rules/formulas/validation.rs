@@ -15,10 +15,9 @@ use lectern_proto::v1::{AssignmentSettings, GradingPolicy};
 use crate::access::actor::CourseAccess;
 use crate::records::admission;
 use crate::records::outline::StoredOutline;
-use crate::store::phrases::because;
 use crate::store::prelude::*;
-use crate::store::refusal::{Refusal, Result, refuse};
-use crate::store::{Store, validate};
+use crate::store::refusal::Refusal;
+use crate::store::validate;
 
 /// The maximum size of a formula in bytes. The parser has a lower limit in characters.
 const MAX_FORMULA_BYTES: usize = 4 * formula::MAX_LENGTH;

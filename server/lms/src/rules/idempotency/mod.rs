@@ -11,10 +11,9 @@ use crate::access::context::{Context, Event};
 use crate::rules::recorded_texts;
 use crate::store::limits::{IDEMPOTENCY_KEY_CHARS, IDEMPOTENCY_MS};
 use crate::store::overlay::Overlay;
-use crate::store::phrases::because;
-use crate::store::refusal::{self, refuse};
-use crate::store::tables::{self, Table};
-use crate::store::{Order, Store, StoreError, StoreExt, decode, encode};
+use crate::store::prelude::*;
+use crate::store::refusal::{self};
+use crate::store::{StoreError, decode, encode};
 
 /// The number of log entries between two sweeps for expired records.
 const SWEEP_EVERY: u64 = 64;

@@ -19,8 +19,6 @@ use crate::records::{absence, anonymous, assignment, grade, missed_work, policy,
 use crate::rules::{audit, deadline_sweep};
 use crate::store::phrases::audit_messages;
 use crate::store::prelude::*;
-use crate::store::refusal::Result;
-use crate::store::{Store, StoreExt, StoreResult, tables};
 
 /// How often to recheck students who are still taking a quiz.
 const QUIZ_RECHECK_MS: i64 = 60_000;

@@ -5,8 +5,6 @@ use crate::records::assignment_counts;
 use crate::records::gradebook_rows::Row;
 use crate::requests::grading::audit;
 use crate::rules::deadline_sweep::BATCH;
-use crate::store::Order;
-use crate::store::tables::Table;
 use lectern_proto::POINT;
 use lectern_proto::internal::v1::command::Body;
 use lectern_proto::internal::v1::{Advance, GradeRecord};

@@ -12,7 +12,6 @@ use crate::records::checks::checker;
 use crate::rules::{schedule, starter_versions, stored_files};
 use crate::store::keys::Parts as _;
 use crate::store::prelude::*;
-use crate::store::{Order, Store, StoreExt, StoreResult, tables};
 
 /// The number of a deleted material's openings that one command deletes.
 pub(crate) const OPENINGS_PER_BATCH: usize = 250;

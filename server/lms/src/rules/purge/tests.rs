@@ -5,7 +5,6 @@ use super::*;
 use crate::fixture::files::{bytes, declare};
 use crate::fixture::{Class, cs101};
 use crate::rules::usage;
-use crate::store::tables::Table;
 
 /// Uploads a file to `course` as root. Returns the upload id.
 fn upload(class: &mut Class, course: &str, name: &str, data: &[u8]) -> String {

@@ -5,7 +5,6 @@ use lectern_proto::v1::EventKind;
 
 use crate::access::context::{Audience, Tx};
 use crate::store::prelude::*;
-use crate::store::tables;
 
 pub(crate) fn put(tx: &mut Tx<'_, '_>, attempt: &QuizAttemptRecord) {
     tx.put(tables::QuizAttempts, (attempt.assignment_id(), attempt.user_id(), attempt.attempt), attempt);

@@ -12,7 +12,6 @@ use crate::records::coursework::push_result;
 use crate::records::mastery::{self, Answer, Fixed, Learner, Mastery, Practised, Style, UpdateScope};
 use crate::records::quizzes::{bank, beliefs};
 use crate::store::prelude::*;
-use crate::store::{Store, StoreExt, StoreResult, tables};
 
 /// An answer that counts towards a student's mastery.
 pub(crate) struct CountedAnswer {

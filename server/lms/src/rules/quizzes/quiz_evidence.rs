@@ -10,9 +10,8 @@ use lectern_proto::v1::ItemKind;
 use crate::access::context::Tx;
 use crate::records::quizzes::{bank, results, score};
 use crate::rules::quizzes::learning::{self, CountedAnswer};
+use crate::store::lookup;
 use crate::store::prelude::*;
-use crate::store::refusal::Result;
-use crate::store::{Order, StoreExt, StoreResult, lookup, tables};
 
 /// The maximum number of pending mastery updates that one command applies.
 const MAX_LESSONS_APPLIED: usize = 5;

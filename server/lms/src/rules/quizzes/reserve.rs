@@ -8,8 +8,6 @@ use crate::access::context::Tx;
 use crate::records::quizzes::attempt;
 use crate::records::quizzes::quiz::Pools;
 use crate::store::prelude::*;
-use crate::store::refusal::Result;
-use crate::store::tables;
 
 /// Reserves the questions of an attempt that is starting, because it keeps them even if the quiz or the question bank
 /// changes later.

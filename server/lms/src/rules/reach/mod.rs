@@ -19,11 +19,9 @@ use crate::records::quizzes::reserved_items::ReservedItems;
 use crate::records::{assignment, audience, policy, team};
 use crate::store::keys::ID_BYTES;
 use crate::store::overlay::Layer;
-use crate::store::phrases::because;
 use crate::store::prelude::*;
-use crate::store::refusal::{Failure, Result, refuse};
-use crate::store::tables::{self, Table};
-use crate::store::{Order, Store, StoreExt, StoreResult, decode, limits, lookup};
+use crate::store::refusal::Failure;
+use crate::store::{decode, limits, lookup};
 
 /// Whose coursework a row is, and which ids its key starts with.
 #[derive(Clone, Copy, PartialEq, Eq)]

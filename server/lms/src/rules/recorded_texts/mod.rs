@@ -16,8 +16,7 @@ use crate::records::checks::{self, public_run, work};
 use crate::records::submission;
 use crate::rules::checks::trials;
 use crate::store::prelude::*;
-use crate::store::tables::{self, Table};
-use crate::store::{Store, StoreError, StoreExt, StoreResult, lookup};
+use crate::store::{StoreError, lookup};
 
 /// A response that echoes texts from its request `Q`.
 pub(crate) trait SharesTexts<Q>: Message + Default {

@@ -11,7 +11,6 @@ use crate::rules::settle::{self, Cause};
 use crate::store::lookup;
 use crate::store::phrases::{Value, audit_messages};
 use crate::store::prelude::*;
-use crate::store::refusal::Result;
 
 /// Takes the total from a grade whose rubric is no longer complete. Returns true if that removed the grade.
 ///

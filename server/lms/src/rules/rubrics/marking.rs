@@ -6,7 +6,6 @@ use crate::access::context::Tx;
 use crate::records::{grade, marking, team};
 use crate::rules::rubrics::score;
 use crate::store::prelude::*;
-use crate::store::refusal::Result;
 
 /// Copies a grade's feedback to its marking, because the grade is no longer the rubric's total.
 pub(crate) fn keep_feedback(tx: &mut Tx<'_, '_>, assignment: &AssignmentRecord, grade: &GradeRecord) -> Result<()> {

@@ -14,8 +14,6 @@ use crate::rules::settle::Cause;
 use crate::rules::{anonymity, audit, counts, settle, usage};
 use crate::store::phrases::{Value, audit_messages};
 use crate::store::prelude::*;
-use crate::store::refusal::Result;
-use crate::store::{Store, StoreResult, tables};
 
 /// Returns the mark for a criterion, or `None` if it is unscored or was cleared.
 pub(crate) fn mark_of<'m>(marking: &'m MarkingRecord, criterion: &str) -> Option<&'m MarkRecord> {

@@ -10,10 +10,8 @@ use crate::records::{anonymous, grade};
 use crate::rules::grading::Report;
 use crate::rules::rubrics::rescoring;
 use crate::rules::settle::{self, Cause};
-use crate::store::phrases::because;
 use crate::store::prelude::*;
-use crate::store::refusal::{Result, refuse};
-use crate::store::{Store, limits, lookup, paging, tables};
+use crate::store::{limits, lookup, paging};
 
 /// A typed grade, and its score out of the new points.
 pub(crate) struct Scaled {

@@ -12,8 +12,7 @@ use prost::{Message, Name};
 use prost_reflect::{DescriptorPool, DynamicMessage, FieldDescriptor, Kind, ReflectMessage as _, Value};
 
 use crate::access::context::Tx;
-use crate::store::phrases::because;
-use crate::store::refusal::{Result, refuse};
+use crate::store::prelude::*;
 
 static POOL: LazyLock<DescriptorPool> =
     LazyLock::new(|| DescriptorPool::decode(lectern_proto::DESCRIPTORS).expect("the build wrote the descriptors"));

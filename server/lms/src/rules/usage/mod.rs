@@ -16,10 +16,8 @@
 use lectern_proto::internal::v1::{CourseRecord, FileRecord, FileUse, UploadPurpose, UploadRecord, UsageRecord};
 
 use crate::access::context::Tx;
-use crate::store::phrases::because;
+use crate::store::limits;
 use crate::store::prelude::*;
-use crate::store::refusal::{Result, refuse};
-use crate::store::{Store, StoreExt, StoreResult, limits, tables};
 
 /// Reserves quota for a new upload session.
 ///

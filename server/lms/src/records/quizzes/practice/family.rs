@@ -5,7 +5,6 @@ use lectern_proto::internal::v1::ItemRecord;
 use super::Day;
 use crate::records::quizzes::bank;
 use crate::store::prelude::*;
-use crate::store::{Store, StoreResult};
 
 /// The most answers of one family that count in a day: a miss and its variant. Further variants would be drill.
 const COUNTED_PER_DAY: usize = 2;

@@ -8,9 +8,8 @@ use crate::records::coursework::Coursework;
 use crate::records::mastery;
 use crate::records::quizzes::bank;
 use crate::records::quizzes::reserved_items::ReservedItems;
+use crate::store::limits;
 use crate::store::prelude::*;
-use crate::store::refusal::Result;
-use crate::store::{Store, StoreExt, StoreResult, limits, tables};
 
 /// An assignment result below this percentage moves its topics ahead.
 const POOR_PERCENT: u32 = 60;

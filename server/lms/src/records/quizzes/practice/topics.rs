@@ -8,9 +8,8 @@ use lectern_proto::internal::v1::{CourseRecord, ItemRecord};
 use crate::access::context::View;
 use crate::records::quizzes::bank;
 use crate::records::quizzes::reserved_items::ReservedItems;
+use crate::store::limits;
 use crate::store::prelude::*;
-use crate::store::refusal::Result;
-use crate::store::{StoreExt, limits, tables};
 
 pub(crate) struct PracticeTopic {
     /// Empty for the questions that have no topic.

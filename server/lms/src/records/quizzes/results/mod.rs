@@ -19,9 +19,7 @@ use crate::access::context::View;
 use crate::records::quizzes::{attempt, bank, quiz, regrade, score, time, written};
 use crate::records::{assignment, grade};
 use crate::store::lookup;
-use crate::store::phrases::because;
 use crate::store::prelude::*;
-use crate::store::refusal::Result;
 
 /// The parts of an attempt that the caller may see.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]

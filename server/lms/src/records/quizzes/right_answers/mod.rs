@@ -10,8 +10,7 @@ use crate::access::context::View;
 use crate::records::quizzes::bank;
 use crate::records::quizzes::reserved_items::ReservedItems;
 use crate::store::prelude::*;
-use crate::store::refusal::Result;
-use crate::store::{limits, paging, tables};
+use crate::store::{limits, paging};
 
 /// The answers that the tutor must not reveal at the moment.
 #[derive(Debug, Default)]

@@ -21,10 +21,10 @@ use crate::rules::audit::{self, Entry};
 use crate::rules::unknown_fields;
 use crate::store::lookup::{self, CLUSTER_KEY};
 use crate::store::paging::{self, PageRequest};
-use crate::store::phrases::{Value, audit_messages, because, names};
+use crate::store::phrases::{Value, audit_messages, names};
 use crate::store::prelude::*;
-use crate::store::refusal::{Failure, Result, refuse};
-use crate::store::{Order, Store, StoreExt, phrases, tables, validate};
+use crate::store::refusal::Failure;
+use crate::store::{phrases, validate};
 
 /// The lifetime of the first administrator's code, in milliseconds: 30 days.
 const BOOTSTRAP_CODE_LIFETIME_MS: i64 = 30 * 24 * 60 * 60 * 1000;

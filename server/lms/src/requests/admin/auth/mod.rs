@@ -27,11 +27,10 @@ use crate::rules::audit::{self, Entry};
 use crate::rules::schedule;
 use crate::store::hex::{from_hex, to_hex};
 use crate::store::paging::{self, PageRequest};
-use crate::store::phrases::because;
 use crate::store::prelude::*;
-use crate::store::refusal::{Refusal, Result, refuse};
+use crate::store::refusal::Refusal;
 use crate::store::tables::Key;
-use crate::store::{Order, Store, StoreError, StoreExt, limits, lookup, tables, validate};
+use crate::store::{limits, lookup, validate};
 
 /// The length of a token id or a code hash.
 pub(crate) const HASH_BYTES: usize = 32;
@@ -39,7 +38,7 @@ pub(crate) const HASH_BYTES: usize = 32;
 const MAX_LIFETIME_MS: i64 = 366 * 24 * 60 * 60 * 1000;
 
 /// Looks up an account by username, ignoring case. The API layer uses the record to verify a sign-in.
-pub fn credentials(store: &dyn Store, username: &str) -> std::result::Result<Option<UserRecord>, StoreError> {
+pub fn credentials(store: &dyn Store, username: &str) -> StoreResult<Option<UserRecord>> {
     account::by_username(store, username)
 }
 
@@ -151,7 +150,7 @@ fn enforce_token_limit(tx: &mut Tx<'_, '_>, user_id: &UserId, sign_in: bool) -> 
     Ok(())
 }
 
-pub(crate) fn tokens_of(store: &dyn Store, user_id: &UserId) -> std::result::Result<Vec<TokenRecord>, StoreError> {
+pub(crate) fn tokens_of(store: &dyn Store, user_id: &UserId) -> StoreResult<Vec<TokenRecord>> {
     let rows = store.prefix(tables::TokensByUser, user_id, None, Order::Ascending, usize::MAX)?;
     let mut tokens = Vec::with_capacity(rows.len());
     for (key, _) in rows {

@@ -4,7 +4,6 @@ use lectern_proto::v1::{AccountRights, CreateUserRequest, EnrollmentType, IssueA
 use super::*;
 use crate::access::enrollment;
 use crate::fixture::{RunResult, cs101};
-use crate::store::tables::Table;
 use crate::testing::{World, token};
 
 const ADMIN: AccountRights =

@@ -18,10 +18,8 @@ use crate::records::link;
 use crate::requests::admin::accounts;
 use crate::requests::admin::auth::{HASH_BYTES, require_lifetime};
 use crate::rules::audit::{self, Entry};
-use crate::store::phrases::because;
+use crate::store::lookup;
 use crate::store::prelude::*;
-use crate::store::refusal::{Result, refuse};
-use crate::store::{Store, StoreExt, lookup, tables};
 
 /// Stores the hashes of new one-time codes. An active account keeps its password until the code is used.
 ///

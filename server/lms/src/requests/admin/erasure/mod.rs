@@ -24,8 +24,7 @@ use crate::rules::{audit, disk_purge, schedule, usage};
 use crate::store::keys::{NO_ID, Parts as _};
 use crate::store::phrases::{audit_messages, names};
 use crate::store::prelude::*;
-use crate::store::refusal::Result;
-use crate::store::{Order, StoreExt, limits, phrases, tables, validate};
+use crate::store::{limits, phrases, validate};
 
 /// The number of audit entries processed in one batch.
 const BATCH_SIZE: usize = 200;

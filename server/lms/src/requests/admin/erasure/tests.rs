@@ -5,7 +5,6 @@ use lectern_proto::v1::AccountRights;
 use super::*;
 use crate::fixture::{Class, RunResult, on};
 use crate::store::lookup;
-use crate::store::tables::Table;
 
 fn erase(class: &mut Class, who: &str, user: &str) -> RunResult<v1::User> {
     let request = v1::EraseUserRequest { user: user.into(), reason: "asked for it".into(), with_work: false };

@@ -11,10 +11,7 @@ use lectern_proto::internal::v1::{SignInWithClaims, UserRecord};
 use lectern_proto::v1::User;
 
 use crate::records::{account, link};
-use crate::store::Store;
-use crate::store::phrases::because;
 use crate::store::prelude::*;
-use crate::store::refusal::{Result, refuse};
 
 /// Returns the account that matches the person described by `claims`, or `None` if there is none. `signed_in` is the
 /// id of the account that they are already signed in to.

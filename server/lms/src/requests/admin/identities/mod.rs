@@ -23,10 +23,9 @@ use crate::records::link;
 use crate::requests::admin::{accounts, auth};
 use crate::requests::people::enrollments;
 use crate::rules::audit::{self, Entry};
-use crate::store::phrases::{Value, audit_messages, because};
+use crate::store::phrases::{Value, audit_messages};
 use crate::store::prelude::*;
-use crate::store::refusal::{Result, refuse};
-use crate::store::{Store, StoreExt, tables, validate};
+use crate::store::validate;
 
 /// Signs in a person whom a provider has verified. Their first sign-in links the account to the provider, and also
 /// activates an invited account.

@@ -10,10 +10,7 @@ use lectern_proto::v1::User;
 use super::matching;
 use crate::access::context::Tx;
 use crate::records::{account, link};
-use crate::store::phrases::because;
 use crate::store::prelude::*;
-use crate::store::refusal::{Result, refuse};
-use crate::store::{StoreExt, tables};
 
 /// How long an administrator's link by username counts as a confirmation. Later, the username may have been reused.
 const CONFIRMATION_MS: i64 = 90 * 24 * 60 * 60 * 1000;

@@ -6,7 +6,6 @@ use lectern_proto::v1::{
 use super::*;
 use crate::access::enrollment;
 use crate::fixture::RunResult;
-use crate::store::tables::Table;
 use crate::testing::World;
 
 const DAY_MS: i64 = 24 * 60 * 60 * 1000;

@@ -12,10 +12,8 @@ use crate::requests::admin::{accounts, identities};
 use crate::rules::audit::{self, Entry};
 use crate::store::hex::to_hex;
 use crate::store::paging::{self, PageRequest};
-use crate::store::phrases::because;
 use crate::store::prelude::*;
-use crate::store::refusal::{Result, refuse};
-use crate::store::{Order, StoreExt, tables, validate};
+use crate::store::validate;
 
 /// The number of accounts that one command reads. All nodes must use the same number, because it affects the result of
 /// applying a Raft log entry.

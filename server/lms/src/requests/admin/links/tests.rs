@@ -1,8 +1,7 @@
 use super::*;
 use crate::fixture::{RunResult, cs101};
 use crate::requests::admin::ssh_keys;
-use crate::store::tables::Table;
-use crate::store::{Store, encode};
+use crate::store::encode;
 use crate::testing::{World, token};
 use lectern_proto::internal::v1::command::Body;
 use lectern_proto::internal::v1::{

@@ -17,11 +17,7 @@ use crate::records::team;
 use crate::store::hex::{from_hex, to_hex};
 use crate::store::keys::{ID_BYTES, NO_ID, Parts as _};
 use crate::store::paging::{self, PAGE_BYTES};
-use crate::store::phrases::because;
 use crate::store::prelude::*;
-use crate::store::refusal::Result;
-use crate::store::tables::{self, Table};
-use crate::store::{Order, StoreExt};
 
 /// The maximum number of rows scanned for one page.
 const SCANNED_ROWS: usize = 20_000;

@@ -15,11 +15,9 @@ use crate::access::context::View;
 use crate::records::{
     anonymous, assignment, effective_attempt, file, git_history, grade, help_queue, line_comments, submission, team,
 };
+use crate::store::decode;
 use crate::store::keys::ID_BYTES;
 use crate::store::prelude::*;
-use crate::store::refusal::Result;
-use crate::store::tables::{self, Table};
-use crate::store::{StoreExt, decode};
 
 /// The offset of the student's id in a key of the `Accesses` table. It follows the course id, the day, and the id of
 /// the staff member who read the student's work.

@@ -10,10 +10,9 @@ use crate::records::gradebook_rows::Row;
 use crate::records::{account, retention, submission};
 use crate::rules::audit::{self, Entry};
 use crate::rules::{disk_purge, retention as watching, usage};
-use crate::store::phrases::{audit_messages, because};
+use crate::store::phrases::audit_messages;
 use crate::store::prelude::*;
-use crate::store::refusal::{Result, refuse};
-use crate::store::{Store, StoreExt, StoreResult, limits, paging, tables};
+use crate::store::{limits, paging};
 
 /// The maximum number of threads per course that a deletion preview counts.
 const MAX_THREADS: usize = 100_000;

@@ -7,9 +7,7 @@ use crate::fixture::{Class, RunResult, cs101, on};
 use crate::requests::quizzes::fixture::{Exam, add_items, chosen, item};
 use crate::restore::{RestoreParams, start_new_cluster};
 use crate::rules::usage;
-use crate::store::Order;
 use crate::store::overlay::Overlay;
-use crate::store::tables::Table;
 
 const DAY_MS: i64 = 24 * 60 * 60 * 1000;
 /// The tables that hold only students' work and activity.

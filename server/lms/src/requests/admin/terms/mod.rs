@@ -10,10 +10,9 @@ use crate::access::context::{Audience, Tx, View};
 use crate::records::{dates, term};
 use crate::rules::audit;
 use crate::store::paging::{self, PageRequest};
-use crate::store::phrases::{Value, audit_messages, because};
+use crate::store::phrases::{Value, audit_messages};
 use crate::store::prelude::*;
-use crate::store::refusal::{Result, refuse};
-use crate::store::{Order, Store, StoreExt, limits, tables, validate};
+use crate::store::{limits, validate};
 
 /// Creates a term. Only administrators can call this.
 pub(crate) fn create_term(tx: &mut Tx<'_, '_>, request: &v1::CreateTermRequest) -> Result<v1::CreateTermResponse> {

@@ -18,8 +18,7 @@ use crate::rules::{audit, deadline_sweep, full_disks, missing, outage, schedule,
 use crate::store::keys::Parts as _;
 use crate::store::phrases::audit_messages;
 use crate::store::prelude::*;
-use crate::store::refusal::Result;
-use crate::store::{Order, StoreExt, StoreResult, limits, lookup, tables};
+use crate::store::{limits, lookup};
 
 /// The number of submissions that one scheduled job processes.
 const SUBMISSIONS_PER_BATCH: usize = 500;

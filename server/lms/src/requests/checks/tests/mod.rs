@@ -27,8 +27,6 @@ use crate::requests::checks::fixture::{CheckFixture, graded, report, report_of, 
 use crate::requests::coursework::files;
 use crate::requests::grading::rubrics::fixture::{criterion, mark};
 use crate::store::prelude::*;
-use crate::store::tables::Table;
-use crate::store::{Order, StoreExt, tables};
 
 /// A duration after which a silent runner has lost its lease.
 const LEASE_EXPIRY_MS: i64 = 13 * 60 * 1000;

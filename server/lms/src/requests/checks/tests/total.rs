@@ -4,7 +4,6 @@ use crate::fixture::{RunResult, on};
 use crate::requests::checks::fixture::{CheckFixture, graded, report_of, test};
 use crate::requests::grading::rubrics::fixture::criterion;
 use crate::store::prelude::*;
-use crate::store::{StoreExt, tables};
 use lectern_proto::POINT;
 use lectern_proto::v1::{
     self, CheckScores, CheckerSettings, CriterionTests, NotificationKind, RerunAction, Scoring, TestResult,

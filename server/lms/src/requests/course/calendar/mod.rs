@@ -15,8 +15,6 @@ use crate::store::hex::to_hex;
 use crate::store::keys::Parts as _;
 use crate::store::paging::{self, PageRequest};
 use crate::store::prelude::*;
-use crate::store::refusal::Result;
-use crate::store::tables;
 
 /// The maximum number of courses in a user's calendar. The most recent courses are used.
 const MAX_COURSES: usize = 100;

@@ -26,11 +26,10 @@ use crate::rules::deletion::{self, Scope};
 use crate::rules::quizzes::closing;
 use crate::rules::{deadline_sweep, formulas, grade_review, missing, preview, purge, retention, settle, usage};
 use crate::store::paging::{self, PageRequest};
-use crate::store::phrases::{Value, audit_messages, because, names};
+use crate::store::phrases::{Value, audit_messages, names};
 use crate::store::prelude::*;
-use crate::store::refusal::{Result, check_revision, refuse};
-use crate::store::tables::{self, Table};
-use crate::store::{Order, Store, StoreExt, decode, limits, lookup, validate};
+use crate::store::refusal::check_revision;
+use crate::store::{decode, limits, lookup, validate};
 
 /// The maximum grace period after a due date: one day.
 const MAX_GRACE_SECONDS: u32 = 24 * 60 * 60;

@@ -24,11 +24,10 @@ use crate::rules::{purge, schedule, stored_files};
 use crate::store::hex::to_hex;
 use crate::store::keys::Parts as _;
 use crate::store::paging::PageRequest;
-use crate::store::phrases::because;
 use crate::store::prelude::*;
-use crate::store::refusal::{Failure, Result, check_revision, refuse};
-use crate::store::tables::{self, Keyed, Prefix};
-use crate::store::{Order, Store, StoreExt, StoreResult, ids, limits, validate};
+use crate::store::refusal::{Failure, check_revision};
+use crate::store::tables::{Keyed, Prefix};
+use crate::store::{ids, limits, validate};
 
 pub use openings::list_openings;
 pub(crate) use openings::mark_opened;

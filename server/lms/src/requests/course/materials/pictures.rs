@@ -22,8 +22,7 @@ use crate::requests::messages::announcements;
 use crate::store::keys::Parts as _;
 use crate::store::memo::{self, Memo};
 use crate::store::prelude::*;
-use crate::store::refusal::Result;
-use crate::store::{Store, StoreExt, StoreResult, limits, paging, tables};
+use crate::store::{limits, paging};
 
 /// For how long a picture that a student could see stays visible to them without a new look at the clock.
 const REUSE_MS: i64 = 10_000;

@@ -25,9 +25,8 @@ use crate::requests::messages::{announcements, threads};
 use crate::store::hex::to_hex;
 use crate::store::ids::is_id;
 use crate::store::prelude::*;
-use crate::store::refusal::{Failure, Result};
-use crate::store::tables::{self, Table};
-use crate::store::{Order, Store, StoreExt, StoreResult, decode, lookup, paging};
+use crate::store::refusal::Failure;
+use crate::store::{decode, lookup, paging};
 
 /// The maximum number of a user's courses to search. The latest courses are used.
 const MAX_COURSES: usize = 200;

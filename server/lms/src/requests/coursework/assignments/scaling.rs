@@ -11,8 +11,6 @@ use crate::requests::grading::bulk;
 use crate::requests::grading::recalculation::catch_up;
 use crate::rules::settle::batches::{self, Consent};
 use crate::store::prelude::*;
-use crate::store::refusal::Result;
-use crate::store::{Store, StoreExt, StoreResult, tables};
 
 /// Returns the bulk change that `update` asks for, or `None` if there is nothing to scale.
 pub(crate) fn request(

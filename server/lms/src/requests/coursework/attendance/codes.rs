@@ -12,11 +12,9 @@ use crate::records::missed_work::MeetingTimes;
 use crate::records::{dates, effective_attempt, extension, grade};
 use crate::rules::audit;
 use crate::store::keys::NO_ID;
-use crate::store::phrases::{audit_messages, because};
+use crate::store::phrases::audit_messages;
 use crate::store::prelude::*;
-use crate::store::refusal::{Result, refuse};
 use crate::store::tables::Prefix;
-use crate::store::{Order, Store, StoreExt, StoreResult, tables};
 
 /// How long a code works by default. A short lifetime makes it harder to share the code with absent students.
 const DEFAULT_SECONDS: u32 = 5 * 60;

@@ -24,10 +24,9 @@ use crate::rules::grading::{self, NewGrade};
 use crate::rules::settle::Cause;
 use crate::rules::{audit, counts, settle, waiver};
 use crate::store::paging::{self, PageRequest};
-use crate::store::phrases::{audit_messages, because};
+use crate::store::phrases::audit_messages;
 use crate::store::prelude::*;
-use crate::store::refusal::{Result, refuse};
-use crate::store::{Order, Store, StoreResult, limits, lookup, tables};
+use crate::store::{limits, lookup};
 
 pub(crate) use codes::{check_in, close_room_code, open_room_code};
 

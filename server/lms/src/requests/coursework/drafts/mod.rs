@@ -16,11 +16,9 @@ use crate::records::{assignment, team};
 use crate::rules::quizzes::exams;
 use crate::rules::{team_work, usage};
 use crate::store::paging::{self, PageRequest};
-use crate::store::phrases::{because, names};
+use crate::store::phrases::names;
 use crate::store::prelude::*;
-use crate::store::refusal::{Result, refuse};
-use crate::store::tables::{self, Table};
-use crate::store::{Order, Store, StoreExt, StoreResult, decode, limits, lookup, validate};
+use crate::store::{decode, limits, lookup, validate};
 
 /// Saves a revision of the caller's draft.
 pub(crate) fn save_draft(tx: &mut Tx<'_, '_>, request: &v1::SaveDraftRequest) -> Result<v1::SaveDraftResponse> {

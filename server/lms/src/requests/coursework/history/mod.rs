@@ -10,10 +10,7 @@ use crate::access::context::{Tx, View};
 use crate::records::{anonymous, assignment, file, git_history, starter, submission, team};
 use crate::rules::starter_versions;
 use crate::store::paging::PAGE_BYTES;
-use crate::store::phrases::because;
 use crate::store::prelude::*;
-use crate::store::refusal::{Result, refuse};
-use crate::store::{StoreExt, StoreResult, tables};
 
 /// Returns a page of a student's attempts, newest first, and the versions of the starter files. A page ends early at an
 /// attempt that has git packs.

@@ -7,7 +7,6 @@ use crate::requests::checks::fixture::{CheckFixture, graded};
 use crate::requests::coursework::files;
 use crate::rules::usage;
 use crate::store::lookup;
-use crate::store::tables::Table;
 
 const WORK: (&str, &[u8]) = ("a.py", b"print(1)");
 

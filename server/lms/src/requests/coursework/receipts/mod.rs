@@ -16,11 +16,9 @@ use crate::access::context::{Tx, View};
 use crate::records::{anonymous, receipt_key};
 use crate::requests::coursework::attempts;
 use crate::rules::audit;
-use crate::store::phrases::{audit_messages, because};
+use crate::store::phrases::audit_messages;
 use crate::store::prelude::*;
-use crate::store::refusal::{Result, refuse};
-use crate::store::tables::{self, Table};
-use crate::store::{Order, Store, StoreExt, StoreResult, lookup, validate};
+use crate::store::{lookup, validate};
 
 /// The maximum number of stored keys. Clients that verify receipts download all of them.
 const MAX_KEYS: usize = 500;

@@ -30,11 +30,9 @@ use crate::requests::coursework::uploads::{self, NewSession};
 use crate::requests::deadlines::late_work;
 use crate::rules::new_attempt::Work;
 use crate::rules::{late_cost, missing, pushes, reused_files, stored_files, team_work, usage};
-use crate::store::phrases::{because, names};
+use crate::store::phrases::names;
 use crate::store::prelude::*;
-use crate::store::refusal::{Result, refuse};
-use crate::store::tables;
-use crate::store::{StoreExt, StoreResult, limits, validate};
+use crate::store::{limits, validate};
 
 pub(crate) use by_staff::submit_for_student;
 

@@ -10,7 +10,6 @@ use crate::fixture::{Class, HOUR_MS, RunResult, on};
 use crate::requests::coursework::files::open_file;
 
 use super::*;
-use crate::store::tables::Table;
 
 /// Returns a class whose `hw1` accepts text and files. `hw1` opens now, is due in one hour and closes in two hours.
 pub(super) fn class() -> Class {

@@ -23,10 +23,9 @@ use crate::access::context::{Tx, View};
 use crate::records::file_tree::{chaining_value, chunk_count, chunk_length};
 use crate::records::{dates, file, file_names, upload};
 use crate::rules::{schedule, stored_files, usage};
-use crate::store::phrases::because;
+use crate::store::limits;
 use crate::store::prelude::*;
-use crate::store::refusal::{Failure, Result, refuse};
-use crate::store::{Store, StoreExt, StoreResult, limits, tables};
+use crate::store::refusal::Failure;
 
 /// The parameters of a new session.
 pub(crate) struct NewSession<'a> {

@@ -7,7 +7,6 @@ use lectern_proto::{
 use crate::fixture::files::{bytes, chunk, declare};
 use crate::fixture::{Class, HOUR_MS, RunResult, cs101};
 use crate::store::keys::NO_ID;
-use crate::store::tables::Table;
 
 use super::*;
 

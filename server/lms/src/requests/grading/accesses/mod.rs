@@ -12,11 +12,8 @@ use crate::access::actor::CourseAccess;
 use crate::access::context::{Tx, View};
 use crate::records::{account, anonymous};
 use crate::store::paging::{self, PageRequest};
-use crate::store::phrases::because;
 use crate::store::prelude::*;
-use crate::store::refusal::{Result, refuse};
-use crate::store::tables::{self, Table};
-use crate::store::{Order, StoreExt, decode, ids, limits, lookup};
+use crate::store::{decode, ids, limits, lookup};
 
 const DAY_MS: i64 = 24 * 60 * 60 * 1000;
 

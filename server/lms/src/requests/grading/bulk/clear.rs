@@ -15,10 +15,9 @@ use crate::rules::checks::scores;
 use crate::rules::rubrics::{self, score};
 use crate::rules::settle::{self, Cause};
 use crate::rules::{calculated_score, counts, saved_grades, waiver};
-use crate::store::phrases::{audit_messages, because};
+use crate::store::limits;
+use crate::store::phrases::audit_messages;
 use crate::store::prelude::*;
-use crate::store::refusal::{Result, refuse};
-use crate::store::{Store, StoreResult, limits};
 
 pub(super) fn plan(view: &View<'_>, access: CourseAccess, assignment: &str, request: &ClearScores) -> Result<Plan> {
     let assignment = find_assignment(view.store, &access, assignment)?;

@@ -10,8 +10,6 @@ use crate::records::anonymous;
 use crate::requests::grading::bulk::{Plan, apply_plan};
 use crate::rules::preview;
 use crate::store::prelude::*;
-use crate::store::refusal::Result;
-use crate::store::tables;
 
 /// Corrects and completes `rows`, which start with one row for each of the plan's changes.
 pub(super) fn play(view: &View<'_>, plan: Plan, rows: &mut Vec<GradeChange>) -> Result<()> {

@@ -14,8 +14,7 @@ use crate::requests::deadlines::extensions;
 use crate::requests::grading::bulk::{Plan, check_change_limit, find_assignment};
 use crate::store::phrases::rows;
 use crate::store::prelude::*;
-use crate::store::refusal::Result;
-use crate::store::{StoreExt, lookup, phrases, tables};
+use crate::store::{lookup, phrases};
 
 /// The planned changes, by assignment id and user id.
 pub(crate) type Excuses = BTreeMap<(String, String), Excuse>;

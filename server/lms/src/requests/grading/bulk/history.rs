@@ -7,8 +7,7 @@ use crate::access::actor::CourseAccess;
 use crate::access::context::View;
 use crate::store::paging::{self, PageRequest};
 use crate::store::prelude::*;
-use crate::store::refusal::Result;
-use crate::store::{Order, lookup, phrases, tables};
+use crate::store::{lookup, phrases};
 
 /// Lists a course's recent bulk changes, newest first. Requires staff.
 pub fn list_grade_changes(

@@ -29,10 +29,8 @@ use lectern_proto::v1::change_grades_request::What;
 use crate::access::actor::CourseAccess;
 use crate::access::context::{Tx, View};
 use crate::records::{grade, late_terms};
-use crate::store::phrases::because;
 use crate::store::prelude::*;
-use crate::store::refusal::{Result, refuse};
-use crate::store::{Store, validate};
+use crate::store::validate;
 
 pub use history::list_grade_changes;
 pub use notes::list_score_notes;

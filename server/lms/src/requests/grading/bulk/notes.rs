@@ -16,8 +16,7 @@ use crate::requests::grading::regrades::GrantedRegrade;
 use crate::rules::{calculated_score, settle};
 use crate::store::phrases::{self, rows};
 use crate::store::prelude::*;
-use crate::store::refusal::Result;
-use crate::store::{StoreExt, limits, paging, tables};
+use crate::store::{limits, paging};
 
 /// Lists the notes on an assignment's scores, or on one student's. Requires staff.
 pub fn list_score_notes(view: &View<'_>, request: &v1::ListScoreNotesRequest) -> Result<v1::ListScoreNotesResponse> {

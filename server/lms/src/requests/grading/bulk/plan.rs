@@ -7,8 +7,6 @@ use super::excuses;
 use crate::access::actor::CourseAccess;
 use crate::records::{anonymous, grade};
 use crate::store::prelude::*;
-use crate::store::refusal::Result;
-use crate::store::{Store, StoreResult};
 
 /// A planned change to one grade.
 pub(crate) struct Change {

@@ -8,10 +8,9 @@ use super::{Change, Plan, build_plan, count, effects, excuses, notes};
 use crate::access::context::View;
 use crate::records::grade;
 use crate::requests::grading::recalculation::catch_up;
-use crate::store::phrases::{because, rows};
+use crate::store::phrases::rows;
 use crate::store::prelude::*;
-use crate::store::refusal::{Result, refuse};
-use crate::store::{Store, StoreResult, lookup, phrases};
+use crate::store::{lookup, phrases};
 
 /// The error for a stale preview lists at most this many recently changed grades.
 const MAX_LISTED_CONFLICTS: usize = 5;

@@ -14,10 +14,9 @@ use crate::requests::grading::bulk::curves::{like_class, new_curve, plan_scaling
 use crate::requests::grading::bulk::{Change, NewGrade, Plan, find_assignment};
 use crate::rules::settle::{self, Cause};
 use crate::store::phrases;
-use crate::store::phrases::{Value, audit_messages, because, names};
+use crate::store::phrases::{Value, audit_messages, names};
 use crate::store::prelude::*;
-use crate::store::refusal::{Result, refuse};
-use crate::store::{StoreExt, limits, paging, tables, validate};
+use crate::store::{limits, paging, validate};
 
 /// The name of a rule in the audit trail.
 pub(super) const ACTION: &str = "grade.adjust";

@@ -17,7 +17,6 @@ use crate::records::{anonymous, curves, grade, team};
 use crate::requests::grading::bulk::{NewGrade, Plan, SkippedGrade, rule};
 use crate::store::phrases::rows;
 use crate::store::prelude::*;
-use crate::store::refusal::Result;
 
 /// Marks a planned grade as individual if it differs from a teammate's. Teammates without a planned change are added to
 /// `Plan::skipped`.

@@ -10,10 +10,9 @@ use crate::fixture::{Class, HOUR_MS, RunResult, cs101, on};
 use crate::records::anonymous;
 use crate::requests::results::gradebook;
 use crate::store::refusal::Reason;
-use crate::store::{Order, StoreExt, limits, lookup, tables};
+use crate::store::{limits, lookup};
 
 use super::*;
-use crate::store::tables::Table;
 
 fn class() -> Class {
     let mut class = Class::new();

@@ -17,11 +17,9 @@ use crate::requests::grading::bulk::{Change, MAX_CHANGES, NewGrade, Plan, Skippe
 use crate::rules::rubrics::typed_scores;
 use crate::rules::settle::Cause;
 use crate::rules::{calculated_score, saved_grades, settle};
-use crate::store::phrases::{Value, audit_messages, because, rows};
+use crate::store::phrases::{Value, audit_messages, rows};
 use crate::store::prelude::*;
-use crate::store::refusal::{Result, refuse};
-use crate::store::tables::{self, Table};
-use crate::store::{Order, StoreExt, decode, lookup};
+use crate::store::{decode, lookup};
 
 pub(crate) fn plan(view: &View<'_>, access: CourseAccess, change_id: &str) -> Result<Plan> {
     let course_id = access.course.id().to_owned();

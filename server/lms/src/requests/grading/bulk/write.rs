@@ -13,10 +13,9 @@ use crate::rules::checks::scores;
 use crate::rules::rubrics::marking;
 use crate::rules::settle::{Cause, batches};
 use crate::rules::{anonymity, audit, counts, earlier_attempts, saved_grades, settle, team_files, usage, waiver};
+use crate::store::phrases;
 use crate::store::phrases::audit_messages;
 use crate::store::prelude::*;
-use crate::store::refusal::Result;
-use crate::store::{Order, StoreExt, StoreResult, phrases, tables};
 
 /// Applies the plan and returns the id of the new bulk change.
 pub(super) fn apply_plan(tx: &mut Tx<'_, '_>, plan: Plan, reason: &str) -> Result<String> {

@@ -12,10 +12,7 @@ use crate::records::{file, grade};
 use crate::requests::coursework::uploads;
 use crate::rules::settle::{self, Cause};
 use crate::rules::stored_files;
-use crate::store::phrases::because;
 use crate::store::prelude::*;
-use crate::store::refusal::{Result, refuse};
-use crate::store::tables::Table;
 use crate::store::{StoreError, lookup};
 
 /// Returns true if both lists have the same file names and digests, in any order.

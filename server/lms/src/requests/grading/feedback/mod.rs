@@ -18,10 +18,9 @@ use crate::rules::feedback::Feedback;
 use crate::rules::settle::Cause;
 use crate::rules::typed_score::TypedScore;
 use crate::rules::{preview, settle, team_files};
-use crate::store::phrases::because;
 use crate::store::prelude::*;
-use crate::store::refusal::{Failure, Refusal, Result, bad_row, refuse};
-use crate::store::{StoreExt, limits, tables, validate};
+use crate::store::refusal::{Failure, Refusal, bad_row};
+use crate::store::{limits, validate};
 
 pub(crate) use files::{is_visible_to_staff, is_visible_to_student};
 

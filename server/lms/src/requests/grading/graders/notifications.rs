@@ -12,7 +12,6 @@ use lectern_proto::v1::EventKind;
 use crate::access::context::{Audience, Tx};
 use crate::requests::grading::graders::shares::Shares;
 use crate::store::prelude::*;
-use crate::store::{Order, Store, StoreExt, StoreResult, tables};
 
 /// The number of students that a grader has on an assignment, and when the latest ones were assigned.
 pub(crate) struct AssignedStudents {

@@ -12,8 +12,7 @@ use crate::access::enrollment;
 use crate::records::{assignment, audience, grade};
 use crate::requests::grading::graders::shares;
 use crate::store::prelude::*;
-use crate::store::refusal::Result;
-use crate::store::{StoreExt, limits, lookup, paging, tables};
+use crate::store::{limits, lookup, paging};
 
 /// Returns each grader's progress on an assignment. Only staff can read it.
 pub fn get_grading_progress(

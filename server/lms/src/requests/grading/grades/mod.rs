@@ -27,9 +27,7 @@ use crate::records::{anonymous, grade, late_terms};
 use crate::rules::team_grades::{self, TeamGrade};
 use crate::rules::typed_score::Meaning;
 use crate::rules::{settle, waiver};
-use crate::store::phrases::because;
 use crate::store::prelude::*;
-use crate::store::refusal::{Result, refuse};
 
 pub use my_grades::list_my_grades;
 pub(crate) use posting::post_grades;

@@ -14,7 +14,6 @@ use crate::store::hex::to_hex;
 use crate::store::keys::Parts as _;
 use crate::store::paging::{self, PageRequest};
 use crate::store::prelude::*;
-use crate::store::refusal::Result;
 
 /// Returns the caller's own grades in a course, with one row per published assignment. Only posted scores are included.
 /// The totals cover all posted grades in the course, regardless of the page.

@@ -12,10 +12,9 @@ use crate::records::grade::{self, gradable_assignment};
 use crate::records::{anonymous, marking};
 use crate::rules::settle::Cause;
 use crate::rules::{anonymity, audit, settle};
-use crate::store::phrases::{audit_messages, because};
+use crate::store::limits;
+use crate::store::phrases::audit_messages;
 use crate::store::prelude::*;
-use crate::store::refusal::{Result, refuse};
-use crate::store::{Order, Store, StoreExt, limits, tables};
 
 /// The maximum number of grades that one request posts or hides. In a larger course, repeat the request for the rest.
 const MAX_POSTED: usize = 20_000;

@@ -18,8 +18,7 @@ use crate::rules::settle;
 use crate::rules::settle::batches::{self, Consent};
 use crate::rules::{deadline_sweep, preview};
 use crate::store::prelude::*;
-use crate::store::refusal::{Failure, Result};
-use crate::store::{Order, tables};
+use crate::store::refusal::Failure;
 
 /// The most work that one command takes over, in the units of scheduled jobs. It is about 1,000 grades, because
 /// submissions wait meanwhile. What remains goes on in batches, and freezes a grade when in doubt.

@@ -10,9 +10,8 @@ use crate::records::assignment::points_possible;
 use crate::records::course_totals::Ledger;
 use crate::records::gradebook_rows::{Cell, Row};
 use crate::records::{anonymous, final_grade, grade};
+use crate::store::lookup;
 use crate::store::prelude::*;
-use crate::store::refusal::Result;
-use crate::store::{Store, lookup};
 
 /// A course's grading data, either before or after the previewed rule changes.
 struct State<'a> {

@@ -9,7 +9,6 @@ use crate::records::gradebook_rows::Row;
 use crate::records::{anonymous, assignment, submission};
 use crate::rules::settle;
 use crate::store::prelude::*;
-use crate::store::refusal::Result;
 
 /// Explains a student's scores. Students get only their own posted scores. While an assignment is graded anonymously,
 /// staff must specify the assignment and identify the student by anonymous number.

@@ -20,9 +20,8 @@ use crate::access::enrollment;
 use crate::records::grade;
 use crate::rules::audit;
 use crate::rules::settle::batches;
-use crate::store::phrases::{audit_messages, because};
+use crate::store::phrases::audit_messages;
 use crate::store::prelude::*;
-use crate::store::refusal::{Result, refuse};
 use crate::store::{limits, validate};
 
 pub use explanation::explain_scores;

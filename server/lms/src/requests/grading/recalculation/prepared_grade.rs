@@ -10,7 +10,7 @@ use crate::access::context::View;
 use crate::records::{assignment, effective_attempt, grade, submission};
 use crate::requests::grading::bulk;
 use crate::store::prelude::*;
-use crate::store::refusal::{Failure, Result};
+use crate::store::refusal::Failure;
 
 /// Builds and previews the write that changes some parts of a grade. Staff only.
 pub fn prepare_grade(view: &View<'_>, request: &v1::PrepareGradeRequest) -> Result<v1::PrepareGradeResponse> {

@@ -27,13 +27,10 @@ use crate::rules::reach::Permit;
 use crate::rules::rubrics::rescoring;
 use crate::rules::settle::batches::{self, Consent};
 use crate::rules::{deadline_sweep, preview};
+use crate::store::decode;
 use crate::store::hex::to_hex;
 use crate::store::paging::PageRequest;
-use crate::store::phrases::because;
 use crate::store::prelude::*;
-use crate::store::refusal::{Result, refuse};
-use crate::store::tables::{self, Table};
-use crate::store::{Order, decode};
 
 /// The number of enrolments per page. Callers can't choose it: with a very small page, the counts of changed scores
 /// would reveal whose anonymously graded score changed.

@@ -9,9 +9,7 @@ use crate::records::quizzes::{quiz, written};
 use crate::records::{anonymous, curves, effective_attempt, grade, marking, rubric, team};
 use crate::requests::grading::regrades::GrantedRegrade;
 use crate::rules::rubrics::score;
-use crate::store::Store;
 use crate::store::prelude::*;
-use crate::store::refusal::Result;
 
 /// What a write is meant to do.
 #[derive(Clone, Copy, Default, PartialEq, Eq)]

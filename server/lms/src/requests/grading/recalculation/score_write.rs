@@ -26,11 +26,8 @@ use crate::requests::messages::threads;
 use crate::requests::quizzes::proctoring;
 use crate::rules::preview;
 use crate::rules::reach::Permit;
-use crate::store::phrases::because;
+use crate::store::lookup;
 use crate::store::prelude::*;
-use crate::store::refusal::{Result, refuse};
-use crate::store::tables::{self, Table};
-use crate::store::{Order, lookup};
 
 /// Lists the scores that a write would replace, hide or lower. Staff only.
 pub fn preview_score_write(

@@ -9,9 +9,7 @@ use lectern_proto::v1::{self, ScoreWarningKind as Kind};
 
 use crate::records::assignment::points_possible;
 use crate::records::{curves, grade};
-use crate::store::Store;
 use crate::store::prelude::*;
-use crate::store::refusal::Result;
 
 /// Returns true if the scores come from a file, in which nobody has looked at each row.
 pub(super) fn is_import(write: &Request) -> bool {

@@ -7,10 +7,9 @@ use super::affected_students;
 use crate::access::actor::CourseAccess;
 use crate::access::context::View;
 use crate::access::sections;
-use crate::store::phrases::{Value, audit_messages, because};
+use crate::store::lookup;
+use crate::store::phrases::{Value, audit_messages};
 use crate::store::prelude::*;
-use crate::store::refusal::{Result, refuse};
-use crate::store::{Store, StoreExt, lookup, tables};
 
 /// Returns the id of a new assignee, which is empty if `name` is. Refuses a user who may not decide the request.
 pub(super) fn by_name(store: &dyn Store, access: &CourseAccess, thread: &ThreadRecord, name: &str) -> Result<String> {

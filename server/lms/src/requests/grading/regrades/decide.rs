@@ -11,10 +11,9 @@ use crate::access::context::{Tx, View};
 use crate::records::{assignment, grade};
 use crate::requests::messages::threads;
 use crate::rules::audit;
-use crate::store::phrases::{audit_messages, because, names};
+use crate::store::lookup;
+use crate::store::phrases::{audit_messages, names};
 use crate::store::prelude::*;
-use crate::store::refusal::{Result, refuse};
-use crate::store::{lookup, tables};
 
 /// Grants or denies a regrade request. Only the assignee or an instructor can decide.
 ///

@@ -9,8 +9,6 @@ use super::new_request::MAX_REQUESTS;
 use crate::records::assignment::points_possible;
 use crate::records::{anonymous, curves, grade};
 use crate::store::prelude::*;
-use crate::store::refusal::Result;
-use crate::store::{Store, StoreExt, tables};
 
 /// A granted request that raised one student's score.
 pub(crate) struct GrantedRegrade {

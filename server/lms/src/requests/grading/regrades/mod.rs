@@ -24,7 +24,6 @@ use lectern_proto::v1::RegradeOutcome;
 
 use crate::access::context::Tx;
 use crate::store::prelude::*;
-use crate::store::tables;
 
 pub(crate) use decide::{decide_regrade, route_regrade, withdraw};
 pub(crate) use granted::GrantedRegrade;

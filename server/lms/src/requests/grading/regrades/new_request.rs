@@ -10,10 +10,8 @@ use crate::records::{assignment, dates, grade, team};
 use crate::requests::grading::rubrics;
 use crate::requests::messages::threads;
 use crate::rules::quizzes::exams;
-use crate::store::phrases::because;
 use crate::store::prelude::*;
-use crate::store::refusal::{Result, refuse};
-use crate::store::{Store, StoreExt, tables, validate};
+use crate::store::validate;
 
 /// The maximum number of regrade requests per student and assignment. A team's request counts for each member.
 pub(super) const MAX_REQUESTS: usize = 10;

@@ -11,9 +11,8 @@ use crate::requests::grading::{grades, rubrics};
 use crate::rules::settle::{self, Cause};
 use crate::rules::team_grades;
 use crate::rules::typed_score::Meaning;
-use crate::store::phrases::{audit_messages, because};
+use crate::store::phrases::audit_messages;
 use crate::store::prelude::*;
-use crate::store::refusal::{Result, refuse};
 
 /// The score in a decision.
 #[derive(Clone, Copy)]

@@ -9,10 +9,9 @@ use crate::access::context::View;
 use crate::records::assignment::points_possible;
 use crate::records::{earn_back, grade};
 use crate::requests::messages::threads;
+use crate::store::lookup;
 use crate::store::paging::{self, PageRequest};
 use crate::store::prelude::*;
-use crate::store::refusal::Result;
-use crate::store::{Order, StoreExt, lookup, tables};
 
 /// The maximum number of open requests to count per course.
 const MAX_COUNTED: usize = 1_000;

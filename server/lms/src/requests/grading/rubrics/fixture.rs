@@ -8,7 +8,6 @@ use lectern_proto::v1::{self, Criterion, MarkChange, RatingLevel, Scoring};
 use crate::fixture::{Class, RunResult, on};
 use crate::rules::audit;
 use crate::store::prelude::*;
-use crate::store::{Order, StoreExt, tables};
 
 /// A class in which ada and bob have submitted hw1, which has a rubric.
 pub(crate) struct RubricFixture {

@@ -12,10 +12,8 @@ use crate::records::help_queue::answers::{self, MAX_ANSWERS};
 use crate::records::help_queue::{self, Line, work};
 use crate::rules::help_queue as changes;
 use crate::rules::quizzes::exams;
-use crate::store::phrases::because;
 use crate::store::prelude::*;
-use crate::store::refusal::{Result, refuse};
-use crate::store::{Order, Store, StoreExt, StoreResult, limits, tables, validate};
+use crate::store::{limits, validate};
 
 /// The same limit as for a hint in `hints.toml`.
 const MAX_ANSWER_CHARS: usize = 1_000;

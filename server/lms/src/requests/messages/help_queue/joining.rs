@@ -15,9 +15,8 @@ use crate::requests::checks::{get_check, public_runs};
 use crate::requests::messages::threads;
 use crate::rules::help_queue as changes;
 use crate::rules::quizzes::exams;
-use crate::store::phrases::because;
 use crate::store::prelude::*;
-use crate::store::refusal::{Failure, Result, refuse};
+use crate::store::refusal::Failure;
 use crate::store::{lookup, validate};
 
 /// With this limit, a full queue fits into one response.

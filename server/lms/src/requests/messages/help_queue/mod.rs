@@ -19,9 +19,7 @@ use crate::access::context::{Tx, View};
 use crate::records::help_queue::{self, HOUR_MS, Line, MAX_QUEUES, UNDO_MS, work};
 use crate::rules::help_queue as changes;
 use crate::rules::quizzes::exams;
-use crate::store::phrases::because;
 use crate::store::prelude::*;
-use crate::store::refusal::{Result, refuse};
 use crate::store::validate;
 
 pub use answers::list_test_answers;

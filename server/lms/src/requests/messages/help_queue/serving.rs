@@ -16,9 +16,7 @@ use crate::records::help_queue::{self, Line, work};
 use crate::rules::help_queue as changes;
 use crate::rules::quizzes::exams;
 use crate::store::lookup;
-use crate::store::phrases::because;
 use crate::store::prelude::*;
-use crate::store::refusal::{Result, refuse};
 
 /// The tickets that one command takes, and those that it changes on the way.
 #[derive(Default)]

@@ -11,8 +11,7 @@ use crate::access::actor::CourseAccess;
 use crate::access::context::View;
 use crate::records::help_queue::{self, HOUR_MS, Line, work};
 use crate::store::prelude::*;
-use crate::store::refusal::Result;
-use crate::store::{StoreExt, lookup, paging, tables};
+use crate::store::{lookup, paging};
 
 const MAX_COUNTED: usize = 20_000;
 const MAX_LISTED_QUEUES: usize = 200;

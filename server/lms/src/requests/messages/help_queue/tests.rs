@@ -11,7 +11,6 @@ use crate::fixture::{Class, HOUR_MS, RunResult, cs101, on};
 use crate::requests::checks::fixture::{CheckFixture, report_of, test};
 use crate::requests::coursework::files;
 use crate::store::prelude::*;
-use crate::store::tables::Table;
 
 const MINUTE_MS: i64 = 60_000;
 const WORK: &[(&str, &[u8])] = &[("minutes.py", b"work")];

@@ -11,10 +11,8 @@ use crate::access::context::{Tx, View};
 use crate::records::help_queue::{self, Line, work};
 use crate::records::{assignment, file, team};
 use crate::rules::quizzes::exams;
-use crate::store::phrases::because;
 use crate::store::prelude::*;
-use crate::store::refusal::{Result, refuse};
-use crate::store::{Store, StoreExt, StoreResult, lookup, paging, tables};
+use crate::store::{lookup, paging};
 
 /// The maximum number of chats with the tutor that a ticket points to.
 const MAX_CHATS: usize = 5;

@@ -10,9 +10,7 @@ use crate::access::actor::Role;
 use crate::access::context::Tx;
 use crate::records::help_queue::{self, Line, MAX_TICKETS, UNDO_MS};
 use crate::rules::help_queue as changes;
-use crate::store::phrases::because;
 use crate::store::prelude::*;
-use crate::store::refusal::{Result, refuse};
 
 pub(crate) fn undo_ticket_change(
     tx: &mut Tx<'_, '_>,

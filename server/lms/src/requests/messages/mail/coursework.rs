@@ -12,8 +12,6 @@ use crate::records::quizzes::attempt;
 use crate::records::{dates, extension, grade, reminder, submission};
 use crate::requests::messages::announcements;
 use crate::store::prelude::*;
-use crate::store::refusal::Result;
-use crate::store::{StoreExt, tables};
 
 /// If an automatic grade changes within this time after a submission, assume that the submission caused the change.
 const OWN_RESULT_MS: i64 = 60 * 60 * 1000;

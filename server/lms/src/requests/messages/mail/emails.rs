@@ -11,9 +11,8 @@ use crate::access::actor::CourseAccess;
 use crate::access::enrollment;
 use crate::records::{assignment, dates, mail};
 use crate::store::prelude::*;
-use crate::store::refusal::Result;
-use crate::store::tables::{self, Key, Keyed};
-use crate::store::{Order, Store, StoreExt, StoreResult, limits, lookup};
+use crate::store::tables::{Key, Keyed};
+use crate::store::{limits, lookup};
 
 /// How long before the due date a reminder is sent.
 const REMINDER_MS: i64 = 24 * 60 * 60 * 1000;

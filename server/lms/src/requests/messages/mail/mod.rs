@@ -13,11 +13,8 @@ use crate::records::{account, mail};
 use crate::rules::audit;
 use crate::store::keys::time_value;
 use crate::store::paging::{self, PageRequest};
-use crate::store::phrases::because;
 use crate::store::prelude::*;
-use crate::store::refusal::{Result, refuse};
-use crate::store::tables::{self, Table};
-use crate::store::{Order, Store, StoreExt, StoreResult, decode, lookup};
+use crate::store::{decode, lookup};
 
 pub use emails::{Email, MailTask, Request, Topic, emails, reminders, tasks};
 

@@ -8,8 +8,6 @@ use crate::access::{cases, enrollment};
 use crate::requests::course::search::{self, DocumentId};
 use crate::requests::grading::regrades;
 use crate::store::prelude::*;
-use crate::store::refusal::Result;
-use crate::store::{Order, StoreExt, StoreResult, tables};
 
 /// How many of a thread's latest messages are searched for a question or answer to send an email about.
 const MAX_MESSAGES_SEARCHED: usize = 20;

@@ -8,7 +8,6 @@ use crate::records::assignment;
 use crate::records::checks::{checker, pending};
 use crate::requests::messages::notifications::{assignment_notification, id_prefix};
 use crate::store::prelude::*;
-use crate::store::refusal::Result;
 
 /// Returns a notification for each checker that has failed checks, results that don't fit its total, or lower scores
 /// that wait for consent. Returns nothing unless the caller is an instructor.

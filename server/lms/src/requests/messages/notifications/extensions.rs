@@ -10,8 +10,8 @@ use super::{assignment_notification, id_prefix};
 use crate::access::actor::CourseAccess;
 use crate::access::context::View;
 use crate::requests::deadlines::extension_requests;
+use crate::store::limits;
 use crate::store::prelude::*;
-use crate::store::{Order, StoreExt, StoreResult, limits, tables};
 
 /// The maximum number of pending requests to count per course.
 const MAX_COUNTED: usize = 500;

@@ -14,8 +14,6 @@ use crate::requests::course::materials;
 use crate::requests::messages::notifications::{MAX_AGE_MS, id_prefix};
 use crate::store::keys::time_value;
 use crate::store::prelude::*;
-use crate::store::refusal::Result;
-use crate::store::{StoreExt, StoreResult, tables};
 
 /// Returns the time after which content counts as new for the caller, or `None` if the course has ended for them.
 pub(super) fn since_ms(view: &View<'_>, access: &CourseAccess) -> Option<i64> {

@@ -11,7 +11,6 @@ use crate::records::dates::{self, OUTAGE_CREDIT_MS};
 use crate::records::{assignment, extension, timed};
 use crate::requests::deadlines::outages::touched::{self, TouchedDates};
 use crate::store::prelude::*;
-use crate::store::refusal::Result;
 
 /// Returns a notification for each period after which the caller, as an instructor, could extend dates.
 pub(super) fn for_instructor(view: &View<'_>, access: &CourseAccess) -> Result<Vec<Notification>> {

@@ -8,9 +8,8 @@ use super::{fresh, id_prefix};
 use crate::access::actor::CourseAccess;
 use crate::access::context::View;
 use crate::records::{assignment, dates, extension};
-use crate::store::refusal::Result;
-use crate::store::tables::Table;
-use crate::store::{Order, Store, StoreExt, StoreResult, memo, tables};
+use crate::store::memo;
+use crate::store::prelude::*;
 
 /// How many of the newest outages are searched for restores.
 const MAX_OUTAGES: usize = 100;

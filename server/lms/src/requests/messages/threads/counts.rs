@@ -14,10 +14,8 @@ use crate::access::actor::CourseAccess;
 use crate::access::context::View;
 use crate::store::keys::Parts as _;
 use crate::store::memo::{self, Memo};
+use crate::store::prefix_end;
 use crate::store::prelude::*;
-use crate::store::refusal::Result;
-use crate::store::tables::{self, Table};
-use crate::store::{Order, Store, prefix_end};
 
 /// Only this many of a course's newest threads are counted.
 const MAX_COUNTED_THREADS: usize = 1_000;

@@ -14,8 +14,6 @@ use crate::records::assignment;
 use crate::records::checks::parse_attempt_key;
 use crate::requests::quizzes::get_topic_map;
 use crate::store::prelude::*;
-use crate::store::refusal::Result;
-use crate::store::{Order, StoreExt, tables};
 
 const DEFAULT_DAYS: u32 = 7;
 const DAY_MS: i64 = 24 * 60 * 60 * 1000;

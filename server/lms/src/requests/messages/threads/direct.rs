@@ -12,10 +12,8 @@ use super::{add_message, charge_quota, check_message, visible_assignment};
 use crate::access::actor::Role;
 use crate::access::context::Tx;
 use crate::access::enrollment;
-use crate::store::phrases::because;
 use crate::store::prelude::*;
-use crate::store::refusal::{Result, refuse};
-use crate::store::{tables, validate};
+use crate::store::validate;
 
 const MAX_STUDENTS: usize = 1_000;
 /// The most text that one message stores, counting each student's copy.

@@ -15,11 +15,9 @@ use crate::access::context::{Tx, View};
 use crate::records::quizzes::{attempt, quiz};
 use crate::records::{assignment, timed};
 use crate::rules::quizzes::exams::{self, RunningExam};
+use crate::store::lookup;
 use crate::store::memo::{self, Memo};
-use crate::store::phrases::because;
 use crate::store::prelude::*;
-use crate::store::refusal::{Result, refuse};
-use crate::store::{Store, StoreExt, lookup, tables};
 
 /// What exams hide from one caller in one course. They hide nothing from its staff.
 #[derive(Default)]

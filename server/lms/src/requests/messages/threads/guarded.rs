@@ -18,10 +18,8 @@ use crate::records::{assignment, audience};
 use crate::requests::messages::threads::check_message;
 use crate::requests::messages::threads::tutor::thread_for_tutor;
 use crate::rules::quizzes::exams;
-use crate::store::phrases::because;
 use crate::store::prelude::*;
-use crate::store::refusal::Result;
-use crate::store::{Order, StoreExt, limits, lookup, paging, tables};
+use crate::store::{limits, lookup, paging};
 
 /// The number of most recent messages that are searched for quotes.
 const MAX_SCANNED_MESSAGES: usize = 50;

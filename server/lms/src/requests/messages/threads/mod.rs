@@ -42,11 +42,8 @@ use crate::records::{assignment, help_queue};
 use crate::requests::grading::regrades;
 use crate::rules::usage;
 use crate::store::paging::{self, PageRequest};
-use crate::store::phrases::because;
 use crate::store::prelude::*;
-use crate::store::refusal::{Result, refuse};
-use crate::store::tables;
-use crate::store::{Order, Store, StoreExt, StoreResult, limits, lookup, validate};
+use crate::store::{limits, lookup, validate};
 
 pub(crate) use counts::{counts, counts_listing};
 pub use difficulties::get_difficulties;

@@ -13,10 +13,9 @@ use crate::access::actor::{CourseAccess, Role};
 use crate::access::context::{Audience, Tx, View};
 use crate::requests::messages::threads::{put, to_proto, tutor, visible_thread};
 use crate::rules::audit;
-use crate::store::phrases::{audit_messages, because};
+use crate::store::phrases::audit_messages;
 use crate::store::prelude::*;
-use crate::store::refusal::{Result, refuse};
-use crate::store::{StoreExt, StoreResult, tables, validate};
+use crate::store::validate;
 
 /// Hides a message, or unhides it if `request.withdraw` is set.
 pub(crate) fn hide_message(tx: &mut Tx<'_, '_>, request: &v1::HideMessageRequest) -> Result<v1::HideMessageResponse> {

@@ -9,8 +9,6 @@ use super::exam_guard::ExamGuard;
 use crate::access::actor::CourseAccess;
 use crate::access::context::View;
 use crate::store::prelude::*;
-use crate::store::refusal::Result;
-use crate::store::{Store, StoreExt, StoreResult, tables};
 
 /// The maximum number of threads to search for answers, starting with the course's newest.
 const MAX_THREADS: usize = 2_000;

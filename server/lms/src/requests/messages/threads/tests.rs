@@ -1,6 +1,5 @@
 use super::*;
 use crate::fixture::{Class, RunResult, cs101, on};
-use crate::store::tables::Table;
 use lectern_proto::v1::CourseState;
 
 fn question(visibility: ThreadVisibility, anonymous: bool) -> v1::CreateThreadRequest {

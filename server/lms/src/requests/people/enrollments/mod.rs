@@ -28,11 +28,9 @@ use crate::rules::audit::{self, Entry};
 use crate::rules::quizzes::closing;
 use crate::rules::{counts, deadline_sweep, settle, unknown_fields};
 use crate::store::paging::{self, PageRequest};
-use crate::store::phrases::{Value, audit_messages, because};
+use crate::store::phrases::{Value, audit_messages};
 use crate::store::prelude::*;
-use crate::store::refusal::{Result, refuse};
-use crate::store::tables::{self, Table};
-use crate::store::{Order, Store, StoreError, StoreExt, decode, limits, lookup, validate};
+use crate::store::{StoreError, decode, limits, lookup, validate};
 
 /// Enrols a user in a course, or re-enrols a user who has left it.
 pub(crate) fn enroll(tx: &mut Tx<'_, '_>, request: &EnrollRequest) -> Result<EnrollResponse> {

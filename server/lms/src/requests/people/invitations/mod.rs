@@ -7,9 +7,8 @@ use crate::access::actor::CourseAccess;
 use crate::access::context::{Tx, View};
 use crate::access::enrollment;
 use crate::requests::people::enrollments;
-use crate::store::phrases::{because, names};
+use crate::store::phrases::names;
 use crate::store::prelude::*;
-use crate::store::refusal::{Result, refuse};
 
 /// Accepts or declines an invitation.
 pub(crate) fn answer_invitation(

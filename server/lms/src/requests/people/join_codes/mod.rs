@@ -16,10 +16,10 @@ use crate::requests::admin::auth::HASH_BYTES;
 use crate::requests::people::enrollments;
 use crate::rules::audit;
 use crate::store::paging::{self, PageRequest};
-use crate::store::phrases::{audit_messages, because};
+use crate::store::phrases::audit_messages;
 use crate::store::prelude::*;
-use crate::store::refusal::{Refusal, Result, refuse};
-use crate::store::{Order, Store, StoreExt, StoreResult, limits, lookup, tables, validate};
+use crate::store::refusal::Refusal;
+use crate::store::{limits, lookup, validate};
 
 /// Creates a join code. Only instructors can do this. The response's `code` is left empty, because only the API layer
 /// knows the code.

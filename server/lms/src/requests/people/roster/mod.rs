@@ -29,10 +29,10 @@ use crate::requests::people::roster::planner::Planner;
 use crate::requests::people::sis::{self, Column};
 use crate::requests::people::sis_users::{self, AccountMatch, PlannedUsers};
 use crate::rules::unknown_fields;
+use crate::store::phrases;
 use crate::store::phrases::{Value, audit_messages, rows};
 use crate::store::prelude::*;
-use crate::store::refusal::{Result, bad_row};
-use crate::store::{Store, phrases, tables};
+use crate::store::refusal::bad_row;
 
 /// The file name to show in messages.
 const FILE: &str = "enrollments.csv";

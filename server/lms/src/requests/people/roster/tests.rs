@@ -6,7 +6,6 @@ use prost::Message;
 use super::*;
 use crate::fixture::cs101;
 use crate::store::lookup;
-use crate::store::tables::Table;
 use crate::testing::World;
 
 /// Returns a world with the admin root and the course cs101, which has the instructor ines, the TA tom and the student
@@ -41,8 +40,6 @@ fn decode_outcome<R: Message + Default>(outcome: Outcome) -> Result<R, Refusal> 
         outcome::Result::Refusal(refusal) => Err(crate::testing::with_messages(refusal)),
     }
 }
-
-type Result<T, E> = std::result::Result<T, E>;
 
 const USERS: &str = "user_id,login_id,first_name,last_name,email,status,password\r\n\
     s1,bob,Bob,\"Byte, Jr.\",bob@example.org,active,\r\n\

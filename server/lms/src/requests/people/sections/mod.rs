@@ -12,10 +12,9 @@ use crate::access::{enrollment, sections};
 use crate::records::audience;
 use crate::requests::people::enrollments;
 use crate::rules::audit;
-use crate::store::phrases::because;
 use crate::store::prelude::*;
-use crate::store::refusal::{Refusal, Result, refuse};
-use crate::store::{Store, StoreExt, paging, tables, validate};
+use crate::store::refusal::Refusal;
+use crate::store::{paging, validate};
 
 /// Lists a course's sections: the default section first, then the others by name. A TA who is limited to some sections
 /// gets only those.

@@ -14,10 +14,10 @@ use crate::records::team::{find_set, team_in_set};
 use crate::requests::people::sis::{self, Column};
 use crate::requests::people::sis_users::is_login_of_another;
 use crate::requests::people::teams::sets::{get_or_create_team, move_members, saturating_u32, write_audit};
-use crate::store::phrases::{audit_messages, because, names, rows};
+use crate::store::phrases::{audit_messages, names, rows};
 use crate::store::prelude::*;
-use crate::store::refusal::{Failure, Result, bad_row, refuse};
-use crate::store::{Store, validate};
+use crate::store::refusal::{Failure, bad_row};
+use crate::store::validate;
 
 const COLUMNS: &[Column] =
     &[&["team", "group", "team_name", "group_name"], &["user_id"], &["login_id", "user_login_id"]];

@@ -20,7 +20,6 @@ use lectern_proto::internal::v1::AssignmentRecord;
 use crate::access::context::Tx;
 use crate::records::team;
 use crate::store::prelude::*;
-use crate::store::{StoreResult, tables};
 
 pub(crate) use import::import_teams;
 pub use import::preview_teams;

@@ -13,10 +13,8 @@ use crate::access::context::Tx;
 use crate::access::enrollment;
 use crate::records::{assignment, dates, lateness, team_dates};
 use crate::requests::deadlines::extensions;
-use crate::store::phrases::because;
 use crate::store::prelude::*;
-use crate::store::refusal::{Result, refuse};
-use crate::store::{Order, Store, StoreExt, StoreResult, limits, lookup, tables};
+use crate::store::{limits, lookup};
 
 /// The work that is not due yet before a change of teams, and the students' dates for it.
 pub(super) struct OpenWork(Vec<(AssignmentRecord, Vec<(UserIdBuf, OverrideSettings)>)>);

@@ -16,10 +16,10 @@ use crate::requests::people::teams::unshared;
 use crate::rules::quizzes::exams;
 use crate::rules::{audit, deadline_sweep};
 use crate::store::paging::{self, PageRequest};
-use crate::store::phrases::{Value, audit_messages, because, names};
+use crate::store::phrases::{Value, audit_messages, names};
 use crate::store::prelude::*;
-use crate::store::refusal::{Result, check_revision, refuse};
-use crate::store::{Order, Store, StoreExt, StoreResult, limits, lookup, tables, validate};
+use crate::store::refusal::check_revision;
+use crate::store::{limits, lookup, validate};
 
 /// Creates an empty team set.
 pub(crate) fn create_team_set(

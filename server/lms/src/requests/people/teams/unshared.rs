@@ -10,7 +10,6 @@ use crate::access::enrollment;
 use crate::records::{assignment, audience, dates, grade, submission, team};
 use crate::store::lookup;
 use crate::store::prelude::*;
-use crate::store::refusal::Result;
 
 /// Returns the assignments that only a part of the caller's team has submitted.
 pub(super) fn of_caller(view: &View<'_>, access: &CourseAccess, set_id: &str) -> Result<Vec<v1::UnsharedWork>> {

@@ -18,12 +18,10 @@ use crate::records::submission::resolve_user;
 use crate::records::{admission, dates, late_terms, timed};
 use crate::rules::quizzes::{attempt_record, closing, completion, reserve};
 use crate::rules::{late_cost, starter_versions};
+use crate::store::limits;
 use crate::store::paging::{self, PageRequest};
-use crate::store::phrases::because;
 use crate::store::prelude::*;
-use crate::store::refusal::{Refusal, Result, check_revision, refuse};
-use crate::store::tables::{self, Table};
-use crate::store::{Order, Store, StoreExt, limits};
+use crate::store::refusal::{Refusal, check_revision};
 
 /// Starts a new attempt, or resumes the attempt in progress.
 pub(crate) fn start_quiz_attempt(

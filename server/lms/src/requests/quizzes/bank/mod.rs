@@ -13,11 +13,11 @@ use crate::records::assignment;
 use crate::records::quizzes::{bank, regrade};
 use crate::requests::quizzes::content;
 use crate::rules::{audit, unknown_fields, usage};
+use crate::store::limits;
 use crate::store::paging::{self, PageRequest};
-use crate::store::phrases::{audit_messages, because};
+use crate::store::phrases::audit_messages;
 use crate::store::prelude::*;
-use crate::store::refusal::{Failure, Reason, Refusal, Result, bad_row, refuse};
-use crate::store::{Order, Store, StoreExt, StoreResult, limits, tables};
+use crate::store::refusal::{Failure, Reason, Refusal, bad_row};
 
 /// Adds questions to the question bank. If any question is invalid, none is added.
 pub(crate) fn create_items(tx: &mut Tx<'_, '_>, request: &v1::CreateItemsRequest) -> Result<v1::CreateItemsResponse> {

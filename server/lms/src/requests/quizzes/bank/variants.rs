@@ -10,10 +10,8 @@ use lectern_proto::v1::{ItemContent, ItemPools};
 use super::end_draft;
 use crate::access::context::Tx;
 use crate::records::quizzes::bank;
-use crate::store::phrases::because;
+use crate::store::limits;
 use crate::store::prelude::*;
-use crate::store::refusal::{Result, refuse};
-use crate::store::{Store, StoreResult, limits, tables};
 
 /// Validates the variants among the new questions of one request.
 pub(super) struct Families<'a> {

@@ -16,10 +16,7 @@ use crate::requests::quizzes::content;
 use crate::requests::quizzes::practice::{mistakes, rounds, views};
 use crate::rules::quizzes::learning::{self, CountedAnswer};
 use crate::rules::quizzes::{exams, quiz_evidence};
-use crate::store::phrases::because;
 use crate::store::prelude::*;
-use crate::store::refusal::{Result, refuse};
-use crate::store::{Store, StoreExt, StoreResult, tables};
 
 /// What a student who asks for a question gets.
 pub(super) enum Next {

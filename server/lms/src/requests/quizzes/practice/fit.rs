@@ -10,7 +10,6 @@ use crate::records::mastery::{self, Candidate, Fixed, SelectionParams, Skill, To
 use crate::records::quizzes::{bank, beliefs};
 use crate::requests::quizzes::practice::views;
 use crate::store::prelude::*;
-use crate::store::{StoreExt, StoreResult, tables};
 
 /// The maximum number of questions to choose from.
 pub(super) const MAX_OFFERS: usize = 60;

@@ -11,8 +11,6 @@ use crate::records::quizzes::practice::Family;
 use crate::records::quizzes::reserved_items::ReservedItems;
 use crate::records::quizzes::{bank, score};
 use crate::store::prelude::*;
-use crate::store::refusal::Result;
-use crate::store::{Order, StoreExt, tables};
 
 const MISTAKES_PER_TOPIC: usize = 3;
 const MAX_ANSWER_BYTES: usize = 100;

@@ -8,10 +8,8 @@ use crate::access::context::{Audience, Tx};
 use crate::records::quizzes::bank;
 use crate::records::quizzes::reserved_items::ReservedItems;
 use crate::requests::quizzes::bank::end_draft;
-use crate::store::phrases::because;
+use crate::store::limits;
 use crate::store::prelude::*;
-use crate::store::refusal::{Result, refuse};
-use crate::store::{Order, StoreExt as _, limits, tables};
 
 /// Releases questions for practice, or withdraws them. An original takes its variants along.
 pub(crate) fn release_items(

@@ -17,10 +17,9 @@ use crate::records::section_view::SectionView;
 use crate::records::submission::resolve_user;
 use crate::requests::quizzes::practice::rounds;
 use crate::rules::quizzes::learning::{adjust_topic_stats, percent, style};
+use crate::store::limits;
 use crate::store::paging::{self, PageRequest};
 use crate::store::prelude::*;
-use crate::store::refusal::Result;
-use crate::store::{Order, Store, StoreExt, StoreResult, limits, tables};
 
 /// The maximum number of a course's topics to scan.
 const MAX_TOPICS_SCANNED: usize = 5_000;

@@ -19,10 +19,10 @@ use crate::records::{anonymous, audience, dates, extension, grade, submission, t
 use crate::rules::quizzes::{attempt_record, closing, completion};
 use crate::rules::{audit, deadline_sweep};
 use crate::store::paging::{self, PageRequest};
-use crate::store::phrases::{audit_messages, because};
+use crate::store::phrases::audit_messages;
 use crate::store::prelude::*;
-use crate::store::refusal::{Refusal, Result, refuse};
-use crate::store::{Order, Store, StoreExt, limits, lookup, tables, validate};
+use crate::store::refusal::Refusal;
+use crate::store::{limits, lookup, validate};
 
 /// The maximum time that one command can give to an attempt (one week).
 const MAX_SECONDS: u32 = 7 * 24 * 60 * 60;

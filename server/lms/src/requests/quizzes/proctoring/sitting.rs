@@ -9,8 +9,6 @@ use crate::access::context::View;
 use crate::records::quizzes::attempt;
 use crate::records::{audience, dates, extension};
 use crate::store::prelude::*;
-use crate::store::refusal::Result;
-use crate::store::{Store, StoreExt, StoreResult, tables};
 
 /// The time limit of an attempt, even if the student finished early. Extra time isn't included, because it would join
 /// one sitting to the next.

@@ -1,7 +1,6 @@
 use crate::fixture::{HOUR_MS, RunResult, cs101, on};
 use crate::requests::quizzes::fixture::{Exam, LIMIT_MS, settings, single};
 use crate::store::prelude::*;
-use crate::store::{StoreExt, tables};
 use lectern_proto::POINT;
 use lectern_proto::v1::{self, Answer, ExamineeSelection, ExamineeState, KeepScore, QuizSettings};
 

@@ -23,10 +23,9 @@ use crate::requests::quizzes::content;
 use crate::rules::quizzes::{attempt_record, completion};
 use crate::rules::settle::{self, Cause};
 use crate::rules::{audit, counts, minimum, schedule};
-use crate::store::phrases::{Value, audit_messages, because, names};
+use crate::store::phrases::{Value, audit_messages, names};
 use crate::store::prelude::*;
-use crate::store::refusal::{Result, refuse};
-use crate::store::{Order, Store as _, StoreExt, limits, lookup, phrases, tables, validate};
+use crate::store::{limits, lookup, phrases, validate};
 
 /// The maximum number of attempts to rescore in one Raft log entry.
 const BATCH_SIZE: usize = 200;

@@ -8,7 +8,6 @@ use crate::fixture::{RunResult, cs101, on};
 use crate::records::assignment_counts;
 use crate::records::quizzes::regrade::translate_position;
 use crate::requests::quizzes::fixture::{Exam, add_items, chosen, draw, item, settings, typed, variant};
-use crate::store::tables::Table;
 
 use super::*;
 

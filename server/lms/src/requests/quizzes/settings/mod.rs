@@ -15,10 +15,10 @@ use crate::requests::coursework::assignments;
 use crate::requests::quizzes::content;
 use crate::rules::quizzes::closing;
 use crate::rules::{audit, settle, unknown_fields};
-use crate::store::phrases::{audit_messages, because, names};
+use crate::store::phrases::{audit_messages, names};
 use crate::store::prelude::*;
-use crate::store::refusal::{Result, check_revision, refuse};
-use crate::store::{Store, phrases, tables, validate};
+use crate::store::refusal::check_revision;
+use crate::store::{phrases, validate};
 
 /// The maximum number of questions in one attempt.
 const MAX_QUESTIONS: usize = 200;

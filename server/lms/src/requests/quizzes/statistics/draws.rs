@@ -10,9 +10,7 @@ use lectern_proto::v1::{self, ItemPool};
 
 use super::Tally;
 use crate::records::quizzes::{bank, quiz};
-use crate::store::Store;
 use crate::store::prelude::*;
-use crate::store::refusal::Result;
 
 /// The counts for each random draw of a quiz.
 pub(super) struct Draws {

@@ -27,8 +27,7 @@ use crate::records::assignment;
 use crate::records::former_students::is_former;
 use crate::records::quizzes::{attempt, bank, quiz, score, written};
 use crate::store::prelude::*;
-use crate::store::refusal::Result;
-use crate::store::{limits, paging, tables};
+use crate::store::{limits, paging};
 
 /// The fixed-point value of 1: a perfect correlation, or a score of 100%.
 const ONE: i128 = 10_000;

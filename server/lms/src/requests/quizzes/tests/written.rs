@@ -3,7 +3,6 @@
 use crate::fixture::{RunResult, on};
 use crate::requests::quizzes::fixture::{Exam, add_items, chosen, item, settings, single, typed};
 use crate::store::prelude::*;
-use crate::store::{StoreExt, tables};
 use lectern_proto::POINT;
 use lectern_proto::v1::{
     self, CriterionMark, ItemKind, ItemRegrade, KeepScore, MarkChange, OverallChange, QuizSettings, RegradeRule,

@@ -14,10 +14,10 @@ use crate::access::enrollment;
 use crate::records::final_grade;
 use crate::requests::results::{gradebook, grading_policy};
 use crate::rules::audit;
-use crate::store::phrases::{Value as _, audit_messages, because};
+use crate::store::phrases::{Value as _, audit_messages};
 use crate::store::prelude::*;
-use crate::store::refusal::{Result, check_revision, refuse};
-use crate::store::{phrases, tables, validate};
+use crate::store::refusal::check_revision;
+use crate::store::{phrases, validate};
 
 /// The highest allowed override: 1000 %, in hundredths of a percent.
 const MAX_PERCENT: i64 = 100_000;

@@ -49,11 +49,7 @@ use crate::records::{
 };
 use crate::store::hex::from_hex;
 use crate::store::paging::{self, PageRequest};
-use crate::store::phrases::because;
 use crate::store::prelude::*;
-use crate::store::refusal::{Result, refuse};
-use crate::store::tables;
-use crate::store::{Order, StoreExt, StoreResult};
 
 pub use student::get_student;
 

@@ -9,7 +9,6 @@ use crate::records::anonymous;
 use crate::records::gradebook_rows::Row;
 use crate::requests::people::enrollments;
 use crate::store::prelude::*;
-use crate::store::refusal::Result;
 
 /// Returns a student's enrolment, gradebook row and dates. Hides anonymous work, as the gradebook does.
 pub fn get_student(view: &View<'_>, request: &v1::GetStudentRequest) -> Result<v1::GetStudentResponse> {

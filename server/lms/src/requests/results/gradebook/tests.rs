@@ -1,6 +1,5 @@
 use super::*;
 use crate::fixture::{Class, HOUR_MS, RunResult, cs101, on};
-use crate::store::tables::Table;
 use lectern_proto::POINT;
 use lectern_proto::internal::v1::UserRecord;
 

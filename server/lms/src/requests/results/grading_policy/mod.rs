@@ -12,10 +12,10 @@ use crate::records::course_totals::Ledger;
 use crate::records::{assignment, group, late_settings, lateness, policy};
 use crate::rules::quizzes::closing;
 use crate::rules::{audit, formulas, missing, settle, unknown_fields};
-use crate::store::phrases::{audit_messages, because};
+use crate::store::phrases::audit_messages;
 use crate::store::prelude::*;
-use crate::store::refusal::{Result, check_revision, refuse};
-use crate::store::{phrases, tables, validate};
+use crate::store::refusal::check_revision;
+use crate::store::{phrases, validate};
 
 /// Returns a course's grading policy and assignment groups. Everyone in the course can read them.
 pub fn get_grading_policy(

@@ -11,10 +11,10 @@ use crate::access::context::{Audience, Tx};
 use crate::records::{assignment, group, late_settings};
 use crate::rules::quizzes::closing;
 use crate::rules::{audit, formulas, settle, unknown_fields};
-use crate::store::phrases::{audit_messages, because};
+use crate::store::phrases::audit_messages;
 use crate::store::prelude::*;
-use crate::store::refusal::{Result, check_revision, refuse};
-use crate::store::{Store, StoreExt, limits, lookup, paging, phrases, tables, validate};
+use crate::store::refusal::check_revision;
+use crate::store::{limits, lookup, paging, phrases, validate};
 
 /// A weight of 100 %, in hundredths of a percent.
 const FULL_WEIGHT: u32 = 10_000;

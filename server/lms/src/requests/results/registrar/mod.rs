@@ -11,9 +11,7 @@ use crate::requests::results::gradebook::{Gradebook, final_cells, section_names,
 use crate::store::hex::from_hex;
 use crate::store::limits;
 use crate::store::paging::PageRequest;
-use crate::store::phrases::because;
 use crate::store::prelude::*;
-use crate::store::refusal::{Result, refuse};
 
 /// The maximum number of usernames listed in an error.
 const MAX_LISTED_STUDENTS: usize = 10;

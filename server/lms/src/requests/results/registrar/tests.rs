@@ -1,7 +1,5 @@
 use super::*;
 use crate::fixture::{Class, RunResult, cs101, on};
-use crate::store::tables::Table;
-use crate::store::{StoreExt, tables};
 use lectern_proto::POINT;
 use lectern_proto::internal::v1::UserRecord;
 

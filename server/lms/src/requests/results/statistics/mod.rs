@@ -10,7 +10,6 @@ use crate::records::{assignment, audience};
 use crate::requests::results::gradebook::Gradebook;
 use crate::store::limits;
 use crate::store::prelude::*;
-use crate::store::refusal::Result;
 
 /// Returns the mean, median, quartiles and histogram of the current students' scores for an assignment. If the request
 /// names no assignment, uses the students' current course grades.

@@ -15,9 +15,8 @@ use crate::access::context::{Audience, Tx};
 use crate::records::checks::{checker, parse_attempt_key};
 use crate::rules::checks::{rerun, scores, storage};
 use crate::rules::schedule;
+use crate::store::lookup;
 use crate::store::prelude::*;
-use crate::store::refusal::Result;
-use crate::store::{Order, Store as _, StoreExt, StoreResult, lookup, tables};
 
 /// The maximum number of rows per batch.
 const BATCH: usize = 100;

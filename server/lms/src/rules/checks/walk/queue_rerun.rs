@@ -9,9 +9,8 @@ use crate::access::context::Tx;
 use crate::records::checks::{check, checker, has_ended, of_attempt};
 use crate::records::effective_attempt;
 use crate::rules::checks::{arrival, removal, rerun, storage};
+use crate::store::limits;
 use crate::store::prelude::*;
-use crate::store::refusal::Result;
-use crate::store::{Order, StoreExt, StoreResult, limits, tables};
 
 /// Queues checks of the student's attempts that may count, using the rerun's checker version.
 pub(super) fn visit(

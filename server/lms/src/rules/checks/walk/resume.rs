@@ -7,9 +7,7 @@ use crate::records::checks::{check, queue};
 use crate::records::grade;
 use crate::rules::checks::{scores, storage};
 use crate::rules::settle;
-use crate::store::StoreResult;
 use crate::store::prelude::*;
-use crate::store::refusal::Result;
 
 /// Returns an attempt's checks to the queue, and updates the student's grade.
 pub(super) fn visit(

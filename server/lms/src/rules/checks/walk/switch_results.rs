@@ -9,10 +9,9 @@ use lectern_proto::v1::{CheckState, EventKind};
 use crate::access::context::{Audience, Tx};
 use crate::records::checks::check;
 use crate::rules::checks::{rerun_grades, storage};
+use crate::store::limits;
 use crate::store::prelude::*;
-use crate::store::refusal::Result;
-use crate::store::tables::{self, Key};
-use crate::store::{Order, Store, StoreExt, StoreResult, limits};
+use crate::store::tables::Key;
 
 /// An attempt's state once the rerun is applied or undone.
 struct Switch {

@@ -24,9 +24,6 @@ use crate::rules::quizzes::{attempt_record, completion, exams};
 use crate::rules::schedule;
 use crate::store::keys::{ID_BYTES, Parts as _};
 use crate::store::prelude::*;
-use crate::store::refusal::Result;
-use crate::store::tables::{self, Table};
-use crate::store::{Order, Store, StoreExt, StoreResult};
 
 /// The maximum number of attempts that one job reschedules.
 const BATCH: usize = 200;

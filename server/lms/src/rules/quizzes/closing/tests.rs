@@ -9,7 +9,6 @@ use crate::records::effective_attempt;
 use crate::requests::quizzes::fixture::{Exam, LIMIT_MS, chosen};
 use crate::rules::quizzes::closing::BATCH;
 use crate::store::prelude::*;
-use crate::store::tables::Table;
 
 #[test]
 fn timeout_submits_saved_answers() {

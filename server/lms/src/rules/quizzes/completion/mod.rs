@@ -23,9 +23,8 @@ use crate::rules::new_attempt::add_attempt;
 use crate::rules::quizzes::{attempt_record, exams, quiz_evidence};
 use crate::rules::settle::Cause;
 use crate::rules::{counts, minimum, missing, settle, usage};
+use crate::store::lookup;
 use crate::store::prelude::*;
-use crate::store::refusal::Result;
-use crate::store::{Store, StoreResult, lookup, tables};
 
 /// Completes an attempt. The completion time is `ends_at_ms` or the current time, whichever is earlier.
 pub(crate) fn complete(

@@ -2,7 +2,6 @@ use super::*;
 use crate::fixture::{cs101, on};
 use crate::records::gradebook_rows::Row;
 use crate::requests::quizzes::fixture::{Exam, LIMIT_MS, chosen, settings, single, typed};
-use crate::store::tables::Table;
 use lectern_proto::POINT;
 use lectern_proto::v1::{self, CountsBecause, QuizSettings, ResultsWhen};
 

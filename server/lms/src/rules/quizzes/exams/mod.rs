@@ -12,10 +12,8 @@ use lectern_proto::v1::{CourseState, EnrollmentState, EnrollmentType};
 use crate::access::context::Tx;
 use crate::access::enrollment;
 use crate::records::quizzes::attempt::is_in_progress;
-use crate::store::phrases::because;
+use crate::store::lookup;
 use crate::store::prelude::*;
-use crate::store::refusal::Result;
-use crate::store::{Order, Store, StoreExt, StoreResult, lookup, tables};
 
 /// The maximum number of running exams to check per student.
 const MAX_RUNNING: usize = 100;

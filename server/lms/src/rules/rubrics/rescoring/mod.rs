@@ -15,10 +15,9 @@ use crate::records::{anonymous, curves, effective_attempt, grade, rubric};
 use crate::rules::rubrics::{half_scored, score};
 use crate::rules::settle::{Cause, batches};
 use crate::rules::{checks, minimum, schedule};
+use crate::store::lookup;
 use crate::store::phrases::audit_messages;
 use crate::store::prelude::*;
-use crate::store::refusal::Result;
-use crate::store::{Order, Store, StoreExt, lookup, tables};
 
 /// The maximum number of markings per batch.
 const BATCH: usize = 200;

@@ -5,7 +5,6 @@ use lectern_proto::v1::{self, Scoring};
 use super::*;
 use crate::fixture::{HOUR_MS, cs101, on};
 use crate::requests::grading::rubrics::fixture::{RubricFixture, criteria, criterion, mark};
-use crate::store::tables::Table;
 
 #[test]
 fn rubric_change_recalculates_and_audits_grades() {

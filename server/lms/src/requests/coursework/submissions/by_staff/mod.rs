@@ -11,9 +11,8 @@ use crate::records::assignment_settings::max_text_bytes;
 use crate::records::{anonymous, dates, grade, submission};
 use crate::requests::coursework::uploads;
 use crate::rules::{anonymity, audit, stored_files, team_work, usage};
-use crate::store::phrases::{audit_messages, because, names};
+use crate::store::phrases::{audit_messages, names};
 use crate::store::prelude::*;
-use crate::store::refusal::{Result, refuse};
 use crate::store::validate;
 
 /// Submits work on a student's behalf, as their next attempt. It is tested, graded and checked for similarity like any

@@ -3,7 +3,6 @@ use lectern_proto::v1::{self, SubmissionType};
 use crate::fixture::{Class, HOUR_MS, on};
 use crate::rules::usage;
 use crate::store::prelude::*;
-use crate::store::{StoreExt, tables};
 
 /// Returns a class whose assignment `hw1` closed an hour ago. It allows one attempt, of text or Python files.
 fn class() -> Class {

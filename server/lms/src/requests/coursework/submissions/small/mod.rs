@@ -7,8 +7,7 @@ use super::{SubmissionTarget, accept_work, check_texts, require_pledged};
 use crate::access::context::Tx;
 use crate::requests::coursework::uploads;
 use crate::rules::new_attempt::Work;
-use crate::store::refusal::Result;
-use crate::store::tables::{self, Table};
+use crate::store::prelude::*;
 
 /// Fulfils a new pledge, which is never stored, with its content.
 pub(super) fn submit(

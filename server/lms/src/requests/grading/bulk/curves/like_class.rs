@@ -7,9 +7,7 @@ use crate::access::{enrollment, sections};
 use crate::records::curves;
 use crate::requests::grading::bulk::Plan;
 use crate::requests::grading::bulk::rule::Student;
-use crate::store::phrases::because;
 use crate::store::prelude::*;
-use crate::store::refusal::{Result, refuse};
 
 /// Plans to curve the scores that skip a curve. If the students `are_named`, they also get the curves of the class or
 /// of their section that weren't for them.

@@ -18,10 +18,8 @@ use crate::records::assignment::points_possible;
 use crate::records::{anonymous, curves, grade};
 use crate::rules;
 use crate::rules::settle::{self, Cause};
-use crate::store::phrases::because;
 use crate::store::prelude::*;
-use crate::store::refusal::{Result, refuse};
-use crate::store::{Order, Store, StoreExt, StoreResult, limits, lookup, paging, tables};
+use crate::store::{limits, lookup, paging};
 
 /// Plans to give the plan's only assignment these curves, and each of its grades the score that follows.
 fn replace(view: &View<'_>, plan: &mut Plan, record: CurvesRecord) -> Result<()> {

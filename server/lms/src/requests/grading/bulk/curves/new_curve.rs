@@ -14,9 +14,8 @@ use crate::records::origin::Origin;
 use crate::records::{anonymous, audience, curves, grade};
 use crate::requests::grading::bulk::rule::Student;
 use crate::requests::grading::bulk::{Plan, SkippedGrade};
-use crate::store::phrases::{because, rows};
+use crate::store::phrases::rows;
 use crate::store::prelude::*;
-use crate::store::refusal::{Result, refuse};
 
 /// Plans a curve for `students`. Returns their mean afterwards, unless they already have the curve or no scores.
 pub(in crate::requests::grading::bulk) fn plan(

@@ -30,9 +30,9 @@ use crate::records::{anonymous, assignment};
 use crate::requests::grading::bulk::{Plan, check_change_limit, excuses, find_assignment};
 use crate::requests::people::sis::{self, Line};
 use crate::store::phrases;
-use crate::store::phrases::{audit_messages, because, names, rows};
+use crate::store::phrases::{audit_messages, names, rows};
 use crate::store::prelude::*;
-use crate::store::refusal::{Result, bad_row};
+use crate::store::refusal::bad_row;
 
 /// The first cell of the Canvas row that lists each assignment's maximum points.
 const POINTS_POSSIBLE_LABEL: &str = "points possible";

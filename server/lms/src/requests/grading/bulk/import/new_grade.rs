@@ -12,8 +12,6 @@ use crate::rules::settle::{self, Cause};
 use crate::rules::typed_score::TypedScore;
 use crate::rules::{earlier_attempts, team_files, waiver};
 use crate::store::prelude::*;
-use crate::store::refusal::Result;
-use crate::store::{StoreExt, tables};
 
 /// Who has waived the late penalty of an attempt.
 #[derive(Clone, Copy, PartialEq, Eq)]

@@ -12,7 +12,6 @@ use crate::requests::people::sis_users::ok_or_record;
 use crate::rules::typed_score::TypedScore;
 use crate::store::phrases::rows;
 use crate::store::prelude::*;
-use crate::store::refusal::Result;
 
 impl Reader<'_> {
     /// Plans the scores in one row. Adds an error to `errors` for each cell that can't be imported.

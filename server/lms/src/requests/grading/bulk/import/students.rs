@@ -11,7 +11,6 @@ use crate::requests::people::sis::Line;
 use crate::requests::people::sis_users::ok_or_record;
 use crate::store::phrases::rows;
 use crate::store::prelude::*;
-use crate::store::refusal::Result;
 use crate::store::{ids, lookup};
 
 impl Reader<'_> {

@@ -7,7 +7,6 @@ use crate::records::origin::Origin;
 use crate::records::{anonymous, grade, team};
 use crate::requests::grading::bulk::{Change, NewGrade, Plan};
 use crate::store::prelude::*;
-use crate::store::refusal::Result;
 
 impl Reader<'_> {
     /// Plans the scores of the teammates whom the file leaves out. Call it after the last row.

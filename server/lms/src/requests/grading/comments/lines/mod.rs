@@ -7,11 +7,10 @@ use crate::access::actor::{CourseAccess, Role};
 use crate::access::context::{Audience, Tx, View};
 use crate::records::{anonymous, assignment, line_comments, team};
 use crate::rules::{anonymity, audit, usage};
-use crate::store::phrases::{Value, audit_messages, because, names};
+use crate::store::phrases::{Value, audit_messages, names};
 use crate::store::prelude::*;
-use crate::store::refusal::{Result, refuse};
 use crate::store::tables::Key;
-use crate::store::{StoreExt, limits, lookup, tables, validate};
+use crate::store::{limits, lookup, validate};
 
 /// The highest line number accepted for a comment on a file.
 const MAX_LINE: u32 = 100_000_000;

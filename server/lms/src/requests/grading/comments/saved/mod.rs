@@ -6,10 +6,9 @@ use lectern_proto::v1;
 use crate::access::actor::{CourseAccess, Role};
 use crate::access::context::{Tx, View};
 use crate::rules::usage;
-use crate::store::phrases::{because, names};
+use crate::store::phrases::names;
 use crate::store::prelude::*;
-use crate::store::refusal::{Result, refuse};
-use crate::store::{Order, Store, StoreExt, StoreResult, limits, lookup, tables, validate};
+use crate::store::{limits, lookup, validate};
 
 /// The owner under which the comments for all graders are stored.
 const SHARED: &UserId = UserId::NONE;

@@ -10,8 +10,7 @@ use crate::access::actor::{CourseAccess, Role};
 use crate::access::context::{Audience, Tx, View};
 use crate::records::{anonymous, assignment};
 use crate::store::prelude::*;
-use crate::store::refusal::Result;
-use crate::store::{Order, StoreExt, limits, lookup, tables, validate};
+use crate::store::{limits, lookup, validate};
 
 /// The lifetime of a hold that is not renewed.
 const HOLD_MS: i64 = 10 * 60 * 1000;

@@ -11,10 +11,8 @@ use crate::access::{enrollment, sections};
 use crate::records::{anonymous, assigned_grader, assignment, audience};
 use crate::requests::grading::graders::{notifications, progress};
 use crate::rules::audit;
-use crate::store::phrases::because;
 use crate::store::prelude::*;
-use crate::store::refusal::{Result, refuse};
-use crate::store::{Order, Store, StoreExt, StoreResult, limits, lookup, tables, validate};
+use crate::store::{limits, lookup, validate};
 
 /// The maximum number of students that one command assigns. In a larger course, repeat the command to assign the rest.
 const MAX_ASSIGNED: usize = 20_000;

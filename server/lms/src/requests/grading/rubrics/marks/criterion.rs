@@ -6,10 +6,10 @@ use lectern_proto::v1::{Criterion, MarkChange, Scoring};
 
 use crate::access::context::Tx;
 use crate::rules::rubrics::score;
-use crate::store::phrases::{because, names};
+use crate::store::phrases::names;
 use crate::store::prelude::*;
-use crate::store::refusal::{Refusal, Result, refuse};
-use crate::store::{Store, StoreResult, limits, lookup, validate};
+use crate::store::refusal::Refusal;
+use crate::store::{limits, lookup, validate};
 
 /// Validates one change and applies it to the marking.
 pub(super) fn apply_change(

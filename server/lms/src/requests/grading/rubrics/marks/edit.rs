@@ -16,9 +16,8 @@ use crate::rules::quizzes::completion;
 use crate::rules::rubrics::score;
 use crate::rules::settle::Cause;
 use crate::rules::{anonymity, audit, minimum, waiver};
-use crate::store::phrases::because;
 use crate::store::prelude::*;
-use crate::store::refusal::{Result, check_revision, refuse};
+use crate::store::refusal::check_revision;
 use crate::store::{limits, validate};
 
 /// Applies the request's marks to `student` only, ignoring teammates and `request.user`.

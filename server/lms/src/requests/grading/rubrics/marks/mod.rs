@@ -12,9 +12,7 @@ use crate::access::context::Tx;
 use crate::records::quizzes::quiz;
 use crate::records::{anonymous, grade, marking, team};
 use crate::rules::team_grades;
-use crate::store::phrases::because;
 use crate::store::prelude::*;
-use crate::store::refusal::{Result, refuse};
 
 use edit::mark_one;
 pub use queries::{criterion_grader, get_marking};

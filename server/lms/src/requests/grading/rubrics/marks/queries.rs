@@ -9,10 +9,7 @@ use crate::records::origin::Origin;
 use crate::records::quizzes::written;
 use crate::records::{assignment, effective_attempt, grade, marking, rubric, submission};
 use crate::rules::rubrics::score;
-use crate::store::phrases::because;
 use crate::store::prelude::*;
-use crate::store::refusal::{Result, refuse};
-use crate::store::{Store, StoreExt, StoreResult, tables};
 
 /// Returns an attempt's marks and the student's grade, even if the student submitted nothing. For staff only.
 pub fn get_marking(view: &View<'_>, request: &v1::GetMarkingRequest) -> Result<v1::GetMarkingResponse> {

@@ -13,10 +13,10 @@ use crate::records::quizzes::quiz;
 use crate::records::rubric;
 use crate::rules::rubrics::{rescoring, typed_scores};
 use crate::rules::{audit, unknown_fields};
-use crate::store::phrases::{because, names};
+use crate::store::phrases::names;
 use crate::store::prelude::*;
-use crate::store::refusal::{Result, check_revision, refuse};
-use crate::store::{StoreExt, tables, validate};
+use crate::store::refusal::check_revision;
+use crate::store::validate;
 
 /// Sets an assignment's rubric, updates its points to match, and starts rescoring the existing marks.
 pub(crate) fn set_rubric(tx: &mut Tx<'_, '_>, request: &v1::SetRubricRequest) -> Result<v1::SetRubricResponse> {

@@ -14,10 +14,8 @@ use crate::access::context::{Tx, View};
 use crate::records::assignment;
 use crate::requests::messages::threads::exam_guard::ExamGuard;
 use crate::requests::messages::threads::{add_message, check_message};
-use crate::store::phrases::because;
 use crate::store::prelude::*;
-use crate::store::refusal::{Result, refuse};
-use crate::store::{Store, StoreExt, StoreResult, limits, lookup, tables, validate};
+use crate::store::{limits, lookup, validate};
 
 /// The message number of the published answer within its thread.
 const ANSWER_NUMBER: u32 = 2;

@@ -21,10 +21,9 @@ use crate::requests::messages::threads::{
 };
 use crate::rules::quizzes::exams;
 use crate::rules::usage;
-use crate::store::phrases::because;
 use crate::store::prelude::*;
-use crate::store::refusal::{Result, check_revision, refuse};
-use crate::store::{Store, StoreExt, limits, lookup, tables};
+use crate::store::refusal::check_revision;
+use crate::store::{limits, lookup};
 
 /// The maximum number of passages that one answer can cite.
 const MAX_CITATIONS: usize = 16;

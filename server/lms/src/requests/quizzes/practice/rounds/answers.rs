@@ -9,8 +9,6 @@ use super::is_over;
 use crate::access::context::Tx;
 use crate::records::quizzes::practice::{Family, Progress};
 use crate::store::prelude::*;
-use crate::store::refusal::Result;
-use crate::store::{StoreExt, StoreResult, tables};
 
 /// The most misses that are remembered in a topic. The oldest are forgotten first.
 const MAX_MISSES: usize = 30;

@@ -8,7 +8,6 @@ use crate::records::coursework::Coursework;
 use crate::records::quizzes::draw::Draw;
 use crate::records::quizzes::practice::{Family, Member};
 use crate::requests::quizzes::practice::fit::{self, MAX_OFFERS, Offer};
-use crate::store::StoreResult;
 use crate::store::prelude::*;
 
 /// The number of other questions between a miss and its return.

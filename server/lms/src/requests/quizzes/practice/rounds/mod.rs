@@ -13,9 +13,7 @@ use crate::records::quizzes::bank;
 use crate::records::quizzes::draw::Draw;
 use crate::records::quizzes::practice::{Family, PracticeTopic, PracticeTopics, Progress};
 use crate::records::quizzes::reserved_items::ReservedItems;
-use crate::store::StoreResult;
 use crate::store::prelude::*;
-use crate::store::refusal::Result;
 
 pub(super) use answers::record_answer;
 use choice::Turn;

@@ -9,9 +9,7 @@ use crate::records::quizzes::practice::{PracticeTopic, PracticeTopics, Progress}
 use crate::records::quizzes::reserved_items::ReservedItems;
 use crate::records::quizzes::{bank, results};
 use crate::requests::quizzes::practice::views;
-use crate::store::StoreResult;
 use crate::store::prelude::*;
-use crate::store::refusal::Result;
 
 const MAX_TEXT_BYTES: usize = 400;
 /// After this many bad rounds in a row, another one is not the next step.

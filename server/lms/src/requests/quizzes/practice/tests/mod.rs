@@ -5,8 +5,6 @@ use crate::fixture::{Class, HOUR_MS, RunResult, cs101, on};
 use crate::requests::checks::fixture::{CheckFixture, report_of, test};
 use crate::requests::quizzes::fixture::{Exam, add_items, chosen, item, settings, single, typed};
 use crate::store::prelude::*;
-use crate::store::tables::Table;
-use crate::store::{StoreExt, tables};
 use lectern_proto::internal::v1::{LessonRecord, QuizAttemptRecord, TopicRecord};
 use lectern_proto::v1::{self, Answer, ItemContent, ItemKind, ItemPool, QuizEntry, ResultsWhen, TopicMastery};
 

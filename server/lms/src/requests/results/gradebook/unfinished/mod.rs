@@ -16,7 +16,6 @@ use crate::records::gradebook_rows::Cell;
 use crate::records::quizzes::{attempt, quiz};
 use crate::records::{anonymous, assignment_counts, audience, dates, effective_attempt, grade, marking};
 use crate::store::prelude::*;
-use crate::store::refusal::Result;
 
 /// An assignment whose score may still change for one student.
 #[derive(Clone, Copy)]
