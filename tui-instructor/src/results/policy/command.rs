@@ -2,7 +2,7 @@
 
 use jiff::tz::TimeZone;
 use lectern_course::settings::scheme;
-use lectern_frontend::features::deadlines::lateness;
+use lectern_frontend::features::deadlines::late_rule;
 use lectern_frontend::features::json;
 use lectern_frontend::session::{Query as _, Result, Session};
 use lectern_frontend::text::{self as text, format};
@@ -32,8 +32,8 @@ pub async fn run(command: PolicyCommand, session: &Session) -> Result<()> {
 /// Describes the policy's late deduction, late days and score for missing work, one line each.
 pub(super) fn penalty_lines(policy: &v1::GradingPolicy) -> Vec<String> {
     let late = match &policy.late_rule {
-        Some(rule) => lectern_frontend::features::deadlines::late_rule::describe(rule, policy),
-        None => lateness::describe_penalty(policy.late, None).unwrap_or_else(|| "no penalty".into()),
+        Some(rule) => late_rule::describe(rule, policy),
+        None => late_rule::describe_for_course(policy, None).unwrap_or_else(|| "no penalty".into()),
     };
     let mut lines = vec![format!("Late    {late}")];
     if policy.late_days > 0 {

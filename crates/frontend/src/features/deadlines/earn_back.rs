@@ -4,7 +4,7 @@ use lectern_grading::earn_back;
 use lectern_proto::v1::{self, EarnBackObstacle};
 use serde_json::{Value, json};
 
-use crate::features::deadlines::late_rule::units;
+use crate::features::deadlines::late_rule::{percent, units};
 use crate::features::json;
 use crate::text::{self as text, format};
 
@@ -15,11 +15,7 @@ pub fn describe_rule(rule: &v1::LateRule) -> Option<String> {
     let rule = earn_back::of(rule)?;
     let within = text::span(earn_back::seconds(rule).into());
     let cost = if rule.allowance.is_empty() { String::new() } else { format!(", for {}", units(1, &rule.allowance)) };
-    Some(format!("resubmitting within {within} of the grade earns back {} of the gain{cost}", share(rule)))
-}
-
-fn share(rule: &v1::EarnBackRule) -> String {
-    format::percent(Some(rule.percent.into()))
+    Some(format!("resubmitting within {within} of the grade earns back {} of the gain{cost}", percent(rule.percent)))
 }
 
 /// Returns the student's offer as of `now_ms`, if new work would be a resubmission. It may have ended since it was read.
@@ -61,7 +57,7 @@ pub fn status(assignment: &v1::Assignment, now_ms: i64, time: impl Fn(i64) -> St
                 let highest = text::with_points(offer.highest_score);
                 format!(
                     "Resubmit by {until} to earn back {} of what you gain, up to a score of {highest}.",
-                    share(rule)
+                    percent(rule.percent)
                 )
             } else {
                 "There are no points left to earn back.".into()

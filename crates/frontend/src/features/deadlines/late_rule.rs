@@ -6,12 +6,12 @@
 use jiff::tz::TimeZone;
 use lectern_grading::calendar::{Calendar, DAY_SECONDS};
 use lectern_grading::late_quote::{self, Share};
-use lectern_grading::late_rule::{HOUR_SECONDS, LATE_DAYS, Rule};
+use lectern_grading::late_rule::{self, HOUR_SECONDS, LATE_DAYS, Rule};
 use lectern_grading::late_text;
 use lectern_proto::v1::{self, DeductionBasis};
 use serde_json::{Value, json};
 
-use crate::features::deadlines::{earn_back, lateness};
+use crate::features::deadlines::earn_back;
 use crate::text::{self as text, format};
 
 /// Formats an amount of an allowance: `2 late days`, or `1 of the tokens` for an allowance named "tokens".
@@ -37,14 +37,23 @@ pub fn other_balances(all: &[v1::AllowanceBalance]) -> Option<String> {
     (!others.is_empty()).then(|| format!("Left: {}", balances(&others)))
 }
 
-/// Describes one step of a late penalty, such as `10% off per day or part of a day, down to 50%`.
-pub fn describe_step(step: &v1::LateStep, working_days: bool) -> String {
-    let percent = |hundredths: u32| format::percent(Some(hundredths.into()));
-    let amount = |hundredths: u32| match step.basis() {
+/// Formats hundredths of a percent.
+pub(crate) fn percent(hundredths: u32) -> String {
+    format::percent(Some(hundredths.into()))
+}
+
+/// Formats an amount that `step` deducts, such as `10%`, `10% of the score` or `10 points`.
+pub(crate) fn amount(step: &v1::LateStep, hundredths: u32) -> String {
+    match step.basis() {
         DeductionBasis::Unspecified => percent(hundredths),
         DeductionBasis::Earned => format!("{} of the score", percent(hundredths)),
         DeductionBasis::Points => text::with_points(i64::from(hundredths) * 100),
-    };
+    }
+}
+
+/// Describes one step of a late penalty, such as `10% off per day or part of a day, down to 50%`.
+pub fn describe_step(step: &v1::LateStep, working_days: bool) -> String {
+    let amount = |hundredths| amount(step, hundredths);
     let span = |seconds: u32| {
         let span = text::span(seconds.into());
         if working_days { span.replace("day", "working day") } else { span }
@@ -144,7 +153,7 @@ pub fn describe_for_student(assignment: &v1::Assignment) -> Option<String> {
 
 /// Describes what late work costs under the course's rule. Groups and assignments may have other rules.
 pub fn describe_for_course(policy: &v1::GradingPolicy, late_days_left: Option<u32>) -> Option<String> {
-    let Some(rule) = &policy.late_rule else { return lateness::describe_penalty(policy.late, late_days_left) };
+    let rule = &late_rule::of_course(policy);
     let days_left = late_days_left.map(|left| format!("{} left", units(left, LATE_DAYS)));
     if rule.allowance == LATE_DAYS {
         return describe_cost(rule, days_left);
@@ -303,6 +312,22 @@ mod tests {
         let olga = "For your teammate Olga, it costs up to 20 of 100 points.";
         assert_eq!(cost("each"), format!("This uses 1 late day (you have 1). {olga}"));
         assert_eq!(cost("all"), format!("This costs up to 20 of 100 points. {olga}"));
+    }
+
+    #[test]
+    fn late_days_are_described_before_deduction() {
+        let daily = v1::LatePolicy { deduct: 1_000, interval: v1::LateInterval::Day.into(), floor: 5_000 };
+        let hourly = v1::LatePolicy { deduct: 50, interval: v1::LateInterval::Hour.into(), floor: 0 };
+        for (late, days_left, expected) in [
+            (Some(daily), None, Some("10% off per day or part of a day, down to 50%")),
+            (Some(daily), Some(1), Some("1 late day left, then 10% off per day or part of a day, down to 50%")),
+            (None, Some(0), Some("0 late days left")),
+            (Some(hourly), None, Some("0.5% off per hour or part of an hour")),
+            (Some(v1::LatePolicy::default()), None, None),
+        ] {
+            let policy = v1::GradingPolicy { late, ..Default::default() };
+            assert_eq!(describe_for_course(&policy, days_left).as_deref(), expected);
+        }
     }
 
     #[test]

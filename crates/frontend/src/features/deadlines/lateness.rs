@@ -4,24 +4,7 @@ use lectern_proto::v1;
 
 use crate::features::deadlines::{earn_back, late_rule};
 use crate::session::args::AssignmentRef;
-use crate::text::{self as text, format};
-
-/// Describes the penalty for late work, such as `2 late days left, then 10% off per day or part of a day`. Returns `None` if
-/// there are no late days and no deduction.
-pub fn describe_penalty(late: Option<v1::LatePolicy>, days_left: Option<u32>) -> Option<String> {
-    let percent = |hundredths: u32| format::percent(Some(hundredths.into()));
-    let deducted = late.filter(|late| late.deduct > 0).map(|late| {
-        let interval =
-            if late.interval() == v1::LateInterval::Hour { "hour or part of an hour" } else { "day or part of a day" };
-        let floor = if late.floor > 0 { format!(", down to {}", percent(late.floor)) } else { String::new() };
-        format!("{} off per {interval}{floor}", percent(late.deduct))
-    });
-    let left = days_left.map(|days| format!("{} left", text::count(days, "late day", "late days")));
-    match (left, deducted) {
-        (Some(left), Some(deducted)) => Some(format!("{left}, then {deducted}")),
-        (left, deducted) => left.or(deducted),
-    }
-}
+use crate::text;
 
 /// Describes whether an attempt was on time and how many late days it used. If the lateness was waived, the attempt
 /// uses no late days.
@@ -61,18 +44,6 @@ pub fn penalty_warning(assignment: &AssignmentRef, response: &v1::GetAssignmentR
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    #[test]
-    fn late_days_are_described_before_deduction() {
-        let late = v1::LatePolicy { deduct: 1_000, interval: v1::LateInterval::Day.into(), floor: 5_000 };
-        let daily = "10% off per day or part of a day, down to 50%";
-        assert_eq!(describe_penalty(Some(late), None).as_deref(), Some(daily));
-        assert_eq!(describe_penalty(Some(late), Some(1)), Some(format!("1 late day left, then {daily}")));
-        assert_eq!(describe_penalty(None, Some(0)).as_deref(), Some("0 late days left"));
-        let hourly = v1::LatePolicy { deduct: 50, interval: v1::LateInterval::Hour.into(), floor: 0 };
-        assert_eq!(describe_penalty(Some(hourly), None).as_deref(), Some("0.5% off per hour or part of an hour"));
-        assert_eq!(describe_penalty(Some(v1::LatePolicy::default()), None), None, "the policy has no late penalty");
-    }
 
     #[test]
     fn waived_lateness_uses_no_late_days() {

@@ -1,17 +1,14 @@
 //! Explains in sentences how a score came about: `Raw score 90. 2 days late: 1 late day used, 1 day at 10%. 80 of 100.`
 
-use lectern_proto::POINT;
-use lectern_proto::v1::{self, CountsBecause, DeductionBasis, DeductionLimit, ScoreStepKind as Kind};
+use lectern_grading::calendar::DAY_SECONDS;
+use lectern_grading::late_rule::{HOUR_SECONDS, LATE_DAYS};
+use lectern_proto::v1::{self, CountsBecause, DeductionLimit, ScoreStepKind as Kind};
 use serde_json::{Value, json};
 
+use crate::features::deadlines::late_rule::{amount, percent};
 use crate::session::args::AssignmentRef;
 use crate::session::{OptionalRead as _, Result, Session};
-use crate::text::{self as text, format};
-
-const DAY_SECONDS: u32 = 86_400;
-const HOUR_SECONDS: u32 = 3_600;
-/// The name of the allowance that holds a course's late days.
-const LATE_DAYS: &str = "late-days";
+use crate::text;
 
 /// Fetches the explanations of a student's scores. An empty `user` means the signed-in user, and an empty `assignment`
 /// means all assignments.
@@ -147,7 +144,7 @@ fn earned_back(step: &v1::ScoreStep) -> String {
         return format!("{earlier}, and a resubmission never gives less");
     }
 
-    let share = format::percent(Some(earned.percent.into()));
+    let share = percent(earned.percent);
     let gain = text::with_points(gain);
     format!("{earlier}, and the best resubmission earns back {share} of the {gain} gained: {points}")
 }
@@ -163,12 +160,7 @@ fn lateness(step: &v1::ScoreStep) -> String {
 }
 
 fn deduction(step: &v1::ScoreStep, rule: &v1::LateStep) -> String {
-    let percent = |hundredths: u32| format::percent(Some(hundredths.into()));
-    let amount = |hundredths: u32| match rule.basis() {
-        DeductionBasis::Unspecified => percent(hundredths),
-        DeductionBasis::Earned => format!("{} of the score", percent(hundredths)),
-        DeductionBasis::Points => text::with_points(i64::from(hundredths) * POINT / 100),
-    };
+    let amount = |hundredths| amount(rule, hundredths);
     let mut parts = Vec::new();
     if rule.base > 0 {
         parts.push(format!("{} off", amount(rule.base)));
@@ -195,6 +187,8 @@ fn deduction(step: &v1::ScoreStep, rule: &v1::LateStep) -> String {
 
 #[cfg(test)]
 mod tests {
+    use lectern_proto::POINT;
+
     use super::*;
 
     fn step(kind: Kind, points: i64, count: u32) -> v1::ScoreStep {
@@ -232,7 +226,7 @@ mod tests {
     #[test]
     fn explains_which_limit_applied_to_deduction() {
         let hourly = v1::LateStep { deduct: 50, every_seconds: HOUR_SECONDS, floor: 4_000, ..Default::default() };
-        let in_points = v1::LateStep { basis: DeductionBasis::Points.into(), maximum: 100, ..hourly };
+        let in_points = v1::LateStep { basis: v1::DeductionBasis::Points.into(), maximum: 100, ..hourly };
         let cap = v1::LateStep { cap: Some(4_000), ..Default::default() };
         for (rule, limit, expected) in [
             (hourly, DeductionLimit::Floor, "3 hours at 0.5%, but not below 40%"),

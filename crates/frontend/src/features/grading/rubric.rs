@@ -188,7 +188,9 @@ mod tests {
         let section = |heading: &str, text: &str| (heading.to_owned(), text.to_owned());
         let expected = [section("**Right** 4 of 6: Mostly", "Try 0.\nAnd -1."), section("---", "*Good.*")];
         assert_eq!(feedback_sections(&grade), expected);
-        assert_eq!(feedback_sections(&v1::Grade { marks: Vec::new(), ..grade }), [section("", "*Good.*")]);
+        let grade = v1::Grade { marks: Vec::new(), ..grade };
+        assert_eq!(feedback_sections(&grade), [section("", "*Good.*")]);
+        assert_eq!(feedback(&v1::Grade { feedback_attempt: Some(1), ..grade }), "Feedback on attempt 1:\n\n*Good.*");
     }
 
     #[test]

@@ -27,7 +27,7 @@ impl ScoreParts {
         Self { is_resubmission: grade.is_resubmission, ..parts }
     }
 
-    /// Splits the current score of a regrade request. Returns `None` if the server doesn't send its parts.
+    /// Splits the current score of a regrade request. Returns `None` if the caller can't see it.
     pub fn of_regrade(regrade: &v1::Regrade) -> Option<Self> {
         let parts = Self::new(regrade.entered_score?, regrade.points_deducted, regrade.curve_points);
         Some(Self { is_resubmission: regrade.is_resubmission, ..parts })
