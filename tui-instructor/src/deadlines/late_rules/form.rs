@@ -55,11 +55,9 @@ pub fn rule(rules: &LateRules, owner: &Owner) -> FormScreen {
     FormScreen::new(format!("Late rule of {name}"), "the changed rule", form, move |form| {
         let steps =
             penalty::parse(&form.text(PENALTY)).map_err(|error| FieldError { field: PENALTY, message: error.0 })?;
-        let mut rule = v1::LateRule { steps, ..before.clone() };
-        for field in late_text::OPTIONS.into_iter().filter(|name| *name != PENALTY) {
-            let value = if is_typed(field) { form.text(field) } else { form.choice(field).to_owned() };
-            late_text::set_option(&mut rule, field, &value).map_err(|message| FieldError { field, message })?;
-        }
+        let value =
+            |field: &'static str| if is_typed(field) { form.text(field) } else { form.choice(field).to_owned() };
+        let rule = v1::LateRule { steps, ..with_changed_options(&before, value)? };
         let rule = Some(rule).filter(|rule| source == owner || *rule != before);
         let mut change = rules.set_rule(&owner, rule, form.text("reason"));
         if let Save::Assignment(v1::UpdateAssignmentRequest { settings: Some(settings), .. }) = &mut change
@@ -74,6 +72,21 @@ pub fn rule(rules: &LateRules, owner: &Owner) -> FormScreen {
         Some(rule(&latest, &latest.owners().into_iter().find(|owner| owner.name() == name)?))
     })
     .note(note)
+}
+
+/// Sets only the options whose `value` has changed. Emptying "Earn back" then also removes its time and its cost.
+pub(super) fn with_changed_options(
+    before: &v1::LateRule,
+    value: impl Fn(&'static str) -> String,
+) -> Result<v1::LateRule, FieldError> {
+    let mut rule = before.clone();
+    for (field, old) in late_text::options(before).into_iter().filter(|(name, _)| *name != PENALTY) {
+        let new = value(field);
+        if new != old {
+            late_text::set_option(&mut rule, field, &new).map_err(|message| FieldError { field, message })?;
+        }
+    }
+    Ok(rule)
 }
 
 fn penalty_field(steps: &[v1::LateStep]) -> Field {

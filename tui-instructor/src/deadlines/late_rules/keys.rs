@@ -2,7 +2,7 @@
 
 use lectern_tui_kit::action::{Action, Group, LIST, Scope};
 
-use crate::messages::email::keys::TO_STUDENT;
+use crate::messages::to_students::keys::TO_STUDENT;
 use crate::ui::keys::{BY_SECTION, DELETE, EDIT};
 
 /// Edits the course's allowances (such as late days per student), and its weekend days and holidays.
@@ -11,17 +11,14 @@ pub const LATE_SETTINGS: Action =
         .in_bar();
 /// Opens the list of each student's remaining allowances, such as late days.
 pub const BALANCES: Action =
-    Action::new("balances", &["w"], "balances", "Show what each student has left of the allowances.").in_bar();
+    Action::new("balances", &["b"], "balances", "Show what each student has left of the allowances.").in_bar();
 const LATE_RULES_GROUP: Group =
     Group { name: "late-rules", title: "Late rules", actions: &[EDIT, LATE_SETTINGS, BALANCES, DELETE] };
-/// Key bindings for the list of late rules.
 pub const LATE_RULES_SCOPE: Scope =
     Scope { name: "late-rules", title: "Late rules", groups: &[&LATE_RULES_GROUP, &LIST] };
 
-/// Gives the selected student more units of an allowance, such as more late days.
 pub const GIVE_UNITS: Action =
     Action::new("give", &["a"], "give more", "Add late days or other units for the student.").in_bar();
 const BALANCES_GROUP: Group = Group { name: "balances", title: "Allowances", actions: &[GIVE_UNITS] };
-/// Key bindings for the list of students' allowances.
 pub const BALANCES_SCOPE: Scope =
     Scope { name: "balances", title: "Allowances", groups: &[&BALANCES_GROUP, &BY_SECTION, &TO_STUDENT, &LIST] };

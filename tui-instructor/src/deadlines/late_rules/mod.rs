@@ -193,8 +193,7 @@ impl Query for CourseRules {
     }
 
     async fn run(&self, session: &Session) -> Result<Self::Output> {
-        let assignments =
-            session.list(v1::ListAssignmentsRequest { course: self.course.clone(), ..Default::default() }).await?;
+        let assignments = session.list(v1::ListAssignmentsRequest::of(&self.course)).await?;
         Ok(LateRules { assignments, ..LateRules::without_assignments(&self.course, session).await? })
     }
 }
