@@ -1,4 +1,4 @@
-//! Shows the staff's answer to a test as a part of that test's hint, which apps of every release can display.
+//! Shows the staff's answer to a test as a part of that test's hint.
 
 use crate::v1::{TestAnswer, TestResult};
 

@@ -1,6 +1,6 @@
 //! Joins the two fields that describe a student's test results.
 //!
-//! Clients before 0.8.0 read any summary as a score. So work without a score has no summary, but a flag beside it.
+//! In the API, a summary always has a score. Work without one has no summary, but a flag beside it.
 
 use crate::v1::{DueItem, MySubmissionState, TestSummary};
 

@@ -24,11 +24,15 @@ pub struct Counted {
     pub never_drop: bool,
 }
 
+/// Returns the indexes of the scores that a rule may drop. Extra credit is never dropped.
+pub(crate) fn droppable(works: &[Counted]) -> Vec<usize> {
+    (0..works.len()).filter(|at| works[*at].possible > 0 && !works[*at].never_drop).collect()
+}
+
 /// Returns the indexes of the scores to drop, in ascending order. Always keeps at least one score that isn't extra
 /// credit.
 pub fn dropped(works: &[Counted], lowest: usize, highest: usize) -> Vec<usize> {
-    let is_droppable = |work: &Counted| work.possible > 0 && !work.never_drop;
-    let candidates: Vec<usize> = (0..works.len()).filter(|at| is_droppable(&works[*at])).collect();
+    let candidates = droppable(works);
     let has_protected_score = works.iter().any(|work| work.possible > 0 && work.never_drop);
     let min_kept = usize::from(!has_protected_score);
     let kept = keep(works, candidates.clone(), lowest, min_kept, Goal::Maximise);
@@ -46,17 +50,15 @@ pub fn dropped_jointly(works: &[Counted], lowest: usize, highest: usize) -> Vec<
     if lowest == 0 || best.len() <= lowest {
         return best;
     }
-    let candidates: Vec<usize> =
-        (0..works.len()).filter(|at| works[*at].possible > 0 && !works[*at].never_drop).collect();
-    let ratio =
-        |dropped: &[usize]| sums((0..works.len()).filter(|at| dropped.binary_search(at).is_err()).map(|at| &works[at]));
+
+    let candidates = droppable(works);
     loop {
-        let (score, possible) = ratio(&best);
+        let (score, possible) = remaining(works, &best);
         let mut ranked = candidates.clone();
         ranked.sort_by_key(|at| i128::from(works[*at].score) * possible - i128::from(works[*at].possible) * score);
         let kept = keep(works, ranked.split_off(lowest), best.len() - lowest, 0, Goal::Minimise);
         let next: Vec<usize> = candidates.iter().copied().filter(|at| kept.binary_search(at).is_err()).collect();
-        let (next_score, next_possible) = ratio(&next);
+        let (next_score, next_possible) = remaining(works, &next);
         if next_score * possible <= score * next_possible {
             return best;
         }
@@ -101,6 +103,11 @@ fn keep(works: &[Counted], candidates: Vec<usize>, drop: usize, min_kept: usize,
         }
         chosen = best;
     }
+}
+
+/// Returns the total score and points possible that remain after dropping. `dropped` must be in ascending order.
+fn remaining(works: &[Counted], dropped: &[usize]) -> (i128, i128) {
+    sums((0..works.len()).filter(|at| dropped.binary_search(at).is_err()).map(|at| &works[at]))
 }
 
 fn sums<'a>(works: impl Iterator<Item = &'a Counted>) -> (i128, i128) {
@@ -194,11 +201,6 @@ mod tests {
             possible,
             never_drop,
         })
-    }
-
-    /// Returns the total score and points possible that remain after dropping.
-    fn remaining(works: &[Counted], dropped: &[usize]) -> (i128, i128) {
-        sums((0..works.len()).filter(|at| !dropped.contains(at)).map(|at| &works[at]))
     }
 
     proptest! {

@@ -85,7 +85,7 @@ impl Search<'_> {
     fn add_highest(&self, lowest: &Dropped, ratio: Sum) -> Dropped {
         let mut dropped = lowest.clone();
         for (index, pool) in self.pools.iter().enumerate() {
-            let mut rest = pool.candidates();
+            let mut rest = drops::droppable(&pool.works);
             rest.retain(|at| !lowest[index].contains(at));
             rest.sort_by_key(|at| Reverse((pool.gain(*at, ratio), *at)));
             rest.truncate(self.own[index].len() - lowest[index].len());
@@ -109,13 +109,9 @@ impl Search<'_> {
 }
 
 impl Pool {
-    fn candidates(&self) -> Vec<usize> {
-        (0..self.works.len()).filter(|at| self.works[*at].possible > 0 && !self.works[*at].never_drop).collect()
-    }
-
     /// Returns the lowest scores to drop at `ratio`, but no more than `most`. Of equal scores, the later ones go first.
     fn lowest_at(&self, ratio: Sum, most: usize) -> Vec<usize> {
-        let mut ranked = self.candidates();
+        let mut ranked = drops::droppable(&self.works);
         ranked.sort_by_key(|at| (self.gain(*at, ratio), Reverse(*at)));
         ranked.truncate(self.lowest.min(most));
         ranked
@@ -143,7 +139,7 @@ mod tests {
 
     /// Returns every way to drop `count` more scores from a group.
     fn choices(pool: &Pool, dropped: &[usize], count: usize) -> Vec<Vec<usize>> {
-        let mut rest = pool.candidates();
+        let mut rest = drops::droppable(&pool.works);
         rest.retain(|at| !dropped.contains(at));
 
         let masks = (0_u32..1 << rest.len()).filter(|mask| mask.count_ones() as usize == count);
@@ -181,7 +177,7 @@ mod tests {
         let mut highest = Vec::new();
         for pool in pools {
             let keeps_one = pool.works.iter().any(|work| work.possible > 0 && work.never_drop);
-            let most = pool.candidates().len().saturating_sub(usize::from(!keeps_one));
+            let most = drops::droppable(&pool.works).len().saturating_sub(usize::from(!keeps_one));
             lowest.push(pool.lowest.min(most));
             highest.push(pool.highest.min(most.saturating_sub(pool.lowest)));
         }

@@ -83,7 +83,7 @@ fn ascii_look_alike(character: char) -> char {
 }
 
 /// Returns true if a regrade applies to a student who was asked this version of the question. Full points and drops
-/// don't cover later versions, which have been corrected. Those from before release 0.4 have no version, and cover all.
+/// don't cover later versions, which have been corrected. One that is stored without a version covers all.
 pub fn covers_version(regrade: &ItemRegrade, version: u32) -> bool {
     let is_for_a_flaw = matches!(regrade.rule(), RegradeRule::FullPoints | RegradeRule::Drop);
     !is_for_a_flaw || regrade.version == 0 || version <= regrade.version

@@ -1,7 +1,7 @@
 //! Lets the tutor detect that a reply would reveal an answer key, although the tutor never receives the key. The
 //! cluster hashes the correct answers into a fingerprint, and the tutor checks its replies against that fingerprint.
 //!
-//! Start with [`Fingerprint`], which holds the digests. The `numbers` and `words` modules split text into the
+//! Start with [`Fingerprint`], which holds the digests. The `numbers` and `tokenizer` modules split text into the
 //! normalised pieces that are hashed. `Quotes` detects whether one text quotes another.
 //!
 //! A fingerprint keeps the tutor from revealing an answer, whether by accident or because a student persuaded the

@@ -101,8 +101,8 @@ pub fn format_number(value: f64) -> String {
     format!("{}", if rounded == 0.0 { 0.0 } else { rounded })
 }
 
-fn parse_number_word(parse_number_word: &str) -> Option<String> {
-    let lower = parse_number_word.to_lowercase();
+fn parse_number_word(word: &str) -> Option<String> {
+    let lower = word.to_lowercase();
     let small = NUMBER_WORDS.iter().position(|known| *known == lower).map(|n| n.to_string());
     small.or_else(|| TENS.iter().find(|(known, _)| *known == lower).map(|(_, n)| n.to_string()))
 }
