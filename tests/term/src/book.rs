@@ -131,13 +131,6 @@ impl Grade {
     }
 }
 
-impl Term {
-    pub(crate) fn has_curves(&self, assignment: Name) -> bool {
-        let Some(id) = self.book().assignments.get(assignment).map(|it| it.assignment_id.clone()) else { return false };
-        !self.records::<CurvesRecord>(Table::Curves, &[&self.ids.course, &id]).is_empty()
-    }
-}
-
 impl Difference {
     /// Returns true if the scores differ. Scaling rounds curves and missing work, so those are compared to 0.01.
     pub fn changes_score(&self) -> bool {
@@ -195,6 +188,11 @@ impl Term {
     pub fn is_anonymous(&self, assignment: &str) -> bool {
         self.settings(assignment).is_some_and(|it| it.anonymous_grading)
             && self.book().assignments[assignment].names_shown_at_ms.is_none()
+    }
+
+    pub fn has_curves(&self, assignment: Name) -> bool {
+        let Some(record) = self.book().assignments.get(assignment) else { return false };
+        !self.records::<CurvesRecord>(Table::Curves, &[&self.ids.course, &record.assignment_id]).is_empty()
     }
 
     pub fn is_team_work(&self, assignment: &str) -> bool {

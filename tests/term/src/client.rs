@@ -2,15 +2,17 @@
 
 use std::rc::Rc;
 
+use lectern_grading::calendar::DAY_SECONDS;
 use lectern_lms::prelude::*;
 use lectern_lms::{Store as _, Table, tables};
 use lectern_proto::internal::v1::command::Body;
 use lectern_proto::internal::v1::{CountedRecord, GradeRecord, QuizAttemptRecord};
 use lectern_proto::v1;
 use lectern_proto::v1::change_grades_request::What;
+use lectern_proto::v1::grade_rule::How;
 use prost::Message as _;
 
-use crate::book::Cell;
+use crate::book::{Cell, Grade};
 use crate::class::{self, INSTRUCTOR, Name, TEAM_SET};
 use crate::draw::syllabus;
 use crate::term::{Term, username};
@@ -61,9 +63,7 @@ fn add_revision(term: &Term, body: &mut Body) -> Option<()> {
         Body::SetRubric(it) => {
             it.base_revision = read!(term, INSTRUCTOR, get_rubric { assignment: &it.assignment })?.rubric?.revision;
         }
-        Body::SetQuiz(it) => {
-            it.base_revision = read!(term, INSTRUCTOR, get_quiz { assignment: &it.assignment })?.quiz?.revision;
-        }
+        Body::SetQuiz(it) => it.base_revision = term.quiz(&it.assignment)?.revision,
         Body::UpdateItem(it) => it.version = read!(term, INSTRUCTOR, get_item { number: it.number })?.item?.version,
         Body::SetChecker(it) => {
             it.base_version = read!(term, INSTRUCTOR, get_checker { assignment: &it.assignment })?.checker?.version;
@@ -73,11 +73,7 @@ fn add_revision(term: &Term, body: &mut Body) -> Option<()> {
             it.grade_revision = revision(term, cell);
 
             for change in &mut it.marks {
-                let attempt = term.grade(cell)?.attempt;
-                let found =
-                    read!(term, INSTRUCTOR, get_marking { assignment: cell.assignment, user: cell.user, attempt })?;
-                let old = found.marking?.marks.into_iter().find(|mark| mark.criterion == change.criterion);
-                change.base_revision = old.map_or(0, |mark| mark.revision);
+                change.base_revision = mark_revision(&term.marking(cell, term.grade(cell)?.attempt)?, change);
             }
         }
         _ => {}
@@ -106,22 +102,14 @@ fn add_work(term: &Term, who: Name, body: &mut Body) -> Option<()> {
             }
         }
         Body::SetMarks(it) => {
+            let cell = cell(&it.assignment, &it.user)?;
             open(&it.assignment, &mut it.user, &mut it.attempt)?;
-            let marking = read!(
-                term,
-                INSTRUCTOR,
-                get_marking { assignment: &it.assignment, user: &it.user, attempt: it.attempt }
-            )?
-            .marking?;
+            let marking = term.marking(cell, it.attempt)?;
             for change in &mut it.marks {
                 if marking.of_answers {
                     change.criterion.clone_from(&marking.marks.first()?.criterion);
                 }
-                change.base_revision = marking
-                    .marks
-                    .iter()
-                    .find(|mark| mark.criterion == change.criterion)
-                    .map_or(0, |mark| mark.revision);
+                change.base_revision = mark_revision(&marking, change);
             }
             it.overall.as_mut()?.base_revision = marking.overall_revision;
         }
@@ -190,6 +178,10 @@ fn revision(term: &Term, cell: Cell) -> u64 {
     term.records_of::<GradeRecord>(Table::Grades, cell).pop().map_or(0, |it| it.revision)
 }
 
+fn mark_revision(marking: &v1::Marking, change: &v1::MarkChange) -> u64 {
+    marking.marks.iter().find(|mark| mark.criterion == change.criterion).map_or(0, |mark| mark.revision)
+}
+
 /// Returns the number of the attempt that counts, or 0.
 pub(crate) fn counted(term: &Term, cell: Cell) -> u32 {
     let chosen = term.records_of::<CountedRecord>(Table::Counted, cell).pop().map(|it| it.attempt);
@@ -230,7 +222,7 @@ pub(crate) fn edit(
     change: impl FnOnce(&mut v1::AssignmentSettings),
 ) -> Option<Body> {
     let mut settings = read!(term, INSTRUCTOR, get_assignment { assignment })?.assignment?.settings?;
-    settings.group = term.groups().into_iter().find(|it| it.group_id == settings.group).unwrap_or_default().slug;
+    settings.group = term.group_of(assignment).unwrap_or_default().slug;
     if !settings.team_set.is_empty() {
         settings.team_set = TEAM_SET.into();
     }
@@ -251,6 +243,22 @@ pub(crate) fn parse_csv(csv: &[u8]) -> Vec<Vec<String>> {
     lectern_tables::spreadsheet::split(&String::from_utf8_lossy(csv), b',')
         .map(|line| line.expect("the file is CSV").cells)
         .collect()
+}
+
+/// Builds the command that curves the whole class.
+pub(crate) fn curve(assignment: Name, how: How) -> Body {
+    command!(ChangeGrades { assignment, what: What::Rule(message!(GradeRule { how })) })
+}
+
+/// Builds the command that gives a student some more days.
+pub(crate) fn postpone(Cell { assignment, user }: Cell, days: u32) -> Body {
+    command!(PostponeDates { assignments: [assignment.to_owned()], user, seconds: days * DAY_SECONDS })
+}
+
+/// Builds the command that gives a student a score, and keeps the rest of their `grade`.
+pub(crate) fn rescore(Cell { assignment, user }: Cell, grade: Grade, score: i64, keep_curve: bool) -> Body {
+    let Grade { attempt, waived, own, .. } = grade;
+    command!(SetGrade { assignment, user, attempt, score, waive_late: waived, only_this_student: own, keep_curve })
 }
 
 /// Builds the import of a roster with one student.

@@ -5,7 +5,7 @@ use std::cell::{OnceCell, RefCell};
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
-use lectern_grading::earn_back;
+use lectern_grading::{earn_back, late_rule};
 use lectern_lms::{Actor, Failure, Order, Overlay, Store, StoreExt as _, Table, View, ids, jobs, testing};
 use lectern_proto::COMMAND_VERSION;
 use lectern_proto::internal::v1::{Advance, Command, GateConnection, GateRecord, command::Body, outcome};
@@ -211,16 +211,18 @@ impl Term {
         read!(self, INSTRUCTOR, get_student { user })?.gradebook?.rows.pop()
     }
 
-    /// Returns what a student is told they can earn back.
-    pub fn offer(&self, cell: Cell) -> Option<v1::EarnBackOffer> {
-        read!(self, cell.user, get_assignment { assignment: cell.assignment })?.assignment?.late_terms?.earn_back
+    /// Returns an assignment as its student sees it.
+    pub fn seen(&self, cell: Cell) -> Option<v1::Assignment> {
+        read!(self, cell.user, get_assignment { assignment: cell.assignment })?.assignment
     }
 
-    /// Returns true if the late rule of some assignment lets students earn back points.
-    pub fn has_earning_back(&self) -> bool {
-        let groups = self.groups().into_iter().filter_map(|it| it.settings?.late_rule);
-        let own = self.book().assignments.values().filter_map(|it| it.settings.as_ref()?.late_rule.clone());
-        groups.chain(own).chain(self.policy().late_rule).any(|rule| earn_back::of(&rule).is_some())
+    /// Returns what a student is told they can earn back.
+    pub fn offer(&self, cell: Cell) -> Option<v1::EarnBackOffer> {
+        self.seen(cell)?.late_terms?.earn_back
+    }
+
+    pub fn earns_back(&self, assignment: &str) -> bool {
+        earn_back::of(&self.late_rule(assignment)).is_some()
     }
 
     pub fn charges_for_resubmitting(&self, cell: Cell) -> bool {
@@ -233,6 +235,36 @@ impl Term {
 
     pub fn groups(&self) -> Vec<v1::AssignmentGroup> {
         read!(self, INSTRUCTOR, get_grading_policy {}).unwrap_or_default().groups
+    }
+
+    pub fn group_of(&self, assignment: &str) -> Option<v1::AssignmentGroup> {
+        let group_id = &self.settings(assignment)?.group;
+        self.groups().into_iter().find(|it| it.group_id == *group_id)
+    }
+
+    /// Returns the late rule that applies to an assignment.
+    pub fn late_rule(&self, assignment: &str) -> v1::LateRule {
+        let group = self.group_of(assignment).and_then(|it| it.settings);
+        late_rule::resolve(&self.policy(), group.as_ref(), self.settings(assignment))
+    }
+
+    pub fn quiz(&self, assignment: &str) -> Option<v1::Quiz> {
+        read!(self, INSTRUCTOR, get_quiz { assignment })?.quiz
+    }
+
+    pub fn criteria(&self, assignment: &str) -> Option<Vec<v1::Criterion>> {
+        Some(read!(self, INSTRUCTOR, get_rubric { assignment })?.rubric?.criteria)
+    }
+
+    /// Returns an attempt's rubric scores. Attempt 0 stands for the attempt that counts.
+    pub fn marking(&self, cell: Cell, attempt: u32) -> Option<v1::Marking> {
+        let user = client::alias(self, cell);
+        read!(self, INSTRUCTOR, get_marking { assignment: cell.assignment, user, attempt })?.marking
+    }
+
+    /// Returns the student's own extension, without that of their section or team.
+    pub fn extension(&self, cell: Cell) -> Option<v1::OverrideSettings> {
+        client::extension(self, cell.assignment, cell.user, "")?.settings
     }
 }
 

@@ -16,7 +16,7 @@ impl Author {
         let Cell { assignment, user } = self.cell(term, |it| it.assignment == "quiz")?;
         self.plan(user, command!(StartQuizAttempt { assignment }));
         term.after(user, command!(StartQuizAttempt { assignment }))?;
-        for number in 1..=read!(term, INSTRUCTOR, get_quiz { assignment })?.quiz?.questions {
+        for number in 1..=term.quiz(assignment)?.questions {
             let answer = if number == 3 {
                 message!(Answer { text: "Because." })
             } else {
@@ -50,9 +50,7 @@ impl Author {
         let is_taken = |cell| !term.records_of::<QuizAttemptRecord>(Table::QuizAttempts, cell).is_empty();
         let Cell { assignment, user } = self.cell(term, |it| it.assignment == "quiz" && is_taken(it))?;
         let item = 1 + self.dice.below(2);
-        let has_essay = read!(term, INSTRUCTOR, get_marking { assignment, user })
-            .and_then(|it| it.marking)
-            .is_some_and(|it| !it.marks.is_empty());
+        let has_essay = term.marking(Cell { assignment, user }, 0).is_some_and(|it| !it.marks.is_empty());
         if has_essay && self.dice.chance(60) {
             let marks = [message!(MarkChange { points: self.dice.pick(&[0, 5, 10]) * POINT })];
             let overall = self.dice.chance(20).then(|| message!(OverallChange { waive_late: true }));

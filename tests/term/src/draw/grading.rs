@@ -71,7 +71,7 @@ impl Author {
             return self.send(INSTRUCTOR, command!(SetRubric { assignment, criteria, reason: "fairer" }));
         }
         let mut marks = Vec::new();
-        for criterion in read!(term, INSTRUCTOR, get_rubric { assignment })?.rubric?.criteria {
+        for criterion in term.criteria(assignment)? {
             let criterion = criterion.key;
             marks.push(match self.dice.below(20) {
                 0..4 => continue,
@@ -112,8 +112,7 @@ impl Author {
                 command!(DecideRegrade { number, grant: true, body: "Yes.", score: grade.score + change })
             }
             (5, Some(grade)) if grade.origin == Origin::Rubric => {
-                let assignment = self.focus.assignment;
-                let criterion = read!(term, INSTRUCTOR, get_rubric { assignment })?.rubric?.criteria.pop()?.key;
+                let criterion = term.criteria(self.focus.assignment)?.pop()?.key;
                 let marks = [message!(MarkChange { criterion, points: 20 * POINT + change })];
                 command!(DecideRegrade { number, grant: true, body: "Yes.", marks })
             }

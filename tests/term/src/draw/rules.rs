@@ -2,7 +2,7 @@
 
 use lectern_proto::POINT;
 use lectern_proto::internal::v1::command::Body;
-use lectern_proto::v1::{change_grades_request::What, grade_rule::How};
+use lectern_proto::v1::grade_rule::How;
 
 use super::syllabus::{GROUPS, WORK};
 use super::{Author, Feature};
@@ -59,8 +59,7 @@ impl Author {
         }
 
         self.send(INSTRUCTOR, body);
-        let what = What::Rule(message!(GradeRule { how: How::ScaleFrom(former) }));
-        (kind < 3).then(|| self.plan(INSTRUCTOR, command!(ChangeGrades { assignment, what })))
+        (kind < 3).then(|| self.plan(INSTRUCTOR, client::curve(assignment, How::ScaleFrom(former))))
     }
 
     pub(super) fn edit_policy(&mut self, term: &Term) -> Option<()> {

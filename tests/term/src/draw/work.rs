@@ -1,5 +1,6 @@
 //! Draws the passage of time, submissions and extensions.
 
+use lectern_grading::calendar::DAY_SECONDS;
 use lectern_proto::internal::v1::{Advance, command::Body};
 use lectern_proto::v1::{self, SubmissionType};
 
@@ -8,8 +9,6 @@ use crate::book::Cell;
 use crate::class::{ADMIN, COURSE, HOUR_MS, INSTRUCTOR, Name, SECTIONS};
 use crate::client::{self, LATEST};
 use crate::term::Term;
-
-const DAY_SECONDS: u32 = 86_400;
 
 impl Author {
     pub(super) fn wait(&mut self, _: &Term) -> Option<()> {

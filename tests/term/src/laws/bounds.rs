@@ -3,12 +3,12 @@
 
 use lectern_grading::curve::CENT;
 use lectern_proto::POINT;
-use lectern_proto::v1::{DeductionBasis, change_grades_request::What, grade_rule::How};
+use lectern_proto::v1::{DeductionBasis, grade_rule::How};
 
 use super::moves::{Total, UNPAIRED};
 use super::{Check, Event, Judge};
-use crate::book::{Cell, Origin};
-use crate::class::{INSTRUCTOR, Name};
+use crate::book::{Cell, Grade, Origin};
+use crate::class::Name;
 use crate::client;
 use crate::draw::syllabus::{BEST, FAILING, levels};
 use crate::term::Term;
@@ -25,13 +25,7 @@ pub(super) const CHECKS: &[Check] = &[
 fn bonus(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     let term = &event.after;
     let cell = Cell { assignment: "challenge", user: event.student(judge)? };
-    let group_id = &term.settings(cell.assignment)?.group;
-    let group = term
-        .groups()
-        .into_iter()
-        .find(|it| it.group_id == *group_id)?
-        .settings
-        .filter(|it| it.bonus && it.weight > 0)?;
+    let group = term.group_of(cell.assignment)?.settings.filter(|it| it.bonus && it.weight > 0)?;
     term.policy().columns.is_empty().then_some(())?;
     let without = term.scored(cell, 0, true)?.total(cell.user)?;
     let percent = judge.dice.pick(&[100, 100, 150]);
@@ -91,11 +85,7 @@ fn excuse(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
                 && other.sections != own.sections
                 && [own, other].iter().all(|it| !it.sections.is_empty())
         });
-        let mut settings =
-            client::extension(&term, assignment, user, "").and_then(|it| it.settings).unwrap_or_default();
-        settings.excused = true;
-        let after = term.with(command!(SetOverride { assignment, user, settings, reason: "ill" }))?;
-        let total = after.row(user)?.total?;
+        let total = term.excused(Cell { assignment, user })?.row(user)?.total?;
         let excused = Total::of(Some(&total));
         let is_reported = excused.has_problem || total.unmet_excuses.iter().any(|it| it == assignment);
         let keeps_percent = full.last < Some(10_000) || excused.last.is_none_or(|it| it >= 10_000);
@@ -142,19 +132,11 @@ fn pass_fail(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
 /// All recipes reward higher scores, so this holds for them too.
 fn raising(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     let cell = event.graded(judge)?;
-    let Cell { assignment, user } = cell;
     let grade = event.after.grade(cell)?;
     let score = grade.entered + judge.dice.pick(&[1, 10, 40]) * POINT;
-    let raised = event.after.with(command!(SetGrade {
-        assignment,
-        user,
-        score,
-        attempt: grade.attempt,
-        waive_late: grade.waived,
-        only_this_student: true
-    }))?;
-    let old = event.after.total(user)?;
-    let new = raised.total(user)?;
+    let raised = event.after.with(client::rescore(cell, Grade { own: true, ..grade }, score, false))?;
+    let old = event.after.total(cell.user)?;
+    let new = raised.total(cell.user)?;
     let kind = if raised.grade(cell)?.score < grade.score { "the score falls" } else { "the total falls" };
     let loses_only_curve = (grade.score - grade.curved..grade.score).contains(&raised.grade(cell)?.score);
     let holds = (new.current >= old.current && new.last >= old.last)
@@ -172,18 +154,12 @@ fn raising(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
 fn floor(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     let term = &event.after;
     let cell = event.graded(judge)?;
-    let Cell { assignment, user } = cell;
     let old = term.grade(cell)?;
-    let least = old.score + 5 * POINT;
-    let what = What::Rule(message!(GradeRule { how: How::AtLeast(least) }));
-    let curved = term.with(command!(ChangeGrades { assignment, what }))?;
+    let curved = term.with(client::curve(cell.assignment, How::AtLeast(old.score + 5 * POINT)))?;
     let new = curved.grade(cell)?;
     judge.expect(new.raw() <= old.raw().max(new.score), "score before deductions", (cell, old, new));
-    let adjustment = |term: &Term| {
-        let user = client::alias(term, Cell { assignment, user });
-        Some(read!(term, INSTRUCTOR, get_marking { assignment, user, attempt: old.attempt })?.marking?.adjustment)
-    };
-    judge.equal("adjustment", cell, &adjustment(term)?, &adjustment(&curved)?);
+    let [before, after] = [term.marking(cell, old.attempt)?, curved.marking(cell, old.attempt)?];
+    judge.equal("adjustment", cell, &before.adjustment, &after.adjustment);
     Some(())
 }
 
@@ -192,7 +168,7 @@ fn doubled_rubric(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     let cell = event.graded(judge)?;
     let assignment = cell.assignment;
     let old = term.grade(cell).filter(|it| matches!(it.origin, Origin::Rubric | Origin::Minimum) && !it.frozen)?;
-    let mut criteria = read!(term, INSTRUCTOR, get_rubric { assignment })?.rubric?.criteria;
+    let mut criteria = term.criteria(assignment)?;
     criteria.first()?;
     for criterion in &mut criteria {
         criterion.points *= 2;
@@ -211,24 +187,15 @@ fn doubled_rubric(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     // Each criterion is rounded, and so is a curve.
     let is_twice = |old: i64, new: i64| (new - 2 * old).abs() < CENT;
     let is_late = term.attempts(cell).iter().any(|it| it.late);
+    let deducts_points = term.late_rule(assignment).steps.iter().any(|step| step.basis() == DeductionBasis::Points);
     let holds = is_twice(old.entered, new.entered)
         || (is_twice(old.raw(), new.raw())
             && judge.except(
-                is_late && deducts_points(term, assignment),
+                is_late && deducts_points,
                 "a late penalty in points doesn't double, and curves apply after it",
             ))
         || judge.except(old.entered > 2 * old.possible, "saving a rubric limits its totals to twice the points");
     judge.about(cell, [term, &doubled]);
     judge.expect(holds, &format!("{:?}", old.origin), (cell, old, new));
     Some(())
-}
-
-/// Returns true if the assignment's late rule deducts points instead of a percentage.
-fn deducts_points(term: &Term, assignment: Name) -> bool {
-    let Some(settings) = term.settings(assignment) else { return false };
-    let group = term.groups().into_iter().find(|it| it.group_id == settings.group);
-    let of_group = group.and_then(|it| it.settings?.late_rule);
-
-    let rule = settings.late_rule.clone().or(of_group).or_else(|| term.policy().late_rule);
-    rule.is_some_and(|rule| rule.steps.iter().any(|step| step.basis() == DeductionBasis::Points))
 }

@@ -10,7 +10,8 @@ use lectern_proto::v1::change_grades_request::What;
 use lectern_proto::v1::grade_rule::How;
 
 use super::{Check, Event, Judge};
-use crate::book::{Cell, Difference, Grade, Origin};
+use crate::book::{Difference, Grade, Origin};
+use crate::client;
 use crate::term::Term;
 
 pub(super) const CHECKS: &[Check] = &[
@@ -116,7 +117,7 @@ fn is_new_attempt(event: &Event<'_>, change: Difference) -> bool {
     let is_first_result = change.old.is_some_and(|it| it.origin == Origin::Automatic);
     let [old, new] = [change.old, change.new].map(|grade| grade.map(|it| it.attempt));
     // An earlier attempt may have been chosen while its tests were still running.
-    let was_awaited = new != old && new == Some(crate::client::counted(&event.before, change.cell));
+    let was_awaited = new != old && new == Some(client::counted(&event.before, change.cell));
     let is_result = delivers && (is_first_result || new > old || was_awaited);
     is_result || event.after.attempts(change.cell).len() > event.unsettled.attempts(change.cell).len()
 }
@@ -139,7 +140,7 @@ fn is_meant(event: &Event<'_>, change: Difference) -> Option<bool> {
                 _ => false,
             },
             What::Clear(scores) => {
-                let named = crate::client::cell(change.cell.assignment, scores.users.first()?)?;
+                let named = client::cell(change.cell.assignment, scores.users.first()?)?;
                 named == change.cell
                     || (!old.own && event.before.coauthors(named, old.attempt).contains(&change.cell.user))
             }
@@ -191,37 +192,17 @@ fn is_meant(event: &Event<'_>, change: Difference) -> Option<bool> {
 fn raising_lowers_nobody(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     let term = &event.after;
     let cell = event.graded(judge)?;
-    let Cell { assignment, user } = cell;
     let grade = term.grade(cell).filter(|it| it.posted)?;
     let score = grade.entered + POINT;
     let (route, raised) = match judge.dice.below(4) {
-        0 => (
-            "typed",
-            term.with(command!(SetGrade {
-                assignment,
-                user,
-                score,
-                attempt: grade.attempt,
-                waive_late: grade.waived,
-                only_this_student: true
-            }))?,
-        ),
-        1 => (
-            "curve",
-            term.with(command!(ChangeGrades {
-                assignment,
-                what: What::Rule(message!(GradeRule { how: How::Add(POINT) }))
-            }))?,
-        ),
+        0 => ("typed", term.with(client::rescore(cell, Grade { own: true, ..grade }, score, false))?),
+        1 => ("curve", term.with(client::curve(cell.assignment, How::Add(POINT)))?),
         route => {
-            let asked = term.after(user, command!(RequestRegrade { assignment, body: "Please." }))?;
-            let number = read!(asked, user, list_regrades {})?.regrades.first()?.number;
+            let (asked, number) = term.with_regrade_request(cell)?;
             let entered_score = (route == 2).then_some(score);
             let score = (route == 3).then_some(grade.score + POINT);
-            (
-                "regrade",
-                asked.with(command!(DecideRegrade { number, grant: true, body: "Yes.", score, entered_score }))?,
-            )
+            let grant = command!(DecideRegrade { number, grant: true, body: "Yes.", score, entered_score });
+            ("regrade", asked.with(grant)?)
         }
     };
     for change in term.differences(&raised) {

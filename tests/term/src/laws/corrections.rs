@@ -32,29 +32,25 @@ fn changed(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<(Cell, Grade)> {
 /// Gives two raw scores from one state, by one route.
 fn higher_raw_score(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     let (cell, grade) = changed(event, judge)?;
-    let Cell { assignment, user } = cell;
     let route = judge.dice.pick(&["typed", "regrade"]);
-    let keep_curve = true;
-
-    let mut term = event.after.clone();
-    let mut regrade = None;
-    if route != "typed" {
-        term = term.after(user, command!(RequestRegrade { assignment, body: "Please." }))?;
-        regrade = Some(read!(term, user, list_regrades {})?.regrades.first()?.number);
-    }
-
-    let Grade { attempt, waived, own, .. } = grade;
     let give = |score: i64| {
-        if let Some(number) = regrade {
-            return command!(DecideRegrade { number, grant: true, body: "Yes.", entered_score: score, keep_curve });
+        if route == "typed" {
+            return event.after.with(client::rescore(cell, grade, score, true));
         }
-        command!(SetGrade { assignment, user, attempt, score, waive_late: waived, only_this_student: own, keep_curve })
+        let (asked, number) = event.after.with_regrade_request(cell)?;
+        asked.with(command!(DecideRegrade {
+            number,
+            grant: true,
+            body: "Yes.",
+            entered_score: score,
+            keep_curve: true
+        }))
     };
 
     // The rules for curves change at the raw score and at the curved one.
     let low = judge.dice.pick(&[grade.raw() - POINT, grade.raw(), grade.entered]);
-    let lower = term.with(give(low))?.grade(cell)?;
-    let higher = term.with(give(low + POINT))?.grade(cell)?;
+    let lower = give(low)?.grade(cell)?;
+    let higher = give(low + POINT)?.grade(cell)?;
 
     judge.expect(higher.score >= lower.score, route, (cell, grade, lower, higher));
     Some(())
@@ -66,8 +62,7 @@ fn one_point(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     let (cell, old) = changed(event, judge)?;
     let Cell { assignment, user } = cell;
     let attempt = old.attempt;
-    let marking =
-        read!(term, INSTRUCTOR, get_marking { assignment, user: client::alias(term, cell), attempt })?.marking?;
+    let marking = term.marking(cell, attempt)?;
     let mark = marking.marks.first().filter(|_| marking.complete)?;
 
     let step = judge.dice.pick(&[POINT, -POINT]);
@@ -108,7 +103,7 @@ fn one_point(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
 
 /// Returns true if the raw score is the mean of several attempts, to which each adds its share.
 fn is_averaged(term: &Term, cell: Cell) -> bool {
-    let quiz = read!(term, INSTRUCTOR, get_quiz { assignment: cell.assignment }).and_then(|it| it.quiz?.settings);
+    let quiz = term.quiz(cell.assignment).and_then(|it| it.settings);
     quiz.is_some_and(|it| it.keep() == KeepScore::Average) && term.attempts(cell).len() > 1
 }
 
@@ -205,9 +200,7 @@ fn only_surprises(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
 fn loses_something(event: &Event<'_>, cell: Cell) -> bool {
     let Event { before, after, step, .. } = event;
     let (Some(old), new) = (before.grade(cell), after.grade(cell)) else { return false };
-    let is_excused = |term: &Term| {
-        client::extension(term, cell.assignment, cell.user, "").and_then(|it| it.settings).is_some_and(|it| it.excused)
-    };
+    let is_excused = |term: &Term| term.extension(cell).is_some_and(|it| it.excused);
     let has_note = |kind| {
         let notes =
             read!(after, INSTRUCTOR, list_score_notes { assignment: cell.assignment }).unwrap_or_default().notes;

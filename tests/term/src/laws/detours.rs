@@ -30,7 +30,7 @@ fn imported_excuse(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     let term = &event.after;
     let user = event.student(judge)?;
     let assignment = event.assignment(judge)?;
-    let extension = |term: &Term| client::extension(term, assignment, user, "").and_then(|it| it.settings);
+    let extension = |term: &Term| term.extension(Cell { assignment, user });
     extension(term).is_none_or(|it| !it.excused).then_some(())?;
     let imported = term.with(command!(ChangeGrades { excuses: [message!(ExcusedWork { assignment, user })] }))?;
     let undone = imported.with(command!(ChangeGrades { what: What::Undo("0".into()) }));
@@ -145,9 +145,9 @@ fn extra_credit(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     let assignment = "challenge";
     let user = event.student(judge)?;
     let term = &event.after;
-    let group_id = &term.settings(assignment)?.group;
-    let group = term.groups().into_iter().find(|it| it.group_id == *group_id)?.settings?;
-    let is_alone = term.assignments(|it| it.group == *group_id).len() == 1;
+    let group = term.group_of(assignment)?;
+    let is_alone = term.assignments(|it| it.group == group.group_id).len() == 1;
+    let group = group.settings?;
     let counts = term.work_of(user).contains(&Cell { assignment, user }) && !term.is_anonymous(assignment);
     (group.bonus && is_alone && counts && term.policy().columns.is_empty()).then_some(())?;
     let term = term.with(client::edit(term, assignment, true, |it| it.points_possible = 0)?)?;

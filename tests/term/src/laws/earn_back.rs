@@ -55,8 +55,7 @@ fn earns_its_share(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     let is_plain = term.attempts(cell).iter().all(|it| !it.late && it.resubmission.is_none());
     (is_plain && !old.frozen && !term.has_curves(cell.assignment)).then_some(())?;
 
-    let seen = read!(term, cell.user, get_assignment { assignment: cell.assignment })?.assignment?;
-    let percent = i64::from(seen.late_terms?.rule?.earn_back?.percent);
+    let percent = i64::from(term.seen(cell)?.late_terms?.rule?.earn_back?.percent);
     let expected = old.score + (score - old.score).max(0) * percent / 10_000;
     // The server rounds the last digit, and this division cuts it off.
     judge.expect((0..=1).contains(&(new.score - expected)), "share", (cell, old, new));
@@ -68,10 +67,7 @@ fn is_not_over(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     let (cell, _) = open_offer(event, judge)?;
     resubmitted(term, cell)?;
 
-    let is_over = |user: &Name| {
-        let seen = read!(term, user, get_assignment { assignment: cell.assignment });
-        seen.and_then(|it| it.assignment?.mine).is_some_and(|mine| mine.over)
-    };
+    let is_over = |&user: &Name| term.seen(Cell { user, ..cell }).and_then(|it| it.mine).is_some_and(|mine| mine.over);
     let reader = term.students().into_iter().find(is_over);
     judge.expect(reader.is_none(), "over", (cell, reader));
     Some(())

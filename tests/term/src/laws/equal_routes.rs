@@ -129,23 +129,16 @@ fn scoring(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
             compare("import", before.with(import));
         }
         if score > 0 && old.is_none() && (keep_curve || !before.has_curves(assignment)) {
-            compare(
-                "attendance",
-                before.with(command!(MarkAttendance {
-                    assignment,
-                    users: [user.to_owned()],
-                    presence: Presence::Present,
-                    score
-                })),
-            );
+            let present =
+                command!(MarkAttendance { assignment, users: [user.to_owned()], presence: Presence::Present, score });
+            compare("attendance", before.with(present));
         }
     }
     old.is_none_or(|it| it.attempt == attempt).then_some(())?;
     team.iter()
         .all(|user| before.grade(Cell { assignment, user }).map(|it| it.entered) == old.map(|it| it.entered))
         .then_some(())?;
-    let asked = before.after(user, command!(RequestRegrade { assignment, body: "Please." }))?;
-    let number = read!(asked, user, list_regrades {})?.regrades.first()?.number;
+    let (asked, number) = before.with_regrade_request(cell)?;
     let grant = command!(DecideRegrade { number, grant: true, body: "Yes.", entered_score: score, keep_curve });
     let granted = asked.after(step.who, grant)?;
 
@@ -295,7 +288,7 @@ fn typed_zero(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
 fn averaged_quiz(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     let cell = event.cell().filter(|_| matches!(event.step.body, Body::FinishQuizAttempt(_)))?;
     let Cell { assignment, user } = cell;
-    let mut settings = read!(event.after, INSTRUCTOR, get_quiz { assignment })?.quiz?.settings?;
+    let mut settings = event.after.quiz(assignment)?.settings?;
     settings.set_keep(v1::KeepScore::Average);
     let term = event.after.with(command!(SetQuiz { assignment, settings, lower: true }))?.thawed()?;
     let term = term.with(client::edit(&term, assignment, true, |it| {
@@ -321,17 +314,11 @@ fn two_extensions(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     let user = event.student(judge)?;
     let assignment = event.assignment(judge).filter(|it| term.book().assignments[it].overrides == 0)?;
     let section = SECTIONS[usize::from(!term.is_in_section_a(user))];
-    let assignments = || [assignment.to_owned()];
-    let due = |term: &Term| {
-        let term = term.later(1).with(command!(PostponeDates {
-            assignments: assignments(),
-            section,
-            seconds: 7 * 86_400_u32
-        }))?;
-        read!(term, user, get_assignment { assignment })?.assignment?.mine?.due_at_ms
-    };
-    let with_own =
-        due(&term.with(command!(PostponeDates { assignments: assignments(), user, seconds: 86_400_u32 }))?)?;
+    let cell = Cell { assignment, user };
+    let extend_section =
+        command!(PostponeDates { assignments: [assignment.to_owned()], section, seconds: 7 * 86_400_u32 });
+    let due = |term: &Term| term.later(1).with(extend_section.clone())?.seen(cell)?.mine?.due_at_ms;
+    let with_own = due(&term.with(client::postpone(cell, 1))?)?;
     judge.expect(with_own >= due(term)?, "due date", (assignment, user));
     Some(())
 }
@@ -356,8 +343,7 @@ fn make_up(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     let extensions = [(user, ""), ("", section)].map(|(user, section)| client::extension(&term, other, user, section));
     let is_excused = extensions.into_iter().filter_map(|it| it?.settings).any(|it| it.excused);
     (is_pair && !is_excused && term.work_of(user).contains(&Cell { assignment: own, user })).then_some(())?;
-    let settings = message!(OverrideSettings { excused: true });
-    let excused = term.with(command!(SetOverride { assignment: own, user, settings, reason: "ill" }))?;
+    let excused = term.excused(Cell { assignment: own, user })?;
     let points = |term: &Term, assignment| {
         Some(term.scored(Cell { assignment, user }, 70, true)?.row(user)?.total?.points?.final_possible)
     };

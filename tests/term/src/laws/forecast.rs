@@ -8,7 +8,7 @@ use lectern_proto::v1;
 use super::moves::Total;
 use super::{Check, Event, Judge};
 use crate::book::{Cell, Origin};
-use crate::class::{self, INSTRUCTOR, Name};
+use crate::class::{self, Name};
 use crate::client;
 use crate::term::{Term, response, username};
 
@@ -35,7 +35,7 @@ fn play_out(term: &Term, cells: &[Cell], percent: u32) -> Option<Term> {
 /// Returns true if a true forecast would reveal an unposted score: which attempt of a quiz counts, a curve or a waiver.
 fn depends_on_secret(term: &Term, cells: &[Cell], judge: &mut Judge<'_>) -> bool {
     let is_hidden = |cell: &Cell| {
-        let quiz = read!(term, INSTRUCTOR, get_quiz { assignment: cell.assignment }).and_then(|it| it.quiz?.settings);
+        let quiz = term.quiz(cell.assignment).and_then(|it| it.settings);
         let earlier_counts = quiz.zip(term.attempts(*cell).pop()).is_some_and(|(quiz, last)| {
             last.attempt != client::counted(term, *cell) || (last.attempt > 1 && quiz.keep() == v1::KeepScore::Average)
         });
@@ -110,7 +110,7 @@ fn what_if(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
 fn late_warning(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     let cell = event.cell().filter(|_| matches!(&event.step.body, Body::Submit(it) if it.pledge_id.is_empty()))?;
     let assignment = cell.assignment;
-    let seen = read!(event.before, cell.user, get_assignment { assignment })?.assignment?;
+    let seen = event.before.seen(cell)?;
     let now_ms = event.before.now_ms;
     // A resubmission gets an offer instead, which `earn_back.rs` checks.
     let terms = seen.late_terms.filter(|it| it.earn_back.is_none())?;

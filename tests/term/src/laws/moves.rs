@@ -126,6 +126,19 @@ impl Term {
         after.with(command!(PostGrades { assignment })).filter(|it| !it.is_anonymous(assignment))
     }
 
+    /// Excuses a student, and keeps the rest of their extension.
+    pub(super) fn excused(&self, cell: Cell) -> Option<Self> {
+        let settings = v1::OverrideSettings { excused: true, ..self.extension(cell).unwrap_or_default() };
+        self.with(command!(SetOverride { assignment: cell.assignment, user: cell.user, settings, reason: "ill" }))
+    }
+
+    /// Asks for a regrade. Also returns the request's number.
+    pub(super) fn with_regrade_request(&self, Cell { assignment, user }: Cell) -> Option<(Self, u64)> {
+        let asked = self.after(user, command!(RequestRegrade { assignment, body: "Please." }))?;
+        let number = read!(asked, user, list_regrades {})?.regrades.first()?.number;
+        Some((asked, number))
+    }
+
     /// Returns the assignments that count for a student.
     pub(super) fn work_of(&self, user: Name) -> Vec<Cell> {
         let grades = read!(self, user, list_my_grades {}).unwrap_or_default().grades;
@@ -139,9 +152,7 @@ impl Term {
     }
 
     pub(super) fn is_in_group(&self, assignment: Name, group: &str) -> bool {
-        self.groups()
-            .iter()
-            .any(|it| it.slug == group && self.settings(assignment).is_some_and(|own| own.group == it.group_id))
+        self.group_of(assignment).is_some_and(|it| it.slug == group)
     }
 
     pub(super) fn shows(&self, user: Name, assignment: Name) -> bool {

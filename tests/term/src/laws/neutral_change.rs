@@ -161,10 +161,7 @@ fn publishing(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
 /// Returns true if the staff are told that the only homework goes with every retake, or the reverse, and `assignment`
 /// is one of the many.
 fn is_combined_with_lone(term: &Term, assignment: Name) -> bool {
-    let group = |slug: &str| {
-        let id = &term.settings(slug)?.group;
-        term.groups().into_iter().find(|it| it.group_id == *id || it.slug == *id).map(|it| it.slug)
-    };
+    let group = |slug: &str| term.group_of(slug).map(|it| it.slug);
     let meanings = read!(term, INSTRUCTOR, get_grading_policy {}).unwrap_or_default().meanings;
     meanings.iter().filter_map(|it| it.split_once(" is combined with every assignment")).any(|(lone, _)| {
         matches!(

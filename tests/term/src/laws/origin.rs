@@ -112,24 +112,21 @@ fn is_kept(judge: &mut Judge<'_>, terms: [&Term; 2], cell: Cell, route: &str, ca
     let old = terms[0].grade(cell)?;
     let new = terms[1].grade(cell);
     let by_people = |term: &Term| {
-        let marking = read!(
-            term,
-            INSTRUCTOR,
-            get_marking { assignment: cell.assignment, user: client::alias(term, cell), attempt: old.attempt }
-        )?
-        .marking?;
+        let marking = term.marking(cell, old.attempt)?;
         let marks: Vec<_> =
             marking.marks.into_iter().filter(|it| it.grader.is_some()).map(|it| (it.criterion, it.points)).collect();
         Some((marks, marking.adjustment))
     };
     let is_same_rubric = old.origin == Origin::Rubric && new.is_some_and(|new| new.attempt == old.attempt);
+    let has_grader =
+        terms[1].records_of::<GradeRecord>(Table::Grades, cell).iter().any(|it| !it.grader_user_id.is_empty());
     let is_regraded = matches!(cause, "set_rubric" | "report_check" | "rerun_checks" | "set_checker")
         && terms[0].attempts(cell).iter().any(|it| it.attempt != old.attempt)
         && new.is_some_and(|new| new.attempt != old.attempt)
-        && terms[1].records_of::<GradeRecord>(Table::Grades, cell).iter().any(|it| !it.grader_user_id.is_empty());
+        && has_grader;
     let is_chosen_again = cause == "choose_attempt"
         && new.is_some_and(|new| new.attempt != old.attempt && new.attempt == client::counted(terms[1], cell))
-        && terms[1].records_of::<GradeRecord>(Table::Grades, cell).iter().any(|it| !it.grader_user_id.is_empty());
+        && has_grader;
     let holds = new.is_some_and(|new| new.raw() == old.raw())
         || judge.except(is_regraded, "an edit or the tests complete what a person gave a later attempt")
         || judge.except(
@@ -160,9 +157,7 @@ fn is_kept(judge: &mut Judge<'_>, terms: [&Term; 2], cell: Cell, route: &str, ca
 
 /// Returns true if `old` was a rubric's total, and that rubric now has a criterion without a score.
 pub(super) fn is_half_scored(term: &Term, cell: Cell, old: Grade) -> bool {
-    let user = client::alias(term, cell);
-    let found = read!(term, INSTRUCTOR, get_marking { assignment: cell.assignment, user, attempt: old.attempt });
-    old.origin == Origin::Rubric && found.and_then(|it| it.marking).is_some_and(|it| !it.complete)
+    old.origin == Origin::Rubric && term.marking(cell, old.attempt).is_some_and(|it| !it.complete)
 }
 
 /// Follows a person's score with everything that could replace it.
@@ -183,7 +178,7 @@ fn survives(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
         (INSTRUCTOR, command!(OpenRoomCode { assignment })),
         (user, command!(CheckIn { code: assignment })),
         (INSTRUCTOR, command!(CloseRoomCode { assignment, mark_absent: true })),
-        (INSTRUCTOR, command!(PostponeDates { assignments: [assignment.to_owned()], user, seconds: 30 * 86_400_u32 })),
+        (INSTRUCTOR, client::postpone(cell, 30)),
     ];
     if term.book().assignments[assignment].checker {
         causes.push((RUNNER, Body::LeaseChecks(message!(LeaseChecksRequest { process: "runner", most: 16_u32 }))));
@@ -222,9 +217,7 @@ fn feedback(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
             if matches!(grade.origin, Origin::Rubric | Origin::Automatic)
                 || term.book().assignments[assignment].rubric =>
         {
-            let v1::Marking { adjustment, waive_late, .. } =
-                read!(term, INSTRUCTOR, get_marking { assignment, user: client::alias(term, cell), attempt })?
-                    .marking?;
+            let v1::Marking { adjustment, waive_late, .. } = term.marking(cell, attempt)?;
             command!(SetMarks {
                 assignment,
                 user,

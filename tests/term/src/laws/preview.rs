@@ -70,8 +70,9 @@ fn rule_change(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     let change =
         v1::RuleChange::decode(&*json::encode(&descriptor, &json!({ name: json::fields(&event.sent) }))?).ok()?;
     let preview = read!(before, step.who, preview_rule_changes { changes: [change] });
+    let asks_for_scaling = event.answer.as_ref().is_err_and(|it| it.0.contains("typed scores for resubmissions"));
     if judge.except(
-        event.answer.is_err() && leaves_resubmissions_unscaled(event),
+        asks_for_scaling && leaves_resubmissions_unscaled(event),
         "new points are previewed without scaling, although a resubmission's typed score needs it",
     ) {
         return None;

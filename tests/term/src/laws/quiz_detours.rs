@@ -41,7 +41,7 @@ fn left_open(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     let finished = event.after.after(user, command!(FinishQuizAttempt { assignment }))?.later(30 * DAY_MS);
     let ended = event.after.later(30 * DAY_MS);
     if ended.attempts(cell).len() != finished.attempts(cell).len() {
-        let closes_at_ms = read!(event.after, user, get_assignment { assignment })?.assignment?.mine?.lock_at_ms;
+        let closes_at_ms = event.after.seen(cell)?.mine?.lock_at_ms;
         let stays_open = is_untimed && closes_at_ms.is_none_or(|at_ms| at_ms >= ended.now_ms);
         if judge.except(stays_open, "an attempt without a time limit goes on until the quiz closes") {
             return None;
@@ -96,7 +96,7 @@ fn new_key(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
 
 fn taken_back(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     let item = key_of(event)?.item;
-    let regrades = read!(event.after, INSTRUCTOR, get_quiz { assignment: QUIZ })?.quiz?.regrades;
+    let regrades = event.after.quiz(QUIZ)?.regrades;
     regrades.iter().all(|it| it.item != item || it.rule() == RegradeRule::NewKey).then_some(())?;
     let free = regraded(&event.after, &message!(ItemRegrade { item, rule: RegradeRule::FullPoints }))?;
     let back = regraded(&free, &message!(ItemRegrade { item, rule: RegradeRule::None }))?;

@@ -188,10 +188,10 @@ fn is_team_effect(before: &Term, after: &Term, user: Name, tables: &[Table]) -> 
 /// Returns what the rules mean for a student: their course grade, and the assignment as they get it.
 fn course_of(term: &Term, user: Name, assignment: Option<Name>) -> impl PartialEq + use<> {
     let task = assignment.and_then(|assignment| {
-        let seen = read!(term, user, get_assignment { assignment })?.assignment?;
-        let quiz = read!(term, INSTRUCTOR, get_quiz { assignment }).and_then(|it| it.quiz?.settings);
+        let seen = term.seen(Cell { assignment, user })?;
+        let quiz = term.quiz(assignment).and_then(|it| it.settings);
         // Work is over only once no classmate can earn back points.
-        let mine = seen.mine.map(|mine| MySubmissionState { over: mine.over && !term.has_earning_back(), ..mine });
+        let mine = seen.mine.map(|mine| MySubmissionState { over: mine.over && !term.earns_back(assignment), ..mine });
         Some((seen.settings, seen.rubric.map(|it| it.criteria), mine, quiz))
     });
     (task, read!(term, user, list_my_grades {}).map(|it| it.total))

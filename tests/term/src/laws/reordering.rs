@@ -1,12 +1,12 @@
 //! Plays two neighbouring steps in the other order, for the law of equal routes.
 
 use lectern_proto::internal::v1::command::Body;
-use lectern_proto::internal::v1::{CountedRecord, MarkingRecord};
+use lectern_proto::internal::v1::{CountedRecord, MarkingRecord, SubmissionRecord};
 use lectern_proto::v1::{self, SubmissionType};
 
 use super::{Event, Judge};
 use crate::book::{Cell, Origin};
-use crate::class::{INSTRUCTOR, Name};
+use crate::class::Name;
 use crate::client;
 use crate::story::Step;
 use crate::term::Term;
@@ -212,10 +212,7 @@ fn scored_cells(steps: [&Step; 2], one: &Term, other: &Term) -> Vec<Cell> {
 /// Returns true if the rubric of `cell` was complete between two steps, and is incomplete after both. For
 /// example, the second step adds a criterion, or clears a score that the tests gave.
 fn was_complete_halfway(cell: Cell, halfway: &[Term; 2], ends: [&Term; 2]) -> bool {
-    let is_complete = |term: &Term| {
-        let user = client::alias(term, cell);
-        Some(read!(term, INSTRUCTOR, get_marking { assignment: cell.assignment, user })?.marking?.complete)
-    };
+    let is_complete = |term: &Term| term.marking(cell, 0).map(|it| it.complete);
     halfway.iter().filter(|term| is_complete(term) == Some(true)).count() == 1
         && ends.into_iter().all(|term| is_complete(term) == Some(false))
 }
@@ -236,18 +233,11 @@ fn has_other_facts(judge: &mut Judge<'_>, [one, other]: [&Term; 2], cell: Cell, 
         let choice = term.records_of::<CountedRecord>(lectern_lms::Table::Counted, cell).pop();
         choice.filter(|it| it.chosen_by() == v1::ChosenBy::Posting).map(|it| it.attempt)
     };
-    let receipts = |term: &Term| {
-        term.attempts(cell)
-            .into_iter()
-            .map(|it| {
-                (
-                    it.member_user_ids,
-                    it.late,
-                    it.eased.map_or(it.due_at_ms, |eased| eased.due_at_ms).filter(|_| it.late),
-                )
-            })
-            .collect::<Vec<_>>()
+    let receipt = |it: SubmissionRecord| {
+        let due_at_ms = it.eased.map_or(it.due_at_ms, |eased| eased.due_at_ms);
+        (it.member_user_ids, it.late, due_at_ms.filter(|_| it.late))
     };
+    let receipts = |term: &Term| term.attempts(cell).into_iter().map(receipt).collect::<Vec<_>>();
     let seen = |term: &Term| {
         let edits = |it: &MarkingRecord| {
             let by_people = it.marks.iter().filter(|mark| !mark.grader_user_id.is_empty());
@@ -284,10 +274,7 @@ fn has_other_facts(judge: &mut Judge<'_>, [one, other]: [&Term; 2], cell: Cell, 
 /// Returns true if `finish` ends a quiz attempt, and `change` moves that quiz's closing date into the past.
 fn closes_before_finish(start: &Term, change: &Step, finish: &Step) -> bool {
     let Body::FinishQuizAttempt(quiz) = &finish.body else { return false };
-    let closes_at_ms = |term: &Term| {
-        let assignment = read!(term, finish.who, get_assignment { assignment: &quiz.assignment })?.assignment?;
-        assignment.mine?.lock_at_ms
-    };
+    let closes_at_ms = |term: &Term| term.seen(client::cell(&quiz.assignment, finish.who)?)?.mine?.lock_at_ms;
 
     let changed = start.after_step(change).and_then(|term| closes_at_ms(&term));
     changed != closes_at_ms(start) && changed.is_some_and(|at_ms| at_ms < start.now_ms)
@@ -308,9 +295,7 @@ fn closes_for_a_moment(start: &Term, change: &Step, changed: &Term) -> bool {
 fn changes_scale(first: &Step, [start, end]: [&Term; 2]) -> Option<bool> {
     // 15 of 40 points and 15 of 60 are different facts. The law of bounds checks that they keep their share.
     let assignment = first.assignment()?;
-    let scale = |term: &Term| {
-        let criteria = read!(term, INSTRUCTOR, get_rubric { assignment })?.rubric?.criteria;
-        Some(criteria.into_iter().map(|it| (it.key, it.points)).collect::<Vec<_>>())
-    };
+    let scale =
+        |term: &Term| Some(term.criteria(assignment)?.into_iter().map(|it| (it.key, it.points)).collect::<Vec<_>>());
     Some(scale(start) != scale(end))
 }

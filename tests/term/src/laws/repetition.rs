@@ -289,7 +289,7 @@ fn in_effect(
     if let Some(due) = settings.due.as_mut().filter(|_| gave_time) {
         due.at_ms = due.at_ms.zip(term.settings(assignment)?.due_at_ms).map(|(own, class)| own.max(class));
         let seen = client::cell(assignment, &request.user).filter(|_| !term.is_team_work(assignment));
-        let seen = seen.and_then(|it| read!(term, it.user, get_assignment { assignment })?.assignment?.mine);
+        let seen = seen.and_then(|it| term.seen(it)?.mine);
         due.at_ms = seen.map_or(due.at_ms, |it| it.due_at_ms);
     }
     Some(settings)

@@ -81,10 +81,7 @@ fn settings(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
 
 fn unedited(term: &Term, assignment: Name, kind: u32) -> Option<lectern_proto::internal::v1::command::Body> {
     Some(match kind {
-        0 => command!(SetQuiz {
-            assignment,
-            settings: Some(read!(term, INSTRUCTOR, get_quiz { assignment })?.quiz?.settings?)
-        }),
+        0 => command!(SetQuiz { assignment, settings: term.quiz(assignment)?.settings? }),
         1 => command!(SetChecker {
             assignment,
             settings: read!(term, INSTRUCTOR, get_checker { assignment })?.checker?.settings

@@ -42,15 +42,13 @@ fn curve_and_extension(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     (is_adding || judge.dice.chance(10)).then_some(())?;
     let term = if is_adding { &event.before } else { &event.after };
     let cell = event.graded(judge)?;
-    let Cell { assignment, user } = cell;
     let old = term.grade(cell).filter(|it| it.score < it.entered)?;
     let curve = if is_adding {
         event.step.body.clone()
     } else {
-        let how = How::Add(judge.dice.pick(&[5, -3]) * POINT);
-        command!(ChangeGrades { assignment, what: What::Rule(message!(GradeRule { how })) })
+        client::curve(cell.assignment, How::Add(judge.dice.pick(&[5, -3]) * POINT))
     };
-    let extension = command!(PostponeDates { assignments: [assignment.to_owned()], user, seconds: 60 * 86_400_u32 });
+    let extension = client::postpone(cell, 60);
     let extended = term.with(extension.clone())?;
     let is_same_work = extended.grade(cell).is_some_and(|it| (it.attempt, it.raw()) == (old.attempt, old.raw()));
     if !is_same_work
@@ -63,12 +61,8 @@ fn curve_and_extension(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     }
 
     let [first, last] = [term.with(curve.clone())?.with(extension)?, extended.with(curve)?];
-    judge.about(cell, [&first, &last]).equal(
-        "entered",
-        (cell, old),
-        &first.grade(cell)?.entered,
-        &last.grade(cell)?.entered,
-    );
+    judge.about(cell, [&first, &last]);
+    judge.equal("entered", (cell, old), &first.grade(cell)?.entered, &last.grade(cell)?.entered);
     Some(())
 }
 
@@ -115,19 +109,11 @@ fn newly_curved(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<(Cell, Grade
 /// Gives one student a raw score for the graded attempt, by the route with that number.
 fn give_raw_score(term: &Term, route: u32, cell: Cell, score: i64, keep_curve: bool) -> Option<Term> {
     let Cell { assignment, user } = cell;
-    let Grade { attempt, waived, own, .. } = term.grade(cell)?;
+    let grade = term.grade(cell)?;
     let body = match route {
-        0 => command!(SetGrade {
-            assignment,
-            user,
-            attempt,
-            score,
-            waive_late: waived,
-            only_this_student: own,
-            keep_curve
-        }),
+        0 => client::rescore(cell, grade, score, keep_curve),
         1 => {
-            let students = [message!(StudentFeedback { user, attempt, score })];
+            let students = [message!(StudentFeedback { user, attempt: grade.attempt, score })];
             command!(GiveFeedback { assignment, students, keep_curve })
         }
         _ => {
@@ -269,8 +255,7 @@ fn equal_attempt(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
 fn missing_bonus(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     let term = &event.before;
     let cell = Cell { assignment: "challenge", user: event.student(judge)? };
-    let group_id = &term.settings(cell.assignment)?.group;
-    term.groups().into_iter().find(|it| it.group_id == *group_id)?.settings.filter(|it| it.bonus)?;
+    term.group_of(cell.assignment)?.settings.filter(|it| it.bonus)?;
     (term.grade(cell).is_none_or(|it| it.score == 0) && term.attempts(cell).is_empty()).then_some(())?;
     let policy = v1::GradingPolicy { missing_percent: Some(5000), ..term.policy() };
     let overdue = term.with(command!(UpdateGradingPolicy { policy }))?.later(30 * DAY_MS);
@@ -281,14 +266,8 @@ fn missing_bonus(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
 /// After an excuse, it makes no difference whether the student had paid for an extension.
 fn excused_extension(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     let cell = event.cell().filter(|_| matches!(event.step.body, Body::RequestTime(_)))?;
-    let Cell { assignment, user } = cell;
-    let excused = |term: &Term| {
-        let mut settings = client::extension(term, assignment, user, "").and_then(|it| it.settings).unwrap_or_default();
-        settings.excused = true;
-        term.with(command!(SetOverride { assignment, user, settings, reason: "ill" }))
-    };
-    (!event.after.is_team_work(assignment)).then_some(())?;
-    same_units(judge, cell, [&excused(&event.before)?, &excused(&event.after)?])
+    (!event.after.is_team_work(cell.assignment)).then_some(())?;
+    same_units(judge, cell, [&event.before.excused(cell)?, &event.after.excused(cell)?])
 }
 
 /// After an assignment is deleted, it makes no difference whether the student had paid for an extension.

@@ -40,13 +40,15 @@ pub(super) fn compare(
     let pair = TermPair::new(terms[0], terms[1]);
     let mut leaks = pages.iter().filter(|page| keep(page.name())).flat_map(|page| pair.differences(page, who));
 
-    let leak = leaks.find(|(path, _)| !is_excepted(judge, terms[0], path));
+    let leak = leaks.find(|(path, _)| !is_excepted(judge, event, path));
     judge.expect(leak.is_none(), leak.as_ref().map_or("", |(path, _)| path), (who, event.step.name(), &leak));
 }
 
-fn is_excepted(judge: &mut Judge<'_>, term: &Term, path: &str) -> bool {
+fn is_excepted(judge: &mut Judge<'_>, event: &Event<'_>, path: &str) -> bool {
+    let Event { before, step, .. } = event;
+    let mut reached = before.book().assignments.keys().filter(|it| step.assignment().is_none_or(|named| named == **it));
     judge.except(path.ends_with(".used_bytes"), "all staff see how much of the course's storage is used")
-        || judge.except(path.ends_with(".mine.over") && term.has_earning_back(), WAITS_FOR_CLASSMATES)
+        || judge.except(path.ends_with(".mine.over") && reached.any(|it| before.earns_back(it)), WAITS_FOR_CLASSMATES)
         || judge.except(path.ends_with("check.before"), "a student sees how many checks wait before their own")
         || judge.except(
             path.ends_with(".waits_for_marking"),
@@ -148,8 +150,7 @@ fn pays_lateness_with_tokens(term: &Term) -> bool {
 }
 
 fn shows_quiz_scores(term: &Term, assignment: Name) -> bool {
-    let quiz = read!(term, INSTRUCTOR, get_quiz { assignment }).and_then(|it| it.quiz);
-    quiz.is_some_and(|it| it.scores() != ResultsWhen::Never)
+    term.quiz(assignment).is_some_and(|it| it.scores() != ResultsWhen::Never)
         && term.settings(assignment).is_some_and(|it| !it.post_manually)
 }
 
@@ -163,7 +164,7 @@ fn unassigned(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
         |user: &Name| term.enrollment(user).is_some_and(|it| it.state() == lectern_proto::v1::EnrollmentState::Deleted);
     let policy = term.policy();
     let mut formulas = policy.columns.iter().map(|it| &it.formula).chain(policy.results.iter().map(|it| &it.condition));
-    let group = term.groups().into_iter().find(|it| it.group_id == settings.group);
+    let group = term.group_of(assignment);
     let uses =
         group.map(|it| [format!("{} * [", it.slug), format!("({}, ", it.slug), format!("(homework, {}", it.slug)]);
     let is_named =
@@ -308,7 +309,7 @@ fn hidden_material(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
             let is_same = |user| {
                 client::counted(after, Cell { user, ..cell }) == client::counted(&regraded, Cell { user, ..cell })
             };
-            let keep = read!(after, INSTRUCTOR, get_quiz { assignment: cell.assignment })?.quiz?.settings?.keep();
+            let keep = after.quiz(cell.assignment)?.settings?.keep();
             let best_counts = matches!(keep, KeepScore::Highest | KeepScore::Unspecified);
             if teammates.all(is_same) || !judge.except(best_counts, BEST_ATTEMPT_SHOWS) {
                 compare(event, judge, cell.user, [after, &regraded], |_| true);

@@ -28,8 +28,7 @@ fn counted(term: &Term, cell: Cell) -> Option<SubmissionRecord> {
 }
 
 fn due_ms(term: &Term, cell: Cell) -> Option<i64> {
-    let dates = read!(term, cell.user, get_assignment { assignment: cell.assignment })?.assignment?.mine?;
-    Some(dates.due_at_ms.unwrap_or(i64::MAX))
+    Some(term.seen(cell)?.mine?.due_at_ms.unwrap_or(i64::MAX))
 }
 
 /// Builds the command that moves a student into the team of `host`, or into a new team with `host`.
@@ -110,29 +109,19 @@ fn may_have_joined_late(term: &Term, cell: Cell) -> bool {
 fn visiting(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     let assignment = judge.dice.name(event.after.assignments(|it| it.published && !it.team_set.is_empty()))?;
     let host = event.student(judge)?;
-    let extended = event
-        .after
-        .with(command!(PostponeDates { assignments: [assignment.to_owned()], user: host, seconds: 14 * 86_400_u32 }))?
-        .later(4 * DAY_MS);
+    let extended = event.after.with(client::postpone(Cell { assignment, user: host }, 14))?.later(4 * DAY_MS);
     let cell = Cell { assignment, user: stranger(&extended, judge, host)? };
     (due_ms(&extended, cell)? < extended.now_ms - HOUR_MS).then_some(())?;
-    let visited = extended.with(join(&extended, cell.user, host)?)?.with(command!(SetTeam {
-        team_set: TEAM_SET,
-        team: "alone",
-        members: [cell.user.to_owned()]
-    }))?;
-    let own = |term: &Term| client::extension(term, assignment, cell.user, "").and_then(|it| it.settings);
-    judge.equal("extension", cell, &own(&extended), &own(&visited));
+    let leave = command!(SetTeam { team_set: TEAM_SET, team: "alone", members: [cell.user.to_owned()] });
+    let visited = extended.with(join(&extended, cell.user, host)?)?.with(leave)?;
+    judge.equal("extension", cell, &extended.extension(cell), &visited.extension(cell));
     Some(())
 }
 
 fn moving_with_extension(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     let assignment = judge.dice.name(event.after.assignments(|it| it.published && !it.team_set.is_empty()))?;
     let user = event.student(judge)?;
-    let extended = event
-        .after
-        .with(command!(PostponeDates { assignments: [assignment.to_owned()], user, seconds: 14 * 86_400_u32 }))?
-        .later(4 * DAY_MS);
+    let extended = event.after.with(client::postpone(Cell { assignment, user }, 14))?.later(4 * DAY_MS);
     let host = stranger(&extended, judge, user)?;
     let moved = extended.with(join(&extended, user, host)?)?;
     keeps_earlier_work(judge, "set_team", &extended, &moved);
@@ -250,7 +239,7 @@ fn marking(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
 /// Builds the command that gives the first `count` criteria a share of their points.
 fn marks(term: &Term, cell: Cell, count: usize, percent: i64) -> Option<Body> {
     let Cell { assignment, user } = cell;
-    let criteria = read!(term, INSTRUCTOR, get_rubric { assignment })?.rubric?.criteria;
+    let criteria = term.criteria(assignment)?;
     let mark = |it: v1::Criterion| message!(MarkChange { points: it.points * percent / 100, criterion: it.key });
     Some(command!(SetMarks { assignment, user, marks: criteria.into_iter().take(count).map(mark).collect::<Vec<_>>() }))
 }

@@ -15,7 +15,7 @@ pub(super) const CHECKS: &[(Law, Check)] = &[
 ];
 
 fn mine(term: &Term, user: Name) -> Option<v1::MySubmissionState> {
-    read!(term, user, get_assignment { assignment: EXAM })?.assignment?.mine
+    term.seen(Cell { assignment: EXAM, user })?.mine
 }
 
 fn unstarted(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
