@@ -323,8 +323,7 @@ impl<'a> Facts<'a> {
 
     /// Reads the student's attempts. Unless `all` is set, skips those that can't count and have no grade.
     fn read_submissions(&mut self, store: &dyn Store, user_id: &UserId, all: bool) -> StoreResult<()> {
-        let assignment_id = self.assignment.id();
-        let prefix = (assignment_id, user_id);
+        let prefix = (self.assignment.id(), user_id);
         // Unless all attempts are needed, read one at a time, newest first. Each may contain a long text, and the
         // newest is usually enough.
         let page = if all { limits::ATTEMPTS_SCANNED } else { 1 };
@@ -350,19 +349,18 @@ impl<'a> Facts<'a> {
 
         let stored_attempt = self.grade.as_ref().map_or(0, |grade| grade.attempt);
         let given_attempt = self.given.as_ref().map_or(0, |grade| grade.attempt);
-        for number in [stored_attempt, given_attempt, self.stored_counted()] {
-            if number > 0
-                && !self.submissions.contains_key(&number)
-                && let Some(submission) = store.get(tables::Submissions, (assignment_id, user_id, number))?
-            {
-                self.submissions.insert(number, submission);
-            }
-        }
+        self.read_skipped(store, user_id, &[stored_attempt, given_attempt, self.stored_counted()])?;
 
         let first_attempts: Vec<u32> = self.first_attempts().collect();
-        for number in first_attempts {
-            if !self.submissions.contains_key(&number)
-                && let Some(submission) = store.get(tables::Submissions, (assignment_id, user_id, number))?
+        self.read_skipped(store, user_id, &first_attempts)
+    }
+
+    /// Reads those of the attempts that were skipped.
+    fn read_skipped(&mut self, store: &dyn Store, user_id: &UserId, numbers: &[u32]) -> StoreResult<()> {
+        for &number in numbers {
+            if number > 0
+                && !self.submissions.contains_key(&number)
+                && let Some(submission) = store.get(tables::Submissions, (self.assignment.id(), user_id, number))?
             {
                 self.submissions.insert(number, submission);
             }
@@ -510,7 +508,6 @@ impl<'a> Facts<'a> {
     fn add_quiz(
         &mut self,
         store: &dyn Store,
-
         user_id: &UserId,
         replace_person: bool,
         work: &mut Work,

@@ -354,7 +354,7 @@ impl Keeper<'_> {
             return !self.is_new_score(stored);
         }
 
-        // The kept score doesn't cover what an earlier release's curves added.
+        // The kept score doesn't cover the curves that a pinned score includes.
         let has_same_points = stored.points_possible == self.work.possible;
         has_same_points && new_score < Some(grade::score(stored)) && self.kept_score().is_some()
     }

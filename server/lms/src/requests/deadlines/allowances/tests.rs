@@ -167,8 +167,7 @@ fn allowance_in_use_cannot_be_removed() {
     assert_eq!(class.change_policy(|policy| policy.allowances.clear()).unwrap_err(), "WRONG_STATE");
 }
 
-/// `policy set --late-percent` and older clients change only the simple `late` field, so the server must update
-/// `late_rule` to match.
+/// `policy set --late-percent` changes only the simple `late` field, so the server must update `late_rule` to match.
 #[test]
 fn changing_simple_policy_updates_late_rule() {
     let mut class = Class::new();

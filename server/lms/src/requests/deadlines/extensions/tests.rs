@@ -1,6 +1,5 @@
 use super::*;
 use crate::fixture::{Class, HOUR_MS, RunResult, cs101, on};
-use crate::requests::grading::audit;
 use crate::store::tables::Table;
 
 fn at(ms: i64) -> OverriddenDate {
@@ -19,8 +18,7 @@ fn request(user: &str, section: &str, base_revision: u64, settings: OverrideSett
 }
 
 fn set(class: &mut Class, who: &str, request: v1::SetOverrideRequest) -> RunResult<v1::Override> {
-    let done = class.send(who, request);
-    done.map(|done| done.r#override.unwrap())
+    class.send(who, request).map(|done| done.r#override.unwrap())
 }
 
 fn excuse(class: &mut Class, revision: u64, excused: bool) -> v1::Override {
@@ -132,8 +130,7 @@ fn set_override_is_validated_and_audited() {
     assert_eq!(set(&mut class, "ines", request("", "Friday", 0, settings)).unwrap_err(), "NOT_FOUND");
     assert_eq!(set(&mut class, "ines", request("ada", "Monday", 0, settings)).unwrap_err(), "INVALID_ARGUMENT");
     assert_eq!(set(&mut class, "ines", request("", "", 0, settings)).unwrap_err(), "INVALID_ARGUMENT");
-    let audited = |view: &View<'_>| audit::list_audit(view, &v1::ListAuditRequest { ..cs101() });
-    let entry = class.world.query("ines", audited).unwrap().entries.remove(0);
+    let entry = class.ask("ines", &v1::ListAuditRequest { ..cs101() }).unwrap().entries.remove(0);
     let fields = [entry.subject.as_str(), entry.before.as_str(), entry.after.as_str(), entry.reason.as_str()];
     assert_eq!(fields, ["cs101/hw1 ada", "none", "1 more attempt", "illness"]);
     let request = v1::ListOverridesRequest { ..on("hw1") };

@@ -50,12 +50,7 @@ fn accepted_request_keeps_original_submission_time() {
     assert_eq!(submission.files, pending.files);
     assert_eq!(decided.request.unwrap().state(), ExtensionState::Accepted);
     assert_eq!(class.world.store.len(Table::NeedsGrading), 1);
-    let entry: lectern_proto::internal::v1::AuditRecord = crate::store::decode(
-        Table::Audit,
-        &class.world.store.range(Table::Audit, &[], None, Order::Ascending, 1).unwrap()[0].1,
-    )
-    .unwrap();
-    let entry = crate::rules::audit::render(entry);
+    let entry = class.ask("ines", &v1::ListAuditRequest { ..cs101() }).unwrap().entries.remove(0);
     assert_eq!((&*entry.subject, &*entry.after, &*entry.reason), ("cs101/hw1 ada", "accepted", "was ill"));
 }
 

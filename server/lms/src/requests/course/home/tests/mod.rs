@@ -157,8 +157,7 @@ fn pending_work_and_unread_items_are_counted() {
     assert_eq!(unread("bob"), ["Welcome"]);
     assert_eq!(home(&class, "bob").user.unwrap().username, "bob");
     let bob = home(&class, "bob").courses.remove(0);
-    assert_eq!((bob.course_id, bob.state), (class.course_id.clone(), CourseState::Available.into()));
-    let bob = home(&class, "bob").courses.remove(0);
+    assert_eq!((&bob.course_id, bob.state), (&class.course_id, CourseState::Available.into()));
     assert_eq!((bob.unread_messages, bob.unread_announcements), (0, 1), "private threads are not even counted");
     assert_eq!((bob.needs_grading, bob.open_threads, bob.pending_extension_requests), (0, 0, 0));
 }

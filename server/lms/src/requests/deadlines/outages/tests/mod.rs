@@ -3,7 +3,7 @@ mod notices;
 mod restores;
 
 use super::*;
-use crate::fixture::{Class, HOUR_MS, RunResult, cs101, on};
+use crate::fixture::{Class, HOUR_MS, RunResult, cs101};
 use crate::store::tables::Table;
 use lectern_proto::internal::v1::Advance;
 use lectern_proto::v1::{ExtendForOutageRequest, OverrideSettings, PlanOutageExtensionRequest};
@@ -88,11 +88,7 @@ fn extension_matches_plan_and_is_idempotent() {
     assert_eq!(moved(&planned.moved, noon), expected);
     let done = extend(&mut class, "ines", asked.clone(), &planned.digest).unwrap();
     assert_eq!(done, planned.moved);
-    let due = class.world.query("ada", |view| {
-        let request = v1::GetAssignmentRequest { ..on("hw1") };
-        assignments::get_assignment(view, &request)
-    });
-    assert_eq!(due.unwrap().assignment.unwrap().mine.unwrap().due_at_ms, planned.moved[0].new_due_at_ms);
+    assert_eq!(class.seen_by("ada", "hw1").mine.unwrap().due_at_ms, planned.moved[0].new_due_at_ms);
     assert_eq!(extend(&mut class, "ines", asked.clone(), "").unwrap(), []);
     assert_eq!(plan(&class, "ines", asked).unwrap().moved, []);
     // A longer extension counts from the original date, so the two extensions don't add up.
