@@ -20,9 +20,6 @@ pub const KEPT_AS_REQUEST: &str =
 /// Explains that work stays in the outbox until the cluster is reachable. This text is shown after the assignment's
 /// name.
 pub const QUEUED: &str = "is queued here, NOT submitted. Keep this app open, and it is sent.";
-/// Says which time counts for queued work that the server hasn't seen.
-pub const TIME_THAT_COUNTS: &str = "The time that counts is when the server gets it. If the server itself is down at \
-                                    your due date, that date moves until a minute after it is back.";
 
 /// The status label of a late-work request that the staff haven't decided yet.
 const LATE_WORK_PENDING: &str = "pending";
@@ -54,6 +51,7 @@ pub fn dates(assignment: &v1::Assignment, ctx: &RenderContext) -> Vec<Span<'stat
             let style = due_style(due, done, ctx);
             facts.push(Span::styled(due_text(at, ctx), style));
             facts.push(Span::styled(ctx.time_and_zone(at), theme.dim));
+            facts.extend(mine.due_moved_by_outage.then(|| Span::styled("moved after an outage", theme.info)));
         }
         None => facts.push(Span::styled("no due date", theme.dim)),
     }

@@ -1,5 +1,6 @@
 use lectern_proto::v1;
-use lectern_walk::class;
+use lectern_student::Student;
+use lectern_walk::{User, class};
 
 use super::{select, staff};
 
@@ -27,4 +28,16 @@ fn extension_shows_the_date_that_an_outage_moved() {
     ines.press("o");
     let minutes = due_at_ms / 60_000;
     ines.assert_shows(&format!("{:02}:{:02}", minutes / 60 % 24, minutes % 60));
+}
+
+#[test]
+fn student_reads_why_the_due_date_moved() {
+    let mut bob = User::<Student>::open(&class(), "bob");
+    bob.choose("cs1/essay");
+    bob.assert_shows("moved after an outage");
+
+    // An extension has moved this one.
+    bob.choose("cs1/double");
+    bob.assert_shows("What to do");
+    bob.assert_hides("outage");
 }

@@ -67,7 +67,8 @@ fn queued_message(cause: &Error, id: &str) -> String {
     let time = if cause.is_refused_for(Reason::DisksFull) {
         "The time that counts is already set. It is kept for at least an hour."
     } else {
-        labels::TIME_THAT_COUNTS
+        "The time that counts is when the server gets it. If the server itself is down at your due date, that date moves \
+         until a minute after it is back."
     };
     format!("NOT submitted: {}\nYour work is queued on this machine as {id}. {HOW_IT_IS_SENT}\n{time}", describe(cause))
 }

@@ -14,8 +14,11 @@ use crate::app::distant_keys::{CHOOSE_IN_ASSIGNMENT, RECEIPT_IN_ATTEMPT};
 use crate::app::model::{AssignmentRef, Model};
 use crate::submissions::receipt;
 use crate::submit::keys::{NOTE, TOGGLE_JUNK};
+use crate::submit::outbox::OLDER_VERSION_QUEUED;
 use crate::submit::sending::{AcceptedAttempt, Progress, SubmitResult};
 use crate::ui::labels;
+
+const KEEP_OPEN: &str = "Keep this app open, and your work is sent.";
 
 impl SubmitScreen {
     fn review_lines(&self, model: &Model, canvas: &Canvas<'_>) -> Vec<Line<'static>> {
@@ -130,18 +133,17 @@ impl SubmitScreen {
         }
         let last = Rect { y: below.y + below.height.min(1), height: below.height.saturating_sub(1), ..below };
         let is_any_exam_running = model.sittings.running.values().any(|sitting| sitting.is_pressing);
-        let (message, style) = match &self.progress_save_error {
-            Some(why) => {
+        let (message, style) = match (&self.progress_save_error, progress) {
+            (Some(why), _) => {
                 let why = placeholders::failure_message(why);
-                let message = format!("Don't quit until this is submitted. Its progress can't be saved: {why}");
-                (message, theme.warn)
+                (format!("Don't quit until this is submitted. Its progress can't be saved: {why}"), theme.warn)
             }
-            None if !is_any_exam_running && matches!(progress, Some(Progress::Waiting { queued: true, .. })) => {
-                ("If you quit, it is sent only when you open the app again, which may be late.".into(), theme.dim)
+            (None, Some(Progress::Waiting { queued: true, .. })) if !is_any_exam_running => {
+                (format!("{KEEP_OPEN} If you quit, it may be late."), theme.text)
             }
-            None => ("You can leave this screen. It continues in the background.".into(), theme.dim),
+            (None, Some(Progress::Waiting { .. })) => (format!("{KEEP_OPEN} You can leave this screen."), theme.text),
+            (None, _) => ("You can leave this screen. It continues in the background.".into(), theme.dim),
         };
-        let message = message.clone();
         // If there is only one row, don't wrap the text. Unwrapped text is visibly truncated, so the student can tell
         // that there is more.
         let lines = if last.height > 1 { text::wrap(&message, last.width.into()) } else { vec![message] };
@@ -219,27 +221,21 @@ fn progress_lines(progress: &Progress, width: u16, canvas: &Canvas<'_>) -> Vec<L
         Progress::Uploading { .. } => ("Uploading. Your submission time is already set.".into(), theme.info),
         Progress::Submitting => ("Waiting for the servers to store it …".into(), theme.info),
         Progress::Waiting { failure, queued, pledged_at_ms, has_older_version } => {
-            let pledged_at = pledged_at_ms.map(|at_ms| canvas.ctx.time(at_ms));
-            let older = if *has_older_version {
-                format!(" {}", crate::submit::outbox::OLDER_VERSION_QUEUED)
-            } else {
-                String::new()
-            };
-            (waiting_message(failure, *queued, pledged_at) + &older, theme.warn)
+            let state = if *queued { "It is queued on this machine" } else { "It has to wait" };
+            let state = format!("NOT submitted. {state}: {}.", labels::obstacle(&failure.reason));
+            let time = time_that_counts(pledged_at_ms.map(|at_ms| canvas.ctx.time(at_ms)));
+            let notes = has_older_version.then_some(OLDER_VERSION_QUEUED).into_iter().chain([time.as_str()]);
+            let notes = notes.flat_map(|note| text::wrapped(note, width, theme.dim));
+            return text::wrapped(&state, width, theme.warn).chain(notes).collect();
         }
         Progress::LocalSaveFailed(why) => (placeholders::failure_message(why), theme.warn),
     };
     text::wrapped(&message, width, style).collect()
 }
 
-/// Says what to do while the app keeps trying, and which time will count. The error's own advice is left out, because
-/// it tells the user to try again.
-fn waiting_message(failure: &Failure, is_queued: bool, pledged_at: Option<String>) -> String {
-    let state = if is_queued { "It is queued on this machine, because" } else { "It has to wait, because" };
-    let obstacle = labels::obstacle(&failure.reason);
-    let time = match pledged_at {
+fn time_that_counts(pledged_at: Option<String>) -> String {
+    match pledged_at {
         Some(time) => format!("The time that counts is already set: {time}. It is kept for at least an hour."),
-        None => labels::TIME_THAT_COUNTS.to_owned(),
-    };
-    format!("NOT submitted. {state} {obstacle}. Keep this app open: it sends your work as soon as it can. {time}")
+        None => "The time that counts is its arrival. A server outage extends the deadline.".into(),
+    }
 }

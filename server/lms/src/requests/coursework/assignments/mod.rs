@@ -26,8 +26,8 @@ use crate::records::former_students::FormerStudents;
 use crate::records::quizzes::{attempt, quiz};
 use crate::records::section_view::SectionView;
 use crate::records::{
-    admission, anonymous, assignment, assignment_counts, attempt_lock, document, earn_back, effective_attempt, file,
-    group, late_settings, late_work, lateness, policy, rubric, starter, submission, team, timed,
+    admission, anonymous, assignment, assignment_counts, attempt_lock, document, earn_back, effective_attempt,
+    extension, file, group, late_settings, late_work, lateness, policy, rubric, starter, submission, team, timed,
 };
 use crate::requests::coursework::{drafts, uploads};
 use crate::requests::messages::corrections;
@@ -391,6 +391,7 @@ fn my_submission_state(
         missing: attempts == 0 && !uploading && !is_under_way && dates.is_missing(settings, view.now_ms),
         unlock_at_ms: dates.unlock_at_ms,
         due_at_ms: dates.due_at_ms,
+        due_moved_by_outage: dates.due_at_ms != settings.due_at_ms && is_due_after_outage(view, assignment, dates)?,
         lock_at_ms: dates.lock_at_ms,
         score: grade.filter(|grade| grade.posted).map(|grade| grade.entered_score - grade.points_deducted),
         has_draft: drafts::has_any(view.store, assignment.id(), user_id)?,
@@ -408,6 +409,13 @@ fn my_submission_state(
             && !earn_back::is_open_for_anybody(view, &access.course, assignment)?,
         joined_later: submission.is_none() && team::attempts_used(view.store, assignment.id(), user_id)? > 0,
     })
+}
+
+/// Returns true if an outage has set the calling student's due date.
+fn is_due_after_outage(view: &View<'_>, assignment: &AssignmentRecord, dates: &EffectiveDates) -> Result<bool> {
+    let overrides = extension::in_effect(view.store, assignment, view.actor.user_id())?;
+    let moved = dates::moved_by_outages(view.store, assignment, &overrides)?;
+    Ok(dates.due_at_ms.is_some() && moved.and_then(|moved| moved.due_at_ms) == dates.due_at_ms)
 }
 
 /// Returns true if the assignment is over for the calling student, so the tutor can explain the solution.
