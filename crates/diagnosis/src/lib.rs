@@ -222,6 +222,11 @@ pub fn split_hint(output: &str) -> (Option<&str>, &str) {
     (Some(hint.trim()), rest)
 }
 
+/// Formats a hint. The server appends an answer from office hours to its line, and that gets its own paragraph.
+pub fn describe_hint(hint: &str) -> String {
+    format!("{HINT_PREFIX}{}", hint.replacen(" From office hours: ", "\n\nFrom office hours: ", 1))
+}
+
 fn unknown(output: &str) -> Diagnosis {
     let evidence: Vec<String> = output.lines().filter(|line| !line.trim().is_empty()).take(5).map(clip).collect();
     let summary = if evidence.is_empty() {
@@ -253,7 +258,7 @@ impl fmt::Display for Diagnosis {
             if self.trace.is_empty() { String::new() } else { "When it ran:".into() },
             block(self.trace.lines().map(Into::into).collect()),
             self.question.clone(),
-            self.hint.as_ref().map_or_default(|hint| format!("{HINT_PREFIX}{hint}")),
+            self.hint.as_deref().map_or_default(describe_hint),
         ];
         let paragraphs: Vec<String> = paragraphs.into_iter().filter(|paragraph| !paragraph.is_empty()).collect();
         f.write_str(&paragraphs.join("\n\n"))

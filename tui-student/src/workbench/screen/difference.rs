@@ -1,6 +1,6 @@
 //! Lays out a test's message: its input, and the expected and actual output with their differences marked.
 
-use lectern_diagnosis::{Comparison, HINT_PREFIX, split_hint};
+use lectern_diagnosis::{Comparison, describe_hint, split_hint};
 use lectern_tui_kit::render_context::RenderContext;
 use lectern_tui_kit::text;
 use ratatui::style::{Modifier, Style};
@@ -49,7 +49,7 @@ pub fn lines(output: &str, width: u16, ctx: &RenderContext) -> Vec<Line<'static>
         (None, None) => output.trim_end().to_owned(),
     };
     let rest = lectern_diagnosis::with_local_paths(&rest);
-    let hint = hint.map(|hint| (format!("{HINT_PREFIX}{hint}"), ctx.theme.info));
+    let hint = hint.map(|hint| (describe_hint(hint), ctx.theme.info));
     for (paragraph, style) in [(rest, ctx.theme.text)].into_iter().chain(hint).filter(|(text, _)| !text.is_empty()) {
         page.lines.extend((!page.lines.is_empty()).then(Line::default));
         page.lines.extend(text::wrapped(&paragraph, width, style));
@@ -227,6 +227,15 @@ mod tests {
             shown("1 d 0 h", "Minutes: 1 d 24 h"),
             ["expected  1 d 0 h", "              ^", "got       Minutes: 1 d 24 h", "                       ^^"]
         );
+    }
+
+    #[test]
+    fn answer_from_office_hours_has_its_own_paragraph() {
+        let output = lectern_proto::hint::with_answer("Hint from your instructor: Divide.", "Use //.");
+        let lines = lines(&output, 60, &RenderContext::new(ThemeName::Mono, false));
+
+        let lines: Vec<String> = lines.iter().map(ToString::to_string).collect();
+        assert_eq!(lines, ["Hint from your instructor: Divide.", "", "From office hours: Use //."]);
     }
 
     #[test]

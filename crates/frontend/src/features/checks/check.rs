@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use lectern_diagnosis::{HINT_PREFIX, split_hint, with_local_paths};
+use lectern_diagnosis::{describe_hint, split_hint, with_local_paths};
 use lectern_proto::POINT;
 use lectern_proto::v1::{self, CheckState, TestVisibility};
 use serde_json::{Value, json};
@@ -128,7 +128,7 @@ pub fn parts(check: &v1::Check, is_staff: bool) -> Vec<Part> {
         if !output.is_empty() && !shown.contains(&output) {
             parts.push(Part::Output(with_local_paths(output)));
         }
-        parts.extend(split_hint(&test.output).0.map(|hint| Part::Output(format!("{HINT_PREFIX}{hint}"))));
+        parts.extend(split_hint(&test.output).0.map(|hint| Part::Output(describe_hint(hint))));
     }
     if check.hidden_tests > 0 && has_score(check) {
         let tests = text::count(check.hidden_tests, "more test is", "more tests are");
@@ -323,6 +323,8 @@ pub fn visible_output(test: &v1::TestResult, report: &v1::CheckReport) -> String
 
 #[cfg(test)]
 mod tests {
+    use lectern_diagnosis::HINT_PREFIX;
+
     use super::*;
 
     fn test(name: &str, passed: bool, output: &str) -> v1::TestResult {
