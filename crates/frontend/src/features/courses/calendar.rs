@@ -161,7 +161,7 @@ fn date_json(date: &v1::CalendarDate) -> Value {
     })
 }
 
-/// The upcoming dates, soonest first.
+/// The past and upcoming dates, earliest first.
 #[derive(Clone, Debug)]
 pub struct Dates(pub DateFilterArgs);
 
@@ -171,6 +171,6 @@ impl Query for Dates {
         &[EventKind::Assignment, EventKind::Course, EventKind::Enrollment, EventKind::Grading, EventKind::Submission];
 
     async fn run(&self, session: &Session) -> Result<Self::Output> {
-        session.list(self.0.request(String::new())).await
+        session.list(v1::ListDatesRequest { from_ms: Some(0), ..self.0.request(String::new()) }).await
     }
 }

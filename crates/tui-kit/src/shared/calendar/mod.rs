@@ -26,7 +26,7 @@ use crate::render_context::{Canvas, RenderContext};
 use crate::screen::{About, Cx, Event, Screen, Tone, UserInput};
 use crate::widgets::line::LineInput;
 use crate::widgets::live_table::LiveTable;
-use crate::widgets::table::{Column, Table, Width};
+use crate::widgets::table::{Column, Table, Timing, Width};
 use crate::widgets::{Outcome, Part};
 use crate::{files, text};
 
@@ -100,7 +100,7 @@ struct Drawn {
     dates: Vec<(Rect, String)>,
 }
 
-/// The screen that shows upcoming dates in all of the user's courses.
+/// The screen that shows the dates in all of the user's courses.
 pub struct CalendarScreen<P> {
     list: LiveTable<Dates, v1::CalendarDate>,
     all_dates: bool,
@@ -115,7 +115,7 @@ pub struct CalendarScreen<P> {
 
 impl<P> Default for CalendarScreen<P> {
     fn default() -> Self {
-        let table = Table::new(columns(), key, "No upcoming dates.");
+        let table = Table::new(columns(), key, "No upcoming dates.").dated(timing);
         Self {
             list: LiveTable::new(dates(false), table, "your calendar"),
             all_dates: false,
@@ -180,7 +180,7 @@ impl<P: SharedScreens> Screen<P> for CalendarScreen<P> {
         match *action {
             EXPORT if self.export.is_running() => Some(STILL_WRITING.into()),
             NEXT_MONTH if self.other_month(action).is_none() => Some("No later month has dates.".into()),
-            PREVIOUS_MONTH if self.other_month(action).is_none() => Some("No earlier month has upcoming dates.".into()),
+            PREVIOUS_MONTH if self.other_month(action).is_none() => Some("No earlier month has dates.".into()),
             OPEN if self.list.selected().is_none() => Some("No date is selected.".into()),
             _ => None,
         }
@@ -292,11 +292,15 @@ fn columns() -> Vec<Column<v1::CalendarDate>> {
         })
         .drop_order(5),
         Column::new("", Width::Fixed(9), |date: &Row, ctx| {
-            Line::styled(if date.submitted { "submitted" } else { "" }, ctx.theme.good)
+            Line::styled(if date.submitted { "submitted" } else { "" }, ctx.theme.dim)
         })
         .shown_if(|dates| dates.iter().any(|date| date.submitted))
         .drop_order(4),
     ]
+}
+
+fn timing(date: &v1::CalendarDate, now_ms: i64) -> Timing {
+    Timing { is_finished: date.at_ms < now_ms, date_ms: Some(date.at_ms) }
 }
 
 fn style(date: &v1::CalendarDate, ctx: &RenderContext) -> Style {
@@ -304,7 +308,8 @@ fn style(date: &v1::CalendarDate, ctx: &RenderContext) -> Style {
 }
 
 fn is_urgent(date: &v1::CalendarDate, ctx: &RenderContext) -> bool {
-    date.kind() != v1::DateKind::Opens && !date.submitted && date.at_ms < ctx.now_ms + SOON_MS
+    let is_soon = (ctx.now_ms..ctx.now_ms + SOON_MS).contains(&date.at_ms);
+    date.kind() != v1::DateKind::Opens && !date.submitted && is_soon
 }
 
 /// Formats the date in the course's time zone. Returns an empty string if the result matches the user's local time.

@@ -252,7 +252,7 @@ fn label(date: &v1::CalendarDate, width: u16) -> String {
 }
 
 fn date_style(date: &v1::CalendarDate, ctx: &RenderContext) -> Style {
-    if date.kind() == v1::DateKind::Opens || date.submitted {
+    if date.kind() == v1::DateKind::Opens || date.submitted || date.at_ms < ctx.now_ms {
         ctx.theme.dim
     } else if super::is_urgent(date, ctx) {
         ctx.theme.warn
