@@ -5,7 +5,7 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use lectern_frontend::session::{Error, Session};
-use lectern_proto::v1::GetStatusResponse;
+use lectern_proto::v1::{ClusterEvent, GetStatusResponse};
 use lectern_tui_kit::action::{Action, Scope};
 use lectern_tui_kit::program::{Program, Reply};
 use lectern_tui_kit::remote::{Failure, RequestId};
@@ -23,6 +23,8 @@ use crate::screens;
 const POLL_INTERVAL: Duration = Duration::from_millis(500);
 /// How long to wait for a node's status. A suspended process still accepts connections, but never responds.
 const STATUS_TIMEOUT: Duration = Duration::from_secs(2);
+/// How many of a node's newest events each poll asks for. They show whether its journal has changed.
+const NEWEST_EVENTS: u16 = 16;
 
 /// The full-screen monitor, which `lectern_tui_kit` runs as a `Program`.
 #[derive(Debug)]
@@ -161,16 +163,33 @@ impl Program for Monitor {
 async fn poll_node(session: &Session, address: &str, reply: &Reply<Monitor>) {
     let mut ticks = tokio::time::interval(POLL_INTERVAL);
     ticks.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
+    let mut journal = Vec::new();
     loop {
         ticks.tick().await;
-        reply.send(Message::Status(fetch_status(session, address).await)).await;
+        reply.send(Message::Status(fetch_status(session, address, &mut journal).await)).await;
     }
 }
 
-async fn fetch_status(session: &Session, address: &str) -> PollResult {
+/// Gets a status with all of the node's events, but fetches a long journal only if it differs from `journal`.
+async fn with_journal<F: Future<Output = Result<GetStatusResponse, Error>>>(
+    fetch: impl Fn(u32) -> F,
+    journal: &mut Vec<ClusterEvent>,
+) -> Result<GetStatusResponse, Error> {
+    let status = fetch(NEWEST_EVENTS.into()).await?;
+    if status.events.len() < NEWEST_EVENTS.into() {
+        return Ok(status);
+    }
+
+    if !journal.ends_with(&status.events) {
+        *journal = fetch(u32::MAX).await?.events;
+    }
+    Ok(GetStatusResponse { events: journal.clone(), ..status })
+}
+
+async fn fetch_status(session: &Session, address: &str, journal: &mut Vec<ClusterEvent>) -> PollResult {
     let started = Instant::now();
-    let result = tokio::time::timeout(STATUS_TIMEOUT, session.client().status_with_events(address, u32::MAX)).await;
-    let result = match result {
+    let fetch = |max_events| session.client().status_with_events(address, max_events);
+    let result = match tokio::time::timeout(STATUS_TIMEOUT, with_journal(fetch, journal)).await {
         Ok(Ok(status)) => Ok(Box::new(status)),
         Ok(Err(error)) => {
             let reason = match error {
@@ -183,4 +202,28 @@ async fn fetch_status(session: &Session, address: &str) -> PollResult {
     };
     let round_trip_us = u64::try_from(started.elapsed().as_micros()).unwrap_or(u64::MAX);
     PollResult { address: address.to_owned(), round_trip_us, result }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::cell::Cell;
+
+    use super::*;
+
+    #[tokio::test]
+    async fn journal_is_fetched_only_when_it_changes() {
+        let mut journal = Vec::new();
+        for (length, expected_sent) in [(3, 3), (100, 116), (100, 16), (101, 117), (0, 0)] {
+            let events: Vec<_> = (0..length).map(|at_ms| ClusterEvent { at_ms, ..Default::default() }).collect();
+            let sent = Cell::new(0);
+            let fetch = |max_events: u32| {
+                let newest = events[events.len().saturating_sub(max_events as usize)..].to_vec();
+                sent.update(|sent| sent + newest.len());
+                std::future::ready(Ok(GetStatusResponse { events: newest, ..Default::default() }))
+            };
+
+            let status = with_journal(fetch, &mut journal).await.unwrap();
+            assert_eq!((&status.events, sent.get()), (&events, expected_sent));
+        }
+    }
 }

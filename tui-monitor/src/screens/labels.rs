@@ -103,7 +103,6 @@ pub fn percentiles(p50_us: Option<u64>, p99_us: Option<u64>) -> Option<String> {
 /// Describes a snapshot transfer, such as `is sending node 3 a snapshot: 12.0 MiB of 40.0 MiB (30%), 4 s left`.
 pub fn snapshot(transfer: &SnapshotTransfer) -> String {
     let (done, total) = (transfer.bytes_done, transfer.bytes_total);
-    let percent = u128::from(done) * 100 / u128::from(total.max(1));
     let other = transfer.node_id;
     let action = if transfer.sending {
         format!("is sending node {other} a snapshot")
@@ -114,7 +113,12 @@ pub fn snapshot(transfer: &SnapshotTransfer) -> String {
         0 => String::new(),
         rate => format!(", {} s left", total.saturating_sub(done).div_ceil(rate)),
     };
-    format!("{action}: {} of {} ({percent}%){left}", text::size(done), text::size(total))
+    format!("{action}: {} of {} ({}){left}", text::size(done), text::size(total), percent_sent(transfer))
+}
+
+/// Formats how much of a snapshot has been sent, such as `30%`.
+pub fn percent_sent(transfer: &SnapshotTransfer) -> String {
+    format!("{}%", u128::from(transfer.bytes_done) * 100 / u128::from(transfer.bytes_total.max(1)))
 }
 
 /// Describes how much of a snapshot the receiver already had, and how often the transfer was resumed. For example: `1.2

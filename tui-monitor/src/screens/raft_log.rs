@@ -9,6 +9,7 @@ use ratatui::layout::Rect;
 use ratatui::text::{Line, Span};
 
 use crate::model::{Live, Row};
+use crate::screens::labels;
 
 /// The width of the label left of a log, such as `node 12 `.
 const NAME_WIDTH: u16 = 8;
@@ -71,8 +72,7 @@ fn state(row: &Row, log: &NodeStatus, live: &Live, ctx: &RenderContext) -> Span<
         return Span::styled("last seen", ctx.theme.dim);
     }
     if let Some((_, transfer)) = live.transfers().find(|(_, transfer)| transfer.node_id == log.node_id) {
-        let percent = u128::from(transfer.bytes_done) * 100 / u128::from(transfer.bytes_total.max(1));
-        return Span::styled(format!("snapshot {percent}%"), ctx.theme.info);
+        return Span::styled(format!("snapshot {}", labels::percent_sent(transfer)), ctx.theme.info);
     }
 
     // Under a working leader, some entries are always on their way.

@@ -117,7 +117,7 @@ impl Events {
     }
 
     /// Returns the time of the last incident, and a description that says how it ended.
-    pub fn last_incident(&self, noun: &str) -> Option<(i64, String)> {
+    pub fn last_incident(&self) -> Option<(i64, String)> {
         let trouble = self.newest_first().find(|event| tone(event) == Tone::Bad)?;
 
         // Nodes that return slowly from an outage are a part of it.
@@ -136,7 +136,7 @@ impl Events {
             Kind::Back => format!(" Back after {}.", duration(end)),
             _ => " It has been removed.".into(),
         });
-        Some((trouble.at_ms, describe(trouble, noun) + &end))
+        Some((trouble.at_ms, describe(trouble, "Node") + &end))
     }
 
     /// Returns when a node failed, if it hasn't come back.
@@ -333,15 +333,12 @@ mod tests {
     #[test]
     fn last_incident_says_how_it_ended() {
         let mut reports = journal(&[(10, Kind::Frozen, 3), (56, Kind::Back, 3)]);
-        assert_eq!(
-            Events::merge([&reports]).last_incident("Node"),
-            Some((10_000, "Node 3 froze. Back after 46 s.".into()))
-        );
+        assert_eq!(Events::merge([&reports]).last_incident(), Some((10_000, "Node 3 froze. Back after 46 s.".into())));
 
         reports.push(ClusterEvent { duration_ms: 90_000, ..ClusterEvent::new(Kind::Outage, 0, 200_000) });
         reports.extend(journal(&[(205, Kind::Silent, 2), (230, Kind::Back, 2)]));
         let outage = Some((200_000, "Nobody could submit for up to 90 s.".into()));
-        assert_eq!(Events::merge([&reports]).last_incident("Node"), outage);
+        assert_eq!(Events::merge([&reports]).last_incident(), outage);
     }
 
     #[test]

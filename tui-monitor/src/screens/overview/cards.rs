@@ -133,8 +133,8 @@ impl Card<'_> {
 
     fn replication(&self, status: &NodeStatus) -> Line<'static> {
         if let Some((_, it)) = self.live.transfers().find(|(_, transfer)| transfer.node_id == status.node_id) {
-            let percent = u128::from(it.bytes_done) * 100 / u128::from(it.bytes_total.max(1));
-            return self.meter("snapshot", it.bytes_done, it.bytes_total, &format!("{percent}%"), self.ctx.theme.info);
+            let percent = labels::percent_sent(it);
+            return self.meter("snapshot", it.bytes_done, it.bytes_total, &percent, self.ctx.theme.info);
         }
         match self.live.lag(self.row) {
             _ if self.row.is_leader => Line::raw(format!("committed {}", status.commit_index)),

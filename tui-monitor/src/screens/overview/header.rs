@@ -65,7 +65,7 @@ fn notes(live: &Live, ctx: &RenderContext) -> Vec<Line<'static>> {
     // Operators often come after the trouble, when all is green again.
     if notes.is_empty()
         && live.health.is_whole()
-        && let Some((at_ms, incident)) = live.events.last_incident("Node")
+        && let Some((at_ms, incident)) = live.events.last_incident()
     {
         notes.push(Line::styled(format!("Last incident, {}: {incident}", labels::ago(at_ms, ctx.now_ms)), theme.dim));
     }
