@@ -1,6 +1,6 @@
 //! Practice questions inside the chat. They count like any other practice, and aren't saved in the thread.
 
-use lectern_frontend::features::quizzes::quiz::{describe_result, parse_answer};
+use lectern_frontend::features::quizzes::quiz::{describe_result, non_numeric_warning, parse_answer};
 use lectern_proto::v1;
 use lectern_proto::v1::ItemKind;
 use lectern_tui_kit::operation::Ticket;
@@ -159,6 +159,11 @@ impl Quiz {
             self.open = None;
             return false;
         };
+        if non_numeric_warning(question.kind(), &answer.text).is_some() {
+            self.add_note(format!("`{typed}`: {}", practice::NOT_A_NUMBER), Backticks::Hidden);
+            return true;
+        }
+
         self.answering = cx.apply(practice::answer(&self.request.course, *number, answer));
         self.typed = Some(typed.into());
         true

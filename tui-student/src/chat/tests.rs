@@ -118,6 +118,20 @@ fn practice_question_is_answered_in_chat() {
 }
 
 #[test]
+fn answer_that_is_no_number_leaves_the_question_open() {
+    let mut harness = answered(dark(), Some(v1::PractiseRequest::default()));
+    let question = Some(v1::Question { kind: v1::ItemKind::Numeric.into(), ..Default::default() });
+    harness.answer_query::<NextQuestion>(Ok(v1::PracticeQuestion { question, ..practice::tests::question() }));
+
+    harness.type_text("3x\n");
+    harness.assert_shows("not a number");
+    assert_eq!(harness.sent::<v1::AnswerPracticeRequest>(), []);
+
+    harness.type_text("3\n");
+    assert_eq!(harness.last::<v1::AnswerPracticeRequest>().answer.unwrap().text, "3");
+}
+
+#[test]
 fn giving_up_shows_the_right_answer() {
     let mut harness = answered(dark(), Some(v1::PractiseRequest { course: "cs101".into(), topic: "loops".into() }));
     serve(&mut harness);

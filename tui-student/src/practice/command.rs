@@ -28,6 +28,10 @@ async fn submit_answer(course: &str, number: u32, typed: &str, session: &Session
         return Err(Error::refused(Code::FailedPrecondition, Reason::WrongState, message));
     }
     let question = asked.question.clone().unwrap_or_default();
+    if quiz::non_numeric_warning(question.kind(), typed).is_some() {
+        return Err(Error::usage(super::NOT_A_NUMBER));
+    }
+
     let answer = quiz::parse_answer(question.kind(), typed).map_err(Error::usage)?;
     let answered = session.call(super::answer(course, number, answer)).await?;
     let passage = match Passage::after(course, &asked, &answered) {

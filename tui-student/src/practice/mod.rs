@@ -14,6 +14,9 @@ use lectern_frontend::session::{OptionalRead as _, Query, Result, Session};
 use lectern_proto::v1;
 use lectern_proto::v1::EventKind;
 
+/// Refuses an answer to a numeric question, which would otherwise count as a miss.
+pub const NOT_A_NUMBER: &str = "That is not a number, so it didn't count. Write it like 0.25, -3 or 6e23.";
+
 /// The student's mastery of each topic of the course with this slug, weakest first.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Topics(pub String);

@@ -137,6 +137,20 @@ fn question_is_skipped_with_s_but_not_with_enter() {
 }
 
 #[test]
+fn answer_that_is_no_number_is_refused() {
+    let numeric = v1::Question { kind: ItemKind::Numeric.into(), ..Default::default() };
+    let mut harness = open(PracticeScreen::new("cs101", "loops"));
+    harness.answer_query::<NextQuestion>(Ok(v1::PracticeQuestion { question: Some(numeric), ..question() }));
+
+    harness.type_text("3x\n");
+    harness.assert_shows("not a number, so it didn't count");
+    assert_eq!(harness.sent::<v1::AnswerPracticeRequest>(), []);
+
+    harness.keys("backspace enter");
+    assert_eq!(harness.last::<v1::AnswerPracticeRequest>().answer.unwrap().text, "3");
+}
+
+#[test]
 fn pressing_enter_starts_practice_on_selected_topic() {
     let mut harness = open(ListScreen::new(Mastery::new("cs101")));
     harness.serve(&mut ServerMode::Ready);
@@ -221,6 +235,13 @@ fn round_ends_with_the_level_and_the_next_step() {
     let mut harness = finished_round(true);
     harness.keys("m");
     assert_eq!(pending::<NextQuestion>(&harness)[0].topic, "loops");
+}
+
+#[test]
+fn end_of_round_fills_a_large_screen() {
+    let mut harness = finished_round(true);
+    harness.size = (120, 40);
+    assert_eq!(harness.screen().lines().filter(|row| row.is_empty()).count(), 2, "{}", harness.screen());
 }
 
 #[test]

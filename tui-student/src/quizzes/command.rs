@@ -138,8 +138,9 @@ async fn finish(quiz: &AssignmentRef, yes: bool, session: &Session) -> Result<()
     }
 
     let attempt = attempt?;
+    let not_numbers = super::not_numbers(&attempt.questions, |question| question.answer.as_ref());
     let question = format!(
-        "Submit attempt {} at {quiz}? You answered {} of {} questions. You can't change it afterwards.",
+        "Submit attempt {} at {quiz}? {not_numbers}You answered {} of {} questions. You can't change it afterwards.",
         attempt.attempt, attempt.questions_answered, attempt.questions_total
     );
     if !yes && !input::confirm(&question)? {

@@ -46,3 +46,15 @@ impl Query for QuizAttempt {
         quiz::attempt(&self.0, self.1, "", session).await
     }
 }
+
+/// Names the numeric questions whose `answer` is no number, for the question before an attempt is submitted.
+fn not_numbers<'a>(
+    questions: &'a [v1::Question],
+    answer: impl Fn(&'a v1::Question) -> Option<&'a v1::Answer>,
+) -> String {
+    let warning = |question: &'a v1::Question| {
+        quiz::non_numeric_warning(question.kind(), &answer(question)?.text)?;
+        Some(format!("Your answer to question {} is not a number. ", question.number))
+    };
+    questions.iter().filter_map(warning).collect()
+}

@@ -1,6 +1,7 @@
 //! A practice session. It asks one question at a time, shows the correct answer as soon as the student has answered,
 //! and sums up each round.
 
+use lectern_frontend::features::quizzes::quiz::non_numeric_warning;
 use lectern_frontend::features::quizzes::rounds::{self, Topic, topic_name};
 use lectern_proto::v1;
 use lectern_proto::v1::Answer;
@@ -52,8 +53,8 @@ pub struct PracticeScreen {
     pub(super) answer: Answer,
     pub(super) cursor: usize,
     pub(super) scroll: QuestionScroll,
-    /// The positions in the two cards. They scroll together with the question.
-    pub(super) card_scrolls: [Scroll; 2],
+    /// The positions in the result, the passage and the misses. They scroll together with the question.
+    pub(super) card_scrolls: [Scroll; 3],
     pub(super) input: Option<LineInput>,
     answer_request: Ticket<v1::AnswerPracticeResponse>,
     pub(super) feedback: Option<v1::AnswerPracticeResponse>,
@@ -183,6 +184,22 @@ impl PracticeScreen {
         if let Some(line) = self.input.take() {
             self.answer = Answer { chosen: Vec::new(), text: line.text().trim().to_owned() };
         }
+    }
+
+    /// Sends the student's answer, unless it could only be wrong because of its form.
+    fn submit_answer(&mut self, cx: &mut Cx<'_, Student>) {
+        self.commit_input();
+        let Some(question) = self.question() else { return };
+        let problem = if !is_answered(Some(&self.answer)) || !is_complete(question, &self.answer) {
+            format!("No answer yet: {}.", instruction_for(question))
+        } else if non_numeric_warning(question.kind(), &self.answer.text).is_some() {
+            practice::NOT_A_NUMBER.into()
+        } else {
+            return self.send_answer(self.answer.clone(), cx);
+        };
+
+        self.input = is_typed(question).then(|| LineInput::new(&self.answer.text));
+        cx.toast(Tone::Bad, problem);
     }
 
     /// Sends an answer to the server. Sending an empty answer reveals the correct one.
@@ -348,16 +365,7 @@ impl Screen<Student> for PracticeScreen {
             SUBMIT_ANSWER if self.question_request.is_running() => {}
             SUBMIT_ANSWER if self.needs_help() => self.ask_tutor(cx),
             SUBMIT_ANSWER if self.feedback.is_some() => cx.try_act(self, &NEXT_PRACTICE),
-            SUBMIT_ANSWER => {
-                self.commit_input();
-                let Some(question) = self.question() else { return true };
-                if !is_answered(Some(&self.answer)) || !is_complete(question, &self.answer) {
-                    cx.toast(Tone::Bad, format!("No answer yet: {}.", instruction_for(question)));
-                    self.input = is_typed(question).then(LineInput::default);
-                    return true;
-                }
-                self.send_answer(self.answer.clone(), cx);
-            }
+            SUBMIT_ANSWER => self.submit_answer(cx),
             SELECT_OPTION if self.question().is_some_and(is_typed) => {
                 self.input = Some(LineInput::new(&self.answer.text));
             }

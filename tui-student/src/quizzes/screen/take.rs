@@ -6,7 +6,6 @@
 
 use crossterm::event::{KeyCode, KeyEvent};
 use lectern_client::{Reason, WatchItem, new_key};
-use lectern_frontend::features::quizzes::quiz::non_numeric_warning;
 use lectern_proto::v1;
 use lectern_proto::v1::{Answer, ItemKind};
 use lectern_tui_kit::action::{Action, BACK, BOTTOM, DOWN, TOP, UP};
@@ -37,6 +36,7 @@ use crate::exam_questions::{self};
 use crate::quizzes::QuizAttempt;
 use crate::quizzes::answers::AnswerRequest;
 use crate::quizzes::keys::TAKE_QUIZ_SCOPE;
+use crate::quizzes::not_numbers;
 use crate::ui::echoes::Echoes;
 
 /// The maximum delay before typed text is saved, even if the student keeps typing.
@@ -261,18 +261,10 @@ impl QuizAttemptScreen {
             1 => "1 question is not answered. ".into(),
             count => format!("{count} questions are not answered. "),
         };
-        let is_not_a_number = |question: &&v1::Question| {
-            self.sheet
-                .answer(question)
-                .is_some_and(|answer| non_numeric_warning(question.kind(), &answer.text).is_some())
-        };
-        let not_numbers = attempt.questions.iter().filter(is_not_a_number);
-        let not_numbers: Vec<_> =
-            not_numbers.map(|it| format!("Your answer to question {} is not a number. ", it.number)).collect();
-        let unanswered = not_numbers.concat() + &unanswered;
+        let not_numbers = not_numbers(&attempt.questions, |question| self.sheet.answer(question));
         let question = Confirm {
             question: format!("Submit attempt {} of {}?", self.number, self.assignment_ref),
-            consequence: format!("{unanswered}Nothing can be changed afterwards."),
+            consequence: format!("{not_numbers}{unanswered}Nothing can be changed afterwards."),
             yes: "submit".into(),
         };
         self.finish_prompt = Some(cx.confirm(question));
