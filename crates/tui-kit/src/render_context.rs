@@ -6,7 +6,7 @@ use std::num::NonZeroU16;
 use jiff::tz::TimeZone;
 use percent_encoding::{AsciiSet, CONTROLS, utf8_percent_encode};
 use ratatui::buffer::{Buffer, Cell, CellDiffOption};
-use ratatui::layout::{Position, Rect};
+use ratatui::layout::{Margin, Position, Rect};
 use ratatui::style::Style;
 use ratatui::text::{Line, Span};
 use ratatui::widgets::{Block, BorderType, Widget};
@@ -412,6 +412,11 @@ impl<'a> Canvas<'a> {
         inner
     }
 
+    /// Draws a pane for running text, and returns the [`padded`] area inside.
+    pub fn text_pane(&mut self, area: Rect, title: &str, focused: bool) -> Rect {
+        padded(area, self.pane(area, title, focused))
+    }
+
     /// Draws a pane's border and title, and returns the inner area. In plain mode or a small area, there is no border
     /// and the title takes the first row.
     pub fn pane(&mut self, area: Rect, title: &str, focused: bool) -> Rect {
@@ -443,6 +448,11 @@ impl<'a> Canvas<'a> {
         self.draw(block, area);
         inner
     }
+}
+
+/// Keeps running text one column away from a pane's border, if it has one. Tables, forms and code have their own gutters.
+pub fn padded(pane: Rect, inner: Rect) -> Rect {
+    inner.inner(Margin::new(inner.x - pane.x, 0))
 }
 
 /// Returns true if the cell's character also covers the next cell.

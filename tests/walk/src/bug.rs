@@ -19,6 +19,10 @@ pub enum Bug {
     HidesMarkers,
     /// Nothing scrolls.
     NeverScrolls,
+    /// The panes lose the rows in the middle of the screen.
+    SqueezesPanes,
+    /// The titles leave no room for the cluster's status.
+    HidesStatus,
     /// Esc discards typed text without asking.
     NeverAsks,
     /// A text field can't undo.
@@ -39,6 +43,8 @@ impl Bug {
             Self::SpellsOutKey => "a sentence names the key `a`",
             Self::HidesMarkers => "is cut without a marker",
             Self::NeverScrolls => "no key reaches the end",
+            Self::SqueezesPanes => "rows at 80×24, and needs",
+            Self::HidesStatus => "has lost the cluster's status",
             Self::NeverAsks => "`esc` destroyed the typed word",
             Self::ForgetsUndo => "destroyed the typed word",
             Self::GoesBackTwice => "Esc doesn't return",
@@ -81,6 +87,12 @@ impl Bug {
     pub(crate) fn distort(self, frame: &mut Buffer) {
         match self {
             Self::SpellsOutKey => frame.set_string(0, frame.area.bottom() - 2, "Press a to add one.", Style::new()),
+            Self::SqueezesPanes if frame.area.height == 24 => {
+                let row = |y: u16| frame.index_of(0, y);
+                let (first, lost) = (row(10), row(8));
+                frame.content[first..].rotate_left(lost);
+            }
+            Self::HidesStatus => frame.set_string(40, 0, " ".repeat(40), Style::new()),
             Self::HidesMarkers => {
                 for cell in frame.content.iter_mut().filter(|cell| matches!(cell.symbol(), "▼" | "…")) {
                     cell.set_symbol(" ");

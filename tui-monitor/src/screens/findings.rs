@@ -166,7 +166,7 @@ impl Screen<Monitor> for FindingsScreen {
     }
 
     fn view(&self, model: &Model, area: Rect, canvas: &mut Canvas<'_>) {
-        let inner = canvas.pane(area, &summary(model.shown(), canvas.ctx).content, true);
+        let inner = canvas.text_pane(area, &summary(model.shown(), canvas.ctx).content, true);
         let mut lines = lines(model.shown(), true, inner.width, canvas.ctx);
         lines.push(Line::default());
         lines.extend(canvas.ctx.facts(services::facts(model.shown(), canvas.ctx), inner.width));

@@ -2,6 +2,7 @@
 
 use lectern_client::{Dirs, WatchItem};
 use lectern_frontend::features::coursework::submission::explain_still_counts;
+use lectern_frontend::features::deadlines::lateness;
 use lectern_frontend::session::guest;
 use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, PALETTE, Scope};
@@ -90,7 +91,9 @@ impl Program for Student {
                 match outcome {
                     Ok(SubmitResult::Submission(stored)) => {
                         let AcceptedAttempt { submission, counted, .. } = &*stored;
-                        let submitted = format!("Submitted {assignment_ref}, attempt {}.", submission.attempt);
+                        let timeliness = lateness::timeliness(submission);
+                        let submitted =
+                            format!("Submitted {assignment_ref}, attempt {}, {timeliness}.", submission.attempt);
                         if counted.attempt == submission.attempt {
                             cx.toast(Tone::Good, submitted);
                         } else {

@@ -118,9 +118,6 @@ fn table() -> Table<v1::Assignment> {
     };
     let columns = vec![
         Column::new("title", Width::Fill(1), title).min_width(30),
-        Column::new("name", Width::Fixed(8), |it: &v1::Assignment, ctx| Line::styled(it.slug.clone(), ctx.theme.dim))
-            .drop_order(3)
-            .sorted_by(|a, b| a.slug.cmp(&b.slug)),
         Column::new("due", Width::Fixed(10), due).right().drop_order(2).sorted_by(|a, b| {
             labels::due_or_closing_date(a).unwrap_or(i64::MAX).cmp(&labels::due_or_closing_date(b).unwrap_or(i64::MAX))
         }),
@@ -129,6 +126,7 @@ fn table() -> Table<v1::Assignment> {
         }),
     ];
     Table::new(columns, |assignment: &v1::Assignment| assignment.slug.clone(), "This course has no assignments yet.")
+        .extra_filter_text(|assignment| assignment.slug.clone())
         .dated(timing)
 }
 

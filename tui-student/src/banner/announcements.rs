@@ -80,7 +80,7 @@ impl Screen<Student> for AnnouncementsScreen {
 
     fn view(&self, model: &Model, area: Rect, canvas: &mut Canvas<'_>) {
         let ctx = canvas.ctx;
-        let inner = canvas.pane(area, "Announcements", true);
+        let inner = canvas.text_pane(area, "Announcements", true);
         let lines = lines(&during(&self.sittings, model), inner.width, ctx);
         if lines.is_empty() {
             return canvas.line(inner, Line::styled("No new announcements.", ctx.theme.dim));

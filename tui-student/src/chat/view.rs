@@ -30,7 +30,7 @@ const METER_WIDTH: u8 = 8;
 pub(super) fn draw(chat: &Chat, model: &Model, area: Rect, canvas: &mut Canvas<'_>) {
     let ctx = canvas.ctx;
     let is_short = is_short(area);
-    let area = if is_short { area } else { canvas.pane(area, "Tutor", true) };
+    let area = if is_short { area } else { canvas.text_pane(area, "Tutor", true) };
     let level = if is_short { None } else { topic(chat, model).map(|topic| level_line(topic, ctx)) };
 
     let typed_rows: usize = chat

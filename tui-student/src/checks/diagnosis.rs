@@ -139,7 +139,7 @@ impl Screen<Student> for DiagnosisScreen {
     }
 
     fn view(&self, _model: &Model, area: Rect, canvas: &mut Canvas<'_>) {
-        let area = canvas.pane(area, &format!("Why \"{}\" failed", self.failed.test.name), true);
+        let area = canvas.text_pane(area, &format!("Why \"{}\" failed", self.failed.test.name), true);
         let Some(area) = placeholders::draw_load_state(self.files.remote(), "your files", area, canvas) else { return };
         let mut lines = markdown::generated(&self.diagnosis, area.width, canvas.ctx);
         lines.push(Line::default());

@@ -81,7 +81,7 @@ impl Screen<Student> for SyllabusScreen {
             return;
         };
         let title = self.course.value().map_or_default(|course| text::clean(&course.title));
-        let inner = canvas.pane(area, &title, true);
+        let inner = canvas.text_pane(area, &title, true);
         if self.syllabus.is_empty() {
             canvas.line(inner, Line::styled("This course has no syllabus yet.", canvas.ctx.theme.dim));
         } else {

@@ -83,7 +83,7 @@ impl Screen<Student> for Version {
 
     fn view(&self, _model: &Model, area: Rect, canvas: &mut Canvas<'_>) {
         let heading = self.heading(canvas);
-        let area = canvas.pane(area, &heading, true);
+        let area = canvas.text_pane(area, &heading, true);
         if self.draft.value().is_some_and(Option::is_none) {
             return placeholders::draw_failure(
                 &Failure::local("this version was deleted"),

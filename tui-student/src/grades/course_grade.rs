@@ -50,7 +50,7 @@ impl Screen<Student> for CourseGradeScreen {
     }
 
     fn view(&self, model: &Model, area: Rect, canvas: &mut Canvas<'_>) {
-        let inner = canvas.pane(area, "Course grade", true);
+        let inner = canvas.text_pane(area, "Course grade", true);
         let area = placeholders::draw_load_state(self.explanation.remote(), "your course grade", inner, canvas);
         if let (Some(area), Some(explanation)) = (area, self.explanation.value()) {
             let during_term = !model.has_ended(&self.course, canvas.ctx.now_ms);

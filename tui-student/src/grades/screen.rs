@@ -9,7 +9,7 @@ use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, FIND, NEXT_MATCH, PREVIOUS_MATCH, panel_index};
 use lectern_tui_kit::operation::{Live, LiveData};
 use lectern_tui_kit::overflow::AtMost as _;
-use lectern_tui_kit::render_context::{Canvas, RenderContext};
+use lectern_tui_kit::render_context::{Canvas, RenderContext, padded};
 use lectern_tui_kit::screen::{About, Cx, Event, Screen, UserInput};
 use lectern_tui_kit::shared::discussion::{Role, ThreadScreen, WriteScreen};
 use lectern_tui_kit::shared::material::Saver;
@@ -223,7 +223,7 @@ impl GradeScreen {
                 self.marks.view(inner, canvas, focused);
             }
             Panel::Feedback => {
-                let inner = canvas.numbered_pane(area, number, "Feedback", focused);
+                let inner = padded(area, canvas.numbered_pane(area, number, "Feedback", focused));
                 if !self.feedback.is_empty() {
                     return self.feedback.view(inner, canvas, focused);
                 }

@@ -179,7 +179,7 @@ impl Screen<Student> for QueueScreen {
     }
 
     fn view(&self, model: &Model, area: Rect, canvas: &mut Canvas<'_>) {
-        let area = canvas.pane(area, &format!("Help queue of {}", self.topic.course), true);
+        let area = canvas.text_pane(area, &format!("Help queue of {}", self.topic.course), true);
         let loading = Remote::default();
         let remote = model.help_queues.remote(&self.topic.course).unwrap_or(&loading);
         let Some(area) = placeholders::draw_load_state(remote, "the queue", area, canvas) else { return };

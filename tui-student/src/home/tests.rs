@@ -83,6 +83,15 @@ fn work_with_failing_tests_is_flagged() {
 }
 
 #[test]
+fn single_course_takes_one_line() {
+    let mut response = home();
+    response.courses.truncate(1);
+    let mut harness = open_home(&response);
+    harness.keys("2");
+    harness.assert_shows("2 Course  ▸ Introduction to Programming");
+}
+
+#[test]
 fn digits_focus_panels() {
     let mut harness = open_home(&home());
     harness.keys("4");

@@ -195,7 +195,7 @@ fn delayed_submission_reports_which_attempt_counts() {
     let older = AcceptedAttempt { counted: on_time_and_late_attempts().counted, ..stored(submission()) };
     let outcome = Ok(SubmitResult::Submission(Box::new(older)));
     harness.finish(&sending, vec![Message::HandedIn { place: sample_assignment(), outcome }]);
-    harness.assert_shows("Submitted cs101/hw2, attempt 2. Attempt 1 still counts");
+    harness.assert_shows("Submitted cs101/hw2, attempt 2, on time. Attempt 1 still counts");
 }
 
 #[test]

@@ -65,20 +65,18 @@ pub fn hard_wrap(spans: &[Span<'_>], width: usize) -> Vec<Vec<Span<'static>>> {
     wrap(spans, width, false)
 }
 
-/// Breaks a line of code into rows of `width` columns. It keeps every space, and splits only words longer than a row.
+/// Breaks a line of code into rows of `width` columns. It keeps every space, and splits only words and strings that
+/// are longer than a row.
 pub fn wrap_code(spans: &[Span<'_>], width: usize) -> Vec<Vec<Span<'static>>> {
     wrap(spans, width, true)
 }
 
-/// Returns the width of the word that starts at byte `at`, or 0 if none starts there.
-fn word_width(content: &str, at: usize) -> usize {
-    let (before, after) = content.split_at(at);
-    if before.ends_with(char::is_alphanumeric) {
-        return 0;
-    }
-
-    let end = after.find(|letter: char| !letter.is_alphanumeric()).unwrap_or(after.len());
-    text::width(&after[..end])
+/// Returns the start of `code` that stays on one row: a word and the quoted string after it, as far as they fit.
+fn unbreakable(code: &str, width: usize) -> &str {
+    let (word, rest) = code.split_at(code.find(|letter: char| !letter.is_alphanumeric()).unwrap_or(code.len()));
+    let string = ['"', '\''].into_iter().find_map(|quote| rest.strip_prefix(quote)?.split_once(quote));
+    let with_string = string.map(|(_, after)| &code[..code.len() - after.len()]);
+    with_string.into_iter().chain([word]).find(|unit| text::width(unit) <= width).unwrap_or_default()
 }
 
 fn wrap(spans: &[Span<'_>], width: usize, keeps_words: bool) -> Vec<Vec<Span<'static>>> {
@@ -86,10 +84,16 @@ fn wrap(spans: &[Span<'_>], width: usize, keeps_words: bool) -> Vec<Vec<Span<'st
     for span in spans {
         let mut piece = String::new();
         let content = span.content.replace('\t', "    ");
+        let mut unit_end = 0;
         for (at, letter) in content.char_indices() {
             let cells = text::width(letter.encode_utf8(&mut [0; 4]));
-            let word = if keeps_words { word_width(&content, at) } else { 0 };
-            let needed = if word <= width { word.max(cells) } else { cells };
+            let mut needed = cells;
+            if keeps_words && at >= unit_end && !content[..at].ends_with(char::is_alphanumeric) {
+                let unit = unbreakable(&content[at..], width);
+                unit_end = at + unit.len();
+                needed = needed.max(text::width(unit));
+            }
+
             if used > 0 && used + needed > width {
                 row.push(Span::styled(std::mem::take(&mut piece), span.style));
                 rows.push(std::mem::take(&mut row));
@@ -119,10 +123,12 @@ mod tests {
     }
 
     #[test]
-    fn wrap_code_splits_only_long_words() {
-        let rows = wrap_code(&[Span::raw("f(a, letters) abcdefghij")], 8);
-        let rows: Vec<String> = rows.into_iter().map(|row| Line::from(row).to_string()).collect();
-        assert_eq!(rows, ["f(a, ", "letters)", " abcdefg", "hij"]);
+    fn wrap_code_splits_only_long_words_and_strings() {
+        let rows = |code: &str| -> Vec<String> {
+            wrap_code(&[Span::raw(code)], 8).into_iter().map(|row| Line::from(row).to_string()).collect()
+        };
+        assert_eq!(rows("f(a, letters) abcdefghij"), ["f(a, ", "letters)", " abcdefg", "hij"]);
+        assert_eq!(rows("['a', '1 d 2']"), ["['a', ", "'1 d 2']"]);
     }
 
     proptest! {

@@ -172,8 +172,7 @@ impl ConfirmDialog {
         let height = u16::try_from(lines.len() + FRAME_ROWS).unwrap_or(u16::MAX);
         let window = super::frame::centred(area, width, height);
         canvas.clear(window);
-        let inner = canvas.pane(window, "", true);
-        let inner = Rect { x: inner.x.saturating_add(1), width: inner.width.saturating_sub(1), ..inner };
+        let inner = canvas.text_pane(window, "", true);
 
         let text_rows = u16::try_from(lines.len() + 1).unwrap_or(u16::MAX).min(inner.height.saturating_sub(1));
         self.scroll.view(lines.len(), |at| lines[at].clone(), Rect { height: text_rows, ..inner }, canvas);

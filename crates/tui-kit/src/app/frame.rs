@@ -14,6 +14,8 @@ use crate::text;
 
 /// The smallest terminal size (columns, rows) at which screens are still readable.
 pub const MIN_TERMINAL_SIZE: (u16, u16) = (40, 10);
+/// The titles give way to the cluster's status until they have only this many columns.
+const MIN_TITLES_WIDTH: usize = 36;
 
 impl<P: Program> App<P> {
     /// Draws a frame into `buf`. Returns the cursor position, or `None` to hide the cursor.
@@ -97,7 +99,7 @@ impl<P: Program> App<P> {
     fn view_quitting(&self, body: Rect, canvas: &mut Canvas<'_>) {
         let window = centred(body, 60.min(body.width), 4.min(body.height));
         canvas.clear(window);
-        let inner = canvas.pane(window, "", true);
+        let inner = canvas.text_pane(window, "", true);
         let pending = match self.pending_writes.len() {
             1 => "1 change is".to_owned(),
             count => format!("{count} changes are"),
@@ -122,10 +124,13 @@ impl<P: Program> App<P> {
         }
         let from = |first: usize| breadcrumbs(&titles[first..], ctx);
 
-        let headline = self.headline(usize::from(area.width).saturating_sub(from(0).width() + 1), ctx);
+        let room = |titles_width: usize| usize::from(area.width).saturating_sub(titles_width + 1);
+        let (free, most) = (room(from(0).width()), room(from(0).width().min(MIN_TITLES_WIDTH)));
+
+        let headline = self.headline(free, most, ctx);
         let headline_width = u16::try_from(text::width(&headline)).unwrap_or(u16::MAX).min(area.width / 2);
-        let free = usize::from(area.width - headline_width).saturating_sub(from(0).width() + 1);
-        let area = self.view_health(area, free, canvas);
+        let beside_headline = |room: usize| room.saturating_sub(headline_width.into());
+        let area = self.view_health(area, beside_headline(free), beside_headline(most), canvas);
         let right = Rect { x: area.right().saturating_sub(headline_width), width: headline_width, ..area };
         let left = Rect { width: area.width.saturating_sub(headline_width + 1), ..area };
         // If the breadcrumbs don't all fit, show the last ones.
@@ -136,15 +141,16 @@ impl<P: Program> App<P> {
         canvas.line(right, Line::styled(headline, ctx.theme.dim));
     }
 
-    /// Returns the notices and the user's name. The name gives way if that lets the cluster's status fit into `room`.
-    fn headline(&self, room: usize, ctx: &RenderContext) -> String {
+    /// Returns the notices and the user's name. The name gives way if that lets the cluster's status fit. There
+    /// are `free` columns beside all titles, and `most` if the titles are cut.
+    fn headline(&self, free: usize, most: usize, ctx: &RenderContext) -> String {
         let notices = text::clean(&ctx.key_hint(&P::notices(&self.model)));
         let whole = format!("{notices}{}", text::clean(&ctx.key_hint(&P::headline(&self.model))));
         let Some(health) = self.cluster.health.as_ref().filter(|_| P::REPORTS_CONNECTION) else { return whole };
 
         let [status, _] = crate::cluster::title_indicators(health, ctx);
-        let fits = |text: &str| text::width(text) + status.width() + usize::from(GAP) <= room;
-        if !fits(&whole) && fits(&notices) { notices.trim_end().to_owned() } else { whole }
+        let fits = |text: &str, room: usize| text::width(text) + status.width() + usize::from(GAP) <= room;
+        if !fits(&whole, free) && fits(&notices, most) { notices.trim_end().to_owned() } else { whole }
     }
 
     /// Records where the titles of the screens below the top one are, so that a click can return to them.
@@ -162,9 +168,9 @@ impl<P: Program> App<P> {
         self.breadcrumbs.replace(titles.into_iter().rev().zip(depths).skip(1).collect());
     }
 
-    /// Draws the cluster's health at the right end of the title line, and returns the rest of the line. Uses the short
-    /// form if the long one needs more than `free` columns.
-    fn view_health(&self, area: Rect, free: usize, canvas: &mut Canvas<'_>) -> Rect {
+    /// Draws the cluster's health at the right end of the title line, and returns the rest of the line. The panel's
+    /// key must fit into `free` columns, and the status into `most`. Otherwise, only the dots are drawn.
+    fn view_health(&self, area: Rect, free: usize, most: usize, canvas: &mut Canvas<'_>) -> Rect {
         let ctx = canvas.ctx;
         let Some(health) = self.cluster.health.as_ref().filter(|_| P::REPORTS_CONNECTION) else { return area };
         // Silent servers take seconds to show up in the status, which meanwhile would contradict the warning.
@@ -186,7 +192,8 @@ impl<P: Program> App<P> {
                 long.push_span(Span::styled(label, ctx.theme.dim));
             }
         }
-        let indicator = [long, status].into_iter().find(|it| it.width() + usize::from(GAP) <= free).unwrap_or(short);
+        let mut forms = [(long, free), (status, most)].into_iter();
+        let indicator = forms.find(|(it, room)| it.width() + usize::from(GAP) <= *room).map_or(short, |(it, _)| it);
         let width = u16::try_from(indicator.width()).unwrap_or(u16::MAX).min(area.width);
         let cell = Rect { x: area.right() - width, width, ..area };
         canvas.line(cell, indicator);

@@ -111,11 +111,11 @@ impl<'a> QuestionView<'a> {
     /// Draws the frame if there is room. Returns the area inside, and the width for text beside the scroll markers.
     pub(super) fn view_frame(&self, area: Rect, canvas: &mut Canvas<'_>) -> (Rect, u16) {
         let inner = if area.height >= MIN_FRAMED_HEIGHT {
-            canvas.pane(area, &self.title, true)
+            canvas.text_pane(area, &self.title, true)
         } else {
             Rect { width: area.width.min(MAX_TEXT_WIDTH + MARKER_WIDTH), ..area }
         };
-        (inner, area.width.saturating_sub(MARKER_WIDTH).min(MAX_TEXT_WIDTH))
+        (inner, area.width.saturating_sub(MARKER_WIDTH).min(inner.width).min(MAX_TEXT_WIDTH))
     }
 
     /// Returns the question's lines, and the range of those under the cursor. From the last option on, that range

@@ -3,6 +3,7 @@
 //! `moves` and `forms` choose what to do. Each promise has its own module.
 
 mod allowed;
+mod essential;
 mod forms;
 mod moves;
 mod named_keys;
@@ -195,7 +196,8 @@ impl<'a, P: Simulated> Walk<'a, P> {
 
         self.check_allowed()?;
         self.check_named_keys()?;
-        self.check_not_stuck()
+        self.check_not_stuck()?;
+        self.user.check_essentials()
     }
 
     fn chance(&mut self, percent: u32) -> bool {

@@ -74,7 +74,7 @@ fn course_gets_an_allowance_of_retakes() {
 #[test]
 fn student_gets_more_late_days() {
     let server = class();
-    let mut ines = staff(&server, "ines", "enter L w");
+    let mut ines = staff(&server, "ines", "enter L b");
     select(&mut ines, "cleo");
     ines.assert_shows("3 of 3 late days");
 

@@ -6,6 +6,7 @@ mod class_lists;
 mod counts;
 mod courses;
 mod email;
+mod essentials;
 mod extensions;
 mod groups;
 mod help_queue;

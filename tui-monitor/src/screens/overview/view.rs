@@ -149,7 +149,7 @@ impl Overview {
             let events = Rect { width: EVENTS_WIDTH.max(area.width / 2), ..area };
             let doctor = Rect { x: events.right(), width: area.width - events.width, ..area };
             self.doctor_area.set(doctor);
-            let inner = canvas.pane(doctor, "doctor", false);
+            let inner = canvas.text_pane(doctor, "doctor", false);
             view_border_label(summary.into(), Rect { y: area.y, ..inner }, canvas);
             let lines = findings::lines(live, false, inner.width, ctx);
             canvas.scroll_markers(inner, false, lines.len() > inner.height.into());

@@ -100,5 +100,5 @@ pub(super) fn table() -> Table<Item> {
         Item::Check(_) => name(item),
         _ => format!("{} {}", name(item), timestamp_ms(item).unwrap_or(0)),
     };
-    Table::new(columns, key, "No submissions yet.")
+    Table::new(columns, key, "No submissions yet.").without_headings()
 }

@@ -4,7 +4,7 @@ use lectern_frontend::features::coursework::timed;
 use lectern_frontend::features::deadlines::earn_back;
 use lectern_proto::v1;
 use lectern_tui_kit::overflow::AtMost as _;
-use lectern_tui_kit::render_context::{Canvas, RenderContext, is_short};
+use lectern_tui_kit::render_context::{Canvas, RenderContext, is_short, padded};
 use lectern_tui_kit::shared::check;
 use lectern_tui_kit::{placeholders, text};
 use ratatui::layout::Rect;
@@ -20,6 +20,12 @@ use crate::ui::{header, labels};
 
 /// The maximum number of test result lines shown above the description. The workbench shows them all.
 const MAX_TEST_LINES: usize = 3;
+/// A lower screen has only one line of test results.
+const MIN_HEIGHT_FOR_TESTS: u16 = 24;
+/// The description gets up to this many rows before the list gets any, unless the list has the focus.
+const TASK_ROWS: u16 = 10;
+/// A lower list has no frame, and shows only its title.
+const MIN_LIST_HEIGHT: u16 = 4;
 /// The minimum width for showing the list beside the description.
 const MIN_SPLIT_WIDTH: u16 = 150;
 
@@ -78,7 +84,8 @@ impl AssignmentScreen {
         if let Some(found) = self.check.value() {
             lines.push(Line::from(check::status(found, ctx)));
             if !is_short(area) {
-                lines.extend(check::tests(found, area.width, MAX_TEST_LINES, ctx));
+                let max_lines = if area.height < MIN_HEIGHT_FOR_TESTS { 1 } else { MAX_TEST_LINES };
+                lines.extend(check::tests(found, area.width, max_lines, ctx));
             }
         }
         if !assignment.team_set.is_empty() {
@@ -124,7 +131,10 @@ impl AssignmentScreen {
     }
 
     fn view_list(&self, area: Rect, framed: bool, canvas: &mut Canvas<'_>) {
-        let inner = if framed { canvas.numbered_pane(area, 2, "Attempts and files", self.list_focused) } else { area };
+        let count =
+            if area.height < MIN_LIST_HEIGHT { format!(": {}", self.items.rows().len()) } else { String::new() };
+        let title = format!("Attempts and files{count}");
+        let inner = if framed { canvas.numbered_pane(area, 2, &title, self.list_focused) } else { area };
         if let Some(inner) = placeholders::draw_load_state(self.attempts.remote(), "your attempts", inner, canvas) {
             self.items.view(inner, canvas, self.list_focused);
         }
@@ -132,6 +142,7 @@ impl AssignmentScreen {
 
     fn view_text(&self, area: Rect, framed: bool, canvas: &mut Canvas<'_>) {
         let inner = if framed { canvas.numbered_pane(area, 1, "What to do", !self.list_focused) } else { area };
+        let inner = padded(area, inner);
         if let Some(assignment) = self.assignment().filter(|it| timed::awaits_start(it)) {
             self.start.view(assignment, inner, canvas);
         } else if self.description.is_empty() {
@@ -157,10 +168,22 @@ impl AssignmentScreen {
             self.view_text(text, true, canvas);
             return self.view_list(list, true, canvas);
         }
-        let rows = u16::try_from(self.items.rows().len()).unwrap_or(u16::MAX).saturating_add(3);
-        let list = rows.clamp(4, area.height / 2);
+        let list = self.list_height(area, canvas.ctx);
         let text = Rect { height: area.height - list, ..area };
         self.view_text(text, true, canvas);
         self.view_list(Rect { y: text.bottom(), height: list, ..area }, true, canvas);
+    }
+
+    /// Returns the height of the list below the description.
+    fn list_height(&self, area: Rect, ctx: &RenderContext) -> u16 {
+        let rows = u16::try_from(self.items.rows().len()).unwrap_or(u16::MAX).saturating_add(2);
+        let wanted = rows.clamp(MIN_LIST_HEIGHT, area.height / 2);
+        if self.list_focused {
+            return wanted;
+        }
+
+        let task = self.description.height(area.width.saturating_sub(4), TASK_ROWS, ctx.plain);
+        let left = area.height.saturating_sub(task + 2);
+        if left < MIN_LIST_HEIGHT { 1 } else { wanted.min(left) }
     }
 }

@@ -113,7 +113,7 @@ impl Screen<Student> for TraceScreen {
                 shown.draw(&mut self.code.borrow_mut(), area, canvas);
             }
             Err(reason) => {
-                let inner = canvas.pane(area, &self.failed.test.name, true);
+                let inner = canvas.text_pane(area, &self.failed.test.name, true);
                 canvas.lines(inner, text::wrapped(&sentence(reason), inner.width, canvas.ctx.theme.text));
             }
         }

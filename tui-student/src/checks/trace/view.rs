@@ -41,7 +41,7 @@ impl Shown<'_> {
         let side_width = if columns == 2 { area.width * 2 / 7 } else { area.width * 3 / 8 };
         let (left, right) = if is_wide { split_at(area, area.width - columns * side_width) } else { (area, area) };
 
-        let width = (right.width / columns).saturating_sub(2);
+        let width = (right.width / columns).saturating_sub(4);
         let (function, variables) = self.variable_lines(width, canvas.ctx);
         let output = self.output_lines(width, canvas.ctx);
         let expected = self.expected_lines(width, canvas.ctx);
@@ -61,20 +61,20 @@ impl Shown<'_> {
         };
 
         self.draw_code(cache, code_area, canvas);
-        let inner = canvas.pane(panes[0], &function, false);
+        let inner = canvas.text_pane(panes[0], &function, false);
         // If not all variables fit, those that the step changed must.
         let last_changed = variables.iter().rposition(|line| line.style == canvas.ctx.theme.warn).unwrap_or(0);
         let hidden = (last_changed + 1).saturating_sub(inner.height.into());
         canvas.scroll_markers(inner, hidden > 0, variables.len() > hidden + usize::from(inner.height));
         canvas.lines(inner, variables.into_iter().skip(hidden));
 
-        let inner = canvas.pane(panes[1], "Output so far", false);
+        let inner = canvas.text_pane(panes[1], "Output so far", false);
         let hidden = output.len().saturating_sub(inner.height.into());
         canvas.scroll_markers(inner, hidden > 0, false);
         canvas.lines(inner, output.into_iter().skip(hidden));
 
         if !panes[2].is_empty() {
-            let inner = canvas.pane(panes[2], "Expected", false);
+            let inner = canvas.text_pane(panes[2], "Expected", false);
             canvas.scroll_markers(inner, false, expected.len() > inner.height.into());
             canvas.lines(inner, expected);
         }

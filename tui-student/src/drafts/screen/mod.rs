@@ -380,7 +380,7 @@ impl Screen<Student> for Draft {
             Some(due) => format!("{}, due {}", self.assignment_ref, canvas.ctx.relative_time(due)),
             None => self.assignment_ref.to_string(),
         };
-        let inner = if body.height > 10 { canvas.pane(body, &title, self.typing) } else { body };
+        let inner = if body.height > 10 { canvas.text_pane(body, &title, self.typing) } else { body };
         self.editor.view(inner, canvas, self.typing);
         canvas.lines(Rect { y: body.bottom(), height: rows, ..area }, states);
     }

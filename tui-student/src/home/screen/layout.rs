@@ -54,20 +54,22 @@ pub fn divide(area: Rect, needed: [u16; SECTIONS], focused: usize, ctx: &RenderC
     Layout { sections, preview: Some(rest).filter(|rest| rest.height >= MIN_PREVIEW_HEIGHT), framed: true }
 }
 
-/// Places the to-do list on top. Courses and grades go below it, with the unread items beside them. Also returns the
-/// unused area at the bottom.
+/// Places the to-do list on top. Courses and grades go below it, with the unread items beside them. A single
+/// course gets a whole line. Also returns the unused area at the bottom.
 fn two_columns(area: Rect, needed: [u16; SECTIONS]) -> ([Rect; SECTIONS], Rect) {
     let [to_do, courses, unread, grades] = needed;
     let top = to_do.clamp(5, area.height - area.height / 3);
-    let free_height = area.height - top;
+    let line = Rect { y: area.y + top, height: u16::from(courses == 1), ..area };
+    let courses = courses - line.height;
+    let free_height = area.height - top - line.height;
     let wanted = unread.max(courses + grades);
     let height = if wanted + MIN_PREVIEW_HEIGHT <= free_height { wanted } else { free_height };
-    let below = Rect { y: area.y + top, height, ..area };
+    let below = Rect { y: line.bottom(), height, ..area };
     let left = Rect { width: if unread > 0 { area.width / 2 } else { area.width }, ..below };
     let courses = courses.min(height.saturating_sub(grades).max(height / 2));
     let sections = [
         Rect { height: top, ..area },
-        Rect { height: courses, ..left },
+        if line.is_empty() { Rect { height: courses, ..left } } else { line },
         Rect { x: left.right(), width: below.width - left.width, height: if unread > 0 { height } else { 0 }, ..below },
         Rect { y: left.y + courses, height: height - courses, ..left },
     ];

@@ -4,7 +4,7 @@ use lectern_tui_kit::render_context::Canvas;
 use lectern_tui_kit::shared::notifications::NOTIFICATIONS;
 use lectern_tui_kit::widgets::preview::content_width;
 use lectern_tui_kit::{placeholders, text};
-use ratatui::layout::Rect;
+use ratatui::layout::{Constraint, Layout, Rect};
 use ratatui::text::{Line, Span};
 
 use super::{Home, Section, layout, office_hours, preview, week};
@@ -41,7 +41,11 @@ impl Home {
             Section::Unread => format!("Unread: {unread}"),
             _ => section.title().to_owned(),
         };
-        let inner = if framed {
+        let inner = if framed && section == Section::Courses && area.height == 1 {
+            let [label, row] = Layout::horizontal([Constraint::Length(10), Constraint::Fill(1)]).areas(area);
+            canvas.numbered_pane(label, number, "Course", focused);
+            row
+        } else if framed {
             canvas.numbered_pane(area, number, &title, focused)
         } else {
             let theme = canvas.ctx.theme;
@@ -60,11 +64,15 @@ impl Home {
     }
 
     /// Returns the height that a section needs for its frame and its rows, or 0 if it is hidden. Only the to-do list
-    /// has column headings.
+    /// has column headings, and a single course is just a line.
     fn section_height(&self, section: Section) -> u16 {
         if !self.is_shown(section) {
             return 0;
         }
+        if section == Section::Courses && self.count(section) == 1 {
+            return 1;
+        }
+
         let rows = self.count(section) + usize::from(section == Section::Due);
         // A pane with fewer than two rows loses its frame.
         u16::try_from(rows.max(2) + 2).unwrap_or(u16::MAX)

@@ -136,18 +136,11 @@ fn pane_height(lines: usize) -> u16 {
     u16::try_from(lines).unwrap_or(u16::MAX).saturating_add(BORDER).max(MIN_PANE_HEIGHT)
 }
 
-/// Draws a pane, and returns the area for its text. That leaves a blank column at the left.
-fn padded_pane(area: Rect, title: &str, is_focused: bool, canvas: &mut Canvas<'_>) -> Rect {
-    let inner = canvas.pane(area, title, is_focused);
-    let padding = inner.x - area.x;
-    Rect { x: inner.x + padding, width: inner.width.saturating_sub(padding), ..inner }
-}
-
 fn view_card(card: &Card, scroll: &Scroll, area: Rect, is_focused: bool, canvas: &mut Canvas<'_>) {
     if area.is_empty() {
         return;
     }
-    let inner = padded_pane(area, &card.title, is_focused, canvas);
+    let inner = canvas.text_pane(area, &card.title, is_focused);
     let title_width = u16::try_from(text::width(&card.title)).unwrap_or(u16::MAX).min(text_width(area));
     canvas.style(Rect { x: inner.x, y: area.y, width: title_width, height: 1 }, card.title_style);
     scroll.view(card.lines.len(), |at| card.lines[at].clone(), inner, canvas);
@@ -161,14 +154,22 @@ fn view_summary(
     columns: Columns,
     canvas: &mut Canvas<'_>,
 ) -> Rect {
-    let end =
-        columns.cards(columns.main, canvas.ctx).round_end(round, summary, screen.next_step(), screen.passage.as_ref());
+    let cards = columns.cards(columns.main, canvas.ctx);
+    let end = cards.round_end(round, summary, screen.next_step(), screen.passage.as_ref());
     let misses = columns.cards(columns.side, canvas.ctx).misses(summary, &screen.typed_misses);
-    let [main, side, rest] =
-        columns.fit(pane_height(end.lines.len()), pane_height(misses.lines.len()), MIN_PANE_HEIGHT);
 
-    view_card(&end, &screen.card_scrolls[0], main, true, canvas);
-    view_card(&misses, &screen.card_scrolls[1], side, false, canvas);
+    // Side by side, the panes take all that the topics leave, and there is room to read about the latest miss.
+    let mut main_wants = pane_height(end.lines.len());
+    let mut passage = None;
+    if columns.is_wide() {
+        let topics_height = if screen.topics.len() > 1 { pane_height(screen.topics.len()) } else { 0 };
+        main_wants = main_wants.max(columns.area.height.saturating_sub(topics_height));
+        passage = screen.passage.as_ref().map(|passage| cards.passage(passage));
+    }
+    let [main, side, rest] = columns.fit(main_wants, pane_height(misses.lines.len()), MIN_PANE_HEIGHT);
+
+    view_with_passage(screen, end, passage, main, canvas);
+    view_card(&misses, &screen.card_scrolls[2], side, false, canvas);
     rest
 }
 
@@ -201,13 +202,13 @@ fn view_turn(screen: &PracticeScreen, asked: &v1::PracticeQuestion, columns: Col
     let side_needs = if screen.feedback.is_some() { side_wants } else { 0 };
     let [main, side, rest] = columns.fit(question_height, side_wants, side_needs);
 
-    let inner = padded_pane(main, &question_view.title, screen.feedback.is_none(), canvas);
+    let inner = canvas.text_pane(main, &question_view.title, screen.feedback.is_none());
     question_view.view_content(&screen.scroll, inner, width, columns.has_gaps, canvas);
     if screen.feedback.is_none() {
         canvas.border_note(inner, instruction_for(&question));
     }
     if screen.feedback.is_some() || side.height >= MIN_PANE_HEIGHT {
-        view_side(screen, card, passage, side, canvas);
+        view_with_passage(screen, card, passage, side, canvas);
     }
     rest
 }
@@ -217,7 +218,13 @@ fn passage_height(passage: &Card) -> u16 {
 }
 
 /// Draws a card, and the passage below it. If the passage has no text or no room, the card only names its page.
-fn view_side(screen: &PracticeScreen, mut card: Card, passage: Option<Card>, area: Rect, canvas: &mut Canvas<'_>) {
+fn view_with_passage(
+    screen: &PracticeScreen,
+    mut card: Card,
+    passage: Option<Card>,
+    area: Rect,
+    canvas: &mut Canvas<'_>,
+) {
     let mut top = area;
     if let Some(passage) = passage {
         let height = pane_height(card.lines.len());

@@ -497,7 +497,7 @@ impl Screen<Student> for SubmitScreen {
 
     fn view(&self, model: &Model, area: Rect, canvas: &mut Canvas<'_>) {
         let shows_receipt = matches!(self.stage, Stage::Done(SubmitResult::Submission(_)));
-        let inner = if area.height > 12 && !shows_receipt { canvas.pane(area, "Submit", true) } else { area };
+        let inner = if area.height > 12 && !shows_receipt { canvas.text_pane(area, "Submit", true) } else { area };
         match &self.stage {
             Stage::Review => self.view_review(model, inner, canvas),
             Stage::Sending { progress, upload, .. } => {

@@ -5,7 +5,7 @@ use lectern_frontend::features::checks::{check, remote_tests};
 use lectern_tui_kit::action::REFRESH;
 use lectern_tui_kit::overflow::AtMost as _;
 use lectern_tui_kit::remote::Failure;
-use lectern_tui_kit::render_context::{Canvas, RenderContext, is_short};
+use lectern_tui_kit::render_context::{Canvas, RenderContext, is_short, padded};
 use lectern_tui_kit::theme::Theme;
 use lectern_tui_kit::widgets::markdown;
 use lectern_tui_kit::{placeholders, text};
@@ -195,7 +195,7 @@ impl Workbench {
     }
 
     fn draw_task(&self, task: &str, area: Rect, canvas: &mut Canvas<'_>) {
-        let inner = canvas.numbered_pane(area, 2, "Task", self.focus == Panel::Result);
+        let inner = padded(area, canvas.numbered_pane(area, 2, "Task", self.focus == Panel::Result));
         let lines = markdown::lines(task, inner.width, canvas.ctx);
         self.scroll.view(lines.len(), |at| lines[at].clone(), inner, canvas);
     }
@@ -203,7 +203,7 @@ impl Workbench {
     fn draw_result(&self, area: Rect, canvas: &mut Canvas<'_>) {
         let selected = self.tests.selected();
         let title = selected.map_or_else(|| "Result".into(), |row| row.test.name.clone());
-        let inner = canvas.numbered_pane(area, 2, &title, self.focus == Panel::Result);
+        let inner = padded(area, canvas.numbered_pane(area, 2, &title, self.focus == Panel::Result));
         let Some(row) = selected else {
             // Otherwise the page keys would go on scrolling the text that was here before.
             self.scroll.view(0, |_| Line::default(), inner, canvas);
@@ -217,7 +217,6 @@ impl Workbench {
             }
             return;
         };
-        let inner = Rect { x: inner.x.saturating_add(1), width: inner.width.saturating_sub(1), ..inner };
         let key = (row.key.clone(), inner.width, canvas.ctx.theme);
         let mut cached = self.detail.borrow_mut();
         cached.take_if(|detail| detail.key != key);

@@ -185,7 +185,7 @@ impl<P: SharedScreens> Screen<P> for AnnouncementScreen<P> {
     fn view(&self, _model: &<P as Program>::Model, area: Rect, canvas: &mut Canvas<'_>) {
         let Some(it) = self.announcement.value() else { return };
         let ctx = canvas.ctx;
-        let inner = canvas.pane(area, &it.title, true);
+        let inner = canvas.text_pane(area, &it.title, true);
         let lines = announcement_lines(it, inner.width, ctx);
         self.scroll.view(lines.len(), |at| lines[at].clone(), inner, canvas);
     }

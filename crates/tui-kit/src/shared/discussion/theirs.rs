@@ -33,7 +33,7 @@ impl TheirVersion {
     pub(super) fn view(&self, area: Rect, canvas: &mut Canvas<'_>, focused: bool) -> Rect {
         let height = area.height / 2;
         let lower = Rect { y: area.bottom() - height, height, ..area };
-        let inner = canvas.pane(lower, &format!("Version by {}", self.editor_name), focused);
+        let inner = canvas.text_pane(lower, &format!("Version by {}", self.editor_name), focused);
         self.text.view(inner, canvas, focused);
         Rect { height: area.height - height, ..area }
     }

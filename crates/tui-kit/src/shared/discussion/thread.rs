@@ -479,7 +479,7 @@ impl<P: SharedScreens> ThreadScreen<P> {
         } else {
             "Your answer, not sent yet"
         };
-        let inner = canvas.pane(area, &canvas.ctx.key_hint(title), self.writing);
+        let inner = canvas.text_pane(area, &canvas.ctx.key_hint(title), self.writing);
         self.reply_editor.view(inner, canvas, self.writing);
     }
 
@@ -659,7 +659,7 @@ impl<P: SharedScreens> Screen<P> for ThreadScreen<P> {
 
     fn view(&self, _model: &<P as Program>::Model, area: Rect, canvas: &mut Canvas<'_>) {
         let [thread, reply] = self.split(area, canvas.ctx);
-        let inner = canvas.pane(thread, &self.title, !self.writing);
+        let inner = canvas.text_pane(thread, &self.title, !self.writing);
         if let Some(content_area) =
             placeholders::draw_load_state(self.conversation.remote(), "the thread", inner, canvas)
             && let Some(conversation) = self.conversation.value()

@@ -615,7 +615,7 @@ impl<P: SharedScreens> Screen<P> for WriteScreen<P> {
     }
 
     fn view(&self, _model: &<P as Program>::Model, area: Rect, canvas: &mut Canvas<'_>) {
-        let inner = canvas.pane(area, self.heading(), self.focus != Focus::Nothing);
+        let inner = canvas.text_pane(area, self.heading(), self.focus != Focus::Nothing);
         let theme = canvas.ctx.theme;
         let mut footer: Vec<Line<'_>> =
             text::wrapped(&canvas.ctx.key_hint(&self.audience()), inner.width, theme.dim).collect();

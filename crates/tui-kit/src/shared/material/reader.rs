@@ -302,8 +302,8 @@ impl<P: SharedScreens> ReaderScreen<P> {
             };
             return picture.view(&title, other_way, area, canvas);
         }
-        let needs_full_width = self.material.kind() == v1::MaterialKind::Text && area.width < TEXT_FILE_WIDTH + 2;
-        let area = if needs_full_width { area } else { canvas.pane(area, "", true) };
+        let needs_full_width = self.material.kind() == v1::MaterialKind::Text && area.width < TEXT_FILE_WIDTH + 4;
+        let area = if needs_full_width { area } else { canvas.text_pane(area, "", true) };
         match &self.text {
             Text::Paged(reader) => reader.view(area, canvas, true),
             Text::Markdown { view, .. } if !view.is_empty() => view.view(area, canvas, true),

@@ -81,7 +81,8 @@ fn render_blocks(blocks: &[Block], width: u16, ctx: &RenderContext) -> Vec<Line<
 fn block_rows(block: &Block, width: usize, plain: bool) -> Vec<Row> {
     let indents = Indents::new(block, width, plain);
     let text_width = width.saturating_sub(indents.width()).max(1);
-    let (text, wrapped) = (&block.text, |text_width| wrap::ranges(&block.text, text_width).into_iter());
+    let text = &block.text;
+    let wrapped = |text_width| wrap::ranges_around_code(text, &block.runs, text_width).into_iter();
     let mut rows: Vec<Row> = match &block.kind {
         Kind::Paragraph => wrapped(text_width).map(|line| Row(vec![Piece::Text(line)])).collect(),
         Kind::Heading(level) if plain && text_width > level + 2 => {

@@ -50,7 +50,7 @@ pub fn question(
             if hides_backticks {
                 (text, runs) = without_backticks(&text);
             }
-            render(&text, &runs, wrap::ranges(&text, width));
+            render(&text, &runs, wrap::ranges_around_code(&text, &runs, width));
         }
         let Some(block) = block else { break };
         // Plain mode has no colours to set the code apart, so it shows the lines of backticks around the code.

@@ -389,3 +389,9 @@ fn backticks_stay_only_around_spaces() {
     assert_eq!(without_backticks(typed), shown);
     assert_eq!(without_backticks("__init__ has a*b*c and one `"), "__init__ has a*b*c and one `");
 }
+
+#[test]
+fn short_inline_code_stays_on_one_line() {
+    let lines = lines("The function returns `'1 d 2 h'`.", 26, &RenderContext::new(ThemeName::Dark, false));
+    assert_eq!(lines.iter().map(ToString::to_string).collect::<Vec<_>>(), ["The function returns", "'1 d 2 h'."]);
+}

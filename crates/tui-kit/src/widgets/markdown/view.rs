@@ -157,6 +157,12 @@ impl MarkdownView {
         self.document.blocks.is_empty()
     }
 
+    /// Returns how many rows the document takes at `width`, or `limit` if it takes more.
+    pub fn height(&self, width: u16, limit: u16, plain: bool) -> u16 {
+        let rows = (0..self.document.blocks.len()).flat_map(|at| self.document.rows(at, width.into(), plain));
+        u16::try_from(rows.take(limit.into()).count()).unwrap_or(limit)
+    }
+
     /// Returns true if the document has a link or a picture.
     pub fn has_links(&self) -> bool {
         self.document.blocks.iter().any(|block| !block.links.is_empty())

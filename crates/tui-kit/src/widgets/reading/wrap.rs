@@ -6,6 +6,7 @@ use textwrap::core::Word;
 use textwrap::{WordSeparator, WrapAlgorithm};
 use unicode_segmentation::UnicodeSegmentation;
 
+use super::ink::{Run, Tone};
 use crate::text;
 
 /// Word-wraps `text` to `max_width` columns, and returns the byte range of each line.
@@ -31,6 +32,17 @@ pub fn ranges(text: &str, max_width: usize) -> Vec<Range<usize>> {
         start += 1;
     }
     ranges
+}
+
+/// Like [`ranges`], but keeps short inline code on one line, because the spaces in it may matter.
+pub fn ranges_around_code(text: &str, runs: &[Run], max_width: usize) -> Vec<Range<usize>> {
+    let mut joined = text.to_owned();
+    for run in runs.iter().filter(|run| run.style.tone == Tone::Code) {
+        if let Some(code) = text.get(run.range.clone()).filter(|code| text::width(code) <= max_width / 2) {
+            joined.replace_range(run.range.clone(), &code.replace(' ', "_"));
+        }
+    }
+    ranges(&joined, max_width)
 }
 
 /// Wraps code without dropping any spaces: a line breaks only when it is full. Returns each line's byte range, and
