@@ -98,7 +98,7 @@ fn homework() -> Assignment {
         prerequisite: "quiz1 > 0".into(),
         regrades_until: Some(DUE + 48 * HOUR),
         team_set: Some("labs".into()),
-        late_rule: Some(late_rule(&[("allowance", "tokens"), ("max-units", "2")])),
+        late_rule: Some(late_rule(&[("allowance", "tokens"), ("max-units", "2"), ("earn-back", "80%")])),
         retake: Some(Units { allowance: "tokens".into(), units: 1 }),
         sections: texts(&["Lab 1/2", "Monday"]),
         // A time limit excludes several of these settings, so it has tests of its own.
