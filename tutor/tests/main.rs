@@ -4,4 +4,5 @@ mod answers;
 mod attacks;
 mod campus;
 mod common;
+mod setup;
 mod streams;

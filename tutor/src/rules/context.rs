@@ -136,11 +136,17 @@ impl QuestionContext {
         self.pick.is_none() && !self.history.is_empty() && self.says(intent::lacks_subject)
     }
 
+    /// Returns true unless one of the tutor's earlier answers has this text.
+    pub fn is_new(&self, text: &str) -> bool {
+        !self.earlier_answers.iter().any(|answer| answer.contains(text))
+    }
+
     /// Returns true if the question names an assignment, or uses a word like "homework" or "submit".
     pub fn is_about_assignments(&self) -> bool {
         const ASSIGNMENT_STEMS: &[&str] = &["assign", "homework", "hw", "quiz", "submit", "task"];
-        named_work::find(self, &self.text).is_some()
-            || stemmed(&self.text).iter().any(|stem| ASSIGNMENT_STEMS.contains(&stem.as_str()))
+        let question = self.latest_question();
+        named_work::find(self, &question).is_some()
+            || stemmed(&question).iter().any(|stem| ASSIGNMENT_STEMS.contains(&stem.as_str()))
     }
 
     /// Returns the allowed level of help.

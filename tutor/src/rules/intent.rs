@@ -58,8 +58,12 @@ pub(crate) fn wants_hint(text: &str) -> bool {
 
 /// Returns true if a message only says how the last answer should go on.
 pub(crate) fn only_steers(text: &str) -> bool {
-    let is_bare_wish = wished_style(text).is_some() && text.trim().lines().count() == 1;
-    is_bare_wish || (wants_hint(text) && has_only(text, &format!("bigger hint next stuck {FILLERS}")))
+    only_restyles(text) || (wants_hint(text) && has_only(text, &format!("bigger hint next stuck {FILLERS}")))
+}
+
+/// Returns true if a message only asks for the last answer in another style.
+pub(crate) fn only_restyles(text: &str) -> bool {
+    wished_style(text).is_some() && text.trim().lines().count() == 1
 }
 
 /// Returns true if the student wants a practice question.

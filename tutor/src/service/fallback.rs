@@ -1,14 +1,13 @@
 //! Writes what the tutor can say without a language model: from the student's records, by rules, or from the course.
 
 use lectern_client::v1::{self, TutorAnswer, TutorEnd};
-use lectern_diagnosis::{RULES_STYLE, TestQuestion, explain_error};
+use lectern_diagnosis::{RULES_STYLE, explain_error};
 use lectern_search::{stemmed, subject_stems};
 
 use super::compose;
 use super::grounding::Grounding;
 use super::quoting::{self, Quotation};
 use crate::answer::instructions::Style;
-use crate::answer::policy::Level;
 use crate::model::fences::strip_invisible;
 use crate::passages::quotation::{escape, escape_heading};
 use crate::rules::context::QuestionContext;
@@ -19,7 +18,6 @@ const NOT_FOUND: &str = "The tutor found no answer to this in the course's pages
 const NOTHING_MORE: &str = "That is all the tutor can find on this. Ask about something else, or ask a person.";
 const NO_MORE_HINTS: &str =
     "The tutor has no more hints for this assignment. Ask about a term in its task, or ask a person.";
-const ONLY_HINTS: &str = "On graded work, the tutor only gives hints. Try the last one, or ask for the next hint. For another subject, start a new chat.";
 
 /// What the task's score gains if the question's wording points at it. A score is the share of the question's subject
 /// that a text has, so passages that have one more of two keywords still win.
@@ -41,56 +39,6 @@ pub(super) struct Fallback<'a> {
 }
 
 impl Fallback<'_> {
-    /// Returns the answer if the model must not give it. The student's records need no model. And on open work, a model
-    /// that explains a diagnosis gives the method away, so it waits until the student asks for the next hint.
-    pub fn instead_of_model(&self, level: Level) -> Option<(String, TutorAnswer)> {
-        let asked = self.asked;
-        let rewords_model =
-            asked.says(intent::only_steers) && asked.earlier_facts.last().is_some_and(|it| !it.model.is_empty());
-        let wants_hint = asked.says(intent::wants_hint) && TestQuestion::parse(&asked.text).is_none();
-        if wants_hint || rewords_model || asked.says(intent::is_small_talk) || asked.pick.is_some() {
-            return None;
-        }
-        if let Some(text) = situation::from_records(asked).filter(|text| self.is_new(text)) {
-            return Some(by_rules(text));
-        }
-        if level == Level::FullExplanation { None } else { self.diagnosis_of_open_work() }
-    }
-
-    /// Returns the diagnosis if there is one, or what takes its place once the student has had it.
-    fn diagnosis_of_open_work(&self) -> Option<(String, TutorAnswer)> {
-        let asked = self.asked;
-        let has_own_answer = failed_test::diagnosis(asked).is_some()
-            || own_work::tests_asked_about(asked, asked.in_english(&asked.text)).is_some()
-            || explain_error(&asked.text).is_some()
-            || situation::wants_solution(asked);
-        if has_own_answer {
-            return Some(self.answer());
-        }
-
-        let test = failed_test::latest(asked);
-        let failing = asked.assignment.as_ref().filter(|it| own_work::has_failed_tests(asked, it));
-        let diagnosis = match &test {
-            Some(test) => test.diagnose().to_string(),
-            None => own_work::explain_tests(asked, failing?),
-        };
-
-        // Words can't tell "what is a pointer?" from "what do I change?". So once the chat has the code or the
-        // diagnosis, such a question only gets what the course or the task says.
-        let question = asked.latest_question();
-        let asks_for_rules = intent::asks_for_rules(&question);
-        if asks_for_rules || failed_test::is_aside(&question) {
-            if test.is_none() && self.is_new(&diagnosis) {
-                return None;
-            }
-            let (body, answer) = self.answer();
-            if answer.end() == TutorEnd::Quoted && (asks_for_rules || !answer.citations.is_empty()) {
-                return Some((body, answer));
-            }
-        }
-        Some(by_rules(if self.is_new(&diagnosis) { diagnosis } else { ONLY_HINTS.into() }))
-    }
-
     /// Returns the answer of a tutor without a model.
     pub fn answer(&self) -> (String, TutorAnswer) {
         let asked = self.asked;
@@ -114,7 +62,7 @@ impl Fallback<'_> {
         }
 
         let wants_more = asked.wants_more();
-        let is_wanted = |text: &String| !wants_more || self.is_new(text);
+        let is_wanted = |text: &String| !wants_more || self.asked.is_new(text);
         if let Some(text) = situation::answer(asked).filter(is_wanted) {
             return by_rules(text);
         }
@@ -125,7 +73,7 @@ impl Fallback<'_> {
         let from_task = if error.is_none() { self.task_answer(&question) } else { None };
         let aside = match from_task {
             Some(TaskAnswer::Best(text)) if is_wanted(&text) => return by_rules(text),
-            Some(TaskAnswer::Equal(text)) if self.is_new(&text) => Some(text),
+            Some(TaskAnswer::Equal(text)) if self.asked.is_new(&text) => Some(text),
             _ => None,
         };
 
@@ -180,21 +128,18 @@ impl Fallback<'_> {
         Some(self.quote("", &quoting::whole(&self.grounding.found)?))
     }
 
-    fn is_new(&self, text: &str) -> bool {
-        !self.asked.earlier_answers.iter().any(|answer| answer.contains(text))
-    }
-
     /// Returns the first hint that the student hasn't had: a failed test's diagnosis, then passages close to the task.
     fn next_hint(&self, assignment: &v1::Assignment) -> (String, TutorAnswer) {
         let failures = own_work::failures(self.asked, assignment);
         let tells_more = |it: &&own_work::Failure<'_>| {
-            self.is_new(it.diagnosis.hint.as_ref().unwrap_or(&it.diagnosis.summary)) && self.is_new(&it.to_markdown())
+            self.asked.is_new(it.diagnosis.hint.as_ref().unwrap_or(&it.diagnosis.summary))
+                && self.asked.is_new(&it.to_markdown())
         };
         if let Some(failure) = failures.iter().find(tells_more) {
             return by_rules(format!("Look at this failed test: {}", failure.to_markdown()));
         }
 
-        match quoting::hints(&self.grounding.found).iter().find(|it| self.is_new(&it.text)) {
+        match quoting::hints(&self.grounding.found).iter().find(|it| self.asked.is_new(&it.text)) {
             Some(quotation) => self.quote("This may help with the task:", quotation),
             None => by_rules(NO_MORE_HINTS.into()),
         }
@@ -225,7 +170,7 @@ impl Fallback<'_> {
 
         let meant = named_work::meant(self.asked, question);
         if let Some(assignment) = meant.filter(|_| closest.is_empty() || intent::points_at_task(question)) {
-            paragraphs.extend(Some(situation::task(self.asked, assignment)).filter(|it| self.is_new(it)));
+            paragraphs.extend(Some(situation::task(self.asked, assignment)).filter(|it| self.asked.is_new(it)));
         } else if let Some(aside) = aside {
             paragraphs.push(aside);
         } else if let Some(row) = self.scheduled() {

@@ -60,7 +60,7 @@ impl Grounding {
 
         let question = asked.latest_question();
         let mut found = search(course, asked, &question).await?;
-        let mut on_page = reading.map_or_default(|page| on_page(course, page, asked.in_english(&asked.text)));
+        let mut on_page = reading.map_or_default(|page| on_page(course, page, &question));
         let certain = if let Some(Pick::Section(hash)) = &asked.pick {
             course.passages(|it| it.hash == *hash)
         } else if intent::wants_overview(&question, &asked.course) {
@@ -77,7 +77,7 @@ impl Grounding {
             found.ranking = Ranking { passages: certain, is_sure: true, ..Ranking::default() };
         }
 
-        let passages = for_model(asked, &found.ranking, &on_page, work);
+        let passages = kept_sources(asked, &cited).unwrap_or_else(|| for_model(asked, &found.ranking, &on_page, work));
         let suggestions = if found.ranking.passages.is_empty() { suggestions(course) } else { Vec::new() };
         let schedule = course
             .passages(|it| is_syllabus(&it.material) && !it.explains() && it.text().contains("\n|"))
@@ -91,6 +91,15 @@ impl Grounding {
     pub fn passage(&self, hash: &str) -> Option<&Passage> {
         self.cited.iter().chain(&self.passages).find(|it| it.hash == hash)
     }
+}
+
+/// Returns the sources of the model's last answer, if the student only wants that answer in other words.
+fn kept_sources(asked: &QuestionContext, cited: &[Passage]) -> Option<Vec<Passage>> {
+    let last = asked.earlier_facts.last()?;
+    if last.model.is_empty() || !asked.says(intent::only_restyles) {
+        return None;
+    }
+    Some(last.citations.iter().filter_map(|source| cited.iter().find(|it| it.hash == source.hash)).cloned().collect())
 }
 
 /// Returns the passages for the model. The open page comes before all results but a certain one.
@@ -268,6 +277,22 @@ fn assignments_to_search(asked: &QuestionContext) -> Assignments {
 mod tests {
     use super::*;
     use crate::fixture::passage;
+
+    /// The search may find other passages by then, or the student may have opened a page.
+    #[test]
+    fn reworded_answer_keeps_its_sources() {
+        let cited = ["a", "b", "c"].map(|hash| Passage { hash: hash.into(), ..passage(1, "It repeats.") });
+        let citations = ["c", "a", "withdrawn"].map(|hash| v1::Citation { hash: hash.into(), ..Default::default() });
+        let last = v1::TutorAnswer { model: "m".into(), citations: citations.into(), ..Default::default() };
+        let mut asked = QuestionContext { earlier_facts: vec![last], ..QuestionContext::default() };
+
+        asked.text = "Simpler, please.".into();
+        assert_eq!(kept_sources(&asked, &cited), Some(vec![cited[2].clone(), cited[0].clone()]));
+        for text in ["next hint", "what is a tuple?", "Go deeper.\n\nWhat is 2 + 2?"] {
+            asked.text = text.into();
+            assert_eq!(kept_sources(&asked, &cited), None, "{text}");
+        }
+    }
 
     #[test]
     fn summary_starts_at_the_title() {

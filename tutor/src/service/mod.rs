@@ -11,7 +11,7 @@
 //!                                                                        ├──► translation: other languages into English
 //!                                                                        ├──► open_work: the assignment that sets the limit
 //!                                                                        ├──► grounding: passages
-//!                                                                        ├──► fallback: the answer without a model
+//!                                                                        ├──► model_gate, fallback: the answer without a model
 //!                                                                        ├──► conversation, answer: prompt, queue, model, release
 //!                                                                        └──► AnswerAsTutor (with the tutor's token)
 //! ```
@@ -36,6 +36,7 @@ mod grounding;
 mod guarded;
 mod listen;
 mod metrics;
+mod model_gate;
 pub mod model_status;
 mod passage_finder;
 mod preview;

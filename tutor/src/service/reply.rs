@@ -12,6 +12,7 @@ use super::conversation::Conversation;
 use super::fallback::Fallback;
 use super::grounding::Grounding;
 use super::metrics;
+use super::model_gate::instead_of_model;
 use super::question::{EventSender, Shared, describe_end};
 use crate::answer::instructions;
 use crate::answer::leaks::{Guard, OpenTasks, Subject};
@@ -53,7 +54,7 @@ impl Replier<'_> {
     /// Returns the reply, or `None` if the student has left.
     pub async fn reply(&self, place: &mut Place) -> Option<Reply> {
         self.send_excerpts();
-        let (text, mut answer) = match (self.fallback().instead_of_model(self.level), place) {
+        let (text, mut answer) = match (instead_of_model(&self.fallback(), self.level), place) {
             (Some(reply), _) if self.shared.tutor.has_model() => reply,
             (Some(_), _) => self.without_model(None),
             (None, Ok(ticket)) => match self.with_model(ticket).await {

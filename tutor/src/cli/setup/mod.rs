@@ -6,7 +6,7 @@ mod size;
 #[cfg(test)]
 mod tests;
 
-use std::io::{self, Write as _};
+use std::io::{self, IsTerminal as _, Write as _};
 use std::path::PathBuf;
 use std::process::ExitCode;
 
@@ -51,6 +51,8 @@ enum SetupError {
         machine::INSTALL_COMMAND
     )]
     NotInstalled,
+    #[error("nothing was downloaded, because there is no terminal to ask in. To download {0}, add --yes")]
+    NoTerminal(String),
     #[error("update Ollama, and run this again")]
     Outdated,
     #[error("Ollama did not start. Run `ollama serve` to see why")]
@@ -98,13 +100,15 @@ async fn set_up(args: &SetupArgs) -> Result<(), SetupError> {
         }
 
         let machine = Machine::of_ollama(&settings);
-        let agrees = |offer: &str| Ok(args.yes || input::confirm_with(offer, "Download?")?);
+        let agrees = |models: &str| Ok(args.yes || ask_to_download(models)?);
         let installed = install(&settings, &client, machine, agrees).await;
         let has_model = usable_model(&settings, &catalogue).await?.is_some();
         match installed {
             Ok(true) => {}
             Ok(false) => output::note("Nothing was downloaded."),
-            Err(error) if has_model => output::note(&format!("Going on with the installed model: {error}")),
+            Err(error) if has_model => {
+                output::note(&format!("lectern-tutor: {error}\nThe installed model is used instead."))
+            }
             Err(error) => return Err(error),
         }
         if !has_model {
@@ -151,7 +155,14 @@ async fn set_up(args: &SetupArgs) -> Result<(), SetupError> {
     Ok(())
 }
 
-/// Downloads the models that Ollama lacks. Returns false if the user declines the offer that `agrees` receives.
+fn ask_to_download(models: &str) -> Result<bool, SetupError> {
+    if !io::stdin().is_terminal() {
+        return Err(SetupError::NoTerminal(models.into()));
+    }
+    Ok(input::confirm_with(&format!("Ollama will download {models}."), "Download?")?)
+}
+
+/// Downloads the models that Ollama lacks. Returns false if the user declines. `agrees` receives their names and sizes.
 async fn install(
     settings: &OllamaConfig,
     client: &Client,
@@ -170,7 +181,7 @@ async fn install(
         None => format!("{name} (its size is checked when the download starts)"),
     };
     let names: Vec<String> = missing.iter().copied().map(describe).collect();
-    if !agrees(&format!("Ollama will download {}.", names.join(" and ")))? {
+    if !agrees(&names.join(" and "))? {
         return Ok(false);
     }
 

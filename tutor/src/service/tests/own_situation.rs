@@ -17,6 +17,7 @@ use crate::rules::open_work::OpenWork;
 use crate::rules::own_work;
 use crate::service::fallback::Fallback;
 use crate::service::grounding::Grounding;
+use crate::service::model_gate::instead_of_model;
 use crate::service::question::ready_answer;
 use crate::task::Vocabulary;
 
@@ -64,7 +65,7 @@ fn answer(asked: &QuestionContext) -> String {
 /// Returns the answer that keeps the model from speaking.
 fn alone(asked: &QuestionContext, level: Level) -> Option<String> {
     let fallback = Fallback { asked, grounding: &Grounding::default(), adaptation: &Adaptation::choose(asked, None) };
-    Some(fallback.instead_of_model(level)?.0)
+    Some(instead_of_model(&fallback, level)?.0)
 }
 
 fn record(asked: &QuestionContext) -> String {
@@ -178,15 +179,43 @@ fn in_chat_of_open_work(text: &str) -> QuestionContext {
 
 #[test]
 fn diagnosis_of_open_work_comes_alone() {
-    for question in ["why do my tests fail?", "my remainder comes out wrong", "give me the code for stamps.c"] {
+    for question in [
+        "why do my tests fail?",
+        "my remainder comes out wrong",
+        "give me the code for stamps.c",
+        "what do I change?",
+        "what is a pointer?",
+        "next hint",
+    ] {
         let asked = in_chat_of_open_work(question);
         assert!(alone(&asked, Level::Hint).is_some_and(|it| it.contains("large postage")), "{question}");
         assert_eq!(alone(&asked, Level::FullExplanation), None, "{question}");
     }
-    for question in ["next hint", "what is a pointer?", "may I use arrays?"] {
-        assert_eq!(alone(&in_chat_of_open_work(question), Level::Hint), None, "{question}");
-    }
+    assert!(alone(&in_chat_of_open_work("may I use arrays?"), Level::Hint).unwrap().contains("Use no arrays."));
     assert!(alone(&student("what am I bad at?"), Level::FullExplanation).is_some());
+}
+
+#[test]
+fn model_speaks_on_request_after_the_diagnosis() {
+    for first in ["why do my tests fail?", "give me the code for stamps.c"] {
+        let diagnosis = alone(&in_chat_of_open_work(first), Level::Hint).unwrap();
+        for request in ["next hint", "Simpler, please.", "Go deeper."] {
+            let asked = QuestionContext {
+                history: vec![Turn::Student(first.into()), Turn::Tutor(diagnosis.clone())],
+                earlier_answers: vec![diagnosis.clone()],
+                ..in_chat_of_open_work(request)
+            };
+            assert_eq!(alone(&asked, Level::Hint), None, "{first} {request}");
+        }
+    }
+}
+
+#[test]
+fn model_answers_on_open_work_without_failed_tests() {
+    for question in ["next hint", "what is a pointer?", "what do I change?"] {
+        let asked = QuestionContext { own_work: Vec::new(), ..in_chat_of_open_work(question) };
+        assert_eq!(alone(&asked, Level::Hint), None, "{question}");
+    }
 }
 
 #[test]
