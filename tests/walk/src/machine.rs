@@ -71,7 +71,7 @@ impl Machine {
             token_is_explicit: false,
         };
         let options = ClientOptions {
-            channel: Some(self.channel.clone()),
+            channel: Some(self.channel.clone().into()),
             call_deadline: CALL_DEADLINE,
             transfer_timeout: CALL_DEADLINE,
             ..identity.options()
