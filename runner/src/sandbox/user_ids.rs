@@ -7,23 +7,26 @@ use std::ops::Range;
 pub const COUNT: u32 = 65_536;
 /// The first ID. The range is above those that `useradd` and systemd hand out: <https://systemd.io/UIDS-GIDS/>.
 const BASE: u32 = 0x7800_0000;
-/// The first ID in releases before 0.4. `useradd` gives the same range to the first account, for its containers.
+/// The first ID of some existing state folders. `useradd` gives the same range to the first account, for its containers.
 const SHARED_BASE: u32 = 100_000;
 
 /// Returns the first ID for a state folder that belongs to `owner`. A folder keeps its range, because its images and
 /// environments have those owners.
 pub fn base(owner: u32) -> u32 {
     let map = fs::read_to_string("/proc/self/uid_map").unwrap_or_default();
-    if owner != SHARED_BASE && has_range(&map) { BASE } else { SHARED_BASE }
+    if owner == SHARED_BASE { SHARED_BASE } else { highest_base(&map).unwrap_or(SHARED_BASE) }
 }
 
-/// Returns true if a `uid_map` has the IDs from [`BASE`]. That of a container may lack them.
-fn has_range(map: &str) -> bool {
-    let mut ranges = map.lines().filter_map(|line| {
+/// Returns the start of the highest range up to [`BASE`] that a `uid_map` has. That of a container may end below it, and
+/// `useradd` hands out IDs from the bottom.
+fn highest_base(map: &str) -> Option<u32> {
+    let bases = map.lines().filter_map(|line| {
         let mut fields = line.split_whitespace();
-        range(fields.next()?, fields.nth(1)?)
+        let ids = range(fields.next()?, fields.nth(1)?)?;
+        let base = ids.end.checked_sub(COUNT.into())?.min(BASE.into());
+        u32::try_from(base).ok().filter(|first| base >= ids.start && *first >= SHARED_BASE)
     });
-    ranges.any(|ids| ids.contains(&BASE.into()) && ids.end >= u64::from(BASE + COUNT))
+    bases.max()
 }
 
 fn range(first: &str, count: &str) -> Option<Range<u64>> {
@@ -52,8 +55,20 @@ mod tests {
     }
 
     #[test]
-    fn old_folders_and_containers_keep_old_range() {
+    fn folder_keeps_its_range() {
         assert_eq!(base(SHARED_BASE), SHARED_BASE);
-        assert!(has_range("  0  0 4294967295\n") && !has_range("0 1000000 1000000000\n"));
+    }
+
+    /// With the first account's IDs, that user could read and change the tests.
+    #[test]
+    fn container_uses_its_highest_ids() {
+        for (map, expected) in [
+            ("  0  0 4294967295\n", Some(BASE)),
+            ("0 1000000 1000000000\n", Some(999_934_464)),
+            ("0 1000 1\n1 100000 300000\n400000 0 10\n", Some(234_465)),
+            ("0 100000 65536\n", None),
+        ] {
+            assert_eq!(highest_base(map), expected, "{map}");
+        }
     }
 }
