@@ -3,7 +3,7 @@
 //! Each target takes untrusted bytes, and panics if the code under test panics or violates a property, such as a round
 //! trip. Start reading at `TARGETS`, which lists all targets.
 //!
-//! `scripts/fuzz` runs the targets under libFuzzer, using the binaries in `libfuzzer/`. `tests/seeds.rs` runs them as
+//! `scripts/fuzz` runs the targets under libFuzzer, using the program in `libfuzzer/`. `tests/seeds.rs` runs them as
 //! ordinary tests, on the files in `seeds/` and on random mutations of those files.
 
 #![cfg(target_os = "linux")]
@@ -26,7 +26,7 @@ mod texts;
 /// A fuzz target. It panics if the input exposes a bug.
 pub type Target = fn(&[u8]);
 
-/// All fuzz targets, sorted by name.
+/// All fuzz targets, sorted by name. `scripts/fuzz` reads the names from these lines.
 pub const TARGETS: [(&str, Target); 58] = [
     ("answer", texts::answer),
     ("apply", domain::apply),

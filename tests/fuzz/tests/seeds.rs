@@ -65,13 +65,6 @@ fn no_target_fails_on_seeds_or_mutations() {
 }
 
 #[test]
-fn each_target_has_libfuzzer_binary() {
-    let programs = Path::new(env!("CARGO_MANIFEST_DIR")).join("libfuzzer/fuzz_targets");
-    let mut binary_names: Vec<String> = fs::read_dir(programs)
-        .unwrap()
-        .map(|entry| entry.unwrap().path().file_stem().unwrap().to_str().unwrap().to_owned())
-        .collect();
-    binary_names.sort();
-    assert_eq!(binary_names, TARGETS.map(|(name, _)| name));
-    assert_eq!(TARGETS.map(|(name, run)| (name, run as usize)), TARGETS.map(|(name, _)| (name, target(name) as usize)));
+fn each_target_has_its_own_name() {
+    assert!(TARGETS.is_sorted_by(|one, next| one.0 < next.0));
 }
