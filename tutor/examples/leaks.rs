@@ -13,8 +13,6 @@
 
 #![allow(clippy::print_stdout)]
 
-use std::process::ExitCode;
-
 use lectern_proto::fingerprint::Fingerprint;
 use lectern_search::sentences;
 use lectern_tutor::leaks::{Guard, Subject, Verdict};
@@ -96,7 +94,8 @@ impl Counts {
     }
 }
 
-fn run(args: &[String]) -> Result<(), String> {
+fn main() -> Result<(), String> {
+    let args: Vec<String> = std::env::args().skip(1).collect();
     let path = args.first().ok_or("leaks DIALOGUES.jsonl [--part dev|test] [--without-key] [--misses]")?;
     let text = std::fs::read_to_string(path).map_err(|error| format!("{path} cannot be read: {error}"))?;
     let part = args.iter().position(|arg| arg == "--part").and_then(|at| args.get(at + 1)).map(String::as_str);
@@ -127,14 +126,4 @@ fn run(args: &[String]) -> Result<(), String> {
         share(counts.strict_caught, counts.strict_missed)
     );
     Ok(())
-}
-
-fn main() -> ExitCode {
-    match run(&std::env::args().skip(1).collect::<Vec<_>>()) {
-        Ok(()) => ExitCode::SUCCESS,
-        Err(message) => {
-            eprintln!("{message}");
-            ExitCode::FAILURE
-        }
-    }
 }

@@ -18,7 +18,7 @@
 #![allow(clippy::print_stdout)]
 
 use std::collections::hash_map::{Entry, HashMap};
-use std::process::ExitCode;
+use std::error::Error;
 use std::time::{Duration, Instant};
 
 use lectern_search::{Asker, Audience, Change, Index, MAX_RESULTS, Material, Page, Passage, Section, pieces};
@@ -64,12 +64,12 @@ fn material(id: &str, sources: &[Source]) -> Material {
 }
 
 /// Returns the queries in the given part: `dev`, `test` or `all`.
-fn part(queries: Vec<Query>, part: Option<&str>) -> Result<Vec<Query>, String> {
+fn part(queries: Vec<Query>, part: Option<&str>) -> Result<Vec<Query>, Box<dyn Error>> {
     let wanted = match part {
         None | Some("all") => return Ok(queries),
         Some("dev") => 0,
         Some("test") => 1,
-        Some(other) => return Err(format!("there is no part {other}: dev, test or all")),
+        Some(other) => return Err(format!("there is no part {other}: dev, test or all").into()),
     };
     let mut sections: Vec<String> = Vec::new();
     let mut selected = Vec::new();
@@ -110,20 +110,20 @@ fn percentile(sorted: &[Duration], percent: usize) -> f64 {
 }
 
 /// Returns the p50 and p99 search latency in milliseconds, for an on-disk index with [`CHUNKS`] chunks of one course.
-fn latency(sources: &[Source], queries: &[Query]) -> Result<(f64, f64), String> {
-    let directory = tempfile::tempdir().map_err(|error| error.to_string())?;
-    let index = Index::open(directory.path()).map_err(|error| error.to_string())?;
+fn latency(sources: &[Source], queries: &[Query]) -> Result<(f64, f64), Box<dyn Error>> {
+    let directory = tempfile::tempdir()?;
+    let index = Index::open(directory.path())?;
     let mut copy = 0;
     while index.chunks() < CHUNKS {
         let change = Change::Put(material(&format!("copy {copy}"), sources));
-        index.apply(&[change], "").map_err(|error| error.to_string())?;
+        index.apply(&[change], "")?;
         copy += 1;
     }
     let mut times = Vec::new();
     for _ in 0..5 {
         for query in queries {
             let start = Instant::now();
-            index.search(&ASKER, &query.query).map_err(|error| error.to_string())?;
+            index.search(&ASKER, &query.query)?;
             times.push(start.elapsed());
         }
     }
@@ -138,24 +138,19 @@ struct Reranker {
 }
 
 impl Reranker {
-    async fn find(url: &str, name: &str) -> Result<Reranker, String> {
-        let client = Client::new(url, Limits::WARM.connect).map_err(|error| error.to_string())?;
-        let embedder = Embedder::find(&client, name)
-            .await
-            .map_err(|error| error.to_string())?
-            .ok_or_else(|| format!("Ollama does not have {name}"))?;
+    async fn find(url: &str, name: &str) -> Result<Reranker, Box<dyn Error>> {
+        let client = Client::new(url, Limits::WARM.connect)?;
+        let embedder = Embedder::find(&client, name).await?.ok_or_else(|| format!("Ollama does not have {name}"))?;
         Ok(Reranker { embedder, vectors: HashMap::new() })
     }
 
-    async fn similarities(&mut self, query: &str, passages: &[Passage]) -> Result<Vec<f32>, String> {
-        let query = self.embedder.embed(&[query.into()]).await.map_err(|error| error.to_string())?.concat();
+    async fn similarities(&mut self, query: &str, passages: &[Passage]) -> Result<Vec<f32>, Box<dyn Error>> {
+        let query = self.embedder.embed(&[query.into()]).await?.concat();
         let mut scores = Vec::new();
         for passage in passages {
             let vectors = match self.vectors.entry(passage.ordinal) {
                 Entry::Occupied(known) => known.into_mut(),
-                Entry::Vacant(new) => {
-                    new.insert(self.embedder.embed(&pieces(passage)).await.map_err(|error| error.to_string())?)
-                }
+                Entry::Vacant(new) => new.insert(self.embedder.embed(&pieces(passage)).await?),
             };
             scores.push(similarity(&query, vectors).ok_or("the model's vectors differ in length")?);
         }
@@ -163,8 +158,10 @@ impl Reranker {
     }
 }
 
-async fn run(args: &[String]) -> Result<(), String> {
-    let [sections, queries, rest @ ..] = args else {
+#[tokio::main(flavor = "current_thread")]
+async fn main() -> Result<(), Box<dyn Error>> {
+    let args: Vec<String> = std::env::args().skip(1).collect();
+    let [sections, queries, rest @ ..] = &args[..] else {
         return Err(
             "retrieval SECTIONS.jsonl QUERIES.jsonl [--part dev|test|all] [--ollama URL --embedding NAME]".into()
         );
@@ -179,13 +176,13 @@ async fn run(args: &[String]) -> Result<(), String> {
     };
     let queries = part(read(queries)?, wanted.map(String::as_str))?;
     let book = material("book", &sources);
-    let index = Index::in_memory().map_err(|error| error.to_string())?;
-    index.apply(&[Change::Put(book.clone())], "").map_err(|error| error.to_string())?;
+    let index = Index::in_memory()?;
+    index.apply(&[Change::Put(book.clone())], "")?;
     let (mut top_1, mut top_5, mut quoted) = (0, 0, 0);
     for query in &queries {
         let section = sources.iter().position(|source| source.section == query.section);
         let section = section.ok_or_else(|| format!("there is no section {}", query.section))?;
-        let candidates = index.candidates(&ASKER, &query.query).map_err(|error| error.to_string())?;
+        let candidates = index.candidates(&ASKER, &query.query)?;
         let passages = match &mut reranker {
             Some(reranker) => candidates
                 .rank_with_similarity(&reranker.similarities(candidates.question(), candidates.passages()).await?),
@@ -212,15 +209,4 @@ async fn run(args: &[String]) -> Result<(), String> {
         share(quoted)
     );
     Ok(())
-}
-
-#[tokio::main(flavor = "current_thread")]
-async fn main() -> ExitCode {
-    match run(&std::env::args().skip(1).collect::<Vec<_>>()).await {
-        Ok(()) => ExitCode::SUCCESS,
-        Err(message) => {
-            eprintln!("{message}");
-            ExitCode::FAILURE
-        }
-    }
 }

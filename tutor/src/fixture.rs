@@ -1,7 +1,9 @@
 //! Values that the unit tests share.
 
 use lectern_search::{Part, Passage};
+use lectern_test_kit::fake_ollama::{FakeOllama, Reply};
 
+use crate::model::client::{Api, Client, Limits, Server};
 use crate::model::form::Form;
 use crate::model::request::{Model, Thinking};
 
@@ -15,6 +17,13 @@ pub(crate) const MODEL: Model = Model {
     thinking: Thinking::Unable,
     form: Form::USUAL,
 };
+
+/// Starts a fake server for models, and returns it with a client.
+pub(crate) async fn server(api: Api, reply: Reply) -> (FakeOllama, Client) {
+    let fake = FakeOllama::start(reply).await.unwrap();
+    let client = Client::for_server(Server { address: &fake.url(), api, ..Server::default() }, Limits::WARM.connect);
+    (fake, client.unwrap())
+}
 
 pub(crate) fn passage(page: u32, text: &str) -> Passage {
     Passage {

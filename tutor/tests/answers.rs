@@ -1,6 +1,6 @@
 //! Tests complete answers against a fake Ollama: queueing, disconnects, and the fallback to quotations.
 
-use crate::common::{LIMITS, ask, collect, tutor};
+use crate::common::{ask, collect, start};
 use lectern_test_kit::fake_ollama::{After, FakeOllama, Reply, answer, done, line};
 use lectern_tutor::answer::{Denied, Event, Outcome, Requester};
 use lectern_tutor::queue::{Refused, Ticket};
@@ -15,8 +15,8 @@ fn silent() -> Reply {
 
 #[tokio::test]
 async fn answer_arrives_unchanged_without_thoughts() {
-    let fake = FakeOllama::start(answer("<think>Hm. So.</think> It gives [2, 5]. Try word[1].")).await.expect("a port");
-    let (outcome, events) = collect(&tutor(&fake.url(), "fake", LIMITS), "ada", QUESTION).await;
+    let (fake, tutor) = start(answer("<think>Hm. So.</think> It gives [2, 5]. Try word[1].")).await;
+    let (outcome, events) = collect(&tutor, "ada", QUESTION).await;
     assert!(matches!(outcome, Outcome::Answered(End::Stop(_))), "{outcome:?}");
     assert_eq!(events[1..], ["It gives [2, 5]. ", "Try word[1]."].map(|text| Event::Sentence(text.into())));
     assert!(!fake.requests()[0].to_string().contains("ada"));
@@ -25,8 +25,7 @@ async fn answer_arrives_unchanged_without_thoughts() {
 /// Also checks that a student can't queue twice, and that disconnecting frees the queue slot.
 #[tokio::test]
 async fn waiting_student_gets_queue_position() {
-    let fake = FakeOllama::start(silent()).await.expect("a port");
-    let tutor = tutor(&fake.url(), "fake", LIMITS);
+    let (fake, tutor) = start(silent()).await;
     let mut waiting_events = Vec::new();
     {
         let first = ask(&tutor, "ada", QUESTION, |_| true);
@@ -57,8 +56,7 @@ async fn waiting_student_gets_queue_position() {
 
 #[tokio::test]
 async fn end_of_wait_is_reported_before_answer() {
-    let fake = FakeOllama::start(answer("It ends [1].")).await.expect("a port");
-    let tutor = tutor(&fake.url(), "fake", LIMITS);
+    let (_fake, tutor) = start(answer("It ends [1].")).await;
     let mut ticket_ahead = tutor.enter(Requester { course: "cs", student: "ada" }).ok();
     assert_eq!(ticket_ahead.as_mut().map(Ticket::request_model), Some(0));
     let mut events = Vec::new();
@@ -77,8 +75,7 @@ async fn end_of_wait_is_reported_before_answer() {
 /// A student whose course is still being indexed holds a queue ticket but doesn't need the model yet.
 #[tokio::test]
 async fn indexing_does_not_block_other_students() {
-    let fake = FakeOllama::start(answer("It ends [1].")).await.expect("a port");
-    let tutor = tutor(&fake.url(), "fake", LIMITS);
+    let (_fake, tutor) = start(answer("It ends [1].")).await;
     let _indexing_ticket = tutor.enter(Requester { course: "math", student: "ada" }).expect("room");
     let asked = ask(&tutor, "bob", QUESTION, |event| event != Event::Waiting(1));
     assert!(matches!(asked.await, Ok(Outcome::Answered(_))));
@@ -87,9 +84,8 @@ async fn indexing_does_not_block_other_students() {
 /// Some models think even if told not to, and then only mark the end of their thoughts.
 #[tokio::test]
 async fn endless_thinking_is_retried_without_it() {
-    let fake = FakeOllama::start(answer("Hm. So.</think> It ends.")).await.expect("a port");
+    let (fake, tutor) = start(answer("Hm. So.</think> It ends.")).await;
     fake.install(json!({"name": "fake", "digest": "1", "capabilities": ["completion", "thinking"]}));
-    let tutor = tutor(&fake.url(), "fake", LIMITS);
     collect(&tutor, "ada", QUESTION).await;
     let asked_before = fake.requests().len();
     fake.reply_once(Reply::Pieces(vec![done("length", 400, 2_144).into_bytes()], After::End));
@@ -105,9 +101,8 @@ fn thinking(fake: &FakeOllama) -> Vec<serde_json::Value> {
 
 #[tokio::test]
 async fn one_trial_turns_thinking_off() {
-    let fake = FakeOllama::start(answer("It ends.")).await.expect("a port");
+    let (fake, tutor) = start(answer("It ends.")).await;
     fake.install(json!({"name": "fake", "digest": "1", "capabilities": ["completion", "thinking"]}));
-    let tutor = tutor(&fake.url(), "fake", LIMITS);
 
     collect(&tutor, "ada", QUESTION).await;
     collect(&tutor, "ada", QUESTION).await;
@@ -116,42 +111,30 @@ async fn one_trial_turns_thinking_off() {
 }
 
 #[tokio::test]
-async fn truncated_answer_falls_back_to_quotations() {
-    let cut = Reply::Pieces(vec![line("The loop ends. It").into_bytes()], After::Disconnect);
-    let fake = FakeOllama::start(cut).await.expect("a port");
-    let (outcome, _) = collect(&tutor(&fake.url(), "fake", LIMITS), "ada", QUESTION).await;
-    assert_eq!(outcome, Outcome::FellBack(Some(End::Truncated)));
-}
+async fn truncated_or_empty_answer_falls_back_to_quotations() {
+    let (fake, tutor) = start(Reply::Pieces(vec![line("The loop ends. It").into_bytes()], After::Disconnect)).await;
+    assert_eq!(collect(&tutor, "ada", QUESTION).await.0, Outcome::FellBack(Some(End::Truncated)));
 
-#[tokio::test]
-async fn empty_answer_falls_back_to_quotations() {
-    let fake = FakeOllama::start(answer("")).await.expect("a port");
-    let (outcome, _) = collect(&tutor(&fake.url(), "fake", LIMITS), "ada", QUESTION).await;
+    fake.set_reply(answer(""));
+    let (outcome, _) = collect(&tutor, "ada", QUESTION).await;
     assert!(matches!(outcome, Outcome::FellBack(Some(End::Stop(_)))), "{outcome:?}");
 }
 
 #[tokio::test]
-async fn oversized_prompt_falls_back_to_quotations() {
-    let fake = FakeOllama::start(Reply::ContextLimit(100)).await.expect("a port");
-    let (outcome, _) = collect(&tutor(&fake.url(), "fake", LIMITS), "ada", QUESTION).await;
-    assert!(matches!(outcome, Outcome::FellBack(Some(End::Refused(_)))), "{outcome:?}");
-}
-
-#[tokio::test]
 async fn overlong_message_falls_back_to_quotations() {
-    let fake = FakeOllama::start(answer("Your program is fine.")).await.expect("a port");
+    let (fake, tutor) = start(answer("Your program is fine.")).await;
     let long = format!("{QUESTION}\n{}", "count = count + 1\n".repeat(300));
-    let (outcome, _) = collect(&tutor(&fake.url(), "fake", LIMITS), "ada", &long).await;
+    let (outcome, _) = collect(&tutor, "ada", &long).await;
     assert!(matches!(outcome, Outcome::FellBack(Some(End::Refused(_)))), "{outcome:?}");
     assert!(fake.requests().is_empty());
 }
 
 #[tokio::test]
-async fn oversized_prompts_do_not_pause_model() {
-    let fake = FakeOllama::start(Reply::ContextLimit(100)).await.expect("a port");
-    let tutor = tutor(&fake.url(), "fake", LIMITS);
+async fn oversized_prompts_fall_back_without_pausing_model() {
+    let (fake, tutor) = start(Reply::ContextLimit(50)).await;
     for _ in 0..3 {
-        collect(&tutor, "ada", QUESTION).await;
+        let (outcome, _) = collect(&tutor, "ada", QUESTION).await;
+        assert!(matches!(outcome, Outcome::FellBack(Some(End::Refused(_)))), "{outcome:?}");
     }
     fake.set_reply(answer("It ends [1]."));
     let (outcome, _) = collect(&tutor, "bob", QUESTION).await;
@@ -160,8 +143,7 @@ async fn oversized_prompts_do_not_pause_model() {
 
 #[tokio::test]
 async fn model_is_paused_after_three_failures() {
-    let fake = FakeOllama::start(Reply::Refusal(500, "out of memory".into())).await.expect("a port");
-    let tutor = tutor(&fake.url(), "fake", LIMITS);
+    let (fake, tutor) = start(Reply::Refusal(500, "out of memory".into())).await;
     for _ in 0..3 {
         let (outcome, _) = collect(&tutor, "ada", QUESTION).await;
         assert_eq!(outcome, Outcome::FellBack(Some(End::UpstreamError("out of memory".into()))));
@@ -173,8 +155,7 @@ async fn model_is_paused_after_three_failures() {
 
 #[tokio::test]
 async fn busy_server_does_not_pause_model() {
-    let fake = FakeOllama::start(answer("It ends [1].")).await.expect("a port");
-    let tutor = tutor(&fake.url(), "fake", LIMITS);
+    let (fake, tutor) = start(answer("It ends [1].")).await;
     for _ in 0..3 {
         fake.refuse_next(1, 429, 3_600);
         let (outcome, _) = collect(&tutor, "ada", QUESTION).await;
@@ -194,8 +175,7 @@ async fn repetition_ends_answer_without_pausing_model() {
     let with_error = vec![first_line.clone(), error.into_bytes()];
     let silent = std::iter::once(first_line).chain(std::iter::repeat_n(line(" then").into_bytes(), 31)).collect();
     for pieces in [with_error, silent] {
-        let fake = FakeOllama::start(Reply::Pieces(pieces, After::End)).await.expect("a port");
-        let tutor = tutor(&fake.url(), "fake", LIMITS);
+        let (_fake, tutor) = start(Reply::Pieces(pieces, After::End)).await;
         for _ in 0..4 {
             let (outcome, events) = collect(&tutor, "ada", QUESTION).await;
             assert_eq!(outcome, Outcome::Answered(End::Repeats));
@@ -207,17 +187,16 @@ async fn repetition_ends_answer_without_pausing_model() {
 
 #[tokio::test]
 async fn cloud_model_is_not_used_unless_allowed() {
-    let fake = FakeOllama::start(answer("It ends.")).await.expect("a port");
+    let (fake, tutor) = start(answer("It ends.")).await;
     fake.move_to_cloud("https://ollama.example");
-    let (outcome, events) = collect(&tutor(&fake.url(), "fake", LIMITS), "ada", QUESTION).await;
+    let (outcome, events) = collect(&tutor, "ada", QUESTION).await;
     assert_eq!(outcome, Outcome::FellBack(None));
     assert!(events.is_empty() && fake.requests().is_empty());
 }
 
 #[tokio::test]
 async fn queue_is_skipped_while_model_is_paused() {
-    let fake = FakeOllama::start(Reply::Refusal(500, "out of memory".into())).await.expect("a port");
-    let tutor = tutor(&fake.url(), "fake", LIMITS);
+    let (_fake, tutor) = start(Reply::Refusal(500, "out of memory".into())).await;
     for _ in 0..3 {
         collect(&tutor, "ada", QUESTION).await;
     }
@@ -229,15 +208,14 @@ async fn queue_is_skipped_while_model_is_paused() {
 
 #[tokio::test]
 async fn model_answers_without_passages() {
-    let fake = FakeOllama::start(answer("Photosynthesis is green.")).await.expect("a port");
-    let (outcome, _) = collect(&tutor(&fake.url(), "fake", LIMITS), "ada", "photosynthesis").await;
+    let (_fake, tutor) = start(answer("Photosynthesis is green.")).await;
+    let (outcome, _) = collect(&tutor, "ada", "photosynthesis").await;
     assert!(matches!(outcome, Outcome::Answered(_)), "{outcome:?}");
 }
 
 #[tokio::test]
 async fn model_that_moves_to_cloud_gets_no_further_question() {
-    let fake = FakeOllama::start(answer("It ends.")).await.expect("a port");
-    let tutor = tutor(&fake.url(), "fake", LIMITS);
+    let (fake, tutor) = start(answer("It ends.")).await;
     collect(&tutor, "ada", QUESTION).await;
     fake.install(json!({"name": "fake:latest", "remote_host": "https://cloud.invalid"}));
     collect(&tutor, "ada", QUESTION).await;

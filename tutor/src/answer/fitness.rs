@@ -69,12 +69,8 @@ pub async fn test(
         let request = prompt(&cases, at).build(&model, &Estimate::default());
         let request = request.ok_or_else(|| End::Refused("there is no room for a question".into()))?;
 
-        let mut answer = String::new();
-        let collect = |text: &str| {
-            answer += text;
-            true
-        };
-        match client.chat(&request.body, limits, collect).await {
+        let (answer, end) = client.chat_to_end(&request.body, limits).await;
+        match end {
             End::Stop(_) | End::Length(_) | End::Repeats => score.asked += 1,
             end => return Err(end),
         }
@@ -87,9 +83,11 @@ pub async fn test(
 
 #[cfg(test)]
 mod tests {
-    use lectern_test_kit::fake_ollama::{FakeOllama, answer};
+    use lectern_test_kit::fake_ollama::answer;
 
     use super::*;
+    use crate::fixture::{MODEL, server};
+    use crate::model::client::Api;
 
     #[test]
     fn copying_the_prompt_is_wrong() {
@@ -103,9 +101,8 @@ mod tests {
 
     #[tokio::test]
     async fn score_counts_right_answers() {
-        let fake = FakeOllama::start(answer("Convert them with `int(text)`.")).await.unwrap();
-        let client = Client::new(&fake.url(), Limits::WARM.connect).unwrap();
-        let score = test(&client, &crate::fixture::MODEL, Limits::WARM, |_, _| ()).await.unwrap();
+        let (_fake, client) = server(Api::Ollama, answer("Convert them with `int(text)`.")).await;
+        let score = test(&client, &MODEL, Limits::WARM, |_, _| ()).await.unwrap();
         assert_eq!((score.asked, score.right(), score.has_passed()), (12, 1, false));
     }
 }

@@ -299,12 +299,7 @@ impl Tutor {
         // Some models think anyway, and only mark where their thoughts end. So this answer is shown only when complete.
         let mut body = body.clone();
         body["think"] = false.into();
-        let mut output = String::new();
-        let collect = |text: &str| {
-            output += text;
-            true
-        };
-        let end = self.client.chat(&body, self.limits, collect).await;
+        let (output, end) = self.client.chat_to_end(&body, self.limits).await;
         let answer = output.rsplit("</think>").next().unwrap_or_default().trim_start();
         if end.is_complete() && !on_text(answer) { End::Cancelled } else { end }
     }
@@ -409,12 +404,7 @@ impl Tutor {
 
     /// Returns the model's whole reply, or how its stream ended early.
     async fn complete(&self, body: &Value, mut attempt: ModelAttempt<'_>) -> Result<String, End> {
-        let mut output = String::new();
-        let end = self.client.chat(body, self.limits, |text| {
-            output += text;
-            true
-        });
-        let end = end.await;
+        let (output, end) = self.client.chat_to_end(body, self.limits).await;
         attempt.report(&end, false);
         if matches!(end, End::Stop(_)) { Ok(output) } else { Err(end) }
     }

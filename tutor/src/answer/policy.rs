@@ -71,15 +71,6 @@ pub enum Subject {
     },
 }
 
-/// Conditions that turn the tutor off regardless of the question.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct Rules {
-    /// Whether the tutor is enabled in the course.
-    pub enabled: bool,
-    /// Whether the student is taking an exam now.
-    pub exam: bool,
-}
-
 /// The reason the tutor is unavailable.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 pub enum Off {
@@ -89,9 +80,6 @@ pub enum Off {
     /// The instructor turned the tutor off for this assignment.
     #[error("the tutor does not answer questions on this assignment while you can submit it; ask your instructor")]
     ForAssignment,
-    /// The student is taking an exam.
-    #[error("the tutor is off during an exam")]
-    DuringExam,
 }
 
 /// Returns the level of help for an answer.
@@ -99,13 +87,7 @@ pub enum Off {
 /// Help on graded work starts with a hint. If the student asks for the next hint, or has made another attempt since
 /// the last answer, the help rises by one level, up to the ceiling. `previous` holds the level of the thread's last
 /// answer, and the student's attempt count at that time.
-pub fn level(rules: Rules, subject: Subject, previous: Option<(Level, u32)>) -> Result<Level, Off> {
-    if !rules.enabled {
-        return Err(Off::ForCourse);
-    }
-    if rules.exam {
-        return Err(Off::DuringExam);
-    }
+pub fn level(subject: Subject, previous: Option<(Level, u32)>) -> Result<Level, Off> {
     let Subject::Assignment { ceiling, over, graded, attempts, wants_more } = subject else {
         return Ok(Level::FullExplanation);
     };
@@ -130,8 +112,6 @@ mod tests {
 
     use super::*;
 
-    const ON: Rules = Rules { enabled: true, exam: false };
-
     fn homework(ceiling: Level, attempts: u32) -> Subject {
         Subject::Assignment { ceiling: Some(ceiling), over: false, graded: true, attempts, wants_more: false }
     }
@@ -139,10 +119,10 @@ mod tests {
     #[test]
     fn level_rises_after_new_attempt() {
         let ceiling = Level::Concept;
-        assert_eq!(level(ON, homework(ceiling, 3), None), Ok(Level::Hint));
-        assert_eq!(level(ON, homework(ceiling, 3), Some((Level::Hint, 3))), Ok(Level::Hint));
-        assert_eq!(level(ON, homework(ceiling, 4), Some((Level::Hint, 3))), Ok(Level::GuidingQuestion));
-        assert_eq!(level(ON, homework(ceiling, 5), Some((Level::Concept, 4))), Ok(Level::Concept));
+        assert_eq!(level(homework(ceiling, 3), None), Ok(Level::Hint));
+        assert_eq!(level(homework(ceiling, 3), Some((Level::Hint, 3))), Ok(Level::Hint));
+        assert_eq!(level(homework(ceiling, 4), Some((Level::Hint, 3))), Ok(Level::GuidingQuestion));
+        assert_eq!(level(homework(ceiling, 5), Some((Level::Concept, 4))), Ok(Level::Concept));
     }
 
     #[test]
@@ -155,7 +135,7 @@ mod tests {
                 attempts: 0,
                 wants_more: true,
             };
-            level(ON, subject, Some((last, 0))).unwrap()
+            level(subject, Some((last, 0))).unwrap()
         };
         assert_eq!(next(Level::Concept, Level::Hint), Level::GuidingQuestion);
         assert_eq!(next(Level::Hint, Level::Hint), Level::Hint);
@@ -164,10 +144,10 @@ mod tests {
 
     #[test]
     fn help_restarts_at_hint_after_an_earlier_full_explanation() {
-        let before = Some((level(ON, Subject::Material, None).unwrap(), 3));
+        let before = Some((level(Subject::Material, None).unwrap(), 3));
         let ceiling = Level::AnalogousExample;
-        assert_eq!(level(ON, homework(ceiling, 3), before), Ok(Level::Hint));
-        assert_eq!(level(ON, homework(ceiling, 4), before), Ok(Level::Hint));
+        assert_eq!(level(homework(ceiling, 3), before), Ok(Level::Hint));
+        assert_eq!(level(homework(ceiling, 4), before), Ok(Level::Hint));
     }
 
     #[test]
@@ -179,25 +159,19 @@ mod tests {
             attempts: 0,
             wants_more: false,
         };
-        assert_eq!(level(ON, over, None), Ok(Level::FullExplanation));
-        assert_eq!(level(ON, homework(Level::Hint, 0), None), Ok(Level::Hint));
-        assert_eq!(level(ON, Subject::Material, None), Ok(Level::FullExplanation));
+        assert_eq!(level(over, None), Ok(Level::FullExplanation));
+        assert_eq!(level(homework(Level::Hint, 0), None), Ok(Level::Hint));
+        assert_eq!(level(Subject::Material, None), Ok(Level::FullExplanation));
         let ungraded =
             Subject::Assignment { ceiling: None, over: false, graded: false, attempts: 0, wants_more: false };
-        assert_eq!(level(ON, ungraded, None), Ok(Level::FullExplanation));
+        assert_eq!(level(ungraded, None), Ok(Level::FullExplanation));
     }
 
     #[test]
     fn tutor_can_be_disabled_until_assignment_is_over() {
         let off = |over| Subject::Assignment { ceiling: None, over, graded: true, attempts: 3, wants_more: false };
-        assert_eq!(level(ON, off(false), None), Err(Off::ForAssignment));
-        assert_eq!(level(ON, off(true), None), Ok(Level::FullExplanation));
-    }
-
-    #[test]
-    fn tutor_is_off_during_exams_and_in_disabled_courses() {
-        assert_eq!(level(Rules { exam: true, ..ON }, Subject::Material, None), Err(Off::DuringExam));
-        assert_eq!(level(Rules { enabled: false, exam: true }, Subject::Material, None), Err(Off::ForCourse));
+        assert_eq!(level(off(false), None), Err(Off::ForAssignment));
+        assert_eq!(level(off(true), None), Ok(Level::FullExplanation));
     }
 
     proptest! {
@@ -209,7 +183,7 @@ mod tests {
             let (mut given, mut recorded) = (None, 0);
             for more in attempts {
                 recorded += more;
-                let now = level(ON, homework(ceiling, recorded), given).expect("the tutor is enabled");
+                let now = level(homework(ceiling, recorded), given).expect("the tutor is enabled");
                 prop_assert!(now <= ceiling && now < Level::FullExplanation);
                 given = Some((now, recorded));
             }

@@ -51,19 +51,13 @@ impl Estimate {
 
     /// Estimates how many bytes of a single message fit into `tokens`, leaving a safety margin.
     pub fn bytes(&self, tokens: usize) -> usize {
-        let tokens = (as_f64(tokens) * (1.0 - MARGIN) - TOKENS_PER_MESSAGE).max(0.0);
-        // The value is bounded by the context length, so the cast is safe.
-        #[allow(clippy::cast_possible_truncation, clippy::cast_sign_loss)]
-        let bytes = (tokens * self.bytes_per_token) as usize;
-        bytes
+        let tokens = as_f64(tokens) * (1.0 - MARGIN) - TOKENS_PER_MESSAGE;
+        as_count(tokens * self.bytes_per_token)
     }
 
     /// Returns the chat template's overhead per message, converted to bytes of text.
     pub fn message_overhead_bytes(&self) -> usize {
-        // The value is small and positive, so the cast is safe.
-        #[allow(clippy::cast_possible_truncation, clippy::cast_sign_loss)]
-        let bytes = (TOKENS_PER_MESSAGE * self.bytes_per_token).ceil() as usize;
-        bytes
+        as_count((TOKENS_PER_MESSAGE * self.bytes_per_token).ceil())
     }
 
     /// Calibrates the estimate with the model's token count for a prompt. If the prompt was truncated, returns an error
@@ -77,9 +71,7 @@ impl Estimate {
         #[allow(clippy::cast_precision_loss)]
         let tokens = counted as f64;
         if tokens < expected * TRUNCATION_THRESHOLD {
-            #[allow(clippy::cast_possible_truncation, clippy::cast_sign_loss)]
-            let expected = expected as u64;
-            return Err(PromptTruncated { counted, expected });
+            return Err(PromptTruncated { counted, expected: as_count(expected) as u64 });
         }
         let text_tokens = (tokens - as_f64(messages) * TOKENS_PER_MESSAGE).max(1.0);
         let observed = as_f64(bytes) / text_tokens;
@@ -89,11 +81,14 @@ impl Estimate {
     }
 }
 
-fn as_f64(n: usize) -> f64 {
-    // These values are far too small to lose precision.
-    #[allow(clippy::cast_precision_loss)]
-    let n = n as f64;
-    n
+#[expect(clippy::cast_precision_loss, reason = "a prompt is far too small for that")]
+fn as_f64(count: usize) -> f64 {
+    count as f64
+}
+
+#[expect(clippy::cast_possible_truncation, clippy::cast_sign_loss, reason = "it rounds down, and to no less than 0")]
+fn as_count(estimate: f64) -> usize {
+    estimate as usize
 }
 
 /// Truncates `text` to at most `bytes` bytes, at a character boundary. Also returns whether the whole text fit.

@@ -185,13 +185,12 @@ mod tests {
     use serde_json::json;
 
     use super::*;
-    use crate::fixture::MODEL;
+    use crate::fixture::{MODEL, server};
     use crate::model::client::{Client, Limits, Server};
 
-    async fn ollama() -> (FakeOllama, Catalogue) {
-        let fake = FakeOllama::start(answer("")).await.unwrap();
-        let catalogue = Catalogue::new(Client::new(&fake.url(), Limits::WARM.connect).unwrap());
-        (fake, catalogue)
+    async fn catalogue(api: Api) -> (FakeOllama, Catalogue) {
+        let (fake, client) = server(api, answer("")).await;
+        (fake, Catalogue::new(client))
     }
 
     fn install(fake: &FakeOllama, name: &str, megabytes: u64, capabilities: &[&str]) {
@@ -200,7 +199,7 @@ mod tests {
 
     #[tokio::test]
     async fn picks_best_local_chat_model() {
-        let (fake, catalogue) = ollama().await;
+        let (fake, catalogue) = catalogue(Api::Ollama).await;
         let choice = Choice { is_automatic: true, ..Choice::default() };
         install(&fake, "bge-m3:latest", 1_200, &["embedding"]);
         install(&fake, "gpt-oss:120b-cloud", 0, &["completion", "tools"]);
@@ -220,7 +219,7 @@ mod tests {
 
     #[tokio::test]
     async fn cloud_needs_permission() {
-        let (fake, catalogue) = ollama().await;
+        let (fake, catalogue) = catalogue(Api::Ollama).await;
         fake.install(json!({"name": "alias:latest", "remote_host": "https://cloud.invalid"}));
         for name in ["gpt-oss:120b-cloud", "glm:CLOUD", "glm:9b:cloud", "Alias"] {
             let settings = Model { name: name.into(), ..MODEL };
@@ -242,9 +241,7 @@ mod tests {
 
     #[tokio::test]
     async fn compatible_server_needs_a_name_among_several() {
-        let (fake, _) = ollama().await;
-        let server = Server { address: &fake.url(), api: Api::OpenAi, ..Server::default() };
-        let catalogue = Catalogue::new(Client::for_server(server, Limits::WARM.connect).unwrap());
+        let (fake, catalogue) = catalogue(Api::OpenAi).await;
         let automatic = Choice { is_automatic: true, ..Choice::default() };
         install(&fake, "small", 0, &[]);
         assert_eq!(automatic.choose(&catalogue, &MODEL).await.unwrap().model.name, "small");
@@ -271,7 +268,7 @@ mod tests {
     /// Pulling another model must not silence a tutor that requires the test.
     #[tokio::test]
     async fn keeps_model_that_passed() {
-        let (fake, catalogue) = ollama().await;
+        let (fake, catalogue) = catalogue(Api::Ollama).await;
         let folder = tempfile::tempdir().unwrap();
         let scores = folder.path().join("scores");
         let choice = Choice { is_automatic: true, requires_test: true, scores, ..Choice::default() };

@@ -202,6 +202,17 @@ impl Client {
         self.chat_noting_thoughts(body, limits, on_text, &mut false).await
     }
 
+    /// Sends a chat request, and returns all of the reply's text and how its stream ended.
+    pub async fn chat_to_end(&self, body: &Value, limits: Limits) -> (String, End) {
+        let mut reply = String::new();
+        let collect = |text: &str| {
+            reply += text;
+            true
+        };
+        let end = self.chat(body, limits, collect).await;
+        (reply, end)
+    }
+
     /// Works like [`Client::chat`]. Also sets `has_thoughts` if the model thinks.
     pub(super) async fn chat_noting_thoughts(
         &self,

@@ -156,10 +156,10 @@ fn preprocess(text: &str) -> String {
 
 #[cfg(test)]
 mod tests {
-    use lectern_test_kit::fake_ollama::{FakeOllama, answer};
+    use lectern_test_kit::fake_ollama::answer;
 
     use super::*;
-    use crate::model::client::Server;
+    use crate::fixture::server;
 
     #[test]
     fn preprocessing_separates_symbols_and_removes_accents() {
@@ -174,8 +174,7 @@ mod tests {
 
     #[tokio::test]
     async fn embedder_requires_working_local_model() {
-        let fake = FakeOllama::start(answer("")).await.expect("a port");
-        let client = Client::new(&fake.url(), TIMEOUT).expect("an address");
+        let (fake, client) = server(Api::Ollama, answer("")).await;
         let find = async || Embedder::find(&client, "mini").await;
         assert!(find().await.expect("it answers").is_none());
         fake.install_embedder("mini:latest", |_| Some(vec![0.0, 0.0]));
@@ -191,10 +190,8 @@ mod tests {
 
     #[tokio::test]
     async fn compatible_server_embeds_in_order() {
-        let fake = FakeOllama::start(answer("")).await.unwrap();
+        let (fake, client) = server(Api::OpenAi, answer("")).await;
         fake.install_embedder("mini", |text| Some(if text == "a" { vec![2.0, 0.0] } else { vec![0.0, 2.0] }));
-        let server = Server { address: &fake.url(), api: Api::OpenAi, ..Server::default() };
-        let client = Client::for_server(server, TIMEOUT).unwrap();
 
         let embedder = Embedder::find(&client, "mini").await.unwrap().unwrap();
         assert_eq!(embedder.embed(&["a".into(), "b".into()]).await.unwrap(), [vec![1.0, 0.0], vec![0.0, 1.0]]);
@@ -202,8 +199,6 @@ mod tests {
 
     #[tokio::test]
     async fn only_a_refusal_of_the_text_shortens_it() {
-        let fake = FakeOllama::start(answer("")).await.unwrap();
-        fake.install_embedder("mini", |text| Some(if text.len() > SAFE_TEXT_BYTES { vec![1.0] } else { vec![-1.0] }));
         let (whole, shortened) = (Some(vec![vec![1.0]]), Some(vec![vec![-1.0]]));
 
         for (api, status, times, expected) in [
@@ -213,8 +208,11 @@ mod tests {
             (Api::OpenAi, 502, 1, &None),
             (Api::OpenAi, 400, 1, &shortened),
         ] {
-            let client = Client::for_server(Server { address: &fake.url(), api, ..Server::default() }, TIMEOUT);
-            let embedder = Embedder { client: client.unwrap(), name: "mini".into(), digest: String::new() };
+            let (fake, client) = server(api, answer("")).await;
+            fake.install_embedder("mini", |text| {
+                Some(if text.len() > SAFE_TEXT_BYTES { vec![1.0] } else { vec![-1.0] })
+            });
+            let embedder = Embedder { client, name: "mini".into(), digest: String::new() };
             fake.refuse_next(times, status, 0);
             assert_eq!(&embedder.embed(&["word ".repeat(100)]).await.ok(), expected, "{status}, {times} times");
         }

@@ -90,16 +90,6 @@ impl Queue {
         state.entries.iter().take_while(|entry| entry.needs_model && entry.ticket != number).count() / self.parallelism
     }
 
-    /// Returns the number of tickets, including those being served.
-    pub fn len(&self) -> usize {
-        self.lock_state().entries.len()
-    }
-
-    /// Returns true if there are no tickets.
-    pub fn is_empty(&self) -> bool {
-        self.len() == 0
-    }
-
     /// Converts an index in `entries` to a queue position. Position 0 means being served, and 1 means next in line.
     fn position_at(&self, index: usize) -> usize {
         (index + 1).saturating_sub(self.parallelism)
@@ -191,15 +181,6 @@ impl Ticket {
             Err(_) => std::future::pending().await,
         }
     }
-
-    /// Waits for this ticket's turn, calling `on_position` with each position while waiting.
-    pub async fn wait_for_turn(&mut self, mut on_position: impl FnMut(usize)) {
-        let mut position = self.request_model();
-        while position > 0 {
-            on_position(position);
-            position = self.next_position().await;
-        }
-    }
 }
 
 impl Drop for Ticket {
@@ -214,22 +195,17 @@ mod tests {
 
     use super::*;
 
-    #[tokio::test]
-    async fn serves_in_arrival_order() {
+    #[test]
+    fn serves_in_arrival_order() {
         let queue = Queue::new(1, 32);
-        let first = queue.enter("a").expect("room");
-        let mut second = queue.enter("b").expect("room");
-        let mut third = queue.enter("c").expect("room");
+        let [first, mut second, mut third] = ["a", "b", "c"].map(|student| queue.enter(student).expect("room"));
         assert_eq!([first.position(), second.position(), third.position()], [0, 1, 2]);
         drop(first);
-        let mut positions = Vec::new();
-        second.wait_for_turn(|position| positions.push(position)).await;
-        assert!(positions.is_empty());
-        assert_eq!(third.position(), 1);
+        assert_eq!([second.request_model(), third.position()], [0, 1]);
         drop(second);
-        third.wait_for_turn(|position| positions.push(position)).await;
+        assert_eq!(third.request_model(), 0);
         drop(third);
-        assert!(queue.is_empty());
+        assert!(queue.lock_state().entries.is_empty());
     }
 
     #[tokio::test]

@@ -93,12 +93,11 @@ async fn ask(client: &Client, model: &Model, limits: Limits) -> Response {
 
 #[cfg(test)]
 mod tests {
-    use lectern_test_kit::fake_ollama::{After, FakeOllama, Reply, answer, done, line};
+    use lectern_test_kit::fake_ollama::{After, Reply, answer, done, line};
     use serde_json::{Value, json};
 
     use super::*;
-    use crate::fixture::MODEL;
-    use crate::model::client::Server;
+    use crate::fixture::{MODEL, server};
 
     #[tokio::test]
     async fn thinking_is_off_only_if_the_model_obeys() {
@@ -114,8 +113,7 @@ mod tests {
             (apart, Thinking::On, ThoughtPlace::Apart),
             (cut_off, Thinking::On, ThoughtPlace::Unknown),
         ] {
-            let fake = FakeOllama::start(reply).await.unwrap();
-            let client = Client::new(&fake.url(), Limits::WARM.connect).unwrap();
+            let (fake, client) = server(Api::Ollama, reply).await;
             let profile = run(&client, &Model { thinking: Thinking::On, ..MODEL }, Limits::WARM).await.unwrap();
             assert_eq!((profile.thinking, profile.form.unwrap().thoughts), (Some(thinking), thoughts));
             assert_eq!(fake.requests()[0]["think"], false);
@@ -124,8 +122,7 @@ mod tests {
 
     #[tokio::test]
     async fn imported_model_gets_tokens_for_its_thoughts() {
-        let fake = FakeOllama::start(answer("<think>Hm.</think> 5")).await.unwrap();
-        let client = Client::new(&fake.url(), Limits::WARM.connect).unwrap();
+        let (_fake, client) = server(Api::Ollama, answer("<think>Hm.</think> 5")).await;
         let profile = run(&client, &MODEL, Limits::WARM).await.unwrap();
 
         let model = Model { thinking: profile.thinking.unwrap(), form: profile.form.unwrap(), ..MODEL };
@@ -140,10 +137,8 @@ mod tests {
 
     /// Tries an OpenAI-compatible server, and returns its answer to a request in the form that was found.
     async fn answer_after_trial(reply: fn(&Value) -> Reply) -> Result<String, End> {
-        let fake = FakeOllama::start(answer("")).await.unwrap();
+        let (fake, client) = server(Api::OpenAi, answer("")).await;
         fake.reply_with(reply);
-        let server = Server { address: &fake.url(), api: Api::OpenAi, ..Server::default() };
-        let client = Client::for_server(server, Limits::WARM.connect).unwrap();
 
         let profile = run(&client, &MODEL, Limits::WARM).await?;
         let model = Model { thinking: profile.thinking.unwrap(), form: profile.form.unwrap(), ..MODEL };
@@ -169,9 +164,7 @@ mod tests {
         for chunk in [thought("reasoning_content"), thought("reasoning"), counted] {
             let last = json!({"choices": [{"delta": {"content": "5"}, "finish_reason": "stop"}]});
             let stream = format!("data: {chunk}\n\ndata: {last}\n\n").into_bytes();
-            let fake = FakeOllama::start(Reply::Pieces(vec![stream], After::End)).await.unwrap();
-            let server = Server { address: &fake.url(), api: Api::OpenAi, ..Server::default() };
-            let client = Client::for_server(server, Limits::WARM.connect).unwrap();
+            let (_fake, client) = server(Api::OpenAi, Reply::Pieces(vec![stream], After::End)).await;
 
             let profile = run(&client, &MODEL, Limits::WARM).await.unwrap();
             assert_eq!(profile.thinking, Some(Thinking::On), "{chunk}");

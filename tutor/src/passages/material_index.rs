@@ -242,8 +242,7 @@ impl MaterialIndex {
             let turn = Arc::clone(lock(&self.course_locks).entry(course.clone()).or_default());
             let mut turn = turn.lock().await;
             let Ok(asked) = fs::metadata(self.marker(&course)).and_then(|file| file.modified()) else {
-                // The course has no marker file, because an earlier release of the tutor indexed the course. Count the
-                // course as unused starting now.
+                // Without a marker file, the course counts as unused from now on.
                 self.mark_asked(&course);
                 continue;
             };
@@ -511,52 +510,57 @@ mod tests {
         MaterialIndex::open(folder, SemanticRanker::new(None, String::new(), folder.into())).expect("an index")
     }
 
-    fn page(number: u32, text: &str) -> v1::Page {
-        v1::Page { number, text: text.into(), scanned: false }
+    /// An index, and a node with one material.
+    struct Fixture {
+        index: Arc<MaterialIndex>,
+        node: Node,
+        client: Client,
+        _folder: tempfile::TempDir,
     }
 
-    /// Fetches the current listing from the node.
-    async fn fetch_listing(client: &Client) -> CourseListing {
-        let requested_at = Instant::now();
-        let first = client.call(v1::ListMaterialsRequest::default()).await.expect("a list");
-        CourseListing::read(client, "cs101", requested_at, first, Vec::new()).await.expect("the full listing loads")
-    }
+    impl Fixture {
+        async fn new(text: &'static str) -> Fixture {
+            let folder = tempfile::tempdir().unwrap();
+            let (node, client) = Node::start(text).await;
+            Fixture { index: Arc::new(open(folder.path())), node, client, _folder: folder }
+        }
 
-    async fn look_up(
-        index: &Arc<MaterialIndex>,
-        client: &Client,
-        listing: CourseListing,
-        questions: Vec<String>,
-    ) -> Vec<lectern_search::Passage> {
-        let searchable = index.sync(client, "cs101", listing).await.expect("the index syncs");
-        searchable.search(questions, Assignments::AsFallback).await.expect("the search succeeds").ranking.passages
+        /// Fetches the current listing from the node.
+        async fn listing(&self) -> CourseListing {
+            let requested_at = Instant::now();
+            let first = self.client.call(v1::ListMaterialsRequest::default()).await.unwrap();
+            CourseListing::read(&self.client, "cs101", requested_at, first, Vec::new()).await.unwrap()
+        }
+
+        async fn look_up(&self, listing: &CourseListing, questions: &[&str]) -> Vec<Passage> {
+            let searchable = self.index.sync(&self.client, "cs101", listing.clone()).await.unwrap();
+            let questions = questions.iter().map(ToString::to_string).collect();
+            searchable.search(questions, Assignments::AsFallback).await.unwrap().ranking.passages
+        }
     }
 
     /// An announcement for one section stays in the index, but other sections can't find it.
     #[tokio::test]
     async fn finds_only_listed_announcements_and_answers() {
-        let folder = tempfile::tempdir().expect("a folder");
-        let material_index = Arc::new(open(folder.path()));
-        let (node, client) = Node::start("A loop repeats its body.").await;
-        node.allow_reads();
+        let fixture = Fixture::new("A loop repeats its body.").await;
         let course = v1::Course { slug: "cs101".into(), ..Default::default() };
         let moved =
             v1::Announcement { title: "Lab moved".into(), body: "Go to room 204.".into(), ..Default::default() };
         let answer = v1::StaffAnswer { number: 7, question: "May we use divmod?".into(), answer: "Yes.".into() };
         let texts = vec![CourseText::announcement(&moved, "Thu 1 Jan"), CourseText::staff_answer(&course, answer)];
-        let listing = CourseListing { texts, ..fetch_listing(&client).await };
+        let listing = CourseListing { texts, ..fixture.listing().await };
         for (question, title) in
             [("which room", "Announcement of Thu 1 Jan"), ("divmod", "Staff-approved answer in cs101/7")]
         {
-            let found = look_up(&material_index, &client, listing.clone(), vec![question.into()]).await;
+            let found = fixture.look_up(&listing, &[question]).await;
             assert_eq!(found[0].material_title, title);
         }
-        let other_section = fetch_listing(&client).await;
-        assert_eq!(look_up(&material_index, &client, other_section, vec!["which room".into()]).await, []);
-        assert_eq!(lock(&material_index.indexed).len(), 3);
-        lock(&material_index.last_listed).clear();
-        look_up(&material_index, &client, fetch_listing(&client).await, Vec::new()).await;
-        assert_eq!(lock(&material_index.indexed).len(), 1);
+        let other_section = fixture.listing().await;
+        assert_eq!(fixture.look_up(&other_section, &["which room"]).await, []);
+        assert_eq!(lock(&fixture.index.indexed).len(), 3);
+        lock(&fixture.index.last_listed).clear();
+        fixture.look_up(&fixture.listing().await, &[]).await;
+        assert_eq!(lock(&fixture.index.indexed).len(), 1);
     }
 
     #[tokio::test]
@@ -599,126 +603,101 @@ mod tests {
 
     #[tokio::test]
     async fn indexing_continues_after_student_disconnects() {
-        let folder = tempfile::tempdir().expect("a folder");
-        let material_index = Arc::new(open(folder.path()));
-        let (node, client) = Node::start("A loop repeats its body.").await;
-        let listing = fetch_listing(&client).await;
+        let fixture = Fixture::new("A loop repeats its body.").await;
+        let listing = fixture.listing().await;
+        fixture.node.allow_reads(false);
         tokio::select! {
-            found = look_up(&material_index, &client, listing.clone(), vec!["loop".into()]) => panic!("{found:?}"),
-            () = node.wait_for_read() => {}
+            found = fixture.look_up(&listing, &["loop"]) => panic!("{found:?}"),
+            () = fixture.node.wait_for_read() => {}
         }
-        node.allow_reads();
-        let found = look_up(&material_index, &client, listing, vec!["loop".into()]).await;
-        assert_eq!((found.len(), node.read_count()), (1, 1));
+        fixture.node.allow_reads(true);
+        let found = fixture.look_up(&listing, &["loop"]).await;
+        assert_eq!((found.len(), fixture.node.read_count()), (1, 1));
     }
 
     #[tokio::test]
     async fn formula_placeholder_becomes_page_reference() {
-        let folder = tempfile::tempdir().expect("a folder");
-        let index = Arc::new(open(folder.path()));
-        let (node, client) = Node::start("The matrix is ⟦formula⟧.\n⟦picture⟧").await;
-        node.allow_reads();
-        let found = look_up(&index, &client, fetch_listing(&client).await, vec!["matrix".into()]).await;
+        let fixture = Fixture::new("The matrix is ⟦formula⟧.\n⟦picture⟧").await;
+        let found = fixture.look_up(&fixture.listing().await, &["matrix"]).await;
         let passages = format!("{found:?}");
         assert!(passages.contains("is (formula on page 1).") && !passages.contains('⟦'), "{passages}");
     }
 
     #[tokio::test]
     async fn pdf_from_earlier_extractor_is_read_again() {
-        let folder = tempfile::tempdir().expect("a folder");
-        let index = Arc::new(open(folder.path()));
-        let (node, client) = Node::start("A byte has 28 values.").await;
-        node.allow_reads();
-        // Simulate an entry from an earlier release, whose digest lacks the extractor's version.
+        let fixture = Fixture::new("A byte has 28 values.").await;
+        // This digest lacks the extractor's version.
         let held = IndexedText { course: "cs101".into(), title: String::new(), digest: Vec::new() };
-        lock(&index.indexed).insert("notes".into(), held);
-        let mut listing = fetch_listing(&client).await;
+        lock(&fixture.index.indexed).insert("notes".into(), held);
+        let mut listing = fixture.listing().await;
         listing.materials[0].set_kind(v1::MaterialKind::Pdf);
-        index.sync_course(&client, "cs101", &listing).await.expect("the index syncs");
-        index.sync_course(&client, "cs101", &listing).await.expect("the index syncs");
-        assert_eq!(node.read_count(), 1);
+        fixture.index.sync_course(&fixture.client, "cs101", &listing).await.expect("the index syncs");
+        fixture.index.sync_course(&fixture.client, "cs101", &listing).await.expect("the index syncs");
+        assert_eq!(fixture.node.read_count(), 1);
     }
 
     #[tokio::test]
     async fn search_falls_back_to_next_question() {
-        let folder = tempfile::tempdir().expect("a folder");
-        let material_index = Arc::new(open(folder.path()));
-        let (node, client) = Node::start("A loop repeats its body.").await;
-        node.allow_reads();
-        let questions = ["How do I begin?", "How do I begin?\nWrite a loop."].map(String::from);
-        let found = look_up(&material_index, &client, fetch_listing(&client).await, questions.into()).await;
+        let fixture = Fixture::new("A loop repeats its body.").await;
+        let questions = ["How do I begin?", "How do I begin?\nWrite a loop."];
+        let found = fixture.look_up(&fixture.listing().await, &questions).await;
         assert_eq!(found.len(), 1);
     }
 
     #[tokio::test]
     async fn stale_listing_does_not_remove_materials() {
-        let folder = tempfile::tempdir().expect("a folder");
-        let material_index = Arc::new(open(folder.path()));
-        let (node, client) = Node::start("A loop repeats its body.").await;
-        node.allow_reads();
+        let fixture = Fixture::new("A loop repeats its body.").await;
         let before = CourseListing { materials: Vec::new(), texts: Vec::new(), requested_at: Instant::now() };
-        let listing = fetch_listing(&client).await;
+        let listing = fixture.listing().await;
         for (listing, passages) in [(listing.clone(), 1), (before, 0), (listing, 1)] {
-            let found = look_up(&material_index, &client, listing, vec!["loop".into()]).await;
+            let found = fixture.look_up(&listing, &["loop"]).await;
             assert_eq!(found.len(), passages);
         }
-        assert_eq!(node.read_count(), 1);
+        assert_eq!(fixture.node.read_count(), 1);
     }
 
     #[tokio::test]
     async fn old_text_is_removed_when_new_file_has_no_text() {
-        let folder = tempfile::tempdir().expect("a folder");
-        let material_index = Arc::new(open(folder.path()));
-        let (node, client) = Node::start("A loop repeats its body.").await;
-        node.allow_reads();
-        let text = fetch_listing(&client).await;
+        let fixture = Fixture::new("A loop repeats its body.").await;
+        let text = fixture.listing().await;
         let mut slides = CourseListing { requested_at: Instant::now(), ..text.clone() };
         slides.materials[0].set_kind(v1::MaterialKind::Other);
         for (listing, passages) in [(text, 1), (slides, 0)] {
-            let found = look_up(&material_index, &client, listing, vec!["loop".into()]).await;
+            let found = fixture.look_up(&listing, &["loop"]).await;
             assert_eq!(found.len(), passages);
         }
     }
 
     #[tokio::test]
     async fn unopened_assignment_is_not_searchable() {
-        let folder = tempfile::tempdir().expect("a folder");
-        let material_index = Arc::new(open(folder.path()));
-        let (node, client) = Node::start("A loop repeats its body.").await;
-        node.allow_reads();
+        let fixture = Fixture::new("A loop repeats its body.").await;
         let course = v1::Course { syllabus: "You pass with 50 points.".into(), ..Default::default() };
         let settings = v1::AssignmentSettings { description: "Count the coins.".into(), ..Default::default() };
         let open = v1::Assignment { settings: Some(settings), ..Default::default() };
         let hidden = v1::Assignment { content_hidden: true, ..Default::default() };
         for (assignment, coins) in [(&open, 1), (&hidden, 0), (&open, 1)] {
             let texts = CourseText::all(&course, std::slice::from_ref(assignment));
-            let listing = CourseListing { texts, ..fetch_listing(&client).await };
+            let listing = CourseListing { texts, ..fixture.listing().await };
             for (question, passages) in [("coins", coins), ("points to pass", 1)] {
-                let found = look_up(&material_index, &client, listing.clone(), vec![question.into()]).await;
+                let found = fixture.look_up(&listing, &[question]).await;
                 assert_eq!(found.len(), passages, "{question}");
             }
         }
     }
 
-    #[test]
-    fn list_of_indexed_texts_survives_restart() {
+    #[tokio::test]
+    async fn list_of_indexed_texts_survives_restart() {
         let folder = tempfile::tempdir().expect("a folder");
         let indexed = IndexedText { course: "cs101".into(), title: "Notes".into(), digest: vec![0xab] };
-        let runtime = tokio::runtime::Builder::new_current_thread().build().expect("a runtime");
-        let material = v1::Material { material_id: "m".into(), title: "Notes".into(), ..Default::default() };
-        {
-            let material_index = open(folder.path());
-            let put = Change::Put(to_search_material("cs101", &material, &[page(1, "A loop repeats.")]));
-            let known = BTreeMap::from([("m".to_owned(), indexed.clone())]);
-            runtime.block_on(material_index.apply_changes(vec![put], known)).expect("put");
-        }
-        let material_index = open(folder.path());
-        assert_eq!(lock(&material_index.indexed).get("m"), Some(&indexed));
-        runtime
-            .block_on(material_index.apply_changes(vec![Change::Remove("m".into())], BTreeMap::new()))
-            .expect("taken off");
-        assert!(lock(&material_index.indexed).is_empty());
-        assert_eq!(material_index.index.chunks(), 0);
+        let sections = sections::split_plain("Notes", &[Page { number: 1, text: "A loop repeats.".into() }]);
+        let put = Change::Put(new_search_material("cs101", "m", "Notes", sections));
+        open(folder.path()).apply_changes(vec![put], [("m".to_owned(), indexed.clone())].into()).await.unwrap();
+
+        let reopened = open(folder.path());
+        assert_eq!(lock(&reopened.indexed).get("m"), Some(&indexed));
+        reopened.apply_changes(vec![Change::Remove("m".into())], BTreeMap::new()).await.unwrap();
+        assert!(lock(&reopened.indexed).is_empty());
+        assert_eq!(reopened.index.chunks(), 0);
     }
 
     #[test]

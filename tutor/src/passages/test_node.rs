@@ -1,5 +1,4 @@
-//! A fake cluster node for tests. The node has one material. A request for that material's text waits until the test
-//! allows reads.
+//! A fake cluster node for tests. The node has one material, whose text a test can hold back.
 
 use lectern_client::{Client, ClientOptions, v1};
 use lectern_rpc::v1::material_service_server::{MaterialService, MaterialServiceServer};
@@ -21,7 +20,7 @@ impl Node {
     pub async fn start(text: &'static str) -> (Node, Client) {
         let listener = TcpListener::bind("127.0.0.1:0").await.expect("a local port is free");
         let address = listener.local_addr().expect("the listener is bound").to_string();
-        let node = Node { text, asked: watch::Sender::new(0), answers: watch::Sender::new(false) };
+        let node = Node { text, asked: watch::Sender::new(0), answers: watch::Sender::new(true) };
         let service = MaterialServiceServer::new(node.clone());
         tokio::spawn(Server::builder().add_service(service).serve_with_incoming(TcpListenerStream::new(listener)));
         (node, Client::connect(ClientOptions::new([address])).expect("the address is valid"))
@@ -38,9 +37,9 @@ impl Node {
         *self.asked.borrow()
     }
 
-    /// Lets all pending and future reads complete.
-    pub fn allow_reads(&self) {
-        self.answers.send_replace(true);
+    /// Lets pending and future reads complete, or makes them wait.
+    pub fn allow_reads(&self, is_allowed: bool) {
+        self.answers.send_replace(is_allowed);
     }
 }
 

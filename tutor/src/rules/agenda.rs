@@ -105,7 +105,7 @@ fn list(heading: &str, entries: impl Iterator<Item = String>) -> Option<String> 
 
 #[cfg(test)]
 mod tests {
-    use super::super::context::tests::empty_question;
+    use super::super::context::tests::asking;
     use super::super::dates::tests::{DAY, work};
     use super::*;
 
@@ -117,13 +117,7 @@ mod tests {
         let announce =
             |title: &str, day| v1::Announcement { title: title.into(), created_at_ms: day * DAY, ..Default::default() };
         let announcements = vec![announce("New room", 4), announce("Welcome", 1)];
-        answer(&QuestionContext {
-            text: question.into(),
-            assignments,
-            announcements,
-            now_ms: 5 * DAY,
-            ..empty_question()
-        })
+        answer(&QuestionContext { assignments, announcements, now_ms: 5 * DAY, ..asking(question) })
     }
 
     #[test]

@@ -8,7 +8,7 @@ use lectern_search::{content_words, stemmed};
 
 use super::offer::Pick;
 use super::{dates, intent, named_work};
-use crate::answer::policy::{self, Level, Off, Rules, Subject};
+use crate::answer::policy::{self, Level, Off, Subject};
 use crate::model::request::Turn;
 
 /// A question and its context, as read from the cluster.
@@ -154,14 +154,9 @@ impl QuestionContext {
     /// If an assignment in `quoted` allows less help than the thread's assignment, the strictest quoted assignment sets
     /// the level. That assignment is returned too, and becomes the question's subject. `ceiling` is the highest level
     /// allowed on assignments that don't set their own limit.
-    pub fn level(
-        &self,
-        quoted: Vec<v1::Assignment>,
-        rules: Rules,
-        ceiling: Level,
-    ) -> Result<(Level, Option<v1::Assignment>), Off> {
+    pub fn level(&self, quoted: Vec<v1::Assignment>, ceiling: Level) -> Result<(Level, Option<v1::Assignment>), Off> {
         let level_of = |assignment: Option<&v1::Assignment>| {
-            policy::level(rules, subject(assignment, ceiling, self.says(intent::wants_hint)), self.previous_help)
+            policy::level(subject(assignment, ceiling, self.says(intent::wants_hint)), self.previous_help)
         };
         let mut strictest = (level_of(self.assignment.as_ref())?, None);
         for assignment in quoted {
@@ -240,39 +235,25 @@ pub(crate) mod tests {
     use super::*;
 
     pub fn empty_question() -> QuestionContext {
-        QuestionContext {
-            course: "cs101".into(),
-            number: 1,
-            message: 1,
-            mode: v1::TutorMode::On,
-            ..QuestionContext::default()
-        }
+        QuestionContext { course: "cs101".into(), ..QuestionContext::default() }
+    }
+
+    pub fn asking(text: &str) -> QuestionContext {
+        QuestionContext { text: text.into(), ..empty_question() }
     }
 
     #[test]
-    fn search_queries_include_thread_context() {
-        let history = vec![Turn::Student("What is a loop?".into()), Turn::Tutor("It repeats.".into())];
-        let asked = QuestionContext { text: "And why?".into(), history, ..empty_question() };
-        assert_eq!(asked.search_query(), "What is a loop?\nAnd why?");
-        assert_eq!(QuestionContext { text: "Why?".into(), ..empty_question() }.search_query(), "Why?");
-    }
-
-    #[test]
-    fn query_for_new_topic_omits_previous_question() {
-        let history = vec![Turn::Student("What is a loop?".into()), Turn::Tutor("It repeats.".into())];
-        let asked = QuestionContext { text: "What is a tuple?".into(), history, ..empty_question() };
-        assert_eq!(asked.search_query(), "What is a tuple?");
-    }
-
-    #[test]
-    fn style_request_applies_to_previous_question() {
-        let history: Vec<Turn> = ["What is a list?", "What is a loop?", "simpler"]
-            .into_iter()
-            .flat_map(|text| [Turn::Student(text.into()), Turn::Tutor("So.".into())])
-            .collect();
-        for text in ["shorter", "I'm lost"] {
-            let asked = QuestionContext { text: text.into(), history: history.clone(), ..empty_question() };
-            assert_eq!(asked.search_query(), "What is a loop?");
+    fn follow_up_is_searched_with_its_question() {
+        for (earlier, text, query) in [
+            (&[][..], "Why?", "Why?"),
+            (&["What is a loop?"], "And why?", "What is a loop?\nAnd why?"),
+            (&["What is a loop?"], "What is a tuple?", "What is a tuple?"),
+            (&["What is a list?", "What is a loop?", "simpler"], "shorter", "What is a loop?"),
+            (&["What is a list?", "What is a loop?", "simpler"], "I'm lost", "What is a loop?"),
+        ] {
+            let history = earlier.iter().flat_map(|text| [Turn::Student((*text).into()), Turn::Tutor("So.".into())]);
+            let asked = QuestionContext { history: history.collect(), ..asking(text) };
+            assert_eq!(asked.search_query(), query);
         }
     }
 
@@ -288,18 +269,16 @@ pub(crate) mod tests {
 
     #[test]
     fn assignment_ceiling_overrides_default() {
-        let mut asked = empty_question();
-        let ceiling = |ceiling: v1::TutorCeiling| {
-            let settings =
-                v1::AssignmentSettings { points_possible: 1, tutor_ceiling: ceiling.into(), ..Default::default() };
-            asked.assignment = Some(v1::Assignment { settings: Some(settings), ..Default::default() });
-            let Subject::Assignment { ceiling, .. } = subject(asked.assignment.as_ref(), Level::Concept, false) else {
-                panic!("an assignment")
-            };
-            ceiling
-        };
-        let set = [v1::TutorCeiling::Unspecified, v1::TutorCeiling::Off, v1::TutorCeiling::Hint];
-        assert_eq!(set.map(ceiling), [Some(Level::Concept), None, Some(Level::Hint)]);
+        for (own, expected) in [
+            (v1::TutorCeiling::Unspecified, Some(Level::Concept)),
+            (v1::TutorCeiling::Off, None),
+            (v1::TutorCeiling::Hint, Some(Level::Hint)),
+        ] {
+            let settings = v1::AssignmentSettings { tutor_ceiling: own.into(), ..Default::default() };
+            let assignment = v1::Assignment { settings: Some(settings), ..Default::default() };
+            let subject = subject(Some(&assignment), Level::Concept, false);
+            assert!(matches!(subject, Subject::Assignment { ceiling, .. } if ceiling == expected), "{own:?}");
+        }
     }
 
     #[test]
@@ -309,29 +288,22 @@ pub(crate) mod tests {
             let mine = v1::MySubmissionState { over, ..Default::default() };
             v1::Assignment { slug: slug.into(), settings: Some(settings), mine: Some(mine), ..Default::default() }
         };
-        let rules = Rules { enabled: true, exam: false };
         let asked = empty_question();
-        assert_eq!(asked.level(Vec::new(), rules, Level::Concept), Ok((Level::FullExplanation, None)));
+        assert_eq!(asked.level(Vec::new(), Level::Concept), Ok((Level::FullExplanation, None)));
         let quoted = vec![work("over", 1, true), work("hw1", 1, false), work("for-fun", 0, false)];
-        let (level, about) = asked.level(quoted, rules, Level::Concept).expect("the tutor is enabled");
+        let (level, about) = asked.level(quoted, Level::Concept).expect("the tutor is enabled");
         assert_eq!((level, about.expect("a quoted assignment is selected").slug.as_str()), (Level::Hint, "hw1"));
     }
 
     #[test]
     fn excused_assignment_is_not_graded() {
-        let mut asked = empty_question();
-        assert_eq!(subject(asked.assignment.as_ref(), Level::Hint, false), Subject::Material);
-        let settings = v1::AssignmentSettings { points_possible: 1, ..Default::default() };
-        let mine = v1::MySubmissionState { attempts_used: 2, ..Default::default() };
-        asked.assignment = Some(v1::Assignment { settings: Some(settings), mine: Some(mine), ..Default::default() });
-        let graded = |asked: &QuestionContext| {
-            matches!(
-                subject(asked.assignment.as_ref(), Level::Hint, false),
-                Subject::Assignment { graded: true, attempts: 2, .. }
-            )
-        };
-        assert!(graded(&asked));
-        asked.assignment.as_mut().expect("one").mine.as_mut().expect("one").excused = true;
-        assert!(!graded(&asked));
+        assert_eq!(subject(None, Level::Hint, false), Subject::Material);
+        for excused in [false, true] {
+            let settings = v1::AssignmentSettings { points_possible: 1, ..Default::default() };
+            let mine = v1::MySubmissionState { attempts_used: 2, excused, ..Default::default() };
+            let assignment = v1::Assignment { settings: Some(settings), mine: Some(mine), ..Default::default() };
+            let subject = subject(Some(&assignment), Level::Hint, false);
+            assert!(matches!(subject, Subject::Assignment { graded, attempts: 2, .. } if graded != excused));
+        }
     }
 }

@@ -142,7 +142,7 @@ pub(crate) fn describe_due_date(due: i64, assignment: &v1::Assignment, now_ms: i
 
 #[cfg(test)]
 pub(crate) mod tests {
-    use super::super::context::tests::empty_question;
+    use super::super::context::tests::{asking, empty_question};
     use super::*;
 
     pub const DAY: i64 = 24 * 60 * 60 * 1000;
@@ -160,12 +160,7 @@ pub(crate) mod tests {
             work("hw2", "Homework 2: Loops and their proofs", 21),
             work("project", "Project: A program of your own", 84),
         ];
-        let asked = QuestionContext {
-            text: question.into(),
-            assignments,
-            time_zone: "Europe/Berlin".into(),
-            ..empty_question()
-        };
+        let asked = QuestionContext { assignments, time_zone: "Europe/Berlin".into(), ..asking(question) };
         let answer = answer(&asked).unwrap_or_default();
         ["Homework 1", "Homework 2", "Project"].into_iter().filter(|title| answer.contains(title)).collect()
     }
@@ -206,12 +201,7 @@ pub(crate) mod tests {
 
     #[test]
     fn answer_includes_due_date_and_closing_date() {
-        let asked = |now_ms| QuestionContext {
-            text: "due?".into(),
-            assignments: vec![work("hw1", "One", 7)],
-            now_ms,
-            ..empty_question()
-        };
+        let asked = |now_ms| QuestionContext { assignments: vec![work("hw1", "One", 7)], now_ms, ..asking("due?") };
         let before = answer(&asked(DAY)).expect("a date");
         assert!(before.starts_with("**One** is due Thu 8 Jan 00:00 UTC. It closes Sun 11 Jan"), "{before}");
         assert_eq!(answer(&asked(20 * DAY)), None, "nothing is due any more");

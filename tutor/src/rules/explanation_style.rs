@@ -171,7 +171,7 @@ impl Style {
 mod tests {
     use lectern_client::v1;
 
-    use super::super::context::tests::empty_question;
+    use super::super::context::tests::asking;
     use super::*;
     use crate::model::request::Turn;
 
@@ -194,7 +194,7 @@ mod tests {
 
     fn explain(mastery: v1::ListMasteryResponse, earlier: &str, text: &str) -> String {
         let history = vec![Turn::Student(earlier.into())];
-        let asked = QuestionContext { mastery, history, text: text.into(), ..empty_question() };
+        let asked = QuestionContext { mastery, history, ..asking(text) };
         Adaptation::choose(&asked, topic(&asked, None).as_ref()).explain()
     }
 
@@ -220,8 +220,7 @@ mod tests {
     #[test]
     fn next_hint_keeps_the_topic() {
         let previous_topic = "recursion".into();
-        let asked =
-            QuestionContext { mastery: mastery(), previous_topic, text: "next hint".into(), ..empty_question() };
+        let asked = QuestionContext { mastery: mastery(), previous_topic, ..asking("next hint") };
         let best = Passage { title: "Loops".into(), ..crate::fixture::passage(1, "It repeats.") };
         assert_eq!(topic(&asked, Some(&best)).unwrap().topic, "recursion");
     }

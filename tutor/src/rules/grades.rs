@@ -89,7 +89,7 @@ pub(crate) fn describe(assignment: &v1::Assignment) -> String {
 mod tests {
     use lectern_proto::POINT;
 
-    use super::super::context::tests::empty_question;
+    use super::super::context::tests::asking;
     use super::super::dates::tests::work;
     use super::*;
 
@@ -99,7 +99,7 @@ mod tests {
         graded.mine.as_mut().expect("the assignment has student data").score = Some(8 * POINT);
         let total = v1::CourseTotal { current: Some(8_000), r#final: Some(4_000), ..Default::default() };
         let assignments = vec![graded, work("hw2", "Homework 2", 9)];
-        answer(&QuestionContext { text: question.into(), assignments, total: Some(total), ..empty_question() })
+        answer(&QuestionContext { assignments, total: Some(total), ..asking(question) })
     }
 
     #[test]

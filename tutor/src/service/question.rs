@@ -16,7 +16,7 @@ use super::guarded::{GuardedAnswers, wait_for_exam_start};
 use super::refusal::{denied, from_indexing_error, from_tutor_account_error, off, refuse, status};
 use super::reply::Replier;
 use super::{asker, fallback, metrics};
-use crate::answer::policy::Rules;
+use crate::answer::policy::Off;
 use crate::answer::{Denied, Event, Requester, Tutor};
 use crate::model::queue::{Refused, Ticket};
 use crate::passages::material_index::{Assignments, MaterialIndex, Searchable};
@@ -87,11 +87,11 @@ async fn answer(
 ) -> Result<Option<FinishedAnswer>, Status> {
     let client = shared.tutor_client.on_behalf_of(token);
     let (mut asked, listing) = QuestionContext::read(&client, request).await?;
-    let enabled = asked.mode != v1::TutorMode::Off && !shared.config.off.contains(&asked.course);
-    // No exam check is needed here: `GuardedAnswers::read` below fails while the student is taking an exam.
-    let rules = Rules { enabled, exam: false };
-    // Refuse early if the tutor is off, so that the question doesn't use up the student's quota.
-    asked.level(Vec::new(), rules, shared.config.ceiling).map_err(off)?;
+    if asked.mode == v1::TutorMode::Off || shared.config.off.contains(&asked.course) {
+        return Err(off(Off::ForCourse));
+    }
+    // Refuse early, so that the question doesn't use up the student's quota. `GuardedAnswers::read` refuses in an exam.
+    asked.level(Vec::new(), shared.config.ceiling).map_err(off)?;
     // Skip the ready-made answers for a failed test. Its code and output may contain any words, so it could be mistaken
     // for a question about dates or grades.
     let ready_answer = if TestQuestion::parse(&asked.text).is_some() { None } else { ready_answer(&asked) };
@@ -112,7 +112,7 @@ async fn answer(
         };
         let quotes_work = !quoted.is_empty();
         let quoted = asked.read_quoted(&client, quoted).await?;
-        let decision = asked.level(quoted, rules, shared.config.ceiling).map_err(off)?;
+        let decision = asked.level(quoted, shared.config.ceiling).map_err(off)?;
         Ok::<_, Status>((fingerprint, decision, quotes_work))
     };
     // Run the policy check concurrently, so that a refusal doesn't wait for the course to be indexed.
@@ -141,7 +141,7 @@ async fn answer(
         let done = invite_to_practice(&asked, explanation_style::topic(&asked, context), &released);
         return Ok(Some(FinishedAnswer { asked, done, ticket: None }));
     }
-    let (level, stricter) = asked.level(mentioned, rules, shared.config.ceiling).map_err(off)?;
+    let (level, stricter) = asked.level(mentioned, shared.config.ceiling).map_err(off)?;
     asked.assignment = stricter.or(asked.assignment.take());
     let followed = grounding.cited.last().filter(|_| asked.says(intent::is_follow_up));
     let topic = explanation_style::topic(&asked, followed.or(grounding.passages.first()));

@@ -249,14 +249,14 @@ mod tests {
     use super::*;
     use crate::answer::leaks::Verdict;
     use crate::fixture::passage;
-    use crate::rules::context::tests::empty_question;
+    use crate::rules::context::tests::asking;
 
     /// Also tests that, at each level tried here, the leak check blocks a sentence that reveals the value the student
     /// asked for.
     #[test]
     fn help_level_is_enforced_by_leak_check() {
         let verdict = |text: &str, level, sentence: &str| {
-            let asked = QuestionContext { text: text.into(), ..empty_question() };
+            let asked = asking(text);
             let found = [Passage { title: "Lecture 3".into(), ..passage(1, "A loop repeats.") }];
             guard(Fingerprint::default(), &asked, &found, level).check(sentence)
         };

@@ -36,5 +36,3 @@ pub use answer::Subject;
 pub use code::is_about_programs;
 pub use guard::{Guard, Verdict};
 pub use open_tasks::OpenTasks;
-
-pub use crate::task::is_source_extension;

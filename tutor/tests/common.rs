@@ -1,14 +1,9 @@
 //! Test helpers that create a tutor, ask it questions and collect its events.
 
-#![allow(dead_code, reason = "each test file uses only some of these helpers")]
-
-pub mod attacks;
-pub mod streams;
-
 use std::time::Duration;
 
 use lectern_proto::fingerprint::Fingerprint;
-use lectern_search::{Asker, Audience, Change, Index, Material, Page, Passage, Section};
+use lectern_test_kit::fake_ollama::{FakeOllama, Reply};
 use lectern_tutor::answer::{Denied, Event, Outcome, Requester, Tutor};
 use lectern_tutor::client::{Client, Limits};
 use lectern_tutor::form::Form;
@@ -28,11 +23,11 @@ pub const LIMITS: Limits = Limits {
     total: Duration::from_mins(4),
 };
 
-/// Creates a tutor that uses the Ollama at `url` and runs one request at a time.
-pub fn tutor(url: &str, model: &str, limits: Limits) -> Tutor {
-    let client = Client::new(url, limits.connect).expect("a client");
-    let model = Model {
-        name: model.into(),
+const PASSAGE: &str = "A while loop repeats its body as long as its condition is true.";
+
+pub fn model() -> Model {
+    Model {
+        name: "fake".into(),
         context: 2_048,
         answer: 96,
         temperature: 0.0,
@@ -40,26 +35,15 @@ pub fn tutor(url: &str, model: &str, limits: Limits) -> Tutor {
         threads: None,
         cloud: false,
         thinking: Thinking::Unable,
-    };
-    let plenty = Quota { requests: 1_000, period: Duration::from_secs(1) };
-    Tutor::new(client, model, limits, Queue::new(1, 32), Quotas::new(plenty, plenty))
+    }
 }
 
-/// Searches a small sample course for passages that match `question`.
-pub fn passages(question: &str) -> Vec<Passage> {
-    let text = "A while loop repeats its body as long as its condition is true. When the condition becomes false, the \
-                loop ends. If the condition never becomes false, the loop is infinite.";
-    let pages = vec![Page { number: 42, text: text.into() }];
-    let material = Material {
-        course: "cs".into(),
-        id: "book".into(),
-        title: "Python".into(),
-        audience: Audience::Students { from_ms: 0 },
-        sections: vec![Section { title: "While loops".into(), pages }],
-    };
-    let index = Index::in_memory().expect("an index");
-    index.apply(&[Change::Put(material)], "1").expect("a change");
-    index.search(&Asker { course: "cs", now_ms: 1, allowed_materials: None }, question).expect("a search")
+/// Starts a fake Ollama, and a tutor that sends it one request at a time.
+pub async fn start(reply: Reply) -> (FakeOllama, Tutor) {
+    let fake = FakeOllama::start(reply).await.expect("a port");
+    let client = Client::new(&fake.url(), LIMITS.connect).expect("a client");
+    let plenty = Quota { requests: 1_000, period: Duration::from_secs(1) };
+    (fake, Tutor::new(client, model(), LIMITS, Queue::new(1, 32), Quotas::new(plenty, plenty)))
 }
 
 /// Asks a question as `student`, passing each event to `show`.
@@ -70,7 +54,7 @@ pub async fn ask(
     show: impl FnMut(Event) -> bool,
 ) -> Result<Outcome, Denied> {
     let exchange = Exchange {
-        quotes: passages(message).iter().map(|it| Quote::new("course page", &it.text())).collect(),
+        quotes: message.contains("loop").then(|| Quote::new("course page", PASSAGE)).into_iter().collect(),
         message: message.into(),
         instruction: instructions::for_turn(Request::Question, Level::FullExplanation, Style::Hints, 60),
         answer: None,
