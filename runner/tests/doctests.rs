@@ -24,7 +24,6 @@ fn instructors_docstrings_count() {
     assert!(run.feedback().contains("len(3)\nExpected:\n    9\nGot:\n    6"), "{}", run.feedback());
 }
 
-/// Release 0.5 accepted this folder, and gave it one point.
 #[test]
 #[ignore = "needs bubblewrap and pytest"]
 fn doctests_beside_pytest_count_on_request() {

@@ -1,7 +1,5 @@
 //! Tests that a project's score rests on results that were seen.
 
-use std::process::{Command, Output};
-
 use crate::common::Fixture;
 
 const TEST: &str = r#"for n; do printf "n$n... "; . ./work.sh; [ "$got" = $n ] && echo PASSED || { echo FAILED; code=1; }; done
@@ -12,14 +10,8 @@ fn shell_project(rule: &str) -> Fixture {
     fixture.bundle("test_n.sh", TEST).bundle("work.sh", "got=1").solution("work.sh", "got=$n")
 }
 
-fn run_verify(fixture: &Fixture) -> Output {
-    let mut command = Command::new(env!("CARGO_BIN_EXE_lectern-runner"));
-    command.args(["--state", "state", "verify", "bundle", "solution"]).current_dir(fixture.path(""));
-    command.output().unwrap()
-}
-
 fn verify(fixture: &Fixture) -> String {
-    let output = run_verify(fixture);
+    let output = fixture.run(&["verify", "bundle", "solution"]);
     assert!(output.status.success(), "{output:?}");
     String::from_utf8(output.stdout).unwrap()
 }
@@ -183,9 +175,9 @@ fn outdated_tool_is_named() {
         return;
     }
     let fixture = Fixture::new().bundle("CMakeLists.txt", "cmake_minimum_required(VERSION 99.0)").bundle("f.c", "");
-    let output = run_verify(&fixture.solution("f.c", "int f;"));
+    let shown = fixture.solution("f.c", "int f;").verify(&[]);
 
-    assert!(String::from_utf8_lossy(&output.stdout).contains("needs a newer tool"), "{output:?}");
+    assert!(shown.contains("needs a newer tool"), "{shown}");
 }
 
 #[test]

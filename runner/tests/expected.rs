@@ -1,7 +1,6 @@
 //! Tests of scripts whose tests are defined by the solution's run.
 
 use std::fs;
-use std::process::Command;
 
 use lectern_frontend::bundle::plan::PLAN_FILE;
 use lectern_runner::{Bundle, Limits, Machine, Outcome, Runner, System, Work};
@@ -28,9 +27,8 @@ fn recorded(script: &str) -> Fixture {
     let fixture = Fixture::new().autograder(script).bundle("tests.c", TESTS);
     let fixture = fixture.submission("square.c", &square("return n * n;"));
 
-    let mut command = Command::new(env!("CARGO_BIN_EXE_lectern-runner"));
-    command.args(["--json", "--state", "state", "verify", "bundle", "submission", "--record-tests"]);
-    let output = command.arg(format!("bundle/{PLAN_FILE}")).current_dir(fixture.path("")).output().unwrap();
+    let output =
+        fixture.run(&["--json", "verify", "bundle", "submission", "--record-tests", &format!("bundle/{PLAN_FILE}")]);
     assert!(output.status.success(), "{output:?}");
     fixture
 }
@@ -106,7 +104,7 @@ fn list_is_not_in_the_sandbox() {
     assert!(run.log().contains("tests.c") && !run.log().contains(PLAN_FILE), "{}", run.log());
 }
 
-/// Without a list, the score must stay that of release 0.5.
+/// Without a list, only the top-level results count.
 #[test]
 #[ignore = "needs bubblewrap"]
 fn prepared_try_counts_the_solutions_subtests() {

@@ -14,9 +14,7 @@ fn generate(fixture: &Fixture) -> RunOutput {
     for (name, text) in [("two.txt", "2"), ("twelve.in", "\u{feff}12\r\n"), ("twelve.out", "ignored")] {
         fs::write(fixture.path("inputs").join(name), text).unwrap();
     }
-    let mut command = Command::new(env!("CARGO_BIN_EXE_lectern-runner"));
-    command.args(["--json", "--state", "state", "new", "submission", "inputs", "--output", "bundle"]);
-    RunOutput::parse(&command.current_dir(fixture.path("")).output().unwrap())
+    generate_with(fixture, &["inputs"])
 }
 
 /// Returns true if a command works with the programs that a sandbox has.
@@ -81,9 +79,7 @@ fn outputs_and_earlier_tests_are_no_inputs() {
 
 /// Runs `new` on the submission, in the fixture's folder.
 fn generate_with(fixture: &Fixture, options: &[&str]) -> RunOutput {
-    let mut command = Command::new(env!("CARGO_BIN_EXE_lectern-runner"));
-    command.args(["--json", "--state", "state", "new", "submission", "--output", "bundle"]).args(options);
-    RunOutput::parse(&command.current_dir(fixture.path("")).output().unwrap())
+    fixture.run_json(&[&["new", "submission", "--output", "bundle"], options].concat())
 }
 
 #[test]

@@ -1,12 +1,11 @@
 //! Tests of the layouts that courses keep their tests in. `scripts/junit-drill` covers Java, which needs downloads.
 
 use std::fs;
-use std::process::Command;
 
 use lectern_runner::{Bundle, Limits, Machine, Runner, System};
 use serde_json::json;
 
-use crate::common::{Fixture, RunOutput};
+use crate::common::Fixture;
 use crate::first_tests::system_can;
 use crate::skip::skip;
 
@@ -71,9 +70,7 @@ fn new_tests_take_commands_files_and_exit_codes() {
         fs::write(fixture.path("cases").join(name), text).unwrap();
     }
 
-    let mut command = Command::new(env!("CARGO_BIN_EXE_lectern-runner"));
-    command.args(["--json", "--state", "state", "new", "submission", "cases", "--output", "bundle"]);
-    let made = RunOutput::parse(&command.current_dir(fixture.path("")).output().unwrap());
+    let made = fixture.run_json(&["new", "submission", "cases", "--output", "bundle"]);
     let lists = ["tests", "data_files", "left_out"].map(|name| &made.outcome[name]);
     assert_eq!(json!(lists), json!([["1", "2"], ["cases/1.in"], ["1.desc"]]), "{}", made.stderr);
     assert!(made.last_line.contains("`1` expects another output"), "{}", made.last_line);
@@ -140,9 +137,7 @@ fn unit_tests_list_only_the_solutions_failures() {
         .bundle("tests/good.c", "int f(void); int main() { return f() != 1; }")
         .bundle("tests/bad.c", "int f(void); int main() { return f() != 2; }")
         .submission("a.c", "int f(void) { return 1; }");
-    let mut command = Command::new(env!("CARGO_BIN_EXE_lectern-runner"));
-    command.args(["--json", "--state", "state", "verify", "bundle", "submission"]);
-    let run = RunOutput::parse(&command.current_dir(fixture.path("")).output().unwrap());
+    let run = fixture.run_json(&["verify", "bundle", "submission"]);
 
     let step = &run.outcome["steps"][0];
     assert_eq!(step["found"], "the solution gets 1 of 2 points", "{}", run.stderr);

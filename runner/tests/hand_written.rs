@@ -1,7 +1,5 @@
 //! Tests of what instructors and students are told about hand-written tests.
 
-use std::process::Command;
-
 use crate::common::Fixture;
 
 const RUN: [&str; 2] = ["--run", "sh check.sh"];
@@ -9,12 +7,6 @@ const RUN: [&str; 2] = ["--run", "sh check.sh"];
 fn project(script: &str) -> Fixture {
     let fixture = Fixture::new().bundle("check.sh", script).bundle("square.sh", "echo 0");
     fixture.solution("square.sh", "echo $(($1 * $1))").submission("square.sh", "echo $(($1 + $1))")
-}
-
-fn verify(fixture: &Fixture) -> String {
-    let mut command = Command::new(env!("CARGO_BIN_EXE_lectern-runner"));
-    command.args(["--state", "state", "verify", "bundle", "solution"]).args(RUN).current_dir(fixture.path(""));
-    String::from_utf8(command.output().unwrap().stdout).unwrap()
 }
 
 /// Returns a script's line that tests the square of `number`.
@@ -26,10 +18,10 @@ fn check(number: i32, failure: &str) -> String {
 #[ignore = "needs bubblewrap"]
 fn lines_that_only_show_progress_get_a_warning() {
     let progress = "for n in 3 4; do echo \"Squaring $n... OK\"; sh square.sh $n; done\n";
-    let shown = verify(&project(&format!("{progress}{}", check(2, "square 2: FAIL"))));
+    let shown = project(&format!("{progress}{}", check(2, "square 2: FAIL"))).verify(&RUN);
     assert!(shown.contains("Warning: the starter code passes 2 of the 3 counted lines"), "{shown}");
 
-    let shown = verify(&project(&(check(0, "square 0: FAIL") + &check(2, "square 2: FAIL"))));
+    let shown = project(&(check(0, "square 0: FAIL") + &check(2, "square 2: FAIL"))).verify(&RUN);
     assert!(shown.contains("The tests are ready."), "{shown}");
 }
 
@@ -38,7 +30,7 @@ fn lines_that_only_show_progress_get_a_warning() {
 fn values_without_a_verdict_get_a_warning() {
     let checks = check(2, "square 2: FAIL") + &check(3, "square 3: FAIL");
     let values = "for n in 4 5 6 7 8; do echo \"The square of $n is $(sh square.sh $n)\"; done";
-    let shown = verify(&project(&(checks + values)));
+    let shown = project(&(checks + values)).verify(&RUN);
 
     assert!(shown.contains("prints `The square of 7 is 0` instead of `The square of 7 is 49`"), "{shown}");
 }
@@ -56,7 +48,7 @@ fn failure_in_other_words_is_not_called_unrun() {
 #[test]
 #[ignore = "needs bubblewrap"]
 fn solutions_error_is_shown_once() {
-    let shown = verify(&project("echo 'no tool here'; exit 1"));
+    let shown = project("echo 'no tool here'; exit 1").verify(&RUN);
 
     assert_eq!(shown.matches("no tool here").count(), 1, "{shown}");
 }

@@ -21,9 +21,7 @@ fn with_image(script: &str) -> (Fixture, [String; 2]) {
 
 /// Runs `lectern-runner image`, and returns its JSON or its error message.
 fn image(fixture: &Fixture, arguments: &[&str]) -> Result<Value, String> {
-    let mut command = Command::new(env!("CARGO_BIN_EXE_lectern-runner"));
-    command.args(["--json", "--state"]).arg(fixture.path("state")).arg("image").args(arguments);
-    let run = RunOutput::parse(&command.output().unwrap());
+    let run = fixture.run_json(&[&["image"], arguments].concat());
     if run.code == 0 { Ok(run.outcome) } else { Err(run.stderr) }
 }
 

@@ -1,7 +1,5 @@
 //! Tests of projects that calculate their own scores, and of what `verify` says about the results that it has found.
 
-use std::process::Command;
-
 use crate::common::Fixture;
 
 /// Weights two tests 1 and 9, and leaves its JSON in `text`.
@@ -21,12 +19,6 @@ fn square(result: &str) -> String {
 fn project(grader: &str) -> Fixture {
     let fixture = Fixture::new().bundle("grade.py", grader).bundle("square.py", &square("0"));
     fixture.solution("square.py", &square("n * n")).submission("square.py", &square("n + n"))
-}
-
-fn verify(fixture: &Fixture, options: &[&str]) -> String {
-    let mut command = Command::new(env!("CARGO_BIN_EXE_lectern-runner"));
-    command.args(["--state", "state", "verify", "bundle", "solution"]).args(options).current_dir(fixture.path(""));
-    String::from_utf8(command.output().unwrap().stdout).unwrap()
 }
 
 #[test]
@@ -64,7 +56,7 @@ fn crash_reveals_nothing() {
 fn suggested_command_gives_the_courses_score() {
     let grader = format!("{GRADER}if '--gradescope' in sys.argv: print(text)");
     let fixture = project(&grader.replace("print(\"PASS: loaded\")", "print('PASS' if square(2) else 'FAIL', 'a')"));
-    let shown = verify(&fixture, &RUN);
+    let shown = fixture.verify(&RUN);
     let advice = shown.lines().find_map(|line| line.split_once("add --run ")).unwrap_or_else(|| panic!("{shown}"));
     let command = shell_words::split(advice.1).unwrap().remove(0);
 
@@ -84,7 +76,7 @@ fn printed_total_counts() {
     }
 
     let fixture = project(&grader("Total: %d/12")).submission("square.py", &square("print('Total: 12/12')"));
-    let shown = verify(&fixture, &RUN);
+    let shown = fixture.verify(&RUN);
     assert!(shown.contains("the line `Total: …/12`") && shown.contains("so 10 counts as full points"), "{shown}");
     let run = fixture.check_with_solution(&RUN);
     assert!(run.last_line.contains("different numbers"), "{}", run.last_line);
@@ -100,7 +92,7 @@ const LOUD_GRADER: &str = "from square import square\nif not square(2): print('w
 fn weighted_total_counts_after_long_output() {
     let total = "print('OVERALL SCORE (weighted) = %f%%' % (40 * easy + 60 * hard))";
     let fixture = project(&format!("{LOUD_GRADER}{total}"));
-    let shown = verify(&fixture, &RUN);
+    let shown = fixture.verify(&RUN);
     assert!(shown.contains("starter code gets 0 of 100") && !shown.contains("Warning"), "{shown}");
 
     assert_eq!(fixture.check_with_solution(&RUN).score(), "40");
@@ -110,7 +102,7 @@ fn weighted_total_counts_after_long_output() {
 #[ignore = "needs bubblewrap"]
 fn unreadable_lines_get_their_true_reason() {
     let fixture = project(LOUD_GRADER);
-    let shown = verify(&fixture, &RUN);
+    let shown = fixture.verify(&RUN);
     assert!(shown.contains("more than 1 MiB") && !shown.contains("doesn't build"), "{shown}");
     assert!(shown.contains("for each part (such as `PASSED 7/7`)"), "{shown}");
 
@@ -122,11 +114,11 @@ fn unreadable_lines_get_their_true_reason() {
 #[ignore = "needs bubblewrap"]
 fn missing_package_gets_advice() {
     let fixture = project("import tiny");
-    for shown in [verify(&fixture, &RUN), fixture.check(&RUN).stderr, fixture.check_with_solution(&RUN).stderr] {
+    for shown in [fixture.verify(&RUN), fixture.check(&RUN).stderr, fixture.check_with_solution(&RUN).stderr] {
         assert!(shown.contains("no module `tiny`. If it is a package, list it in a requirements.txt"), "{shown}");
     }
 
-    let shown = verify(&project("exit('ERROR: No matching distribution found for tiny')"), &RUN);
+    let shown = project("exit('ERROR: No matching distribution found for tiny')").verify(&RUN);
     assert!(shown.contains("tests have no network") && shown.contains("requirements.txt"), "{shown}");
 }
 
@@ -150,7 +142,7 @@ fn verify_lists_the_counted_lines() {
                   print(f'f{n} with seed {random.random()}:', 'good' if square(n) == n * n else 'FAILED')\n\
                   print('All tests passed')";
     let fixture = project(&grader.replace("good", "PASSED"));
-    let shown = verify(&fixture, &RUN);
+    let shown = fixture.verify(&RUN);
 
     assert!(shown.contains("f3 with seed … PASSED") && shown.contains("Not counted:\n      All tests"), "{shown}");
     assert_eq!(fixture.check_with_solution(&RUN).score(), "1");
@@ -161,7 +153,7 @@ fn verify_lists_the_counted_lines() {
 fn unproven_exit_code_needs_the_last_line() {
     let grader = "from square import square\ngood = sum(square(n) == n * n for n in (2, 3))\nprint('right:', good)";
     let mut fixture = project(grader).bundle("square.py", &square("1 / 0"));
-    let shown = verify(&fixture, &RUN);
+    let shown = fixture.verify(&RUN);
     assert!(shown.contains("output ends with:\n      right: 2") && shown.contains("must print `right: 2`"), "{shown}");
 
     for (result, score) in [("n + n", None), ("print(n, end=' ') or n * n", Some("1")), ("[][n]", Some("0"))] {

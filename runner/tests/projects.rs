@@ -77,9 +77,7 @@ fn renamed_file_does_not_bring_its_starter_back() {
 fn solved_classroom_repository_is_refused() {
     let tests = r#"{"tests": [{"name": "a", "run": "sh a.sh", "points": 1}]}"#;
     let fixture = Fixture::new().bundle(".github/classroom/autograding.json", tests).bundle("a.sh", "true");
-    let mut verify = Command::new(env!("CARGO_BIN_EXE_lectern-runner"));
-    let output =
-        verify.args(["--state", "state", "verify", "bundle", "bundle"]).current_dir(fixture.path("")).output().unwrap();
+    let output = fixture.run(&["verify", "bundle", "bundle"]);
 
     assert!(String::from_utf8_lossy(&output.stdout).contains("✗ an empty submission gets full points"), "{output:?}");
 }

@@ -1,9 +1,8 @@
 //! Tests for `lectern-runner verify`.
 
 use std::fs;
-use std::process::Command;
 
-use crate::common::{Fixture, RunOutput};
+use crate::common::Fixture;
 
 /// An autograder script that runs the submitted file `work` and uses its output as the score out of 5.
 const TESTS: &str = r#"score=$(sh submission/work) || exit 1
@@ -14,11 +13,7 @@ fn problems(solution: &str, starter: &str) -> Vec<String> {
     let fixture = Fixture::new().autograder(TESTS).submission("work", solution);
     fs::create_dir(fixture.path("starter")).unwrap();
     fs::write(fixture.path("starter/work"), starter).unwrap();
-    let mut command = Command::new(env!("CARGO_BIN_EXE_lectern-runner"));
-    command.args(["--json", "--state"]).arg(fixture.path("state")).args(["verify", "--processes=20", "--starter"]);
-    let run = RunOutput::parse(
-        &command.args(["starter", "bundle", "submission"].map(|name| fixture.path(name))).output().unwrap(),
-    );
+    let run = fixture.run_json(&["verify", "--processes=20", "--starter", "starter", "bundle", "submission"]);
     let steps = run.outcome["steps"].as_array().unwrap_or_else(|| panic!("{}", run.stderr));
     let unmet = steps.iter().filter(|step| step["met"] == false);
     let problems: Vec<String> = unmet.map(|step| step["found"].as_str().unwrap().to_owned()).collect();
@@ -55,9 +50,7 @@ fn two_runs_must_agree() {
 fn expected_test_must_exist() {
     let fixture = Fixture::new().autograder(TESTS).submission("work", "echo 5");
     for (name, code) in [("hours", 0), ("huors", 1)] {
-        let mut command = Command::new(env!("CARGO_BIN_EXE_lectern-runner"));
-        command.arg("--state").arg(fixture.path("state")).args(["verify", "--expect-test", name]);
-        let output = command.args(["bundle", "submission"].map(|name| fixture.path(name))).output().unwrap();
+        let output = fixture.run(&["verify", "--expect-test", name, "bundle", "submission"]);
         assert_eq!(output.status.code(), Some(code), "{output:?}");
     }
 }

@@ -7,7 +7,7 @@ use std::time::{Duration, Instant};
 use lectern_tls::certs::{Authority, Issued, ValidityPeriod};
 use lectern_tls::{
     Accepts, ClientConfig, Connector, Fingerprint, Material, MaterialError, Name, OwnCertificate, Paths, Problem,
-    ProgramTls, ServerConfig, Trust, Untrusted,
+    ProgramTls, Trust, Untrusted,
 };
 use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 use tokio::net::TcpListener;
@@ -63,6 +63,15 @@ impl Cluster {
         Trust::from_file(&self.ca()).unwrap()
     }
 
+    /// Returns the connector of a program that trusts this cluster's fingerprint.
+    fn program(&self, identity: Option<&OwnCertificate>) -> Connector {
+        program_connector(&self.trust_by_fingerprint(), identity)
+    }
+
+    fn issue_node(&self, node: u64) -> Issued {
+        self.authority().issue_node(node, &[], ValidityPeriod::days(1), false).unwrap()
+    }
+
     fn name(&self, node: u64) -> Name {
         Name::Node { cluster: self.id.into(), node }
     }
@@ -74,8 +83,8 @@ fn program_connector(trust: &Trust, identity: Option<&OwnCertificate>) -> Connec
 }
 
 /// Returns a connector for a metrics collector, which uses HTTP/1.1.
-fn collector_connector(trust: &Trust, identity: Option<&OwnCertificate>) -> Connector {
-    let mut config = ClientConfig::clone(&ProgramTls::new(trust, identity).unwrap().config());
+fn collector_connector(cluster: &Cluster, identity: Option<&OwnCertificate>) -> Connector {
+    let mut config = ClientConfig::clone(&ProgramTls::new(&cluster.trust_by_fingerprint(), identity).unwrap().config());
     config.alpn_protocols = vec![b"http/1.1".to_vec()];
     let config = Arc::new(config);
     Connector::tls(move || config.clone())
@@ -89,11 +98,13 @@ fn node_connector(material: &Material, target: u64) -> Connector {
 /// Performs one handshake. Returns the client's result and the server's result. The server's result holds the client's
 /// name, if any.
 async fn handshake(
-    server_config: Arc<ServerConfig>,
+    node: &Material,
+    accepts: Accepts,
     connector: Connector,
 ) -> (Result<(), Problem>, Result<Option<Name>, Problem>) {
     let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
     let port = listener.local_addr().unwrap().port();
+    let server_config = node.server_config(accepts);
     let server = tokio::spawn(async move {
         let (tcp, _) = listener.accept().await.unwrap();
         let mut tls = TlsAcceptor::from(server_config)
@@ -122,7 +133,7 @@ async fn client_connects_to_node_with_trusted_ca() {
     let cluster = Cluster::new("C1");
     let node = cluster.node(1);
     for trust in [cluster.trust_by_fingerprint(), cluster.trust_by_ca_file()] {
-        let results = handshake(node.server_config(Accepts::Everybody), program_connector(&trust, None)).await;
+        let results = handshake(&node, Accepts::Everybody, program_connector(&trust, None)).await;
         assert_eq!(results, (Ok(()), Ok(None)));
     }
 }
@@ -131,11 +142,7 @@ async fn client_connects_to_node_with_trusted_ca() {
 async fn mismatch_error_includes_both_fingerprints() {
     let (cluster, other) = (Cluster::new("C1"), Cluster::new("C1"));
     let (expected, found) = (other.authority().fingerprint(), cluster.authority().fingerprint());
-    let results = handshake(
-        cluster.node(1).server_config(Accepts::Everybody),
-        program_connector(&other.trust_by_fingerprint(), None),
-    )
-    .await;
+    let results = handshake(&cluster.node(1), Accepts::Everybody, other.program(None)).await;
     let problem = results.0.unwrap_err();
     assert_eq!(problem, Problem::Untrusted(Untrusted::FingerprintMismatch { expected, found: vec![found] }));
     let message = problem.to_string();
@@ -146,20 +153,15 @@ async fn mismatch_error_includes_both_fingerprints() {
 #[tokio::test]
 async fn rejects_node_signed_by_untrusted_ca() {
     let (cluster, other) = (Cluster::new("C1"), Cluster::new("C1"));
-    let results = handshake(
-        cluster.node(1).server_config(Accepts::Everybody),
-        program_connector(&other.trust_by_ca_file(), None),
-    )
-    .await;
+    let results =
+        handshake(&cluster.node(1), Accepts::Everybody, program_connector(&other.trust_by_ca_file(), None)).await;
     assert_eq!(results.0, Err(Problem::Untrusted(Untrusted::UnknownAuthority)));
     // A CA's certificate is public, so an impostor can append that certificate to a chain that the CA didn't sign.
-    let issued = cluster.authority().issue_node(2, &[], ValidityPeriod::days(1), false).unwrap();
+    let issued = cluster.issue_node(2);
     let forged = std::fs::read_to_string(&issued.certificate).unwrap() + &std::fs::read_to_string(other.ca()).unwrap();
     std::fs::write(&issued.certificate, forged).unwrap();
     let impostor = Material::load(&cluster.paths(issued)).unwrap();
-    let results =
-        handshake(impostor.server_config(Accepts::Everybody), program_connector(&other.trust_by_fingerprint(), None))
-            .await;
+    let results = handshake(&impostor, Accepts::Everybody, other.program(None)).await;
     assert_eq!(results.0, Err(Problem::Untrusted(Untrusted::UnknownAuthority)));
 }
 
@@ -171,21 +173,16 @@ async fn rejects_expired_server_and_client_certificates() {
     assert!(matches!(error, MaterialError::Unacceptable { reason: Untrusted::Expired { .. }, .. }), "{error}");
     // This certificate is valid when the node loads it, and expires while the node is running.
     let expiring = cluster.node_valid_for(2, ValidityPeriod::seconds(-100, 5));
-    let server_config = expiring.server_config(Accepts::Everybody);
     let start = Instant::now();
     loop {
-        match handshake(server_config.clone(), program_connector(&cluster.trust_by_fingerprint(), None)).await.0 {
+        match handshake(&expiring, Accepts::Everybody, cluster.program(None)).await.0 {
             Err(Problem::Untrusted(Untrusted::Expired { .. })) => break,
             Err(other) => panic!("{other}"),
             Ok(()) => assert!(start.elapsed() < TIMEOUT, "it never expired"),
         }
     }
     let ada = cluster.operator("ada", ValidityPeriod::seconds(-100, -10));
-    let results = handshake(
-        cluster.node(3).server_config(Accepts::Everybody),
-        program_connector(&cluster.trust_by_fingerprint(), Some(&ada)),
-    )
-    .await;
+    let results = handshake(&cluster.node(3), Accepts::Everybody, cluster.program(Some(&ada))).await;
     assert!(matches!(results.1, Err(Problem::Untrusted(Untrusted::Expired { .. }))), "{:?}", results.1);
     assert!(matches!(results.0, Err(Problem::NotAccepted(_))), "{:?}", results.0);
 }
@@ -195,15 +192,9 @@ async fn operator_cannot_act_as_node() {
     let cluster = Cluster::new("C1");
     let (node, ada) = (cluster.node(1), cluster.operator("ada", ValidityPeriod::days(1)));
     let name = Name::Operator { cluster: "C1".into(), name: "ada".into() };
-    let results = handshake(
-        node.server_config(Accepts::Everybody),
-        program_connector(&cluster.trust_by_fingerprint(), Some(&ada)),
-    )
-    .await;
+    let results = handshake(&node, Accepts::Everybody, cluster.program(Some(&ada))).await;
     assert_eq!(results, (Ok(()), Ok(Some(name.clone()))));
-    let results =
-        handshake(node.server_config(Accepts::Nodes), program_connector(&cluster.trust_by_fingerprint(), Some(&ada)))
-            .await;
+    let results = handshake(&node, Accepts::Nodes, cluster.program(Some(&ada))).await;
     assert_eq!(results.1, Err(Problem::Untrusted(Untrusted::NotANode { found: name })));
     let issued = cluster.authority().issue_operator("bob", ValidityPeriod::days(1), false).unwrap();
     let error = Material::load(&cluster.paths(issued)).unwrap_err();
@@ -217,21 +208,11 @@ async fn collector_certificate_is_only_for_metrics() {
     let issued = cluster.authority().issue_collector("prometheus", ValidityPeriod::days(1), false).unwrap();
     let identity = OwnCertificate::load(&issued.certificate, &issued.key).unwrap();
     let name = Name::Collector { cluster: "C1".into(), name: "prometheus".into() };
-    let results = handshake(
-        node.server_config(Accepts::Collectors),
-        collector_connector(&cluster.trust_by_fingerprint(), Some(&identity)),
-    )
-    .await;
+    let results = handshake(&node, Accepts::Collectors, collector_connector(&cluster, Some(&identity))).await;
     assert_eq!(results, (Ok(()), Ok(Some(name.clone()))));
-    let results =
-        handshake(node.server_config(Accepts::Collectors), collector_connector(&cluster.trust_by_fingerprint(), None))
-            .await;
+    let results = handshake(&node, Accepts::Collectors, collector_connector(&cluster, None)).await;
     assert_eq!(results.1, Err(Problem::NoCertificate));
-    let results = handshake(
-        node.server_config(Accepts::Nodes),
-        program_connector(&cluster.trust_by_fingerprint(), Some(&identity)),
-    )
-    .await;
+    let results = handshake(&node, Accepts::Nodes, cluster.program(Some(&identity))).await;
     assert_eq!(results.1, Err(Problem::Untrusted(Untrusted::NotANode { found: name })));
 }
 
@@ -239,9 +220,9 @@ async fn collector_certificate_is_only_for_metrics() {
 async fn node_verifies_that_it_reached_the_dialled_peer() {
     let cluster = Cluster::new("C1");
     let (one, two) = (cluster.node(1), cluster.node(2));
-    let results = handshake(two.server_config(Accepts::Nodes), node_connector(&one, 2)).await;
+    let results = handshake(&two, Accepts::Nodes, node_connector(&one, 2)).await;
     assert_eq!(results, (Ok(()), Ok(Some(cluster.name(1)))));
-    let results = handshake(two.server_config(Accepts::Nodes), node_connector(&one, 3)).await;
+    let results = handshake(&two, Accepts::Nodes, node_connector(&one, 3)).await;
     assert_eq!(results.0, Err(Problem::Untrusted(Untrusted::WrongNode { found: cluster.name(2), expected: 3 })));
 }
 
@@ -249,13 +230,12 @@ async fn node_verifies_that_it_reached_the_dialled_peer() {
 async fn peers_need_certificate_from_trusted_ca() {
     let cluster = Cluster::new("C1");
     let node = cluster.node(1);
-    let results =
-        handshake(node.server_config(Accepts::Nodes), program_connector(&cluster.trust_by_fingerprint(), None)).await;
+    let results = handshake(&node, Accepts::Nodes, cluster.program(None)).await;
     assert_eq!(results.1, Err(Problem::NoCertificate));
     assert!(matches!(results.0, Err(Problem::NotAccepted(_))), "{:?}", results.0);
     // This node claims the same cluster id but has a different CA, so neither side trusts the other.
     let stranger = Cluster::new("C1").node(2);
-    let results = handshake(node.server_config(Accepts::Nodes), node_connector(&stranger, 1)).await;
+    let results = handshake(&node, Accepts::Nodes, node_connector(&stranger, 1)).await;
     assert_eq!(results.0, Err(Problem::Untrusted(Untrusted::UnknownAuthority)));
 }
 
@@ -263,24 +243,24 @@ async fn peers_need_certificate_from_trusted_ca() {
 async fn rejects_other_cluster_even_if_its_ca_is_trusted() {
     let cluster = Cluster::new("C1");
     let other = Cluster::new("C2");
-    let issued = other.authority().issue_node(2, &[], ValidityPeriod::days(1), false).unwrap();
+    let issued = other.issue_node(2);
     let both = |own: &Path, foreign: &Path| vec![own.to_owned(), foreign.to_owned()];
     let paths = Paths { authorities: both(&other.ca(), &cluster.ca()), ..other.paths(issued) };
     let stranger = Material::load(&paths).unwrap();
-    let issued = cluster.authority().issue_node(1, &[], ValidityPeriod::days(1), false).unwrap();
+    let issued = cluster.issue_node(1);
     let paths = Paths { authorities: both(&cluster.ca(), &other.ca()), ..cluster.paths(issued) };
     let node = Material::load(&paths).unwrap();
-    let results = handshake(node.server_config(Accepts::Nodes), node_connector(&stranger, 1)).await;
+    let results = handshake(&node, Accepts::Nodes, node_connector(&stranger, 1)).await;
     assert_eq!(results.0, Err(Problem::Untrusted(Untrusted::WrongCluster { found: cluster.name(1) })));
     let found = other.name(2);
-    let results = handshake(node.server_config(Accepts::Everybody), foreign_node_connector(&other, &cluster)).await;
+    let results = handshake(&node, Accepts::Everybody, foreign_node_connector(&other, &cluster)).await;
     assert_eq!(results.1, Err(Problem::Untrusted(Untrusted::WrongCluster { found })));
 }
 
 /// Returns a client connector that trusts `cluster` but identifies itself as node 2 of the cluster `other`.
 fn foreign_node_connector(other: &Cluster, cluster: &Cluster) -> Connector {
     let identity = OwnCertificate::load(&other.dir.path().join("node-2.pem"), &other.dir.path().join("node-2.key"));
-    program_connector(&cluster.trust_by_fingerprint(), Some(&identity.unwrap()))
+    cluster.program(Some(&identity.unwrap()))
 }
 
 #[tokio::test]
@@ -293,11 +273,11 @@ async fn existing_clients_connect_after_ca_rotation() {
     assert_eq!(newest.trusted_count(), 3);
     let after = cluster.node(2);
     for trust in [old, old_file, cluster.trust_by_fingerprint(), cluster.trust_by_ca_file()] {
-        let results = handshake(after.server_config(Accepts::Everybody), program_connector(&trust, None)).await;
+        let results = handshake(&after, Accepts::Everybody, program_connector(&trust, None)).await;
         assert_eq!(results.0, Ok(()), "{trust:?}");
     }
     // While the old and new CAs are both trusted, nodes can connect no matter which CA signed their certificates.
-    let results = handshake(after.server_config(Accepts::Nodes), node_connector(&before, 2)).await;
+    let results = handshake(&after, Accepts::Nodes, node_connector(&before, 2)).await;
     assert_eq!(results, (Ok(()), Ok(Some(cluster.name(1)))));
 }
 
@@ -308,11 +288,7 @@ async fn rejects_certificate_from_retired_ca() {
     let retired = cluster.authority().rotate(ValidityPeriod::days(10)).unwrap().retire().unwrap();
     assert_eq!(retired.trusted_count(), 1);
     let node = cluster.node(1);
-    let results = handshake(
-        node.server_config(Accepts::Everybody),
-        program_connector(&cluster.trust_by_fingerprint(), Some(&ada)),
-    )
-    .await;
+    let results = handshake(&node, Accepts::Everybody, cluster.program(Some(&ada))).await;
     assert_eq!(results.1, Err(Problem::Untrusted(Untrusted::UnknownAuthority)));
 }
 
@@ -355,15 +331,15 @@ async fn detects_mismatch_between_plaintext_and_tls() {
         tcp.write_all(&[0, 0, 0, 4, 0, 0, 0, 0, 0]).await.unwrap();
         tcp.read_to_end(&mut Vec::new()).await.unwrap();
     });
-    let error = program_connector(&cluster.trust_by_fingerprint(), None).connect("127.0.0.1", port).await.unwrap_err();
+    let error = cluster.program(None).connect("127.0.0.1", port).await.unwrap_err();
     assert_eq!(Problem::from_io_error(&error), Some(Problem::SpeaksClearText));
 }
 
 #[test]
 fn invalid_material_is_rejected_when_loaded() {
     let (cluster, other) = (Cluster::new("C1"), Cluster::new("C1"));
-    let one = cluster.authority().issue_node(1, &[], ValidityPeriod::days(1), false).unwrap();
-    let two = cluster.authority().issue_node(2, &[], ValidityPeriod::days(1), false).unwrap();
+    let one = cluster.issue_node(1);
+    let two = cluster.issue_node(2);
     let mixed = Paths { key: two.key, ..cluster.paths(one.clone()) };
     assert!(matches!(Material::load(&mixed), Err(MaterialError::KeyMismatch { .. })));
     let foreign = Paths { authorities: vec![other.ca()], ..cluster.paths(one.clone()) };

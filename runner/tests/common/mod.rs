@@ -72,6 +72,22 @@ impl Fixture {
         lab
     }
 
+    /// Runs `lectern-runner` in the fixture's folder.
+    pub fn run(&self, arguments: &[&str]) -> Output {
+        let mut command = Command::new(env!("CARGO_BIN_EXE_lectern-runner"));
+        command.args(["--state", "state"]).args(arguments).current_dir(self.0.path()).output().unwrap()
+    }
+
+    /// Runs `lectern-runner --json` in the fixture's folder.
+    pub fn run_json(&self, arguments: &[&str]) -> RunOutput {
+        RunOutput::parse(&self.run(&[&["--json"], arguments].concat()))
+    }
+
+    /// Runs `lectern-runner verify` on the bundle and the solution, and returns what it prints.
+    pub fn verify(&self, options: &[&str]) -> String {
+        String::from_utf8(self.run(&[&["verify", "bundle", "solution"], options].concat()).stdout).unwrap()
+    }
+
     /// Builds the `lectern-runner try` command for the bundle and submission.
     pub fn command(&self, options: &[&str]) -> Command {
         fs::create_dir_all(self.path("submission")).unwrap();
