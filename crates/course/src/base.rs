@@ -134,7 +134,7 @@ impl Base {
         }
     }
 
-    /// Returns false if the course came from a folder whose files were chosen without asking git, as in Lectern 0.3.
+    /// Returns false if the course came from a folder whose files were chosen without asking git.
     pub fn follows_git(&self) -> bool {
         self.entries.contains_key(FOLLOWS_GIT) || !self.entries.values().any(was_applied)
     }

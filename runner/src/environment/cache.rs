@@ -25,9 +25,6 @@ const END: &[u8] = b"end";
 static CHECKED: Mutex<BTreeSet<PathBuf>> = Mutex::new(BTreeSet::new());
 
 /// Returns the folder in `parent` for a cache key.
-///
-/// Releases before 0.6 wrote no inventory. Their folders have other names, so that a runner of such a release can keep
-/// using them until it is restarted.
 pub(crate) fn path(parent: &Path, key: &str) -> PathBuf {
     parent.join(&blake3::hash(format!("{key} with inventory").as_bytes()).to_hex()[..32])
 }

@@ -62,7 +62,7 @@ impl StateDir {
                 lchown(folder, Some(owner), Some(0)).map_err(io_error)?;
                 fs::set_permissions(folder, Permissions::from_mode(0o710)).map_err(io_error)?;
             }
-            // Releases before 0.6 left these closed to the sandbox's user if the umask was strict.
+            // In an existing folder, a strict umask may have closed these to the sandbox's user.
             for folder in [folder.join("systems"), folder.join("images")].iter().filter(|it| is_closed(&it.as_path())) {
                 fs::set_permissions(folder, Permissions::from_mode(0o755)).map_err(io_error)?;
             }
@@ -73,7 +73,7 @@ impl StateDir {
                 drop(ScratchDir(entry.path()));
             }
         }
-        // Release 0.2.0 cached students' work here.
+        // An existing folder may have a cache of students' work here.
         remove(&folder.join("downloads")).map_err(io_error)?;
         Ok(Self { folder, owner })
     }

@@ -83,7 +83,7 @@ impl System {
         }
         let root = self.root();
         let changed = |file: &str| fs::metadata(root.join(file)).map_or((0, 0), |file| (file.mtime(), file.len()));
-        // The `layers` prefix prevents reuse of environments from release 0.2, which have a different layout.
+        // The `layers` prefix names the layout of the cached environments.
         format!("layers {} {:?} {:?}", root.display(), changed("var/lib/dpkg/status"), changed("etc/ld.so.cache"))
     }
 

@@ -1,6 +1,6 @@
 //! Installs the `requirements.txt` of a project or of tests in Python, if they fail without it.
 //!
-//! Release 0.5 ignored that file, and many courses list packages in it that their tests don't need.
+//! Many courses list packages in it that their tests don't need.
 
 use std::path::Path;
 

@@ -51,7 +51,7 @@ impl Processes {
     }
 }
 
-/// After a reboot, another process may have the marker's PID. Markers from before release 0.6.0 name no boot.
+/// After a reboot, another process may have the marker's PID. An empty marker names no boot.
 fn is_from_earlier_boot(marker: &Path) -> bool {
     let marked_boot = fs::read_to_string(marker).unwrap_or_default();
     !marked_boot.is_empty() && boot_id().is_some_and(|boot| boot != marked_boot)

@@ -102,7 +102,7 @@ impl Folder {
         keys
     }
 
-    /// Lectern 0.3 stored no directories. Such a material stays without one, so that its folder's plan is empty.
+    /// A material that is stored without its directory stays so, so that its folder's plan is empty.
     fn keep_bare_names(&mut self, live: &Course, base: &Base, renamed: &Keys) {
         let names: BTreeMap<&String, &String> = live.materials.iter().map(|it| (&it.slug, &it.file.name)).collect();
         for material in self.course.materials.iter_mut().filter(|it| !renamed.contains_key(&it.slug)) {

@@ -3,7 +3,7 @@
 use lectern_grading::{Percent, Scheme, points, results};
 use lectern_proto::{POINT, v1};
 
-/// Replaces the grading scheme. A scheme that ends in `points` is stored as a result table, so that older programs can't
+/// Replaces the grading scheme. A scheme that ends in `points` is stored as a result table, so that no client can
 /// mistake its boundaries for percentages.
 pub fn set(policy: &mut v1::GradingPolicy, text: &str) -> Result<(), String> {
     if in_points(policy).is_some() {

@@ -50,8 +50,7 @@ impl Cluster {
         Ok(config.to_string())
     }
 
-    /// Makes a node's paths relative, so that a copy of the folder runs on its own data. Release 0.1.0 wrote absolute
-    /// paths.
+    /// Makes a node's paths relative, so that a copy of the folder runs on its own data.
     pub(super) fn make_paths_relative(&self, node: u64) -> Result {
         let mut config = self.config(node)?;
         let before = config.to_string();

@@ -55,7 +55,7 @@ impl Clients {
 
 pub fn play(demo: &Demo<'_>, sample: &Sample) -> Result {
     let complete = demo.mark("class/complete");
-    // The demo of release 0.2.0 had no class. Its course stays as it is.
+    // A demo that was created without a class keeps its course as it is.
     if !demo.mark("class").is_dir() || complete.exists() {
         return Ok(());
     }

@@ -8,7 +8,7 @@ use crate::output::say;
 
 /// Plays the term. A failed step is only reported, because the demo is useful without it.
 pub fn play(demo: &Demo<'_>, sample: &Sample) {
-    // The demo of release 0.1.0 had no term. Its course stays as it is.
+    // A demo that was created without a term keeps its course as it is.
     if !demo.mark("term").is_dir() {
         return;
     }

@@ -16,7 +16,7 @@ pub const WITHHELD_FILES: [&str; 8] = [
 ];
 /// The empty file that GitHub Classroom adds to every repository.
 const PLACEHOLDER: &str = ".github/.keep";
-/// The note of runners before 0.4, which they gave to any bundle that mentioned `lectern-check`.
+/// A stored trial run has this note if its bundle merely mentioned `lectern-check`.
 const UNVERIFIED_NOTE: &str = "Students' code can't read the tests or forge the result.";
 
 /// What decides whether a test has passed.

@@ -94,15 +94,15 @@ impl History {
         self.loaded.attempts.iter().any(|it| it.git.as_ref().is_some_and(|git| git.master))
     }
 
-    /// Returns true if the student's clones might use the branch name `master`. That includes any student who pushed
-    /// with Lectern 0.2.0, which didn't record the branch name.
+    /// Returns true if the student's clones might use the branch name `master`. That includes any student with a
+    /// stored push that names no branch.
     pub fn uses_master(&self) -> bool {
         self.pushed_to_master() || self.loaded.attempts.iter().any(|it| it.git.is_none() && pushed_commit(it).is_some())
     }
 }
 
-/// Returns the id of the commit that was pushed as this attempt. Falls back to the submission's comment, which is the
-/// only place where Lectern 0.2.0 recorded the id.
+/// Returns the id of the commit that was pushed as this attempt. Falls back to the submission's comment, because some
+/// stored attempts have the id only there.
 pub fn pushed_commit(attempt: &v1::HistoryAttempt) -> Option<&str> {
     let commit = attempt.git.as_ref().map(|git| &*git.commit).or(attempt.comment.strip_prefix(COMMENT_PREFIX))?;
     (matches!(commit.len(), 40 | 64) && commit.bytes().all(|digit| digit.is_ascii_hexdigit())).then_some(commit)

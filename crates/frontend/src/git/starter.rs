@@ -4,7 +4,7 @@
 //! A student's history begins with the first version that they fetched. Future teammates may have begun with another
 //! one, so in a team's assignment each update is a merge of the root that its version has in a new clone.
 //!
-//! The root commit must keep the id that release 0.2.0 gave it, because students' clones descend from it. Its files
+//! The root commit must keep its id, because students' clones descend from it. Its files
 //! (including `.lectern.toml`), modes, author, date and message must therefore never change.
 
 use std::collections::BTreeSet;
@@ -184,8 +184,7 @@ pub fn restore_advice(files: &[String], source: &str) -> String {
 mod tests {
     use super::*;
 
-    /// The expected id of the root commit was produced with the git commands that release 0.2.0 runs. If any of these
-    /// ids change, existing clones can't pull.
+    /// The expected id of the root commit comes from git itself. If any of these ids change, existing clones can't pull.
     #[test]
     fn starter_commit_ids_never_change() {
         let (repository, assignment) = (Repository::create("sha1").unwrap(), AssignmentRef::new("cs101", "hw1"));

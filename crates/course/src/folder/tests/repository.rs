@@ -185,7 +185,7 @@ fn editing_a_title_leaves_its_namesake_alone() {
     assert_eq!(titles(&followed(&files, &live, &applied(&live))), ["First quiz", "quiz.pdf (b)"]);
 }
 
-/// Lectern 0.3 knew no `content`, and gave such pages the same title.
+/// Other titles would change the courses that such folders were applied to.
 #[test]
 fn titles_repeat_without_content() {
     let files = memory(&[("materials/a.md", "# Python\n## A"), ("materials/b.md", "# Python\n## B")]);

@@ -1,6 +1,6 @@
 //! The commands that fetch, build and test a project, for each kind of manifest. To support another tool, add a row.
 //!
-//! Stored tests depend on each `test` and `single` as it is. Newer tests take theirs from [`super::Scripts`].
+//! A recipe's `test` and `single` apply unless [`super::Scripts`] can adapt the project's own command.
 //!
 //! The commands run in bash, in the manifest's folder. They can use these variables:
 //!

@@ -78,7 +78,7 @@ fn exercise_beside_its_test_comes_from_students() {
 }
 
 #[test]
-fn folders_of_release_0_5_keep_their_route() {
+fn unit_tests_come_before_makefile_and_doctests() {
     let files = &[MAKEFILE, ("test_a.py", "def test_a(): assert 1"), ("a.py", "'''>>> 1'''")];
     let bundle = open(files, &Choices::default());
     assert!(matches!(&bundle.route, Some(Route::UnitTests { doctests, .. }) if doctests.is_empty()));

@@ -271,7 +271,7 @@ fn reads_class_list_in_another_language() {
     }
 }
 
-/// Release 0.7 made these accounts, and a second import must find them.
+/// A second import must find the accounts that exist under their addresses.
 #[test]
 fn translated_header_changes_no_username() {
     let roster = read("Name,Anmeldename,ID-Nummer,Email\nAda Lovelace,ada,7,ada@example.org\n");
@@ -305,7 +305,6 @@ fn no_account_is_made_for_a_parent_or_an_adviser() {
     }
 }
 
-/// Release 0.7 enrolled these people by their ids, and invited nobody.
 #[test]
 fn english_list_of_ids_has_no_guessed_addresses() {
     let roster = read("Student ID,Name,Home contact\n1,Ada,x@example.org\n2,Bob,y@example.org\n");

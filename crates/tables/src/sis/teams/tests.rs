@@ -164,7 +164,6 @@ fn student_without_a_team_joins_none() {
     }
 }
 
-/// Release 0.6 read only the ids of such a list, and imported it without an error.
 #[test]
 fn own_row_outranks_a_mention_as_partner() {
     let teams = read("team,login_id,Partner\nOwls,ada,cy\nOwls,bob,\nFoxes,cy,bob\n");
@@ -221,7 +220,7 @@ fn namesake_takes_nobodys_place() {
     }
 }
 
-/// Release 0.7 left nothing out of this sheet, so `--all-or-nothing` took it.
+/// `--all-or-nothing` must take this sheet.
 #[test]
 fn private_address_of_a_teammate_is_no_namesake() {
     let teams = read(
