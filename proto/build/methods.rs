@@ -2,6 +2,7 @@
 //! the build.
 
 /// A unary method of the public API.
+#[allow(clippy::struct_excessive_bools, reason = "the contract declares them independently")]
 pub struct Method {
     pub service: String,
     pub name: String,
@@ -20,6 +21,8 @@ pub struct Method {
     pub events: Vec<String>,
     /// True if the request has a string field `course`.
     pub has_course: bool,
+    /// True if the request has a string field `assignment`.
+    pub has_assignment: bool,
 }
 
 /// A type of Raft command, declared as a field of the `Command.body` oneof.
@@ -159,6 +162,7 @@ mod tests {
                 additive: false,
                 events: Vec::new(),
                 has_course: false,
+                has_assignment: false,
             }],
             commands: vec![
                 Command { number: 10, name: "advance".into(), message: "Advance".into(), has_course: false, rules },

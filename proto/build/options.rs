@@ -30,7 +30,8 @@ fn read_method(method: &MethodDescriptor) -> Method {
         custom: flag(&option, "custom"),
         additive: flag(&option, "additive"),
         events: events(&option),
-        has_course: has_course(&method.input()),
+        has_course: has_text(&method.input(), "course"),
+        has_assignment: has_text(&method.input(), "assignment"),
     }
 }
 
@@ -40,7 +41,7 @@ fn read_command(field: &FieldDescriptor) -> Command {
         number: field.number(),
         name: field.name().into(),
         message: message.full_name().into(),
-        has_course: has_course(&message),
+        has_course: has_text(&message, "course"),
         rules: rules(&extension(field.parent_pool(), &field.options(), "lectern.internal.v1.command")),
     }
 }
@@ -73,6 +74,6 @@ fn events(option: &DynamicMessage) -> Vec<String> {
     events.as_list().into_iter().flatten().filter_map(|name| name.as_str()).map(str::to_owned).collect()
 }
 
-fn has_course(message: &MessageDescriptor) -> bool {
-    message.get_field_by_name("course").is_some_and(|field| field.kind() == Kind::String)
+fn has_text(message: &MessageDescriptor, field_name: &str) -> bool {
+    message.get_field_by_name(field_name).is_some_and(|field| field.kind() == Kind::String)
 }

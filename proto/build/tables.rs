@@ -17,9 +17,9 @@ pub fn generate(contract: &Contract) -> String {
         command_rules(contract),
         write_rules(contract),
         read_rules(contract),
+        constructors(contract),
         commands(contract),
         unary_methods(contract),
-        keyed_writes(contract),
         services(contract),
         server_methods(contract),
     ]
@@ -78,6 +78,30 @@ fn read_rules(contract: &Contract) -> String {
     code
 }
 
+/// Generates the constructors of requests about an assignment, and of reads of a course.
+fn constructors(contract: &Contract) -> String {
+    let mut code = String::new();
+    for method in contract.methods.iter().filter(|method| method.has_course) {
+        let request = short(&method.request);
+        if method.has_assignment {
+            let _ = writeln!(
+                code,
+                "#[allow(clippy::needless_update)] impl crate::AssignmentRequest for crate::v1::{request} {{
+fn on(course: String, assignment: String) -> Self {{ Self {{ course, assignment, ..Default::default() }} }} }}"
+            );
+        }
+        if method.kind.as_deref() == Some("READ") {
+            let _ = writeln!(
+                code,
+                "#[allow(clippy::needless_update)] impl crate::v1::{request} {{
+/// Returns the request with only its course set.
+pub fn of(course: &str) -> Self {{ Self {{ course: course.into(), ..Default::default() }} }} }}"
+            );
+        }
+    }
+    code
+}
+
 fn commands(contract: &Contract) -> String {
     let mut rows = String::new();
     for command in &contract.commands {
@@ -97,14 +121,6 @@ fn unary_methods(contract: &Contract) -> String {
         "`Service, Method, Request, Response, Kind, additive;` for each unary method",
         &arm("", &rows),
     )
-}
-
-fn keyed_writes(contract: &Contract) -> String {
-    let mut rows = String::new();
-    for method in contract.methods.iter().filter(|method| method.kind.as_deref() == Some("KEYED")) {
-        let _ = writeln!(rows, "{};", signature(method));
-    }
-    table("keyed_writes", "`Method, Request, Response;` for each write with an idempotency key", &arm("", &rows))
 }
 
 fn services(contract: &Contract) -> String {

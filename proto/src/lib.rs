@@ -59,6 +59,12 @@ pub trait WriteRules {
     const REACH: i32;
 }
 
+/// A request that names a course and one of its assignments.
+pub trait AssignmentRequest {
+    /// Returns the request with only these two fields set.
+    fn on(course: String, assignment: String) -> Self;
+}
+
 /// What the contract declares for a read's request. The apps use it to keep the answer current.
 pub trait ReadRules {
     /// The events after which the answer may be out of date.

@@ -477,12 +477,15 @@ pub fn gradebook_row(row: &v1::GradebookRow, columns: &[v1::GradebookColumn]) ->
             (column.slug.clone(), value)
         })
         .collect();
-    json!({
-        "student": person(row.student.as_ref()), "sis_user_id": row.sis_user_id, "sortable_name": row.sortable_name, "section": row.section, "cells": cells,
+    let mut value = json!({
+        "student": person(row.student.as_ref()), "sis_user_id": row.sis_user_id, "sortable_name": row.sortable_name, "section": row.section, "cells": null,
         "current_score": points(row.current_score), "current_possible": points(row.current_possible),
         "final_score": points(row.final_score), "final_possible": points(row.final_possible),
         "groups": row.groups.iter().map(group_total).collect::<Vec<_>>(), "total": total(row.total.as_ref()),
-    })
+    });
+    // `json!` would copy the cells, which are most of a gradebook.
+    value["cells"] = cells.into();
+    value
 }
 
 /// Converts a discussion thread to JSON, without its messages.

@@ -7,6 +7,7 @@ use std::time::Duration;
 
 use clap::Args;
 use jiff::{Span, SpanRelativeTo};
+use lectern_proto::AssignmentRequest;
 
 /// The help heading for global options. Any option declared after the global ones needs its own heading, because clap
 /// keeps using the most recent heading.
@@ -140,6 +141,11 @@ impl AssignmentRef {
     /// Creates a reference from a course slug and an assignment slug.
     pub fn new(course: &str, assignment: &str) -> Self {
         Self { course: course.to_owned(), assignment: assignment.to_owned() }
+    }
+
+    /// Returns a request about this assignment. Its other fields have their defaults.
+    pub fn request<R: AssignmentRequest>(&self) -> R {
+        R::on(self.course.clone(), self.assignment.clone())
     }
 }
 

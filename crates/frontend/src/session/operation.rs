@@ -10,7 +10,7 @@
 
 use std::fmt::Debug;
 
-use lectern_proto::{ReadRules, v1};
+use lectern_proto::{AssignmentRequest, ReadRules, v1};
 use lectern_rpc::Call;
 
 use crate::session::pages::{Item, PageRequest};
@@ -56,6 +56,12 @@ impl<R: ReadRules + Default> All<R> {
         let mut request = R::default();
         request.set_course(course);
         Self(request)
+    }
+}
+
+impl<R: AssignmentRequest> AssignmentRequest for All<R> {
+    fn on(course: String, assignment: String) -> Self {
+        Self(R::on(course, assignment))
     }
 }
 

@@ -63,17 +63,18 @@ fn json_line(value: Value) -> String {
 
 /// Serialises a value as one line of JSON, escaping characters that a terminal could interpret.
 fn escaped_json(value: &Value) -> String {
+    // `Value::to_string` is slower, because it goes through a formatter.
+    let json = serde_json::to_string(value).expect("a `Value` has only string keys");
+
     // Unsafe characters can only occur inside JSON strings, where `\u` escapes are valid.
-    let mut escaped = String::new();
-    for c in value.to_string().chars() {
-        if text::is_unsafe(c) {
-            let mut units = [0; 2];
-            escaped.extend(c.encode_utf16(&mut units).iter().map(|unit| format!("\\u{unit:04x}")));
-        } else {
-            escaped.push(c);
-        }
+    let mut escaped = String::with_capacity(json.len());
+    let mut copied = 0;
+    for (start, character) in json.match_indices(text::is_unsafe) {
+        escaped += &json[copied..start];
+        escaped.extend(character.encode_utf16().map(|unit| format!("\\u{unit:04x}")));
+        copied = start + character.len();
     }
-    escaped
+    escaped + &json[copied..]
 }
 
 fn print_line(text: &str) {

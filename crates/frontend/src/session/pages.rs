@@ -109,6 +109,32 @@ pages! {
     ListChecksRequest => ListChecksResponse.checks: Check;
 }
 
+/// Implements the traits for lists that always fit on one page.
+macro_rules! single_pages {
+    ($($request:ident => $response:ident . $items:ident : $item:ident;)*) => {
+        $(impl PageRequest for v1::$request {
+            fn page(&self, _token: String, _size: u32) -> Self {
+                self.clone()
+            }
+        }
+
+        impl Page for v1::$response {
+            type Item = v1::$item;
+
+            fn into_items(self) -> (Vec<v1::$item>, String) {
+                (self.$items, String::new())
+            }
+        })*
+    };
+}
+
+single_pages! {
+    GetTopicMapRequest => GetTopicMapResponse.topics: TopicStanding;
+    ListCommentsRequest => ListCommentsResponse.comments: SavedComment;
+    ListGradingHoldsRequest => ListGradingHoldsResponse.holds: GradingHold;
+    ListTeamSetsRequest => ListTeamSetsResponse.team_sets: TeamSet;
+}
+
 // The server chooses the size of these pages.
 impl PageRequest for v1::ListOwnRecordsRequest {
     fn page(&self, page_token: String, _size: u32) -> Self {

@@ -115,8 +115,7 @@ pub async fn add_answers(found: &mut v1::Check, assignment: &AssignmentRef, sess
         return;
     }
 
-    let AssignmentRef { course, assignment } = assignment.clone();
-    let read = session.call(v1::ListTestAnswersRequest { course, assignment, failed_tests });
+    let read = session.call(v1::ListTestAnswersRequest { failed_tests, ..assignment.request() });
     let Ok(Ok(mut listed)) = tokio::time::timeout(ANSWER_TIMEOUT, read).await else { return };
 
     // A saved run has the answers of its time.
@@ -137,8 +136,7 @@ pub fn can_run_here() -> bool {
 async fn checker(assignment: &AssignmentRef, session: &Session) -> Result<Option<v1::Checker>> {
     let name = format!("checker {assignment}");
     let saved = offline::read(session, &name).await.and_then(|bytes| v1::GetCheckerResponse::decode(&*bytes).ok());
-    let AssignmentRef { course, assignment } = assignment.clone();
-    let fetch = session.call(v1::GetCheckerRequest { course, assignment });
+    let fetch = session.call(assignment.request::<v1::GetCheckerRequest>());
     let fetched = match saved {
         None => fetch.await?,
         Some(saved) => {

@@ -48,8 +48,7 @@ impl RemoteRun {
         let run_id = self.upload(session).await?;
         session.call(v1::QueuePublicRunRequest { run_id: run_id.clone() }).await?;
         loop {
-            let AssignmentRef { course, assignment } = self.assignment.clone();
-            let latest = session.call(v1::GetPublicRunRequest { course, assignment }).await?.run;
+            let latest = session.call(self.assignment.request::<v1::GetPublicRunRequest>()).await?.run;
             let Some(run) = latest.filter(|run| run.run_id == run_id) else {
                 return Err(Error::refused(Code::Aborted, Reason::WrongState, "a newer run has replaced this one"));
             };

@@ -106,7 +106,7 @@ fn advice(wanted: &AssignmentRef, materials: &[v1::Material]) -> String {
 }
 
 async fn all(course: &str, session: &Session) -> Result<Vec<v1::Material>> {
-    session.list(v1::ListMaterialsRequest { course: course.into(), ..Default::default() }).await
+    session.list(v1::ListMaterialsRequest::of(course)).await
 }
 
 /// Returns a material's path, such as `week1/notes.md`.
@@ -310,7 +310,7 @@ impl Query for Materials {
     }
 
     async fn run(&self, session: &Session) -> Result<Self::Output> {
-        let modules = session.list(v1::ListModulesRequest { course: self.course.clone(), ..Default::default() });
+        let modules = session.list(v1::ListModulesRequest::of(&self.course));
         let (modules, materials) = tokio::try_join!(modules, all(&self.course, session))?;
         Ok(Library { modules, materials })
     }

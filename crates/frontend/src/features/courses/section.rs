@@ -114,7 +114,7 @@ impl SectionArg {
             let message = format!("{course} has no section `{typed}`; choose one of: {}", names.join(", "));
             return Err(Error::refused(Code::NotFound, Reason::NotFound, text::clean(&message)));
         };
-        let request = v1::ListEnrollmentsRequest { course: course.into(), ..Default::default() };
+        let request = v1::ListEnrollmentsRequest::of(course);
         let section = Section::all(&session.list(request).await?).into_iter().find(|it| it.name == found.name);
         Ok(Some(section.unwrap_or_else(|| Section { name: found.name.clone(), ..Section::default() })))
     }

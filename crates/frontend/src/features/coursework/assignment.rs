@@ -51,9 +51,7 @@ pub async fn get(assignment: &AssignmentRef, session: &Session) -> Result<v1::As
 
 /// Fetches an assignment and the cluster time, and saves the assignment for offline use.
 pub async fn fetch(assignment: &AssignmentRef, session: &Session) -> Result<v1::GetAssignmentResponse> {
-    let request =
-        v1::GetAssignmentRequest { course: assignment.course.clone(), assignment: assignment.assignment.clone() };
-    let response = session.call(request).await?;
+    let response = session.call(assignment.request::<v1::GetAssignmentRequest>()).await?;
     if let Some(found) = &response.assignment {
         offline::save_assignment(session, found).await;
     }
@@ -62,7 +60,7 @@ pub async fn fetch(assignment: &AssignmentRef, session: &Session) -> Result<v1::
 
 /// Fetches the assignments of the course with this slug.
 pub async fn all(course: &str, session: &Session) -> Result<Vec<v1::Assignment>> {
-    session.list(v1::ListAssignmentsRequest { course: course.to_owned(), ..Default::default() }).await
+    session.list(v1::ListAssignmentsRequest::of(course)).await
 }
 
 async fn list(course: &CourseArg, section: &SectionArg, session: &Session) -> Result<()> {
@@ -187,8 +185,7 @@ async fn uncounted_attempt_note(name: &AssignmentRef, found: &v1::Assignment, se
     if found.mine?.attempts_used < 2 || session.is_json() {
         return None;
     }
-    let AssignmentRef { course, assignment } = name.clone();
-    let response = session.call(v1::GetSubmissionRequest { course, assignment, ..Default::default() }).await;
+    let response = session.call(name.request::<v1::GetSubmissionRequest>()).await;
     let response = response.or_warn("which attempt counts")?;
     let counted = response.counted.filter(|counted| counted.attempt < response.attempts)?;
     Some(format!("Your latest attempt doesn't count. {}", submission::explain_counted_attempt(&counted, "you")))

@@ -59,12 +59,7 @@ pub async fn run(command: ReceiptCommand, session: &Session) -> Result<()> {
 /// Fetches and verifies an attempt's receipt. If the receipt is signed with a new key, saves that key in the profile.
 pub async fn fetch(assignment: &AssignmentRef, user: &str, attempt: u32, session: &Session) -> Result<SignedReceipt> {
     session.require_token()?;
-    let request = v1::GetReceiptRequest {
-        course: assignment.course.clone(),
-        assignment: assignment.assignment.clone(),
-        user: user.into(),
-        attempt,
-    };
+    let request = v1::GetReceiptRequest { user: user.into(), attempt, ..assignment.request() };
     receipt::fetch(session.client(), session.profiles(), &session.identity().profile, request).await
 }
 

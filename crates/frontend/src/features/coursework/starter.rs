@@ -376,7 +376,7 @@ mod tests {
         assert_eq!(starter(SubmissionType::Files, &["py"]), (true, not_taken));
     }
 
-    /// Release 0.1.0 refuses a `.lectern.toml` with any other field.
+    /// Released programs refuse a `.lectern.toml` with any other field.
     #[test]
     fn digests_need_no_new_field() {
         let digests: Digests = ["/", "main.py", "odd\n\x7f.py"].map(|name| (name.to_owned(), "00".to_owned())).into();

@@ -27,12 +27,7 @@ pub async fn get_with_counted(
     attempt: u32,
     session: &Session,
 ) -> Result<(v1::Submission, v1::Counted)> {
-    let request = v1::GetSubmissionRequest {
-        course: assignment.course.clone(),
-        assignment: assignment.assignment.clone(),
-        user: user.into(),
-        attempt,
-    };
+    let request = v1::GetSubmissionRequest { user: user.into(), attempt, ..assignment.request() };
     let answer = session.call(request).await?;
     Ok((answer.submission.unwrap_or_default(), answer.counted.unwrap_or_default()))
 }
@@ -217,12 +212,7 @@ pub fn describe(submission: &v1::Submission) -> String {
 
 /// Returns the caller's latest attempt.
 pub async fn latest(assignment: &AssignmentRef, session: &Session) -> Result<Option<v1::Submission>> {
-    let request = |attempt| v1::GetSubmissionRequest {
-        course: assignment.course.clone(),
-        assignment: assignment.assignment.clone(),
-        user: String::new(),
-        attempt,
-    };
+    let request = |attempt| v1::GetSubmissionRequest { attempt, ..assignment.request() };
     let counted = match session.call(request(0)).await {
         Ok(counted) => counted,
         Err(error) if error.is_refused_for(Reason::NotFound) => return Ok(None),
@@ -236,8 +226,7 @@ pub async fn latest(assignment: &AssignmentRef, session: &Session) -> Result<Opt
 
 /// Fetches all pages of a user's attempts and unfinished uploads, as one response. An empty `user` means the caller.
 pub async fn attempts(assignment: &AssignmentRef, user: &str, session: &Session) -> Result<v1::ListAttemptsResponse> {
-    let AssignmentRef { course, assignment } = assignment.clone();
-    let mut request = v1::ListAttemptsRequest { course, assignment, user: user.into(), ..Default::default() };
+    let mut request = v1::ListAttemptsRequest { user: user.into(), ..assignment.request() };
     let (mut attempts, mut pledges) = (Vec::new(), Vec::new());
     loop {
         let mut page = session.call(request.clone()).await?;

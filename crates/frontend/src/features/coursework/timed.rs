@@ -40,8 +40,7 @@ pub fn is_in_window(assignment: &v1::Assignment, now_ms: i64) -> bool {
 
 /// Builds the request that starts the caller's clock.
 pub fn start_request(name: &AssignmentRef, access_code: &str) -> v1::StartQuizAttemptRequest {
-    let AssignmentRef { course, assignment } = name.clone();
-    v1::StartQuizAttemptRequest { course, assignment, access_code: access_code.trim().into(), timed_assignment: true }
+    v1::StartQuizAttemptRequest { access_code: access_code.trim().into(), timed_assignment: true, ..name.request() }
 }
 
 /// Stops the caller's clock.
@@ -70,8 +69,7 @@ impl Change for Finish {
         offline::save(session, &copy_name, finished_mark(self.ends_at_ms)).await;
 
         // A student has one clock, which is attempt 1.
-        let AssignmentRef { course, assignment } = self.name;
-        let finished = session.call(v1::FinishQuizAttemptRequest { course, assignment, attempt: 1 }).await;
+        let finished = session.call(v1::FinishQuizAttemptRequest { attempt: 1, ..self.name.request() }).await;
         if finished.as_ref().is_err_and(|error| !matches!(error, Error::OutcomeUnknown { .. })) {
             offline::save(session, &copy_name, Vec::new()).await;
         }

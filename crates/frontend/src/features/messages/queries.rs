@@ -77,8 +77,7 @@ impl Query for ExamQuestions {
     }
 
     async fn run(&self, session: &Session) -> Result<Self::Output> {
-        let AssignmentRef { course, assignment } = self.exam.clone();
-        let request = v1::ListThreadsRequest { course, assignment, open_only: self.open_only, ..Default::default() };
+        let request = v1::ListThreadsRequest { open_only: self.open_only, ..self.exam.request() };
 
         let mut threads = session.list(request).await?;
         threads.reverse();
@@ -152,7 +151,6 @@ impl Query for AnnouncementList {
     }
 
     async fn run(&self, session: &Session) -> Result<Self::Output> {
-        let request = v1::ListAnnouncementsRequest { course: self.course.clone(), ..Default::default() };
-        session.list_at_most(self.limit, request).await
+        session.list_at_most(self.limit, v1::ListAnnouncementsRequest::of(&self.course)).await
     }
 }

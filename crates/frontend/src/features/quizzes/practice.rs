@@ -215,7 +215,7 @@ pub async fn find_passage(session: &Session, course: &str, query: &str, topic: &
 
 /// Returns a link to the section that a question was generated from, unless its material is hidden or deleted by now.
 pub async fn source_passage(session: &Session, course: &str, source: &v1::ItemSource) -> Result<Option<v1::Excerpt>> {
-    let materials = session.list(v1::ListMaterialsRequest { course: course.into(), ..Default::default() }).await?;
+    let materials = session.list(v1::ListMaterialsRequest::of(course)).await?;
     let Some(material) = materials.into_iter().find(|it| it.slug == source.material) else { return Ok(None) };
 
     let citation = v1::Citation {

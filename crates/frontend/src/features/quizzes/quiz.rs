@@ -47,14 +47,12 @@ pub async fn read(command: &ReadCommand, session: &Session) -> Result<()> {
 
 /// Fetches a quiz and the caller's attempts at it.
 pub async fn get(quiz: &AssignmentRef, session: &Session) -> Result<v1::GetQuizResponse> {
-    let AssignmentRef { course, assignment } = quiz.clone();
-    session.call(v1::GetQuizRequest { course, assignment, with_assignment: false }).await
+    session.call(quiz.request::<v1::GetQuizRequest>()).await
 }
 
 /// Fetches a quiz, the caller's attempts at it, and its assignment.
 pub async fn get_with_assignment(quiz: &AssignmentRef, session: &Session) -> Result<v1::GetQuizResponse> {
-    let AssignmentRef { course, assignment } = quiz.clone();
-    session.call(v1::GetQuizRequest { course, assignment, with_assignment: true }).await
+    session.call(v1::GetQuizRequest { with_assignment: true, ..quiz.request() }).await
 }
 
 /// Fetches a quiz attempt with its questions. Returns the attempt and the current cluster time. An `attempt` of 0 means
@@ -65,12 +63,7 @@ pub async fn attempt(
     user: &str,
     session: &Session,
 ) -> Result<(v1::QuizAttempt, i64)> {
-    let request = v1::GetQuizAttemptRequest {
-        course: quiz.course.clone(),
-        assignment: quiz.assignment.clone(),
-        attempt,
-        user: user.into(),
-    };
+    let request = v1::GetQuizAttemptRequest { attempt, user: user.into(), ..quiz.request() };
     let found = session.call(request).await?;
     Ok((found.attempt.unwrap_or_default(), found.now_ms))
 }

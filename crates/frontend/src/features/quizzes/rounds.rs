@@ -33,7 +33,7 @@ impl Topic {
 /// Fetches the topics that the caller can practise, in the course's order. The other topics in which they have results
 /// follow, weakest first.
 pub async fn topics(course: &str, session: &Session) -> Result<Vec<Topic>> {
-    let request = v1::ListMasteryRequest { course: course.into(), ..Default::default() };
+    let request = v1::ListMasteryRequest::of(course);
     let plan = session.call(v1::ListMasteryRequest { with_practice: true, ..request.clone() }).await?;
     let mut others = if plan.next_page_token.is_empty() { plan.topics } else { session.list(request).await? };
     super::practice::sort_weakest_first(&mut others);

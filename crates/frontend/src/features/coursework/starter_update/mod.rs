@@ -171,9 +171,7 @@ fn whole_set_digest(attachments: &[v1::FileRef]) -> String {
 
 /// Returns the student's history with its versions of the starter files. It is empty if the server won't tell.
 async fn read_history(name: &AssignmentRef, session: &Session) -> Result<v1::GetHistoryResponse> {
-    let AssignmentRef { course, assignment } = name.clone();
-    let request = v1::GetHistoryRequest { course, assignment, ..Default::default() };
-    match session.call(request).await {
+    match session.call(name.request::<v1::GetHistoryRequest>()).await {
         Ok(history) => Ok(history),
         Err(error) if error.is_transient() => Err(error),
         Err(_) => Ok(v1::GetHistoryResponse::default()),
