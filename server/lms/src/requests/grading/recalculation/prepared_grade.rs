@@ -5,7 +5,7 @@ use lectern_proto::v1;
 use lectern_proto::v1::score_write::Request;
 
 use super::score_write;
-use crate::access::actor::CourseAccess;
+use crate::access::actor::Role;
 use crate::access::context::View;
 use crate::records::{assignment, effective_attempt, grade, submission};
 use crate::requests::grading::bulk;
@@ -14,8 +14,7 @@ use crate::store::refusal::Failure;
 
 /// Builds and previews the write that changes some parts of a grade. Staff only.
 pub fn prepare_grade(view: &View<'_>, request: &v1::PrepareGradeRequest) -> Result<v1::PrepareGradeResponse> {
-    let access = CourseAccess::open(view.store, view.actor, &request.course)?;
-    access.require_staff()?;
+    let access = view.course(&request.course, Role::Staff)?;
     let assignment = assignment::open(view.store, &access, &request.assignment)?;
     let user_id = submission::resolve_user_for_assignment(view, &access, &assignment, &request.user)?;
 
