@@ -23,6 +23,7 @@ mod exams;
 mod failover;
 mod failpoints;
 mod faults;
+mod few_calls;
 mod formats;
 mod gate;
 mod git_history;

@@ -76,6 +76,15 @@ impl Section {
             Self::Audit => "Audit",
         }
     }
+
+    /// Returns a name that is short enough for all tabs to fit into 80 columns, with their numbers.
+    fn short_name(self) -> &'static str {
+        match self {
+            Self::Assignments => "Work",
+            Self::Announcements => "Announce",
+            other => other.long_name(),
+        }
+    }
 }
 
 /// Shows a course as a row of tabs above the active section.
@@ -158,30 +167,39 @@ impl CourseScreen {
         if roles::is_instructor(&self.slug, model) { &Section::ALL } else { for_all_staff }
     }
 
+    /// Returns the tabs' labels in the longest form that fits into `width`. A tab always keeps its number.
+    fn labels(&self, tabs: &[Section], width: u16) -> Vec<String> {
+        let numbered = |name: fn(Section) -> &'static str, margin: &str| -> Vec<String> {
+            tabs.iter().zip(1..).map(|(section, number)| format!(" {number} {}{margin}", name(*section))).collect()
+        };
+        let fits = |labels: &Vec<String>| text::width(&labels.concat()) <= usize::from(width);
+
+        let forms =
+            [numbered(Section::long_name, " "), numbered(Section::long_name, ""), numbered(Section::short_name, "")];
+        forms.into_iter().find(fits).unwrap_or_else(|| {
+            let mut labels = numbered(|_| "", "");
+            if let Some(active) = labels.get_mut(self.active_tab) {
+                *active = format!("{active}{} ", tabs[self.active_tab].long_name());
+            }
+            labels
+        })
+    }
+
     fn view_tabs(&self, tabs: &[Section], area: Rect, canvas: &mut Canvas<'_>) {
         let theme = canvas.ctx.theme;
-        let names: usize = tabs.iter().map(|section| text::width(section.long_name())).sum();
-        let padding = usize::from(area.width).saturating_sub(names) / tabs.len();
-        let divider = if canvas.ctx.plain { '|' } else { '│' };
-
         let mut spans = Vec::new();
         let mut tab = Rect { width: 0, ..area };
-        for (index, section) in tabs.iter().enumerate() {
-            let is_active = index == self.active_tab;
-            let (number, name) = (index + 1, section.long_name());
-            // A tab never changes its name. It loses its number first.
-            let label = match padding {
-                0 if !is_active => format!(" {number} "),
-                1 if is_active => format!(" {name} "),
-                1 if index == self.active_tab + 1 => name.to_owned(),
-                1 if index == 0 => format!(" {name}"),
-                1 => format!("{divider}{name}"),
-                2 | 3 => format!(" {name} "),
-                _ => format!(" {number} {name} "),
-            };
+        for (index, label) in self.labels(tabs, area.width).into_iter().enumerate() {
             tab = Rect { x: tab.right(), width: u16::try_from(text::width(&label)).unwrap_or(0), ..area };
             self.tab_areas[index].set(tab);
-            spans.push(Span::styled(label, if is_active { theme.selected } else { theme.dim }));
+
+            if index == self.active_tab {
+                spans.push(Span::styled(label, theme.selected));
+            } else {
+                // The coloured numbers set the tabs apart where only one space does.
+                let (number, name) = label.split_at(" 1".len());
+                spans.extend([Span::styled(number.to_owned(), theme.key), Span::styled(name.to_owned(), theme.dim)]);
+            }
         }
         canvas.line(area, Line::from(spans));
     }

@@ -20,7 +20,6 @@ use crate::quizzes::{bank, mastery};
 use crate::results::{formulas, gradebook, groups, policy};
 use crate::{autograding, moodle};
 
-/// Runs one subcommand.
 pub async fn run(command: Command, session: Session) -> Result<()> {
     match command {
         Command::Shared(command) => account::run(command, &session).await,

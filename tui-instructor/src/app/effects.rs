@@ -30,7 +30,6 @@ pub enum Effect {
     Grade {
         /// The idempotency key, reused for every retry.
         key: String,
-        /// The student and assignment being graded.
         work_ref: WorkRef,
         /// The grade to save.
         request: v1::SetGradeRequest,
@@ -39,7 +38,6 @@ pub enum Effect {
     Marks {
         /// The idempotency key, reused for every retry.
         key: String,
-        /// The student and assignment being graded.
         work_ref: WorkRef,
         /// The rubric scores to save.
         request: v1::SetMarksRequest,

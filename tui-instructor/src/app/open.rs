@@ -34,7 +34,6 @@ pub fn builder_at_entry(hw: &AssignmentRef, position: usize, entry: &v1::QuizEnt
     cx.push(BuilderScreen::new(hw.clone(), Part::of_entry(position, entry)));
 }
 
-/// Opens the builder at a new question.
 pub fn builder_at_new_question(hw: &AssignmentRef, cx: &mut Cx<'_>) {
     cx.push(BuilderScreen::new(hw.clone(), Part::NewQuestion));
 }
@@ -59,7 +58,6 @@ pub fn more_time_form(hw: &AssignmentRef, students: Vec<v1::PersonRef>, cx: &mut
     cx.push(batch::more_time(&hw.course, vec![hw.assignment.clone()], students));
 }
 
-/// Opens the form for a new quiz.
 pub fn new_quiz(course: &str, selected: &SelectedQuestions, cx: &mut Cx<'_>) {
     builder::new_quiz::open(course, selected, cx);
 }

@@ -4,7 +4,7 @@ use lectern_frontend::session::{Query, Result, Session};
 use lectern_proto::v1;
 use lectern_proto::v1::EventKind;
 use lectern_tui_kit::place::{ASSIGNMENT, COURSE, PERSON, Place, STUDENT, TAB, THREAD};
-use lectern_tui_kit::shared::SharedScreens;
+use lectern_tui_kit::shared::SharedScreens as _;
 use lectern_tui_kit::shared::courses::{self, CourseRow};
 use lectern_tui_kit::shared::discussion::{Role, ThreadScreen};
 use lectern_tui_kit::shared::material::ReaderScreen;
@@ -33,7 +33,6 @@ const MAX_THREADS: u32 = 50;
 /// What the menu offers of a course.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Directory {
-    /// The course's slug.
     pub course: String,
 }
 
@@ -43,7 +42,7 @@ impl Query for Directory {
 
     async fn run(&self, session: &Session) -> Result<Self::Output> {
         let roster = Roster::of(&self.course);
-        let materials = v1::ListMaterialsRequest { course: self.course.clone(), ..Default::default() };
+        let materials = v1::ListMaterialsRequest::of(&self.course);
         let assignments = assignment::Assignments { course: self.course.clone() };
         let threads =
             v1::ListThreadsRequest { course: self.course.clone(), page_size: MAX_THREADS, ..Default::default() };

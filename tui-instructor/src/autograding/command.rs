@@ -70,8 +70,7 @@ pub async fn run(command: CheckerCommand, session: &Session) -> Result<()> {
             discard(&assignment, reason.reason, session).await
         }
         CheckerCommand::Rerun { assignment, student: Some(user), .. } => {
-            let AssignmentRef { course, assignment } = assignment;
-            session.call(v1::RetestAttemptRequest { course, assignment, user: user.clone(), attempt: 0 }).await?;
+            session.call(v1::RetestAttemptRequest { user: user.clone(), attempt: 0, ..assignment.request() }).await?;
             session.show(json!({ "retested": user }), || RETEST_QUEUED.into())
         }
         CheckerCommand::Rerun { assignment, yes, reason, .. } => rerun(&assignment, yes, reason.reason, session).await,
@@ -263,7 +262,7 @@ fn to_json(target: &AssignmentRef, found: &v1::GetCheckerResponse) -> Value {
 }
 
 async fn results(target: &AssignmentRef, section: &SectionArg, session: &Session) -> Result<()> {
-    let checks = section.filter(&target.course, Checks { hw: target.clone() }.run(session).await?, session).await?;
+    let checks = section.filter(&target.course, target.request::<Checks>().run(session).await?, session).await?;
     session.show(json::list("checks", checks.iter().map(check::to_json).collect()), || {
         let rows = checks.iter().map(|it| {
             let student = it.student.clone().unwrap_or_default();

@@ -78,7 +78,7 @@ pub fn edit(hw: &AssignmentRef, current: Option<&v1::Checker>, criteria: Vec<Str
         }))
     })
     .file_fields(&["tests", "solution", "starter"])
-    .on_conflict(Checker { hw: hw.clone() }, move |latest, _, model| {
+    .on_conflict(hw.request::<Checker>(), move |latest, _, model| {
         Some(edit(&hw, latest.checker.as_ref(), criteria.clone(), model))
     })
     .note("The autograder tests each submission from now on. Manual scores are kept.")

@@ -25,57 +25,21 @@ use lectern_frontend::bundle::preparation::Samples;
 use lectern_frontend::bundle::{Bundle, Choices};
 use lectern_frontend::files::scratch::Scratch;
 use lectern_frontend::session::args::AssignmentRef;
-use lectern_frontend::session::{Change, Error, Query, Result, Session};
+use lectern_frontend::session::{All, Change, Error, Query, Result, Session};
 use lectern_proto::PUBLIC_TESTS;
 use lectern_proto::v1::{self, EventKind};
 
 use crate::gate::{self, Pass};
 
 /// An assignment's tests, their queue and their runners.
-#[derive(Clone, Debug, PartialEq)]
-pub struct Checker {
-    /// The assignment.
-    pub hw: AssignmentRef,
-}
-
-impl Query for Checker {
-    type Output = v1::GetCheckerResponse;
-    const EVENTS: &[EventKind] = &[EventKind::Assignment, EventKind::Submission, EventKind::Grade];
-
-    fn course(&self) -> Option<&str> {
-        Some(&self.hw.course)
-    }
-
-    async fn run(&self, session: &Session) -> Result<Self::Output> {
-        get(&self.hw, session).await
-    }
-}
+pub type Checker = v1::GetCheckerRequest;
 
 /// The overall result of every attempt, without the results of single tests.
-#[derive(Clone, Debug, PartialEq)]
-pub struct Checks {
-    /// The assignment.
-    pub hw: AssignmentRef,
-}
-
-impl Query for Checks {
-    type Output = Vec<v1::Check>;
-    const EVENTS: &[EventKind] = &[EventKind::Assignment, EventKind::Submission, EventKind::Grade];
-
-    fn course(&self) -> Option<&str> {
-        Some(&self.hw.course)
-    }
-
-    async fn run(&self, session: &Session) -> Result<Self::Output> {
-        let AssignmentRef { course, assignment } = self.hw.clone();
-        session.list(v1::ListChecksRequest { course, assignment, ..Default::default() }).await
-    }
-}
+pub type Checks = All<v1::ListChecksRequest>;
 
 /// The result of one attempt, if it has one.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Check {
-    /// The assignment.
     pub hw: AssignmentRef,
     /// The student's username.
     pub user: String,
@@ -98,8 +62,7 @@ impl Query for Check {
 
 /// Reads an assignment's tests.
 pub async fn get(target: &AssignmentRef, session: &Session) -> Result<v1::GetCheckerResponse> {
-    let AssignmentRef { course, assignment } = target.clone();
-    session.call(v1::GetCheckerRequest { course, assignment }).await
+    session.call(target.request::<v1::GetCheckerRequest>()).await
 }
 
 /// Builds the request that sets an assignment's checker. If `settings` is `None`, the request removes the checker.
@@ -109,8 +72,7 @@ pub fn request(
     base_version: u32,
     reason: String,
 ) -> v1::SetCheckerRequest {
-    let AssignmentRef { course, assignment } = target.clone();
-    v1::SetCheckerRequest { course, assignment, settings, base_version, reason, ..Default::default() }
+    v1::SetCheckerRequest { settings, base_version, reason, ..target.request() }
 }
 
 /// Builds the request that stops or starts the tests.

@@ -33,7 +33,6 @@ pub struct RerunScreen {
 }
 
 impl RerunScreen {
-    /// Creates the screen for an assignment.
     pub fn new(hw: AssignmentRef) -> Self {
         let columns = vec![
             Column::new("student", Width::Fill(2), |row: &Row, _| Line::raw(row[0].clone())),

@@ -77,14 +77,12 @@ pub fn rerun_request(
     rerun_id: &str,
     reason: String,
 ) -> v1::RerunChecksRequest {
-    let AssignmentRef { course, assignment } = target.clone();
-    v1::RerunChecksRequest { course, assignment, action: action.into(), rerun_id: rerun_id.into(), reason }
+    v1::RerunChecksRequest { action: action.into(), rerun_id: rerun_id.into(), reason, ..target.request() }
 }
 
 /// An assignment's last rerun, with its effect on grades if it is ready.
 #[derive(Clone, Debug, PartialEq)]
 pub struct LastRerun {
-    /// The assignment.
     pub hw: AssignmentRef,
     /// Whether to pause before reading.
     pub is_poll: bool,
@@ -114,10 +112,8 @@ impl Query for LastRerun {
     }
 }
 
-/// Starts a rerun.
 #[derive(Clone, Debug, PartialEq)]
 pub struct StartRerun {
-    /// The assignment.
     pub hw: AssignmentRef,
     /// The id of a rerun of earlier tests, which is discarded first.
     pub outdated: Option<String>,

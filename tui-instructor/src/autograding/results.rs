@@ -4,7 +4,7 @@ use std::cell::Cell;
 use std::collections::HashMap;
 use std::rc::Rc;
 
-use lectern_frontend::features::courses::section::InSection;
+use lectern_frontend::features::courses::section::InSection as _;
 use lectern_proto::v1::{self, CheckState};
 use lectern_tui_kit::action::{Action, OPEN, Scope};
 use lectern_tui_kit::list_screen::Listing;
@@ -85,7 +85,6 @@ impl Row {
 }
 
 impl TestResults {
-    /// Creates the list for an assignment.
     pub fn new(hw: AssignmentRef) -> Self {
         let sections = SectionFilter::with(&hw.course, |row: &Row, section| row.check.is_in(section));
         Self { hw, shows_all: Rc::default(), sections }
@@ -129,7 +128,7 @@ impl Listing<Instructor> for TestResults {
         let key = |row: &Row| format!("{} {}", row.username(), row.check.attempt);
         let table = Table::new(columns, key, EMPTY).extra_filter_text(Row::username);
         let shows_all = self.shows_all.clone();
-        LiveTable::with_rows(Checks { hw: self.hw.clone() }, table, "the results", move |checks| {
+        LiveTable::with_rows(self.hw.request::<Checks>(), table, "the results", move |checks| {
             rows(checks).into_iter().filter(|row| shows_all.get() || row.is_latest).collect()
         })
     }
@@ -206,7 +205,7 @@ impl Screen<Instructor> for ResultScreen {
     }
 
     fn view(&self, _model: &Model, area: Rect, canvas: &mut Canvas<'_>) {
-        let inner = canvas.pane(area, &self.heading, true);
+        let inner = canvas.text_pane(area, &self.heading, true);
         let Some(area) = placeholders::draw_load_state(self.check.remote(), "the result", inner, canvas) else {
             return;
         };

@@ -38,9 +38,8 @@ pub struct CheckerScreen {
 }
 
 impl CheckerScreen {
-    /// Creates the screen for the assignment `hw`.
     pub fn new(hw: AssignmentRef) -> Self {
-        let checker = Live::new(Checker { hw: hw.clone() });
+        let checker = Live::new(hw.request());
         let rubric = Live::new(Rubric { hw: hw.clone() });
         Self { hw, checker, rubric, reload_at_ms: None, saving: Ticket::default(), scroll: Scroll::default() }
     }
@@ -140,7 +139,7 @@ impl Screen<Instructor> for CheckerScreen {
     }
 
     fn view(&self, _model: &Model, area: Rect, canvas: &mut Canvas<'_>) {
-        let inner = canvas.pane(area, &format!("Tests of {}", self.hw.assignment), true);
+        let inner = canvas.text_pane(area, &format!("Tests of {}", self.hw.assignment), true);
         let Some(content_area) = placeholders::draw_load_state(self.checker.remote(), "the tests", inner, canvas)
         else {
             return;

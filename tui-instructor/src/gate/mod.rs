@@ -39,7 +39,6 @@ pub struct File {
 }
 
 impl File {
-    /// Reads local files.
     pub fn read_all(files: &[LocalFile]) -> Result<Vec<Self>> {
         let mut read = Vec::new();
         for LocalFile { name, path } in files {

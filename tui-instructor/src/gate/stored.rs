@@ -47,8 +47,7 @@ impl Gate {
         wants_tests: &(dyn Fn(&str) -> bool + Sync),
         session: &Session,
     ) -> Result<()> {
-        let request = v1::ListAssignmentsRequest { course: course.into(), ..Default::default() };
-        let mut assignments: Vec<v1::Assignment> = session.list(request).await?;
+        let mut assignments: Vec<v1::Assignment> = session.list(v1::ListAssignmentsRequest::of(course)).await?;
         assignments.retain(|assignment| assignment.has_checker);
 
         let mut reads = Vec::new();

@@ -6,10 +6,8 @@ use lectern_tui_kit::shared::{account, calendar, notifications, search};
 use crate::results::failing::keys::FAILED_TESTS;
 use crate::ui::keys::{DELETE_COURSE, NEXT_PANEL, REGRADES};
 
-/// Opens the threads of the selected course.
 pub const THREADS: Action =
     Action::new("threads", &["t"], "threads", "Go to the threads of the selected course.").in_bar();
-/// Opens the requests of the selected course.
 pub const REQUESTS: Action = Action::new(
     "requests",
     &["r"],
@@ -19,10 +17,8 @@ pub const REQUESTS: Action = Action::new(
 .in_bar();
 /// Opens the regrade requests, without the other requests.
 pub const REGRADES_ONLY: Action = Action { bar: false, help: "Show only the regrade requests.", ..REGRADES };
-/// Lists the work to grade in all of the user's courses.
 pub const WAITING: Action =
     Action::new("waiting", &["w"], "to grade", "Show work to grade in all your courses.").in_bar();
-/// Opens a help queue that is running.
 pub const HELP_QUEUE: Action =
     Action::new("help-queue", &["o"], "queue", "Go to the students who are waiting for help.").in_bar();
 /// Takes the selected outage off the list of tasks.
@@ -35,16 +31,13 @@ pub const ALL_AUDIT: Action =
     Action::new("audit", &["U"], "audit", "Show the audit log of the server (administrators).");
 /// Lists all courses. For administrators only.
 pub const ALL_COURSES: Action = Action::new("all-courses", &["L"], "all courses", "Show all courses (administrators).");
-/// Creates a course.
 pub const NEW_COURSE: Action = Action::new("new-course", &["a"], "new course", "Create a course.");
-/// Copies the selected course for another term.
 pub const COPY_COURSE: Action = Action::new(
     "copy-course",
     &["d"],
     "copy course …",
     "Copy the selected course for another term and move its dates. You see the new dates first.",
 );
-/// Signs out on this device.
 pub const SIGN_OUT: Action = Action::new("sign-out", &["O"], "sign out", "Sign out on this device.");
 /// Opens the calendar.
 pub const CALENDAR: Action = Action { keys: &["c", "D"], ..calendar::CALENDAR };
@@ -76,8 +69,6 @@ const HOME: Group = Group {
         NEXT_PANEL,
     ],
 };
-/// Key bindings for the home screen.
 pub const HOME_SCOPE: Scope = Scope { name: "home", title: "Home", groups: &[&HOME, &PANEL_KEYS, &LIST] };
 
-/// Key bindings for the list of work to grade.
 pub const WAITING_SCOPE: Scope = Scope { name: "waiting", title: "To grade", groups: &[&LIST] };

@@ -3,6 +3,7 @@
 //! Before a deadline, submissions arrive many times a second. These queries therefore name no events about work: the
 //! screen reloads them together, at most once in a cooldown.
 
+use futures_util::future::try_join;
 use lectern_frontend::session::args::AssignmentRef;
 use lectern_frontend::session::{OptionalRead as _, Query, Result, Session};
 use lectern_proto::v1::{self, EventKind};
@@ -29,7 +30,6 @@ impl Query for Home {
 /// A course's assignments and pending requests.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Agenda {
-    /// The course's slug.
     pub course: String,
 }
 
@@ -58,7 +58,6 @@ pub struct CourseAgenda {
 /// The data of an assignment's charts.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Charts {
-    /// The assignment.
     pub hw: AssignmentRef,
 }
 
@@ -67,10 +66,9 @@ impl Query for Charts {
     const EVENTS: &[EventKind] = &[];
 
     async fn run(&self, session: &Session) -> Result<Self::Output> {
-        let AssignmentRef { course, assignment } = self.hw.clone();
-        let request = v1::GetStatisticsRequest { course: course.clone(), assignment: assignment.clone() };
-        let statistics = session.call(request).await?;
-        let activity = session.call(v1::GetActivityRequest { course, assignment }).await?;
+        let statistics = session.call(self.hw.request::<v1::GetStatisticsRequest>());
+        let activity = session.call(self.hw.request::<v1::GetActivityRequest>());
+        let (statistics, activity) = try_join(statistics, activity).await?;
         Ok(ChartData { statistics, activity })
     }
 }

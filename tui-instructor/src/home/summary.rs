@@ -33,37 +33,33 @@ pub fn view(
     let data = match data {
         Some(Ok(data)) => data,
         Some(Err(failure)) => {
-            let inner = canvas.pane(area, &title, false);
+            let inner = canvas.text_pane(area, &title, false);
             return placeholders::draw_failure(failure, "the charts", inner, canvas);
         }
         None => {
-            let inner = canvas.pane(area, &title, false);
+            let inner = canvas.text_pane(area, &title, false);
             return canvas.line(inner, Line::styled(format!("Loading {}", ctx.glyphs.ellipsis), ctx.theme.dim));
         }
     };
     let tested = Some(&data.activity).filter(|activity| activity.tested > 0);
     if ctx.plain {
-        let inner = canvas.pane(area, &title, false);
+        let inner = canvas.text_pane(area, &title, false);
         return canvas.lines(inner, plain_lines(assignment, data, ctx).into_iter().map(Line::raw));
     }
     if assignment::is_on_paper(assignment) {
-        let inner = padded(canvas.pane(area, &title, false));
+        let inner = canvas.text_pane(area, &title, false);
         return view_scores(&data.statistics, inner, canvas);
     }
     let shares = [Constraint::Fill(6), Constraint::Fill(5), Constraint::Fill(if tested.is_some() { 5 } else { 0 })];
     let panes = Layout::horizontal(&shares[..2 + usize::from(tested.is_some())]).split(area);
-    let inner = padded(canvas.pane(panes[0], &title, false));
+    let inner = canvas.text_pane(panes[0], &title, false);
     view_submissions(assignment, &data.activity, inner, canvas);
-    let inner = padded(canvas.pane(panes[1], "Scores", false));
+    let inner = canvas.text_pane(panes[1], "Scores", false);
     view_scores(&data.statistics, inner, canvas);
     if let Some(activity) = tested {
-        let inner = padded(canvas.pane(panes[2], "Most failed tests", false));
+        let inner = canvas.text_pane(panes[2], "Most failed tests", false);
         view_tests(activity, inner, canvas);
     }
-}
-
-fn padded(area: Rect) -> Rect {
-    Rect { x: area.x.saturating_add(1), width: area.width.saturating_sub(2), ..area }
 }
 
 fn below(area: Rect) -> Rect {

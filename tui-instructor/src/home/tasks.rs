@@ -28,7 +28,6 @@ const LABEL_WIDTH: usize = 11;
 /// Something that the user needs to do, such as grading work or deciding requests.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Task {
-    /// The course's slug.
     pub course: String,
     /// The assignment that the task is about, if any.
     pub assignment: Option<v1::Assignment>,

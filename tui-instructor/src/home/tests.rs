@@ -51,7 +51,7 @@ fn charts(hw: &AssignmentRef) -> ChartData {
         tested: 19,
         failed_tests: failed.map(|(name, students)| v1::FailedTest { name: name.into(), students }).into(),
     };
-    ChartData { statistics: statistics(hw), activity }
+    ChartData { statistics: statistics(&hw.assignment), activity }
 }
 
 fn who_am_i(user: v1::User) -> v1::WhoAmIResponse {

@@ -1,8 +1,8 @@
-//! Threads, announcements, email, reminders, the help queue and the tutor.
+//! Threads, announcements, messages to students, reminders, the help queue and the tutor.
 
 pub mod announcements;
-pub mod email;
 pub mod help_queue;
 pub mod reminders;
 pub mod threads;
+pub mod to_students;
 pub mod tutor;

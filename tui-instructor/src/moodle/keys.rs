@@ -20,13 +20,11 @@ const LINK_GROUP: Group = Group {
     title: "Moodle",
     actions: &[SYNC_GRADES, SYNC_ROSTER, CREATE_KEY, COPY_KEY, EDIT_LINK, UNLINK],
 };
-/// Key bindings for a course's link to Moodle.
 pub const MOODLE_SCOPE: Scope =
     Scope { name: "moodle", title: "Link to Moodle", groups: &[&LINK_GROUP, &READER_MOVES] };
 
 pub const SEND_GRADES: Action =
     Action::new("send", &["ctrl-s"], "send", "Send the changes that are shown to Moodle.").in_bar();
 const GRADES_GROUP: Group = Group { name: "moodle-grades", title: "Grades for Moodle", actions: &[SEND_GRADES] };
-/// Key bindings for the preview of the grades for Moodle.
 pub const MOODLE_GRADES_SCOPE: Scope =
     Scope { name: "moodle-grades", title: "Grades for Moodle", groups: &[&GRADES_GROUP, &ROWS] };

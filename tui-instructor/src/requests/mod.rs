@@ -31,7 +31,6 @@ impl Kind {
         }
     }
 
-    /// Returns the title of one request of this kind.
     fn title(self) -> &'static str {
         match self {
             Self::Extension => "Extension request",

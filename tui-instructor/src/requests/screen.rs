@@ -23,14 +23,13 @@ use crate::deadlines::{extensions, late_work};
 use crate::grading::regrades::form::reassign_form;
 use crate::grading::regrades::keys::{REASSIGN, SEE_WORK};
 use crate::grading::regrades::page::{RegradePage, open_grading};
-use crate::messages::email::keys::EMAIL;
-use crate::messages::email::screen::EmailScreen;
+use crate::messages::to_students::keys::MESSAGE_LIST;
+use crate::messages::to_students::screen::RecipientsScreen;
 use crate::ui::detail::DetailScreen;
 use crate::ui::keys::REGRADES;
 use crate::ui::section_filter::SectionFilter;
 use crate::ui::{labels, roles};
 
-/// Which requests the list shows.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Filter {
     kind: Option<Kind>,
@@ -61,7 +60,6 @@ impl Filter {
     }
 }
 
-/// Returns the screen that lists a course's requests.
 pub fn list(course: &str, filter: Filter, model: &Model) -> impl Screen<Instructor> + use<> {
     let query = Requests { course: course.to_owned(), is_instructor: roles::is_instructor(course, model) };
     ListScreen::new(List { query, filter, section: SectionFilter::new(course) })
@@ -89,7 +87,7 @@ impl Listing<Instructor> for List {
     type Row = Request;
     type Query = Requests;
 
-    const ROW_ACTIONS: &[Action] = &[OPEN, GRANT_ROW, DECLINE_ROW, REASSIGN, SEE_WORK, EMAIL];
+    const ROW_ACTIONS: &[Action] = &[OPEN, GRANT_ROW, DECLINE_ROW, REASSIGN, SEE_WORK, MESSAGE_LIST];
     const NO_SELECTION_MESSAGE: &str = "No request is selected.";
 
     fn scope(&self) -> &'static Scope {
@@ -156,9 +154,9 @@ impl Listing<Instructor> for List {
             }
             (SEE_WORK, Some(Request::Regrade(thread))) => open_grading(thread, cx),
             (REASSIGN, Some(Request::Regrade(thread))) => cx.push(reassign_form(thread)),
-            (EMAIL, _) => {
+            (MESSAGE_LIST, _) => {
                 let students = rows.table().shown().filter_map(|request| request.student().cloned());
-                cx.push(EmailScreen::new(&self.query.course, "", students));
+                cx.push(RecipientsScreen::new(&self.query.course, "", students));
             }
             (YOURS_ONLY, _) => {
                 self.filter.yours_only = !self.filter.yours_only;

@@ -112,7 +112,7 @@ pub async fn review(writes: &[Request], consent: Consent, user: &User<'_>, sessi
 
 /// Returns true if `user` must confirm writes that lower no posted score.
 fn needs_confirmation(impact: &Impact, writes: &[Request], user: &User<'_>) -> bool {
-    // Scripts of earlier releases run at terminals too, and a change of percentages alone didn't stop them.
+    // Scripts run at terminals too, and a change of percentages alone must not stop them.
     let counts_percentages = matches!(user, User::Screen(_));
     let hides_scores = counts_percentages && !impact.warnings.is_empty();
     hides_scores || impact.is_caused_by(writes) && (counts_percentages || impact.changes_scores() || impact.letters > 0)

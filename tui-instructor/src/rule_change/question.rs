@@ -156,13 +156,11 @@ impl Impact {
 /// unanswered counts as `Answer::Cancel`.
 #[derive(Clone, Debug)]
 pub struct Prompt {
-    /// The question to show.
     pub question: Question,
     answers: mpsc::Sender<Answer>,
 }
 
 impl Prompt {
-    /// Creates a prompt, and the receiver of its answer.
     pub fn new(question: Question) -> (Self, mpsc::Receiver<Answer>) {
         let (answers, receiver) = mpsc::channel(1);
         (Self { question, answers }, receiver)

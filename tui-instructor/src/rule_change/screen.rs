@@ -26,7 +26,6 @@ pub struct ConsentScreen {
 }
 
 impl ConsentScreen {
-    /// Creates the screen.
     pub fn new(prompt: Prompt) -> Self {
         let key = |row: &Row| format!("{} {}", row.username, row.detail);
         let mut table = Table::new(columns(), key, "No row matches.").extra_filter_text(|row| row.username.clone());
@@ -87,7 +86,7 @@ impl Screen<Instructor> for ConsentScreen {
     }
 
     fn view(&self, _model: &Model, area: Rect, canvas: &mut Canvas<'_>) {
-        let inner = canvas.pane(area, self.prompt.question.title(), true);
+        let inner = canvas.text_pane(area, self.prompt.question.title(), true);
         let (question, theme) = (&self.prompt.question, canvas.ctx.theme);
         let mut lines: Vec<Line<'static>> = Vec::new();
         if let Some(impact) = &question.impact {

@@ -1,31 +1,31 @@
 //! Tests for the section filter, attendance, the live view of a quiz, and submitting work on a student's behalf.
 
-use super::fake::{Fake, Scenario};
 use super::{keys, start_and_press};
 
 #[test]
-fn roster_can_be_filtered_by_section() {
-    let (mut program, mut fake) = start_and_press("enter 2");
-    program.assert_shows("Lovelace");
-    program.keys("v");
-    let mut members = super::fake::data::people(fake.students);
-    for member in members.iter_mut().filter(|it| it.person.as_ref().unwrap().username.starts_with("ada")) {
-        member.section = "Section B".into();
+fn roster_and_submissions_can_be_filtered_by_section() {
+    for path in ["enter 2", "enter enter"] {
+        let (mut program, mut fake) = start_and_press(path);
+        program.assert_shows("Lovelace");
+        program.keys("v");
+        let mut members = super::fake::data::people(fake.students);
+        for member in members.iter_mut().filter(|it| it.person.as_ref().unwrap().username.starts_with("ada")) {
+            member.section = "Section B".into();
+        }
+        program.answer_query::<crate::people::roster::Roster>(Ok(members));
+        program.assert_shows("only Section A");
+        program.assert_hides("Lovelace");
+        keys(&mut program, &mut fake, "v");
+        program.assert_shows("only Section B");
+        program.assert_shows("Lovelace");
+        keys(&mut program, &mut fake, "v");
+        program.assert_hides("only Section");
     }
-    program.serve_with(&mut fake, |call| call.query(|_: &crate::people::roster::Roster| members.clone()));
-    program.assert_shows("only Section A");
-    program.assert_hides("Lovelace");
-    keys(&mut program, &mut fake, "v");
-    program.assert_shows("only Section B");
-    program.assert_shows("Lovelace");
-    keys(&mut program, &mut fake, "v");
-    program.assert_hides("only Section");
 }
 
 #[test]
 fn assignments_can_be_filtered_by_section() {
-    let mut fake = Fake::new(Scenario::Busy);
-    let mut program = super::settled(&mut fake);
+    let (mut program, mut fake) = start_and_press("");
     program.keys("enter v");
     let mut members = super::fake::data::people(fake.students);
     members.last_mut().unwrap().more_sections = vec!["Section B".into()];

@@ -173,6 +173,10 @@ fn common_keys_are_consistent_across_screens() {
         [meanings("f"), meanings("c")],
         [BTreeSet::from(["feedback"]), BTreeSet::from(["calendar", "criterion"])]
     );
+    // Beyond work to grade and weights, `w` keeps only its meanings on the screens that students have too.
+    let shared = ["correct", "export", "save"];
+    let own: Vec<_> = meanings("w").into_iter().filter(|label| !shared.contains(label)).collect();
+    assert_eq!(own, ["grade", "to grade", "to grade only", "weights", "work"]);
 }
 
 /// An existing key bindings file may use keys that have since become the defaults of other actions.
@@ -201,6 +205,20 @@ fn click_opens_a_tab() {
     let (mut program, _) = start_and_press("enter");
     super::click_on(&mut program, "Gradebook");
     program.assert_shows("┏ Gradebook");
+}
+
+#[test]
+fn tabs_keep_their_numbers() {
+    let (mut program, _) = start_and_press("enter 2");
+    for (width, tabs) in [
+        (40, " 1  2 People  3  4  5  6  7  8"),
+        (80, " 1 Work 2 People 3 Materials 4 Threads 5 Announce 6 Gradebook 7 Requests 8 Audit"),
+        (95, " 1 Assignments 2 People"),
+        (100, " 1 Assignments  2 People"),
+    ] {
+        program.size = (width, 24);
+        program.assert_shows(tabs);
+    }
 }
 
 #[test]

@@ -8,7 +8,7 @@ use lectern_test_kit::screens::Harness;
 use lectern_tui_kit::shared::{self, discussion};
 
 use super::fake::{Fake, NOW, Scenario, event};
-use super::{at_home, keys, settled, start_and_press};
+use super::{at_home, keys, start_and_press};
 use crate::app::effects::{Effect, Message};
 use crate::app::program::Instructor;
 use crate::assignments::assignment;
@@ -30,8 +30,7 @@ fn unpublished_or_completed_course_shows_notice() {
         (v1::CourseState::Unpublished, "Students cannot see this course yet", "S right ctrl-s"),
         (v1::CourseState::Completed, "This course is completed", "S left ctrl-s"),
     ] {
-        let mut fake = Fake::new(Scenario::Busy);
-        let mut program = settled(&mut fake);
+        let (mut program, mut fake) = start_and_press("");
         program.keys("enter");
         let course = v1::Course { state: state.into(), ..super::fake::data::course() };
         program.serve_with(&mut fake, |call| call.query(|_: &crate::courses::course::Course| course.clone()));
@@ -97,8 +96,7 @@ fn group_can_be_set_in_assignment_form() {
 
 #[test]
 fn time_zone_is_applied_before_course_is_loaded() {
-    let mut fake = Fake::new(Scenario::Busy);
-    let mut program = settled(&mut fake);
+    let (mut program, _) = start_and_press("");
     program.keys("enter 3 m");
     program.type_text("Week 9");
     program.keys("tab");
@@ -149,8 +147,7 @@ fn adds_and_replaces_assignment_attachments() {
 
 #[test]
 fn editing_quiz_keeps_submission_type() {
-    let mut fake = Fake::new(Scenario::Busy);
-    let mut program = settled(&mut fake);
+    let (mut program, mut fake) = start_and_press("");
     let settings = v1::AssignmentSettings {
         title: "Loops".into(),
         submission_types: vec![v1::SubmissionType::Quiz.into()],
@@ -191,8 +188,7 @@ fn forms_send_only_changed_fields() {
 
 #[test]
 fn stale_result_cannot_be_opened_after_clearing_search() {
-    let mut fake = Fake::new(Scenario::Busy);
-    let mut program = settled(&mut fake);
+    let (mut program, mut fake) = start_and_press("");
     program.keys("F");
     program.type_text("m");
     keys(&mut program, &mut fake, "esc enter");
@@ -310,8 +306,7 @@ fn gradebook_opens_selected_cell_for_grading() {
 
 #[test]
 fn warns_when_course_storage_is_nearly_full() {
-    let mut fake = Fake::new(Scenario::Busy);
-    let mut program = settled(&mut fake);
+    let (mut program, mut fake) = start_and_press("");
     program.keys("enter");
     let course = v1::Course { used_bytes: 83, course_quota_bytes: 100, ..super::fake::data::course() };
     program.serve_with(&mut fake, |call| call.query(|_: &crate::courses::course::Course| course.clone()));

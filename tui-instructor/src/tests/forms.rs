@@ -42,7 +42,7 @@ const BLANK_FORMS: &[&str] = &[
     "enter b a",
     "enter b i",
     "enter b m z",
-    "enter L w a",
+    "enter L b a",
     "enter enter %",
     "enter enter % ctrl-s enter a",
     "enter enter E",

@@ -28,7 +28,6 @@ use crate::app::model::Model;
 use crate::app::program::Instructor;
 use crate::home::screen::HomeScreen;
 
-/// Returns the model of a signed-in user.
 pub fn signed_in() -> Model {
     Model { account: account::State::signed_in("grace"), me: Some(fake::me()), ..Model::default() }
 }

@@ -84,8 +84,16 @@ fn snapshot_ready(name: &str, path: &str) {
 }
 
 #[test]
-fn renders_home() {
+fn renders_home_and_its_lists() {
     snapshot_states("home", "");
+    snapshot_states("waiting", "w");
+    snapshot_states("courses", "L");
+    snapshot_states("terms", "L t");
+    snapshot_ready("term_form", "L t e");
+    snapshot_states("tokens", "T");
+    snapshot_states("calendar", "D");
+    snapshot_states("accounts", "A");
+    snapshot_states("all_audit", "U");
 }
 
 #[test]
@@ -97,37 +105,13 @@ fn renders_student_gradebook_and_assignment_screens() {
 }
 
 #[test]
-fn renders_builder() {
-    snapshot_states_with(with_rubric, "builder", "enter B");
-    snapshot_ready("question_form", "enter b e");
-}
-
-#[test]
-fn renders_work_to_grade() {
-    snapshot_states("waiting", "w");
-}
-
-#[test]
-fn renders_question_bank() {
+fn renders_question_bank_and_topics() {
     snapshot_states("bank", "enter b");
     snapshot_ready("practice_drafts", "enter b v");
-}
-
-#[test]
-fn renders_question_bank_forms() {
     snapshot_ready("bank_marked", "enter b m m");
     snapshot_ready("quiz_form", "enter b m m z");
     snapshot_ready("import_items_form", "enter b i");
     snapshot_ready("import_items", "enter b i q . z i p ctrl-s");
-}
-
-#[test]
-fn renders_final_grades() {
-    snapshot_states("final_grades", "enter 6 T");
-}
-
-#[test]
-fn renders_topics() {
     snapshot_states("topics", "enter t");
 }
 
@@ -151,28 +135,20 @@ fn renders_quiz() {
 }
 
 #[test]
-fn renders_course_list() {
-    snapshot_states("courses", "L");
-}
-
-#[test]
-fn renders_assignments() {
+fn renders_assignment_screens() {
     snapshot_states("assignments", "enter");
-}
-
-#[test]
-fn renders_extensions() {
+    snapshot_states_with(with_rubric, "builder", "enter B");
+    snapshot_ready("question_form", "enter b e");
     snapshot_states("overrides", "enter o");
     snapshot_ready("new_override_form", "enter o a");
+    snapshot_states("outages", "enter O");
+    snapshot_states("extending", "enter O enter");
+    snapshot_ready("copy_course", "d");
 }
 
 #[test]
-fn renders_people() {
+fn renders_people_and_join_codes() {
     snapshot_states("people", "enter 2");
-}
-
-#[test]
-fn renders_join_codes() {
     snapshot_states("join_codes", "enter 2 J");
     snapshot_ready("join_code_form", "enter 2 J a");
     snapshot_ready("join_code_made", "enter 2 J a tab + 7 d ctrl-s");
@@ -193,103 +169,46 @@ fn renders_teams() {
 }
 
 #[test]
-fn renders_terms() {
-    snapshot_states("terms", "L t");
-    snapshot_ready("term_form", "L t e");
-}
-
-#[test]
-fn renders_tokens() {
-    snapshot_states("tokens", "T");
-}
-
-#[test]
-fn renders_materials() {
+fn renders_materials_and_messages() {
     snapshot_states("materials", "enter 3");
-    snapshot_states("openings", "enter 3 w");
-}
-
-#[test]
-fn renders_thread_list() {
+    snapshot_states("openings", "enter 3 o");
     snapshot_states("threads", "enter 4");
-}
-
-#[test]
-fn renders_single_thread() {
     snapshot_states("thread", "enter 4 enter");
     snapshot_ready("moderation", "enter 4 enter m");
-}
-
-#[test]
-fn renders_announcements() {
     snapshot_states("announcements", "enter 5");
 }
 
 #[test]
-fn renders_gradebook() {
+fn renders_gradebook_screens() {
     snapshot_states("gradebook", "enter 6");
-}
-
-#[test]
-fn renders_students_who_fail_a_test() {
-    snapshot_ready("failing", "i enter");
-}
-
-#[test]
-fn renders_students_who_are_stuck_on_a_topic() {
-    snapshot_ready("stuck_students", "enter 4 T enter");
-}
-
-#[test]
-fn renders_recipients_of_an_email() {
-    snapshot_ready("recipients", "i enter M");
-}
-
-#[test]
-fn renders_bulk_grade_changes() {
+    snapshot_states("final_grades", "enter 6 T");
     snapshot_states("changes", "enter 6 u");
-}
-
-#[test]
-fn renders_groups_and_weights() {
     snapshot_states("groups", "enter 6 w");
-}
-
-#[test]
-fn renders_statistics() {
     snapshot_states("statistics", "enter 6 0 t");
 }
 
 #[test]
-fn renders_calendar() {
-    snapshot_states("calendar", "D");
+fn renders_lists_of_students_to_write_to() {
+    snapshot_ready("failing", "i enter");
+    snapshot_ready("stuck_students", "enter 4 T enter");
+    snapshot_ready("recipients", "i enter M");
 }
 
 #[test]
-fn renders_outages_and_outage_extension() {
-    snapshot_states("outages", "enter O");
-    snapshot_states("extending", "enter O enter");
-}
-
-#[test]
-fn renders_requests() {
+fn renders_requests_and_audit_log() {
     snapshot_states("requests", "enter 7");
-}
-
-#[test]
-fn renders_audit_trail() {
     snapshot_states("audit", "enter 8");
-    snapshot_states("accesses", "enter 8 w");
+    snapshot_states("accesses", "enter 8 o");
 }
 
 #[test]
-fn renders_submissions() {
+fn renders_grading_screens() {
     snapshot_states("queue", "enter enter");
-}
-
-#[test]
-fn renders_grading_screen() {
     snapshot_states("grading", "enter enter enter");
+    snapshot_states("graders", "enter enter A");
+    snapshot_ready("graders_form", "enter enter A e");
+    snapshot_states("comments", "enter enter enter f W e l l alt-c");
+    snapshot_ready("comment_deleted", "enter enter enter alt-c x");
 }
 
 #[test]
@@ -309,18 +228,6 @@ fn renders_checker_and_test_results() {
     let checked = || Fake { check: Some(check()), ..busy() };
     check_snapshot("grading_tests", open_screen(checked(), "enter enter enter", Scenario::Busy));
     check_snapshot("grading_all_tests", open_screen(checked(), "enter enter enter V", Scenario::Busy));
-}
-
-#[test]
-fn renders_graders() {
-    snapshot_states("graders", "enter enter A");
-    snapshot_ready("graders_form", "enter enter A e");
-}
-
-#[test]
-fn renders_saved_comments() {
-    snapshot_states("comments", "enter enter enter f W e l l alt-c");
-    snapshot_ready("comment_deleted", "enter enter enter alt-c x");
 }
 
 #[test]
@@ -344,12 +251,6 @@ fn renders_team_and_individual_scores() {
     };
     check_snapshot("team_work", open_screen(with_team(), "enter enter enter 9", Scenario::Busy));
     check_snapshot("team_work_alone", open_screen(with_team(), "enter enter enter t 7", Scenario::Busy));
-}
-
-#[test]
-fn renders_accounts() {
-    snapshot_states("accounts", "A");
-    snapshot_states("all_audit", "U");
 }
 
 #[test]
@@ -458,9 +359,4 @@ fn guide_screenshots_are_up_to_date() {
             program
         });
     }
-}
-
-#[test]
-fn renders_copy_course_form() {
-    snapshot_ready("copy_course", "d");
 }

@@ -34,7 +34,7 @@ fn lists_of_one_kind_share_their_preview() {
     let lists = [
         ("w", "median"),
         ("R", "Regrade request: "),
-        ("enter 3 w", "Current grade"),
+        ("enter 3 o", "Current grade"),
         ("enter 6 T", "Current grade"),
         ("enter b", "╭ Question 1"),
     ];

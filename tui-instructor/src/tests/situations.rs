@@ -16,8 +16,7 @@ fn strip_name_suffix(person: &mut v1::PersonRef) {
 
 /// Presses the keys in `pressed` in a course where up to three students share a name.
 fn with_duplicate_names(pressed: &str) -> Harness<Instructor> {
-    let mut fake = Fake::new(Scenario::Busy);
-    let mut program = settled(&mut fake);
+    let (mut program, mut fake) = start_and_press("");
     let mut rows = fake.submissions();
     rows.iter_mut().filter_map(|row| row.submitter.as_mut()).for_each(strip_name_suffix);
     let mut page = super::fake::data::gradebook(fake.students, "");
@@ -102,7 +101,7 @@ fn shows_late_deduction_while_grading() {
     keys(&mut program, &mut fake, "A");
     program.assert_shows("Score 10 of 10");
     program.assert_shows("Grade 9, late penalty 1");
-    keys(&mut program, &mut fake, "w");
+    keys(&mut program, &mut fake, "L");
     program.assert_hides("late penalty");
 
     let mut fake = Fake { late: true, ..Fake::new(Scenario::Busy) };

@@ -80,7 +80,7 @@ impl Screen<Instructor> for DetailScreen {
     }
 
     fn view(&self, _model: &Model, area: Rect, canvas: &mut Canvas<'_>) {
-        let inner = canvas.pane(area, &self.title, true);
+        let inner = canvas.text_pane(area, &self.title, true);
         let ctx = canvas.ctx;
         let width = usize::from(inner.width);
         let mut lines: Vec<Line<'static>> = Vec::new();

@@ -14,7 +14,6 @@ pub struct Filtered<L: Listing<Instructor>> {
 }
 
 impl<L: Listing<Instructor, Row: InSection>> Filtered<L> {
-    /// Creates the list for the course with this slug.
     pub fn new(listing: L, course: &str) -> Self {
         Self { listing, filter: SectionFilter::new(course) }
     }

@@ -69,7 +69,6 @@ pub struct Preview<C> {
     pub counts: Counts,
 }
 
-/// Returns the job that runs `query` and shows its preview.
 pub fn preview<C: Import>(query: impl Query<Output = Preview<C>>) -> Job {
     Job::query(query, |preview, cx| cx.push(PreviewScreen::new(preview)))
 }

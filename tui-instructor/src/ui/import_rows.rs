@@ -33,7 +33,6 @@ pub fn bad_file(refused: FileError) -> Error {
     Error::refused(Code::InvalidArgument, Reason::BadRows, refused.to_string())
 }
 
-/// Returns a `BAD_ROWS` error that lists `rows`.
 pub fn bad_rows(rows: Vec<BadRow>) -> Error {
     let message = format!("nothing was imported: {}", text::count(rows.len(), "problem", "problems"));
     let (code, reason, metadata) = (Code::InvalidArgument, Reason::BadRows.as_str().to_owned(), BTreeMap::new());

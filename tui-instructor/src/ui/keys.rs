@@ -7,10 +7,8 @@ use lectern_tui_kit::shared::{discussion, search};
 pub const SECTION_FILTER: Action =
     Action::new("section", &["v"], "section", "Show only the next section, or all students.").in_bar();
 pub const BY_SECTION: Group = Group { name: "by-section", title: "Sections", actions: &[SECTION_FILTER] };
-/// Opens the selected quiz's questions, attempts and results.
 pub const QUIZ: Action =
     Action::new("quiz", &["z"], "quiz results", "Show a quiz's questions, attempts and results.").in_bar();
-/// Opens the live view of a quiz.
 pub const LIVE_QUIZ: Action =
     Action::new("live", &["Z"], "proctor", "Watch a quiz or exam: who has started, and their time left.");
 /// One action per tab of the course screen. The keys 1 to 8 switch to these tabs.
@@ -24,19 +22,15 @@ pub const SECTIONS: [Action; 8] = [
     Action::new("requests", &["7"], "requests", "Requests for extensions, late work and regrades."),
     Action::new("audit", &["8"], "audit", "Changes to grades, dates and settings of the course."),
 ];
-/// Switches to the next tab of the course screen.
 pub const NEXT_SECTION: Action = Action::new("next-section", &["tab"], "next tab", "Go to the next tab.");
-/// Switches to the previous tab of the course screen.
 pub const PREVIOUS_SECTION: Action =
     Action::new("previous-section", &["shift-tab"], "previous tab", "Go to the previous tab.");
-/// Opens the course settings.
 pub const COURSE_SETTINGS: Action = Action::new(
     "settings",
     &["S"],
     "settings",
     "Change the course's title, term and time zone; publish or complete it.",
 );
-/// Opens the list of cluster outages.
 pub const OUTAGES: Action =
     Action::new("outages", &["O"], "outages", "Show outages of the server, and extend the dates that they affected.");
 pub const COURSE: Group = Group {
@@ -58,52 +52,38 @@ pub const COURSE: Group = Group {
         search::SEARCH_COURSE,
     ],
 };
-/// Publishes or hides the selected assignment.
 pub const PUBLISH: Action =
     Action::new("publish", &["p"], "publish/hide", "Publish the selected assignments, or hide them from students.")
         .in_bar();
-/// Opens what the class is stuck on.
 pub const STUCK: Action =
     Action::new("stuck", &["T"], "stuck", "Show where students are stuck, and preview the tutor.").in_bar();
 const TUTOR: Group = Group { name: "tutor", title: "Tutor", actions: &[STUCK] };
-/// Key bindings for a course's threads tab.
 pub const THREADS_SCOPE: Scope = Scope {
     name: "threads",
     title: "Course: threads",
     groups: &[&discussion::THREADS, &TUTOR, &BY_SECTION, &COURSE, &LIST],
 };
 
-/// Key bindings for a course's announcements tab.
 pub const ANNOUNCEMENTS_SCOPE: Scope = Scope {
     name: "announcements",
     title: "Course: announcements",
     groups: &[&discussion::STAFF_ANNOUNCEMENTS, &BY_SECTION, &COURSE, &LIST],
 };
 
-/// Selects or unselects a row, for an action on several rows.
 pub const SELECT_ROW: Action =
     Action::new("select", &["space"], "select", "Select the row, or unselect it. Going back unselects all rows.")
         .in_bar();
-/// Opens the selected student's page.
 pub const STUDENT_PAGE: Action =
     Action::new("student", &["I"], "student", "Show the student's grades, extensions, late days and questions.")
         .in_bar();
-/// Excuses students from work.
 pub const EXCUSE: Action =
     Action::new("excuse", &["-"], "excuse", "Excuse the selected work, so that it doesn't count.").in_bar();
-/// Selects the gradebook's first column.
 pub const FIRST_COLUMN: Action = Action::new("first-column", &["0"], "first column", "Go to the first column.");
-/// Selects the gradebook's last column.
 pub const LAST_COLUMN: Action = Action::new("last-column", &["$"], "last column", "Go to the last column.");
-/// Moves left by the width of the screen.
 pub const PAGE_LEFT: Action = Action::new("page-left", &["["], "page left", "Move left by a page.");
-/// Moves right by the width of the screen.
 pub const PAGE_RIGHT: Action = Action::new("page-right", &["]"], "page right", "Move right by a page.");
-/// Focuses the next panel.
 pub const NEXT_PANEL: Action = Action::new("next-panel", &["tab"], "next panel", "Go to the next panel.");
-/// Selects the previous assignment column.
 pub const LEFT: Action = Action::new("left", &["h", "left"], "previous column", "Move left.");
-/// Selects the next assignment column.
 pub const RIGHT: Action = Action::new("right", &["l", "right"], "next column", "Move right.");
 /// Gives the selected student different dates or more attempts, or excuses the student from the assignment.
 pub const OVERRIDE: Action = Action::new(
@@ -113,7 +93,6 @@ pub const OVERRIDE: Action = Action::new(
     "Give the selected students other dates, more attempts or more quiz time, or excuse one.",
 )
 .in_bar();
-/// Explains the selected student's course grade.
 pub const EXPLAIN_GRADE: Action =
     Action::new("explain", &["W"], "explain grade", "Show how the student's course grade is calculated.");
 /// Permanently deletes the selected course. A course with submissions is completed instead.
@@ -123,33 +102,23 @@ pub const DELETE_COURSE: Action = Action::new(
     "delete course …",
     "Delete the selected course. A course with submissions is completed instead.",
 );
-/// Adds an item to the current list.
 pub const ADD: Action = Action::new("add", &["a"], "add", "Add an item to this list.").in_bar();
-/// Edits the selected item.
 pub const EDIT: Action = Action::new("edit", &["e"], "edit", "Edit the selected item.").in_bar();
-/// Deletes the selected item.
 pub const DELETE: Action = Action::new("delete", &["x", "delete"], "delete", "Delete the selected item.").in_bar();
-/// Saves the changes shown in the import preview.
 pub const APPLY: Action = Action::new("apply", &["ctrl-s"], "apply", "Save the changes that are shown.").in_bar();
 const IMPORTING: Group = Group { name: "preview", title: "Preview", actions: &[APPLY] };
-/// Key bindings for the import preview.
 pub const IMPORT_SCOPE: Scope = Scope { name: "import", title: "Preview of changes", groups: &[&IMPORTING, &ROWS] };
 
 /// Key bindings for the detail view of one item, such as a late-work request or an audit entry.
 pub const DETAIL_SCOPE: Scope = Scope { name: "detail", title: "Details", groups: &[&READER_MOVES] };
 
-/// Imports people from CSV files, after a preview.
 pub const IMPORT: Action =
     Action::new("import", &["i"], "import", "Import people from CSV files or workbooks. You see the changes first.")
         .in_bar();
-/// Copies the selected code to the clipboard.
 pub const COPY_CODE: Action =
     Action::new("copy-code", &["Y"], "copy", "Copy the selected code to the clipboard.").in_bar();
-/// Shows the course's regrade requests, without its other requests.
 pub const REGRADES: Action =
     Action::new("regrades", &["R"], "regrades", "Show only regrade requests, or all requests.").in_bar();
-/// Opens the builder.
 pub const BUILD: Action =
     Action::new("build", &["B"], "build", "Edit the task, rubric, tests and questions on one page.").in_bar();
-/// Opens the TOML in the user's editor.
 pub const EDIT_TOML: Action = Action::new("edit-toml", &["E"], "edit as TOML", "Edit this as TOML in your own editor.");

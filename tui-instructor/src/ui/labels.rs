@@ -74,7 +74,6 @@ pub fn submitted(row: &v1::SubmissionSummary, ctx: &RenderContext) -> Line<'stat
     Line::styled(word, style)
 }
 
-/// Returns whether a submission needs a grade.
 pub fn needs_grading(row: &v1::SubmissionSummary) -> bool {
     row.state() == v1::WorkflowState::Submitted
 }
@@ -92,7 +91,6 @@ pub fn title_with_note(title: &str, note: &str, ctx: &RenderContext) -> Line<'st
     Line::styled(format!("({note}) {title}"), ctx.theme.dim)
 }
 
-/// Renders a label and its value on one line.
 pub fn labelled_value(label: &str, value: impl Into<String>, ctx: &RenderContext) -> Line<'static> {
     Line::from(vec![Span::styled(text::pad(label, 11, ""), ctx.theme.dim), Span::raw(value.into())])
 }

@@ -26,6 +26,16 @@ pub fn disambiguate<'p>(people: impl IntoIterator<Item = &'p mut PersonRef>) {
     }
 }
 
+/// Returns true if `name` is the person's id or username.
+pub fn is_named(person: &PersonRef, name: &str) -> bool {
+    person.user_id == name || person.username.eq_ignore_ascii_case(name)
+}
+
+/// Returns true if one of `names` is the person's id or username. An empty list stands for everybody.
+pub fn is_among(person: &PersonRef, names: &[String]) -> bool {
+    names.is_empty() || names.iter().any(|name| is_named(person, name))
+}
+
 /// Returns a person's name, or their username if the name is empty.
 pub fn name(person: &PersonRef) -> String {
     text::clean(if person.name.is_empty() { &person.username } else { &person.name })

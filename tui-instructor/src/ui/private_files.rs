@@ -19,7 +19,6 @@ use crate::app::{Cx, FormScreen, Job};
 /// Writes a new file that only the user can read. The output is its absolute path.
 #[derive(Clone, Debug, PartialEq)]
 pub struct SaveFile {
-    /// The file to create.
     pub path: PathBuf,
     /// Its contents.
     pub bytes: Vec<u8>,

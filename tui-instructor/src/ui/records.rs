@@ -21,49 +21,26 @@ pub async fn summaries(
     needs_grading: bool,
     session: &Session,
 ) -> Result<Vec<v1::SubmissionSummary>> {
-    let AssignmentRef { course, assignment } = hw.clone();
-    session.list(v1::ListSubmissionsRequest { course, assignment, needs_grading, ..Default::default() }).await
+    session.list(v1::ListSubmissionsRequest { needs_grading, ..hw.request() }).await
 }
 
 /// One page of a course's gradebook.
-#[derive(Clone, Debug, PartialEq)]
-pub struct GradebookPage {
-    /// The course's slug.
-    pub course: String,
-    /// The page's token. It is empty for the first page.
-    pub token: String,
-}
+pub type GradebookPage = v1::GetGradebookRequest;
 
-impl Query for GradebookPage {
-    type Output = v1::GetGradebookResponse;
-    const EVENTS: &[EventKind] =
-        &[EventKind::Assignment, EventKind::Enrollment, EventKind::Grade, EventKind::Grading, EventKind::Submission];
-
-    fn course(&self) -> Option<&str> {
-        Some(&self.course)
-    }
-
-    async fn run(&self, session: &Session) -> Result<Self::Output> {
-        session
-            .call(v1::GetGradebookRequest {
-                course: self.course.clone(),
-                page_size: PAGE_SIZE,
-                page_token: self.token.clone(),
-                with_unfinished: false,
-            })
-            .await
-    }
+/// Returns the query for a page of the gradebook. The first page has an empty token.
+pub fn gradebook_page(course: &str, page_token: String) -> GradebookPage {
+    GradebookPage { course: course.into(), page_size: PAGE_SIZE, page_token, with_unfinished: false }
 }
 
 /// Fetches all pages of the gradebook. Starts over if an assignment is published or changed while the pages are being
 /// fetched.
 pub async fn gradebook(course: &str, session: &Session) -> Result<v1::GetGradebookResponse> {
-    all_pages(&v1::GetGradebookRequest { course: course.into(), ..Default::default() }, session).await
+    all_pages(&gradebook_page(course, String::new()), session).await
 }
 
 /// Fetches the whole gradebook, with what is unfinished about each final grade.
 pub async fn gradebook_with_unfinished(course: &str, session: &Session) -> Result<v1::GetGradebookResponse> {
-    let request = v1::GetGradebookRequest { course: course.into(), with_unfinished: true, ..Default::default() };
+    let request = GradebookPage { with_unfinished: true, ..gradebook_page(course, String::new()) };
     all_pages(&request, session).await
 }
 
@@ -132,15 +109,12 @@ mod tests {
 /// A course's enrolments.
 pub type Roster = All<v1::ListEnrollmentsRequest>;
 
-/// One assignment.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Assignment {
-    /// The assignment.
     pub hw: AssignmentRef,
 }
 
 impl Assignment {
-    /// Creates the query for an assignment.
     pub fn of(hw: &AssignmentRef) -> Self {
         Self { hw: hw.clone() }
     }

@@ -17,7 +17,6 @@ pub fn read(file: &Path, all_or_nothing: bool) -> Result<(v1::ImportUsersRequest
     Ok((v1::ImportUsersRequest { csv: people.to_csv(|_| true), preview: false, partial }, people.notes))
 }
 
-/// Returns the totals of an import, with their names.
 pub fn totals(response: &v1::ImportUsersResponse) -> [(&'static str, u32); 2] {
     [("created", response.created), ("unchanged", response.unchanged)]
 }
@@ -25,7 +24,6 @@ pub fn totals(response: &v1::ImportUsersResponse) -> [(&'static str, u32); 2] {
 /// What importing a file of people would do.
 #[derive(Clone, Debug, PartialEq)]
 pub struct PreviewImport {
-    /// The file.
     pub file: PathBuf,
 }
 

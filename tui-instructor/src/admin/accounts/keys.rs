@@ -4,7 +4,6 @@ use lectern_tui_kit::action::{Action, Group, LIST, Scope};
 
 use crate::ui::keys::{ADD, EDIT, IMPORT};
 
-/// Creates a one-time code for the selected account.
 pub const CODE: Action = Action::new(
     "code",
     &["K"],
@@ -12,7 +11,6 @@ pub const CODE: Action = Action::new(
     "Create a one-time code to activate the account or reset its password.",
 )
 .in_bar();
-/// Suspends or reactivates the selected account.
 pub const SUSPEND_ACCOUNT: Action =
     Action::new("suspend-account", &["x"], "suspend", "Suspend or reactivate the account.").in_bar();
 /// Permanently deletes the selected account. Its grades and work are kept under a pseudonym.
@@ -22,5 +20,4 @@ pub const ERASE: Action =
 pub const LINKS: Action = Action::new("links", &["L"], "links", "Show the links to your institution's sign-in.");
 const ACCOUNTS_GROUP: Group =
     Group { name: "accounts", title: "Accounts", actions: &[ADD, EDIT, CODE, SUSPEND_ACCOUNT, IMPORT, ERASE, LINKS] };
-/// Key bindings for the list of accounts.
 pub const ACCOUNTS_SCOPE: Scope = Scope { name: "accounts", title: "Accounts", groups: &[&ACCOUNTS_GROUP, &LIST] };

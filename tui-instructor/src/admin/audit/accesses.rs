@@ -39,7 +39,7 @@ impl Listing<Instructor> for List {
             let (reader, student) = (labels::username(it.reader.as_ref()), labels::username(it.student.as_ref()));
             format!("{} {reader} {student} {}", it.first_at_ms, it.assignment_slug)
         };
-        let filter = v1::ListAccessesRequest { course: self.course.clone(), ..Default::default() };
+        let filter = v1::ListAccessesRequest::of(&self.course);
         LiveTable::new(Accesses { filter, limit: MAX_SHOWN }, Table::new(columns(), key, NO_ACCESSES), "access log")
     }
 

@@ -4,14 +4,11 @@ use lectern_tui_kit::action::{Action, Group, LIST, ROWS, Scope};
 
 use crate::ui::keys::{BY_SECTION, COURSE};
 
-/// Shows which staff members opened which submissions.
 pub const ACCESSES: Action =
-    Action::new("accesses", &["w"], "access log", "Show which staff members opened which submissions.").in_bar();
+    Action::new("accesses", &["o"], "access log", "Show which staff members opened which submissions.").in_bar();
 const AUDIT: Group = Group { name: "audit", title: "Audit", actions: &[ACCESSES] };
-/// Key bindings for a course's audit tab.
 pub const AUDIT_SCOPE: Scope = Scope { name: "audit", title: "Course: audit", groups: &[&AUDIT, &COURSE, &LIST] };
 
-/// Key bindings for the list of submissions that staff members opened.
 pub const ACCESSES_SCOPE: Scope =
     Scope { name: "accesses", title: "Submissions read by staff", groups: &[&BY_SECTION, &ROWS] };
 

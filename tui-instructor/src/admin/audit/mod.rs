@@ -41,7 +41,6 @@ impl Query for AuditTrail {
 /// The most recent times that staff members read students' work.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Accesses {
-    /// Which accesses to list.
     pub filter: v1::ListAccessesRequest,
     /// The maximum number of accesses.
     pub limit: usize,

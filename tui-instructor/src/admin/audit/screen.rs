@@ -43,7 +43,7 @@ impl Listing<Instructor> for List {
 
     fn list(&self) -> Rows<Self> {
         let table = Table::new(columns(), |entry: &v1::AuditEntry| entry.audit_id.clone(), Self::NO_SELECTION_MESSAGE);
-        let filter = v1::ListAuditRequest { course: self.course.clone(), ..Default::default() };
+        let filter = v1::ListAuditRequest::of(&self.course);
         LiveTable::new(AuditTrail { filter, limit: MAX_SHOWN }, table, "the audit log")
     }
 

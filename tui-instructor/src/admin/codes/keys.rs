@@ -4,10 +4,8 @@ use lectern_tui_kit::action::{Action, Group, ROWS, Scope};
 
 use crate::ui::keys::COPY_CODE;
 
-/// Saves the one-time codes to a CSV file that only the user can read.
 pub const SAVE_CODES: Action =
     Action::new("save-codes", &["S"], "save to a file", "Write the codes to a CSV file that only you can read.")
         .in_bar();
 const CODES_GROUP: Group = Group { name: "codes", title: "One-time codes", actions: &[SAVE_CODES, COPY_CODE] };
-/// Key bindings for the list of one-time codes.
 pub const CODES_SCOPE: Scope = Scope { name: "codes", title: "One-time codes", groups: &[&CODES_GROUP, &ROWS] };

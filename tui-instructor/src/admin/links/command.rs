@@ -110,8 +110,8 @@ async fn unlink_provider(request: v1::UnlinkProviderRequest, yes: bool, session:
     })
 }
 
-/// Signs out `user`. If `user` is `None`, signs out all accounts with an `old` single sign-on link: one that release
-/// 0.2.0 made for an account that had a password.
+/// Signs out `user`. If `user` is `None`, signs out all accounts with an `old` single sign-on link: one that was made
+/// automatically for an account that had a password.
 pub async fn sign_out(user: Option<String>, reason: String, yes: bool, session: &Session) -> Result<()> {
     let old_links = user.is_none();
     let question =

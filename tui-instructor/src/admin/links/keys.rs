@@ -2,10 +2,8 @@
 
 use lectern_tui_kit::action::{Action, Group, LIST, Scope};
 
-/// Links an account to a person at an identity provider.
 pub const LINK: Action =
     Action::new("link", &["a"], "link", "Add a link from an account to a person at your institution.").in_bar();
-/// Removes the selected link.
 pub const UNLINK: Action =
     Action::new("unlink", &["x"], "unlink", "Remove the link and end the account's sign-ins.").in_bar();
 const LINKS_GROUP: Group = Group { name: "links", title: "Links", actions: &[LINK, UNLINK] };

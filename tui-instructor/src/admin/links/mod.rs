@@ -24,7 +24,6 @@ fn linked_message(link: &v1::AccountLink) -> String {
     format!("Linked {} to {}. Their next sign-in completes the link.", account(link), person_at_provider(link))
 }
 
-/// Returns the username of the linked account.
 fn account(link: &v1::AccountLink) -> &str {
     link.person.as_ref().map_or("", |person| &person.username)
 }

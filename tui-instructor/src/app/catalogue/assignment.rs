@@ -359,7 +359,7 @@ fn build(selection: &Selection, part: Part, cx: &mut Cx<'_>) {
 fn post(selection: &Selection, hide: bool, cx: &mut Cx<'_>) {
     let hw = selection.hw();
     with_assignment(selection, cx, move |assignment, cx| {
-        with(Submissions { hw: hw.clone() }, cx, move |rows, cx| {
+        with(hw.request::<Submissions>(), cx, move |rows, cx| {
             let posting = Posting { hw: &hw, assignment: Some(&assignment), rows: &rows };
             match posting.obstacle(hide, cx.model) {
                 Some(reason) => refuse(reason, cx),

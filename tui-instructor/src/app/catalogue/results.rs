@@ -30,7 +30,7 @@ use crate::results::groups::keys::{GROUPS_SCOPE, POLICY};
 use crate::results::groups::screen::Groups;
 use crate::results::{final_grades, gradebook, groups, policy};
 use crate::ui::keys::ADD;
-use crate::ui::records::GradebookPage;
+use crate::ui::records::gradebook_page;
 use crate::ui::roles;
 
 const COURSE: Needs = Needs::COURSE;
@@ -166,7 +166,7 @@ pub const ENTRIES: &[Entry] = &[
 
 fn export(selection: &Selection, cx: &mut Cx<'_>) {
     let course = selection.course.clone();
-    with(GradebookPage { course: course.clone(), token: String::new() }, cx, move |page, cx| {
+    with(gradebook_page(&course, String::new()), cx, move |page, cx| {
         cx.start(gradebook::exports::gradebook(&course, &page.rows));
     });
 }

@@ -15,10 +15,10 @@ use crate::grading::marking::keys::{POST_ONE, SUBMIT_FOR_STUDENT, WAIVE};
 use crate::grading::marking::posting::Posting;
 use crate::grading::marking::screen::GradingScreen;
 use crate::grading::submissions::{self, Submissions};
-use crate::messages::email::form::message;
-use crate::messages::email::keys::{EMAIL, MESSAGE, RECIPIENTS_SCOPE};
-use crate::messages::email::screen::EmailScreen;
 use crate::messages::help_queue::keys::{GRADE_LAB, TICKET_SCOPE};
+use crate::messages::to_students::form::message;
+use crate::messages::to_students::keys::{MESSAGE, MESSAGE_LIST, RECIPIENTS_SCOPE};
+use crate::messages::to_students::screen::RecipientsScreen;
 use crate::people::student::keys::{EXCUSE_LATE_JOINER, EXTRA_TIME, STUDENT_SCOPE};
 use crate::people::student::screen::StudentScreen;
 use crate::people::student::{LATE_JOINER_REASON, NOTHING_MISSED, Student, StudentReport};
@@ -114,8 +114,8 @@ pub const ENTRIES: &[Entry] = &[
     Entry::new("Write to a student", Needs::STUDENT, |it, cx| cx.push(message(&it.course, "", &[it.who()])))
         .words("message a student privately, contact a student, send a private message, private note, direct message")
         .command("thread message {} {user} --title TEXT --body TEXT")
-        .keys(&[MESSAGE, EMAIL]),
-    Entry::new("Email a student", Needs::STUDENT, |it, cx| cx.push(EmailScreen::new(&it.course, "", [it.who()])))
+        .keys(&[MESSAGE, MESSAGE_LIST]),
+    Entry::new("Email a student", Needs::STUDENT, |it, cx| cx.push(RecipientsScreen::new(&it.course, "", [it.who()])))
         .words("mail program, copy an email address")
         .shows(&[&RECIPIENTS_SCOPE]),
     Entry::new("Set a final grade by hand", Needs::STUDENT, |it, cx| {
@@ -171,7 +171,7 @@ fn submit(selection: &Selection, cx: &mut Cx<'_>) {
 fn post(selection: &Selection, cx: &mut Cx<'_>) {
     let (hw, student) = (selection.hw(), selection.who());
     with_assignment(selection, cx, move |assignment, cx| {
-        with(Submissions { hw: hw.clone() }, cx, move |rows, cx| {
+        with(hw.request::<Submissions>(), cx, move |rows, cx| {
             let is_own = |row: &&v1::SubmissionSummary| {
                 row.grade.is_some() && row.submitter.as_ref().is_some_and(|it| it.username == student.username)
             };

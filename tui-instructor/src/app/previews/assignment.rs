@@ -15,7 +15,6 @@ use crate::ui::{charts, labels};
 /// The height of the histogram with its axis, in a tall preview.
 const MAX_CHART_HEIGHT: u16 = 10;
 
-/// Builds the preview of an assignment.
 pub fn assignment(assignment: &v1::Assignment, pane: &Pane<'_>) -> Option<Preview> {
     let settings = assignment.settings.as_ref()?;
     let lines = pane.with_aside(
@@ -59,7 +58,7 @@ fn scores(assignment: &v1::Assignment, pane: &Pane<'_>) -> Vec<Line<'static>> {
     if assignment.counts.unwrap_or_default().graded == 0 {
         return no_scores();
     }
-    let statistics = match pane.load(Statistics { hw: reference(assignment) }) {
+    let statistics = match pane.load(reference(assignment).request::<Statistics>()) {
         Ok(statistics) if statistics.count == 0 => return no_scores(),
         Ok(statistics) => statistics,
         Err(placeholder) => return placeholder,

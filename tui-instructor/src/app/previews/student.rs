@@ -17,7 +17,6 @@ const BAR_WIDTH: u8 = 10;
 /// The width from which a row has a bar and notes.
 const MIN_DETAILED_WIDTH: u16 = 70;
 
-/// Builds the preview of a student in the course with this slug.
 pub fn student(course: &str, student: &v1::PersonRef, pane: &Pane<'_>) -> Preview {
     let lines = match pane.load(StudentGrades { course: course.to_owned(), user: student.username.clone() }) {
         Ok(report) => {

@@ -10,8 +10,7 @@ use serde_json::{Value, json};
 
 /// Prints an assignment's activity. Days are in the user's time zone.
 pub async fn show(hw: &AssignmentRef, session: &Session) -> Result<()> {
-    let AssignmentRef { course, assignment } = hw.clone();
-    let activity = session.call(v1::GetActivityRequest { course, assignment }).await?;
+    let activity = session.call(hw.request::<v1::GetActivityRequest>()).await?;
     let zone = zone::current();
     let mut days: BTreeMap<String, u32> = BTreeMap::new();
     for at_ms in &activity.submitted_at_ms {

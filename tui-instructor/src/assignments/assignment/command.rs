@@ -1,5 +1,7 @@
 //! Runs the `assignment` subcommands.
 
+use futures_util::future::try_join;
+use jiff::tz::TimeZone;
 use lectern_frontend::features::coursework::assignment;
 use lectern_frontend::features::json;
 use lectern_frontend::features::quizzes::quiz;
@@ -45,8 +47,8 @@ pub async fn run(command: AssignmentCommand, session: &Session) -> Result<()> {
             keep_points,
             consent,
         } => {
-            let current = assignment::get(&hw, session).await?;
-            let (settings, quiz) = edited_settings(&hw, &current, &settings, session).await?;
+            let (current, zone) = try_join(assignment::get(&hw, session), course_zone(&hw.course, session)).await?;
+            let (settings, quiz) = edited_settings(&hw, &current, &settings, &zone, session).await?;
             let request = update(&current, reason.reason.clone(), |it| *it = settings);
             let request = v1::UpdateAssignmentRequest { forget_starters, ..request };
             let update = Update { request, attachments: Attachments { starter, files: attachments } };
@@ -103,18 +105,18 @@ async fn edited_settings(
     hw: &AssignmentRef,
     current: &v1::Assignment,
     args: &SettingsArgs,
+    zone: &TimeZone,
     session: &Session,
 ) -> Result<(v1::AssignmentSettings, Option<QuizEdit>)> {
-    let zone = course_zone(&hw.course, session).await?;
     let settings = current.settings.clone().unwrap_or_default();
     if !quiz::is_quiz(current) {
-        return Ok((args.apply(&settings, &zone)?, None));
+        return Ok((args.apply(&settings, zone)?, None));
     }
 
     let found = quiz::get(hw, session).await?.quiz.unwrap_or_default();
     let before = found.settings.unwrap_or_default();
     let mut after = before.clone();
-    let settings = exam::apply_flags(args, &settings, &mut after, before.exam, &zone)?;
+    let settings = exam::apply_flags(args, &settings, &mut after, before.exam, zone)?;
     if after != before && found.revision == 0 {
         return Err(Error::usage(format!("{hw} has no questions yet; add them first, with `quiz edit {hw}`")));
     }

@@ -207,13 +207,8 @@ async fn create_copy(
         for date in [&mut settings.unlock, &mut settings.due, &mut settings.lock].into_iter().flatten() {
             date.at_ms = date.at_ms.and_then(|ms| copies.move_date(ms, &template.settings, index, zone));
         }
-        let request = v1::SetOverrideRequest {
-            course: copy.course.clone(),
-            assignment: copy.assignment.clone(),
-            section: extension.section.clone(),
-            settings: Some(settings),
-            ..Default::default()
-        };
+        let request =
+            v1::SetOverrideRequest { section: extension.section.clone(), settings: Some(settings), ..copy.request() };
         session.call(request).await?;
     }
     if copies.published {
@@ -341,14 +336,12 @@ impl Template {
             };
             let total_from = |source: v1::TotalSource| (checker.total_source() == source).then_some(checker.total);
             let request = v1::SetCheckerRequest {
-                course: copy.course.clone(),
-                assignment: copy.assignment.clone(),
                 settings: Some(settings),
                 total: total_from(v1::TotalSource::Instructor),
                 solution_max_score: total_from(v1::TotalSource::Solution)
                     .or(total_from(v1::TotalSource::Reports))
                     .filter(|total| *total > 0),
-                ..Default::default()
+                ..copy.request()
             };
             session.call(request).await?;
         }

@@ -4,24 +4,20 @@ use lectern_tui_kit::action::{Action, Group, LIST, Scope};
 
 use crate::ui::keys::{ADD, BUILD, BY_SECTION, COURSE, DELETE, EDIT, LIVE_QUIZ, PUBLISH, QUIZ, SELECT_ROW};
 
-/// Opens the attendance list of the selected assignment.
 pub const ATTENDANCE: Action = Action::new(
     "attendance",
     &["H"],
     "check off",
     "Mark who was present or done, for the selected assignment's points.",
 );
-/// Takes attendance for today's meeting, and creates the meeting if needed.
 pub const MEETING: Action =
     Action::new("meeting", &["M"], "today's meeting", "Take attendance for today's class. This creates its meeting.");
-/// Opens the extensions of the selected assignment.
 pub const OVERRIDES: Action = Action::new(
     "overrides",
     &["o"],
     "extensions",
     "Show extensions for students and sections: dates, attempts, quiz time, excused work.",
 );
-/// Opens the admission list of the selected assignment.
 pub const ADMISSIONS: Action =
     Action::new("admissions", &["A"], "admission", "Show who meets the assignment's prerequisite.");
 const ASSIGNMENTS: Group = Group {
@@ -32,25 +28,19 @@ const ASSIGNMENTS: Group = Group {
         MEETING, ATTENDANCE, OVERRIDES, ADMISSIONS, LATE_RULES,
     ],
 };
-/// Key bindings for a course's assignments tab.
 pub const ASSIGNMENTS_SCOPE: Scope =
     Scope { name: "assignments", title: "Course: assignments", groups: &[&ASSIGNMENTS, &BY_SECTION, &COURSE, &LIST] };
 
 /// Makes one copy of the selected assignment, or a series of weekly copies.
 pub const DUPLICATE: Action =
     Action::new("duplicate", &["d"], "duplicate", "Duplicate the assignment, or repeat it weekly.").in_bar();
-/// Moves the dates of the selected assignments.
 pub const MOVE_DATES: Action =
     Action::new("move-dates", &[">"], "move dates", "Move the dates of the selected assignments by some days.")
         .in_bar();
-/// Opens the course's late rules.
 pub const LATE_RULES: Action =
     Action::new("late-rules", &["L"], "late rules", "Show what late work costs in each group and assignment.");
-/// Opens the question bank.
 pub const BANK: Action =
     Action::new("bank", &["b"], "questions", "Show the question bank, which quizzes draw from.").in_bar();
-/// Shows which topics students find difficult.
 pub const TOPICS: Action =
     Action::new("topics", &["t"], "topics", "Show which topics students find difficult.").in_bar();
-/// Creates a quiz without questions, and opens the builder.
 pub const ADD_QUIZ: Action = Action::new("add-quiz", &["Q"], "new quiz", "Create a quiz, and write its questions.");

@@ -28,7 +28,6 @@ pub use crate::ui::records::{Assignment, is_on_paper};
 /// A course's assignments, in the order of their due dates.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Assignments {
-    /// The course's slug.
     pub course: String,
 }
 
@@ -42,8 +41,7 @@ impl Query for Assignments {
     }
 
     async fn run(&self, session: &Session) -> Result<Self::Output> {
-        let mut all =
-            session.list(v1::ListAssignmentsRequest { course: self.course.clone(), ..Default::default() }).await?;
+        let mut all = session.list(v1::ListAssignmentsRequest::of(&self.course)).await?;
         all.sort_by_key(|it| it.settings.as_ref().and_then(|settings| settings.due_at_ms).unwrap_or(i64::MAX));
         for assignment in &mut all {
             count_teams_once(assignment, session).await?;

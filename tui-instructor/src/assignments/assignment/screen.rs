@@ -32,7 +32,6 @@ pub struct Assignments {
 }
 
 impl Assignments {
-    /// Creates the list for the course with the given slug.
     pub fn new(course: &str) -> Self {
         Self { course: course.to_owned(), sections: SectionFilter::new(course) }
     }

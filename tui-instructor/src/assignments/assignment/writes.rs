@@ -10,12 +10,10 @@ use super::attachments::{Attachments, Uploaded};
 use crate::deadlines::extensions;
 use crate::rule_change::{self, ConsentArgs, Scaling};
 
-/// Creates an assignment.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Create {
     /// The course, and the new short name.
     pub hw: AssignmentRef,
-    /// Its settings.
     pub settings: v1::AssignmentSettings,
     /// Its files.
     pub attachments: Attachments,
@@ -103,9 +101,8 @@ impl Change for Update {
     }
 }
 
-/// Builds the request that deletes an assignment.
 pub fn delete(hw: &AssignmentRef, reason: String) -> v1::DeleteAssignmentRequest {
-    v1::DeleteAssignmentRequest { course: hw.course.clone(), assignment: hw.assignment.clone(), reason }
+    v1::DeleteAssignmentRequest { reason, ..hw.request() }
 }
 
 /// Makes several changes in order, and stops at the first that fails.
@@ -137,7 +134,6 @@ impl<C: Change> Change for Several<C> {
 /// Excuses students from an assignment.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Excuse {
-    /// The assignment.
     pub hw: AssignmentRef,
     /// The students' ids.
     pub users: Vec<String>,

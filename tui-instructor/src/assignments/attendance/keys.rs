@@ -2,21 +2,18 @@
 
 use lectern_tui_kit::action::{Action, Group, ROWS, Scope};
 
-use crate::messages::email::keys::TO_STUDENT;
+use crate::messages::to_students::keys::TO_STUDENT;
 use crate::ui::keys::BY_SECTION;
 
 /// Marks the selected student as present, which gives full points.
 pub const PRESENT: Action =
     Action::new("present", &["y"], "present", "Give the student all points, and go to the next.").in_bar();
-/// Marks the selected student as absent, which gives 0 points.
 pub const ABSENT: Action =
     Action::new("absent", &["n"], "absent", "Give the student 0 points, and go to the next.").in_bar();
 /// Clears the selected student's attendance, so that they are neither present nor absent.
 pub const UNMARK: Action = Action::new("unmark", &["u"], "unmark", "Undo the student's mark.");
-/// Checks in a student by username.
 pub const ADD_GUEST: Action =
     Action::new("guest", &["a"], "add guest", "Add a student from another section, or give partial credit.");
-/// Creates a room code, which students enter to check in.
 pub const ROOM_CODE: Action =
     Action::new("room-code", &["K"], "room code", "Show a new code that students enter to check in.").in_bar();
 /// Switches between the attendance list and a view of only the room code, for a projector.
@@ -33,6 +30,5 @@ const ATTENDANCE_GROUP: Group = Group {
     title: "Attendance",
     actions: &[PRESENT, ABSENT, REST_PRESENT, UNMARK, ADD_GUEST, ROOM_CODE, SHOW_CODE, REST_ABSENT],
 };
-/// Key bindings for an assignment's attendance list.
 pub const ATTENDANCE_SCOPE: Scope =
     Scope { name: "attendance", title: "Attendance", groups: &[&ATTENDANCE_GROUP, &BY_SECTION, &TO_STUDENT, &ROWS] };

@@ -25,7 +25,6 @@ const NO_STUDENTS: &str = "No students have this assignment.";
 /// Those who meet for an assignment. As a query, it gives their attendance by name, and the room codes.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Room {
-    /// The assignment.
     pub hw: AssignmentRef,
     /// The section that meets, or an empty string for all.
     pub section: String,
@@ -40,14 +39,8 @@ impl Query for Room {
     }
 
     async fn run(&self, session: &Session) -> Result<Self::Output> {
-        let AssignmentRef { course, assignment } = self.hw.clone();
-        let request = v1::ListAttendanceRequest {
-            course,
-            assignment,
-            section: self.section.clone(),
-            page_size: PAGE_SIZE,
-            page_token: String::new(),
-        };
+        let request =
+            v1::ListAttendanceRequest { section: self.section.clone(), page_size: PAGE_SIZE, ..self.hw.request() };
         let mut all = session.call(request.clone()).await?;
         while !all.next_page_token.is_empty() {
             let page =
@@ -62,19 +55,22 @@ impl Query for Room {
 impl Room {
     /// Builds the request for a room code. Without a score, the code gives the assignment's points.
     fn open_code(self, seconds: u32, score: Option<i64>) -> v1::OpenRoomCodeRequest {
-        let AssignmentRef { course, assignment } = self.hw;
-        v1::OpenRoomCodeRequest { course, assignment, section: self.section, seconds, score }
+        v1::OpenRoomCodeRequest { section: self.section, seconds, score, ..self.hw.request() }
     }
 
     fn close_code(self, mark_absent: bool) -> v1::CloseRoomCodeRequest {
-        let AssignmentRef { course, assignment } = self.hw;
-        v1::CloseRoomCodeRequest { course, assignment, section: self.section, mark_absent }
+        v1::CloseRoomCodeRequest { section: self.section, mark_absent, ..self.hw.request() }
     }
 
     /// Builds the request that marks students. An unspecified presence clears their marks.
     fn mark(self, users: Vec<String>, presence: Presence, score: Option<i64>) -> v1::MarkAttendanceRequest {
-        let AssignmentRef { course, assignment } = self.hw;
-        v1::MarkAttendanceRequest { course, assignment, section: self.section, users, presence: presence.into(), score }
+        v1::MarkAttendanceRequest {
+            section: self.section,
+            users,
+            presence: presence.into(),
+            score,
+            ..self.hw.request()
+        }
     }
 }
 

@@ -63,7 +63,6 @@ pub struct AttendanceScreen {
 }
 
 impl AttendanceScreen {
-    /// Creates the screen for an assignment.
     pub fn new(hw: AssignmentRef) -> Self {
         let username = |it: &v1::AttendanceRow| labels::username(it.student.as_ref());
         let table = Table::new(columns(), username, NO_STUDENTS).extra_filter_text(username);

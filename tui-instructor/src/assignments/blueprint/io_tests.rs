@@ -20,7 +20,6 @@ const FILE: &str = "autograding.json";
 /// Larger bundles aren't downloaded, since they hold more than a list of tests.
 const MAX_ZIP_BYTES: u64 = 256 * 1024;
 
-/// One test.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct IoTest {
     /// The test's object in the file. Fields that the form doesn't show are kept.

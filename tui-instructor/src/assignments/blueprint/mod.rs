@@ -12,7 +12,7 @@ use lectern_proto::v1::EventKind;
 
 use crate::grading::rubrics;
 use crate::grading::rubrics::Rubric;
-use crate::quizzes::bank::{Questions, Shelf};
+use crate::quizzes::bank::Shelf;
 use crate::quizzes::quiz::settings_of;
 
 /// An assignment with its rubric and tests, or a quiz with its questions.
@@ -31,7 +31,6 @@ pub struct Blueprint {
 /// Why a quiz can't be tried or published yet.
 pub const NO_QUESTIONS: &str = "Add a question first.";
 
-/// Loads the blueprint of an assignment.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Load(pub AssignmentRef);
 
@@ -55,7 +54,7 @@ impl Query for Load {
             return Ok(found);
         }
         found.quiz = quiz::get(hw, session).await?.quiz;
-        found.bank = Questions::on(Shelf::Active, &hw.course).run(session).await?;
+        found.bank = Shelf::Active.questions(&hw.course).run(session).await?;
         for entry in found.quiz_settings().entries {
             if entry.pool.is_none() && found.item(entry.item).is_none() {
                 let request = v1::GetItemRequest { course: hw.course.clone(), number: entry.item, version: 0 };

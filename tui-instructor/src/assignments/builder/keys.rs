@@ -4,7 +4,6 @@ use lectern_tui_kit::action::{Action, BOTTOM, DOWN, Group, LIST, OPEN, PAGE_DOWN
 
 use crate::ui::keys::{ADD, DELETE, EDIT, PUBLISH, SELECT_ROW};
 
-/// Shows the assignment as students will see it.
 pub const REHEARSE: Action =
     Action::new("try", &["t"], "try as student", "See the page or take the quiz as a student. Nothing is saved.")
         .in_bar();
@@ -19,7 +18,6 @@ const BUILDER: Group = Group {
     actions: &[REHEARSE, PUBLISH, DELETE, ADD, EDIT, MOVE_UP, MOVE_DOWN],
 };
 const MOVES: Group = Group { actions: &[OPEN, DOWN, UP, TOP, BOTTOM, PAGE_DOWN, PAGE_UP], ..LIST };
-/// Key bindings for the builder.
 pub const BUILDER_SCOPE: Scope =
     Scope { name: "builder", title: "Building an assignment", groups: &[&BUILDER, &MOVES] };
 

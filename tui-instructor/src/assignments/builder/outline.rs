@@ -30,7 +30,6 @@ pub enum Part {
     Rules,
 }
 
-/// Lists an assignment's parts.
 pub fn parts(blueprint: &Blueprint) -> Vec<Part> {
     let mut parts = vec![Part::Task, Part::Dates];
     if blueprint.quiz.is_some() {

@@ -30,7 +30,6 @@ pub fn task(source: &str, width: u16, ctx: &RenderContext) -> Vec<Line<'static>>
     markdown::lines(&start, width, ctx)
 }
 
-/// Renders the start of an assignment's page.
 pub fn start(blueprint: &Blueprint, width: u16, ctx: &RenderContext) -> Vec<Line<'static>> {
     [header(blueprint, width, ctx), vec![Line::default()], task(&body(blueprint), width, ctx)].concat()
 }
@@ -93,7 +92,7 @@ impl Screen<Instructor> for PageScreen {
 
     fn view(&self, _model: &Model, area: Rect, canvas: &mut Canvas<'_>) {
         let below = canvas.header(area, header(&self.blueprint, area.width, canvas.ctx));
-        let inner = canvas.pane(below, TITLE, true);
+        let inner = canvas.text_pane(below, TITLE, true);
         self.text.view(inner, canvas, true);
     }
 }

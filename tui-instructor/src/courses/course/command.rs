@@ -108,7 +108,6 @@ async fn set_state(course: &CourseArg, state: v1::CourseState, session: &Session
     })
 }
 
-/// The options of `course delete`.
 struct DeleteOptions {
     with_work: bool,
     preview: bool,
@@ -122,7 +121,7 @@ async fn delete(course: &CourseArg, options: DeleteOptions, session: &Session) -
     let (slug, title) = (found.slug, text::clean(&found.title));
     let mut question = format!("Delete {slug} ({title}) permanently, with its materials, assignments and threads?");
     if options.preview || options.with_work {
-        let preview = session.call(v1::PreviewDeletionRequest { course: slug.clone(), ..Default::default() }).await?;
+        let preview = session.call(v1::PreviewDeletionRequest::of(&slug)).await?;
         let work = retention::describe_course_work(&preview);
         if options.preview {
             let value = deleted_work::preview_json(&preview);

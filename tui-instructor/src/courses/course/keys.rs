@@ -4,12 +4,9 @@ use lectern_tui_kit::action::{Action, Group, LIST, Scope};
 
 use crate::ui::keys::{DELETE_COURSE, IMPORT};
 
-/// Opens the list of academic terms.
 pub const TERMS: Action = Action::new("terms", &["t"], "terms", "Show the terms of courses.").in_bar();
-/// Opens the audit log of the selected course.
 pub const COURSE_AUDIT: Action =
     Action::new("audit", &["U"], "audit log", "Show who changed grades and settings in this course.").in_bar();
 const COURSES: Group =
     Group { name: "courses", title: "All courses", actions: &[TERMS, COURSE_AUDIT, IMPORT, DELETE_COURSE] };
-/// Key bindings for the list of all courses.
 pub const COURSES_SCOPE: Scope = Scope { name: "courses", title: "All courses", groups: &[&COURSES, &LIST] };

@@ -25,15 +25,12 @@ pub async fn is_only_assistant(course: &str, session: &Session) -> Result<bool> 
     Ok(!user.rights.unwrap_or_default().admin)
 }
 
-/// One course.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Course {
-    /// The course's slug.
     pub course: String,
 }
 
 impl Course {
-    /// Creates the query for the course with this slug.
     pub fn of(course: &str) -> Self {
         Self { course: course.to_owned() }
     }
@@ -78,7 +75,6 @@ impl Change for Create {
 pub struct SetState {
     /// The course's slug or id.
     pub course: String,
-    /// The new state.
     pub state: v1::CourseState,
     /// Whether deleting the course may delete students' work.
     pub with_work: bool,

@@ -22,12 +22,10 @@ use super::{Listener, invalid, screening};
 use crate::ui::dates;
 use crate::ui::import::Preview;
 
-/// The options for copying a course.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct CopyOptions {
     /// The course to copy.
     pub from: String,
-    /// The slug of the new course.
     pub to: String,
     /// The new day for the course's earliest date, such as `2027-04-12`. All other dates move by the same amount.
     pub start: Option<String>,
@@ -35,7 +33,6 @@ pub struct CopyOptions {
     pub shift: Option<String>,
     /// The new course's title. `None` keeps the original title.
     pub title: Option<String>,
-    /// The new course's term.
     pub term: String,
     /// The new course's instructor. If empty, the caller becomes the instructor.
     pub instructor: String,

@@ -16,7 +16,6 @@ use super::live::Live;
 use super::report::{self, Direction, Reporter};
 use super::steps::Options;
 
-/// Options for creating a course.
 pub struct CreateOptions<'a> {
     /// The instructor's username. If empty, the caller becomes the instructor.
     pub instructor: &'a str,

@@ -47,7 +47,6 @@ pub enum Missing {
     File(String),
 }
 
-/// A course folder in a git checkout.
 pub struct Checkout {
     dir: PathBuf,
     /// The current commit, or `None` if the repository has no commits yet.
@@ -67,7 +66,6 @@ pub fn executables(dir: &Path) -> Option<BTreeSet<String>> {
     Some(entries.split('\0').filter_map(path).collect())
 }
 
-/// Returns true if `dir` is in a git checkout.
 pub fn is_checkout(dir: &Path) -> bool {
     git(dir, &["rev-parse", "--show-prefix"]).is_ok()
 }

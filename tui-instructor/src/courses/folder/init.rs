@@ -198,16 +198,13 @@ fn adopt(dir: &Path, slug: &str, suggestion: &Suggestion, assignments: Assignmen
     let readme = lectern_course::questions::read_text(&std::fs::read(dir.join("README.md")).unwrap_or_default());
     let title =
         lectern_documents::markdown::title(&readme, lectern_documents::markdown::Format::Page).unwrap_or_default();
-    // A JSON string is also a TOML string.
-    let quoted = |text: &str| json!(text).to_string();
-    let content: Vec<String> = suggestion.content.iter().map(|entry| quoted(entry)).collect();
     let settings = format!(
         "format = 2\nslug = {}\ntitle = {}\ntime_zone = {}\n\
-         # What students get. Each matching directory is a module, and \"!name\" leaves something out.\ncontent = [{}]\n",
-        quoted(slug),
-        quoted(&title_from(&title, slug)),
-        quoted(zone::current().iana_name().unwrap_or("UTC")),
-        content.join(", ")
+         # What students get. Each matching directory is a module, and \"!name\" leaves something out.\ncontent = {}\n",
+        toml::Value::from(slug),
+        toml::Value::from(title_from(&title, slug)),
+        toml::Value::from(zone::current().iana_name().unwrap_or("UTC")),
+        toml::Value::from(suggestion.content.clone())
     );
     let proposals = if let Assignments::Proposed(proposals) = assignments { proposals } else { &[] };
     let mut files = task_files(proposals);

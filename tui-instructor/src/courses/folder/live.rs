@@ -357,7 +357,7 @@ async fn read_lists(course: &str, session: &Session) -> Result<Lists> {
 }
 
 async fn read_coursework(course: &str, session: &Session) -> Result<Coursework> {
-    let request = v1::ListAssignmentsRequest { course: course.into(), ..Default::default() };
+    let request = v1::ListAssignmentsRequest::of(course);
     let (policy, assignments): (_, Vec<v1::Assignment>) =
         tokio::try_join!(session.call(v1::GetGradingPolicyRequest { course: course.into() }), session.list(request),)?;
     let mut details = Vec::new();
@@ -372,8 +372,8 @@ async fn read_coursework(course: &str, session: &Session) -> Result<Coursework> 
 }
 
 async fn read_materials(course: &str, session: &Session) -> Result<(Vec<v1::Module>, Vec<v1::Material>)> {
-    let modules = v1::ListModulesRequest { course: course.into(), ..Default::default() };
-    let materials = v1::ListMaterialsRequest { course: course.into(), ..Default::default() };
+    let modules = v1::ListModulesRequest::of(course);
+    let materials = v1::ListMaterialsRequest::of(course);
     tokio::try_join!(session.list(modules), session.list(materials))
 }
 
@@ -397,8 +397,7 @@ async fn read_questions(course: &str, session: &Session) -> Result<Vec<v1::Item>
 /// Reads the announcements, oldest first. Leaves out corrections, because a folder or a copy would post them to the whole
 /// course.
 async fn read_announcements(course: &str, session: &Session) -> Result<Vec<v1::Announcement>> {
-    let request = v1::ListAnnouncementsRequest { course: course.into(), ..Default::default() };
-    let mut listed: Vec<v1::Announcement> = session.list(request).await?;
+    let mut listed: Vec<v1::Announcement> = session.list(v1::ListAnnouncementsRequest::of(course)).await?;
     listed.retain(|it| it.assignment_slug.is_empty());
     listed.sort_by(|one, other| one.announcement_id.cmp(&other.announcement_id));
     Ok(listed)
@@ -408,8 +407,7 @@ async fn read_base(slug: &str, is_wanted: bool, session: &Session) -> Result<Opt
     if !is_wanted {
         return Ok(None);
     }
-    let request = v1::ListCourseBaseRequest { course: slug.into(), ..Default::default() };
-    Ok(Some(Base::new(session.list(request).await?)))
+    Ok(Some(Base::new(session.list(v1::ListCourseBaseRequest::of(slug)).await?)))
 }
 
 async fn read_details(found: &v1::Assignment, session: &Session) -> Result<Details> {

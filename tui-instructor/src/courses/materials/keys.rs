@@ -2,23 +2,18 @@
 
 use lectern_tui_kit::action::{Action, Group, LIST, ROWS, Scope};
 
-use crate::messages::email::keys::TO_STUDENT;
+use crate::messages::to_students::keys::TO_STUDENT;
 use crate::ui::keys::{ADD, BY_SECTION, COURSE, DELETE, EDIT};
 
-/// Adds a module for materials.
 pub const NEW_MODULE: Action = Action::new("module", &["m"], "new module", "Add a module for materials.").in_bar();
-/// Edits the module of the selected material.
 pub const EDIT_MODULE: Action =
     Action::new("edit-module", &["M"], "edit module", "Change the name or release date of the selected module.");
-/// Shows who opened the selected material.
 pub const WHO_OPENED: Action =
-    Action::new("opened", &["w"], "readers", "Show which students opened the selected material.").in_bar();
+    Action::new("opened", &["o"], "readers", "Show which students opened the selected material.").in_bar();
 const MATERIALS: Group =
     Group { name: "materials", title: "Materials", actions: &[ADD, EDIT, DELETE, NEW_MODULE, EDIT_MODULE, WHO_OPENED] };
-/// Key bindings for a course's materials tab.
 pub const MATERIALS_SCOPE: Scope =
     Scope { name: "materials", title: "Course: materials", groups: &[&MATERIALS, &COURSE, &LIST] };
 
-/// Key bindings for the list of students who opened a material.
 pub const OPENINGS_SCOPE: Scope =
     Scope { name: "openings", title: "Who opened a material", groups: &[&BY_SECTION, &TO_STUDENT, &ROWS] };

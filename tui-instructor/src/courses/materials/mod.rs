@@ -156,7 +156,7 @@ async fn new_slug(course: &str, file: &Path, session: &Session) -> Result<String
         return Ok(slug);
     }
 
-    let materials = session.list(v1::ListMaterialsRequest { course: course.into(), ..Default::default() }).await?;
+    let materials = session.list(v1::ListMaterialsRequest::of(course)).await?;
     let is_taken = |key: &str| materials.iter().any(|it| it.slug == key && file_stem(Path::new(path_of(it))) != stem);
     Ok(if is_taken(&slug) { key_from(&stem, "material", is_taken) } else { slug })
 }

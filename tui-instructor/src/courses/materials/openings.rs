@@ -29,7 +29,6 @@ pub fn list(course: &str, material: &v1::Material) -> impl Screen<Instructor> + 
 
 struct List {
     query: Openings,
-    /// The material's title.
     title: String,
     filter: SectionFilter<Opening>,
 }

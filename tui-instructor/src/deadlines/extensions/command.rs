@@ -48,7 +48,8 @@ pub async fn run(command: ExtensionCommand, session: &Session) -> Result<()> {
         ExtensionCommand::Set { assignment, whom, settings, reason, consent } => {
             let course = course::get(&CourseArg::new(&assignment.course), session).await?;
             let target = target(whom);
-            let current = target.find(&Extensions::of(&assignment).run(session).await?).cloned().unwrap_or_default();
+            let current =
+                target.find(&assignment.request::<Extensions>().run(session).await?).cloned().unwrap_or_default();
             let before = current.settings.unwrap_or_default();
             let mut after = apply_args(&settings, before, &dates::zone(&course.time_zone)?)?;
             if settings.due.is_some() != settings.lock.is_some() {
@@ -76,7 +77,7 @@ pub async fn run(command: ExtensionCommand, session: &Session) -> Result<()> {
         }
         ExtensionCommand::End { assignment, whom, reason, consent } => {
             let target = target(whom);
-            let Some(old) = target.find(&Extensions::of(&assignment).run(session).await?).cloned() else {
+            let Some(old) = target.find(&assignment.request::<Extensions>().run(session).await?).cloned() else {
                 return Err(Error::refused(
                     Code::NotFound,
                     Reason::NotFound,
@@ -183,7 +184,7 @@ async fn set(request: v1::SetOverrideRequest, consent: ConsentArgs, session: &Se
 }
 
 async fn list(assignment: &AssignmentRef, section: &SectionArg, session: &Session) -> Result<()> {
-    let all = Extensions::of(assignment).run(session).await?;
+    let all = assignment.request::<Extensions>().run(session).await?;
     let all = section.filter(&assignment.course, all, session).await?;
     let value = json::list("overrides", all.iter().map(json::extension).collect());
     let outages = Outages::default().run(session).await.if_available()?.unwrap_or_default();

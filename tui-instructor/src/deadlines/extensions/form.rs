@@ -23,7 +23,7 @@ use crate::ui::labels;
 
 /// Opens the form for one student, after loading any extension that the student already has.
 pub fn open(hw: AssignmentRef, student: v1::PersonRef, cx: &mut Cx<'_>) {
-    cx.start(Job::query(Extensions::of(&hw), move |all, cx| {
+    cx.start(Job::query(hw.request::<Extensions>(), move |all, cx| {
         let existing = Target { user: student.user_id.clone(), ..Target::default() }.find(&all).cloned();
         // The calling screen has already told apart students with the same name.
         cx.push(edit(&hw, &v1::Override { student: Some(student), ..existing.unwrap_or_default() }, cx.model));
@@ -101,7 +101,7 @@ pub fn edit(hw: &AssignmentRef, extension: &v1::Override, model: &Model) -> Form
             cx.toast(Tone::Good, describe_saved(&set.r#override.unwrap_or_default(), &zone, cx.now_ms));
         }))
     })
-    .on_conflict(Extensions::of(&rebuild_hw), move |all, typed, model| {
+    .on_conflict(rebuild_hw.request::<Extensions>(), move |all, typed, model| {
         // If someone else ended the extension in the meantime, saving creates it again.
         let ended = || v1::Override { settings: None, revision: 0, ..before.clone() };
         let latest = target(&before, typed).find(&all).cloned().unwrap_or_else(ended);

@@ -2,10 +2,9 @@
 
 use lectern_tui_kit::action::{Group, LIST, Scope};
 
-use crate::messages::email::keys::TO_STUDENT;
+use crate::messages::to_students::keys::TO_STUDENT;
 use crate::ui::keys::{ADD, BY_SECTION, DELETE, EDIT};
 
 const EXTENSIONS_GROUP: Group = Group { name: "overrides", title: "Extensions", actions: &[ADD, EDIT, DELETE] };
-/// Key bindings for an assignment's list of extensions.
 pub const EXTENSIONS_SCOPE: Scope =
     Scope { name: "overrides", title: "Extensions", groups: &[&EXTENSIONS_GROUP, &BY_SECTION, &TO_STUDENT, &LIST] };

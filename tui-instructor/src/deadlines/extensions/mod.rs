@@ -13,40 +13,17 @@ mod started;
 pub mod tests;
 mod warnings;
 
+use futures_util::future::try_join;
 use lectern_frontend::session::args::AssignmentRef;
-use lectern_frontend::session::{Query, Result, Session};
+use lectern_frontend::session::{All, Query, Result, Session};
 use lectern_frontend::text;
 use lectern_proto::v1;
-use lectern_proto::v1::EventKind;
+
+use crate::ui::names;
 pub use warnings::{warn_fixed_extra_time, warn_overtaken_extensions};
 
 /// An assignment's extensions and excused students.
-#[derive(Clone, Debug, PartialEq)]
-pub struct Extensions {
-    /// The assignment.
-    pub hw: AssignmentRef,
-}
-
-impl Extensions {
-    /// Creates the query for an assignment.
-    pub fn of(hw: &AssignmentRef) -> Self {
-        Self { hw: hw.clone() }
-    }
-}
-
-impl Query for Extensions {
-    type Output = Vec<v1::Override>;
-    const EVENTS: &[EventKind] = &[EventKind::Grading];
-
-    fn course(&self) -> Option<&str> {
-        Some(&self.hw.course)
-    }
-
-    async fn run(&self, session: &Session) -> Result<Self::Output> {
-        let AssignmentRef { course, assignment } = self.hw.clone();
-        session.list(v1::ListOverridesRequest { course, assignment, ..Default::default() }).await
-    }
-}
+pub type Extensions = All<v1::ListOverridesRequest>;
 
 /// The student or the section that an extension is for. The other name is empty.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -63,7 +40,7 @@ impl Target {
     }
 
     fn is_student(&self, student: &v1::PersonRef) -> bool {
-        student.user_id == self.user || student.username.eq_ignore_ascii_case(&self.user)
+        names::is_named(student, &self.user)
     }
 
     /// Returns the target's own extension among an assignment's.
@@ -144,8 +121,8 @@ fn decide(hw: AssignmentRef, user: String, seconds: Option<u32>, answer: String)
 
 /// Excuses students, given by user id, from an assignment. The rest of their extensions is unchanged.
 pub async fn excuse(hw: &AssignmentRef, users: &[&str], reason: &str, session: &Session) -> Result<()> {
-    let all = Extensions::of(hw).run(session).await?;
-    let mut scored = crate::ui::records::summaries(hw, false, session).await?;
+    let (all, mut scored) =
+        try_join(hw.request::<Extensions>().run(session), crate::ui::records::summaries(hw, false, session)).await?;
     scored.retain(|row| row.grade.as_ref().is_some_and(|grade| grade.score > 0));
 
     for user in users {

@@ -26,7 +26,6 @@ use crate::ui::keys::{ADD, DELETE, EDIT};
 use crate::ui::names;
 use crate::ui::section_filter::SectionFilter;
 
-/// Returns the screen that lists an assignment's extensions.
 pub fn list(hw: &AssignmentRef) -> impl Screen<Instructor> + use<> {
     let section = SectionFilter::new(&hw.course);
     ListScreen::new(List {
@@ -61,7 +60,7 @@ impl Listing<Instructor> for List {
     fn list(&self) -> Rows<Self> {
         let key = |it: &v1::Override| it.student.as_ref().map_or(&it.section, |student| &student.user_id).clone();
         let table = Table::new(columns(&self.outages), key, format!("No extensions yet. Press {ADD} to give one."));
-        LiveTable::new(Extensions::of(&self.hw), table, "the extensions")
+        LiveTable::new(self.hw.request::<Extensions>(), table, "the extensions")
     }
 
     fn title(&self) -> String {

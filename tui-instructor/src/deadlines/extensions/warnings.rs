@@ -32,7 +32,7 @@ pub async fn warn_overtaken_extensions(
     new_due: Option<i64>,
     session: &Session,
 ) {
-    let all = Extensions::of(assignment).run(session).await.or_warn("the extensions").unwrap_or_default();
+    let all = assignment.request::<Extensions>().run(session).await.or_warn("the extensions").unwrap_or_default();
     if let Some(warning) = overtaken_warning(&all, old_due, new_due) {
         session.note(&warning);
     }
@@ -58,7 +58,7 @@ fn overtaken_warning(all: &[v1::Override], old_due: Option<i64>, new_due: Option
 
 /// Warns that fixed amounts of extra time don't scale with a quiz's time limit. Call this after the limit changes.
 pub async fn warn_fixed_extra_time(quiz: &AssignmentRef, session: &Session) {
-    let all = Extensions::of(quiz).run(session).await.or_warn("the extensions").unwrap_or_default();
+    let all = quiz.request::<Extensions>().run(session).await.or_warn("the extensions").unwrap_or_default();
     if let Some(warning) = extra_time_warning(quiz, &all) {
         session.note(&warning);
     }
@@ -83,8 +83,7 @@ fn extra_time_warning(quiz: &AssignmentRef, all: &[v1::Override]) -> Option<Stri
 /// those attempts, so the note suggests `quiz reopen`.
 pub async fn note_ended_attempts(quiz: &AssignmentRef, target: &Target, session: &Session) {
     let Target { user, section } = target;
-    let AssignmentRef { course, assignment } = quiz.clone();
-    let request = v1::ListExamineesRequest { course, assignment, section: section.clone(), ..Default::default() };
+    let request = v1::ListExamineesRequest { section: section.clone(), ..quiz.request() };
     let examinees = session.list(request).await.or_warn("the students' attempts").unwrap_or_default();
     let ended = examinees.iter().filter(|it| matches!(it.state(), ExamineeState::Submitted | ExamineeState::TimedOut));
     let meant =

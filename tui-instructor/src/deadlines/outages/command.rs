@@ -2,6 +2,7 @@
 
 use std::time::Duration;
 
+use futures_util::future::try_join;
 use jiff::tz::TimeZone;
 use lectern_frontend::features::courses::course::get as get_course;
 use lectern_frontend::features::json;
@@ -35,8 +36,7 @@ pub async fn run(command: OutageCommand, session: &Session) -> Result<()> {
 }
 
 async fn list(session: &Session) -> Result<()> {
-    let outages = Outages::default().run(session).await?;
-    let periods = full_disks(session).await?;
+    let (outages, periods) = try_join(Outages::default().run(session), full_disks(session)).await?;
 
     let mut value = json::list("outages", outages.iter().map(outage_json).collect());
     value["full_disks"] = periods.iter().map(outage_json).collect();

@@ -7,7 +7,6 @@ pub const ADD_PERIOD: Action =
     Action::new("add", &["a"], "add a period", "Add a period that the servers missed, such as a network failure.")
         .in_bar();
 const OUTAGES_GROUP: Group = Group { name: "outages", title: "Outages", actions: &[ADD_PERIOD] };
-/// Key bindings for the list of outages.
 pub const OUTAGES_SCOPE: Scope = Scope { name: "outages", title: "Outages", groups: &[&OUTAGES_GROUP, &LIST] };
 
 /// Lengthens the extension for an outage by one hour.
@@ -19,9 +18,7 @@ pub const MORE_DATES: Action =
     Action::new("further", &[">"], "more dates", "Include dates up to half a day later.").in_bar();
 /// After an outage, dates within a certain period are extended. This action shortens that period by half a day.
 pub const FEWER_DATES: Action = Action::new("nearer", &["<"], "fewer dates", "Exclude the last half day of dates.");
-/// Extends the listed dates to make up for an outage.
 pub const EXTEND: Action = Action::new("extend", &["ctrl-s"], "extend …", "Extend the dates that are shown.").in_bar();
-/// Moves between the dates and the students who missed them.
 pub const OTHER_LIST: Action =
     Action::new("other-list", &["tab"], "who missed it", "Go to the students who missed a date, or back to the dates.")
         .in_bar();
@@ -30,6 +27,5 @@ const EXTENDING: Group = Group {
     title: "More time after an outage",
     actions: &[EXTEND, OTHER_LIST, MORE_TIME, LESS_TIME, MORE_DATES, FEWER_DATES],
 };
-/// Key bindings for extending dates after an outage.
 pub const EXTENDING_SCOPE: Scope =
     Scope { name: "extending", title: "More time after an outage", groups: &[&EXTENDING, &ROWS] };

@@ -14,7 +14,7 @@ pub(super) async fn about(
     session: &Session,
 ) -> Result<Option<String>> {
     let ended_at_ms = plan.outage.unwrap_or_default().ended_at_ms;
-    let request = v1::ListAssignmentsRequest { course: course.into(), ..Default::default() };
+    let request = v1::ListAssignmentsRequest::of(course);
 
     let mut exams = Vec::new();
     let mut reopened = Vec::new();

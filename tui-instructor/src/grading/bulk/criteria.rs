@@ -334,10 +334,9 @@ async fn quiz_scores(name: &AssignmentRef, session: &Session) -> Result<ScoreTab
         let mut scores = BTreeMap::new();
         if summary.attempts > 0 {
             let request = v1::GetQuizAttemptRequest {
-                course: name.course.clone(),
-                assignment: name.assignment.clone(),
                 attempt: summary.counted.as_ref().map_or(0, |counted| counted.attempt),
                 user: username(&summary),
+                ..name.request()
             };
             for question in session.call(request).await?.attempt.unwrap_or_default().questions {
                 let key = format!("{QUESTION_KEY}{}", question.item);

@@ -3,6 +3,7 @@
 
 use std::collections::BTreeSet;
 
+use futures_util::future::try_join;
 use lectern_client::BadRow;
 use lectern_frontend::features::courses::course;
 use lectern_frontend::features::coursework::assignment;
@@ -157,8 +158,7 @@ impl CourseInfo {
             let named = AssignmentRef { course: slug.to_owned(), assignment: assignment.to_owned() };
             Some(assignment::get(&named, session).await?)
         };
-        let book = records::gradebook(&course, session).await?;
-        let members = Roster::of(slug).run(session).await?;
+        let (book, members) = try_join(records::gradebook(&course, session), Roster::of(slug).run(session)).await?;
         Ok(Self::new(&details, named, book, members))
     }
 

@@ -2,5 +2,4 @@
 
 use lectern_tui_kit::action::{LIST, Scope};
 
-/// Key bindings for the list of imports and curves.
 pub const CHANGES_SCOPE: Scope = Scope { name: "changes", title: "Imports and curves", groups: &[&LIST] };

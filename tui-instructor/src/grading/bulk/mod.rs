@@ -28,7 +28,6 @@ pub type PastChanges = All<v1::ListGradeChangesRequest>;
 /// An import, a curve or an undo. An undo without an id undoes the latest change.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct BulkChange {
-    /// The course's slug.
     pub course: String,
     /// The assignment's slug, or empty for the whole course.
     pub assignment: String,

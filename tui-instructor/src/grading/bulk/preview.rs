@@ -19,7 +19,6 @@ use crate::ui::import_rows::with_notes;
 /// What a bulk change would do.
 #[derive(Clone, Debug, PartialEq)]
 pub struct PreviewChange {
-    /// The change.
     pub change: BulkChange,
     /// The file to read its grades from, if it is an import.
     pub file: Option<PathBuf>,
@@ -77,7 +76,6 @@ fn counts(response: &v1::ChangeGradesResponse) -> Counts {
     counts
 }
 
-/// Builds the preview row for a change to one grade.
 fn grade_row(change: &v1::GradeChange) -> v1::ImportRow {
     let student = change.student.clone().unwrap_or_default();
     let points = |score: Option<i64>| score.map_or_else(|| "no grade".into(), points);

@@ -15,7 +15,7 @@ use super::{SavedComments, delete, first_line, save};
 pub async fn run(command: CommentCommand, session: &Session) -> Result<()> {
     match command {
         CommentCommand::List { course } => {
-            let comments = SavedComments { course: course.to_string() }.run(session).await?;
+            let comments = SavedComments::of(&course).run(session).await?;
             let value = json::list("comments", comments.iter().map(to_json).collect());
             session.show(value, || {
                 let rows = comments.iter().map(|it| {

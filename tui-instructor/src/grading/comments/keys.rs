@@ -9,5 +9,4 @@ pub const SHARE: Action =
     Action::new("share", &["S"], "share", "Share the comment with all graders of the course, or stop sharing it.")
         .in_bar();
 const COMMENTS: Group = Group { name: "comments", title: "Saved comments", actions: &[ADD, SHARE, DELETE] };
-/// Key bindings for the list of saved comments.
 pub const COMMENTS_SCOPE: Scope = Scope { name: "comments", title: "Saved comments", groups: &[&COMMENTS, &LIST] };

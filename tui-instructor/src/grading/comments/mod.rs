@@ -7,24 +7,11 @@ pub mod screen;
 #[cfg(test)]
 pub mod tests;
 
-use lectern_frontend::session::{Query, Result, Session};
-use lectern_proto::v1::{self, EventKind};
+use lectern_frontend::session::All;
+use lectern_proto::v1;
 
 /// The user's saved comments in a course, and those that other graders share.
-#[derive(Clone, Debug, PartialEq)]
-pub struct SavedComments {
-    /// The course's slug.
-    pub course: String,
-}
-
-impl Query for SavedComments {
-    type Output = Vec<v1::SavedComment>;
-    const EVENTS: &[EventKind] = &[];
-
-    async fn run(&self, session: &Session) -> Result<Self::Output> {
-        Ok(session.call(v1::ListCommentsRequest { course: self.course.clone() }).await?.comments)
-    }
-}
+pub type SavedComments = All<v1::ListCommentsRequest>;
 
 /// Changes the comment with this id, or adds a comment if the id is empty.
 fn save(course: &str, id: &str, text: &str, shared: bool) -> v1::SaveCommentRequest {

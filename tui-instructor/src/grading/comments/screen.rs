@@ -73,7 +73,7 @@ impl Listing<Instructor> for Comments {
         ];
         let empty = format!("No saved comments yet. Write one while grading, then press {ADD} here.");
         LiveTable::new(
-            SavedComments { course: self.course.clone() },
+            SavedComments::of(&self.course),
             Table::new(columns, |it: &v1::SavedComment| it.comment_id.clone(), empty),
             "the comments",
         )

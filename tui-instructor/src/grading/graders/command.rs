@@ -1,5 +1,6 @@
 //! Runs the `grader` subcommands.
 
+use futures_util::future::try_join;
 use lectern_frontend::features::json;
 use lectern_frontend::session::args::AssignmentRef;
 use lectern_frontend::session::{Change as _, Query as _, Result, Session};
@@ -30,8 +31,8 @@ pub async fn run(command: GraderCommand, session: &Session) -> Result<()> {
 }
 
 async fn list(assignment: &AssignmentRef, session: &Session) -> Result<()> {
-    let progress = Progress { hw: assignment.clone() }.run(session).await?;
-    let holds = Holds { hw: assignment.clone() }.run(session).await?;
+    let (progress, holds) =
+        try_join(assignment.request::<Progress>().run(session), assignment.request::<Holds>().run(session)).await?;
     session.show(to_json(&progress, &holds), || describe(&progress, &holds))
 }
 

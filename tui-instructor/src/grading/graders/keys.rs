@@ -5,5 +5,4 @@ use lectern_tui_kit::action::{Group, ROWS, Scope};
 use crate::ui::keys::EDIT;
 
 const GRADERS_GROUP: Group = Group { name: "graders", title: "Graders", actions: &[EDIT] };
-/// Key bindings for an assignment's list of graders.
 pub const GRADERS_SCOPE: Scope = Scope { name: "graders", title: "Graders", groups: &[&GRADERS_GROUP, &ROWS] };

@@ -22,7 +22,6 @@ use crate::ui::labels;
 
 /// Lists the graders of an assignment.
 pub struct Graders {
-    /// The assignment being graded.
     pub hw: AssignmentRef,
 }
 
@@ -40,7 +39,7 @@ impl Listing<Instructor> for Graders {
         let empty = format!("No graders are assigned. An instructor assigns them with {EDIT}.");
         let table = Table::new(columns(), |it: &v1::GraderProgress| labels::username(it.grader.as_ref()), empty);
         LiveTable::with_rows(
-            Progress { hw: self.hw.clone() },
+            self.hw.request::<Progress>(),
             table,
             "the graders",
             |progress: &v1::GetGradingProgressResponse| progress.graders.clone(),

@@ -1,11 +1,10 @@
 //! The warning before grades are posted that the autograder scored above the assignment's points. Such a score may be
 //! extra credit, but it may also come from a wrong total, or from tests that the student added.
 
-use lectern_frontend::session::{Result, Session, output};
 use lectern_frontend::text;
 use lectern_proto::v1;
 
-use super::posting_warnings;
+use crate::ui::names::is_among;
 
 /// The number of students that are named for one assignment.
 const MAX_NAMED: usize = 3;
@@ -15,10 +14,9 @@ pub fn warning(slug: &str, rows: &[v1::SubmissionSummary], users: &[String]) -> 
     let mut found = Vec::new();
     for row in rows {
         let (Some(student), Some(grade)) = (&row.submitter, &row.grade) else { continue };
-        let is_named = |user: &String| *user == student.user_id || user.eq_ignore_ascii_case(&student.username);
         let is_automatic = grade.by_checker || grade.marks.iter().any(|mark| mark.grader.is_none());
         let raw_score = grade.entered_score - grade.curve_points;
-        let is_to_post = !grade.posted && (users.is_empty() || users.iter().any(is_named));
+        let is_to_post = !grade.posted && is_among(student, users);
 
         if is_to_post && is_automatic && raw_score > grade.points_possible {
             let score = text::points(raw_score);
@@ -34,15 +32,6 @@ pub fn warning(slug: &str, rows: &[v1::SubmissionSummary], users: &[String]) -> 
     let more = if found.len() > MAX_NAMED { ", and others" } else { "" };
     found.truncate(MAX_NAMED);
     Some(format!("The autograder gave {count} above the maximum in {slug}: {}{more}.", found.join(", ")))
-}
-
-/// Warns a subcommand's user. It doesn't ask, because that would stop a released script that runs at a terminal.
-pub async fn warn(course: &str, slugs: &[String], users: &[String], session: &Session) -> Result<()> {
-    if let Some(warning) = posting_warnings::read(course, slugs, users, warning, session).await? {
-        let advice = "Unless that is extra credit, run `grade hide`, and check the total with `test show`.";
-        output::note(&format!("warning: {warning} {advice}"));
-    }
-    Ok(())
 }
 
 #[cfg(test)]

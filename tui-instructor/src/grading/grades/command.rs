@@ -166,9 +166,7 @@ pub async fn post(assignment: &AssignmentRef, users: Vec<String>, yes: bool, ses
         return session.show(json!({ "changed": 0 }), || "Nothing was changed.".into());
     }
 
-    super::above_total::warn(&assignment.course, &slugs, &users, session).await?;
-    super::open_work::warn(&assignment.course, &slugs, &users, session).await?;
-    super::waiting_tests::warn(assignment, &users, session).await?;
+    super::posting_warnings::warn(assignment, &slugs, &users, session).await?;
     post_or_hide(assignment, users, false, session).await
 }
 

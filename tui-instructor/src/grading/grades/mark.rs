@@ -1,5 +1,6 @@
 //! The `grade mark` subcommand, which scores the criteria of a rubric.
 
+use futures_util::future::try_join;
 use lectern_frontend::features::grading::rubric;
 use lectern_frontend::features::json;
 use lectern_frontend::session::args::AssignmentRef;
@@ -17,7 +18,8 @@ use crate::grading::{rubrics, score_notes};
 /// change is based on the criterion's current revision.
 pub async fn run(args: MarkArgs, session: &Session) -> Result<()> {
     let MarkArgs { assignment, user, marks, comments, clear, adjustment, attempt, reason } = args;
-    let found = rubrics::marking(&assignment, &user, attempt.unwrap_or(0), session).await?;
+    let marking = rubrics::marking(&assignment, &user, attempt.unwrap_or(0), session);
+    let (found, rubric) = try_join(marking, rubric::get(&assignment, session)).await?;
     let current = found.marking.clone().ok_or_else(|| {
         Error::usage(format!(
             "{assignment} has no rubric, and no written answer by {user} to grade; `grade set` sets a score"
@@ -27,7 +29,6 @@ pub async fn run(args: MarkArgs, session: &Session) -> Result<()> {
     let marks = with_keys(&current, marks);
     let comments: Vec<(String, String)> = comments.into_iter().map(|(name, comment)| (key(&name), comment)).collect();
     let clear: Vec<String> = clear.iter().map(|name| key(name)).collect();
-    let rubric = rubric::get(&assignment, session).await?;
     let request = v1::SetMarksRequest {
         course: assignment.course.clone(),
         assignment: assignment.assignment.clone(),

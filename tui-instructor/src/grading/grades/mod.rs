@@ -18,8 +18,6 @@ use lectern_frontend::session::args::AssignmentRef;
 use lectern_frontend::session::{Error, Query, Result, Session};
 use lectern_proto::v1::{self, EventKind};
 
-use crate::app::model::WorkRef;
-
 /// The note beside a new score of an excused student.
 pub const EXCUSED_NOTE: &str = "excused, so it doesn't count";
 
@@ -29,7 +27,6 @@ pub type CourseGrade = v1::ExplainCourseGradeRequest;
 /// How a student's scores came about.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Scores {
-    /// The course's slug.
     pub course: String,
     /// The assignment's slug, or empty for all assignments.
     pub assignment: String,
@@ -51,29 +48,11 @@ impl Query for Scores {
 }
 
 /// A student's grade, and the rubric scores of the attempt that counts.
-#[derive(Clone, Debug, PartialEq)]
-pub struct Marks {
-    /// The student and the assignment.
-    pub work_ref: WorkRef,
-}
-
-impl Query for Marks {
-    type Output = v1::GetMarkingResponse;
-    const EVENTS: &[EventKind] = &[EventKind::Grade];
-
-    fn course(&self) -> Option<&str> {
-        Some(&self.work_ref.hw.course)
-    }
-
-    async fn run(&self, session: &Session) -> Result<Self::Output> {
-        let WorkRef { hw: AssignmentRef { course, assignment }, user } = self.work_ref.clone();
-        session.call(v1::GetMarkingRequest { course, assignment, user, attempt: 0 }).await
-    }
-}
+pub type Marks = v1::GetMarkingRequest;
 
 /// Posts or hides the grades of `users`. An empty list means all students.
 pub fn post(hw: &AssignmentRef, users: Vec<String>, hide: bool) -> v1::PostGradesRequest {
-    v1::PostGradesRequest { course: hw.course.clone(), assignment: hw.assignment.clone(), users, hide }
+    v1::PostGradesRequest { users, hide, ..hw.request() }
 }
 
 /// Returns the attempt that a grade is for. If there are several attempts, the grader must name one, because a new

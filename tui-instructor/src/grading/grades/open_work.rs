@@ -1,20 +1,15 @@
 //! The warning before the autograder's grades are posted while students can still improve them. A posted grade is
 //! final, so their later attempts would not count.
 
-use lectern_frontend::session::{Result, Session, output};
 use lectern_frontend::text;
 use lectern_proto::v1;
 
-use super::posting_warnings;
+use crate::ui::names::is_among;
 
 /// Returns the warning about an assignment's hidden grades. If `users` isn't empty, only their grades count.
 pub fn warning(slug: &str, rows: &[v1::SubmissionSummary], users: &[String]) -> Option<String> {
-    let is_to_post = |student: &&v1::PersonRef| {
-        users.is_empty()
-            || users.iter().any(|user| *user == student.user_id || user.eq_ignore_ascii_case(&student.username))
-    };
     let open = rows.iter().filter(|row| row.can_improve);
-    let students: Vec<_> = open.filter_map(|row| row.submitter.as_ref()).filter(is_to_post).collect();
+    let students: Vec<_> = open.filter_map(|row| row.submitter.as_ref()).filter(|it| is_among(it, users)).collect();
 
     let who = match &*students {
         [] => return None,
@@ -22,14 +17,6 @@ pub fn warning(slug: &str, rows: &[v1::SubmissionSummary], users: &[String]) -> 
         _ => format!("{} students", students.len()),
     };
     Some(format!("{who} can still submit {slug}. Once the grades are posted, new attempts don't count."))
-}
-
-/// Warns a subcommand's user. It doesn't ask, because that would stop a released script that runs at a terminal.
-pub async fn warn(course: &str, slugs: &[String], users: &[String], session: &Session) -> Result<()> {
-    if let Some(warning) = posting_warnings::read(course, slugs, users, warning, session).await? {
-        output::note(&format!("warning: {warning} To let them count, run `grade hide`."));
-    }
-    Ok(())
 }
 
 #[cfg(test)]

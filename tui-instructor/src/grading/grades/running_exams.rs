@@ -14,7 +14,6 @@ use crate::quizzes::proctoring::Examinees;
 /// It counts the whole class even if only one grade is posted, because that student could pass on the hidden tests.
 #[derive(Clone, Debug, PartialEq)]
 pub struct StillWorking {
-    /// The course's slug.
     pub course: String,
     /// The slugs of the assignments to post. Quizzes and assignments without a time limit are ignored.
     pub assignments: Vec<String>,
@@ -43,8 +42,7 @@ impl Query for StillWorking {
 }
 
 async fn is_timed(hw: &AssignmentRef, session: &Session) -> Result<bool> {
-    let AssignmentRef { course, assignment } = hw.clone();
-    match session.call(v1::GetAssignmentRequest { course, assignment }).await {
+    match session.call(hw.request::<v1::GetAssignmentRequest>()).await {
         Ok(found) => Ok(found.assignment.unwrap_or_default().settings.as_ref().is_some_and(timed::is_timed)),
         // The request that posts the grades reports a wrong name.
         Err(error) if error.is_refused_for(Reason::NotFound) => Ok(false),

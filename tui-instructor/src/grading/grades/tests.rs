@@ -14,10 +14,7 @@ pub fn answer(call: &mut Call<'_>, fake: &mut Fake) {
     call.query(|query: &CourseGrade| *course_grade(query.posted_only));
     call.query(|_: &Scores| Vec::new());
     call.query(|_: &StillWorking| None);
-    call.query(|query: &Marks| v1::GetMarkingResponse {
-        marking: fake.rubric.marking(&query.work_ref.user),
-        grade: None,
-    });
+    call.query(|query: &Marks| v1::GetMarkingResponse { marking: fake.rubric.marking(&query.user), grade: None });
     call.change(|_: &v1::PostGradesRequest| v1::PostGradesResponse { changed: 1, awaiting_tests: 0 });
 }
 
@@ -46,37 +43,23 @@ fn posting_during_an_exam_warns_and_asks() {
 }
 
 #[test]
-fn posting_before_the_tests_finish_warns() {
+fn posting_doubtful_scores_warns_and_asks() {
+    let above_total = super::above_total::tests::row("ada", |_| {});
     let row = super::above_total::tests::row("ada", |grade| grade.entered_score = 0);
-    let mut program = Harness::<Instructor>::new(signed_in(), QueueScreen::new(data::assignments().remove(0)), NOW);
-    program.answer_query::<Submissions>(Ok(vec![v1::SubmissionSummary { awaits_tests: true, ..row }]));
-    program.assert_shows("testing");
-    program.keys("P");
+    for (row, warning) in [
+        (v1::SubmissionSummary { awaits_tests: true, ..row.clone() }, "Tests haven't finished"),
+        (v1::SubmissionSummary { can_improve: true, ..row }, "ada can still submit"),
+        (above_total, "The autograder gave 1 score above the maximum"),
+    ] {
+        let mut program = Harness::<Instructor>::new(signed_in(), QueueScreen::new(data::assignments().remove(0)), NOW);
+        program.answer_query::<Submissions>(Ok(vec![row.clone()]));
+        assert_eq!(program.screen().contains("testing"), row.awaits_tests);
 
-    program.assert_shows("Tests haven't finished");
-    program.assert_shows("post anyway");
-}
-
-#[test]
-fn posting_work_that_can_be_improved_warns() {
-    let row = super::above_total::tests::row("ada", |grade| grade.entered_score = 0);
-    let mut program = Harness::<Instructor>::new(signed_in(), QueueScreen::new(data::assignments().remove(0)), NOW);
-    program.answer_query::<Submissions>(Ok(vec![v1::SubmissionSummary { can_improve: true, ..row }]));
-    program.keys("P");
-
-    program.assert_shows("ada can still submit");
-    program.assert_shows("post anyway");
-}
-
-#[test]
-fn posting_a_score_above_the_total_warns() {
-    let mut program = Harness::<Instructor>::new(signed_in(), QueueScreen::new(data::assignments().remove(0)), NOW);
-    program.answer_query::<Submissions>(Ok(vec![super::above_total::tests::row("ada", |_| {})]));
-    program.keys("P");
-
-    program.assert_shows("The autograder gave 1 score above the maximum");
-    program.assert_shows("post anyway");
-    assert!(program.sent::<v1::PostGradesRequest>().is_empty());
+        program.keys("P");
+        program.assert_shows(warning);
+        program.assert_shows("post anyway");
+        assert!(program.sent::<v1::PostGradesRequest>().is_empty());
+    }
 }
 
 #[test]

@@ -6,6 +6,7 @@ use lectern_frontend::session::{Result, Session, output};
 use lectern_frontend::text;
 use lectern_proto::v1;
 
+use crate::ui::names::is_among;
 use crate::ui::records::summaries;
 
 /// The warning's name among the end-of-term warnings.
@@ -56,7 +57,7 @@ pub async fn read(scope: &AssignmentRef, users: &[String], session: &Session) ->
     Ok((!parts.is_empty()).then(|| parts.join(" ")))
 }
 
-/// Warns a subcommand's user. It doesn't ask, because that would stop a released script that runs at a terminal.
+/// Warns a subcommand's user. It doesn't ask, because scripts run at terminals too.
 pub async fn warn(scope: &AssignmentRef, users: &[String], session: &Session) -> Result<()> {
     if let Some(warning) = read(scope, users, session).await? {
         output::note(&format!("warning: {warning} Check `test show`, then run this again."));
@@ -77,7 +78,7 @@ async fn slugs(scope: &AssignmentRef, session: &Session) -> Result<Vec<String>> 
     if !scope.assignment.is_empty() {
         return Ok(vec![scope.assignment.clone()]);
     }
-    let all = session.list(v1::ListAssignmentsRequest { course: scope.course.clone(), ..Default::default() }).await?;
+    let all = session.list(v1::ListAssignmentsRequest::of(&scope.course)).await?;
     Ok(all.into_iter().filter(|it| it.has_checker).map(|it| it.slug).collect())
 }
 
@@ -105,8 +106,7 @@ fn describe(
 ) -> Option<String> {
     let mut names = Vec::new();
     for student in rows.iter().filter(|row| is_affected(row) && !row.excused).filter_map(|row| row.submitter.as_ref()) {
-        let is_named = |user: &String| *user == student.user_id || user.eq_ignore_ascii_case(&student.username);
-        if users.is_empty() || users.iter().any(is_named) {
+        if is_among(student, users) {
             names.push(text::clean(&student.username));
         }
     }

@@ -34,8 +34,7 @@ impl Handouts {
         let found = assignment::get(hw, session).await?;
         let mut handouts = Self::default();
         if found.has_checker {
-            let request = v1::GetCheckerRequest { course: hw.course.clone(), assignment: hw.assignment.clone() };
-            let files = session.call(request).await?.checker.unwrap_or_default().files;
+            let files = session.call(hw.request::<v1::GetCheckerRequest>()).await?.checker.unwrap_or_default().files;
             handouts.public_tests = files.into_iter().find(|file| file.name == PUBLIC_TESTS);
         }
 

@@ -27,7 +27,6 @@ use crate::rule_change::ScoreReview;
 pub enum Message {
     /// Saving a grade or rubric scores failed with a transient error, and will be retried.
     Retrying {
-        /// The student and assignment being graded.
         work_ref: WorkRef,
         /// The save's idempotency key.
         key: String,
@@ -36,7 +35,6 @@ pub enum Message {
     },
     /// The cluster saved or refused a grade.
     GradeSaved {
-        /// The student and assignment being graded.
         work_ref: WorkRef,
         /// The save's idempotency key.
         key: String,
@@ -45,7 +43,6 @@ pub enum Message {
     },
     /// The cluster saved or refused rubric scores.
     MarksSaved {
-        /// The student and assignment being graded.
         work_ref: WorkRef,
         /// The save's idempotency key.
         key: String,
@@ -77,7 +74,6 @@ impl From<Message> for effects::Message {
     }
 }
 
-/// Saves a grade.
 pub async fn save_grade(
     key: String,
     work_ref: WorkRef,
@@ -141,7 +137,6 @@ async fn save<R: Call>(
     retry::until_decided(attempt, on_retry, tokio::time::sleep).await
 }
 
-/// Saves a line comment.
 pub async fn save_line_comment(
     key: String,
     line_ref: LineRef,
@@ -156,8 +151,7 @@ pub async fn save_line_comment(
 
 /// Places or releases a hold. It is only informational, so nothing waits for it and failures aren't shown.
 pub async fn hold(WorkRef { hw, user }: WorkRef, session: &Session, reply: &Reply<Instructor>) -> effects::Message {
-    let AssignmentRef { course, assignment } = hw.clone();
-    let request = v1::HoldGradingRequest { course, assignment, user, ..Default::default() };
+    let request = v1::HoldGradingRequest { user, ..hw.request() };
     Message::Holds(hw, call(session, request, reply).await.map(|response| response.holds)).into()
 }
 

@@ -2,22 +2,18 @@
 
 use lectern_tui_kit::action::{Action, EDITING, Group, LIST, READER_MOVES, Scope};
 
-use crate::messages::email::keys::EMAIL;
-use crate::messages::email::keys::TO_STUDENT;
+use crate::messages::to_students::keys::MESSAGE_LIST;
+use crate::messages::to_students::keys::TO_STUDENT;
 use crate::ui::keys::{BUILD, BY_SECTION, LIVE_QUIZ, OVERRIDE, QUIZ, SELECT_ROW, STUDENT_PAGE};
 
 /// Opens the form that compares an assignment's submissions.
 pub const SIMILAR: Action = Action::new("similar", &["%"], "plagiarism", "Check the submissions for plagiarism.");
-/// Submits work for the selected student.
 pub const SUBMIT_FOR_STUDENT: Action =
     Action::new("submit-for", &["U"], "submit for …", "Submit work for the student, such as work that they emailed.");
-/// Saves everybody's work to a folder.
 pub const FETCH_WORK: Action =
     Action::new("fetch", &["E"], "download", "Download all submissions to a folder, with a sheet for grades.");
-/// Toggles between showing only ungraded work and showing all students.
 pub const UNGRADED: Action =
     Action::new("ungraded", &["w"], "to grade only", "Show only work that needs a grade, or all students.").in_bar();
-/// Toggles between showing only the students without a submission and showing all students.
 pub const NOT_SUBMITTED: Action =
     Action::new("not-submitted", &["n"], "not submitted", "Show only the students who haven't submitted, or all.");
 /// Posts the assignment's grades, so that students can see them.
@@ -25,25 +21,19 @@ pub const POST: Action =
     Action::new("post", &["P"], "post", "Show the grades of this assignment to students.").in_bar();
 /// Toggles between showing only the students assigned to this grader and showing all students.
 pub const MY_STUDENTS_ONLY: Action = Action::new("mine", &["m"], "yours only", "Show only your own students, or all.");
-/// Opens the list of the assignment's graders.
 pub const GRADERS: Action =
     Action::new("graders", &["A"], "graders", "Show each grader's students, progress and mean score.");
 /// Edits the assignment. The submission list uses this action instead of `EDIT`, because its selected row is a student,
 /// not the assignment.
 pub const EDIT_ASSIGNMENT: Action =
     Action::new("edit", &["e"], "edit", "Edit the assignment's title, points, dates and submission types.").in_bar();
-/// Opens the assignment's rubric.
 pub const RUBRIC: Action =
     Action::new("rubric", &["R"], "rubric", "Show the rubric: its criteria, points and levels.").in_bar();
-/// Opens the assignment's automatic tests.
 pub const TESTS: Action = Action::new("tests", &["T"], "tests", "Show the autograder's tests, settings and queue.");
-/// Hides the assignment's grades from students.
 pub const HIDE: Action =
     Action::new("hide", &["X"], "hide", "Hide the grades of this assignment from students.").in_bar();
-/// Posts or hides the selected student's grade.
 pub const POST_ONE: Action =
     Action::new("post-one", &["p"], "post selected", "Post or hide the grades of the selected students.");
-/// Reminds the students who haven't submitted.
 pub const REMIND: Action =
     Action::new("remind", &["r"], "remind", "Remind the students who haven't submitted.").in_bar();
 const QUEUE: Group = Group {
@@ -61,7 +51,7 @@ const QUEUE: Group = Group {
         EDIT_ASSIGNMENT,
         BUILD,
         REMIND,
-        EMAIL,
+        MESSAGE_LIST,
         LIVE_QUIZ,
         RUBRIC,
         TESTS,
@@ -73,10 +63,8 @@ const QUEUE: Group = Group {
         SUBMIT_FOR_STUDENT,
     ],
 };
-/// Key bindings for an assignment's list of submissions.
 pub const QUEUE_SCOPE: Scope = Scope { name: "queue", title: "Submissions", groups: &[&QUEUE, &BY_SECTION, &LIST] };
 
-/// Saves the grade and moves to the next student.
 pub const NEXT: Action = Action::new("next", &["n", "enter"], "next", "Save and go to the next student.").in_bar();
 /// Saves the grade and moves to the next student, even while the grader is typing feedback. The key is alt-n, because a
 /// terminal may report the two keys Esc and n as a single alt-n.
@@ -95,17 +83,12 @@ pub const PREVIOUS_FROM_TEXT: Action = Action::new(
     "Save and go to the previous student, also while you write feedback.",
 )
 .in_text();
-/// Saves the grade and moves to the previous student.
 pub const PREVIOUS: Action =
     Action::new("previous", &["p"], "previous", "Save and go to the previous student.").in_bar();
-/// Saves the grade and moves to the next ungraded submission.
 pub const NEXT_UNGRADED: Action =
     Action::new("next-ungraded", &["N"], "next to grade", "Save and go to the next submission without a grade.");
-/// Saves the score and feedback.
 pub const SAVE: Action = Action::new("save", &["ctrl-s"], "save", "Save score and feedback.").in_bar().in_text();
-/// Starts editing the feedback.
 pub const FEEDBACK: Action = Action::new("feedback", &["f", "tab"], "feedback", "Write feedback.").in_bar();
-/// Selects the next rubric criterion.
 pub const NEXT_CRITERION: Action = Action::new(
     "next-criterion",
     &["c", "]"],
@@ -113,20 +96,16 @@ pub const NEXT_CRITERION: Action = Action::new(
     "Select the next criterion of the rubric. A digit selects a level and moves on, 0 selects none, and # types points.",
 )
 .in_bar();
-/// Selects the previous rubric criterion.
 pub const PREVIOUS_CRITERION: Action =
     Action::new("previous-criterion", &["["], "previous criterion", "Select the previous criterion.");
-/// Moves the focus between the submission and the rubric.
 pub const SWITCH_PANEL: Action = Action::new(
     "switch-panel",
     &["left", "right"],
     "other panel",
     "Go to the submission or to the rubric. Up and down move there.",
 );
-/// Starts a comment on the selected criterion or line.
 pub const COMMENT: Action =
     Action::new("comment", &["a", "m"], "comment", "Add a comment on the selected criterion or line.");
-/// Starts selecting a line of the submission to comment on.
 pub const SELECT_LINE: Action = Action::new("lines", &["i"], "lines", "Select a line to comment on.");
 /// Opens the list of saved comments, where the grader can insert a comment or save the one being written.
 pub const SAVED_COMMENTS: Action = Action::new(
@@ -144,12 +123,9 @@ pub const GRADE_BY_CRITERION: Action = Action::new(
     "Grade one question or criterion for all students, or each student in full.",
 )
 .in_bar();
-/// Toggles whether the score applies to this student only or to the whole team.
 pub const GRADE_INDIVIDUALLY: Action =
     Action::new("alone", &["t"], "individual score", "Give the score to this student only, or to the whole team.");
-/// Waives or reapplies the late penalty.
-pub const WAIVE: Action = Action::new("waive", &["w"], "waive penalty", "Waive the late penalty, or apply it again.");
-/// Opens the feedback in an external editor.
+pub const WAIVE: Action = Action::new("waive", &["L"], "waive penalty", "Waive the late penalty, or apply it again.");
 pub const EDIT_FEEDBACK: Action =
     Action::new("editor", &["e"], "editor", "Write the feedback in your own editor ($VISUAL, $EDITOR).");
 /// Gives full points. With a rubric, only the selected criterion gets full points.
@@ -164,10 +140,8 @@ pub const FULL_POINTS_FOR_REST: Action = Action::new(
 .in_bar();
 /// Discards the unsaved input for this student.
 pub const REVERT: Action = Action::new("revert", &["u"], "undo", "Undo what you typed for this student.");
-/// Shows the next file of the submission.
 pub const NEXT_PART: Action =
     Action::new("next-file", &["v"], "next file", "Show the next file of the submission.").in_bar();
-/// Shows the previous file of the submission.
 pub const PREVIOUS_PART: Action =
     Action::new("previous-file", &["V"], "previous file", "Show the previous file of the submission.");
 /// Shows the previous attempt, wrapping around from the first to the latest.
@@ -177,23 +151,18 @@ pub const ATTEMPTS: Action = Action::new(
     "other attempt",
     "Show the previous attempt; after the first, the latest. The grade belongs to the attempt that counts.",
 );
-/// Tests the attempt being viewed again.
 pub const RETEST: Action = Action::new("retest", &["T"], "test again", "Run the current tests on this attempt again.");
-/// Shows what changed since the previous attempt.
 pub const SHOW_CHANGES: Action =
     Action::new("changes", &["d"], "changes", "Show what changed since the attempt before this one.");
 /// Compares with an earlier attempt, wrapping around after the first.
 pub const EARLIER_ATTEMPT: Action =
     Action::new("earlier", &["<"], "earlier attempt", "Compare with the next earlier attempt.").in_bar();
 const ATTEMPT_CHANGES: Group = Group { name: "attempt-changes", title: "Changes", actions: &[EARLIER_ATTEMPT] };
-/// Key bindings for the changes between two attempts.
 pub const ATTEMPT_CHANGES_SCOPE: Scope =
     Scope { name: "attempt-changes", title: "Grading: changes", groups: &[&ATTEMPT_CHANGES, &READER_MOVES] };
 
-/// Opens the current file in an external viewer.
 pub const OPEN_IN_VIEWER: Action =
     Action::new("outside", &["o"], "open externally", "Open the file in your own viewer.").in_bar();
-/// Lists all students with the status of their grades.
 pub const STUDENTS: Action =
     Action::new("students", &["l"], "students", "Show all students and the state of their grades.").in_bar();
 const GRADING: Group = Group {
@@ -229,9 +198,7 @@ const GRADING: Group = Group {
         PREVIOUS_FROM_TEXT,
     ],
 };
-/// Key bindings for the grading screen.
 pub const GRADING_SCOPE: Scope =
     Scope { name: "grading", title: "Grading", groups: &[&GRADING, &EDITING, &TO_STUDENT, &READER_MOVES] };
 
-/// Key bindings for the student list on the grading screen.
 pub const STUDENTS_SCOPE: Scope = Scope { name: "students", title: "Grading: students", groups: &[&LIST] };

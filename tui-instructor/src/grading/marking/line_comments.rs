@@ -17,7 +17,6 @@ use crate::grading::marking::grade_drafts::{Comment, Drafts, StoredDraft};
 /// Identifies a line in a submission.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct LineRef {
-    /// The student and assignment.
     pub work_ref: WorkRef,
     /// The attempt that the line is in. Line numbers differ between attempts.
     pub attempt: u32,

@@ -44,13 +44,12 @@ fn load_files(mut files: VecDeque<v1::FileRef>, cx: &mut Cx<'_>) {
 
 /// Loads a student's rubric scores.
 pub fn load_marks(work_ref: WorkRef, cx: &mut Cx<'_>) {
-    let job = Job::query(Marks { work_ref: work_ref.clone() }, move |marks, cx| {
+    let job = Job::query(Marks { user: work_ref.user.clone(), ..work_ref.hw.request() }, move |marks, cx| {
         cx.model.grading.update_marks(&work_ref, &marks);
     });
     cx.start_for_model(job.quiet());
 }
 
-/// Loads an assignment's rubric.
 pub fn load_rubric(hw: &AssignmentRef, cx: &mut Cx<'_>) {
     let hw = hw.clone();
     cx.start_for_model(Job::query(Rubric::of(&hw), move |rubric, cx| cx.model.grading.set_rubric(&hw, rubric)).quiet());
@@ -59,13 +58,12 @@ pub fn load_rubric(hw: &AssignmentRef, cx: &mut Cx<'_>) {
 /// Loads who is grading which student.
 pub fn load_holds(hw: &AssignmentRef, cx: &mut Cx<'_>) {
     let hw = hw.clone();
-    let job = Job::query(Holds { hw: hw.clone() }, |holds, cx| drop(cx.model.cache.holds.insert(hw, holds)));
+    let job = Job::query(hw.request::<Holds>(), |holds, cx| drop(cx.model.cache.holds.insert(hw, holds)));
     cx.start_for_model(job.quiet());
 }
 
-/// Loads an assignment's submissions with their grades.
 pub fn load_submissions(hw: &AssignmentRef, cx: &mut Cx<'_>) {
     let hw = hw.clone();
-    let job = Job::query(Submissions { hw: hw.clone() }, move |mut rows, cx| cx.model.set_submissions(&hw, &mut rows));
+    let job = Job::query(hw.request::<Submissions>(), move |mut rows, cx| cx.model.set_submissions(&hw, &mut rows));
     cx.start_for_model(job.quiet());
 }

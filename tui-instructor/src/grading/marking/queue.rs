@@ -40,9 +40,9 @@ use crate::app::program::{Cx, Instructor};
 use crate::deadlines::extensions;
 use crate::grading::submissions;
 use crate::grading::submissions::Submissions;
-use crate::messages::email::keys::EMAIL;
-use crate::messages::email::screen::{EmailScreen, addressed};
 use crate::messages::reminders;
+use crate::messages::to_students::keys::MESSAGE_LIST;
+use crate::messages::to_students::screen::{RecipientsScreen, addressed};
 use crate::results::policy;
 use crate::ui::course_fields::zone_of;
 use crate::ui::keys::{LIVE_QUIZ, OVERRIDE, QUIZ, SECTION_FILTER, SELECT_ROW, STUDENT_PAGE};
@@ -102,7 +102,7 @@ impl QueueScreen {
         live.put(assignment);
         Self {
             assignment: live,
-            list: LiveTable::new(Submissions { hw: hw.clone() }, table, "the submissions"),
+            list: LiveTable::new(hw.request::<Submissions>(), table, "the submissions"),
             shown: Shown::All,
             team_queue: Live::default(),
             mine_only: false,
@@ -150,7 +150,7 @@ impl QueueScreen {
         self.load_team_queue();
         // The extensions would reveal who wrote anonymous work.
         if !self.names_hidden() {
-            self.extensions_query.set(extensions::Extensions::of(&self.hw));
+            self.extensions_query.set(self.hw.request::<extensions::Extensions>());
         }
     }
 
@@ -386,11 +386,13 @@ impl Screen<Instructor> for QueueScreen {
             OVERRIDE if self.names_hidden() => {
                 Some(format!("This is graded anonymously. Press {OVERRIDE_IN_GRADEBOOK} in the gradebook instead."))
             }
-            EMAIL | STUDENT_PAGE | SECTION_FILTER if self.names_hidden() => Some("This is graded anonymously.".into()),
+            MESSAGE_LIST | STUDENT_PAGE | SECTION_FILTER if self.names_hidden() => {
+                Some("This is graded anonymously.".into())
+            }
             FETCH_WORK if self.list.value().is_some() && self.rows().iter().all(|row| row.attempts == 0) => {
                 Some("No submissions yet.".into())
             }
-            OVERRIDE | EMAIL | STUDENT_PAGE | SELECT_ROW if self.list.selected().is_none() => {
+            OVERRIDE | MESSAGE_LIST | STUDENT_PAGE | SELECT_ROW if self.list.selected().is_none() => {
                 Some("No student is selected.".into())
             }
             SUBMIT_FOR_STUDENT if self.names_hidden() => {
@@ -476,7 +478,9 @@ impl Screen<Instructor> for QueueScreen {
                 self.preview.select(self.selected_work(), cx);
             }
             REMIND => reminders::screen::remind(&self.hw, self.section.section().map(|it| it.name.as_str()), cx),
-            EMAIL => cx.push(EmailScreen::new(&self.hw.course, &self.hw.assignment, self.addressed_students())),
+            MESSAGE_LIST => {
+                cx.push(RecipientsScreen::new(&self.hw.course, &self.hw.assignment, self.addressed_students()));
+            }
             MY_STUDENTS_ONLY => {
                 self.mine_only = !self.mine_only;
                 self.apply_filters(cx.model);

@@ -35,7 +35,6 @@ pub struct Save {
     pub next: Option<ParsedGrade>,
 }
 
-/// The state of a save.
 #[derive(Clone, Debug, PartialEq)]
 pub enum SaveState {
     /// The request is in flight.

@@ -68,7 +68,6 @@ impl Work {
 /// A student's attempt, without the contents of its files.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Attempt {
-    /// The student and the assignment.
     pub work_ref: WorkRef,
     /// The attempt's number, or 0 for the one that counts.
     pub number: u32,
@@ -80,16 +79,15 @@ impl Query for Attempt {
 
     async fn run(&self, session: &Session) -> Result<Self::Output> {
         let work_ref = &self.work_ref;
-        let request = v1::GetSubmissionRequest {
-            course: work_ref.hw.course.clone(),
-            assignment: work_ref.hw.assignment.clone(),
-            user: work_ref.user.clone(),
-            attempt: self.number,
-        };
+        let request =
+            v1::GetSubmissionRequest { user: work_ref.user.clone(), attempt: self.number, ..work_ref.hw.request() };
         let (response, check) = tokio::join!(session.call(request), fetch_check(session, work_ref, self.number));
         let response = match response {
             Err(error) if error.is_refused_for(Reason::NotFound) => {
-                return Marks { work_ref: work_ref.clone() }.run(session).await.map(without_files);
+                return Marks { user: work_ref.user.clone(), ..work_ref.hw.request() }
+                    .run(session)
+                    .await
+                    .map(without_files);
             }
             response => response?,
         };
@@ -131,7 +129,6 @@ fn without_files(answer: v1::GetMarkingResponse) -> Work {
 /// The content of a submitted file.
 #[derive(Clone, Debug, PartialEq)]
 pub struct FileContent {
-    /// The file.
     pub file: v1::FileRef,
 }
 

@@ -83,11 +83,10 @@ async fn clear(args: &UploadFeedbackArgs, edited: &[EditedFeedback], session: &S
 
 fn request(args: &UploadFeedbackArgs, students: Vec<v1::StudentFeedback>) -> v1::GiveFeedbackRequest {
     v1::GiveFeedbackRequest {
-        course: args.assignment.course.clone(),
-        assignment: args.assignment.assignment.clone(),
         students,
         reason: args.reason.reason.clone(),
         keep_curve: true,
+        ..args.assignment.request()
     }
 }
 

@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
+use futures_util::future::try_join;
 use jiff::Timestamp;
 use lectern_client::Destination;
 use lectern_frontend::features::courses::mirror_dir::{Content, MirrorDir, MirrorFile, SyncOutcome};
@@ -25,7 +26,6 @@ const MAX_CONCURRENT_REQUESTS: usize = 4;
 /// Files that were edited locally are kept.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Download {
-    /// The assignment.
     pub assignment: AssignmentRef,
     /// The folder to save into.
     pub dir: PathBuf,
@@ -65,8 +65,8 @@ impl Change for Download {
         let layout = Layout::new(nbgrader.as_deref(), assignment);
         let section = SectionArg { section };
         section.require_names(assignment, session).await?;
-        let section = section.load(&assignment.course, session).await?;
-        let mut rows = summaries(assignment, false, session).await?;
+        let (section, mut rows) =
+            try_join(section.load(&assignment.course, session), summaries(assignment, false, session)).await?;
         let mut folder = super::open(&dir, &layout, assignment)?;
         if let Some(section) = section {
             // Also keep students of other sections who are already in the folder. Otherwise the sync would delete their
@@ -106,10 +106,9 @@ pub async fn fetch_submissions(
             && let Some((index, row)) = remaining.next()
         {
             let request = v1::GetSubmissionRequest {
-                course: assignment.course.clone(),
-                assignment: assignment.assignment.clone(),
                 user: row.submitter.as_ref().map_or_default(|person| person.user_id.clone()),
                 attempt: row.counted.map_or(0, |counted| counted.attempt),
+                ..assignment.request()
             };
             let client = session.client().clone();
             in_flight.spawn(async move { client.call(request).await.map(|response| (index, response.submission)) });

@@ -9,7 +9,6 @@ use super::Download;
 use crate::app::{FormScreen, Job};
 use crate::ui::import::one_path;
 
-/// Builds the form.
 pub fn download(hw: &AssignmentRef) -> FormScreen {
     let form = Form::new([Field::paths("dir", "Folder").required().value(&format!("{}-{}", hw.course, hw.assignment))]);
     let hw = hw.clone();

@@ -3,14 +3,11 @@
 use lectern_tui_kit::action::{Action, Group, READER_MOVES, Scope};
 
 use crate::grading::marking::keys::NEXT_PART;
-use crate::messages::email::keys::TO_STUDENT;
+use crate::messages::to_students::keys::TO_STUDENT;
 
-/// Grants a regrade request, with a new score and a comment.
 pub const GRANT: Action =
     Action::new("grant", &["y"], "grant", "Grant the request with a new score and a comment.").in_bar();
-/// Declines a regrade request, with a comment.
 pub const DENY: Action = Action::new("deny", &["x"], "decline", "Decline the request with a comment.").in_bar();
-/// Reassigns a regrade request to another staff member.
 pub const REASSIGN: Action =
     Action::new("route", &["m"], "reassign", "Reassign the request to another staff member.").in_bar();
 /// Opens the submission that a regrade request refers to.
@@ -19,13 +16,10 @@ pub const SEE_WORK: Action =
 /// The actions that only regrade requests have in the list of requests.
 pub const REGRADES_GROUP: Group = Group { name: "regrades", title: "Regrade requests", actions: &[SEE_WORK, REASSIGN] };
 
-/// Opens the request's thread to write to the student.
 pub const REPLY: Action = Action::new("reply", &["r"], "reply", "Write to the student without deciding.").in_bar();
-/// Opens the next pending request of the list.
 pub const NEXT_REQUEST: Action = Action::new("next", &["n"], "next", "Go to the next pending request.").in_bar();
 /// Opens the submission for grading.
 pub const GRADE: Action = Action { label: "grade", ..SEE_WORK };
-/// Moves the focus between the submission and the request.
 pub const OTHER_PANEL: Action = Action::new(
     "switch-panel",
     &["tab", "left", "right"],
@@ -38,6 +32,5 @@ const REGRADE_GROUP: Group = Group {
     title: "A regrade request",
     actions: &[GRANT, DENY, REPLY, NEXT_REQUEST, NEXT_PART, GRADE, REASSIGN, OTHER_PANEL],
 };
-/// Key bindings for the page of one regrade request.
 pub const REGRADE_SCOPE: Scope =
     Scope { name: "regrade", title: "A regrade request", groups: &[&REGRADE_GROUP, &TO_STUDENT, &READER_MOVES] };

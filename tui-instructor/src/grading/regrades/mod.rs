@@ -18,7 +18,6 @@ pub type RegradeRequests = All<v1::ListRegradesRequest>;
 /// What the staff answer to a regrade request.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Decision {
-    /// Whether the request is granted.
     pub grant: bool,
     /// The message to the student.
     pub body: String,
@@ -33,9 +32,7 @@ pub struct Decision {
 /// Grants or declines a regrade request, unless the grade has changed since `current` was read.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Decide {
-    /// The course's slug.
     pub course: String,
-    /// The request's number.
     pub number: u64,
     /// The request as the user saw it.
     pub current: v1::Regrade,

@@ -105,7 +105,7 @@ impl RegradePage {
 
     fn view_request(&self, model: &Model, area: Rect, canvas: &mut Canvas<'_>) {
         let title = format!("Regrade request: {}", regrade_state(&self.thread.regrade.clone().unwrap_or_default()));
-        let inner = canvas.pane(area, &title, self.decision.shown().is_none() && !self.is_work_focused);
+        let inner = canvas.text_pane(area, &title, self.decision.shown().is_none() && !self.is_work_focused);
         if let Some(content) = placeholders::draw_load_state(self.conversation.remote(), "the request", inner, canvas) {
             let lines = self.request_lines(model, content.width, canvas.ctx);
             self.scroll.view(lines.len(), |at| lines[at].clone(), content, canvas);

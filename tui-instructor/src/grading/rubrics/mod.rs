@@ -17,12 +17,10 @@ use lectern_proto::v1::{Criterion, EventKind};
 /// An assignment's rubric.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Rubric {
-    /// The assignment.
     pub hw: AssignmentRef,
 }
 
 impl Rubric {
-    /// Creates the query for an assignment.
     pub fn of(hw: &AssignmentRef) -> Self {
         Self { hw: hw.clone() }
     }
@@ -37,8 +35,7 @@ impl Query for Rubric {
     }
 
     async fn run(&self, session: &Session) -> Result<Self::Output> {
-        let AssignmentRef { course, assignment } = self.hw.clone();
-        Ok(session.call(v1::GetRubricRequest { course, assignment }).await?.rubric.unwrap_or_default())
+        Ok(session.call(self.hw.request::<v1::GetRubricRequest>()).await?.rubric.unwrap_or_default())
     }
 }
 
@@ -49,8 +46,7 @@ pub fn set(
     base_revision: u64,
     reason: String,
 ) -> v1::SetRubricRequest {
-    let AssignmentRef { course, assignment } = target.clone();
-    v1::SetRubricRequest { course, assignment, criteria, base_revision, reason, lower: false }
+    v1::SetRubricRequest { criteria, base_revision, reason, ..target.request() }
 }
 
 /// Describes the result of saving a rubric: its total points and the number of grades that changed.
@@ -79,12 +75,7 @@ pub async fn marking(
     attempt: u32,
     session: &Session,
 ) -> Result<v1::GetMarkingResponse> {
-    let request = v1::GetMarkingRequest {
-        course: assignment.course.clone(),
-        assignment: assignment.assignment.clone(),
-        user: user.into(),
-        attempt,
-    };
+    let request = v1::GetMarkingRequest { user: user.into(), attempt, ..assignment.request() };
     session.call(request).await
 }
 

@@ -30,7 +30,6 @@ pub struct RubricScreen {
 }
 
 impl RubricScreen {
-    /// Creates the screen for an assignment's rubric.
     pub fn new(hw: AssignmentRef) -> Self {
         Self {
             rubric: Live::new(Rubric::of(&hw)),
@@ -139,7 +138,7 @@ impl Screen<Instructor> for RubricScreen {
     }
 
     fn view(&self, _model: &Model, area: Rect, canvas: &mut Canvas<'_>) {
-        let inner = canvas.pane(area, &format!("Rubric of {}", self.hw.assignment), true);
+        let inner = canvas.text_pane(area, &format!("Rubric of {}", self.hw.assignment), true);
         let Some(content) = placeholders::draw_load_state(self.rubric.remote(), "the rubric", inner, canvas) else {
             return;
         };

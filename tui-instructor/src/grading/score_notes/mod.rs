@@ -10,8 +10,7 @@ const MAX_NAMED: usize = 8;
 
 /// Reads the notes on an assignment's scores, or on those of `user`.
 pub async fn read(hw: &AssignmentRef, user: &str, session: &Session) -> Result<Vec<v1::ScoreNote>> {
-    let AssignmentRef { course, assignment } = hw.clone();
-    let response = session.call(v1::ListScoreNotesRequest { course, assignment, user: user.into() }).await;
+    let response = session.call(v1::ListScoreNotesRequest { user: user.into(), ..hw.request() }).await;
     Ok(response.if_available()?.unwrap_or_default().notes)
 }
 
@@ -50,7 +49,6 @@ pub async fn warn_about_typed(hw: &AssignmentRef, session: &Session) {
 pub struct WithNote<C> {
     /// The regrade.
     pub change: C,
-    /// The assignment.
     pub hw: AssignmentRef,
     /// The regraded student, or `None` for the whole class.
     pub user: Option<String>,

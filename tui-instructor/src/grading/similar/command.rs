@@ -22,7 +22,6 @@ use super::work::ComparedWork;
 use super::{PairDetails, Passages, case_request, describe_range, percent};
 use crate::ui::records::summaries;
 
-/// Runs a `similar` subcommand.
 pub async fn run(command: SimilarCommand, session: &Session) -> Result<()> {
     match command {
         SimilarCommand::Check(args) => Box::pin(check(&args, session)).await,

@@ -23,12 +23,10 @@ pub struct IdenticalFile {
 }
 
 impl IdenticalFile {
-    /// Lists the file's names.
     pub fn name_list(&self) -> String {
         self.names.iter().map(String::as_str).collect::<Vec<_>>().join(", ")
     }
 
-    /// Lists the authors.
     pub fn author_list(&self) -> String {
         self.authors.iter().map(ToString::to_string).collect::<Vec<_>>().join(", ")
     }

@@ -2,7 +2,6 @@
 
 use lectern_tui_kit::action::{Action, Group, LIST, READER_MOVES, Scope};
 
-/// Key bindings for the list of similar submissions.
 pub const SIMILAR_SCOPE: Scope = Scope { name: "similar", title: "Plagiarism check", groups: &[&LIST] };
 
 /// Opens a case about two similar submissions. A case is a private thread for the staff.

@@ -58,7 +58,6 @@ pub fn username(row: &v1::SubmissionSummary) -> &str {
 pub struct ComparedSubmission {
     /// The earlier term's assignment that the submission belongs to, or `None` for the current assignment.
     pub earlier: Option<AssignmentRef>,
-    /// The name of the submission's folder.
     pub folder: String,
 }
 

@@ -24,11 +24,9 @@ const MAX_CASE_PASSAGES: usize = 50;
 /// A pair with its passages.
 #[derive(Clone, Debug, PartialEq)]
 pub struct PairDetails {
-    /// The similarities.
     pub pair: Pair,
     /// The names of the two authors.
     pub people: [String; 2],
-    /// The similar passages.
     pub passages: Vec<Passage>,
 }
 
@@ -37,7 +35,6 @@ pub struct PairDetails {
 pub struct Passages {
     /// JPlag's result.
     pub result: PathBuf,
-    /// The assignment.
     pub hw: AssignmentRef,
     /// The pair's position in the result, starting at 1.
     pub number: u32,
@@ -62,7 +59,6 @@ impl Query for Passages {
     }
 }
 
-/// Builds the request that opens a case.
 pub fn case_request(assignment: &AssignmentRef, details: &PairDetails, note: &str) -> v1::CreateThreadRequest {
     let PairDetails { pair, people, passages } = details;
     let (share, count) = (percent(pair.average), text::count(passages.len(), "passage", "passages"));

@@ -170,8 +170,7 @@ pub async fn next(session: &Session) -> Result<()> {
     let mut to_post = Vec::new();
     let staff = [v1::EnrollmentType::Ta as u32, v1::EnrollmentType::Instructor as u32];
     for course in home.courses.iter().filter(|course| course.needs_grading > 0 || staff.contains(&course.my_type)) {
-        let assignments =
-            session.list(v1::ListAssignmentsRequest { course: course.slug.clone(), ..Default::default() }).await?;
+        let assignments = session.list(v1::ListAssignmentsRequest::of(&course.slug)).await?;
         if course.state() != v1::CourseState::Completed && !course.done {
             to_post.extend(assignments.iter().filter(|it| grades_to_post(it) > 0).cloned());
         }
@@ -205,16 +204,14 @@ async fn create(args: StaffSubmissionArgs, session: &Session) -> Result<()> {
         [] => (None, false),
         paths => folder::collect(paths, &args.folder, session).map(|(files, directory)| (Some(files), directory))?,
     };
-    let AssignmentRef { course, assignment } = args.assignment.clone();
     let request = v1::SubmitForStudentRequest {
-        course,
-        assignment,
         user: args.user,
         text,
-        upload_id: String::new(),
+
         directory,
         submitted_at_ms,
         reason: args.reason,
+        ..args.assignment.request()
     };
     let done = submit_files(request, files, session).await?;
     let value = json!({

@@ -36,10 +36,8 @@ pub struct Diff {
     pub files: Vec<FileDiff>,
 }
 
-/// The differences in one file.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct FileDiff {
-    /// The file's name.
     pub name: String,
     /// `added`, `removed` or `changed`.
     pub change: &'static str,
@@ -62,7 +60,6 @@ pub enum Base {
 /// The differences between two attempts of a student.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Changes {
-    /// The student and the assignment.
     pub work_ref: WorkRef,
     /// The older attempt.
     pub base: Base,

@@ -11,34 +11,14 @@ use std::path::PathBuf;
 
 use lectern_client::LocalFile;
 use lectern_frontend::features::coursework::folder;
-use lectern_frontend::session::args::AssignmentRef;
-use lectern_frontend::session::{Change, Query, Result, Session};
+use lectern_frontend::session::{All, Change, Result, Session};
 use lectern_frontend::text;
-use lectern_proto::v1::{self, EventKind};
+use lectern_proto::v1;
 
 use crate::gate::{self, Pass};
-use crate::ui::records::summaries;
 
 /// A summary, for each student, of the attempt that counts.
-#[derive(Clone, Debug, PartialEq)]
-pub struct Submissions {
-    /// The assignment.
-    pub hw: AssignmentRef,
-}
-
-impl Query for Submissions {
-    type Output = Vec<v1::SubmissionSummary>;
-    const EVENTS: &[EventKind] =
-        &[EventKind::Assignment, EventKind::Enrollment, EventKind::Grade, EventKind::Submission];
-
-    fn course(&self) -> Option<&str> {
-        Some(&self.hw.course)
-    }
-
-    async fn run(&self, session: &Session) -> Result<Self::Output> {
-        summaries(&self.hw, false, session).await
-    }
-}
+pub type Submissions = All<v1::ListSubmissionsRequest>;
 
 /// Submits work for a student. A directory's ignored files and junk are left out without asking.
 #[derive(Clone, Debug, PartialEq)]

@@ -51,8 +51,7 @@ fn handle(course: &str, action: TicketAction, numbers: Vec<u64>) -> v1::HandleTi
 
 /// Builds the request that attaches an answer to a test. An empty text deletes the answer.
 fn set_answer(hw: &AssignmentRef, test: &str, answer: String) -> v1::SetTestAnswerRequest {
-    let AssignmentRef { course, assignment } = hw.clone();
-    v1::SetTestAnswerRequest { course, assignment, test: test.to_owned(), text: answer, always_visible: None }
+    v1::SetTestAnswerRequest { test: test.to_owned(), text: answer, ..hw.request() }
 }
 
 /// An assignment's tests that have an answer, followed by the others that students fail most.

@@ -9,11 +9,7 @@ use lectern_frontend::session::args::AssignmentRef;
 use lectern_proto::v1;
 
 fn request(hw: &AssignmentRef, section: Option<&str>) -> v1::RemindStudentsRequest {
-    v1::RemindStudentsRequest {
-        course: hw.course.clone(),
-        assignment: hw.assignment.clone(),
-        section: section.unwrap_or_default().to_owned(),
-    }
+    v1::RemindStudentsRequest { section: section.unwrap_or_default().to_owned(), ..hw.request() }
 }
 
 fn describe(students: u32) -> String {

@@ -5,8 +5,8 @@ use lectern_frontend::features::messages::{published, threads, tutor};
 use lectern_frontend::session::{Result, Session};
 use lectern_proto::v1;
 
-use crate::messages::email::describe_sent;
 use crate::messages::threads::args::ThreadCommand;
+use crate::messages::to_students::describe_sent;
 
 pub async fn run(command: ThreadCommand, session: &Session) -> Result<()> {
     match command {

@@ -13,8 +13,8 @@ use ratatui::text::Line;
 use super::keys::CHATS_SCOPE;
 use super::{Difficulties, Row, is_same_question};
 use crate::app::{Cx, Instructor, Rows};
-use crate::messages::email::keys::EMAIL;
-use crate::messages::email::screen::EmailScreen;
+use crate::messages::to_students::keys::MESSAGE_LIST;
+use crate::messages::to_students::screen::RecipientsScreen;
 use crate::ui::labels;
 
 /// Returns the screen for one of the unanswered questions in `query`.
@@ -31,7 +31,7 @@ impl Listing<Instructor> for List {
     type Row = v1::Thread;
     type Query = Difficulties;
 
-    const ROW_ACTIONS: &[Action] = &[OPEN, EMAIL];
+    const ROW_ACTIONS: &[Action] = &[OPEN, MESSAGE_LIST];
     const NO_SELECTION_MESSAGE: &str = "No chat is selected.";
 
     fn scope(&self) -> &'static Scope {
@@ -68,9 +68,9 @@ impl Listing<Instructor> for List {
     fn act(&mut self, action: &Action, rows: &mut Rows<Self>, cx: &mut Cx<'_>) -> bool {
         match (*action, rows.selected()) {
             (OPEN, Some(chat)) => cx.push(ThreadScreen::new(chat.clone(), Role::Staff)),
-            (EMAIL, _) => {
+            (MESSAGE_LIST, _) => {
                 let students = rows.table().shown().filter_map(|chat| chat.author.clone());
-                cx.push(EmailScreen::new(&self.query.course, "", students));
+                cx.push(RecipientsScreen::new(&self.query.course, "", students));
             }
             _ => return false,
         }

@@ -2,9 +2,8 @@
 
 use lectern_tui_kit::action::{Action, Group, LIST, Scope};
 
-use crate::messages::email::keys::BY_EMAIL;
+use crate::messages::to_students::keys::TO_LIST;
 
-/// Publishes an answer to the selected question.
 pub const PUBLISH_ANSWER: Action = Action::new(
     "publish",
     &["p"],
@@ -12,14 +11,11 @@ pub const PUBLISH_ANSWER: Action = Action::new(
     "Publish an answer, which the tutor then gives to the next student.",
 )
 .in_bar();
-/// Previews the tutor's answer.
 pub const PREVIEW: Action =
     Action::new("preview", &["v"], "preview tutor", "See how the tutor answers a weak and a strong student.").in_bar();
 const STUCK_GROUP: Group =
     Group { name: "stuck", title: "Where students are stuck", actions: &[PUBLISH_ANSWER, PREVIEW] };
-/// Key bindings for the list of what students are stuck on.
 pub const STUCK_SCOPE: Scope =
     Scope { name: "stuck", title: "Where students are stuck", groups: &[&STUCK_GROUP, &LIST] };
-/// Key bindings for the list of the chats in which one question was asked.
 pub const CHATS_SCOPE: Scope =
-    Scope { name: "chats", title: "Students who asked a question", groups: &[&BY_EMAIL, &LIST] };
+    Scope { name: "chats", title: "Students who asked a question", groups: &[&TO_LIST, &LIST] };

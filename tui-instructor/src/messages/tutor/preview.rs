@@ -85,7 +85,7 @@ impl Screen<Instructor> for PreviewScreen {
 
     fn view(&self, _model: &Model, area: Rect, canvas: &mut Canvas<'_>) {
         let ctx = canvas.ctx;
-        let area = canvas.pane(area, &self.query.question, true);
+        let area = canvas.text_pane(area, &self.query.question, true);
         let mut lines = Vec::new();
         let mut previous = None;
         for (at, persona) in Persona::ALL.iter().enumerate() {

@@ -18,7 +18,6 @@ use crate::results::failing::{self, Attempt, Failing};
 
 const DAY_MS: i64 = 86_400_000;
 
-/// Returns the screen for the course with this slug.
 pub fn list(course: &str) -> impl Screen<Instructor> + use<> {
     ListScreen::new(List { course: course.to_owned() })
 }

@@ -5,6 +5,7 @@ mod send;
 mod snapshot;
 pub mod wording;
 
+use futures_util::future::try_join;
 use lectern_client::Reason;
 use lectern_frontend::lti::Moodle;
 use lectern_frontend::session::args::AssignmentRef;
@@ -33,8 +34,7 @@ impl CompareGrades {
         let columns = moodle.columns().await.map_err(failed)?;
 
         records::wait_for_recalculation(course, session).await?;
-        let people = Roster::of(course).run(session).await?;
-        let book = records::gradebook(course, session).await?;
+        let (people, book) = try_join(Roster::of(course).run(session), records::gradebook(course, session)).await?;
         let matching = Matching::new(&membership.members, &people);
         let mut plan = Plan::new(membership.title.clone(), &matching);
 

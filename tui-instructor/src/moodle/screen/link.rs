@@ -98,7 +98,7 @@ impl Screen<Instructor> for LinkScreen {
     }
 
     fn view(&self, _model: &Model, area: Rect, canvas: &mut Canvas<'_>) {
-        let inner = canvas.pane(area, &format!("{} and Moodle", self.course), true);
+        let inner = canvas.text_pane(area, &format!("{} and Moodle", self.course), true);
         let Some(inner) = draw_load_state(self.state.remote(), "the link", inner, canvas) else { return };
         let Some(state) = self.state.value() else { return };
 

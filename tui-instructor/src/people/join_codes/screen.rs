@@ -25,7 +25,6 @@ use crate::app::{Cx, FormScreen, Instructor, Job, Rows};
 use crate::ui::fields::{check_number, number};
 use crate::ui::keys::{ADD, COPY_CODE};
 
-/// Returns the screen that lists the join codes of the course with this slug.
 pub fn list(course: &str) -> impl Screen<Instructor> + use<> {
     ListScreen::new(List { course: course.to_owned(), new_code: Rc::default() })
 }

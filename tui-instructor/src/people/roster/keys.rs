@@ -2,26 +2,21 @@
 
 use lectern_tui_kit::action::{Action, Group, LIST, Scope};
 
-use crate::messages::email::keys::TO_STUDENT;
+use crate::messages::to_students::keys::TO_STUDENT;
 use crate::ui::keys::{ADD, BY_SECTION, COURSE, IMPORT};
 
-/// Creates one-time codes for everyone who has never signed in.
 pub const CODES: Action =
     Action::new("codes", &["K"], "codes", "Create one-time codes for people who never signed in.").in_bar();
-/// Changes the selected person's role or enrolment state.
 pub const ROLE: Action = Action::new("role", &["e"], "role", "Edit a person's role or state.").in_bar();
-/// Removes the selected person from the course.
 pub const REMOVE: Action =
     Action::new("remove", &["x"], "remove", "Remove a person from the course. Their work and grades are kept.")
         .in_bar();
 /// Opens the join codes, which students use to enrol themselves.
 pub const JOIN_CODES: Action =
     Action::new("join-codes", &["J"], "join codes", "Show the codes that students use to join.").in_bar();
-/// Opens the course's team sets.
 pub const TEAM_SETS: Action =
     Action::new("teams", &["T"], "teams", "Show teams of students who submit together.").in_bar();
 const PEOPLE: Group =
     Group { name: "people", title: "People", actions: &[ADD, ROLE, REMOVE, IMPORT, CODES, JOIN_CODES, TEAM_SETS] };
-/// Key bindings for a course's people tab.
 pub const PEOPLE_SCOPE: Scope =
     Scope { name: "people", title: "Course: people", groups: &[&PEOPLE, &BY_SECTION, &COURSE, &TO_STUDENT, &LIST] };

@@ -62,7 +62,7 @@ pub struct Deadlines {
 impl Deadlines {
     /// Fetches the deadlines of the assignments whose slugs are wanted.
     pub async fn fetch(course: &str, is_wanted: impl Fn(&str) -> bool, session: &Session) -> Result<Self> {
-        let request = v1::ListAssignmentsRequest { course: course.to_owned(), ..Default::default() };
+        let request = v1::ListAssignmentsRequest::of(course);
         let mut deadlines = Self::default();
         for assignment in session.list(request).await? {
             let Some(settings) = assignment.settings.filter(|it| it.published && is_wanted(&assignment.slug)) else {

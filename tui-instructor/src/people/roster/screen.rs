@@ -20,7 +20,6 @@ use crate::ui::labels;
 use crate::ui::roles;
 use crate::ui::section_filter::SectionFilter;
 
-/// Returns the screen that lists the people in the course with this slug.
 pub fn list(course: &str) -> impl Screen<Instructor> + use<> {
     ListScreen::new(List { course: course.to_owned(), filter: SectionFilter::new(course) })
 }

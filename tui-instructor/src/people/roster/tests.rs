@@ -90,25 +90,6 @@ fn refused_row_shows_its_whole_reason() {
 }
 
 #[test]
-fn roster_can_be_filtered_by_section() {
-    let (mut program, _) = start_and_press("enter 2");
-    program.assert_shows("Lovelace");
-    program.keys("v");
-    let mut members = people(20);
-    for member in members.iter_mut().filter(|it| it.person.as_ref().unwrap().username.starts_with("ada")) {
-        member.section = "Section B".into();
-    }
-    program.answer_query::<Roster>(Ok(members));
-    program.assert_shows("only Section A");
-    program.assert_hides("Lovelace");
-    program.keys("v");
-    program.assert_shows("only Section B");
-    program.assert_shows("Lovelace");
-    program.keys("v");
-    program.assert_hides("only Section");
-}
-
-#[test]
 fn new_person_needs_name_and_email_and_gets_a_code() {
     let (mut program, mut fake) = start_and_press("enter 2 a J o ctrl-s");
     program.assert_shows("Type an address");

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use futures_util::future::try_join;
 use lectern_client::{Code, Reason};
 use lectern_frontend::features::deadlines::late_rule::balances_json;
 use lectern_frontend::features::json;
@@ -15,7 +16,7 @@ use super::{LATE_JOINER_REASON, Student, StudentWork, thread_state};
 use crate::deadlines::extensions;
 use crate::people::roster::Roster;
 use crate::people::roster::latecomers::Deadlines;
-use crate::ui::records;
+use crate::ui::{names, records};
 
 /// The students to excuse, keyed by assignment slug.
 type Excused = BTreeMap<String, Vec<v1::PersonRef>>;
@@ -83,21 +84,18 @@ pub async fn excuse(course: &CourseArg, users: &[String], preview: bool, session
 
 async fn find_missed_work(course: &CourseArg, users: &[String], session: &Session) -> Result<Excused> {
     let deadlines = Deadlines::fetch(&course.to_string(), |_| true, session).await?;
-    let book = records::gradebook(course, session).await?;
-    let members = Roster::of(course).run(session).await?;
+    let (book, members) = try_join(records::gradebook(course, session), Roster::of(course).run(session)).await?;
     let members: BTreeMap<String, v1::Enrollment> =
         members.into_iter().filter_map(|member| Some((member.person.clone()?.user_id, member))).collect();
-    let matches_user =
-        |student: &v1::PersonRef, user: &str| student.user_id == user || user.eq_ignore_ascii_case(&student.username);
     for user in users {
-        if !book.rows.iter().any(|row| row.student.as_ref().is_some_and(|student| matches_user(student, user))) {
+        if !book.rows.iter().any(|row| row.student.as_ref().is_some_and(|student| names::is_named(student, user))) {
             return Err(Error::refused(Code::NotFound, Reason::NotFound, format!("{course} has no student `{user}`")));
         }
     }
     let mut excused = Excused::new();
     for row in &book.rows {
         let Some(student) = &row.student else { continue };
-        let names_student = |user: &String| matches_user(student, user);
+        let names_student = |user: &String| names::is_named(student, user);
         let Some(member) = members.get(&student.user_id) else { continue };
         if !users.is_empty() && !users.iter().any(names_student) {
             continue;

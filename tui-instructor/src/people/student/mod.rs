@@ -26,7 +26,6 @@ pub const NOTHING_MISSED: &str = "The student missed no work before joining.";
 /// Everything about one student.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Student {
-    /// The course's slug.
     pub course: String,
     /// A username or id.
     pub user: String,
@@ -59,14 +58,13 @@ impl Query for Student {
         if !undated.is_empty() {
             report.deadlines = Deadlines::fetch(course, |slug| undated.iter().any(|it| it == slug), session).await?;
         }
-        report.threads = session.list(v1::ListThreadsRequest { course: course.clone(), ..Default::default() }).await?;
+        report.threads = session.list(v1::ListThreadsRequest::of(course)).await?;
         report.threads.retain(|thread| thread.author.as_ref().is_some_and(|author| author.user_id == user_id));
         Ok(report)
     }
 }
 
 impl Student {
-    /// Creates the query for a student of the course with this slug.
     pub fn of(course: &str, user: &str) -> Self {
         Self { course: course.to_owned(), user: user.to_owned() }
     }
@@ -75,7 +73,6 @@ impl Student {
 /// The part of [`Student`] that takes a single call: the enrolment, grades and dates.
 #[derive(Clone, Debug, PartialEq)]
 pub struct StudentGrades {
-    /// The course's slug.
     pub course: String,
     /// A username or id.
     pub user: String,
@@ -99,7 +96,6 @@ impl Query for StudentGrades {
 /// One student's enrolment, grades, allowances and discussion threads in a course.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct StudentReport {
-    /// The student's enrolment.
     pub enrollment: v1::Enrollment,
     /// The course grade, including scores that aren't posted yet.
     pub total: v1::CourseTotal,

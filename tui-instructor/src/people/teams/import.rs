@@ -15,7 +15,6 @@ use crate::ui::records::Roster;
 
 /// A file of teams that has been read.
 pub struct TeamFile {
-    /// The request that imports the teams.
     pub request: v1::ImportTeamsRequest,
     contents: lectern_tables::sis::Teams,
 }
@@ -83,7 +82,6 @@ fn to_student(member: v1::Enrollment) -> Student {
 pub struct PreviewImport {
     /// The set to import into.
     pub teams: Teams,
-    /// The file.
     pub file: PathBuf,
     /// Whether a row without a team continues the team above it.
     pub fill_down: bool,

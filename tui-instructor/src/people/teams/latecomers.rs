@@ -9,6 +9,7 @@ use lectern_grading::doubts;
 use lectern_proto::v1;
 
 use super::Teams;
+use crate::ui::names;
 use crate::ui::records::summaries;
 
 /// A member who has no part in a teammate's submission.
@@ -83,7 +84,7 @@ pub(super) async fn warn_after_team_change(teams: &Teams, team: Option<&v1::Team
 
 /// Warns about the latecomers in the user's team. Call this after grading the user's work.
 pub async fn warn_after_grading(hw: &AssignmentRef, user: &str, session: &Session) {
-    let is_user = |it: &v1::PersonRef| it.user_id == user || it.username.eq_ignore_ascii_case(user);
+    let is_user = |it: &v1::PersonRef| names::is_named(it, user);
     for latecomer in of_assignment(hw, session).await.or_warn("the student's team").unwrap_or_default() {
         if latecomer.team.members.iter().any(is_user) {
             session.note(&latecomer.warning(&hw.course));

@@ -10,33 +10,15 @@ pub mod screen;
 #[cfg(test)]
 pub mod tests;
 
-use lectern_frontend::session::{Query, Result, Session};
+use lectern_frontend::session::{All, Query, Result, Session};
 use lectern_proto::v1::{self, EventKind};
 
 /// A course's sets of teams.
-#[derive(Clone, Debug, PartialEq)]
-pub struct TeamSets {
-    /// The course's slug.
-    pub course: String,
-}
-
-impl Query for TeamSets {
-    type Output = Vec<v1::TeamSet>;
-    const EVENTS: &[EventKind] = &[EventKind::Team];
-
-    fn course(&self) -> Option<&str> {
-        Some(&self.course)
-    }
-
-    async fn run(&self, session: &Session) -> Result<Self::Output> {
-        Ok(session.call(v1::ListTeamSetsRequest { course: self.course.clone() }).await?.team_sets)
-    }
-}
+pub type TeamSets = All<v1::ListTeamSetsRequest>;
 
 /// The teams of one set.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Teams {
-    /// The course's slug.
     pub course: String,
     /// The set's name or id.
     pub team_set: String,
@@ -57,7 +39,6 @@ impl Query for Teams {
 }
 
 impl Teams {
-    /// Creates the query for a set of the course with this slug.
     pub fn of(course: &str, team_set: &str) -> Self {
         Self { course: course.to_owned(), team_set: team_set.to_owned() }
     }

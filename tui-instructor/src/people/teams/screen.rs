@@ -42,7 +42,7 @@ impl Listing<Instructor> for SetList {
     fn list(&self) -> Rows<Self> {
         let empty = format!("No teams yet. Press {ADD} to add a team set, then choose it in an assignment.");
         let table = Table::new(set_columns(), |set: &v1::TeamSet| set.name.clone(), empty);
-        LiveTable::new(TeamSets { course: self.course.clone() }, table, "the teams")
+        LiveTable::new(TeamSets::of(&self.course), table, "the teams")
     }
 
     fn title(&self) -> String {
@@ -90,7 +90,6 @@ fn set_columns() -> Vec<Column<v1::TeamSet>> {
     ]
 }
 
-/// Returns the screen that lists the teams of a set.
 pub(super) fn teams_of(course: &str, set: &str, max_size: u32) -> impl Screen<Instructor> + use<> {
     ListScreen::new(TeamList { teams: Teams::of(course, set), max_size, filter: SectionFilter::new(course) })
 }

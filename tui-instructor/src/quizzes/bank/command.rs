@@ -7,14 +7,14 @@ use lectern_course::questions::{Format, Imported};
 use lectern_frontend::features::json;
 use lectern_frontend::features::quizzes::quiz_json;
 use lectern_frontend::session::args::{CourseArg, NumberedArg};
-use lectern_frontend::session::{Change as _, Error, Query as _, Result, Session, input, output};
+use lectern_frontend::session::{All, Change as _, Error, Query as _, Result, Session, input, output};
 use lectern_frontend::text;
 use lectern_frontend::text::table::{cut, keep, spare};
 use lectern_proto::v1;
 use serde_json::json;
 
 use super::args::{FilterArgs, FormatArg, ItemCommand, ReleaseArgs};
-use super::{Questions, Update, Updated, generate, import, kind_label};
+use super::{Update, Updated, generate, import, kind_label};
 use crate::ui::editor;
 use crate::ui::labels::first_line;
 
@@ -58,7 +58,7 @@ pub async fn run(command: ItemCommand, session: &Session) -> Result<()> {
 }
 
 async fn list(course: &CourseArg, filter: &FilterArgs, session: &Session) -> Result<()> {
-    let questions = Questions(v1::ListItemsRequest {
+    let questions = All(v1::ListItemsRequest {
         course: course.to_string(),
         topic: filter.topic.clone(),
         difficulty: filter.difficulty,
@@ -256,7 +256,7 @@ async fn release(args: ReleaseArgs, withdraw: bool, session: &Session) -> Result
     let ReleaseArgs { course, mut items, topic } = args;
     if let Some(topic) = topic {
         let filter = v1::ListItemsRequest { course: course.to_string(), topic: topic.clone(), ..Default::default() };
-        let found = Questions(filter).run(session).await?;
+        let found = All(filter).run(session).await?;
         // Variants follow their originals.
         items.extend(found.iter().filter(|item| super::original_of(item).is_none()).map(|item| item.number));
         if items.is_empty() {

@@ -12,7 +12,7 @@ use lectern_tui_kit::widgets::form::{Field, Form};
 use ratatui::text::Line;
 
 use super::import::PreviewImport;
-use super::{Questions, Shelf, Update};
+use super::{Shelf, Update};
 use crate::app::{FormScreen, Job};
 use crate::ui;
 use crate::ui::fields::{Choice, choice, chosen, number, split_commas, toggle};
@@ -63,7 +63,7 @@ pub fn edit(course: &str, item: v1::Item, shelf: Shelf) -> FormScreen {
     let target = course.to_owned();
     let course = course.to_owned();
     question(item.content.clone().unwrap_or_else(blank), move |content| update_job(&target, &item, content))
-        .on_conflict(Questions::on(shelf, &course), move |items, _, _| {
+        .on_conflict(shelf.questions(&course), move |items, _, _| {
             Some(edit(&course, items.into_iter().find(|item| item.number == number)?, shelf))
         })
 }

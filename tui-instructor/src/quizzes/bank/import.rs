@@ -53,7 +53,7 @@ pub async fn read(
 
 /// Removes the questions that the bank already has, so that importing a file again doubles nothing. Returns their number.
 pub async fn skip_known(imported: &mut Imported, course: &str, session: &Session) -> Result<usize> {
-    let bank = super::Questions::on(super::Shelf::Active, course).run(session).await?;
+    let bank = super::Shelf::Active.questions(course).run(session).await?;
     let mut by_prompt: BTreeMap<String, Vec<v1::ItemContent>> = BTreeMap::new();
     for content in bank.iter().filter_map(|item| item.content.as_ref()) {
         by_prompt.entry(content.prompt.clone()).or_default().push(without_filing(content));

@@ -4,21 +4,14 @@ use lectern_tui_kit::action::{Action, Group, LIST, Scope};
 
 use crate::ui::keys::{ADD, EDIT, EDIT_TOML};
 
-/// Archives or restores the selected question.
 pub const ARCHIVE: Action = Action::new("archive", &["x"], "archive", "Archive or restore the question.").in_bar();
-/// Toggles showing the archived questions.
 pub const ARCHIVED: Action = Action::new("archived", &["A"], "archived", "Show archived questions, or the others.");
-/// Releases the selected question for practice, or withdraws it.
 pub const RELEASE: Action =
     Action::new("release", &["p"], "practice", "Release the question for practice, or withdraw it.").in_bar();
-/// Toggles showing the questions drafted by the language model.
 pub const DRAFTS: Action = Action::new("drafts", &["D"], "drafts", "Show the drafts, or the other questions.");
-/// Approves a drafted question, so that quizzes can use it.
 pub const APPROVE: Action = Action::new("approve", &["y"], "approve", "Approve the draft, so that quizzes can use it.");
-/// Selects or unselects a question for a new quiz.
 pub const SELECT_QUESTION: Action =
     Action::new("mark", &["space", "m"], "select", "Select the question for a new quiz, or unselect it.").in_bar();
-/// Creates a quiz from the selected questions.
 pub const NEW_QUIZ: Action =
     Action::new("new-quiz", &["z"], "new quiz", "Make a quiz, with the selected questions if there are any.").in_bar();
 /// Imports questions from a QTI or GIFT file, after a preview.
@@ -28,7 +21,6 @@ pub const IMPORT_ITEMS: Action = Action::new(
     "import",
     "Import questions from Canvas (QTI 1.2) or Moodle (GIFT). You see them first.",
 );
-/// Opens the practice drafts.
 pub const PRACTICE_DRAFTS: Action =
     Action::new("practice-drafts", &["v"], "practice drafts", "Generate practice from the materials, and review it.");
 const BANK_ITEMS: Group = Group {
@@ -50,9 +42,7 @@ const BANK_ITEMS: Group = Group {
         EDIT_TOML,
     ],
 };
-/// Key bindings for the question bank.
 pub const BANK_SCOPE: Scope = Scope { name: "bank", title: "Question bank", groups: &[&BANK_ITEMS, &LIST] };
 
-/// Writes new questions in the user's editor.
 pub const ADD_TOML: Action =
     Action::new("add-toml", &["N"], "add as TOML", "Write new questions as TOML in your own editor.");

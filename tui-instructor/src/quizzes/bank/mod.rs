@@ -16,9 +16,8 @@ use std::rc::Rc;
 
 use lectern_course::questions::kind_name;
 use lectern_frontend::session::args::AssignmentRef;
-use lectern_frontend::session::{Change, Query, Result, Session};
+use lectern_frontend::session::{All, Change, Result, Session};
 use lectern_proto::v1;
-use lectern_proto::v1::EventKind;
 
 use crate::courses::course::is_only_assistant;
 use crate::grading::score_notes;
@@ -40,31 +39,17 @@ pub enum Shelf {
     Drafts,
 }
 
+impl Shelf {
+    /// Returns the query for this part of a course's question bank.
+    pub fn questions(self, course: &str) -> Questions {
+        let archived = self == Self::Archive;
+        let drafted = self == Self::Drafts;
+        All(v1::ListItemsRequest { course: course.into(), archived, drafted, ..Default::default() })
+    }
+}
+
 /// The questions that match a filter.
-#[derive(Clone, Debug, PartialEq)]
-pub struct Questions(v1::ListItemsRequest);
-
-impl Questions {
-    /// Creates the query for one part of a course's question bank.
-    pub fn on(shelf: Shelf, course: &str) -> Self {
-        let archived = shelf == Shelf::Archive;
-        let drafted = shelf == Shelf::Drafts;
-        Self(v1::ListItemsRequest { course: course.into(), archived, drafted, ..Default::default() })
-    }
-}
-
-impl Query for Questions {
-    type Output = Vec<v1::Item>;
-    const EVENTS: &[EventKind] = &[EventKind::Quiz];
-
-    fn course(&self) -> Option<&str> {
-        Some(&self.0.course)
-    }
-
-    async fn run(&self, session: &Session) -> Result<Self::Output> {
-        session.list(self.0.clone()).await
-    }
-}
+pub type Questions = All<v1::ListItemsRequest>;
 
 /// Builds the change that adds questions.
 pub fn add(course: &str, items: Vec<v1::ItemContent>) -> v1::CreateItemsRequest {
@@ -120,7 +105,6 @@ pub struct Updated {
 }
 
 impl Update {
-    /// Creates the change that gives `item` new content.
     pub fn new(course: &str, item: &v1::Item, content: v1::ItemContent) -> Self {
         let request = v1::UpdateItemRequest {
             course: course.into(),

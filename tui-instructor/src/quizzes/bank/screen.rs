@@ -59,7 +59,6 @@ pub struct BankScreen {
 }
 
 impl BankScreen {
-    /// Creates the screen for the course with the given slug.
     pub fn new(course: &str) -> Self {
         let marked = SelectedQuestions::default();
         let columns = columns(SelectedQuestions::clone(&marked));
@@ -71,7 +70,7 @@ impl BankScreen {
         Self {
             course: course.to_owned(),
             shelf: Shelf::Active,
-            list: LiveTable::new(Questions::on(Shelf::Active, course), table, "the question bank"),
+            list: LiveTable::new(Shelf::Active.questions(course), table, "the question bank"),
             editor_texts: BTreeMap::new(),
             marked,
             change: Ticket::default(),
@@ -118,7 +117,7 @@ impl BankScreen {
     /// Switches to a shelf, or back to the active questions if that shelf is already shown.
     fn toggle_shelf(&mut self, wanted: Shelf) {
         self.shelf = if self.shelf == wanted { Shelf::Active } else { wanted };
-        self.list.live().set(Questions::on(self.shelf, &self.course));
+        self.list.live().set(self.shelf.questions(&self.course));
     }
 
     fn toggle_practice(&mut self, item: &v1::Item, cx: &mut Cx<'_>) {
@@ -261,7 +260,6 @@ fn describe(item: &v1::Item) -> String {
     format!("question {} ({prompt})", item.number)
 }
 
-/// Returns the columns of a list of questions.
 pub fn columns(marked: SelectedQuestions) -> Vec<Column<v1::Item>> {
     let content = |item: &v1::Item| item.content.clone().unwrap_or_default();
     vec![

@@ -20,7 +20,7 @@ pub async fn run(command: MasteryCommand, session: &Session) -> Result<()> {
 }
 
 async fn map(course: &CourseArg, session: &Session) -> Result<()> {
-    let topics = Topics { course: course.to_string() }.run(session).await?;
+    let topics = Topics::of(course).run(session).await?;
     session.show(json::list("topics", topics.iter().map(topic_json).collect()), || {
         let rows = topics.iter().map(|topic| {
             let percent = topic.percent.map_or_else(|| "–".into(), |percent| format!("{percent}%"));

@@ -2,18 +2,16 @@
 
 use lectern_tui_kit::action::{Group, LIST, Scope};
 
-use crate::messages::email::keys::EMAIL;
+use crate::messages::to_students::keys::MESSAGE_LIST;
 use crate::ui::keys::{BY_SECTION, SELECT_ROW, STUDENT_PAGE};
 
-/// Key bindings for the list of topics.
 pub const TOPICS_SCOPE: Scope = Scope { name: "topics", title: "Topics", groups: &[&LIST] };
 
 const STUCK_STUDENTS: Group = Group {
     name: "stuck-students",
     title: "Students who are stuck on a topic",
-    actions: &[EMAIL, STUDENT_PAGE, SELECT_ROW],
+    actions: &[MESSAGE_LIST, STUDENT_PAGE, SELECT_ROW],
 };
-/// Key bindings for the list of the students who are stuck on a topic.
 pub const STUCK_STUDENTS_SCOPE: Scope = Scope {
     name: "stuck-students",
     title: "Students who are stuck on a topic",

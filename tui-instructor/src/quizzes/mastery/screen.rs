@@ -36,7 +36,7 @@ impl Listing<Instructor> for List {
 
     fn list(&self) -> Rows<Self> {
         let table = Table::new(columns(), |it: &TopicStanding| it.topic.clone(), NO_TOPICS);
-        LiveTable::new(Topics { course: self.course.clone() }, table, "the topics")
+        LiveTable::new(Topics::of(&self.course), table, "the topics")
     }
 
     fn title(&self) -> String {

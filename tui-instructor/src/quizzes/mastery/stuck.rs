@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 
+use futures_util::future::try_join;
 use futures_util::{StreamExt as _, TryStreamExt as _, stream};
 use lectern_frontend::session::{Query, Result, Session};
 use lectern_proto::v1::{self, EnrollmentState, EnrollmentType, EventKind, ExplanationStyle, ThreadVisibility};
@@ -16,9 +17,7 @@ const MIN_ANSWERS: u32 = 5;
 /// The students who struggle with a topic, or have asked the tutor about it.
 #[derive(Clone, Debug, PartialEq)]
 pub struct StuckStudents {
-    /// The course's slug.
     pub course: String,
-    /// The topic's name.
     pub topic: String,
     /// Includes those who have asked since this time, in Unix milliseconds. `None` leaves out the chats.
     pub asked_since_ms: Option<i64>,
@@ -61,8 +60,7 @@ impl StuckStudents {
     /// Returns the ids of the students who have asked the tutor about the topic.
     async fn askers(&self, session: &Session) -> Result<BTreeSet<String>> {
         let Some(since_ms) = self.asked_since_ms else { return Ok(BTreeSet::new()) };
-        let mut chats =
-            session.list(v1::ListThreadsRequest { course: self.course.clone(), ..Default::default() }).await?;
+        let mut chats = session.list(v1::ListThreadsRequest::of(&self.course)).await?;
         chats.retain(|it| it.updated_at_ms >= since_ms && it.visibility() != ThreadVisibility::Course);
 
         let requests: Vec<_> = chats.into_iter().map(|chat| self.asker_of(chat, since_ms, session)).collect();
@@ -82,8 +80,7 @@ impl Query for StuckStudents {
     }
 
     async fn run(&self, session: &Session) -> Result<Self::Output> {
-        let askers = self.askers(session).await?;
-        let mut members = Roster::of(&self.course).run(session).await?;
+        let (askers, mut members) = try_join(self.askers(session), Roster::of(&self.course).run(session)).await?;
         members.retain(|it| it.r#type() == EnrollmentType::Student && it.state() == EnrollmentState::Active);
 
         let people = members.into_iter().filter_map(|member| member.person);

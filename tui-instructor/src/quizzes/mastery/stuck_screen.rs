@@ -13,8 +13,8 @@ use ratatui::text::{Line, Span};
 use super::keys::STUCK_STUDENTS_SCOPE;
 use super::stuck::{StuckStudent, StuckStudents};
 use crate::app::{Cx, Instructor, Rows, open};
-use crate::messages::email::keys::EMAIL;
-use crate::messages::email::screen::{EmailScreen, addressed};
+use crate::messages::to_students::keys::MESSAGE_LIST;
+use crate::messages::to_students::screen::{RecipientsScreen, addressed};
 use crate::ui::keys::{SELECT_ROW, STUDENT_PAGE};
 use crate::ui::labels;
 use crate::ui::section_filter::SectionFilter;
@@ -35,7 +35,7 @@ impl Listing<Instructor> for List {
     type Row = StuckStudent;
     type Query = StuckStudents;
 
-    const ROW_ACTIONS: &[Action] = &[OPEN, EMAIL, STUDENT_PAGE, SELECT_ROW];
+    const ROW_ACTIONS: &[Action] = &[OPEN, MESSAGE_LIST, STUDENT_PAGE, SELECT_ROW];
     const NO_SELECTION_MESSAGE: &str = "No student is selected.";
 
     fn scope(&self) -> &'static Scope {
@@ -64,9 +64,9 @@ impl Listing<Instructor> for List {
     fn act(&mut self, action: &Action, rows: &mut Rows<Self>, cx: &mut Cx<'_>) -> bool {
         match (*action, rows.selected()) {
             (OPEN, Some(student)) => open::student(&self.query.course, &student.person, cx),
-            (EMAIL, _) => {
+            (MESSAGE_LIST, _) => {
                 let students = addressed(rows.table()).into_iter().map(|it| it.person.clone());
-                cx.push(EmailScreen::new(&self.query.course, &self.query.topic, students));
+                cx.push(RecipientsScreen::new(&self.query.course, &self.query.topic, students));
             }
             (SELECT_ROW, _) => rows.table_mut().toggle_mark(),
             _ => return self.section.act(action, rows.table_mut(), cx),

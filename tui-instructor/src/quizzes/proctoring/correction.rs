@@ -6,7 +6,6 @@ use lectern_tui_kit::widgets::form::{Field, Form};
 
 use crate::app::{Cx, FormScreen, Job, Model};
 
-/// Opens the form.
 pub fn open(hw: AssignmentRef, section: Option<String>, cx: &mut Cx<'_>) {
     cx.push(form(hw, section, cx.model));
 }

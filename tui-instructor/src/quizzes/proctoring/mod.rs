@@ -26,7 +26,6 @@ use self::reopening::{LeaveOut, describe_reopening, reopen};
 /// It doesn't name quiz events, because each student's start and end causes one.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Examinees {
-    /// The assignment.
     pub hw: AssignmentRef,
     /// The only section to list, or an empty string for all.
     pub section: String,
@@ -41,14 +40,8 @@ impl Query for Examinees {
     }
 
     async fn run(&self, session: &Session) -> Result<Self::Output> {
-        let AssignmentRef { course, assignment } = self.hw.clone();
-        let request = v1::ListExamineesRequest {
-            course,
-            assignment,
-            section: self.section.clone(),
-            page_size: PAGE_SIZE,
-            page_token: String::new(),
-        };
+        let request =
+            v1::ListExamineesRequest { section: self.section.clone(), page_size: PAGE_SIZE, ..self.hw.request() };
         let mut all = session.call(request.clone()).await?;
         while !all.next_page_token.is_empty() {
             let page =
@@ -64,14 +57,12 @@ const NO_EXAMINEES: &str = "No students have this quiz.";
 
 /// Builds the request that gives running attempts more time.
 fn add_time(quiz: &AssignmentRef, whom: v1::ExamineeSelection, seconds: u32, reason: String) -> v1::AddQuizTimeRequest {
-    let AssignmentRef { course, assignment } = quiz.clone();
-    v1::AddQuizTimeRequest { course, assignment, selection: Some(whom), seconds, reason }
+    v1::AddQuizTimeRequest { selection: Some(whom), seconds, reason, ..quiz.request() }
 }
 
 /// Builds the request that ends students' attempts, as if they had finished.
 fn end(quiz: &AssignmentRef, users: Vec<String>, no_more_attempts: bool, reason: String) -> v1::EndQuizAttemptsRequest {
-    let AssignmentRef { course, assignment } = quiz.clone();
-    v1::EndQuizAttemptsRequest { course, assignment, users, reason, no_more_attempts }
+    v1::EndQuizAttemptsRequest { users, reason, no_more_attempts, ..quiz.request() }
 }
 
 fn usernames(examinees: &[v1::Examinee]) -> Vec<String> {

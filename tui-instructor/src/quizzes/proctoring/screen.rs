@@ -43,7 +43,6 @@ pub struct LiveQuizScreen {
 }
 
 impl LiveQuizScreen {
-    /// Creates the screen for a quiz.
     pub fn new(hw: AssignmentRef) -> Self {
         let table = table(answer_columns());
         let list =

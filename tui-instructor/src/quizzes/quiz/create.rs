@@ -19,7 +19,6 @@ pub fn default_settings() -> v1::AssignmentSettings {
 pub struct Create {
     /// The course and the slug of the new quiz.
     pub hw: AssignmentRef,
-    /// The settings of the quiz's assignment.
     pub assignment: v1::AssignmentSettings,
     /// The quiz's questions and rules.
     pub quiz: v1::QuizSettings,
@@ -118,11 +117,9 @@ pub(super) async fn update_assignment(
 ) -> Result<()> {
     let current = lectern_frontend::features::coursework::assignment::get(quiz, session).await?;
     let request = v1::UpdateAssignmentRequest {
-        course: quiz.course.clone(),
-        assignment: quiz.assignment.clone(),
         settings: current.settings.map(update),
         revision: current.revision,
-        ..Default::default()
+        ..quiz.request()
     };
     session.call(request).await.map(drop)
 }

@@ -2,12 +2,10 @@
 
 use lectern_tui_kit::action::{Action, Group, LIST, Scope};
 
-use crate::messages::email::keys::TO_STUDENT;
+use crate::messages::to_students::keys::TO_STUDENT;
 use crate::ui::keys::{BY_SECTION, EDIT, EDIT_TOML, LIVE_QUIZ};
 
-/// Switches the quiz results between the list of questions and the list of attempts.
 pub const SWITCH_RESULTS: Action = Action::new("switch", &["tab"], "attempts", "Show questions, or attempts.").in_bar();
-/// Changes how the selected question is scored in all attempts.
 pub const REGRADE_ITEM: Action =
     Action::new("regrade", &["r"], "regrade", "Change how the selected question is scored in all attempts.").in_bar();
 const QUIZ_RESULTS: Group = Group {
@@ -15,6 +13,5 @@ const QUIZ_RESULTS: Group = Group {
     title: "Results of a quiz",
     actions: &[SWITCH_RESULTS, EDIT, REGRADE_ITEM, LIVE_QUIZ, EDIT_TOML],
 };
-/// Key bindings for a quiz's results.
 pub const QUIZ_SCOPE: Scope =
     Scope { name: "quiz", title: "Quiz", groups: &[&QUIZ_RESULTS, &BY_SECTION, &TO_STUDENT, &LIST] };

@@ -11,6 +11,7 @@ pub mod screen;
 pub mod tests;
 
 pub use create::{Create, default_settings, publish, set_initial_questions};
+use futures_util::future::try_join3;
 use lectern_frontend::features::quizzes::quiz;
 use lectern_frontend::session::args::AssignmentRef;
 use lectern_frontend::session::{Query, Result, Session};
@@ -26,7 +27,6 @@ pub struct QuizResults {
     pub statistics: v1::GetItemStatisticsResponse,
 }
 
-/// The results of a quiz.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Results(AssignmentRef);
 
@@ -39,22 +39,19 @@ impl Query for Results {
     }
 
     async fn run(&self, session: &Session) -> Result<Self::Output> {
-        Ok(QuizResults {
-            quiz: quiz::get(&self.0, session).await?.quiz.unwrap_or_default(),
-            statistics: fetch_statistics(&self.0, session).await?,
-            attempts: fetch_attempts(&self.0, session).await?,
-        })
+        let hw = &self.0;
+        let (found, statistics, attempts) =
+            try_join3(quiz::get(hw, session), fetch_statistics(hw, session), fetch_attempts(hw, session)).await?;
+        Ok(QuizResults { quiz: found.quiz.unwrap_or_default(), statistics, attempts })
     }
 }
 
 async fn fetch_statistics(hw: &AssignmentRef, session: &Session) -> Result<v1::GetItemStatisticsResponse> {
-    let AssignmentRef { course, assignment } = hw.clone();
-    session.call(v1::GetItemStatisticsRequest { course, assignment }).await
+    session.call(hw.request::<v1::GetItemStatisticsRequest>()).await
 }
 
 async fn fetch_attempts(hw: &AssignmentRef, session: &Session) -> Result<Vec<v1::QuizAttempt>> {
-    let AssignmentRef { course, assignment } = hw.clone();
-    session.list(v1::ListQuizAttemptsRequest { course, assignment, ..Default::default() }).await
+    session.list(hw.request::<v1::ListQuizAttemptsRequest>()).await
 }
 
 /// One of a student's attempts, with its questions.
@@ -86,14 +83,12 @@ pub fn settings_of(quiz: &v1::Quiz) -> v1::QuizSettings {
 
 /// Builds the request that replaces a quiz's questions and rules.
 pub fn set(quiz: &AssignmentRef, settings: v1::QuizSettings, base_revision: u64, reason: String) -> v1::SetQuizRequest {
-    let AssignmentRef { course, assignment } = quiz.clone();
-    v1::SetQuizRequest { course, assignment, settings: Some(settings), base_revision, reason, lower: false }
+    v1::SetQuizRequest { settings: Some(settings), base_revision, reason, lower: false, ..quiz.request() }
 }
 
 /// Builds the request that changes how a question is scored in all attempts.
 fn regrade(hw: &AssignmentRef, regrade: v1::ItemRegrade, reason: String) -> v1::RegradeItemRequest {
-    let AssignmentRef { course, assignment } = hw.clone();
-    v1::RegradeItemRequest { course, assignment, regrade: Some(regrade), reason, ..Default::default() }
+    v1::RegradeItemRequest { regrade: Some(regrade), reason, ..hw.request() }
 }
 
 /// Returns a draw's totals as a row for the table of questions. Its `item` is 0, and its `version` is the quiz's entry.

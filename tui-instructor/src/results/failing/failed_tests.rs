@@ -30,8 +30,7 @@ impl Query for FailedTests {
     }
 
     async fn run(&self, session: &Session) -> Result<Self::Output> {
-        let AssignmentRef { course, assignment } = self.0.clone();
-        let activity = session.call(v1::GetActivityRequest { course, assignment }).await?;
+        let activity = session.call(self.0.request::<v1::GetActivityRequest>()).await?;
         let to_row = |test: v1::FailedTest| v1::DifficultTest {
             assignment_slug: self.0.assignment.clone(),
             name: test.name,
@@ -42,7 +41,6 @@ impl Query for FailedTests {
     }
 }
 
-/// Returns the screen for an assignment.
 pub fn list(hw: AssignmentRef) -> impl Screen<Instructor> + use<> {
     ListScreen::new(List(hw))
 }

@@ -6,6 +6,7 @@ pub mod screen;
 #[cfg(test)]
 pub mod tests;
 
+use futures_util::future::try_join;
 use futures_util::{StreamExt as _, TryStreamExt as _, stream};
 use lectern_frontend::features::checks::check;
 use lectern_frontend::session::args::AssignmentRef;
@@ -29,9 +30,7 @@ pub enum Attempt {
 /// The students who fail a test.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Failing {
-    /// The assignment.
     pub hw: AssignmentRef,
-    /// The test's name.
     pub test: String,
     /// The attempt whose result decides.
     pub attempt: Attempt,
@@ -83,9 +82,7 @@ impl Failing {
     }
 
     async fn answer(&self, session: &Session) -> Result<String> {
-        let AssignmentRef { course, assignment } = self.hw.clone();
-        let request = v1::ListTestAnswersRequest { course, assignment, ..Default::default() };
-        let all = session.call(request).await?;
+        let all = session.call(self.hw.request::<v1::ListTestAnswersRequest>()).await?;
 
         let answer = all.answers.into_iter().find(|answer| answer.test == self.test);
         Ok(answer.map_or_default(|answer| answer.text))
@@ -107,8 +104,9 @@ impl Query for Failing {
     }
 
     async fn run(&self, session: &Session) -> Result<Failures> {
-        let assignment = records::Assignment::of(&self.hw).run(session).await?;
-        let mut rows = records::summaries(&self.hw, false, session).await?;
+        let (assignment, mut rows) =
+            try_join(records::Assignment::of(&self.hw).run(session), records::summaries(&self.hw, false, session))
+                .await?;
         rows.retain(|row| row.attempts > 0);
 
         let requests: Vec<_> = rows.into_iter().map(|row| self.result_of(row, session)).collect();

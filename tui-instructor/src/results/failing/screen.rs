@@ -17,9 +17,9 @@ use super::{Failing, FailingStudent, Failures};
 use crate::app::previews::Pane;
 use crate::app::{Cx, Instructor, Rows};
 use crate::grading::marking::screen::GradingScreen;
-use crate::messages::email::keys::EMAIL;
-use crate::messages::email::screen::{EmailScreen, addressed};
 use crate::messages::help_queue;
+use crate::messages::to_students::keys::MESSAGE_LIST;
+use crate::messages::to_students::screen::{RecipientsScreen, addressed};
 use crate::ui::keys::{SECTION_FILTER, SELECT_ROW, STUDENT_PAGE};
 use crate::ui::labels;
 use crate::ui::section_filter::SectionFilter;
@@ -50,7 +50,7 @@ impl Listing<Instructor> for List {
     type Row = FailingStudent;
     type Query = Failing;
 
-    const ROW_ACTIONS: &[Action] = &[OPEN, EMAIL, ANSWER_TEST, SELECT_ROW, STUDENT_PAGE];
+    const ROW_ACTIONS: &[Action] = &[OPEN, MESSAGE_LIST, ANSWER_TEST, SELECT_ROW, STUDENT_PAGE];
     const NO_SELECTION_MESSAGE: &str = "No student is selected.";
 
     fn scope(&self) -> &'static Scope {
@@ -79,7 +79,7 @@ impl Listing<Instructor> for List {
     fn disabled(&self, action: &Action, rows: &Rows<Self>) -> Option<String> {
         let found = rows.value()?;
         match *action {
-            EMAIL | SELECT_ROW | STUDENT_PAGE | SECTION_FILTER if found.assignment.names_hidden => {
+            MESSAGE_LIST | SELECT_ROW | STUDENT_PAGE | SECTION_FILTER if found.assignment.names_hidden => {
                 Some("This is graded anonymously.".into())
             }
             _ => None,
@@ -93,10 +93,10 @@ impl Listing<Instructor> for List {
                 let current = rows.value().map_or_default(|it| it.answer.as_str());
                 cx.push(help_queue::form::answer(self.query.hw.clone(), &self.query.test, current));
             }
-            EMAIL => {
+            MESSAGE_LIST => {
                 // The test's name stays out of the subject, because it may be hidden from students.
                 let students = addressed(rows.table()).into_iter().filter_map(|it| it.person.clone());
-                cx.push(EmailScreen::new(&self.query.hw.course, &self.query.hw.assignment, students));
+                cx.push(RecipientsScreen::new(&self.query.hw.course, &self.query.hw.assignment, students));
             }
             SELECT_ROW => rows.table_mut().toggle_mark(),
             _ => return self.section.act(action, rows.table_mut(), cx),

@@ -14,7 +14,7 @@ use serde_json::{Value, json};
 use super::report::{exams_to_post, tested_to_post};
 use super::{FinalGrades, PostAll, Report, SetFinalGrade, Student, Total, list_assignments};
 use crate::grading::grades::command::may_post;
-use crate::grading::grades::{above_total, open_work, waiting_tests};
+use crate::grading::grades::posting_warnings;
 use crate::results::policy;
 
 /// Shows each student's final grade, what is unfinished, and the warnings.
@@ -83,9 +83,7 @@ pub async fn post_all(course: &str, yes: bool, session: &Session) -> Result<()> 
     }
 
     let tested = tested_to_post(&assignments);
-    above_total::warn(course, &tested, &[], session).await?;
-    open_work::warn(course, &tested, &[], session).await?;
-    waiting_tests::warn(&AssignmentRef::new(course, ""), &[], session).await?;
+    posting_warnings::warn(&AssignmentRef::new(course, ""), &tested, &[], session).await?;
     let posted = PostAll { course: course.into() }.apply(session).await?;
     session.show(json!({"changed": posted.changed, "skipped": posted.skipped}), || posted.describe())
 }

@@ -2,16 +2,13 @@
 
 use lectern_tui_kit::action::{Action, Group, LIST, Scope};
 
-use crate::messages::email::keys::TO_STUDENT;
+use crate::messages::to_students::keys::TO_STUDENT;
 use crate::ui::keys::BY_SECTION;
 
-/// Posts all hidden grades of the course.
 pub const POST_ALL: Action =
     Action::new("post-all", &["P"], "post all", "Post the hidden grades of all assignments.").in_bar();
-/// Saves the registrar's file from the final grades screen.
 pub const EXPORT_FINAL_GRADES: Action =
     Action::new("export-final", &["R"], "registrar", "Save these grades as a CSV file for the registrar.").in_bar();
-/// Sets the selected student's grade from the final grades screen.
 pub const SET_FINAL_GRADE: Action = Action::new(
     "set-final",
     &["A"],
@@ -19,14 +16,12 @@ pub const SET_FINAL_GRADE: Action = Action::new(
     "Set the student's final grade: a percentage, Incomplete, Withdrawn or pass/fail.",
 )
 .in_bar();
-/// Shows the warnings of the final grades screen in full.
-pub const WARNINGS: Action = Action::new("warnings", &["w"], "warnings", "Show all warnings in full.");
+pub const WARNINGS: Action = Action::new("warnings", &["!"], "warnings", "Show all warnings in full.");
 const FINAL_GRADES_GROUP: Group = Group {
     name: "final-grades",
     title: "Final grades",
     actions: &[POST_ALL, SET_FINAL_GRADE, EXPORT_FINAL_GRADES, WARNINGS],
 };
-/// Key bindings for the final grades screen.
 pub const FINAL_GRADES_SCOPE: Scope = Scope {
     name: "final-grades",
     title: "Final grades",

@@ -12,6 +12,7 @@ pub mod tests;
 mod unfinished;
 mod warnings;
 
+use futures_util::future::try_join3;
 use lectern_frontend::session::args::AssignmentRef;
 use lectern_frontend::session::{Change, OptionalRead as _, Query, Result, Session};
 use lectern_frontend::text;
@@ -21,8 +22,10 @@ use report::{hidden_grades, is_being_graded_anonymously, tested_to_post};
 pub use warnings::uncounted_slugs;
 
 use crate::grading::grades::posting_warnings;
+use crate::grading::grades::posting_warnings::PostingWarnings;
 use crate::grading::{grades, score_notes};
-use crate::ui::records::{self, GradebookPage};
+use crate::ui::names;
+use crate::ui::records::{self, gradebook_page};
 
 /// The maximum number of grades that the server posts in one request.
 const MAX_POSTED: u32 = 20_000;
@@ -30,7 +33,6 @@ const MAX_POSTED: u32 = 20_000;
 /// Each student's final grade in a course, and the unfinished work.
 #[derive(Clone, Debug, PartialEq)]
 pub struct FinalGrades {
-    /// The course's slug.
     pub course: String,
 }
 
@@ -46,9 +48,12 @@ impl Query for FinalGrades {
     async fn run(&self, session: &Session) -> Result<Self::Output> {
         let course = &self.course;
         let waiting = grades::waiting_tests::read(&AssignmentRef::new(course, ""), &[], session).await?;
-        let book = records::gradebook_with_unfinished(course, session).await?;
-        let assignments = list_assignments(course, session).await?;
-        let home = session.call(v1::GetHomeRequest {}).await?;
+        let (book, assignments, home) = try_join3(
+            records::gradebook_with_unfinished(course, session),
+            list_assignments(course, session),
+            session.call(v1::GetHomeRequest {}),
+        )
+        .await?;
         let home = home.courses.iter().find(|it| it.slug == *course || it.course_id == *course);
         let request = v1::ListTimeRequestsRequest { course: course.clone(), pending_only: true, ..Default::default() };
         let time_requests = session.list(request).await.if_available()?.map_or(0, |requests| requests.len());
@@ -60,8 +65,7 @@ impl Query for FinalGrades {
 
         let team_work = teams::read(course, &assignments, session).await?;
         let tested = tested_to_post(&assignments);
-        let above_total = posting_warnings::read(course, &tested, &[], grades::above_total::warning, session).await?;
-        let open_work = posting_warnings::read(course, &tested, &[], grades::open_work::warning, session).await?;
+        let PostingWarnings { above_total, open_work } = posting_warnings::read(course, &tested, &[], session).await?;
 
         let sources = Sources {
             book: &book,
@@ -103,7 +107,6 @@ impl Change for Complete {
 /// A student's course total, or `None` if they aren't in the gradebook.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Total {
-    /// The course's slug.
     pub course: String,
     /// The student's username or id.
     pub user: String,
@@ -121,10 +124,10 @@ impl Query for Total {
 
     async fn run(&self, session: &Session) -> Result<Self::Output> {
         let book = match self.page_token.clone() {
-            Some(token) => GradebookPage { course: self.course.clone(), token }.run(session).await?,
+            Some(token) => gradebook_page(&self.course, token).run(session).await?,
             None => records::gradebook(&self.course, session).await?,
         };
-        let is_student = |it: &v1::PersonRef| it.user_id == self.user || it.username.eq_ignore_ascii_case(&self.user);
+        let is_student = |it: &v1::PersonRef| names::is_named(it, &self.user);
         Ok(book.rows.into_iter().find(|row| row.student.as_ref().is_some_and(is_student)).and_then(|row| row.total))
     }
 }
@@ -144,7 +147,6 @@ impl Change for SetFinalGrade {
 /// Posts the hidden grades of all published assignments. Applying it again after a failure posts the rest.
 #[derive(Clone, Debug, PartialEq)]
 pub struct PostAll {
-    /// The course's slug.
     pub course: String,
 }
 
@@ -199,5 +201,5 @@ impl Posted {
 }
 
 async fn list_assignments(course: &str, session: &Session) -> Result<Vec<v1::Assignment>> {
-    session.list(v1::ListAssignmentsRequest { course: course.into(), ..Default::default() }).await
+    session.list(v1::ListAssignmentsRequest::of(course)).await
 }

@@ -3,6 +3,7 @@
 
 use std::path::{Path, PathBuf};
 
+use futures_util::future::try_join;
 use lectern_frontend::session::{Error, Query, Result, Session};
 use lectern_frontend::text;
 use lectern_grading::{Percent, contract};
@@ -20,7 +21,6 @@ use crate::ui::table_file::{Export, escape_cell};
 /// The registrar's file without the students who have no SIS id, and the end-of-term warnings.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Exported {
-    /// The course's slug.
     pub course: String,
 }
 
@@ -38,13 +38,11 @@ impl Query for Exported {
 /// A preview of the registrar's file, which says what happens to each student without a SIS id.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Completed {
-    /// The course's slug.
     pub course: String,
     /// The registrar's list with the missing ids.
     pub list: Option<PathBuf>,
     /// Whether to leave out students who still have no id.
     pub without_others: bool,
-    /// The file to create.
     pub path: PathBuf,
 }
 
@@ -88,7 +86,6 @@ pub async fn export(
 #[derive(Default)]
 pub struct RegistrarFile {
     pub csv: Vec<u8>,
-    /// The number of students in the file.
     pub students: u32,
     /// The name of each student without a SIS id, with the id from the list. Those without one are left out.
     pub others: Vec<(String, Option<String>)>,
@@ -109,8 +106,7 @@ pub async fn build(
         None => Vec::new(),
     };
     let exported = export(course, report, true, session).await?;
-    let book = records::gradebook(course, session).await?;
-    let members = Roster::of(course).run(session).await?;
+    let (book, members) = try_join(records::gradebook(course, session), Roster::of(course).run(session)).await?;
     let mut file = RegistrarFile { csv: exported.csv, students: exported.students, ..RegistrarFile::default() };
     file.add_others(&book.rows, &members, &people)?;
     report.require_finished(|student| file.listed.contains(&student.person.username))?;

@@ -33,7 +33,6 @@ pub struct Report {
     pub open_work: Option<String>,
 }
 
-/// One student's final grade.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Student {
     /// The student's account.
@@ -84,7 +83,6 @@ pub struct Sources<'a> {
 }
 
 impl Sources<'_> {
-    /// Builds the report.
     pub fn report(&self) -> Report {
         let mut students: Vec<Student> = self.book.rows.iter().map(|row| self.student(row)).collect();
         students.sort_by(|a, b| a.person.username.cmp(&b.person.username));

@@ -48,7 +48,6 @@ pub struct FinalGradesScreen {
 }
 
 impl FinalGradesScreen {
-    /// Creates the screen for the course with the given slug.
     pub fn new(course: &str) -> Self {
         let key = |student: &Student| student.person.username.clone();
         let table = Table::new(columns(), key, "This course has no students yet.");

@@ -26,7 +26,6 @@ pub struct Admissions {
 }
 
 impl Admissions {
-    /// Creates the list for an assignment.
     pub fn new(hw: AssignmentRef) -> Self {
         Self { section: SectionFilter::new(&hw.course), hw }
     }

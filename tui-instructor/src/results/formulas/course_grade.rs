@@ -27,7 +27,6 @@ pub struct CourseGradeScreen {
 }
 
 impl CourseGradeScreen {
-    /// Creates the screen for a student of the course with the given slug.
     pub fn new(course: &str, student: &v1::PersonRef) -> Self {
         let query = CourseGrade { course: course.into(), user: student.user_id.clone(), posted_only: false };
         Self {
@@ -74,7 +73,7 @@ impl Screen<Instructor> for CourseGradeScreen {
 
     fn view(&self, _model: &Model, area: Rect, canvas: &mut Canvas<'_>) {
         let basis = if self.query.posted_only { "as the student sees it" } else { "with hidden grades" };
-        let inner = canvas.pane(area, &format!("{}, {basis}", self.name), true);
+        let inner = canvas.text_pane(area, &format!("{}, {basis}", self.name), true);
         let area = placeholders::draw_load_state(self.explanation.remote(), "the course grade", inner, canvas);
         let (Some(area), Some(explanation)) = (area, self.explanation.value()) else { return };
 

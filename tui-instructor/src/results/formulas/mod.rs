@@ -18,7 +18,6 @@ use lectern_proto::v1::{self, EventKind};
 /// Who may take an assignment that has a prerequisite, sorted by username.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Admissions {
-    /// The assignment.
     pub hw: AssignmentRef,
 }
 
@@ -31,8 +30,7 @@ impl Query for Admissions {
     }
 
     async fn run(&self, session: &Session) -> Result<Self::Output> {
-        let AssignmentRef { course, assignment } = self.hw.clone();
-        let mut students = session.list(v1::ListAdmissionsRequest { course, assignment, ..Default::default() }).await?;
+        let mut students = session.list(self.hw.request::<v1::ListAdmissionsRequest>()).await?;
         students.sort_by_cached_key(|row| row.student.as_ref().map(|student| student.username.clone()));
         Ok(students)
     }

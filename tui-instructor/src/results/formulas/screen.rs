@@ -33,7 +33,6 @@ pub struct Formulas {
 }
 
 impl Formulas {
-    /// Creates the list for the course with this slug.
     pub fn new(course: &str) -> Self {
         Self { course: course.to_owned(), deleting: Ticket::default() }
     }

@@ -12,7 +12,7 @@ use lectern_frontend::text::table::{cut, keep};
 use lectern_frontend::text::{self as text, format};
 use lectern_grading::Percent;
 use lectern_proto::v1;
-use serde_json::json;
+use serde_json::{Value, json};
 
 use super::fill::{Fill, FilledExport};
 use super::{GradebookCsv, Statistics};
@@ -115,25 +115,13 @@ fn keep_section(exported: &[u8], section: &Section) -> Result<Vec<u8>> {
 
 /// Prints the gradebook.
 pub async fn show(course: &str, section: &SectionArg, session: &Session) -> Result<()> {
-    let v1::GetGradebookResponse { columns, rows, groups, calculated_columns, .. } =
-        records::gradebook(course, session).await?;
-    let rows = section.filter(course, rows, session).await?;
-    let row_json = |row: &v1::GradebookRow| {
-        let mut value = json::gradebook_row(row, &columns);
-        let values = row.calculated.iter().map(course_grade::value_json);
-        value["calculated"] = serde_json::Value::Object(calculated_columns.iter().cloned().zip(values).collect());
-        value
-    };
-    let value = json!({
-        "columns": columns.iter().map(|column| json!({
-            "slug": column.slug, "title": column.title, "points_possible": text::points(column.points_possible),
-            "group_id": column.group_id,
-        })).collect::<Vec<_>>(),
-        "groups": groups.iter().map(json::group).collect::<Vec<_>>(),
-        "calculated_columns": calculated_columns,
-        "rows": rows.iter().map(row_json).collect::<Vec<_>>(),
-    });
+    let mut book = records::gradebook(course, session).await?;
+    book.rows = section.filter(course, book.rows, session).await?;
+
+    // A class's JSON takes longer to build than the servers take to answer.
+    let value = if session.is_json() { to_json(&book) } else { Value::Null };
     session.show(value, || {
+        let v1::GetGradebookResponse { columns, rows, groups, calculated_columns, .. } = &book;
         // Show usernames too, since students can share a name.
         let mut head = vec![keep("username"), cut("student")];
         head.extend(columns.iter().map(|column| cut(&column.slug)));
@@ -162,8 +150,28 @@ pub async fn show(course: &str, section: &SectionArg, session: &Session) -> Resu
     })
 }
 
+fn to_json(book: &v1::GetGradebookResponse) -> Value {
+    let row_json = |row: &v1::GradebookRow| {
+        let mut value = json::gradebook_row(row, &book.columns);
+        let values = row.calculated.iter().map(course_grade::value_json);
+        value["calculated"] = book.calculated_columns.iter().zip(values).collect();
+        value
+    };
+    let mut value = json!({
+        "columns": book.columns.iter().map(|column| json!({
+            "slug": column.slug, "title": column.title, "points_possible": text::points(column.points_possible),
+            "group_id": column.group_id,
+        })).collect::<Vec<_>>(),
+        "groups": book.groups.iter().map(json::group).collect::<Vec<_>>(),
+        "calculated_columns": book.calculated_columns,
+    });
+    // `json!` would copy the rows.
+    value["rows"] = book.rows.iter().map(row_json).collect();
+    value
+}
+
 async fn statistics(scope: &ScopeArg, session: &Session) -> Result<()> {
-    let stats = Statistics { hw: AssignmentRef::new(&scope.course, &scope.assignment) }.run(session).await?;
+    let stats = AssignmentRef::new(&scope.course, &scope.assignment).request::<Statistics>().run(session).await?;
     let is_course = scope.assignment.is_empty();
     session.show(json::statistics(&stats, is_course), || {
         if stats.count == 0 {

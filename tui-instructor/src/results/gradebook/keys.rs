@@ -2,7 +2,7 @@
 
 use lectern_tui_kit::action::{Action, Group, LIST, Scope};
 
-use crate::messages::email::keys::TO_STUDENT;
+use crate::messages::to_students::keys::TO_STUDENT;
 use crate::ui::keys::{
     COURSE, EXCUSE, EXPLAIN_GRADE, FIRST_COLUMN, LAST_COLUMN, LEFT, OVERRIDE, PAGE_LEFT, PAGE_RIGHT, RIGHT,
     SECTION_FILTER, SELECT_ROW, STUDENT_PAGE,
@@ -16,13 +16,10 @@ pub const TYPE_SCORES: Action = Action::new(
     "Type scores into the cells. Enter saves one and moves down. Delete clears one.",
 )
 .in_bar();
-/// Exports the gradebook as a CSV file in Canvas's format.
 pub const EXPORT: Action =
     Action::new("export", &["E"], "export", "Save the whole gradebook as CSV or .xlsx, in Canvas's columns.").in_bar();
-/// Opens the assignment groups and their weights.
 pub const GROUPS: Action =
     Action::new("groups", &["w"], "weights", "Show assignment groups, weights, drops and the grading scheme.").in_bar();
-/// Shows statistics for the selected column.
 pub const STATISTICS: Action = Action::new(
     "statistics",
     &["t"],
@@ -30,13 +27,10 @@ pub const STATISTICS: Action = Action::new(
     "Show mean, median, quartiles and a histogram of the selected column.",
 )
 .in_bar();
-/// Sets the selected student's final grade manually.
 pub const FINAL_GRADE: Action =
     Action::new("final-grade", &["A"], "final grade", "Set the student's final grade by hand.");
-/// Opens the calculated columns and the result table.
 pub const FORMULAS: Action =
     Action::new("formulas", &["="], "formulas", "Show and change the calculated columns and the result table.");
-/// Imports grades from a CSV file, after a preview.
 pub const IMPORT_GRADES: Action = Action::new(
     "import-grades",
     &["i"],
@@ -50,26 +44,21 @@ pub const CURVE: Action = Action::new(
     "curve",
     "Change the selected assignment's scores with a curve: add, scale, lift, or fill in missing ones.",
 );
-/// Lists recent imports and curves, so that one can be undone.
 pub const CHANGES: Action = Action::new("changes", &["u"], "undo", "Show the latest imports and curves, and undo one.");
-/// Exports the final grades as a CSV file for the registrar.
 pub const REGISTRAR: Action = Action::new(
     "registrar",
     &["R"],
     "registrar",
     "Save the final grades as a CSV file for the registrar, by the students' SIS ids.",
 );
-/// Explains the selected student's scores.
 pub const EXPLAIN_SCORES: Action =
     Action::new("explain-scores", &["D"], "explain scores", "Show how each of the student's scores is calculated.");
-/// Applies the current rules to frozen grades.
 pub const RECALCULATE: Action = Action::new(
     "recalculate",
     &["&"],
     "recalculate",
     "Apply the current rules to frozen grades. You see the changes first.",
 );
-/// Opens the final grades.
 pub const FINAL_GRADES: Action = Action::new(
     "final-grades",
     &["T"],
@@ -80,7 +69,6 @@ pub const FINAL_GRADES: Action = Action::new(
 /// Fills Lectern's scores into a gradebook file that was exported from Canvas or Moodle.
 pub const EXPORT_LIKE: Action =
     Action::new("export-like", &["B"], "back to Canvas", "Fill the scores into a gradebook file of Canvas or Moodle.");
-/// Exports the selected assignment's scores by criterion or question.
 pub const EXPORT_SCORES: Action = Action::new(
     "export-scores",
     &["Q"],
@@ -120,7 +108,6 @@ const GRADEBOOK: Group = Group {
         LAST_COLUMN,
     ],
 };
-/// Key bindings for a course's gradebook tab.
 pub const GRADEBOOK_SCOPE: Scope =
     Scope { name: "gradebook", title: "Course: gradebook", groups: &[&GRADEBOOK, &COURSE, &TO_STUDENT, &LIST] };
 

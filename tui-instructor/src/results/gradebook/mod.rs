@@ -31,10 +31,8 @@ use crate::ui::records;
 /// The reason in the audit trail when the user excuses a student by typing `ex` into a cell.
 const EXCUSE_REASON: &str = "excused in the gradebook";
 
-/// A table of grades.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct GradeTable {
-    /// The table, as CSV.
     pub csv: Vec<u8>,
     /// The warning about grades whose tests hadn't finished when the export began.
     pub waiting_tests: Option<String>,
@@ -43,7 +41,6 @@ pub struct GradeTable {
 /// The gradebook in Canvas's columns, once all rule changes are applied to it.
 #[derive(Clone, Debug, PartialEq)]
 pub struct GradebookCsv {
-    /// The course's slug.
     pub course: String,
 }
 
@@ -63,7 +60,6 @@ impl Query for GradebookCsv {
 /// An assignment's scores by criterion or question.
 #[derive(Clone, Debug, PartialEq)]
 pub struct ScoresCsv {
-    /// The assignment.
     pub hw: AssignmentRef,
 }
 
@@ -77,26 +73,8 @@ impl Query for ScoresCsv {
     }
 }
 
-/// The distribution of scores.
-#[derive(Clone, Debug, PartialEq)]
-pub struct Statistics {
-    /// The assignment. An empty slug selects the course's current grades.
-    pub hw: AssignmentRef,
-}
-
-impl Query for Statistics {
-    type Output = v1::GetStatisticsResponse;
-    const EVENTS: &[EventKind] = &[EventKind::Assignment, EventKind::Enrollment, EventKind::Grade, EventKind::Grading];
-
-    fn course(&self) -> Option<&str> {
-        Some(&self.hw.course)
-    }
-
-    async fn run(&self, session: &Session) -> Result<Self::Output> {
-        let AssignmentRef { course, assignment } = self.hw.clone();
-        session.call(v1::GetStatisticsRequest { course, assignment }).await
-    }
-}
+/// The distribution of scores. An empty assignment selects the course's current grades.
+pub type Statistics = v1::GetStatisticsRequest;
 
 /// Saves what was typed into a cell of the gradebook.
 #[derive(Clone, Debug, PartialEq)]
@@ -105,14 +83,12 @@ pub enum SetCell {
     Score(TypedScore),
     /// An emptied cell.
     Clear {
-        /// The student and the assignment.
         work_ref: WorkRef,
         /// The grade's revision when the cell was emptied.
         base_revision: u64,
     },
     /// An excuse.
     Excuse {
-        /// The assignment.
         hw: AssignmentRef,
         /// The student's id.
         user_id: String,
@@ -122,7 +98,6 @@ pub enum SetCell {
 /// A score that was typed into a cell of the gradebook.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct TypedScore {
-    /// The student and the assignment.
     pub work_ref: WorkRef,
     /// The raw score.
     pub score: i64,
@@ -170,7 +145,7 @@ async fn clear_score(work_ref: WorkRef, base_revision: u64, session: &Session) -
         "Cleared {}. To undo this, press {BACK}, then {CHANGES_IN_GRADEBOOK}.",
         lectern_frontend::text::count(cleared, "score", "scores")
     );
-    let grade = grades::Marks { work_ref }.run(session).await?.grade;
+    let grade = grades::Marks { user: work_ref.user, ..work_ref.hw.request() }.run(session).await?.grade;
     Ok(SavedCell { grade, note: Some(note), ..SavedCell::default() })
 }
 
@@ -206,7 +181,7 @@ async fn current_attempt_and_grade(
         Ok(submission) => Ok((submission.attempt, submission.grade)),
         // There may be a grade without a submission.
         Err(error) if error.is_refused_for(Reason::NotFound) => {
-            Ok((0, grades::Marks { work_ref: WorkRef { hw: hw.clone(), user: user.into() } }.run(session).await?.grade))
+            Ok((0, grades::Marks { user: user.into(), ..hw.request() }.run(session).await?.grade))
         }
         Err(error) => Err(error),
     }

@@ -30,7 +30,7 @@ pub struct StatisticsScreen {
 impl StatisticsScreen {
     /// Creates the screen for an assignment, or for the whole course if the assignment slug is empty.
     pub fn new(hw: AssignmentRef) -> Self {
-        Self { value: Live::new(Statistics { hw: hw.clone() }), hw }
+        Self { value: Live::new(hw.request()), hw }
     }
 
     fn is_whole_course(&self) -> bool {
@@ -80,7 +80,7 @@ impl Screen<Instructor> for StatisticsScreen {
         } else {
             format!("{}/{}", self.hw.course, self.hw.assignment)
         };
-        let inner = canvas.pane(area, &title, true);
+        let inner = canvas.text_pane(area, &title, true);
         let Some(content) = placeholders::draw_load_state(self.value.remote(), "the statistics", inner, canvas) else {
             return;
         };

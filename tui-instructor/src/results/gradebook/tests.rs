@@ -13,10 +13,10 @@ use crate::ui::private_files::SaveFile;
 use crate::ui::records::GradebookPage;
 
 pub fn answer(call: &mut Call<'_>, fake: &mut Fake) {
-    call.query(|page: &GradebookPage| fake.if_busy(|| gradebook(fake.students, &page.token)));
+    call.query(|page: &GradebookPage| fake.if_busy(|| gradebook(fake.students, &page.page_token)));
     call.query(|_: &GradebookCsv| GradeTable { csv: b"Student,ID\n".to_vec(), waiting_tests: None });
     call.query(|_: &ScoresCsv| GradeTable { csv: b"student,score\n".to_vec(), waiting_tests: None });
-    call.query(|query: &Statistics| fake.if_busy(|| statistics(&query.hw)));
+    call.query(|query: &Statistics| fake.if_busy(|| statistics(&query.assignment)));
     call.change(|change: &SetCell| {
         let SetCell::Score(typed) = change else {
             return SavedCell { is_excuse: matches!(change, SetCell::Excuse { .. }), ..SavedCell::default() };
@@ -31,7 +31,7 @@ fn serve_pages(program: &mut Harness<Instructor>, fake: &mut Fake, alter: impl F
     let students = fake.students;
     program.serve_with(fake, |call| {
         call.query(|query: &GradebookPage| {
-            let mut page = gradebook(students, &query.token);
+            let mut page = gradebook(students, &query.page_token);
             alter(&mut page);
             page
         });
@@ -41,8 +41,9 @@ fn serve_pages(program: &mut Harness<Instructor>, fake: &mut Fake, alter: impl F
 /// Answers all pending requests, and returns the tokens of the pages among them.
 fn pages_read(program: &mut Harness<Instructor>, fake: &mut Fake) -> Vec<String> {
     let mut tokens = Vec::new();
-    program
-        .serve_with(fake, |call| tokens.extend(call.operation.get::<GradebookPage>().map(|page| page.token.clone())));
+    program.serve_with(fake, |call| {
+        tokens.extend(call.operation.get::<GradebookPage>().map(|page| page.page_token.clone()));
+    });
     tokens
 }
 

@@ -24,7 +24,7 @@ pub async fn run(command: GroupCommand, session: &Session) -> Result<()> {
             let defaults = v1::AssignmentGroupSettings { name: group.assignment.clone(), ..Default::default() };
             let request = create(&group.course, group.assignment.clone(), settings.apply(&defaults, &TimeZone::UTC)?);
 
-            // Scripts of earlier releases run this at terminals too, so it warns instead of asking.
+            // Scripts run this at terminals too, so it warns instead of asking.
             let consent = ConsentArgs { dry_run, yes: true, lower: false };
             let Some(response) = rule_change::apply(request, consent, session).await? else { return Ok(()) };
             let created = response.group.unwrap_or_default();

@@ -20,14 +20,12 @@ const EXAMPLE_PERCENT: i64 = 80;
 /// Reads a course's groups and assignments.
 #[derive(Clone, Debug, PartialEq)]
 pub struct LoadContents {
-    /// The course's slug.
     pub course: String,
 }
 
 /// A course's groups and assignments.
 #[derive(Clone, Debug, Default)]
 pub struct Contents {
-    /// The groups.
     pub groups: Vec<v1::AssignmentGroup>,
     /// The assignments, each of which names its group.
     pub assignments: Vec<v1::Assignment>,
@@ -39,8 +37,7 @@ impl Query for LoadContents {
 
     async fn run(&self, session: &Session) -> Result<Contents> {
         let groups = Policy::of(&self.course).run(session).await?.groups;
-        let request = v1::ListAssignmentsRequest { course: self.course.clone(), ..Default::default() };
-        Ok(Contents { groups, assignments: session.list(request).await? })
+        Ok(Contents { groups, assignments: session.list(v1::ListAssignmentsRequest::of(&self.course)).await? })
     }
 }
 

@@ -4,10 +4,8 @@ use lectern_tui_kit::action::{Action, Group, LIST, Scope};
 
 use crate::ui::keys::{ADD, DELETE, EDIT};
 
-/// Edits the course's grading policy.
 pub const POLICY: Action =
     Action::new("policy", &["S"], "policy", "Change the grading policy: grade names, lateness, missing work.").in_bar();
 const GROUPS_GROUP: Group =
     Group { name: "groups", title: "Groups and weights", actions: &[ADD, EDIT, DELETE, POLICY] };
-/// Key bindings for the list of assignment groups.
 pub const GROUPS_SCOPE: Scope = Scope { name: "groups", title: "Groups and weights", groups: &[&GROUPS_GROUP, &LIST] };

@@ -15,7 +15,6 @@ use crate::ui::settings::fields;
 
 const FIRST_FIELDS: [&str; 6] = ["scheme", "show_points", "late_percent", "late_every", "late_floor", "late_days"];
 
-/// Builds the form for a course's grading policy.
 pub fn edit(course: &str, current: &v1::GetGradingPolicyResponse) -> FormScreen {
     let before = current.policy.clone().unwrap_or_default();
     let is_simple = !has_late_steps(&before);

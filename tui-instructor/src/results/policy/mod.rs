@@ -9,40 +9,15 @@ pub mod tests;
 use lectern_course::settings::scheme;
 pub use lectern_course::settings::scheme::{format_levels, parse_levels};
 use lectern_frontend::features::grading::course_grade::one_line;
-use lectern_frontend::session::{Query, Result, Session};
 use lectern_frontend::text;
 use lectern_frontend::text::format;
 use lectern_grading::results;
-use lectern_proto::v1::{self, EventKind};
+use lectern_proto::v1;
 
 use crate::app::{Cx, Job};
 
 /// A course's grading policy and assignment groups.
-#[derive(Clone, Debug, PartialEq)]
-pub struct Policy {
-    /// The course's slug.
-    pub course: String,
-}
-
-impl Policy {
-    /// Creates the query for the course with this slug.
-    pub fn of(course: &str) -> Self {
-        Self { course: course.to_owned() }
-    }
-}
-
-impl Query for Policy {
-    type Output = v1::GetGradingPolicyResponse;
-    const EVENTS: &[EventKind] = &[EventKind::Grading];
-
-    fn course(&self) -> Option<&str> {
-        Some(&self.course)
-    }
-
-    async fn run(&self, session: &Session) -> Result<Self::Output> {
-        session.call(v1::GetGradingPolicyRequest { course: self.course.clone() }).await
-    }
-}
+pub type Policy = v1::GetGradingPolicyRequest;
 
 /// Loads a course's policy into the model's cache.
 pub fn load(course: &str, cx: &mut Cx<'_>) {

@@ -6,7 +6,6 @@ use lectern_course::settings::Settings;
 
 use crate::ui::settings::flags;
 
-/// A subcommand with its arguments.
 pub(super) struct Line {
     words: Vec<String>,
     /// The text for its standard input.

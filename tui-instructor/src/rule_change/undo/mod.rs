@@ -13,6 +13,7 @@ use lectern_proto::v1::{self, RegradeRule};
 
 use self::line::Line;
 use super::Impact;
+use crate::ui::names;
 
 /// Says how to bring back the scores that `writes` will lower or hide. Returns nothing if there are none.
 pub(super) async fn advice(writes: &[Request], impact: Option<&Impact>, session: &Session) -> Vec<String> {
@@ -74,17 +75,12 @@ async fn commands(write: &Request, session: &Session) -> Result<Vec<Line>> {
     Ok(vec![line.reason()])
 }
 
-fn is_person(person: &v1::PersonRef, name: &str) -> bool {
-    person.user_id == name || person.username.eq_ignore_ascii_case(name)
-}
-
 async fn of_extension(request: &v1::SetOverrideRequest, session: &Session) -> Result<Line> {
     let hw = AssignmentRef::new(&request.course, &request.assignment);
     let is_target = |it: &v1::Override| {
-        it.student.as_ref().map_or(it.section == request.section, |student| is_person(student, &request.user))
+        it.student.as_ref().map_or(it.section == request.section, |student| names::is_named(student, &request.user))
     };
-    let AssignmentRef { course, assignment } = hw.clone();
-    let extensions = session.list(v1::ListOverridesRequest { course, assignment, ..Default::default() }).await?;
+    let extensions = session.list(hw.request::<v1::ListOverridesRequest>()).await?;
     let stored = extensions.into_iter().find(is_target);
 
     let (flag, name) = if request.user.is_empty() { ("section", &request.section) } else { ("student", &request.user) };
@@ -159,7 +155,7 @@ async fn of_regrade(request: &v1::RegradeItemRequest, session: &Session) -> Resu
 /// Restores the team called `name`, and the teams that its new `members` leave.
 async fn of_team(course: &str, team_set: &str, name: &str, members: &[String], session: &Session) -> Result<Vec<Line>> {
     let is_named = |team: &v1::Team| team.team_id == name || team.name.eq_ignore_ascii_case(name);
-    let is_moved = |person: &v1::PersonRef| members.iter().any(|member| is_person(person, member));
+    let is_moved = |person: &v1::PersonRef| members.iter().any(|member| names::is_named(person, member));
 
     let request = v1::ListTeamsRequest { course: course.into(), team_set: team_set.into(), ..Default::default() };
     let mut stored = session.list(request).await?;

@@ -4,7 +4,6 @@ use lectern_proto::{POINT, v1};
 use lectern_tui_kit::shared::material;
 
 use super::{DAY, HOUR, NOW};
-use crate::app::model::AssignmentRef;
 use crate::grading::marking::work::Work;
 
 const NAMES: [&str; 8] = [
@@ -31,6 +30,10 @@ pub fn person(index: usize) -> v1::PersonRef {
     }
 }
 
+fn grace() -> v1::PersonRef {
+    v1::PersonRef { username: "grace".into(), name: "Grace Hopper".into(), ..Default::default() }
+}
+
 /// Returns the signed-in user, an administrator who can also create courses.
 pub fn me() -> v1::User {
     v1::User {
@@ -48,7 +51,7 @@ pub fn grade_from_request(request: &v1::SetGradeRequest) -> v1::Grade {
         score: request.score,
         entered_score: request.score,
         feedback: request.feedback.clone(),
-        grader: Some(v1::PersonRef { username: "grace".into(), name: "Grace Hopper".into(), ..Default::default() }),
+        grader: Some(grace()),
         graded_at_ms: NOW,
         attempt: request.attempt,
         grade_matches_current_submission: true,
@@ -141,7 +144,7 @@ pub fn assignments() -> Vec<v1::Assignment> {
 
 pub fn people(students: usize) -> Vec<v1::Enrollment> {
     let staff = v1::Enrollment {
-        person: Some(v1::PersonRef { username: "grace".into(), name: "Grace Hopper".into(), ..Default::default() }),
+        person: Some(grace()),
         r#type: v1::EnrollmentType::Instructor.into(),
         state: v1::EnrollmentState::Active.into(),
         activated: true,
@@ -317,7 +320,7 @@ pub fn grade_changes() -> Vec<v1::PastGradeChange> {
     let change = |hours_ago: i64, what: &str, grades, undone: bool| v1::PastGradeChange {
         change_id: format!("b{hours_ago}"),
         at_ms: NOW - hours_ago * HOUR,
-        actor: Some(v1::PersonRef { username: "grace".into(), name: "Grace Hopper".into(), ..Default::default() }),
+        actor: Some(grace()),
         what: what.into(),
         grades,
         undone_at_ms: undone.then_some(NOW),
@@ -345,11 +348,11 @@ pub fn policy() -> v1::GetGradingPolicyResponse {
     }
 }
 
-/// Returns statistics for the assignment, or for the whole course if `hw.assignment` is empty.
+/// Returns statistics for the assignment, or for the whole course if `assignment` is empty.
 ///
 /// Course values are in hundredths of a percent. Assignment values are scores out of 10 points.
-pub fn statistics(hw: &AssignmentRef) -> v1::GetStatisticsResponse {
-    let unit = if hw.assignment.is_empty() { 1 } else { 10 };
+pub fn statistics(assignment: &str) -> v1::GetStatisticsResponse {
+    let unit = if assignment.is_empty() { 1 } else { 10 };
     v1::GetStatisticsResponse {
         students: 20,
         count: 18,
@@ -394,7 +397,7 @@ pub fn audit() -> Vec<v1::AuditEntry> {
     let entry = |hours_ago: i64, action: &str, before: &str, after: &str, reason: &str| v1::AuditEntry {
         audit_id: format!("e{hours_ago}"),
         at_ms: NOW - hours_ago * HOUR,
-        actor: Some(v1::PersonRef { username: "grace".into(), name: "Grace Hopper".into(), ..Default::default() }),
+        actor: Some(grace()),
         action: action.into(),
         subject: "cs101/hw1 ada".into(),
         before: before.into(),
@@ -410,7 +413,7 @@ pub fn audit() -> Vec<v1::AuditEntry> {
 
 pub fn accesses() -> Vec<v1::Access> {
     let access = |hours_ago: i64, student: usize| v1::Access {
-        reader: Some(v1::PersonRef { username: "grace".into(), name: "Grace Hopper".into(), ..Default::default() }),
+        reader: Some(grace()),
         student: Some(person(student)),
         assignment_slug: "hw1".into(),
         first_at_ms: NOW - hours_ago * HOUR,
@@ -458,7 +461,7 @@ pub fn announcement() -> v1::Announcement {
         course_slug: "cs101".into(),
         title: "The lecture moves to room 12".into(),
         body: "From next week on. The tutorials stay where they are.".into(),
-        author: Some(v1::PersonRef { username: "grace".into(), name: "Grace Hopper".into(), ..Default::default() }),
+        author: Some(grace()),
         created_at_ms: NOW - DAY,
         unread: true,
         ..Default::default()

@@ -207,38 +207,26 @@ impl Fake {
     }
 
     fn success_messages(&mut self, effect: &Effect) -> Vec<Message> {
-        match effect {
+        let message = match effect.clone() {
             Effect::Grade { key, work_ref, request } => {
-                self.grades.push((key.clone(), request.clone()));
-                vec![Message::Marking(effects::Message::GradeSaved {
-                    work_ref: work_ref.clone(),
-                    key: key.clone(),
-                    result: Ok(grade_from_request(request)),
-                })]
+                let result = Ok(grade_from_request(&request));
+                self.grades.push((key.clone(), request));
+                effects::Message::GradeSaved { work_ref, key, result }.into()
             }
             Effect::Marks { key, work_ref, request } => {
-                let result = self.rubric.set_marks(request).map(Box::new);
-                vec![Message::Marking(effects::Message::MarksSaved {
-                    work_ref: work_ref.clone(),
-                    key: key.clone(),
-                    result,
-                })]
+                let result = self.rubric.set_marks(&request).map(Box::new);
+                effects::Message::MarksSaved { work_ref, key, result }.into()
             }
             Effect::LineComment { key, line_ref, request } => {
-                let result = Ok(self.rubric.comment_on_line(request));
-                vec![Message::Marking(effects::Message::LineCommentSaved {
-                    line_ref: line_ref.clone(),
-                    key: key.clone(),
-                    result,
-                })]
+                let result = Ok(self.rubric.comment_on_line(&request));
+                effects::Message::LineCommentSaved { line_ref, key, result }.into()
             }
-            Effect::Hold(place) => {
-                vec![Message::Marking(effects::Message::Holds(place.hw.clone(), Ok(self.rubric.holds.clone())))]
-            }
-            Effect::Pause | Effect::Cooldown | Effect::Poll => vec![Message::Paused],
-            Effect::Follow | Effect::LoadDrafts { .. } | Effect::SaveDrafts { .. } => Vec::new(),
-            Effect::Shared(effect) => vec![Message::Shared(shared::message(effect))],
-        }
+            Effect::Hold(place) => effects::Message::Holds(place.hw, Ok(self.rubric.holds.clone())).into(),
+            Effect::Pause | Effect::Cooldown | Effect::Poll => Message::Paused,
+            Effect::Follow | Effect::LoadDrafts { .. } | Effect::SaveDrafts { .. } => return Vec::new(),
+            Effect::Shared(effect) => Message::Shared(shared::message(&effect)),
+        };
+        vec![message]
     }
 
     /// Returns the list of submissions, with the grades given so far.

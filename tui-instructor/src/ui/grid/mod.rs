@@ -55,7 +55,6 @@ pub struct GridColumn {
     pub title: String,
     /// The value of a perfect score, or 0 if the column has no maximum.
     pub max_value: i64,
-    /// Formats the column's mean.
     pub format_mean: fn(i64) -> String,
     /// If true, the column is hidden until at least one of its cells has a value.
     pub is_hidden_while_empty: bool,
@@ -251,7 +250,6 @@ impl<R: GridRow> Grid<R> {
         self.column = rest.iter().chain(before).copied().find(|at| is_wanted(*at)).unwrap_or(self.column);
     }
 
-    /// Returns the number of marked rows.
     pub fn marked_count(&self) -> usize {
         self.marks.len()
     }

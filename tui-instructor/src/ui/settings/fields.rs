@@ -29,7 +29,6 @@ pub fn build<T: Settings>(
     all.into_iter().map(|setting| adjust(setting.name, field(setting, settings, zone))).collect()
 }
 
-/// Returns the names of the settings that the user has edited.
 pub fn edited<T: Settings>(form: &Form) -> Edited {
     Edited { names: with_field::<T>().map(|it| it.name).filter(|name| form.is_edited(name)).collect(), is_form: true }
 }

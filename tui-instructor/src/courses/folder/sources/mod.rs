@@ -321,7 +321,6 @@ pub fn describe(key: &str, source: &AssignmentSource, starter: &[StoredFile], is
     lines.join("\n")
 }
 
-/// Returns the lists of [`describe`] as JSON.
 pub fn to_json(key: &str, source: &AssignmentSource, starter: &[StoredFile]) -> Value {
     json!({
         "assignment": key, "source": source.path, "starter": names(starter), "withheld": names(&source.withheld),

@@ -221,7 +221,6 @@ impl GradingSession {
         (left > 0 && left < criteria.len()).then_some(left)
     }
 
-    /// Returns the state of a student's grade.
     pub fn grade_state(&self, work_ref: &WorkRef) -> GradeState {
         match (self.save_state(work_ref), self.is_typed(work_ref)) {
             (Some(SaveState::Failed(_)), true) => GradeState::Failed,

@@ -157,7 +157,6 @@ impl GradingSession {
         }
     }
 
-    /// Returns the number of saves in flight for an assignment.
     pub fn saves_in_flight(&self, hw: &AssignmentRef) -> usize {
         let marks = self.sheets.iter().filter(|(work_ref, sheet)| work_ref.hw == *hw && sheet.is_in_flight()).count();
         self.saves.iter().filter(|(work_ref, save)| work_ref.hw == *hw && save.is_in_flight()).count() + marks

@@ -318,7 +318,7 @@ impl GradingScreen {
 
     fn load_submissions(&mut self) {
         if self.submissions.query().is_none() {
-            self.submissions.set(Submissions { hw: self.hw.clone() });
+            self.submissions.set(self.hw.request());
         }
     }
 

@@ -20,7 +20,6 @@ use crate::grading::marking::keys::STUDENTS_SCOPE;
 use crate::grading::marking::save::SaveState;
 use crate::ui::names;
 
-/// A student's row in the list.
 #[derive(Clone, Debug, PartialEq)]
 struct Row {
     index: usize,
@@ -173,7 +172,6 @@ pub fn grade_status(grade_status: GradeState) -> &'static str {
     }
 }
 
-/// Returns the style for a grade status.
 pub fn status_style(status: GradeState, ctx: &RenderContext) -> ratatui::style::Style {
     match status {
         GradeState::Blank | GradeState::Graded => ctx.theme.dim,

@@ -418,15 +418,7 @@ impl Sheet {
                 waive_late: self.is_waived(),
             }),
         };
-        Ok(v1::SetMarksRequest {
-            course: work_ref.hw.course.clone(),
-            assignment: work_ref.hw.assignment.clone(),
-            user: work_ref.user.clone(),
-            attempt,
-            marks,
-            overall,
-            reason: String::new(),
-        })
+        Ok(v1::SetMarksRequest { user: work_ref.user.clone(), attempt, marks, overall, ..work_ref.hw.request() })
     }
 
     fn mark_change(

@@ -88,16 +88,16 @@ fn grade_applies_to_counted_attempt_while_viewing_earlier_one() {
 #[test]
 fn late_deduction_is_toggled_by_waive_key() {
     let (mut program, _) = open_grading();
-    program.keys("9 w");
+    program.keys("9 L");
     program.assert_shows("This submission is not late");
 
     let mut fake = Fake { late: true, ..Fake::new(Scenario::Busy) };
     let mut program = settled(&mut fake);
-    keys(&mut program, &mut fake, "enter enter enter w");
+    keys(&mut program, &mut fake, "enter enter enter L");
     program.assert_shows("Give a score first.");
-    keys(&mut program, &mut fake, "9 w ctrl-s");
+    keys(&mut program, &mut fake, "9 L ctrl-s");
     program.assert_shows("penalty waived");
-    keys(&mut program, &mut fake, "w ctrl-s");
+    keys(&mut program, &mut fake, "L ctrl-s");
     program.assert_hides("penalty waived");
     let sent: Vec<(i64, bool)> = fake.grades.iter().map(|(_, it)| (it.score / POINT, it.waive_late)).collect();
     assert_eq!(sent, [(9, true), (9, false)]);

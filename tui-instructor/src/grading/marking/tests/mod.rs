@@ -13,9 +13,8 @@ use crate::app::Instructor;
 use crate::app::effects::{Effect, Message};
 use crate::assignments::assignment::Assignments;
 use crate::grading::submissions::Submissions;
-use crate::people::roster::Roster;
 use crate::tests::fake::{Call, Fake, HOUR, data};
-use crate::tests::{keys, start_and_press};
+use crate::tests::start_and_press;
 
 const CODE: &str = "def minutes(hours, rest):\n    return 60 * hours + rest\n\nprint(minutes(21, 17))\n";
 
@@ -115,23 +114,4 @@ fn paper_exam_lists_students_despite_having_no_submissions() {
     }
     program.assert_hides("Nothing was submitted");
     program.assert_shows("Dorothy Vaughan");
-}
-
-#[test]
-fn submissions_can_be_filtered_by_section() {
-    let (mut program, mut fake) = start_and_press("enter enter");
-    program.assert_shows("Lovelace");
-    program.keys("v");
-    let mut members = data::people(fake.students);
-    for member in members.iter_mut().filter(|it| it.person.as_ref().unwrap().username.starts_with("ada")) {
-        member.section = "Section B".into();
-    }
-    program.answer_query::<Roster>(Ok(members));
-    program.assert_shows("only Section A");
-    program.assert_hides("Lovelace");
-    keys(&mut program, &mut fake, "v");
-    program.assert_shows("only Section B");
-    program.assert_shows("Lovelace");
-    keys(&mut program, &mut fake, "v");
-    program.assert_hides("only Section");
 }

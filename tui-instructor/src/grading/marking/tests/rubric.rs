@@ -11,7 +11,7 @@ use crate::app::effects::{Effect, Message};
 use crate::app::program::Instructor;
 use crate::grading::marking::effects;
 use crate::tests::fake::{Fake, NOW, Scenario, event, person, rubric};
-use crate::tests::{keys, settled};
+use crate::tests::{keys, settled, start_and_press};
 
 /// Opens the grading screen on the first of twenty students, for an assignment with a rubric.
 fn open_rubric_grading() -> (Harness<Instructor>, Fake) {
@@ -159,9 +159,9 @@ fn late_waiver_is_sent_only_if_changed() {
     let mut fake = Fake { late: true, ..Fake::new(Scenario::Busy) };
     fake.rubric.rubric = rubric();
     let mut program = settled(&mut fake);
-    keys(&mut program, &mut fake, "enter enter enter w w ctrl-s");
+    keys(&mut program, &mut fake, "enter enter enter L L ctrl-s");
     assert!(fake.rubric.mark_requests.is_empty());
-    keys(&mut program, &mut fake, "w ctrl-s");
+    keys(&mut program, &mut fake, "L ctrl-s");
     let overall = fake.rubric.mark_requests.last().and_then(|request| request.overall.clone());
     assert!(overall.is_some_and(|overall| overall.waive_late));
     program.assert_shows("penalty waived");
@@ -465,8 +465,7 @@ fn with_written_answer(work: &mut crate::grading::marking::work::Work) {
 
 #[test]
 fn written_quiz_answers_are_graded_like_rubric_criteria() {
-    let mut fake = Fake::new(Scenario::Busy);
-    let mut program = settled(&mut fake);
+    let (mut program, mut fake) = start_and_press("");
     for _ in 0..3 {
         program.keys("enter");
         serve_work(&mut program, &mut fake, with_written_answer);

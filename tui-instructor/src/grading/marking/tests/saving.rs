@@ -22,6 +22,7 @@ use crate::grading::marking::work::Work;
 use crate::grading::marking::{effects, retry};
 use crate::grading::rubrics::Rubric;
 use crate::grading::submissions::Submissions;
+use crate::tests::fake::data::stale;
 use crate::tests::fake::{Fake, NOW, Scenario, event, grade_from_request, person, rubric, unreachable_failure};
 use crate::tests::{keys, settled, signed_in, start_and_press};
 
@@ -107,6 +108,13 @@ fn grades_are_saved_once_on_flaky_cluster() {
     program.assert_shows("20 saved");
 }
 
+/// Refuses the grade that is being saved.
+fn refuse_save(program: &mut Harness<Instructor>, failure: Failure) {
+    let issued = program.take(is_grade).expect("a grade is being saved");
+    let Some(Effect::Grade { key, work_ref, .. }) = effect_of(&issued).cloned() else { panic!("no grade: {issued:?}") };
+    program.finish(&issued, vec![effects::Message::GradeSaved { work_ref, key, result: Err(failure) }.into()]);
+}
+
 fn effect_of(issued: &lectern_tui_kit::screen::Issued<Instructor>) -> Option<&Effect> {
     match &issued.work {
         lectern_tui_kit::screen::Work::Program(effect) => Some(effect),
@@ -157,8 +165,7 @@ fn prefetches_next_submissions() {
     let (mut program, mut fake) = open_grading();
     fake.scenario = Scenario::Silent;
     for name in ["blaise", "chen", "dorothy"] {
-        program.keys("n");
-        program.serve(&mut fake);
+        keys(&mut program, &mut fake, "n");
         program.assert_shows(&format!("I, {name}, began with the hours"));
     }
 }
@@ -250,14 +257,7 @@ fn quitting_warns_about_unsaved_grade() {
 fn prompts_user_if_grade_is_refused_while_quitting() {
     let (mut program, mut fake) = open_grading();
     program.keys("9 ctrl-s q");
-    let saving = program.take(is_grade).expect("the grade is being saved");
-    let Some(Effect::Grade { key, work_ref, .. }) = effect_of(&saving).cloned() else { panic!("{saving:?}") };
-    let refused = Message::Marking(effects::Message::GradeSaved {
-        work_ref,
-        key,
-        result: Err(Failure::local("somebody else graded meanwhile")),
-    });
-    program.finish(&saving, vec![refused]);
+    refuse_save(&mut program, Failure::local("somebody else graded meanwhile"));
     program.serve(&mut fake);
     assert!(!program.app().has_ended());
     program.assert_shows("Leave with 1 grade not saved?");
@@ -294,15 +294,7 @@ fn grade_conflict_is_shown_before_overwriting() {
     program.keys("7 f");
     program.type_text("mine");
     program.keys("ctrl-s");
-    let issued = program.take(is_grade).expect("a grade is being saved");
-    let Some(Effect::Grade { key, work_ref, .. }) = effect_of(&issued) else { panic!("no grade: {issued:?}") };
-    let stale = Failure { reason: "STALE_REVISION".into(), ..Failure::local("somebody else graded this in between") };
-    let message = Message::Marking(effects::Message::GradeSaved {
-        work_ref: work_ref.clone(),
-        key: key.clone(),
-        result: Err(stale),
-    });
-    program.finish(&issued, vec![message]);
+    refuse_save(&mut program, stale());
     program.assert_shows("NOT saved");
     program.assert_shows("mine");
     // The program reloads the other grader's grade, and the second save uses its revision.
@@ -316,10 +308,7 @@ fn grade_conflict_is_shown_before_overwriting() {
 fn navigating_does_not_resend_refused_grade() {
     let (mut program, mut fake) = open_grading();
     program.keys("7 ctrl-s");
-    let issued = program.take(is_grade).expect("a grade is being saved");
-    let Some(Effect::Grade { key, work_ref, .. }) = effect_of(&issued).cloned() else { panic!("no grade: {issued:?}") };
-    let stale = Failure { reason: "STALE_REVISION".into(), ..Failure::local("somebody else graded this in between") };
-    program.finish(&issued, vec![Message::Marking(effects::Message::GradeSaved { work_ref, key, result: Err(stale) })]);
+    refuse_save(&mut program, stale());
     serve_rows(&mut program, &mut fake, &[graded_by_another()]);
     keys(&mut program, &mut fake, "n p l esc n p");
     program.assert_shows("NOT saved");

@@ -40,7 +40,6 @@ pub fn brings_result(change: &WatchItem, found: Option<&v1::GetHelpQueueResponse
 }
 
 impl HelpQueueScreen {
-    /// Creates the screen for the course with this slug.
     pub fn new(course: &str) -> Self {
         let table = Table::new(columns(), |ticket: &v1::Ticket| ticket.number.to_string(), "");
         let tickets = |found: &v1::GetHelpQueueResponse| found.tickets.clone();

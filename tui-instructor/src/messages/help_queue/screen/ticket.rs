@@ -47,7 +47,6 @@ pub struct TicketScreen {
 }
 
 impl TicketScreen {
-    /// Creates the screen for one ticket.
     pub fn of_ticket(course: &str, number: u64) -> Self {
         let mut screen = Self::of_group(course);
         screen.show(Some(number));
@@ -240,7 +239,7 @@ impl Screen<Instructor> for TicketScreen {
         if self.number.is_some() {
             let details = self.details.value();
             let title = self.ticket.as_ref().or(details.map(|it| &it.ticket)).map(wording::student);
-            let area = canvas.pane(area, &title.unwrap_or_default(), true);
+            let area = canvas.text_pane(area, &title.unwrap_or_default(), true);
             let Some(area) = placeholders::draw_load_state(self.details.remote(), "the ticket", area, canvas) else {
                 return;
             };
@@ -250,7 +249,7 @@ impl Screen<Instructor> for TicketScreen {
             return;
         }
 
-        let area = canvas.pane(area, "Your group", true);
+        let area = canvas.text_pane(area, "Your group", true);
         let Some(area) = placeholders::draw_load_state(self.queues.remote(), "the group", area, canvas) else { return };
         let mut lines = self.group_advice(model, area.width, canvas.ctx);
         lines.extend(page::group(&self.group(model), area.width, canvas.ctx));

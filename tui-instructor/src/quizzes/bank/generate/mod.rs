@@ -23,7 +23,7 @@ use lectern_frontend::session::{Change, Query, Result, Session};
 use lectern_proto::v1;
 use plan::Plan;
 
-use super::{Questions, Shelf};
+use super::Shelf;
 
 /// Two questions at each of three difficulties are enough for a level, which takes five answers.
 pub const PER_DIFFICULTY: u8 = 2;
@@ -209,7 +209,7 @@ async fn read_bank(course: &str, session: &Session) -> Result<Vec<v1::Item>> {
     let mut items = Vec::new();
     // Drafts come first, because a review may move them to the other shelves meanwhile.
     for shelf in [Shelf::Drafts, Shelf::Active, Shelf::Archive] {
-        items.extend(Questions::on(shelf, course).run(session).await?);
+        items.extend(shelf.questions(course).run(session).await?);
     }
     Ok(items)
 }

@@ -6,7 +6,7 @@ use lectern_frontend::session::{Change, Query, Result, Session};
 use lectern_frontend::text::count;
 use lectern_proto::v1::{self, EventKind};
 
-use crate::quizzes::bank::{self, Questions, Shelf, original_of};
+use crate::quizzes::bank::{self, Shelf, original_of};
 
 /// A question, and the drafts of its variants.
 #[derive(Clone, Debug, PartialEq)]
@@ -150,14 +150,14 @@ impl Query for PracticeDrafts {
     }
 
     async fn run(&self, session: &Session) -> Result<Self::Output> {
-        let mut drafts = Questions::on(Shelf::Drafts, &self.0).run(session).await?;
+        let mut drafts = Shelf::Drafts.questions(&self.0).run(session).await?;
         drafts.retain(is_for_practice);
 
         let is_draft = |number: u32| drafts.binary_search_by_key(&number, |draft| draft.number).is_ok();
         let approved = if drafts.iter().filter_map(original_of).all(is_draft) {
             Vec::new()
         } else {
-            Questions::on(Shelf::Active, &self.0).run(session).await?
+            Shelf::Active.questions(&self.0).run(session).await?
         };
         Ok(families(drafts, approved))
     }

@@ -39,7 +39,6 @@ pub struct PracticeDraftsScreen {
 }
 
 impl PracticeDraftsScreen {
-    /// Creates the screen for the course with the given slug.
     pub fn new(course: &str) -> Self {
         let table = Table::new(columns(), |it: &Family| it.question.number.to_string(), no_drafts());
         Self {

@@ -97,7 +97,7 @@ fn form_rejects_percentage_combined_with_letter() {
 #[test]
 fn long_warnings_can_be_shown_in_full() {
     start_and_press("enter 6 T").0.assert_hides("instead of");
-    start_and_press("enter 6 T w").0.assert_shows("instead of");
+    start_and_press("enter 6 T !").0.assert_shows("instead of");
 }
 
 #[test]

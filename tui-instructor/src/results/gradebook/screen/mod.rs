@@ -41,7 +41,7 @@ use crate::results::gradebook::keys::{
 use crate::ui::detail::DetailScreen;
 use crate::ui::grid::{Grid, GridColumn, GridRow};
 use crate::ui::keys::{EXCUSE, EXPLAIN_GRADE, OVERRIDE, RIGHT, SECTION_FILTER, SECTIONS, SELECT_ROW, STUDENT_PAGE};
-use crate::ui::records::GradebookPage;
+use crate::ui::records::{GradebookPage, gradebook_page};
 use crate::ui::{labels, names};
 
 /// The rows that the gradebook needs beyond those of a plain list, for its means and its legend.
@@ -107,7 +107,7 @@ impl GradebookSection {
             return;
         }
         if let Some((page, token)) = self.pages.next_to_load(self.grid.on_screen()) {
-            self.page.set(GradebookPage { course: self.course.clone(), token });
+            self.page.set(gradebook_page(&self.course, token));
             self.page.poll(cx);
             self.requested_page = page;
         }
@@ -211,7 +211,6 @@ impl GradebookSection {
         self.grid.column().checked_sub(self.first_assignment_column())
     }
 
-    /// Returns the assignment in the selected column.
     fn selected_assignment(&self) -> Option<&v1::GradebookColumn> {
         self.columns.get(self.assignment_index()?)
     }

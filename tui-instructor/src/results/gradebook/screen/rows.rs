@@ -1,7 +1,6 @@
 //! Converts gradebook data into the columns and cells of the grid.
 
 use lectern_frontend::features::grading::course_grade;
-use lectern_frontend::text::format;
 use lectern_grading::{Percent, points};
 use lectern_proto::v1;
 use lectern_tui_kit::text;
@@ -25,7 +24,7 @@ pub fn columns(page: &v1::GetGradebookResponse) -> Vec<GridColumn> {
     let percent = |title: &str, is_hidden_while_empty| GridColumn {
         title: text::clean(title),
         max_value: HUNDRED_PERCENT,
-        format_mean: |mean| format::percent(Some(mean)),
+        format_mean: |mean| format!("{}%", two_decimals(mean)),
         is_hidden_while_empty,
     };
     let assignment = |column: &v1::GradebookColumn| GridColumn {
@@ -44,7 +43,7 @@ pub fn columns(page: &v1::GetGradebookResponse) -> Vec<GridColumn> {
     let total = |title, is_hidden_while_empty| match first_total {
         Some(total) if total.points.is_some() => number(title, is_hidden_while_empty),
         Some(total) if total.is_score => {
-            GridColumn { format_mean: format::percent_number, ..number(title, is_hidden_while_empty) }
+            GridColumn { format_mean: two_decimals, ..number(title, is_hidden_while_empty) }
         }
         _ => percent(title, is_hidden_while_empty),
     };
@@ -186,7 +185,7 @@ fn is_final(row: &v1::GradebookRow) -> bool {
 fn total_cell(total: &v1::CourseTotal, value: Option<i64>, level: &str) -> GridCell {
     let number = match value {
         Some(points) if total.points.is_some() => course_grade::rounded(points),
-        Some(score) if total.is_score => format::percent_number(score),
+        Some(score) if total.is_score => two_decimals(score),
         _ => return percent_cell(value, level),
     };
     GridCell { text: format!("{number} {}", text::clean(level)).trim_end().into(), kind: CellKind::Plain }
@@ -201,10 +200,16 @@ fn problem_cell() -> GridCell {
 fn percent_cell(hundredths: Option<i64>, level: &str) -> GridCell {
     let Some(value) = hundredths else { return empty_cell() };
     let label = match level {
-        "" => format::percent(Some(value)),
-        level => format!("{} {}", format::percent_number(value), text::clean(level)),
+        "" => format!("{}%", two_decimals(value)),
+        level => format!("{} {}", two_decimals(value), text::clean(level)),
     };
     GridCell { text: label, kind: CellKind::Plain }
+}
+
+/// Formats hundredths of a percent with both decimals, so that the numbers of a column look alike.
+fn two_decimals(hundredths: i64) -> String {
+    let sign = if hundredths < 0 { "-" } else { "" };
+    format!("{sign}{}.{:02}", hundredths.abs() / 100, hundredths.abs() % 100)
 }
 
 fn empty_cell() -> GridCell {
@@ -240,8 +245,8 @@ mod tests {
             let row = v1::GradebookRow { total, ..Default::default() };
             [CURRENT_COLUMN, UNPOSTED_COLUMN].map(|column| row.cell(column).text)
         };
-        assert_eq!(cells(None), ["60%", "·"]);
-        assert_eq!(cells(Some(v1::PostedGrade { current: Some(10_000), ..Default::default() })), ["100%", "60%"]);
+        assert_eq!(cells(None), ["60.00%", "·"]);
+        assert_eq!(cells(Some(v1::PostedGrade { current: Some(10_000), ..Default::default() })), ["100.00%", "60.00%"]);
     }
 
     #[test]

@@ -28,15 +28,14 @@ pub fn addressed<R>(table: &Table<R>) -> Vec<&R> {
     if marked.is_empty() { table.shown().collect() } else { marked }
 }
 
-/// Lists the recipients of a message.
-pub struct EmailScreen {
+pub struct RecipientsScreen {
     course: String,
     about: String,
     list: LiveTable<Roster, Recipient>,
     opening: RequestId,
 }
 
-impl EmailScreen {
+impl RecipientsScreen {
     /// Creates the screen. `about` is an assignment or a topic for the subject, or empty.
     pub fn new(course: &str, about: &str, students: impl IntoIterator<Item = v1::PersonRef>) -> Self {
         let students: Vec<_> = students.into_iter().collect();
@@ -88,7 +87,7 @@ impl EmailScreen {
     }
 }
 
-impl Screen<Instructor> for EmailScreen {
+impl Screen<Instructor> for RecipientsScreen {
     fn about(&self, _model: &Model) -> About {
         About::new(&RECIPIENTS_SCOPE, "message")
     }

@@ -1,4 +1,4 @@
-//! The recipients of a message to the students in a list. It goes into private threads, or to the user's mail program.
+//! Writes to one student or to those in a list, in private threads or through the user's mail program.
 
 pub mod form;
 pub mod keys;
