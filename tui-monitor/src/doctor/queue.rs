@@ -19,9 +19,7 @@ pub enum Queue {
     Unknown,
     /// The caller is not an operator.
     Hidden,
-    /// Nodes before 0.6.0 don't count.
-    NotEmpty,
-    /// No student waits, or the nodes are older than 0.7.0 and don't say for how long.
+    /// No student waits.
     Length(u32),
     Waiting {
         length: u32,
@@ -34,13 +32,12 @@ impl Queue {
         match (workers.queued_checks, workers.oldest_wait_ms) {
             (Some(length), Some(ms)) => Self::Waiting { length, oldest_seconds: ms.unsigned_abs() / 1_000 },
             (Some(length), None) => Self::Length(length),
-            (None, _) if workers.checks_waiting => Self::NotEmpty,
-            (None, _) => Self::Length(0),
+            (None, _) => Self::Unknown,
         }
     }
 
     pub fn has_work(self) -> bool {
-        matches!(self, Self::NotEmpty | Self::Length(1..) | Self::Waiting { .. })
+        matches!(self, Self::Length(1..) | Self::Waiting { .. })
     }
 
     pub fn length(self) -> Option<u32> {
@@ -79,7 +76,6 @@ impl Queue {
         match self {
             Self::Unknown => "unknown".into(),
             Self::Hidden => "only for operators".into(),
-            Self::NotEmpty => "some test runs waiting".into(),
             Self::Length(0) => "empty".into(),
             Self::Length(MAX_COUNTED..) => format!("at least {MAX_COUNTED} test runs waiting"),
             Self::Length(length) => format!("{} waiting", text::count(length, "test run", "test runs")),
@@ -112,13 +108,8 @@ mod tests {
     }
 
     #[test]
-    fn older_nodes_only_say_whether_anything_waits() {
-        let label = |checks_waiting, queued_checks| {
-            Queue::of(&ListWorkersResponse { checks_waiting, queued_checks, ..Default::default() }).label()
-        };
-        assert_eq!(label(true, Some(1)), "1 test run waiting");
-        assert_eq!(label(true, Some(10_000)), "at least 10000 test runs waiting");
-        assert_eq!(label(true, None), "some test runs waiting");
-        assert_eq!(label(false, None), "empty");
+    fn label_says_where_counting_stops() {
+        let labels = [0, 1, 10_000].map(|length| Queue::Length(length).label());
+        assert_eq!(labels, ["empty", "1 test run waiting", "at least 10000 test runs waiting"]);
     }
 }

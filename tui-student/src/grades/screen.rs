@@ -14,16 +14,15 @@ use lectern_tui_kit::screen::{About, Cx, Event, Screen, UserInput};
 use lectern_tui_kit::shared::discussion::{Role, ThreadScreen, WriteScreen};
 use lectern_tui_kit::shared::material::Saver;
 use lectern_tui_kit::subject::Subject;
+use lectern_tui_kit::widgets::Part;
 use lectern_tui_kit::widgets::markdown::MarkdownView;
 use lectern_tui_kit::widgets::table::{Column, Table, Width};
-use lectern_tui_kit::widgets::{Outcome, Part};
-use lectern_tui_kit::{placeholders, shared, text};
+use lectern_tui_kit::{placeholders, text};
 use ratatui::layout::{Position, Rect};
 use ratatui::style::Style;
 use ratatui::text::{Line, Span};
 
 use super::keys::{GRADE_SCOPE, NEXT_FILE, REGRADE, TO_ASSIGNMENT};
-use crate::app::effects::Message;
 use crate::app::model::stale_home::mark_read;
 use crate::app::model::{AssignmentRef, Model};
 use crate::app::open;
@@ -264,10 +263,6 @@ impl GradeScreen {
         lines.extend(fact_lines.at_most(header::max_lines_per_group(area), ctx));
         lines
     }
-
-    fn on_outcome(&mut self, outcome: Outcome, cx: &mut Cx<'_, Student>) {
-        self.saver.on_outcome(outcome, cx);
-    }
 }
 
 impl Screen<Student> for GradeScreen {
@@ -313,8 +308,6 @@ impl Screen<Student> for GradeScreen {
                 self.attempts.reload();
                 self.explanation.reload();
             }
-            Event::Kit(request, answer) => self.saver.on_kit_answer(request, &answer, cx),
-            Event::Confirmed(request) => self.saver.confirmed(request, cx),
             Event::Answered => {
                 let has_attempts = self.attempts.arrived().is_some();
                 if let Some(grades) = self.grades.arrived() {
@@ -324,12 +317,7 @@ impl Screen<Student> for GradeScreen {
                 }
                 self.update_panels();
             }
-            Event::Received(request, message) => {
-                if let Message::Shared(shared::Message::Material(message)) = message {
-                    self.saver.received(request, message, cx);
-                }
-            }
-            _ => {}
+            event => self.saver.on(event, cx),
         }
     }
 
@@ -382,7 +370,7 @@ impl Screen<Student> for GradeScreen {
             }
         } else {
             let outcome = input.give_to(self.part());
-            self.on_outcome(outcome, cx);
+            self.saver.on_outcome(outcome, cx);
         }
     }
 

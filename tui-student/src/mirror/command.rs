@@ -11,8 +11,10 @@
 use std::collections::BTreeSet;
 use std::path::Path;
 
+use lectern_frontend::features::courses::material::path_of;
 use lectern_frontend::features::courses::mirror_dir::{Content, MirrorDir, MirrorFile, SyncOutcome};
 use lectern_frontend::features::courses::{course, mirror_dir};
+use lectern_frontend::features::coursework::transfer::local_name_with_slashes;
 use lectern_frontend::files::safe_filename;
 use lectern_frontend::session::args::{CourseArg, ForceArg};
 use lectern_frontend::session::{Result, Session};
@@ -37,7 +39,7 @@ pub async fn run(args: MirrorArgs, session: &Session) -> Result<()> {
     let value = |(course, dir, files): &(CourseArg, std::path::PathBuf, Vec<(String, SyncOutcome)>)| json!({"course": course.to_string(), "files": mirror_dir::to_json(dir, files)});
     session.show(json!({"courses": done.iter().map(value).collect::<Value>()}), || {
         let lines: Vec<String> = done.iter().map(|(_, dir, files)| mirror_dir::describe(dir, files)).collect();
-        if lines.is_empty() { lectern_frontend::features::courses::course::NO_COURSES.into() } else { lines.join("\n") }
+        if lines.is_empty() { course::NO_COURSES.into() } else { lines.join("\n") }
     })
 }
 
@@ -61,51 +63,69 @@ async fn mirror(
 }
 
 fn files(course_info: &v1::Course, modules: &[v1::Module], materials: &[v1::Material]) -> Vec<MirrorFile> {
-    let mut files = Vec::new();
-    let mut index = format!("# {}\n", text::clean(&course_info.title));
+    let placed = place(modules, materials);
     let bytes =
         |path: &str, text: &str| MirrorFile { path: path.into(), content: Content::Bytes(text.as_bytes().into()) };
+    let index = bytes(INDEX, &index(course_info, &placed));
+    let syllabus = (!course_info.syllabus.is_empty()).then(|| bytes(SYLLABUS, &course_info.syllabus));
+
+    let stored = placed.into_iter().map(|Placed { material, path, .. }| MirrorFile {
+        path,
+        content: Content::Stored(material.file.clone().unwrap_or_default()),
+    });
+    syllabus.into_iter().chain(stored).chain([index]).collect()
+}
+
+/// A material with its place in the mirror.
+struct Placed<'a> {
+    material: &'a v1::Material,
+    /// Empty for a material without a module.
+    module_name: &'a str,
+    path: String,
+}
+
+/// Chooses the materials' paths, in the order of their modules. A material keeps its own path if that is free.
+fn place<'a>(modules: &'a [v1::Module], materials: &'a [v1::Material]) -> Vec<Placed<'a>> {
+    let mut placed = Vec::new();
+    for (module_id, module_name) in modules.iter().map(|it| (&*it.module_id, &*it.name)).chain([("", "")]) {
+        let in_module = materials.iter().filter(|material| material.module_id == module_id);
+        placed.extend(in_module.map(|material| Placed { material, module_name, path: path(module_name, material) }));
+    }
+
+    let without_own_path = placed.iter().filter(|it| !path_of(it.material).contains('/'));
+    let mut taken: BTreeSet<String> = without_own_path.map(|it| it.path.to_lowercase()).collect();
+    for it in &mut placed {
+        let own_path = local_name_with_slashes(path_of(it.material));
+        if own_path.contains('/') && taken.insert(own_path.to_lowercase()) {
+            it.path = own_path;
+        }
+    }
+    placed
+}
+
+fn index(course_info: &v1::Course, placed: &[Placed<'_>]) -> String {
+    let mut paragraphs = vec![format!("# {}", text::clean(&course_info.title))];
     if !course_info.syllabus.is_empty() {
-        files.push(bytes(SYLLABUS, &course_info.syllabus));
-        index.extend(["\n- [Syllabus](<", SYLLABUS, ">)\n"]);
+        paragraphs.push(format!("- [Syllabus](<{SYLLABUS}>)"));
     }
-    let no_module = v1::Module::default();
-    let module_of = |it: &v1::Material| modules.iter().find(|module| module.module_id == it.module_id);
-    let mut taken: BTreeSet<String> = materials
-        .iter()
-        .filter(|it| !lectern_frontend::features::courses::material::path_of(it).contains('/'))
-        .map(|it| path(module_of(it).unwrap_or(&no_module), it).to_lowercase())
-        .collect();
-    for module in modules.iter().chain([&no_module]) {
-        let mut in_module = materials.iter().filter(|material| material.module_id == module.module_id).peekable();
-        if in_module.peek().is_some() && !module.name.is_empty() {
-            index.extend(["\n## ", &*text::clean(&module.name), "\n"]);
+    for module in placed.chunk_by(|one, next| one.material.module_id == next.material.module_id) {
+        if !module[0].module_name.is_empty() {
+            paragraphs.push(format!("## {}", text::clean(module[0].module_name)));
         }
-        if in_module.peek().is_some() {
-            index.push('\n');
-        }
-        for material in in_module {
-            let own_path = lectern_frontend::features::coursework::transfer::local_name_with_slashes(
-                lectern_frontend::features::courses::material::path_of(material),
-            );
-            let is_free = own_path.contains('/') && taken.insert(own_path.to_lowercase());
-            let path = if is_free { own_path } else { path(module, material) };
-            index.extend(["- [", &*text::clean(&material.title), "](<", &path, ">)\n"]);
-            files.push(MirrorFile { path, content: Content::Stored(material.file.clone().unwrap_or_default()) });
-        }
+        let links = module.iter().map(|it| format!("- [{}](<{}>)", text::clean(&it.material.title), it.path));
+        paragraphs.push(links.collect::<Vec<_>>().join("\n"));
     }
-    files.push(bytes(INDEX, &index));
-    files
+    paragraphs.join("\n\n") + "\n"
 }
 
 /// Returns a material's path in the mirror. The path doesn't depend on other materials, so it stays the same when they
 /// change.
-fn path(module: &v1::Module, material: &v1::Material) -> String {
+fn path(module_name: &str, material: &v1::Material) -> String {
     let name = material.file.as_ref().map_or_default(|file| file.name.as_str());
     let extension =
         Path::new(name).extension().and_then(|extension| extension.to_str()).map(|extension| format!(".{extension}"));
     let file = safe_filename::component(&format!("{}{}", material.slug, extension.unwrap_or_default()));
-    match &*module.name {
+    match module_name {
         "" if [INDEX, SYLLABUS].contains(&&*file.to_lowercase()) => format!("materials/{file}"),
         "" => file,
         name => format!("{}/{file}", safe_filename::component(name)),

@@ -8,12 +8,11 @@ use lectern_tui_kit::screen::{About, Cx, Event, KitWork, Screen, Tone, UserInput
 use lectern_tui_kit::shared::material::Saver;
 use lectern_tui_kit::widgets::table::{Column, Table, Width};
 use lectern_tui_kit::widgets::{Outcome, Part};
-use lectern_tui_kit::{files, shared, text};
+use lectern_tui_kit::{files, text};
 use ratatui::layout::{Constraint, Layout, Rect};
 use ratatui::text::{Line, Span};
 
 use super::keys::{ATTEMPT_SCOPE, SAVE_RECEIPT};
-use crate::app::effects::Message;
 use crate::app::model::{AssignmentRef, Model};
 use crate::app::program::Student;
 use crate::submissions::SaveReceipt;
@@ -142,16 +141,7 @@ impl Screen<Student> for Attempt {
     }
 
     fn on(&mut self, event: Event<'_, Student>, cx: &mut Cx<'_, Student>) {
-        match event {
-            Event::Received(request, message) => {
-                if let Message::Shared(shared::Message::Material(message)) = message {
-                    self.saver.received(request, message, cx);
-                }
-            }
-            Event::Kit(request, answer) => self.saver.on_kit_answer(request, &answer, cx),
-            Event::Confirmed(request) => self.saver.confirmed(request, cx),
-            _ => {}
-        }
+        self.saver.on(event, cx);
     }
 
     fn view(&self, _model: &Model, area: Rect, canvas: &mut Canvas<'_>) {

@@ -365,9 +365,7 @@ impl Screen<Student> for AssignmentScreen {
                 Message::Shared(shared::Message::Material(message)) => self.saver.received(request, message, cx),
                 _ => self.check.received(request),
             },
-            Event::Kit(request, answer) => self.saver.on_kit_answer(request, &answer, cx),
-            Event::Confirmed(request) => self.saver.confirmed(request, cx),
-            _ => {}
+            event => self.saver.on(event, cx),
         }
     }
 

@@ -1,11 +1,8 @@
-//! The home screen's line about the help queue.
+//! Opens the help queue from the home screen.
 
-use lectern_tui_kit::render_context::Canvas;
 use lectern_tui_kit::screen::Cx;
 use lectern_tui_kit::selection::Selection;
 use lectern_tui_kit::subject::Subject;
-use ratatui::layout::Rect;
-use ratatui::text::Line;
 
 use crate::app::model::Model;
 use crate::app::open;
@@ -26,13 +23,4 @@ pub(super) fn open(selection: &Selection, cx: &mut Cx<'_, Student>) {
     let subject =
         if course == selection.course { Subject::assignment(&selection.hw()) } else { Subject::course(course) };
     open::help_queue(subject, cx);
-}
-
-/// Draws the line on the bottom row if there is a queue, and returns the remaining area.
-pub(super) fn view(model: &Model, area: Rect, canvas: &mut Canvas<'_>) -> Rect {
-    let Some(message) = turn::home_line(model).filter(|_| !area.is_empty()) else { return area };
-
-    let message = canvas.ctx.key_hint(&message);
-    canvas.line(Rect { y: area.bottom() - 1, height: 1, ..area }, Line::styled(message, canvas.ctx.theme.info));
-    Rect { height: area.height - 1, ..area }
 }

@@ -3,15 +3,11 @@
 use lectern_frontend::features::quizzes::rounds::{short_level, topic_name};
 use lectern_proto::v1;
 use lectern_tui_kit::operation::Ticket;
-use lectern_tui_kit::render_context::Canvas;
 use lectern_tui_kit::screen::Cx;
 use lectern_tui_kit::text;
-use ratatui::layout::Rect;
-use ratatui::text::Line;
 
 use crate::app::open;
 use crate::app::program::Student;
-use crate::home::keys::REVIEW;
 use crate::practice::{Suggestion, WeakestTopic};
 
 /// What the home screen knows about practice.
@@ -53,7 +49,8 @@ impl PracticeLine {
         true
     }
 
-    fn message(&self) -> Option<String> {
+    /// Says what there is to practise, if anything.
+    pub(super) fn message(&self) -> Option<String> {
         if !self.reviews.is_empty() {
             let describe = |(course, count): &(String, u32)| format!("{} in {course}", text::count(*count, "topic"));
             return Some(format!(
@@ -64,13 +61,5 @@ impl PracticeLine {
 
         let Suggestion { course, mastery } = self.suggestion.as_ref()?;
         Some(format!("Up next in {course}: {} ({}).", topic_name(&mastery.topic), short_level(mastery)))
-    }
-
-    /// Draws the line on the bottom row if there is anything to practise, and returns the remaining area.
-    pub(super) fn view(&self, area: Rect, canvas: &mut Canvas<'_>) -> Rect {
-        let Some(message) = self.message().filter(|_| !area.is_empty()) else { return area };
-        let message = canvas.ctx.key_hint(&format!("{message} Press {REVIEW} to practise."));
-        canvas.line(Rect { y: area.bottom() - 1, height: 1, ..area }, Line::styled(message, canvas.ctx.theme.info));
-        Rect { height: area.height - 1, ..area }
     }
 }

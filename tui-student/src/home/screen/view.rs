@@ -1,15 +1,17 @@
 //! Draws the home screen: its sections, the preview, and the warnings below them.
 
-use lectern_tui_kit::render_context::Canvas;
+use lectern_tui_kit::render_context::{Canvas, RenderContext};
 use lectern_tui_kit::shared::notifications::NOTIFICATIONS;
 use lectern_tui_kit::widgets::preview::content_width;
 use lectern_tui_kit::{placeholders, text};
 use ratatui::layout::{Constraint, Layout, Rect};
+use ratatui::style::Style;
 use ratatui::text::{Line, Span};
 
-use super::{Home, Section, layout, office_hours, preview, week};
+use super::{Home, Section, layout, preview, week};
 use crate::app::model::Model;
-use crate::home::keys::{LOST_WORK, OUTBOX};
+use crate::help_queue::turn;
+use crate::home::keys::{LOST_WORK, OUTBOX, REVIEW};
 
 /// The home warns of lost work for this long after a restore (four weeks), as long as a notification lasts.
 const LOSS_WARNING_MS: i64 = 28 * 24 * 60 * 60 * 1000;
@@ -17,17 +19,33 @@ const LOSS_WARNING_MS: i64 = 28 * 24 * 60 * 60 * 1000;
 impl Home {
     pub(super) fn draw(&self, model: &Model, area: Rect, canvas: &mut Canvas<'_>) {
         self.is_roomy.set(layout::is_wide(area, canvas.ctx) || area.height >= layout::TALL);
-        let area = Self::view_outbox_warning(model, area, canvas);
-        let area = self.view_loss_warning(area, canvas);
-        let area = office_hours::view(model, area, canvas);
-        let area = self.practice.view(area, canvas);
+
+        let mut area = area;
+        for ((notice, style), row) in self.notices(model, canvas.ctx).zip(area.rows().rev()) {
+            canvas.line(row, Line::styled(canvas.ctx.key_hint(&notice), style));
+            area.height -= 1;
+        }
+
         let content_area = match self.cached_at_ms {
-            Some(cached_at_ms) => Some(self.view_cache_notice(cached_at_ms, area, canvas)),
+            Some(_) => Some(area),
             None => placeholders::draw_load_state(self.home.remote(), "your courses", area, canvas),
         };
         if let Some(area) = content_area {
             self.view_all(model, area, canvas);
         }
+    }
+
+    /// Returns the lines below the sections, from the bottom up.
+    fn notices(&self, model: &Model, ctx: &RenderContext) -> impl Iterator<Item = (String, Style)> + use<> {
+        let theme = ctx.theme;
+        let notices = [
+            (outbox_warning(model), theme.bad),
+            (self.loss_warning(ctx.now_ms), theme.bad),
+            (turn::home_line(model), theme.info),
+            (self.practice.message().map(|message| format!("{message} Press {REVIEW} to practise.")), theme.info),
+        ];
+        let notices = notices.into_iter().filter_map(|(notice, style)| Some((notice?, style)));
+        notices.chain(self.cache_notice(ctx))
     }
 
     fn view_section(&self, section: Section, area: Rect, framed: bool, canvas: &mut Canvas<'_>) {
@@ -94,44 +112,20 @@ impl Home {
         }
     }
 
-    /// Draws the cached data's timestamp on the bottom row, and returns the area above that row.
-    fn view_cache_notice(&self, cached_at_ms: i64, area: Rect, canvas: &mut Canvas<'_>) -> Rect {
-        let (theme, time) = (canvas.ctx.theme, canvas.ctx.time(cached_at_ms));
-        let (message, style) = if self.home.remote().failure().is_some() {
-            (format!("As of {time}. Can't reach the server. You can write drafts."), theme.warn)
+    fn cache_notice(&self, ctx: &RenderContext) -> Option<(String, Style)> {
+        let time = ctx.time(self.cached_at_ms?);
+        Some(if self.home.remote().failure().is_some() {
+            (format!("As of {time}. Can't reach the server. You can write drafts."), ctx.theme.warn)
         } else {
-            (format!("As of {time}. Loading {}", canvas.ctx.glyphs.ellipsis), theme.dim)
-        };
-        canvas.line(Rect { y: area.bottom().saturating_sub(1), height: 1, ..area }, Line::styled(message, style));
-        Rect { height: area.height.saturating_sub(1), ..area }
+            (format!("As of {time}. Loading {}", ctx.glyphs.ellipsis), ctx.theme.dim)
+        })
     }
 
-    /// Draws a warning on the bottom row if the outbox contains work, and returns the remaining area.
-    fn view_outbox_warning(model: &Model, area: Rect, canvas: &mut Canvas<'_>) -> Rect {
-        let message = match model.queued.len() {
-            0 => return area,
-            1 => format!("Work for 1 assignment is queued here, NOT submitted. Press {OUTBOX} for the outbox."),
-            count => {
-                format!("Work for {count} assignments is queued here, NOT submitted. Press {OUTBOX} for the outbox.")
-            }
-        };
-        view_warning(&message, area, canvas)
-    }
-
-    /// Draws a warning on the bottom row if a recent restore lost work, and returns the remaining area.
-    fn view_loss_warning(&self, area: Rect, canvas: &mut Canvas<'_>) -> Rect {
-        let since_ms = canvas.ctx.now_ms - LOSS_WARNING_MS;
-        let count = self.lost_work.value().into_iter().flatten().filter(|work| work.restored_at_ms >= since_ms).count();
-        if count == 0 {
-            return area;
-        }
-
-        let count = text::count(count as u64, "submission");
-        view_warning(
-            &format!("A restore of the server lost {count} of yours. Press {LOST_WORK} for what to do."),
-            area,
-            canvas,
-        )
+    fn loss_warning(&self, now_ms: i64) -> Option<String> {
+        let since_ms = now_ms - LOSS_WARNING_MS;
+        let count = self.lost_work.value()?.iter().filter(|work| work.restored_at_ms >= since_ms).count();
+        let lost = text::count(count as u64, "submission");
+        (count > 0).then(|| format!("A restore of the server lost {lost} of yours. Press {LOST_WORK} for what to do."))
     }
 
     fn view_all(&self, model: &Model, area: Rect, canvas: &mut Canvas<'_>) {
@@ -151,9 +145,8 @@ impl Home {
     }
 }
 
-/// Draws a warning on the bottom row, and returns the area above it.
-fn view_warning(message: &str, area: Rect, canvas: &mut Canvas<'_>) -> Rect {
-    let last = Rect { y: area.bottom().saturating_sub(1), height: area.height.min(1), ..area };
-    canvas.line(last, Line::styled(canvas.ctx.key_hint(message), canvas.ctx.theme.bad));
-    Rect { height: area.height.saturating_sub(1), ..area }
+fn outbox_warning(model: &Model) -> Option<String> {
+    let count = text::count(model.queued.len() as u64, "assignment");
+    let warning = format!("Work for {count} is queued here, NOT submitted. Press {OUTBOX} for the outbox.");
+    (!model.queued.is_empty()).then_some(warning)
 }

@@ -16,7 +16,6 @@ use crate::program::KitAnswer;
 use crate::remote::RequestId;
 use crate::render_context::Canvas;
 use crate::screen::{About, Cx, Event, KitWork, Screen, Tone};
-use crate::shared;
 use crate::shared::SharedScreens;
 use crate::widgets::Part;
 use crate::widgets::markdown::{Link, MarkdownView};
@@ -130,11 +129,6 @@ impl<P: SharedScreens> Screen<P> for LinksScreen<P> {
                     (None, _) => {}
                 }
             }
-            Event::Received(request, message) => {
-                if let Some(shared::Message::Material(message)) = P::into_shared(message) {
-                    self.saver.received(request, message, cx);
-                }
-            }
             Event::Kit(request, answer) => match (self.browsing.take_if(|(pending, _)| *pending == request), &answer) {
                 (Some(_), KitAnswer::Opened(Ok(()))) => cx.toast(Tone::Good, "Opened the link in your browser."),
                 (Some((_, address)), _) => {
@@ -143,7 +137,7 @@ impl<P: SharedScreens> Screen<P> for LinksScreen<P> {
                 }
                 (None, _) => self.saver.on_kit_answer(request, &answer, cx),
             },
-            _ => {}
+            event => self.saver.on(event, cx),
         }
     }
 

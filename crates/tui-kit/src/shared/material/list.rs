@@ -13,10 +13,10 @@ use crate::previews::{ListShape, Previews};
 use crate::render_context::{Canvas, RenderContext};
 use crate::screen::{About, Cx, Event, Screen, UserInput};
 use crate::shared::SharedScreens;
+use crate::text;
 use crate::widgets::live_table::LiveTable;
 use crate::widgets::table::{Column, Table, Width};
 use crate::widgets::{Outcome, Part};
-use crate::{shared, text};
 
 /// A material or a directory, with the name of its module.
 #[derive(Clone, Debug)]
@@ -104,14 +104,7 @@ impl<P: SharedScreens> Screen<P> for MaterialsScreen<P> {
     fn on(&mut self, event: Event<'_, P>, cx: &mut Cx<'_, P>) {
         match event {
             Event::Resumed => self.reload(),
-            Event::Received(request, message) => {
-                if let Some(shared::Message::Material(message)) = P::into_shared(message) {
-                    self.saver.received(request, message, cx);
-                }
-            }
-            Event::Kit(request, answer) => self.saver.on_kit_answer(request, &answer, cx),
-            Event::Confirmed(request) => self.saver.confirmed(request, cx),
-            _ => {}
+            event => self.saver.on(event, cx),
         }
     }
 

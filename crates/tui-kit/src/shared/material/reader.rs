@@ -26,7 +26,7 @@ use crate::widgets::markdown::MarkdownView;
 use crate::widgets::reader::{Page, Reader};
 use crate::widgets::reading::flow;
 use crate::widgets::{Outcome, Part};
-use crate::{placeholders, shared, text};
+use crate::{placeholders, text};
 
 /// Go to a page.
 pub const GO_TO_PAGE: Action = Action::new("page", &["#"], "go to page", "Go to a page by its number.");
@@ -397,14 +397,7 @@ impl<P: SharedScreens> Screen<P> for ReaderScreen<P> {
         match event {
             Event::Opened | Event::Resumed => self.fetch(cx),
             Event::Answered => self.on_answers(cx),
-            Event::Received(request, message) => {
-                if let Some(shared::Message::Material(message)) = P::into_shared(message) {
-                    self.saver.received(request, message, cx);
-                }
-            }
-            Event::Kit(request, answer) => self.saver.on_kit_answer(request, &answer, cx),
-            Event::Confirmed(request) => self.saver.confirmed(request, cx),
-            _ => {}
+            event => self.saver.on(event, cx),
         }
     }
 

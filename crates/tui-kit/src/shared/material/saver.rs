@@ -13,7 +13,7 @@ use crate::action::{Action, BACK, Group};
 use crate::program::KitAnswer;
 use crate::remote::{Failure, RequestId};
 use crate::render_context::Canvas;
-use crate::screen::{Confirm, Cx, KitWork, Tone};
+use crate::screen::{Confirm, Cx, Event, KitWork, Tone};
 use crate::shared::SharedScreens;
 use crate::widgets::line::LineInput;
 use crate::widgets::{Outcome, Part};
@@ -113,6 +113,20 @@ impl Saver {
             return true;
         }
         self.prompt.is_some()
+    }
+
+    /// Handles an event that the screen has no use for itself.
+    pub fn on<P: SharedScreens>(&mut self, event: Event<'_, P>, cx: &mut Cx<'_, P>) {
+        match event {
+            Event::Received(request, message) => {
+                if let Some(shared::Message::Material(message)) = P::into_shared(message) {
+                    self.received(request, message, cx);
+                }
+            }
+            Event::Kit(request, answer) => self.on_kit_answer(request, &answer, cx),
+            Event::Confirmed(request) => self.confirmed(request, cx),
+            _ => {}
+        }
     }
 
     /// Handles a message that the screen received. Ignores messages that aren't about the current download.

@@ -59,7 +59,6 @@ pub use fold::MAX_OPEN_FIELDS;
 pub use inspect::{FieldKind, FocusedField};
 use ratatui::layout::Position;
 
-use super::editor::Editor;
 use super::line::split_title;
 use super::scroll::Scroll;
 use super::{Outcome, Part};
@@ -250,14 +249,6 @@ impl Form {
     /// Returns the paths typed into a field, with `~` expanded.
     pub fn paths(&self, name: &str) -> Vec<PathBuf> {
         self.field(name).parsed_paths()
-    }
-
-    /// Returns the editor of a multi-line field. Panics for any other kind of field.
-    pub fn editor_mut(&mut self, name: &str) -> &mut Editor {
-        match &mut self.field_mut(name).input {
-            Input::Body(editor) => editor,
-            _ => panic!("the field `{name}` has no editor"),
-        }
     }
 
     /// Sets a field's value: text, an option's value, or `true` or `false` for a toggle. A choice field ignores unknown

@@ -65,7 +65,7 @@ fn reads_typed_values_by_field_name() {
     form.set("published", "true");
     form.set("files", "a.pdf 'my notes.md'");
     form.set("key", " secret ");
-    form.editor_mut("statement").paste("one\ntwo");
+    form.set("statement", "one\ntwo");
     assert_eq!(form.check(&ctx(false)), Ok(()));
     assert_eq!(form.text("title"), "Homework 1");
     assert_eq!(form.text("statement"), "one\ntwo");
