@@ -246,10 +246,9 @@ fn action_scopes_are_valid() {
 #[test]
 fn stale_response_is_ignored() {
     let mut app = harness();
-    let first = app.take(|effect| *effect == Effect::Load).unwrap();
+    let first = app.expect(|effect| *effect == Effect::Load);
     app.change(WatchItem::Resync { index: 1 });
-    let second = app.take(|effect| *effect == Effect::Load).unwrap();
-    app.finish(&second, vec![Message::Loaded("new".into())]);
+    app.reply(|effect| *effect == Effect::Load, Message::Loaded("new".into()));
     app.finish(&first, vec![Message::Loaded("old".into())]);
     app.assert_shows("new");
 }
@@ -308,14 +307,13 @@ fn quit_waits_for_pending_writes() {
     app.keys("x y q");
     app.assert_shows("Quitting once 1 change");
     assert!(!app.app().has_ended());
-    let deletion = app.take(|effect| *effect == Effect::Delete).unwrap();
+    let deletion = app.expect(|effect| *effect == Effect::Delete);
     app.finish(&deletion, vec![]);
     assert!(app.app().has_ended());
 }
 
 fn finish_send(app: &mut Harness<Notes>, result: Result<(), Failure>) {
-    let save = app.take(|effect| matches!(effect, Effect::Save(_))).expect("a save is in flight");
-    app.finish(&save, vec![Message::Sent(result)]);
+    app.reply(|effect| matches!(effect, Effect::Save(_)), Message::Sent(result));
 }
 
 #[test]
@@ -473,8 +471,7 @@ fn demo_switches_to_the_monitor_once_it_is_built() {
 fn dialog_is_hidden_until_its_screen_is_on_top() {
     let mut app = harness();
     app.keys("w ctrl-s f5");
-    let save = app.take(|effect| matches!(effect, Effect::Save(_))).unwrap();
-    app.finish(&save, vec![Message::Loaded("Overwrite it?".into())]);
+    app.reply(|effect| matches!(effect, Effect::Save(_)), Message::Loaded("Overwrite it?".into()));
     app.assert_hides("Overwrite it?");
     app.keys("y backspace esc esc");
     app.assert_shows("Overwrite it?");
@@ -499,8 +496,7 @@ fn mouse_movement_is_ignored() {
 fn response_to_write_is_handled_after_screen_closes() {
     let mut app = harness();
     app.keys("enter x ctrl-s esc esc y");
-    let save = app.take(|effect| matches!(effect, Effect::Save(_))).unwrap();
-    app.finish(&save, vec![Message::Saved]);
+    app.reply(|effect| matches!(effect, Effect::Save(_)), Message::Saved);
     app.assert_shows("The note is saved.");
     app.assert_shows("1 saved");
     app.advance_time(5_000);

@@ -3,7 +3,8 @@
 use std::path::Path;
 
 use lectern_proto::v1::{
-    ClusterEvent, ClusterEventKind as Kind, Member, MemberStanding, NodeRole, NodeWarning, SnapshotTransfer, TermStart,
+    ClusterEvent, ClusterEventKind as Kind, Member, MemberStanding, NodeRole, NodeStatus, NodeWarning,
+    SnapshotTransfer, TermStart,
 };
 use lectern_test_kit::screens::{Harness, check_guides, check_picture, check_released_keys, check_scopes};
 use lectern_tui_kit::app::Input;
@@ -35,6 +36,10 @@ fn deliver(monitor: &mut MonitorHarness, answers: impl IntoIterator<Item = PollR
     }
 }
 
+fn own_status(answer: &mut PollResult) -> &mut NodeStatus {
+    answer.result.as_mut().unwrap().self_.as_mut().unwrap()
+}
+
 fn opened(ctx: RenderContext) -> MonitorHarness {
     Harness::with_render_context(Model::new((1..=3).map(address).collect()), Overview::default(), START_MS, ctx)
 }
@@ -64,37 +69,31 @@ fn after_failover(mut monitor: MonitorHarness) -> MonitorHarness {
     monitor.advance_time(700);
     let candidate = |node: u64, role: NodeRole| {
         let mut reply = without(answer(node, 0, 8, commit), &[1]);
-        if let Ok(view) = &mut reply.result {
-            view.self_.as_mut().expect("it spoke").role = role.into();
-        }
+        own_status(&mut reply).role = role.into();
         reply
     };
     deliver(&mut monitor, [candidate(2, NodeRole::Candidate), candidate(3, NodeRole::Follower)]);
     monitor.advance_time(500);
     let mut behind = without(answer(3, 2, 8, commit - 150), &[1]);
-    if let Ok(view) = &mut behind.result {
-        let own = view.self_.as_mut().expect("it spoke");
-        own.clock_offset_seconds = Some(-1.25);
-        own.notice = "the disk is almost full: 1.2 GiB of 40 GiB are free".into();
-    }
+    let own = own_status(&mut behind);
+    own.clock_offset_seconds = Some(-1.25);
+    own.notice = "the disk is almost full: 1.2 GiB of 40 GiB are free".into();
     let mut leader = with_events(without(answer(2, 2, 8, commit + 9), &[1]), &failover_events(START_MS + 100_000));
-    if let Ok(view) = &mut leader.result {
-        let transfer = SnapshotTransfer {
-            node_id: 3,
-            sending: true,
-            bytes_done: 12 << 20,
-            bytes_total: 40 << 20,
-            started_at_ms: START_MS,
-            bytes_saved: 1_288 << 20,
-            bytes_per_second: 4 << 20,
-            resumed: 2,
-        };
-        let own = view.self_.as_mut().expect("it spoke");
-        own.snapshots = vec![transfer];
-        own.first_index = commit - 100;
-        own.last_index += 3;
-        own.term_starts.push(TermStart { index: commit + 1, term: 8 });
-    }
+    let transfer = SnapshotTransfer {
+        node_id: 3,
+        sending: true,
+        bytes_done: 12 << 20,
+        bytes_total: 40 << 20,
+        started_at_ms: START_MS,
+        bytes_saved: 1_288 << 20,
+        bytes_per_second: 4 << 20,
+        resumed: 2,
+    };
+    let own = own_status(&mut leader);
+    own.snapshots = vec![transfer];
+    own.first_index = commit - 100;
+    own.last_index += 3;
+    own.term_starts.push(TermStart { index: commit + 1, term: 8 });
     deliver(&mut monitor, [leader, behind]);
     report_findings(&mut monitor);
     monitor.advance_time(12_000);
@@ -341,12 +340,10 @@ fn polls_newly_discovered_nodes() {
 fn strips_control_characters_from_node_status() {
     let mut monitor = dark();
     let mut hostile = answer(1, 1, 7, 1_204);
-    if let Ok(view) = &mut hostile.result {
-        let own = view.self_.as_mut().expect("it spoke");
-        own.notice = "\u{1b}[2J\u{202e}gone".into();
-        own.version = "\u{1b}]0;owned\u{7}".into();
-        own.client_address = "127.0.0.1:7600\u{1b}[H".into();
-    }
+    let own = own_status(&mut hostile);
+    own.notice = "\u{1b}[2J\u{202e}gone".into();
+    own.version = "\u{1b}]0;owned\u{7}".into();
+    own.client_address = "127.0.0.1:7600\u{1b}[H".into();
     deliver(&mut monitor, [hostile]);
     monitor.keys("enter");
     assert!(!monitor.screen().chars().any(|c| c.is_control() && c != '\n'), "{}", monitor.screen());
@@ -410,9 +407,7 @@ fn shows_membership_change_in_progress() {
     let mut monitor = dark();
     let joint = |node| {
         let mut reply = with_members(answer(node, 1, 7, 1_204), members.clone());
-        if let Ok(view) = &mut reply.result {
-            view.membership.as_mut().expect("the view includes the membership").joint = true;
-        }
+        reply.result.as_mut().unwrap().membership.as_mut().unwrap().joint = true;
         reply
     };
     deliver(&mut monitor, (1..=4).map(joint));
@@ -426,21 +421,17 @@ fn shows_snapshot_progress_of_lagging_learner() {
     members.push(Member { healthy_ms: None, next, ..member(4, MemberStanding::Learner) });
     let mut monitor = dark();
     let mut leader = with_members(answer(1, 1, 7, 1_204), members.clone());
-    if let Ok(view) = &mut leader.result {
-        let transfer = SnapshotTransfer {
-            node_id: 4,
-            sending: true,
-            bytes_done: 12 << 20,
-            bytes_total: 40 << 20,
-            started_at_ms: START_MS,
-            ..SnapshotTransfer::default()
-        };
-        view.self_.as_mut().expect("it spoke").snapshots = vec![transfer];
-    }
+    let transfer = SnapshotTransfer {
+        node_id: 4,
+        sending: true,
+        bytes_done: 12 << 20,
+        bytes_total: 40 << 20,
+        started_at_ms: START_MS,
+        ..SnapshotTransfer::default()
+    };
+    own_status(&mut leader).snapshots = vec![transfer];
     let mut learner = with_members(answer(4, 1, 7, 1_204), members.clone());
-    if let Ok(view) = &mut learner.result {
-        view.self_.as_mut().expect("it spoke").applied_index = 0;
-    }
+    own_status(&mut learner).applied_index = 0;
     let others = [2, 3].map(|node| with_members(answer(node, 1, 7, 1_204), members.clone()));
     deliver(&mut monitor, [leader, learner].into_iter().chain(others));
     assert_snapshots("catching_up", &mut monitor);
@@ -601,8 +592,10 @@ fn report_findings(monitor: &mut MonitorHarness) {
         finding("disks", Level::Warning, "node 3 has 1.2 GiB free", "free some space"),
         finding("nodes", Level::Problem, "node 1 does not answer", "start it"),
     ];
-    let run = monitor.take(|effect| *effect == Effect::Doctor).expect("the checks are running");
-    monitor.finish(&run, vec![Message::Findings(Ok(Checkup { findings, queue: Queue::Length(12) }))]);
+    monitor.reply(
+        |effect| *effect == Effect::Doctor,
+        Message::Findings(Ok(Checkup { findings, queue: Queue::Length(12) })),
+    );
 }
 
 #[test]

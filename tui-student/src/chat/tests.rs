@@ -10,7 +10,6 @@ use lectern_tui_kit::render_context::RenderContext;
 use lectern_tui_kit::shared::discussion;
 use lectern_tui_kit::shared::discussion::{Change, ChangeResult};
 use lectern_tui_kit::shared::material::ReaderScreen;
-use lectern_tui_kit::theme::ThemeName;
 
 use crate::app::effects::Effect;
 use crate::app::program::Student;
@@ -19,10 +18,9 @@ use crate::checks::TestResults;
 use crate::checks::trace::{self, TracedTest};
 use crate::practice;
 use crate::practice::NextQuestion;
-use crate::tests::pictures::{model, snapshot, snapshot_short};
-use crate::tests::server::ServerMode;
+use crate::tests::pictures::{snapshot, snapshot_short};
 use crate::tests::tutor::{is_ask_tutor, load, message, thread, thread_effect, tutor_event, wrap_message};
-use crate::tests::{NOW_MS, fixtures, open, sample_assignment};
+use crate::tests::{dark, fixtures, open, open_in, sample_assignment, settle};
 
 fn change(effect: &Effect) -> Option<&Change> {
     if let discussion::Effect::Change { change, .. } = thread_effect(effect)? { Some(change) } else { None }
@@ -34,12 +32,7 @@ pub fn new_thread(harness: &Harness<Student>) -> v1::CreateThreadRequest {
 }
 
 fn finish_change(harness: &mut Harness<Student>, result: Result<ChangeResult, Failure>) {
-    let sending = harness.take(|effect| change(effect).is_some()).expect("a message is sent");
-    harness.finish(&sending, vec![wrap_message(discussion::Message::Changed(result))]);
-}
-
-fn serve(harness: &mut Harness<Student>) {
-    harness.serve(&mut ServerMode::Ready);
+    harness.reply(|effect| change(effect).is_some(), wrap_message(discussion::Message::Changed(result)));
 }
 
 /// Asks beside page 2 of a material, and lets the tutor answer.
@@ -49,8 +42,8 @@ fn answered(ctx: RenderContext, practice: Option<v1::PractiseRequest>) -> Harnes
 
 fn answered_with(ctx: RenderContext, extras: v1::AnswerDone) -> Harness<Student> {
     let reader = ReaderScreen::at_page("cs101", fixtures::library().materials.remove(0), 2);
-    let mut harness = Harness::with_render_context(model(), reader, NOW_MS, ctx);
-    serve(&mut harness);
+    let mut harness = open_in(ctx, reader);
+    settle(&mut harness);
     harness.keys("ctrl-g");
     harness.type_text("why eleven?\n");
     finish_change(&mut harness, Ok(ChangeResult::Thread(thread(AskedOf::Tutor))));
@@ -60,7 +53,7 @@ fn answered_with(ctx: RenderContext, extras: v1::AnswerDone) -> Harness<Student>
         _ => None,
     });
     assert_eq!(page, Some(2));
-    let asking = harness.take(is_ask_tutor).expect("the tutor is asked");
+    let asking = harness.expect(is_ask_tutor);
     let done = v1::AnswerDone {
         message: 2,
         body: "`Ten` metres need a post at *both* ends.\n\n*Sources: Notes, page 2.*".into(),
@@ -69,10 +62,6 @@ fn answered_with(ctx: RenderContext, extras: v1::AnswerDone) -> Harness<Student>
     };
     harness.finish(&asking, vec![tutor_event(Event::Done(done))]);
     harness
-}
-
-fn dark() -> RenderContext {
-    RenderContext::new(ThemeName::Dark, false)
 }
 
 #[test]
@@ -108,12 +97,12 @@ fn refused_question_about_task_keeps_its_text() {
 #[test]
 fn practice_question_is_answered_in_chat() {
     let mut harness = answered(dark(), Some(v1::PractiseRequest { course: "cs101".into(), topic: "loops".into() }));
-    serve(&mut harness);
+    settle(&mut harness);
     harness.assert_shows("three times");
     harness.type_text("twice\n");
     let sent = harness.last::<v1::AnswerPracticeRequest>();
     assert_eq!((sent.number, sent.answer.unwrap().chosen), (7, vec![3]));
-    serve(&mut harness);
+    settle(&mut harness);
     harness.assert_shows("is wrong");
 }
 
@@ -134,11 +123,11 @@ fn answer_that_is_no_number_leaves_the_question_open() {
 #[test]
 fn giving_up_shows_the_right_answer() {
     let mut harness = answered(dark(), Some(v1::PractiseRequest { course: "cs101".into(), topic: "loops".into() }));
-    serve(&mut harness);
+    settle(&mut harness);
     harness.type_text("idk\n");
     assert_eq!(harness.last::<v1::AnswerPracticeRequest>().answer, Some(v1::Answer::default()));
 
-    serve(&mut harness);
+    settle(&mut harness);
     harness.assert_shows("right answer");
     harness.assert_hides("is wrong");
 }

@@ -13,8 +13,8 @@ use crate::assignments::screen::AssignmentScreen;
 use crate::courses::AssignmentDetails;
 use crate::home::HomeData;
 use crate::submissions::{Attempts, MyAttempts};
-use crate::submit::sending::{PickedFile, PickedFiles, Progress};
-use crate::tests::server::{ServerMode, WithEffects, respond, unreachable};
+use crate::submit::sending::{PickedFile, PickedFiles};
+use crate::tests::server::{ServerMode, WithEffects, queued_in_outage, respond};
 use crate::tests::{NOW_MS, open, sample_assignment};
 use crate::workbench::rescue::UnsentWork;
 use crate::workbench::tests::{files, folder};
@@ -97,8 +97,7 @@ impl Sitting {
     }
 
     fn notify(&mut self) {
-        self.app
-            .change(WatchItem::Event(v1::WatchEvent { kind: v1::EventKind::Assignment.into(), ..Default::default() }));
+        self.app.event(v1::EventKind::Assignment);
         self.serve();
     }
 
@@ -134,8 +133,7 @@ impl Sitting {
             assignment_slug: exam.into(),
             ..Default::default()
         });
-        let event = v1::WatchEvent { kind: v1::EventKind::Announcement.into(), ..Default::default() };
-        self.app.change(WatchItem::Event(event));
+        self.app.event(v1::EventKind::Announcement);
         self.serve();
     }
 
@@ -143,7 +141,7 @@ impl Sitting {
     fn submit(&mut self, messages: impl FnOnce(&Effect) -> Vec<Message>) {
         self.press("ctrl-s ctrl-s y");
         let messages = messages(self.app.effects().find(|it| matches!(it, Effect::Submit(_))).unwrap());
-        let request = self.app.take(|it| matches!(it, Effect::Submit(_))).unwrap();
+        let request = self.app.expect(|it| matches!(it, Effect::Submit(_)));
         self.app.finish(&request, messages);
     }
 
@@ -190,7 +188,7 @@ fn start_reads_only_the_assignment() {
     app.keys("enter");
     app.type_text("owl");
     app.keys("enter");
-    app.change(WatchItem::Event(v1::WatchEvent { kind: v1::EventKind::Assignment.into(), ..Default::default() }));
+    app.event(v1::EventKind::Assignment);
     app.answer_change::<v1::StartQuizAttemptRequest>(Ok(v1::StartQuizAttemptResponse::default()));
     app.answer_query::<AssignmentDetails>(Ok((v1::Assignment::default(), NOW_MS)));
     assert_eq!(reads(&app), (assignments + 1, attempts));
@@ -318,7 +316,7 @@ fn rescue_waits_for_a_submission_on_its_way() {
     sitting.press("ctrl-s ctrl-s y esc");
     sitting.edit();
     sitting.end(true);
-    let first = sitting.app.take(|it| matches!(it, Effect::Submit(_))).unwrap();
+    let first = sitting.app.expect(|it| matches!(it, Effect::Submit(_)));
     assert_eq!(sitting.folders_sent(), 0);
 
     let outcome = Ok(crate::submit::sending::SubmitResult::LateWorkRequest);
@@ -388,18 +386,7 @@ fn submitting_returns_to_the_workbench() {
 #[test]
 fn queueing_returns_to_the_workbench_and_says_to_stay() {
     let mut sitting = Sitting::in_workbench();
-    let queued = Message::Queued(Ok([sample_assignment()].into()));
-    sitting.submit(|_| {
-        vec![
-            queued,
-            Message::Progress(Progress::Waiting {
-                failure: unreachable(),
-                queued: true,
-                pledged_at_ms: None,
-                has_older_version: false,
-            }),
-        ]
-    });
+    sitting.submit(|_| queued_in_outage());
 
     sitting.app.assert_shows("queued here, NOT submitted");
     sitting.app.assert_shows("keep this app open");

@@ -5,7 +5,6 @@ use lectern_test_kit::screens::{Harness, check_picture};
 use lectern_tui_kit::render_context::RenderContext;
 use lectern_tui_kit::shared;
 use lectern_tui_kit::shared::discussion;
-use lectern_tui_kit::theme::ThemeName;
 
 use crate::app::effects::Effect;
 use crate::app::model::AssignmentRef;
@@ -15,9 +14,9 @@ use crate::grades::list::GradesTab;
 use crate::grades::{MyGrades, Regrades};
 use crate::submissions::{Attempts, MyAttempts};
 use crate::tests::fixtures::{file, grades, rubric_scores};
-use crate::tests::pictures::{model, snapshot};
+use crate::tests::pictures::snapshot;
 use crate::tests::server::{Call, ServerMode};
-use crate::tests::{NOW_MS, docs, open};
+use crate::tests::{NOW_MS, dark, docs, model, open, open_in, settle};
 
 fn answer(call: &mut Call<'_>) {
     let comment = |name: &str, line, text: &str| v1::LineComment {
@@ -45,7 +44,7 @@ fn answer(call: &mut Call<'_>) {
 /// Opens the feedback from a graded assignment's screen.
 fn open_feedback(ctx: RenderContext) -> Harness<Student> {
     let screen = AssignmentScreen::new(AssignmentRef::new("cs101", "hw0"));
-    let mut harness = Harness::with_render_context(model(), screen, NOW_MS, ctx);
+    let mut harness = open_in(ctx, screen);
     harness.serve_with(&mut ServerMode::Ready, answer);
     harness.keys("v");
     harness.serve_with(&mut ServerMode::Ready, answer);
@@ -74,13 +73,13 @@ fn grades_tab_says_if_work_is_not_open_yet() {
 fn short_feedback_leaves_room_for_task_and_course_grade() {
     let mut model = model();
     model.assignments.insert("cs101".into(), crate::tests::fixtures::assignments());
-    let ctx = RenderContext::new(ThemeName::Dark, false);
+    let ctx = dark();
     let mut harness = Harness::with_render_context(model, GradesTab::new("cs101"), NOW_MS, ctx);
-    harness.serve(&mut ServerMode::Ready);
+    settle(&mut harness);
     harness.size = (120, 80);
     harness.screen();
     harness.advance_time(lectern_tui_kit::previews::REST_MS);
-    harness.serve(&mut ServerMode::Ready);
+    settle(&mut harness);
 
     for part in ["Well done.", "It must be stable.", "Current grade: "] {
         harness.assert_shows(part);
@@ -118,7 +117,7 @@ fn feedback_screen_matches_snapshot() {
 
 #[test]
 fn comment_is_shown_below_its_line() {
-    let mut harness = open_feedback(RenderContext::new(ThemeName::Dark, false));
+    let mut harness = open_feedback(dark());
     harness.size = (120, 40);
     let screen = harness.screen();
     let mut rows = screen.lines().skip_while(|row| !row.contains("if numbers[i] >="));
@@ -130,7 +129,7 @@ fn comment_is_shown_below_its_line() {
 
 #[test]
 fn regrade_request_includes_selected_criterion() {
-    let mut harness = open_feedback(RenderContext::new(ThemeName::Dark, false));
+    let mut harness = open_feedback(dark());
     harness.keys("2 G r");
     harness.type_text("See line 6.");
     harness.keys("ctrl-s");

@@ -1,18 +1,14 @@
-use lectern_client::WatchItem;
 use lectern_frontend::features::messages::help_queue::HelpQueues;
 use lectern_proto::v1::{self, EventKind, TicketState};
 use lectern_test_kit::screens::{Harness, check_picture};
 use lectern_tui_kit::render_context::RenderContext;
-use lectern_tui_kit::shared::account;
-use lectern_tui_kit::theme::ThemeName;
 
 use super::{Join, Sharing, Topic};
-use crate::app::model::Model;
 use crate::app::program::Student;
 use crate::home::HomeData;
 use crate::home::screen::Home;
 use crate::tests::server::{Call, ServerMode};
-use crate::tests::{HOUR_MS, NOW_MS, docs, fixtures, pending};
+use crate::tests::{HOUR_MS, NOW_MS, dark, docs, fixtures, open_in, pending};
 
 /// Answers for a course without a queue.
 pub fn answer(call: &mut Call<'_>) {
@@ -70,8 +66,7 @@ fn start(ticket: Option<&v1::Ticket>, keys: &str, ctx: RenderContext) -> Harness
         });
     };
 
-    let model = Model::new(account::State::signed_in("zoe"));
-    let mut harness = Harness::with_render_context(model, Home::default(), NOW_MS, ctx);
+    let mut harness = open_in(ctx, Home::default());
     serve(&mut harness);
     harness.keys(keys);
     serve(&mut harness);
@@ -80,18 +75,14 @@ fn start(ticket: Option<&v1::Ticket>, keys: &str, ctx: RenderContext) -> Harness
 
 /// Opens the home while a queue is open, and presses keys.
 pub fn at_home(ticket: Option<&v1::Ticket>, keys: &str) -> Harness<Student> {
-    start(ticket, keys, RenderContext::new(ThemeName::Dark, false))
-}
-
-fn event(kind: EventKind) -> WatchItem {
-    WatchItem::Event(v1::WatchEvent { kind: kind.into(), ..Default::default() })
+    start(ticket, keys, dark())
 }
 
 /// The home is the costliest read, and 200 students move up at once.
 #[test]
 fn moving_up_reads_only_the_queue() {
     let mut harness = at_home(Some(&ticket(TicketState::Waiting)), "");
-    harness.change(event(EventKind::HelpPosition));
+    harness.event(EventKind::HelpPosition);
 
     assert_eq!(pending::<HelpQueues>(&harness).len(), 1);
     assert_eq!(pending::<HomeData>(&harness).len(), 0);
@@ -100,7 +91,7 @@ fn moving_up_reads_only_the_queue() {
 #[test]
 fn failed_read_does_not_miss_the_turn() {
     let mut harness = at_home(Some(&ticket(TicketState::Waiting)), "");
-    harness.change(event(EventKind::HelpQueue));
+    harness.event(EventKind::HelpQueue);
     harness.serve(&mut ServerMode::Failing);
     assert!(pending::<HelpQueues>(&harness).is_empty());
 

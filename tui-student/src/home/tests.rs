@@ -16,9 +16,8 @@ use crate::quizzes;
 use crate::quizzes::QuizOverview;
 use crate::submissions::{Attempts, MyAttempts};
 use crate::tests::fixtures::{assignments, home};
-use crate::tests::flows::settle;
 use crate::tests::server::{ServerMode, WithEffects, respond, unreachable};
-use crate::tests::{HOUR_MS, NOW_MS, open, pending, sample_assignment};
+use crate::tests::{HOUR_MS, NOW_MS, loaded, open, pending, press, sample_assignment, settle};
 
 /// Opens the home screen, with `response` as the server's reply.
 fn open_home(response: &v1::GetHomeResponse) -> Harness<Student> {
@@ -102,8 +101,7 @@ fn digits_focus_panels() {
 #[test]
 fn new_grade_is_selected_first() {
     let mut harness = open(Home::default());
-    let cache = harness.take(|effect| matches!(effect, Effect::LastHome { .. })).expect("the cached home is requested");
-    harness.finish(&cache, vec![Message::LastHome(Some(Box::new(home())))]);
+    harness.reply(|effect| matches!(effect, Effect::LastHome { .. }), Message::LastHome(Some(Box::new(home()))));
 
     let mut response = home();
     let grade = v1::HomeGrade { assignment_slug: "new".into(), title: "Newest".into(), ..response.grades[0].clone() };
@@ -154,8 +152,7 @@ fn unopened_assignment_does_not_invite_a_submission() {
 #[test]
 fn joining_a_team_offers_no_individual_work() {
     let mut harness = open_home(&home());
-    harness.keys(":");
-    settle(&mut harness);
+    press(&mut harness, ":");
     harness.type_text("join a team");
     harness.keys("enter");
 
@@ -206,8 +203,7 @@ fn queued_work_is_shown_as_urgent_and_not_submitted() {
     submitted.due[1] =
         v1::DueItem { submitted: true, due_at_ms: Some(NOW_MS + 99 * HOUR_MS), ..submitted.due[1].clone() };
     let mut harness = open(Home::default());
-    let sending =
-        harness.take(|effect| matches!(effect, Effect::SendQueued { .. })).expect("the submission queue is checked");
+    let sending = harness.expect(|effect| matches!(effect, Effect::SendQueued { .. }));
     harness.serve_with(&mut ServerMode::Ready, |call| call.query(|_: &HomeData| submitted.clone()));
     assert!(line_containing(&harness.screen(), "Sorting a list  ").contains("DONE"), "{}", harness.screen());
     // The home screen updates without another request to the server.
@@ -233,8 +229,7 @@ fn running_quiz_shows_time_left() {
 #[test]
 fn description_loads_once_and_only_when_visible() {
     let request_count = |harness: &Harness<Student>| pending::<AssignmentList>(harness).len();
-    let mut harness = open(Home::default());
-    settle(&mut harness);
+    let mut harness = loaded(Home::default());
     harness.keys("j k j");
     assert_eq!(request_count(&harness), 0);
     harness.size = (120, 40);
@@ -248,26 +243,21 @@ fn description_loads_once_and_only_when_visible() {
 #[test]
 fn cached_home_and_drafts_are_available_offline() {
     let mut harness = open(Home::default());
-    let known = harness.take(|effect| matches!(effect, Effect::LastHome { .. })).expect("the cached home is requested");
-    harness.finish(&known, vec![Message::LastHome(Some(Box::new(home())))]);
+    harness.reply(|effect| matches!(effect, Effect::LastHome { .. }), Message::LastHome(Some(Box::new(home()))));
     harness.assert_shows("As of Tue 24 Nov 12:00. Loading");
     harness.answer_query::<HomeData>(Err(unreachable()));
     harness.assert_shows("As of Tue 24 Nov 12:00. Can't reach the server.");
     harness.keys("j enter");
     harness.assert_shows("Press e to write your draft.");
     harness.keys("e");
-    let opening = harness.take(|effect| matches!(effect, Effect::OpenDraft { .. })).expect("the draft is opened");
+    let opening = harness.expect(|effect| matches!(effect, Effect::OpenDraft { .. }));
     harness.finish(&opening, vec![Message::KeptDraft(Ok(None)), Message::ServerDraft(Err(unreachable()))]);
     harness.type_text("On a train.");
-    let first = harness
-        .take(|effect| matches!(effect, Effect::SaveLocalDraft(..)))
-        .expect("the draft is saved locally at once");
-    harness.finish(&first, vec![Message::Kept(Ok(()))]);
+    harness.reply(|effect| matches!(effect, Effect::SaveLocalDraft(..)), Message::Kept(Ok(())));
     let kept =
         harness.effects().any(|effect| matches!(effect, Effect::SaveLocalDraft(_, kept) if kept.text == "On a train."));
     assert!(kept, "the draft is saved locally");
-    harness.keys("esc esc esc");
-    settle(&mut harness);
+    press(&mut harness, "esc esc esc");
     harness.assert_hides("As of");
 }
 
@@ -276,8 +266,7 @@ fn new_first_item_is_selected_when_fresh_data_arrives() {
     let mut cached = home();
     cached.due.remove(0);
     let mut harness = open(Home::default());
-    let known = harness.take(|effect| matches!(effect, Effect::LastHome { .. })).expect("the cached home is requested");
-    harness.finish(&known, vec![Message::LastHome(Some(Box::new(cached)))]);
+    harness.reply(|effect| matches!(effect, Effect::LastHome { .. }), Message::LastHome(Some(Box::new(cached))));
     let selected = |harness: &Harness<Student>, name: &str| line_containing(&harness.screen(), name).contains('▸');
     assert!(selected(&harness, "Sorting a list  "), "{}", harness.screen());
     settle(&mut harness);
@@ -287,8 +276,7 @@ fn new_first_item_is_selected_when_fresh_data_arrives() {
 #[test]
 fn enter_shows_the_unread_announcement() {
     let mut harness = open_home(&home());
-    harness.keys("3 g enter");
-    settle(&mut harness);
+    press(&mut harness, "3 g enter");
 
     harness.assert_shows("home / No lecture on Friday");
     harness.assert_shows("The building is closed.");
@@ -296,8 +284,7 @@ fn enter_shows_the_unread_announcement() {
 
 #[test]
 fn palette_opens_screens_by_name() {
-    let mut harness = open(Home::default());
-    settle(&mut harness);
+    let mut harness = loaded(Home::default());
     for (name, shown) in [
         ("hw2", "Write a function that"),
         ("cs101", "Sorting a list"),
@@ -306,16 +293,14 @@ fn palette_opens_screens_by_name() {
     ] {
         harness.keys(":");
         harness.type_text(name);
-        harness.keys("enter");
-        settle(&mut harness);
+        press(&mut harness, "enter");
         harness.assert_shows(shown);
     }
 }
 
 #[test]
 fn sign_out_deletes_cached_home() {
-    let mut harness = open(Home::default());
-    settle(&mut harness);
+    let mut harness = loaded(Home::default());
     harness.keys("O y");
     harness.serve(&mut WithEffects(ServerMode::Ready, |effect: &Effect| match effect {
         Effect::ForgetHome { .. } => None,
@@ -329,8 +314,7 @@ fn returning_from_quiz_refreshes_progress() {
     let mut response = home();
     response.due = vec![v1::DueItem { under_way: true, assignment_slug: "quiz1".into(), ..response.due[3].clone() }];
     let mut harness = open_home(&response);
-    harness.keys("enter");
-    settle(&mut harness);
+    press(&mut harness, "enter");
     harness.keys("esc");
     harness.serve_with(&mut ServerMode::Ready, |call| {
         call.query(|_: &HomeData| response.clone());

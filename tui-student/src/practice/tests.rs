@@ -10,8 +10,7 @@ use lectern_tui_kit::list_screen::ListScreen;
 use crate::app::program::Student;
 use crate::practice::NextQuestion;
 use crate::practice::screen::{Mastery, PracticeScreen};
-use crate::tests::server::ServerMode;
-use crate::tests::{NOW_MS, open, pending};
+use crate::tests::{NOW_MS, loaded, open, pending, press, settle};
 
 /// Returns the student's mastery of each topic, weakest first.
 pub fn topics() -> Vec<TopicMastery> {
@@ -108,9 +107,7 @@ pub fn answer_response(answer: &Answer) -> v1::AnswerPracticeResponse {
 }
 
 fn open_practice() -> Harness<Student> {
-    let mut harness = open(PracticeScreen::new("cs101", "loops"));
-    harness.serve(&mut ServerMode::Ready);
-    harness
+    loaded(PracticeScreen::new("cs101", "loops"))
 }
 
 #[test]
@@ -118,8 +115,7 @@ fn submitting_answer_shows_result_immediately() {
     let mut harness = open_practice();
     harness.keys("3 2");
     assert!(harness.sent::<v1::AnswerPracticeRequest>().is_empty(), "selecting an option doesn't submit it");
-    harness.keys("enter");
-    harness.serve(&mut ServerMode::Ready);
+    press(&mut harness, "enter");
     let screen = harness.screen();
     assert!(screen.contains("The answer is option 2: three times") && screen.contains("✓ ✗ ✓ ○ ○"), "{screen}");
     harness.keys("enter");
@@ -131,7 +127,7 @@ fn submitting_answer_shows_result_immediately() {
 fn question_is_skipped_with_s_but_not_with_enter() {
     let mut harness = open_practice();
     harness.keys("enter");
-    assert!(harness.screen().contains("No answer yet"), "{}", harness.screen());
+    harness.assert_shows("No answer yet");
     harness.keys("s");
     assert_eq!(harness.last::<v1::AnswerPracticeRequest>().answer, Some(Answer::default()));
 }
@@ -152,8 +148,7 @@ fn answer_that_is_no_number_is_refused() {
 
 #[test]
 fn pressing_enter_starts_practice_on_selected_topic() {
-    let mut harness = open(ListScreen::new(Mastery::new("cs101")));
-    harness.serve(&mut ServerMode::Ready);
+    let mut harness = loaded(ListScreen::new(Mastery::new("cs101")));
     harness.keys("j enter");
     assert_eq!(harness.last::<NextQuestion>().topic, "loops");
 }
@@ -161,40 +156,33 @@ fn pressing_enter_starts_practice_on_selected_topic() {
 #[test]
 fn wrong_answer_shows_passage() {
     let mut harness = open_practice();
-    harness.keys("1 enter");
-    harness.serve(&mut ServerMode::Ready);
+    press(&mut harness, "1 enter");
     harness.assert_shows("Read again: Notes 2, page 3");
     harness.assert_shows("The end is excluded.");
     harness.keys("o");
     assert_eq!(harness.last::<MaterialDetails>().material, "m1");
-    harness.serve(&mut ServerMode::Ready);
+    settle(&mut harness);
     harness.assert_shows("page 3 of 3");
     harness.keys("esc");
-    harness.keys("n");
-    harness.serve(&mut ServerMode::Ready);
-    harness.keys("2 enter");
-    harness.serve(&mut ServerMode::Ready);
-    assert!(!harness.screen().contains("Read again"), "{}", harness.screen());
+    press(&mut harness, "n");
+    press(&mut harness, "2 enter");
+    harness.assert_hides("Read again");
 }
 
 #[test]
 fn tutor_reads_the_passage_of_a_missed_question() {
     let mut harness = open_practice();
-    harness.keys("1 enter");
-    harness.serve(&mut ServerMode::Ready);
-    harness.keys("ctrl-g");
-    harness.serve(&mut ServerMode::Ready);
+    press(&mut harness, "1 enter");
+    press(&mut harness, "ctrl-g");
     harness.assert_shows("About page 3 of Notes 2");
 }
 
 #[test]
 fn style_key_changes_tutor_style() {
-    let mut harness = open(ListScreen::new(Mastery::new("cs101")));
-    harness.serve(&mut ServerMode::Ready);
+    let mut harness = loaded(ListScreen::new(Mastery::new("cs101")));
     harness.assert_shows("hw2 tests 60%");
     harness.assert_shows("The tutor's answers follow your level.");
-    harness.keys("Y");
-    harness.serve(&mut ServerMode::Ready);
+    press(&mut harness, "Y");
     harness.assert_shows("The tutor answers with an example.");
 }
 

@@ -18,9 +18,8 @@ use crate::quizzes::screen::QuizScreen;
 use crate::quizzes::screen::take::QuizAttemptScreen;
 use crate::quizzes::{QuizAttempt, QuizOverview};
 use crate::tests::accounts::sign_in_again;
-use crate::tests::flows::change_event;
 use crate::tests::server::{ServerMode, WithEffects, respond, unreachable};
-use crate::tests::{HOUR_MS, NOW_MS, open, pending};
+use crate::tests::{HOUR_MS, NOW_MS, loaded, open, pending, press, settle};
 
 pub fn place() -> AssignmentRef {
     AssignmentRef::new("cs101", "quiz1")
@@ -111,26 +110,28 @@ pub fn attempt(number: u32) -> v1::QuizAttempt {
 
 /// Opens the attempt in progress, at its first question.
 fn open_attempt() -> Harness<Student> {
-    let mut harness = open(QuizAttemptScreen::new(place(), 2));
-    harness.serve(&mut ServerMode::Ready);
+    let mut harness = loaded(QuizAttemptScreen::new(place(), 2));
     harness.assert_shows("Question 2 of 4");
     harness.keys("g");
     harness
+}
+
+fn is_save(effect: &Effect) -> bool {
+    matches!(effect, Effect::SaveAnswer { .. })
 }
 
 /// Answers the first question, and returns the harness with the pending `SaveAnswer` effect.
 fn answer_first_question() -> (Harness<Student>, Issued<Student>) {
     let mut harness = open_attempt();
     harness.keys("1");
-    let asked =
-        harness.take(|effect| matches!(effect, Effect::SaveAnswer { .. })).expect("the answer is saved immediately");
+    let asked = harness.expect(is_save);
     (harness, asked)
 }
 
 /// Completes all pending `SaveAnswer` effects. Returns the question number, answer and base revision of each.
 fn complete_saves(harness: &mut Harness<Student>) -> Vec<(u32, Answer, u64)> {
     let mut found = Vec::new();
-    while let Some(asked) = harness.take(|effect| matches!(effect, Effect::SaveAnswer { .. })) {
+    while let Some(asked) = harness.take(is_save) {
         if let Work::Program(Effect::SaveAnswer { number, answer, base, .. }) = &asked.work {
             found.push((*number, answer.clone(), *base));
         }
@@ -182,7 +183,7 @@ fn pressing_a_digit_picks_and_saves_answer_immediately() {
     assert_eq!(complete_saves(&mut harness), [], "an incomplete ordering is not saved");
     harness.keys("1");
     assert_eq!(complete_saves(&mut harness), [(4, chosen(&[3, 2, 1]), 0)]);
-    assert!(harness.screen().contains("all answers are saved"), "{}", harness.screen());
+    harness.assert_shows("all answers are saved");
 }
 
 #[test]
@@ -236,7 +237,7 @@ fn continuous_typing_is_saved_before_time_limit() {
     let mut harness = open_attempt();
     harness.keys("n n");
     harness.type_text("3.");
-    let pause = harness.take(|effect| *effect == Effect::Pause { ms: 1_500 }).expect("a delayed save is scheduled");
+    let pause = harness.expect(|effect| *effect == Effect::Pause { ms: 1_500 });
     harness.type_text("1");
     harness.finish(&pause, vec![Message::Paused]);
     assert_eq!(complete_saves(&mut harness), [(3, Answer { chosen: Vec::new(), text: "3.1".into() }, 0)]);
@@ -253,9 +254,9 @@ fn unsaved_answer_is_flagged_and_blocks_submit() {
     let (mut harness, asked) = answer_first_question();
     let no_leader = Failure { transient: true, ..Failure::local("there is no leader") };
     harness.finish(&asked, vec![Message::AnswerWaits(no_leader)]);
-    assert!(harness.screen().contains("NOT saved yet: there is no leader"), "{}", harness.screen());
+    harness.assert_shows("NOT saved yet: there is no leader");
     harness.keys("ctrl-s");
-    assert!(harness.screen().contains("still being saved"), "{}", harness.screen());
+    harness.assert_shows("still being saved");
     harness.advance_time(HOUR_MS);
     harness.assert_shows("time is up, unless the server was down");
 }
@@ -313,9 +314,7 @@ fn resumed_attempt_resends_unconfirmed_answers() {
     let mut harness = resume_with_unsent_answers();
     harness.assert_shows("1 (•) never");
     let first = harness.take(|effect| matches!(effect, Effect::SaveAnswer { key, .. } if key == "01A"));
-    let kept = harness
-        .take(|effect| matches!(effect, Effect::SaveLocalAnswer { .. }))
-        .expect("both answers are saved locally");
+    let kept = harness.expect(|effect| matches!(effect, Effect::SaveLocalAnswer { .. }));
     assert!(
         matches!(&kept.work, Work::Program(Effect::SaveLocalAnswer { waiting, .. }) if waiting.last == chosen(&[1]))
     );
@@ -327,8 +326,7 @@ fn resumed_attempt_resends_unconfirmed_answers() {
 #[test]
 fn resent_answer_does_not_overwrite_newer_one() {
     let mut harness = resume_with_unsent_answers();
-    let first =
-        harness.take(|effect| matches!(effect, Effect::SaveAnswer { .. })).expect("the unconfirmed answer is resent");
+    let first = harness.expect(is_save);
     let stale = Failure { reason: "STALE_REVISION".into(), ..Failure::local("another window") };
     harness.finish(&first, vec![Message::AnswerSaved(Err(stale))]);
     harness.assert_shows("Your answer was: 1");
@@ -339,8 +337,7 @@ fn resent_answer_does_not_overwrite_newer_one() {
 fn answer_waiting_for_earlier_save_is_stored_locally() {
     let (mut harness, _pending_save) = answer_first_question();
     harness.keys("2");
-    let kept =
-        harness.take(|effect| matches!(effect, Effect::SaveLocalAnswer { .. })).expect("the answer is saved locally");
+    let kept = harness.expect(|effect| matches!(effect, Effect::SaveLocalAnswer { .. }));
     let Work::Program(Effect::SaveLocalAnswer { waiting, .. }) = &kept.work else { panic!("{kept:?}") };
     assert_eq!((&waiting.sent.answer, &waiting.last), (&chosen(&[1]), &chosen(&[2])));
 }
@@ -368,10 +365,8 @@ fn answer_is_resent_after_sign_in() {
 
 /// Opens the attempt in progress from the quiz screen, so that Esc returns to that screen.
 fn open_attempt_from_quiz_screen() -> Harness<Student> {
-    let mut harness = open(QuizScreen::new(place()));
-    harness.serve(&mut ServerMode::Ready);
-    harness.keys("b");
-    harness.serve(&mut ServerMode::Ready);
+    let mut harness = loaded(QuizScreen::new(place()));
+    press(&mut harness, "b");
     harness.keys("g");
     harness
 }
@@ -380,8 +375,7 @@ fn open_attempt_from_quiz_screen() -> Harness<Student> {
 fn queued_answer_is_sent_after_leaving_screen() {
     let mut harness = open_attempt_from_quiz_screen();
     harness.keys("1");
-    let first =
-        harness.take(|effect| matches!(effect, Effect::SaveAnswer { .. })).expect("the answer is saved immediately");
+    let first = harness.expect(is_save);
     harness.keys("2 esc");
     harness.assert_shows("It is still being sent.");
     harness.keys("y");
@@ -394,8 +388,7 @@ fn queued_answer_is_sent_after_leaving_screen() {
 fn reopening_attempt_sends_queued_answer_once() {
     let mut harness = open_attempt_from_quiz_screen();
     harness.keys("1");
-    let first =
-        harness.take(|effect| matches!(effect, Effect::SaveAnswer { .. })).expect("the answer is saved immediately");
+    let first = harness.expect(is_save);
     harness.keys("2 esc y");
     let kept = harness.effects().find_map(|effect| match effect {
         Effect::SaveLocalAnswer { waiting, .. } => Some(waiting.clone()),
@@ -417,9 +410,7 @@ fn reopening_attempt_sends_queued_answer_once() {
 fn leaving_with_refused_answer_asks_to_discard() {
     let mut harness = open_attempt_from_quiz_screen();
     harness.keys("1");
-    let asked =
-        harness.take(|effect| matches!(effect, Effect::SaveAnswer { .. })).expect("the answer is saved immediately");
-    harness.finish(&asked, vec![Message::AnswerSaved(Err(Failure::local("the cluster is full")))]);
+    harness.reply(is_save, Message::AnswerSaved(Err(Failure::local("the cluster is full"))));
     harness.keys("esc");
     harness.assert_shows("Discard your answer to question 1?");
 }
@@ -427,8 +418,7 @@ fn leaving_with_refused_answer_asks_to_discard() {
 #[test]
 fn submitting_reports_an_invalid_numeric_answer() {
     let mut harness = open_attempt();
-    harness.keys("tab tab e 7 esc");
-    crate::tests::flows::settle(&mut harness);
+    press(&mut harness, "tab tab e 7 esc");
     harness.keys("ctrl-s");
     harness.assert_shows("question 3 is not a number");
     harness.keys("n backspace backspace 4");
@@ -439,11 +429,8 @@ fn submitting_reports_an_invalid_numeric_answer() {
 fn submit_prompt_shows_number_of_unanswered_questions() {
     let mut harness = open_attempt();
     harness.keys("ctrl-s");
-    let screen = harness.screen();
-    assert!(
-        screen.contains("Submit attempt 2 of cs101/quiz1?") && screen.contains("3 questions are not answered."),
-        "{screen}"
-    );
+    harness.assert_shows("Submit attempt 2 of cs101/quiz1?");
+    harness.assert_shows("3 questions are not answered.");
     harness.keys("y");
     assert!(harness.take(|effect| matches!(effect, Effect::FinishQuiz { attempt: 2, .. })).is_some());
 }
@@ -453,7 +440,7 @@ fn conflicting_answer_is_reported_and_attempt_reloaded() {
     let (mut harness, asked) = answer_first_question();
     let stale = Failure { reason: "STALE_REVISION".into(), ..Failure::local("another window") };
     harness.finish(&asked, vec![Message::AnswerSaved(Err(stale))]);
-    assert!(harness.screen().contains("Your answer was: 1"), "{}", harness.screen());
+    harness.assert_shows("Your answer was: 1");
     assert!(!pending::<QuizAttempt>(&harness).is_empty(), "the attempt is reloaded after a conflict");
 }
 
@@ -481,12 +468,10 @@ fn event_during_a_save_reloads_unless_it_is_the_echo() {
 #[test]
 fn stale_reload_does_not_revert_saved_answer() {
     let mut harness = open_attempt();
-    harness.change(change_event(v1::EventKind::Quiz));
+    harness.event(v1::EventKind::Quiz);
 
     harness.keys("1");
-    let save =
-        harness.take(|effect| matches!(effect, Effect::SaveAnswer { .. })).expect("the answer is saved immediately");
-    harness.finish(&save, vec![Message::AnswerSaved(Ok(save_response(1)))]);
+    harness.reply(is_save, Message::AnswerSaved(Ok(save_response(1))));
     // The response to the earlier read arrives last, and doesn't include the new answer.
     harness.answer_query::<QuizAttempt>(Ok((attempt(2), NOW_MS)));
     harness.assert_shows("1 (•) never");
@@ -498,7 +483,7 @@ fn stale_reload_does_not_revert_saved_answer() {
 #[test]
 fn attempt_is_reloaded_if_assignment_changes_during_a_save() {
     let (mut harness, _pending_save) = answer_first_question();
-    harness.change(change_event(v1::EventKind::Assignment));
+    harness.event(v1::EventKind::Assignment);
     assert!(!pending::<QuizAttempt>(&harness).is_empty());
 }
 
@@ -509,9 +494,9 @@ fn screen_follows_a_reopened_attempt() {
     harness.answer_query::<QuizAttempt>(Ok((timed_out.clone(), NOW_MS)));
     harness.assert_shows("Time ran out, and your saved answers were submitted.");
 
-    harness.change(change_event(v1::EventKind::Quiz));
+    harness.event(v1::EventKind::Quiz);
     harness.answer_query::<QuizAttempt>(Ok((v1::QuizAttempt { reopened: true, ..timed_out }, NOW_MS)));
-    harness.serve(&mut ServerMode::Ready);
+    settle(&mut harness);
     harness.assert_shows("It continues as attempt 2.");
 
     harness.keys("1");
@@ -523,7 +508,7 @@ fn only_an_unexpected_end_is_explained() {
     let end_after = |keys: &str, timed_out: bool| {
         let mut harness = open_attempt();
         harness.keys(keys);
-        harness.change(change_event(v1::EventKind::Quiz));
+        harness.event(v1::EventKind::Quiz);
 
         let ended = v1::QuizAttempt { state: QuizAttemptState::Complete.into(), timed_out, ..attempt(2) };
         harness.answer_query::<QuizAttempt>(Ok((ended, NOW_MS)));
@@ -538,28 +523,29 @@ fn only_an_unexpected_end_is_explained() {
 
 #[test]
 fn finished_attempt_rejects_answers() {
-    let mut harness = open(QuizAttemptScreen::new(place(), 1));
-    harness.serve(&mut ServerMode::Ready);
+    let mut harness = loaded(QuizAttemptScreen::new(place(), 1));
     harness.keys("1");
-    assert!(harness.screen().contains("This attempt is over."), "{}", harness.screen());
+    harness.assert_shows("This attempt is over.");
     assert!(complete_saves(&mut harness).is_empty());
 }
 
 #[test]
 fn start_of_quiz_is_reported_after_leaving_screen() {
-    let mut harness = open(Home::default());
-    harness.serve(&mut ServerMode::Ready);
+    let mut harness = loaded(Home::default());
     let begun = Message::QuizStarted(Ok(start_response(NOW_MS)));
     harness.input(Input::Incoming(Incoming::Message { to: None, request: RequestId::default(), message: begun }));
     harness.assert_shows("has started, and its time is running");
 }
 
+fn open_quiz(found: &v1::GetQuizResponse) -> Harness<Student> {
+    let mut harness = open(QuizScreen::new(place()));
+    harness.serve_with(&mut ServerMode::Ready, |call| call.query(|_: &QuizOverview| found.clone()));
+    harness
+}
+
 #[test]
 fn starting_attempt_needs_confirmation() {
-    let mut harness = open(QuizScreen::new(place()));
-    harness.serve_with(&mut ServerMode::Ready, |call| {
-        call.query(|_: &QuizOverview| v1::GetQuizResponse { attempts: Vec::new(), ..quiz() });
-    });
+    let mut harness = open_quiz(&v1::GetQuizResponse { attempts: Vec::new(), ..quiz() });
     let begins = |effect: &Effect| matches!(effect, Effect::StartQuiz { .. });
     harness.keys("enter");
     assert!(harness.take(begins).is_none());
@@ -570,12 +556,9 @@ fn starting_attempt_needs_confirmation() {
 
 /// Starts an attempt, whose event arrives before its answer.
 fn start_and_hear_of_it() -> (Harness<Student>, Issued<Student>) {
-    let mut harness = open(QuizScreen::new(place()));
-    harness.serve_with(&mut ServerMode::Ready, |call| {
-        call.query(|_: &QuizOverview| v1::GetQuizResponse { attempts: Vec::new(), ..quiz() });
-    });
+    let mut harness = open_quiz(&v1::GetQuizResponse { attempts: Vec::new(), ..quiz() });
     harness.keys("enter y");
-    let start = harness.take(|effect| matches!(effect, Effect::StartQuiz { .. })).unwrap();
+    let start = harness.expect(|effect| matches!(effect, Effect::StartQuiz { .. }));
 
     let event =
         v1::WatchEvent { kind: v1::EventKind::Quiz.into(), id: "q".into(), at_ms: NOW_MS, ..Default::default() };
@@ -597,17 +580,15 @@ fn start_without_an_answer_is_found() {
     let (mut harness, start) = start_and_hear_of_it();
 
     harness.finish(&start, vec![Message::QuizStarted(Err(unreachable()))]);
-    harness.serve(&mut ServerMode::Ready);
+    settle(&mut harness);
     harness.assert_shows("Press b to continue.");
 }
 
 /// Opens a quiz that allows only one attempt, then presses the start key. `attempts` holds the attempts that the
 /// student has already made.
 fn start_single_attempt_quiz(attempts: &[v1::QuizAttempt]) -> Harness<Student> {
-    let mut harness = open(QuizScreen::new(place()));
     let once = quiz().quiz.map(|quiz| v1::Quiz { allowed_attempts: 1, ..quiz });
-    let found = v1::GetQuizResponse { quiz: once, attempts: attempts.to_vec(), ..quiz() };
-    harness.serve_with(&mut ServerMode::Ready, |call| call.query(|_: &QuizOverview| found.clone()));
+    let mut harness = open_quiz(&v1::GetQuizResponse { quiz: once, attempts: attempts.to_vec(), ..quiz() });
     harness.keys("b");
     harness
 }
@@ -622,12 +603,10 @@ fn quiz_with_one_attempt_warns_and_refuses_a_second_attempt() {
 
 #[test]
 fn running_attempt_can_be_resumed() {
-    let mut harness = open(QuizScreen::new(place()));
-    harness.serve(&mut ServerMode::Ready);
+    let mut harness = loaded(QuizScreen::new(place()));
     harness.assert_shows("Attempt 2: 20 min left. Press b to continue.");
-    harness.keys("b");
-    harness.serve(&mut ServerMode::Ready);
-    assert!(harness.screen().contains("20 min left"), "{}", harness.screen());
+    press(&mut harness, "b");
+    harness.assert_shows("20 min left");
 }
 
 /// Opens attempt `number` at its third question, which is an essay.

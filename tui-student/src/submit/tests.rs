@@ -23,9 +23,8 @@ use crate::submit::outbox::Discard;
 use crate::submit::sending::{AcceptedAttempt, PickedFile, PickedFiles, Progress, SubmitResult};
 use crate::tests::accounts::sign_in_again;
 use crate::tests::fixtures::{assignments, draft, submission};
-use crate::tests::flows::settle;
-use crate::tests::server::{ServerMode, stored, unreachable};
-use crate::tests::{NOW_MS, open, sample_assignment};
+use crate::tests::server::{ServerMode, queued_in_outage, stored, unreachable};
+use crate::tests::{NOW_MS, loaded, open, press, sample_assignment, settle};
 
 /// Returns two attempts. The first is on time and counts, and the second is late.
 pub fn on_time_and_late_attempts() -> Attempts {
@@ -35,14 +34,27 @@ pub fn on_time_and_late_attempts() -> Attempts {
     Attempts { attempts: vec![attempt(1, false), attempt(2, true)], counted, ..Attempts::default() }
 }
 
+fn handed_in(outcome: Result<SubmitResult, Failure>) -> Message {
+    Message::HandedIn { place: sample_assignment(), outcome }
+}
+
+fn accepted(attempt: AcceptedAttempt) -> Message {
+    handed_in(Ok(SubmitResult::Submission(Box::new(attempt))))
+}
+
+/// Opens the review of the draft.
+fn review_draft() -> Harness<Student> {
+    let mut harness = loaded(AssignmentScreen::new(sample_assignment()));
+    press(&mut harness, "e");
+    harness.keys("ctrl-s");
+    harness
+}
+
 /// Submits the draft, and returns the harness with the pending submission effect.
 fn submit_draft() -> (Harness<Student>, Issued<Student>) {
-    let mut harness = open(AssignmentScreen::new(sample_assignment()));
-    settle(&mut harness);
-    harness.keys("e");
-    settle(&mut harness);
-    harness.keys("ctrl-s ctrl-s y");
-    let sent = harness.take(|effect| matches!(effect, Effect::Submit(_))).expect("the submission is sent");
+    let mut harness = review_draft();
+    harness.keys("ctrl-s y");
+    let sent = harness.expect(|effect| matches!(effect, Effect::Submit(_)));
     (harness, sent)
 }
 
@@ -75,11 +87,8 @@ fn student_cannot_choose_attempt_once_choice_is_locked() {
 
 /// Opens the submit screen and types a note to the grader.
 fn type_note(typed: &str) -> Harness<Student> {
-    let mut harness = open(AssignmentScreen::new(sample_assignment()));
-    settle(&mut harness);
+    let mut harness = review_draft();
     harness.keys("e");
-    settle(&mut harness);
-    harness.keys("ctrl-s e");
     harness.type_text(typed);
     harness
 }
@@ -109,17 +118,13 @@ fn can_submit_while_typing_note() {
 #[test]
 fn queued_work_is_never_shown_as_submitted() {
     let (mut harness, sent) = submit_draft();
-    let waiting =
-        Progress::Waiting { failure: unreachable(), queued: true, pledged_at_ms: None, has_older_version: false };
-    harness.finish(&sent, vec![Message::Queued(Ok([sample_assignment()].into())), Message::Progress(waiting)]);
+    harness.finish(&sent, queued_in_outage());
     harness.assert_shows("NOT submitted. It is queued on this machine");
     harness.assert_shows("If you quit,");
     harness.assert_hides("check the address");
     harness.assert_hides("Submitted");
-    harness.keys("esc esc");
-    settle(&mut harness);
-    harness.keys("esc");
-    settle(&mut harness);
+    press(&mut harness, "esc esc");
+    press(&mut harness, "esc");
     harness.assert_shows("queued here, NOT submitted");
 }
 
@@ -140,9 +145,8 @@ fn full_disks_keep_the_time_and_one_message() {
 #[test]
 fn queued_work_is_reported_at_startup() {
     let mut harness = open(Home::default());
-    let sending =
-        harness.take(|effect| matches!(effect, Effect::SendQueued { .. })).expect("locally saved work is looked up");
-    harness.finish(&sending, vec![Message::Queued(Ok([sample_assignment()].into()))]);
+    harness
+        .reply(|effect| matches!(effect, Effect::SendQueued { .. }), Message::Queued(Ok([sample_assignment()].into())));
     harness.assert_shows("cs101/hw2 is queued here, NOT submitted");
 }
 
@@ -151,8 +155,7 @@ fn submission_shows_receipt_and_counted_attempt() {
     let (mut harness, sent) = submit_draft();
     let late = stored(v1::Submission { late: true, ..submission() });
     let late = AcceptedAttempt { counted: on_time_and_late_attempts().counted, ..late };
-    let outcome = Ok(SubmitResult::Submission(Box::new(late)));
-    harness.finish(&sent, vec![Message::HandedIn { place: sample_assignment(), outcome }]);
+    harness.finish(&sent, vec![accepted(late)]);
     harness.assert_shows("The signed receipt is saved as /state/receipts/hw2-3.receipt");
     harness.assert_shows("Attempt 1 still counts: it was on time");
 }
@@ -163,8 +166,7 @@ fn receipt_offers_to_choose_only_if_the_student_may() {
         let (mut harness, sent) = submit_draft();
         let counted = v1::Counted { locked, ..on_time_and_late_attempts().counted };
         let attempt = AcceptedAttempt { counted, ..stored(submission()) };
-        let outcome = Ok(SubmitResult::Submission(Box::new(attempt)));
-        harness.finish(&sent, vec![Message::HandedIn { place: sample_assignment(), outcome }]);
+        harness.finish(&sent, vec![accepted(attempt)]);
 
         harness.assert_shows(advice);
         assert_eq!(harness.screen().contains("press *"), !locked);
@@ -190,42 +192,27 @@ fn long_message_does_not_cover_save_prompt() {
 #[test]
 fn delayed_submission_reports_which_attempt_counts() {
     let mut harness = open(Home::default());
-    let sending =
-        harness.take(|effect| matches!(effect, Effect::SendQueued { .. })).expect("locally saved work is looked up");
+    let sending = harness.expect(|effect| matches!(effect, Effect::SendQueued { .. }));
     let older = AcceptedAttempt { counted: on_time_and_late_attempts().counted, ..stored(submission()) };
-    let outcome = Ok(SubmitResult::Submission(Box::new(older)));
-    harness.finish(&sending, vec![Message::HandedIn { place: sample_assignment(), outcome }]);
+    harness.finish(&sending, vec![accepted(older)]);
     harness.assert_shows("Submitted cs101/hw2, attempt 2, on time. Attempt 1 still counts");
 }
 
 #[test]
 fn digest_is_shown_after_draft_is_submitted() {
-    let mut harness = open(AssignmentScreen::new(sample_assignment()));
-    settle(&mut harness);
-    harness.keys("e");
-    settle(&mut harness);
-    harness.keys("ctrl-s ctrl-s");
+    let mut harness = review_draft();
+    harness.keys("ctrl-s");
     harness.assert_shows("Submit cs101/hw2?");
     harness.keys("n");
     assert!(!harness.effects().any(|effect| matches!(effect, Effect::Submit(_))));
     harness.keys("ctrl-s y");
-    let sent = harness.take(|effect| matches!(effect, Effect::Submit(_))).expect("the submission is sent");
+    let sent = harness.expect(|effect| matches!(effect, Effect::Submit(_)));
     let Work::Program(Effect::Submit(offer)) = &sent.work else { panic!("{sent:?}") };
     assert_eq!((offer.text.as_str(), offer.username.as_str()), (draft().text.as_str(), "zoe"));
-    harness.finish(
-        &sent,
-        vec![
-            Message::Progress(Progress::Submitting),
-            Message::HandedIn {
-                place: sample_assignment(),
-                outcome: Ok(SubmitResult::Submission(Box::new(stored(submission())))),
-            },
-        ],
-    );
+    harness.finish(&sent, vec![Message::Progress(Progress::Submitting), accepted(stored(submission()))]);
     harness.assert_shows("Stored · signed");
     harness.assert_shows("1f1f 1f1f 1f1f 1f1f");
-    harness.keys("enter");
-    settle(&mut harness);
+    press(&mut harness, "enter");
     harness.assert_shows("Attempts and files");
     harness.assert_hides("saved here");
 }
@@ -258,7 +245,7 @@ fn unqueued_submission_is_offered_again_after_sign_in() {
 fn signed_in_again_after(reason: &str) -> Harness<Student> {
     let (mut harness, sent) = submit_draft();
     let signed_out = Failure { reason: reason.into(), ..Failure::local("the token has expired") };
-    let end = Message::HandedIn { place: sample_assignment(), outcome: Err(signed_out) };
+    let end = handed_in(Err(signed_out));
     harness.finish(&sent, vec![Message::Queued(Ok([sample_assignment()].into())), end]);
     harness.assert_shows("Not submitted: the token has expired");
     sign_in_again(&mut harness);
@@ -271,7 +258,7 @@ fn failure_is_reported_after_leaving_submit_screen() {
     harness.keys("esc esc esc");
     harness.assert_shows("being submitted");
     let outcome = Err(Failure { reason: "PAST_LOCK_DATE".into(), ..Failure::local("it is too late") });
-    harness.finish(&sent, vec![Message::HandedIn { place: sample_assignment(), outcome }]);
+    harness.finish(&sent, vec![handed_in(outcome)]);
     harness.assert_shows("cs101/hw2 was not submitted: it is too late");
     settle(&mut harness);
     harness.assert_hides("being submitted");
@@ -279,14 +266,11 @@ fn failure_is_reported_after_leaving_submit_screen() {
 
 #[test]
 fn sign_out_warns_about_pending_submission() {
-    let mut harness = open(Home::default());
-    settle(&mut harness);
+    let mut harness = loaded(Home::default());
     harness.keys("O");
     harness.assert_hides("NOT submitted yet");
-    harness.keys("n enter");
-    settle(&mut harness);
-    harness.keys("e");
-    settle(&mut harness);
+    press(&mut harness, "n enter");
+    press(&mut harness, "e");
     harness.keys("ctrl-s ctrl-s y");
     assert!(harness.effects().any(|effect| matches!(effect, Effect::Submit(_))));
     harness.keys("esc esc esc esc O");
@@ -298,29 +282,25 @@ fn sign_out_warns_about_pending_submission() {
 #[test]
 fn late_work_awaiting_approval_is_shown_as_not_submitted() {
     let (mut harness, sent) = submit_draft();
-    harness.finish(
-        &sent,
-        vec![Message::HandedIn { place: sample_assignment(), outcome: Ok(SubmitResult::LateWorkRequest) }],
-    );
+    harness.finish(&sent, vec![handed_in(Ok(SubmitResult::LateWorkRequest))]);
     harness.assert_shows("NOT submitted");
     harness.assert_hides("Submitted cs101/hw2");
 }
 
 /// Opens the file picker on a directory whose only entry is `name`.
 fn open_picker_with(name: &str, is_dir: bool) -> Harness<Student> {
-    let mut harness = open(AssignmentScreen::new(sample_assignment()));
-    settle(&mut harness);
-    list_in_picker(harness, name, is_dir)
+    let mut harness = loaded(AssignmentScreen::new(sample_assignment()));
+    harness.keys("f");
+    answer_listing(&mut harness, name, is_dir);
+    harness
 }
 
-fn list_in_picker(mut harness: Harness<Student>, name: &str, is_dir: bool) -> Harness<Student> {
-    harness.keys("f");
+fn answer_listing(harness: &mut Harness<Student>, name: &str, is_dir: bool) {
     let asked = harness.take_kit().expect("the directory is listed");
     let Work::Kit(KitWork::List(dir)) = &asked.work else { panic!("{asked:?}") };
     let entry = Entry { name: name.into(), path: dir.join(name), is_dir, size: 9 };
     let listing = Listing { dir: dir.clone(), entries: vec![entry] };
     harness.finish_kit(&asked, KitAnswer::Listed(Ok(listing)));
-    harness
 }
 
 #[test]
@@ -333,14 +313,17 @@ fn picker_refuses_directory_unless_assignment_accepts_one() {
     harness.assert_shows("Press enter to open this directory.");
 }
 
+/// Opens the file picker on `/home/zoe`, which holds only the directory `p2`.
+fn picker_at_home() -> Harness<Student> {
+    let mut harness = open(FilesScreen::starting_in("/home/zoe", sample_assignment(), AfterPick::Submit));
+    answer_listing(&mut harness, "p2", true);
+    harness
+}
+
 /// On a slow disk, the key would choose from the directory that the student has just left.
 #[test]
 fn directory_cannot_be_chosen_while_another_is_read() {
-    let screen = FilesScreen::starting_in("/home/zoe", sample_assignment(), AfterPick::Submit);
-    let mut harness = open(screen);
-    let asked = harness.take_kit().expect("the directory is listed");
-    let entry = Entry { name: "p2".into(), path: "/home/zoe/p2".into(), is_dir: true, size: 0 };
-    harness.finish_kit(&asked, KitAnswer::Listed(Ok(Listing { dir: "/home/zoe".into(), entries: vec![entry] })));
+    let mut harness = picker_at_home();
 
     harness.keys("backspace D");
     harness.assert_shows("The directory is still being read.");
@@ -348,15 +331,9 @@ fn directory_cannot_be_chosen_while_another_is_read() {
 
 #[test]
 fn submits_selected_directory_not_its_parent() {
-    let screen = FilesScreen::starting_in("/home/zoe", sample_assignment(), AfterPick::Submit);
-    let mut harness = open(screen);
-    let asked = harness.take_kit().expect("the directory is listed");
-    let entry = Entry { name: "p2".into(), path: "/home/zoe/p2".into(), is_dir: true, size: 0 };
-    harness.finish_kit(&asked, KitAnswer::Listed(Ok(Listing { dir: "/home/zoe".into(), entries: vec![entry] })));
+    let mut harness = picker_at_home();
     harness.keys("D");
-    let scan = harness
-        .take(|effect| *effect == Effect::ScanFiles(vec!["/home/zoe/p2".into()]))
-        .expect("the selected directory is scanned");
+    let scan = harness.expect(|effect| *effect == Effect::ScanFiles(vec!["/home/zoe/p2".into()]));
     let file = |name: &str| PickedFile { name: name.into(), size: 9 };
     let files = vec![file("main.py"), file("node_modules/a.js")];
     let junk = lectern_frontend::features::coursework::folder::find_junk(files.iter().map(|file| &*file.name));
@@ -379,7 +356,7 @@ fn submits_selected_directory_not_its_parent() {
 fn start_file_submit(name: &str) -> (Harness<Student>, Issued<Student>, PickedFiles) {
     let mut harness = open_picker_with(name, false);
     harness.keys("ctrl-s");
-    let scan = harness.take(|effect| matches!(effect, Effect::ScanFiles(_))).expect("the file is scanned");
+    let scan = harness.expect(|effect| matches!(effect, Effect::ScanFiles(_)));
     (harness, scan, PickedFiles { files: vec![PickedFile { name: name.into(), size: 9 }], ..Default::default() })
 }
 
@@ -399,9 +376,10 @@ fn renamed_file_is_named_but_can_be_submitted() {
     let mut harness = open(AssignmentScreen::new(sample_assignment()));
     harness.serve_with(&mut ServerMode::Ready, |call| call.query(|_: &AssignmentDetails| (tested.clone(), NOW_MS)));
 
-    let mut harness = list_in_picker(harness, "main (1).py", false);
+    harness.keys("f");
+    answer_listing(&mut harness, "main (1).py", false);
     harness.keys("ctrl-s");
-    let scan = harness.take(|effect| matches!(effect, Effect::ScanFiles(_))).expect("the file is scanned");
+    let scan = harness.expect(|effect| matches!(effect, Effect::ScanFiles(_)));
     let picked = PickedFiles { files: vec![PickedFile { name: "main (1).py".into(), size: 9 }], ..Default::default() };
     harness.finish(&scan, vec![Message::LookedAt(Ok(picked))]);
     harness.assert_shows("main.py is missing. Rename main (1).py if it is that file.");
@@ -456,13 +434,12 @@ fn submission_includes_newest_draft_from_any_device() {
         let (mut harness, scan, picked) = start_file_submit("main.py");
         harness.finish(&scan, vec![Message::LookedAt(Ok(picked))]);
         harness.keys("d");
-        let opening =
-            harness.take(|effect| matches!(effect, Effect::OpenDraft { .. })).expect("locally saved work is looked up");
+        let opening = harness.expect(|effect| matches!(effect, Effect::OpenDraft { .. }));
         let local_draft = LocalDraft { username: "zoe".into(), text: local_text.into(), base: 3, synced };
         let answers = [Message::KeptDraft(Ok(Some(local_draft))), Message::ServerDraft(Ok(Some(newest.clone())))];
         harness.finish(&opening, answers.into());
         harness.keys("ctrl-s y");
-        let sent = harness.take(|effect| matches!(effect, Effect::Submit(_))).expect("the submission is sent");
+        let sent = harness.expect(|effect| matches!(effect, Effect::Submit(_)));
         let Work::Program(Effect::Submit(offer)) = &sent.work else { panic!("{sent:?}") };
         assert_eq!(offer.text, text);
     }
@@ -473,16 +450,14 @@ fn error_is_shown_if_draft_for_submission_is_unavailable() {
     let (mut harness, scan, picked) = start_file_submit("main.py");
     harness.finish(&scan, vec![Message::LookedAt(Ok(picked))]);
     harness.keys("d");
-    let opening =
-        harness.take(|effect| matches!(effect, Effect::OpenDraft { .. })).expect("locally saved work is looked up");
+    let opening = harness.expect(|effect| matches!(effect, Effect::OpenDraft { .. }));
     harness.finish(&opening, vec![Message::KeptDraft(Ok(None)), Message::ServerDraft(Err(unreachable()))]);
     harness.assert_shows("The draft is not submitted: the cluster cannot be reached");
 }
 
 #[test]
 fn cancels_unfinished_upload_after_confirmation() {
-    let mut harness = open(AssignmentScreen::new(sample_assignment()));
-    settle(&mut harness);
+    let mut harness = loaded(AssignmentScreen::new(sample_assignment()));
     harness.keys("tab x y");
     let withdrawn: Vec<_> = harness.sent().into_iter().map(|it: v1::WithdrawPledgeRequest| it.pledge_id).collect();
     assert_eq!(withdrawn, ["p1"]);
@@ -493,14 +468,12 @@ fn cancels_unfinished_upload_after_confirmation() {
 #[test]
 fn work_in_outbox_can_be_listed_resent_and_withdrawn() {
     let mut harness = open(Home::default());
-    let sending =
-        harness.take(|effect| matches!(effect, Effect::SendQueued { .. })).expect("locally saved work is looked up");
-    harness.finish(&sending, vec![Message::Queued(Ok([sample_assignment()].into()))]);
+    harness
+        .reply(|effect| matches!(effect, Effect::SendQueued { .. }), Message::Queued(Ok([sample_assignment()].into())));
     settle(&mut harness);
     harness.advance_time(10_000);
     harness.assert_shows("Work for 1 assignment is queued here, NOT submitted. Press Q for the outbox.");
-    harness.keys("Q");
-    settle(&mut harness);
+    press(&mut harness, "Q");
     for text in ["waiting for the server", "refused: `hw1` closed on Monday", "from another account"] {
         harness.assert_shows(text);
     }

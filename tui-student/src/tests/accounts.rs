@@ -9,23 +9,28 @@ use lectern_tui_kit::remote::{Failure, RequestId};
 use lectern_tui_kit::shared;
 use lectern_tui_kit::shared::account;
 
-use super::flows::settle;
 use super::server::{ServerMode, browser_sign_in_response, respond};
-use super::{NOW_MS, open, sample_assignment};
+use super::{NOW_MS, loaded, open, press, sample_assignment, settle};
 use crate::app::effects::{Effect, Message};
 use crate::app::model::Model;
 use crate::app::program::Student;
 use crate::drafts::screen::Draft;
 use crate::home::screen::Home;
 
+fn signed_out(username: &str) -> Harness<Student> {
+    Harness::new(Model::new(account::State::signed_out(username)), Home::default(), NOW_MS)
+}
+
+fn about_account(message: account::Message) -> Message {
+    Message::Shared(shared::Message::Account(message))
+}
+
 #[test]
 fn sign_in_opens_home_screen() {
-    let state = account::State::signed_out("");
-    let mut harness = Harness::new(Model::new(state), Home::default(), NOW_MS);
+    let mut harness = signed_out("");
     assert_eq!(harness.effects().count(), 0, "no requests are sent before sign-in");
     harness.type_text("zoe\nsecret-words");
-    harness.keys("enter");
-    settle(&mut harness);
+    press(&mut harness, "enter");
     harness.assert_shows("To do");
     assert_eq!(harness.app().model().account.username, "zoe");
 }
@@ -33,15 +38,13 @@ fn sign_in_opens_home_screen() {
 #[test]
 fn queued_sign_in_and_activation_show_the_wait() {
     for (is_activation, typed) in [(false, "zoe\nsecret-words\n"), (true, "zoe\ncode\nsecret-words\nsecret-words\n")] {
-        let mut harness = Harness::new(Model::new(account::State::signed_out("")), Home::default(), NOW_MS);
+        let mut harness = signed_out("");
         if is_activation {
             harness.keys("ctrl-t");
         }
         harness.type_text(typed);
 
-        let queued = |seconds| {
-            Message::Shared(shared::Message::Account(account::Message::Queued(Some(Duration::from_secs(seconds)))))
-        };
+        let queued = |seconds| about_account(account::Message::Queued(Some(Duration::from_secs(seconds))));
         harness.settle(|_| Some(vec![queued(34), queued(24)]));
 
         harness.assert_shows("Waiting for your turn (about 30 seconds)");
@@ -51,11 +54,11 @@ fn queued_sign_in_and_activation_show_the_wait() {
 #[test]
 fn hint_is_shown_if_one_time_code_is_typed_as_password() {
     for (typed, expects_hint) in [("7KQM-X2PA-94TV-HWNC", true), ("four-random-words-here", false)] {
-        let mut harness = Harness::new(Model::new(account::State::signed_out("")), Home::default(), NOW_MS);
+        let mut harness = signed_out("");
         harness.type_text(&format!("zoe\n{typed}\n"));
         harness.settle(|_| {
             let wrong = Failure { reason: "BAD_CREDENTIALS".into(), ..Failure::local("username or password is wrong") };
-            Some(vec![Message::Shared(shared::Message::Account(account::Message::SignedIn(Err(wrong))))])
+            Some(vec![about_account(account::Message::SignedIn(Err(wrong)))])
         });
         harness.assert_shows("username or password is wrong");
         assert_eq!(harness.screen().contains("That is a one-time code. Press ctrl-t"), expects_hint);
@@ -64,22 +67,20 @@ fn hint_is_shown_if_one_time_code_is_typed_as_password() {
 
 #[test]
 fn screen_for_device_code_has_no_field_for_pasting() {
-    let mut harness = Harness::new(Model::new(account::State::signed_out("")), Home::default(), NOW_MS);
+    let mut harness = signed_out("");
     harness.keys("ctrl-o");
     let begun =
         lectern_proto::v1::BeginSingleSignOnResponse { user_code: "XZJT-QDQF".into(), ..browser_sign_in_response() };
-    harness.settle(|_| {
-        Some(vec![Message::Shared(shared::Message::Account(account::Message::BrowserSignInStarted(begun.clone())))])
-    });
+    harness.settle(|_| Some(vec![about_account(account::Message::BrowserSignInStarted(begun.clone()))]));
     harness.assert_shows("Type this code there: XZJT-QDQF");
-    assert!(!harness.screen().contains("Paste"));
+    harness.assert_hides("Paste");
     harness.keys("esc");
     harness.assert_shows("Password");
 }
 
 #[test]
 fn sign_in_form_reports_missing_field_and_accepts_clicks() {
-    let mut harness = Harness::new(Model::new(account::State::signed_out("zoe")), Home::default(), NOW_MS);
+    let mut harness = signed_out("zoe");
     harness.keys("enter");
     harness.assert_shows("Fill in: Password.");
     harness.keys("esc");
@@ -116,8 +117,7 @@ fn pasted_address_is_used_unchanged() {
 
 #[test]
 fn activation_requires_matching_passwords() {
-    let state = account::State::signed_out("");
-    let mut harness = Harness::new(Model::new(state), Home::default(), NOW_MS);
+    let mut harness = signed_out("");
     harness.keys("ctrl-t");
     harness.type_text("zoe\n1234-abcd\nfour random words\nfour random wards\n");
     harness.assert_shows("The passwords don't match.");
@@ -129,7 +129,7 @@ fn activation_requires_matching_passwords() {
 }
 
 fn expire_session(harness: &mut Harness<Student>) {
-    let message = Message::Shared(shared::Message::Account(account::Message::SessionEnded));
+    let message = about_account(account::Message::SessionEnded);
     let incoming = Incoming::Message { to: None, request: RequestId::default(), message };
     harness.input(lectern_tui_kit::app::Input::Incoming(incoming));
 }
@@ -145,8 +145,7 @@ pub fn sign_in_again(harness: &mut Harness<Student>) {
 
 #[test]
 fn queued_work_is_sent_after_sign_in() {
-    let mut harness = open(Home::default());
-    settle(&mut harness);
+    let mut harness = loaded(Home::default());
     sign_in_again(&mut harness);
     assert!(harness.effects().any(|effect| *effect == Effect::SendQueued { username: "zoe".into() }));
 }
@@ -174,8 +173,7 @@ fn is_password_change(effect: &Effect) -> bool {
 
 #[test]
 fn password_change_requires_matching_passwords() {
-    let mut harness = open(Home::default());
-    settle(&mut harness);
+    let mut harness = loaded(Home::default());
     harness.keys("P");
     harness.type_text("the-old-one\nthe-new-one-of-mine\nthe-new-one-of-mind\n");
     harness.assert_shows("The passwords don't match.");
@@ -191,15 +189,13 @@ fn password_change_requires_matching_passwords() {
 
 #[test]
 fn time_zone_can_be_set_and_cleared() {
-    let mut harness = open(Home::default());
-    settle(&mut harness);
+    let mut harness = loaded(Home::default());
     harness.keys("Z");
     harness.type_text("Asia/Tokyo\n");
     let wanted = account::Effect::ChooseTimeZone { zone: "Asia/Tokyo".into() };
     assert!(harness.effects().any(|effect| *effect == Effect::Shared(shared::Effect::Account(wanted.clone()))));
     settle(&mut harness);
     harness.assert_shows("Times are now in Asia/Tokyo.");
-    harness.keys("Z enter");
-    settle(&mut harness);
+    press(&mut harness, "Z enter");
     harness.assert_shows("Times are now in this machine's zone.");
 }

@@ -14,9 +14,8 @@ use lectern_tui_kit::app::Input;
 use lectern_tui_kit::program::Incoming;
 use lectern_tui_kit::shared::BestEffort;
 
-use super::flows::settle;
 use super::server::{ServerMode, respond, unreachable};
-use super::{DAY_MS, NOW_MS, open, sample_assignment};
+use super::{DAY_MS, NOW_MS, loaded, open, press, sample_assignment, settle};
 use crate::app::course_screen::Course;
 use crate::app::effects::{Effect, Message};
 use crate::app::program::Student;
@@ -58,16 +57,10 @@ fn name(query: &impl Debug) -> String {
     format!("Reading({query:?})")
 }
 
-fn reply(harness: &mut Harness<Student>, wanted: impl Fn(&Effect) -> bool, message: Message) {
-    let request = harness.take(wanted).expect("the screen has asked");
-    harness.finish(&request, vec![message]);
-}
-
 #[test]
 fn hidden_home_reloads_once_when_shown() {
     let mut harness = open(Home::default());
-    harness.keys("c");
-    settle(&mut harness);
+    press(&mut harness, "c");
     for kind in [EventKind::Draft, EventKind::Thread, EventKind::Grade] {
         send(&mut harness, kind, 0);
     }
@@ -79,8 +72,7 @@ fn hidden_home_reloads_once_when_shown() {
 
 #[test]
 fn many_replies_cause_one_delayed_read() {
-    let mut harness = open(Home::default());
-    settle(&mut harness);
+    let mut harness = loaded(Home::default());
     (0..10).for_each(|at_ms| send(&mut harness, EventKind::Thread, at_ms));
     assert_eq!(reads(&mut harness), NONE);
     harness.advance_time(4_000);
@@ -103,8 +95,7 @@ fn send_post(harness: &mut Harness<Student>, course: &str, count: u32, unread_me
 
 #[test]
 fn post_is_shown_without_a_read_and_counts_once() {
-    let mut harness = open(Home::default());
-    settle(&mut harness);
+    let mut harness = loaded(Home::default());
 
     send_post(&mut harness, "cs101", 2, 40);
     let screen = harness.screen();
@@ -118,16 +109,14 @@ fn post_is_shown_without_a_read_and_counts_once() {
 
 #[test]
 fn post_in_an_unknown_course_causes_a_read() {
-    let mut harness = open(Home::default());
-    settle(&mut harness);
+    let mut harness = loaded(Home::default());
     send_post(&mut harness, "joined-just-now", 1, 1);
     assert_eq!(reads(&mut harness), [name(&HomeData)]);
 }
 
 #[test]
 fn post_survives_an_older_answer() {
-    let mut harness = open(Home::default());
-    settle(&mut harness);
+    let mut harness = loaded(Home::default());
     send(&mut harness, EventKind::ReadState, 0);
     send_post(&mut harness, "cs101", 1, 1);
 
@@ -137,10 +126,8 @@ fn post_survives_an_older_answer() {
 
 #[test]
 fn extension_reaches_open_editor() {
-    let mut harness = open(AssignmentScreen::new(sample_assignment()));
-    settle(&mut harness);
-    harness.keys("e");
-    settle(&mut harness);
+    let mut harness = loaded(AssignmentScreen::new(sample_assignment()));
+    press(&mut harness, "e");
     harness.assert_shows("saved on the server");
     send(&mut harness, EventKind::Assignment, 0);
     harness.advance_time(4_000);
@@ -149,8 +136,7 @@ fn extension_reaches_open_editor() {
 
 #[test]
 fn grade_posted_behind_hidden_home_is_marked_read() {
-    let mut harness = open(Course::on_tab("cs101", 4));
-    settle(&mut harness);
+    let mut harness = loaded(Course::on_tab("cs101", 4));
     send(&mut harness, EventKind::Grade, 0);
     harness.keys("enter");
     let item = v1::UnreadItem {
@@ -169,30 +155,26 @@ fn grade_posted_behind_hidden_home_is_marked_read() {
 #[test]
 fn draft_ignores_only_its_own_echo() {
     for (before, after, expected) in [(1, 0, 0), (0, 1, 0), (1, 1, 1), (2, 0, 1), (0, 2, 1)] {
-        let mut harness = open(Draft::new(sample_assignment()));
-        settle(&mut harness);
+        let mut harness = loaded(Draft::new(sample_assignment()));
         harness.type_text("!");
-        reply(&mut harness, |effect| matches!(effect, Effect::Pause { .. }), Message::Paused);
+        harness.reply(|effect| matches!(effect, Effect::Pause { .. }), Message::Paused);
         (0..before).for_each(|_| send(&mut harness, EventKind::Draft, 77));
         let saved = Some(v1::DraftRevision { revision: 4, saved_at_ms: 77, ..Default::default() });
         let response = Message::DraftSaved(Ok(v1::SaveDraftResponse { saved, ..Default::default() }));
-        reply(&mut harness, |effect| matches!(effect, Effect::SaveDraft { .. }), response);
+        harness.reply(|effect| matches!(effect, Effect::SaveDraft { .. }), response);
         (0..after).for_each(|_| send(&mut harness, EventKind::Draft, 77));
         assert_eq!(reads(&mut harness).len(), expected, "{before} before, {after} after");
     }
 }
 
 fn open_exam() -> Harness<Student> {
-    let mut harness = open(QuizAttemptScreen::new(quizzes::tests::place(), 2));
-    settle(&mut harness);
-    harness
+    loaded(QuizAttemptScreen::new(quizzes::tests::place(), 2))
 }
 
 #[test]
 fn quiz_ignores_only_its_own_echo() {
     let mut harness = open_exam();
-    harness.keys("1");
-    settle(&mut harness);
+    press(&mut harness, "1");
     send(&mut harness, EventKind::Quiz, NOW_MS);
     assert_eq!(reads(&mut harness), NONE);
     send(&mut harness, EventKind::Quiz, NOW_MS + 1);
@@ -202,8 +184,7 @@ fn quiz_ignores_only_its_own_echo() {
 #[test]
 fn started_quiz_is_read_once() {
     let start = v1::StartQuizAttemptResponse { attempt: 2, now_ms: NOW_MS, ..Default::default() };
-    let mut harness = open(QuizAttemptScreen::started(quizzes::tests::place(), start));
-    settle(&mut harness);
+    let mut harness = loaded(QuizAttemptScreen::started(quizzes::tests::place(), start));
     send(&mut harness, EventKind::Quiz, NOW_MS);
     assert_eq!(reads(&mut harness), NONE);
 }
@@ -265,14 +246,11 @@ fn long_announcement_leaves_room_for_question() {
 
 #[test]
 fn timed_quiz_keeps_its_timer_after_leaving_it() {
-    let mut harness = open(QuizScreen::new(quizzes::tests::place()));
-    settle(&mut harness);
-    harness.keys("b");
-    settle(&mut harness);
+    let mut harness = loaded(QuizScreen::new(quizzes::tests::place()));
+    press(&mut harness, "b");
     harness.assert_hides("until 12:20:00");
 
-    harness.keys("esc");
-    settle(&mut harness);
+    press(&mut harness, "esc");
     harness.assert_shows("until 12:20:00");
 
     send(&mut harness, EventKind::Quiz, 0);
@@ -286,7 +264,7 @@ fn exam_repeats_failed_read_of_announcements() {
     let mut harness = open(QuizAttemptScreen::new(quizzes::tests::place(), 2));
     harness.answer_query::<QuizAttempt>(Ok((quizzes::tests::attempt(2), NOW_MS)));
     harness.answer_query::<LatestAnnouncements>(Err(unreachable()));
-    reply(&mut harness, |effect| matches!(effect, Effect::Pause { .. }), Message::Paused);
+    harness.reply(|effect| matches!(effect, Effect::Pause { .. }), Message::Paused);
     assert_eq!(pending::<LatestAnnouncements>(&harness).len(), 1);
 }
 
@@ -305,8 +283,7 @@ fn events_of_another_course_cause_no_read() {
 
 #[test]
 fn typing_keeps_one_search_in_flight() {
-    let mut harness = open(Home::default());
-    settle(&mut harness);
+    let mut harness = loaded(Home::default());
     harness.keys("F");
     harness.type_text("sort");
     settle(&mut harness);

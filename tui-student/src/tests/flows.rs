@@ -1,8 +1,6 @@
 //! Tests that run whole user tasks across several screens.
 
-use lectern_client::WatchItem;
 use lectern_proto::v1;
-use lectern_test_kit::screens::Harness;
 use lectern_tui_kit::app::Input;
 use lectern_tui_kit::list_screen::ListScreen;
 use lectern_tui_kit::program::{Incoming, KitAnswer};
@@ -14,7 +12,7 @@ use lectern_tui_kit::shared::{discussion, material};
 
 use super::fixtures::check;
 use super::server::{ServerMode, unreachable};
-use super::{open, sample_assignment};
+use super::{loaded, open, press, sample_assignment, settle};
 use crate::app::course_screen::Course;
 use crate::app::effects::{Effect, Message, is_change};
 use crate::app::model::AssignmentRef;
@@ -27,15 +25,6 @@ use crate::grades::screen::GradeScreen;
 use crate::home::HomeData;
 use crate::home::screen::Home;
 use crate::submissions::{Attempts, MyAttempts};
-
-/// Answers all pending effects with the sample course's data.
-pub fn settle(harness: &mut Harness<Student>) {
-    harness.serve(&mut ServerMode::Ready);
-}
-
-pub fn change_event(kind: v1::EventKind) -> WatchItem {
-    WatchItem::Event(v1::WatchEvent { index: 9, kind: kind.into(), ..Default::default() })
-}
 
 #[test]
 fn home_screen_starts_with_one_request_and_a_subscription() {
@@ -50,8 +39,7 @@ fn home_screen_starts_with_one_request_and_a_subscription() {
 
 #[test]
 fn cached_assignment_is_shown_before_server_responds() {
-    let mut harness = open(Home::default());
-    settle(&mut harness);
+    let mut harness = loaded(Home::default());
     harness.keys("enter");
     harness.assert_hides("Write a function that");
     settle(&mut harness);
@@ -62,10 +50,8 @@ fn cached_assignment_is_shown_before_server_responds() {
 
 #[test]
 fn notification_opens_new_material() {
-    let mut harness = open(ListScreen::new(NotificationList::default()));
-    settle(&mut harness);
-    harness.keys("j j j j enter");
-    settle(&mut harness);
+    let mut harness = loaded(ListScreen::new(NotificationList::default()));
+    press(&mut harness, "j j j j enter");
     harness.assert_shows("Sorting, slowly and fast");
 }
 
@@ -83,7 +69,7 @@ fn empty_list_has_different_message_when_filtered_to_unread() {
 #[test]
 fn regrade_request_is_reloaded_if_it_changes_while_loading() {
     let mut harness = open(GradeScreen::new(AssignmentRef::new("cs101", "hw0")));
-    harness.change(change_event(v1::EventKind::Thread));
+    harness.event(v1::EventKind::Thread);
     harness.answer_query::<Regrades>(Ok(Vec::new()));
     settle(&mut harness);
     harness.assert_shows("Regrade request: pending");
@@ -164,16 +150,14 @@ fn oversized_paste_does_not_block_sending() {
 /// Confirming the prompt afterwards must not also close the assignment screen below the form.
 #[test]
 fn confirming_stale_prompt_does_not_close_parent_screen() {
-    let mut harness = open(Home::default());
-    settle(&mut harness);
-    harness.keys("enter");
-    settle(&mut harness);
+    let mut harness = loaded(Home::default());
+    press(&mut harness, "enter");
     harness.keys("a");
     harness.type_text("Part 2?");
     harness.keys("tab x ctrl-s");
     let is_question =
         |it: &Effect| matches!(it, Effect::Shared(shared::Effect::Discussion(discussion::Effect::Change { .. })));
-    let asking = harness.take(is_question).expect("the question is sent");
+    let asking = harness.expect(is_question);
     harness.keys("esc");
     harness.assert_shows("Leave this question while it is being sent?");
     let asked = discussion::Message::Changed(Ok(discussion::ChangeResult::Thread(v1::Thread::default())));
@@ -184,12 +168,9 @@ fn confirming_stale_prompt_does_not_close_parent_screen() {
 
 #[test]
 fn failed_question_is_restored_with_same_idempotency_key() {
-    let mut harness = open(Home::default());
-    settle(&mut harness);
-    harness.keys("enter");
-    settle(&mut harness);
-    harness.keys("a");
-    settle(&mut harness);
+    let mut harness = loaded(Home::default());
+    press(&mut harness, "enter");
+    press(&mut harness, "a");
     harness.type_text("Part 2?");
     harness.keys("tab x ctrl-s");
     let wrap = |message| Message::Shared(shared::Message::Discussion(message));
@@ -198,7 +179,7 @@ fn failed_question_is_restored_with_same_idempotency_key() {
         _ => None,
     };
     let key = harness.effects().find_map(key_of).expect("the question is sent");
-    let asking = harness.take(|it| key_of(it).is_some()).expect("the question is sent");
+    let asking = harness.expect(|it| key_of(it).is_some());
     let kept = wrap(discussion::Message::DraftSaved(key.clone()));
     harness.input(Input::Incoming(Incoming::Message { to: asking.to, request: asking.request, message: kept }));
     harness.keys("esc");
@@ -208,7 +189,7 @@ fn failed_question_is_restored_with_same_idempotency_key() {
     harness.keys("a");
     let is_recall =
         |it: &Effect| matches!(it, Effect::Shared(shared::Effect::Discussion(discussion::Effect::LoadDraft { .. })));
-    let recalling = harness.take(is_recall).expect("the local draft is requested");
+    let recalling = harness.expect(is_recall);
     let unsent =
         discussion::Unsent { key: key.clone(), title: "Part 2?".into(), body: "x".into(), ..Default::default() };
     harness.finish(&recalling, vec![wrap(discussion::Message::DraftLoaded(Some(unsent)))]);
@@ -219,8 +200,7 @@ fn failed_question_is_restored_with_same_idempotency_key() {
 
 #[test]
 fn closing_terminal_saves_unsent_question_locally() {
-    let mut harness = open(WriteScreen::<Student>::question("cs101", "hw2", Role::Student));
-    settle(&mut harness);
+    let mut harness = loaded(WriteScreen::<Student>::question("cs101", "hw2", Role::Student));
     harness.type_text("Part 2?");
     harness.keys("tab x alt-e");
     let editing = harness.take_kit().expect("the editor is requested");
@@ -240,10 +220,9 @@ fn closing_terminal_saves_unsent_question_locally() {
 
 #[test]
 fn burst_of_changes_causes_only_one_extra_reload() {
-    let mut harness = open(Home::default());
-    settle(&mut harness);
+    let mut harness = loaded(Home::default());
     for _ in 0..20 {
-        harness.change(change_event(v1::EventKind::Grade));
+        harness.event(v1::EventKind::Grade);
     }
     assert_eq!(harness.pending().count(), 1);
     settle(&mut harness);
@@ -254,7 +233,7 @@ fn burst_of_changes_causes_only_one_extra_reload() {
 fn each_pending_request_is_repeated_once_after_changes() {
     let mut harness = open(AssignmentScreen::new(sample_assignment()));
     for _ in 0..3 {
-        harness.change(change_event(v1::EventKind::Submission));
+        harness.event(v1::EventKind::Submission);
     }
     settle(&mut harness);
     let requests = [
@@ -267,8 +246,7 @@ fn each_pending_request_is_repeated_once_after_changes() {
 
 #[test]
 fn assignment_opens_with_data_from_list() {
-    let mut harness = open(Course::new("cs101"));
-    settle(&mut harness);
+    let mut harness = loaded(Course::new("cs101"));
     harness.keys("j enter");
     harness.assert_shows("Sorting a list");
     harness.assert_shows("accepts text or files (py, txt)");
@@ -276,10 +254,8 @@ fn assignment_opens_with_data_from_list() {
 
 #[test]
 fn digit_keys_switch_tabs_unless_user_is_typing_a_filter() {
-    let mut harness = open(Course::new("cs101"));
-    settle(&mut harness);
-    harness.keys("5");
-    settle(&mut harness);
+    let mut harness = loaded(Course::new("cs101"));
+    press(&mut harness, "5");
     harness.assert_shows("Current grade");
     harness.keys("/ 1");
     harness.assert_shows("Current grade");
@@ -289,19 +265,17 @@ fn digit_keys_switch_tabs_unless_user_is_typing_a_filter() {
 
 #[test]
 fn overwriting_file_needs_confirmation() {
-    let mut harness = open(Course::new("cs101"));
-    settle(&mut harness);
-    harness.keys("2");
-    settle(&mut harness);
+    let mut harness = loaded(Course::new("cs101"));
+    press(&mut harness, "2");
     harness.keys("w enter");
     let is_save =
         |effect: &Effect| matches!(effect, Effect::Shared(shared::Effect::Material(material::Effect::Save { .. })));
-    let save = harness.take(is_save).expect("the material is saved");
+    let save = harness.expect(is_save);
     let exists = material::Message::Exists("syllabus.pdf".into());
     harness.finish(&save, vec![Message::Shared(shared::Message::Material(exists))]);
     harness.assert_shows("Replace syllabus.pdf?");
     harness.keys("y");
-    let again = harness.take(is_save).expect("the save is retried");
+    let again = harness.expect(is_save);
     let Work::Program(Effect::Shared(shared::Effect::Material(material::Effect::Save { to, .. }))) = &again.work else {
         panic!("{again:?}")
     };
@@ -310,20 +284,16 @@ fn overwriting_file_needs_confirmation() {
 
 #[test]
 fn material_opens_in_viewer_after_download() {
-    let mut harness = open(Course::new("cs101"));
-    settle(&mut harness);
-    harness.keys("2");
-    settle(&mut harness);
-    harness.keys("o");
-    settle(&mut harness);
+    let mut harness = loaded(Course::new("cs101"));
+    press(&mut harness, "2");
+    press(&mut harness, "o");
     let opening = harness.take_kit().expect("the viewer is requested");
     assert!(matches!(&opening.work, Work::Kit(KitWork::Open(path)) if path.ends_with("notes.pdf")));
     harness.finish_kit(&opening, KitAnswer::Opened(Ok(())));
     harness.assert_shows("is open in your viewer");
 
     // Without a desktop, the file can be saved instead.
-    harness.keys("o");
-    settle(&mut harness);
+    press(&mut harness, "o");
     let opening = harness.take_kit().expect("the viewer is requested");
     harness.finish_kit(&opening, KitAnswer::Opened(Err(lectern_tui_kit::remote::Failure::local("no viewer"))));
     harness.assert_shows("Save as: ");
@@ -344,15 +314,12 @@ fn grades_tab_opens_explanation() {
 
 #[test]
 fn grade_reflects_what_if_score_until_it_is_reset() {
-    let mut harness = open(Course::new("cs101"));
-    settle(&mut harness);
-    harness.keys("5");
-    settle(&mut harness);
-    assert!(harness.screen().contains("Current grade 95% (A)"), "{}", harness.screen());
+    let mut harness = loaded(Course::new("cs101"));
+    press(&mut harness, "5");
+    harness.assert_shows("Current grade 95% (A)");
     harness.keys("j j =");
     harness.type_text("5");
-    harness.keys("enter");
-    settle(&mut harness);
+    press(&mut harness, "enter");
     let screen = harness.screen();
     // The lowest score is dropped: of 9.5 and 5, that is the 5.
     assert!(screen.contains("What if hw2 = 5") && screen.contains("Current grade would be 95% (A)"), "{screen}");
@@ -360,26 +327,23 @@ fn grade_reflects_what_if_score_until_it_is_reset() {
     harness.keys("k =");
     harness.type_text("10x");
     harness.keys("enter");
-    assert!(harness.screen().contains("is not a number of points"), "{}", harness.screen());
-    harness.keys("backspace enter");
-    settle(&mut harness);
-    assert!(harness.screen().contains("Current grade would be 97.5% (A)"), "{}", harness.screen());
+    harness.assert_shows("is not a number of points");
+    press(&mut harness, "backspace enter");
+    harness.assert_shows("Current grade would be 97.5% (A)");
     assert_eq!(harness.operations().iter().filter(|it| it.is_change()).count(), 0, "nothing is changed");
     harness.keys("x");
-    assert!(harness.screen().contains("Current grade 95% (A)"), "{}", harness.screen());
+    harness.assert_shows("Current grade 95% (A)");
 }
 
 #[test]
 fn search_results_can_be_opened_and_remain_after_going_back() {
-    let mut harness = open(Home::default());
-    settle(&mut harness);
+    let mut harness = loaded(Home::default());
     harness.keys("F");
     harness.type_text("sort");
     settle(&mut harness);
     for hit in ["Lecture notes", "Sorting a list", "Which functions are", "Sorting is due on Friday"] {
         harness.assert_shows(hit);
-        harness.keys("enter");
-        settle(&mut harness);
+        press(&mut harness, "enter");
         harness.assert_hides("Search all courses");
         harness.keys("esc");
         harness.assert_shows("Search all courses");
@@ -389,8 +353,7 @@ fn search_results_can_be_opened_and_remain_after_going_back() {
 
 #[test]
 fn enter_before_the_results_opens_the_best_hit() {
-    let mut harness = open(Home::default());
-    settle(&mut harness);
+    let mut harness = loaded(Home::default());
     harness.keys("F");
     harness.type_text("sort");
     harness.keys("enter");
@@ -409,8 +372,7 @@ fn pending_check_is_polled_until_done() {
 
     harness.serve_with(&mut ServerMode::Ready, |call| call.query(|_: &TestResults| Some(waiting.clone())));
     harness.assert_shows("queued, 3 ahead");
-    let pause = harness.take(|effect| matches!(effect, Effect::Pause { .. })).expect("another poll is scheduled");
-    harness.finish(&pause, vec![Message::Paused]);
+    harness.reply(|effect| matches!(effect, Effect::Pause { .. }), Message::Paused);
     harness.serve_with(&mut ServerMode::Ready, |call| call.query(|_: &TestResults| Some(check())));
     harness.assert_shows("2 of 3 points");
     assert!(harness.take(|effect| matches!(effect, Effect::Pause { .. })).is_none(), "polling has stopped");

@@ -5,7 +5,7 @@ mod allowances;
 mod changes;
 mod courses;
 pub mod fixtures;
-pub mod flows;
+mod flows;
 mod menu;
 mod more_pictures;
 mod numbers;
@@ -21,8 +21,10 @@ use std::path::Path;
 
 use lectern_test_kit::screens::{FormWalk, Harness, check_guides, check_released_keys, check_scopes};
 use lectern_tui_kit::operation::Operation;
+use lectern_tui_kit::render_context::RenderContext;
 use lectern_tui_kit::screen::Screen;
 use lectern_tui_kit::shared::account;
+use lectern_tui_kit::theme::ThemeName;
 
 use crate::app::cli::Cli;
 use crate::app::keys::SCOPES;
@@ -43,9 +45,42 @@ pub fn sample_assignment() -> AssignmentRef {
     AssignmentRef::new("cs101", "hw2")
 }
 
+/// Returns the model of a user who is signed in.
+pub fn model() -> Model {
+    Model::new(account::State::signed_in("zoe"))
+}
+
+/// Returns the render context of most tests.
+pub fn dark() -> RenderContext {
+    RenderContext::new(ThemeName::Dark, false)
+}
+
 /// Starts the program on the screen `first`, with a signed-in user.
 pub fn open(first: impl Screen<Student> + 'static) -> Harness<Student> {
-    Harness::new(Model::new(account::State::signed_in("zoe")), first, NOW_MS)
+    open_in(dark(), first)
+}
+
+/// Like [`open`], but with the given render context.
+pub fn open_in(ctx: RenderContext, first: impl Screen<Student> + 'static) -> Harness<Student> {
+    Harness::with_render_context(model(), first, NOW_MS, ctx)
+}
+
+/// Like [`open`], and then [`settle`].
+pub fn loaded(first: impl Screen<Student> + 'static) -> Harness<Student> {
+    let mut harness = open(first);
+    settle(&mut harness);
+    harness
+}
+
+/// Answers all that is pending with the sample course's data.
+pub fn settle(harness: &mut Harness<Student>) {
+    harness.serve(&mut server::ServerMode::Ready);
+}
+
+/// Presses keys, and then calls [`settle`].
+pub fn press(harness: &mut Harness<Student>, keys: &str) {
+    harness.keys(keys);
+    settle(harness);
 }
 
 /// Returns the operations of type `T` that wait for an answer.

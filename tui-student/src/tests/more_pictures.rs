@@ -1,7 +1,6 @@
 //! Snapshot tests for threads, the tutor, teams, joining courses, the account and some submission screens.
 
 use lectern_proto::v1;
-use lectern_test_kit::screens::Harness;
 use lectern_tui_kit::list_screen::ListScreen;
 use lectern_tui_kit::render_context::RenderContext;
 use lectern_tui_kit::shared::account::{Join, NewPassword, Tokens};
@@ -9,16 +8,15 @@ use lectern_tui_kit::shared::discussion;
 use lectern_tui_kit::shared::discussion::{AnnouncementScreen, Role, ThreadScreen, WriteScreen};
 
 use super::fixtures::{announcements, threads};
-use super::pictures::{model, snapshot, snapshot_states};
-use super::server::{ServerMode, unreachable};
-use super::{NOW_MS, courses, sample_assignment, tutor};
+use super::pictures::{snapshot, snapshot_states};
+use super::server::{ServerMode, queued_in_outage, unreachable};
+use super::{courses, open_in, sample_assignment, settle, tutor};
 use crate::app::effects::{Effect, Message};
 use crate::app::program::Student;
 use crate::assignments::screen::AssignmentScreen;
 use crate::home::screen::Home;
 use crate::submissions::MyAttempts;
 use crate::submit::screen::SubmitScreen;
-use crate::submit::sending::Progress;
 use crate::submit::tests::on_time_and_late_attempts;
 use crate::teams::screen::TeamSignUp;
 
@@ -31,14 +29,14 @@ fn thread_renders_in_each_state() {
 fn announcement_renders() {
     snapshot("announcement", |ctx| {
         let screen = AnnouncementScreen::<Student>::new(announcements().remove(0), Role::Student);
-        Harness::with_render_context(model(), screen, NOW_MS, ctx)
+        open_in(ctx, screen)
     });
 }
 
 #[test]
 fn compose_screen_shows_audience() {
     let writing = |ctx: RenderContext, screen: WriteScreen<Student>, keys_before: &str, keys_after: &str| {
-        let mut harness = Harness::with_render_context(model(), screen, NOW_MS, ctx);
+        let mut harness = open_in(ctx, screen);
         harness.keys(keys_before);
         harness.type_text("When does it end?");
         harness.keys("tab");
@@ -57,9 +55,9 @@ fn compose_screen_shows_audience() {
 fn tutor_renders_in_waiting_answering_and_failed_states() {
     let asking = |ctx: RenderContext, messages: Vec<Message>| {
         let screen = ThreadScreen::new(tutor::thread(v1::AskedOf::Tutor), Role::Student);
-        let mut harness = Harness::with_render_context(model(), screen, NOW_MS, ctx);
+        let mut harness = open_in(ctx, screen);
         tutor::load(&mut harness, v1::AskedOf::Tutor, vec![tutor::message(1, "I do not see it.", None)]);
-        let asked = harness.take(tutor::is_ask_tutor).expect("the tutor is asked");
+        let asked = harness.expect(tutor::is_ask_tutor);
         harness.finish(&asked, messages);
         harness
     };
@@ -80,9 +78,8 @@ fn tutor_renders_in_waiting_answering_and_failed_states() {
 fn team_list_and_join_prompt_render() {
     snapshot_states("team", || ListScreen::new(TeamSignUp::new("cs101", "labs")), |_| {});
     snapshot("team_question", |ctx| {
-        let mut harness =
-            Harness::with_render_context(model(), ListScreen::new(TeamSignUp::new("cs101", "labs")), NOW_MS, ctx);
-        harness.serve(&mut ServerMode::Ready);
+        let mut harness = open_in(ctx, ListScreen::new(TeamSignUp::new("cs101", "labs")));
+        settle(&mut harness);
         harness.keys("j enter");
         harness
     });
@@ -91,27 +88,26 @@ fn team_list_and_join_prompt_render() {
 #[test]
 fn invitations_and_past_courses_render() {
     let invited = |ctx: RenderContext, keys: &str| {
-        let mut harness = Harness::with_render_context(model(), Home::default(), NOW_MS, ctx);
+        let mut harness = open_in(ctx, Home::default());
         courses::settle(&mut harness);
         harness.keys(keys);
         harness
     };
     snapshot("home_invited", |ctx| invited(ctx, "tab j j enter"));
     snapshot("home_invitation", |ctx| invited(ctx, "tab enter"));
-    snapshot("join", |ctx| Harness::with_render_context(model(), Join::default(), NOW_MS, ctx));
+    snapshot("join", |ctx| open_in(ctx, Join::default()));
 }
 
 #[test]
 fn token_and_password_screens_render() {
     snapshot_states("tokens", || ListScreen::new(Tokens::default()), |_| {});
-    snapshot("password", |ctx| Harness::with_render_context(model(), NewPassword::default(), NOW_MS, ctx));
+    snapshot("password", |ctx| open_in(ctx, NewPassword::default()));
 }
 
 #[test]
 fn prompt_for_choosing_an_attempt_is_rendered() {
     snapshot("assignment_choice", |ctx| {
-        let mut harness =
-            Harness::with_render_context(model(), AssignmentScreen::new(sample_assignment()), NOW_MS, ctx);
+        let mut harness = open_in(ctx, AssignmentScreen::new(sample_assignment()));
         harness.serve_with(&mut ServerMode::Ready, |call| call.query(|_: &MyAttempts| on_time_and_late_attempts()));
         harness.keys("tab *");
         harness
@@ -122,13 +118,11 @@ fn prompt_for_choosing_an_attempt_is_rendered() {
 fn queued_work_renders_as_not_submitted() {
     snapshot("hand_in_queued", |ctx| {
         let screen = SubmitScreen::new(sample_assignment(), "Merge sort is stable.".into(), Vec::new());
-        let mut harness = Harness::with_render_context(model(), screen, NOW_MS, ctx);
+        let mut harness = open_in(ctx, screen);
         harness.serve(&mut ServerMode::Silent);
         harness.keys("ctrl-s y");
-        let sent = harness.take(|effect| matches!(effect, Effect::Submit(_))).expect("the submission is sent");
-        let waiting =
-            Progress::Waiting { failure: unreachable(), queued: true, pledged_at_ms: None, has_older_version: false };
-        harness.finish(&sent, vec![Message::Queued(Ok([sample_assignment()].into())), Message::Progress(waiting)]);
+        let sent = harness.expect(|effect| matches!(effect, Effect::Submit(_)));
+        harness.finish(&sent, queued_in_outage());
         harness
     });
 }

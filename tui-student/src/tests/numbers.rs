@@ -4,8 +4,7 @@ use lectern_proto::v1;
 use lectern_test_kit::screens::Harness;
 use lectern_tui_kit::shared::account;
 
-use super::NOW_MS;
-use super::flows::settle;
+use super::{NOW_MS, press, settle};
 use crate::app::course_screen::Course;
 use crate::app::model::Model;
 use crate::grades::CourseGrade;
@@ -49,8 +48,7 @@ fn final_grade_appears_when_term_ends() {
     let mut harness = Harness::new(model, Course::on_tab("cs101", 4), NOW_MS);
     settle(&mut harness);
     harness.assert_hides("Final grade");
-    harness.keys("= 1 enter");
-    settle(&mut harness);
+    press(&mut harness, "= 1 enter");
     harness.assert_shows("Current grade would be");
     harness.assert_hides("Final grade");
     harness.advance_time(1);

@@ -19,7 +19,7 @@ use lectern_tui_kit::theme::ThemeName;
 
 use super::fixtures::{assignments, check, grades, library, rubric, rubric_scores, submission};
 use super::server::{SERVER_MODES, ServerMode, respond};
-use super::{DAY_MS, NOW_MS, docs, sample_assignment};
+use super::{DAY_MS, NOW_MS, dark, docs, model, open_in, press, sample_assignment, settle};
 use crate::app::course_screen::Course;
 use crate::app::effects::{Effect, Message};
 use crate::app::model::{AssignmentRef, Model};
@@ -47,15 +47,11 @@ use crate::submit::sending::Progress;
 use crate::tests::server::WithEffects;
 use crate::ui::source::{Document, SourceScreen};
 
-pub fn model() -> Model {
-    Model::new(account::State::signed_in("zoe"))
-}
-
 /// Builds a screen with `make`, and compares it with the snapshot called `name`. The screen is rendered in three sizes
 /// and in screen reader mode.
 pub fn snapshot(name: &str, make: impl Fn(RenderContext) -> Harness<Student>) {
     let mut text = String::new();
-    let mut harness = make(RenderContext::new(ThemeName::Dark, false));
+    let mut harness = make(dark());
     for (size, picture) in harness.pictures() {
         let _ = writeln!(text, "══ {size}\n{picture}");
     }
@@ -70,7 +66,7 @@ pub fn snapshot(name: &str, make: impl Fn(RenderContext) -> Harness<Student>) {
 pub fn snapshot_short(name: &str, essential: &str, make: impl Fn(RenderContext) -> Harness<Student>) {
     let mut text = String::new();
     for rows in [13, 10] {
-        let mut harness = make(RenderContext::new(ThemeName::Dark, false));
+        let mut harness = make(dark());
         harness.size = (125, rows);
         harness.assert_shows(essential);
         let _ = writeln!(text, "══ 125x{rows}\n{}", harness.picture());
@@ -89,7 +85,7 @@ pub fn snapshot_states<S: Screen<Student> + 'static>(
 ) {
     for mode in SERVER_MODES {
         snapshot(&format!("{name}_{mode:?}").to_lowercase(), |ctx| {
-            let mut harness = Harness::with_render_context(model(), make_screen(), NOW_MS, ctx);
+            let mut harness = open_in(ctx, make_screen());
             harness.serve(&mut { mode });
             interact(&mut harness);
             harness.serve(&mut { mode });
@@ -124,10 +120,9 @@ fn syllabus_renders_in_each_state() {
 fn calendar_renders_in_each_state() {
     snapshot_states("calendar", CalendarScreen::default, |_| {});
     snapshot("calendar_all", |ctx| {
-        let mut harness = Harness::with_render_context(model(), CalendarScreen::<Student>::default(), NOW_MS, ctx);
-        harness.serve(&mut ServerMode::Ready);
-        harness.keys(".");
-        harness.serve(&mut ServerMode::Ready);
+        let mut harness = open_in(ctx, CalendarScreen::<Student>::default());
+        settle(&mut harness);
+        press(&mut harness, ".");
         harness.keys("w");
         harness
     });
@@ -141,9 +136,7 @@ fn notifications_render_in_each_state() {
 #[test]
 fn search_renders_in_each_state() {
     snapshot_states("search", || SearchScreen::new(""), |harness| harness.type_text("sort"));
-    snapshot("search_begin", |ctx| {
-        Harness::with_render_context(model(), SearchScreen::<Student>::new("cs101"), NOW_MS, ctx)
-    });
+    snapshot("search_begin", |ctx| open_in(ctx, SearchScreen::<Student>::new("cs101")));
 }
 
 #[test]
@@ -154,8 +147,7 @@ fn assignment_renders_in_each_state() {
 #[test]
 fn results_of_check_are_shown_on_assignment_screen() {
     let checked = |ctx| {
-        let mut harness =
-            Harness::with_render_context(model(), AssignmentScreen::new(sample_assignment()), NOW_MS, ctx);
+        let mut harness = open_in(ctx, AssignmentScreen::new(sample_assignment()));
         harness.serve_with(&mut ServerMode::Ready, |call| call.query(|_: &TestResults| Some(check())));
         harness
     };
@@ -189,7 +181,7 @@ fn quiz_renders_in_each_state() {
 
 /// Opens a quiz that has no time limit. It closes at `lock_at_ms`, if given.
 fn open_untimed_quiz(ctx: RenderContext, lock_at_ms: Option<i64>) -> Harness<Student> {
-    let mut harness = Harness::with_render_context(model(), QuizScreen::new(quizzes::tests::place()), NOW_MS, ctx);
+    let mut harness = open_in(ctx, QuizScreen::new(quizzes::tests::place()));
     harness.serve_with(&mut ServerMode::Ready, |call| {
         call.query(|_: &QuizOverview| {
             let timed = quizzes::tests::quiz().quiz.unwrap_or_default();
@@ -203,9 +195,8 @@ fn open_untimed_quiz(ctx: RenderContext, lock_at_ms: Option<i64>) -> Harness<Stu
 #[test]
 fn untimed_quiz_shows_closing_date_if_any() {
     snapshot("quiz_untimed", |ctx| open_untimed_quiz(ctx, None));
-    open_untimed_quiz(RenderContext::new(ThemeName::Dark, false), None).assert_hides("closes on");
-    open_untimed_quiz(RenderContext::new(ThemeName::Dark, false), Some(NOW_MS + DAY_MS))
-        .assert_shows("no time limit; it closes on");
+    open_untimed_quiz(dark(), None).assert_hides("closes on");
+    open_untimed_quiz(dark(), Some(NOW_MS + DAY_MS)).assert_shows("no time limit; it closes on");
 }
 
 #[test]
@@ -234,8 +225,7 @@ fn grade_renders_in_each_state() {
 #[test]
 fn rubric_and_rubric_scores_render() {
     snapshot("assignment_rubric", |ctx| {
-        let mut harness =
-            Harness::with_render_context(model(), AssignmentScreen::new(sample_assignment()), NOW_MS, ctx);
+        let mut harness = open_in(ctx, AssignmentScreen::new(sample_assignment()));
         harness.serve_with(&mut ServerMode::Ready, |call| {
             call.query(|_: &AssignmentDetails| {
                 let with_rubric = v1::Assignment { rubric: Some(rubric()), ..assignments().remove(2) };
@@ -246,8 +236,7 @@ fn rubric_and_rubric_scores_render() {
         harness
     });
     snapshot("grade_marks", |ctx| {
-        let mut harness =
-            Harness::with_render_context(model(), GradeScreen::new(AssignmentRef::new("cs101", "hw0")), NOW_MS, ctx);
+        let mut harness = open_in(ctx, GradeScreen::new(AssignmentRef::new("cs101", "hw0")));
         harness.serve_with(&mut ServerMode::Ready, |call| {
             call.query(|_: &MyGrades| {
                 let mut grades = grades();
@@ -266,35 +255,29 @@ fn material_renders_in_each_state() {
     snapshot_states("material_markdown", || ReaderScreen::new("cs101", markdown.clone()), |_| {});
     snapshot("material_other", |ctx| {
         let screen = ReaderScreen::<Student>::new("cs101", other.clone());
-        Harness::with_render_context(model(), screen, NOW_MS, ctx)
+        open_in(ctx, screen)
     });
 }
 
 #[test]
 fn attempt_text_renders() {
-    snapshot("attempt_text", |ctx| {
-        Harness::with_render_context(model(), SourceScreen::new(Document::all(&submission()).remove(0)), NOW_MS, ctx)
-    });
+    snapshot("attempt_text", |ctx| open_in(ctx, SourceScreen::new(Document::all(&submission()).remove(0))));
 }
 
 #[test]
 fn what_if_grade_renders() {
     snapshot("grades_what_if", |ctx| {
-        let mut harness = Harness::with_render_context(model(), Course::new("cs101"), NOW_MS, ctx);
-        harness.serve(&mut ServerMode::Ready);
-        harness.keys("5");
-        harness.serve(&mut ServerMode::Ready);
-        harness.keys("j = 8 enter");
-        harness.serve(&mut ServerMode::Ready);
+        let mut harness = open_in(ctx, Course::new("cs101"));
+        settle(&mut harness);
+        press(&mut harness, "5");
+        press(&mut harness, "j = 8 enter");
         harness
     });
 }
 
 #[test]
 fn attempt_shows_the_code() {
-    snapshot("attempt", |ctx| {
-        Harness::with_render_context(model(), Attempt::new(sample_assignment(), submission()), NOW_MS, ctx)
-    });
+    snapshot("attempt", |ctx| open_in(ctx, Attempt::new(sample_assignment(), submission())));
 }
 
 /// Opens the submit screen with a text and two files.
@@ -326,7 +309,7 @@ fn submit_screen_shows_upload_progress() {
     snapshot("hand_in_uploading", |ctx| {
         let mut harness = open_submit_screen(ctx);
         harness.keys("ctrl-s y");
-        let upload = harness.take(|effect| matches!(effect, Effect::Submit(_))).expect("the submission is sent");
+        let upload = harness.expect(|effect| matches!(effect, Effect::Submit(_)));
         let total = 20 << 20;
         harness.finish(&upload, vec![Message::Progress(Progress::Uploading { done: 1 << 20, total })]);
         harness.advance_time(2_000);
@@ -352,7 +335,7 @@ fn submit_screen_renders_success_and_failure() {
 fn file_picker_renders() {
     snapshot("files", |ctx| {
         let screen = FilesScreen::starting_in("/home/zoe/cs101", sample_assignment(), AfterPick::Submit);
-        let mut harness = Harness::with_render_context(model(), screen, NOW_MS, ctx);
+        let mut harness = open_in(ctx, screen);
         let asked = harness.take_kit().expect("the directory is listed");
         harness.finish_kit(&asked, KitAnswer::Listed(Ok(listing())));
         harness.keys("j space");
@@ -363,24 +346,22 @@ fn file_picker_renders() {
 #[test]
 fn screenshots_in_the_guide_match_the_program() {
     check_picture(docs(), "home", |ctx| {
-        let mut harness = Harness::with_render_context(model(), Home::default(), NOW_MS, ctx);
+        let mut harness = open_in(ctx, Home::default());
         harness.size = (120, 30);
         harness.screen();
-        harness.serve(&mut ServerMode::Ready);
-        harness.keys("j");
-        harness.serve(&mut ServerMode::Ready);
+        settle(&mut harness);
+        press(&mut harness, "j");
         harness
     });
     check_picture(docs(), "palette", |ctx| {
-        let mut harness = Harness::with_render_context(model(), Home::default(), NOW_MS, ctx);
+        let mut harness = open_in(ctx, Home::default());
         harness.size = (120, 16);
-        harness.serve(&mut ServerMode::Ready);
-        harness.keys(": s o r t");
-        harness.serve(&mut ServerMode::Ready);
+        settle(&mut harness);
+        press(&mut harness, ": s o r t");
         harness
     });
     check_picture(docs(), "offline", |ctx| {
-        let mut harness = Harness::with_render_context(model(), Home::default(), NOW_MS, ctx);
+        let mut harness = open_in(ctx, Home::default());
         harness.size = (80, 20);
         harness.cluster(None);
         harness.serve(&mut WithEffects(ServerMode::Failing, |effect: &Effect| match effect {
@@ -390,17 +371,15 @@ fn screenshots_in_the_guide_match_the_program() {
         harness
     });
     check_picture(docs(), "quiz", |ctx| {
-        let mut harness =
-            Harness::with_render_context(model(), QuizAttemptScreen::new(quizzes::tests::place(), 2), NOW_MS, ctx);
+        let mut harness = open_in(ctx, QuizAttemptScreen::new(quizzes::tests::place(), 2));
         harness.size = (80, 18);
-        harness.serve(&mut ServerMode::Ready);
+        settle(&mut harness);
         harness.keys("g j");
         harness
     });
     check_picture(docs(), "receipt", |ctx| {
         let mut harness = open_submit_screen(ctx);
-        harness.keys("ctrl-s y");
-        harness.serve(&mut ServerMode::Ready);
+        press(&mut harness, "ctrl-s y");
         harness.advance_time(10_000);
         harness.size = (80, 18);
         harness

@@ -3,8 +3,8 @@
 use lectern_proto::v1;
 
 use super::fixtures::assignments;
-use super::open;
 use super::server::ServerMode;
+use super::{loaded, open};
 use crate::app::course_screen::{Course, TITLES};
 use crate::courses::AssignmentList;
 
@@ -12,8 +12,7 @@ use crate::courses::AssignmentList;
 fn every_course_tab_has_a_preview() {
     let previews: [&str; TITLES.len()] = ["accepts", "╭ ", "messages", "╭ ", "╭ "];
     for (tab, expected) in previews.into_iter().enumerate() {
-        let mut harness = open(Course::on_tab("cs101", tab));
-        harness.serve(&mut ServerMode::Ready);
+        let mut harness = loaded(Course::on_tab("cs101", tab));
         harness.check_preview(&mut ServerMode::Ready, expected);
     }
 }

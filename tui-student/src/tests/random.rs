@@ -9,67 +9,18 @@ use lectern_tui_kit::program::KitAnswer;
 use lectern_tui_kit::screen::{KitWork, Work};
 use proptest::prelude::*;
 
-use super::open;
+use super::loaded;
 use super::server::SERVER_MODES;
 use crate::app::program::Student;
 use crate::home::screen::Home;
-use crate::tests::server::ServerMode;
 
-const KEYS: [&str; 49] = [
-    "b",
-    "v",
-    "]",
-    "enter",
-    "enter",
-    "enter",
-    "esc",
-    "tab",
-    "shift-tab",
-    "j",
-    "k",
-    "g",
-    "G",
-    "1",
-    "2",
-    "3",
-    "4",
-    "5",
-    "e",
-    "f",
-    "a",
-    "x",
-    "w",
-    "o",
-    "y",
-    "n",
-    "t",
-    "p",
-    "/",
-    "s",
-    "S",
-    "D",
-    ".",
-    "space",
-    "backspace",
-    "ctrl-s",
-    "ctrl-e",
-    "ctrl-t",
-    "ctrl-g",
-    "ctrl-r",
-    "ctrl-u",
-    "?",
-    ":",
-    "C",
-    "O",
-    "pagedown",
-    "pageup",
-    "left",
-    "right",
-];
+/// Enter is there three times, so that most runs leave the home screen.
+const KEYS: &str = "b v ] enter enter enter esc tab shift-tab j k g G 1 2 3 4 5 e f a x w o y n t p / s S D . \
+    space backspace ctrl-s ctrl-e ctrl-t ctrl-g ctrl-r ctrl-u ? : C O pagedown pageup left right";
 
 #[derive(Clone, Debug)]
 enum Step {
-    Key(usize),
+    Key(&'static str),
     Text(String),
     Paste(String),
     Click(u16, u16),
@@ -81,7 +32,7 @@ enum Step {
 
 fn steps() -> impl Strategy<Value = Vec<Step>> {
     let step = prop_oneof![
-        12 => (0..KEYS.len()).prop_map(Step::Key),
+        12 => proptest::sample::select(KEYS.split_whitespace().collect::<Vec<_>>()).prop_map(Step::Key),
         2 => "[a-z0-9 ]{1,6}".prop_map(Step::Text),
         1 => "\\PC{0,12}".prop_map(Step::Paste),
         1 => (0_u16..130, 0_u16..50).prop_map(|(column, row)| Step::Click(column, row)),
@@ -114,7 +65,7 @@ fn do_kit_work(harness: &mut Harness<Student>) {
 
 fn apply_step(harness: &mut Harness<Student>, step: &Step) {
     match step {
-        Step::Key(index) => harness.keys(KEYS[*index]),
+        Step::Key(key) => harness.keys(key),
         Step::Text(text) => harness.type_text(text),
         Step::Paste(text) => harness.input(Input::Paste(text.clone())),
         Step::Click(column, row) => harness.click(*column, *row),
@@ -134,8 +85,7 @@ proptest! {
     #[test]
     #[ignore = "slow"]
     fn random_input_never_panics(steps in steps()) {
-        let mut harness = open(Home::default());
-        harness.serve(&mut ServerMode::Ready);
+        let mut harness = loaded(Home::default());
         for step in &steps {
             apply_step(&mut harness, step);
             harness.picture();

@@ -8,12 +8,9 @@ use lectern_tui_kit::render_context::RenderContext;
 use lectern_tui_kit::screen::KitWork;
 use lectern_tui_kit::shared::material;
 use lectern_tui_kit::shared::material::ReaderScreen;
-use lectern_tui_kit::theme::ThemeName;
 
 use super::fixtures::{assignments, library};
-use super::flows::settle;
-use super::pictures::model;
-use super::{NOW_MS, docs, open, sample_assignment};
+use super::{NOW_MS, dark, docs, loaded, open, open_in, press, sample_assignment, settle};
 use crate::app::program::Student;
 use crate::assignments::screen::AssignmentScreen;
 use crate::courses::AssignmentDetails;
@@ -22,12 +19,12 @@ use crate::tests::pending;
 
 /// Opens a Markdown material whose pages are `pages`.
 fn read(pages: &[&str]) -> Harness<Student> {
-    read_with(pages, RenderContext::new(ThemeName::Dark, false))
+    read_with(pages, dark())
 }
 
 fn read_with(pages: &[&str], ctx: RenderContext) -> Harness<Student> {
     let notes = v1::Material { title: "Lecture notes".into(), ..library().materials.remove(1) };
-    let mut harness = Harness::with_render_context(model(), ReaderScreen::new("cs101", notes), NOW_MS, ctx);
+    let mut harness = open_in(ctx, ReaderScreen::new("cs101", notes));
 
     let pages: Vec<v1::Page> =
         (1..).zip(pages).map(|(number, text)| v1::Page { number, text: (*text).into(), scanned: false }).collect();
@@ -54,8 +51,7 @@ fn formula_may_cross_a_page_break() {
 fn hyperlink_opens_material_at_linked_page() {
     let mut harness = read(&["See [the notes](../week2/sorting.pdf#page=2)."]);
     harness.assert_shows("See the notes.");
-    harness.keys("u enter");
-    settle(&mut harness);
+    press(&mut harness, "u enter");
     harness.assert_shows("page 2 of 3");
     harness.keys("esc");
     harness.assert_shows("See the notes.");
@@ -64,8 +60,7 @@ fn hyperlink_opens_material_at_linked_page() {
 #[test]
 fn only_web_links_reach_the_browser() {
     let mut harness = read(&["[a](file:///etc/passwd) [b](https://example.org/)"]);
-    harness.keys("u enter");
-    settle(&mut harness);
+    press(&mut harness, "u enter");
     harness.assert_shows("not among the materials");
     harness.keys("j enter");
     let opened: Vec<&KitWork> = harness.kit_work().collect();
@@ -74,8 +69,7 @@ fn only_web_links_reach_the_browser() {
 
 #[test]
 fn turning_page_loads_its_picture() {
-    let mut harness = open(ReaderScreen::new("cs101", library().materials.remove(0)));
-    settle(&mut harness);
+    let mut harness = loaded(ReaderScreen::new("cs101", library().materials.remove(0)));
     harness.keys("l z");
     assert_eq!(requested_pages(&harness), [2]);
     settle(&mut harness);

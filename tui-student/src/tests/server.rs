@@ -17,12 +17,12 @@ use lectern_tui_kit::remote::Failure;
 use lectern_tui_kit::shared;
 use lectern_tui_kit::shared::{BestEffort, account, discussion, material};
 
-use super::NOW_MS;
 use super::fixtures::{
     announcements, assignments, attempts, bare_settings, conversation, course, course_grade, dates, draft, grades,
     home, library, pages, picked_files, regrades, revisions, sample_notifications, search_results, submission, teams,
     threads, tokens, user,
 };
+use super::{NOW_MS, sample_assignment};
 use crate::app::effects::{Effect, Message};
 use crate::app::model::AssignmentRef;
 use crate::app::program::Student;
@@ -38,7 +38,7 @@ use crate::ssh_keys::SshKeys;
 use crate::submissions::lost::LostWork;
 use crate::submissions::{MyAttempts, SaveReceipt};
 use crate::submit::outbox::{Discard, OutboxItems, Queued, QueuedState};
-use crate::submit::sending::{AcceptedAttempt, SubmitResult};
+use crate::submit::sending::{AcceptedAttempt, Progress, SubmitRequest, SubmitResult};
 use crate::teams::TeamsOfSet;
 use crate::ui::source::Document;
 use crate::workbench::{FolderChange, FolderPaths, LocalTests, RemoteTests, StartFolder, UpdateStarter, WorkingFolder};
@@ -217,22 +217,38 @@ fn shared_answers(mode: ServerMode, call: &mut Call<'_>) {
 
 /// Returns the messages that complete `effect`, or `None` if the effect stays pending.
 pub fn respond(mode: ServerMode, effect: &Effect) -> Option<Vec<Message>> {
-    // These effects don't depend on the server mode. For example, the local disk works even if the cluster is down.
-    match effect {
-        Effect::SaveLocalDraft(..) => return Some(vec![Message::Kept(Ok(()))]),
-        Effect::WaitingAnswers { .. } => return Some(vec![Message::WaitingAnswers(Vec::new())]),
-        Effect::LastHome { .. } => return Some(vec![Message::LastHome(None)]),
+    let message = match effect {
+        // These effects don't depend on the server mode. For example, the local disk works even if the cluster is down.
+        Effect::SaveLocalDraft(..) => Message::Kept(Ok(())),
+        Effect::WaitingAnswers { .. } => Message::WaitingAnswers(Vec::new()),
+        Effect::LastHome { .. } => Message::LastHome(None),
+        Effect::ScanFiles(_) => Message::LookedAt(Ok(picked_files())),
         Effect::SaveLocalAnswer { .. } | Effect::SaveHome(_) | Effect::ForgetHome { .. } | Effect::Follow => {
             return Some(Vec::new());
         }
         Effect::Pause { .. } => return None,
-        Effect::ScanFiles(_) => return Some(vec![Message::LookedAt(Ok(picked_files()))]),
-        _ => {}
-    }
-    if mode == ServerMode::Silent {
-        return None;
-    }
-    Some(messages(mode, effect))
+
+        _ if mode == ServerMode::Silent => return None,
+        Effect::Shared(effect) => return Some(shared_messages(mode, effect)),
+        Effect::OpenDraft { .. } => {
+            return Some(vec![Message::KeptDraft(Ok(None)), Message::ServerDraft(result_for(mode, || Some(draft())))]);
+        }
+        Effect::ReloadDraft(_) => Message::ServerDraft(result_for(mode, || Some(draft()))),
+        Effect::SaveDraft { text, base, .. } => Message::DraftSaved(saved(mode, text, *base)),
+        Effect::SendQueued { .. } => Message::Queued(Ok(BTreeSet::new())),
+        Effect::Submit(SubmitRequest { assignment_ref, .. }) | Effect::SendFromOutbox { assignment_ref, .. } => {
+            let outcome = result_for(mode, submission).map(|made| SubmitResult::Submission(Box::new(stored(made))));
+            Message::HandedIn { place: assignment_ref.clone(), outcome }
+        }
+        Effect::StartQuiz { .. } => Message::QuizStarted(result_for(mode, || quizzes::tests::start_response(NOW_MS))),
+        Effect::SaveAnswer { base, .. } => {
+            Message::AnswerSaved(result_for(mode, || quizzes::tests::save_response(*base)))
+        }
+        Effect::FinishQuiz { attempt, .. } => {
+            Message::QuizFinished(result_for(mode, || quizzes::tests::attempt(*attempt)))
+        }
+    };
+    Some(vec![message])
 }
 
 /// Returns `full()`, an empty value or an error, depending on `mode`.
@@ -244,43 +260,6 @@ fn result_for<T: Default>(mode: ServerMode, full: impl FnOnce() -> T) -> Result<
     }
 }
 
-fn messages(mode: ServerMode, effect: &Effect) -> Vec<Message> {
-    let message = match effect {
-        Effect::Shared(effect) => return shared_messages(mode, effect),
-        Effect::OpenDraft { .. } => {
-            return vec![Message::KeptDraft(Ok(None)), Message::ServerDraft(result_for(mode, || Some(draft())))];
-        }
-        Effect::ReloadDraft(_) => Message::ServerDraft(result_for(mode, || Some(draft()))),
-        Effect::SaveDraft { text, base, .. } => Message::DraftSaved(saved(mode, text, *base)),
-        Effect::Submit(offer) => {
-            let outcome = result_for(mode, submission).map(|made| SubmitResult::Submission(Box::new(stored(made))));
-            Message::HandedIn { place: offer.assignment_ref.clone(), outcome }
-        }
-        Effect::SendQueued { .. } => Message::Queued(Ok(BTreeSet::new())),
-        Effect::SendFromOutbox { assignment_ref, .. } => {
-            let outcome = result_for(mode, submission).map(|made| SubmitResult::Submission(Box::new(stored(made))));
-            Message::HandedIn { place: assignment_ref.clone(), outcome }
-        }
-        Effect::StartQuiz { .. } => Message::QuizStarted(result_for(mode, || quizzes::tests::start_response(NOW_MS))),
-        Effect::SaveAnswer { base, .. } => {
-            Message::AnswerSaved(result_for(mode, || quizzes::tests::save_response(*base)))
-        }
-        Effect::FinishQuiz { attempt, .. } => {
-            Message::QuizFinished(result_for(mode, || quizzes::tests::attempt(*attempt)))
-        }
-        Effect::SaveLocalDraft(..)
-        | Effect::WaitingAnswers { .. }
-        | Effect::SaveLocalAnswer { .. }
-        | Effect::LastHome { .. }
-        | Effect::SaveHome(_)
-        | Effect::ForgetHome { .. }
-        | Effect::Follow
-        | Effect::Pause { .. }
-        | Effect::ScanFiles(_) => return Vec::new(),
-    };
-    vec![message]
-}
-
 /// Returns an `AcceptedAttempt` for `submission`. It has a receipt and is the attempt that counts.
 pub fn stored(submission: v1::Submission) -> AcceptedAttempt {
     let counted = v1::Counted {
@@ -289,6 +268,13 @@ pub fn stored(submission: v1::Submission) -> AcceptedAttempt {
         ..v1::Counted::default()
     };
     AcceptedAttempt { submission, counted, receipt: Ok("/state/receipts/hw2-3.receipt".into()) }
+}
+
+/// Returns what a submission reports when it is queued, because the server can't be reached.
+pub fn queued_in_outage() -> Vec<Message> {
+    let waiting =
+        Progress::Waiting { failure: unreachable(), queued: true, pledged_at_ms: None, has_older_version: false };
+    vec![Message::Queued(Ok([sample_assignment()].into())), Message::Progress(waiting)]
 }
 
 /// Returns an outbox with one waiting item, one refused item, and one queued by another account.

@@ -11,10 +11,9 @@ use lectern_tui_kit::shared;
 use lectern_tui_kit::shared::discussion;
 use lectern_tui_kit::shared::discussion::{Role, ThreadScreen, WriteScreen};
 
-use super::{NOW_MS, open};
+use super::{NOW_MS, open, settle};
 use crate::app::effects::{Effect, Message};
 use crate::app::program::Student;
-use crate::tests::server::ServerMode;
 
 pub fn thread(asked_of: v1::AskedOf) -> v1::Thread {
     v1::Thread {
@@ -70,7 +69,7 @@ pub fn is_ask_tutor(effect: &Effect) -> bool {
 fn ask_tutor() -> (Harness<Student>, Issued<Student>) {
     let mut harness = open(ThreadScreen::new(thread(v1::AskedOf::Tutor), Role::Student));
     load(&mut harness, v1::AskedOf::Tutor, vec![message(1, "When?", None)]);
-    let asking = harness.take(is_ask_tutor).expect("the tutor is asked");
+    let asking = harness.expect(is_ask_tutor);
     (harness, asking)
 }
 
@@ -78,7 +77,7 @@ fn ask_tutor() -> (Harness<Student>, Issued<Student>) {
 fn forward_to_instructor(harness: &mut Harness<Student>) {
     harness.keys("i");
     let is_change = |effect: &Effect| matches!(thread_effect(effect), Some(discussion::Effect::Change { .. }));
-    let sending = harness.take(is_change).expect("the change is sent");
+    let sending = harness.expect(is_change);
     let made = discussion::ChangeResult::Thread(thread(v1::AskedOf::Instructor));
     harness.finish(&sending, vec![wrap_message(discussion::Message::Changed(Ok(made)))]);
 }
@@ -91,7 +90,7 @@ fn question_to_tutor_is_private_and_opens_a_thread() {
     harness.assert_shows("only you and the staff see it.");
     harness.keys("ctrl-s");
     let is_ask = |effect: &Effect| matches!(thread_effect(effect), Some(discussion::Effect::Change { .. }));
-    let asking = harness.take(is_ask).expect("the change is sent");
+    let asking = harness.expect(is_ask);
     let Some(discussion::Effect::Change { change: discussion::Change::Ask(request), .. }) =
         issued_thread_effect(&asking)
     else {
@@ -134,7 +133,7 @@ fn citation_key_opens_cited_page() {
         v1::Material { title: "Notes".into(), kind: v1::MaterialKind::Pdf.into(), ..v1::Material::default() };
     harness.answer_query::<MaterialDetails>(Ok(material));
     harness.assert_shows("Notes");
-    harness.serve(&mut ServerMode::Ready);
+    settle(&mut harness);
     harness.assert_shows("page 3 of 3");
 }
 

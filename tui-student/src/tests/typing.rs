@@ -5,8 +5,7 @@ use lectern_tui_kit::app::Input;
 use lectern_tui_kit::list_screen::ListScreen;
 use lectern_tui_kit::shared::discussion::WriteScreen;
 
-use super::open;
-use super::server::ServerMode;
+use super::{open, settle};
 use crate::app::program::Student;
 use crate::chat::tests::new_thread;
 use crate::practice::screen::Mastery;
@@ -35,7 +34,7 @@ fn deleting_keys_can_be_undone_in_every_field() {
     for deleting in ["ctrl-u", "ctrl-w", "home ctrl-k", "alt-backspace"] {
         let fields = [(write_question(), ""), (write_question(), "tab"), (list_topics(), "/")];
         for (mut harness, opening) in fields {
-            harness.serve(&mut ServerMode::Ready);
+            settle(&mut harness);
             harness.keys(opening);
             harness.type_text("zebra");
             harness.keys(deleting);
@@ -52,7 +51,7 @@ fn deleting_keys_can_be_undone_in_every_field() {
 #[test]
 fn unbound_alt_key_keeps_typed_text() {
     for (mut harness, opening) in [(write_question(), "tab"), (list_topics(), "/")] {
-        harness.serve(&mut ServerMode::Ready);
+        settle(&mut harness);
         harness.keys(opening);
         harness.type_text("zebra");
         harness.keys("alt-x");

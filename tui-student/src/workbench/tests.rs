@@ -11,15 +11,14 @@ use lectern_test_kit::screens::{Harness, check_picture};
 use lectern_tui_kit::remote::Failure;
 use lectern_tui_kit::render_context::RenderContext;
 use lectern_tui_kit::screen::KitWork;
-use lectern_tui_kit::theme::ThemeName;
 
 use crate::app::program::Student;
 use crate::assignments::screen::AssignmentScreen;
 use crate::checks::{TestResults, TestedFiles};
 use crate::tests::fixtures::check;
-use crate::tests::pictures::{model, snapshot, snapshot_short};
+use crate::tests::pictures::{snapshot, snapshot_short};
 use crate::tests::server::ServerMode;
-use crate::tests::{NOW_MS, docs, pending, sample_assignment};
+use crate::tests::{dark, docs, open, open_in, pending, sample_assignment};
 use crate::ui::source::Document;
 use crate::workbench::{FolderChange, LocalTests, RemoteTests, UpdateStarter, WorkFile};
 
@@ -75,7 +74,7 @@ fn serve(harness: &mut Harness<Student>) {
 }
 
 fn open_assignment(ctx: RenderContext) -> Harness<Student> {
-    let mut harness = Harness::with_render_context(model(), AssignmentScreen::new(sample_assignment()), NOW_MS, ctx);
+    let mut harness = open_in(ctx, AssignmentScreen::new(sample_assignment()));
     serve(&mut harness);
     harness
 }
@@ -87,10 +86,6 @@ pub fn start(ctx: RenderContext) -> Harness<Student> {
     serve(&mut harness);
     harness.advance_time(10_000);
     harness
-}
-
-fn dark() -> RenderContext {
-    RenderContext::new(ThemeName::Dark, false)
 }
 
 fn runs(harness: &Harness<Student>) -> usize {
@@ -114,7 +109,7 @@ fn workbench_screen_matches_snapshot() {
 
 #[test]
 fn empty_folder_shows_the_task() {
-    let mut harness = Harness::with_render_context(model(), AssignmentScreen::new(sample_assignment()), NOW_MS, dark());
+    let mut harness = open(AssignmentScreen::new(sample_assignment()));
     harness.serve_with(&mut ServerMode::Ready, |call| call.query(|_: &TestResults| None));
     harness.keys("b");
     harness.serve_with(&mut ServerMode::Ready, |call| call.query(|_: &TestResults| None));
@@ -329,8 +324,7 @@ fn unreadable_file_is_not_read_again_and_again() {
 fn open_workbench_reports_corrected_starter_files() {
     let mut harness = start(dark());
     let correct = |harness: &mut Harness<Student>, outcomes: &[(&str, Outcome)]| {
-        let event = v1::WatchEvent { kind: v1::EventKind::Assignment.into(), ..Default::default() };
-        harness.change(lectern_client::WatchItem::Event(event));
+        harness.event(v1::EventKind::Assignment);
         let outcomes = outcomes.iter().map(|(name, outcome)| ((*name).to_owned(), *outcome)).collect();
         harness.answer_query::<UpdateStarter>(Ok(Report { outcomes, ..Report::default() }));
     };

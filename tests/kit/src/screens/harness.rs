@@ -5,6 +5,7 @@ use std::fmt::Write as _;
 
 use crossterm::event::{KeyCode, KeyEvent, KeyModifiers, MouseButton, MouseEvent, MouseEventKind};
 use lectern_client::{Link, StatusSample, WatchItem};
+use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, Scope};
 use lectern_tui_kit::app::{App, Input};
 use lectern_tui_kit::chord::Chord;
@@ -138,6 +139,11 @@ impl<P: Program> Harness<P> {
         self.input(Input::Incoming(Incoming::Changed(change)));
     }
 
+    /// Like [`Harness::change`], for an event that has only a kind.
+    pub fn event(&mut self, kind: v1::EventKind) {
+        self.change(WatchItem::Event(v1::WatchEvent { kind: kind.into(), ..Default::default() }));
+    }
+
     /// Advances the clock by `ms` milliseconds and wakes the program.
     pub fn advance_time(&mut self, ms: i64) {
         self.now_ms += ms;
@@ -252,6 +258,20 @@ impl<P: Program> Harness<P> {
     pub fn take(&mut self, wanted: impl Fn(&P::Effect) -> bool) -> Option<Issued<P>> {
         let at = self.issued.iter().position(|work| matches!(&work.work, Work::Program(effect) if wanted(effect)))?;
         self.issued.remove(at)
+    }
+
+    /// Like [`Harness::take`], but the effect must be pending.
+    #[track_caller]
+    pub fn expect(&mut self, wanted: impl Fn(&P::Effect) -> bool) -> Issued<P> {
+        let Some(issued) = self.take(wanted) else { panic!("no such effect among {:?}", self.issued) };
+        issued
+    }
+
+    /// Answers the oldest effect that matches `wanted`, which must be pending.
+    #[track_caller]
+    pub fn reply(&mut self, wanted: impl Fn(&P::Effect) -> bool, message: P::Message) {
+        let issued = self.expect(wanted);
+        self.finish(&issued, vec![message]);
     }
 
     /// Removes and returns the oldest pending `KitWork`.
