@@ -94,10 +94,11 @@ fn better_attempt_earns_a_share_and_worse_one_costs_nothing() {
 
 #[test]
 fn earlier_score_counts_until_the_resubmission_is_graded() {
+    use ScoreStepKind::{Given, Resubmitted, Result};
+
     let mut class = graded_class(&[]);
     resubmit(&mut class, "ada");
     assert_eq!(class.seen_by("ada", "hw1").mine.unwrap().score, Some(90 * POINT));
-    use ScoreStepKind::{Given, Resubmitted, Result};
     assert_eq!(steps(&class, "ada", "").unwrap(), [(Resubmitted, 0), (Given, 90), (Result, 90)]);
 
     // A correction of the first attempt moves the starting point.
@@ -453,6 +454,8 @@ fn absurd_rules_are_refused() {
     let without_share = policy(&[("earn-back", "none"), ("earn-back-within", "3d")]);
     assert_eq!(class.set_policy(without_share).unwrap_err(), "INVALID_ARGUMENT");
     class.set_policy(policy(&[("earn-back-within", "3d"), ("earn-back", "none")])).unwrap();
+    let empty = v1::LateRule { earn_back: Some(v1::EarnBackRule::default()), ..Default::default() };
+    class.set_policy(GradingPolicy { late_rule: Some(empty), ..Default::default() }).unwrap();
 
     let mut exam = Exam::new();
     let own_rule = exam.class.by("ines").update_assignment("q1", |it| it.late_rule = policy(&[]).late_rule);
