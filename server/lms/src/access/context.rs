@@ -119,12 +119,7 @@ impl Tx<'_, '_> {
     /// Looks up a course for writing. Refuses if the actor doesn't have `role` in the course, or if the course is
     /// completed.
     pub(crate) fn course(&self, course: &str, role: Role) -> Result<CourseAccess> {
-        let access = CourseAccess::open(&*self.store, &self.actor, course)?;
-        match role {
-            Role::Student => access.require_student()?,
-            Role::Staff => access.require_staff()?,
-            Role::Instructor => access.require_instructor()?,
-        }
+        let access = self.view().course(course, role)?;
         access.require_open()?;
         Ok(access)
     }
@@ -201,4 +196,17 @@ pub struct View<'a> {
     pub now_ms: i64,
     /// If set, records which students' work the query returns.
     pub recorder: Option<&'a ReadRecorder>,
+}
+
+impl View<'_> {
+    /// Looks up a course for reading. Refuses if the actor doesn't have `role` in the course.
+    pub(crate) fn course(&self, course: &str, role: Role) -> Result<CourseAccess> {
+        let access = CourseAccess::open(self.store, self.actor, course)?;
+        match role {
+            Role::Student => access.require_student()?,
+            Role::Staff => access.require_staff()?,
+            Role::Instructor => access.require_instructor()?,
+        }
+        Ok(access)
+    }
 }

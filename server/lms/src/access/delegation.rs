@@ -113,7 +113,7 @@ mod tests {
         let mut class = Class::new();
         add_material(&mut class, "notes");
         add_material(&mut class, "solutions");
-        let ines = class.world.query("ines", |view| Ok(view.actor.user_id().to_owned())).unwrap();
+        let ines = class.world.user_id("ines");
         let hist1 = class.other_course_id.clone();
         class.world.enroll(&hist1, &ines, EnrollmentType::Instructor);
         let request = ListTutorsRequest { material: "notes".into(), ..cs101() };

@@ -142,7 +142,7 @@ mod tests {
     /// Returns the usernames of the users who may see the event.
     fn recipients(class: &Class, event: &Event) -> Vec<&'static str> {
         let sees = |username: &str| {
-            let id = class.world.query(username, |view| Ok(view.actor.user_id().to_owned())).unwrap();
+            let id = class.world.user_id(username);
             let sees = may_see(&class.world.store, &id, username == "root", event).unwrap();
             let topics = Topic::of_user(&class.world.store, &id, username == "root").unwrap();
             let is_routed = Topic::of_event(event).iter().any(|topic| topics.contains(topic));

@@ -143,8 +143,7 @@ mod tests {
     /// again. Work stays in the queue when the student completes the course.
     #[test]
     fn queue_follows_enrollment_changes() {
-        let mut class = Class::new();
-        class.assignment("hw1", 10, |_| {});
+        let mut class = Class::with_hw1();
         for who in ["ada", "bob"] {
             class.submit(who, "hw1", "my work", "").unwrap();
         }

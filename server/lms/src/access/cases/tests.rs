@@ -8,9 +8,7 @@ use lectern_proto::v1::{self, AccountRights};
 fn class() -> Class {
     let mut class = Class::new();
     class.assignment("hw1", 10, |settings| settings.anonymous_grading = true);
-    class.move_to("ada", "A");
-    class.move_to("bob", "B");
-    class.limit_to("tom", &["A"]);
+    class.split_into_sections();
     class
 }
 
@@ -31,10 +29,6 @@ fn reads(class: &Class, user: &str, number: u64) -> bool {
     let listed = class.view_of(user).threads().unwrap();
     assert_eq!(listed.iter().any(|thread| thread.number == number), is_shown);
     is_shown
-}
-
-fn user_id(class: &Class, user: &str) -> String {
-    class.world.query(user, |view| Ok(view.actor.user_id().to_owned())).unwrap().into()
 }
 
 #[test]
@@ -60,7 +54,7 @@ fn case_leaves_no_trace_for_staff_without_access() {
             home.courses[0].open_threads > 0,
             home.unread.iter().any(|item| item.thread_number > 0),
             listed.iter().any(|item| item.thread_number > 0),
-            watch::may_see(&class.world.store, UserId::new(&user_id(class, "tom")), false, &event).unwrap(),
+            watch::may_see(&class.world.store, UserId::new(&class.world.user_id("tom")), false, &event).unwrap(),
         ]
     };
     assert_eq!(traces(&class), [false; 4]);
@@ -87,7 +81,7 @@ fn case_title_can_name_students_by_anonymous_number() {
     let assignment = lookup::assignment(&class.world.store, class.course_id(), "hw1").unwrap().unwrap();
     let [ada, bob] = ["ada", "bob"].map(|user| {
         class.submit(user, "hw1", "my work", "").unwrap();
-        let number = anonymous::number(&class.world.store, assignment.id(), UserId::new(&user_id(&class, user)));
+        let number = anonymous::number(&class.world.store, assignment.id(), UserId::new(&class.world.user_id(user)));
         anonymous::by_number(number.unwrap()).username
     });
     let case = open(&mut class, "ines", &format!("{ada} and {bob}"));
@@ -101,7 +95,7 @@ fn cross_course_case_requires_access_to_both_courses() {
     let mut class = class();
     let case = open(&mut class, "root", "ada and student-1 (hist1/hw1)");
     assert!(!reads(&class, "tom", case));
-    let (course_id, tom) = (class.other_course_id.clone(), user_id(&class, "tom"));
+    let (course_id, tom) = (class.other_course_id.clone(), class.world.user_id("tom"));
     class.world.enroll(&course_id, &tom, EnrollmentType::Ta);
     assert!(reads(&class, "tom", case));
 

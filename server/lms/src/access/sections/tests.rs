@@ -26,10 +26,9 @@ fn class() -> Class {
 #[test]
 fn limited_ta_grades_only_own_sections() {
     let mut class = class();
-    let (ada, bob) = (class.ada.clone(), class.bob.clone());
-    let hw1 = class.assignment("hw1", 10, |_| {});
-    class.submission(&hw1, &ada, 1, false);
-    class.submission(&hw1, &bob, 1, false);
+    class.assignment("hw1", 10, |_| {});
+    class.submission("hw1", "ada", 1, false);
+    class.submission("hw1", "bob", 1, false);
     assert_eq!(
         class.by("tom").grade_attempt("hw1", "bob", 1, 7).unwrap_err(),
         "NOT_FOUND",
@@ -50,7 +49,7 @@ fn other_sections_are_not_counted_for_limited_ta() {
     let (ada, bob) = (class.ada.clone(), class.bob.clone());
     let hw1 = class.assignment("hw1", 10, |_| {});
     for user_id in [&ada, &bob] {
-        class.submission(&hw1, user_id, 1, false);
+        class.submission("hw1", user_id, 1, false);
         let id = class.world.id();
         let record = lectern_proto::internal::v1::ExtensionRequestRecord {
             request_id: id.clone(),
@@ -182,9 +181,8 @@ fn section_limit_of_ta_is_imported_from_roster() {
 #[test]
 fn completed_student_has_read_only_access() {
     let mut class = class();
-    let hw1 = class.assignment("hw1", 10, |_| {});
-    let ada = class.ada.clone();
-    class.submission(&hw1, &ada, 1, false);
+    class.assignment("hw1", 10, |_| {});
+    class.submission("hw1", "ada", 1, false);
     let state =
         |state: EnrollmentState| v1::UpdateEnrollmentRequest { state: Some(state.into()), ..Default::default() };
     update(&mut class, "ada", state(EnrollmentState::Completed)).unwrap();

@@ -70,8 +70,7 @@ fn old_log_founds_an_empty_state() {
 
 #[test]
 fn refused_command_is_listed_and_audited() {
-    let mut class = Class::new();
-    class.assignment("hw1", 10, |_| {});
+    let mut class = Class::with_hw1();
     grade_unknown_student(&mut class);
 
     let name = format!("entry {} (SetGrade)", class.world.index);

@@ -97,9 +97,7 @@ fn old_return_to_a_course_ends_an_absence() {
 
 #[test]
 fn old_late_work_counts_for_the_team() {
-    let mut class = Class::new();
-    class.team_up();
-    class.submit_as_team("lab");
+    let mut class = Class::with_team_work("lab");
     let closes_at_ms = class.world.now_ms + HOUR_MS;
     class.change_settings("lab", |settings| settings.lock_at_ms = Some(closes_at_ms));
     class.advance(2 * HOUR_MS);

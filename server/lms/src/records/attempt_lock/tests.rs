@@ -36,17 +36,15 @@ fn two_attempts(settings: CheckerSettings) -> CheckFixture {
     let mut checked = CheckFixture::new(settings);
     checked.class.change_settings("hw1", |settings| settings.post_manually = true);
     for text in ["10", "4"] {
-        checked.submit("ada", text);
-        checked.check_all();
+        checked.submit_and_check("ada", text);
     }
     checked
 }
 
 fn resubmit(checked: &mut CheckFixture, text: &str) -> Option<(i64, u32)> {
-    checked.submit("ada", text);
-    checked.check_all();
+    checked.submit_and_check("ada", text);
     checked.class.advance(0);
-    checked.score(&checked.class.ada)
+    checked.score("ada")
 }
 
 #[test]
@@ -71,7 +69,7 @@ fn student_cannot_choose_attempt_after_posting() {
     post(&mut checked.class, &[], false);
     assert_eq!(choose(&mut checked.class, "ada", "", 1).unwrap_err(), "WRONG_STATE");
     assert_eq!(choose(&mut checked.class, "ada", "ada", 1).unwrap_err(), "WRONG_ROLE");
-    assert_eq!(checked.score(&checked.class.ada), Some((4, 2)));
+    assert_eq!(checked.score("ada"), Some((4, 2)));
     post(&mut checked.class, &[], true);
     choose(&mut checked.class, "ada", "", 1).unwrap();
 }
@@ -178,9 +176,7 @@ fn resubmitting_earlier_files_after_posting_does_not_count() {
 
 #[test]
 fn posting_grade_of_one_member_locks_whole_team() {
-    let mut class = Class::new();
-    class.team_up();
-    class.submit_as_team("hw1");
+    let mut class = Class::with_team_work("hw1");
     class.change_settings("hw1", |settings| settings.post_manually = true);
     class.submit("bob", "hw1", "other words", "").unwrap();
     class.by("ines").grade_attempt("hw1", "ada", 2, 4).unwrap();

@@ -30,8 +30,7 @@ fn grader_view(class: &Class) -> v1::GetSubmissionResponse {
 
 /// Creates a class with one on-time attempt, then moves the clock to two hours after the due date.
 fn class_past_due_date() -> Class {
-    let mut class = Class::new();
-    class.assignment("hw1", 10, |_| {});
+    let mut class = Class::with_hw1();
     assert_eq!(submit(&mut class).because(), CountsBecause::Latest);
     class.world.now_ms += 3 * HOUR_MS;
     class

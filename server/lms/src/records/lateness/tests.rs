@@ -1,7 +1,7 @@
 use lectern_proto::{POINT, v1};
 
 use super::*;
-use crate::fixture::{Class, HOUR_MS, cs101, on};
+use crate::fixture::{Class, HOUR_MS, cs101};
 
 fn daily_policy(late_days: u32) -> GradingPolicy {
     let late = v1::LatePolicy { deduct: 1_000, interval: LateInterval::Day.into(), floor: 5_000 };
@@ -14,22 +14,13 @@ fn submit(class: &mut Class, assignment: &str) -> u32 {
 }
 
 fn grade(class: &mut Class, assignment: &str, attempt: u32, waive_late: bool) -> v1::Grade {
-    let latest = class.view_of("tom").submission_of(assignment, "ada").unwrap().submission.unwrap();
-    let request = v1::SetGradeRequest {
-        user: "ada".into(),
-        score: 9 * POINT,
-        attempt,
-        base_revision: latest.grade.map_or(0, |grade| grade.revision),
-        waive_late,
-        ..on(assignment)
-    };
+    let request = v1::SetGradeRequest { waive_late, ..class.grade_request(assignment, "ada", attempt, 9) };
     class.send("tom", request).unwrap().grade.unwrap()
 }
 
 #[test]
 fn late_deduction_applies_unless_waived() {
-    let mut class = Class::new();
-    class.assignment("hw1", 10, |_| {});
+    let mut class = Class::with_hw1();
     class.set_policy(daily_policy(0)).unwrap();
     submit(&mut class, "hw1");
     class.world.now_ms += 30 * HOUR_MS;
@@ -50,8 +41,7 @@ fn late_deduction_applies_unless_waived() {
 /// Work within the grace period isn't late. After the grace period, lateness is measured from the due date.
 #[test]
 fn lateness_is_measured_from_due_date() {
-    let mut class = Class::new();
-    class.assignment("hw1", 10, |_| {});
+    let mut class = Class::with_hw1();
     class.set_policy(daily_policy(0)).unwrap();
     class.world.now_ms += HOUR_MS + 60_000;
     submit(&mut class, "hw1");
@@ -66,8 +56,7 @@ fn lateness_is_measured_from_due_date() {
 
 #[test]
 fn submission_spends_only_available_late_days() {
-    let mut class = Class::new();
-    class.assignment("hw1", 10, |_| {});
+    let mut class = Class::with_hw1();
     class.assignment("hw2", 10, |settings| settings.due_at_ms = settings.due_at_ms.map(|due| due + 100 * HOUR_MS));
     class.set_policy(daily_policy(3)).unwrap();
     class.world.now_ms += 27 * HOUR_MS;
@@ -81,8 +70,7 @@ fn submission_spends_only_available_late_days() {
 
 #[test]
 fn excused_work_spends_no_late_days() {
-    let mut class = Class::new();
-    class.assignment("hw1", 10, |_| {});
+    let mut class = Class::with_hw1();
     class.assignment("hw2", 10, |_| {});
     class.set_policy(daily_policy(2)).unwrap();
     class.world.now_ms += 27 * HOUR_MS;
@@ -93,8 +81,7 @@ fn excused_work_spends_no_late_days() {
 
 #[test]
 fn late_days_are_refunded_when_deduction_is_waived() {
-    let mut class = Class::new();
-    class.assignment("hw1", 10, |_| {});
+    let mut class = Class::with_hw1();
     class.assignment("hw2", 10, |_| {});
     class.set_policy(daily_policy(2)).unwrap();
     class.world.now_ms += 27 * HOUR_MS;
@@ -105,8 +92,7 @@ fn late_days_are_refunded_when_deduction_is_waived() {
 
 #[test]
 fn waiver_applies_only_to_graded_attempt() {
-    let mut class = Class::new();
-    class.assignment("hw1", 10, |_| {});
+    let mut class = Class::with_hw1();
     class.assignment("hw2", 10, |_| {});
     class.set_policy(daily_policy(2)).unwrap();
     class.world.now_ms += 27 * HOUR_MS;

@@ -259,8 +259,7 @@ mod tests {
 
     #[test]
     fn only_asker_can_call_prepare_answer() {
-        let mut class = Class::new();
-        class.assignment("hw1", 10, |_| {});
+        let mut class = Class::with_hw1();
         let question = CreateThreadRequest {
             title: "When does it end?".into(),
             body: "When does a while loop end?".into(),

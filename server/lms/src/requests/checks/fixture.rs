@@ -1,7 +1,6 @@
 //! A test fixture for automatic checks, with a class and two runners.
 
 use crate::fixture::{Class, RunResult, on};
-use crate::store::prelude::*;
 use lectern_proto::POINT;
 use lectern_proto::internal::v1::GradeRecord;
 use lectern_proto::v1::{
@@ -104,6 +103,12 @@ impl CheckFixture {
         self.class.submit(who, "hw1", text, "").unwrap();
     }
 
+    /// Submits a text, and completes all waiting checks as [`Self::check_all`] does.
+    pub(crate) fn submit_and_check(&mut self, who: &str, text: &str) {
+        self.submit(who, text);
+        self.check_all();
+    }
+
     /// Leases up to `max` checks to the runner.
     pub(crate) fn lease(&mut self, runner: &str, max: u32) -> Vec<CheckLease> {
         let request =
@@ -153,17 +158,13 @@ impl CheckFixture {
         self.class.ask(who, &v1::GetCheckRequest { user: user.into(), ..on("hw1") }).unwrap().check
     }
 
-    pub(crate) fn grade(&self, user_id: &str) -> Option<GradeRecord> {
-        self.class
-            .world
-            .store
-            .get(tables::Grades, (AssignmentId::new(&self.assignment_id), UserId::new(user_id)))
-            .unwrap()
+    pub(crate) fn grade(&self, user: &str) -> Option<GradeRecord> {
+        self.class.stored_grade("hw1", user)
     }
 
     /// Returns a student's grade in whole points, and the graded attempt.
-    pub(crate) fn score(&self, user_id: &str) -> Option<(i64, u32)> {
-        self.grade(user_id).map(|grade| (grade.entered_score / POINT, grade.attempt))
+    pub(crate) fn score(&self, user: &str) -> Option<(i64, u32)> {
+        self.grade(user).map(|grade| (grade.entered_score / POINT, grade.attempt))
     }
 
     pub(crate) fn rerun(&mut self, action: RerunAction) -> RunResult<v1::Rerun> {

@@ -3,7 +3,7 @@
 use lectern_proto::internal::v1::{AssignmentRecord, CheckRecord, CheckedAttemptRecord};
 use lectern_proto::v1::{self, CheckReport, CheckState};
 
-use crate::access::actor::CourseAccess;
+use crate::access::actor::{CourseAccess, Role};
 use crate::access::context::View;
 use crate::records::checks::shown::{self, Reader};
 use crate::records::checks::{check, checker, of_attempt, parse_attempt_key, queue, total, unscored};
@@ -107,8 +107,7 @@ fn failure(check: &CheckRecord, is_staff: bool) -> &str {
 
 /// Lists an assignment's checks, ordered by student. During anonymous grading, they are ordered by anonymous number.
 pub fn list_checks(view: &View<'_>, request: &v1::ListChecksRequest) -> Result<v1::ListChecksResponse> {
-    let access = CourseAccess::open(view.store, view.actor, &request.course)?;
-    access.require_staff()?;
+    let access = view.course(&request.course, Role::Staff)?;
     let assignment = assignment::open(view.store, &access, &request.assignment)?;
     let page = PageRequest::new(request.page_size, &request.page_token)?;
     let summarize = |key: &[u8], row: &CheckedAttemptRecord| -> Result<Option<v1::Check>> {

@@ -6,7 +6,7 @@
 use lectern_proto::internal::v1::CourseBaseRecord;
 use lectern_proto::v1;
 
-use crate::access::actor::{CourseAccess, Role};
+use crate::access::actor::Role;
 use crate::access::context::{Tx, View};
 use crate::store::paging::{self, PageRequest};
 use crate::store::prelude::*;
@@ -67,8 +67,7 @@ fn check_entry(entry: &v1::BaseEntry) -> Result<()> {
 
 /// Lists the entries of a course's base (the digests of its last applied settings), sorted by name. Staff only.
 pub fn list_course_base(view: &View<'_>, request: &v1::ListCourseBaseRequest) -> Result<v1::ListCourseBaseResponse> {
-    let access = CourseAccess::open(view.store, view.actor, &request.course)?;
-    access.require_staff()?;
+    let access = view.course(&request.course, Role::Staff)?;
     let page = PageRequest::new(request.page_size, &request.page_token)?;
     let (entries, next_page_token) =
         paging::collect(view.store, tables::CourseBase, access.course.id(), Order::Ascending, &page, |_, bytes| {

@@ -7,7 +7,7 @@ use lectern_proto::internal::v1::EnrollmentRecord;
 use lectern_proto::v1::{self, CheckState};
 use prost::Message as _;
 
-use crate::access::actor::CourseAccess;
+use crate::access::actor::Role;
 use crate::access::context::View;
 use crate::access::enrollment;
 use crate::records::{anonymous, assignment, checks, earn_back, effective_attempt};
@@ -22,8 +22,7 @@ const MAX_REPORT_BYTES: usize = 64 << 20;
 
 /// Returns the submission times and the most failed tests. Counts only students whom the caller can see.
 pub fn get_activity(view: &View<'_>, request: &v1::GetActivityRequest) -> Result<v1::GetActivityResponse> {
-    let access = CourseAccess::open(view.store, view.actor, &request.course)?;
-    access.require_staff()?;
+    let access = view.course(&request.course, Role::Staff)?;
     let assignment = assignment::open(view.store, &access, &request.assignment)?;
     let id = assignment.id();
     let mut response = v1::GetActivityResponse::default();

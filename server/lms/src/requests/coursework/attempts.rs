@@ -73,8 +73,7 @@ pub fn list_attempts(view: &View<'_>, request: &v1::ListAttemptsRequest) -> Resu
 /// With `needs_grading`, only lists submissions that await a grade. In that mode, an empty assignment name selects all
 /// assignments.
 pub fn list_submissions(view: &View<'_>, request: &v1::ListSubmissionsRequest) -> Result<v1::ListSubmissionsResponse> {
-    let access = CourseAccess::open(view.store, view.actor, &request.course)?;
-    access.require_staff()?;
+    let access = view.course(&request.course, Role::Staff)?;
     let page = PageRequest::new(request.page_size, &request.page_token)?;
     let (submissions, next_page_token) = match (request.needs_grading, &*request.assignment) {
         (true, "") => queue::of_course(view, &access, &page)?,

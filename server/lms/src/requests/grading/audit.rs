@@ -3,7 +3,7 @@
 use lectern_proto::internal::v1::AuditRecord;
 use lectern_proto::v1::{AuditEntry, ListAuditRequest, ListAuditResponse, PersonRef};
 
-use crate::access::actor::CourseAccess;
+use crate::access::actor::Role;
 use crate::access::context::View;
 use crate::records::{account, anonymous};
 use crate::rules::audit;
@@ -65,8 +65,7 @@ pub fn list_audit(view: &View<'_>, request: &ListAuditRequest) -> Result<ListAud
         view.actor.require_admin()?;
         NO_ID.to_owned()
     } else {
-        let access = CourseAccess::open(view.store, view.actor, &request.course)?;
-        access.require_instructor()?;
+        let access = view.course(&request.course, Role::Instructor)?;
         access.course.course_id
     };
     let scope = CourseId::new(&scope);

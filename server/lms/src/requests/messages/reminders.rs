@@ -88,8 +88,7 @@ mod tests {
 
     #[test]
     fn reminder_lasts_until_submission() {
-        let mut class = Class::new();
-        class.assignment("hw1", 10, |_| {});
+        let mut class = Class::with_hw1();
         class.by("ada").submit("hw1", "Done.").unwrap();
         assert_eq!(remind(&mut class, "ada", ""), None);
         assert_eq!(remind(&mut class, "ines", ""), Some(1));
@@ -101,9 +100,7 @@ mod tests {
 
     #[test]
     fn skips_teammates() {
-        let mut class = Class::new();
-        class.team_up();
-        class.submit_as_team("hw1");
+        let mut class = Class::with_team_work("hw1");
         assert_eq!(remind(&mut class, "ines", ""), Some(0));
     }
 
@@ -122,8 +119,7 @@ mod tests {
 
     #[test]
     fn limited_ta_reminds_only_own_sections() {
-        let mut class = Class::new();
-        class.assignment("hw1", 10, |_| {});
+        let mut class = Class::with_hw1();
         class.move_to("ada", "A");
         class.move_to("bob", "B");
         class.limit_to("tom", &["B"]);

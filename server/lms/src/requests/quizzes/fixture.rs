@@ -1,15 +1,13 @@
 //! Test fixture for quizzes: a class with a question bank and one quiz.
 
 use lectern_proto::POINT;
-use lectern_proto::internal::v1::command::Body;
-use lectern_proto::internal::v1::{Advance, QuizAttemptRecord};
+use lectern_proto::internal::v1::QuizAttemptRecord;
 use lectern_proto::v1::{
     self, Answer, ItemContent, ItemKind, ItemOption, NumericAnswer, QuizEntry, QuizSettings, ResultsWhen,
     SubmissionType,
 };
 
 use crate::fixture::{Class, HOUR_MS, RunResult, cs101, on};
-use crate::jobs;
 use crate::store::prelude::*;
 
 /// The quiz's time limit (half an hour).
@@ -167,26 +165,13 @@ impl Exam {
         self.class.ask(who, &request).map(|it| it.attempt.unwrap())
     }
 
-    pub(crate) fn stored(&self, user_id: &str, attempt: u32) -> QuizAttemptRecord {
-        let key = (AssignmentId::new(&self.id), UserId::new(user_id), attempt);
+    pub(crate) fn stored(&self, user: &str, attempt: u32) -> QuizAttemptRecord {
+        let key = (AssignmentId::new(&self.id), &*self.class.world.user_id(user), attempt);
         self.class.world.store.get(tables::QuizAttempts, key).unwrap().unwrap()
     }
 
-    pub(crate) fn grade(&self, user_id: &str) -> Option<lectern_proto::internal::v1::GradeRecord> {
-        crate::records::grade::grade(&self.class.world.store, AssignmentId::new(&self.id), UserId::new(user_id))
-            .unwrap()
-    }
-
-    /// Advances the clock by `ms` and runs all scheduled jobs that are due, as the leader would.
-    pub(crate) fn advance_time(&mut self, ms: i64) {
-        self.class.world.now_ms += ms;
-        for _ in 0..20 {
-            if jobs::next_due(&self.class.world.store).unwrap().is_none_or(|due| due > self.class.world.now_ms) {
-                return;
-            }
-            self.class.world.run_with_key("", "", Body::Advance(Advance::default()));
-        }
-        panic!("jobs are still due after 20 Advance commands");
+    pub(crate) fn grade(&self, user: &str) -> Option<lectern_proto::internal::v1::GradeRecord> {
+        self.class.stored_grade("q1", user)
     }
 
     /// Changes the settings of the quiz's assignment.

@@ -2,15 +2,13 @@ use lectern_proto::v1;
 
 use crate::fixture::{Class, HOUR_MS, cs101};
 use crate::records::grade;
-use crate::records::gradebook_rows::Row;
 use crate::store::prelude::*;
 
 const DAY_MS: i64 = 24 * HOUR_MS;
 
 /// Returns how many of the students are late on the course's first assignment.
 fn count_late(class: &Class, students: &[String]) -> usize {
-    let row = |user_id: &String| Row::read(&class.world.store, class.course_id(), UserId::new(user_id)).unwrap();
-    students.iter().filter(|user_id| row(user_id).cell(1).late).count()
+    students.iter().filter(|user| class.stored_row(user).cell(1).late).count()
 }
 
 /// Extends the course's grace period by a minute, which triggers a sweep of all students.
@@ -20,13 +18,12 @@ fn extend_grace_period(class: &mut Class) {
 
 #[test]
 fn sweeps_many_attempts_in_batches() {
-    let mut class = Class::new();
-    let hw1 = class.assignment("hw1", 10, |_| {});
+    let mut class = Class::with_hw1();
     let mut students = Vec::new();
     for at in 0..120 {
         let user_id = class.add_student(&format!("student{at}"));
         for attempt in 1..=10 {
-            class.submission(&hw1, &user_id, attempt, true);
+            class.submission("hw1", &user_id, attempt, true);
         }
         students.push(user_id);
     }
@@ -67,7 +64,7 @@ fn extension_triggers_sweep_of_affected_student_only() {
     let hw1 = class.assignment("hw1", 10, |_| {});
     let (ada, bob) = (class.ada.clone(), class.bob.clone());
     // Bob's work is flagged as late although it isn't. If the sweep visited him, it would clear the flag.
-    class.submission(&hw1, &bob, 1, true);
+    class.submission("hw1", "bob", 1, true);
     class.set_due_date(&hw1, class.world.now_ms + 2 * HOUR_MS);
     class.world.now_ms += 3 * HOUR_MS;
     class.submit("ada", "hw1", "two hours late", "").unwrap();

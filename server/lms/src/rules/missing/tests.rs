@@ -6,8 +6,8 @@ use crate::records::gradebook_rows::Row;
 use crate::requests::grading::audit;
 use crate::rules::deadline_sweep::BATCH;
 use lectern_proto::POINT;
+use lectern_proto::internal::v1::Advance;
 use lectern_proto::internal::v1::command::Body;
-use lectern_proto::internal::v1::{Advance, GradeRecord};
 use lectern_proto::v1::change_grades_request::What;
 use lectern_proto::v1::grade_rule::How;
 use lectern_proto::v1::{self, EnrollmentType, GradingPolicy};
@@ -16,35 +16,17 @@ fn set_missing_policy(class: &mut Class, missing_percent: Option<u32>) {
     class.set_policy(GradingPolicy { missing_percent, ..GradingPolicy::default() }).unwrap();
 }
 
-/// Advances time by `ms` and runs all jobs that become due, as the leader would.
-fn advance_time(class: &mut Class, ms: i64) {
-    class.world.now_ms += ms;
-    for _ in 0..20 {
-        if jobs::next_due(&class.world.store).unwrap().is_none_or(|due| due > class.world.now_ms) {
-            return;
-        }
-        class.world.run_with_key("", "", Body::Advance(Advance::default()));
-    }
-    panic!("the schedule never comes to rest");
-}
-
-fn grade(class: &Class, assignment_id: &str, user_id: &str) -> Option<GradeRecord> {
-    class.world.store.get(tables::Grades, (AssignmentId::new(assignment_id), UserId::new(user_id))).unwrap()
-}
-
 #[test]
 fn scores_missing_work_when_grace_period_ends() {
-    let mut class = Class::new();
-    let hw1 = class.assignment("hw1", 10, |_| {});
-    let (ada, bob) = (class.ada.clone(), class.bob.clone());
+    let mut class = Class::with_hw1();
     set_missing_policy(&mut class, Some(2_500));
-    class.submission(&hw1, &bob, 1, false);
-    advance_time(&mut class, HOUR_MS + 60_000);
-    assert_eq!(grade(&class, &hw1, &ada), None, "the grace period is not over");
-    advance_time(&mut class, 1);
-    let given = grade(&class, &hw1, &ada).unwrap();
+    class.submission("hw1", "bob", 1, false);
+    class.advance_time(HOUR_MS + 60_000);
+    assert_eq!(class.stored_grade("hw1", "ada"), None, "the grace period is not over");
+    class.advance_time(1);
+    let given = class.stored_grade("hw1", "ada").unwrap();
     assert_eq!((given.entered_score, given.automatic, given.posted), (25_000, true, false));
-    assert_eq!(grade(&class, &hw1, &bob), None, "bob has submitted");
+    assert_eq!(class.stored_grade("hw1", "bob"), None, "bob has submitted");
     let audited = |view: &crate::View<'_>| audit::list_audit(view, &v1::ListAuditRequest { ..cs101() });
     let entry = class.world.query("ines", audited).unwrap().entries.remove(0);
     assert_eq!((entry.action.as_str(), entry.after.as_str(), entry.actor), ("grade.missing", "2.5: ada", None));
@@ -53,45 +35,41 @@ fn scores_missing_work_when_grace_period_ends() {
 #[test]
 fn skips_students_who_are_excused_or_have_extension() {
     let mut class = Class::new();
-    let hw1 = class.assignment("hw1", 10, |settings| settings.post_manually = false);
-    let (ada, bob) = (class.ada.clone(), class.bob.clone());
+    class.assignment("hw1", 10, |settings| settings.post_manually = false);
     set_missing_policy(&mut class, Some(0));
     let due = v1::OverriddenDate { at_ms: Some(class.world.now_ms + 5 * HOUR_MS) };
     class.set_override("hw1", "ada", v1::OverrideSettings { due: Some(due), ..v1::OverrideSettings::default() });
-    advance_time(&mut class, 2 * HOUR_MS);
-    assert_eq!(grade(&class, &hw1, &ada), None);
-    assert!(grade(&class, &hw1, &bob).unwrap().posted);
+    class.advance_time(2 * HOUR_MS);
+    assert_eq!(class.stored_grade("hw1", "ada"), None);
+    assert!(class.stored_grade("hw1", "bob").unwrap().posted);
     let excused = v1::OverrideSettings { excused: true, ..v1::OverrideSettings::default() };
     class.set_override("hw1", "ada", excused);
-    advance_time(&mut class, 10 * HOUR_MS);
-    assert_eq!(grade(&class, &hw1, &ada), None, "excused work is never scored as missing");
+    class.advance_time(10 * HOUR_MS);
+    assert_eq!(class.stored_grade("hw1", "ada"), None, "excused work is never scored as missing");
     class.set_override("hw1", "ada", v1::OverrideSettings::default());
-    advance_time(&mut class, 1);
-    assert_eq!(grade(&class, &hw1, &ada).unwrap().entered_score, 0, "the work is no longer excused");
+    class.advance_time(1);
+    assert_eq!(class.stored_grade("hw1", "ada").unwrap().entered_score, 0, "the work is no longer excused");
 }
 
 /// Removing the policy removes its scores.
 #[test]
 fn new_policy_applies_to_work_that_is_already_missing() {
-    let mut class = Class::new();
-    let hw1 = class.assignment("hw1", 10, |_| {});
-    let ada = class.ada.clone();
-    advance_time(&mut class, 3 * HOUR_MS);
+    let mut class = Class::with_hw1();
+    class.advance_time(3 * HOUR_MS);
     set_missing_policy(&mut class, Some(0));
     set_missing_policy(&mut class, None);
-    advance_time(&mut class, 1);
-    assert_eq!(grade(&class, &hw1, &ada), None);
+    class.advance_time(1);
+    assert_eq!(class.stored_grade("hw1", "ada"), None);
     set_missing_policy(&mut class, Some(10_000));
-    advance_time(&mut class, 1);
-    assert_eq!(grade(&class, &hw1, &ada).unwrap().entered_score, 10 * POINT);
+    class.advance_time(1);
+    assert_eq!(class.stored_grade("hw1", "ada").unwrap().entered_score, 10 * POINT);
 }
 
 #[test]
 fn late_work_replaces_automatic_score() {
-    let mut class = Class::new();
-    class.assignment("hw1", 10, |_| {});
+    let mut class = Class::with_hw1();
     set_missing_policy(&mut class, Some(0));
-    advance_time(&mut class, 2 * HOUR_MS);
+    class.advance_time(2 * HOUR_MS);
     class.by("ada").submit("hw1", "late").unwrap();
     let request = |base_revision| v1::SetGradeRequest {
         user: "ada".into(),
@@ -115,7 +93,7 @@ fn each_student_in_large_course_is_scored_once() {
         class.add_student(&format!("student{at}"));
     }
     set_missing_policy(&mut class, Some(0));
-    advance_time(&mut class, 2 * HOUR_MS);
+    class.advance_time(2 * HOUR_MS);
     let given =
         class.world.store.prefix(tables::Grades, AssignmentId::new(&hw1), None, Order::Ascending, 10_000).unwrap();
     assert_eq!(given.len(), 2 * BATCH + 2);
@@ -138,7 +116,7 @@ fn sweeps_once_a_minute_during_quiz() {
         );
     }
     set_missing_policy(&mut class, Some(0));
-    advance_time(&mut class, 0);
+    class.advance_time(0);
     // Simulate the leader, which proposes each `Advance` slightly after the previous one.
     let (mut steps, until_ms) = (0, class.world.now_ms + HOUR_MS + 6 * 60_000);
     while let Some(due) = jobs::next_due(&class.world.store).unwrap().filter(|due| *due < until_ms) {
@@ -161,9 +139,9 @@ fn class_with_missing_work() -> (Class, String) {
     let mut class = Class::new();
     let hw1 = class.assignment("hw1", 10, |settings| settings.post_manually = false);
     set_missing_policy(&mut class, Some(0));
-    advance_time(&mut class, 2 * HOUR_MS);
+    class.advance_time(2 * HOUR_MS);
     for user_id in [class.ada.clone(), class.bob.clone()] {
-        assert_eq!(grade(&class, &hw1, &user_id).unwrap().entered_score, 0);
+        assert_eq!(class.stored_grade("hw1", &user_id).unwrap().entered_score, 0);
     }
     (class, hw1)
 }
@@ -176,18 +154,18 @@ fn due_in(class: &Class, ms: i64) -> v1::OverrideSettings {
 #[test]
 fn extension_removes_score_until_new_due_date() {
     let (mut class, hw1) = class_with_missing_work();
-    let (ada, bob, later) = (class.ada.clone(), class.bob.clone(), due_in(&class, HOUR_MS));
+    let (ada, later) = (class.ada.clone(), due_in(&class, HOUR_MS));
     class.set_override("hw1", "ada", later);
-    advance_time(&mut class, 0);
-    assert_eq!(grade(&class, &hw1, &ada), None);
+    class.advance_time(0);
+    assert_eq!(class.stored_grade(&hw1, "ada"), None);
     assert_eq!(Row::read(&class.world.store, class.course_id(), UserId::new(&ada)).unwrap().cell(1).score, None);
     assert_eq!(assignment_counts::of(&class.world.store, AssignmentId::new(&hw1)).unwrap().posted, 1);
-    assert!(grade(&class, &hw1, &bob).is_some(), "bob has no extension");
+    assert!(class.stored_grade(&hw1, "bob").is_some(), "bob has no extension");
     let [before, after, why] = last_audit_entry(&class);
     assert_eq!((&*before, &*after), ("for missing work: ada", "no grade"));
     assert_eq!(why, "by the current dates it was not missing");
-    advance_time(&mut class, 2 * HOUR_MS);
-    let again = grade(&class, &hw1, &ada).unwrap();
+    class.advance_time(2 * HOUR_MS);
+    let again = class.stored_grade(&hw1, "ada").unwrap();
     assert_eq!((again.entered_score, again.revision), (0, 3), "the removed grade's revision is not reused");
 }
 
@@ -195,28 +173,27 @@ fn extension_removes_score_until_new_due_date() {
 fn excusing_or_postponing_removes_score() {
     let (mut class, hw1) = class_with_missing_work();
     class.set_override("hw1", "ada", v1::OverrideSettings { excused: true, ..v1::OverrideSettings::default() });
-    advance_time(&mut class, 0);
-    assert_eq!(grade(&class, &hw1, &class.ada), None);
-    assert!(grade(&class, &hw1, &class.bob).is_some(), "bob is not excused");
+    class.advance_time(0);
+    assert_eq!(class.stored_grade(&hw1, "ada"), None);
+    assert!(class.stored_grade(&hw1, "bob").is_some(), "bob is not excused");
     let due_at_ms = class.world.now_ms + HOUR_MS;
     class.postpone("hw1", due_at_ms);
-    assert_eq!(grade(&class, &hw1, &class.bob), None);
+    assert_eq!(class.stored_grade(&hw1, "bob"), None);
 }
 
 #[test]
 fn extension_removes_score_set_by_bulk_rule() {
-    let mut class = Class::new();
-    let hw1 = class.assignment("hw1", 10, |_| {});
-    advance_time(&mut class, 2 * HOUR_MS);
+    let mut class = Class::with_hw1();
+    class.advance_time(2 * HOUR_MS);
     class
         .change_grades("hw1", What::Rule(v1::GradeRule { how: Some(How::Missing(POINT)), ..v1::GradeRule::default() }));
-    assert_eq!(grade(&class, &hw1, &class.ada).unwrap().entered_score, POINT);
+    assert_eq!(class.stored_grade("hw1", "ada").unwrap().entered_score, POINT);
 
     let later = due_in(&class, HOUR_MS);
     class.set_override("hw1", "ada", later);
-    advance_time(&mut class, 0);
-    assert_eq!(grade(&class, &hw1, &class.ada), None);
-    assert!(grade(&class, &hw1, &class.bob).is_some());
+    class.advance_time(0);
+    assert_eq!(class.stored_grade("hw1", "ada"), None);
+    assert!(class.stored_grade("hw1", "bob").is_some());
 }
 
 /// Covers two ways to join a section that has a later due date: being moved there, and re-enrolling there.
@@ -226,9 +203,9 @@ fn score_is_removed_on_joining_section_with_later_due_date() {
     let later = due_in(&class, HOUR_MS);
     class.add_section("B", "hw1", later);
     class.move_to("ada", "B");
-    advance_time(&mut class, 0);
-    assert_eq!(grade(&class, &hw1, &class.ada), None);
-    assert!(grade(&class, &hw1, &class.bob).is_some(), "bob's section is unchanged");
+    class.advance_time(0);
+    assert_eq!(class.stored_grade(&hw1, "ada"), None);
+    assert!(class.stored_grade(&hw1, "bob").is_some(), "bob's section is unchanged");
     class.by("ines").set_enrollment_state("bob", v1::EnrollmentState::Deleted).unwrap();
     let reenroll = v1::EnrollRequest {
         user: "bob".into(),
@@ -237,53 +214,51 @@ fn score_is_removed_on_joining_section_with_later_due_date() {
         ..cs101()
     };
     class.send("ines", reenroll).unwrap();
-    advance_time(&mut class, 0);
-    assert_eq!(grade(&class, &hw1, &class.bob), None);
+    class.advance_time(0);
+    assert_eq!(class.stored_grade(&hw1, "bob"), None);
 }
 
 /// Students who rejoin are skipped too, even when the whole course is swept again.
 #[test]
 fn skips_students_enrolled_after_due_date() {
-    let mut class = Class::new();
-    let hw1 = class.assignment("hw1", 10, |_| {});
+    let mut class = Class::with_hw1();
     set_missing_policy(&mut class, Some(0));
     class.by("ines").set_enrollment_state("bob", v1::EnrollmentState::Inactive).unwrap();
-    advance_time(&mut class, 2 * HOUR_MS);
+    class.advance_time(2 * HOUR_MS);
     class.by("ines").set_enrollment_state("bob", v1::EnrollmentState::Active).unwrap();
     let eve = class.world.query("eve", |view| Ok(view.actor.user_id().to_string())).unwrap();
     class.by("ines").enroll("eve", EnrollmentType::Student).unwrap();
     let later = due_in(&class, HOUR_MS);
     class.set_override("hw1", "ada", later);
-    advance_time(&mut class, 2 * HOUR_MS);
+    class.advance_time(2 * HOUR_MS);
     let (ada, bob) = (class.ada.clone(), class.bob.clone());
-    let scores = [&ada, &bob, &eve].map(|user_id| grade(&class, &hw1, user_id).map(|grade| grade.entered_score));
+    let scores = [&ada, &bob, &eve].map(|user_id| class.stored_grade("hw1", user_id).map(|grade| grade.entered_score));
     assert_eq!(scores, [Some(0), None, None]);
 
     // Bob and Eve are still skipped if the due date moves to another time before they joined.
     let (past, future) = (class.world.now_ms - 5 * HOUR_MS / 2, class.world.now_ms + HOUR_MS);
     class.postpone("hw1", past);
-    assert_eq!([&bob, &eve].map(|user_id| grade(&class, &hw1, user_id)), [None, None]);
+    assert_eq!([&bob, &eve].map(|user_id| class.stored_grade("hw1", user_id)), [None, None]);
 
     // Moving the date into the future by mistake, and back again, costs them nothing.
     class.postpone("hw1", future);
     class.postpone("hw1", past);
-    assert_eq!([&bob, &eve].map(|user_id| grade(&class, &hw1, user_id)), [None, None]);
+    assert_eq!([&bob, &eve].map(|user_id| class.stored_grade("hw1", user_id)), [None, None]);
 }
 
 #[test]
 fn skips_ta_who_became_student_later() {
-    let mut class = Class::new();
-    let hw1 = class.assignment("hw1", 10, |_| {});
+    let mut class = Class::with_hw1();
     set_missing_policy(&mut class, Some(0));
-    advance_time(&mut class, 2 * HOUR_MS);
+    class.advance_time(2 * HOUR_MS);
     let (user, r#type) = ("tom".into(), Some(EnrollmentType::Student.into()));
     let make_student = v1::UpdateEnrollmentRequest { user, r#type, ..cs101() };
     class.send("ines", make_student).unwrap();
     let later = due_in(&class, HOUR_MS);
     class.set_override("hw1", "ada", later);
-    advance_time(&mut class, 2 * HOUR_MS);
+    class.advance_time(2 * HOUR_MS);
     let tom = class.world.query("tom", |view| Ok(view.actor.user_id().to_string())).unwrap();
-    assert_eq!((grade(&class, &hw1, &tom), grade(&class, &hw1, &class.ada).is_some()), (None, true));
+    assert_eq!((class.stored_grade("hw1", &tom), class.stored_grade("hw1", "ada").is_some()), (None, true));
 }
 
 /// An extension doesn't remove a grade that a person has set.
@@ -291,11 +266,11 @@ fn skips_ta_who_became_student_later() {
 fn keeps_manual_grades() {
     let (mut class, hw1) = class_with_missing_work();
     class.send("tom", v1::SetGradeRequest { user: "ada".into(), score: 0, base_revision: 1, ..on("hw1") }).unwrap();
-    let (ada, bob, later) = (class.ada.clone(), class.bob.clone(), due_in(&class, HOUR_MS));
+    let later = due_in(&class, HOUR_MS);
     class.set_override("hw1", "ada", later);
-    advance_time(&mut class, 0);
-    assert!(!grade(&class, &hw1, &ada).unwrap().automatic);
-    assert!(grade(&class, &hw1, &bob).unwrap().automatic);
+    class.advance_time(0);
+    assert!(!class.stored_grade(&hw1, "ada").unwrap().automatic);
+    assert!(class.stored_grade(&hw1, "bob").unwrap().automatic);
 }
 
 #[test]
@@ -305,9 +280,9 @@ fn accepted_late_work_request_removes_score() {
     let hw1 = class.assignment("hw1", 10, |settings| settings.lock_at_ms = Some(now_ms + HOUR_MS));
     let ada = class.ada.clone();
     set_missing_policy(&mut class, Some(0));
-    advance_time(&mut class, 2 * HOUR_MS);
+    class.advance_time(2 * HOUR_MS);
     let request = class.submit("ada", "hw1", "was ill", "").unwrap().extension_request.unwrap();
     class.by("ines").accept_late_work(request.request_id).unwrap();
-    assert_eq!(grade(&class, &hw1, &ada), None);
+    assert_eq!(class.stored_grade("hw1", "ada"), None);
     assert!(class.world.store.contains(tables::NeedsGrading, (AssignmentId::new(&hw1), UserId::new(&ada))).unwrap());
 }

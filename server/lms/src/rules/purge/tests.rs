@@ -1,4 +1,4 @@
-use lectern_proto::internal::v1::{Advance, FileRecord};
+use lectern_proto::internal::v1::Advance;
 use lectern_proto::v1::{self, AssignmentSettings, CourseState, SubmissionType};
 
 use super::*;
@@ -42,8 +42,7 @@ fn add_assignment(class: &mut Class, attachment: &str, data: &[u8]) {
 
 /// Returns the names of all stored files, oldest first.
 fn file_names(class: &Class) -> Vec<String> {
-    let files: Vec<(_, FileRecord)> = class.world.store.records(tables::Files, (), None, Order::Ascending, 9).unwrap();
-    files.into_iter().map(|(_, file)| file.name).collect()
+    class.world.records(tables::Files).into_iter().map(|file| file.name).collect()
 }
 
 /// Files are deleted one material or assignment at a time. Chunks shared with another course are kept.

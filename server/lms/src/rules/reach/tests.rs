@@ -10,9 +10,7 @@ use crate::rules::preview;
 /// Returns a class with ada in section A and bob in section B. The TA tom is limited to A.
 fn class() -> Class {
     let mut class = Class::new();
-    class.move_to("ada", "A");
-    class.move_to("bob", "B");
-    class.limit_to("tom", &["A"]);
+    class.split_into_sections();
     class
 }
 
@@ -116,9 +114,7 @@ fn anonymous_work_withholds_balances_from_tas() {
 
 #[test]
 fn teammate_does_not_read_the_reason() {
-    let mut class = Class::new();
-    class.team_up();
-    class.submit_as_team("hw");
+    let mut class = Class::with_team_work("hw");
     let request = v1::SubmitForStudentRequest {
         user: "bob".into(),
         text: "our words".into(),

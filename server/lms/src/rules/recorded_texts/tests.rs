@@ -20,7 +20,7 @@ fn assert_retry_restores_texts(class: &mut Class, who: &str, body: Body, texts: 
         let found = response.windows(text.len()).any(|window| window == text.as_bytes());
         assert!(found, "the response contains the {}-byte text", text.len());
     }
-    let user_id = class.world.query(who, |view| Ok(view.actor.user_id().to_owned())).unwrap();
+    let user_id = class.world.user_id(who);
     let key = (&*user_id, &b"k"[..]);
     let record: IdempotencyRecord = class.world.store.get(tables::Idempotency, key).unwrap().unwrap();
     assert!(record.outcome.len() < MAX_RECORD_BYTES, "the stored outcome is too large: {} bytes", record.outcome.len());
@@ -39,8 +39,7 @@ fn submit(text: &str, comment: &str) -> Body {
 
 #[test]
 fn retry_restores_submission_text() {
-    let mut class = Class::new();
-    class.assignment("hw1", 10, |_| {});
+    let mut class = Class::with_hw1();
     let (text, comment) = (filler_text(1_000_000), filler_text(60_000));
     assert_retry_restores_texts(&mut class, "ada", submit(&text, &comment), &[&text, &comment]);
 }
@@ -68,8 +67,7 @@ fn retry_restores_late_work_request_text() {
 
 #[test]
 fn retry_restores_feedback_posts_and_descriptions() {
-    let mut class = Class::new();
-    class.assignment("hw1", 10, |_| {});
+    let mut class = Class::with_hw1();
     let text = filler_text(60_000);
     let grade = v1::SetGradeRequest { user: "ada".into(), feedback: text.clone(), ..on("hw1") };
     assert_retry_restores_texts(&mut class, "tom", Body::SetGrade(grade), &[&text]);

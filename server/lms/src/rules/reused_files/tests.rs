@@ -54,9 +54,7 @@ fn classmates_files_are_not_reused() {
 
 #[test]
 fn teammates_files_are_reused() {
-    let mut class = Class::new();
-    class.team_up();
-    class.submit_as_team("lab");
+    let mut class = Class::with_team_work("lab");
     class.change_settings("lab", |settings| settings.submission_types = vec![SubmissionType::Files.into()]);
     class.submit_files("ada", "lab", FILES).unwrap();
     let pledge = class.pledge("bob", "lab", FILES).unwrap();

@@ -1,33 +1,23 @@
 //! Test helpers that change rules and grades as the instructor.
 
+pub(super) use crate::fixture::late::daily;
 use crate::fixture::{Class, cs101, on};
 use crate::records::{grade, marking, policy, rubric};
-use crate::requests::checks::fixture::{CheckFixture, report};
+use crate::requests::checks::fixture::CheckFixture;
+use crate::store::Rows;
 use crate::store::prelude::*;
-use crate::store::{Rows, lookup};
 use lectern_proto::POINT;
 use lectern_proto::internal::v1::command::Body;
 use lectern_proto::internal::v1::{AssignmentRecord, GradeRecord, outcome};
 use lectern_proto::v1::rule_change::Request;
-use lectern_proto::v1::{self, AssignmentSettings, GradingPolicy, LateInterval, OverrideSettings};
-
-/// Returns a policy that gives each student `late_days` free late days, and deducts `percent` for each further day.
-pub(super) fn daily(percent: u32, late_days: u32) -> GradingPolicy {
-    let late = v1::LatePolicy { deduct: percent * 100, interval: LateInterval::Day.into(), floor: 0 };
-    GradingPolicy { late: Some(late), late_days, ..GradingPolicy::default() }
-}
+use lectern_proto::v1::{self, AssignmentSettings, GradingPolicy, OverrideSettings};
 
 pub(super) fn assignment(class: &Class, slug: &str) -> AssignmentRecord {
-    lookup::assignment(&class.world.store, class.course_id(), slug).unwrap().unwrap()
-}
-
-fn user_id(class: &Class, user: &str) -> String {
-    lookup::user(&class.world.store, user).unwrap().unwrap().user.unwrap().user_id
+    class.assignment_record(slug)
 }
 
 pub(super) fn stored(class: &Class, slug: &str, user: &str) -> Option<GradeRecord> {
-    grade::grade(&class.world.store, assignment(class, slug).assignment_id(), UserId::new(&user_id(class, user)))
-        .unwrap()
+    class.stored_grade(slug, user)
 }
 
 /// Returns a score in whole points, and whether it is frozen.
@@ -36,15 +26,7 @@ pub(super) fn score(class: &Class, slug: &str, user: &str) -> Option<(i64, bool)
 }
 
 pub(super) fn set_grade(class: &mut Class, slug: &str, user: &str, attempt: u32, points: i64, waive_late: bool) {
-    let request = v1::SetGradeRequest {
-        user: user.into(),
-        score: points * POINT,
-        attempt,
-        waive_late,
-        base_revision: stored(class, slug, user).map_or(0, |grade| grade.revision),
-        ..on(slug)
-    };
-    class.send("ines", request).unwrap();
+    class.send("ines", v1::SetGradeRequest { waive_late, ..class.grade_request(slug, user, attempt, points) }).unwrap();
 }
 
 /// Sends feedback together with the stored score, as the grading screen does.
@@ -88,9 +70,7 @@ pub(super) fn new_rubric(class: &Class, criteria: Vec<v1::Criterion>) -> Request
 pub(super) fn rerun(checked: &mut CheckFixture, settings: v1::CheckerSettings, points: i64) {
     checked.set(settings).unwrap();
     checked.rerun(v1::RerunAction::Start).unwrap();
-    while let Some(lease) = checked.lease("robin", 1).pop() {
-        checked.report("robin", &lease, report(points));
-    }
+    checked.check_all_with(|_| points);
     checked.rerun(v1::RerunAction::Apply).unwrap();
 }
 

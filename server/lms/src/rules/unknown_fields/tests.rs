@@ -197,8 +197,7 @@ fn handlers_keep_all_fields() {
     forget_all(&mut checked.class, "SetCheckerRequest.settings", &mut tested);
     assert_eq!(checked.change("ines", Default::default()).unwrap().settings, before);
 
-    let mut class = Class::new();
-    class.assignment("hw1", 10, |_| {});
+    let mut class = Class::with_hw1();
     let before = v1::OverrideSettings { extra_attempts: 2, ..Default::default() };
     class.set_override("hw1", "ada", before);
     forget_all(&mut class, "SetOverrideRequest.settings", &mut tested);

@@ -12,12 +12,6 @@ fn ada_and_course_bytes(class: &Class) -> (u64, u64) {
     (used(class, &class.ada), used(class, NO_ID))
 }
 
-fn class() -> Class {
-    let mut class = Class::new();
-    class.assignment("hw1", 10, |_| {});
-    class
-}
-
 fn save(class: &mut Class, text: &str, base_revision: u64) -> RunResult<v1::SaveDraftResponse> {
     class.send("ada", v1::SaveDraftRequest { text: text.into(), base_revision, ..on("hw1") })
 }
@@ -28,7 +22,7 @@ fn ask(class: &mut Class, who: &str, title: &str, body: &str) -> RunResult<v1::C
 
 #[test]
 fn student_text_is_charged_to_student_and_course() {
-    let mut class = class();
+    let mut class = Class::with_hw1();
     let submit = v1::SubmitRequest { text: "ten bytes!".into(), comment: "and five".into(), ..on("hw1") };
     class.send("ada", submit).unwrap();
     assert_eq!(ada_and_course_bytes(&class), (18, 18));
@@ -40,7 +34,7 @@ fn student_text_is_charged_to_student_and_course() {
 
 #[test]
 fn only_staff_see_course_usage() {
-    let mut class = class();
+    let mut class = Class::with_hw1();
     ask(&mut class, "ada", "Why", "Because").unwrap();
     let request = v1::GetCourseRequest { ..cs101() };
     let course_for = |who: &str| class.ask(who, &request).unwrap();
@@ -49,7 +43,7 @@ fn only_staff_see_course_usage() {
 
 #[test]
 fn refuses_text_over_quota() {
-    let mut class = class();
+    let mut class = Class::with_hw1();
     class.change_course(|course| course.student_quota_bytes = 20);
     class.submit("ada", "hw1", "ten bytes!", "").unwrap();
     assert_eq!(class.submit("ada", "hw1", "eleven more", ""), Err("QUOTA_EXCEEDED".into()));
@@ -63,7 +57,7 @@ fn refuses_text_over_quota() {
 
 #[test]
 fn only_retained_draft_revisions_use_quota() {
-    let mut class = class();
+    let mut class = Class::with_hw1();
     for revision in 0..limits::DRAFT_REVISIONS + 5 {
         save(&mut class, "ten bytes!", revision).unwrap();
     }
@@ -73,7 +67,7 @@ fn only_retained_draft_revisions_use_quota() {
 
 #[test]
 fn announcement_uses_quota_until_deleted() {
-    let mut class = class();
+    let mut class = Class::with_hw1();
     let request = v1::CreateAnnouncementRequest { title: "New".into(), body: "Words".into(), ..cs101() };
     let created = class.send("ines", request).unwrap();
     assert_eq!(used(&class, NO_ID), 8);
@@ -93,7 +87,7 @@ fn announcement_uses_quota_until_deleted() {
 
 #[test]
 fn feedback_may_exceed_quota() {
-    let mut class = class();
+    let mut class = Class::with_hw1();
     class.change_course(|course| course.course_quota_bytes = 5);
     for (base_revision, feedback) in [(0, "Well argued."), (1, "Better.")] {
         let request = v1::SetGradeRequest { user: "ada".into(), feedback: feedback.into(), base_revision, ..on("hw1") };
@@ -105,7 +99,7 @@ fn feedback_may_exceed_quota() {
 /// The text is stored in both the late-work request and the submission.
 #[test]
 fn accepted_late_work_is_charged_twice() {
-    let mut class = class();
+    let mut class = Class::with_hw1();
     let now_ms = class.world.now_ms;
     class.assignment("late", 10, |settings| {
         (settings.due_at_ms, settings.lock_at_ms) = (Some(now_ms - HOUR_MS), Some(now_ms - HOUR_MS));

@@ -31,8 +31,7 @@ struct Meter {
 impl Meter {
     /// Returns a class in which everybody has opened the material `notes`, and has a hidden grade for `hw1`.
     fn new(students: usize) -> Self {
-        let mut class = Class::new();
-        class.assignment("hw1", 10, |_| {});
+        let mut class = Class::with_hw1();
         class.assignment("hw2", 10, |settings| settings.submission_types.push(SubmissionType::Files.into()));
         let upload_id = class.upload("ines", &[("notes.md", b"Notes")]);
         let notes = v1::CreateMaterialRequest { slug: "notes".into(), title: "Notes".into(), upload_id, ..cs101() };

@@ -50,7 +50,7 @@ impl Meter {
     }
 
     fn change_scores(&mut self) {
-        let base_revision = self.checked.grade(&self.checked.class.bob).unwrap().revision;
+        let base_revision = self.checked.grade("bob").unwrap().revision;
         let score = v1::SetGradeRequest { user: "bob".into(), attempt: 1, score: POINT, base_revision, ..on("hw1") };
         self.preview("preview a score", Reach::Student, score_write::Request::SetGrade(score.clone()));
         self.send("set a score", Reach::Student, score);

@@ -43,7 +43,7 @@ fn watchers_receive_only_permitted_events() {
     // tutor, and one for the answer awaiting approval (without the answer's text). He also gets the four later thread
     // events that ada gets.
     assert_eq!(bob_events.iter().filter(|kind| **kind == Thread).count(), 4 + 4);
-    let eve = scene.class.world.query("eve", |view| Ok(view.actor.user_id().to_owned())).unwrap();
+    let eve = scene.class.world.user_id("eve");
     assert_eq!(seen(&eve), []);
     assert!(!ada_events.contains(&Pledge));
 }
@@ -52,7 +52,7 @@ fn watchers_receive_only_permitted_events() {
 fn limited_ta_gets_no_events_from_other_sections() {
     use v1::EventKind::{Draft, Enrollment, ExtensionRequest, Grade, Pledge, Submission};
     let mut scene = Scene::new();
-    let tom = scene.class.world.query("tom", |view| Ok(view.actor.user_id().to_owned())).unwrap();
+    let tom = scene.class.world.user_id("tom");
     let about_students = |scene: &Scene| -> Vec<v1::EventKind> {
         let store = &scene.class.world.store;
         let seen = scene.events.iter().filter(|event| watch::may_see(store, &tom, false, event).unwrap());

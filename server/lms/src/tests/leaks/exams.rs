@@ -72,7 +72,7 @@ fn correction_events_reach_only_those_who_started() {
     scene.send("ines", v1::DeleteAnnouncementRequest { announcement_id, ..cs101() });
 
     let count = |who: &str| {
-        let user_id: UserIdBuf = scene.class.world.query(who, |view| Ok(view.actor.user_id().to_owned())).unwrap();
+        let user_id: UserIdBuf = scene.class.world.user_id(who);
         let events = scene.events.iter().filter(|event| event.kind == v1::EventKind::Announcement);
         events.filter(|event| watch::may_see(&scene.class.world.store, &user_id, false, event).unwrap()).count()
     };

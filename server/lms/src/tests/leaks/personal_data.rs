@@ -243,8 +243,7 @@ fn erasing_only_team_member_deletes_team_draft() {
 /// A course without submissions can be deleted without `--with-work`.
 #[test]
 fn deleting_course_without_submissions_deletes_threads() {
-    let mut class = Class::new();
-    class.assignment("hw1", 10, |_| {});
+    let mut class = Class::with_hw1();
     class.world.run_with_key("ada", "key", ask("title-of-ada"));
     class.by("ada").save_draft("hw1", "draft-of-ada").unwrap();
     set_state(&mut class, CourseState::Deleted, false);
@@ -279,8 +278,7 @@ fn conversion_completes_old_erasures() {
 /// Release 0.2.0 kept the threads and drafts of a deleted course.
 #[test]
 fn conversion_completes_old_deletions_of_courses() {
-    let mut class = Class::new();
-    class.assignment("hw1", 10, |_| {});
+    let mut class = Class::with_hw1();
     class.world.run_with_key("ada", "", ask("title-of-ada"));
     class.by("ada").save_draft("hw1", "draft-of-ada").unwrap();
     class.set_course_state(CourseState::Deleted);
@@ -292,8 +290,7 @@ fn conversion_completes_old_deletions_of_courses() {
 
 #[test]
 fn erasure_redacts_responses_stored_for_retries() {
-    let mut class = Class::new();
-    class.assignment("hw1", 10, |_| {});
+    let mut class = Class::with_hw1();
     let rename = v1::UpdateUserRequest { user: "bob".into(), name: Some("Robert Roe".into()), ..Default::default() };
     class.world.run_with_key("root", "rename", Body::UpdateUser(rename.clone()));
     let receipt = class.world.run_with_key("ada", "submit", submit_body("hw1", "words", ""));
@@ -390,8 +387,7 @@ fn export_has_own_and_team_drafts() {
 
 #[test]
 fn export_splits_long_texts_into_pages() {
-    let mut class = Class::new();
-    class.assignment("hw1", 10, |_| {});
+    let mut class = Class::with_hw1();
     for letter in ["a", "b", "c", "d", "e"] {
         class.submit("ada", "hw1", &letter.repeat(600_000), "").unwrap();
     }
@@ -502,8 +498,7 @@ fn feedback_file_is_downloadable_from_hidden_course() {
 
 #[test]
 fn choice_of_attempt_is_included_in_export() {
-    let mut class = Class::new();
-    class.assignment("hw1", 10, |_| {});
+    let mut class = Class::with_hw1();
     for text in ["first", "second"] {
         class.submit("ada", "hw1", text, "").unwrap();
     }

@@ -53,7 +53,7 @@ fn result_visibility_follows_quiz_settings() {
         set_visibility(&mut exam, scores, answers);
         exam.take("ada", &[chosen(&[2])]);
         assert_eq!(visible_parts(&exam), after_attempt, "{scores:?} {answers:?}");
-        exam.advance_time(2 * LIMIT_MS + 1);
+        exam.class.advance_time(2 * LIMIT_MS + 1);
         assert_eq!(visible_parts(&exam), after_close, "{scores:?} {answers:?}");
     }
 }
@@ -66,12 +66,12 @@ fn results_stay_hidden_until_extensions_end() {
     let lock = Some(v1::OverriddenDate { at_ms: later });
     exam.set_override("bob", v1::OverrideSettings { lock, ..Default::default() });
     exam.take("ada", &[chosen(&[2])]);
-    exam.advance_time(2 * LIMIT_MS + LIMIT_MS / 2);
+    exam.class.advance_time(2 * LIMIT_MS + LIMIT_MS / 2);
     assert_eq!(visible_parts(&exam), (false, false, false), "bob can still start the quiz");
     exam.start("bob").unwrap();
-    exam.advance_time(LIMIT_MS / 2 - 1);
+    exam.class.advance_time(LIMIT_MS / 2 - 1);
     assert_eq!(visible_parts(&exam), (false, false, false), "bob's attempt is in progress");
-    exam.advance_time(2);
+    exam.class.advance_time(2);
     assert_eq!(visible_parts(&exam), (true, true, true));
 }
 
@@ -81,7 +81,7 @@ fn completing_course_closes_open_ended_quiz() {
     exam.change_assignment(|it| it.lock_at_ms = None);
     set_visibility(&mut exam, ResultsWhen::AfterAttempt, ResultsWhen::AfterClose);
     exam.take("ada", &[chosen(&[2])]);
-    exam.advance_time(10 * LIMIT_MS);
+    exam.class.advance_time(10 * LIMIT_MS);
     assert_eq!(visible_parts(&exam), (true, true, false));
     exam.class.set_course_state(v1::CourseState::Completed);
     assert_eq!(visible_parts(&exam), (true, true, true));

@@ -83,7 +83,7 @@ fn guards_all_answers_until_quiz_closes() {
     assert!(!fingerprint.has_phrase("one item kind choice"), "wrong options are not guarded");
     assert!(!fingerprint.has_phrase("one item kind ordering"), "options of an ordering are in the question");
 
-    exam.advance_time(2 * HOUR_MS);
+    exam.class.advance_time(2 * HOUR_MS);
     assert!(guarded(&exam, "owl", number).unwrap().1.is_empty(), "answers are not guarded after the quiz closes");
 }
 

@@ -17,12 +17,8 @@ fn world() -> World {
     world
 }
 
-fn record(world: &World, username: &str) -> UserRecord {
-    credentials(&world.store, username).unwrap().unwrap()
-}
-
 fn id(world: &World, username: &str) -> String {
-    record(world, username).user.unwrap().user_id
+    world.user_record(username).user.unwrap().user_id
 }
 
 fn issue(world: &mut World, by: &str, username: &str, version: u64, token_id: Vec<u8>) -> RunResult<SignInResponse> {
@@ -101,7 +97,7 @@ fn code_from_operator_reactivates_suspended_admin() {
     assert_eq!(activate(&mut world, "boss", vec![8; 32], vec![1; 32]), Err("BAD_CREDENTIALS".into()));
     issue_admin_code(&mut world);
     activate(&mut world, "boss", vec![8; 32], vec![1; 32]).unwrap();
-    assert_eq!(record(&world, "boss").user.unwrap().state(), UserState::Active);
+    assert_eq!(world.user_record("boss").user.unwrap().state(), UserState::Active);
 }
 
 /// The user id in the request is ignored.
@@ -159,7 +155,7 @@ fn activation_consumes_code_and_activates_enrollments() {
     assert_eq!(activate(&mut world, "bob", vec![8; 32], vec![1; 32]), Err("BAD_CREDENTIALS".into()));
     let response = activate(&mut world, "bob", vec![9; 32], vec![1; 32]).unwrap();
     assert_eq!(response.user.unwrap().state(), UserState::Active);
-    let bob = record(&world, "bob");
+    let bob = world.user_record("bob");
     assert!(bob.ever_activated && bob.password_version == 1 && bob.password_hash == "$argon2id$new");
     let enrollment =
         enrollment::find(&world.store, CourseId::new(&course_id), UserId::new(&id(&world, "bob"))).unwrap().unwrap();
@@ -190,7 +186,7 @@ fn using_reset_code_revokes_all_tokens() {
     activate(&mut world, "ada", vec![9; 32], vec![2; 32]).unwrap();
     let valid = |token_id: &[u8]| Actor::by_token(&world.store, token_id, world.now_ms).is_ok();
     assert!(!valid(&token("ada")) && !valid(&[1; 32]) && valid(&[2; 32]));
-    assert_eq!(record(&world, "ada").password_version, 2);
+    assert_eq!(world.user_record("ada").password_version, 2);
 }
 
 #[test]

@@ -26,7 +26,7 @@ fn erasure_removes_names_but_keeps_grades() {
     let mut class = Class::new();
     let hw1 = class.assignment("hw1", 10, |_| {});
     let ada = class.ada.clone();
-    class.submission(&hw1, &ada, 1, false);
+    class.submission("hw1", "ada", 1, false);
     class.by("ada").save_draft("hw1", "private thoughts").unwrap();
     for number in 0..i64::try_from(BATCH_SIZE).unwrap() + 50 {
         let request = v1::SetGradeRequest {
@@ -74,8 +74,7 @@ fn erasure_removes_names_but_keeps_grades() {
 
 #[test]
 fn erasure_deletes_conflicting_draft_revisions() {
-    let mut class = Class::new();
-    class.assignment("hw1", 10, |_| {});
+    let mut class = Class::with_hw1();
     for base_revision in [0, 0].into_iter().chain(2..limits::DRAFT_REVISIONS + 3) {
         let draft = v1::SaveDraftRequest { text: "private thoughts".into(), base_revision, ..on("hw1") };
         class.send("ada", draft).unwrap();
@@ -89,8 +88,7 @@ fn erasure_deletes_conflicting_draft_revisions() {
 
 #[test]
 fn erasing_numeric_username_keeps_logged_scores() {
-    let mut class = Class::new();
-    class.assignment("hw1", 10, |_| {});
+    let mut class = Class::with_hw1();
     class.add_student("7");
     class.by("ines").grade("hw1", "ada", 7).unwrap();
     erase(&mut class, "root", "7").unwrap();

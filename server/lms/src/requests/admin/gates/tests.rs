@@ -1,6 +1,5 @@
 use super::*;
 use crate::fixture::RunResult;
-use crate::store::Order;
 use crate::store::tables::Table;
 use crate::testing::{World, token};
 use lectern_proto::internal::v1::command::Body;
@@ -70,10 +69,6 @@ impl Fixture {
     fn is_signed_in(&self, name: &str) -> bool {
         self.world.query(name, |_| Ok(())).is_ok()
     }
-
-    fn row_count(&self, table: Table) -> usize {
-        self.world.store.range(table, &[], None, Order::Ascending, usize::MAX).unwrap().len()
-    }
 }
 
 #[test]
@@ -139,7 +134,7 @@ fn sign_in_ends_on_disconnect_removal_or_expiry() {
 
     fixture.world.now_ms = fixture.sign_in_expiry_ms();
     fixture.world.send("", Advance::default()).unwrap();
-    assert_eq!(fixture.row_count(Table::TokensByGate), 0);
+    assert_eq!(fixture.world.store.len(Table::TokensByGate), 0);
 
     fixture.sign_in_with_password("fourth");
     fixture.world.send("root", v1::RemoveGateRequest { name: "main".into() }).unwrap();
@@ -155,7 +150,7 @@ fn gate_sign_ins_do_not_evict_other_devices() {
         fixture.sign_in_with_key(&format!("connection {number}")).unwrap();
     }
     assert!(fixture.is_signed_in("ada") && !fixture.is_signed_in("connection 0"));
-    assert_eq!(fixture.row_count(Table::TokensByGate), limits::TOKENS_PER_USER / 2);
+    assert_eq!(fixture.world.store.len(Table::TokensByGate), limits::TOKENS_PER_USER / 2);
 }
 
 #[test]
@@ -166,7 +161,10 @@ fn password_change_or_erasure_removes_keys() {
         let mut fixture = Fixture::new();
         fixture.sign_in_with_key("key").unwrap();
         fixture.world.run::<()>(name, body).unwrap();
-        assert_eq!([Table::SshKeys, Table::SshKeysByUser, Table::TokensByGate].map(|it| fixture.row_count(it)), [0; 3]);
+        assert_eq!(
+            [Table::SshKeys, Table::SshKeysByUser, Table::TokensByGate].map(|it| fixture.world.store.len(it)),
+            [0; 3]
+        );
     }
 }
 

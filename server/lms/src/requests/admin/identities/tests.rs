@@ -50,12 +50,8 @@ fn sign_in(world: &mut World, claims: SignInWithClaims) -> RunResult<User> {
     world.send("", SignInWithClaims { new_token_id, ..claims }).map(|response| response.user.unwrap())
 }
 
-fn record(world: &World, username: &str) -> UserRecord {
-    account::by_username(&world.store, username).unwrap().unwrap()
-}
-
 fn change(world: &mut World, username: &str, change: impl FnOnce(&mut UserRecord)) {
-    let mut changed = record(world, username);
+    let mut changed = world.user_record(username);
     change(&mut changed);
     let key = tables::Users.key(changed.user.as_ref().unwrap().id());
     world.store.commit(vec![crate::Change { table: Table::Users, key, value: Some(crate::store::encode(&changed)) }]);
@@ -65,7 +61,7 @@ fn change(world: &mut World, username: &str, change: impl FnOnce(&mut UserRecord
 fn first_sign_in_activates_account_and_enrollment() {
     let mut world = world();
     let course_id = world.course("cs101");
-    let ada = record(&world, "ada").user.unwrap().user_id;
+    let ada = world.user_record("ada").user.unwrap().user_id;
     world.enroll(&course_id, &ada, EnrollmentType::Student);
     let mut enrollment = enrollment::find(&world.store, CourseId::new(&course_id), UserId::new(&ada)).unwrap().unwrap();
     enrollment.set_state(EnrollmentState::Invited);
@@ -82,7 +78,7 @@ fn first_sign_in_activates_account_and_enrollment() {
     assert_eq!((&*user.username, &*user.name, &*user.email), ("ada", "Name of ada", "a.lovelace@uni.example"));
     let state = enrollment::find(&world.store, CourseId::new(&course_id), UserId::new(&ada)).unwrap().unwrap().state();
     assert_eq!((user.state(), state), (UserState::Active, EnrollmentState::Active));
-    assert!(record(&world, "ada").code_hash.is_empty(), "the one-time code is revoked");
+    assert!(world.user_record("ada").code_hash.is_empty(), "the one-time code is revoked");
 }
 
 #[test]
@@ -177,9 +173,9 @@ fn only_last_admin_keeps_local_password() {
     sign_in(&mut world, claims("uuid-2", "bob", "")).unwrap();
     sign_in(&mut world, claims("uuid-5", "root", "sis-root")).unwrap();
     sign_in(&mut world, claims("uuid-8", "boss", "sis-boss")).unwrap();
-    let has_password = |username| !record(&world, username).password_hash.is_empty();
+    let has_password = |username| !world.user_record(username).password_hash.is_empty();
     assert_eq!([has_password("bob"), has_password("root"), has_password("boss")], [false, false, true]);
-    assert_eq!(record(&world, "root").password_version, 2, "in-flight sign-ins with the old password fail");
+    assert_eq!(world.user_record("root").password_version, 2, "in-flight sign-ins with the old password fail");
 }
 
 #[test]
@@ -192,6 +188,6 @@ fn rejects_suspended_and_erased_users() {
     assert_eq!(sign_in(&mut world, claims("uuid-2", "bob", "")), Err("ACCOUNT_INACTIVE".into()));
     let erase = EraseUserRequest { user: "bob".into(), reason: "asked for it".into(), with_work: false };
     let erased = world.send("root", erase).unwrap().user.unwrap();
-    assert!(record(&world, &erased.username).identities.is_empty());
+    assert!(world.user_record(&erased.username).identities.is_empty());
     assert_eq!(sign_in(&mut world, claims("uuid-2", "bob", "")), Err("NOT_FOUND".into()));
 }

@@ -186,8 +186,7 @@ impl Campus {
 
     /// Returns the old and new values from each audit entry for `action`.
     fn audit(&self, action: &str) -> Vec<String> {
-        let rows = self.world.store.records(tables::Audit, CourseId::NONE, None, Order::Ascending, usize::MAX).unwrap();
-        let entries = rows.into_iter().map(|(_, entry)| audit::render(entry)).filter(|entry| entry.action == action);
+        let entries = self.world.audit_records().into_iter().filter(|entry| entry.action == action);
         entries.map(|entry| format!("{}>{}", entry.before, entry.after)).collect()
     }
 }

@@ -3,7 +3,7 @@
 use lectern_proto::internal::v1::{CourseRecord, CourseRetentionRecord, PurgeDisks, RetentionRecord, Words};
 use lectern_proto::v1::{self, EventKind, Notification, NotificationKind};
 
-use crate::access::actor::CourseAccess;
+use crate::access::actor::{CourseAccess, Role};
 use crate::access::context::{Audience, Tx, View};
 use crate::access::enrollment;
 use crate::records::gradebook_rows::Row;
@@ -115,8 +115,7 @@ pub fn get_retention(view: &View<'_>, request: &v1::GetRetentionRequest) -> Resu
         view.actor.user()?;
         CourseRecord::default()
     } else {
-        let access = CourseAccess::open(view.store, view.actor, &request.course)?;
-        access.require_staff()?;
+        let access = view.course(&request.course, Role::Staff)?;
         access.course
     };
     Ok(v1::GetRetentionResponse { retention: Some(to_proto(view.store, &course)?) })
@@ -142,8 +141,7 @@ pub fn preview_deletion(view: &View<'_>, request: &v1::PreviewDeletionRequest) -
         let user = account::existing(view.store, &request.user)?.user.unwrap_or_default();
         return preview_for_user(view.store, user.id());
     }
-    let access = CourseAccess::open(view.store, view.actor, &request.course)?;
-    access.require_instructor()?;
+    let access = view.course(&request.course, Role::Instructor)?;
     let mut course = access.course;
     if request.months.is_some() {
         let course_setting = course.retention.unwrap_or_default();

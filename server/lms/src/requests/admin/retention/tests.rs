@@ -1,9 +1,8 @@
-use lectern_proto::POINT;
-use lectern_proto::internal::v1::{Advance, AuditRecord, GradeRecord, ThreadMessageRecord};
+use lectern_proto::internal::v1::{Advance, GradeRecord, ThreadMessageRecord};
 use lectern_proto::v1::{CourseState, ItemKind, SubmissionType, ThreadVisibility};
 
 use super::*;
-use crate::fixture::{Class, RunResult, cs101, on};
+use crate::fixture::{Class, RunResult, cs101};
 use crate::requests::quizzes::fixture::{Exam, add_items, chosen, item};
 use crate::restore::{RestoreParams, start_new_cluster};
 use crate::rules::usage;
@@ -50,13 +49,8 @@ fn create_thread(class: &mut Class, who: &str, body: &str) {
 }
 
 fn grade(class: &mut Class, user: &str, attempt: u32) {
-    let request = v1::SetGradeRequest {
-        user: user.into(),
-        score: 8 * POINT,
-        feedback: "Well argued.".into(),
-        attempt,
-        ..on("hw1")
-    };
+    let request =
+        v1::SetGradeRequest { feedback: "Well argued.".into(), ..class.grade_request("hw1", user, attempt, 8) };
     class.send("ines", request).unwrap();
 }
 
@@ -114,9 +108,7 @@ fn work_row_counts(class: &Class) -> Vec<(Table, usize)> {
 }
 
 fn audit_trail(class: &Class) -> Vec<(String, String)> {
-    let rows: Vec<(Vec<u8>, AuditRecord)> =
-        class.world.store.records(tables::Audit, (), None, Order::Ascending, 1_000).unwrap();
-    rows.into_iter().map(|(_, entry)| audit::render(entry)).map(|entry| (entry.action, entry.after)).collect()
+    class.world.audit_records().into_iter().map(|entry| (entry.action, entry.after)).collect()
 }
 
 #[test]

@@ -22,8 +22,7 @@ fn correct(class: &mut Class, leaderless_since_ms: Option<i64>, false_since_ms: 
 /// While the clocks are unconfirmed, the cluster time doesn't advance, and submissions also record the clock time.
 #[test]
 fn submission_records_unconfirmed_clock_time() {
-    let mut class = Class::new();
-    class.assignment("hw1", 10, |_| {});
+    let mut class = Class::with_hw1();
     let confirmed_ms = class.world.now_ms;
     class.world.unconfirmed_at_ms = confirmed_ms + 2 * HOUR_MS;
     let submitted = class.by("ada").submit("hw1", "work").unwrap().submission.unwrap();
@@ -37,8 +36,7 @@ fn submission_records_unconfirmed_clock_time() {
 
 #[test]
 fn correction_rewinds_time_and_marks_future_submissions() {
-    let mut class = Class::new();
-    class.assignment("hw1", 10, |_| {});
+    let mut class = Class::with_hw1();
     let real_ms = class.world.now_ms;
     let (wrong_ms, corrected_ms) = (real_ms + 2 * HOUR_MS, real_ms + 60_000);
     class.by("ada").submit("hw1", "work").unwrap();
@@ -96,8 +94,7 @@ fn correction_clears_wrong_late_and_missing_status() {
 /// The correction also marks the submissions made since `false_since_ms`.
 #[test]
 fn moving_time_forward_is_recorded_as_outage() {
-    let mut class = Class::new();
-    class.assignment("hw1", 10, |_| {});
+    let mut class = Class::with_hw1();
     let began_ms = class.world.now_ms;
     class.by("ada").submit("hw1", "work").unwrap();
     class.world.now_ms += 1_000;

@@ -14,8 +14,7 @@ impl CheckFixture {
         let mut checked = Self::new(graded());
         checked.class.change_settings("hw1", |settings| settings.post_manually = post_manually);
         checked.submit("ada", "5");
-        checked.submit("bob", "8");
-        checked.check_all();
+        checked.submit_and_check("bob", "8");
         checked
     }
 

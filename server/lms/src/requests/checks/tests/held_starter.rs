@@ -5,7 +5,6 @@ use lectern_proto::v1::{self, CheckerSettings, Trial};
 
 use crate::fixture::on;
 use crate::requests::checks::fixture::{CheckFixture, graded};
-use crate::requests::coursework::files;
 
 fn edit(checked: &mut CheckFixture, starter: Option<&[u8]>, starter_passes: bool) {
     let before = checked.class.view_of("ines").assignment("hw1").unwrap();
@@ -23,16 +22,12 @@ fn try_starter(checked: &mut CheckFixture, starter_passes: Option<bool>) -> Stri
     let request = v1::LeaseChecksRequest { process: "new".into(), most: 1, prepares: true, ..Default::default() };
     let mut lease = checked.class.send("robin", request).unwrap().leases.remove(0);
     let file_id = lease.files.remove(0).file_id;
-    assert!(can_read(checked, "robin", &file_id) && !can_read(checked, "rita", &file_id));
+    assert!(checked.class.can_open("robin", &file_id) && !checked.class.can_open("rita", &file_id));
 
     let trial = Some(Trial { starter_passes, ..Trial::default() });
     let report = v1::ReportCheckRequest { check_id: lease.check_id, lease: lease.lease, trial, ..Default::default() };
     checked.class.send("robin", report).unwrap();
     file_id
-}
-
-fn can_read(checked: &CheckFixture, who: &str, file_id: &str) -> bool {
-    checked.class.world.query(who, |view| files::open_file(view, file_id)).is_ok()
 }
 
 /// Returns how many attachments and how many zip files of tests `who` gets.
@@ -59,7 +54,7 @@ fn solved_starter_waits_for_consent() {
     checked.class.send("ada", v1::MarkStarterFetchedRequest { ..on("hw1") }).unwrap();
     let people = ["ada", "bob", "tom"];
     assert_eq!(people.map(|who| files_of(&checked, who)), [[0, 0], [1, 1], [1, 2]]);
-    assert_eq!(people.map(|who| can_read(&checked, who, &file_id)), [false, true, true]);
+    assert_eq!(people.map(|who| checked.class.can_open(who, &file_id)), [false, true, true]);
     let history = checked.class.ask("ada", &v1::GetHistoryRequest { ..on("hw1") }).unwrap();
     assert!(history.starters.iter().all(|version| version.files.is_empty()));
 

@@ -34,7 +34,6 @@ const LEASE_EXPIRY_MS: i64 = 13 * 60 * 1000;
 #[test]
 fn identical_submissions_share_one_check() {
     let mut checked = CheckFixture::new(graded());
-    let (ada, bob) = (checked.class.ada.clone(), checked.class.bob.clone());
     checked.submit("ada", "7");
     checked.submit("bob", "7");
     assert_eq!(checked.counts(), [2, 0, 0, 0]);
@@ -43,8 +42,8 @@ fn identical_submissions_share_one_check() {
     assert_eq!((&*leases[0].text, leases[0].checker.as_ref().unwrap().files.len()), ("7", 1));
     assert_eq!(checked.counts(), [0, 2, 0, 0]);
     assert!(checked.report("robin", &leases[0], report(7)));
-    assert_eq!([checked.score(&ada), checked.score(&bob)], [Some((7, 1)); 2]);
-    let grade = checked.grade(&ada).unwrap();
+    assert_eq!([checked.score("ada"), checked.score("bob")], [Some((7, 1)); 2]);
+    let grade = checked.grade("ada").unwrap();
     assert!(grade.posted && grade.grader_user_id.is_empty());
     let dora = checked.class.add_student("dora");
     checked.submit("dora", "7");
@@ -58,7 +57,6 @@ fn identical_submissions_share_one_check() {
 #[test]
 fn check_fails_after_three_tries() {
     let mut checked = CheckFixture::new(graded());
-    let ada = checked.class.ada.clone();
     checked.submit("ada", "7");
     let lost = checked.lease("robin", 1).remove(0);
     checked.class.advance(LEASE_EXPIRY_MS);
@@ -72,7 +70,7 @@ fn check_fails_after_three_tries() {
     checked.class.advance(LEASE_EXPIRY_MS);
     let third = checked.lease("robin", 1).remove(0);
     checked.class.advance(LEASE_EXPIRY_MS);
-    assert_eq!((checked.counts(), checked.score(&ada)), ([0, 0, 0, 1], None));
+    assert_eq!((checked.counts(), checked.score("ada")), ([0, 0, 0, 1], None));
     assert!(!checked.report("robin", &third, report(10)));
     let seen = checked.check("ada", "").unwrap();
     assert_eq!((seen.state(), &*seen.failure), (CheckState::Failed, ""));
@@ -80,20 +78,18 @@ fn check_fails_after_three_tries() {
     let request = v1::ListChecksRequest { state: CheckState::Failed.into(), ..on("hw1") };
     let failed = checked.class.ask("tom", &request).unwrap().checks;
     assert_eq!(failed.iter().map(|check| &*check.student.as_ref().unwrap().username).collect::<Vec<_>>(), ["ada"]);
-    checked.submit("ada", "8");
-    checked.check_all();
-    assert_eq!(checked.score(&ada), Some((8, 2)));
+    checked.submit_and_check("ada", "8");
+    assert_eq!(checked.score("ada"), Some((8, 2)));
 }
 
 #[test]
 fn first_result_is_kept_when_report_is_repeated() {
     let mut checked = CheckFixture::new(graded());
-    let ada = checked.class.ada.clone();
     checked.submit("ada", "7");
     let lease = checked.lease("robin", 1).remove(0);
     assert!(!checked.report("rita", &lease, report(1)), "robin holds the lease");
     assert!(checked.report("robin", &lease, report(7)) && checked.report("robin", &lease, report(9)));
-    assert_eq!(checked.score(&ada), Some((7, 1)));
+    assert_eq!(checked.score("ada"), Some((7, 1)));
     assert_eq!(checked.check("ada", "").unwrap().report.unwrap().score, 7 * POINT);
 }
 
@@ -184,26 +180,24 @@ fn visibility_of_each_test_is_respected_in_results() {
 #[test]
 fn checks_are_paused_while_checker_is_stopped() {
     let mut checked = CheckFixture::new(graded());
-    let (ada, bob) = (checked.class.ada.clone(), checked.class.bob.clone());
     checked.submit("ada", "7");
     let lease = checked.lease("robin", 1).remove(0);
     checked.submit("bob", "8");
     checked.set_stopped(true);
     assert!(checked.lease("robin", 9).is_empty());
     assert!(checked.report("robin", &lease, report(7)), "a running check can still report");
-    assert_eq!(checked.score(&ada), None);
+    assert_eq!(checked.score("ada"), None);
     checked.set_stopped(false);
-    assert_eq!(checked.score(&ada), Some((7, 1)));
+    assert_eq!(checked.score("ada"), Some((7, 1)));
     checked.check_all();
-    assert_eq!(checked.score(&bob), Some((8, 1)));
+    assert_eq!(checked.score("bob"), Some((8, 1)));
 }
 
 #[test]
 fn results_over_daily_limit_are_delayed() {
     let mut checked = CheckFixture::new(CheckerSettings { results_per_day: 1, ..CheckerSettings::default() });
     for text in ["1", "2"] {
-        checked.submit("ada", text);
-        checked.check_all();
+        checked.submit_and_check("ada", text);
     }
     let later = checked.check("ada", "").unwrap();
     assert_eq!((later.state(), later.report), (CheckState::Checked, None));
@@ -218,24 +212,22 @@ fn results_over_daily_limit_are_delayed() {
 #[test]
 fn checker_does_not_overwrite_manual_grade() {
     let mut checked = CheckFixture::new(graded());
-    let (ada, bob) = (checked.class.ada.clone(), checked.class.bob.clone());
+    let bob = checked.class.bob.clone();
     for text in ["7", "5"] {
         checked.submit("ada", text);
-        checked.submit("bob", text);
-        checked.check_all();
+        checked.submit_and_check("bob", text);
     }
-    assert_eq!(checked.score(&ada), Some((5, 2)));
+    assert_eq!(checked.score("ada"), Some((5, 2)));
     let grade = v1::SetGradeRequest {
         user: "bob".into(),
         score: 9 * POINT,
         attempt: 2,
-        base_revision: checked.grade(&bob).unwrap().revision,
+        base_revision: checked.grade("bob").unwrap().revision,
         ..on("hw1")
     };
     checked.class.send("tom", grade).unwrap();
-    checked.submit("bob", "1");
-    checked.check_all();
-    assert_eq!(checked.score(&bob), Some((9, 2)));
+    checked.submit_and_check("bob", "1");
+    assert_eq!(checked.score("bob"), Some((9, 2)));
     let needs_grading_key = (AssignmentId::new(&checked.assignment_id), UserId::new(&bob));
     assert!(
         checked.class.world.store.contains(tables::NeedsGrading, needs_grading_key).unwrap(),
@@ -243,13 +235,12 @@ fn checker_does_not_overwrite_manual_grade() {
     );
     checked.class.send("tom", v1::ChooseAttemptRequest { attempt: 1, user: "ada".into(), ..on("hw1") }).unwrap();
     checked.class.advance(0);
-    assert_eq!(checked.score(&ada), Some((7, 1)));
+    assert_eq!(checked.score("ada"), Some((7, 1)));
 }
 
 #[test]
 fn checker_does_not_score_manually_scored_criteria() {
     let mut checked = CheckFixture::without_checker();
-    let ada = checked.class.ada.clone();
     let rubric = v1::SetRubricRequest {
         criteria: vec![criterion("tests", 6, Scoring::One, &[]), criterion("style", 4, Scoring::One, &[])],
         ..on("hw1")
@@ -270,7 +261,7 @@ fn checker_does_not_score_manually_scored_criteria() {
     checked.submit("ada", "first");
     let lease = checked.lease("robin", 1).remove(0);
     checked.report("robin", &lease, tests(5));
-    assert_eq!(checked.score(&ada), None, "the style is not marked");
+    assert_eq!(checked.score("ada"), None, "the style is not marked");
     let points = v1::MarkChange { points: Some(4 * POINT), ..mark("style", 0, &[]) };
     let marks = |attempt: u32, change: v1::MarkChange| v1::SetMarksRequest {
         user: "ada".into(),
@@ -292,13 +283,11 @@ fn checker_does_not_score_manually_scored_criteria() {
 #[test]
 fn rerun_can_be_previewed_applied_and_undone() {
     let mut checked = CheckFixture::without_checker();
-    let (ada, bob) = (checked.class.ada.clone(), checked.class.bob.clone());
     // Bob submits before the checker exists, so only the rerun checks his work.
     checked.submit("bob", "4");
     checked.set(graded()).unwrap();
-    checked.submit("ada", "7");
-    checked.check_all();
-    assert_eq!([checked.score(&ada), checked.score(&bob)], [Some((7, 1)), None]);
+    checked.submit_and_check("ada", "7");
+    assert_eq!([checked.score("ada"), checked.score("bob")], [Some((7, 1)), None]);
     checked.set(graded()).unwrap();
     let started = checked.rerun(RerunAction::Start).unwrap();
     assert_eq!((started.version, started.total, started.done), (2, 2, 0));
@@ -309,14 +298,14 @@ fn rerun_can_be_previewed_applied_and_undone() {
     }
     let counted = checked.checker("ines").rerun.unwrap();
     assert_eq!([counted.done, counted.up, counted.down, counted.same, counted.failed], [2, 1, 1, 0, 0]);
-    assert_eq!(checked.score(&ada), Some((7, 1)), "the new results are not applied yet");
+    assert_eq!(checked.score("ada"), Some((7, 1)), "the new results are not applied yet");
     assert_eq!(checked.check("ada", "").unwrap().version, 1);
     checked.rerun(RerunAction::Apply).unwrap();
-    assert_eq!([checked.score(&ada), checked.score(&bob)], [Some((6, 1)), Some((5, 1))]);
+    assert_eq!([checked.score("ada"), checked.score("bob")], [Some((6, 1)), Some((5, 1))]);
     assert_eq!((checked.check("ada", "").unwrap().version, checked.counts()), (2, [0, 0, 2, 0]));
     let undone = checked.rerun(RerunAction::Undo).unwrap();
     assert!(undone.undone);
-    assert_eq!([checked.score(&ada), checked.score(&bob)], [Some((7, 1)), None]);
+    assert_eq!([checked.score("ada"), checked.score("bob")], [Some((7, 1)), None]);
     assert_eq!((checked.check("bob", ""), checked.counts()), (None, [0, 0, 1, 0]));
     // This version's results are already stored, so a second rerun finishes immediately.
     let again = checked.rerun(RerunAction::Start).unwrap();
@@ -328,21 +317,19 @@ fn rerun_can_be_previewed_applied_and_undone() {
 #[test]
 fn best_result_is_used_unless_an_attempt_is_chosen() {
     let mut checked = CheckFixture::new(CheckerSettings { best_counts: true, ..graded() });
-    let ada = checked.class.ada.clone();
     for (text, counts) in [("5", (5, 1)), ("8", (8, 2)), ("3", (8, 2))] {
-        checked.submit("ada", text);
-        checked.check_all();
-        assert_eq!(checked.score(&ada), Some(counts));
+        checked.submit_and_check("ada", text);
+        assert_eq!(checked.score("ada"), Some(counts));
     }
     let waiting = checked.class.submit("ada", "hw1", "9", "").unwrap().counted.unwrap();
     assert_eq!((waiting.attempt, waiting.because()), (2, v1::CountsBecause::Kept));
     checked.check_all();
-    assert_eq!(checked.score(&ada), Some((9, 4)));
+    assert_eq!(checked.score("ada"), Some((9, 4)));
     let choose = |attempt| v1::ChooseAttemptRequest { attempt, user: "ada".into(), ..on("hw1") };
     for (attempt, score) in [(1, (5, 1)), (0, (9, 4))] {
         checked.class.send("tom", choose(attempt)).unwrap();
         checked.class.advance(0);
-        assert_eq!(checked.score(&ada), Some(score));
+        assert_eq!(checked.score("ada"), Some(score));
     }
 }
 
@@ -527,9 +514,7 @@ fn steps() -> impl Strategy<Value = Vec<Step>> {
 
 /// Returns all check records, keyed by check id.
 fn all_checks(checked: &CheckFixture) -> BTreeMap<String, CheckRecord> {
-    let rows: Vec<(_, CheckRecord)> =
-        checked.class.world.store.records(tables::Checks, (), None, Order::Ascending, 1_000).unwrap();
-    rows.into_iter().map(|(_, check)| (check.check_id.clone(), check)).collect()
+    checked.class.world.records(tables::Checks).into_iter().map(|check| (check.check_id.clone(), check)).collect()
 }
 
 proptest! {

@@ -3,19 +3,9 @@
 use lectern_proto::PUBLIC_TESTS;
 use lectern_proto::v1::{self, CheckerSettings};
 
-use crate::fixture::files::declare;
-use crate::fixture::{HOUR_MS, cs101};
+use crate::fixture::HOUR_MS;
 use crate::requests::checks::fixture::{CheckFixture, graded};
 use crate::requests::coursework::files;
-
-/// Uploads files as a directory, so that the file names can be paths. Returns the upload id.
-pub(super) fn upload(checked: &mut CheckFixture, files: &[(&str, &[u8])]) -> String {
-    let declared = files.iter().map(|(name, data)| declare(name, data)).collect();
-    let request = v1::BeginUploadRequest { files: declared, directory: true, ..cs101() };
-    let upload = checked.class.send("ines", request).unwrap().upload.unwrap();
-    checked.class.send_chunks("ines", &upload, files);
-    upload.upload_id
-}
 
 fn names(files: &[v1::FileRef]) -> Vec<&str> {
     files.iter().map(|file| &*file.name).collect()
@@ -26,7 +16,7 @@ fn names(files: &[v1::FileRef]) -> Vec<&str> {
 #[test]
 fn students_can_only_read_public_tests() {
     let mut checked = CheckFixture::without_checker();
-    let upload_id = upload(&mut checked, &[("tests.zip", b"all"), (PUBLIC_TESTS, b"some")]);
+    let upload_id = checked.class.upload_directory("ines", &[("tests.zip", b"all"), (PUBLIC_TESTS, b"some")]);
     let set = checked.change("ines", CheckerSettings { upload_id, ..graded() }).unwrap();
     let readable = |checked: &CheckFixture| -> Vec<String> {
         let read = |file: &v1::FileRef| checked.class.world.query("ada", |view| files::open_file(view, &file.file_id));
@@ -45,6 +35,6 @@ fn students_can_only_read_public_tests() {
 #[test]
 fn rejects_checker_with_only_public_tests() {
     let mut checked = CheckFixture::without_checker();
-    let upload_id = upload(&mut checked, &[(PUBLIC_TESTS, b"some")]);
+    let upload_id = checked.class.upload_directory("ines", &[(PUBLIC_TESTS, b"some")]);
     assert_eq!(checked.change("ines", CheckerSettings { upload_id, ..graded() }).unwrap_err(), "INVALID_ARGUMENT");
 }

@@ -7,7 +7,6 @@ use lectern_proto::v1::{self, CheckState, CheckerSettings, TestVisibility};
 use crate::fixture::files::declare;
 use crate::fixture::{HOUR_MS, RunResult, on};
 use crate::requests::checks::fixture::{CheckFixture, graded, report, report_of, test};
-use crate::requests::checks::tests::public::upload;
 use crate::requests::coursework::files;
 use crate::store::tables::{self, Table};
 
@@ -17,7 +16,7 @@ const MINUTE_MS: i64 = 60_000;
 /// Returns a class with public tests and an idle runner.
 fn fixture(runs_per_day: Option<u32>) -> CheckFixture {
     let mut checked = CheckFixture::without_checker();
-    let upload_id = upload(&mut checked, &[("tests.zip", b"all"), (PUBLIC_TESTS, b"some")]);
+    let upload_id = checked.class.upload_directory("ines", &[("tests.zip", b"all"), (PUBLIC_TESTS, b"some")]);
     checked.change("ines", CheckerSettings { upload_id, runs_per_day, ..graded() }).unwrap();
     checked.lease("robin", 0);
     checked
@@ -71,7 +70,7 @@ fn public_run_gives_result_but_no_grade() {
     let check = get(&checked, "ada").unwrap().check.unwrap();
     assert_eq!((check.report.unwrap().tests.len(), check.hidden_tests), (1, 1));
     assert_eq!((get(&checked, "bob"), checked.check("ada", ""), checked.counts()), (None, None, [0; 4]));
-    assert_eq!(checked.score(&checked.class.ada), None);
+    assert_eq!(checked.score("ada"), None);
     assert_eq!(rows(&checked)[3..], before[3..], "the files are deleted at once");
     checked.class.advance(24 * HOUR_MS);
     assert_eq!(rows(&checked), before);
@@ -236,7 +235,7 @@ fn new_public_tests_need_new_approval() {
     let approved = CheckerSettings { setup_approved: true, ..graded() };
     checked.change("root", approved.clone()).unwrap();
     assert!(is_approved(&mut checked));
-    let upload_id = upload(&mut checked, &[("tests.zip", b"all"), (PUBLIC_TESTS, b"other")]);
+    let upload_id = checked.class.upload_directory("ines", &[("tests.zip", b"all"), (PUBLIC_TESTS, b"other")]);
     checked.change("ines", CheckerSettings { upload_id, ..approved }).unwrap();
     assert!(!is_approved(&mut checked));
 }

@@ -3,7 +3,6 @@
 use crate::fixture::{RunResult, on};
 use crate::requests::checks::fixture::{CheckFixture, graded, report_of, test};
 use crate::requests::grading::rubrics::fixture::criterion;
-use crate::store::prelude::*;
 use lectern_proto::POINT;
 use lectern_proto::v1::{
     self, CheckScores, CheckerSettings, CriterionTests, NotificationKind, RerunAction, Scoring, TestResult,
@@ -41,7 +40,7 @@ impl CheckFixture {
         let lease = self.lease("robin", 1).remove(0);
         self.report("robin", &lease, report_of(tests));
         let attempt = self.check("ada", "").unwrap().attempt;
-        self.score(&self.class.ada).filter(|(_, graded)| *graded == attempt).map(|(score, _)| score)
+        self.score("ada").filter(|(_, graded)| *graded == attempt).map(|(score, _)| score)
     }
 
     fn set_rubric(&mut self, criteria: &[(&str, i64)]) {
@@ -50,14 +49,6 @@ impl CheckFixture {
             ..on("hw1")
         };
         self.class.send("ines", request).unwrap();
-    }
-
-    fn needs_grading(&self) -> bool {
-        self.class
-            .world
-            .store
-            .contains(tables::NeedsGrading, (AssignmentId::new(&self.assignment_id), UserId::new(&self.class.ada)))
-            .unwrap()
     }
 
     pub(super) fn is_notified(&self, who: &str, kind: NotificationKind) -> bool {
@@ -75,10 +66,10 @@ fn filling(tests: &[&str]) -> CheckerSettings {
 fn tests_missing_from_report_earn_no_points() {
     let mut checked = CheckFixture::new(graded());
     assert_eq!(checked.grade_for(vec![scored("exists", 1, 1), scored("square", 7, 9)]), Some(8));
-    assert!(!checked.needs_grading());
+    assert!(!checked.class.needs_grading("hw1", "ada"));
 
     assert_eq!(checked.grade_for(vec![scored("exists", 1, 1)]), Some(1));
-    assert!(checked.needs_grading());
+    assert!(checked.class.needs_grading("hw1", "ada"));
     for (who, user) in [("ada", ""), ("tom", "ada")] {
         assert_eq!(checked.check(who, user).unwrap().report.unwrap().max_score, 10 * POINT);
     }
@@ -95,7 +86,7 @@ fn smaller_maximum_gives_no_grade_until_instructor_sets_total() {
     checked.class.advance(0);
     let lease = checked.lease("robin", 1).remove(0);
     checked.report("robin", &lease, report_of(vec![scored("all", 4, 4)]));
-    assert_eq!(checked.score(&checked.class.ada), Some((10, 1)));
+    assert_eq!(checked.score("ada"), Some((10, 1)));
 }
 
 /// The score may be extra credit, so it still becomes the grade.
@@ -150,7 +141,7 @@ fn best_attempt_is_measured_against_checker_total() {
     let mut checked = CheckFixture::new(CheckerSettings { best_counts: true, ..graded() });
     checked.grade_for(vec![scored("all", 8, 10)]);
     checked.grade_for(vec![scored("exists", 1, 1)]);
-    assert_eq!(checked.score(&checked.class.ada), Some((8, 1)));
+    assert_eq!(checked.score("ada"), Some((8, 1)));
 }
 
 /// The tests score out of 100, but the assignment is worth 10 points, and the instructor hasn't said which test score
@@ -167,7 +158,7 @@ fn oversized_score_is_withheld_until_instructor_sets_total() {
     let lease = checked.lease("robin", 1).remove(0);
     checked.report("robin", &lease, report_of(vec![scored("all", 50, 100)]));
     checked.rerun(RerunAction::Apply).unwrap();
-    assert_eq!(checked.score(&checked.class.ada), Some((5, 1)));
+    assert_eq!(checked.score("ada"), Some((5, 1)));
 }
 
 #[test]
@@ -193,7 +184,7 @@ fn checker_cannot_set_grade_that_bypasses_rubric() {
     checked.set_rubric(&[("tests", 6), ("style", 4)]);
     assert!(checked.checker("ines").checker.unwrap().blocked_by_rubric);
     assert_eq!(checked.grade_for(vec![scored("all", 10, 10)]), None);
-    assert!(checked.needs_grading());
+    assert!(checked.class.needs_grading("hw1", "ada"));
 }
 
 #[test]
@@ -236,7 +227,7 @@ fn student_sees_only_compiler_errors() {
 
     let seen = checked.check("ada", "").unwrap();
     assert_eq!((&*seen.compiler_errors, &*seen.failure), ("a.c:1: error", ""));
-    assert_eq!(checked.score(&checked.class.ada), None);
+    assert_eq!(checked.score("ada"), None);
 }
 
 #[test]
@@ -253,7 +244,7 @@ fn unreadable_result_goes_to_staff_at_once() {
     assert_eq!((seen.unreadable, &*seen.failure), (true, "Cut off."));
     assert!(checked.is_notified("ines", NotificationKind::CheckFailed));
     assert!(checked.lease("robin", 1).is_empty());
-    assert_eq!(checked.score(&checked.class.ada), None);
+    assert_eq!(checked.score("ada"), None);
 }
 
 #[test]
@@ -267,5 +258,5 @@ fn failed_check_notifies_instructors() {
     }
     let notified = ["ines", "tom", "ada"].map(|who| checked.is_notified(who, NotificationKind::CheckFailed));
     assert_eq!(notified, [true, false, false]);
-    assert_eq!(checked.score(&checked.class.ada), None);
+    assert_eq!(checked.score("ada"), None);
 }

@@ -34,8 +34,7 @@ fn staff_see_length_and_oldest_wait() {
 #[test]
 fn nobody_waits_for_a_rerun() {
     let mut checked = CheckFixture::new(graded());
-    checked.submit("ada", "1");
-    checked.check_all();
+    checked.submit_and_check("ada", "1");
     checked.set(graded()).unwrap();
     checked.rerun(RerunAction::Start).unwrap();
 

@@ -51,16 +51,14 @@ fn work_waits_until_a_person_grades_it() {
 fn earlier_score_stays_until_a_later_attempt_has_one() {
     for best_counts in [false, true] {
         let mut checked = CheckFixture::new(CheckerSettings { best_counts, ..graded() });
-        checked.submit("ada", "4");
-        checked.check_all();
+        checked.submit_and_check("ada", "4");
 
         submit_untestable(&mut checked, "ada");
-        assert_eq!(checked.score(&checked.class.ada), Some((4, 1)));
+        assert_eq!(checked.score("ada"), Some((4, 1)));
         assert_eq!(waiting(&checked).0, ["ada"]);
 
-        checked.submit("ada", "9");
-        checked.check_all();
-        assert_eq!(checked.score(&checked.class.ada), Some((9, 3)));
+        checked.submit_and_check("ada", "9");
+        assert_eq!(checked.score("ada"), Some((9, 3)));
         assert_eq!(waiting(&checked), (vec![], 0));
     }
 }
@@ -72,11 +70,11 @@ fn points_for_submitting_are_taken_back() {
     submit_untestable(&mut checked, "ada");
     submit_untestable(&mut checked, "bob");
 
-    assert_eq!([checked.score(&checked.class.ada), checked.score(&checked.class.bob)], [None; 2]);
+    assert_eq!([checked.score("ada"), checked.score("bob")], [None; 2]);
     assert_eq!(waiting(&checked), (vec!["ada".into(), "bob".into()], 2));
 
     checked.submit("ada", "7");
-    assert_eq!(checked.score(&checked.class.ada), Some((10, 2)));
+    assert_eq!(checked.score("ada"), Some((10, 2)));
 }
 
 #[test]
@@ -89,11 +87,11 @@ fn rerun_scores_withheld_work() {
     let lease = checked.lease("robin", 1).remove(0);
     checked.report("robin", &lease, crate::requests::checks::fixture::report(8));
     checked.rerun(RerunAction::Apply).unwrap();
-    assert_eq!(checked.score(&checked.class.ada), Some((8, 1)));
+    assert_eq!(checked.score("ada"), Some((8, 1)));
     assert_eq!(waiting(&checked), (vec![], 0));
 
     checked.rerun(RerunAction::Undo).unwrap();
-    assert_eq!(checked.score(&checked.class.ada), None);
+    assert_eq!(checked.score("ada"), None);
     assert_eq!(waiting(&checked), (vec!["ada".into()], 1));
 }
 

@@ -14,7 +14,7 @@ use lectern_proto::v1::{
     UpdateCourseRequest, UpdateCourseResponse,
 };
 
-use crate::access::actor::CourseAccess;
+use crate::access::actor::{CourseAccess, Role};
 use crate::access::context::{Audience, Tx, View};
 use crate::records::retention::is_deleted;
 use crate::records::section_view::SectionView;
@@ -100,8 +100,7 @@ pub(crate) fn create_course(tx: &mut Tx<'_, '_>, request: &CreateCourseRequest) 
 pub fn check_course(view: &View<'_>, request: &CheckCourseRequest) -> Result<CheckCourseResponse> {
     let wanted = request.course.clone().unwrap_or_default();
     if request.add {
-        let access = CourseAccess::open(view.store, view.actor, &wanted.slug)?;
-        access.require_instructor()?;
+        let access = view.course(&wanted.slug, Role::Instructor)?;
         access.require_open()?;
         return Ok(CheckCourseResponse {});
     }

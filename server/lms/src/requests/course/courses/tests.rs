@@ -170,10 +170,8 @@ fn only_admins_delete_published_course() {
 
 #[test]
 fn course_with_student_work_cannot_be_deleted() {
-    let mut class = Class::new();
-    let hw1 = class.assignment("hw1", 10, |_| {});
-    let ada = class.ada.clone();
-    class.submission(&hw1, &ada, 1, false);
+    let mut class = Class::with_hw1();
+    class.submission("hw1", "ada", 1, false);
     assert_eq!(move_to(&mut class.world, "root", CourseState::Deleted), Err("WRONG_STATE".into()));
     assert_eq!(move_to(&mut class.world, "ines", CourseState::Completed), Ok(CourseState::Completed));
 }

@@ -2,7 +2,7 @@
 
 use lectern_proto::v1::{self, EventKind};
 
-use crate::access::actor::CourseAccess;
+use crate::access::actor::{CourseAccess, Role};
 use crate::access::context::{Audience, Tx, View};
 use crate::records::former_students::is_former;
 use crate::requests::course::materials::{open, open_released};
@@ -35,8 +35,7 @@ pub(crate) fn mark_opened(tx: &mut Tx<'_, '_>, request: &v1::MarkOpenedRequest) 
 /// Returns the students who have opened a material, sorted by user id. Only staff can list them, and only students
 /// visible to the caller are included.
 pub fn list_openings(view: &View<'_>, request: &v1::ListOpeningsRequest) -> Result<v1::ListOpeningsResponse> {
-    let access = CourseAccess::open(view.store, view.actor, &request.course)?;
-    access.require_staff()?;
+    let access = view.course(&request.course, Role::Staff)?;
     let material = open(view, &access, &request.material)?;
     let page = PageRequest::new(request.page_size, &request.page_token)?;
     let prefix = (material.course_id(), &*material.material_id);

@@ -1,5 +1,4 @@
 use lectern_proto::POINT;
-use lectern_proto::internal::v1::AuditRecord;
 use lectern_proto::v1::AssignmentSettings;
 
 use super::*;
@@ -39,11 +38,6 @@ fn update(
 
 fn delete(class: &mut Class, who: &str) -> RunResult<()> {
     class.send(who, v1::DeleteAssignmentRequest { ..on("hw1") }).map(|_| ())
-}
-
-fn audit_records(class: &Class) -> Vec<AuditRecord> {
-    let rows = class.world.store.records(tables::Audit, (), None, Order::Ascending, 100).unwrap();
-    rows.into_iter().map(|(_, record)| crate::rules::audit::render(record)).collect()
 }
 
 #[test]
@@ -106,7 +100,7 @@ fn changes_to_dates_and_points_are_audited() {
     update(&mut class, 1, changed.clone(), None).unwrap();
     assert_eq!(update(&mut class, 1, settings(), None).unwrap_err(), "STALE_REVISION");
     update(&mut class, 2, AssignmentSettings { title: "Other".into(), ..changed }, None).unwrap();
-    let entries: Vec<_> = audit_records(&class).into_iter().map(|it| (it.action, it.before, it.after)).collect();
+    let entries: Vec<_> = class.world.audit_records().into_iter().map(|it| (it.action, it.before, it.after)).collect();
     let expected = [
         (
             "assignment.dates",
@@ -116,7 +110,10 @@ fn changes_to_dates_and_points_are_audited() {
         ("assignment.points", "10", "12.5"),
     ];
     assert_eq!(entries, expected.map(|(action, before, after)| (action.into(), before.into(), after.into())));
-    assert_eq!((&*audit_records(&class)[0].subject, &*audit_records(&class)[0].reason), ("cs101/hw1", "snow"));
+    assert_eq!(
+        (&*class.world.audit_records()[0].subject, &*class.world.audit_records()[0].reason),
+        ("cs101/hw1", "snow")
+    );
 }
 
 #[test]
@@ -126,7 +123,7 @@ fn assignment_with_work_cannot_be_deleted_or_unpublished() {
     assert_eq!(delete(&mut class, "ada").unwrap_err(), "WRONG_ROLE");
     delete(&mut class, "ines").unwrap();
     assert_eq!(class.view_of("ines").assignment("hw1").unwrap_err(), "NOT_FOUND");
-    assert_eq!(audit_records(&class)[0].action, "assignment.delete");
+    assert_eq!(class.world.audit_records()[0].action, "assignment.delete");
     let locked = AssignmentSettings { lock_at_ms: Some(class.world.now_ms - 1), ..settings() };
     create(&mut class, "ines", "hw1", locked.clone()).expect("the slug is free again");
     assert!(class.submit("ada", "hw1", "offered late", "").unwrap().extension_request.is_some());
@@ -191,8 +188,7 @@ fn lateness(class: &Class, who: &str) -> (Option<u32>, Option<u32>) {
 
 #[test]
 fn shows_late_deduction_and_remaining_days() {
-    let mut class = Class::new();
-    class.assignment("hw1", 10, |_| {});
+    let mut class = Class::with_hw1();
     assert_eq!(lateness(&class, "ada"), (None, None), "the course deducts nothing");
     let late = v1::LatePolicy { deduct: 1_000, interval: v1::LateInterval::Day.into(), floor: 5_000 };
     class.set_policy(v1::GradingPolicy { late: Some(late), late_days: 3, ..v1::GradingPolicy::default() }).unwrap();

@@ -33,8 +33,7 @@ pub(crate) use codes::{check_in, close_room_code, open_room_code};
 /// Lists an assignment's students with their attendance. A section's list includes guests, i.e. students of other
 /// sections who attended its meeting. Staff only.
 pub fn list_attendance(view: &View<'_>, request: &v1::ListAttendanceRequest) -> Result<v1::ListAttendanceResponse> {
-    let access = CourseAccess::open(view.store, view.actor, &request.course)?;
-    access.require_staff()?;
+    let access = view.course(&request.course, Role::Staff)?;
     let assignment = open_meeting(view.store, &access, &request.assignment)?;
     let section_id = sections::resolve_optional(view.store, &access.course, &request.section)?;
     let has_guests = admits_guests(&access, &assignment);

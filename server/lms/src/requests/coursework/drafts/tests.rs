@@ -1,12 +1,6 @@
 use super::*;
 use crate::fixture::{Class, RunResult, on};
 
-fn class() -> Class {
-    let mut class = Class::new();
-    class.assignment("hw1", 10, |_| {});
-    class
-}
-
 fn save(class: &mut Class, who: &str, text: &str, base_revision: u64) -> RunResult<v1::SaveDraftResponse> {
     let request = v1::SaveDraftRequest { text: text.into(), base_revision, device_label: "laptop".into(), ..on("hw1") };
     class.send(who, request)
@@ -18,7 +12,7 @@ fn get(class: &Class, who: &str, revision: u64) -> RunResult<v1::DraftRevision> 
 
 #[test]
 fn conflicting_saves_keep_both_revisions() {
-    let mut class = class();
+    let mut class = Class::with_hw1();
     assert_eq!(save(&mut class, "ada", "one", 0).unwrap().conflicting_revision, None);
     assert_eq!(save(&mut class, "ada", "two", 1).unwrap().conflicting_revision, None);
     let other = save(&mut class, "ada", "other two", 1).unwrap();
@@ -31,7 +25,7 @@ fn conflicting_saves_keep_both_revisions() {
 /// A conflicting revision survives any number of other saves, until a save is based on that revision.
 #[test]
 fn conflicting_revision_is_kept_until_resolved() {
-    let mut class = class();
+    let mut class = Class::with_hw1();
     for (text, base) in [("begun", 0), ("hours in the library", 1), ("minutes on the train", 1)] {
         save(&mut class, "ada", text, base).unwrap();
     }
@@ -49,7 +43,7 @@ fn conflicting_revision_is_kept_until_resolved() {
 
 #[test]
 fn draft_is_private_to_author() {
-    let mut class = class();
+    let mut class = Class::with_hw1();
     save(&mut class, "ada", "secret", 0).unwrap();
     assert_eq!(class.world.events[0].audience, Audience::User(class.ada.clone()));
     assert_eq!(get(&class, "bob", 0).unwrap_err(), "NOT_FOUND");
@@ -61,7 +55,7 @@ fn draft_is_private_to_author() {
 
 #[test]
 fn lists_recent_revisions_newest_first() {
-    let mut class = class();
+    let mut class = Class::with_hw1();
     for revision in 0..limits::DRAFT_REVISIONS + 2 {
         save(&mut class, "ada", &format!("text {revision}"), revision).unwrap();
     }
@@ -78,7 +72,7 @@ fn lists_recent_revisions_newest_first() {
 
 #[test]
 fn rejects_oversized_draft() {
-    let mut class = class();
+    let mut class = Class::with_hw1();
     let text = "x".repeat(usize::try_from(limits::TEXT_BYTES).unwrap() + 1);
     assert_eq!(save(&mut class, "ada", &text, 0).unwrap_err(), "TOO_LONG");
 }

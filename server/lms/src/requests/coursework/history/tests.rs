@@ -4,7 +4,6 @@ use super::*;
 use crate::fixture::files::{bytes, declare};
 use crate::fixture::{Class, HOUR_MS, RunResult, cs101, on};
 use crate::requests::checks::fixture::{CheckFixture, graded};
-use crate::requests::coursework::files;
 use crate::rules::usage;
 use crate::store::lookup;
 
@@ -106,10 +105,6 @@ fn push(class: &mut Class, who: &str, seed: u8) -> v1::SubmitResponse {
     class.submit(who, "hw1", "", &pledge_id).unwrap()
 }
 
-fn can_read(class: &Class, who: &str, file_id: &str) -> bool {
-    class.world.query(who, |view| files::open_file(view, file_id)).is_ok()
-}
-
 fn used_bytes(class: &Class, user_id: &str) -> u64 {
     usage::student_bytes(&class.world.store, class.course_id(), UserId::new(user_id)).unwrap()
 }
@@ -126,7 +121,7 @@ fn git_pack_is_not_a_submitted_file() {
     });
     assert_eq!(push(&mut class, "ada", 1).submission.unwrap().files.len(), 1);
     let pack = &packs(&class, "ada")[0];
-    assert_eq!(["ada", "tom", "bob"].map(|who| can_read(&class, who, pack)), [true, true, false]);
+    assert_eq!(["ada", "tom", "bob"].map(|who| class.can_open(who, pack)), [true, true, false]);
     assert_eq!(history_before(&class, "bob", "ada", 0).unwrap_err(), "WRONG_ROLE");
 }
 
@@ -175,18 +170,18 @@ fn new_member_continues_team_history() {
     let of_carl = packs(&class, "carl");
     push(&mut class, "ada", 2);
     let of_team = packs(&class, "ada");
-    assert!(!can_read(&class, "carl", &of_team[0]));
+    assert!(!class.can_open("carl", &of_team[0]));
     class.by("ines").set_team("labs", "Alpha", &["ada", "bob", "carl"]).unwrap();
     assert_eq!(packs(&class, "carl"), of_team);
-    assert!(history(&class, "carl").shared && can_read(&class, "carl", &of_team[0]));
-    assert!(!can_read(&class, "ada", &of_carl[0]), "he submitted it alone");
+    assert!(history(&class, "carl").shared && class.can_open("carl", &of_team[0]));
+    assert!(!class.can_open("ada", &of_carl[0]), "he submitted it alone");
 
     push(&mut class, "carl", 3);
     assert_eq!(packs(&class, "bob").len(), 1, "other owners start a new chain");
     class.by("ines").set_team("labs", "Alpha", &["ada", "carl"]).unwrap();
     push(&mut class, "ada", 4);
     assert_eq!(history(&class, "bob").attempts[0].attempt, 2);
-    assert!(!history(&class, "bob").shared && !can_read(&class, "bob", &packs(&class, "ada")[0]));
+    assert!(!history(&class, "bob").shared && !class.can_open("bob", &packs(&class, "ada")[0]));
 }
 
 #[test]
@@ -224,7 +219,7 @@ fn accepted_late_work_keeps_its_history() {
     let request = push(&mut class, "ada", 1).extension_request.unwrap();
     assert_eq!(request.files.len(), 1);
     class.by("ines").accept_late_work(request.request_id).unwrap();
-    assert!(can_read(&class, "bob", &packs(&class, "bob")[0]));
+    assert!(class.can_open("bob", &packs(&class, "bob")[0]));
 }
 
 #[test]
@@ -239,11 +234,11 @@ fn anonymous_grading_hides_history_from_staff() {
             .unwrap();
     let student = anonymous::by_number(number).username;
     assert_eq!(history_before(&class, "ines", &student, 0).unwrap_err(), "WRONG_ROLE");
-    assert_eq!(["ada", "ines", "tom", "root"].map(|who| can_read(&class, who, pack)), [true, false, false, false]);
+    assert_eq!(["ada", "ines", "tom", "root"].map(|who| class.can_open(who, pack)), [true, false, false, false]);
 
     class.send("ines", v1::SetGradeRequest { user: student, attempt: 1, ..on("hw1") }).unwrap();
     class.by("ines").post_grades("hw1").unwrap();
-    assert!(history_before(&class, "tom", "ada", 0).is_ok() && can_read(&class, "tom", pack));
+    assert!(history_before(&class, "tom", "ada", 0).is_ok() && class.can_open("tom", pack));
 }
 
 #[test]
@@ -268,10 +263,10 @@ fn runner_gets_git_history_only_if_enabled() {
         push(&mut checked.class, "ada", 1);
         push(&mut checked.class, "bob", 2);
         let pack = &packs(&checked.class, "ada")[0];
-        assert!(!can_read(&checked.class, "robin", pack));
+        assert!(!checked.class.can_open("robin", pack));
         let leases = checked.lease("robin", 9);
         assert_eq!(leases.len(), if history { 2 } else { 1 });
-        assert_eq!((leases[0].history.is_some(), can_read(&checked.class, "robin", pack)), (history, history));
+        assert_eq!((leases[0].history.is_some(), checked.class.can_open("robin", pack)), (history, history));
     }
 }
 
@@ -314,7 +309,7 @@ fn erasing_user_deletes_only_their_own_git_packs() {
         class.advance(1_000);
     }
     assert_eq!(class.world.store.len(Table::Files), 2, "the team's file and pack stay");
-    assert!(can_read(&class, "bob", &packs(&class, "bob")[0]));
+    assert!(class.can_open("bob", &packs(&class, "bob")[0]));
 }
 
 #[test]
@@ -350,7 +345,7 @@ fn correcting_starter_files_keeps_earlier_version() {
     let starters = history(&class, "ada").starters;
     assert_eq!(starters.iter().map(|it| it.files[0].size).collect::<Vec<_>>(), [3, 6]);
     assert_eq!(starters[1].since_ms, class.world.now_ms);
-    assert!(is_notified(&class, "ada") && can_read(&class, "ada", &starters[0].files[0].file_id));
+    assert!(is_notified(&class, "ada") && class.can_open("ada", &starters[0].files[0].file_id));
 
     update(&mut class, None, |request| request.forget_starters = true).unwrap();
     assert_eq!((history(&class, "ada").starters.len(), class.world.store.len(Table::Files)), (1, 1));
@@ -374,7 +369,7 @@ fn replaced_starter_is_only_for_those_who_fetched_it() {
 
     let people = ["ada", "bob", "carl", "tom"];
     assert_eq!(people.map(|who| starter_sizes(&class, who)), [vec![3, 5], vec![8, 5], vec![5], vec![3, 8, 5]]);
-    assert_eq!(people.map(|who| can_read(&class, who, &solution)), [false, true, false, true]);
+    assert_eq!(people.map(|who| class.can_open(who, &solution)), [false, true, false, true]);
     assert_eq!(history_before(&class, "tom", "ada", 0).unwrap().starters, history(&class, "ada").starters);
 }
 
@@ -387,7 +382,7 @@ fn teammates_share_their_starter_versions() {
 
     let starters = history(&class, "bob").starters;
     assert_eq!(starters, history(&class, "ada").starters);
-    assert!(starters[1].has_own_root && can_read(&class, "bob", &starters[0].files[0].file_id));
+    assert!(starters[1].has_own_root && class.can_open("bob", &starters[0].files[0].file_id));
     assert_eq!(starter_sizes(&class, "carl"), [6]);
 
     fetch(&mut class, "bob");
@@ -455,7 +450,7 @@ fn starter_file_versions_include_assignment_settings() {
     update(&mut class, Some("one"), |_| {}).unwrap();
     let starters = history(&class, "ada").starters;
     assert_eq!(starters.iter().map(|it| it.allowed_extensions.len()).collect::<Vec<_>>(), [0, 1]);
-    assert!(can_read(&class, "ada", &starters[0].files[0].file_id));
+    assert!(class.can_open("ada", &starters[0].files[0].file_id));
 }
 
 #[test]

@@ -76,9 +76,8 @@ fn rejects_malformed_key() {
 
 #[test]
 fn receipt_requires_signing_key_and_permission() {
-    let mut class = Class::new();
-    let (hw1, ada) = (class.assignment("hw1", 10, |_| {}), class.ada.clone());
-    class.submission(&hw1, &ada, 1, false);
+    let mut class = Class::with_hw1();
+    class.submission("hw1", "ada", 1, false);
     assert_eq!(receipt(&class, "ada", "").unwrap_err(), "WRONG_STATE");
     set(&mut class, "", 1).unwrap();
     let own = receipt(&class, "ada", "").unwrap();

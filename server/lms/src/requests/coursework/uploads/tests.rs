@@ -267,16 +267,12 @@ fn submit_rejects_wrong_file_digest() {
 fn inactive_user_cannot_continue_upload() {
     let mut class = class();
     let upload = class.begin_upload("tom", &[("a", b"x")]).unwrap();
-    let tom = lookup_id(&class, "tom");
+    let tom = class.world.user_id("tom");
     let key = (class.course_id(), UserId::new(&tom));
     let mut enrollment: EnrollmentRecord = class.world.store.get(tables::Enrollments, key).unwrap().unwrap();
     enrollment.set_state(EnrollmentState::Inactive);
     class.put(Table::Enrollments, tables::Enrollments.key(key), &enrollment);
     assert_eq!(class.put_chunk("tom", chunk(&upload.upload_id, 0, 0, b"x")), Err("NOT_FOUND".into()));
-}
-
-fn lookup_id(class: &Class, username: &str) -> String {
-    crate::store::lookup::user(&class.world.store, username).unwrap().unwrap().user.unwrap().user_id
 }
 
 #[test]

@@ -8,7 +8,7 @@
 use lectern_proto::internal::v1::AccessRecord;
 use lectern_proto::v1::{self, NotedAccess};
 
-use crate::access::actor::CourseAccess;
+use crate::access::actor::Role;
 use crate::access::context::{Tx, View};
 use crate::records::{account, anonymous};
 use crate::store::paging::{self, PageRequest};
@@ -50,8 +50,7 @@ pub(crate) fn note_accesses(
 
 /// Lists a course's access log, most recent day first. Requires an instructor.
 pub fn list_accesses(view: &View<'_>, request: &v1::ListAccessesRequest) -> Result<v1::ListAccessesResponse> {
-    let access = CourseAccess::open(view.store, view.actor, &request.course)?;
-    access.require_instructor()?;
+    let access = view.course(&request.course, Role::Instructor)?;
 
     let course_id = access.course.id();
     let page = PageRequest::new(request.page_size, &request.page_token)?;

@@ -3,7 +3,7 @@
 use lectern_proto::internal::v1::BulkChangeRecord;
 use lectern_proto::v1;
 
-use crate::access::actor::CourseAccess;
+use crate::access::actor::Role;
 use crate::access::context::View;
 use crate::store::paging::{self, PageRequest};
 use crate::store::prelude::*;
@@ -14,8 +14,7 @@ pub fn list_grade_changes(
     view: &View<'_>,
     request: &v1::ListGradeChangesRequest,
 ) -> Result<v1::ListGradeChangesResponse> {
-    let access = CourseAccess::open(view.store, view.actor, &request.course)?;
-    access.require_staff()?;
+    let access = view.course(&request.course, Role::Staff)?;
 
     let page = PageRequest::new(request.page_size, &request.page_token)?;
     let rows = (tables::BulkChanges, access.course.id(), Order::Descending);

@@ -26,7 +26,7 @@ use lectern_proto::internal::v1::AssignmentRecord;
 use lectern_proto::v1;
 use lectern_proto::v1::change_grades_request::What;
 
-use crate::access::actor::CourseAccess;
+use crate::access::actor::{CourseAccess, Role};
 use crate::access::context::{Tx, View};
 use crate::records::{grade, late_terms};
 use crate::store::prelude::*;
@@ -76,8 +76,7 @@ pub(crate) fn change_grades(
 
 /// Checks the caller's access and plans the requested operation.
 fn build_plan(view: &View<'_>, request: &v1::ChangeGradesRequest) -> Result<Plan> {
-    let access = CourseAccess::open(view.store, view.actor, &request.course)?;
-    access.require_staff()?;
+    let access = view.course(&request.course, Role::Staff)?;
     access.require_open()?;
 
     let mut plan = match &request.what {

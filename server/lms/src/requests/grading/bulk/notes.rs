@@ -4,7 +4,7 @@ use lectern_grading::points;
 use lectern_proto::internal::v1::{AssignmentRecord, CurvesRecord, GradeRecord};
 use lectern_proto::v1::{self, ScoreNoteKind};
 
-use crate::access::actor::CourseAccess;
+use crate::access::actor::{CourseAccess, Role};
 use crate::access::context::View;
 use crate::records::assignment::points_possible;
 use crate::records::gradebook_rows::Row;
@@ -20,8 +20,7 @@ use crate::store::{limits, paging};
 
 /// Lists the notes on an assignment's scores, or on one student's. Requires staff.
 pub fn list_score_notes(view: &View<'_>, request: &v1::ListScoreNotesRequest) -> Result<v1::ListScoreNotesResponse> {
-    let access = CourseAccess::open(view.store, view.actor, &request.course)?;
-    access.require_staff()?;
+    let access = view.course(&request.course, Role::Staff)?;
     let assignment = find_assignment(view.store, &access, &request.assignment)?;
 
     let curves = curves::read(view.store, &assignment)?;

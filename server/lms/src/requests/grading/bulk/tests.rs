@@ -15,8 +15,7 @@ use crate::store::{limits, lookup};
 use super::*;
 
 fn class() -> Class {
-    let mut class = Class::new();
-    class.assignment("hw1", 10, |_| {});
+    let mut class = Class::with_hw1();
     class.assignment("hw2", 20, |settings| settings.post_manually = false);
     class
 }
@@ -431,8 +430,7 @@ fn undoes_several_changes_in_reverse_order() {
 fn rule_for_missing_work_leaves_other_work_alone() {
     let mut class = class();
     let hw1 = lookup::assignment(&class.world.store, class.course_id(), "hw1").unwrap().unwrap().assignment_id;
-    let ada = class.ada.clone();
-    class.submission(&hw1, &ada, 1, false);
+    class.submission(&hw1, "ada", 1, false);
     assert_eq!(preview(&class, "ines", &rule(How::Missing(POINT))).unwrap().changed, 0, "it is not due yet");
     class.world.now_ms += 2 * HOUR_MS;
     change_as_previewed(&mut class, "ines", rule(How::Missing(POINT)));

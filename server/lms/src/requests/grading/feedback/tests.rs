@@ -28,10 +28,8 @@ fn without_ids(mut response: GiveFeedbackResponse) -> GiveFeedbackResponse {
 }
 
 fn class() -> Class {
-    let mut class = Class::new();
-    let hw1 = class.assignment("hw1", 10, |_| {});
-    let ada = class.ada.clone();
-    class.submission(&hw1, &ada, 1, false);
+    let mut class = Class::with_hw1();
+    class.submission("hw1", "ada", 1, false);
     class
 }
 
@@ -100,8 +98,7 @@ fn rejects_stale_grade_revision() {
 
 #[test]
 fn late_waiver_applies_to_one_attempt() {
-    let mut class = Class::new();
-    class.assignment("hw1", 10, |_| {});
+    let mut class = Class::with_hw1();
     let late = Some(v1::LatePolicy { deduct: 1_000, interval: v1::LateInterval::Day.into(), floor: 0 });
     class.set_policy(v1::GradingPolicy { late, ..v1::GradingPolicy::default() }).unwrap();
     class.world.now_ms += 2 * HOUR_MS;

@@ -6,7 +6,7 @@ use lectern_grading::Statistics;
 use lectern_proto::internal::v1::AssignmentRecord;
 use lectern_proto::v1;
 
-use crate::access::actor::CourseAccess;
+use crate::access::actor::{CourseAccess, Role};
 use crate::access::context::View;
 use crate::access::enrollment;
 use crate::records::{assignment, audience, grade};
@@ -19,8 +19,7 @@ pub fn get_grading_progress(
     view: &View<'_>,
     request: &v1::GetGradingProgressRequest,
 ) -> Result<v1::GetGradingProgressResponse> {
-    let access = CourseAccess::open(view.store, view.actor, &request.course)?;
-    access.require_staff()?;
+    let access = view.course(&request.course, Role::Staff)?;
     let assignment = assignment::open(view.store, &access, &request.assignment)?;
     compute(view, &access, &assignment)
 }

@@ -7,7 +7,7 @@ use crate::records::grade::visible_grade;
 use crate::store::{limits, lookup};
 use lectern_proto::POINT;
 use lectern_proto::internal::v1::command::Body;
-use lectern_proto::internal::v1::{AuditRecord, EnrollmentRecord, OutageRecord};
+use lectern_proto::internal::v1::{EnrollmentRecord, OutageRecord};
 use lectern_proto::v1::{CourseState, EnrollmentState, EventKind, Grade, WorkflowState};
 
 fn set(class: &mut Class, who: &str, request: v1::SetGradeRequest) -> RunResult<Grade> {
@@ -41,17 +41,11 @@ fn seen_by(class: &Class, who: &str, student_id: &str) -> Option<Grade> {
         .unwrap()
 }
 
-fn audit_entries(class: &Class) -> Vec<AuditRecord> {
-    let rows = class.world.store.records(tables::Audit, class.course_id(), None, Order::Ascending, 100).unwrap();
-    rows.into_iter().map(|(_, entry)| crate::rules::audit::render(entry)).collect()
-}
-
 #[test]
 fn student_sees_grade_only_while_posted() {
-    let mut class = Class::new();
-    let hw1 = class.assignment("hw1", 10, |_| {});
+    let mut class = Class::with_hw1();
     let (ada, bob) = (class.ada.clone(), class.bob.clone());
-    class.submission(&hw1, &ada, 1, true);
+    class.submission("hw1", "ada", 1, true);
     let first = v1::SetGradeRequest { attempt: 1, ..grade_request("ada", 9, 0) };
     let grade = set(&mut class, "tom", first).unwrap();
     assert_eq!((grade.score, grade.entered_score, grade.attempt, grade.revision), (9 * POINT, 9 * POINT, 1, 1));
@@ -85,8 +79,7 @@ fn student_sees_grade_only_while_posted() {
 
 #[test]
 fn conflict_error_identifies_the_other_grader() {
-    let mut class = Class::new();
-    class.assignment("hw1", 10, |_| {});
+    let mut class = Class::with_hw1();
     set(&mut class, "tom", grade_request("ada", 9, 0)).unwrap();
     let refusal = class.world.expect_refusal("ines", Body::SetGrade(grade_request("ada", 7, 0)));
     assert_eq!(refusal.reason, "STALE_REVISION");
@@ -99,12 +92,11 @@ fn conflict_error_identifies_the_other_grader() {
 
 #[test]
 fn changes_are_audited_without_feedback_text() {
-    let mut class = Class::new();
-    class.assignment("hw1", 10, |_| {});
+    let mut class = Class::with_hw1();
     set(&mut class, "tom", grade_request("ada", 9, 0)).unwrap();
     set(&mut class, "ines", grade_request("ada", 8, 1)).unwrap();
     post(&mut class, "ines", &[], false).unwrap();
-    let entries = audit_entries(&class);
+    let entries = class.world.audit_records();
     let actions: Vec<_> = entries.iter().map(|entry| &*entry.action).collect();
     assert_eq!(actions, ["grade.set", "grade.set", "grade.post"]);
     assert_eq!(entries[1].subject, "cs101/hw1 ada");
@@ -117,18 +109,17 @@ fn changes_are_audited_without_feedback_text() {
 /// Also checks that a resubmission marks the grade as outdated.
 #[test]
 fn latest_attempt_leaves_queue_when_it_is_graded() {
-    let mut class = Class::new();
-    let hw1 = class.assignment("hw1", 10, |_| {});
+    let mut class = Class::with_hw1();
     let ada = class.ada.clone();
-    class.submission(&hw1, &ada, 1, false);
-    class.submission(&hw1, &ada, 2, false);
+    class.submission("hw1", "ada", 1, false);
+    class.submission("hw1", "ada", 2, false);
     let old = set(&mut class, "tom", v1::SetGradeRequest { attempt: 1, ..grade_request("ada", 9, 0) }).unwrap();
     assert!(!old.grade_matches_current_submission);
     assert_eq!(class.world.store.len(Table::NeedsGrading), 1, "attempt 2 still needs grading");
     let new = set(&mut class, "tom", v1::SetGradeRequest { attempt: 2, ..grade_request("ada", 10, 1) }).unwrap();
     assert!(new.grade_matches_current_submission && new.attempt == 2);
     assert_eq!(class.world.store.len(Table::NeedsGrading), 0);
-    class.submission(&hw1, &ada, 3, false);
+    class.submission("hw1", "ada", 3, false);
     assert!(!seen_by(&class, "tom", &ada).unwrap().grade_matches_current_submission);
     let missing_attempt = v1::SetGradeRequest { attempt: 4, ..grade_request("ada", 9, 2) };
     assert_eq!(set(&mut class, "tom", missing_attempt), Err("NOT_FOUND".into()));
@@ -136,11 +127,9 @@ fn latest_attempt_leaves_queue_when_it_is_graded() {
 
 #[test]
 fn grading_older_attempt_requeues_latest() {
-    let mut class = Class::new();
-    let hw1 = class.assignment("hw1", 10, |_| {});
-    let ada = class.ada.clone();
-    class.submission(&hw1, &ada, 1, false);
-    class.submission(&hw1, &ada, 2, false);
+    let mut class = Class::with_hw1();
+    class.submission("hw1", "ada", 1, false);
+    class.submission("hw1", "ada", 2, false);
     set(&mut class, "tom", v1::SetGradeRequest { attempt: 2, ..grade_request("ada", 9, 0) }).unwrap();
     assert_eq!(class.world.store.len(Table::NeedsGrading), 0);
     set(&mut class, "ines", v1::SetGradeRequest { attempt: 1, ..grade_request("ada", 7, 1) }).unwrap();
@@ -151,14 +140,12 @@ fn grading_older_attempt_requeues_latest() {
 /// nobody has seen.
 #[test]
 fn grading_a_submission_requires_attempt_number() {
-    let mut class = Class::new();
-    let hw1 = class.assignment("hw1", 10, |_| {});
-    let ada = class.ada.clone();
+    let mut class = Class::with_hw1();
     let zero = set(&mut class, "tom", grade_request("ada", 0, 0)).unwrap();
     assert_eq!(zero.attempt, 0, "a grade without a submission has attempt 0");
     let unseen = v1::SetGradeRequest { attempt: 1, ..grade_request("ada", 1, 1) };
     assert_eq!(set(&mut class, "tom", unseen.clone()), Err("NOT_FOUND".into()));
-    class.submission(&hw1, &ada, 1, false);
+    class.submission("hw1", "ada", 1, false);
     assert_eq!(set(&mut class, "tom", grade_request("ada", 1, 1)), Err("ATTEMPT_REQUIRED".into()));
     assert_eq!(class.world.store.len(Table::NeedsGrading), 1, "the submission still needs grading");
     assert_eq!(set(&mut class, "tom", unseen).unwrap().attempt, 1);
@@ -179,8 +166,7 @@ fn grade_is_posted_automatically_unless_manually_hidden() {
 
 #[test]
 fn only_staff_grade_and_only_instructors_post() {
-    let mut class = Class::new();
-    class.assignment("hw1", 10, |_| {});
+    let mut class = Class::with_hw1();
     assert_eq!(set(&mut class, "ada", grade_request("ada", 10, 0)), Err("WRONG_ROLE".into()));
     assert_eq!(set(&mut class, "eve", grade_request("ada", 10, 0)), Err("NOT_FOUND".into()));
     assert_eq!(set(&mut class, "", grade_request("ada", 10, 0)), Err("NOT_SIGNED_IN".into()));
@@ -194,8 +180,7 @@ fn only_staff_grade_and_only_instructors_post() {
 
 #[test]
 fn score_is_limited_to_twice_points_possible() {
-    let mut class = Class::new();
-    class.assignment("hw1", 10, |_| {});
+    let mut class = Class::with_hw1();
     assert_eq!(set(&mut class, "tom", grade_request("ada", 21, 0)), Err("INVALID_ARGUMENT".into()));
     assert_eq!(set(&mut class, "tom", grade_request("ada", -1, 0)), Err("INVALID_ARGUMENT".into()));
     assert_eq!(set(&mut class, "tom", grade_request("ada", 20, 0)).unwrap().score, 20 * POINT);
@@ -239,8 +224,7 @@ fn rejects_invalid_grading_requests() {
 
 #[test]
 fn posting_several_grades_is_atomic() {
-    let mut class = Class::new();
-    class.assignment("hw1", 10, |_| {});
+    let mut class = Class::with_hw1();
     set(&mut class, "tom", grade_request("ada", 9, 0)).unwrap();
     assert_eq!(post(&mut class, "ines", &["ada", "bob"], false), Err("NOT_FOUND".into()));
     assert_eq!(seen_by(&class, "ada", &class.ada.clone()), None);
@@ -296,8 +280,7 @@ fn counts_of_assignment_are_updated_when_grades_change() {
 
 #[test]
 fn work_is_not_missing_right_after_outage() {
-    let mut class = Class::new();
-    class.assignment("hw1", 10, |_| {});
+    let mut class = Class::with_hw1();
     let due_at_ms = class.world.now_ms + HOUR_MS;
     let outage = OutageRecord { started_at_ms: due_at_ms - 1, ended_at_ms: due_at_ms + HOUR_MS, restored: false };
     class.put(Table::Outages, tables::Outages.key(outage.started_at_ms), &outage);

@@ -9,7 +9,7 @@ use lectern_proto::v1;
 use lectern_proto::v1::rule_change::Request;
 
 use super::comparison::Comparison;
-use crate::access::actor::CourseAccess;
+use crate::access::actor::{CourseAccess, Role};
 use crate::access::context::{Tx, View};
 use crate::access::enrollment;
 use crate::records::assignment;
@@ -69,8 +69,7 @@ pub fn preview_rule_changes(
 }
 
 fn preview_page(view: &View<'_>, request: &v1::PreviewRuleChangesRequest) -> Result<v1::PreviewRuleChangesResponse> {
-    let access = CourseAccess::open(view.store, view.actor, &request.course)?;
-    access.require_staff()?;
+    let access = view.course(&request.course, Role::Staff)?;
     if request.changes.len() > MAX_CHANGES {
         return refuse(because::too_many_rule_changes(&MAX_CHANGES));
     }

@@ -15,7 +15,7 @@ use super::catch_up;
 use super::preview::finish_score_write;
 use super::score_warnings::{Inspector, Purpose};
 use super::surprises;
-use crate::access::actor::CourseAccess;
+use crate::access::actor::{CourseAccess, Role};
 use crate::access::context::{Tx, View};
 use crate::access::enrollment;
 use crate::records::anonymous;
@@ -34,8 +34,7 @@ pub fn preview_score_write(
     view: &View<'_>,
     request: &v1::PreviewScoreWriteRequest,
 ) -> Result<v1::PreviewScoreWriteResponse> {
-    let access = CourseAccess::open(view.store, view.actor, &request.course)?;
-    access.require_staff()?;
+    let access = view.course(&request.course, Role::Staff)?;
     let Some(write) = request.write.as_ref().and_then(|write| write.request.as_ref()) else {
         return refuse(because::unknown_rule_change());
     };

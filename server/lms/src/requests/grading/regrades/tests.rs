@@ -4,12 +4,10 @@ use lectern_proto::v1::{self, EnrollmentState, RegradeState, ThreadState};
 use super::*;
 use crate::fixture::{Class, HOUR_MS, RunResult, cs101, on};
 use crate::records::{dates, grade};
-use crate::store::lookup;
 
 /// Returns a class in which tom has given ada and bob 7 points each for hw1. The grades are posted.
 fn class() -> Class {
-    let mut class = Class::new();
-    class.assignment("hw1", 10, |_| {});
+    let mut class = Class::with_hw1();
     for user in ["ada", "bob"] {
         set_grade(&mut class, "tom", user, 7, 0);
     }
@@ -99,14 +97,9 @@ fn grader_receives_a_request_and_grants_it() {
     assert_eq!((ada.score_before, ada.score_after), (Some(7 * POINT), Some(9 * POINT)));
     assert_eq!(ada.decided_by.unwrap().username, "tom");
     assert_eq!(open_counts(&class, "tom"), (0, 0));
-    let grade =
-        grade::grade(&class.world.store, AssignmentId::new(&hw1_id(&class)), UserId::new(&class.ada)).unwrap().unwrap();
+    let grade = class.stored_grade("hw1", "ada").unwrap();
     assert_eq!((grade.entered_score, &*grade.feedback), (9 * POINT, "See line 3."), "the feedback stays");
     assert_eq!(decide(&mut class, "tom", None).unwrap_err(), "WRONG_STATE", "a decision is final");
-}
-
-fn hw1_id(class: &Class) -> String {
-    lookup::assignment(&class.world.store, class.course_id(), "hw1").unwrap().unwrap().assignment_id
 }
 
 #[test]
@@ -210,8 +203,7 @@ fn granting_requires_new_score_and_current_revision() {
 #[test]
 fn granted_score_gets_no_second_late_deduction() {
     for (days, floor, before) in [(3, 0, 6), (3, 8_000, 8), (30, 5_000, 5)] {
-        let mut class = Class::new();
-        class.assignment("hw1", 10, |_| {});
+        let mut class = Class::with_hw1();
         let late = v1::LatePolicy { deduct: 1_000, interval: v1::LateInterval::Day.into(), floor };
         class.set_policy(v1::GradingPolicy { late: Some(late), ..Default::default() }).unwrap();
         class.world.now_ms += (24 * days + 1) * HOUR_MS;
@@ -268,9 +260,8 @@ fn class_with_team() -> Class {
     class
 }
 
-fn points_of(class: &Class, user_id: &str) -> i64 {
-    let grade = grade::grade(&class.world.store, AssignmentId::new(&hw1_id(class)), UserId::new(user_id)).unwrap();
-    grade::score(&grade.unwrap()) / POINT
+fn points_of(class: &Class, user: &str) -> i64 {
+    grade::score(&class.stored_grade("hw1", user).unwrap()) / POINT
 }
 
 #[test]
@@ -309,7 +300,7 @@ fn assignee_must_see_whole_team() {
     assert_eq!(decide(&mut class, "tom", Some(9)).unwrap_err(), "WRONG_ROLE", "bob would keep his 7 points");
     assert_eq!(route(&mut class, "ines", "tom").unwrap_err(), "NOT_FOUND");
     decide(&mut class, "ines", Some(9)).unwrap();
-    assert_eq!((points_of(&class, &class.ada), points_of(&class, &class.bob)), (9, 9));
+    assert_eq!((points_of(&class, "ada"), points_of(&class, "bob")), (9, 9));
 }
 
 #[test]
@@ -327,6 +318,6 @@ fn individual_grade_is_regraded_without_team() {
     assert_eq!(ask_for_regrade(&mut class, "bob", "").unwrap().regrade.unwrap().team, []);
     assert_eq!(unread(&class, "ada"), 0);
     decide_with(&mut class, "tom", true, Some(6), 2).unwrap();
-    assert_eq!((points_of(&class, &class.ada), points_of(&class, &class.bob)), (7, 6));
+    assert_eq!((points_of(&class, "ada"), points_of(&class, "bob")), (7, 6));
     assert_eq!(ask_for_regrade(&mut class, "ada", "").unwrap().regrade.unwrap().team, [], "ada's request excludes bob");
 }

@@ -6,8 +6,6 @@ use lectern_proto::internal::v1::{AuditRecord, GradeRecord};
 use lectern_proto::v1::{self, Criterion, MarkChange, RatingLevel, Scoring};
 
 use crate::fixture::{Class, RunResult, on};
-use crate::rules::audit;
-use crate::store::prelude::*;
 
 /// A class in which ada and bob have submitted hw1, which has a rubric.
 pub(crate) struct RubricFixture {
@@ -53,9 +51,8 @@ impl RubricFixture {
     pub(crate) fn new() -> Self {
         let mut class = Class::new();
         let assignment_id = class.assignment("hw1", 10, |_| {});
-        let (ada, bob) = (class.ada.clone(), class.bob.clone());
-        class.submission(&assignment_id, &ada, 1, false);
-        class.submission(&assignment_id, &bob, 1, false);
+        class.submission("hw1", "ada", 1, false);
+        class.submission("hw1", "bob", 1, false);
         let mut fixture = Self { class, assignment_id };
         fixture.set("ines", criteria(), 0).unwrap();
         fixture
@@ -90,31 +87,20 @@ impl RubricFixture {
         self.mark("tom", user, &marks).unwrap().grade.unwrap()
     }
 
-    pub(crate) fn grade(&self, user_id: &str) -> Option<GradeRecord> {
-        self.class
-            .world
-            .store
-            .get(tables::Grades, (AssignmentId::new(&self.assignment_id), UserId::new(user_id)))
-            .unwrap()
+    pub(crate) fn grade(&self, user: &str) -> Option<GradeRecord> {
+        self.class.stored_grade("hw1", user)
     }
 
     /// Returns the student's entered score in whole points.
-    pub(crate) fn score(&self, user_id: &str) -> Option<i64> {
-        self.grade(user_id).map(|grade| grade.entered_score / POINT)
+    pub(crate) fn score(&self, user: &str) -> Option<i64> {
+        self.grade(user).map(|grade| grade.entered_score / POINT)
     }
 
-    pub(crate) fn needs_grading(&self, user_id: &str) -> bool {
-        self.class
-            .world
-            .store
-            .contains(tables::NeedsGrading, (AssignmentId::new(&self.assignment_id), UserId::new(user_id)))
-            .unwrap()
+    pub(crate) fn needs_grading(&self, user: &str) -> bool {
+        self.class.needs_grading("hw1", user)
     }
 
     pub(crate) fn audit(&self, action: &str) -> Vec<AuditRecord> {
-        let prefix = self.class.course_id();
-        let rows = self.class.world.store.records(tables::Audit, prefix, None, Order::Ascending, 10_000).unwrap();
-        let entries = rows.into_iter().map(|(_, entry): (_, AuditRecord)| audit::render(entry));
-        entries.filter(|entry| entry.action == action).collect()
+        self.class.world.audit_records().into_iter().filter(|entry| entry.action == action).collect()
     }
 }

@@ -24,8 +24,7 @@ const MAX_QUESTION_BYTES: usize = 2_000;
 
 /// Tells a student what a ticket would show to the staff.
 pub fn preview_ticket(view: &View<'_>, request: &v1::PreviewTicketRequest) -> Result<v1::PreviewTicketResponse> {
-    let access = CourseAccess::open(view.store, view.actor, &request.course)?;
-    access.require_student()?;
+    let access = view.course(&request.course, Role::Student)?;
     exams::require_no_running_exam(view.store, view.actor.user_id())?;
 
     let assignment = named_assignment(view, &access, &request.assignment)?;

@@ -7,7 +7,7 @@ use lectern_proto::internal::v1::{HelpQueueRecord, TicketRecord};
 use lectern_proto::v1::{self, TicketState};
 
 use super::count;
-use crate::access::actor::CourseAccess;
+use crate::access::actor::{CourseAccess, Role};
 use crate::access::context::View;
 use crate::records::help_queue::{self, HOUR_MS, Line, work};
 use crate::store::prelude::*;
@@ -22,8 +22,7 @@ pub fn get_help_statistics(
     view: &View<'_>,
     request: &v1::GetHelpStatisticsRequest,
 ) -> Result<v1::GetHelpStatisticsResponse> {
-    let access = CourseAccess::open(view.store, view.actor, &request.course)?;
-    access.require_staff()?;
+    let access = view.course(&request.course, Role::Staff)?;
     let course_id = access.course.id();
 
     let since_ms = if request.days == 0 { 0 } else { view.now_ms - i64::from(request.days) * 24 * HOUR_MS };

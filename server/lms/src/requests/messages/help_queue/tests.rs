@@ -9,7 +9,6 @@ use crate::access::watch;
 use crate::fixture::files::declare;
 use crate::fixture::{Class, HOUR_MS, RunResult, cs101, on};
 use crate::requests::checks::fixture::{CheckFixture, report_of, test};
-use crate::requests::coursework::files;
 use crate::store::prelude::*;
 
 const MINUTE_MS: i64 = 60_000;
@@ -64,10 +63,6 @@ impl Class {
         self.ask(who, &v1::GetHelpStatisticsRequest { ..cs101() }).unwrap()
     }
 
-    fn can_open(&self, who: &str, file: &v1::FileRef) -> bool {
-        self.world.query(who, |view| files::open_file(view, &file.file_id)).is_ok()
-    }
-
     /// Returns the kinds of the last command's events that reach a user.
     fn events_for(&self, user_id: &str) -> Vec<EventKind> {
         let sees = |event: &&Event| watch::may_see(&self.world.store, UserId::new(user_id), false, event).unwrap();
@@ -94,11 +89,8 @@ fn class_in_line() -> Class {
 fn class_with_tests(settings: CheckerSettings) -> CheckFixture {
     let mut checked = CheckFixture::without_checker();
     let tests: &[(&str, &[u8])] = &[("tests.zip", b"all"), (PUBLIC_TESTS, b"some")];
-    let files = tests.iter().map(|(name, data)| declare(name, data)).collect();
-    let begun = checked.class.send("ines", v1::BeginUploadRequest { files, directory: true, ..cs101() });
-    let upload = begun.unwrap().upload.unwrap();
-    checked.class.send_chunks("ines", &upload, tests);
-    checked.change("ines", CheckerSettings { upload_id: upload.upload_id, ..settings }).unwrap();
+    let upload_id = checked.class.upload_directory("ines", tests);
+    checked.change("ines", CheckerSettings { upload_id, ..settings }).unwrap();
 
     checked.lease("robin", 0);
     checked.class.add_student("cy");
@@ -206,9 +198,7 @@ fn paused_ticket_keeps_its_place() {
 
 #[test]
 fn team_has_one_place() {
-    let mut class = Class::new();
-    class.team_up();
-    class.submit_as_team("lab");
+    let mut class = Class::with_team_work("lab");
     class.open_queue("Lab C");
     class.open_queue("Online");
     let at = |place: &str| v1::JoinHelpQueueRequest { place: place.into(), ..on("lab") };
@@ -314,8 +304,7 @@ fn limited_ta_clears_only_own_sections() {
 
 #[test]
 fn check_off_needs_the_instructors_consent() {
-    let mut class = Class::new();
-    class.assignment("hw1", 10, |_| {});
+    let mut class = Class::with_hw1();
     class.open_queue("Lab C");
     let join = v1::JoinHelpQueueRequest { check_off: true, ..on("hw1") };
     let is_offered =
@@ -452,13 +441,13 @@ fn working_files_use_a_run_and_outlive_it() {
     class.advance(30 * MINUTE_MS);
     let detail = class.ask("tom", &v1::GetTicketRequest { number: 1, ..cs101() }).unwrap();
     assert_eq!((detail.ticket.unwrap().test, &*detail.files[0].name), ("day".into(), "minutes.py"));
-    assert_eq!(["ada", "tom", "bob"].map(|who| class.can_open(who, &detail.files[0])), [true, true, false]);
+    assert_eq!(["ada", "tom", "bob"].map(|who| class.can_open(who, &detail.files[0].file_id)), [true, true, false]);
 
     class.handle("tom", TicketAction::Finish, &[1]).unwrap();
     class.advance(HOUR_MS - 1);
-    assert!(class.can_open("tom", &detail.files[0]));
+    assert!(class.can_open("tom", &detail.files[0].file_id));
     class.advance(1);
-    assert!(!class.can_open("tom", &detail.files[0]));
+    assert!(!class.can_open("tom", &detail.files[0].file_id));
     assert_eq!(class.world.store.len(Table::PublicRuns), 0);
 }
 
@@ -510,7 +499,11 @@ fn limited_ta_reads_only_the_taken_tickets_files() {
         .map(|name| class.submit_files("bob", "hw1", &[(name, b"work")]).unwrap().submission.unwrap().files.remove(0));
     class.join_with("bob", on("hw1")).unwrap();
     let reads = |class: &Class| {
-        [class.can_open("tom", &earlier), class.can_open("tom", &shared), class.view_of("tom").thread(1).is_ok()]
+        [
+            class.can_open("tom", &earlier.file_id),
+            class.can_open("tom", &shared.file_id),
+            class.view_of("tom").thread(1).is_ok(),
+        ]
     };
     assert_eq!(reads(class), [false; 3]);
     assert_eq!(class.handle("tom", TicketAction::Remove, &[1]).unwrap_err(), "WRONG_ROLE");

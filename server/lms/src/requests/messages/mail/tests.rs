@@ -52,13 +52,8 @@ fn send(class: &mut Class) {
 }
 
 fn grade(class: &mut Class, user: &str, base_revision: u64) {
-    let request = v1::SetGradeRequest {
-        user: user.into(),
-        score: (8 - i64::from(base_revision > 0)) * POINT,
-        base_revision,
-        ..on("hw1")
-    };
-    class.send("ines", request).unwrap();
+    let score = (8 - i64::from(base_revision > 0)) * POINT;
+    class.send("ines", v1::SetGradeRequest { user: user.into(), score, base_revision, ..on("hw1") }).unwrap();
 }
 
 fn expected_email(user: &str, kind: MailKind, slug_or_number: &str) -> (String, MailKind, String) {

@@ -32,8 +32,7 @@ fn update(class: &mut Class, change: impl FnOnce(&mut v1::AssignmentSettings)) {
 
 #[test]
 fn notifies_when_grade_is_posted_or_changed() {
-    let mut class = Class::new();
-    class.assignment("hw1", 10, |_| {});
+    let mut class = Class::with_hw1();
     let grade_notification = [(NotificationKind::Grade, "Title of hw1".to_owned())];
     grade(&mut class, 7, 0);
     assert_eq!(list_unread(&class, "ada"), [], "a hidden grade causes no notification");
@@ -54,8 +53,7 @@ fn notifies_when_grade_is_posted_or_changed() {
 
 #[test]
 fn only_affected_students_are_notified_of_date_change() {
-    let mut class = Class::new();
-    class.assignment("hw1", 10, |_| {});
+    let mut class = Class::with_hw1();
     update(&mut class, |settings| settings.description = "Sort a list.".into());
     assert_eq!(list_unread(&class, "ada"), []);
     let due = class.world.now_ms + 9 * HOUR_MS;

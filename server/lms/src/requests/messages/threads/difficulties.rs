@@ -7,7 +7,7 @@ use lectern_proto::internal::v1::{AssignmentRecord, ThreadMessageRecord};
 use lectern_proto::v1::{self, AskedOf, ThreadState, ThreadVisibility, TutorConfidence, TutorEnd};
 
 use super::{may_see, to_proto};
-use crate::access::actor::CourseAccess;
+use crate::access::actor::{CourseAccess, Role};
 use crate::access::context::View;
 use crate::access::enrollment;
 use crate::records::assignment;
@@ -36,8 +36,7 @@ struct Chats {
 
 /// Returns the difficulties of the students whom the caller can see.
 pub fn get_difficulties(view: &View<'_>, request: &v1::GetDifficultiesRequest) -> Result<v1::GetDifficultiesResponse> {
-    let access = CourseAccess::open(view.store, view.actor, &request.course)?;
-    access.require_staff()?;
+    let access = view.course(&request.course, Role::Staff)?;
     let days = if request.days == 0 { DEFAULT_DAYS } else { request.days };
     let since_ms = view.now_ms - i64::from(days) * DAY_MS;
 

@@ -113,9 +113,7 @@ mod tests {
     #[test]
     fn limited_assistant_writes_only_to_their_sections() {
         let mut class = Class::new();
-        class.move_to("ada", "A");
-        class.move_to("bob", "B");
-        class.limit_to("tom", &["A"]);
+        class.split_into_sections();
 
         write(&mut class, "tom", &["bob"], "Your lab").unwrap_err();
         write(&mut class, "ines", &["ada", "bob"], "Your lab").unwrap();

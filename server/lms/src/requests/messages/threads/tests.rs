@@ -145,8 +145,7 @@ fn lists_visible_threads_newest_first() {
 
 #[test]
 fn asker_can_only_reference_visible_assignment() {
-    let mut class = Class::new();
-    class.assignment("hw1", 10, |_| {});
+    let mut class = Class::with_hw1();
     class.assignment("secret", 10, |settings| settings.published = false);
     let on =
         |slug: &str| v1::CreateThreadRequest { assignment: slug.into(), ..question(ThreadVisibility::Course, false) };
@@ -208,8 +207,7 @@ fn long_messages_are_split_into_smaller_pages() {
 
 #[test]
 fn filters_threads_by_assignment() {
-    let mut class = Class::new();
-    class.assignment("hw1", 10, |_| {});
+    let mut class = Class::with_hw1();
     class.assignment("secret", 10, |settings| settings.published = false);
     let about_hw1 = v1::CreateThreadRequest { assignment: "hw1".into(), ..question(ThreadVisibility::Course, false) };
     let on_hw1 = ask(&mut class, "ada", about_hw1).unwrap();

@@ -222,9 +222,8 @@ fn filters_members_by_partial_name() {
 
 #[test]
 fn former_student_reads_only_own_work() {
-    let mut class = Class::new();
-    let (hw1, ada) = (class.assignment("hw1", 10, |_| {}), class.ada.clone());
-    class.submission(&hw1, &ada, 1, false);
+    let mut class = Class::with_hw1();
+    class.submission("hw1", "ada", 1, false);
     let ask = |class: &mut Class, who: &str| {
         class.by(who).create_thread(&format!("{who} asks"), "Why?", ThreadVisibility::Course).map(drop)
     };

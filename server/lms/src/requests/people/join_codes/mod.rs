@@ -8,7 +8,7 @@
 use lectern_proto::internal::v1::{CourseRecord, EnrollmentRecord, JoinByCode, JoinCodeRecord, SetJoinCode, Words};
 use lectern_proto::v1::{self, CourseState, EnrollmentState, EnrollmentType, EventKind};
 
-use crate::access::actor::CourseAccess;
+use crate::access::actor::{CourseAccess, Role};
 use crate::access::context::{Audience, Tx, View};
 use crate::access::{enrollment, sections};
 use crate::records::{account, dates};
@@ -100,8 +100,7 @@ fn write_audit(tx: &mut Tx<'_, '_>, course: &CourseRecord, action: &str, record:
 
 /// Returns a course's join codes, newest first, without the secret codes themselves. Only instructors can list them.
 pub fn list_join_codes(view: &View<'_>, request: &v1::ListJoinCodesRequest) -> Result<v1::ListJoinCodesResponse> {
-    let access = CourseAccess::open(view.store, view.actor, &request.course)?;
-    access.require_instructor()?;
+    let access = view.course(&request.course, Role::Instructor)?;
     let page = PageRequest::new(request.page_size, &request.page_token)?;
     let rows = (tables::JoinCodes, access.course.id(), Order::Descending);
     let (join_codes, next_page_token) =

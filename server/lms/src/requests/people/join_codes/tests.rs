@@ -24,7 +24,7 @@ fn join(class: &mut Class, who: &str, code: u8) -> RunResult<v1::JoinCourseRespo
 }
 
 fn enrollment(class: &Class, who: &str) -> Option<EnrollmentRecord> {
-    let user_id = class.world.query(who, |view| Ok(view.actor.user_id().to_owned())).unwrap();
+    let user_id = class.world.user_id(who);
     enrollment::find(&class.world.store, class.course_id(), &user_id).unwrap()
 }
 

@@ -19,8 +19,7 @@ use crate::store::{paging, validate};
 /// Lists a course's sections: the default section first, then the others by name. A TA who is limited to some sections
 /// gets only those.
 pub fn list_sections(view: &View<'_>, request: &v1::ListSectionsRequest) -> Result<v1::ListSectionsResponse> {
-    let access = CourseAccess::open(view.store, view.actor, &request.course)?;
-    access.require_staff()?;
+    let access = view.course(&request.course, Role::Staff)?;
     let mut students: BTreeMap<String, u32> = BTreeMap::new();
     paging::each(view.store, tables::Enrollments, access.course.id(), usize::MAX, |member| {
         if enrollment::is_current_student(&member) {

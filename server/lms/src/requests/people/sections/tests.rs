@@ -40,8 +40,7 @@ fn students_can_join_a_section_created_in_advance() {
 
 #[test]
 fn only_unused_section_can_be_deleted() {
-    let mut class = Class::new();
-    class.assignment("hw1", 10, |_| {});
+    let mut class = Class::with_hw1();
     for name in ["A", "B"] {
         create(&mut class, "ines", name).unwrap();
     }

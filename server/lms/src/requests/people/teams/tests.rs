@@ -2,11 +2,8 @@ use lectern_proto::POINT;
 use lectern_proto::v1::{self, OverriddenDate, OverrideSettings};
 
 use crate::fixture::{Class, HOUR_MS, RunResult, cs101, on};
-use crate::records::grade;
 use crate::requests::coursework::files;
 use crate::requests::people::teams::import::preview_teams;
-use crate::store::lookup;
-use crate::store::prelude::*;
 
 /// Returns a class whose `hw1` uses the team set `labs`. Ada and Bob are in team Alpha, and Carl has no team.
 fn class() -> Class {
@@ -64,16 +61,7 @@ fn get_submission(class: &Class, who: &str, user: &str) -> RunResult<v1::GetSubm
 /// Grades `user` on `hw1`, and returns the usernames of the teammates who also got the grade.
 fn grade(class: &mut Class, user: &str, score: i64, change: impl FnOnce(&mut v1::SetGradeRequest)) -> Vec<String> {
     let attempts = get_submission(class, "ines", user).map_or(0, |read| read.counted.unwrap().attempt);
-    let user_id = class.world.query(user, |view| Ok(view.actor.user_id().to_owned())).unwrap();
-    let id = lookup::assignment(&class.world.store, class.course_id(), "hw1").unwrap().unwrap().assignment_id;
-    let before = grade::grade(&class.world.store, AssignmentId::new(&id), &user_id).unwrap();
-    let mut request = v1::SetGradeRequest {
-        user: user.into(),
-        score: score * POINT,
-        attempt: attempts,
-        base_revision: before.map_or(0, |before| before.revision),
-        ..on("hw1")
-    };
+    let mut request = class.grade_request("hw1", user, attempts, score);
     change(&mut request);
     class.send("ines", request).unwrap().also.into_iter().map(|person| person.username).collect()
 }

@@ -1,7 +1,7 @@
 use lectern_proto::POINT;
 use lectern_proto::v1::{Answer, ItemContent, ItemPool, QuizEntry, QuizSettings};
 
-use crate::fixture::{cs101, on};
+use crate::fixture::cs101;
 use crate::requests::quizzes::fixture::{Exam, LIMIT_MS, add_items, chosen, draw, item, settings, single, typed};
 use crate::store::overlay::Overlay;
 
@@ -13,7 +13,7 @@ fn resumed_attempt_keeps_answers_and_revisions() {
     let begun = exam.start("ada").unwrap();
     assert_eq!((begun.attempt, begun.resumed, begun.ends_at_ms), (1, false, Some(begun.now_ms + LIMIT_MS)));
     assert_eq!(exam.save("ada", (1, 1), chosen(&[2]), 0).unwrap().revision, 1);
-    exam.advance_time(60_000);
+    exam.class.advance_time(60_000);
     let again = exam.start("ada").unwrap();
     assert_eq!((again.attempt, again.resumed, again.ends_at_ms), (1, true, begun.ends_at_ms));
     // A second client that hasn't seen the first answer sends a stale revision.
@@ -67,7 +67,7 @@ fn attempt_starts_only_while_quiz_is_open() {
     let opens = exam.class.world.now_ms + 1_000;
     exam.change_assignment(|it| it.unlock_at_ms = Some(opens));
     assert_eq!(exam.start("ada"), Err("NOT_UNLOCKED".into()));
-    exam.advance_time(2 * LIMIT_MS + 1);
+    exam.class.advance_time(2 * LIMIT_MS + 1);
     assert_eq!(exam.start("ada"), Err("PAST_LOCK_DATE".into()));
     assert_eq!(exam.start("ines"), Err("WRONG_ROLE".into()));
     assert_eq!(exam.start("eve"), Err("NOT_FOUND".into()));
@@ -152,8 +152,7 @@ fn shuffled_options_are_scored_correctly() {
     let mut exam = Exam::new();
     exam.set(QuizSettings { shuffle_options: true, ..settings(vec![single(1), single(5)]) }).unwrap();
     exam.start("ada").unwrap();
-    let ada = exam.class.ada.clone();
-    let stored = exam.stored(&ada, 1);
+    let stored = exam.stored("ada", 1);
     let shown_at = |question: usize, original_position: u32| {
         u32::try_from(stored.questions[question].order.iter().position(|it| *it == original_position).unwrap()).unwrap()
             + 1

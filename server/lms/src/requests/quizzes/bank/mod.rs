@@ -7,7 +7,7 @@ use lectern_proto::internal::v1::{CourseRecord, ItemRecord, ItemVersionRecord};
 use lectern_proto::v1::{self, EventKind, ItemContent, ItemKind};
 use prost::Message;
 
-use crate::access::actor::{CourseAccess, Role};
+use crate::access::actor::Role;
 use crate::access::context::{Audience, Tx, View};
 use crate::records::assignment;
 use crate::records::quizzes::{bank, regrade};
@@ -52,8 +52,7 @@ pub(crate) fn create_items(tx: &mut Tx<'_, '_>, request: &v1::CreateItemsRequest
 
 /// Validates questions without storing them, and returns them as `create_items` would store them.
 pub fn check_items(view: &View<'_>, request: &v1::CheckItemsRequest) -> Result<v1::CheckItemsResponse> {
-    let access = CourseAccess::open(view.store, view.actor, &request.course)?;
-    access.require_staff()?;
+    let access = view.course(&request.course, Role::Staff)?;
     let items = validate_items(view.store, &access.course, &request.items)?;
     Ok(v1::CheckItemsResponse { items })
 }
@@ -138,8 +137,7 @@ pub(super) fn end_draft(tx: &mut Tx<'_, '_>, course: &CourseRecord, item: &mut I
 
 /// Returns the requested version of a question, or the latest if the version is 0.
 pub fn get_item(view: &View<'_>, request: &v1::GetItemRequest) -> Result<v1::GetItemResponse> {
-    let access = CourseAccess::open(view.store, view.actor, &request.course)?;
-    access.require_staff()?;
+    let access = view.course(&request.course, Role::Staff)?;
     let item = bank::open(view.store, &access, request.number)?;
     let version = if request.version == 0 { item.version } else { request.version };
     if version > item.version {
@@ -150,8 +148,7 @@ pub fn get_item(view: &View<'_>, request: &v1::GetItemRequest) -> Result<v1::Get
 
 /// Lists the questions that match the request's filters, ordered by number.
 pub fn list_items(view: &View<'_>, request: &v1::ListItemsRequest) -> Result<v1::ListItemsResponse> {
-    let access = CourseAccess::open(view.store, view.actor, &request.course)?;
-    access.require_staff()?;
+    let access = view.course(&request.course, Role::Staff)?;
     let page = PageRequest::new(request.page_size, &request.page_token)?;
     let (topic, text) = (request.topic.trim().to_lowercase(), request.text.to_lowercase());
     let rows = (tables::Items, access.course.id(), Order::Ascending);

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use lectern_proto::internal::v1::{CourseRecord, LearnerRecord, SkillRecord, TopicRecord};
 use lectern_proto::v1::{self, ExplanationStyle, TopicMastery, TopicStanding};
 
-use crate::access::actor::CourseAccess;
+use crate::access::actor::{CourseAccess, Role};
 use crate::access::context::View;
 use crate::records::coursework::Coursework;
 use crate::records::former_students::FormerStudents;
@@ -145,8 +145,7 @@ fn style_to_proto(level: Option<i64>) -> ExplanationStyle {
 
 /// Returns the class's mastery of each topic in a course, weakest topic first. Staff only.
 pub fn get_topic_map(view: &View<'_>, request: &v1::GetTopicMapRequest) -> Result<v1::GetTopicMapResponse> {
-    let access = CourseAccess::open(view.store, view.actor, &request.course)?;
-    access.require_staff()?;
+    let access = view.course(&request.course, Role::Staff)?;
     let records = match SectionView::for_caller(view.store, &access)? {
         Some(section_view) => topic_totals_for_students(view.store, access.course.id(), section_view.user_ids())?,
         None => course_topic_totals(view.store, &access)?,

@@ -29,8 +29,7 @@ const MAX_SECONDS: u32 = 7 * 24 * 60 * 60;
 
 /// Lists the students to whom a quiz is assigned, with the state of their latest attempt. Staff only.
 pub fn list_examinees(view: &View<'_>, request: &v1::ListExamineesRequest) -> Result<v1::ListExamineesResponse> {
-    let access = CourseAccess::open(view.store, view.actor, &request.course)?;
-    access.require_staff()?;
+    let access = view.course(&request.course, Role::Staff)?;
     let quiz = open_to_proctor(view.store, &access, &request.assignment)?;
     let section_id = sections::resolve_optional(view.store, &access.course, &request.section)?;
     let page = PageRequest::new(request.page_size, &request.page_token)?;

@@ -62,14 +62,14 @@ fn staff_can_list_who_has_started_quiz() {
 #[test]
 fn added_time_extends_attempt_past_closing_date() {
     let mut exam = Exam::new();
-    exam.advance_time(HOUR_MS - 10 * MINUTE_MS);
+    exam.class.advance_time(HOUR_MS - 10 * MINUTE_MS);
     exam.start("ada").unwrap();
     assert_eq!(add_time(&mut exam, "tom", everyone(), 5).unwrap().len(), 1);
     assert_eq!(add_time(&mut exam, "tom", named("ada"), 5).unwrap()[0].added_seconds, 600);
-    exam.advance_time(19 * MINUTE_MS);
+    exam.class.advance_time(19 * MINUTE_MS);
     exam.save("ada", (1, 1), option(2), 0).unwrap();
-    exam.advance_time(2 * MINUTE_MS);
-    assert!(exam.stored(&exam.class.ada, 1).timed_out && !is_late(&exam, 1));
+    exam.class.advance_time(2 * MINUTE_MS);
+    assert!(exam.stored("ada", 1).timed_out && !is_late(&exam, 1));
 }
 
 #[test]
@@ -91,7 +91,7 @@ fn section_ta_adds_time_only_for_own_students() {
     exam.start("ada").unwrap();
     exam.start("bob").unwrap();
     assert_eq!(add_time(&mut exam, "tom", everyone(), 5).unwrap().len(), 1);
-    assert_eq!(exam.stored(&exam.class.bob, 1).added_seconds, 0);
+    assert_eq!(exam.stored("bob", 1).added_seconds, 0);
 }
 
 #[test]
@@ -102,7 +102,7 @@ fn ended_attempt_is_scored_and_takes_no_more_answers() {
 
     assert_eq!(end(&mut exam, "tom", &["ada"]).unwrap()[0].state(), ExamineeState::Submitted);
 
-    assert_eq!(exam.grade(&exam.class.ada).unwrap().entered_score, 2 * POINT);
+    assert_eq!(exam.grade("ada").unwrap().entered_score, 2 * POINT);
     assert_eq!(exam.save("ada", (1, 1), option(1), 1).unwrap_err(), "ATTEMPT_OVER");
     let entry = exam.class.ask("ines", &v1::ListAuditRequest { ..cs101() }).unwrap().entries.remove(0);
     assert_eq!([&*entry.action, &*entry.subject, &*entry.after], ["quiz.end", "cs101/q1 ada", "ended for ada"]);
@@ -116,7 +116,7 @@ fn ending_needs_running_attempts_of_all_named_students() {
     assert_eq!(end(&mut exam, "tom", &[]).unwrap_err(), "INVALID_ARGUMENT");
     assert_eq!(end(&mut exam, "tom", &["ada", "bob"]).unwrap_err(), "WRONG_STATE");
     assert_eq!(end(&mut exam, "bob", &["ada"]).unwrap_err(), "WRONG_ROLE");
-    assert_eq!(exam.stored(&exam.class.ada, 1).completed_at_ms, None);
+    assert_eq!(exam.stored("ada", 1).completed_at_ms, None);
 }
 
 #[test]
@@ -128,7 +128,7 @@ fn section_ta_ends_only_own_students() {
     exam.start("bob").unwrap();
 
     assert!(end(&mut exam, "tom", &["bob"]).is_err());
-    assert_eq!(exam.stored(&exam.class.bob, 1).completed_at_ms, None);
+    assert_eq!(exam.stored("bob", 1).completed_at_ms, None);
     assert_eq!(end(&mut exam, "tom", &["ada"]).unwrap().len(), 1);
 }
 
@@ -137,22 +137,22 @@ fn reopened_attempt_keeps_answers_after_closing() {
     let mut exam = Exam::new();
     exam.start("ada").unwrap();
     exam.save("ada", (1, 1), option(2), 0).unwrap();
-    exam.advance_time(2 * HOUR_MS);
+    exam.class.advance_time(2 * HOUR_MS);
     assert_eq!(reopen(&mut exam, named("ada"), 0).unwrap_err(), "INVALID_ARGUMENT");
     let now_ms = exam.class.world.now_ms;
     assert_eq!(reopen(&mut exam, everyone(), 20).unwrap()[0].ends_at_ms, Some(now_ms + 20 * MINUTE_MS));
     assert!(exam.start("ada").unwrap().resumed);
     assert_eq!(exam.attempt("ada", "", 2).unwrap().questions[0].answer, Some(option(2)));
-    exam.advance_time(21 * MINUTE_MS);
-    assert!(exam.stored(&exam.class.ada, 2).timed_out && !is_late(&exam, 2));
-    assert_eq!(exam.grade(&exam.class.ada).unwrap().entered_score, 2 * POINT);
+    exam.class.advance_time(21 * MINUTE_MS);
+    assert!(exam.stored("ada", 2).timed_out && !is_late(&exam, 2));
+    assert_eq!(exam.grade("ada").unwrap().entered_score, 2 * POINT);
 }
 
 #[test]
 fn reopening_in_bulk_skips_submitted_attempts() {
     let mut exam = Exam::new();
     exam.take("ada", &[]);
-    exam.advance_time(MINUTE_MS);
+    exam.class.advance_time(MINUTE_MS);
     exam.start("bob").unwrap();
     let request = v1::ReopenQuizAttemptsRequest {
         selection: Some(everyone()),
@@ -165,11 +165,11 @@ fn reopening_in_bulk_skips_submitted_attempts() {
 
     // Bob's attempt is reopened twice, and stays in Ada's sitting.
     for _ in 0..2 {
-        exam.advance_time(LIMIT_MS + 1);
+        exam.class.advance_time(LIMIT_MS + 1);
         let done = exam.class.send("tom", request.clone()).unwrap();
         assert_eq!([done.examinees.len(), done.finished.len(), done.earlier_sittings.len()], [1, 1, 0]);
     }
-    assert!(!exam.stored(&exam.class.ada, 1).reopened);
+    assert!(!exam.stored("ada", 1).reopened);
 
     let by_name = v1::ReopenQuizAttemptsRequest { selection: Some(named("ada")), ..request };
     assert_eq!(exam.class.send("tom", by_name).unwrap().examinees.len(), 1);
@@ -179,10 +179,10 @@ fn reopening_in_bulk_skips_submitted_attempts() {
 fn reopening_restores_time_that_was_left() {
     let mut exam = Exam::new();
     exam.start("ada").unwrap();
-    exam.advance_time(10 * MINUTE_MS);
+    exam.class.advance_time(10 * MINUTE_MS);
     assert_eq!(reopen(&mut exam, named("ada"), 0).unwrap_err(), "WRONG_STATE");
     exam.finish("ada", 1).unwrap();
-    exam.advance_time(5 * MINUTE_MS);
+    exam.class.advance_time(5 * MINUTE_MS);
     let end_ms = exam.class.world.now_ms + LIMIT_MS - 10 * MINUTE_MS;
     let reopened = reopen(&mut exam, named("ada"), 0).unwrap().remove(0);
     assert_eq!((reopened.ends_at_ms, reopened.sees_results), (Some(end_ms), true));
@@ -198,7 +198,7 @@ fn score_after_reopening_replaces_earlier_score() {
         reopen(&mut exam, named("ada"), 5).unwrap();
         exam.save("ada", (2, 1), option(1), 1).unwrap();
         exam.finish("ada", 2).unwrap();
-        let grade = exam.grade(&exam.class.ada).unwrap();
+        let grade = exam.grade("ada").unwrap();
         assert_eq!((grade.entered_score, grade.attempt), (0, 2), "{keep:?}");
     }
 }
@@ -227,7 +227,7 @@ fn reopening_hides_correct_answers() {
 fn late_attempt_stays_late_after_reopening() {
     let mut exam = Exam::new();
     exam.change_assignment(|it| it.lock_at_ms = None);
-    exam.advance_time(2 * HOUR_MS);
+    exam.class.advance_time(2 * HOUR_MS);
     exam.take("ada", &[]);
     reopen(&mut exam, named("ada"), 5).unwrap();
     exam.finish("ada", 2).unwrap();
@@ -243,7 +243,7 @@ fn ending_says_whether_attempts_remain() {
     }
 
     exam.take("bob", &[]);
-    exam.advance_time(2 * HOUR_MS);
+    exam.class.advance_time(2 * HOUR_MS);
     assert!(!list(&exam, "tom").unwrap()[1].can_start_again, "the quiz has closed");
 }
 
@@ -267,14 +267,14 @@ fn bar_holds_until_reopening() {
 fn ended_attempt_can_be_barred() {
     let mut exam = Exam::new();
     exam.take("ada", &[option(2)]);
-    let grade = exam.grade(&exam.class.ada);
+    let grade = exam.grade("ada");
 
     for _ in 0..2 {
         assert!(bar(&mut exam, "ada").unwrap().barred);
     }
 
     assert_eq!(exam.start("ada").unwrap_err(), "NO_ATTEMPTS_LEFT");
-    assert_eq!(exam.grade(&exam.class.ada), grade);
+    assert_eq!(exam.grade("ada"), grade);
     assert_eq!(bar(&mut exam, "bob").unwrap_err(), "WRONG_STATE");
 }
 
@@ -290,7 +290,7 @@ fn announced_due_date_decides_lateness() {
         assert_eq!(announced, [due_ms + 15 * MINUTE_MS, due_ms]);
 
         exam.start("ada").unwrap();
-        exam.advance_time(announced[0] + overdue_ms - exam.class.world.now_ms);
+        exam.class.advance_time(announced[0] + overdue_ms - exam.class.world.now_ms);
         exam.finish("ada", 1).unwrap();
         assert_eq!(is_late(&exam, 1), late);
     }

@@ -225,7 +225,7 @@ fn erased_admin_is_removed_from_regrade_audit() {
     set_admin(&mut exam, false);
     let request = v1::EraseUserRequest { user: "zora".into(), reason: "has left".into(), with_work: false };
     exam.class.send("root", request).unwrap();
-    exam.advance_time(0);
+    exam.class.advance_time(0);
     let trail: Vec<(_, AuditRecord)> =
         exam.class.world.store.records(tables::Audit, (), None, Order::Ascending, 1_000).unwrap();
     assert!(
@@ -258,8 +258,7 @@ fn rejects_invalid_or_unauthorized_regrades() {
 fn large_regrade_continues_in_scheduled_batches() {
     let mut exam = Exam::new();
     exam.take("ada", &[chosen(&[1])]);
-    let ada = exam.class.ada.clone();
-    let taken = exam.stored(&ada, 1);
+    let taken = exam.stored("ada", 1);
     let (course_id, id) = (exam.class.course_id.clone(), exam.id.clone());
     let mut last = String::new();
     for number in 0..BATCH_SIZE {
@@ -275,7 +274,7 @@ fn large_regrade_continues_in_scheduled_batches() {
     }
     assert!(regrade(&mut exam, "ines", 1, RegradeRule::AlsoRight, &[1]).unwrap().more);
     assert_eq!(exam.stored(&last, 1).score, 0, "the last attempt awaits the next batch");
-    exam.advance_time(1);
+    exam.class.advance_time(1);
     assert_eq!(exam.stored(&last, 1).score, 2 * POINT);
     assert_eq!(exam.grade(&last).unwrap().entered_score, 2 * POINT);
 }

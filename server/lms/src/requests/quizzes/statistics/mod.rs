@@ -21,7 +21,7 @@ use lectern_proto::internal::v1::{AttemptQuestionRecord, QuizAttemptRecord};
 use lectern_proto::v1;
 
 use self::draws::Draws;
-use crate::access::actor::CourseAccess;
+use crate::access::actor::Role;
 use crate::access::context::View;
 use crate::records::assignment;
 use crate::records::former_students::is_former;
@@ -37,8 +37,7 @@ pub fn get_item_statistics(
     view: &View<'_>,
     request: &v1::GetItemStatisticsRequest,
 ) -> Result<v1::GetItemStatisticsResponse> {
-    let access = CourseAccess::open(view.store, view.actor, &request.course)?;
-    access.require_staff()?;
+    let access = view.course(&request.course, Role::Staff)?;
     let assignment = quiz::open(view.store, &access, &request.assignment)?;
     let mut tallies: BTreeMap<(u32, u32), Tally> = BTreeMap::new();
     let mut draws = Draws::read(view.store, &assignment)?;

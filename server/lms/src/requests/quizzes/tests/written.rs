@@ -30,21 +30,12 @@ fn mark(exam: &mut Exam, attempt: u32, marks: &[MarkChange]) -> RunResult<v1::Se
     exam.class.send("tom", v1::SetMarksRequest { user: "ada".into(), attempt, marks: marks.to_vec(), ..on("q1") })
 }
 
-fn needs_grading(exam: &Exam) -> bool {
-    exam.class
-        .world
-        .store
-        .contains(tables::NeedsGrading, (AssignmentId::new(&exam.id), UserId::new(&exam.class.ada)))
-        .unwrap()
-}
-
 #[test]
 fn grade_waits_for_manual_essay_score() {
     let mut exam = exam(KeepScore::Highest);
-    let ada = exam.class.ada.clone();
     let done = exam.take("ada", &[chosen(&[2]), typed("Because it does.\nAlways.")]);
     assert_eq!((done.score, done.waits_for_marking), (None, 1));
-    assert!(needs_grading(&exam) && exam.grade(&ada).is_none());
+    assert!(exam.class.needs_grading("q1", "ada") && exam.grade("ada").is_none());
     let attempt = exam.attempt("ada", "", 1).unwrap();
     let results: Vec<_> = attempt.questions.iter().map(|it| it.result.clone().unwrap()).collect();
     assert_eq!((results[0].score, results[0].waits, results[1].waits), (2 * POINT, false, true));
@@ -56,7 +47,7 @@ fn grade_waits_for_manual_essay_score() {
     assert_eq!((grade.score, grade.attempt, grade.posted), (3 * POINT, 1, true));
     let marks: Vec<_> = grade.marks.iter().map(|it| (&*it.title, it.points, &*it.prompt)).collect();
     assert_eq!(marks, [("Question 2", POINT, "")], "a quiz may hide its questions");
-    assert!(!needs_grading(&exam));
+    assert!(!exam.class.needs_grading("q1", "ada"));
     let attempt = exam.attempt("ada", "", 1).unwrap();
     assert_eq!((attempt.score, attempt.waits_for_marking), (Some(3 * POINT), 0));
     assert_eq!(attempt.questions[1].result.as_ref().unwrap().comment, "An example is missing.");
@@ -81,11 +72,10 @@ fn staff_see_prompt_with_essay_answer() {
 #[test]
 fn blank_or_regraded_essay_needs_no_grading() {
     let mut exam = exam(KeepScore::Highest);
-    let (ada, bob) = (exam.class.ada.clone(), exam.class.bob.clone());
     assert_eq!(exam.take("bob", &[chosen(&[2])]).score, Some(2 * POINT));
-    assert_eq!(exam.grade(&bob).unwrap().entered_score, 2 * POINT);
+    assert_eq!(exam.grade("bob").unwrap().entered_score, 2 * POINT);
     exam.take("ada", &[chosen(&[2]), typed("Because.")]);
-    assert!(needs_grading(&exam));
+    assert!(exam.class.needs_grading("q1", "ada"));
     let regrade = |exam: &mut Exam, rule: RegradeRule, text: &str| -> RunResult<v1::RegradeItemResponse> {
         let regrade = ItemRegrade { item: 6, rule: rule.into(), text: text.into(), ..ItemRegrade::default() };
         let request = v1::RegradeItemRequest { regrade: Some(regrade), reason: "it was unclear".into(), ..on("q1") };
@@ -93,10 +83,10 @@ fn blank_or_regraded_essay_needs_no_grading() {
     };
     assert_eq!(regrade(&mut exam, RegradeRule::AlsoRight, "Because.").unwrap_err(), "INVALID_ARGUMENT");
     regrade(&mut exam, RegradeRule::FullPoints, "").unwrap();
-    assert_eq!(exam.grade(&ada).unwrap().entered_score, 4 * POINT);
-    assert!(!needs_grading(&exam));
+    assert_eq!(exam.grade("ada").unwrap().entered_score, 4 * POINT);
+    assert!(!exam.class.needs_grading("q1", "ada"));
     regrade(&mut exam, RegradeRule::None, "").unwrap();
-    assert!(needs_grading(&exam), "the essay needs manual grading again");
+    assert!(exam.class.needs_grading("q1", "ada"), "the essay needs manual grading again");
 }
 
 /// Every attempt that can affect the grade must be scored. The quiz's `KeepScore` setting decides which attempts those
@@ -118,18 +108,25 @@ fn work_stays_queued_until_all_relevant_attempts_are_scored() {
         };
         assert_eq!(counted(&exam), first, "{keep:?}");
         for attempt in first..=2 {
-            let so_far = exam.grade(&ada).map(|grade| grade.entered_score);
-            assert_eq!((needs_grading(&exam), so_far), (true, (attempt > first).then_some(4 * POINT)), "{keep:?}");
+            let so_far = exam.grade("ada").map(|grade| grade.entered_score);
+            assert_eq!(
+                (exam.class.needs_grading("q1", "ada"), so_far),
+                (true, (attempt > first).then_some(4 * POINT)),
+                "{keep:?}"
+            );
             mark(&mut exam, attempt, &[essay(2, 0)]).unwrap();
         }
-        assert_eq!((exam.grade(&ada).unwrap().entered_score, needs_grading(&exam)), (score * POINT, false), "{keep:?}");
+        assert_eq!(
+            (exam.grade("ada").unwrap().entered_score, exam.class.needs_grading("q1", "ada")),
+            (score * POINT, false),
+            "{keep:?}"
+        );
     }
 }
 
 #[test]
 fn grade_includes_overall_feedback_and_adjustment() {
     let mut exam = exam(KeepScore::Highest);
-    let ada = exam.class.ada.clone();
     exam.take("ada", &[chosen(&[2]), typed("Because it does.")]);
     let overall = OverallChange { adjustment: POINT, feedback: "Good.".into(), ..OverallChange::default() };
     let request = v1::SetMarksRequest {
@@ -140,7 +137,7 @@ fn grade_includes_overall_feedback_and_adjustment() {
         ..on("q1")
     };
     exam.class.send("tom", request).unwrap();
-    let grade = exam.grade(&ada).unwrap();
+    let grade = exam.grade("ada").unwrap();
     assert_eq!((grade.entered_score, &*grade.feedback), (4 * POINT, "Good."));
 
     let is_above_full_marks = |exam: &Exam| {
@@ -179,10 +176,10 @@ fn curve_stays_when_essay_is_scored_again() {
     exam.class.curve("q1", 1);
     for (revision, points, expected) in [(1, 0, 5), (2, 2, 7)] {
         let grade = mark(&mut exam, 1, &[essay(points, revision)]).unwrap().grade.unwrap();
-        assert_eq!((grade.score, needs_grading(&exam)), (expected * POINT, false));
+        assert_eq!((grade.score, exam.class.needs_grading("q1", "ada")), (expected * POINT, false));
     }
     let cleared = mark(&mut exam, 1, &[MarkChange { clear: true, points: None, ..essay(0, 3) }]).unwrap();
-    assert_eq!((cleared.grade.unwrap().score, needs_grading(&exam)), (7 * POINT, true));
+    assert_eq!((cleared.grade.unwrap().score, exam.class.needs_grading("q1", "ada")), (7 * POINT, true));
 }
 
 /// Returns an exam in which a regrade request has raised Ada's 2 points to 3.
@@ -226,8 +223,7 @@ fn clearing_removes_a_granted_regrade() {
         }
 
         let granted = undos % 2;
-        let ada = exam.class.ada.clone();
-        assert_eq!(exam.grade(&ada).unwrap().entered_score, (2 + granted) * POINT, "{undos}");
+        assert_eq!(exam.grade("ada").unwrap().entered_score, (2 + granted) * POINT, "{undos}");
 
         let grade = mark(&mut exam, 1, &[essay(1, 1)]).unwrap().grade.unwrap();
         assert_eq!(grade.score, (1 + 2 * granted) * POINT, "{undos}");

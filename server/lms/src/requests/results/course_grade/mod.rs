@@ -5,7 +5,7 @@ use lectern_grading::results::OpenWork;
 use lectern_proto::internal::v1::{AssignmentRecord, CourseGradeRecord, EnrollmentRecord};
 use lectern_proto::v1::{self, CourseState, PersonRef};
 
-use crate::access::actor::CourseAccess;
+use crate::access::actor::{CourseAccess, Role};
 use crate::access::context::View;
 use crate::access::enrollment;
 use crate::records::admission::{self, Admissions};
@@ -120,8 +120,7 @@ fn is_open(
 /// Lists the students that the caller can see, and whether each meets an assignment's prerequisite or has had it
 /// waived. Staff only.
 pub fn list_admissions(view: &View<'_>, request: &v1::ListAdmissionsRequest) -> Result<v1::ListAdmissionsResponse> {
-    let access = CourseAccess::open(view.store, view.actor, &request.course)?;
-    access.require_staff()?;
+    let access = view.course(&request.course, Role::Staff)?;
     let assignment = assignment::open(view.store, &access, &request.assignment)?;
     let page = PageRequest::new(request.page_size, &request.page_token)?;
     let Some(mut admissions) = Admissions::open(view.store, &assignment)? else {

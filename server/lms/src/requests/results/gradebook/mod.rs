@@ -37,7 +37,7 @@ use lectern_grading::{Percent, contract, points};
 use lectern_proto::internal::v1::{AssignmentRecord, EnrollmentRecord};
 use lectern_proto::v1::{self, CourseTotal, GradebookCell, GradebookColumn, GradebookRow, OverrideSettings, PersonRef};
 
-use crate::access::actor::CourseAccess;
+use crate::access::actor::{CourseAccess, Role};
 use crate::access::context::View;
 use crate::access::{enrollment, sections};
 use crate::records::assignment::{self, points_possible};
@@ -145,8 +145,7 @@ pub(crate) struct Column {
 
 impl<'a> Gradebook<'a> {
     pub(crate) fn open(view: &'a View<'a>, course: &str) -> Result<Self> {
-        let access = CourseAccess::open(view.store, view.actor, course)?;
-        access.require_staff()?;
+        let access = view.course(course, Role::Staff)?;
         let ledger = Ledger::open(view.store, access.course.id())?;
         let columns = ledger.assignments.iter().map(|it| load_column(view, &access, it)).collect::<Result<_>>()?;
         let sections = sections::all(view.store, access.course.id())?;

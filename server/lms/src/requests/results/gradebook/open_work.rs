@@ -85,8 +85,7 @@ mod tests {
 
     #[test]
     fn grades_are_final_in_completed_course() {
-        let mut class = Class::new();
-        class.assignment("hw1", 10, |_| {});
+        let mut class = Class::with_hw1();
         class.set_course_state(CourseState::Completed);
         assert!(rows(&class)[0].is_final);
     }

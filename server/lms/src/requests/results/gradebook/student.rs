@@ -56,8 +56,7 @@ mod tests {
 
     #[test]
     fn response_has_row_and_extension_of_requested_student() {
-        let mut class = Class::new();
-        class.assignment("hw1", 10, |_| {});
+        let mut class = Class::with_hw1();
         class.submit("ada", "hw1", "my work", "").unwrap();
         let at_ms = Some(class.world.now_ms + 500 * HOUR_MS);
         let date = Some(OverriddenDate { at_ms });

@@ -27,13 +27,11 @@ fn rename(class: &mut Class, user_id: &str, name: &str) {
 
 #[test]
 fn row_has_published_assignments_and_exact_totals() {
-    let mut class = Class::new();
-    let hw1 = class.assignment("hw1", 10, |_| {});
+    let mut class = Class::with_hw1();
     class.assignment("secret", 100, |settings| settings.published = false);
     class.assignment("hw2", 5, |_| {});
-    let (ada, bob) = (class.ada.clone(), class.bob.clone());
-    class.submission(&hw1, &ada, 1, true);
-    class.submission(&hw1, &bob, 1, false);
+    class.submission("hw1", "ada", 1, true);
+    class.submission("hw1", "bob", 1, false);
     grade(&mut class, "hw1", "ada", "8.3333");
     class.world.now_ms += 2 * HOUR_MS;
     let book = page(&class, "tom", 0, "").unwrap();
@@ -158,8 +156,7 @@ fn each_student_appears_once_across_csv_chunks() {
 
 #[test]
 fn csv_page_is_refused_after_columns_change() {
-    let mut class = Class::new();
-    class.assignment("hw1", 10, |_| {});
+    let mut class = Class::with_hw1();
     let head = class.world.query("ines", |view| csv_header(view, "cs101")).unwrap();
     let rows = |class: &Class| class.world.query("ines", |view| csv_page(view, "cs101", &head, None));
     assert!(rows(&class).is_ok());
@@ -170,8 +167,7 @@ fn csv_page_is_refused_after_columns_change() {
 /// An override appears both as the final score and in the `Override Score` column.
 #[test]
 fn csv_final_grade_matches_registrar_export() {
-    let mut class = Class::new();
-    class.assignment("hw1", 10, |_| {});
+    let mut class = Class::with_hw1();
     grade(&mut class, "hw1", "ada", "9");
     let levels = [("A", 9_000), ("C", 0)].map(|(name, from)| v1::GradingLevel { name: name.into(), from });
     class.set_policy(v1::GradingPolicy { levels: levels.into(), ..v1::GradingPolicy::default() }).unwrap();

@@ -4,7 +4,7 @@
 use lectern_grading::contract;
 use lectern_proto::v1::{self, GradebookRow};
 
-use crate::access::actor::CourseAccess;
+use crate::access::actor::{CourseAccess, Role};
 use crate::access::context::View;
 use crate::records::recalculation;
 use crate::requests::results::gradebook::{Gradebook, final_cells, section_names, text_cell, to_csv};
@@ -22,8 +22,7 @@ pub fn settled_final_grades(
     view: &View<'_>,
     request: &v1::GetFinalGradesRequest,
 ) -> Result<Option<v1::GetFinalGradesResponse>> {
-    let access = CourseAccess::open(view.store, view.actor, &request.course)?;
-    access.require_instructor()?;
+    let access = view.course(&request.course, Role::Instructor)?;
     if recalculation::is_pending(view.store, access.course.id(), view.now_ms)? {
         return Ok(None);
     }

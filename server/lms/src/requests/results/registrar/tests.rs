@@ -12,8 +12,7 @@ fn export(class: &Class, username: &str, without_others: bool) -> RunResult<(Str
 /// The export fails if a student has no SIS id, unless the request asks to omit such students.
 #[test]
 fn exports_final_grades_by_sis_id() {
-    let mut class = Class::new();
-    class.assignment("hw1", 10, |_| {});
+    let mut class = Class::with_hw1();
     class.by("tom").grade("hw1", "ada", 9).unwrap();
     class.send("ines", v1::SetFinalGradeRequest { user: "bob".into(), percent: Some(7_750), ..cs101() }).unwrap();
     let all = "sis_user_id,login_id,full_name,section,final_score,final_grade\n\
@@ -50,8 +49,7 @@ fn export_is_refused_while_anonymous_grades_are_unposted() {
 
 #[test]
 fn export_is_refused_until_every_grade_is_known() {
-    let mut class = Class::new();
-    class.assignment("hw1", 10, |_| {});
+    let mut class = Class::with_hw1();
     let columns = vec![v1::CalculatedColumn { name: "score".into(), formula: "1 / hw1".into() }];
     class.set_policy(v1::GradingPolicy { columns, ..Default::default() }).unwrap();
     for (user, label, percent) in [("ada", "I", None), ("bob", "", Some(5_000))] {

@@ -4,7 +4,7 @@ use lectern_grading::{Percent, Statistics, statistics};
 use lectern_proto::internal::v1::EnrollmentRecord;
 use lectern_proto::v1;
 
-use crate::access::actor::CourseAccess;
+use crate::access::actor::Role;
 use crate::access::context::View;
 use crate::records::{assignment, audience};
 use crate::requests::results::gradebook::Gradebook;
@@ -14,8 +14,7 @@ use crate::store::prelude::*;
 /// Returns the mean, median, quartiles and histogram of the current students' scores for an assignment. If the request
 /// names no assignment, uses the students' current course grades.
 pub fn get_statistics(view: &View<'_>, request: &v1::GetStatisticsRequest) -> Result<v1::GetStatisticsResponse> {
-    let access = CourseAccess::open(view.store, view.actor, &request.course)?;
-    access.require_staff()?;
+    let access = view.course(&request.course, Role::Staff)?;
     let assignment = match &*request.assignment {
         "" => None,
         name => Some(assignment::open(view.store, &access, name)?),

@@ -4,21 +4,14 @@ use super::*;
 use crate::fixture::{Class, RunResult, on};
 
 fn class() -> Class {
-    let mut class = Class::new();
-    class.assignment("hw1", 10, |_| {});
+    let mut class = Class::with_hw1();
     class.assignment("bonus", 0, |_| {});
     for username in ["cy", "dee"] {
         class.add_student(username);
     }
     for (user, score) in [("ada", 10), ("bob", 2), ("cy", 6)] {
-        for assignment in ["hw1", "bonus"] {
-            let request = v1::SetGradeRequest {
-                user: user.into(),
-                score: if assignment == "hw1" { score * POINT } else { 0 },
-                ..on(assignment)
-            };
-            class.send("tom", request).unwrap();
-        }
+        class.by("tom").grade("hw1", user, score).unwrap();
+        class.by("tom").grade("bonus", user, 0).unwrap();
     }
     class
 }
@@ -58,8 +51,7 @@ fn course_statistics_use_current_grades() {
 
 #[test]
 fn statistics_are_empty_without_scores() {
-    let mut class = Class::new();
-    class.assignment("hw1", 10, |_| {});
+    let class = Class::with_hw1();
     let stats = statistics_for(&class, "tom", "hw1").unwrap();
     assert_eq!((stats.students, stats.count, stats.mean), (2, 0, 0));
 }

@@ -15,15 +15,14 @@ fn timeout_submits_saved_answers() {
     let mut exam = Exam::new();
     let ends = exam.start("ada").unwrap().ends_at_ms.unwrap();
     exam.save("ada", (1, 1), chosen(&[2]), 0).unwrap();
-    exam.advance_time(LIMIT_MS);
+    exam.class.advance_time(LIMIT_MS);
     assert!(exam.save("ada", (1, 2), chosen(&[1]), 0).is_ok(), "an answer exactly at the deadline is accepted");
-    exam.advance_time(1);
+    exam.class.advance_time(1);
     let done = exam.attempt("ada", "", 1).unwrap();
     assert_eq!((done.completed_at_ms, done.timed_out, done.score), (Some(ends), true, Some(3 * POINT)));
     assert_eq!(exam.save("ada", (1, 3), chosen(&[]), 0), Err("ATTEMPT_OVER".into()));
     assert_eq!(exam.finish("ada", 1).unwrap(), exam.attempt("ada", "", 1).map(without_questions).unwrap());
-    let ada = exam.class.ada.clone();
-    let grade = exam.grade(&ada).unwrap();
+    let grade = exam.grade("ada").unwrap();
     assert_eq!((grade.entered_score, grade.attempt, grade.posted, grade.automatic), (3 * POINT, 1, true, true));
 }
 
@@ -39,8 +38,8 @@ fn file_cleanup_does_not_delay_closing() {
     exam.class.send("bob", v1::WithdrawPledgeRequest { pledge_id: pledge.pledge_id }).unwrap();
     exam.class.world.now_ms += LIMIT_MS + 1;
     exam.class.send("", Advance::default()).unwrap();
-    assert!(exam.stored(&exam.class.ada, 1).timed_out);
-    exam.advance_time(0);
+    assert!(exam.stored("ada", 1).timed_out);
+    exam.class.advance_time(0);
     assert_eq!(exam.class.world.store.len(Table::Chunks), 0);
 }
 
@@ -62,7 +61,7 @@ fn rejects_late_answer_before_close_job_runs() {
 #[test]
 fn attempt_started_late_ends_at_closing_date() {
     let mut exam = Exam::new();
-    exam.advance_time(LIMIT_MS + LIMIT_MS / 2);
+    exam.class.advance_time(LIMIT_MS + LIMIT_MS / 2);
     let begun = exam.start("ada").unwrap();
     assert_eq!(begun.ends_at_ms, Some(begun.now_ms + LIMIT_MS / 2));
 }
@@ -71,17 +70,17 @@ fn attempt_started_late_ends_at_closing_date() {
 #[test]
 fn extra_time_extends_running_attempt() {
     let mut exam = Exam::new();
-    exam.advance_time(LIMIT_MS + LIMIT_MS / 2);
+    exam.class.advance_time(LIMIT_MS + LIMIT_MS / 2);
     let begun = exam.start("ada").unwrap();
     let extra = LIMIT_MS / 2;
     exam.set_override(
         "ada",
         OverrideSettings { extra_seconds: u32::try_from(extra / 1000).unwrap(), ..Default::default() },
     );
-    exam.advance_time(LIMIT_MS / 2 + 1);
+    exam.class.advance_time(LIMIT_MS / 2 + 1);
     assert_eq!(exam.attempt("ada", "", 1).unwrap().ends_at_ms, Some(begun.now_ms + LIMIT_MS / 2 + extra));
     assert_eq!(exam.quiz("ada").time_limit_seconds, u32::try_from((LIMIT_MS + extra) / 1000).unwrap());
-    exam.advance_time(extra);
+    exam.class.advance_time(extra);
     assert!(exam.attempt("ada", "", 1).unwrap().timed_out);
 }
 
@@ -101,12 +100,12 @@ fn time_limit_is_scaled_by_percentage_of_extra_time() {
     assert_eq!(ends(&exam), Some(begun.now_ms + LIMIT_MS * 3 / 2));
     assert_eq!(exam.quiz("ada").time_limit_seconds, u32::try_from(LIMIT_MS * 3 / 2 / 1000).unwrap());
     assert_eq!(exam.quiz("bob").time_limit_seconds, u32::try_from(LIMIT_MS / 1000).unwrap());
-    exam.advance_time(LIMIT_MS + 1);
+    exam.class.advance_time(LIMIT_MS + 1);
     assert!(!exam.attempt("ada", "", 1).unwrap().timed_out, "the original deadline no longer applies");
     assert_eq!(set_time_limit(&mut exam, 2 * LIMIT_MS), Some(begun.now_ms + 3 * LIMIT_MS));
     assert_eq!(set_extra_time_percent(&mut exam, 401), Err("INVALID_ARGUMENT".into()));
     set_extra_time_percent(&mut exam, 0).unwrap();
-    exam.advance_time(LIMIT_MS);
+    exam.class.advance_time(LIMIT_MS);
     assert!(exam.attempt("ada", "", 1).unwrap().timed_out);
 }
 
@@ -129,9 +128,9 @@ fn extra_minutes_are_added_to_accommodation() {
     let own = listed.unwrap().overrides.into_iter().find(|it| it.student.is_some());
     assert_eq!(own.unwrap().time_limit_seconds, 3600);
 
-    exam.advance_time(60 * MINUTE_MS);
+    exam.class.advance_time(60 * MINUTE_MS);
     assert!(!exam.attempt("ada", "", 1).unwrap().timed_out);
-    exam.advance_time(1);
+    exam.class.advance_time(1);
     assert!(exam.attempt("ada", "", 1).unwrap().timed_out);
 }
 
@@ -151,9 +150,9 @@ fn time_limit_of_running_attempt_can_only_grow() {
     assert_eq!(set_time_limit(&mut exam, LIMIT_MS / 2), begun.ends_at_ms);
     assert_eq!(set_time_limit(&mut exam, LIMIT_MS + MORE_MS), begun.ends_at_ms.map(|ends| ends + MORE_MS));
     assert_eq!(set_time_limit(&mut exam, 0), exam.quiz("ada").lock_at_ms);
-    exam.advance_time(LIMIT_MS + 1);
+    exam.class.advance_time(LIMIT_MS + 1);
     let ends = set_time_limit(&mut exam, LIMIT_MS + MORE_MS);
-    exam.advance_time(MORE_MS);
+    exam.class.advance_time(MORE_MS);
     assert_eq!(exam.attempt("ada", "", 1).unwrap().completed_at_ms, ends);
 }
 
@@ -168,29 +167,29 @@ fn running_attempt_is_ended_by_earlier_closing_date() {
         ..Default::default()
     };
     exam.set_override("ada", earlier);
-    exam.advance_time(60_001);
+    exam.class.advance_time(60_001);
     assert_eq!(exam.attempt("ada", "", 1).unwrap().completed_at_ms, at_ms);
 }
 
 fn simulate_outage(exam: &mut Exam, since_ms: i64, until_ms: i64) {
     exam.class.world.now_ms = until_ms;
     exam.class.end_outage(until_ms - since_ms);
-    exam.advance_time(0);
+    exam.class.advance_time(0);
 }
 
 /// The lost time is added back even if the attempt then runs past the quiz's closing date.
 #[test]
 fn outage_does_not_consume_time_limit() {
     let mut exam = Exam::new();
-    exam.advance_time(LIMIT_MS);
+    exam.class.advance_time(LIMIT_MS);
     let begun = exam.start("ada").unwrap();
     let (ends, lost) = (begun.ends_at_ms.unwrap(), LIMIT_MS / 2);
     assert_eq!(exam.quiz("ada").lock_at_ms, Some(ends));
     simulate_outage(&mut exam, begun.now_ms + 60_000, begun.now_ms + 60_000 + lost);
     assert_eq!(exam.attempt("ada", "", 1).unwrap().ends_at_ms, Some(ends + lost));
-    exam.advance_time(ends + lost - exam.class.world.now_ms);
+    exam.class.advance_time(ends + lost - exam.class.world.now_ms);
     assert!(exam.save("ada", (1, 1), chosen(&[2]), 0).is_ok(), "an answer exactly at the deadline is accepted");
-    exam.advance_time(1);
+    exam.class.advance_time(1);
     assert_eq!(exam.attempt("ada", "", 1).unwrap().completed_at_ms, Some(ends + lost));
     let submission =
         effective_attempt::of(&exam.class.world.store, AssignmentId::new(&exam.id), UserId::new(&exam.class.ada))
@@ -223,7 +222,7 @@ fn end_of_attempt_is_postponed_if_within_outage() {
     let open = exam.attempt("ada", "", 1).unwrap();
     assert_eq!(open.ends_at_ms, Some(ends + 300_000 + crate::records::dates::OUTAGE_CREDIT_MS));
     assert!(exam.save("ada", (1, 1), chosen(&[2]), 0).is_ok());
-    exam.advance_time(crate::records::dates::OUTAGE_CREDIT_MS + 1);
+    exam.class.advance_time(crate::records::dates::OUTAGE_CREDIT_MS + 1);
     assert!(exam.attempt("ada", "", 1).unwrap().timed_out);
 }
 
@@ -240,7 +239,7 @@ fn untimed_quiz(keep: KeepScore) -> Exam {
 fn untimed_attempt_stays_open() {
     let mut exam = untimed_quiz(KeepScore::Highest);
     assert_eq!(exam.start("ada").unwrap().ends_at_ms, None);
-    exam.advance_time(1_000 * LIMIT_MS);
+    exam.class.advance_time(1_000 * LIMIT_MS);
     assert!(exam.save("ada", (1, 1), chosen(&[2]), 0).is_ok());
 }
 
@@ -249,15 +248,15 @@ fn untimed_attempt_stays_open() {
 fn course_completion_submits_open_attempt() {
     let mut exam = untimed_quiz(KeepScore::Highest);
     exam.start("ada").unwrap();
-    exam.advance_time(60_000);
+    exam.class.advance_time(60_000);
     exam.save("ada", (1, 1), chosen(&[2]), 0).unwrap();
     let answered = exam.class.world.now_ms;
-    exam.advance_time(10 * LIMIT_MS);
+    exam.class.advance_time(10 * LIMIT_MS);
     exam.class.by("ines").set_course_state(v1::CourseState::Completed).unwrap();
-    exam.advance_time(0);
+    exam.class.advance_time(0);
     let done = exam.attempt("ada", "", 1).unwrap();
     assert_eq!((done.completed_at_ms, done.score), (Some(answered), Some(2 * POINT)));
-    assert_eq!(exam.grade(&exam.class.ada).unwrap().entered_score, 2 * POINT);
+    assert_eq!(exam.grade("ada").unwrap().entered_score, 2 * POINT);
     let submission =
         effective_attempt::of(&exam.class.world.store, AssignmentId::new(&exam.id), UserId::new(&exam.class.ada))
             .unwrap()
@@ -271,10 +270,10 @@ fn abandoned_attempt_does_not_lower_grade() {
     let mut exam = untimed_quiz(KeepScore::Latest);
     exam.take("ada", &[chosen(&[2])]);
     exam.start("ada").unwrap();
-    exam.advance_time(60_000);
+    exam.class.advance_time(60_000);
     exam.class.by("ines").set_course_state(v1::CourseState::Completed).unwrap();
-    exam.advance_time(0);
-    assert_eq!(exam.grade(&exam.class.ada).unwrap().entered_score, 2 * POINT);
+    exam.class.advance_time(0);
+    assert_eq!(exam.grade("ada").unwrap().entered_score, 2 * POINT);
 }
 
 #[test]
@@ -292,7 +291,7 @@ fn course_completion_closes_attempts_in_batches() {
         scheduled + 2,
         "one job ends attempts, and one stores grades"
     );
-    exam.advance_time(1);
+    exam.class.advance_time(1);
     assert_eq!(exam.class.world.store.len(Table::OpenQuizAttempts), 0);
 }
 
@@ -305,7 +304,7 @@ fn attempt_uses_closing_date_of_new_section() {
     assert_eq!(exam.start("ada").unwrap().ends_at_ms, None);
     exam.save("ada", (1, 1), chosen(&[2]), 0).unwrap();
     exam.class.move_to("ada", "B");
-    exam.advance_time(3 * LIMIT_MS + 1);
+    exam.class.advance_time(3 * LIMIT_MS + 1);
     let done = exam.attempt("ada", "", 1).unwrap();
     assert_eq!((done.completed_at_ms, done.score), (Some(closes), Some(2 * POINT)));
 }

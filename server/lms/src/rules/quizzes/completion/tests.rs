@@ -44,7 +44,7 @@ fn keeps_highest_latest_or_average_score() {
     {
         let exam = right_then_wrong(keep);
         let ada = exam.class.ada.clone();
-        let grade = exam.grade(&ada).unwrap();
+        let grade = exam.grade("ada").unwrap();
         assert_eq!((grade.entered_score, grade.attempt), (score, attempt), "{keep:?}");
         let counted = effective_attempt::of(&exam.class.world.store, AssignmentId::new(&exam.id), UserId::new(&ada))
             .unwrap()
@@ -93,7 +93,7 @@ fn revision_of_removed_grade_is_not_reused() {
     let key = (AssignmentId::new(&exam.id), UserId::new(&exam.class.ada));
     exam.class.put_raw(Table::RemovedGrades, tables::RemovedGrades.key(key), 2_u64.to_be_bytes().into());
     exam.take("ada", &[chosen(&[2])]);
-    assert_eq!(exam.grade(&exam.class.ada).unwrap().revision, 3);
+    assert_eq!(exam.grade("ada").unwrap().revision, 3);
 }
 
 /// Sets up a quiz where Ada scores 4 of 10 points on time, then 8 points two hours late.
@@ -115,7 +115,7 @@ fn with_late_attempt((deduct, late_days): (u32, u32), answers: &[v1::Answer]) ->
     };
     exam.class.set_policy(policy).unwrap();
     exam.take("ada", &[chosen(&[2]), chosen(&[1, 3])]);
-    exam.advance_time(3 * 3_600_000);
+    exam.class.advance_time(3 * 3_600_000);
     exam.take("ada", answers);
     exam
 }
@@ -123,7 +123,7 @@ fn with_late_attempt((deduct, late_days): (u32, u32), answers: &[v1::Answer]) ->
 #[test]
 fn keeps_best_attempt_after_late_deduction() {
     let exam = with_better_late_attempt(5_000, 0);
-    let grade = exam.grade(&exam.class.ada).unwrap();
+    let grade = exam.grade("ada").unwrap();
     assert_eq!((grade.entered_score, grade.points_deducted, grade.attempt), (4 * POINT, 0, 1));
     assert!(!cell(&exam).late, "the counted attempt was on time");
 }
@@ -131,7 +131,7 @@ fn keeps_best_attempt_after_late_deduction() {
 #[test]
 fn late_days_cancel_late_deduction() {
     let exam = with_better_late_attempt(1_000, 1);
-    let grade = exam.grade(&exam.class.ada).unwrap();
+    let grade = exam.grade("ada").unwrap();
     assert_eq!((grade.entered_score, grade.points_deducted, grade.attempt), (8 * POINT, 0, 2));
 }
 
@@ -140,7 +140,7 @@ fn spends_late_day_only_on_better_attempt() {
     let better = [chosen(&[2]), chosen(&[1, 3]), typed("3.14")];
     for (answers, score, counted_attempt, spent) in [(&better[..], 6, 2, 1), (&better[..2], 4, 1, 0)] {
         let exam = with_late_attempt((5_000, 1), answers);
-        let grade = exam.grade(&exam.class.ada).unwrap();
+        let grade = exam.grade("ada").unwrap();
         assert_eq!((grade.entered_score, grade.points_deducted, grade.attempt), (score * POINT, 0, counted_attempt));
         let row = Row::read(&exam.class.world.store, exam.class.course_id(), UserId::new(&exam.class.ada)).unwrap();
         assert_eq!(row.cell(1).late_days, spent);
@@ -155,7 +155,7 @@ fn undoing_curve_restores_original_late_deduction() {
     let late = Some(v1::LatePolicy { deduct: 5_000, interval: v1::LateInterval::Day.into(), floor: 0 });
     exam.class.set_policy(v1::GradingPolicy { late, ..v1::GradingPolicy::default() }).unwrap();
     exam.class.change_grades("q1", v1::change_grades_request::What::Undo(curve));
-    let grade = exam.grade(&exam.class.ada).unwrap();
+    let grade = exam.grade("ada").unwrap();
     assert_eq!((grade.entered_score, grade.points_deducted, grade.attempt), (8 * POINT, POINT, 1));
 }
 
@@ -163,11 +163,11 @@ fn undoing_curve_restores_original_late_deduction() {
 fn attempt_finished_in_extra_time_is_not_late() {
     let mut exam = Exam::new();
     // Start so late that the normal time limit ends exactly when the quiz is due and closes.
-    exam.advance_time(LIMIT_MS);
+    exam.class.advance_time(LIMIT_MS);
     let extra_seconds = u32::try_from(LIMIT_MS / 2 / 1000).unwrap();
     exam.set_override("ada", v1::OverrideSettings { extra_seconds, ..Default::default() });
     exam.start("ada").unwrap();
-    exam.advance_time(LIMIT_MS + LIMIT_MS / 3);
+    exam.class.advance_time(LIMIT_MS + LIMIT_MS / 3);
     exam.finish("ada", 1).unwrap();
     assert!(!cell(&exam).late);
 }
@@ -183,7 +183,7 @@ fn extra_time_still_applies_after_outage() {
     // The quiz is due, and closes, in the middle of a ten-minute outage.
     exam.class.world.now_ms += 2 * LIMIT_MS + 300_000;
     exam.class.end_outage(600_000);
-    exam.advance_time(LIMIT_MS);
+    exam.class.advance_time(LIMIT_MS);
     exam.finish("ada", 1).unwrap();
     assert!(!cell(&exam).late);
 }
@@ -193,7 +193,7 @@ fn better_attempt_is_counted_after_due_date_is_postponed() {
     let mut exam = with_better_late_attempt(5_000, 0);
     let due_ms = exam.class.world.now_ms + 60_000;
     exam.class.postpone("q1", due_ms);
-    let grade = exam.grade(&exam.class.ada).unwrap();
+    let grade = exam.grade("ada").unwrap();
     assert_eq!((grade.entered_score, grade.points_deducted, grade.attempt), (8 * POINT, 0, 2));
     assert_eq!((cell(&exam).late, cell(&exam).needs_grading), (false, false));
     let request = v1::ListAuditRequest { action: "grade.ease".into(), ..cs101() };
@@ -240,7 +240,7 @@ fn score_replacing_posted_zero_stays_hidden() {
     exam.set(QuizSettings { scores: after_close, answers: after_close, ..settings(vec![single(1)]) }).unwrap();
     let missing_percent = Some(0);
     exam.class.set_policy(v1::GradingPolicy { missing_percent, ..v1::GradingPolicy::default() }).unwrap();
-    exam.advance_time(3 * LIMIT_MS);
+    exam.class.advance_time(3 * LIMIT_MS);
     assert_eq!((cell(&exam).score, cell(&exam).posted), (Some(0), true));
     exam.take("ada", &[chosen(&[2])]);
     assert_eq!((cell(&exam).score, cell(&exam).posted), (Some(2 * POINT), false));
@@ -252,7 +252,7 @@ fn attempt_in_progress_is_not_marked_missing() {
     let due = exam.class.world.now_ms + 60_000;
     exam.change_assignment(|it| it.due_at_ms = Some(due));
     exam.start("ada").unwrap();
-    exam.advance_time(10 * 60_000);
+    exam.class.advance_time(10 * 60_000);
     let rows = exam.class.view_of("tom").gradebook().unwrap().rows;
     assert_eq!(rows.iter().map(|row| row.cells[0].missing).collect::<Vec<_>>(), [false, true]);
     exam.finish("ada", 1).unwrap();

@@ -100,7 +100,7 @@ fn student_cannot_save_team_draft_or_join_team_during_exam() {
 fn expired_exam_does_not_block_tutor() {
     let mut exam = exam();
     exam.start("ada").unwrap();
-    exam.advance_time(LIMIT_MS + 1);
+    exam.class.advance_time(LIMIT_MS + 1);
     assert!(ask(&mut exam, "ada", AskedOf::Tutor).is_ok());
 }
 

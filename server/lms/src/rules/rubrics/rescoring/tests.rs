@@ -9,22 +9,21 @@ use crate::requests::grading::rubrics::fixture::{RubricFixture, criteria, criter
 #[test]
 fn rubric_change_recalculates_and_audits_grades() {
     let mut fixture = RubricFixture::new();
-    let (ada, bob) = (fixture.class.ada.clone(), fixture.class.bob.clone());
     fixture.mark_all("ada");
     fixture.mark("tom", "bob", &[mark("right", 0, &["l3"]), mark("tests", 0, &[]), mark("style", 0, &["l2"])]).unwrap();
-    assert_eq!((fixture.score(&ada), fixture.score(&bob)), (Some(10), Some(3)));
+    assert_eq!((fixture.score("ada"), fixture.score("bob")), (Some(10), Some(3)));
     let mut changed = criteria();
     changed[0].levels[1].points = 4 * POINT;
     changed[2].levels[1].points = POINT;
     let answer = fixture.set("ines", changed, 1).unwrap();
     assert_eq!((answer.changed, answer.more), (1, false));
-    assert_eq!((fixture.score(&ada), fixture.score(&bob)), (Some(10), Some(5)));
+    assert_eq!((fixture.score("ada"), fixture.score("bob")), (Some(10), Some(5)));
     let entries = fixture.audit("grade.rubric");
     assert_eq!(entries.len(), 1);
     assert_eq!((&*entries[0].subject, &*entries[0].reason), ("cs101/hw1 bob", "ines changed the rubric: as we agreed"));
     assert_eq!((&*entries[0].before, &*entries[0].after), ("3 for attempt 1, hidden", "5 for attempt 1, hidden"));
-    let tom = fixture.class.world.query("tom", |view| Ok(view.actor.user_id().to_owned())).unwrap();
-    assert_eq!(fixture.grade(&bob).unwrap().grader_user_id, tom, "the original grader is kept");
+    let tom = fixture.class.world.user_id("tom");
+    assert_eq!(fixture.grade("bob").unwrap().grader_user_id, tom, "the original grader is kept");
 }
 
 fn add_criterion(fixture: &mut RubricFixture, lower: bool) {
@@ -37,12 +36,11 @@ fn add_criterion(fixture: &mut RubricFixture, lower: bool) {
 fn posted_total_stays_without_consent() {
     for lower in [false, true] {
         let mut fixture = RubricFixture::new();
-        let ada = fixture.class.ada.clone();
         fixture.mark_all("ada");
         fixture.class.by("ines").post_grades("hw1").unwrap();
 
         add_criterion(&mut fixture, lower);
-        assert_eq!(fixture.grade(&ada).map(|grade| grade.posted), (!lower).then_some(true));
+        assert_eq!(fixture.grade("ada").map(|grade| grade.posted), (!lower).then_some(true));
     }
 }
 
@@ -62,14 +60,13 @@ fn half_scored_total_is_not_posted_again() {
 #[test]
 fn added_criterion_returns_work_to_grading_queue() {
     let mut fixture = RubricFixture::new();
-    let ada = fixture.class.ada.clone();
     fixture.mark_all("ada");
-    assert!(!fixture.needs_grading(&ada));
+    assert!(!fixture.needs_grading("ada"));
     add_criterion(&mut fixture, false);
-    assert_eq!((fixture.score(&ada), fixture.needs_grading(&ada)), (None, true));
+    assert_eq!((fixture.score("ada"), fixture.needs_grading("ada")), (None, true));
     let proof = v1::MarkChange { points: Some(3 * POINT), ..mark("proof", 0, &[]) };
     fixture.mark("tom", "ada", &[proof]).unwrap();
-    assert_eq!((fixture.score(&ada), fixture.needs_grading(&ada)), (Some(13), false));
+    assert_eq!((fixture.score("ada"), fixture.needs_grading("ada")), (Some(13), false));
 }
 
 /// Sets the daily late deduction, in hundredths of a percent. Deductions stop at half of the possible points.
@@ -121,26 +118,24 @@ fn preview_of_undo_shows_who_changed_rubric() {
 #[test]
 fn rescores_after_removing_level_or_criterion() {
     let mut fixture = RubricFixture::new();
-    let ada = fixture.class.ada.clone();
     fixture.mark_all("ada");
     let mut fewer = criteria();
     fewer[0].levels.remove(0);
     fixture.set("ines", fewer, 1).unwrap();
-    assert_eq!(fixture.score(&ada), Some(10));
+    assert_eq!(fixture.score("ada"), Some(10));
     fixture.set("ines", criteria()[..2].to_vec(), 2).unwrap();
-    assert_eq!(fixture.score(&ada), Some(8));
+    assert_eq!(fixture.score("ada"), Some(8));
     fixture.set("ines", criteria(), 3).unwrap();
-    assert_eq!(fixture.score(&ada), Some(10));
+    assert_eq!(fixture.score("ada"), Some(10));
 }
 
 #[test]
 fn removing_last_unscored_criterion_sets_grade() {
     let mut fixture = RubricFixture::new();
-    let ada = fixture.class.ada.clone();
     fixture.mark("tom", "ada", &[mark("right", 0, &["l3"]), mark("tests", 0, &["l1"])]).unwrap();
-    assert_eq!((fixture.score(&ada), fixture.needs_grading(&ada)), (None, true));
+    assert_eq!((fixture.score("ada"), fixture.needs_grading("ada")), (None, true));
     assert_eq!(fixture.set("ines", criteria()[..2].to_vec(), 1).unwrap().changed, 1);
-    assert_eq!((fixture.score(&ada), fixture.needs_grading(&ada)), (Some(4), false));
+    assert_eq!((fixture.score("ada"), fixture.needs_grading("ada")), (Some(4), false));
 }
 
 /// Removing the last unscored criterion completes the marking. Its total then replaces an earlier attempt's grade or
@@ -150,7 +145,7 @@ fn completed_marking_replaces_outdated_grade() {
     let mut fixture = RubricFixture::new();
     let (ada, bob) = (fixture.class.ada.clone(), fixture.class.bob.clone());
     fixture.mark_all("ada");
-    fixture.class.submission(&fixture.assignment_id, &ada, 2, false);
+    fixture.class.submission(&fixture.assignment_id, "ada", 2, false);
     let missing = GradeRecord { user_id: bob.clone(), automatic: true, revision: 1, ..GradeRecord::default() };
     fixture.class.put(
         Table::Grades,
@@ -174,15 +169,14 @@ fn completed_marking_replaces_outdated_grade() {
 #[test]
 fn removing_rubric_dequeues_graded_work() {
     let mut fixture = RubricFixture::new();
-    let (ada, bob) = (fixture.class.ada.clone(), fixture.class.bob.clone());
     fixture.mark_all("ada");
     fixture.mark("tom", "bob", &[mark("right", 0, &["l3"])]).unwrap();
     fixture.class.by("ines").post_grades("hw1").unwrap();
     add_criterion(&mut fixture, false);
-    assert!(fixture.needs_grading(&ada));
+    assert!(fixture.needs_grading("ada"));
     fixture.set("ines", Vec::new(), 2).unwrap();
     assert_eq!(
-        (fixture.score(&ada).is_some(), fixture.needs_grading(&ada), fixture.needs_grading(&bob)),
+        (fixture.score("ada").is_some(), fixture.needs_grading("ada"), fixture.needs_grading("bob")),
         (true, false, true)
     );
 }
@@ -190,8 +184,7 @@ fn removing_rubric_dequeues_graded_work() {
 #[test]
 fn rewording_rubric_keeps_grade_for_earlier_attempt() {
     let mut fixture = RubricFixture::new();
-    let ada = fixture.class.ada.clone();
-    fixture.class.submission(&fixture.assignment_id, &ada, 2, false);
+    fixture.class.submission(&fixture.assignment_id, "ada", 2, false);
     let all = [mark("right", 0, &["l3"]), mark("tests", 0, &["l1"]), mark("style", 0, &[])];
     let second = v1::SetMarksRequest { attempt: 2, ..RubricFixture::request("ada", &all) };
     fixture.class.send("tom", second).unwrap();
@@ -201,7 +194,7 @@ fn rewording_rubric_keeps_grade_for_earlier_attempt() {
     let mut reworded = criteria();
     reworded[0].title = "Another title".into();
     fixture.set("ines", reworded, 1).unwrap();
-    assert_eq!((fixture.score(&ada), fixture.grade(&ada).unwrap().attempt), (Some(9), 1));
+    assert_eq!((fixture.score("ada"), fixture.grade("ada").unwrap().attempt), (Some(9), 1));
 }
 
 /// Audit entries in roster order would reveal which student each entry is about.

@@ -46,9 +46,7 @@ fn curve_does_not_depend_on_student_who_left() {
 
 #[test]
 fn team_grade_reaches_member_who_is_away() {
-    let mut class = Class::new();
-    class.team_up();
-    class.submit_as_team("hw1");
+    let mut class = Class::with_team_work("hw1");
     set_grade(&mut class, "hw1", "bob", 1, 6, false);
     set_state(&mut class, EnrollmentState::Inactive);
     set_grade(&mut class, "hw1", "bob", 1, 9, false);
@@ -59,8 +57,7 @@ fn team_grade_reaches_member_who_is_away() {
 #[test]
 fn rerun_reaches_student_who_is_away() {
     let mut checked = CheckFixture::new(graded());
-    checked.submit("ada", "3");
-    checked.check_all();
+    checked.submit_and_check("ada", "3");
     set_state(&mut checked.class, EnrollmentState::Inactive);
     rerun(&mut checked, graded(), 8);
     assert_eq!(score(&checked.class, "hw1", "ada"), Some((8, false)));
@@ -69,8 +66,7 @@ fn rerun_reaches_student_who_is_away() {
 #[test]
 fn only_work_due_during_absence_is_not_missing() {
     for by_policy in [true, false] {
-        let mut class = Class::new();
-        class.assignment("hw1", 10, |_| {});
+        let mut class = Class::with_hw1();
         class.advance(3 * HOUR_MS);
         class.assignment("hw2", 10, |_| {});
         set_state(&mut class, EnrollmentState::Inactive);
@@ -88,8 +84,7 @@ fn only_work_due_during_absence_is_not_missing() {
 #[test]
 fn moving_after_deadline_keeps_its_dates() {
     for other_hours in [1, 50, 500] {
-        let mut class = Class::new();
-        class.assignment("hw1", 10, |_| {});
+        let mut class = Class::with_hw1();
         class.set_policy(daily(10, 0)).unwrap();
         class.add_section("A", "hw1", due_in(&class, 30));
         class.add_section("B", "hw1", due_in(&class, other_hours));

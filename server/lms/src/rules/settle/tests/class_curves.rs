@@ -20,10 +20,9 @@ pub(super) fn exam() -> Class {
 /// Gives raw scores, as the apps do.
 fn give(class: &mut Class, scores: &[(&str, i64)]) {
     for &(user, score) in scores {
-        let base_revision = stored(class, "hw1", user).map_or(0, |grade| grade.revision);
-        let score = score * POINT;
-        let request = v1::SetGradeRequest { user: user.into(), score, base_revision, keep_curve: true, ..on("hw1") };
-        class.send("ines", request).unwrap();
+        class
+            .send("ines", v1::SetGradeRequest { keep_curve: true, ..class.grade_request("hw1", user, 0, score) })
+            .unwrap();
     }
 }
 

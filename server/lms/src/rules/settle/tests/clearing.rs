@@ -30,8 +30,7 @@ pub(super) fn notes(class: &Class, slug: &str, user: &str) -> Vec<(ScoreNoteKind
 #[test]
 fn undo_restores_score_and_feedback() {
     for missing_percent in [None, Some(0)] {
-        let mut class = Class::new();
-        class.assignment("hw1", 10, |_| {});
+        let mut class = Class::with_hw1();
         class.set_policy(GradingPolicy { missing_percent, ..Default::default() }).unwrap();
         class.advance(3 * HOUR_MS);
         set_grade(&mut class, "hw1", "ada", 0, 7, false);
@@ -50,8 +49,7 @@ fn undo_restores_score_and_feedback() {
 fn undo_replaces_later_score_unless_typed() {
     for (typed_later, expected) in [(None, 6), (Some(9), 9)] {
         let mut checked = CheckFixture::new(graded());
-        checked.submit("ada", "5");
-        checked.check_all();
+        checked.submit_and_check("ada", "5");
         set_grade(&mut checked.class, "hw1", "ada", 1, 6, false);
         let change_id = checked.class.change_grades("hw1", clear("ada")).change_id;
 
@@ -83,8 +81,7 @@ fn undo_scales_frozen_score_to_new_rubric() {
 #[test]
 fn latest_test_result_returns() {
     for (mut checked, settings) in [(CheckFixture::new(graded()), graded()), rubric_by_tests()] {
-        checked.submit("ada", "5");
-        checked.check_all();
+        checked.submit_and_check("ada", "5");
         set_grade(&mut checked.class, "hw1", "ada", 1, 6, false);
         rerun(&mut checked, settings.clone(), 8);
 
@@ -146,9 +143,7 @@ fn clearing_every_criterion_leaves_no_grade() {
 
 #[test]
 fn member_rejoins_team_and_is_cleared_with_it() {
-    let mut class = Class::new();
-    class.team_up();
-    class.submit_as_team("hw1");
+    let mut class = Class::with_team_work("hw1");
     set_grade(&mut class, "hw1", "ada", 1, 8, false);
     let individual = v1::SetGradeRequest {
         user: "bob".into(),

@@ -227,8 +227,7 @@ fn better_rerun_raises_frozen_grade() {
     let mut checked = CheckFixture::new(graded());
     checked.class.set_policy(daily(10, 0)).unwrap();
     checked.class.advance(3 * HOUR_MS);
-    checked.submit("ada", "8");
-    checked.check_all();
+    checked.submit_and_check("ada", "8");
     checked.class.set_policy(daily(50, 0)).unwrap();
     rerun(&mut checked, graded(), 9);
     assert_eq!(score(&checked.class, "hw1", "ada"), Some((8, true)));
@@ -242,12 +241,10 @@ fn unrelated_results_leave_grade_frozen() {
     let mut checked = CheckFixture::new(graded());
     checked.submit("ada", "9");
     checked.class.advance(3 * HOUR_MS);
-    checked.submit("ada", "4");
-    checked.check_all();
+    checked.submit_and_check("ada", "4");
     checked.class.postpone("hw1", checked.class.world.now_ms);
     checked.class.advance(HOUR_MS);
-    checked.submit("ada", "2");
-    checked.check_all();
+    checked.submit_and_check("ada", "2");
     rerun(&mut checked, graded(), 4);
     assert_eq!(score(&checked.class, "hw1", "ada"), Some((9, true)));
 }

@@ -17,16 +17,14 @@ use crate::rules::settle::fixture::{
 
 fn tested(result: &str) -> CheckFixture {
     let mut checked = CheckFixture::new(graded());
-    checked.submit("ada", result);
-    checked.check_all();
+    checked.submit_and_check("ada", result);
     checked
 }
 
 #[test]
 fn rerun_reaches_curved_score() {
     for (mut checked, settings) in [(CheckFixture::new(graded()), graded()), rubric_by_tests()] {
-        checked.submit("ada", "5");
-        checked.check_all();
+        checked.submit_and_check("ada", "5");
         checked.class.curve("hw1", 1);
 
         rerun(&mut checked, settings, 8);

@@ -1,25 +1,17 @@
+use crate::fixture::late::daily;
 use crate::fixture::{Class, HOUR_MS, RunResult, on};
-use crate::records::gradebook_rows::Row;
-use crate::store::prelude::*;
 use lectern_proto::POINT;
 use lectern_proto::v1::change_grades_request::What;
-use lectern_proto::v1::{self, LateInterval, LatePolicy};
+use lectern_proto::v1::{self};
 use proptest::prelude::*;
 
 const DAY_MS: i64 = 24 * HOUR_MS;
 
-/// Sets a late policy with `late_days` free days. `deduct` is the daily deduction, in hundredths of a percent.
-fn set_policy(class: &mut Class, deduct: u32, late_days: u32) {
-    let late = LatePolicy { deduct, interval: LateInterval::Day.into(), floor: 0 };
-    class.set_policy(v1::GradingPolicy { late: Some(late), late_days, ..v1::GradingPolicy::default() }).unwrap();
-}
-
 /// Creates a class with `hw1`, worth 10 points and due in an hour. Each late day beyond the free `late_days` costs a
 /// point.
 fn class(late_days: u32) -> Class {
-    let mut class = Class::new();
-    class.assignment("hw1", 10, |_| {});
-    set_policy(&mut class, 1_000, late_days);
+    let mut class = Class::with_hw1();
+    class.set_policy(daily(10, late_days)).unwrap();
     class
 }
 
@@ -39,8 +31,7 @@ fn grade_of_ada(class: &Class) -> v1::Grade {
 }
 
 fn grade(class: &mut Class, attempt: u32) {
-    let before = submission(class, "ada", 0).submission.unwrap().grade;
-    save_grade(class, attempt, before.map_or(0, |grade| grade.revision)).unwrap();
+    class.send("tom", class.grade_request("hw1", "ada", attempt, 9)).unwrap();
 }
 
 fn save_grade(class: &mut Class, attempt: u32, base_revision: u64) -> RunResult<()> {
@@ -53,7 +44,7 @@ fn choose(class: &mut Class, attempt: u32) {
 }
 
 fn cell(class: &Class) -> crate::records::gradebook_rows::Cell {
-    Row::read(&class.world.store, class.course_id(), UserId::new(&class.ada)).unwrap().cell(1)
+    class.stored_row("ada").cell(1)
 }
 
 /// Returns the action, old value and new value of each audit entry for reduced lateness, newest first.
@@ -128,7 +119,7 @@ fn stricter_policy_never_increases_posted_deduction() {
     let mut class = class(0);
     submit_late_and_grade(&mut class, 72);
     crate::rules::settle::fixture::post(&mut class, "hw1");
-    set_policy(&mut class, 5_000, 0);
+    class.set_policy(daily(50, 0)).unwrap();
     let due_ms = class.world.now_ms - 2 * DAY_MS;
     class.postpone("hw1", due_ms);
     assert_eq!(grade_of_ada(&class).points_deducted, 3 * POINT);

@@ -181,8 +181,7 @@ fn curving_late_work_gives_the_previewed_score() {
 #[test]
 fn checker_scores_scale_with_points_possible() {
     let mut checked = CheckFixture::new(graded());
-    checked.submit("ada", "7");
-    checked.check_all();
+    checked.submit_and_check("ada", "7");
     for points in [100, 20] {
         let preview =
             apply(&mut checked.class, |it| update(it, "hw1", false, |it| it.points_possible = points * POINT));
@@ -198,8 +197,7 @@ fn switching_attempt_lowers_grade_only_if_allowed() {
         let mut checked = CheckFixture::new(graded());
         checked.submit("ada", "9");
         checked.class.advance(3 * HOUR_MS);
-        checked.submit("ada", "4");
-        checked.check_all();
+        checked.submit_and_check("ada", "4");
         let due_at_ms = Some(checked.class.world.now_ms);
         apply(&mut checked.class, |it| update(it, "hw1", lower, |it| it.due_at_ms = due_at_ms));
         assert_eq!(score(&checked.class, "hw1", "ada"), Some(expected));
@@ -226,8 +224,7 @@ fn switching_attempt_lowers_rubric_grade_only_if_allowed() {
     let (mut checked, _) = rubric_by_tests();
     checked.submit("ada", "9");
     checked.class.advance(3 * HOUR_MS);
-    checked.submit("ada", "4");
-    checked.check_all();
+    checked.submit_and_check("ada", "4");
     let due_at_ms = Some(checked.class.world.now_ms);
     apply(&mut checked.class, |it| update(it, "hw1", false, |it| it.due_at_ms = due_at_ms));
     assert_eq!(score(&checked.class, "hw1", "ada"), Some((9, true)));
@@ -242,8 +239,7 @@ fn new_best_attempt_lowers_grade_only_if_allowed() {
     checked.change("ines", v1::CheckerSettings { best_counts: true, ..settings }).unwrap();
     checked.submit("ada", "4");
     checked.class.advance(3 * HOUR_MS);
-    checked.submit("ada", "9");
-    checked.check_all();
+    checked.submit_and_check("ada", "9");
     assert_eq!(score(&checked.class, "hw1", "ada"), Some((9, false)));
     apply(&mut checked.class, |it| new_policy(it, daily(80, 0), false));
     assert_eq!(score(&checked.class, "hw1", "ada"), Some((9, true)));
@@ -255,8 +251,7 @@ fn new_best_attempt_lowers_grade_only_if_allowed() {
 fn checker_settings_never_lower_posted_grades() {
     let mut checked = CheckFixture::new(v1::CheckerSettings { best_counts: true, ..graded() });
     for text in ["9", "4"] {
-        checked.submit("ada", text);
-        checked.check_all();
+        checked.submit_and_check("ada", text);
     }
     let request = v1::SetCheckerRequest { settings: Some(graded()), base_version: 1, ..on("hw1") };
     assert_eq!(apply(&mut checked.class, |_| Request::SetChecker(request)).frozen, 1);
@@ -310,8 +305,7 @@ fn importing_section_change_raises_grade_as_previewed() {
 #[test]
 fn rerunning_checks_lowers_grade_as_previewed() {
     let mut checked = CheckFixture::new(graded());
-    checked.submit("ada", "7");
-    checked.check_all();
+    checked.submit_and_check("ada", "7");
     checked.set(graded()).unwrap();
     let rerun_id = checked.rerun(RerunAction::Start).unwrap().rerun_id;
     let lease = checked.lease("robin", 1).remove(0);
@@ -364,9 +358,7 @@ fn regrade_accepts_score_before_or_after_deduction() {
     // The team is a day late, and only Bob has a late day left.
     for (score, entered_score, expected) in [(Some(7), None, [7, 9]), (Some(9), None, [9, 10]), (None, Some(9), [7, 9])]
     {
-        let mut class = Class::new();
-        class.team_up();
-        class.submit_as_team("hw1");
+        let mut class = Class::with_team_work("hw1");
         class.set_policy(daily(20, 1)).unwrap();
         class.assignment("first", 10, |_| {});
         class.advance(3 * HOUR_MS);
@@ -404,8 +396,7 @@ fn due_of_ada(class: &Class) -> Option<i64> {
 fn later_class_due_date_supersedes_extension() {
     // An override that was earlier than the original due date, e.g. for an early exam sitting, still applies.
     for (own_hours, expected_hours) in [(2, 5), (9, 9), (0, 0)] {
-        let mut class = Class::new();
-        class.assignment("hw1", 10, |_| {});
+        let mut class = Class::with_hw1();
         let now_ms = class.world.now_ms;
         let due = Some(v1::OverriddenDate { at_ms: Some(now_ms + own_hours * HOUR_MS) });
         class.set_override("hw1", "ada", v1::OverrideSettings { due, ..Default::default() });
@@ -416,8 +407,7 @@ fn later_class_due_date_supersedes_extension() {
 
 #[test]
 fn changing_section_does_not_make_work_overdue() {
-    let mut class = Class::new();
-    class.assignment("hw1", 10, |_| {});
+    let mut class = Class::with_hw1();
     class.set_policy(GradingPolicy { missing_percent: Some(0), ..Default::default() }).unwrap();
     let now_ms = class.world.now_ms;
     let due = Some(v1::OverriddenDate { at_ms: Some(now_ms - HOUR_MS) });

@@ -8,7 +8,7 @@ use proptest::prelude::*;
 use proptest::test_runner::RngSeed;
 
 use crate::fixture::{Class, HOUR_MS};
-use crate::records::gradebook_rows::{Cell, Row};
+use crate::records::gradebook_rows::Cell;
 use crate::records::policy;
 use crate::rules::settle::fixture::{apply, caches, daily, extend, new_policy, post, recalculate, set_grade, update};
 use crate::store::prelude::*;
@@ -131,8 +131,7 @@ fn run(events: &[Event], picks: &[usize]) -> Class {
 
 /// Returns Ada's and Bob's gradebook cells. Clears the fields that may depend on the order of events.
 fn gradebook(class: &Class) -> Vec<Cell> {
-    let rows = [&class.ada, &class.bob]
-        .map(|user_id| Row::read(&class.world.store, class.course_id(), UserId::new(user_id)).unwrap());
+    let rows = ["ada", "bob"].map(|user| class.stored_row(user));
     let cells = rows.iter().flat_map(|row| (1..=3).map(|number| row.cell(number)));
     cells.map(|cell| Cell { posted: false, needs_grading: false, grade_revision: 0, ..cell }).collect()
 }

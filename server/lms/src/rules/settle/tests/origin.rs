@@ -36,11 +36,9 @@ fn feedback_leaves_score_with_tests() {
     ];
     for route in routes {
         for mut checked in [CheckFixture::new(graded()), rubric_by_tests().0] {
-            checked.submit("ada", "3");
-            checked.check_all();
+            checked.submit_and_check("ada", "3");
             route(&mut checked.class);
-            checked.submit("ada", "10");
-            checked.check_all();
+            checked.submit_and_check("ada", "10");
             assert_eq!(points_and_feedback(&checked.class, "hw1"), (10, "Count again.".into()));
         }
     }
@@ -49,8 +47,7 @@ fn feedback_leaves_score_with_tests() {
 #[test]
 fn comment_leaves_criterion_with_tests() {
     let (mut checked, settings) = rubric_by_tests();
-    checked.submit("ada", "3");
-    checked.check_all();
+    checked.submit_and_check("ada", "3");
     mark(&mut checked.class, "hw1", "tests", 3, "Count again.");
     rerun(&mut checked, settings, 8);
     assert_eq!(score(&checked.class, "hw1", "ada"), Some((8, false)));
@@ -60,8 +57,7 @@ fn comment_leaves_criterion_with_tests() {
 fn rerun_leaves_typed_total_alone() {
     for points in [7, 10] {
         for (mut checked, settings) in [(CheckFixture::new(graded()), graded()), rubric_by_tests()] {
-            checked.submit("ada", "7");
-            checked.check_all();
+            checked.submit_and_check("ada", "7");
             set_grade(&mut checked.class, "hw1", "ada", 1, points, false);
             rerun(&mut checked, settings, 9);
             assert_eq!(score(&checked.class, "hw1", "ada"), Some((points, false)));
@@ -72,8 +68,7 @@ fn rerun_leaves_typed_total_alone() {
 #[test]
 fn tested_criterion_follows_its_points() {
     let (mut checked, _) = rubric_by_tests();
-    checked.submit("ada", "6");
-    checked.check_all();
+    checked.submit_and_check("ada", "6");
     for points in [5, 10] {
         apply(&mut checked.class, |class| new_rubric(class, vec![criterion("tests", points, v1::Scoring::One, &[])]));
         assert_eq!(score(&checked.class, "hw1", "ada"), Some((points * 6 / 10, false)));
@@ -110,7 +105,7 @@ fn each_attempt_of_averaged_quiz_pays_for_itself() {
     exam.change_assignment(|it| it.lock_at_ms = None);
     exam.class.set_policy(daily(50, 0)).unwrap();
     exam.take("ada", &[chosen(&[2])]);
-    exam.advance_time(3 * HOUR_MS);
+    exam.class.advance_time(3 * HOUR_MS);
     exam.take("ada", &[chosen(&[2])]);
     let grade = stored(&exam.class, "q1", "ada").unwrap();
     assert_eq!(grade.entered_score - grade.points_deducted, 3 * POINT / 2);
@@ -118,8 +113,7 @@ fn each_attempt_of_averaged_quiz_pays_for_itself() {
 
 #[test]
 fn commented_score_for_missing_work_still_ends() {
-    let mut class = Class::new();
-    class.assignment("hw1", 10, |_| {});
+    let mut class = Class::with_hw1();
     class.set_policy(GradingPolicy { missing_percent: Some(0), ..Default::default() }).unwrap();
     class.advance(3 * HOUR_MS);
     comment(&mut class, "hw1", "ada", "Please send it.");
@@ -130,9 +124,7 @@ fn commented_score_for_missing_work_still_ends() {
 #[test]
 fn uploaded_feedback_keeps_team_grade_shared() {
     for points in [None, Some(7)] {
-        let mut class = Class::new();
-        class.team_up();
-        class.submit_as_team("hw1");
+        let mut class = Class::with_team_work("hw1");
         set_grade(&mut class, "hw1", "ada", 1, 6, false);
         upload(&mut class, &["ada", "bob"], points);
         set_grade(&mut class, "hw1", "ada", 1, 9, false);
@@ -143,9 +135,7 @@ fn uploaded_feedback_keeps_team_grade_shared() {
 /// The curve is only for Bob, so the members' scores differ.
 #[test]
 fn feedback_or_raise_lowers_no_teammate() {
-    let mut class = Class::new();
-    class.team_up();
-    class.submit_as_team("hw1");
+    let mut class = Class::with_team_work("hw1");
     set_grade(&mut class, "hw1", "ada", 1, 6, false);
     let how = Some(v1::grade_rule::How::Add(3 * POINT));
     let rule = v1::GradeRule { how, users: vec!["bob".into()], ..Default::default() };

@@ -21,11 +21,9 @@ fn with_rubric() -> Class {
 }
 
 fn type_raw_score(class: &mut Class, score: i64) {
-    let base_revision = stored(class, "hw1", "ada").map_or(0, |grade| grade.revision);
-    let score = score * POINT;
-    let request =
-        v1::SetGradeRequest { user: "ada".into(), score, attempt: 1, base_revision, keep_curve: true, ..on("hw1") };
-    class.send("ines", request).unwrap();
+    class
+        .send("ines", v1::SetGradeRequest { keep_curve: true, ..class.grade_request("hw1", "ada", 1, score) })
+        .unwrap();
 }
 
 fn regrade(class: &mut Class, score: i64) {
@@ -104,8 +102,7 @@ fn other_regrades_are_exact() {
 #[test]
 fn rerun_passes_a_regrade_and_its_undo_stops_there() {
     let mut checked = CheckFixture::new(graded());
-    checked.submit("ada", "5");
-    checked.check_all();
+    checked.submit_and_check("ada", "5");
     regrade(&mut checked.class, 6);
 
     rerun(&mut checked, graded(), 9);
@@ -119,8 +116,7 @@ fn waiver_leaves_the_score_to_the_tests() {
     let mut checked = CheckFixture::new(graded());
     checked.class.set_policy(daily(10, 0)).unwrap();
     checked.class.advance(3 * HOUR_MS);
-    checked.submit("ada", "5");
-    checked.check_all();
+    checked.submit_and_check("ada", "5");
     assert_eq!(points(&checked.class, "ada"), Some(4));
 
     set_grade(&mut checked.class, "hw1", "ada", 1, 5, true);

@@ -47,8 +47,7 @@ fn csv(rows: &str) -> What {
 #[test]
 fn undo_ends_imported_excuse_and_keeps_extension() {
     for what in [None, Some(csv("bob,7")), Some(csv("ada,7"))] {
-        let mut class = Class::new();
-        class.assignment("hw1", 10, |_| {});
+        let mut class = Class::with_hw1();
         let extension = due_at(class.world.now_ms + 9 * HOUR_MS);
         class.set_override("hw1", "ada", extension);
         let excuses = [v1::ExcusedWork { assignment: "hw1".into(), user: "ada".into() }];
@@ -66,8 +65,7 @@ fn undo_ends_imported_excuse_and_keeps_extension() {
 
 #[test]
 fn score_says_that_student_is_excused() {
-    let mut class = Class::new();
-    class.assignment("hw1", 10, |_| {});
+    let mut class = Class::with_hw1();
     class.set_override("hw1", "ada", v1::OverrideSettings { excused: true, ..Default::default() });
     for (user, excused) in [("ada", true), ("bob", false)] {
         let import =
@@ -81,8 +79,7 @@ fn score_says_that_student_is_excused() {
 
 #[test]
 fn away_follows_section_dates_and_returns() {
-    let mut class = Class::new();
-    class.assignment("hw1", 10, |_| {});
+    let mut class = Class::with_hw1();
     class.assignment("hw2", 10, |_| {});
     class.add_section("A", "hw2", due_at(class.world.now_ms + 9 * HOUR_MS));
     class.move_to("ada", "A");
@@ -117,9 +114,7 @@ fn move_between_midterms_is_reported_until_decided() {
 
 #[test]
 fn file_splits_team_only_while_scores_differ() {
-    let mut class = Class::new();
-    class.team_up();
-    class.submit_as_team("lab");
+    let mut class = Class::with_team_work("lab");
     let is_own = |class: &Class| stored(class, "lab", "ada").unwrap().own;
     class.change_grades("lab", csv("ada,9"));
     assert!(!is_own(&class));
@@ -186,11 +181,11 @@ fn extension_covers_reopened_attempt() {
     let mut exam = Exam::new();
     exam.change_assignment(|it| it.lock_at_ms = None);
     exam.class.set_policy(daily(10, 0)).unwrap();
-    exam.advance_time(3 * HOUR_MS);
+    exam.class.advance_time(3 * HOUR_MS);
     exam.take("ada", &[chosen(&[2])]);
     let ended_ms = exam.class.world.now_ms;
     for attempt in [2, 3] {
-        exam.advance_time(50 * HOUR_MS);
+        exam.class.advance_time(50 * HOUR_MS);
         let selection = v1::ExamineeSelection { users: vec!["ada".into()], ..Default::default() };
         let reopen = request!(ReopenQuizAttemptsRequest { assignment: "q1", selection: selection, seconds: 600_u32 });
         run(&mut exam.class, Body::ReopenQuizAttempts(reopen));

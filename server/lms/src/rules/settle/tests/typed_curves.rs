@@ -35,15 +35,7 @@ fn curved_class() -> Class {
 }
 
 fn set_request(class: &Class, points: i64, keep_curve: bool) -> v1::SetGradeRequest {
-    let base_revision = stored(class, "hw1", "ada").unwrap().revision;
-    v1::SetGradeRequest {
-        user: "ada".into(),
-        score: points * POINT,
-        attempt: 1,
-        base_revision,
-        keep_curve,
-        ..on("hw1")
-    }
+    v1::SetGradeRequest { keep_curve, ..class.grade_request("hw1", "ada", 1, points) }
 }
 
 fn import_request(csv: &str, keep_curve: bool) -> v1::ChangeGradesRequest {
@@ -183,8 +175,7 @@ fn forgotten_flag_brings_curve_back() {
 #[test]
 fn kept_curve_can_be_undone_and_is_cleared_once() {
     let mut checked = CheckFixture::new(graded());
-    checked.submit("ada", "5");
-    checked.check_all();
+    checked.submit_and_check("ada", "5");
     let class = &mut checked.class;
     let first = class.curve("hw1", 1);
     class.curve("hw1", 2);
@@ -200,8 +191,7 @@ fn kept_curve_can_be_undone_and_is_cleared_once() {
 #[test]
 fn feedback_with_raw_score_leaves_it_automatic() {
     let mut checked = CheckFixture::new(graded());
-    checked.submit("ada", "5");
-    checked.check_all();
+    checked.submit_and_check("ada", "5");
     let class = &mut checked.class;
     class.curve("hw1", 1);
 
@@ -251,9 +241,7 @@ fn curve_applies_after_late_penalty_or_waiver() {
 #[test]
 fn teammates_keep_their_curves() {
     for (typed, keep_curve, expected) in [(6, false, 9), (7, true, 10), (5, true, 8), (7, false, 7)] {
-        let mut class = Class::new();
-        class.team_up();
-        class.submit_as_team("hw1");
+        let mut class = Class::with_team_work("hw1");
         set_grade(&mut class, "hw1", "ada", 1, 6, false);
         class.curve("hw1", 3);
 
@@ -264,9 +252,7 @@ fn teammates_keep_their_curves() {
 
 #[test]
 fn feedback_with_flag_curves_no_teammate_twice() {
-    let mut class = Class::new();
-    class.team_up();
-    class.submit_as_team("hw1");
+    let mut class = Class::with_team_work("hw1");
     set_grade(&mut class, "hw1", "ada", 1, 6, false);
     class.curve("hw1", 3);
 

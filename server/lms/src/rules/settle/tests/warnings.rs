@@ -24,9 +24,7 @@ fn preview(class: &Class, who: &str) -> RunResult<Vec<(Kind, bool)>> {
 
 #[test]
 fn teammate_is_listed_only_within_the_callers_sections() {
-    let mut class = Class::new();
-    class.team_up();
-    class.submit_as_team("hw1");
+    let mut class = Class::with_team_work("hw1");
     set_grade(&mut class, "hw1", "ada", 1, 6, false);
     class.send("ines", v1::CreateSectionRequest { name: "A".into(), ..cs101() }).unwrap();
     class.move_to("ada", "A");
@@ -76,9 +74,7 @@ fn import(rows: &str) -> v1::ChangeGradesRequest {
 
 #[test]
 fn correction_is_expected_unless_a_posted_score_falls() {
-    let mut class = Class::new();
-    class.team_up();
-    class.submit_as_team("hw1");
+    let mut class = Class::with_team_work("hw1");
     class.change_settings("hw1", |settings| settings.post_manually = true);
     set_grade(&mut class, "hw1", "ada", 1, 6, false);
 

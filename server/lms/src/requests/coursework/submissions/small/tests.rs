@@ -2,9 +2,8 @@ use lectern_proto::v1;
 
 use super::super::tests::class;
 use crate::fixture::files::declare;
-use crate::fixture::{Class, HOUR_MS, on};
+use crate::fixture::{HOUR_MS, on};
 use crate::store::tables::{ALL_TABLES, Table};
-use crate::store::{Order, Store as _};
 
 const FILES: &[(&str, &[u8])] = &[("a", b"same"), ("b", b"same"), ("c", b"other"), ("empty", b"")];
 
@@ -15,10 +14,6 @@ fn request() -> v1::PledgeRequest {
         content: Some(v1::PledgedContent { files, ..Default::default() }),
         ..on("hw1")
     }
-}
-
-fn rows(class: &Class, table: Table) -> usize {
-    class.world.store.range(table, &[], None, Order::Ascending, 10_000).unwrap().len()
 }
 
 /// Covers work that is on time, late, and sent after closing.
@@ -42,7 +37,7 @@ fn has_same_result_as_upload() {
         for table in ALL_TABLES.iter().copied().filter(|table| *table != Table::Idempotency) {
             // Only the upload leaves a job for its expiry.
             let expiry = usize::from(table == Table::Schedule);
-            assert_eq!(rows(&small, table) + expiry, rows(&uploaded, table), "{table:?}");
+            assert_eq!(small.world.store.len(table) + expiry, uploaded.world.store.len(table), "{table:?}");
         }
     }
 }
@@ -61,5 +56,5 @@ fn rejects_content_that_was_not_pledged() {
     assert_eq!(refusal(|it| it.comment = "more".into()), "DIGEST_MISMATCH");
     assert_eq!(refusal(|it| it.files[2].clear()), "CHUNKS_MISSING");
     assert_eq!(refusal(|it| it.files.push("more".into())), "INVALID_ARGUMENT");
-    assert_eq!([Table::Submissions, Table::Uploads, Table::Chunks].map(|table| rows(&class, table)), [0; 3]);
+    assert_eq!([Table::Submissions, Table::Uploads, Table::Chunks].map(|table| class.world.store.len(table)), [0; 3]);
 }

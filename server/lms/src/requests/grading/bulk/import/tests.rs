@@ -18,11 +18,7 @@ fn preview(class: &Class, request: &ChangeGradesRequest) -> Vec<GradeChange> {
 
 /// Returns Ada's and Bob's scores for the only assignment.
 fn scores(class: &Class) -> [Option<i64>; 2] {
-    let book = class.view_of("ines").gradebook().unwrap();
-    ["ada", "bob"].map(|user| {
-        let row = book.rows.iter().find(|row| row.student.as_ref().unwrap().username == user).unwrap();
-        row.cells[0].score.map(|score| score / POINT)
-    })
+    ["ada", "bob"].map(|user| class.view_of("ines").gradebook_row(user).cells[0].score.map(|score| score / POINT))
 }
 
 /// Ada loses 20 of 100 points for late work, and Bob is on time.
@@ -35,13 +31,6 @@ fn late_class() -> Class {
     class.submit("bob", "hw1", "on time", "").unwrap();
     class.advance(3 * HOUR_MS);
     class.submit("ada", "hw1", "late", "").unwrap();
-    class
-}
-
-fn team_class() -> Class {
-    let mut class = Class::new();
-    class.team_up();
-    class.submit_as_team("lab");
     class
 }
 
@@ -76,7 +65,7 @@ fn repeated_raw_or_final_score_changes_nothing() {
 
 #[test]
 fn lone_row_gives_a_team_its_first_score() {
-    let mut class = team_class();
+    let mut class = Class::with_team_work("lab");
     assert_eq!(preview(&class, &import("lab", "ada,7")).len(), 2);
     let change_id = class.send("ines", import("lab", "ada,7")).unwrap().change_id;
     assert_eq!(scores(&class), [Some(7); 2]);
@@ -87,7 +76,7 @@ fn lone_row_gives_a_team_its_first_score() {
 
 #[test]
 fn later_lone_row_is_an_individual_score() {
-    let mut class = team_class();
+    let mut class = Class::with_team_work("lab");
     class.send("ines", import("lab", "ada,7")).unwrap();
     class.send("ines", import("lab", "bob,5")).unwrap();
     assert_eq!(scores(&class), [Some(7), Some(5)]);
@@ -95,14 +84,14 @@ fn later_lone_row_is_an_individual_score() {
 
 #[test]
 fn differing_rows_are_individual_scores() {
-    let mut class = team_class();
+    let mut class = Class::with_team_work("lab");
     class.send("ines", import("lab", "ada,7\nbob,5")).unwrap();
     assert_eq!(scores(&class), [Some(7), Some(5)]);
 }
 
 #[test]
 fn ta_scores_a_teammate_in_another_section_unseen() {
-    let mut class = team_class();
+    let mut class = Class::with_team_work("lab");
     class.send("ines", v1::CreateSectionRequest { name: "A".into(), ..cs101() }).unwrap();
     class.move_to("ada", "A");
     class.limit_to("tom", &["A"]);

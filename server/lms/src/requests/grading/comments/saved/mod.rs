@@ -69,8 +69,7 @@ pub(crate) fn delete_comment(
 
 /// Lists the caller's private comments, followed by the shared ones.
 pub fn list_comments(view: &View<'_>, request: &v1::ListCommentsRequest) -> Result<v1::ListCommentsResponse> {
-    let access = CourseAccess::open(view.store, view.actor, &request.course)?;
-    access.require_staff()?;
+    let access = view.course(&request.course, Role::Staff)?;
 
     let mut comments = Vec::new();
     for owner in [view.actor.user_id(), SHARED] {

@@ -53,8 +53,7 @@ pub fn list_grading_holds(
     view: &View<'_>,
     request: &v1::ListGradingHoldsRequest,
 ) -> Result<v1::ListGradingHoldsResponse> {
-    let access = CourseAccess::open(view.store, view.actor, &request.course)?;
-    access.require_staff()?;
+    let access = view.course(&request.course, Role::Staff)?;
     let assignment = assignment::open(view.store, &access, &request.assignment)?;
 
     let holds = active_holds(view, &access, &assignment)?;

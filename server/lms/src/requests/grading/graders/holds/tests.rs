@@ -1,12 +1,6 @@
 use super::*;
 use crate::fixture::{Class, RunResult, on};
 
-fn class() -> Class {
-    let mut class = Class::new();
-    class.assignment("hw1", 10, |_| {});
-    class
-}
-
 fn hold(class: &mut Class, who: &str, user: &str) -> RunResult<Vec<String>> {
     class.send(who, v1::HoldGradingRequest { user: user.into(), ..on("hw1") }).map(|it| describe(it.holds))
 }
@@ -22,7 +16,7 @@ fn list_holds(class: &Class, who: &str) -> RunResult<Vec<String>> {
 
 #[test]
 fn hold_is_visible_until_replaced_or_released() {
-    let mut class = class();
+    let mut class = Class::with_hw1();
     assert_eq!(hold(&mut class, "tom", "ada").unwrap(), Vec::<String>::new());
     let event = &class.world.events[0];
     assert_eq!((event.kind, &event.audience), (EventKind::GradingHold, &Audience::Staff));
@@ -35,7 +29,7 @@ fn hold_is_visible_until_replaced_or_released() {
 
 #[test]
 fn hold_expires_unless_renewed() {
-    let mut class = class();
+    let mut class = Class::with_hw1();
     hold(&mut class, "tom", "ada").unwrap();
     class.world.now_ms += HOLD_MS - 1;
     assert_eq!(list_holds(&class, "tom").unwrap(), ["tom reads ada"]);
@@ -45,7 +39,7 @@ fn hold_expires_unless_renewed() {
 
 #[test]
 fn students_cannot_create_or_list_holds() {
-    let mut class = class();
+    let mut class = Class::with_hw1();
     assert_eq!(hold(&mut class, "ada", "bob").unwrap_err(), "WRONG_ROLE");
     assert_eq!(list_holds(&class, "ada").unwrap_err(), "WRONG_ROLE");
 }

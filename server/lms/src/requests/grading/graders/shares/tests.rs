@@ -5,8 +5,7 @@ use crate::fixture::{Class, RunResult, cs101, on};
 
 /// Creates a class with seven students: ada, bob and five more. The staff are tom and ines.
 fn class() -> Class {
-    let mut class = Class::new();
-    class.assignment("hw1", 10, |_| {});
+    let mut class = Class::with_hw1();
     for at in 1..=5 {
         class.add_student(&format!("s{at}"));
     }
@@ -114,9 +113,8 @@ fn only_instructors_assign_staff_as_graders() {
 fn progress_includes_graded_and_waiting_work() {
     let mut class = class();
     let hw1 = lookup::assignment(&class.world.store, class.course_id(), "hw1").unwrap().unwrap().assignment_id;
-    let (ada, bob) = (class.ada.clone(), class.bob.clone());
-    class.submission(&hw1, &ada, 1, false);
-    class.submission(&hw1, &bob, 1, false);
+    class.submission(&hw1, "ada", 1, false);
+    class.submission(&hw1, "bob", 1, false);
     assign(&mut class, "ines", request(&["tom"])).unwrap();
     for (user, attempt, score) in [("ada", 1, 7), ("s1", 0, 4)] {
         class.by("ines").grade_attempt("hw1", user, attempt, score).unwrap();
@@ -144,7 +142,7 @@ fn grader_is_notified_of_new_students() {
     let four = [("hw1".to_owned(), 4)];
     assert_eq!(unread_notifications(&class, "tom"), four);
     assert_eq!(unread_notifications(&class, "ines"), []);
-    let is_for_tom = |event: &crate::Event| event.audience == Audience::User(id_of(&class, "tom"));
+    let is_for_tom = |event: &crate::Event| event.audience == Audience::User(class.world.user_id("tom").into());
     assert!(class.world.events.iter().any(is_for_tom), "tom receives an event");
     let home = class.view_of("tom").home().unwrap();
     assert_eq!(home.courses[0].unread_notifications, 1);
@@ -160,8 +158,4 @@ fn grader_is_notified_of_new_students() {
     let none = v1::AssignGradersRequest { anew: true, ..request(&[]) };
     assign(&mut class, "ines", none).unwrap();
     assert_eq!(unread_notifications(&class, "tom"), [], "unassigning removes the notification");
-}
-
-fn id_of(class: &Class, who: &str) -> String {
-    class.world.query(who, |view| Ok(view.actor.user_id().to_owned())).unwrap().into()
 }

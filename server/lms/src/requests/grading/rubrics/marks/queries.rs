@@ -3,7 +3,7 @@
 use lectern_proto::internal::v1::{AssignmentRecord, GradeRecord, MarkingRecord, RubricRecord};
 use lectern_proto::v1::{self, Criterion};
 
-use crate::access::actor::CourseAccess;
+use crate::access::actor::{CourseAccess, Role};
 use crate::access::context::View;
 use crate::records::origin::Origin;
 use crate::records::quizzes::written;
@@ -13,8 +13,7 @@ use crate::store::prelude::*;
 
 /// Returns an attempt's marks and the student's grade, even if the student submitted nothing. For staff only.
 pub fn get_marking(view: &View<'_>, request: &v1::GetMarkingRequest) -> Result<v1::GetMarkingResponse> {
-    let access = CourseAccess::open(view.store, view.actor, &request.course)?;
-    access.require_staff()?;
+    let access = view.course(&request.course, Role::Staff)?;
 
     let assignment = assignment::open(view.store, &access, &request.assignment)?;
     let user_id = submission::resolve_user_for_assignment(view, &access, &assignment, &request.user)?;

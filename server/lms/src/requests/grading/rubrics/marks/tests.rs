@@ -16,18 +16,17 @@ fn overall(base_revision: u64, adjustment: i64, feedback: &str) -> v1::SetMarksR
 #[test]
 fn complete_marks_become_a_grade() {
     let mut fixture = RubricFixture::new();
-    let ada = fixture.class.ada.clone();
     let first = fixture.mark("tom", "ada", &[mark("right", 0, &["l3"])]).unwrap();
     assert_eq!((first.grade, first.marking.unwrap().complete), (None, false));
-    assert!(fixture.needs_grading(&ada) && fixture.grade(&ada).is_none());
+    assert!(fixture.needs_grading("ada") && fixture.grade("ada").is_none());
     fixture.mark("ines", "ada", &[mark("style", 0, &["l1"])]).unwrap();
     let last = fixture.mark("tom", "ada", &[mark("tests", 0, &[])]).unwrap();
     let grade = last.grade.unwrap();
     assert_eq!((grade.score, grade.attempt, grade.revision), (4 * POINT, 1, 1));
     let marks: Vec<_> = grade.marks.iter().map(|mark| (&*mark.criterion, mark.points / POINT)).collect();
     assert_eq!(marks, [("right", 3), ("tests", 0), ("style", 1)], "in the order of the rubric");
-    assert!(!fixture.needs_grading(&ada));
-    let record = fixture.grade(&ada).unwrap();
+    assert!(!fixture.needs_grading("ada"));
+    let record = fixture.grade("ada").unwrap();
     let grader_of = |criterion| criterion_grader(&fixture.class.world.store, &record, criterion).unwrap().unwrap();
     assert_eq!(lookup::person(&fixture.class.world.store, &grader_of("style")).unwrap().username, "ines");
     assert_eq!(lookup::person(&fixture.class.world.store, &grader_of("tests")).unwrap().username, "tom");
@@ -50,21 +49,19 @@ fn graders_can_conflict_only_on_the_same_criterion() {
 #[test]
 fn clearing_mark_increments_its_revision() {
     let mut fixture = RubricFixture::new();
-    let ada = fixture.class.ada.clone();
     fixture.mark_all("ada");
     let clear = MarkChange { clear: true, ..mark("tests", 1, &[]) };
     let marking = fixture.mark("tom", "ada", &[clear]).unwrap().marking.unwrap();
     assert!(!marking.complete && marking.marks[1].cleared);
-    assert_eq!((fixture.score(&ada), fixture.needs_grading(&ada)), (None, true));
+    assert_eq!((fixture.score("ada"), fixture.needs_grading("ada")), (None, true));
     assert_eq!(fixture.mark("ines", "ada", &[mark("tests", 0, &["l1"])]).unwrap_err(), "STALE_REVISION");
     fixture.mark("ines", "ada", &[mark("tests", 2, &["l1"])]).unwrap();
-    assert_eq!(fixture.score(&ada), Some(8));
+    assert_eq!(fixture.score("ada"), Some(8));
 }
 
 #[test]
 fn feedback_and_adjustment_carry_over_to_grade() {
     let mut fixture = RubricFixture::new();
-    let ada = fixture.class.ada.clone();
     let run = |fixture: &mut RubricFixture, request| fixture.class.send("tom", request);
     let first = run(&mut fixture, overall(0, -1, "Well argued.")).unwrap().marking.unwrap();
     assert_eq!((&*first.feedback, first.overall_revision), ("Well argued.", 1));
@@ -72,7 +69,7 @@ fn feedback_and_adjustment_carry_over_to_grade() {
     assert_eq!((grade.score, grade.adjustment, &*grade.feedback), (9 * POINT, -POINT, "Well argued."));
     assert_eq!(run(&mut fixture, overall(0, 0, "Mine.")).unwrap_err(), "STALE_REVISION");
     run(&mut fixture, overall(1, 1, "Very well argued.")).unwrap();
-    assert_eq!((fixture.score(&ada), &*fixture.grade(&ada).unwrap().feedback), (Some(11), "Very well argued."));
+    assert_eq!((fixture.score("ada"), &*fixture.grade("ada").unwrap().feedback), (Some(11), "Very well argued."));
     assert_eq!(run(&mut fixture, overall(2, -11, "")).unwrap_err(), "INVALID_ARGUMENT");
 }
 
@@ -105,8 +102,8 @@ fn each_attempt_has_its_own_marks() {
     fixture.class.submission(&fixture.assignment_id.clone(), &ada, 2, false);
     let second = v1::SetMarksRequest { attempt: 2, ..RubricFixture::request("ada", &[mark("right", 0, &["l0"])]) };
     fixture.class.send("tom", second).unwrap();
-    assert_eq!(fixture.grade(&ada).unwrap().attempt, 1, "attempt 1 keeps the grade until attempt 2 is marked");
-    assert!(fixture.needs_grading(&ada));
+    assert_eq!(fixture.grade("ada").unwrap().attempt, 1, "attempt 1 keeps the grade until attempt 2 is marked");
+    assert!(fixture.needs_grading("ada"));
     let request = v1::GetMarkingRequest { user: "ada".into(), attempt: 0, ..on("hw1") };
     let marking = fixture.class.ask("tom", &request).unwrap().marking.unwrap();
     assert_eq!((marking.attempt, marking.marks.len()), (2, 1));
@@ -125,7 +122,7 @@ fn marking_earlier_attempt_keeps_current_grade() {
     // Ines still has the first attempt on her screen, and finishes marking it.
     let marking = fixture.mark("ines", "ada", &[mark("style", 0, &[])]).unwrap().marking.unwrap();
     assert_eq!((marking.attempt, marking.complete), (1, true));
-    let grade = fixture.grade(&ada).unwrap();
+    let grade = fixture.grade("ada").unwrap();
     assert_eq!((grade.attempt, grade.entered_score), (2, 10 * POINT));
 }
 

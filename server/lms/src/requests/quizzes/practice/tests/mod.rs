@@ -144,7 +144,7 @@ fn quiz_questions_are_withheld_until_quiz_closes() {
     let held = release(&mut exam.class, "tom", &[1]).unwrap();
     assert_eq!((held.released, held.held_back[0].assignment_slug.as_str()), (1, "q1"));
     assert_eq!(next(&mut exam.class, "ada", "").unwrap_err(), "NOTHING_TO_PRACTISE");
-    exam.advance_time(2 * HOUR_MS);
+    exam.class.advance_time(2 * HOUR_MS);
     assert_eq!(next(&mut exam.class, "ada", "").unwrap().topics, ["loops"]);
 }
 
@@ -219,7 +219,7 @@ fn mastery_is_not_updated_until_scores_are_visible() {
     release(&mut exam.class, "tom", &[6]).unwrap();
     next(&mut exam.class, "ada", "").unwrap();
     assert_eq!(mastery(&exam.class, "ada", "").unwrap(), [], "the quiz is still open");
-    exam.advance_time(2 * HOUR_MS);
+    exam.class.advance_time(2 * HOUR_MS);
     next(&mut exam.class, "ada", "").unwrap();
     assert_eq!(mastery(&exam.class, "ada", "").unwrap()[0].answers, 1);
 }
@@ -249,7 +249,7 @@ fn permanently_hidden_scores_do_not_block_mastery() {
     let mut exam = with_hidden_scores();
     let ada = exam.class.ada.clone();
     let never = exam.class.assignment("never", 0, |_| {});
-    let attempt = QuizAttemptRecord { assignment_id: never.clone(), ..exam.stored(&ada, 1) };
+    let attempt = QuizAttemptRecord { assignment_id: never.clone(), ..exam.stored("ada", 1) };
     exam.class.put(
         Table::QuizAttempts,
         tables::QuizAttempts.key((AssignmentId::new(&never), UserId::new(&ada), 1)),

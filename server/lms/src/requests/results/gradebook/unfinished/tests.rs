@@ -27,8 +27,7 @@ fn add_exam(class: &mut Class, slug: &str) {
 
 #[test]
 fn work_is_unfinished_until_graded_or_missing() {
-    let mut class = Class::new();
-    class.assignment("hw1", 10, |_| {});
+    let mut class = Class::with_hw1();
     class.submit("ada", "hw1", "my work", "").unwrap();
     assert_eq!(unfinished(&class, "ada"), ["Ungraded hw1"]);
     assert_eq!(unfinished(&class, "bob"), ["NotDue hw1"]);
@@ -67,8 +66,7 @@ fn work_that_cannot_change_the_grade_is_ignored() {
 
 #[test]
 fn grade_set_by_hand_and_completed_course_are_finished() {
-    let mut class = Class::new();
-    class.assignment("hw1", 10, |_| {});
+    let mut class = Class::with_hw1();
     class.send("ines", v1::SetFinalGradeRequest { user: "ada".into(), label: "I".into(), ..cs101() }).unwrap();
     assert!(unfinished(&class, "ada").is_empty());
     assert_eq!(unfinished(&class, "bob"), ["NotDue hw1"]);
