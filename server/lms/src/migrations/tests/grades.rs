@@ -94,11 +94,7 @@ fn assert_final_grade(class: &Class, percent: i64) {
     let explained = class.ask("ada", &v1::ExplainCourseGradeRequest { ..cs101() }).unwrap();
     assert_eq!(explained.total.unwrap().r#final, Some(percent), "her explanation");
 
-    let page = class.world.query("ines", |view| {
-        let header = gradebook::csv_header(view, "cs101")?;
-        gradebook::csv_page(view, "cs101", &header, None)
-    });
-    let csv = String::from_utf8(page.unwrap().0).unwrap();
+    let csv = class.world.gradebook_csv();
     assert!(csv.contains(&format!(",{0},{0},", Percent(percent))), "{csv}");
 }
 

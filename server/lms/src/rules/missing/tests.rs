@@ -1,5 +1,5 @@
 use super::*;
-use crate::fixture::{Class, HOUR_MS, RunResult, cs101, on};
+use crate::fixture::{Class, HOUR_MS, RunResult, cs101, on, sample};
 use crate::jobs;
 use crate::records::assignment_counts;
 use crate::records::gradebook_rows::Row;
@@ -71,13 +71,7 @@ fn late_work_replaces_automatic_score() {
     set_missing_policy(&mut class, Some(0));
     class.advance_time(2 * HOUR_MS);
     class.by("ada").submit("hw1", "late").unwrap();
-    let request = |base_revision| v1::SetGradeRequest {
-        user: "ada".into(),
-        score: 6 * POINT,
-        attempt: 1,
-        base_revision,
-        ..on("hw1")
-    };
+    let request = |base_revision| v1::SetGradeRequest { base_revision, ..sample::score("hw1", "ada", 1, 6) };
     // The submission has removed the score.
     let stale: RunResult<v1::SetGradeResponse> = class.send("tom", request(1));
     assert_eq!(stale.unwrap_err(), "STALE_REVISION");
@@ -207,12 +201,7 @@ fn score_is_removed_on_joining_section_with_later_due_date() {
     assert_eq!(class.stored_grade(&hw1, "ada"), None);
     assert!(class.stored_grade(&hw1, "bob").is_some(), "bob's section is unchanged");
     class.by("ines").set_enrollment_state("bob", v1::EnrollmentState::Deleted).unwrap();
-    let reenroll = v1::EnrollRequest {
-        user: "bob".into(),
-        r#type: EnrollmentType::Student.into(),
-        section: "B".into(),
-        ..cs101()
-    };
+    let reenroll = v1::EnrollRequest { section: "B".into(), ..sample::student("bob") };
     class.send("ines", reenroll).unwrap();
     class.advance_time(0);
     assert_eq!(class.stored_grade(&hw1, "bob"), None);

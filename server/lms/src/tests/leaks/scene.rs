@@ -5,7 +5,7 @@ use lectern_proto::v1::{self, SubmissionType, ThreadVisibility};
 use crate::access::context::Event;
 use crate::fixture::files::declare;
 use crate::fixture::send::Command;
-use crate::fixture::{Class, HOUR_MS, cs101, on};
+use crate::fixture::{Class, HOUR_MS, cs101, on, sample};
 
 /// A course with a recognisable secret string in every kind of content.
 pub(crate) struct Scene {
@@ -195,21 +195,15 @@ impl Scene {
     }
 
     pub(crate) fn add_threads(&mut self) {
-        let ask = |title: &str, body: &str, visibility: ThreadVisibility| v1::CreateThreadRequest {
-            title: title.into(),
-            body: body.into(),
-            visibility: visibility.into(),
-            ..cs101()
-        };
         let private = ("title-of-bobs-private-question", "words-of-bobs-private-question");
-        self.send("bob", ask(private.0, private.1, ThreadVisibility::Private));
-        self.send("bob", ask("title-of-an-open-question", "Why?", ThreadVisibility::Course));
+        self.send("bob", sample::question(private.0, private.1, ThreadVisibility::Private));
+        self.send("bob", sample::question("title-of-an-open-question", "Why?", ThreadVisibility::Course));
         let announcement =
             v1::CreateAnnouncementRequest { title: "News".into(), body: "words-of-an-announcement".into(), ..cs101() };
         self.send("ines", announcement);
         self.add_tutor_answer();
         let open = ("title-of-what-was-made-private", "Is 42 right?");
-        self.send("bob", ask(open.0, open.1, ThreadVisibility::Course));
+        self.send("bob", sample::question(open.0, open.1, ThreadVisibility::Course));
         self.moderate();
     }
 

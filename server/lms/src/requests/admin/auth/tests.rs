@@ -3,7 +3,7 @@ use lectern_proto::v1::{AccountRights, CreateUserRequest, EnrollmentType, IssueA
 
 use super::*;
 use crate::access::enrollment;
-use crate::fixture::{RunResult, cs101};
+use crate::fixture::{RunResult, cs101, sample};
 use crate::testing::{World, token};
 
 const ADMIN: AccountRights =
@@ -193,12 +193,7 @@ fn using_reset_code_revokes_all_tokens() {
 fn password_reset_leaves_invitations_pending() {
     let mut world = world();
     let course_id = world.course("cs101");
-    let invite = lectern_proto::v1::EnrollRequest {
-        user: "ada".into(),
-        r#type: EnrollmentType::Student.into(),
-        invite: true,
-        ..cs101()
-    };
+    let invite = lectern_proto::v1::EnrollRequest { invite: true, ..sample::student("ada") };
     world.send("root", invite).unwrap();
     set_code(&mut world, "ada", vec![9; 32]);
     activate(&mut world, "ada", vec![9; 32], vec![1; 32]).unwrap();

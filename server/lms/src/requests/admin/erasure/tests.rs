@@ -52,11 +52,9 @@ fn erasure_removes_names_but_keeps_grades() {
     assert_eq!((&*erased.name, &*erased.email, &*erased.sis_user_id), (ERASED_NAME, "", ""));
     class.advance(1_000);
 
-    let audit_log: Vec<(Vec<u8>, AuditRecord)> =
-        class.world.store.records(tables::Audit, (), None, Order::Ascending, 2_000).unwrap();
+    let audit_log = class.world.audit_records();
     assert!(audit_log.len() > BATCH_SIZE);
-    for (_, entry) in &audit_log {
-        let entry = audit::render(entry.clone());
+    for entry in &audit_log {
         let text = format!("{} {} {} {}", entry.subject, entry.before, entry.after, entry.reason);
         for name in ["ada", "Name of ada", "sis-ada", "Ada King", "countess", "S7"] {
             assert!(!text.contains(name), "{text}");
@@ -93,9 +91,8 @@ fn erasing_numeric_username_keeps_logged_scores() {
     class.by("ines").grade("hw1", "ada", 7).unwrap();
     erase(&mut class, "root", "7").unwrap();
     class.advance(1_000);
-    let audit_log: Vec<(Vec<u8>, AuditRecord)> =
-        class.world.store.records(tables::Audit, (), None, Order::Ascending, 2_000).unwrap();
-    assert!(audit_log.iter().any(|(_, entry)| audit::render(entry.clone()).after == "7, hidden"), "{audit_log:?}");
+    let audit_log = class.world.audit_records();
+    assert!(audit_log.iter().any(|entry| entry.after == "7, hidden"), "{audit_log:?}");
 }
 
 #[test]
@@ -107,10 +104,9 @@ fn erasing_user_named_admin_keeps_logged_rights() {
     class.send("root", v1::CreateUserRequest { username, name, rights, ..Default::default() }).unwrap();
     erase(&mut class, "root", "admin").unwrap();
     class.advance(1_000);
-    let audit_log: Vec<(Vec<u8>, AuditRecord)> =
-        class.world.store.records(tables::Audit, (), None, Order::Ascending, 2_000).unwrap();
-    let carl_entry = audit_log.iter().find(|(_, entry)| entry.subject == "carl").unwrap();
-    assert_eq!(audit::render(carl_entry.1.clone()).after, "invited, admin");
+    let audit_log = class.world.audit_records();
+    let carl_entry = audit_log.iter().find(|entry| entry.subject == "carl").unwrap();
+    assert_eq!(carl_entry.after, "invited, admin");
 }
 
 #[test]
@@ -120,8 +116,7 @@ fn erases_former_usernames() {
     class.send("root", rename).unwrap();
     erase(&mut class, "root", "countess").unwrap();
     class.advance(1_000);
-    let rows: Vec<(_, AuditRecord)> = class.world.store.records(tables::Audit, (), None, Order::Ascending, 99).unwrap();
-    let entries: Vec<_> = rows.into_iter().map(|(_, entry)| audit::render(entry)).collect();
+    let entries = class.world.audit_records();
     let renamed = entries.iter().find(|entry| entry.action == "account.username").unwrap();
     assert!(renamed.subject.starts_with("deleted-") && renamed.before.is_empty() && renamed.after.is_empty());
     assert!(lookup::user(&class.world.store, &class.ada).unwrap().unwrap().former_usernames.is_empty());

@@ -5,7 +5,7 @@ use lectern_proto::v1::{
 
 use super::*;
 use crate::access::enrollment;
-use crate::fixture::RunResult;
+use crate::fixture::{RunResult, sample};
 use crate::testing::World;
 
 const DAY_MS: i64 = 24 * 60 * 60 * 1000;
@@ -149,12 +149,8 @@ fn unknown_groups_keep_right_to_create_courses() {
 fn sis_id_matches_without_leading_zeros() {
     let mut world = world();
     for (username, sis_id) in [("zoe", "0020815"), ("one", "07"), ("two", "007")] {
-        let request = CreateUserRequest {
-            username: username.into(),
-            sis_user_id: sis_id.into(),
-            name: "other of the directory".into(),
-            ..Default::default()
-        };
+        let request =
+            CreateUserRequest { sis_user_id: sis_id.into(), ..sample::user(username, "other of the directory") };
         world.send("root", request).unwrap();
     }
     let zoe = sign_in(&mut world, claims("uuid-1", "zoe", "20815")).unwrap();

@@ -1,5 +1,5 @@
 use super::*;
-use crate::fixture::{RunResult, cs101};
+use crate::fixture::{RunResult, cs101, sample};
 use crate::requests::admin::ssh_keys;
 use crate::store::encode;
 use crate::testing::{World, token};
@@ -39,12 +39,7 @@ impl Campus {
     }
 
     fn create(&mut self, username: &str, sis_id: &str) {
-        let request = v1::CreateUserRequest {
-            username: username.into(),
-            name: NAME.into(),
-            sis_user_id: sis_id.into(),
-            ..Default::default()
-        };
+        let request = v1::CreateUserRequest { sis_user_id: sis_id.into(), ..sample::user(username, NAME) };
         self.world.send("root", request).unwrap();
     }
 

@@ -1,4 +1,4 @@
-use lectern_proto::internal::v1::{Advance, GradeRecord, ThreadMessageRecord};
+use lectern_proto::internal::v1::Advance;
 use lectern_proto::v1::{CourseState, ItemKind, SubmissionType, ThreadVisibility};
 
 use super::*;
@@ -144,9 +144,8 @@ fn deletes_expired_work_but_keeps_grades() {
         assert!(listed.is_ok());
     }
     assert_eq!(work_row_counts(&class), []);
-    let kept: Vec<(Vec<u8>, GradeRecord)> =
-        class.world.store.records(tables::Grades, (), None, Order::Ascending, 9).unwrap();
-    assert!(!kept.is_empty() && kept.iter().all(|(_, grade)| grade.feedback.is_empty()));
+    let kept = class.world.records(tables::Grades);
+    assert!(!kept.is_empty() && kept.iter().all(|grade| grade.feedback.is_empty()));
     assert_eq!(usage::student_bytes(&class.world.store, class.course_id(), UserId::new(&class.ada)), Ok(0));
     let last = audit_trail(&class).pop().unwrap();
     assert_eq!(last, ("course.work".into(), "3 submissions and 2 threads deleted".into()));
@@ -225,9 +224,8 @@ fn erasing_user_deletes_only_their_work() {
     let store = &class.world.store;
     let tables = [Table::Files, Table::QuizAttempts, Table::Threads, Table::Drafts].map(|table| store.len(table));
     assert_eq!(tables, [0, 0, 1, 1]);
-    let messages: Vec<(_, ThreadMessageRecord)> =
-        store.records(tables::ThreadMessages, (), None, Order::Ascending, 9).unwrap();
-    let bodies: Vec<&str> = messages.iter().map(|(_, message)| &*message.body).collect();
+    let messages = class.world.records(tables::ThreadMessages);
+    let bodies: Vec<&str> = messages.iter().map(|message| &*message.body).collect();
     assert_eq!(bodies, ["Nor do I.", ""]);
     let kept = store.prefix(tables::Grades, (), None, Order::Ascending, 9).unwrap();
     assert!(kept.iter().any(|(key, _)| key.ends_with(ada.as_bytes())), "grades stay");

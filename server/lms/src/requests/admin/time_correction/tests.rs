@@ -1,6 +1,6 @@
 use super::*;
 use crate::fixture::{Class, HOUR_MS, on};
-use lectern_proto::internal::v1::{Advance, GradeRecord, OutageRecord};
+use lectern_proto::internal::v1::{Advance, GradeRecord};
 use lectern_proto::v1::{GetSubmissionRequest, GradingPolicy, ListAuditRequest, Submission};
 
 /// Returns Ada's attempt at `hw1` with the given number. If the number is 0, returns the attempt that counts.
@@ -55,9 +55,8 @@ fn correction_rewinds_time_and_marks_future_submissions() {
     class.by("ada").submit("hw1", "work").unwrap();
     assert_eq!(times(&class, 4), (corrected_ms, None));
     assert_eq!(attempt(&class, 0).attempt, 4, "the new attempt supersedes future-dated ones");
-    let outages: Vec<(Vec<u8>, OutageRecord)> =
-        class.world.store.records(tables::Outages, (), None, Order::Ascending, 10).unwrap();
-    assert!(outages.iter().all(|(_, outage)| outage.ended_at_ms <= corrected_ms), "{outages:?}");
+    let outages = class.world.records(tables::Outages);
+    assert!(outages.iter().all(|outage| outage.ended_at_ms <= corrected_ms), "{outages:?}");
     let entries = class.ask("root", &ListAuditRequest::default()).unwrap().entries;
     assert!(
         entries.iter().any(|entry| entry.action == "time.correct" && format!("{entry:?}").contains("grace")),

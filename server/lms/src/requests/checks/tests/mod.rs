@@ -21,7 +21,7 @@ use lectern_proto::v1::{
 use proptest::prelude::*;
 
 use crate::fixture::files::submit_body;
-use crate::fixture::{HOUR_MS, cs101, on};
+use crate::fixture::{HOUR_MS, cs101, on, sample};
 use crate::requests::checks;
 use crate::requests::checks::fixture::{CheckFixture, graded, report, report_of, test};
 use crate::requests::coursework::files;
@@ -444,12 +444,7 @@ fn runner_can_only_read_leased_files() {
     let enroll = v1::EnrollRequest { user: "robin".into(), r#type: v1::EnrollmentType::Student.into(), ..cs101() };
     assert_eq!(world.send("ines", enroll).unwrap_err(), "INVALID_ARGUMENT");
     let rights = |runner, admin| Some(AccountRights { runner, admin, ..AccountRights::default() });
-    let create = v1::CreateUserRequest {
-        username: "both".into(),
-        name: "Both".into(),
-        rights: rights(true, true),
-        ..Default::default()
-    };
+    let create = v1::CreateUserRequest { rights: rights(true, true), ..sample::user("both", "Both") };
     assert_eq!(world.send("root", create).unwrap_err(), "INVALID_ARGUMENT");
     let update = v1::UpdateUserRequest { user: "ada".into(), rights: rights(true, false), ..Default::default() };
     assert_eq!(world.send("root", update).unwrap_err(), "INVALID_ARGUMENT");
@@ -470,9 +465,8 @@ fn team_work_and_accepted_late_work_are_checked() {
     let lease = checked.lease("robin", 9);
     assert_eq!(lease.iter().map(|lease| &*lease.text).collect::<Vec<_>>(), ["6"]);
     checked.report("robin", &lease[0], report(6));
-    let grades: Vec<(_, lectern_proto::internal::v1::GradeRecord)> =
-        checked.class.world.store.records(tables::Grades, (), None, Order::Ascending, 9).unwrap();
-    assert_eq!(grades.iter().map(|(_, grade)| grade.entered_score / POINT).collect::<Vec<_>>(), [6, 6]);
+    let grades = checked.class.world.records(tables::Grades);
+    assert_eq!(grades.iter().map(|grade| grade.entered_score / POINT).collect::<Vec<_>>(), [6, 6]);
 
     let now_ms = checked.class.world.now_ms;
     checked.class.change_settings("hw1", |settings| {

@@ -6,7 +6,7 @@ use lectern_proto::{
 };
 
 use crate::access::context::Audience;
-use crate::fixture::{Class, HOUR_MS, RunResult, cs101, on};
+use crate::fixture::{Class, HOUR_MS, RunResult, cs101, on, sample};
 use crate::records::anonymous;
 use crate::requests::results::gradebook;
 use crate::store::refusal::Reason;
@@ -60,13 +60,8 @@ fn score(class: &Class, user: &str, assignment: &str) -> Option<i64> {
 }
 
 fn grade(class: &mut Class, who: &str, user: &str, points: i64, base_revision: u64) -> RunResult<u64> {
-    let request = v1::SetGradeRequest {
-        user: user.into(),
-        score: points * POINT,
-        base_revision,
-        feedback: "Well done.".into(),
-        ..on("hw1")
-    };
+    let request =
+        v1::SetGradeRequest { base_revision, feedback: "Well done.".into(), ..sample::score("hw1", user, 0, points) };
     Ok(class.send(who, request)?.grade.unwrap().revision)
 }
 
@@ -85,22 +80,14 @@ fn problems(class: &Class, request: &ChangeGradesRequest) -> Vec<String> {
 fn only_edited_cells_are_applied_when_export_is_reimported() {
     let mut class = class();
     grade(&mut class, "tom", "ada", 7, 0).unwrap();
-    let export = |class: &Class| {
-        let csv = class.world.query("ines", |view| {
-            let head = gradebook::csv_header(view, "cs101")?;
-            let rows = gradebook::csv_page(view, "cs101", &head, None)?.0;
-            Ok([head, rows].concat())
-        });
-        String::from_utf8(csv.unwrap()).unwrap()
-    };
-    let text = export(&class);
+    let text = class.world.gradebook_csv();
     let same = preview(&class, "ines", &csv(&text)).unwrap();
     assert_eq!((same.changed, same.unchanged), (0, 1), "{text}");
     let text = text.replace(",7,,", ",8.25,19,");
     let applied = change_as_previewed(&mut class, "tom", csv(&text));
     assert_eq!((applied.changed, applied.unchanged), (2, 0));
     assert_eq!((score(&class, "ada", "hw1"), score(&class, "ada", "hw2")), (Some(82_500), Some(19 * POINT)));
-    assert!(export(&class).contains(",8.25,19,"));
+    assert!(class.world.gradebook_csv().contains(",8.25,19,"));
 }
 
 #[test]

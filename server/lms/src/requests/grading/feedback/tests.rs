@@ -68,11 +68,7 @@ fn request_with_bad_row_is_rejected_entirely() {
     let request = feedback_request(vec![row("bob", 5), row("ada", 5), row("nobody", 5), row("bob", 6), row("tom", 1)]);
     assert_eq!(preview(&class, "tom", &request).unwrap_err(), "BAD_ROWS");
     assert_eq!(class.send("tom", request).unwrap_err(), "BAD_ROWS");
-    let bob: Option<GradeRecord> = {
-        let grades = class.world.store.records(tables::Grades, (), None, crate::store::Order::Ascending, 1).unwrap();
-        grades.into_iter().map(|(_, grade)| grade).next()
-    };
-    assert_eq!(bob, None);
+    assert_eq!(class.world.records(tables::Grades), []);
     let without_score =
         StudentFeedback { user: "bob".into(), feedback: Some("Fine.".into()), ..StudentFeedback::default() };
     assert_eq!(

@@ -2,7 +2,7 @@ use lectern_proto::POINT;
 use lectern_proto::v1::{self, EnrollmentState, RegradeState, ThreadState};
 
 use super::*;
-use crate::fixture::{Class, HOUR_MS, RunResult, cs101, on};
+use crate::fixture::{Class, HOUR_MS, RunResult, cs101, on, sample};
 use crate::records::{dates, grade};
 
 /// Returns a class in which tom has given ada and bob 7 points each for hw1. The grades are posted.
@@ -16,13 +16,8 @@ fn class() -> Class {
 }
 
 fn set_grade(class: &mut Class, who: &str, user: &str, points: i64, base_revision: u64) {
-    let request = v1::SetGradeRequest {
-        user: user.into(),
-        score: points * POINT,
-        feedback: "See line 3.".into(),
-        base_revision,
-        ..on("hw1")
-    };
+    let request =
+        v1::SetGradeRequest { feedback: "See line 3.".into(), base_revision, ..sample::score("hw1", user, 0, points) };
     class.send(who, request).unwrap();
 }
 
@@ -290,12 +285,7 @@ fn assignee_must_see_whole_team() {
     ask_for_regrade(&mut class, "ada", "").unwrap();
     assert_eq!((open_counts(&class, "tom"), open_counts(&class, "ines")), ((1, 1), (1, 0)));
     class.move_to("ada", "A");
-    let limited = v1::UpdateEnrollmentRequest {
-        user: "tom".into(),
-        only_sections: Some(v1::SectionLimit { sections: vec!["A".into()] }),
-        ..cs101()
-    };
-    class.send("ines", limited).unwrap();
+    class.limit_to("tom", &["A"]);
     assert_eq!((open_counts(&class, "tom"), open_counts(&class, "ines")), ((1, 0), (1, 1)));
     assert_eq!(decide(&mut class, "tom", Some(9)).unwrap_err(), "WRONG_ROLE", "bob would keep his 7 points");
     assert_eq!(route(&mut class, "ines", "tom").unwrap_err(), "NOT_FOUND");
@@ -306,14 +296,7 @@ fn assignee_must_see_whole_team() {
 #[test]
 fn individual_grade_is_regraded_without_team() {
     let mut class = class_with_team();
-    let own = v1::SetGradeRequest {
-        user: "bob".into(),
-        score: 5 * POINT,
-        attempt: 1,
-        base_revision: 1,
-        only_this_student: true,
-        ..on("hw1")
-    };
+    let own = v1::SetGradeRequest { base_revision: 1, only_this_student: true, ..sample::score("hw1", "bob", 1, 5) };
     class.send("tom", own).unwrap();
     assert_eq!(ask_for_regrade(&mut class, "bob", "").unwrap().regrade.unwrap().team, []);
     assert_eq!(unread(&class, "ada"), 0);

@@ -1,15 +1,9 @@
 use super::*;
-use crate::fixture::{Class, RunResult, cs101, on};
+use crate::fixture::{Class, RunResult, cs101, on, sample};
 use lectern_proto::v1::CourseState;
 
 fn question(visibility: ThreadVisibility, anonymous: bool) -> v1::CreateThreadRequest {
-    v1::CreateThreadRequest {
-        title: "Why two phases?".into(),
-        body: "I do not see it.".into(),
-        visibility: visibility.into(),
-        anonymous,
-        ..cs101()
-    }
+    v1::CreateThreadRequest { anonymous, ..sample::question("Why two phases?", "I do not see it.", visibility) }
 }
 
 fn ask(class: &mut Class, who: &str, request: v1::CreateThreadRequest) -> RunResult<v1::Thread> {

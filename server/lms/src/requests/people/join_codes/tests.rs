@@ -1,7 +1,7 @@
 use lectern_proto::v1::AccountRights;
 
 use super::*;
-use crate::fixture::{Class, HOUR_MS, RunResult, cs101};
+use crate::fixture::{Class, HOUR_MS, RunResult, cs101, sample};
 
 fn hash(code: u8) -> Vec<u8> {
     vec![code; HASH_BYTES]
@@ -54,13 +54,7 @@ fn section_of_invitation_wins_over_section_of_code() {
     class.world.person("new", AccountRights::default());
     create_code(&mut class, "ines", 1, 0).unwrap();
     for (user, invited_to, expected_section) in [("eve", "B", "B"), ("new", "", "A")] {
-        let request = v1::EnrollRequest {
-            user: user.into(),
-            r#type: EnrollmentType::Student.into(),
-            section: invited_to.into(),
-            invite: true,
-            ..cs101()
-        };
+        let request = v1::EnrollRequest { section: invited_to.into(), invite: true, ..sample::student(user) };
         class.send("ines", request).unwrap();
         let joined = join(&mut class, user, 1).unwrap();
         assert_eq!(joined.section, expected_section);

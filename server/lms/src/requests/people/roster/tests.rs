@@ -388,19 +388,12 @@ fn gradebook_uses_imported_surnames() {
         "course_id,user_id,role,status\ncs101,s1,student,active\ncs101,s2,student,active\ncs101,s3,student,active\n";
     let mut world = world();
     import(&mut world, &roster(enrollments, users)).unwrap();
-    let csv = |world: &World| {
-        let page = world.query("ines", |view| {
-            let head = crate::requests::results::gradebook::csv_header(view, "cs101")?;
-            crate::requests::results::gradebook::csv_page(view, "cs101", &head, None)
-        });
-        String::from_utf8(page.unwrap().0).unwrap()
-    };
     for name in ["\"García Márquez, Gabriel\"", "\"Berg, Zoë van der\"", "\"Jones, Bob\""] {
-        assert!(csv(&world).contains(name), "{name}: {}", csv(&world));
+        assert!(world.gradebook_csv().contains(name), "{name}: {}", world.gradebook_csv());
     }
     let sortable_name = Some("Márquez, Gabriel".into());
     world.send("root", UpdateUserRequest { user: "gabo".into(), sortable_name, ..Default::default() }).unwrap();
-    assert!(csv(&world).contains("\"Márquez, Gabriel\""));
+    assert!(world.gradebook_csv().contains("\"Márquez, Gabriel\""));
 }
 
 #[test]

@@ -1,4 +1,4 @@
-use lectern_proto::internal::v1::{AuditRecord, QuizAttemptRecord};
+use lectern_proto::internal::v1::QuizAttemptRecord;
 use lectern_proto::{
     POINT,
     v1::{ItemContent, change_grades_request::What},
@@ -226,13 +226,8 @@ fn erased_admin_is_removed_from_regrade_audit() {
     let request = v1::EraseUserRequest { user: "zora".into(), reason: "has left".into(), with_work: false };
     exam.class.send("root", request).unwrap();
     exam.class.advance_time(0);
-    let trail: Vec<(_, AuditRecord)> =
-        exam.class.world.store.records(tables::Audit, (), None, Order::Ascending, 1_000).unwrap();
-    assert!(
-        trail
-            .iter()
-            .any(|(_, entry)| crate::rules::audit::render(entry.clone()).reason.contains("regraded question 1"))
-    );
+    let trail = exam.class.world.audit_records();
+    assert!(trail.iter().any(|entry| entry.reason.contains("regraded question 1")));
     assert!(!format!("{trail:?}").contains("zora"), "{trail:?}");
 }
 

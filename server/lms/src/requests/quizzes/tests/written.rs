@@ -1,6 +1,6 @@
 //! Tests manual grading of essay answers, from the attempt to the grade.
 
-use crate::fixture::{RunResult, on};
+use crate::fixture::{RunResult, on, sample};
 use crate::requests::quizzes::fixture::{Exam, add_items, chosen, item, settings, single, typed};
 use crate::store::prelude::*;
 use lectern_proto::POINT;
@@ -189,15 +189,7 @@ fn regraded_exam(keep: KeepScore) -> Exam {
     let grade_revision = mark(&mut exam, 1, &[essay(2, 0)]).unwrap().grade.unwrap().revision;
 
     exam.class.send("ada", v1::RequestRegradeRequest { body: "Nearly right.".into(), ..on("q1") }).unwrap();
-    let grant = v1::DecideRegradeRequest {
-        course: "cs101".into(),
-        number: 1,
-        grant: true,
-        body: "Half credit.".into(),
-        entered_score: Some(3 * POINT),
-        grade_revision,
-        ..Default::default()
-    };
+    let grant = v1::DecideRegradeRequest { entered_score: Some(3 * POINT), ..sample::grant(grade_revision) };
     exam.class.send("ines", grant).unwrap();
     exam
 }

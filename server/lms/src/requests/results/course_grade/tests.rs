@@ -40,11 +40,7 @@ fn gradebook_shows_calculated_columns_and_course_result() {
     assert_eq!((book.calculated_columns.clone(), ada.calculated[0].value), (vec!["score".into()], Some(70 * POINT)));
     let total = ada.total.clone().unwrap();
     assert_eq!((total.r#final, &*total.final_level), (Some(7_000), "pass"));
-    let csv = class.world.query("ines", |view| {
-        let header = gradebook::csv_header(view, "cs101")?;
-        Ok([header.clone(), gradebook::csv_page(view, "cs101", &header, None)?.0].concat())
-    });
-    let csv = String::from_utf8(csv.unwrap()).unwrap();
+    let csv = class.world.gradebook_csv();
     assert!(csv.contains(",score (calculated)") && csv.contains(",70.00,pass,,70.00,70"), "{csv}");
 }
 

@@ -122,12 +122,7 @@ fn excused_work_is_written_as_ex_in_csv() {
     for (assignment, user, score) in [("hw1", "ada", "8"), ("hw2", "ada", "4"), ("hw1", "bob", "5")] {
         grade(&mut class, assignment, user, score);
     }
-    let excuse = v1::SetOverrideRequest {
-        user: "bob".into(),
-        settings: Some(OverrideSettings { excused: true, ..OverrideSettings::default() }),
-        ..on("hw1")
-    };
-    class.send("ines", excuse).unwrap();
+    class.set_override("hw1", "bob", OverrideSettings { excused: true, ..OverrideSettings::default() });
     let page = class.world.query("ines", |view| csv_page(view, "cs101", &csv_header(view, "cs101")?, None));
     let rows = String::from_utf8(page.unwrap().0).unwrap();
     let rows: Vec<&str> = rows.lines().collect();
@@ -177,10 +172,7 @@ fn csv_final_grade_matches_registrar_export() {
     let rows = lines(page.unwrap().0);
     assert!(rows[0].ends_with(",9,,90.00,A,,90.00") && rows[1].ends_with(",,,77.50,C,77.50,"), "{rows:?}");
     let request = v1::GetFinalGradesRequest { without_others: false, ..cs101() };
-    let registrar = class
-        .world
-        .query("ines", |view| crate::requests::results::registrar::get_final_grades(view, &request))
-        .unwrap();
+    let registrar = class.world.query("ines", |view| crate::registrar::get_final_grades(view, &request)).unwrap();
     let registrar = lines(registrar.csv);
     assert!(registrar[1].ends_with(",90.00,A") && registrar[2].ends_with(",77.50,C"), "{registrar:?}");
 }

@@ -5,7 +5,7 @@ use lectern_proto::v1::change_grades_request::What;
 use lectern_proto::v1::{self, GradingPolicy, ScoreNoteKind};
 
 use super::{late_class, rubric_by_tests};
-use crate::fixture::{Class, HOUR_MS, on};
+use crate::fixture::{Class, HOUR_MS, on, sample};
 use crate::requests::checks::fixture::{CheckFixture, graded};
 use crate::requests::grading::rubrics::fixture::{RubricFixture, criterion};
 use crate::requests::quizzes::fixture::{Exam, chosen, settings, single};
@@ -145,14 +145,8 @@ fn clearing_every_criterion_leaves_no_grade() {
 fn member_rejoins_team_and_is_cleared_with_it() {
     let mut class = Class::with_team_work("hw1");
     set_grade(&mut class, "hw1", "ada", 1, 8, false);
-    let individual = v1::SetGradeRequest {
-        user: "bob".into(),
-        score: POINT,
-        attempt: 1,
-        base_revision: 1,
-        only_this_student: true,
-        ..on("hw1")
-    };
+    let individual =
+        v1::SetGradeRequest { base_revision: 1, only_this_student: true, ..sample::score("hw1", "bob", 1, 1) };
     class.send("ines", individual).unwrap();
     assert_eq!(notes(&class, "hw1", "ada"), [(ScoreNoteKind::Individual, 0)]);
 

@@ -1,7 +1,7 @@
 //! A posted score falls only with consent, by a lower score for that student, or by their own new attempt.
 
 use super::{both, large_class, late_class, rule};
-use crate::fixture::{Class, HOUR_MS, cs101, on};
+use crate::fixture::{Class, HOUR_MS, cs101, on, sample};
 use crate::records::grade;
 use crate::requests::checks::fixture::{CheckFixture, graded};
 use crate::requests::grading::rubrics::fixture::{RubricFixture, criteria, criterion};
@@ -183,14 +183,7 @@ fn regrade_of_frozen_grade_gives_the_granted_score() {
     let mut class = frozen_class();
     let ask = v1::RequestRegradeRequest { body: "Why?".into(), ..on("hw1") };
     class.send("ada", ask).unwrap();
-    let decide = v1::DecideRegradeRequest {
-        number: 1,
-        grant: true,
-        body: "You are right.".into(),
-        score: Some(75 * POINT),
-        grade_revision: 1,
-        ..cs101()
-    };
+    let decide = v1::DecideRegradeRequest { score: Some(75 * POINT), ..sample::grant(1) };
     class.send("ines", decide).unwrap();
     assert_eq!((both(&class)[0], stored(&class, "hw1", "ada").unwrap().entered_score), ((75, true), 95 * POINT));
 }

@@ -7,7 +7,7 @@ use lectern_proto::v1::grade_rule::How;
 
 use super::clearing::{clear, notes, points};
 use super::{both, late_class, rule};
-use crate::fixture::{Class, cs101, on};
+use crate::fixture::{Class, cs101, on, sample};
 use crate::records::origin::Origin;
 use crate::requests::checks::fixture::{CheckFixture, graded};
 use crate::requests::grading::bulk::preview_grades;
@@ -268,14 +268,7 @@ fn disputed() -> (Class, v1::DecideRegradeRequest) {
     let mut class = curved_class();
     class.send("ada", v1::RequestRegradeRequest { body: "See part 2.".into(), ..on("hw1") }).unwrap();
 
-    let grant = v1::DecideRegradeRequest {
-        course: "cs101".into(),
-        number: 1,
-        grant: true,
-        body: "You are right.".into(),
-        grade_revision: 2,
-        ..Default::default()
-    };
+    let grant = sample::grant(2);
     (class, grant)
 }
 

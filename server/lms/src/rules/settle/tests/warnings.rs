@@ -9,7 +9,7 @@ use lectern_proto::v1::{self, ScoreWarningKind as Kind};
 use super::class_curves::exam;
 use super::clearing::{notes, points};
 use super::rubric_by_tests;
-use crate::fixture::{Class, RunResult, cs101, on};
+use crate::fixture::{Class, RunResult, cs101, on, sample};
 use crate::rules::settle::fixture::{mark, post, set_grade};
 
 /// Previews a 4 for Ada. Returns each warning's kind, and whether it is about her.
@@ -113,15 +113,7 @@ fn lost_regrade_is_named_beneath_a_curve() {
     let mut class = exam();
     set_grade(&mut class, "hw1", "ada", 0, 60, false);
     class.send("ada", v1::RequestRegradeRequest { body: "See part 2.".into(), ..on("hw1") }).unwrap();
-    let grant = v1::DecideRegradeRequest {
-        course: "cs101".into(),
-        number: 1,
-        grant: true,
-        body: "You are right.".into(),
-        entered_score: Some(65 * POINT),
-        grade_revision: 1,
-        ..Default::default()
-    };
+    let grant = v1::DecideRegradeRequest { entered_score: Some(65 * POINT), ..sample::grant(1) };
     class.send("ines", grant).unwrap();
 
     class.advance(1);

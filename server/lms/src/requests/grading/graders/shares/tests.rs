@@ -1,7 +1,7 @@
 use lectern_proto::v1::EnrollmentType;
 
 use super::*;
-use crate::fixture::{Class, RunResult, cs101, on};
+use crate::fixture::{Class, RunResult, cs101, on, sample};
 
 /// Creates a class with seven students: ada, bob and five more. The staff are tom and ines.
 fn class() -> Class {
@@ -71,12 +71,7 @@ fn students_of_former_grader_become_unassigned() {
 #[test]
 fn assigns_grader_by_section() {
     let mut class = class();
-    let enroll = v1::EnrollRequest {
-        user: "eve".into(),
-        r#type: EnrollmentType::Student.into(),
-        section: "B".into(),
-        ..cs101()
-    };
+    let enroll = v1::EnrollRequest { section: "B".into(), ..sample::student("eve") };
     class.send("ines", enroll).unwrap();
     let section = v1::SectionGrader { section: "B".into(), grader: "tom".into() };
     let by_section = v1::AssignGradersRequest { sections: vec![section], ..request(&["ines"]) };

@@ -3,7 +3,7 @@ use lectern_proto::internal::v1::command::Body;
 use lectern_proto::v1::{MarkChange, OverallChange};
 
 use super::*;
-use crate::fixture::{cs101, on};
+use crate::fixture::{cs101, on, sample};
 use crate::requests::grading::rubrics::fixture::{RubricFixture, mark};
 use crate::store::lookup;
 
@@ -77,12 +77,9 @@ fn feedback_and_adjustment_carry_over_to_grade() {
 fn typed_score_shows_its_marks_once_they_are_complete() {
     let mut fixture = RubricFixture::new();
     let set_total = |user: &str, score: i64, base_revision| v1::SetGradeRequest {
-        user: user.into(),
-        score: score * POINT,
         feedback: "As a whole.".into(),
-        attempt: 1,
         base_revision,
-        ..on("hw1")
+        ..sample::score("hw1", user, 1, score)
     };
     fixture.mark_all("ada");
     let grade = fixture.class.send("ines", set_total("ada", 7, 1)).unwrap().grade.unwrap();

@@ -2,7 +2,7 @@ use lectern_proto::v1::{AccountRights, Citation};
 
 use super::*;
 use crate::access::context::Audience;
-use crate::fixture::{Class, RunResult, cs101};
+use crate::fixture::{Class, RunResult, cs101, sample};
 
 /// Returns a class with a tutor account named `owl`.
 fn class() -> Class {
@@ -147,12 +147,7 @@ fn tutor_account_has_no_course_access() {
     let refused = class.by("ines").enroll("owl", v1::EnrollmentType::Student);
     assert_eq!(refused.unwrap_err(), "INVALID_ARGUMENT");
     let tutor_and_admin = AccountRights { tutor: true, admin: true, ..AccountRights::default() };
-    let create = v1::CreateUserRequest {
-        username: "eagle".into(),
-        name: "Eagle".into(),
-        rights: Some(tutor_and_admin),
-        ..Default::default()
-    };
+    let create = v1::CreateUserRequest { rights: Some(tutor_and_admin), ..sample::user("eagle", "Eagle") };
     let refused = class.send("root", create);
     assert_eq!(refused.unwrap_err(), "INVALID_ARGUMENT");
     let rights = Some(AccountRights { tutor: true, ..AccountRights::default() });
