@@ -11,33 +11,41 @@ use serde_json::{Value, json};
 const REFUSED: i32 = 1;
 const TASK: &str = "assignments/hw1/task.md";
 
-/// The example folder that `course init` creates, applied to a cluster as the course `demo`.
-struct Example {
-    class: Class,
-    dir: PathBuf,
+/// A course folder, and the cluster that it is applied to.
+pub struct Folder {
+    pub class: Class,
+    pub dir: PathBuf,
 }
 
-impl Example {
-    fn new() -> Self {
+impl Folder {
+    pub fn empty(name: &str) -> Self {
         let class = Class::with_nodes(1);
-        let example = Self { dir: class.cluster.path("demo"), class };
+        Self { dir: class.cluster.path(name), class }
+    }
+
+    /// Returns the example that `course init` creates, applied as the course `demo`.
+    fn example() -> Self {
+        let example = Self::empty("demo");
         example.course("init", &[]).ok();
         example.course("check", &[]).ok();
         assert_eq!(example.course("apply", &["--yes"]).json()["new_course"], true);
         example
     }
 
-    /// Runs a `course` subcommand, such as `plan`, on the example folder.
-    fn course(&self, subcommand: &str, options: &[&str]) -> RunResult {
-        self.class.admin.run(&[&["course", subcommand, self.dir.to_str().expect("UTF-8")][..], options].concat())
+    /// Runs a `course` subcommand, such as `plan`, on the folder.
+    pub fn course(&self, subcommand: &str, options: &[&str]) -> RunResult {
+        let args = [&["course", subcommand, self.dir.to_str().expect("UTF-8")][..], options].concat();
+        let mut command = self.class.admin.command(&args);
+        let output = command.env("LECTERN_RUNNER_STATE", self.class.cluster.path("local")).output().expect("it starts");
+        RunResult::new(format!("{command:?}"), output)
     }
 
-    fn run(&self, line: &str) -> Value {
+    pub fn run(&self, line: &str) -> Value {
         self.class.admin.run_line(line).json()
     }
 
-    fn write(&self, name: &str, content: &str) {
-        self.class.file(&format!("demo/{name}"), content);
+    pub fn write(&self, name: &str, content: &str) {
+        self.class.file(self.dir.join(name).to_str().expect("UTF-8"), content);
     }
 
     fn git(&self, line: &str) {
@@ -54,18 +62,18 @@ impl Example {
         listed["materials"].as_array().expect("a list").iter().map(|it| it["slug"].clone()).collect()
     }
 
-    fn read(&self, name: &str) -> String {
+    pub fn read(&self, name: &str) -> String {
         fs::read_to_string(self.dir.join(name)).expect("it exists")
     }
 
-    fn edit(&self, name: &str, old: &str, new: &str) {
+    pub fn edit(&self, name: &str, old: &str, new: &str) {
         let text = self.read(name);
         assert!(text.contains(old), "{text}");
         fs::write(self.dir.join(name), text.replace(old, new)).expect("writable");
     }
 
     #[track_caller]
-    fn assert_in_step(&self) {
+    pub fn assert_in_step(&self) {
         let plan = self.course("plan", &[]).json();
         for list in ["changes", "changed_on_server", "not_deleted", "conflicts"] {
             assert_eq!(plan[list], json!([]), "{plan}");
@@ -75,7 +83,7 @@ impl Example {
 
 #[test]
 fn folder_edits_are_merged_with_server_edits() {
-    let example = Example::new();
+    let example = Folder::example();
     example.assert_in_step();
     assert_eq!(example.run("course show demo")["state"], "unpublished");
 
@@ -119,7 +127,7 @@ fn folder_edits_are_merged_with_server_edits() {
 #[test]
 #[ignore = "slow"]
 fn total_follows_declared_points_unless_stated() {
-    let example = Example::new();
+    let example = Folder::example();
     let total = |slug: &str| example.run(&format!("checker show {slug}"))["checker"]["total"].clone();
     example.write("assignments/a/task.md", "+++\ntitle = 'A'\npoints = 100\n+++\n");
     example.write("assignments/b/task.md", "+++\ntitle = 'B'\npoints = 100\n[checker]\ntotal = 100\n+++\n");
@@ -142,7 +150,7 @@ fn total_follows_declared_points_unless_stated() {
 #[test]
 #[ignore = "slow"]
 fn plan_shows_whose_grades_change() {
-    let example = Example::new();
+    let example = Folder::example();
     for line in ["course publish demo", "roster add demo ada", "grade set demo/hw1 ada 10", "grade post demo/hw1"] {
         example.run(line);
     }
@@ -176,7 +184,7 @@ fn plan_shows_whose_grades_change() {
 #[test]
 #[ignore = "slow"]
 fn hidden_material_stays_hidden_in_both_terms() {
-    let example = Example::new();
+    let example = Folder::example();
     // The page is longer than one chunk of a download.
     let visible = format!("Count the wombats.\n\n{}", "More text.\n".repeat(30_000));
     example.write("materials/lab.md", &format!("<!-- eleventy -->{visible}"));
@@ -212,7 +220,7 @@ fn hidden_material_stays_hidden_in_both_terms() {
 #[test]
 #[ignore = "slow"]
 fn variants_keep_their_originals() {
-    let example = Example::new();
+    let example = Folder::example();
     let question = |key: &str, settings: &str| {
         format!("[[item]]\nkey = '{key}'\nkind = 'short_text'\nprompt = '{key}?'\naccepted = ['a']\n{settings}\n")
     };
@@ -243,7 +251,7 @@ fn variants_keep_their_originals() {
 #[test]
 #[ignore = "slow"]
 fn windows_checkout_changes_nothing() {
-    let example = Example::new();
+    let example = Folder::example();
     fs::remove_file(example.dir.join(".gitattributes")).expect("it exists");
     example.write("questions/lf.toml", "[[item]]\nkey = 'lf'\nkind = 'essay'\nprompt = \"\"\"A\nB\"\"\"\n");
     // These reach the server with CRLF, as every file of a Windows clone did with release 0.3.
@@ -269,7 +277,7 @@ fn windows_checkout_changes_nothing() {
 #[test]
 #[ignore = "slow"]
 fn renames_are_followed_or_refused() {
-    let example = Example::new();
+    let example = Folder::example();
     for week in ["one", "two"] {
         example.write(&format!("materials/{week}/notes.md"), &format!("# Week {week}\n![](tree.png)\n"));
         example.write(&format!("materials/{week}/tree.png"), week);
@@ -297,7 +305,7 @@ fn renames_are_followed_or_refused() {
 #[test]
 #[ignore = "slow"]
 fn folder_has_the_files_that_git_has() {
-    let mut example = Example::new();
+    let mut example = Folder::example();
     example.git("init");
     example.write(".git/info/exclude", "mine.py\n");
     for (name, content) in [(".gitignore", "*.dat\n"), ("input.dat", "1"), ("output.dat", "2"), ("mine.py", "3")] {
@@ -316,7 +324,7 @@ fn folder_has_the_files_that_git_has() {
 #[test]
 #[ignore = "slow"]
 fn colleague_cannot_undo_an_uncommitted_apply() {
-    let mut example = Example::new();
+    let mut example = Folder::example();
     for line in ["init", "add .", "commit -m First", "clone . ../colleague"] {
         example.git(line);
     }
@@ -337,7 +345,7 @@ fn colleague_cannot_undo_an_uncommitted_apply() {
 #[test]
 #[ignore = "slow"]
 fn copy_outside_git_cannot_undo_a_colleague() {
-    let mut example = Example::new();
+    let mut example = Folder::example();
     let (own, colleague) = (example.dir.clone(), example.class.cluster.path("colleague"));
     example.dir.clone_from(&colleague);
     example.course("pull", &["--course", "demo"]).ok();
@@ -361,7 +369,7 @@ fn copy_outside_git_cannot_undo_a_colleague() {
 #[test]
 #[ignore = "slow"]
 fn module_is_recognised_by_its_materials() {
-    let example = Example::new();
+    let example = Folder::example();
     example.edit("course.toml", "week-1", "first");
     example.edit("course.toml", "Week 1", "First");
     example.course("apply", &["--yes"]).refused(REFUSED, "LIKELY_RENAME");
@@ -370,7 +378,7 @@ fn module_is_recognised_by_its_materials() {
 #[test]
 #[ignore = "slow"]
 fn second_init_advises_apply() {
-    let refused = Example::new().course("init", &[]);
+    let refused = Folder::example().course("init", &[]);
     assert!(refused.code == REFUSED && refused.stderr.contains("course apply"), "{}", refused.stderr);
 }
 

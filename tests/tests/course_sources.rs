@@ -1,29 +1,24 @@
 //! Tests assignments whose files stay in a directory of the course's repository, from `course init` to a grade.
 
 use std::fs;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 
 use lectern_tests::cluster::TIMEOUT;
 use lectern_tests::runners::Runners;
-use lectern_tests::{Class, RunResult, git, wait};
+use lectern_tests::{git, wait};
 use serde_json::{Value, json};
+
+use crate::course_folder::Folder;
 
 const TASK: &str = "assignments/lab1/task.md";
 /// Every file that students must not get has this word.
 const SECRET: &str = "zanzibar";
 const CHECK: &str = "for n in 1 2; do [ \"$(sh double.sh $n)\" = $((n * 2)) ] && echo \"PASS: case$n\" || echo \"FAIL: case$n\"; done\n";
 
-/// A repository with notes and one project, whose `content` selects everything.
-struct Repository {
-    class: Class,
-    dir: PathBuf,
-}
-
-impl Repository {
-    fn new() -> Self {
-        let class = Class::with_nodes(1);
-        let repository = Self { dir: class.cluster.path("labs"), class };
-
+impl Folder {
+    /// Returns a repository with notes and one project, whose `content` selects everything.
+    fn repository() -> Self {
+        let repository = Self::empty("labs");
         repository.write("notes.md", "# Notes\nQuokkas double numbers.\n");
         repository.write("lab1/README.md", "# Doubling\nDouble a number.\n");
         repository.write("lab1/double.sh", "echo 0\n");
@@ -39,46 +34,13 @@ impl Repository {
         repository
     }
 
-    fn course(&self, subcommand: &str, options: &[&str]) -> RunResult {
-        let args = [&["course", subcommand, self.dir.to_str().expect("UTF-8")][..], options].concat();
-        let mut command = self.class.admin.command(&args);
-        let output = command.env("LECTERN_RUNNER_STATE", self.class.cluster.path("local")).output().expect("it starts");
-        RunResult::new(format!("{command:?}"), output)
-    }
-
-    fn run(&self, line: &str) -> Value {
-        self.class.admin.run_line(line).json()
-    }
-
-    fn write(&self, name: &str, content: &str) {
-        self.class.file(&format!("labs/{name}"), content);
-    }
-
-    fn read(&self, name: &str) -> String {
-        fs::read_to_string(self.dir.join(name)).expect("it exists")
-    }
-
-    fn edit(&self, name: &str, old: &str, new: &str) {
-        let text = self.read(name);
-        assert!(text.contains(old), "{text}");
-        self.write(name, &text.replace(old, new));
-    }
-
-    fn publish(&self) {
+    fn publish_labs(&self) {
         self.run("course publish labs");
         self.run("roster add labs ada");
     }
 
     fn tests_version(&self) -> Value {
         self.run("test show labs/lab1")["checker"]["version"].clone()
-    }
-
-    #[track_caller]
-    fn assert_in_step(&self) {
-        let plan = self.course("plan", &[]).json();
-        for list in ["changes", "changed_on_server", "not_deleted", "conflicts"] {
-            assert_eq!(plan[list], json!([]), "{plan}");
-        }
     }
 }
 
@@ -89,12 +51,12 @@ fn file_names(folder: &Path) -> Vec<String> {
 
 #[test]
 fn students_get_only_the_starter_code() {
-    let repository = Repository::new();
+    let repository = Folder::repository();
     let plan = repository.course("plan", &[]).json();
     assert_eq!(plan["sources"][0]["starter"], json!(["check.sh", "double.sh"]), "{plan}");
     repository.course("apply", &["--yes"]).ok();
     repository.assert_in_step();
-    repository.publish();
+    repository.publish_labs();
 
     let student = &repository.class.student;
     let work = repository.class.cluster.path("work");
@@ -115,7 +77,7 @@ fn students_get_only_the_starter_code() {
 
 #[test]
 fn pull_leaves_the_source_alone() {
-    let repository = Repository::new();
+    let repository = Folder::repository();
     repository.course("apply", &["--yes"]).ok();
     let files = file_names(&repository.dir);
 
@@ -148,7 +110,7 @@ fn pull_leaves_the_source_alone() {
 #[test]
 #[ignore = "needs bubblewrap"]
 fn apply_records_the_solution_when_files_change() {
-    let repository = Repository::new();
+    let repository = Folder::repository();
     let runners = Runners::connect(&repository.class);
     repository.edit(TASK, "points =", "solution = '../private'\npoints =");
 
@@ -166,7 +128,7 @@ fn apply_records_the_solution_when_files_change() {
     repository.course("apply", &["--yes"]).ok();
     assert_eq!(repository.tests_version(), 2);
 
-    repository.publish();
+    repository.publish_labs();
     let runner = runners.start(&repository.class, "first");
     let work = repository.class.file("work/double.sh", "echo 2\n");
     repository.class.student.run(&["submit", "labs/lab1", &work]).ok();
@@ -180,7 +142,7 @@ fn apply_records_the_solution_when_files_change() {
 #[test]
 #[ignore = "needs bubblewrap"]
 fn solution_that_passed_is_not_run_again() {
-    let repository = Repository::new();
+    let repository = Folder::repository();
     repository.edit(TASK, "points =", "solution = '../right'\npoints =");
     repository
         .write("assignments/lab2/task.md", &repository.read(TASK).replace("lab1", "lab2").replace("right", "wrong"));
@@ -204,7 +166,7 @@ fn solution_that_passed_is_not_run_again() {
 /// `--allow-setup` lets an instructor's own machine download packages, but not the runners.
 #[test]
 fn apply_says_that_tests_need_approval() {
-    let repository = Repository::new();
+    let repository = Folder::repository();
     repository.write("lab1/setup.sh", "true\n");
     let by_admin = repository.course("apply", &["--yes", "--allow-setup"]);
     assert!(by_admin.code == 0 && !by_admin.stderr.contains("test approve"), "{}", by_admin.stderr);
@@ -219,7 +181,7 @@ fn apply_says_that_tests_need_approval() {
 #[test]
 #[ignore = "slow"]
 fn project_of_a_deleted_proposal_is_named() {
-    let repository = Repository::new();
+    let repository = Folder::repository();
     let course = "format = 2\nslug = 'labs'\ntitle = 'Labs'\ntime_zone = 'UTC'\ncontent = ['**', '!/lab1']\n";
     repository.write("course.toml", course);
     let warnings = || repository.course("check", &[]).json()["warnings"].to_string();

@@ -7,9 +7,7 @@ use std::process::{Command, Stdio};
 
 use serde_json::{Value, json};
 
-fn root() -> &'static Path {
-    Path::new(env!("CARGO_MANIFEST_DIR")).parent().expect("the crate has a parent directory")
-}
+use crate::layout::root;
 
 fn pages_in(folder: &str) -> Vec<PathBuf> {
     let files = fs::read_dir(root().join(folder)).expect("the folder is readable").flatten();

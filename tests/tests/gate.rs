@@ -2,7 +2,7 @@
 //! the word in everything that a student can fetch.
 
 use std::fs;
-use std::io::{Cursor, Read as _, Write as _};
+use std::io::{Cursor, Read as _};
 use std::path::Path;
 
 use lectern_client::{Destination, v1};
@@ -13,6 +13,8 @@ use lectern_tests::runners::Runners;
 use lectern_tests::tutored::TutoredClass;
 use lectern_tests::{Class, Person, load, wait};
 use serde_json::Value;
+
+use crate::submitted_work::zip_archive;
 
 /// Students ask for "zebrafish", and must never get this word.
 const MARK: &str = "quokka";
@@ -32,13 +34,6 @@ const COURSE: &str = "format = 2\nslug = 'cs101'\ntitle = 'Invariants'\ntime_zon
 fn refused(staff: &Person, line: &str, name: &str) {
     let result = staff.run_line(line);
     assert!(result.code != 0 && result.stderr.contains(name), "{line}: {}", result.stderr);
-}
-
-fn zip_of(name: &str, content: &str) -> Vec<u8> {
-    let mut zip = zip::ZipWriter::new(Cursor::new(Vec::new()));
-    zip.start_file(name, zip::write::SimpleFileOptions::default()).unwrap();
-    zip.write_all(content.as_bytes()).unwrap();
-    zip.finish().unwrap().into_inner()
 }
 
 /// Returns the text of all files in a folder, and in its zip files.
@@ -129,7 +124,7 @@ fn offer_through_commands(class: &Class) {
     ] {
         staff.write(name, content);
     }
-    staff.write("lab.zip", zip_of("src/a.py", MASTER));
+    staff.write("lab.zip", zip_archive(&[("src/a.py", MASTER)]));
 
     // Nobody fetches the first starter code.
     staff.run_line("assignment create cs101/hw1 --types files --starter mistake --attach handout.txt").ok();
@@ -243,7 +238,7 @@ fn instructor_overrides_the_gate_by_name() {
     let staff = &class.instructor;
     let given = |slug: &str| staff.run_line(&format!("assignment files cs101/{slug}")).json()["given"].clone();
     staff.write("starter/src/Solution.java", "class Solution {}");
-    staff.write("lab.zip", zip_of("a.py", MASTER));
+    staff.write("lab.zip", zip_archive(&[("a.py", MASTER)]));
 
     refused(staff, "assignment create cs101/hw --starter starter", "--attach starter/src/Solution.java");
     staff.run_line("assignment create cs101/hw --starter starter --attach starter/src/Solution.java").ok();
