@@ -2,29 +2,22 @@
 
 use lectern_tui_kit::action::{Action, BOTTOM, DOWN, Group, PAGE_DOWN, PAGE_UP, TOP, UP};
 
-/// Pauses or resumes screen updates.
 pub const HOLD: Action =
     Action::new("hold", &["space"], "pause", "Pause the screen to read or copy it, or continue.").in_bar();
 /// Opens the findings of `doctor`.
 pub const DOCTOR: Action =
     Action::new("doctor", &["d"], "doctor", "Show all of doctor's findings, with their remedies.").in_bar();
-/// Selects the card on the right.
 pub const RIGHT: Action = Action::new("right", &["l", "right"], "right", "Select the next node.");
-/// Selects the card on the left.
 pub const LEFT: Action = Action::new("left", &["h", "left"], "left", "Select the previous node.");
 /// Switches focus between the node table and the event log.
 pub const NEXT_PANE: Action =
     Action::new("next-pane", &["tab"], "nodes/events", "Switch between the nodes and the events.").in_bar();
-/// Shows the next node.
 pub const NEXT_NODE: Action = Action::new("next-node", &["]", "tab"], "next node", "Show the next node.").in_bar();
-/// Shows the previous node.
 pub const PREVIOUS_NODE: Action =
     Action::new("previous-node", &["[", "shift-tab"], "previous node", "Show the previous node.").in_bar();
 
-/// The actions on the overview screen.
 pub const OVERVIEW: Group =
     Group { name: "overview", title: "Overview", actions: &[DOCTOR, NEXT_PANE, HOLD, RIGHT, LEFT] };
-/// The actions on a node's detail screen.
 pub const ONE_NODE: Group = Group { name: "node", title: "A node", actions: &[NEXT_NODE, PREVIOUS_NODE, HOLD] };
 /// The actions for scrolling content that doesn't fit on the screen.
 pub const SCROLL: Group =

@@ -42,20 +42,15 @@ pub struct Env {
 pub enum Effect {
     /// Polls one node's status twice a second until the program exits. Each node has its own task, so a dead node never
     /// delays the others.
-    Poll {
-        /// The node's address.
-        address: String,
-    },
+    Poll { address: String },
     /// Asks the leader what a command would do, without running it.
     Preview {
-        /// The command to preview.
         command: NodeCommand,
         /// The target node's number.
         node: u64,
     },
     /// Tells the leader to run a command.
     Execute {
-        /// The command to run.
         command: NodeCommand,
         /// The target node's number.
         node: u64,
@@ -90,7 +85,6 @@ pub enum Message {
 /// The result of one status request to a node.
 #[derive(Clone, Debug, PartialEq)]
 pub struct PollResult {
-    /// The node's address.
     pub address: String,
     /// The request's round-trip time, in microseconds.
     pub round_trip_us: u64,

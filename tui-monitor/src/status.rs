@@ -19,7 +19,6 @@ use crate::{add, address, admin_code, doctor, history, members, orders, purge, s
 /// The polling interval while waiting for a leader.
 const POLL_INTERVAL: Duration = Duration::from_millis(50);
 
-/// Runs one subcommand.
 pub async fn run(command: Command, session: Session, local_node: LocalNode) -> Result<()> {
     match command {
         Command::Status { wait_healthy: Some(timeout), .. } => {

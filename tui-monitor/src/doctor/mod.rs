@@ -83,7 +83,6 @@ pub fn excuse_backups(findings: &mut Vec<Finding>) {
     findings.push(Finding { check: "backups", level: Level::Ok, message, remedy: String::new() });
 }
 
-/// Checks the cluster.
 pub async fn check(session: &Session) -> Result<Checkup> {
     check_with(session, None).await
 }

@@ -69,7 +69,6 @@ impl Model {
         self
     }
 
-    /// Returns true if the cluster is the demo's.
     pub fn is_demo(&self) -> bool {
         self.is_demo
     }
@@ -123,7 +122,6 @@ impl Model {
         self.paused.as_ref().map_or(now_ms, |(_, since)| *since)
     }
 
-    /// Returns true if the display is paused.
     pub fn is_paused(&self) -> bool {
         self.paused.is_some()
     }

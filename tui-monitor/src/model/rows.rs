@@ -15,7 +15,6 @@ pub struct Row {
     pub address: String,
     /// The role label, such as `leader` or `unreachable`.
     pub role: &'static str,
-    /// The node's health.
     pub state: NodeState,
     /// The node's membership details, or `None` if no node reports them.
     pub member: Option<v1::Member>,
@@ -79,7 +78,6 @@ impl Live {
         members.chain(unidentified).collect()
     }
 
-    /// Returns the row with the given key.
     pub fn row(&self, key: &str) -> Option<Row> {
         self.rows().into_iter().find(|row| row.key() == key)
     }

@@ -19,7 +19,6 @@ const CLASS: Action = Action::new(
     "Stop the class's submissions and check that none was lost, or start them again.",
 );
 
-/// The actions that only the demo has.
 pub const DEMO: Group =
     Group { name: "demo", title: "The demo's nodes", actions: &[KILL, RESTART, ISOLATE, HEAL, ADD, CLASS] };
 

@@ -16,7 +16,6 @@ use crate::doctor::Level;
 use crate::effects::{Effect, Message, Monitor};
 use crate::model::{Live, Model};
 
-/// The actions available on the screen of findings.
 pub const SCOPE: Scope = Scope { name: "doctor", title: "Doctor's findings", groups: &[&SCROLL] };
 
 const WORST_FIRST: [Level; 3] = [Level::Problem, Level::Warning, Level::Ok];

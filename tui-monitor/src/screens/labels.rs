@@ -207,7 +207,6 @@ pub fn event(event: &ClusterEvent, ctx: &RenderContext) -> Line<'static> {
     ])
 }
 
-/// Returns the style for an event's description.
 pub fn event_style(event: &ClusterEvent, ctx: &RenderContext) -> Style {
     match events::tone(event) {
         Tone::Good => ctx.theme.good,

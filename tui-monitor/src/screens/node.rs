@@ -20,7 +20,6 @@ use crate::members::membership_label;
 use crate::model::{Live, Model, Row};
 use crate::orders::sentence;
 
-/// The actions available on the node screen.
 pub const SCOPE: Scope = Scope { name: "node", title: "One node", groups: &[&ONE_NODE, &MEMBERSHIP, &SCROLL] };
 
 /// The width of the label before each of the node's details.
@@ -33,7 +32,6 @@ const MAX_EVENTS: usize = 50;
 const CHART_HEIGHT: u16 = 5;
 const MIN_HEIGHT_FOR_CHART: u16 = 24;
 
-/// The detail screen for one node.
 pub struct NodeScreen {
     /// The [`Row::key`] of the displayed node.
     key: String,

@@ -11,10 +11,8 @@ use crate::model::Model;
 use crate::node_command::NodeCommand;
 use crate::orders::sentence;
 
-/// Transfers leadership to the selected node.
 pub const TRANSFER: Action =
     Action::new("transfer", &["L"], "make leader", "Make the selected node the leader.").in_bar();
-/// Drains the selected node.
 pub const DRAIN: Action = Action::new(
     "drain",
     &["D"],
@@ -22,10 +20,8 @@ pub const DRAIN: Action = Action::new(
     "Drain the selected node: it stops leading and gives up its vote when another node can take it.",
 )
 .in_bar();
-/// Restores the selected node after a drain.
 pub const RESTORE: Action =
     Action::new("restore", &["R"], "restore", "Restore the selected node after a drain.").in_bar();
-/// Removes the selected node from the cluster.
 pub const REMOVE: Action =
     Action::new("remove", &["x", "X"], "remove", "Remove the selected node. Its number is never reused.");
 

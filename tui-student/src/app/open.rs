@@ -12,17 +12,14 @@ use crate::help_queue::{self, Topic};
 use crate::practice::screen::Mastery;
 use crate::submit::screen::SubmitScreen;
 
-/// Opens a course's announcements.
 pub fn announcements(course: &str, cx: &mut Cx<'_, Student>) {
     cx.push(Course::announcements(course));
 }
 
-/// Opens an assignment.
 pub fn assignment(assignment_ref: AssignmentRef, cx: &mut Cx<'_, Student>) {
     cx.push(AssignmentScreen::new(assignment_ref));
 }
 
-/// Opens a course.
 pub fn course(course: &str, cx: &mut Cx<'_, Student>) {
     cx.push(Course::new(course));
 }
@@ -35,7 +32,6 @@ pub fn help_queue(subject: Subject, cx: &mut Cx<'_, Student>) {
     cx.leave_dock();
 }
 
-/// Opens a course's materials.
 pub fn materials(course: &str, cx: &mut Cx<'_, Student>) {
     cx.push(Course::materials(course));
 }

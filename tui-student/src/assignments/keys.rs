@@ -9,35 +9,26 @@ use crate::exams::keys::TIMED;
 use crate::quizzes::keys::DURING_AN_ATTEMPT;
 use crate::ui::keys::{MORE_TIME, START, TABS, TESTS};
 
-/// Opens the draft editor.
 pub const WRITE: Action = Action::new("write", &["e"], "write", "Write your answer as a draft.").in_bar();
-/// Opens the file picker to choose files to submit.
 pub const PICK_FILES: Action =
     Action::new("files", &["f"], "submit files", "Choose files or a directory to submit.").in_bar();
-/// Asks a question about the assignment.
 pub const ASK: Action = Action::new("ask", &["a"], "ask", "Ask a question about this assignment.").in_bar();
-/// Moves the focus between the assignment's text and its list of attempts and files.
 pub const SWITCH_FOCUS: Action = Action::new(
     "switch",
     &["tab", "shift-tab"],
     "next panel",
     "Switch between the text and the list of attempts and files.",
 );
-/// Cancels an unfinished upload.
 pub const WITHDRAW: Action = Action::new("withdraw", &["x"], "withdraw", "Cancel an unfinished upload.");
-/// Chooses the selected attempt as the one that counts for the grade.
 pub const CHOOSE_ATTEMPT: Action = Action::new(
     "choose",
     &["*"],
     "make it count",
     "Make the selected attempt count instead of your latest on-time attempt.",
 );
-/// Opens the teams screen for the assignment.
 pub const TEAM: Action = Action::new("team", &["M"], "team", "Show your team, or join one.");
-/// Opens the grade and its feedback.
 pub const FEEDBACK: Action =
     Action::new("feedback", &["v"], "feedback", "View the grade, the rubric and the comments on your work.").in_bar();
-/// The actions on the assignment screen.
 pub const ASSIGNMENT: Group = Group {
     name: "assignment",
     title: "An assignment",
@@ -59,11 +50,9 @@ pub const ASSIGNMENT: Group = Group {
         PREVIOUS_MATCH,
     ],
 };
-/// A course's assignments tab.
 pub const ASSIGNMENTS_SCOPE: Scope =
     Scope { name: "assignments", title: "Course: assignments", groups: &[&TABS, &LIST] };
 
-/// The screen that shows one assignment.
 pub const ASSIGNMENT_SCOPE: Scope = Scope {
     name: "assignment",
     title: "Assignment",

@@ -4,7 +4,6 @@ use lectern_tui_kit::action::{Action, EDITING, Group, Scope};
 
 use crate::ui::keys::TUTOR_KEY;
 
-/// Sends the typed line.
 pub const CHAT_SEND: Action =
     Action::new("send", &["enter"], "send", "Send your message. With an empty line, ask again after an error.")
         .in_bar()
@@ -14,37 +13,26 @@ pub const CHAT_SOURCE: Action =
     Action::new("source", &["ctrl-o"], "source", "Open the answer's source. Press it again for the next one.")
         .in_bar()
         .in_text();
-/// Hands the chat over to the staff.
 pub const CHAT_PERSON: Action =
     Action::new("person", &["ctrl-t"], "ask a person", "Send this chat to the course's staff.").in_bar().in_text();
-/// Starts a new chat.
 pub const CHAT_NEW: Action =
     Action::new("new", &["ctrl-n"], "new", "Start a new chat. The old one stays in the course's threads.")
         .in_bar()
         .in_text();
-/// Switches the chat to the student's next course.
 pub const CHAT_COURSE: Action =
     Action::new("course", &["tab"], "course", "Ask about your next course.").in_bar().in_text();
-/// Scrolls the chat up.
 pub const CHAT_UP: Action = Action::new("earlier", &["pageup"], "earlier", "Scroll up by a page.").in_text();
-/// Scrolls the chat down.
 pub const CHAT_DOWN: Action = Action::new("later", &["pagedown"], "later", "Scroll down by a page.").in_text();
-/// Asks for a simpler explanation.
 pub const CHAT_SIMPLER: Action =
     Action::new("simpler", &["alt-s", "f6"], "simpler", "Ask for a simpler explanation.").in_text();
-/// Asks for more depth.
 pub const CHAT_DEEPER: Action = Action::new("deeper", &["alt-m", "f7"], "deeper", "Ask for more depth.").in_text();
-/// Asks for the next hint.
 pub const CHAT_HINT: Action =
     Action::new("hint", &["alt-n", "f8"], "next hint", "Ask for the next hint on graded work.").in_text();
-/// Asks for a practice question.
 pub const CHAT_QUIZ: Action =
     Action::new("quiz", &["alt-q", "f9"], "quiz me", "Ask for a practice question.").in_text();
-/// Sends the code whose tests fail.
 pub const CHAT_CODE: Action =
     Action::new("code", &["alt-c", "f4"], "share code", "Show the tutor the code whose tests fail. You confirm first.")
         .in_text();
-/// Opens the help queue.
 pub const CHAT_QUEUE: Action =
     Action::new("help-queue", &["alt-o", "f10"], "office hours", "Join the help queue, to talk to a person.").in_text();
 /// Runs `lectern-tutor setup` for the demo's tutor.
@@ -75,5 +63,4 @@ const CHATTING: Group = Group {
         CHAT_DOWN,
     ],
 };
-/// The scope of the chat with the tutor.
 pub const CHAT_SCOPE: Scope = Scope { name: "chat", title: "Chat", groups: &[&TUTOR_KEY, &CHATTING, &EDITING] };

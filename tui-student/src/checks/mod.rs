@@ -40,9 +40,7 @@ impl Query for TestResults {
 /// The files that were tested: those in a working folder, or else those of an attempt.
 #[derive(Clone, Debug, PartialEq)]
 pub struct TestedFiles {
-    /// The assignment.
     pub assignment_ref: AssignmentRef,
-    /// The attempt's number.
     pub attempt: u32,
     /// The working folder, if the tests ran on it.
     pub folder: Option<PathBuf>,

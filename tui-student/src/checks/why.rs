@@ -26,7 +26,6 @@ const LAST_RUN: &str = "your last `test run`";
 pub struct FailedResult {
     /// The attempt's number, or 0 for a `test run`.
     pub attempt: u32,
-    /// The test.
     pub test: v1::TestResult,
     report: v1::CheckReport,
     files: Vec<SourceFile>,

@@ -5,17 +5,13 @@ use lectern_tui_kit::shared::{discussion, material};
 
 use crate::ui::keys::TABS;
 
-/// A course's materials tab.
 pub const MATERIALS_SCOPE: Scope =
     Scope { name: "materials", title: "Course: materials", groups: &[&material::FILES, &TABS, &LIST] };
 
-/// A course's threads tab.
 pub const THREADS_SCOPE: Scope =
     Scope { name: "threads", title: "Course: threads", groups: &[&discussion::THREADS, &TABS, &LIST] };
 
-/// A course's announcements tab.
 pub const ANNOUNCEMENTS_SCOPE: Scope =
     Scope { name: "announcements", title: "Course: announcements", groups: &[&TABS, &LIST] };
 
-/// The syllabus screen.
 pub const SYLLABUS_SCOPE: Scope = Scope { name: "syllabus", title: "Syllabus", groups: &[&material::LINKS, &READER] };

@@ -26,7 +26,6 @@ pub struct SyllabusScreen {
 }
 
 impl SyllabusScreen {
-    /// Creates the screen for the course with the given slug.
     pub fn new(course: &str) -> Self {
         Self {
             slug: course.into(),

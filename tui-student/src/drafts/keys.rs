@@ -2,7 +2,6 @@
 
 use lectern_tui_kit::action::{Action, EDITING, Group, LIST, READER_MOVES, Scope};
 
-/// Opens the submission screen with the draft's text.
 pub const SUBMIT_DRAFT: Action =
     Action::new("hand-in", &["ctrl-s"], "submit …", "Review and submit this text.").in_bar().in_text();
 /// Edits the draft in the user's external editor.
@@ -10,7 +9,6 @@ pub const EXTERNAL_EDITOR: Action =
     Action::new("external-editor", &["e", "alt-e", "ctrl-e"], "editor", "Write in your own editor ($VISUAL, $EDITOR).")
         .in_bar()
         .in_text();
-/// Opens the draft's version history.
 pub const SHOW_VERSIONS: Action = Action::new(
     "other-version",
     &["ctrl-t"],
@@ -20,7 +18,6 @@ pub const SHOW_VERSIONS: Action = Action::new(
 .in_text();
 /// Resumes typing in the draft editor.
 pub const TYPE: Action = Action::new("type", &["enter", "i"], "type", "Continue typing.").in_bar();
-/// The actions in the draft editor.
 pub const DRAFT: Group =
     Group { name: "draft", title: "A draft", actions: &[SUBMIT_DRAFT, EXTERNAL_EDITOR, SHOW_VERSIONS, TYPE] };
 /// Replaces the editor's text with the version being viewed.
@@ -28,10 +25,8 @@ pub const USE_VERSION: Action =
     Action::new("take", &["enter"], "restore", "Restore this version. You can undo that.").in_bar();
 /// The actions available while viewing another version of a draft.
 pub const VERSION: Group = Group { name: "version", title: "Another version", actions: &[USE_VERSION] };
-/// The draft editor.
 pub const DRAFT_SCOPE: Scope = Scope { name: "draft", title: "Draft", groups: &[&DRAFT, &EDITING] };
 
-/// The screen that lists a draft's versions.
 pub const HISTORY_SCOPE: Scope = Scope { name: "history", title: "Versions of a draft", groups: &[&LIST] };
 
 /// The screen that shows one version of a draft. It is used for any version except the current one.

@@ -2,6 +2,5 @@
 
 use lectern_tui_kit::action::{EDITING, FORM, Scope};
 
-/// The form that asks for an extension.
 pub const MORE_TIME_SCOPE: Scope =
     Scope { name: "more-time", title: "Asking for an extension", groups: &[&FORM, &EDITING] };

@@ -22,7 +22,6 @@ pub struct CourseGradeScreen {
 }
 
 impl CourseGradeScreen {
-    /// Creates the screen for the course with the given slug.
     pub fn new(course: &str) -> Self {
         Self {
             course: course.into(),

@@ -5,9 +5,7 @@ use lectern_tui_kit::shared::material;
 
 use crate::ui::keys::{COMMENTS, NEXT_PANEL, TABS};
 
-/// Opens the assignment that a grade belongs to.
 pub const TO_ASSIGNMENT: Action = Action::new("assignment", &["enter"], "assignment", "Open the assignment.").in_bar();
-/// Tries a hypothetical score for the selected assignment.
 pub const WHAT_IF: Action = Action::new(
     "what-if",
     &["="],
@@ -15,9 +13,7 @@ pub const WHAT_IF: Action = Action::new(
     "Try a score for the selected assignment, and see what your grade would be. Nothing is saved.",
 )
 .in_bar();
-/// Clears all hypothetical scores.
 pub const CLEAR_WHAT_IF: Action = Action::new("what-is", &["x"], "clear", "Clear the scores that you tried.");
-/// Explains the course grade.
 pub const EXPLAIN_GRADE: Action = Action::new(
     "explain",
     &["E"],
@@ -25,25 +21,19 @@ pub const EXPLAIN_GRADE: Action = Action::new(
     "See how your course grade is calculated, and what the next grade needs.",
 )
 .in_bar();
-/// The actions on the grades tab.
 pub const GRADES: Group = Group { name: "grades", title: "Grades", actions: &[WHAT_IF, CLEAR_WHAT_IF, EXPLAIN_GRADE] };
 /// Requests a regrade, or shows the reply to the request.
 pub const REGRADE: Action =
     Action::new("regrade", &["r"], "regrade …", "Ask for a regrade of the selected criterion, or read the answer.")
         .in_bar();
-/// Selects the next feedback file of a grade.
 pub const NEXT_FILE: Action =
     Action::new("next-file", &["f"], "next file", "Show the next file of your work or of the grader.").in_bar();
-/// The actions on the grade screen.
 pub const GRADE: Group =
     Group { name: "grade", title: "A grade", actions: &[REGRADE, NEXT_FILE, TO_ASSIGNMENT, NEXT_PANEL] };
-/// A course's grades tab.
 pub const GRADES_SCOPE: Scope = Scope { name: "grades", title: "Course: grades", groups: &[&GRADES, &TABS, &LIST] };
 
-/// The screen that explains the course grade.
 pub const COURSE_GRADE_SCOPE: Scope = Scope { name: "course-grade", title: "Course grade", groups: &[&READER_MOVES] };
 
-/// The screen that shows a grade and its feedback.
 pub const GRADE_SCOPE: Scope = Scope {
     name: "grade",
     title: "Grade and feedback",

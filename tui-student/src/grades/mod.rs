@@ -37,11 +37,9 @@ pub struct Grades {
     pub unsubmitted: WorkStates,
     /// The what-if scores that were asked for, and their result.
     pub what_if: Option<(what_if::Scores, v1::GradeProjection)>,
-    /// The course's assignment groups.
     pub groups: Vec<v1::AssignmentGroup>,
     /// The total for each group, followed by the total for ungrouped assignments.
     pub group_totals: Vec<v1::GroupTotal>,
-    /// The course total.
     pub total: v1::CourseTotal,
     /// The grading scale and late penalties.
     pub policy: v1::GradingPolicy,
@@ -54,9 +52,7 @@ pub struct Grades {
 /// Reads the student's grades in a course, and the result of any what-if scores.
 #[derive(Clone, Debug, PartialEq)]
 pub struct MyGrades {
-    /// The course's slug.
     pub course: String,
-    /// The what-if scores.
     pub scores: what_if::Scores,
 }
 

@@ -34,7 +34,6 @@ use crate::ui::layout::{collapses, has_two_columns, split_at, stack, table_heigh
 use crate::ui::source::{Document, SourceView};
 use crate::ui::{header, labels};
 
-/// A panel of the screen.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Panel {
     Work,
@@ -67,7 +66,6 @@ pub struct GradeScreen {
 }
 
 impl GradeScreen {
-    /// Creates the grade screen for an assignment.
     pub fn new(assignment_ref: AssignmentRef) -> Self {
         Self {
             grades: Live::new(MyGrades::of(&assignment_ref.course)),

@@ -2,21 +2,15 @@
 
 use lectern_tui_kit::action::{Action, EDITING, FORM, Group, READER_MOVES, Scope};
 
-/// Opens the form for joining.
 pub const JOIN_QUEUE: Action =
     Action::new("join", &["enter"], "join …", "Join the queue. You first see what the staff will see.").in_bar();
-/// Pauses the ticket.
 pub const PAUSE: Action = Action::new("pause", &["p"], "pause", "Let others go first, and keep your place.").in_bar();
-/// Ends a pause.
 pub const RESUME: Action = Action::new("resume", &["r"], "resume", "Wait again at your old place.").in_bar();
-/// Opens the form for the seat.
 pub const EDIT_SEAT: Action = Action::new("seat", &["e"], "edit seat", "Edit where the staff find you.").in_bar();
-/// Ends the ticket.
 pub const LEAVE_QUEUE: Action =
     Action::new("leave", &["x"], "leave", "Leave the queue, and give up your place.").in_bar();
 const QUEUE: Group =
     Group { name: "help-queue", title: "Help queue", actions: &[JOIN_QUEUE, PAUSE, RESUME, EDIT_SEAT, LEAVE_QUEUE] };
-/// The screen with the student's position.
 pub const QUEUE_SCOPE: Scope = Scope { name: "help-queue", title: "Help queue", groups: &[&QUEUE, &READER_MOVES] };
 /// The forms for joining and for the seat.
 pub const TICKET_FORM_SCOPE: Scope =

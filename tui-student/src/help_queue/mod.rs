@@ -22,7 +22,6 @@ use crate::ui::in_background;
 /// What a student needs help with.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Topic {
-    /// The course's slug.
     pub course: String,
     /// The assignment's slug, or empty.
     pub assignment: String,

@@ -42,7 +42,6 @@ pub struct QueueScreen {
 }
 
 impl QueueScreen {
-    /// Creates the screen for the topic's course.
     pub fn new(topic: Topic) -> Self {
         Self { topic, sending: Ticket::default(), scroll: Scroll::default() }
     }

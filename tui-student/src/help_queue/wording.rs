@@ -35,7 +35,6 @@ pub fn short_standing(ticket: &v1::Ticket) -> String {
     }
 }
 
-/// Returns the title of the terminal's window.
 pub fn window_title(ticket: &v1::Ticket) -> String {
     match ticket.state() {
         TicketState::Taken => format!("Your turn: {} is coming", helper_name(ticket)),

@@ -5,29 +5,23 @@ use lectern_tui_kit::shared::{account, calendar, notifications, search};
 
 use crate::ui::keys::{HELP_QUEUE, TESTS, TUTOR_KEY};
 
-/// Moves to the next section of the home screen.
 pub const NEXT_SECTION: Action = Action::new("next-section", &["tab"], "next panel", "Go to the next panel.");
-/// Moves to the previous section of the home screen.
 pub const PREVIOUS_SECTION: Action =
     Action::new("previous-section", &["shift-tab"], "previous panel", "Go to the previous panel.");
 /// Opens the outbox, which lists the submissions queued on this machine.
 pub const OUTBOX: Action = Action::new("outbox", &["Q"], "outbox", "Show unsent work that is queued on this machine.");
-/// Opens the list of the work that was lost in a restore.
 pub const LOST_WORK: Action = Action::new(
     "lost-work",
     &["L"],
     "lost work",
     "Show work that was lost when the server was restored from a backup.",
 );
-/// Opens the list of the user's ssh keys.
 pub const SSH_KEYS: Action =
     Action::new("ssh-keys", &["K"], "ssh keys", "Show your public keys for ssh, to add or remove one.");
-/// Signs the user out on this machine.
 pub const SIGN_OUT: Action = Action::new("sign-out", &["O"], "sign out", "Sign out on this machine.");
 /// Opens practice, in the course that the home screen suggests.
 pub const REVIEW: Action =
     Action::new("practise", &["p"], "practise", "Practise what is due for review, or your weakest topic.");
-/// The actions on the home screen.
 pub const HOME: Group = Group {
     name: "home",
     title: "Home",
@@ -52,9 +46,7 @@ pub const HOME: Group = Group {
         SIGN_OUT,
     ],
 };
-/// The home screen.
 pub const HOME_SCOPE: Scope = Scope { name: "home", title: "Home", groups: &[&TUTOR_KEY, &HOME, &PANEL_KEYS, &LIST] };
 
-/// Opens the form for a room code.
 pub const ATTEND: Action =
     Action::new("attend", &["H"], "attend …", "Check in to a lecture or lab with its room code.");

@@ -6,7 +6,6 @@ use lectern_tui_kit::quiz::actions::{OPTIONS_BY_NUMBER, SCROLL_DOWN, SCROLL_UP};
 /// Starts practising the topic that the student needs most.
 pub const PRACTISE_ANY: Action =
     Action::new("any", &["p"], "next topic", "Practise what is due, or else the next topic.").in_bar();
-/// Switches to the next style for the tutor's answers.
 pub const TUTOR_STYLE: Action = Action::new(
     "tutor-style",
     &["Y"],
@@ -14,28 +13,22 @@ pub const TUTOR_STYLE: Action = Action::new(
     "Choose how the tutor answers: by your level, with an example, in full or short.",
 )
 .in_bar();
-/// The actions on the mastery screen.
 pub const MASTERY: Group = Group { name: "mastery", title: "What you can do", actions: &[PRACTISE_ANY, TUTOR_STYLE] };
-/// Submits the answer to a practice question.
 pub const SUBMIT_ANSWER: Action =
     Action::new("give", &["enter", "ctrl-s"], "answer", "Answer, and see the right answer.").in_bar().in_text();
 /// Selects an option in a practice question without submitting the answer.
 pub const SELECT_OPTION: Action =
     Action::new("mark", &["space"], "pick or type", "Select the option under the cursor, or type.").in_bar();
-/// Reveals the right answer to a practice question without answering it.
 pub const REVEAL_ANSWER: Action =
     Action::new("show-me", &["s"], "show me", "See the right answer. Your level stays, and the question returns.")
         .in_bar();
-/// Moves to the next practice question.
 pub const NEXT_PRACTICE: Action =
     Action::new("next", &["n"], "next", "Go to the next question, or start the next round.");
 /// Starts another round in the topic of the round that has ended.
 pub const SAME_TOPIC: Action =
     Action::new("same-topic", &["m"], "more of this topic", "After a round, practise the same topic again.").in_bar();
-/// Opens the page that explains a missed practice question.
 pub const OPEN_PASSAGE: Action =
     Action::new("open-page", &["o"], "open page", "Open the page that explains a question you missed.").in_bar();
-/// The actions available while answering practice questions.
 pub const PRACTISING: Group = Group {
     name: "practice",
     title: "Practising",
@@ -57,6 +50,5 @@ pub const PRACTISING: Group = Group {
 /// The screen that shows the student's mastery of each topic.
 pub const MASTERY_SCOPE: Scope = Scope { name: "mastery", title: "Practice", groups: &[&MASTERY, &LIST] };
 
-/// The screen that shows a practice question.
 pub const PRACTICE_SCOPE: Scope =
     Scope { name: "practice", title: "Practising", groups: &[&PRACTISING, &OPTIONS_BY_NUMBER] };

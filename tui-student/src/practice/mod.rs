@@ -58,7 +58,6 @@ pub struct WeakestTopic(pub Vec<String>);
 /// A topic to practise.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Suggestion {
-    /// The course's slug.
     pub course: String,
     /// The student's level in the topic.
     pub mastery: v1::TopicMastery,
@@ -110,7 +109,6 @@ impl Query for HasPractice {
 /// The next practice question. The server repeats it until it is answered.
 #[derive(Clone, Debug, PartialEq)]
 pub struct NextQuestion {
-    /// The course's slug.
     pub course: String,
     /// The topic, or empty for any topic.
     pub topic: String,
@@ -133,11 +131,8 @@ impl Query for NextQuestion {
 /// The passage that explains a missed question, if there is one.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Passage {
-    /// The course's slug.
     pub course: String,
-    /// The words to search for.
     pub words: String,
-    /// The question's topic.
     pub topic: String,
     /// The section that the question was generated from.
     pub source: Option<Box<v1::ItemSource>>,

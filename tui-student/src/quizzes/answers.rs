@@ -17,9 +17,7 @@ use crate::app::model::AssignmentRef;
 pub struct AnswerRequest {
     /// The idempotency key, which retries reuse.
     pub key: String,
-    /// The question's number.
     pub number: u32,
-    /// The student's answer.
     #[serde(with = "written")]
     pub answer: Answer,
     /// The revision of the stored answer that this one replaces.

@@ -8,7 +8,6 @@ use lectern_frontend::session::{Query, Result, Session};
 use lectern_proto::v1;
 use lectern_proto::v1::EventKind;
 
-/// The student's ssh keys.
 #[derive(Clone, Debug, PartialEq)]
 pub struct SshKeys;
 

@@ -5,7 +5,6 @@ use lectern_tui_kit::shared::material;
 
 use crate::ui::keys::COPY;
 
-/// Saves an attempt's signed receipt on this machine.
 pub const SAVE_RECEIPT: Action = Action::new(
     "keep-receipt",
     &["R"],
@@ -13,9 +12,7 @@ pub const SAVE_RECEIPT: Action = Action::new(
     "Save the signed receipt of this attempt on this machine. It can be verified without a server.",
 )
 .in_bar();
-/// The actions on the attempt screen.
 pub const ATTEMPT: Group = Group { name: "attempt", title: "An attempt", actions: &[COPY, SAVE_RECEIPT] };
-/// The screen that shows one attempt.
 pub const ATTEMPT_SCOPE: Scope =
     Scope { name: "attempt", title: "Attempt", groups: &[&ATTEMPT, &material::FILES, &LIST] };
 

@@ -290,7 +290,6 @@ fn collect_piped(
     Ok(CollectedFiles { files, directory, unpacked: None })
 }
 
-/// The files to submit.
 struct CollectedFiles {
     files: Vec<LocalFile>,
     /// Whether the files are submitted as a directory.

@@ -5,9 +5,7 @@ use lectern_tui_kit::widgets::file_picker::PICKER;
 
 use crate::ui::keys::COPY;
 
-/// Sends the selected outbox entry now.
 pub const SEND_NOW: Action = Action::new("send-now", &["ctrl-s"], "retry", "Send the selected work now.").in_bar();
-/// Deletes the selected outbox entry without submitting it.
 pub const WITHDRAW_QUEUED: Action = Action::new(
     "withdraw-queued",
     &["x"],
@@ -16,25 +14,18 @@ pub const WITHDRAW_QUEUED: Action = Action::new(
 )
 .in_bar();
 const OUTBOX_GROUP: Group = Group { name: "outbox", title: "The outbox", actions: &[SEND_NOW, WITHDRAW_QUEUED] };
-/// The outbox screen.
 pub const OUTBOX_SCOPE: Scope = Scope { name: "outbox", title: "Outbox", groups: &[&OUTBOX_GROUP, &LIST] };
 
-/// Submits the work shown on the submission screen.
 pub const SUBMIT: Action = Action::new("submit", &["ctrl-s"], "submit", "Submit this work.").in_bar().in_text();
-/// Adds files to the submission.
 pub const ADD_FILES: Action = Action::new("add-files", &["a", "f"], "add files", "Add files or a directory.").in_bar();
-/// Toggles whether the submission includes the draft's text.
 pub const ADD_DRAFT: Action =
     Action::new("add-draft", &["d"], "with draft", "Include or leave out the text of your draft.").in_bar();
-/// Adds a note for the grader to the submission.
 pub const NOTE: Action = Action::new("note", &["e"], "note", "Write a note to the grader.").in_bar();
 /// Toggles whether the submission includes junk such as `node_modules`.
 pub const TOGGLE_JUNK: Action =
     Action::new("junk", &["."], "junk files", "Leave out or include `node_modules`, caches and editors' files.");
-/// The actions on the submission screen.
 pub const SUBMISSION: Group =
     Group { name: "hand-in", title: "Submitting", actions: &[SUBMIT, ADD_FILES, ADD_DRAFT, NOTE, TOGGLE_JUNK] };
-/// Picks the marked files, or the selected file if none is marked.
 pub const CONFIRM_FILES: Action =
     Action::new("take", &["ctrl-s"], "choose", "Choose the marked files, or else the selected one.").in_bar();
 /// Picks a whole directory, except for its ignored files.
@@ -45,10 +36,8 @@ pub const CONFIRM_DIRECTORY: Action = Action::new(
     "Choose the selected or current directory, without its ignored files.",
 )
 .in_bar();
-/// The actions that confirm a choice in the file picker.
 pub const CONFIRM_PICK: Group =
     Group { name: "taking", title: "Choosing files", actions: &[CONFIRM_FILES, CONFIRM_DIRECTORY] };
-/// Returns from the receipt screen to the assignment.
 pub const DONE: Action = Action::new("done", &["enter"], "done", "Close the receipt.").in_bar();
 /// The actions on the receipt screen, which is shown after submitting.
 pub const RECEIPT: Group = Group { name: "receipt", title: "Receipt", actions: &[DONE, COPY] };
@@ -58,5 +47,4 @@ pub const SUBMISSION_SCOPE: Scope = Scope { name: "hand-in", title: "Submitting"
 /// The receipt screen, which is shown after submitting.
 pub const RECEIPT_SCOPE: Scope = Scope { name: "receipt", title: "Receipt", groups: &[&RECEIPT] };
 
-/// The file picker.
 pub const FILES_SCOPE: Scope = Scope { name: "pick", title: "Choosing files", groups: &[&CONFIRM_PICK, &PICKER] };

@@ -19,10 +19,8 @@ use crate::app::effects::Message;
 use crate::app::model::AssignmentRef;
 use crate::app::program::Student;
 
-/// The work to submit.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct SubmitRequest {
-    /// The assignment to submit to.
     pub assignment_ref: AssignmentRef,
     /// The user who is submitting.
     pub username: String,
@@ -43,7 +41,6 @@ pub struct SubmitRequest {
 pub struct PickedFile {
     /// The file's name in the submission.
     pub name: String,
-    /// The size in bytes.
     pub size: u64,
 }
 
@@ -84,7 +81,6 @@ impl PickedFiles {
     }
 }
 
-/// The progress of a submission.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Progress {
     /// The files are being hashed. Contains the number of bytes read so far.
@@ -133,7 +129,6 @@ pub enum SubmitResult {
 /// An attempt that the cluster has accepted.
 #[derive(Clone, Debug, PartialEq)]
 pub struct AcceptedAttempt {
-    /// The new submission.
     pub submission: v1::Submission,
     /// The attempt that now counts.
     pub counted: v1::Counted,

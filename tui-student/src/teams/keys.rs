@@ -2,11 +2,8 @@
 
 use lectern_tui_kit::action::{Action, Group, LIST, Scope};
 
-/// Creates a new team.
 pub const CREATE_TEAM: Action =
     Action::new("begin-team", &["a", "+"], "new team", "Create a team of your own.").in_bar();
-/// Leaves the student's current team.
 pub const LEAVE_TEAM: Action = Action::new("leave-team", &["x"], "leave", "Leave your team.").in_bar();
 const TEAM_GROUP: Group = Group { name: "team", title: "Teams", actions: &[CREATE_TEAM, LEAVE_TEAM] };
-/// The teams screen.
 pub const TEAM_SCOPE: Scope = Scope { name: "team", title: "Teams", groups: &[&TEAM_GROUP, &LIST] };

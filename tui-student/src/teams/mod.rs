@@ -10,19 +10,16 @@ use lectern_frontend::session::{Query, Result, Session};
 use lectern_proto::v1;
 use lectern_proto::v1::EventKind;
 
-/// A team set and its teams.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Teams {
     /// The team set, including the student's own team.
     pub set: v1::TeamSet,
-    /// All teams in the set.
     pub teams: Vec<v1::Team>,
 }
 
 /// Reads a team set and its teams.
 #[derive(Clone, Debug, PartialEq)]
 pub struct TeamsOfSet {
-    /// The course's slug.
     pub course: String,
     /// The team set's name.
     pub set: String,

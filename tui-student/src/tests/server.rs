@@ -57,7 +57,6 @@ pub enum ServerMode {
     Failing,
 }
 
-/// All server modes.
 pub const SERVER_MODES: [ServerMode; 4] =
     [ServerMode::Silent, ServerMode::Empty, ServerMode::Ready, ServerMode::Failing];
 

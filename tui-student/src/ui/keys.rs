@@ -13,58 +13,41 @@ pub const CHAT: Action = Action::new(
 .in_bar()
 .in_text();
 pub const TUTOR_KEY: Group = Group { name: "tutor", title: "The tutor", actions: &[CHAT] };
-/// Opens a course's assignments tab.
 pub const TAB_1: Action = Action::new("tab-1", &["1"], "assignments", "Go to the assignments.");
-/// Opens a course's materials tab.
 pub const TAB_2: Action = Action::new("tab-2", &["2"], "materials", "Go to the materials.");
-/// Opens a course's threads tab.
 pub const TAB_3: Action = Action::new("tab-3", &["3"], "threads", "Go to the questions and answers.");
-/// Opens a course's announcements tab.
 pub const TAB_4: Action = Action::new("tab-4", &["4"], "announcements", "Go to the announcements.");
-/// Opens a course's grades tab.
 pub const TAB_5: Action = Action::new("tab-5", &["5"], "grades", "Go to your grades.");
-/// Switches to the next course tab.
 pub const NEXT_TAB: Action =
     Action::new("next-tab", &["tab", "l", "right"], "next tab", "Go to the next tab.").in_bar();
-/// Switches to the previous course tab.
 pub const PREVIOUS_TAB: Action =
     Action::new("previous-tab", &["shift-tab", "h", "left"], "previous tab", "Go to the previous tab.");
 /// Opens the practice screen, which shows the student's mastery of each topic.
 pub const PRACTISE: Action =
     Action::new("practise", &["p"], "practise", "See how well you know each topic, and practise it.").in_bar();
-/// Opens the course's syllabus.
 pub const SYLLABUS: Action = Action::new("syllabus", &["S"], "syllabus", "Read the syllabus of the course.").in_bar();
-/// The actions available on every course tab.
 pub const TABS: Group = Group {
     name: "tabs",
     title: "Tabs of a course",
     actions: &[NEXT_TAB, PREVIOUS_TAB, TAB_1, TAB_2, TAB_3, TAB_4, TAB_5, PRACTISE, SYLLABUS, search::SEARCH_COURSE],
 };
-/// Opens the form that asks for an extension.
 pub const MORE_TIME: Action = Action::new("more-time", &["m"], "more time", "Ask for an extension.").in_bar();
-/// Creates the working folder, and opens the workbench.
 pub const START: Action =
     Action::new("start", &["b"], "start", "Create a folder for this work, with your latest or the starter files.")
         .in_bar();
-/// Opens the workbench.
 pub const TESTS: Action =
     Action::new("tests", &["t"], "tests", "Show the test results, and run the public tests on your folder.").in_bar();
-/// Opens the help queue.
 pub const HELP_QUEUE: Action =
     Action::new("help-queue", &["o"], "office hours", "Join the help queue, or see your position in it.").in_bar();
-/// Moves to the next panel.
 pub const NEXT_PANEL: Action = Action::new("next-panel", &["tab"], "next panel", "Go to the next panel.");
-/// Scrolls to the next line comment.
 pub const NEXT_COMMENT: Action =
     Action::new("next-comment", &["]"], "next comment", "Go to the next comment.").in_bar();
-/// Scrolls to the previous line comment.
 pub const PREVIOUS_COMMENT: Action =
     Action::new("previous-comment", &["["], "previous comment", "Go to the previous comment.");
 pub const COMMENTS: Group = Group { name: "comments", title: "Comments", actions: &[NEXT_COMMENT, PREVIOUS_COMMENT] };
 /// Copies an attempt's number, time and digests to the clipboard.
 pub const COPY: Action =
     Action::new("copy", &["y"], "copy checksums", "Copy attempt, time and checksums to the clipboard.").in_bar();
-/// The screen that shows the text or a file of an attempt.
 pub const ATTEMPT_TEXT_SCOPE: Scope =
     Scope { name: "attempt-text", title: "A submitted text or file", groups: &[&COMMENTS, &READER_MOVES] };
 

@@ -26,12 +26,10 @@ const POLL_BACKOFF: u32 = 20;
 /// steps.
 const SETTLE_TIME: Duration = Duration::from_millis(50);
 
-/// A file in a working folder.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct WorkFile {
     /// The path inside the folder.
     pub name: String,
-    /// The size in bytes.
     pub size: u64,
     /// When the file was last saved.
     pub modified: SystemTime,

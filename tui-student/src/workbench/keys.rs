@@ -15,15 +15,11 @@ pub const EDIT_FILE: Action = Action::new(
     "Edit the selected file, or the one that the test is about ($VISUAL, $EDITOR).",
 )
 .in_bar();
-/// Creates a file in the working folder.
 pub const NEW_FILE: Action =
     Action::new("new-file", &["a", "n"], "add file", "Create a file, and open it in your editor.").in_bar();
-/// Asks why the selected test failed.
 pub const WHY: Action = Action::new("why", &["w"], "why", "Explain why the selected test failed.").in_bar();
-/// Opens the submission screen with the working folder's files.
 pub const SUBMIT_FOLDER: Action =
     Action::new("submit", &["ctrl-s"], "submit …", "Review and submit the files in your folder.").in_bar();
-/// Switches between the results of the working folder and of the latest attempt.
 pub const SWITCH_RESULTS: Action = Action::new(
     "results",
     &["t"],
@@ -31,7 +27,6 @@ pub const SWITCH_RESULTS: Action = Action::new(
     "Switch between the results of your folder and your latest attempt.",
 )
 .in_bar();
-/// Runs the public tests on one of the cluster's runners.
 pub const RUN_ON_SERVER: Action =
     Action::new("run-on-server", &["r"], "run on server", "Run the public tests on the server, without submitting.");
 const WORKBENCH: Group = Group {

@@ -36,7 +36,6 @@ impl Query for WorkingFolder {
 /// Creates the assignment's working folder, and returns its path.
 #[derive(Clone, Debug, PartialEq)]
 pub struct StartFolder {
-    /// The assignment.
     pub assignment_ref: AssignmentRef,
     /// Where to create the folder, or `None` for the current directory.
     pub parent: Option<PathBuf>,
@@ -129,7 +128,6 @@ impl Query for FolderDigests {
 /// The result of the public tests on a working folder.
 #[derive(Clone, Debug, PartialEq)]
 pub struct LocalTests {
-    /// The assignment.
     pub assignment_ref: AssignmentRef,
     /// The working folder.
     pub folder: PathBuf,

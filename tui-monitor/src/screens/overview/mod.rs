@@ -26,9 +26,7 @@ use crate::actions::{DOCTOR, HOLD, LEFT, NEXT_PANE, OVERVIEW, RIGHT};
 use crate::effects::{Effect, Message, Monitor};
 use crate::model::{Live, Model, Row};
 
-/// The actions available on the overview screen.
 pub const SCOPE: Scope = Scope { name: "overview", title: "All nodes", groups: &[&MEMBERSHIP, &OVERVIEW, &LIST] };
-/// The actions available on the demo's overview screen.
 pub const DEMO_SCOPE: Scope =
     Scope { name: "demo", title: "All nodes of the demo", groups: &[&DEMO, &MEMBERSHIP, &OVERVIEW, &LIST] };
 

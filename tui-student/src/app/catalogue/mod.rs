@@ -57,7 +57,6 @@ use crate::workbench::screen::Workbench;
 type Entry = catalogue::Entry<Student>;
 type Cx<'a> = screen::Cx<'a, Student>;
 
-/// The whole catalogue.
 pub const CATALOGUE: &[&[Entry]] = &[FOR_AN_ASSIGNMENT, FOR_A_COURSE, FOR_THE_ACCOUNT];
 
 const FOR_AN_ASSIGNMENT: &[Entry] = &[

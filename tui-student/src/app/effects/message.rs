@@ -41,7 +41,6 @@ pub enum Message {
     HandedIn {
         /// The assignment that the work was for.
         place: AssignmentRef,
-        /// The result of the submission.
         outcome: Result<SubmitResult, Failure>,
     },
     /// The result of starting or resuming a quiz attempt.

@@ -38,7 +38,6 @@ struct Inner {
 }
 
 impl Env {
-    /// Creates the environment for a session.
     pub fn new(session: Session) -> Self {
         Self::with_copies(session, true)
     }
@@ -80,7 +79,6 @@ pub enum Effect {
     },
     /// Loads the local draft, then the server's draft. Sends a message for each.
     OpenDraft {
-        /// The assignment that the draft is for.
         assignment_ref: AssignmentRef,
         /// The user who owns the draft.
         username: String,
@@ -91,9 +89,7 @@ pub enum Effect {
     SaveLocalDraft(AssignmentRef, LocalDraft),
     /// Saves a draft on the server.
     SaveDraft {
-        /// Idempotency key.
         key: String,
-        /// The assignment that the draft is for.
         assignment_ref: AssignmentRef,
         /// The user who owns the draft.
         username: String,
@@ -110,7 +106,6 @@ pub enum Effect {
     Submit(SubmitRequest),
     /// Starts a quiz attempt.
     StartQuiz {
-        /// Idempotency key.
         key: String,
         /// The quiz to start.
         assignment_ref: AssignmentRef,
@@ -123,7 +118,6 @@ pub enum Effect {
         username: String,
         /// The quiz being taken.
         assignment_ref: AssignmentRef,
-        /// The attempt number.
         attempt: u32,
     },
     /// Saves an answer locally while an earlier answer to the same question is still being sent.
@@ -132,35 +126,28 @@ pub enum Effect {
         username: String,
         /// The quiz being taken.
         assignment_ref: AssignmentRef,
-        /// The attempt number.
         attempt: u32,
         /// The answer in flight and the answer to send next.
         waiting: PendingAnswer,
     },
     /// Saves an answer on the server, retrying for as long as the cluster is unreachable.
     SaveAnswer {
-        /// Idempotency key.
         key: String,
         /// The user taking the quiz.
         username: String,
         /// The quiz being taken.
         assignment_ref: AssignmentRef,
-        /// The attempt number.
         attempt: u32,
-        /// The question number.
         number: u32,
-        /// The student's answer.
         answer: v1::Answer,
         /// The revision of the answer being replaced.
         base: u64,
     },
     /// Submits a quiz attempt.
     FinishQuiz {
-        /// Idempotency key.
         key: String,
         /// The quiz being taken.
         assignment_ref: AssignmentRef,
-        /// The attempt number.
         attempt: u32,
     },
     /// Sends the work that was queued while the cluster was unreachable.
@@ -172,7 +159,6 @@ pub enum Effect {
     SendFromOutbox {
         /// The user to submit as.
         username: String,
-        /// The assignment that the item is for.
         assignment_ref: AssignmentRef,
         /// The outbox item's id.
         id: String,

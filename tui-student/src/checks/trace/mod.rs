@@ -51,9 +51,7 @@ pub enum Untraced {
 /// The files that a test failed on, and what they did.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Traced {
-    /// The student's files.
     pub files: Vec<SourceFile>,
-    /// The trace.
     pub trace: std::result::Result<Trace, Untraced>,
 }
 

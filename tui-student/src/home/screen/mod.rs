@@ -52,7 +52,6 @@ use crate::ui::keys::{HELP_QUEUE, TESTS};
 /// Moving the focus forward by this many sections is the same as moving it back by one, because the focus wraps around.
 const STEP_BACK: usize = Section::ALL.len() - 1;
 
-/// A section of the home screen.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Section {
     Due,
@@ -85,7 +84,6 @@ pub struct Home {
     early_posts: Vec<v1::UnreadThread>,
     due: Table<Task>,
     courses: Table<CourseEntry>,
-    /// Whether past courses are shown.
     show_past_courses: bool,
     invitation_reply: account::InvitationPrompt,
     unread: Table<v1::UnreadItem>,

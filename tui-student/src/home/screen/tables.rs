@@ -60,7 +60,6 @@ fn unread_cell(entry: &CourseEntry, ctx: &RenderContext) -> Line<'static> {
     Line::styled(format!("{} {} unread", ctx.glyphs.unread, entry.unread), ctx.theme.info)
 }
 
-/// Creates the table of unread items.
 pub fn unread_table() -> Table<v1::UnreadItem> {
     let kind_cell = |item: &v1::UnreadItem, ctx: &RenderContext| {
         let label = match item.kind() {
@@ -94,7 +93,6 @@ pub fn unread_table() -> Table<v1::UnreadItem> {
     Table::new(columns, key, "No unread messages.").without_headings()
 }
 
-/// Creates the table of the latest grades.
 pub fn grades_table() -> Table<v1::HomeGrade> {
     let columns = vec![
         Column::new("assignment", Width::Fill(1), |grade: &v1::HomeGrade, _| Line::raw(grade.title.clone()))

@@ -152,7 +152,6 @@ pub fn tasks(home: &v1::GetHomeResponse, model: &Model, running: &RunningAttempt
     tasks
 }
 
-/// Creates the to-do table.
 pub fn table() -> Table<Task> {
     let urgency = |task: &Task, ctx: &RenderContext| match task.urgency(ctx.now_ms) {
         Urgency::Now => Line::styled("NOW", ctx.theme.accent),

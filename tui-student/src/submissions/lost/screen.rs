@@ -19,7 +19,6 @@ use crate::submissions::keys::{COPY_RECEIPT_PATH, LOST_SCOPE};
 
 const NOTHING_LOST: &str = "No work with a receipt on this machine was lost.";
 
-/// The list of lost work.
 pub struct LostListing;
 
 impl Listing<Student> for LostListing {

@@ -27,7 +27,6 @@ pub const FULL_DISKS_DELAY: Duration = Duration::from_secs(5);
 pub struct Queued {
     /// The item's id in the outbox.
     pub id: String,
-    /// The assignment that the work is for.
     pub assignment_ref: AssignmentRef,
     /// The file names, followed by the text if there is any.
     pub contents: Vec<String>,
@@ -37,7 +36,6 @@ pub struct Queued {
     pub state: QueuedState,
 }
 
-/// The state of queued work.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum QueuedState {
     /// The work is sent automatically once the server is reachable.
@@ -94,7 +92,6 @@ impl Query for OutboxItems {
 pub struct Discard {
     /// The signed-in user.
     pub username: String,
-    /// The item's id.
     pub id: String,
 }
 

@@ -35,7 +35,6 @@ use crate::ui::labels;
 const QUEUED_IN_EXAM: &str =
     "Queued, NOT submitted. Keep working, and keep this app open: it sends your work when the server is back.";
 
-/// The stage of the submission.
 enum Stage {
     /// The student is reviewing the work before sending it.
     Review,
@@ -129,7 +128,6 @@ impl SubmitScreen {
         Self { test_warning, ..self }
     }
 
-    /// Creates the screen for the files of a working folder.
     pub fn for_working_folder(assignment_ref: AssignmentRef, paths: Vec<PathBuf>, left_out: Vec<String>) -> Self {
         Self { source: Source::WorkingFolder { left_out }, ..Self::new(assignment_ref, String::new(), paths) }
     }

@@ -56,7 +56,6 @@ use crate::workbench::{
     FolderChange, FolderPaths, FolderWork, LocalTests, RemoteTests, StartFolder, WorkFile, WorkingFolder,
 };
 
-/// A panel of the workbench.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Panel {
     Tests,
