@@ -54,7 +54,7 @@ impl<'a> Homework<'a> {
         self.clone_as(&self.class.student, name)
     }
 
-    /// Simulates a clone made with release 0.2.0, which has only the root commit.
+    /// Makes a clone that has only the root commit.
     fn released_clone(&self, student: &Person, name: &str) -> Repository {
         let clone = self.clone_as(student, name);
         let root = clone.git(&["rev-list", "--max-parents=0", "HEAD"]).ok().stdout;
@@ -63,7 +63,7 @@ impl<'a> Homework<'a> {
         clone
     }
 
-    /// Simulates a push made with release 0.2.0, which submits only the files and puts the commit id in the
+    /// Stores a push without its history: submits only the files and puts the commit id in the
     /// submission's comment.
     fn released_push(&self, clone: &Repository) {
         let (folder, comment) = (clone.folder.to_str().unwrap(), format!("git commit {}", clone.id("HEAD")));

@@ -242,7 +242,7 @@ fn git_keeps_history_over_ssh() {
     let (laptop, desktop) = (gate.git_clone("laptop"), gate.git_clone("desktop"));
     laptop.fails(&["push"], "unchanged starter files");
 
-    // Simulate a push by release 0.2.0, which submitted only the files and the commit's id, without the history.
+    // A stored push may have only the files and the commit's id, without the history.
     laptop.commit("a.py", "one\n");
     let (folder, comment) = (laptop.folder.to_str().unwrap(), format!("git commit {}", laptop.id("HEAD")));
     gate.class.student.run(&["submit", "cs101/hw1", folder, "--comment", &comment]).ok();

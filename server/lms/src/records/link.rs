@@ -101,7 +101,7 @@ pub(crate) fn lift_blocks(record: &mut UserRecord, provider: &str) {
     });
 }
 
-/// Returns true if release 0.2.0 linked the account to an identity provider, and the account hasn't been secured since.
+/// Returns true if the account has an old link: one that was stored without securing the account.
 /// Somebody who knew the account's password may then still be signed in.
 pub(crate) fn has_old(record: &UserRecord) -> bool {
     record.identities.iter().any(|link| is_old(record, link))

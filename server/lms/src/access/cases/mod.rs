@@ -3,8 +3,8 @@
 //! A case is a private thread that a staff member opened about two students. Only staff who can see both students can
 //! read the case. This rule also applies to the case's author, and uses the current enrolments.
 //!
-//! The students' names are parsed from the thread's title. Release 0.2.0 stores them nowhere else, and its clients can
-//! still create cases. If a name matches no student, staff who are limited to some sections can't read the case.
+//! The students' names are parsed from the thread's title. Some stored cases name them nowhere else.
+//! If a name matches no student, staff who are limited to some sections can't read the case.
 
 use lectern_proto::CASE_TITLE_PREFIX;
 use lectern_proto::internal::v1::ThreadRecord;

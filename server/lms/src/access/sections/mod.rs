@@ -51,7 +51,7 @@ pub(crate) fn limit_includes(limited: &EnrollmentRecord, member: &EnrollmentReco
     member.r#type() != EnrollmentType::Student || ids(member).any(|id| limited.only_section_ids.contains(id))
 }
 
-/// Returns the ids of the member's sections. The first is the section that older clients show.
+/// Returns the ids of the member's sections. The first is the one in the API's `section` field.
 pub(crate) fn ids(member: &EnrollmentRecord) -> impl Iterator<Item = &String> {
     [&member.section_id].into_iter().chain(&member.more_section_ids)
 }

@@ -251,7 +251,7 @@ fn deleting_course_without_submissions_deletes_threads() {
     assert_gone(&class, &["title-of-ada", "draft-of-ada"]);
 }
 
-/// Release 0.2.0 kept the attempts that an erased person had made before joining a team, and never purged the disks.
+/// Stored data may hold the attempts that an erased person made before joining a team, and a purge that never ran.
 #[test]
 fn conversion_completes_old_erasures() {
     let mut class = class_with_late_team();
@@ -275,7 +275,7 @@ fn conversion_completes_old_erasures() {
     assert!(disk_purge::requested_index(&class.world.store).unwrap() > last_purge);
 }
 
-/// Release 0.2.0 kept the threads and drafts of a deleted course.
+/// Stored data may hold the threads and drafts of a deleted course.
 #[test]
 fn conversion_completes_old_deletions_of_courses() {
     let mut class = Class::with_hw1();

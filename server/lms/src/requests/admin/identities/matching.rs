@@ -102,7 +102,7 @@ pub(super) fn check_pending_link(store: &dyn Store, record: &UserRecord, claims:
     refuse(because::linked_twice(&user(record).username, &user(&other).username))
 }
 
-/// If release 0.2.0 linked this account to the identity provider, refuses the sign-in unless the person's SIS id or
+/// If this account has an old link to the identity provider, refuses the sign-in unless the person's SIS id or
 /// username matches the account. A missing SIS id never matches.
 pub(super) fn check_old_link(record: &UserRecord, claims: &SignInWithClaims) -> Result<()> {
     let is_unchecked =

@@ -225,7 +225,7 @@ pub(crate) fn unlink_provider(
     Ok(v1::UnlinkProviderResponse { accounts, next_page_token })
 }
 
-/// Signs out one account, or all accounts that release 0.2.0 linked to an identity provider.
+/// Signs out one account, or all accounts that have an old link to an identity provider.
 pub(crate) fn sign_out_accounts(
     tx: &mut Tx<'_, '_>,
     request: &v1::SignOutAccountsRequest,

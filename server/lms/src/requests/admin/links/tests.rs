@@ -117,7 +117,7 @@ impl Campus {
         assert_eq!(self.sign_in(claims), Err("WRONG_STATE".into()));
     }
 
-    /// Stores what a first sign-in left in release 0.2.0: a bare link to the account with that SIS id, and a session.
+    /// Stores an old link: a bare link to the account with that SIS id, and a session.
     fn add_old_link(&mut self, session: &str, claims: SignInWithClaims) {
         let mut record = account::by_sis_id(&self.world.store, &claims.sis_user_id).unwrap().unwrap();
         let user = record.user.as_mut().unwrap();
@@ -501,7 +501,7 @@ fn unlink_provider_works_in_batches() {
     assert_eq!(campus.sign_in(person("u0", "")).unwrap(), "u0");
 }
 
-/// When release 0.2.0 linked an account to a provider, anyone who had used the account before stayed signed in. Each of
+/// An account with an old link may still have the session of somebody who used it before. Each of
 /// the three `events` must sign that person out.
 #[test]
 fn previous_holder_of_legacy_account_is_signed_out() {
@@ -557,7 +557,7 @@ fn legacy_link_without_sis_id_requires_matching_username() {
     assert_eq!(campus.sign_in(person("a.smith", "")).unwrap(), "alma");
 }
 
-/// Release 0.2.0 did not record whether an email address came from the identity provider. So unlinking the wrong person
+/// An old link doesn't record whether an email address came from the identity provider. So unlinking the wrong person
 /// leaves their address on the account, until the real owner signs in.
 #[test]
 fn wrong_email_is_replaced_when_account_owner_signs_in() {

@@ -38,7 +38,7 @@ fn work_waits_until_a_person_grades_it() {
 
     let mine = checked.class.view_of("ada").assignment("hw1").unwrap().mine.unwrap();
     assert!(mine.test_summary().unwrap().unscored && mine.score.is_none());
-    assert_eq!(mine.tests, None, "an older client would read a score of 0");
+    assert_eq!(mine.tests, None, "a script would read a score of 0");
     assert_eq!(checked.check("ada", "").unwrap().failure, "The tests use a.py.");
     assert_eq!(waiting(&checked), (vec!["ada".into()], 1));
 

@@ -437,8 +437,7 @@ fn resolve_sections(
     Ok(ids)
 }
 
-/// Adds the member's other current sections to `ids` if the import comes from an old client. Such clients support only
-/// one section per person.
+/// Adds the member's other current sections to `ids` if the sender knows only one section per person.
 fn with_unknown_sections(tx: &Tx<'_, '_>, mut ids: Vec<String>, before: Option<&EnrollmentRecord>) -> Vec<String> {
     if let (Some(before), [only]) = (before, ids.as_slice())
         && unknown_fields::is_unknown(tx, "ImportRosterRequest.partial")

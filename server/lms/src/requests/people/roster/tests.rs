@@ -364,7 +364,7 @@ fn merges_section_rows_into_one_enrolment() {
     assert_eq!(row_results(&import(&mut world, &partial_roster(last, "")).unwrap())[0].2, "active becomes completed");
 }
 
-/// Also checks that a non-partial import, which older clients send, moves the student back to a single section.
+/// Also checks that a non-partial import moves the student back to a single section.
 #[test]
 fn limited_ta_sees_student_who_is_in_several_sections() {
     let mut world = world();
