@@ -35,7 +35,7 @@ pub(crate) const LARGE_REQUEST_BYTES: usize = 128 << 10;
 /// On a slow link, a request of this size outlasts a subcommand's keep-alive.
 const UPLOAD_BYTES: usize = 32 << 10;
 /// The calls that preview or make a change to a whole class. Their time grows with the class.
-const BULK_CALLS: [&str; 9] = [
+const BULK_CALLS: [&str; 10] = [
     v1::ChangeGradesRequest::PATH,
     v1::GiveFeedbackRequest::PATH,
     v1::ImportRosterRequest::PATH,
@@ -54,6 +54,8 @@ pub(crate) struct RawRequest {
     pub(crate) kind: Kind,
     pub(crate) request: Bytes,
     pub(crate) key: Option<String>,
+    /// True for a pledge that was stripped of its content, which may be clogging the connection for calls.
+    pub(crate) is_bare: bool,
 }
 
 /// An attempt at a call, which can be sent to any node.
@@ -63,6 +65,8 @@ pub(crate) struct Attempt<'a> {
     pub(crate) key: Option<&'a MetadataValue<Ascii>>,
     /// The number of the call's attempts that have failed.
     pub(crate) number: u32,
+    /// When the call began.
+    pub(crate) started: Instant,
     /// When the call ends.
     pub(crate) deadline: Instant,
 }
@@ -80,12 +84,11 @@ impl Attempt<'_> {
         let time_limit = self.time_limit();
         let connection = self.connect(node, time_limit).await?;
 
-        let began = Instant::now();
         let result = tokio::select! {
             biased;
             result = self.exchange(node, &connection, time_limit) => result,
             () = connection.ping_until_dead(), if self.waits_for_pings() || connection.uplink().is_some() => {
-                Err(AttemptError::no_response(&node.address, began.elapsed()))
+                Err(AttemptError::no_response(&node.address, self.started.elapsed()))
             }
         };
 
@@ -163,7 +166,7 @@ impl Attempt<'_> {
                     // The request may still be clogging the connection.
                     node.drop_connection(connection);
                 }
-                Err(AttemptError::no_response(&node.address, time_limit))
+                Err(AttemptError::no_response(&node.address, self.started.elapsed()))
             }
         }
     }
@@ -230,7 +233,8 @@ impl Attempt<'_> {
         // An open app's calls wait for pings instead, and a hedged call has no time for a handshake.
         let is_large =
             self.raw.request.len() >= UPLOAD_BYTES && !self.client.stays_open() && !hedge::is_hedged(self.raw);
-        if is_large || self.raw.path == v1::PutChunkRequest::PATH { Lane::Uploads } else { Lane::Calls }
+        let is_chunk = self.raw.path == v1::PutChunkRequest::PATH;
+        if is_large || is_chunk || self.raw.is_bare { Lane::Uploads } else { Lane::Calls }
     }
 
     fn stays_with_its_node(&self) -> bool {

@@ -12,7 +12,7 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use lectern_proto::MAX_REQUEST_BYTES;
-use lectern_rpc::Kind;
+use lectern_rpc::{Kind, Method};
 use prost::DecodeError;
 use tokio::time::Instant;
 use tonic::Code;
@@ -31,8 +31,10 @@ use crate::{AnyResponse, Client, ClientError, EncodedCall, Reason, hedge};
 const MIN_ATTEMPT_TIME: Duration = Duration::from_millis(50);
 /// The number of node failures (`FailureKind::NodeFailed`) after which a call gives up.
 const MAX_FAILURES: u32 = 4;
-/// The longest wait of a shed call, without its jitter.
-const MAX_RETRY_AFTER: Duration = Duration::from_secs(10);
+/// The longest wait of a shed call, without its jitter. With it, no call sleeps for ten seconds after a rush.
+const MAX_SHED_WAIT: Duration = Duration::from_secs(6);
+/// The longest time that a sign-in waits before it asks for its turn again.
+const MAX_QUEUE_WAIT: Duration = Duration::from_secs(10);
 /// How long an app's sign-in waits if a busy node names no time, without its jitter.
 const DEFAULT_QUEUE_WAIT: Duration = Duration::from_secs(4);
 /// How long the leader may need for a sign-in that it has admitted during a rush.
@@ -65,7 +67,8 @@ pub(crate) async fn call(
     key: Option<String>,
     on_wait: Option<OnWait<'_>>,
 ) -> Result<AnyResponse, ClientError> {
-    let raw = RawRequest { path: call.method.path, kind: call.method.kind, request: call.request.clone(), key };
+    let Method { path, kind } = call.method;
+    let raw = RawRequest { path, kind, request: call.request.clone(), key, is_bare: false };
     let send = Box::pin(send_with_retries(client, &raw, on_wait));
     let response = if client.stays_open() { client.shared_reads().get_or_send(call, send).await } else { send.await };
 
@@ -119,7 +122,14 @@ async fn send_with_retries(
     let mut busy = None;
     let bare_pledge = OnceLock::new();
     loop {
-        let attempt = Attempt { client, raw, key: key_value.as_ref(), number: state.attempt, deadline: state.deadline };
+        let attempt = Attempt {
+            client,
+            raw: bare_pledge.get().unwrap_or(raw),
+            key: key_value.as_ref(),
+            number: state.attempt,
+            started,
+            deadline: state.deadline,
+        };
         let node = attempt.pick_node(&state.avoid);
         let time_left = attempt.time_left();
         let began = Instant::now();
@@ -181,7 +191,7 @@ fn is_queued_sign_in(raw: &RawRequest, failure: &AttemptError, state: &RetryStat
 async fn wait_in_queue(client: &Client, node: &Node, estimate: Option<Duration>, state: &mut RetryState<'_>) -> bool {
     // The leader gives each client a time of its own, and lets others pass a client that is late.
     let wait = estimate.unwrap_or_else(|| DEFAULT_QUEUE_WAIT + jitter(DEFAULT_QUEUE_WAIT));
-    let mut turn = Instant::now() + wait.min(MAX_RETRY_AFTER);
+    let mut turn = Instant::now() + wait.min(MAX_QUEUE_WAIT);
     let call_deadline = client.options().call_deadline;
 
     if state.on_wait.is_some() || client.stays_open() {
@@ -209,7 +219,7 @@ async fn wait_in_queue(client: &Client, node: &Node, estimate: Option<Duration>,
 /// Waits until a shed call may be repeated. Returns false at once if its deadline comes first.
 async fn wait_for_turn(client: &Client, retry_after: Duration, state: &mut RetryState<'_>) -> bool {
     // Shedding a call costs much of what answering it would, so a call that is shed again stays away for longer.
-    let wait = (retry_after.min(MAX_RETRY_AFTER) * doubled(state.sheds)).min(MAX_RETRY_AFTER);
+    let wait = retry_after.saturating_mul(doubled(state.sheds)).min(MAX_SHED_WAIT);
     state.sheds += 1;
 
     let turn = Instant::now() + wait + jitter(wait / 2);

@@ -15,7 +15,6 @@ use crate::failure::{connect_failure_reason, root_cause, status_message};
 use crate::node::{Lane, Node};
 use crate::nodes::Nodes;
 use crate::shared_reads::SharedReads;
-use crate::subscription::MOVE_TIME;
 use crate::watch::{EventStream, Placement, StatusStream};
 use crate::{AnyResponse, ClientError, ClientOptions, EncodedCall, Issuer, Link, Reason, Secret, call};
 
@@ -158,7 +157,7 @@ impl Client {
     /// an assignment or its attempts share one answer for a few seconds, until an event or a write.
     pub fn watch_and_spread(&self) -> EventStream {
         self.shared.nodes.stay_open();
-        self.shared.spread.send_replace(Spread::Choosing(Instant::now() + MOVE_TIME));
+        self.shared.spread.send_replace(Spread::Choosing(Instant::now() + self.options().move_time()));
         EventStream::start(self.clone(), 0, Vec::new(), Placement::Spread)
     }
 

@@ -24,9 +24,19 @@ use crate::uplink::Uplink;
 
 /// The cheapest call that a node serves, from gRPC's Health Checking Protocol. tonic can't send an HTTP/2 ping on demand.
 const PING_PATH: &str = "/grpc.health.v1.Health/Check";
+/// The encoded answer with the status `NOT_SERVING`.
+const NOT_SERVING: &[u8] = &[0x08, 0x02];
 
 /// An unanswered ping lengthens the timeout of later ones for this time.
 const MISS_MEMORY: Duration = Duration::from_mins(2);
+
+/// A node's answer to a ping.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Pong {
+    Serving,
+    /// The node has no leader, is stalled, or stops.
+    NotServing,
+}
 
 /// How long a client's connections wait for a ping.
 ///
@@ -173,20 +183,20 @@ impl Connection {
         }
     }
 
-    /// Returns true once the node has answered a ping, or false if the connection breaks.
-    pub(crate) async fn ping(&self) -> bool {
+    /// Waits for the answer to a ping. Returns `None` if the connection breaks.
+    pub(crate) async fn ping(&self) -> Option<Pong> {
         let mut grpc = tonic::client::Grpc::new(self.channel());
-        if grpc.ready().await.is_err() {
-            return false;
-        }
+        grpc.ready().await.ok()?;
 
         let result = grpc.unary(Request::new(Bytes::new()), PathAndQuery::from_static(PING_PATH), BytesCodec).await;
         // A refusal is an answer too. Only the transport's errors have a source.
-        let is_answered = result.err().is_none_or(|status| status.source().is_none());
-        if is_answered {
-            self.record_answer();
+        if result.as_ref().is_err_and(|status| status.source().is_some()) {
+            return None;
         }
-        is_answered
+
+        self.record_answer();
+        let is_denied = result.is_ok_and(|response| response.into_inner() == NOT_SERVING);
+        Some(if is_denied { Pong::NotServing } else { Pong::Serving })
     }
 
     fn was_heard(&self, since: Instant) -> bool {

@@ -151,14 +151,16 @@ impl PartialFile {
         self.truncate_to_whole_chunks().await.map_err(Interruption::Local)?;
         let start_timeout = client.options().attempt_timeout;
         let idle_timeout = start_timeout.max(MIN_IDLE_TIMEOUT);
-        let timed_out = |limit| move |_| Status::unavailable(format!("{}: {}", node.address, timeout_message(limit)));
+        let timed_out = |since: Instant| {
+            move |_| Status::unavailable(format!("{}: {}", node.address, timeout_message(since.elapsed())))
+        };
         let connection = node.connect_for_stream().await?;
         let start = async {
             let mut request = Request::new(v1::DownloadRequest { file_id: file_id.into(), offset: self.bytes });
             client.authorise(node, &connection, request.metadata_mut()).await?;
             FileServiceClient::new(connection.channel()).download(request).await
         };
-        let result = timeout(start_timeout, start).await.map_err(timed_out(start_timeout));
+        let result = timeout(start_timeout, start).await.map_err(timed_out(self.last_message_at));
         let mut stream = match result {
             Ok(Ok(response)) => response.into_inner(),
             Ok(Err(status)) | Err(status) => {
@@ -170,7 +172,9 @@ impl PartialFile {
         };
         client.nodes().record_response_from(&node.address);
         let mut file: Option<v1::FileRef> = None;
-        while let Some(message) = timeout(idle_timeout, stream.message()).await.map_err(timed_out(idle_timeout))?? {
+        while let Some(message) =
+            timeout(idle_timeout, stream.message()).await.map_err(timed_out(self.last_message_at))??
+        {
             self.last_message_at = Instant::now();
             file = message.file.or(file);
             self.append(&message.data).await.map_err(Interruption::Local)?;

@@ -34,6 +34,7 @@ impl AttemptError {
         Self { reason: connect_failure_reason(error).as_str().into(), ..Self::not_sent(address, &cause) }
     }
 
+    /// Creates the error for an unanswered attempt. `waited` is the time since its call began.
     pub(crate) fn no_response(address: &str, waited: Duration) -> Self {
         Self { kind: FailureKind::MaybeApplied, ..Self::not_sent(address, &timeout_message(waited)) }
     }
@@ -104,9 +105,9 @@ pub(crate) fn connect_failure_reason(error: &(dyn Error + 'static)) -> Reason {
     if root_cause(error) == Problem::SpeaksTls.to_string() { Reason::Untrusted } else { Reason::Unreachable }
 }
 
-/// Returns the error message for a request that timed out after `timeout`.
-pub(crate) fn timeout_message(timeout: Duration) -> String {
-    match timeout.as_millis() {
+/// Returns the error message for a call that has had no answer for `waited`.
+pub(crate) fn timeout_message(waited: Duration) -> String {
+    match waited.as_millis() {
         ..500 => "no answer in time".into(),
         millis => format!("no answer in {}.{} s", millis / 1000, millis % 1000 / 100),
     }

@@ -1,89 +1,77 @@
-//! Sends a submission to a second node if the first stays silent.
+//! Sends a submission a second time if its node is silent, or can't serve.
 //!
-//! The time at which a submission arrives decides whether it is late, so it can't wait until a ping has shown that its
-//! node is gone. Both copies have the same idempotency key, so only one takes effect. No other call is sent twice,
-//! because the copies add load just when the cluster is slow.
+//! The time at which a submission arrives decides whether it is late, so it can't wait until its connection is found
+//! dead. Both copies have the same idempotency key, so only one takes effect. A slow answer alone causes no copy,
+//! because that would add a handshake and a write just when the cluster is overloaded.
 //!
-//! If the silence comes from a slow link, further copies of a pledge leave out its content.
+//! Silence may also come from a slow link, where a ping waits behind the submission. So the copy of a heavy pledge is
+//! then *bare*: it leaves out the content, and takes another connection.
 
 use std::pin::pin;
-use std::sync::{Arc, OnceLock};
+use std::sync::OnceLock;
 use std::time::Duration;
 
 use bytes::Bytes;
 use lectern_proto::v1;
 use lectern_rpc::Call as _;
+use prost::Message as _;
 use tokio::time::{sleep, timeout};
 
+use crate::Reason;
 use crate::attempt::{Attempt, LARGE_REQUEST_BYTES, RawRequest};
-use crate::connection::Connection;
+use crate::connection::Pong;
 use crate::error::FailureKind;
 use crate::failure::AttemptError;
 use crate::node::{Lane, Node};
-use crate::{Client, Reason, small_work};
 
 /// On a slow link, two copies of a longer text would delay each other. A pledge has the bare pledge for that case.
 const MAX_TEXT_BYTES: usize = 32 << 10;
-/// Lets a ping leave before the content. In the same TLS record, it would arrive no sooner.
-const PING_HEAD_START: Duration = Duration::from_millis(1);
+/// A pledge up to this size fits into TCP's initial window, so its content hardly delays it.
+const LIGHT_PLEDGE_BYTES: usize = 8 << 10;
 
 pub(crate) fn is_hedged(raw: &RawRequest) -> bool {
     match raw.path {
-        v1::PledgeRequest::PATH => raw.request.len() < LARGE_REQUEST_BYTES,
+        v1::PledgeRequest::PATH => raw.request.len() < LARGE_REQUEST_BYTES && !raw.is_bare,
         v1::SubmitRequest::PATH => raw.request.len() < MAX_TEXT_BYTES,
         _ => false,
     }
 }
 
-/// Returns how long a submission waits for its first node alone: half a second by default, which outlasts an election.
-fn delay(client: &Client) -> Duration {
-    client.options().attempt_timeout / 4
-}
-
-/// Sends an attempt to `node`. A small submission also goes to another node, unless that is in `avoid`.
+/// Sends an attempt to `node`. If that doesn't serve, a small submission also goes to a node that isn't in `avoid`.
 ///
-/// All attempts of a call share `bare_pledge`, which is set once the content has clogged the link.
+/// All attempts of a call share `bare_pledge`. Once it is set, they leave out the content too.
 pub(crate) async fn send(
     attempt: &Attempt<'_>,
     node: &Node,
     avoid: &[String],
     bare_pledge: &OnceLock<RawRequest>,
 ) -> Result<Bytes, AttemptError> {
-    let delay = delay(attempt.client);
-    let first_copy = Attempt { raw: bare_pledge.get().unwrap_or(attempt.raw), ..*attempt };
-    let is_heavy = small_work::is_heavy_pledge(first_copy.raw);
-    let mut first = pin!(async {
-        if is_heavy && connect(node, delay).await.is_some() {
-            sleep(PING_HEAD_START).await;
-        }
-        first_copy.send(node).await
-    });
+    let mut first = pin!(attempt.send(node));
     if !is_hedged(attempt.raw) {
         return first.await;
     }
 
-    let watch_link = async {
-        if is_heavy
-            && let Some(connection) = connect(node, delay).await
-            && Box::pin(is_clogged(delay, connection.ping(), connection.ping())).await
-            && let Some(bare) = small_work::without_content(attempt.raw)
-        {
-            let _ = bare_pledge.set(bare);
-        }
-    };
-    tokio::select! {
+    // Half a second by default, which outlasts an election.
+    let delay = attempt.client.options().attempt_timeout / 4;
+    let last_answer = tokio::select! {
         biased;
         result = &mut first => return result,
-        _ = async { tokio::join!(watch_link, sleep(delay)) } => {}
-    }
+        last_answer = Box::pin(until_not_serving(node, delay)) => last_answer,
+    };
 
+    // An answered ping shows that the content isn't stuck on the link.
+    let raw = match without_content(attempt.raw) {
+        Some(bare) if last_answer.is_none() => bare_pledge.get_or_init(|| bare),
+        _ => attempt.raw,
+    };
     let nodes = attempt.client.nodes();
+    let second_copy = Attempt { raw, ..*attempt };
     let avoid = [avoid, std::slice::from_ref(&node.address)].concat();
-    let other = attempt.pick_node(&avoid);
-    if avoid.contains(&other.address) {
+    let other = second_copy.pick_node(&avoid);
+    // A bare pledge has a connection of its own, so it overtakes the content even on the same node.
+    if avoid.contains(&other.address) && !raw.is_bare {
         return first.await;
     }
-    let second_copy = Attempt { raw: bare_pledge.get().unwrap_or(attempt.raw), ..*attempt };
     let mut second = Box::pin(second_copy.send(&other));
 
     // The first answer counts. After a failure, the other copy can still succeed.
@@ -94,7 +82,7 @@ pub(crate) async fn send(
                 return result;
             }
             // The second node may be the one that has failed, so the next attempt doesn't wait long for it.
-            let unanswered = |_| Err(AttemptError::no_response(&other.address, delay));
+            let unanswered = |_| Err(AttemptError::no_response(&other.address, attempt.started.elapsed()));
             (result, timeout(delay, second).await.unwrap_or_else(unanswered))
         }
         result = &mut second => {
@@ -110,25 +98,45 @@ pub(crate) async fn send(
     combine(first, second)
 }
 
-/// Returns true if the ping ahead of a request is answered in time, and the ping behind it isn't. A frozen or overloaded
-/// node would treat both alike. Each gets half of `period`.
-async fn is_clogged(period: Duration, ahead: impl Future<Output = bool>, behind: impl Future<Output = bool>) -> bool {
-    let half = period / 2;
-    let (answer, ()) = tokio::join!(timeout(half, ahead), sleep(half));
-    if answer != Ok(true) {
-        return false;
-    }
-    if timeout(half, behind).await.is_err() {
-        return true;
-    }
+/// Waits until the node has not confirmed for `limit` that it serves, and returns its last answer in that time.
+///
+/// Each pause between two checks is twice as long as the last, so that a long wait adds little load.
+async fn until_not_serving(node: &Node, limit: Duration) -> Option<Pong> {
+    let first_pause = limit / 10;
+    let mut pause = first_pause;
+    loop {
+        sleep(pause).await;
+        pause *= 2;
 
-    // The request may only just have arrived, so its answer gets time too.
-    sleep(half).await;
-    false
+        let mut last_answer = None;
+        let confirmation = async {
+            loop {
+                last_answer = ping(node).await;
+                if last_answer == Some(Pong::Serving) {
+                    return;
+                }
+                sleep(first_pause).await;
+            }
+        };
+        if timeout(limit, confirmation).await.is_err() {
+            return last_answer;
+        }
+    }
 }
 
-async fn connect(node: &Node, limit: Duration) -> Option<Arc<Connection>> {
-    timeout(limit, Box::pin(node.connect(Lane::Calls))).await.ok()?.ok()
+async fn ping(node: &Node) -> Option<Pong> {
+    node.connect(Lane::Calls).await.ok()?.ping().await
+}
+
+/// Returns the bare form of a pledge whose content a slow link can hold up.
+fn without_content(raw: &RawRequest) -> Option<RawRequest> {
+    if raw.path != v1::PledgeRequest::PATH || raw.request.len() <= LIGHT_PLEDGE_BYTES {
+        return None;
+    }
+
+    let mut pledge = v1::PledgeRequest::decode(raw.request.clone()).ok()?;
+    pledge.content.take()?;
+    Some(RawRequest { request: pledge.encode_to_vec().into(), key: raw.key.clone(), is_bare: true, ..*raw })
 }
 
 /// Returns true if the cluster has accepted or refused the request. Another server's refusal says nothing about that.
@@ -151,18 +159,7 @@ fn combine(first: Result<Bytes, AttemptError>, second: Result<Bytes, AttemptErro
 
 #[cfg(test)]
 mod tests {
-    use std::future::{pending, ready};
-
     use super::*;
-
-    #[tokio::test]
-    async fn tells_a_slow_link_from_a_silent_node() {
-        let period = Duration::from_millis(2);
-        assert!(is_clogged(period, ready(true), pending()).await);
-        assert!(!is_clogged(period, pending(), pending()).await, "the node is frozen");
-        assert!(!is_clogged(period, ready(true), ready(true)).await, "the node has the request");
-        assert!(!is_clogged(period, ready(true), ready(false)).await, "the node has crashed");
-    }
 
     #[test]
     fn outcome_is_unknown_if_either_copy_is_unanswered() {

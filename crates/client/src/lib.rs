@@ -92,7 +92,7 @@ pub use local::{
     read_at_most, read_regular, walk_directory, walk_whole_directory,
 };
 pub use operator::OperatorKey;
-pub use options::ClientOptions;
+pub use options::{ChannelSource, ClientOptions};
 pub use profile::{ClusterIds, ClusterTrust, DEFAULT_PROFILE, Identity, Overrides, Profile, Profiles, SavedToken};
 pub use reason::Reason;
 pub use retry::{CreatedSecret, ListedSecret, RetryJournal, WriteOutcome};

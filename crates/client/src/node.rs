@@ -12,12 +12,12 @@ use hyper_util::rt::TokioIo;
 use lectern_tls::{Connector, Io};
 use tonic::Status;
 use tonic::codegen::Service;
-use tonic::transport::{Channel, Endpoint};
+use tonic::transport::Endpoint;
 
 use crate::connection::{Connection, PingTimes};
 use crate::failure::root_cause;
 use crate::uplink::Uplink;
-use crate::{ClientError, ClientOptions};
+use crate::{ChannelSource, ClientError, ClientOptions};
 
 /// Connecting goes on for this many times the connect timeout, which makes the 20 seconds of gRPC's Connection Backoff
 /// Protocol. Callers wait for less. If each of them started again, no handshake with a busy node would ever finish.
@@ -45,7 +45,7 @@ pub(crate) struct Node {
     endpoint: Endpoint,
     connector: Connector,
     /// See [`ClientOptions::channel`].
-    channel: Option<Channel>,
+    channel: Option<ChannelSource>,
     /// The connection of each [`Lane`].
     slots: [Arc<Slot>; 2],
     /// When the node last failed to answer.
@@ -139,11 +139,11 @@ impl Node {
         let endpoint = if is_measured { self.endpoint.clone() } else { self.endpoint_with_pings() };
         let limit = self.connect_timeout * CONNECTING_FACTOR;
         let connector = TimedConnector { inner: self.connector.clone(), limit, uplink: uplink.clone() };
-        let channel = self.channel.clone();
+        let local = self.channel.as_ref().map(|source| source.open(&self.address));
         let connecting = tokio::spawn(async move {
             let _turn = turn;
-            let channel = match channel {
-                Some(channel) => channel,
+            let channel = match local {
+                Some(opening) => opening.await?,
                 None => endpoint.connect_with_connector(connector).await?,
             };
             let connection = Arc::new(Connection::new(channel, uplink, ping_times));

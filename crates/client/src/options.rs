@@ -1,10 +1,13 @@
 //! Client options: addresses, credentials and timeouts.
 
+use std::fmt;
 use std::net::IpAddr;
+use std::sync::Arc;
 use std::time::Duration;
 
 use lectern_tls::{OwnCertificate, Trust};
-use tonic::transport::Channel;
+use tonic::codegen::BoxFuture;
+use tonic::transport::{self, Channel};
 
 use crate::{Issuer, OperatorKey, Secret};
 
@@ -28,8 +31,8 @@ pub struct ClientOptions {
     pub issuer: Issuer,
     /// The local address to connect from. With `None`, the system picks one.
     pub source_address: Option<IpAddr>,
-    /// A channel that replaces the connections to all nodes and tutors, for a server in the same process.
-    pub channel: Option<Channel>,
+    /// Replaces the connections to all nodes and tutors, for servers in the same process.
+    pub channel: Option<ChannelSource>,
     /// How long a call waits for its connection before it tries another node. Connecting goes on in the background.
     pub connect_timeout: Duration,
     /// The total timeout for a call, including retries. It should be long enough to outlast an election.
@@ -79,5 +82,40 @@ impl ClientOptions {
     pub fn with_token(mut self, token: Option<Secret>) -> Self {
         self.token = token;
         self
+    }
+
+    /// Returns how long an open app's reads and events wait for its move to a random member: a second by default.
+    pub(crate) fn move_time(&self) -> Duration {
+        self.connect_timeout / 2
+    }
+}
+
+type Connecting = BoxFuture<Channel, transport::Error>;
+
+/// Opens a channel to an address, without a network.
+#[derive(Clone)]
+pub struct ChannelSource(Arc<dyn Fn(&str) -> Connecting + Send + Sync>);
+
+impl ChannelSource {
+    /// Creates a source that calls `open` with the address for each new connection.
+    pub fn new(open: impl Fn(&str) -> Connecting + Send + Sync + 'static) -> Self {
+        Self(Arc::new(open))
+    }
+
+    pub(crate) fn open(&self, address: &str) -> Connecting {
+        (self.0)(address)
+    }
+}
+
+/// Uses one channel for all addresses.
+impl From<Channel> for ChannelSource {
+    fn from(channel: Channel) -> Self {
+        Self::new(move |_| Box::pin(std::future::ready(Ok(channel.clone()))))
+    }
+}
+
+impl fmt::Debug for ChannelSource {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_struct("ChannelSource").finish_non_exhaustive()
     }
 }

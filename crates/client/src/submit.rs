@@ -361,7 +361,7 @@ async fn pledge(
         text_digest: digest(&work.text),
         comment_digest: digest(&work.comment),
     };
-    small_work::send(client, &keys.pledge_key, request).await
+    client.call_with_key(&keys.pledge_key, request).await
 }
 
 /// Returns the BLAKE3 digest of `text`, or an empty vector if `text` is empty.

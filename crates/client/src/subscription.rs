@@ -15,8 +15,6 @@ use crate::{Client, ClientError, Link, Reason};
 
 /// How long to wait for a message before treating the node as dead. Nodes send a heartbeat every 15 seconds.
 const IDLE_TIMEOUT: Duration = Duration::from_secs(35);
-/// How long reads and events wait for the stream to move to a random member.
-pub(crate) const MOVE_TIME: Duration = Duration::from_secs(1);
 /// How often a stream tries to reach its member, once after each heartbeat. While a class arrives, members answer too
 /// slowly, and a single try would leave most clients on the node whose address they were given.
 const MOVE_TRIES: u32 = 8;
@@ -150,10 +148,17 @@ async fn read_from<F: Subscription>(
     let mut has_just_tried = false;
     loop {
         let is_moving = *move_tries > 0 && !has_just_tried && subscription.can_spread();
+        let next_message = async {
+            // Give the move time to finish. The new stream repeats what is left unread here.
+            if is_moving {
+                tokio::time::sleep(client.options().move_time()).await;
+            }
+            stream.next_message().await
+        };
         let message = tokio::select! {
             biased;
             // A message cancels a slow move, which starts again after the next heartbeat.
-            message = stream.next_message(is_moving) => {
+            message = next_message => {
                 has_just_tried = false;
                 message?
             }
@@ -209,12 +214,7 @@ async fn open<F: Subscription>(
 }
 
 impl<M> OpenStream<M> {
-    /// Reads a message, after giving a move time to finish. The new stream repeats what is left unread here.
-    async fn next_message(&mut self, is_moving: bool) -> Result<M, Status> {
-        if is_moving {
-            tokio::time::sleep(MOVE_TIME).await;
-        }
-
+    async fn next_message(&mut self) -> Result<M, Status> {
         let message = tokio::select! {
             biased;
             message = within(IDLE_TIMEOUT, &self.node, self.messages.message()) => message,
@@ -273,7 +273,7 @@ async fn open_on_random_member<F: Subscription>(
         // Opening a watch is a linearizable read, so a member that is cut off or far behind doesn't answer in time.
         let start = async {
             let mut stream = open(client, &member, subscription).await?;
-            let first = stream.next_message(false).await?;
+            let first = stream.next_message().await?;
             Ok((stream, first))
         };
         if let Ok((stream, first)) =

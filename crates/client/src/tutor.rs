@@ -178,14 +178,14 @@ impl Client {
     /// Connects to a tutor. Requests carry a token, so a tutor on another machine must use TLS with a certificate from
     /// the cluster's CA.
     async fn connect_to_tutor(&self, tutor: &v1::Tutor) -> Result<Channel, ClientError> {
-        if let Some(channel) = &self.options().channel {
-            return Ok(channel.clone());
-        }
-
         let address = &tutor.address;
         let unreachable = |message: String| {
             ClientError::unavailable(Reason::TutorAway, format!("cannot reach the tutor at {address}: {message}"))
         };
+        if let Some(source) = &self.options().channel {
+            return source.open(address).await.map_err(|error| unreachable(root_cause(&error)));
+        }
+
         let on_this_machine = address
             .parse::<ClusterAddress>()
             .is_ok_and(|address| is_loopback(&address.host) && address.others.is_empty());

@@ -503,6 +503,19 @@ async fn open_program_waits_for_its_turn_beyond_deadline() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn call_that_gives_up_states_its_whole_wait() {
+    let cluster = Cluster::start(1);
+    cluster.fail::<v1::WhoAmIRequest>([const { Fault::Hang }; 2]);
+    // The deadline cuts the second attempt short, after two seconds.
+    let options = ClientOptions { attempt_timeout: Duration::from_secs(3), ..cluster.short_deadline_options(&[0]) };
+
+    let error = Client::connect(options).unwrap().call(v1::WhoAmIRequest {}).await.unwrap_err().to_string();
+
+    let seconds = error.split_once("no answer in ").and_then(|(_, wait)| wait.strip_suffix(" s")?.parse::<f64>().ok());
+    assert!(seconds >= Some(4.9), "{error}");
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn patience_with_a_slow_node_ends_at_the_deadline() {
     let cluster = Cluster::start(1);
     cluster.world().sends_heartbeat = true;

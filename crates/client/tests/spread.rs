@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::time::{Duration, Instant};
 
-use lectern_client::{Client, EventStream, Link, WatchItem};
+use lectern_client::{Client, ClientOptions, EventStream, Link, WatchItem};
 use lectern_proto::v1;
 use tokio::task::JoinSet;
 use tonic::Code;
@@ -19,10 +19,19 @@ fn cluster() -> Cluster {
     cluster
 }
 
-/// Opens programs that only know the first node.
+/// Opens programs that only know the first node. Their first reads wait for the move, however busy the machine is.
 fn open_programs(cluster: &Cluster) -> Vec<(Client, EventStream)> {
+    open_programs_with(&cluster.options(&[0]))
+}
+
+/// Opens programs whose reads don't wait long for a member that never answers.
+fn open_impatient_programs(cluster: &Cluster) -> Vec<(Client, EventStream)> {
+    open_programs_with(&ClientOptions { connect_timeout: Duration::from_secs(2), ..cluster.options(&[0]) })
+}
+
+fn open_programs_with(options: &ClientOptions) -> Vec<(Client, EventStream)> {
     let open = |_| {
-        let client = Client::connect(cluster.short_attempt_options(&[0])).unwrap();
+        let client = Client::connect(options.clone()).unwrap();
         let events = client.watch_and_spread();
         (client, events)
     };
@@ -97,7 +106,7 @@ async fn only_uploads_leave_the_one_connection() {
 #[tokio::test(flavor = "multi_thread")]
 async fn calls_and_watch_leave_a_node_that_answers_no_ping() {
     let cluster = cluster();
-    let programs = open_programs(&cluster);
+    let programs = open_programs_with(&cluster.short_attempt_options(&[0]));
     await_readers(&cluster, &programs, &[0, 1, 2]).await;
 
     cluster.freeze(2);
@@ -146,7 +155,7 @@ async fn unusable_member_is_skipped_silently() {
         } else {
             cluster.world().behind = Some(2);
         }
-        let programs = open_programs(&cluster);
+        let programs = open_impatient_programs(&cluster);
         await_readers(&cluster, &programs, &[0, 1]).await;
         assert!(programs.iter().all(|(client, _)| matches!(*client.link().borrow(), Link::Up { .. })));
         assert!(cluster.received::<v1::WhoAmIRequest>().iter().all(|call| call.node != 2));
@@ -158,7 +167,7 @@ async fn unusable_member_is_skipped_silently() {
 async fn slow_member_gets_its_share_later() {
     let cluster = cluster();
     cluster.world().behind = Some(2);
-    let programs = open_programs(&cluster);
+    let programs = open_impatient_programs(&cluster);
     await_readers(&cluster, &programs, &[0, 1]).await;
 
     cluster.world().behind = None;
@@ -237,10 +246,8 @@ async fn shared_read_follows_events_writes_and_accounts() {
     client.set_token(None);
     assert_eq!(attempts().await, 2);
 
-    // The watch may still be moving to its node, and this cluster replays no events.
     add_attempt();
-    while tokio::time::timeout(Duration::from_millis(20), events.next()).await.is_err() {
-        send(&cluster, 9, v1::EventKind::Submission);
-    }
+    send(&cluster, 9, v1::EventKind::Submission);
+    events.next().await.unwrap().unwrap();
     assert_eq!(attempts().await, 3);
 }

@@ -750,7 +750,7 @@ async fn bare_pledge_overtakes_slow_content() {
     let fixture = Fixture::new();
     let work = homework(vec![fixture.file("a.py", &bytes(60_000))]);
 
-    let client = cluster.client(&[0]);
+    let client = Client::connect(cluster.short_attempt_options(&[0])).unwrap();
     let dirs = fixture.dirs();
     let pledged = tokio::sync::Notify::new();
     let on_stage = |stage: Stage<'_>| {
@@ -766,13 +766,11 @@ async fn bare_pledge_overtakes_slow_content() {
     assert_eq!(cluster.world().declared.len(), 1, "the pledge had no content");
 }
 
-/// Either copy may arrive first, so both must have the content.
 #[tokio::test(flavor = "multi_thread")]
-async fn whole_pledge_goes_to_another_member_after_a_silence() {
-    let cluster = Cluster::start(2);
+async fn small_pledge_goes_whole_to_another_member_after_a_silence() {
+    let (cluster, fixture) = (Cluster::start(2), Fixture::new());
     cluster.world().accepts_content = true;
-    cluster.fail::<v1::PledgeRequest>([Fault::Hang]);
-    let fixture = Fixture::new();
+    cluster.freeze(0);
     let work = homework(vec![fixture.file("a.py", b"pass")]);
     // The first attempt would wait until the call's deadline.
     let options = ClientOptions { attempt_timeout: Duration::from_secs(12), ..cluster.options(&[0, 1]) };
@@ -780,8 +778,6 @@ async fn whole_pledge_goes_to_another_member_after_a_silence() {
 
     submit_work(&client, &fixture.dirs(), "ada", &work, &|_| {}).await.unwrap();
 
-    let [first, second] = cluster.received::<v1::PledgeRequest>().try_into().unwrap();
-    assert!(first.node != second.node && first.key == second.key);
     assert_eq!(cluster.world().applied, [v1::PledgeRequest::PATH]);
 }
 
