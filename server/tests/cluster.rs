@@ -4,9 +4,8 @@ use std::collections::BTreeSet;
 use std::future::Future;
 use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
-use crate::loopback::Net;
 use lectern_lms::lookup;
 use lectern_proto::internal::v1::{Advance, Command, command::Body};
 use lectern_proto::v1::PutChunkRequest;
@@ -20,7 +19,9 @@ use tempfile::TempDir;
 use tokio::net::TcpListener;
 use tokio::runtime::Runtime;
 
-const TIMEOUT: Duration = Duration::from_mins(5);
+use crate::eventually;
+use crate::loopback::Net;
+
 /// Long election timeouts, so that the leader survives a pause of several seconds. For tests that aren't about
 /// elections.
 const STEADY_LEADER: &str = "[timing]\nelection_ticks_min = 200\nelection_ticks_max = 400\n";
@@ -194,17 +195,6 @@ fn data_dir(root: &Path, node: u64) -> PathBuf {
 async fn advance(node: &Node) -> Result<(), NodeError> {
     let command = Command { body: Some(Body::Advance(Advance::default())), ..Command::default() };
     node.propose(command).await.map(|_| ())
-}
-
-fn eventually<T>(description: &str, mut check: impl FnMut() -> Option<T>) -> T {
-    let deadline = Instant::now() + TIMEOUT;
-    loop {
-        if let Some(found) = check() {
-            return found;
-        }
-        assert!(Instant::now() < deadline, "timed out waiting for {description} after {TIMEOUT:?}");
-        std::thread::yield_now();
-    }
 }
 
 #[test]

@@ -23,9 +23,8 @@ use tonic::codegen::http::uri::PathAndQuery;
 use tonic::transport::Endpoint;
 use tonic::{Code, Request, Status};
 
+use crate::TIMEOUT;
 use crate::single_node::{TestNode, start, start_with};
-
-const TIMEOUT: Duration = Duration::from_mins(5);
 
 /// Signs in with a wrong password. The call has forged headers, which claim that a node forwarded it for a client at
 /// another address.

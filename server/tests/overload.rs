@@ -7,9 +7,9 @@ use lectern_client::{Client, ClientOptions, Link, Secret, WatchItem, v1};
 use tokio::sync::RwLock;
 use tokio::task::JoinSet;
 
+use crate::TIMEOUT;
 use crate::single_node::{TestNode, start};
 
-const TIMEOUT: Duration = Duration::from_mins(5);
 /// A node has at most this many threads for queries.
 const QUERY_THREADS: usize = 32;
 

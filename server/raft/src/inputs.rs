@@ -61,6 +61,22 @@ impl<D: Disk> Replica<D> {
         self.raw.tick();
     }
 
+    /// Returns how many of the next ticks will send no heartbeat and start no election. An idle driver may deliver them
+    /// late, ahead of its next inputs. Without a leader, every tick counts.
+    #[must_use]
+    pub fn silent_ticks(&self) -> usize {
+        let raft = &self.raw.raft;
+        if self.is_leader() {
+            return raft.heartbeat_timeout().saturating_sub(raft.heartbeat_elapsed() + 1);
+        }
+        if raft.leader_id == raft::INVALID_ID {
+            return 0;
+        }
+
+        let until_election = raft.randomized_election_timeout().saturating_sub(raft.election_elapsed + 1);
+        until_election.min(raft.heartbeat_timeout())
+    }
+
     /// Returns true if the next tick would start an election that this node must not start, because:
     ///
     /// * its clock is wrong,

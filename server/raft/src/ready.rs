@@ -480,6 +480,22 @@ mod tests {
         assert!(matches!(effects[..], [Effect::Stop(_)]) && replica.has_diverged());
     }
 
+    #[test]
+    fn silent_ticks_end_before_the_election() {
+        let mut heartbeat = Message { from: 2, to: 1, term: 2, ..Message::default() };
+        heartbeat.set_msg_type(MessageType::MsgHeartbeat);
+        let mut replica = node(&[]);
+        assert_eq!(replica.silent_ticks(), 0, "it has no leader");
+
+        step_and_persist(&mut replica, Input::Message { from: 2, bytes: codec::encode(&heartbeat) });
+        let timeout = replica.raw.raft.randomized_election_timeout();
+        let silent_ticks = [0, timeout - 2, timeout - 1].map(|elapsed| {
+            replica.raw.raft.election_elapsed = elapsed;
+            replica.silent_ticks()
+        });
+        assert_eq!(silent_ticks, [2, 1, 0]);
+    }
+
     /// A notice is only recorded again if it hasn't occurred for a minute.
     #[test]
     fn repeated_notices_are_deduplicated() {

@@ -164,7 +164,8 @@ Paths are relative to its folder.
                        [info,raft=warn]
   [timing]             the same on all nodes; raise it on slow networks
     tick_ms            length of a tick in milliseconds [20]
-    heartbeat_ticks    ticks between a leader's heartbeats [2]
+    heartbeat_ticks    ticks between a leader's heartbeats [4; 2 with longer
+                       ticks or a shorter election timeout]
     election_ticks_min shortest election timeout in ticks [10]
     election_ticks_max longest election timeout in ticks, plus one [20]
   [membership]         how membership follows the nodes that are online; the

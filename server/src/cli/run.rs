@@ -13,7 +13,7 @@ use tokio::net::TcpListener;
 use tokio::signal::unix::{SignalKind, signal};
 use tokio::sync::oneshot;
 
-use crate::config::{Config, Limits, Log, Membership, Prepared, Timing};
+use crate::config::{Config, Limits, Log, Prepared, Timing};
 use crate::join::{self, Invitation};
 use crate::services::{self, ServeOptions};
 use crate::store::{DataDir, DataDirError, SCRATCH, SEARCH};
@@ -81,7 +81,7 @@ impl Run {
                 log: Log::default(),
                 timing: Timing::default(),
                 limits: Limits::default(),
-                membership: Membership::default(),
+                membership: lectern_raft::membership::Settings::default(),
                 mail: None,
                 sign_in: SignInSettings::default(),
             },

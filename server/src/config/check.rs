@@ -75,7 +75,7 @@ impl Config {
         if let Some((key, problem)) = self.mail.as_ref().and_then(MailSettings::problem) {
             return Err(invalid_value(&format!("mail.{key}"), problem));
         }
-        if let Some(problem) = self.membership.settings().validation_error() {
+        if let Some(problem) = self.membership.validation_error() {
             return Err(invalid_value("membership", problem));
         }
         self.sign_in.check().map_err(|error| invalid_value(error.key, error.problem))?;
@@ -131,7 +131,8 @@ impl Config {
 
 impl Timing {
     fn check(&self) -> Result<(), ConfigError> {
-        let &Self { tick_ms, heartbeat_ticks, election_ticks_min, election_ticks_max } = self;
+        let &Self { tick_ms, election_ticks_min, election_ticks_max, .. } = self;
+        let heartbeat_ticks = self.heartbeat_ticks();
         if tick_ms == 0 || heartbeat_ticks == 0 {
             return Err(invalid_value("timing", "tick_ms and heartbeat_ticks must be at least 1"));
         }
@@ -372,6 +373,16 @@ mod tests {
     }
 
     #[test]
+    fn default_heartbeat_fits_the_other_timing() {
+        for (timing, ticks) in
+            [("", 4), ("election_ticks_min = 5", 2), ("tick_ms = 100", 2), ("heartbeat_ticks = 1", 1)]
+        {
+            let config = config_with(&format!("[timing]\n{timing}")).unwrap();
+            assert_eq!(config.timing.heartbeat_ticks(), ticks, "{timing}");
+        }
+    }
+
+    #[test]
     fn rejects_invalid_election_timing() {
         for timing in ["tick_ms = 0", "election_ticks_min = 4", "election_ticks_max = 10", "heartbeat_ticks = 0"] {
             assert!(config_with(&format!("[timing]\n{timing}")).is_err(), "{timing}");
@@ -390,7 +401,7 @@ mod tests {
     fn parses_and_validates_membership_settings() {
         let membership = config_with("[membership]\ntarget_voters = 3\nreplace_ms = 60000").unwrap().membership;
         let expected = Settings { target_voters: 3, replace_ms: 60_000, ..Settings::default() };
-        assert_eq!(membership.settings(), expected);
+        assert_eq!(membership, expected);
         assert!(config_with("[membership]\ntarget_voters = 4").unwrap_err().contains("target_voters is 4"));
         assert!(
             config_with("[membership]\ndegraded_ms = 400000")

@@ -8,7 +8,7 @@ use std::path::{Path, PathBuf};
 
 use crate::identity::SignInSettings;
 use lectern_base::encoding::decode;
-use lectern_raft::membership::Settings;
+use lectern_raft::membership;
 use lectern_tls::Paths;
 use serde::Deserialize;
 
@@ -59,7 +59,7 @@ pub struct Config {
     pub limits: Limits,
     /// Settings for automatic membership changes when nodes go offline or come online.
     #[serde(default)]
-    pub membership: Membership,
+    pub membership: membership::Settings,
     /// The mail server settings. If unset, no email is sent.
     pub mail: Option<MailSettings>,
     /// The institution's identity providers.
@@ -135,8 +135,8 @@ pub enum LogFormat {
 pub struct Timing {
     /// The length of a Raft tick, in milliseconds.
     pub tick_ms: u64,
-    /// The interval between a leader's heartbeats, in ticks.
-    pub heartbeat_ticks: u32,
+    /// The interval between a leader's heartbeats, in ticks. The default depends on the other settings.
+    pub heartbeat_ticks: Option<u32>,
     /// The shortest election timeout, in ticks.
     pub election_ticks_min: u32,
     /// The exclusive upper bound of the election timeout, in ticks.
@@ -145,7 +145,16 @@ pub struct Timing {
 
 impl Default for Timing {
     fn default() -> Self {
-        Self { tick_ms: 20, heartbeat_ticks: 2, election_ticks_min: 10, election_ticks_max: 20 }
+        Self { tick_ms: 20, heartbeat_ticks: None, election_ticks_min: 10, election_ticks_max: 20 }
+    }
+}
+
+impl Timing {
+    /// Returns the ticks between heartbeats. Heartbeats are most of an idle cluster's work, so the default is 4, unless
+    /// the ticks are long or the election timeout is short.
+    pub(crate) fn heartbeat_ticks(&self) -> u32 {
+        let allows_four = self.tick_ms <= 20 && self.election_ticks_min >= 10;
+        self.heartbeat_ticks.unwrap_or(if allows_four { 4 } else { 2 })
     }
 }
 
@@ -218,56 +227,6 @@ impl Default for Limits {
             event_ring: 10_000,
             max_connections: None,
             max_connections_per_address: None,
-        }
-    }
-}
-
-/// The `[membership]` section. See [`Config::membership`], and [`Settings`] for the meaning of each key.
-#[derive(Clone, Debug, Deserialize, PartialEq, Eq)]
-#[serde(deny_unknown_fields, default)]
-#[allow(missing_docs)] // The fields are documented in `Settings`.
-pub struct Membership {
-    pub target_voters: usize,
-    pub max_members: usize,
-    pub settle_ms: u64,
-    pub lag_ms: u64,
-    pub ready_ms: u64,
-    pub degraded_ms: u64,
-    pub replace_ms: u64,
-    pub forget_ms: u64,
-    pub retry_ms: u64,
-}
-
-impl Default for Membership {
-    fn default() -> Self {
-        let Settings {
-            target_voters,
-            max_members,
-            settle_ms,
-            lag_ms,
-            ready_ms,
-            degraded_ms,
-            replace_ms,
-            forget_ms,
-            retry_ms,
-        } = Settings::default();
-        Self { target_voters, max_members, settle_ms, lag_ms, ready_ms, degraded_ms, replace_ms, forget_ms, retry_ms }
-    }
-}
-
-impl Membership {
-    /// Converts this section into the replica's membership settings.
-    pub fn settings(&self) -> Settings {
-        Settings {
-            target_voters: self.target_voters,
-            max_members: self.max_members,
-            settle_ms: self.settle_ms,
-            lag_ms: self.lag_ms,
-            ready_ms: self.ready_ms,
-            degraded_ms: self.degraded_ms,
-            replace_ms: self.replace_ms,
-            forget_ms: self.forget_ms,
-            retry_ms: self.retry_ms,
         }
     }
 }

@@ -308,6 +308,10 @@ impl CallTracker {
         self.activity.open_calls.fetch_add(1, Ordering::AcqRel);
         OpenCall(self.clone())
     }
+
+    pub(crate) fn open_calls(&self) -> usize {
+        self.activity.open_calls.load(Ordering::Acquire)
+    }
 }
 
 impl OpenCall {

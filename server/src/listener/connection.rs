@@ -205,9 +205,11 @@ impl AsyncWrite for Connection {
     }
 
     /// Yields once before flushing a small buffer, so that other tasks can add their responses to the same write.
+    /// Yielding wakes another thread, so a lone call's response leaves at once.
     fn poll_flush(mut self: Pin<&mut Self>, cx: &mut Context<'_>) -> Poll<io::Result<()>> {
         let is_small = (1..IMMEDIATE_FLUSH_BYTES).contains(&self.io.buffer().len());
-        if is_small && !self.has_yielded {
+        let is_alone = self.origin.calls.as_ref().is_some_and(|calls| calls.open_calls() <= 1);
+        if is_small && !is_alone && !self.has_yielded {
             self.has_yielded = true;
             cx.waker().wake_by_ref();
             return Poll::Pending;

@@ -74,7 +74,7 @@ pub(super) async fn watch(node: Node, data: Arc<DataDir>, reserve: u64) {
         let space = DiskSpace { free, total, reserve };
         let board = &node.shared.board;
         board.stats().set_disk_space(space);
-        node.shared.inbox.push(Input::DiskSpace { node: board.node(), enough: space.is_enough() });
+        node.shared.inbox.push_report(Input::DiskSpace { node: board.node(), enough: space.is_enough() });
         metrics::gauge!("lectern_disk_free_bytes").set(free as f64);
     }
 }

@@ -71,8 +71,12 @@ impl Inbox {
         self.enqueue(QueuedInput { input, permit: None });
     }
 
-    /// Queues an input, but only wakes the Raft thread if `is_awaited` returns true. Otherwise the input is handled no
-    /// later than the next tick.
+    /// Queues a periodic report without waking the Raft thread, which handles it when it next wakes for its ticks.
+    pub(crate) fn push_report(&self, input: Input) {
+        self.push_lazy(input, || false);
+    }
+
+    /// Queues an input, but only wakes the Raft thread if `is_awaited` returns true.
     pub(crate) fn push_lazy(&self, input: Input, is_awaited: impl FnOnce() -> bool) {
         let mut queue = self.queue.lock().unwrap_or_else(PoisonError::into_inner);
         queue.inputs.push_back(QueuedInput { input, permit: None });

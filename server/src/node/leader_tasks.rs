@@ -34,6 +34,25 @@ pub(super) const HEARTBEAT_MS: i64 = 60_000;
 /// How often a node checks whether its client address is reachable.
 const REACHABILITY_INTERVAL: Duration = Duration::from_secs(1);
 
+/// An idle leader runs its tasks this often, to notice changes outside its state.
+const IDLE_INTERVAL: Duration = Duration::from_secs(1);
+
+/// What a round of the leader's tasks has seen.
+struct Round {
+    began: Instant,
+    applied_index: u64,
+    next_due_ms: Option<i64>,
+}
+
+impl Round {
+    /// Returns true if another round would find the same state, and no due job.
+    fn still_holds(&self, node: &Node) -> bool {
+        self.began.elapsed() < IDLE_INTERVAL
+            && self.applied_index == node.applied_index()
+            && self.next_due_ms.is_none_or(|due_ms| due_ms > node.now_ms())
+    }
+}
+
 /// Runs the leader's tasks forever. Does nothing unless this node is the leader and is ready.
 ///
 /// A new term is opened immediately, since no other command can be proposed until the term is open. A term that was
@@ -43,9 +62,12 @@ pub(super) async fn run(node: Node, genesis: Option<Genesis>) {
     ticks.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
     let mut leading = node.shared.leading.subscribe();
     let contact = &node.shared.leader_contact;
+    let mut last_round: Option<Round> = None;
     loop {
+        // A follower has nothing to do until it is elected.
+        let leads = node.leading_term().is_some();
         tokio::select! {
-            _ = ticks.tick() => {}
+            _ = ticks.tick(), if leads => {}
             _ = leading.changed() => {}
         }
         node.shared.mark_awake();
@@ -54,10 +76,12 @@ pub(super) async fn run(node: Node, genesis: Option<Genesis>) {
         if node.shared.board.is_stalled() {
             continue;
         }
-        let result = if contact.is_open(term) {
-            run_due_tasks(&node, &mut ticks).await
-        } else {
+        let result = if !contact.is_open(term) {
             begin_term(&node, genesis.as_ref()).await
+        } else if last_round.as_ref().is_some_and(|round| round.still_holds(&node)) {
+            continue;
+        } else {
+            run_due_tasks(&node, &mut ticks).await.map(|round| last_round = Some(round))
         };
         if let Err(problem) = result {
             tracing::debug!(%problem, "a leader's duty waits");
@@ -73,8 +97,11 @@ pub(super) async fn report_reachability(node: Node) {
     ticks.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
     loop {
         ticks.tick().await;
+        // A busy Raft thread must not look like a suspended process.
+        node.shared.mark_awake();
+
         let callable = node.shared.is_reachable();
-        node.shared.inbox.push(Input::Callable { node: node.node_id(), callable });
+        node.shared.inbox.push_report(Input::Callable { node: node.node_id(), callable });
     }
 }
 
@@ -112,7 +139,8 @@ async fn bootstrap(node: &Node, genesis: &Genesis) -> Result<(), NodeError> {
 /// key if needed, and replicates the members' addresses.
 ///
 /// If a job was due, brings the next tick forward, since the job may have scheduled another batch.
-async fn run_due_tasks(node: &Node, ticks: &mut Interval) -> Result<(), NodeError> {
+async fn run_due_tasks(node: &Node, ticks: &mut Interval) -> Result<Round, NodeError> {
+    let mut round = Round { began: Instant::now(), applied_index: node.applied_index(), next_due_ms: None };
     let now_ms = node.now_ms();
     let (due, cluster, receipt_key, were_disks_full) = node
         .read_stale(move |store, _| {
@@ -121,6 +149,8 @@ async fn run_due_tasks(node: &Node, ticks: &mut Interval) -> Result<(), NodeErro
         })
         .await?
         .unwrap_or_else(|problem: lectern_lms::StoreError| fatal::stop(&problem.to_string()));
+    round.next_due_ms = due;
+
     let are_disks_full = !node.accepts_files();
     if are_disks_full != were_disks_full {
         propose(node, Body::Advance(Advance { disks_full: Some(are_disks_full), ..Advance::default() })).await?;
@@ -136,9 +166,10 @@ async fn run_due_tasks(node: &Node, ticks: &mut Interval) -> Result<(), NodeErro
     }
 
     match next_receipt_key(node, receipt_key.as_ref()) {
-        Some(key) => propose(node, Body::SetReceiptKey(key)).await,
-        None => update_member_cards(node).await,
+        Some(key) => propose(node, Body::SetReceiptKey(key)).await?,
+        None => update_member_cards(node).await?,
     }
+    Ok(round)
 }
 
 /// Returns a new key for signing receipts, if the current one must be replaced.

@@ -14,6 +14,7 @@
 //!
 //! * Only the *Raft thread* accesses the replica. It never waits for a disk sync, the apply thread or the network.
 //!   While many proposals are in flight, new ones collect in the inbox.
+//! * The *peers' thread* runs the connections to the other nodes, so that replication never waits behind clients.
 //! * The *log writer* merges all pending `Persist` effects into one batch and one sync. This is group commit without a
 //!   fixed delay.
 //! * Only the *apply thread* writes the state, using one batch for many entries. It answers this node's proposals and

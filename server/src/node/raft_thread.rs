@@ -27,6 +27,8 @@ const MEMBERSHIP_REFRESH_INTERVAL: Duration = Duration::from_secs(1);
 /// the new ones are sent as one batch. Batching helps because a step, message or sync costs about the same for one
 /// proposal as for many. Below this threshold, proposals aren't delayed.
 const BATCHING_THRESHOLD: usize = 16;
+/// The longest time for which an idle node defers a tick.
+const MAX_TICK_DELAY: Duration = Duration::from_millis(80);
 
 pub(super) struct RaftThread {
     pub(super) replica: Replica<LogDb>,
@@ -59,23 +61,27 @@ impl RaftThread {
     pub(super) fn run(mut self, initial_effects: Vec<Effect>) {
         self.start(initial_effects);
 
-        let mut next_tick = Instant::now() + self.tick;
+        let mut ticker = Ticker::new(Instant::now(), self.tick);
         let mut next_refresh = Instant::now();
         while !self.shared.is_stopped() {
-            // Sleep until there are inputs or the next tick is due. Inputs are peers' messages, clients' proposals and
+            // Sleep until there are inputs or a tick is due. Inputs are peers' messages, clients' proposals and
             // reads, and reports from the node's other threads.
-            let (waiting, questions) = self.shared.inbox.drain(next_tick, self.batching);
+            let (waiting, questions) = self.shared.inbox.drain(ticker.wake_at(), self.batching);
             let now = Instant::now();
-            let (mut inputs, permits): (Vec<_>, Vec<_>) = waiting.into_iter().map(QueuedInput::into_parts).unzip();
-            let members_changed = inputs.iter().any(|input| matches!(input, Input::Roster(_)));
-            self.note_leader_contact(&inputs);
+            let (waiting, permits): (Vec<_>, Vec<_>) = waiting.into_iter().map(QueuedInput::into_parts).unzip();
+            let members_changed = waiting.iter().any(|input| matches!(input, Input::Roster(_)));
+            self.note_leader_contact(&waiting);
 
-            // Ticks drive heartbeats and election timeouts. The tick comes last, so that a heartbeat that has already
-            // arrived prevents an election.
-            let is_tick_due = now >= next_tick;
-            if is_tick_due {
-                next_tick = tick_after(next_tick, now, self.tick);
-                inputs.extend([self.read_clock(), Input::Receiving(self.hub.link_watch.receiving()), Input::Tick]);
+            // Ticks drive heartbeats and election timeouts. Deferred ticks happened before the inputs. A due tick comes
+            // last, so that a heartbeat that has already arrived prevents an election.
+            let Ticks { deferred, is_due } = ticker.advance(now);
+            let has_ticked = deferred > 0 || is_due;
+            let mut inputs: Vec<_> = (0..deferred).map(|_| Input::Tick).chain(waiting).collect();
+            if has_ticked {
+                inputs.extend([self.read_clock(), Input::Receiving(self.hub.link_watch.receiving())]);
+            }
+            if is_due {
+                inputs.push(Input::Tick);
             }
 
             // Step the replica with all inputs at once, so that they share one log write and one round of messages.
@@ -83,13 +89,18 @@ impl RaftThread {
             let effects = self.replica.step(inputs, self.elapsed_ms(now));
             drop(permits);
 
+            // A replica that only exchanges messages is idle, and needn't wake for ticks at which it wouldn't act.
+            if effects.iter().all(|effect| matches!(effect, Effect::Send { .. })) {
+                ticker.defer(self.replica.silent_ticks());
+            }
+
             // The replica writes nothing and sends nothing itself. Pass its effects to the log writer, the peers and
             // the apply thread, and then show its new status to the rest of the node.
             self.dispatch_effects(effects);
             self.publish();
 
             // Metrics, histories and link reports needn't be as fresh as the status.
-            if is_tick_due {
+            if has_ticked {
                 self.update_metrics();
                 self.publish_histories();
                 self.hub.link_watch.set_report(self.replica.link_report());
@@ -155,7 +166,7 @@ impl RaftThread {
         });
     }
 
-    /// Reads the system clock for the replica. Runs before each tick, so that a clock jump is detected before the jump
+    /// Reads the system clock for the replica. Runs with the ticks, so that a clock jump is detected before the jump
     /// has any effect.
     fn read_clock(&self) -> Input {
         let clock = &self.shared.clock;
@@ -365,25 +376,82 @@ fn gauge(name: &'static str, value: u64) {
     metrics::gauge!(name).set(value as f64);
 }
 
-/// Returns when the next tick is due, given that the tick scheduled for `due` ran at `now`. Missed ticks are skipped,
-/// because a burst of ticks would trigger a needless election (trap 23 in `server/raft/tests/README.md`).
-fn tick_after(due: Instant, now: Instant, interval: Duration) -> Instant {
-    let next = due + interval;
-    if next > now { next } else { now + interval }
+/// Schedules the replica's ticks.
+struct Ticker {
+    interval: Duration,
+    next: Instant,
+    /// How many of the next ticks wait until the thread wakes for another reason.
+    deferrable: u32,
+}
+
+/// The ticks that have passed since the last round.
+#[derive(Debug, PartialEq, Eq)]
+struct Ticks {
+    deferred: u32,
+    is_due: bool,
+}
+
+impl Ticker {
+    fn new(now: Instant, interval: Duration) -> Self {
+        Self { interval, next: now + interval, deferrable: 0 }
+    }
+
+    /// Lets the thread sleep through up to `ticks` ticks before its next round.
+    fn defer(&mut self, ticks: usize) {
+        let fitting = (1..).take_while(|count| self.interval * *count <= MAX_TICK_DELAY);
+        self.deferrable = fitting.take(ticks).last().unwrap_or(0);
+    }
+
+    fn wake_at(&self) -> Instant {
+        self.next + self.interval * self.deferrable
+    }
+
+    /// Returns the ticks up to `now`. Missed ticks are skipped, because a burst of them would trigger a needless
+    /// election (trap 23 in `server/raft/tests/README.md`).
+    fn advance(&mut self, now: Instant) -> Ticks {
+        let deferrable = std::mem::take(&mut self.deferrable);
+        let mut deferred = 0;
+        while deferred < deferrable && self.next <= now {
+            deferred += 1;
+            self.next += self.interval;
+        }
+
+        let is_due = self.next <= now;
+        if is_due {
+            let next = self.next + self.interval;
+            self.next = if next > now { next } else { now + self.interval };
+        }
+        Ticks { deferred, is_due }
+    }
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
 
+    /// Wakes a ticker of 20 ms that may defer `deferrable` ticks. Returns its ticks, and when it wakes next.
+    fn wake(deferrable: usize, at_ms: u64) -> (Ticks, u128) {
+        let start = Instant::now();
+        let mut ticker = Ticker::new(start, Duration::from_millis(20));
+        ticker.defer(deferrable);
+
+        let ticks = ticker.advance(start + Duration::from_millis(at_ms));
+        (ticks, (ticker.wake_at() - start).as_millis())
+    }
+
     #[test]
     fn trap_23_missed_ticks_are_skipped() {
-        let (began, interval) = (Instant::now(), Duration::from_millis(100));
-        let at = |ms: u64| began + Duration::from_millis(ms);
-        assert_eq!(tick_after(at(100), at(100), interval), at(200));
-        assert_eq!(tick_after(at(100), at(130), interval), at(200), "a late tick doesn't shift the schedule");
-        assert_eq!(tick_after(at(100), at(199), interval), at(200));
-        assert_eq!(tick_after(at(100), at(200), interval), at(300), "one tick was missed");
-        assert_eq!(tick_after(at(100), at(60_000), interval), at(60_100), "600 ticks were missed");
+        const ONE: Ticks = Ticks { deferred: 0, is_due: true };
+        assert_eq!(wake(0, 20), (ONE, 40));
+        assert_eq!(wake(0, 39), (ONE, 40), "a late tick doesn't shift the schedule");
+        assert_eq!(wake(0, 40), (ONE, 60), "one tick was missed");
+        assert_eq!(wake(0, 60_000), (ONE, 60_020), "3,000 ticks were missed");
+    }
+
+    #[test]
+    fn deferred_ticks_keep_the_schedule() {
+        assert_eq!(wake(3, 50), (Ticks { deferred: 2, is_due: false }, 60));
+        assert_eq!(wake(3, 80), (Ticks { deferred: 3, is_due: true }, 100));
+        assert_eq!(wake(100, 60_000), (Ticks { deferred: 4, is_due: true }, 60_020), "the delay has a limit");
     }
 }

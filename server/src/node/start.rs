@@ -115,6 +115,8 @@ struct Opened {
 /// Opens the data directory, starts the node's threads, and serves peers on `peer_listener`. Returns once the node is
 /// running, possibly before a leader is known. Must be called within a Tokio runtime.
 pub fn start(config: &Config, peer_listener: TcpListener) -> Result<Running, StartError> {
+    // The peers' thread registers the socket with its own runtime.
+    let peer_listener = peer_listener.into_std()?;
     let opened = open(config)?;
     let runtime = Handle::current();
     conversion::require_supported(&opened.state)?;
@@ -126,14 +128,16 @@ pub fn start(config: &Config, peer_listener: TcpListener) -> Result<Running, Sta
     shared.set_applied_time(cluster.now_ms);
     shared.board.set_applied(opened.meta.index, cluster.feature_level);
     shared.board.set_predecessors(lookup::predecessors(&opened.state.newest())?);
-    let hub = Hub::new(shared.clone(), opened.data.clone(), opened.identity.clone(), peer_addresses, runtime.clone());
+    let peer_runtime = peer::thread::start()?;
+    let identity = opened.identity.clone();
+    let hub = Hub::new(shared.clone(), opened.data.clone(), identity, peer_addresses, peer_runtime.clone());
     // Queue the roster first, so that the replica knows the members from the start.
     shared.inbox.push(Input::Roster(opened.members.roster().clone()));
     hub.update_members(&opened.members);
     history::record_start(&shared);
     let threads = spawn_threads(config, &opened, &shared, &hub, &runtime)?;
     let node = Node { shared };
-    runtime.spawn(serve_peers(hub.clone(), peer_listener));
+    peer_runtime.spawn(serve_peers(hub.clone(), peer_listener));
     runtime.spawn(leader_tasks::run(node.clone(), opened.cluster_identity.genesis()));
     runtime.spawn(history::run(node.clone()));
     runtime.spawn(leader_tasks::report_reachability(node.clone()));
@@ -397,14 +401,14 @@ fn open_replica(config: &Config, opened: &Opened) -> Result<(Replica<LogDb>, Vec
     let settings = lectern_raft::Config {
         format: DATA_FORMAT.into(),
         tick_ms: timing.tick_ms,
-        heartbeat_ticks: timing.heartbeat_ticks,
+        heartbeat_ticks: timing.heartbeat_ticks(),
         election_ticks_min: timing.election_ticks_min,
         election_ticks_max: timing.election_ticks_max,
         max_entry_bytes: MAX_COMMAND_BYTES as u64,
         keep_ms: config.limits.log_keep_seconds.saturating_mul(1_000),
         keep_bytes: config.limits.log_keep_mib.saturating_mul(1 << 20),
         keep_entries: config.limits.log_keep_entries.unwrap_or(u64::MAX),
-        membership: config.membership.settings(),
+        membership: config.membership.clone(),
         cap_bytes: config.limits.log_cap_mib.saturating_mul(1 << 20),
         ..lectern_raft::Config::new(opened.identity.clone())
     };
@@ -422,8 +426,12 @@ fn spawn_thread(name: &str, run: impl FnOnce() + Send + 'static) -> io::Result<J
     std::thread::Builder::new().name(name.into()).spawn(run)
 }
 
-async fn serve_peers(hub: Arc<Hub>, listener: TcpListener) {
-    if let Err(problem) = peer::serve(hub, listener).await {
+async fn serve_peers(hub: Arc<Hub>, listener: std::net::TcpListener) {
+    let result = match TcpListener::from_std(listener) {
+        Ok(listener) => peer::serve(hub, listener).await.map_err(io::Error::other),
+        Err(error) => Err(error),
+    };
+    if let Err(problem) = result {
         crate::fatal::stop(&format!("the listener for peers failed: {problem}"));
     }
 }

@@ -388,7 +388,7 @@ async fn run_clock_probes(
 /// about half a round trip ago.
 fn record_clock_offset(hub: &Hub, peer: NodeId, answer: &ClockProbe) {
     let round_trip_ms = hub.shared.clock.monotonic_ms().saturating_sub(answer.sent_at_monotonic_ms);
-    hub.shared.inbox.push(Input::RoundTrip { peer, ms: round_trip_ms });
+    hub.shared.inbox.push_report(Input::RoundTrip { peer, ms: round_trip_ms });
     if round_trip_ms > MAX_PROBE_ROUND_TRIP_MS {
         return;
     }
@@ -401,7 +401,7 @@ fn record_clock_offset(hub: &Hub, peer: NodeId, answer: &ClockProbe) {
         ClockProbe { synchronised: true, .. } => Trust::Synchronised,
         _ => Trust::Unknown,
     };
-    hub.shared.inbox.push(Input::ClockOffset { peer, offset_ms, trust });
+    hub.shared.inbox.push_report(Input::ClockOffset { peer, offset_ms, trust });
 }
 
 fn is_refused(error: &(dyn Error + 'static)) -> bool {

@@ -78,17 +78,20 @@ pub(crate) struct Hub {
     pub(super) peer_sessions: Arc<PeerSessions>,
     /// Held while staging a snapshot, so that only one stream stages at a time.
     pub(super) staging: tokio::sync::Mutex<()>,
-    runtime: Handle,
+    /// The clients' runtime, which also transfers snapshots.
+    pub(super) runtime: Handle,
+    /// Runs the links (`thread.rs`).
+    peer_runtime: Handle,
 }
 
 impl Hub {
-    /// Creates a hub without links. `own` is the local replica's identity.
+    /// Creates a hub without links. `own` is the local replica's identity. Must be called within the clients' runtime.
     pub(crate) fn new(
         shared: Arc<Shared>,
         data: Arc<DataDir>,
         own: lectern_raft::Hello,
         addresses: PeerAddresses,
-        runtime: Handle,
+        peer_runtime: Handle,
     ) -> Arc<Self> {
         Arc::new(Self {
             shared,
@@ -103,7 +106,8 @@ impl Hub {
             link_watch: LinkWatch::default(),
             peer_sessions: PeerSessions::new(),
             staging: tokio::sync::Mutex::default(),
-            runtime,
+            runtime: Handle::current(),
+            peer_runtime,
         })
     }
 
@@ -167,7 +171,7 @@ impl Hub {
         metrics::counter!("lectern_peer_messages_dropped_total", "peer" => peer.to_string()).increment(0);
         let (sender, receiver) = watch::channel(address.clone());
         let link = Link { queue: Arc::default(), address: sender, listed_address: address };
-        self.runtime.spawn(dialer::keep_connected(self.clone(), peer, link.queue.clone(), receiver));
+        self.peer_runtime.spawn(dialer::keep_connected(self.clone(), peer, link.queue.clone(), receiver));
         link
     }
 

@@ -86,7 +86,7 @@ impl PeerService for PeerServer {
         // received so far must still be saved.
         let caller = self.caller(&request)?;
         let (replies, out) = mpsc::channel(REPLY_CHANNEL_CAPACITY);
-        tokio::spawn(receive_snapshot::receive(self.hub.clone(), request.into_inner(), caller, replies));
+        self.hub.runtime.spawn(receive_snapshot::receive(self.hub.clone(), request.into_inner(), caller, replies));
         Ok(Response::new(ReceiverStream::new(out)))
     }
 }
@@ -248,14 +248,16 @@ impl InboundStream {
                 Some(peer_frame::Kind::Clock(mut probe)) => {
                     peer_session.record_applied(probe.applied_index);
                     hub.shared.board.peer_applied(from, probe.applied_index);
-                    hub.shared.inbox.push(Input::PeerApplied { peer: from, index: probe.applied_index });
+                    hub.shared.inbox.push_report(Input::PeerApplied { peer: from, index: probe.applied_index });
                     let sighting = history::sighting(hello, probe.applied_index);
-                    hub.shared.inbox.push(Input::PeerSeen { peer: from, sighting });
-                    hub.shared.inbox.push(Input::DiskSpace { node: from, enough: !probe.little_room });
+                    hub.shared.inbox.push_report(Input::PeerSeen { peer: from, sighting });
+                    hub.shared.inbox.push_report(Input::DiskSpace { node: from, enough: !probe.little_room });
                     hub.shared.board.set_reachable_from(from, !probe.cannot_call);
-                    hub.shared.inbox.push(Input::Callable { node: from, callable: !probe.uncallable });
+                    hub.shared.inbox.push_report(Input::Callable { node: from, callable: !probe.uncallable });
                     if let Some(report) = probe.links.take() {
-                        hub.shared.inbox.push(Input::Links { peer: from, report: link_watch::from_wire(report) });
+                        hub.shared
+                            .inbox
+                            .push_report(Input::Links { peer: from, report: link_watch::from_wire(report) });
                     }
                     let clock = &hub.shared.clock;
                     let trust = clock.trust(clock.system_ahead_ms());

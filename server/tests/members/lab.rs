@@ -2,7 +2,7 @@
 
 use std::net::SocketAddr;
 use std::path::PathBuf;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use lectern_proto::v1::{CreateJoinTokenRequest, MemberStanding, Membership};
 use lectern_raft::Identity;
@@ -23,9 +23,8 @@ use tonic::transport::Endpoint;
 use tonic::{Code, Request, Status};
 use tonic_prost::ProstCodec;
 
+use crate::eventually;
 use crate::loopback::Net;
-
-pub const TIMEOUT: Duration = Duration::from_mins(5);
 
 /// A machine that may run a node.
 struct Machine {
@@ -209,16 +208,5 @@ impl Lab {
             let codec = ProstCodec::<Q, Q::Response>::default();
             Ok(grpc.unary(request, PathAndQuery::from_static(Q::PATH), codec).await?.into_inner())
         })
-    }
-}
-
-pub fn eventually<T>(description: &str, mut check: impl FnMut() -> Option<T>) -> T {
-    let deadline = Instant::now() + TIMEOUT;
-    loop {
-        if let Some(found) = check() {
-            return found;
-        }
-        assert!(Instant::now() < deadline, "timed out waiting for {description} after {TIMEOUT:?}");
-        std::thread::park_timeout(Duration::from_millis(20));
     }
 }

@@ -2,7 +2,8 @@
 
 mod lab;
 
-use lab::{Lab, eventually};
+use crate::eventually;
+use lab::Lab;
 use lectern_proto::v1::{
     CreateJoinTokenRequest, DrainNodeRequest, IssueAdminCodeRequest, JoinRequest, ListJoinTokensRequest,
     ListMembershipEventsRequest, ListReceiptKeysRequest, RemoveNodeRequest, RestoreNodeRequest, RevokeJoinTokenRequest,

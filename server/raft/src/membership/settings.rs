@@ -4,7 +4,8 @@
 pub const MIN_VOTERS: usize = 3;
 
 /// Size limits and timeouts for automatic membership changes. All times are in milliseconds.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, serde::Deserialize)]
+#[serde(deny_unknown_fields, default)]
 pub struct Settings {
     /// The number of voters that the cluster grows to. Must be odd.
     pub target_voters: usize,
