@@ -9,11 +9,11 @@ use clap::Args;
 use lectern_client::{Client, v1};
 use lectern_proto::POINT;
 use lectern_proto::internal::v1::command::Body;
+use lectern_tests::Class;
 use tokio::runtime::Runtime;
 
 use crate::caller::{COURSE, Workload, text_of};
 use crate::lectern::Lectern;
-use crate::programs::gradebook;
 use crate::report::{self, Comparison, load_header, load_line};
 use crate::seeder::{Seeder, actor};
 use crate::stats::Stats;
@@ -84,7 +84,7 @@ impl Grades {
         let admin = actor(admin.options().token.as_ref().ok_or("the administrator is signed in")?)?;
         let due_at_ms = i64::try_from((SystemTime::now() - LATENESS).duration_since(UNIX_EPOCH)?.as_millis())?;
         let mut seeder = Seeder::open(&mut class.cluster)?;
-        let people = seeder.add_students(&admin, &[COURSE.into()], gradebook::PREFIX, self.students as usize)?;
+        let people = seeder.add_students(&admin, &[COURSE.into()], "pupil", self.students as usize)?;
         let settings = Some(v1::AssignmentGroupSettings { name: "Homework".into(), ..Default::default() });
         let group = v1::CreateAssignmentGroupRequest { course: COURSE.into(), slug: GROUP.into(), settings };
         seeder.apply([(admin.clone(), Body::CreateAssignmentGroup(group))])?;
@@ -108,9 +108,7 @@ impl Grades {
             }
             seeder.apply(commands)?;
         }
-        seeder.close(&class.cluster)?;
-        class.cluster.start_all();
-        class.cluster.await_caught_up();
+        seeder.restart(&mut class.cluster)?;
         print_line(&format!("{} students have {} assignments", self.students, self.assignments));
         Ok(())
     }
@@ -126,7 +124,7 @@ impl Grades {
             let column =
                 |&(name, formula): &(&str, &str)| v1::CalculatedColumn { name: name.into(), formula: formula.into() };
             runtime.block_on(set_policy(instructor, |policy| policy.columns = columns.iter().map(column).collect()))?;
-            let opened = gradebook::open(&lectern.class)?;
+            let opened = open_gradebook(&lectern.class);
             let read = runtime.block_on(read_gradebook(instructor, columns.len()))?;
             Ok([opened, read].map(|time| Some(time.as_secs_f64() * 1_000.0)))
         };
@@ -214,6 +212,19 @@ async fn set_policy(instructor: &Client, change: impl FnOnce(&mut v1::GradingPol
         tokio::time::sleep(POLL_INTERVAL).await;
     }
     Ok(began.elapsed())
+}
+
+/// Returns the time from the gradebook's key until its first student is on the screen.
+fn open_gradebook(class: &Class) -> Duration {
+    let mut terminal = class.instructor.full_screen().size(120, 40).start();
+    terminal.wait_for(COURSE);
+    terminal.keys("enter");
+    terminal.wait_for("Homework");
+
+    let pressed = Instant::now();
+    terminal.keys("6");
+    terminal.wait_for("Ada Lovelace");
+    pressed.elapsed()
 }
 
 /// Returns the time to read the whole gradebook. Fails unless each row has a value in `columns` calculated columns.

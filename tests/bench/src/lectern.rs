@@ -2,14 +2,15 @@
 
 use std::time::{Duration, Instant};
 
-use lectern_client::{Client, Secret, v1};
-use lectern_tests::cluster::{PASSWORD, make_file};
-use lectern_tests::{Class, Cluster, load};
+use lectern_client::Secret;
+use lectern_tests::cluster::make_file;
+use lectern_tests::{Class, load};
 use tokio::runtime::Runtime;
 use tonic::transport::{Channel, Endpoint};
 
 use crate::BenchResult;
 use crate::caller::{ASSIGNMENT, COURSE, Caller, Student};
+use crate::deadline::site::enrol;
 use crate::release::Release;
 use crate::system::{NODES, StopSignal, System};
 
@@ -18,9 +19,6 @@ use crate::system::{NODES, StopSignal, System};
 pub const STUDENTS: usize = 64;
 /// The size of the file that `large_file` generates.
 pub const FILE_BYTES: u32 = 100_000_000;
-/// The number of activation codes issued per request. The codes are issued in batches because signing in is
-/// deliberately slow.
-const CODE_BATCH_SIZE: usize = 16;
 
 /// The Lectern cluster under test, with its users.
 pub struct Lectern {
@@ -35,14 +33,7 @@ pub struct Lectern {
 impl Lectern {
     /// Creates and starts a cluster with the default configuration, and signs the students in.
     pub fn start(runtime: &Runtime) -> BenchResult<Self> {
-        Self::start_with(runtime, "")
-    }
-
-    /// Creates and starts a cluster with `config` appended to each node's configuration, and signs the students in.
-    pub fn start_with(runtime: &Runtime, config: &str) -> BenchResult<Self> {
-        let mut cluster = Cluster::bootstrap(NODES);
-        cluster.extra_config = config.into();
-        Self::with_class(runtime, "lectern", Class::with_cluster(cluster), STUDENTS)
+        Self::with_class(runtime, "lectern", Class::with_nodes(NODES), STUDENTS)
     }
 
     /// Starts a cluster of a release's servers, and signs this many students in.
@@ -54,7 +45,7 @@ impl Lectern {
         class.assignment(ASSIGNMENT, &[]);
         let endpoints = class.cluster.endpoints();
         let admin = load::client(&class.admin, &endpoints);
-        let tokens = runtime.block_on(sign_in_students(&admin, students))?;
+        let tokens = runtime.block_on(enrol(&admin, COURSE, students))?;
         Ok(Self { class, name, tokens, stopping: Vec::new() })
     }
 
@@ -68,30 +59,6 @@ impl Lectern {
     fn student(&self, channel: Channel, number: usize) -> BenchResult<Caller> {
         Ok(Caller::Lectern(Box::new(Student::new(channel, &self.tokens[number % self.tokens.len()])?)))
     }
-}
-
-async fn sign_in_students(admin: &Client, count: usize) -> BenchResult<Vec<Secret>> {
-    let names: Vec<_> = (0..count).map(|number| format!("bench{number}")).collect();
-    for username in &names {
-        let (user, name) = (username.clone(), username.clone());
-        admin.call(v1::CreateUserRequest { username: username.clone(), name, ..Default::default() }).await?;
-        let (course, r#type) = (COURSE.into(), v1::EnrollmentType::Student.into());
-        admin.call(v1::EnrollRequest { course, user, r#type, ..Default::default() }).await?;
-    }
-    let mut tokens = Vec::new();
-    for batch in names.chunks(CODE_BATCH_SIZE) {
-        let issued = admin.call(v1::IssueCodesRequest { users: batch.to_vec(), ..Default::default() }).await?;
-        for issued in issued.codes {
-            let request = v1::ActivateRequest {
-                username: issued.person.ok_or("a code names its person")?.username,
-                code: issued.code,
-                new_password: PASSWORD.into(),
-                device_label: "bench".into(),
-            };
-            tokens.push(Secret::new(admin.call(request).await?.token));
-        }
-    }
-    Ok(tokens)
 }
 
 impl System for Lectern {

@@ -3,6 +3,7 @@
 use std::fs::{self, File};
 use std::io::{self, Write as _};
 use std::path::Path;
+use std::process::Command;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::thread::JoinHandle;
@@ -135,6 +136,25 @@ fn stat_seconds(process: u32, user_field: usize) -> f64 {
     let ticks: u64 =
         after.split_whitespace().skip(user_field - 3).take(2).filter_map(|field| field.parse::<u64>().ok()).sum();
     ticks as f64 / TICKS_PER_SECOND
+}
+
+/// Returns how often a process's living threads have gone to sleep.
+#[allow(clippy::cast_precision_loss, reason = "the count is far below 2^52")]
+pub fn wake_ups(process: u32) -> f64 {
+    let threads = fs::read_dir(format!("/proc/{process}/task")).into_iter().flatten().flatten();
+    let count =
+        |thread: fs::DirEntry| field(&format!("{}/status", thread.path().display()), "voluntary_ctxt_switches:");
+    threads.map(count).sum::<u64>() as f64
+}
+
+/// Confines this process, and those that it starts from now on, to a list of cores such as `0-3,6`.
+pub fn move_to_cores(cores: &str) -> io::Result<()> {
+    let process = std::process::id().to_string();
+    let output = Command::new("taskset").args(["--all-tasks", "--cpu-list", "--pid", cores, &process]).output()?;
+    if !output.status.success() {
+        return Err(io::Error::other(String::from_utf8_lossy(&output.stderr).trim().to_owned()));
+    }
+    Ok(())
 }
 
 /// Returns a process's resident memory in bytes, or 0 if it has exited.

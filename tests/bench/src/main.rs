@@ -10,10 +10,7 @@
 //!
 //! The subcommands measure only Lectern. [`deadline`] and [`exam`] play a class whose programs are open, and [`storm`]
 //! sends bare submissions; they exit with 1 if a guarantee is violated. [`costs`] measures what must not grow with
-//! use, [`growth`] measures clusters with a lot of data, [`grades`] measures grading rules, [`grading`] the
-//! autograder, [`programs`] measures the full-screen programs, [`pushes`] measures `git push` with a long history,
-//! [`folder`] measures `course plan`, [`help_queue`] measures a turn in office hours, and [`sandbox`] measures the
-//! cost of a check in an image.
+//! use, [`grades`] measures grading rules, and [`grading`] the autograder.
 //!
 //! Start reading at `run`, which schedules the comparison. `system` defines the interface that `lectern` and `etcd`
 //! implement, `load` drives the clients, and `report` holds the targets and formats the results.
@@ -27,23 +24,17 @@ mod empty;
 mod etcd;
 mod etcd_api;
 mod exam;
-mod folder;
 mod grades;
 mod grading;
-mod growth;
-mod help_queue;
 mod history;
 mod lectern;
 mod load;
 mod machine;
 mod memory;
 mod pause;
-mod programs;
-mod pushes;
 mod release;
 mod report;
 mod run;
-mod sandbox;
 mod seeder;
 mod stats;
 mod store;
@@ -97,14 +88,8 @@ enum LecternBenchmark {
     Exam(exam::Exam),
     Costs(costs::Costs),
     Storm(storm::Storm),
-    Growth(growth::Growth),
     Grades(grades::Grades),
     Grading(grading::Grading),
-    Programs(programs::Programs),
-    Pushes(pushes::Pushes),
-    Folder(folder::Folder),
-    Queue(help_queue::Queue),
-    Sandbox(sandbox::Sandbox),
     /// Run the busy loops of `deadline --squeeze`.
     #[command(hide = true)]
     BusyLoops,
@@ -122,30 +107,17 @@ fn main() -> ExitCode {
 
 fn measure(args: &Args) -> BenchResult<ExitCode> {
     let runtime = Runtime::new()?;
-    match &args.alone {
-        Some(LecternBenchmark::Deadline(deadline)) => {
-            Ok(if deadline.run(&runtime)? { ExitCode::SUCCESS } else { ExitCode::FAILURE })
-        }
-        Some(LecternBenchmark::Exam(exam)) => {
-            Ok(if exam.run(&runtime)? { ExitCode::SUCCESS } else { ExitCode::FAILURE })
-        }
-        Some(LecternBenchmark::Costs(costs)) => costs.run(&runtime).map(|()| ExitCode::SUCCESS),
-        Some(LecternBenchmark::Storm(storm)) => {
-            Ok(if storm.run(&runtime)? { ExitCode::SUCCESS } else { ExitCode::FAILURE })
-        }
-        Some(LecternBenchmark::Growth(growth)) => growth.run(&runtime).map(|()| ExitCode::SUCCESS),
-        Some(LecternBenchmark::Grades(grades)) => grades.run(&runtime).map(|()| ExitCode::SUCCESS),
-        Some(LecternBenchmark::Grading(grading)) => grading.run(&runtime).map(|()| ExitCode::SUCCESS),
-        Some(LecternBenchmark::Programs(programs)) => programs.run().map(|()| ExitCode::SUCCESS),
-        Some(LecternBenchmark::Pushes(pushes)) => pushes.run().map(|()| ExitCode::SUCCESS),
-        Some(LecternBenchmark::Folder(folder)) => folder.run().map(|()| ExitCode::SUCCESS),
-        Some(LecternBenchmark::Queue(queue)) => {
-            Ok(if queue.run(&runtime)? { ExitCode::SUCCESS } else { ExitCode::FAILURE })
-        }
-        Some(LecternBenchmark::Sandbox(sandbox)) => sandbox.run().map(|()| ExitCode::SUCCESS),
-        Some(LecternBenchmark::BusyLoops) => busy_loops::run().map(|()| ExitCode::SUCCESS),
-        None => Ok(if compare(&runtime, args)? { ExitCode::SUCCESS } else { ExitCode::from(2) }),
-    }
+    let has_kept_promises = match &args.alone {
+        Some(LecternBenchmark::Deadline(deadline)) => deadline.run(&runtime)?,
+        Some(LecternBenchmark::Exam(exam)) => exam.run(&runtime)?,
+        Some(LecternBenchmark::Storm(storm)) => storm.run(&runtime)?,
+        Some(LecternBenchmark::Costs(costs)) => costs.run(&runtime).map(|()| true)?,
+        Some(LecternBenchmark::Grades(grades)) => grades.run(&runtime).map(|()| true)?,
+        Some(LecternBenchmark::Grading(grading)) => grading.run(&runtime).map(|()| true)?,
+        Some(LecternBenchmark::BusyLoops) => busy_loops::run().map(|()| true)?,
+        None => return Ok(if compare(&runtime, args)? { ExitCode::SUCCESS } else { ExitCode::from(2) }),
+    };
+    Ok(if has_kept_promises { ExitCode::SUCCESS } else { ExitCode::FAILURE })
 }
 
 /// Runs the comparison with etcd. Returns false if etcd is missing, in which case only Lectern is measured.
@@ -168,8 +140,8 @@ fn compare(runtime: &Runtime, args: &Args) -> BenchResult<bool> {
 
     let comparisons = match args.only.as_deref() {
         Some(memory::NAME) => memory::measure(runtime, etcd, extent)?,
-        Some(name) => run::only(runtime, etcd, extent, name)?,
-        None => [run::all(runtime, etcd, extent)?, memory::measure(runtime, etcd, extent)?].concat(),
+        Some(name) => run::measure(runtime, etcd, extent, Some(name))?,
+        None => [run::measure(runtime, etcd, extent, None)?, memory::measure(runtime, etcd, extent)?].concat(),
     };
     print_line(&report::table(&comparisons));
     if args.json {

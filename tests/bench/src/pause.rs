@@ -4,7 +4,7 @@ use std::sync::{Arc, Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
 use tokio::runtime::Runtime;
-use tokio::task::JoinHandle;
+use tokio::task::JoinSet;
 
 use crate::BenchResult;
 use crate::caller::{Caller, Workload};
@@ -52,10 +52,10 @@ pub fn measure_failover(
     label: &str,
 ) -> BenchResult<Pause> {
     let observations = Arc::new(Mutex::new(Observations::default()));
-    let mut writers = Vec::new();
+    let mut writers = JoinSet::new();
     for number in 0..WRITERS {
         let callers = (1..=NODES).map(|node| system.connect(runtime, node, number)).collect::<BenchResult<Vec<_>>>()?;
-        writers.push(runtime.spawn(write(callers, format!("{label}-{number}"), number, observations.clone())));
+        writers.spawn_on(write(callers, format!("{label}-{number}"), number, observations.clone()), runtime.handle());
     }
     std::thread::sleep(TIME_BEFORE_STOP);
     let leader = system.leader(runtime)?;
@@ -63,7 +63,7 @@ pub fn measure_failover(
     system.stop_node(leader, how)?;
     let resumed = await_writes(&observations, ended);
     observations.lock().unwrap_or_else(PoisonError::into_inner).stop = true;
-    runtime.block_on(join_all(writers))?;
+    runtime.block_on(writers.join_all());
     system.restore(runtime)?;
     if !resumed {
         return Err(format!("{}: writes did not go on within {} s", system.name(), TIMEOUT.as_secs()).into());
@@ -86,13 +86,6 @@ fn await_writes(observations: &Mutex<Observations>, ended: Instant) -> bool {
         }
     }
     false
-}
-
-async fn join_all(writers: Vec<JoinHandle<()>>) -> BenchResult<()> {
-    for writer in writers {
-        writer.await?;
-    }
-    Ok(())
 }
 
 /// Writes sequentially until told to stop. A failed write is retried on the next node until it is acknowledged.

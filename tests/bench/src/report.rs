@@ -32,9 +32,9 @@ impl Target {
 }
 
 /// The name, unit and target of each measurement that has a target.
-pub const TARGETS: [(&str, &str, Target); 21] = [
+pub const TARGETS: [(&str, &str, Target); 16] = [
     ("write_1", "/s", Target::AtLeast(1.1)),
-    ("write_128", "/s", Target::AtLeast(1.1)),
+    ("write_128", "/s", Target::AtLeast(1.3)),
     ("write_512", "/s", Target::AtLeast(1.1)),
     ("read_leader_128", "/s", Target::AtLeast(1.8)),
     ("read_spread_128", "/s", Target::AtLeast(1.8)),
@@ -46,11 +46,6 @@ pub const TARGETS: [(&str, &str, Target); 21] = [
     ("storm_p99", "ms", Target::OursAtMost(7.5)),
     ("memory_idle", "MB", Target::AtMost(0.5)),
     ("memory_load", "MB", Target::AtMost(0.5)),
-    ("growth_write_p50", "ms", Target::AtMost(1.25)),
-    ("growth_read_p50", "ms", Target::AtMost(1.25)),
-    ("growth_write_rate", "/s", Target::AtLeast(0.8)),
-    ("growth_read_rate", "/s", Target::AtLeast(0.8)),
-    ("compaction_p99.9", "ms", Target::OursAtMost(100.0)),
     ("gradebook_open", "ms", Target::AtMost(2.0)),
     ("gradebook_read", "ms", Target::AtMost(2.0)),
     ("rule_change_p99", "ms", Target::OursAtMost(100.0)),
@@ -246,7 +241,7 @@ mod tests {
         ]);
         let read: Value = serde_json::from_str(&line).unwrap();
         let wanted = json!({ "ratios": {
-            "write_128": { "ours": 6000.0, "etcd": 2000.0, "ratio": 3.0, "target": 1.1, "met": true, "unit": "/s" },
+            "write_128": { "ours": 6000.0, "etcd": 2000.0, "ratio": 3.0, "target": 1.3, "met": true, "unit": "/s" },
             "pause_kill": { "ours": 700.0, "etcd": null, "ratio": null, "target": 0.35, "met": null, "unit": "ms" },
             "upload_rate": { "ours": 20.0, "etcd": null, "ratio": 0.25, "target": 0.3, "met": false, "unit": "MB/s" },
         }});

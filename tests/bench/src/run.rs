@@ -76,8 +76,21 @@ struct SystemResults {
     term_ms: Option<f64>,
 }
 
-/// Runs every measurement that doesn't need a large state, printing results along the way. Returns the comparisons.
-pub fn all(runtime: &Runtime, program: Option<&Path>, run_size: RunSize) -> BenchResult<Vec<Comparison>> {
+/// Runs the measurements that need no large state, or `only` the loads whose names start with it. Prints results along
+/// the way, and returns the comparisons.
+pub fn measure(
+    runtime: &Runtime,
+    program: Option<&Path>,
+    run_size: RunSize,
+    only: Option<&str>,
+) -> BenchResult<Vec<Comparison>> {
+    let prefix = only.filter(|name| *name != SPEED).unwrap_or_default();
+    let names: Vec<_> = LOADS.iter().map(|(load, ..)| *load).chain([UPLOAD, store::NAME]).collect();
+    if !names.iter().any(|name| name.starts_with(prefix)) {
+        let names = names.join(", ");
+        return Err(format!("no load is called {prefix}; there are {names}, {SPEED}, {}", memory::NAME).into());
+    }
+
     let scratch = tempfile::tempdir()?;
     print_line(&format!("disk: {}", describe_sync_latency(scratch.path())?));
     let mut lectern = Lectern::start(runtime)?;
@@ -87,7 +100,7 @@ pub fn all(runtime: &Runtime, program: Option<&Path>, run_size: RunSize) -> Benc
         run_size.turns,
         run_size.turn_duration.as_secs()
     ));
-    let mut results = vec![SystemResults::default(), SystemResults::default()];
+    let mut results = [SystemResults::default(), SystemResults::default()];
     let mut systems: Vec<&mut dyn System> = vec![&mut lectern];
     if let Some(etcd) = &mut etcd {
         systems.push(etcd);
@@ -95,17 +108,26 @@ pub fn all(runtime: &Runtime, program: Option<&Path>, run_size: RunSize) -> Benc
     for (result, system) in results.iter_mut().zip(&systems) {
         result.empty_mb = Some(Resident::of(&**system).total);
     }
+
     print_line(&load_header());
-    measure_empty_calls(runtime, run_size)?;
-    measure_loads(runtime, &mut systems, &mut results, run_size, "")?;
-    measure_failover_pauses(runtime, &mut systems, &mut results, run_size)?;
-    let uploads = measure_uploads(runtime, &mut lectern, scratch.path(), run_size)?;
-    print_line(&format!("disk: {}", describe_sync_latency(scratch.path())?));
+    if only.is_none() {
+        measure_empty_calls(runtime, run_size)?;
+    }
+    measure_loads(runtime, &mut systems, &mut results, run_size, prefix)?;
     let mut compared = compare_loads(&results);
-    compared.extend(compare_pauses_and_memory(&results[0], &results[1]));
-    compared.extend(uploads);
+    if only.is_none() {
+        measure_failover_pauses(runtime, &mut systems, &mut results, run_size)?;
+        compared.extend(compare_pauses_and_memory(&results));
+    }
+    if UPLOAD.starts_with(prefix) {
+        compared.extend(measure_uploads(runtime, &mut lectern, scratch.path(), run_size)?);
+    }
+    print_line(&format!("disk: {}", describe_sync_latency(scratch.path())?));
+
     drop((lectern, etcd));
-    compared.push(store::measure(runtime, program, run_size.turns)?);
+    if store::NAME.starts_with(prefix) {
+        compared.push(store::measure(runtime, program, run_size.turns)?);
+    }
     Ok(compared)
 }
 
@@ -136,35 +158,6 @@ fn measure_uploads(
         Comparison::from_turns("upload_p99", &latencies).other_as_baseline(),
         Comparison::from_turns("upload_rate", &rates).other_as_baseline(),
     ])
-}
-
-/// Runs only the loads whose names start with `name`, printing results along the way.
-pub fn only(runtime: &Runtime, program: Option<&Path>, run_size: RunSize, name: &str) -> BenchResult<Vec<Comparison>> {
-    let name = if name == SPEED { "" } else { name };
-    if ![UPLOAD, store::NAME].into_iter().chain(LOADS.map(|(load, ..)| load)).any(|load| load.starts_with(name)) {
-        let names: Vec<_> =
-            LOADS.iter().map(|(load, ..)| *load).chain([UPLOAD, store::NAME, SPEED, memory::NAME]).collect();
-        return Err(format!("no load is called {name}; there are {}", names.join(", ")).into());
-    }
-    let scratch = tempfile::tempdir()?;
-    let mut lectern = Lectern::start(runtime)?;
-    let mut etcd = program.map(|program| Etcd::start(runtime, program)).transpose()?;
-    let mut systems: Vec<&mut dyn System> = vec![&mut lectern];
-    if let Some(etcd) = &mut etcd {
-        systems.push(etcd);
-    }
-    print_line(&load_header());
-    let mut results = [SystemResults::default(), SystemResults::default()];
-    measure_loads(runtime, &mut systems, &mut results, run_size, name)?;
-    let mut compared = compare_loads(&results);
-    if UPLOAD.starts_with(name) {
-        compared.extend(measure_uploads(runtime, &mut lectern, scratch.path(), run_size)?);
-    }
-    drop((lectern, etcd));
-    if store::NAME.starts_with(name) {
-        compared.push(store::measure(runtime, program, run_size.turns)?);
-    }
-    Ok(compared)
 }
 
 /// Measures writes and storing on this build, an older release and etcd, in turns. Returns a table of the medians.
@@ -217,8 +210,7 @@ pub fn releases(
 }
 
 /// Compares the throughput of the two systems for each load, turn by turn.
-fn compare_loads(results: &[SystemResults]) -> Vec<Comparison> {
-    let [ours, other] = results else { return Vec::new() };
+fn compare_loads([ours, other]: &[SystemResults; 2]) -> Vec<Comparison> {
     let compared = ours.loads.iter().enumerate().map(|(index, load)| {
         let theirs = other.loads.get(index).map_or(&[][..], |load| &load.rates);
         let rate_of = |turn: usize| theirs.get(turn).copied().flatten();
@@ -228,7 +220,7 @@ fn compare_loads(results: &[SystemResults]) -> Vec<Comparison> {
     compared.collect()
 }
 
-fn compare_pauses_and_memory(ours: &SystemResults, other: &SystemResults) -> [Comparison; 4] {
+fn compare_pauses_and_memory([ours, other]: &[SystemResults; 2]) -> [Comparison; 4] {
     [
         Comparison::new("pause_kill", ours.kill_ms, other.kill_ms),
         Comparison::new("pause_term", ours.term_ms, other.term_ms),

@@ -164,6 +164,14 @@ impl Seeder {
         Ok(students)
     }
 
+    /// Closes the state, and starts the nodes on it.
+    pub fn restart(self, cluster: &mut Cluster) -> BenchResult<()> {
+        self.close(cluster)?;
+        cluster.start_all();
+        cluster.await_caught_up();
+        Ok(())
+    }
+
     /// Copies the seeded state to every node. On restart, the nodes resume from the applied index that `open` found.
     pub fn close(self, cluster: &Cluster) -> BenchResult<()> {
         let Self { state, applied, .. } = self;

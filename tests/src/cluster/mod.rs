@@ -27,8 +27,8 @@ pub use stored::extract;
 /// quickly as usual.
 pub const STEADY_LEADER: &str = "[timing]\ntick_ms = 60\nelection_ticks_min = 67\nelection_ticks_max = 134\n";
 
-/// The timing of nodes if `LECTERN_TEST_TIMING` is `calm`. With the default ticks of 20 ms, an idle cluster of
-/// unoptimised nodes uses a quarter of a core, and several clusters run at once.
+/// The timing of nodes if `LECTERN_TEST_TIMING` is `calm`. Longer ticks cost less processor time, which counts when
+/// several clusters of unoptimised nodes run at once.
 const CALM_TIMING: &str = "[timing]\ntick_ms = 60\nelection_ticks_min = 5\nelection_ticks_max = 10\n";
 
 /// A cluster of server processes. Dropping it kills the nodes and deletes their data.

@@ -319,54 +319,21 @@ impl Terminal {
         }
     }
 
-    /// Waits until the program has written more than `bytes` bytes in total.
-    #[track_caller]
-    pub fn wait_written(&mut self, bytes: usize) {
-        let deadline = Instant::now() + TIMEOUT;
-        let mut state = self.screen.lock();
-        while state.raw.len() <= bytes {
-            let remaining = deadline.saturating_duration_since(Instant::now());
-            assert!(!remaining.is_zero() && !state.closed, "{} writes nothing more:\n{}", self.name, state.text());
-            state = self.screen.changed.wait_timeout(state, remaining).unwrap_or_else(PoisonError::into_inner).0;
-        }
-    }
-
     /// Waits until the program has written nothing for `span`.
     #[track_caller]
     pub fn wait_quiet(&mut self, span: Duration) {
-        let is_quiet = self.try_wait_quiet(span, TIMEOUT);
-        assert!(is_quiet, "{} is never quiet for {span:?}:\n{}", self.name, self.screen());
-    }
-
-    /// Waits until the program has written nothing for `span`. Returns false if that doesn't happen within `timeout`.
-    pub fn try_wait_quiet(&mut self, span: Duration, timeout: Duration) -> bool {
-        let deadline = Instant::now() + timeout;
+        let deadline = Instant::now() + TIMEOUT;
         let mut state = self.screen.lock();
-        while Instant::now() < deadline {
+        loop {
+            assert!(Instant::now() < deadline, "{} is never quiet for {span:?}:\n{}", self.name, state.text());
             let before = state.raw.len();
             let waited = self.screen.changed.wait_timeout_while(state, span, |state| state.raw.len() == before);
             let (after, waited) = waited.unwrap_or_else(PoisonError::into_inner);
             if waited.timed_out() {
-                return true;
+                return;
             }
             state = after;
         }
-        false
-    }
-
-    /// Presses a key and returns the time until the program's next output.
-    pub fn press(&mut self, key: &str) -> Duration {
-        let bytes = keys::bytes(key);
-        let before = self.bytes_written();
-        let pressed = Instant::now();
-        self.write(&bytes);
-        self.wait_written(before);
-        pressed.elapsed()
-    }
-
-    /// Returns how many bytes the program has written.
-    pub fn bytes_written(&self) -> usize {
-        self.screen.lock().raw.len()
     }
 
     /// Returns the raw bytes that the program has written.

@@ -41,9 +41,7 @@ pub fn measure(runtime: &Runtime, release: &Release) -> BenchResult<Vec<Figure>>
         work.extend([(actor(&student.token)?, Body::Submit(submit)), (admin.clone(), Body::SetGrade(grade))]);
     }
     seeder.apply(work)?;
-    seeder.close(&class.cluster)?;
-    class.cluster.start_all();
-    class.cluster.await_caught_up();
+    seeder.restart(&mut class.cluster)?;
     runtime.block_on(async {
         let staff = client(&class.cluster.endpoint(1), &token)?;
         staff.call(request!(CreateTeamSetRequest { name: "labs" })).await?;

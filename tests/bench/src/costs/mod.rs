@@ -1,8 +1,9 @@
 //! Measures costs that must not grow with use: with the number of watchers, the weeks of a term, the files of a folder,
-//! the distance to the server and the size of a class.
+//! the distance to the server and the size of a class. It also measures an idle cluster.
 
 mod class_wide;
 mod distant;
+mod idle;
 mod processor;
 mod transfers;
 
@@ -16,7 +17,7 @@ use crate::release::Release;
 use crate::report::{columns, rounded};
 use crate::{BenchResult, machine, print_line};
 
-/// Measure what watchers, a long term, many small files, a distant server and a large class cost.
+/// Measure what idling, watchers, a long term, many small files, a distant server and a large class cost.
 #[derive(Args)]
 pub struct Costs {
     /// Also measure an earlier release, whose server, student program and instructor program are in this folder.
@@ -41,7 +42,8 @@ impl Costs {
         machine::allow_open_files(4_096)?;
         let (mut table, mut releases) = (Vec::new(), Map::new());
         for release in Release::list(self.old.as_deref())? {
-            let mut figures = processor::measure(runtime, &release)?;
+            let mut figures = idle::measure(&release);
+            figures.extend(processor::measure(runtime, &release)?);
             figures.extend(transfers::measure(runtime, &release)?);
             figures.extend(class_wide::measure(runtime, &release)?);
             let rows = figures.iter().map(|it| (it.label, ((it.value * 100.0).round() / 100.0).to_string()));

@@ -36,9 +36,7 @@ pub fn measure(runtime: &Runtime, release: &Release) -> BenchResult<Vec<Figure>>
     let submitters = seeder.add_students(&admin, &[COURSE.into()], "submitter", SUBMISSIONS)?;
     let early = Term::FIRST_WEEK.write(&mut seeder, &admin, WATCHERS)?;
     let late = Term::WEEK_12.write(&mut seeder, &admin, 2)?;
-    seeder.close(&class.cluster)?;
-    class.cluster.start_all();
-    class.cluster.await_caught_up();
+    seeder.restart(&mut class.cluster)?;
     let cluster = &class.cluster;
     runtime.block_on(async {
         let connect = |student: &Person| client(&cluster.endpoint(1), &student.token);

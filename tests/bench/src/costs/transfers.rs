@@ -3,12 +3,12 @@
 use std::time::{Duration, Instant};
 
 use lectern_tests::Class;
+use serde_json::json;
 use tokio::runtime::Runtime;
 
 use super::Figure;
 use super::distant::Distance;
 use crate::BenchResult;
-use crate::folder::write_course;
 use crate::history::prose;
 use crate::release::Release;
 use crate::system::NODES;
@@ -16,6 +16,9 @@ use crate::system::NODES;
 const FILES: usize = 300;
 const FILE_BYTES: usize = 1_024;
 const ROUND_TRIP: Duration = Duration::from_millis(50);
+const ASSIGNMENTS: usize = 12;
+const PAGES: usize = 40;
+const PAGES_PER_MODULE: usize = 10;
 
 /// Submits a folder twice, and applies a course for the first time.
 pub fn measure(runtime: &Runtime, release: &Release) -> BenchResult<Vec<Figure>> {
@@ -49,7 +52,7 @@ pub fn measure(runtime: &Runtime, release: &Release) -> BenchResult<Vec<Figure>>
     write(0, 2);
     let (again_entries, again_bytes) = submit();
 
-    write_course(&class, 12, 40);
+    write_course(&class);
     distance.set_round_trip(ROUND_TRIP);
     let began = Instant::now();
     instructor.run(&["course", "apply", &class.cluster.path("large").display().to_string(), "--yes"]).ok();
@@ -67,4 +70,29 @@ pub fn measure(runtime: &Runtime, release: &Release) -> BenchResult<Vec<Figure>>
 
 fn commit_index(class: &Class) -> u64 {
     (1..=NODES).map(|node| class.cluster.metric_sum(node, "lectern_raft_commit_index")).max().unwrap_or_default()
+}
+
+/// Writes the folder of the course `large` into the cluster's temporary directory.
+fn write_course(class: &Class) {
+    let mut settings = vec!["format = 2\nslug = 'large'\ntitle = 'Large'\ntime_zone = 'Europe/Berlin'".to_owned()];
+    let pages: Vec<String> = (0..PAGES).map(|number| format!("page-{number}")).collect();
+    for (number, keys) in pages.chunks(PAGES_PER_MODULE).enumerate() {
+        settings.push(format!("[[module]]\nkey = 'week-{number}'\nmaterials = {keys:?}"));
+    }
+    class.file("large/course.toml", settings.join("\n"));
+    for key in &pages {
+        let text = format!("A sentence of {key} about loops and their invariants.\n\n").repeat(180);
+        class.file(&format!("large/materials/{key}.md"), format!("# {key}\n\n{text}"));
+    }
+    for number in 0..ASSIGNMENTS {
+        let write = |name: &str, text: &str| class.file(&format!("large/assignments/hw{number}/{name}"), text);
+        let test = json!({"name": "prints", "run": "python3 main.py", "output": number.to_string(), "comparison": "exact", "points": 10});
+        write(
+            "task.md",
+            &format!("+++\ntitle = 'Homework {number}'\ndue_in_days = {}\n+++\nPrint {number}.\n", number + 1),
+        );
+        write("rubric.toml", "[[criterion]]\ntitle = 'Right'\npoints = '10'\n");
+        write("starter/main.py", &format!("# Homework {number}\n"));
+        write("tests/autograding.json", &json!({ "tests": [test] }).to_string());
+    }
 }

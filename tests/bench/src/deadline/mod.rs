@@ -57,6 +57,13 @@ pub struct Deadline {
     /// Raise each node's limit on connections. A class of more than 6,000 needs this.
     #[arg(long, value_name = "N", conflicts_with = "endpoint", value_parser = clap::value_parser!(u32).range(100..))]
     max_connections: Option<u32>,
+    /// Run the nodes only on these cores, such as 0-1. Apps that share the nodes' cores miss their own timers under
+    /// overload.
+    #[arg(long, value_name = "LIST", requires = "app_cores", conflicts_with_all = ["endpoint", "squeeze"])]
+    node_cores: Option<String>,
+    /// Run the students' apps only on these cores.
+    #[arg(long, value_name = "LIST", requires = "node_cores")]
+    app_cores: Option<String>,
     /// Use your own test cluster. Each class adds a course and its accounts, which stay there.
     #[arg(long, value_name = "ADDRESS", requires = "token_file", conflicts_with = "old")]
     endpoint: Option<String>,
@@ -186,12 +193,17 @@ impl Deadline {
         students: u32,
         outcomes: &mut Vec<Outcome>,
     ) -> BenchResult<()> {
+        // A node inherits the cores that this process has when it starts the node.
+        let move_to = |cores: &Option<String>| cores.as_deref().map_or(Ok(()), machine::move_to_cores);
+        move_to(&self.node_cores)?;
         let mut site = self.site(runtime, release, students)?;
         for run in 1..=self.runs {
             if run > 1 {
                 print_line(&format!("{}, {students} students, run {run}", release.name));
+                move_to(&self.node_cores)?;
                 site.rewind()?;
             }
+            move_to(&self.app_cores)?;
             let outcome = rush::run(runtime, &mut site, self.scenario)?;
 
             if self.timeline {

@@ -20,6 +20,7 @@ use super::timeline::Sampler;
 use crate::crowd::Crowd;
 use crate::history::{Term, question};
 use crate::release::client;
+use crate::stats::Stats;
 use crate::system::NODES;
 use crate::{BenchResult, machine, print_line};
 
@@ -34,8 +35,8 @@ const GRACE: Duration = Duration::from_secs(25);
 const OPENING_GRACE: Duration = Duration::from_mins(2);
 /// The time for open programs to move to their nodes, before memory is measured.
 const SETTLING_TIME: Duration = Duration::from_secs(2);
-/// A class ends early if half of its screens are slow after this time. A squeezed class is meant to be slow, so it
-/// never does.
+/// A class ends early if half of its screens and half of its receipts are slow after this time. A squeezed class is
+/// meant to be slow, so it never does.
 const MIN_TRIAL: Duration = Duration::from_secs(15);
 /// After seeding, the nodes count as idle once they use less than this share of a core.
 const IDLE_CORES: f64 = 0.2;
@@ -84,9 +85,7 @@ pub(super) fn run(runtime: &Runtime, site: &mut Site, scenario: Scenario) -> Ben
     let before = Usage::read(site);
     let keeps_up_until = |end: Instant| {
         let is_hopeless = |record: &Record| {
-            !scenario.squeeze
-                && began.elapsed() > MIN_TRIAL
-                && record.screens.percentile_ms(50.0).is_none_or(|ms| ms > MAX_SLOW_SCREEN_MS)
+            !scenario.squeeze && began.elapsed() > MIN_TRIAL && is_slow(&record.screens) && is_slow(&record.receipts)
         };
         are_open && !wait_for(&record, end.saturating_duration_since(Instant::now()), is_hopeless)
     };
@@ -135,6 +134,10 @@ pub(super) fn run(runtime: &Runtime, site: &mut Site, scenario: Scenario) -> Ben
         lost,
         timeline,
     })
+}
+
+fn is_slow(waits: &Stats) -> bool {
+    waits.percentile_ms(50.0).is_none_or(|ms| ms > MAX_SLOW_SCREEN_MS)
 }
 
 /// Opens the programs one after the other.

@@ -83,13 +83,7 @@ impl Site {
             }
         }
 
-        let names: Vec<String> = (0..students).map(|number| format!("{course}-{number}")).collect();
-        let mut tokens = Vec::new();
-        admin.call(roster_request(&course, &names)).await?;
-        for names in names.chunks(CONCURRENT_ACTIVATIONS) {
-            tokens.extend(activate(&admin, names).await?);
-        }
-
+        let tokens = enrol(&admin, &course, students as usize).await?;
         Ok(Self {
             name: "your cluster",
             frozen: None,
@@ -148,6 +142,20 @@ fn copy_folder(from: &Path, to: &Path) -> BenchResult<()> {
     // Otherwise the kernel would write the copy during the run, and delay the nodes' syncs.
     rustix::fs::sync();
     Ok(())
+}
+
+/// Adds students to a course through the API, and returns their tokens.
+pub async fn enrol(admin: &Client, course: &str, students: usize) -> BenchResult<Vec<Secret>> {
+    let names: Vec<String> = (0..students).map(|number| format!("{course}-{number}")).collect();
+    if !names.is_empty() {
+        admin.call(roster_request(course, &names)).await?;
+    }
+
+    let mut tokens = Vec::new();
+    for names in names.chunks(CONCURRENT_ACTIVATIONS) {
+        tokens.extend(activate(admin, names).await?);
+    }
+    Ok(tokens)
 }
 
 /// Gives the accounts random passwords, and returns their tokens.

@@ -55,9 +55,7 @@ impl<'a> Site<'a> {
         let token = admin.options().token.clone().ok_or("the administrator is not signed in")?;
         let mut seeder = Seeder::open(&mut class.cluster)?;
         let students = seeder.add_students(&actor(&token)?, &[COURSE.into()], "student", students)?;
-        seeder.close(&class.cluster)?;
-        class.cluster.start_all();
-        class.cluster.await_caught_up();
+        seeder.restart(&mut class.cluster)?;
 
         let programs = programs.to_owned();
         let mut site = Self { runtime, programs, runners: Vec::new(), account, class, admin, students, submitted: 0 };

@@ -94,9 +94,7 @@ impl Storm {
         let token = admin.options().token.clone().ok_or("the administrator is signed in")?;
         let mut seeder = Seeder::open(&mut class.cluster)?;
         let people = seeder.add_students(&actor(&token)?, &[COURSE.into()], "storm", self.students as usize)?;
-        seeder.close(&class.cluster)?;
-        class.cluster.start_all();
-        class.cluster.await_caught_up();
+        seeder.restart(&mut class.cluster)?;
         Ok((class, people))
     }
 
