@@ -12,7 +12,7 @@ fn count_calls(class: &Class, person: &Person, command: &str) -> u64 {
     };
 
     let before = total();
-    person.run(&command.split(' ').collect::<Vec<_>>()).ok();
+    person.run_without_json(&command.split(' ').collect::<Vec<_>>()).ok();
     total() - before
 }
 
@@ -37,9 +37,11 @@ fn common_subcommands_make_few_calls() {
         (&class.instructor, "grade set cs101/hw1 ada 8 --feedback Better.", 2),
         (&class.instructor, "grade post cs101/hw1", 4),
         (&class.instructor, "gradebook show cs101", 1),
-        (&class.student, "quiz show cs101/quiz1", 1),
-        (&class.student, "quiz start cs101/quiz1", 2),
-        (&class.student, "quiz answer cs101/quiz1 1 Ada", 2),
+        (&class.student, "quiz show cs101/quiz1 --json", 1),
+        (&class.student, "quiz start cs101/quiz1 --json", 2),
+        (&class.student, "quiz answer cs101/quiz1 1 Ada --json", 2),
+        // After the result, the footer looks for running attempts, and reads the state of each.
+        (&class.student, "quiz start cs101/quiz1", 4),
     ] {
         assert_eq!(count_calls(&class, person, command), expected, "{command}");
     }

@@ -10,7 +10,7 @@ use lectern_client::Link;
 use lectern_proto::v1;
 
 use super::announcements::{self, Announcements, LatestAnnouncements};
-use super::{Sitting, SittingStatus, save, saved};
+use super::{Sitting, SittingStatus, Status, save, saved};
 use crate::features::courses::home;
 use crate::features::coursework::timed;
 use crate::session::args::{AssignmentRef, GlobalArgs};
@@ -78,11 +78,13 @@ async fn read_from_server(session: &Session) -> Result<Vec<String>> {
     let listed =
         due.iter().filter(|it| it.under_way).map(|it| AssignmentRef::new(&it.course_slug, &it.assignment_slug));
     // The home lists only the work that is due soonest.
-    let names: BTreeSet<_> = listed.chain(saved(session).await.iter().map(Sitting::name)).collect();
+    let known = saved(session).await;
+    let names: BTreeSet<_> = listed.chain(known.iter().map(Sitting::name)).collect();
 
     let mut footer = Vec::new();
     for name in names {
-        let status = match SittingStatus(name.clone()).run(session).await {
+        let may_be_quiz = known.iter().all(|it| it.is_quiz || it.name() != name);
+        let status = match read_status(&name, may_be_quiz, session).await {
             Ok(status) => status,
             Err(error) if error.is_transient() => return Err(error),
             // The assignment is gone, or the student has left the course.
@@ -97,6 +99,17 @@ async fn read_from_server(session: &Session) -> Result<Vec<String>> {
         }
     }
     Ok(footer)
+}
+
+async fn read_status(name: &AssignmentRef, may_be_quiz: bool, session: &Session) -> Result<Status> {
+    if may_be_quiz {
+        match Status::read_quiz(name, session).await {
+            // It may be a timed assignment that this machine hasn't seen running.
+            Err(error) if !error.is_transient() => {}
+            result => return result,
+        }
+    }
+    SittingStatus(name.clone()).run(session).await
 }
 
 fn outage_advice(sitting: &Sitting) -> &'static str {

@@ -95,18 +95,36 @@ impl Query for SittingStatus {
         let name = &self.0;
         let details = assignment::fetch(name, session).await?;
         let assignment = details.assignment.unwrap_or_default();
-
-        let (sitting, timed_out) = if quiz::is_quiz(&assignment) {
+        if quiz::is_quiz(&assignment) {
             let found = quiz::get(name, session).await?;
-            let has_time_limit = found.quiz.is_some_and(|quiz| quiz.time_limit_seconds > 0);
-            let latest = found.attempts.last();
-            (latest.and_then(|it| Sitting::of_attempt(name, it, has_time_limit)), latest.is_some_and(|it| it.timed_out))
-        } else {
-            (Sitting::of_assignment(name, &assignment), timed::clock(&assignment).is_some_and(|clock| clock.timed_out))
-        };
+            return Ok(Status::of_quiz(name, assignment, &found).save(name, session).await);
+        }
 
-        save(name, sitting.as_ref(), session).await;
-        Ok(Status { assignment, sitting, timed_out, now_ms: details.now_ms })
+        let sitting = Sitting::of_assignment(name, &assignment);
+        let timed_out = timed::clock(&assignment).is_some_and(|clock| clock.timed_out);
+        Ok(Status { assignment, sitting, timed_out, now_ms: details.now_ms }.save(name, session).await)
+    }
+}
+
+impl Status {
+    /// Like [`SittingStatus`], but takes one call instead of two. It is refused unless the assignment is a quiz.
+    async fn read_quiz(name: &AssignmentRef, session: &Session) -> Result<Self> {
+        let mut found = quiz::get_with_assignment(name, session).await?;
+        let assignment = found.assignment.take().unwrap_or_default();
+        offline::save_assignment(session, &assignment).await;
+        Ok(Self::of_quiz(name, assignment, &found).save(name, session).await)
+    }
+
+    fn of_quiz(name: &AssignmentRef, assignment: v1::Assignment, found: &v1::GetQuizResponse) -> Self {
+        let has_time_limit = found.quiz.as_ref().is_some_and(|quiz| quiz.time_limit_seconds > 0);
+        let latest = found.attempts.last();
+        let sitting = latest.and_then(|attempt| Sitting::of_attempt(name, attempt, has_time_limit));
+        Self { assignment, sitting, timed_out: latest.is_some_and(|attempt| attempt.timed_out), now_ms: found.now_ms }
+    }
+
+    async fn save(self, name: &AssignmentRef, session: &Session) -> Self {
+        save(name, self.sitting.as_ref(), session).await;
+        self
     }
 }
 
