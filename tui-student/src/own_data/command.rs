@@ -8,7 +8,7 @@ use lectern_frontend::features::checks::check;
 use lectern_frontend::features::courses::mirror_dir;
 use lectern_frontend::features::courses::mirror_dir::{Content, MirrorDir, MirrorFile};
 use lectern_frontend::features::json;
-use lectern_frontend::features::messages::threads::{closed_forum_note, list_threads};
+use lectern_frontend::features::messages::threads::closed_forum_note;
 use lectern_frontend::features::quizzes::{practice, quiz, quiz_json};
 use lectern_frontend::files::safe_filename;
 use lectern_frontend::session::args::{AssignmentRef, CourseArg};
@@ -194,8 +194,7 @@ async fn assignment_files(name: &AssignmentRef, dir: &str, session: &Session) ->
 
 /// Returns the threads that the user started, in full. From other threads, returns only the user's own messages.
 async fn threads(course: &v1::Course, me: &v1::User, session: &Session) -> Result<Value> {
-    let all =
-        list_threads(v1::ListThreadsRequest { course: course.slug.clone(), ..Default::default() }, session).await?;
+    let all = session.all_pages(v1::ListThreadsRequest::of(&course.slug)).await?;
     if let Some(note) = closed_forum_note(&all) {
         lectern_frontend::session::output::note(&format!("{note} {}/questions.json is incomplete.", course.slug));
     }

@@ -10,8 +10,8 @@ pub trait Page {
     /// The type of the items.
     type Item;
 
-    /// Returns the page's items and the token for the next page. The token is empty on the last page.
-    fn into_items(self) -> (Vec<Self::Item>, String);
+    /// Returns the page's items, and the token for the next page. The token is empty on the last page.
+    fn parts(&mut self) -> (&mut Vec<Self::Item>, &str);
 }
 
 /// A request for one page of a list.
@@ -35,17 +35,28 @@ impl Session {
 
     /// Fetches the first `limit` items of a list.
     pub async fn list_at_most<R: PageRequest>(&self, limit: usize, request: R) -> Result<Vec<Item<R>>> {
+        Ok(std::mem::take(self.merge_pages(limit, request).await?.parts().0))
+    }
+
+    /// Fetches every page of a list as one response. Its other fields are those of the last page.
+    pub async fn all_pages<R: PageRequest>(&self, request: R) -> Result<R::Response> {
+        self.merge_pages(usize::MAX, request).await
+    }
+
+    async fn merge_pages<R: PageRequest>(&self, limit: usize, request: R) -> Result<R::Response> {
         let size = u32::try_from(limit).unwrap_or(PAGE_SIZE).clamp(1, PAGE_SIZE);
         let mut all = Vec::new();
         let mut token = String::new();
         loop {
-            let (mut items, next) = self.call(request.page(token, size)).await?.into_items();
-            all.append(&mut items);
+            let mut page = self.call(request.page(token, size)).await?;
+            let (items, next) = page.parts();
+            all.append(items);
             if next.is_empty() || all.len() >= limit {
                 all.truncate(limit);
-                return Ok(all);
+                *items = all;
+                return Ok(page);
             }
-            token = next;
+            token = next.to_owned();
         }
     }
 }
@@ -62,8 +73,8 @@ macro_rules! pages {
         impl Page for v1::$response {
             type Item = v1::$item;
 
-            fn into_items(self) -> (Vec<v1::$item>, String) {
-                (self.$items, self.next_page_token)
+            fn parts(&mut self) -> (&mut Vec<v1::$item>, &str) {
+                (&mut self.$items, &self.next_page_token)
             }
         })*
     };
@@ -106,6 +117,7 @@ pages! {
     ListNotificationsRequest => ListNotificationsResponse.notifications: Notification;
     ListAccessesRequest => ListAccessesResponse.accesses: Access;
     ListAttemptsRequest => ListAttemptsResponse.attempts: Submission;
+    ListAttendanceRequest => ListAttendanceResponse.rows: AttendanceRow;
     ListChecksRequest => ListChecksResponse.checks: Check;
 }
 
@@ -121,8 +133,8 @@ macro_rules! single_pages {
         impl Page for v1::$response {
             type Item = v1::$item;
 
-            fn into_items(self) -> (Vec<v1::$item>, String) {
-                (self.$items, String::new())
+            fn parts(&mut self) -> (&mut Vec<v1::$item>, &str) {
+                (&mut self.$items, "")
             }
         })*
     };
@@ -145,7 +157,7 @@ impl PageRequest for v1::ListOwnRecordsRequest {
 impl Page for v1::ListOwnRecordsResponse {
     type Item = v1::OwnRecord;
 
-    fn into_items(self) -> (Vec<v1::OwnRecord>, String) {
-        (self.records, self.next_page_token)
+    fn parts(&mut self) -> (&mut Vec<v1::OwnRecord>, &str) {
+        (&mut self.records, &self.next_page_token)
     }
 }

@@ -10,7 +10,6 @@ pub mod tests;
 
 use jiff::tz::TimeZone;
 use lectern_frontend::session::args::AssignmentRef;
-use lectern_frontend::session::pages::PAGE_SIZE;
 use lectern_frontend::session::{Change, Query, Result, Session};
 use lectern_frontend::text::{self as text, dates};
 use lectern_proto::v1::{EventKind, Presence};
@@ -39,14 +38,8 @@ impl Query for Room {
     }
 
     async fn run(&self, session: &Session) -> Result<Self::Output> {
-        let request =
-            v1::ListAttendanceRequest { section: self.section.clone(), page_size: PAGE_SIZE, ..self.hw.request() };
-        let mut all = session.call(request.clone()).await?;
-        while !all.next_page_token.is_empty() {
-            let page =
-                session.call(v1::ListAttendanceRequest { page_token: all.next_page_token, ..request.clone() }).await?;
-            all = v1::ListAttendanceResponse { rows: [all.rows, page.rows].concat(), ..page };
-        }
+        let request = v1::ListAttendanceRequest { section: self.section.clone(), ..self.hw.request() };
+        let mut all = session.all_pages(request).await?;
         all.rows.sort_by_cached_key(|it| it.student.as_ref().map(|student| student.name.to_lowercase()));
         Ok(all)
     }

@@ -101,17 +101,8 @@ impl Deadlines {
 
 /// Returns a meeting's attendance.
 async fn attendance(course: &str, slug: &str, session: &Session) -> Result<Vec<v1::AttendanceRow>> {
-    let mut request =
-        v1::ListAttendanceRequest { course: course.into(), assignment: slug.into(), ..Default::default() };
-    let mut rows = Vec::new();
-    loop {
-        let Some(page) = session.call(request.clone()).await.if_available()? else { return Ok(rows) };
-        rows.extend(page.rows);
-        if page.next_page_token.is_empty() {
-            return Ok(rows);
-        }
-        request.page_token = page.next_page_token;
-    }
+    let request = v1::ListAttendanceRequest { assignment: slug.into(), ..v1::ListAttendanceRequest::of(course) };
+    Ok(session.list(request).await.if_available()?.unwrap_or_default())
 }
 
 /// Returns when each section first had its attendance taken. A guest counts for the section that they visited.

@@ -13,7 +13,6 @@ pub mod tests;
 mod reopening;
 
 use lectern_frontend::session::args::{AssignmentRef, duration};
-use lectern_frontend::session::pages::PAGE_SIZE;
 use lectern_frontend::session::{Query, Result, Session};
 use lectern_frontend::text;
 use lectern_proto::v1;
@@ -40,14 +39,8 @@ impl Query for Examinees {
     }
 
     async fn run(&self, session: &Session) -> Result<Self::Output> {
-        let request =
-            v1::ListExamineesRequest { section: self.section.clone(), page_size: PAGE_SIZE, ..self.hw.request() };
-        let mut all = session.call(request.clone()).await?;
-        while !all.next_page_token.is_empty() {
-            let page =
-                session.call(v1::ListExamineesRequest { page_token: all.next_page_token, ..request.clone() }).await?;
-            all = v1::ListExamineesResponse { examinees: [all.examinees, page.examinees].concat(), ..page };
-        }
+        let request = v1::ListExamineesRequest { section: self.section.clone(), ..self.hw.request() };
+        let mut all = session.all_pages(request).await?;
         all.examinees.sort_by_cached_key(|it| it.student.as_ref().map(|student| student.name.to_lowercase()));
         Ok(all)
     }

@@ -51,11 +51,10 @@ pub struct DateFilterArgs {
 }
 
 impl DateFilterArgs {
-    fn request(&self, page_token: String) -> v1::ListDatesRequest {
+    fn request(&self) -> v1::ListDatesRequest {
         v1::ListDatesRequest {
             course: self.course.as_ref().map_or_default(ToString::to_string),
             all_kinds: self.all,
-            page_token,
             ..v1::ListDatesRequest::default()
         }
     }
@@ -72,34 +71,13 @@ pub async fn run(command: CalendarCommand, session: &Session) -> Result<()> {
 /// Fetches the user's dates. Returns the text of an `.ics` file, together with the number of dates. Fails with
 /// `NO_DATES` if there are no dates, because an iCalendar file can't be empty.
 pub async fn fetch_ics(filter: &DateFilterArgs, session: &Session) -> Result<(String, usize)> {
-    let (dates, now_ms) = fetch_dates(session, |page_token| v1::ListDatesRequest {
-        from_ms: Some(0),
-        cancelled: true,
-        page_size: 500,
-        ..filter.request(page_token)
-    })
-    .await?;
+    let request = v1::ListDatesRequest { from_ms: Some(0), cancelled: true, ..filter.request() };
+    let v1::ListDatesResponse { dates, now_ms, .. } = session.all_pages(request).await?;
     if dates.is_empty() {
         let message = "your courses have no dates yet, so no calendar was written";
         return Err(Error::refused(lectern_client::Code::NotFound, Reason::NoDates, message));
     }
     Ok((ics::calendar(&dates, now_ms), dates.len()))
-}
-
-/// Fetches all pages of dates. Also returns the cluster time.
-async fn fetch_dates(
-    session: &Session,
-    request: impl Fn(String) -> v1::ListDatesRequest,
-) -> Result<(Vec<v1::CalendarDate>, i64)> {
-    let (mut dates, mut page_token) = (Vec::new(), String::new());
-    loop {
-        let mut page = session.call(request(page_token)).await?;
-        dates.append(&mut page.dates);
-        page_token = page.next_page_token;
-        if page_token.is_empty() {
-            return Ok((dates, page.now_ms));
-        }
-    }
 }
 
 /// Writes a calendar file. An unchanged earlier export at `path` is replaced. Any other existing file is replaced only if
@@ -114,7 +92,7 @@ pub fn write(path: &Path, calendar: &str, replace: bool) -> Result<()> {
 }
 
 async fn list(filter: &DateFilterArgs, session: &Session) -> Result<()> {
-    let (dates, now_ms) = fetch_dates(session, |page_token| filter.request(page_token)).await?;
+    let v1::ListDatesResponse { dates, now_ms, .. } = session.all_pages(filter.request()).await?;
     let value = json::list("dates", dates.iter().map(date_json).collect());
     session.show(value, || {
         let rows = dates.iter().map(|date| {
@@ -171,6 +149,6 @@ impl Query for Dates {
         &[EventKind::Assignment, EventKind::Course, EventKind::Enrollment, EventKind::Grading, EventKind::Submission];
 
     async fn run(&self, session: &Session) -> Result<Self::Output> {
-        session.list(v1::ListDatesRequest { from_ms: Some(0), ..self.0.request(String::new()) }).await
+        session.list(v1::ListDatesRequest { from_ms: Some(0), ..self.0.request() }).await
     }
 }

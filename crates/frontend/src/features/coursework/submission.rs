@@ -226,19 +226,7 @@ pub async fn latest(assignment: &AssignmentRef, session: &Session) -> Result<Opt
 
 /// Fetches all pages of a user's attempts and unfinished uploads, as one response. An empty `user` means the caller.
 pub async fn attempts(assignment: &AssignmentRef, user: &str, session: &Session) -> Result<v1::ListAttemptsResponse> {
-    let mut request = v1::ListAttemptsRequest { user: user.into(), ..assignment.request() };
-    let (mut attempts, mut pledges) = (Vec::new(), Vec::new());
-    loop {
-        let mut page = session.call(request.clone()).await?;
-        attempts.append(&mut page.attempts);
-        if !page.pledges.is_empty() {
-            pledges = std::mem::take(&mut page.pledges);
-        }
-        if page.next_page_token.is_empty() {
-            return Ok(v1::ListAttemptsResponse { attempts, pledges, ..page });
-        }
-        request.page_token = page.next_page_token;
-    }
+    session.all_pages(v1::ListAttemptsRequest { user: user.into(), ..assignment.request() }).await
 }
 
 #[cfg(test)]

@@ -5,7 +5,6 @@ use lectern_proto::v1;
 use lectern_proto::v1::EventKind;
 
 use crate::session::args::AssignmentRef;
-use crate::session::pages::PAGE_SIZE;
 use crate::session::{Error, Query, Result, Session};
 
 /// A course's threads.
@@ -27,7 +26,7 @@ impl Query for ThreadList {
 
     async fn run(&self, session: &Session) -> Result<Self::Output> {
         let Self { course, open_only } = self.clone();
-        let all = list_threads(v1::ListThreadsRequest { course, open_only, ..Default::default() }, session).await?;
+        let all = session.all_pages(v1::ListThreadsRequest { course, open_only, ..Default::default() }).await?;
 
         // An empty list would claim that nobody has asked anything.
         match closed_forum_note(&all) {
@@ -36,20 +35,6 @@ impl Query for ThreadList {
             }
             _ => Ok(all.threads),
         }
-    }
-}
-
-/// Fetches every page of a list of threads, as one response.
-pub async fn list_threads(request: v1::ListThreadsRequest, session: &Session) -> Result<v1::ListThreadsResponse> {
-    let mut request = v1::ListThreadsRequest { page_size: PAGE_SIZE, ..request };
-    let mut threads = Vec::new();
-    loop {
-        let mut page = session.call(request.clone()).await?;
-        threads.append(&mut page.threads);
-        if page.next_page_token.is_empty() {
-            return Ok(v1::ListThreadsResponse { threads, ..page });
-        }
-        request.page_token = page.next_page_token;
     }
 }
 
@@ -113,16 +98,8 @@ impl Query for ThreadMessages {
 
     async fn run(&self, session: &Session) -> Result<Self::Output> {
         let Self { course, number } = self.clone();
-        let mut request = v1::GetThreadRequest { course, number, page_size: PAGE_SIZE, page_token: String::new() };
-        let mut messages = Vec::new();
-        loop {
-            let mut page = session.call(request.clone()).await?;
-            messages.append(&mut page.messages);
-            if page.next_page_token.is_empty() {
-                return Ok(Conversation { thread: page.thread.unwrap_or_default(), messages });
-            }
-            request.page_token = page.next_page_token;
-        }
+        let all = session.all_pages(v1::GetThreadRequest { course, number, ..Default::default() }).await?;
+        Ok(Conversation { thread: all.thread.unwrap_or_default(), messages: all.messages })
     }
 }
 

@@ -8,7 +8,7 @@ use lectern_proto::v1;
 use serde_json::json;
 
 pub use super::queries::{
-    AnnouncementList, Conversation, ExamQuestions, ThreadList, ThreadMessages, closed_forum_note, list_threads,
+    AnnouncementList, Conversation, ExamQuestions, ThreadList, ThreadMessages, closed_forum_note,
 };
 use crate::features::courses::people::Names;
 use crate::features::courses::section::SectionArg;
@@ -139,7 +139,7 @@ pub async fn thread(command: ThreadCommand, session: &Session) -> Result<()> {
 
 async fn list(course: &CourseArg, open_only: bool, section: &SectionArg, session: &Session) -> Result<()> {
     let request = v1::ListThreadsRequest { course: course.to_string(), open_only, ..Default::default() };
-    let all = list_threads(request, session).await?;
+    let all = session.all_pages(request).await?;
     let closed_note = closed_forum_note(&all);
     let threads = section.filter(&course.to_string(), all.threads, session).await?;
     let value = json::list("threads", threads.iter().map(json::thread).collect());
