@@ -211,14 +211,17 @@ async fn show_found(target: &AssignmentRef, found: &v1::GetCheckerResponse, sess
         Some(checker) => format!("{target}\n{}", describe(checker, found).join("\n")),
         None => format!("{target} has no tests. Set them with: test set {target} BUNDLE"),
     })?;
-    if assignment::get(target, session).await.is_ok_and(|it| it.starter_held) {
+
+    // Only remarks follow, which a failed read leaves out.
+    let details = assignment::get(target, session).await.unwrap_or_default();
+    if details.starter_held {
         session.note(&trial::held_remedy(target));
     }
 
     let scores = found.checker.as_ref().and_then(|it| it.settings.as_ref()).map(v1::CheckerSettings::scores);
     if !session.is_json()
         && matches!(scores, Some(CheckScores::Grade | CheckScores::Criteria))
-        && assignment::get(target, session).await.is_ok_and(|it| it.settings.is_some_and(|it| it.post_manually))
+        && details.settings.is_some_and(|it| it.post_manually)
     {
         output::note(&format!("Students see their grades after: grade post {target}"));
     }
@@ -316,19 +319,14 @@ async fn undo(target: &AssignmentRef, yes: bool, reason: String, session: &Sessi
         }
     }
 
-    let undone = wait_for_rerun(
-        target,
-        send_rerun_action(target, RerunAction::Undo, &last.rerun_id, reason, session).await?,
-        session,
-    )
-    .await?;
+    let undone = finish_step(target, RerunAction::Undo, &last.rerun_id, reason, session).await?;
     session.show(json!({ "rerun": rerun_json(&undone) }), || "Restored the scores from before the rerun.".into())
 }
 
 async fn discard(target: &AssignmentRef, reason: String, session: &Session) -> Result<()> {
     // The server says whether there is none, or the user may not see it.
     let open = get(target, session).await?.rerun.filter(|rerun| !rerun.applied).unwrap_or_default();
-    send_rerun_action(target, RerunAction::Drop, &open.rerun_id, reason, session).await?;
+    session.call(rerun_request(target, RerunAction::Drop, &open.rerun_id, reason)).await?;
     session.show(json!({ "rerun": null }), || "Discarded the results that were not applied. The scores stay.".into())
 }
 
@@ -375,15 +373,10 @@ async fn rerun(target: &AssignmentRef, yes: bool, reason: String, session: &Sess
         });
     }
     if !should_apply {
-        send_rerun_action(target, RerunAction::Drop, &done.rerun_id, reason, session).await?;
+        session.call(rerun_request(target, RerunAction::Drop, &done.rerun_id, reason)).await?;
         return session.show(to_json(&done), || format!("{preview}\nNothing was changed."));
     }
-    let applied = wait_for_rerun(
-        target,
-        send_rerun_action(target, RerunAction::Apply, &done.rerun_id, reason, session).await?,
-        session,
-    )
-    .await?;
+    let applied = finish_step(target, RerunAction::Apply, &done.rerun_id, reason, session).await?;
     session.show(to_json(&applied), || {
         format!("{preview}\nApplied. To bring back the earlier scores: test rerun {target} --undo")
     })
@@ -402,14 +395,16 @@ async fn wait_for_rerun(target: &AssignmentRef, mut rerun: v1::Rerun, session: &
     Ok(rerun)
 }
 
-async fn send_rerun_action(
+/// Applies or undoes a rerun, and waits until the server has done so.
+async fn finish_step(
     target: &AssignmentRef,
     action: RerunAction,
     rerun_id: &str,
     reason: String,
     session: &Session,
 ) -> Result<v1::Rerun> {
-    Ok(session.call(rerun_request(target, action, rerun_id, reason)).await?.rerun.unwrap_or_default())
+    let response = session.call(rerun_request(target, action, rerun_id, reason)).await?;
+    wait_for_rerun(target, response.rerun.unwrap_or_default(), session).await
 }
 
 fn rerun_json(rerun: &v1::Rerun) -> Value {

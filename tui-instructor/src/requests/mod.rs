@@ -5,6 +5,7 @@ pub mod screen;
 #[cfg(test)]
 pub mod tests;
 
+use futures_util::future::try_join3;
 use lectern_frontend::features::courses::section::{InSection, Section};
 use lectern_frontend::features::deadlines::{extension_request, late_work};
 use lectern_frontend::session::{Query, Result, Session};
@@ -185,16 +186,16 @@ impl Query for Requests {
     }
 
     async fn run(&self, session: &Session) -> Result<Self::Output> {
-        let course = || self.course.clone();
-        let late_work =
-            session.list(v1::ListExtensionRequestsRequest { course: course(), ..Default::default() }).await?;
-
-        let regrades = RegradeRequests::of(&course()).run(session).await?;
-        let extensions = if self.is_instructor {
-            session.list(v1::ListTimeRequestsRequest { course: course(), ..Default::default() }).await?
-        } else {
-            Vec::new()
+        let extensions = async {
+            if self.is_instructor {
+                session.list(v1::ListTimeRequestsRequest::of(&self.course)).await
+            } else {
+                Ok(Vec::new())
+            }
         };
+        let late_work = session.list(v1::ListExtensionRequestsRequest::of(&self.course));
+        let (extensions, late_work, regrades) =
+            try_join3(extensions, late_work, RegradeRequests::of(&self.course).run(session)).await?;
         Ok(Request::merge(extensions, late_work, regrades))
     }
 }

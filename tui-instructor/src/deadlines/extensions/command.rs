@@ -2,6 +2,7 @@
 
 use std::time::Duration;
 
+use futures_util::future::try_join;
 use jiff::tz::TimeZone;
 use lectern_client::{Code, Reason};
 use lectern_frontend::features::courses::course;
@@ -46,10 +47,13 @@ pub async fn run(command: ExtensionCommand, session: &Session) -> Result<()> {
                 .await
         }
         ExtensionCommand::Set { assignment, whom, settings, reason, consent } => {
-            let course = course::get(&CourseArg::new(&assignment.course), session).await?;
+            let (course, all) = try_join(
+                course::get(&CourseArg::new(&assignment.course), session),
+                assignment.request::<Extensions>().run(session),
+            )
+            .await?;
             let target = target(whom);
-            let current =
-                target.find(&assignment.request::<Extensions>().run(session).await?).cloned().unwrap_or_default();
+            let current = target.find(&all).cloned().unwrap_or_default();
             let before = current.settings.unwrap_or_default();
             let mut after = apply_args(&settings, before, &dates::zone(&course.time_zone)?)?;
             if settings.due.is_some() != settings.lock.is_some() {

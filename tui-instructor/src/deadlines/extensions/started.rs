@@ -1,5 +1,6 @@
 //! Tells the staff when new dates don't help a student who has already started a quiz or exam, and what does.
 
+use futures_util::future::try_join;
 use lectern_frontend::features::coursework::assignment;
 use lectern_frontend::session::args::AssignmentRef;
 use lectern_frontend::session::{Change, Result, Session};
@@ -48,14 +49,10 @@ async fn read_note(hw: &AssignmentRef, target: &Target, session: &Session) -> Re
         return Ok(None);
     }
 
-    let AssignmentRef { course, assignment } = hw.clone();
-    let request =
-        v1::ListOverridesRequest { course: course.clone(), assignment: assignment.clone(), ..Default::default() };
-    let extension = target.find(&session.list(request).await?).and_then(|it| it.settings).unwrap_or_default();
-
-    let request =
-        v1::ListExamineesRequest { course, assignment, section: target.section.clone(), ..Default::default() };
-    let mut examinees = session.list(request).await?;
+    let extensions = session.list(hw.request::<v1::ListOverridesRequest>());
+    let examinees = session.list(v1::ListExamineesRequest { section: target.section.clone(), ..hw.request() });
+    let (extensions, mut examinees) = try_join(extensions, examinees).await?;
+    let extension = target.find(&extensions).and_then(|it| it.settings).unwrap_or_default();
     if !target.user.is_empty() {
         examinees.retain(|it| it.student.as_ref().is_some_and(|student| target.is_student(student)));
     }
