@@ -143,7 +143,7 @@ mod tests {
     use lectern_proto::v1::{MemberStanding, NextChange};
 
     use super::*;
-    use crate::testing::{answer, member, with_members};
+    use crate::testing::{cluster_of, member};
 
     fn sample_cluster() -> Cluster {
         use MemberStanding::{Learner, Voter};
@@ -155,9 +155,7 @@ mod tests {
             ..member(3, Voter)
         };
         let learner = v1::Member { drained: true, healthy_ms: None, ..member(4, Learner) };
-        let members = vec![member(1, Voter), member(2, Voter), silent, learner];
-        let answers = (1..=2).map(|node| with_members(answer(node, 1, 7, 10), members.clone()));
-        Cluster::from_views(&answers.filter_map(|answer| answer.result.ok()).map(|view| *view).collect::<Vec<_>>())
+        cluster_of(&[1, 2], 1, &[member(1, Voter), member(2, Voter), silent, learner])
     }
 
     #[test]

@@ -134,12 +134,10 @@ impl NodeCommand {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::testing::{answer, member, with_members};
+    use crate::testing::{cluster_of, member};
 
     fn cluster(members: &[v1::Member]) -> Cluster {
-        let answers = (1..=3).map(|node| with_members(answer(node, 1, 7, 10), members.to_vec()));
-        let views: Vec<_> = answers.filter_map(|answer| answer.result.ok()).map(|view| *view).collect();
-        Cluster::from_views(&views)
+        cluster_of(&[1, 2, 3], 1, members)
     }
 
     fn standing(node: u64, standing: MemberStanding, drained: bool) -> v1::Member {

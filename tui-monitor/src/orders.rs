@@ -212,7 +212,7 @@ mod tests {
     use lectern_proto::v1::Member;
 
     use super::*;
-    use crate::testing::{answer, member, with_members};
+    use crate::testing::{cluster_of, member};
 
     /// Returns the view merged from the responses of `nodes`, in a cluster of three voters and one learner.
     fn seen_by(nodes: &[u64], leader: u64, silent: Option<u64>) -> Cluster {
@@ -222,8 +222,7 @@ mod tests {
         for member in &mut members {
             member.silent_ms = silent.filter(|node| *node == member.node_id).map(|_| 9_000);
         }
-        let answers = nodes.iter().map(|node| with_members(answer(*node, leader, 7, 10), members.clone()));
-        Cluster::from_views(&answers.filter_map(|it| it.result.ok()).map(|view| *view).collect::<Vec<_>>())
+        cluster_of(nodes, leader, &members)
     }
 
     #[test]
@@ -271,10 +270,7 @@ mod tests {
         use MemberStanding::{Learner, Voter};
         let drained = Member { drained: true, ..member(2, Voter) };
         let members = vec![member(1, Voter), drained, member(3, Voter), member(4, Learner)];
-        let view_from = |nodes: &[u64]| {
-            let answers = nodes.iter().map(|node| with_members(answer(*node, 1, 7, 10), members.clone()));
-            Cluster::from_views(&answers.filter_map(|it| it.result.ok()).map(|view| *view).collect::<Vec<_>>())
-        };
+        let view_from = |nodes: &[u64]| cluster_of(nodes, 1, &members);
         assert_eq!(successor(&view_from(&[1, 2, 3, 4])).unwrap(), 3);
         assert_eq!(successor(&view_from(&[1, 2, 4])).unwrap_err().reason(), "NO_SUCCESSOR");
     }

@@ -1,5 +1,6 @@
 //! Test fixtures for a cluster of three nodes, in which node 1 is the leader in term 7.
 
+use lectern_frontend::features::cluster::Cluster;
 use lectern_proto::v1::{
     ClusterEvent, GetStatusResponse, LeadershipChange, Member, MemberStanding, Membership, NodeLoad, NodeRole,
     NodeStatus, TermStart,
@@ -137,4 +138,10 @@ pub fn healthy_model() -> Model {
         model.record_answer(answer(node, 1, 7, 1_204), 1_000);
     }
     model
+}
+
+/// Returns the cluster as `nodes` describe it, when all of them follow `leader` and know these members.
+pub fn cluster_of(nodes: &[u64], leader: u64, members: &[Member]) -> Cluster {
+    let answers = nodes.iter().map(|node| with_members(answer(*node, leader, 7, 10), members.to_vec()));
+    Cluster::from_views(&answers.filter_map(|answer| answer.result.ok()).map(|view| *view).collect::<Vec<_>>())
 }

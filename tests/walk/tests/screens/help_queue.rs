@@ -6,7 +6,7 @@ use lectern_student::Student;
 use lectern_tui_kit::program::Program as _;
 use lectern_walk::{Server, User, class};
 
-use super::{Staff, fill, staff};
+use super::{Staff, fill, grade, staff};
 
 const MOMENT: Duration = Duration::from_secs(1);
 const ANSWER: &str = "Add n to itself.";
@@ -160,9 +160,7 @@ fn check_off_gives_the_points_and_finishes() {
     let mut lena = staff(&server, "lena", "o down enter enter y y");
     lena.wait(MOMENT);
 
-    let request =
-        v1::GetMarkingRequest { course: "cs1".into(), assignment: "closed".into(), user: "eva".into(), attempt: 0 };
-    assert_eq!(server.call("ines", &request).unwrap().grade.map(|grade| grade.score), Some(10 * lectern_proto::POINT));
+    assert_eq!(grade(&server, "closed", "eva").score, 10 * lectern_proto::POINT);
     assert_eq!(state(&server, "eva"), None);
     lena.assert_shows("Checked off closed for Name of eva");
 

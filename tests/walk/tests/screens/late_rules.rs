@@ -2,7 +2,7 @@ use lectern_proto::{POINT, v1};
 use lectern_student::Student;
 use lectern_walk::{User, class};
 
-use super::{Staff, class_file, fill, select, staff, stored};
+use super::{Staff, class_file, fill, grade, select, staff, stored};
 
 #[test]
 fn group_gets_its_own_rule() {
@@ -53,9 +53,7 @@ fn student_earns_back_points() {
     tom.assert_shows("These are the scores of attempt 1.");
 
     tom.press("1 ctrl-s");
-    let request =
-        v1::GetMarkingRequest { course: "cs1".into(), assignment: "proof".into(), user: "cleo".into(), attempt: 0 };
-    let grade = server.call("ines", &request).unwrap().grade.unwrap();
+    let grade = grade(&server, "proof", "cleo");
     assert_eq!((grade.entered_score, grade.score), (7 * POINT, 66 * POINT / 10), "{}", tom.screen());
 }
 

@@ -32,6 +32,7 @@ mod terms;
 mod topics;
 
 use lectern_instructor::Instructor;
+use lectern_proto::v1;
 use lectern_walk::{Server, User};
 
 type Staff = User<Instructor>;
@@ -41,6 +42,14 @@ fn staff(server: &Server, username: &str, keys: &str) -> Staff {
     let mut user = Staff::open(server, username);
     user.press(keys);
     user
+}
+
+/// Returns the grade that the server has stored for a student's work in cs1.
+#[track_caller]
+fn grade(server: &Server, assignment: &str, user: &str) -> v1::Grade {
+    let request =
+        v1::GetMarkingRequest { course: "cs1".into(), assignment: assignment.into(), user: user.into(), attempt: 0 };
+    server.call("ines", &request).unwrap().grade.unwrap()
 }
 
 /// Filters the list, which selects the first row that matches.

@@ -1,14 +1,12 @@
 //! The app asks before it lowers a posted score.
 
-use lectern_proto::{POINT, v1};
+use lectern_proto::POINT;
 use lectern_walk::{Server, class};
 
-use super::{Staff, class_file, fill, select};
+use super::{Staff, class_file, fill, grade, select};
 
 fn essay_score(server: &Server) -> i64 {
-    let request =
-        v1::GetMarkingRequest { course: "cs1".into(), assignment: "essay".into(), user: "cleo".into(), attempt: 0 };
-    server.call("ines", &request).unwrap().grade.unwrap().score / POINT
+    grade(server, "essay", "cleo").score / POINT
 }
 
 #[test]
@@ -55,11 +53,7 @@ fn import_by_criterion_says_that_a_typed_zero_stays() {
     server.run(&format!("ines rubric set cs1/oral '{}'", class_file("rubric.toml")));
     server.run("ines grade mark cs1/oral cleo right=mostly style=2");
     server.run("ines grade set cs1/oral cleo 0");
-    let score = || {
-        let request =
-            v1::GetMarkingRequest { course: "cs1".into(), assignment: "oral".into(), user: "cleo".into(), attempt: 0 };
-        server.call("ines", &request).unwrap().grade.unwrap().score / POINT
-    };
+    let score = || grade(&server, "oral", "cleo").score / POINT;
 
     let folder = tempfile::tempdir().unwrap();
     let path = folder.path().join("oral.csv");
