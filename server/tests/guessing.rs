@@ -1,7 +1,7 @@
 //! Tests of the limits that protect a node from abusive clients: password guessing with forged addresses, endless
 //! unauthenticated requests, and clients that never read their responses.
 
-use std::time::{Duration, Instant};
+use std::time::Instant;
 
 use bytes::Bytes;
 use lectern_proto::v1::{
