@@ -6,7 +6,6 @@ use lectern_proto::v1::change_grades_request::What;
 use lectern_proto::v1::{self, CourseState, GradingPolicy, LateInterval, NotificationKind};
 
 use crate::fixture::{Class, HOUR_MS, cs101, on};
-use crate::requests::results::gradebook;
 use crate::store::{StoreExt, tables};
 
 /// Returns a class in which Ada has 70% of the regular points, and twice the points of a bonus group that weighs 10%.

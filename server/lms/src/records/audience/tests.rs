@@ -6,7 +6,6 @@ use crate::requests::course::{calendar, home};
 use crate::requests::coursework::assignments;
 use crate::requests::grading::grades;
 use crate::requests::messages::{announcements, notifications};
-use crate::store::prelude::*;
 
 /// Returns a class with ada in section A and bob in section B. Missing work gets 0. The assignment `lab` is for A.
 fn class() -> Class {

@@ -60,7 +60,7 @@ fn erasure_removes_names_but_keeps_grades() {
             assert!(!text.contains(name), "{text}");
         }
     }
-    assert!(audit_log.iter().any(|(_, entry)| entry.subject == format!("cs101/hw1 {}", erased.username)));
+    assert!(audit_log.iter().any(|entry| entry.subject == format!("cs101/hw1 {}", erased.username)));
     assert_eq!(lookup::user(&class.world.store, "ada").unwrap(), None, "the name is free again");
     let drafts =
         class.world.store.records::<DraftRevisionRecord, _>(Table::DraftRevisions, &[], None, Order::Ascending, 9);

@@ -8,7 +8,6 @@ use lectern_proto::{
 use crate::access::context::Audience;
 use crate::fixture::{Class, HOUR_MS, RunResult, cs101, on, sample};
 use crate::records::anonymous;
-use crate::requests::results::gradebook;
 use crate::store::refusal::Reason;
 use crate::store::{limits, lookup};
 

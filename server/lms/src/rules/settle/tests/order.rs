@@ -11,7 +11,6 @@ use crate::fixture::{Class, HOUR_MS};
 use crate::records::gradebook_rows::Cell;
 use crate::records::policy;
 use crate::rules::settle::fixture::{apply, caches, daily, extend, new_policy, post, recalculate, set_grade, update};
-use crate::store::prelude::*;
 
 const SLUGS: [&str; 3] = ["hw1", "hw2", "hw3"];
 

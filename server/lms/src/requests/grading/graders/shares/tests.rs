@@ -1,5 +1,3 @@
-use lectern_proto::v1::EnrollmentType;
-
 use super::*;
 use crate::fixture::{Class, RunResult, cs101, on, sample};
 
