@@ -56,7 +56,7 @@ impl Session {
                 *items = all;
                 return Ok(page);
             }
-            token = next.to_owned();
+            next.clone_into(&mut token);
         }
     }
 }
