@@ -48,7 +48,7 @@ impl Session {
         let mut all = Vec::new();
         let mut token = String::new();
         loop {
-            let mut page = self.call(request.page(token, size)).await?;
+            let mut page = self.call(request.page(token.clone(), size)).await?;
             let (items, next) = page.parts();
             all.append(items);
             if next.is_empty() || all.len() >= limit {
