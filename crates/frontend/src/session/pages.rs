@@ -56,7 +56,7 @@ impl Session {
                 *items = all;
                 return Ok(page);
             }
-            next.clone_into(&mut token);
+            token = next.into();
         }
     }
 }
