@@ -194,7 +194,7 @@ mod tests {
 
     fn explain(mastery: v1::ListMasteryResponse, earlier: &str, text: &str) -> String {
         let history = vec![Turn::Student(earlier.into())];
-        let asked = QuestionContext { mastery, history, ..asking(text) };
+        let asked = QuestionContext { history, mastery, ..asking(text) };
         Adaptation::choose(&asked, topic(&asked, None).as_ref()).explain()
     }
 

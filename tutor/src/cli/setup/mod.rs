@@ -107,7 +107,7 @@ async fn set_up(args: &SetupArgs) -> Result<(), SetupError> {
             Ok(true) => {}
             Ok(false) => output::note("Nothing was downloaded."),
             Err(error) if has_model => {
-                output::note(&format!("lectern-tutor: {error}\nThe installed model is used instead."))
+                output::note(&format!("lectern-tutor: {error}\nThe installed model is used instead."));
             }
             Err(error) => return Err(error),
         }
