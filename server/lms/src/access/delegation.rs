@@ -77,7 +77,7 @@ mod tests {
     };
 
     use crate::access::context::View;
-    use crate::fixture::{Class, HOUR_MS, RunResult, cs101};
+    use crate::fixture::{Class, HOUR_MS, RunResult, cs101, sample};
     use crate::requests::admin::tutors;
     use crate::requests::course::{courses, materials};
     use crate::requests::messages::threads;
@@ -98,13 +98,8 @@ mod tests {
 
     fn add_material(class: &mut Class, slug: &str) {
         let upload_id = class.upload("ines", &[(&format!("{slug}.md"), b"content")]);
-        let request = CreateMaterialRequest {
-            slug: slug.into(),
-            title: slug.into(),
-            upload_id,
-            release_at_ms: Some(class.world.now_ms + HOUR_MS),
-            ..cs101()
-        };
+        let release_at_ms = Some(class.world.now_ms + HOUR_MS);
+        let request = CreateMaterialRequest { release_at_ms, ..sample::material(slug, slug, upload_id) };
         class.send("ines", request).unwrap();
     }
 

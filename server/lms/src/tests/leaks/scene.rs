@@ -57,14 +57,9 @@ impl Scene {
         module_id: &str,
     ) {
         let upload_id = self.class.upload("ines", &[(file, b"words")]);
-        let request = v1::CreateMaterialRequest {
-            slug: slug.into(),
-            title: title.into(),
-            module_id: module_id.into(),
-            upload_id,
-            release_at_ms,
-            ..cs101()
-        };
+        let module_id = module_id.into();
+        let request =
+            v1::CreateMaterialRequest { module_id, release_at_ms, ..sample::material(slug, title, upload_id) };
         let material = self.send("ines", request).material.unwrap();
         self.file_ids.push(material.file.unwrap().file_id);
     }

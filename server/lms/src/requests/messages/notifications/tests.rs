@@ -3,7 +3,7 @@ use lectern_proto::{
     v1::{MarkReadRequest, OverriddenDate, OverrideSettings},
 };
 
-use crate::fixture::{Class, HOUR_MS, cs101, on};
+use crate::fixture::{Class, HOUR_MS, cs101, on, sample};
 
 use super::*;
 
@@ -119,13 +119,8 @@ fn pages_are_ordered_newest_first() {
 }
 
 fn add_material(class: &mut Class, slug: &str, release_at_ms: Option<i64>) {
-    let request = v1::CreateMaterialRequest {
-        slug: slug.into(),
-        title: format!("Title of {slug}"),
-        upload_id: class.upload("ines", &[("notes.md", b"words")]),
-        release_at_ms,
-        ..cs101()
-    };
+    let material = sample::material(slug, &format!("Title of {slug}"), class.upload("ines", &[("notes.md", b"words")]));
+    let request = v1::CreateMaterialRequest { release_at_ms, ..material };
     class.send("ines", request).unwrap();
 }
 

@@ -3,7 +3,7 @@
 use lectern_proto::v1::{CourseState, ItemKind, ResultsWhen};
 
 use super::*;
-use crate::fixture::{Class, HOUR_MS, cs101};
+use crate::fixture::{Class, HOUR_MS, cs101, sample};
 use crate::requests::course::{courses, search};
 use crate::requests::coursework::assignments;
 use crate::requests::messages::announcements;
@@ -12,13 +12,8 @@ use crate::requests::quizzes::fixture::{Exam, add_items, item, settings, single}
 const COMMENTED: &str = "Count. <!-- eleventy -->";
 
 fn add(class: &mut Class, slug: &str, name: &str, content: &[u8], release_at_ms: Option<i64>) -> v1::Material {
-    let request = v1::CreateMaterialRequest {
-        slug: slug.into(),
-        title: slug.into(),
-        upload_id: class.upload("tom", &[(name, content)]),
-        release_at_ms,
-        ..cs101()
-    };
+    let upload_id = class.upload("tom", &[(name, content)]);
+    let request = v1::CreateMaterialRequest { release_at_ms, ..sample::material(slug, slug, upload_id) };
     class.send("tom", request).unwrap().material.unwrap()
 }
 
