@@ -174,7 +174,7 @@ fn describe(
     lines.extend(explanation::of_grade(&grade, explanation));
     lines.extend(rubric::describe_marks(&grade.marks, grade.adjustment));
     if !grade.feedback.is_empty() {
-        lines.push(text::clean_body(&rubric::feedback(grade)));
+        lines.push(text::clean_body(&rubric::feedback(&grade)));
     }
     if !grade.feedback_files.is_empty() {
         let names: Vec<String> = grade.feedback_files.iter().map(|file| text::clean(&file.name)).collect();

@@ -2,7 +2,6 @@
 
 use lectern_client::Reason;
 use lectern_frontend::features::coursework::folder::{Junk, describe_junk, join_names};
-use lectern_tui_kit::remote::Failure;
 use lectern_tui_kit::render_context::Canvas;
 use lectern_tui_kit::widgets::progress as transfer;
 use lectern_tui_kit::{files, placeholders, text};
