@@ -102,11 +102,6 @@ impl Comparison {
         Self { name, unit, target: None, ours, other, base: None, range: None, note: None }
     }
 
-    /// Compares Lectern's result with a baseline, for measurements that have no etcd equivalent.
-    pub fn against(name: &str, ours: Option<f64>, base: Option<f64>) -> Self {
-        Self { base, ..Self::new(name, ours, None) }
-    }
-
     /// Adds a note to the row.
     #[must_use]
     pub fn with_note(self, note: &str) -> Self {
@@ -237,7 +232,7 @@ mod tests {
         let line = json_line(&[
             Comparison::new("write_128", Some(6_000.0), Some(2_000.0)),
             Comparison::new("pause_kill", Some(700.0), None),
-            Comparison::against("upload_rate", Some(20.0), Some(80.0)),
+            Comparison::new("upload_rate", Some(20.0), Some(80.0)).other_as_baseline(),
         ]);
         let read: Value = serde_json::from_str(&line).unwrap();
         let wanted = json!({ "ratios": {
