@@ -8,6 +8,7 @@ use lectern_proto::internal::v1::command::Body;
 use lectern_proto::v1::change_grades_request::What;
 use lectern_proto::v1::{self, Presence, SubmissionType};
 
+use super::moves::STORED;
 use super::{Check, Event, Judge};
 use crate::book::{Cell, Grade, Origin};
 use crate::class::{DAY_MS, INSTRUCTOR, Name, SECTIONS, TEAM_SET};
@@ -275,7 +276,9 @@ fn typed_zero(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     let kind = crate::json::name(&body);
     let typed = term.with(body)?;
     let is_lifted = term.has_curves(assignment) && typed.grade(Cell { assignment, user })?.curved > 0;
-    if judge.except(is_lifted, "a curve that includes zeros lifts an absence, but not missing work") {
+    if judge.except(is_lifted, "a curve that includes zeros lifts an absence, but not missing work")
+        || judge.except(term.loses_stored_grade(&typed, user), STORED)
+    {
         return None;
     }
 

@@ -2,7 +2,7 @@
 
 use lectern_lms::Table;
 use lectern_proto::POINT;
-use lectern_proto::internal::v1::GradeRecord;
+use lectern_proto::internal::v1::{FinalGradeRecord, GradeRecord};
 use lectern_proto::v1::{self, SubmissionType};
 
 use crate::book::Cell;
@@ -24,6 +24,10 @@ pub(super) struct Total {
 /// The exception for [`Total::is_unpaired`].
 pub(super) const UNPAIRED: &str =
     "a formula gives no grade while an assignment lacks its weight, or a retake its original";
+
+/// The exception for [`Term::loses_stored_grade`].
+pub(super) const STORED: &str =
+    "a completed course's grade hides a formula's problem until the student's own work changes";
 
 impl Total {
     pub fn of(total: Option<&v1::CourseTotal>) -> Self {
@@ -62,6 +66,17 @@ impl Term {
     /// Applies the current rules to frozen grades too.
     pub(super) fn thawed(&self) -> Option<Self> {
         self.with(command!(RecalculateGrades { lower: true }))
+    }
+
+    /// Returns true if a student has a grade from the course's completion, and only `changed` shows that the formulas
+    /// now need another section's work.
+    pub(super) fn loses_stored_grade(&self, changed: &Self, user: Name) -> bool {
+        let records: Vec<FinalGradeRecord> =
+            self.records(Table::FinalGrades, &[&self.ids.course, &self.ids.users[user]]);
+        let needs_other_work = |term: &Self| {
+            term.row(user).is_some_and(|row| row.calculated.iter().any(|it| it.problem.contains("needs work that")))
+        };
+        records.iter().any(|it| !it.stored.is_empty()) && !needs_other_work(self) && needs_other_work(changed)
     }
 
     pub(super) fn total(&self, user: Name) -> Option<Total> {

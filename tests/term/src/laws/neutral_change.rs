@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use lectern_proto::v1::{AssignmentGroup, AssignmentSettings, SubmissionType};
 
-use super::moves::{Total, UNPAIRED};
+use super::moves::{STORED, Total, UNPAIRED};
 use super::{Check, Event, Judge};
 use crate::book::Cell;
 use crate::class::{INSTRUCTOR, LIMITED_TA, Name, TA, TEAM_SET};
@@ -88,6 +88,11 @@ fn unrelated(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
                 .collect::<Vec<_>>()
         });
         judge.equal("final grades", kind, &old, &new);
+        return Some(());
+    }
+    let loses_grade = |user: Name| event.after.loses_stored_grade(&changed, user);
+    if judge.except(kind == "assignment" && event.after.students().into_iter().any(loses_grade), STORED) {
+        judge.same_scores_of_others(kind, [&event.after, &changed], &[]);
         return Some(());
     }
     judge.same_scores(kind, &event.after, &changed);
