@@ -71,6 +71,7 @@ fn replace_posted(
         raw_score: Some(score),
         attempt: counted,
         late_waived: posted.late_waived && posted.attempt == counted,
+        waived_by_final: posted.waived_by_final && posted.attempt == counted,
         grader_user_id: user_id.into(),
         automatic: false,
         // The score that it would become could reveal a curve that isn't posted yet.

@@ -241,6 +241,10 @@ fn equal_attempt(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     let term = event.after.with(command!(SetChecker { assignment, settings, total: 20 * POINT }))?.later(2 * DAY_MS);
     let old = term.grade(cell).filter(|it| it.origin == Origin::Tests && it.possible > 0 && !it.frozen)?;
     (client::counted(&term, cell) == old.attempt).then_some(())?;
+    if judge.except(term.charges_for_resubmitting(cell), "a resubmission costs its unit, whatever it earns") {
+        return None;
+    }
+
     let lease = Body::LeaseChecks(message!(LeaseChecksRequest { process: "runner", most: 8_u32 }));
     let leased = term.after(user, command!(Submit { assignment, text: "the same again" }))?.after(RUNNER, lease)?;
     (leased.leases.len() == term.leases.len() + 1).then_some(())?;
