@@ -225,7 +225,7 @@ fn student_is_warned_not_to_leave_after_a_disk_error() {
     let updates = [Progress::LocalSaveFailed(Failure::local("no space left on device")), Progress::Submitting];
     harness.finish(&sent, updates.map(Message::Progress).into());
     harness.assert_shows("Don't quit");
-    harness.assert_shows("no space left");
+    harness.assert_shows("can't be saved: no space");
     harness.assert_shows("Waiting for the servers to store it");
 }
 

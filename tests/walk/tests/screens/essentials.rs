@@ -23,10 +23,10 @@ fn student_keeps_the_task_and_the_code() {
 
 #[test]
 fn grader_keeps_the_work() {
-    assert_fits::<Instructor>("ines", "cs1/double", "home enter", "def double");
+    assert_fits::<Instructor>("ines", "cs1/double", "home enter", "p06 is one of many");
 }
 
 #[test]
 fn long_title_leaves_room_for_the_status() {
-    assert_fits::<Student>("ada", "Welcome", "", "home / Welcome");
+    assert_fits::<Student>("ada", "Welcome", "", "Welcome with a title");
 }
