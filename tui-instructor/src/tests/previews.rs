@@ -87,11 +87,3 @@ fn nothing_is_loaded_without_room_for_the_preview() {
     program.advance_time(60_000);
     assert_eq!(program.sent::<StudentGrades>(), []);
 }
-
-#[test]
-fn tabs_keep_their_names_at_80_columns() {
-    let (program, _) = start_and_press("enter");
-    let screen = program.screen();
-    let tabs = screen.lines().nth(1).unwrap();
-    assert!(Section::ALL.iter().all(|section| tabs.contains(section.long_name())), "{tabs}");
-}

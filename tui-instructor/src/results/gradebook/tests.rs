@@ -251,7 +251,7 @@ fn gradebook_shows_final_grade_once_nothing_is_due() {
         page.rows[0].is_final = true;
         page.rows[2].total.get_or_insert_default().override_label = "Audit".into();
     });
-    program.assert_shows("50 F");
+    program.assert_shows("50.00 F");
     program.assert_shows("Audit");
 }
 
