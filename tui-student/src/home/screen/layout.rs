@@ -67,12 +67,16 @@ fn two_columns(area: Rect, needed: [u16; SECTIONS]) -> ([Rect; SECTIONS], Rect) 
     let below = Rect { y: line.bottom(), height, ..area };
     let left = Rect { width: if unread > 0 { area.width / 2 } else { area.width }, ..below };
     let courses = courses.min(height.saturating_sub(grades).max(height / 2));
-    let sections = [
+    let mut sections = [
         Rect { height: top, ..area },
         if line.is_empty() { Rect { height: courses, ..left } } else { line },
         Rect { x: left.right(), width: below.width - left.width, height: if unread > 0 { height } else { 0 }, ..below },
         Rect { y: left.y + courses, height: height - courses, ..left },
     ];
+    if !line.is_empty() && unread > 0 {
+        // Keep the sections in the order of their numbers.
+        sections.swap(2, 3);
+    }
     (sections, Rect { y: below.bottom(), height: free_height - height, ..area })
 }
 
