@@ -7,10 +7,11 @@ use crate::store::overlay::Change;
 use crate::store::tables::Table;
 use crate::store::{Order, Rows, Store, StoreError};
 
-/// A `Store` that keeps all tables in a single `BTreeMap`.
+/// A `Store` that keeps each table in a `BTreeMap`.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct MemoryStore {
-    rows: BTreeMap<(Table, Vec<u8>), Vec<u8>>,
+    /// Has no empty tables, so that stores with the same rows are equal.
+    tables: BTreeMap<Table, BTreeMap<Vec<u8>, Vec<u8>>>,
     #[cfg(test)]
     pub(crate) probe: super::test_probe::Probe,
 }
@@ -21,22 +22,26 @@ impl MemoryStore {
         #[cfg(test)]
         self.probe.before_write(&changes);
         for Change { table, key, value } in changes {
+            let rows = self.tables.entry(table).or_default();
             match value {
-                Some(value) => self.rows.insert((table, key), value),
-                None => self.rows.remove(&(table, key)),
+                Some(value) => rows.insert(key, value),
+                None => rows.remove(&key),
             };
+            if rows.is_empty() {
+                self.tables.remove(&table);
+            }
         }
     }
 
     /// Returns how many rows a table has.
     pub fn len(&self, table: Table) -> usize {
-        self.rows.keys().filter(|(in_table, _)| *in_table == table).count()
+        self.tables.get(&table).map_or(0, BTreeMap::len)
     }
 }
 
 impl Store for MemoryStore {
     fn value(&self, table: Table, key: &[u8]) -> Result<Option<Vec<u8>>, StoreError> {
-        let value = self.rows.get(&(table, key.to_vec()));
+        let value = self.tables.get(&table).and_then(|rows| rows.get(key));
         #[cfg(test)]
         self.probe.count_read(1, value.map_or(0, Vec::len));
         Ok(value.cloned())
@@ -53,14 +58,12 @@ impl Store for MemoryStore {
         if to.is_some_and(|to| from >= to) {
             return Ok(Rows::new());
         }
-        let end = to.map_or(Bound::Unbounded, |to| Bound::Excluded((table, to.to_vec())));
-        let rows = self.rows.range((Bound::Included((table, from.to_vec())), end));
-        let is_in_table = |((in_table, _), _): &(&(Table, Vec<u8>), &Vec<u8>)| *in_table == table;
-        let row = |((_, key), value): (&(Table, Vec<u8>), &Vec<u8>)| (key.clone(), value.clone());
+        let bounds = (Bound::Included(from), to.map_or(Bound::Unbounded, Bound::Excluded));
+        let rows = self.tables.get(&table).map_or_default(|rows| rows.range::<[u8], _>(bounds));
+        let rows = rows.map(|(key, value)| (key.clone(), value.clone()));
         let rows: Rows = match order {
-            Order::Ascending => rows.take_while(is_in_table).take(limit).map(row).collect(),
-            // An unbounded range also covers all later tables, so skip their rows.
-            Order::Descending => rows.rev().skip_while(|at| !is_in_table(at)).take(limit).map(row).collect(),
+            Order::Ascending => rows.take(limit).collect(),
+            Order::Descending => rows.rev().take(limit).collect(),
         };
         #[cfg(test)]
         self.probe.count_read(rows.len(), rows.iter().map(|(_, value)| value.len()).sum());

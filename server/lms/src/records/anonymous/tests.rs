@@ -250,8 +250,8 @@ fn changing_anonymous_grading_is_restricted() {
 fn existing_submissions_are_numbered_in_batches() {
     let mut class = Class::new();
     let made = create(&mut class, AssignmentSettings { anonymous_grading: false, ..settings() }).unwrap();
-    for _ in 0..=BATCH {
-        let user_id = class.world.id();
+    for number in 0..=BATCH {
+        let user_id = class.add_student(&format!("s{number}"));
         class.submission(&made.assignment_id, &user_id, 1, false);
     }
     update(&mut class, "ines", settings()).unwrap();

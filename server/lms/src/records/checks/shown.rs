@@ -66,7 +66,7 @@ impl Reader {
     /// tests.
     pub(crate) fn redact(self, report: &mut CheckReport, total: i64) -> u32 {
         let all = report.tests.len();
-        // Release 0.2 dropped any tests beyond the limit. The dropped tests may have been hidden ones.
+        // A stored report may lack the tests beyond the limit. The dropped tests may have been hidden ones.
         let is_cut = all == limits::TESTS_PER_REPORT
             && (report.tests.iter().map(|test| test.max_score).sum::<i64>() < report.max_score
                 || report.tests.iter().map(|test| test.score).sum::<i64>() < report.score);

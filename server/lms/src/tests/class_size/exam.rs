@@ -24,9 +24,6 @@ fn last_start(class: &mut Class, students: usize, timed_assignment: bool) -> (St
     for name in &names {
         let request = v1::StartQuizAttemptRequest { timed_assignment, ..on("q1") };
         cost = cost_of(class, |class| class.send(name, request).unwrap());
-        if name == "s0" {
-            eprintln!("FIRST {cost:?}");
-        }
     }
 
     let events = class.world.events.len();
@@ -40,7 +37,6 @@ fn last_start(class: &mut Class, students: usize, timed_assignment: bool) -> (St
         class.ask(name, &v1::ListAnnouncementsRequest { ..cs101() }).unwrap()
     });
 
-    eprintln!("LAST {students} {cost:?} {events} {queries:?}");
     let Cost { rows_read, rows_written, bytes_written, .. } = cost;
     (Start { rows_read, rows_written, events, rows_queried: queries.rows_read }, bytes_written)
 }

@@ -28,11 +28,8 @@ impl Meter {
     fn step<T>(&mut self, name: &'static str, reach: Reach, step: impl FnOnce(&mut CheckFixture) -> T) {
         self.checked.class.advance(0);
         self.checked.class.world.store.probe.take();
-        let began = std::time::Instant::now();
         step(&mut self.checked);
-        let first = began.elapsed();
         self.checked.class.advance(0);
-        eprintln!("TIME {name}: {first:?} {:?}", began.elapsed());
         self.costs.push((name, reach, self.checked.class.world.store.probe.take()));
     }
 
@@ -62,6 +59,8 @@ impl Meter {
     }
 
     fn read_totals(&mut self) {
+        // The first reader finds out for the whole class whether anybody can still earn points back.
+        self.step("first home", Reach::Class, |it| it.class.view_of("bob").home().unwrap());
         self.step("own grades", Reach::Student, |it| it.class.view_of("ada").my_grades().unwrap());
         self.step("own home", Reach::Student, |it| it.class.view_of("ada").home().unwrap());
         self.ask("explain a total", Reach::Student, &v1::ExplainCourseGradeRequest { user: "ada".into(), ..cs101() });
@@ -90,6 +89,7 @@ impl Meter {
     }
 
     fn earn_back(&mut self) {
+        self.step("see the first offer", Reach::Class, |it| it.class.seen_by("bob", "hw1"));
         self.step("see the offer", Reach::Student, |it| it.class.seen_by("ada", "hw1"));
         self.step("resubmit", Reach::Student, |it| it.submit("ada", "9"));
         self.step("score a resubmission", Reach::Student, CheckFixture::check_all);
@@ -136,14 +136,14 @@ fn costs(students: usize) -> Vec<(&'static str, Reach, Cost)> {
 fn assert_growth(factor: usize) {
     let mut too_costly = Vec::new();
     for ((name, reach, small), (_, _, large)) in costs(30).into_iter().zip(costs(30 * factor)) {
-        eprintln!("COST {name}: {small:?} {large:?}");
-        let (rows, bytes) = match reach {
-            Reach::Student => (small.rows(), small.bytes()),
-            Reach::Class => (factor * small.rows(), factor * small.bytes()),
+        let limit = |cost: usize| match reach {
+            // Larger numbers take more bytes.
+            Reach::Student => cost * 11 / 10,
+            // A small class needs one batch, and reading the batch's own changes isn't counted.
+            Reach::Class => factor * cost * 3 / 2,
         };
 
-        // Larger numbers take more bytes, and a large class needs more batches.
-        if large.rows() > rows * 5 / 4 || large.bytes() > bytes * 5 / 4 {
+        if large.rows() > limit(small.rows()) || large.bytes() > limit(small.bytes()) {
             too_costly.push((name, small, large));
         }
     }
