@@ -1,5 +1,6 @@
 //! Draws a frame: the title line, the banner, the top screen, the cluster panel, the message line and the key bar.
 
+use lectern_client::cluster::Health;
 use ratatui::buffer::Buffer;
 use ratatui::layout::{Position, Rect};
 use ratatui::text::{Line, Span};
@@ -141,12 +142,19 @@ impl<P: Program> App<P> {
         canvas.line(right, Line::styled(headline, ctx.theme.dim));
     }
 
+    /// Returns the cluster's health, if the title line has to report it.
+    pub fn title_health(&self) -> Option<&Health> {
+        let health = self.cluster.health.as_ref().filter(|_| P::REPORTS_CONNECTION)?;
+        // Silent servers take seconds to show up in the status, which meanwhile would contradict the warning.
+        (!health.is_whole() || !self.link.is_in_outage(self.local_ms)).then_some(health)
+    }
+
     /// Returns the notices and the user's name. The name gives way if that lets the cluster's status fit. There
     /// are `free` columns beside all titles, and `most` if the titles are cut.
     fn headline(&self, free: usize, most: usize, ctx: &RenderContext) -> String {
         let notices = text::clean(&ctx.key_hint(&P::notices(&self.model)));
         let whole = format!("{notices}{}", text::clean(&ctx.key_hint(&P::headline(&self.model))));
-        let Some(health) = self.cluster.health.as_ref().filter(|_| P::REPORTS_CONNECTION) else { return whole };
+        let Some(health) = self.title_health() else { return whole };
 
         let [status, _] = crate::cluster::title_indicators(health, ctx);
         let fits = |text: &str, room: usize| text::width(text) + status.width() + usize::from(GAP) <= room;
@@ -172,11 +180,7 @@ impl<P: Program> App<P> {
     /// key must fit into `free` columns, and the status into `most`. Otherwise, only the dots are drawn.
     fn view_health(&self, area: Rect, free: usize, most: usize, canvas: &mut Canvas<'_>) -> Rect {
         let ctx = canvas.ctx;
-        let Some(health) = self.cluster.health.as_ref().filter(|_| P::REPORTS_CONNECTION) else { return area };
-        // Silent servers take seconds to show up in the status, which meanwhile would contradict the warning.
-        if health.is_whole() && self.link.is_in_outage(self.local_ms) {
-            return area;
-        }
+        let Some(health) = self.title_health() else { return area };
 
         let [status, short] = crate::cluster::title_indicators(health, ctx);
         let mut long = status.clone();

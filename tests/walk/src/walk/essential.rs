@@ -86,7 +86,7 @@ impl<P: Simulated> User<P> {
         }
 
         let title_line = self.screen().lines().next().unwrap_or_default();
-        if self.app().has_cluster_health() && !title_line.contains("server") {
+        if self.app().title_health().is_some() && !title_line.contains("server") {
             return Err(Violation("the title line has lost the cluster's status at 80×24".into()));
         }
         if self.shows_whole_screen() { self.check_essential_pane() } else { Ok(()) }
