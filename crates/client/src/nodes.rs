@@ -4,9 +4,10 @@ use std::collections::BTreeMap;
 use std::hash::{BuildHasher as _, RandomState};
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use lectern_tls::{Connector, ProgramTls, Trust};
+use tokio::time::Instant;
 
 use crate::address::{normalise_endpoint, resolve_trust};
 use crate::connection::PingTimes;

@@ -91,6 +91,8 @@ pub(super) struct Cluster {
     mistake: Option<Mistake>,
     /// The pledges that came without their content. On a real node, each can turn one call into an upload.
     pub(super) bare_pledges: AtomicU32,
+    /// The writes that the dead leader may have applied, and the next one shed. Their apps try another node.
+    pub(super) unknown_outcomes: AtomicU32,
 }
 
 impl Cluster {
@@ -113,6 +115,7 @@ impl Cluster {
             stopping: watch::Sender::new(false),
             mistake,
             bare_pledges: AtomicU32::new(0),
+            unknown_outcomes: AtomicU32::new(0),
         });
         cluster.set_leader(1);
 
@@ -249,7 +252,11 @@ impl Cluster {
         }
 
         let forward = || self.forward(method);
-        if let Held::Elected(_) = node.held_calls.forward(id, self.leadership.subscribe(), bytes, forward).await? {
+        let held = node.held_calls.forward(id, self.leadership.subscribe(), bytes, forward).await;
+        if held.as_ref().is_err_and(|error| error.message() == errors::outcome_unknown().message()) {
+            self.unknown_outcomes.fetch_add(1, Ordering::Relaxed);
+        }
+        if let Held::Elected(_) = held? {
             self.replicate(node).await?;
         }
         Ok(Response::new(Bytes::new()))
