@@ -60,7 +60,7 @@ impl Meter {
 
     fn read_totals(&mut self) {
         // The first reader finds out for the whole class whether anybody can still earn points back.
-        self.step("first home", Reach::Class, |it| it.class.view_of("bob").home().unwrap());
+        self.step("first home", Reach::Class, |it| it.class.view_of("s0").home().unwrap());
         self.step("own grades", Reach::Student, |it| it.class.view_of("ada").my_grades().unwrap());
         self.step("own home", Reach::Student, |it| it.class.view_of("ada").home().unwrap());
         self.ask("explain a total", Reach::Student, &v1::ExplainCourseGradeRequest { user: "ada".into(), ..cs101() });
