@@ -6,8 +6,7 @@ use lectern_frontend::text::languages::is_code;
 
 use crate::authoring::silent_steps::count_silent;
 use crate::contracts::bundle::Bundle;
-use crate::contracts::read_text;
-use crate::sandbox::safe_folder::Folder;
+use crate::contracts::text_of;
 
 /// The number of tests whose names are searched for.
 const MAX_NAMES: usize = 200;
@@ -15,8 +14,7 @@ const MAX_NAMES: usize = 200;
 /// Warns about the students' files that have tests. Rust's tests are restored even there.
 pub(crate) fn warning(bundle: &Bundle) -> Option<String> {
     let project = bundle.contract.project()?;
-    let folder = Folder::open(bundle.folder()).ok()?;
-    let read = |path: &str| read_text(&folder, path).ok().flatten().unwrap_or_default();
+    let read = |path: &str| text_of(bundle.folder(), path);
 
     let sources = bundle.files.paths().filter(|path| is_code(path) || project.is_manifest(path));
     let (restored, mut editable): (Vec<&str>, Vec<&str>) = sources.partition(|path| project.restored.contains(*path));

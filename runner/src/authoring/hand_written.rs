@@ -15,12 +15,11 @@ use crate::contracts::expected::{TestList, list};
 use crate::contracts::project::own_scores;
 use crate::contracts::recorded::{self, Contradiction, Samples};
 use crate::contracts::workspace::Work;
-use crate::contracts::{MAX_TEXT_BYTES, read_text};
+use crate::contracts::{MAX_TEXT_BYTES, text_of};
 use crate::environment::layers::Environment;
 use crate::environment::runner::Runner;
 use crate::outcome::results::{Outcome, Report, Status, Test};
 use crate::sandbox::limits::Limits;
-use crate::sandbox::safe_folder::Folder;
 
 /// A shorter line could be in the tests' code by chance.
 const MIN_CLOSING_BYTES: usize = 4;
@@ -124,10 +123,9 @@ fn report_advice(bundle: &Bundle, contradiction: &Contradiction) -> String {
 /// Returns the last line of `log` if the instructor's code has it word for word. Any other line may vary.
 fn closing_line<'a>(log: &'a str, bundle: &Bundle) -> Option<&'a str> {
     let line = log.lines().map(str::trim).rfind(|line| line.contains(char::is_alphabetic))?;
-    let folder = Folder::open(bundle.folder()).ok()?;
 
-    let sources = bundle.contract.project()?.restored.iter().filter(|path| is_code(path));
-    let is_own = sources.filter_map(|path| read_text(&folder, path).ok().flatten()).any(|code| code.contains(line));
+    let mut sources = bundle.contract.project()?.restored.iter().filter(|path| is_code(path));
+    let is_own = sources.any(|path| text_of(bundle.folder(), path).contains(line));
     (is_own && line.len() >= MIN_CLOSING_BYTES).then_some(line)
 }
 
@@ -141,12 +139,11 @@ fn with_tests(report: Report, names: Vec<String>, bundle: &Bundle) -> Outcome {
 
 /// Returns the lines of the instructor's code that may print a verdict.
 fn printing_code(bundle: &Bundle) -> String {
-    let Ok(folder) = Folder::open(bundle.folder()) else { return String::new() };
     let Some(project) = bundle.contract.project() else { return String::new() };
 
     let mut code = project.short_command().to_owned();
     for path in &project.restored {
-        let text = read_text(&folder, path).ok().flatten().unwrap_or_default();
+        let text = text_of(bundle.folder(), path);
         // Other files hold expected values, which are no verdicts.
         let is_program = is_code(path) || project.is_manifest(path) || text.starts_with("#!");
         if is_program && code.len() as u64 <= MAX_TEXT_BYTES {

@@ -3,8 +3,7 @@
 use lectern_frontend::text::count;
 
 use crate::contracts::bundle::Bundle;
-use crate::contracts::read_text;
-use crate::sandbox::safe_folder::Folder;
+use crate::contracts::text_of;
 
 /// The programs that compare a program's output with the expected one.
 const COMPARERS: [&str; 2] = ["diff", "cmp"];
@@ -21,10 +20,8 @@ pub(crate) fn warning(bundle: &Bundle) -> Option<String> {
         return None;
     }
 
-    let folder = Folder::open(bundle.folder()).ok()?;
     let makefiles = bundle.files.paths().filter(|path| project.is_manifest(path));
-    let contents = makefiles.filter_map(|path| read_text(&folder, path).ok().flatten());
-    let steps: usize = contents.map(|makefile| count_silent(&makefile)).sum();
+    let steps: usize = makefiles.map(|path| count_silent(&text_of(bundle.folder(), path))).sum();
 
     (steps > 0).then(|| {
         format!(

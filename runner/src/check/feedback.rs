@@ -10,6 +10,7 @@ use lectern_frontend::session::Result;
 
 use crate::contracts::Contract;
 use crate::contracts::bundle::Bundle;
+use crate::contracts::pytest::function;
 use crate::contracts::redaction::{redact, unit_test};
 use crate::environment::state::StateDir;
 use crate::outcome::results::{Origin, Outcome, Report, Status, Test, Visibility};
@@ -66,7 +67,8 @@ fn copy_feedback(report: &mut Report, shown: Visibility, mut second: VecDeque<Te
         let is_trusted = has_trusted_name(test, bundle);
         let is_same = |other: &Test| {
             // Random parameters give a case another name in each run.
-            let is_renamed = !is_trusted && !names.contains(&other.name) && function(other) == function(test);
+            let is_renamed =
+                !is_trusted && !names.contains(&other.name) && function(&other.name) == function(&test.name);
             (other.name == test.name || is_renamed) && other.extra_fields == test.extra_fields
         };
         let again = second.iter().position(is_same).and_then(|at| second.remove(at));
@@ -91,9 +93,4 @@ fn copy_feedback(report: &mut Report, shown: Visibility, mut second: VecDeque<Te
             None => test.visibility = Visibility::Hidden,
         }
     }
-}
-
-/// Returns a test's name without its parameters.
-fn function(test: &Test) -> &str {
-    test.name.split('[').next().unwrap_or_default()
 }

@@ -19,13 +19,12 @@ use crate::check::tools::Tools;
 use crate::contracts::bundle::Bundle;
 use crate::contracts::history::{self, Unpacked};
 use crate::contracts::workspace::{Work, Workspace};
-use crate::contracts::{Contract, ignored_edits, java};
+use crate::contracts::{Contract, file_paths, ignored_edits, java};
 use crate::environment::layers::Environment;
 use crate::environment::runner::Runner;
 use crate::outcome::results::{Origin, Outcome, Status};
 use crate::outcome::{input_advice, sheet, stack_trace};
 use crate::sandbox::limits::Limits;
-use crate::sandbox::safe_folder::Folder;
 
 /// Explains the result if the tests read the git history, but the submission has none.
 const NO_HISTORY: &str = "These tests read the git history, but this attempt has none. Submit with `git push`.";
@@ -115,7 +114,7 @@ impl Runner {
         let history = work.history.map(|history| history::unpack(&mut stage, history)).transpose()?;
         tools.add_stand_ins(&mut stage)?;
         // The JUnit driver sets its own limits.
-        if bundle.contract != Contract::Junit && !tools.lacks("java") {
+        if bundle.contract != Contract::Junit && !tools.missing.contains("java") {
             java::limit_heap(&mut stage)?;
         }
         Ok((stage, history))
@@ -124,6 +123,5 @@ impl Runner {
 
 /// Returns true if a folder holds nothing but a zip or tar file.
 fn is_only_archive(folder: &Path) -> bool {
-    let files = Folder::open(folder).and_then(|folder| folder.file_paths()).unwrap_or_default();
-    matches!(&files[..], [only] if lectern_diagnosis::is_archive(only))
+    matches!(&file_paths(folder)[..], [only] if lectern_diagnosis::is_archive(only))
 }

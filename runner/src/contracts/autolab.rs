@@ -164,13 +164,8 @@ impl Lab {
         // Autolab's user isn't root. As root, tar would fail to restore an owner whose ID the sandbox lacks.
         let mut command = shell(format!("export TAR_OPTIONS=--no-same-owner\n{PACK_AND_MAKE}"));
         command.extend(self.archive().map(Into::into));
-        let ended = workspace.run(Step {
-            command,
-            directory: DIRECTORY,
-            input: Vec::new(),
-            merge_stderr: true,
-            limits: self.timeout.map(|timeout| workspace.limits().with_timeout(timeout)),
-        })?;
+        let limits = self.timeout.map(|timeout| workspace.limits().with_timeout(timeout));
+        let ended = workspace.run(Step { limits, ..Step::new(command, DIRECTORY) })?;
         let log = ended.output.text();
         Ok(match self.parse_scores(&log) {
             Ok(report) => Outcome::Checked(Report { log, limit_reached: ended.limit_reached, ..report }),

@@ -64,15 +64,9 @@ fn placeholder_metadata() -> Value {
 
 /// Runs `run_autograder` and parses its result.
 pub fn check(workspace: &Workspace) -> Result<Outcome> {
-    let ended = workspace.run(Step {
-        // Start the script through a shell. Otherwise, if the script's interpreter were missing, the sandbox would
-        // appear to be broken.
-        command: shell(format!("exec /autograder/{PROGRAM}")),
-        directory: "/autograder",
-        input: Vec::new(),
-        merge_stderr: true,
-        limits: None,
-    })?;
+    // Start the script through a shell. Otherwise, if the script's interpreter were missing, the sandbox would appear
+    // to be broken.
+    let ended = workspace.run(Step::new(shell(format!("exec /autograder/{PROGRAM}")), "/autograder"))?;
 
     let files = workspace.files()?;
     let mut limit_reached = ended.limit_reached;

@@ -10,7 +10,7 @@ use fancy_regex::{Captures, Regex};
 use serde_json::{Map, Value};
 
 use super::{reports, size};
-use crate::outcome::formats::to_plain;
+use crate::outcome::formats::{to_plain, to_text};
 use crate::outcome::results::{Report, Status, Test, Visibility, parse_points};
 
 /// The maximum length of the default text format's name, such as `md`. The name is copied into each test.
@@ -97,7 +97,7 @@ fn read_report(results: &Fields) -> Result<Report, ResultsError> {
     }
 
     let report = Report::from_tests(tests);
-    let output = text(results.get("output"));
+    let output = results.get("output").map_or_default(to_text);
     let format = results.get("output_format").and_then(Value::as_str).unwrap_or("simple_format");
     Ok(Report {
         score: score.unwrap_or(report.score),
@@ -136,21 +136,20 @@ fn read_test(fields: &Fields, number: usize, default_visibility: Visibility) -> 
         _ => Status::Failed,
     };
 
-    let mut name = text(fields.get("name"));
+    let mut name = fields.get("name").map_or_default(to_text);
     if name.is_empty() {
-        let label = fields.get("number").map_or_else(|| number.to_string(), |label| text(Some(label)));
+        let label = fields.get("number").map_or_else(|| number.to_string(), to_text);
         name = format!("Test {label}");
     }
 
     let extra_fields = EXTRA_FIELDS.iter().filter_map(|name| Some(((*name).to_owned(), fields.get(*name)?.clone())));
     Ok(Test {
         name,
-        suite: String::new(),
         score,
         max_score,
         status,
         visibility: read_visibility(fields, "visibility")?.unwrap_or(default_visibility),
-        output: text(fields.get("output")),
+        output: fields.get("output").map_or_default(to_text),
         extra_fields: extra_fields.collect(),
         ..Test::default()
     })
@@ -192,15 +191,6 @@ fn read_score(fields: &Fields, field: &'static str, test: Option<usize>) -> Resu
 
 fn non_null<'a>(fields: &'a Fields, field: &str) -> Option<&'a Value> {
     fields.get(field).filter(|value| !value.is_null())
-}
-
-/// Converts a JSON value to a string. Some checkers write numbers in text fields.
-fn text(value: Option<&Value>) -> String {
-    match value {
-        None | Some(Value::Null) => String::new(),
-        Some(Value::String(text)) => text.clone(),
-        Some(other) => other.to_string(),
-    }
 }
 
 #[cfg(test)]

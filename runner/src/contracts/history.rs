@@ -56,8 +56,7 @@ pub(crate) fn unpack(workspace: &mut Workspace, history: History) -> Result<Unpa
     workspace.mount_read_only(history.packs, Path::new(PACKS));
     let mut command = process::shell(UNPACK);
     command.extend([PACKS.into(), history.commit.into()]);
-    let directory = "/autograder/submission";
-    let ended = workspace.run(Step { command, directory, input: Vec::new(), merge_stderr: true, limits: None })?;
+    let ended = workspace.run(Step::new(command, "/autograder/submission"))?;
     Ok(match ended.code {
         0 => Unpacked::Ready,
         NO_GIT => Unpacked::NoGit,

@@ -3,7 +3,7 @@
 use lectern_frontend::bundle::project::{inline_tests, names};
 use lectern_frontend::bundle::test_files::name_some;
 
-use super::{Contract, MAX_TEXT_BYTES, project};
+use super::{MAX_TEXT_BYTES, project};
 use crate::contracts::workspace::Workspace;
 use crate::sandbox::safe_folder::Folder;
 
@@ -11,8 +11,7 @@ use crate::sandbox::safe_folder::Folder;
 pub(crate) fn describe(workspace: &Workspace) -> String {
     let bundle = workspace.bundle;
     let project = bundle.contract.project();
-    let is_listed =
-        matches!(bundle.contract, Contract::Pytest | Contract::Junit | Contract::C) && bundle.files.is_listed();
+    let is_listed = bundle.contract.has_unit_tests() && bundle.files.is_listed();
     let (Ok(submitted), Ok(given)) = (Folder::open(&workspace.submitted), Folder::open(bundle.folder())) else {
         return String::new();
     };

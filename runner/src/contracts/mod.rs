@@ -217,3 +217,13 @@ pub(crate) fn read_text(bundle: &Folder, name: &str) -> Result<Option<String>> {
     let bytes = bundle.read(name, MAX_TEXT_BYTES).map_err(|error| Error::io(name, error))?;
     Ok(bytes.map(|bytes| lectern_base::encoding::decode(&bytes).text.into_owned()))
 }
+
+/// Returns the text of a file in `folder`, which is empty if it can't be read.
+pub(crate) fn text_of(folder: &Path, path: &str) -> String {
+    Folder::open(folder).ok().and_then(|folder| read_text(&folder, path).ok()?).unwrap_or_default()
+}
+
+/// Returns the paths of the files in a folder. There are none if it can't be read.
+pub(crate) fn file_paths(folder: &Path) -> Vec<String> {
+    Folder::open(folder).and_then(|folder| folder.file_paths()).unwrap_or_default()
+}

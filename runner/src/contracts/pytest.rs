@@ -193,7 +193,7 @@ fn without_file(case: &str) -> &str {
 }
 
 /// Returns a test's id without its parameters.
-fn function(case: &str) -> &str {
+pub(crate) fn function(case: &str) -> &str {
     case.split_once('[').map_or(case, |(function, _)| function)
 }
 

@@ -104,6 +104,13 @@ pub struct Step<'a> {
     pub limits: Option<Limits>,
 }
 
+impl<'a> Step<'a> {
+    /// Returns a step without input, which has the limits of the whole check and merges stderr into stdout.
+    pub fn new(command: Vec<OsString>, directory: &'a str) -> Self {
+        Self { command, directory, input: Vec::new(), merge_stderr: true, limits: None }
+    }
+}
+
 impl<'a> Workspace<'a> {
     pub(crate) fn new(
         runner: &'a Runner,
@@ -124,8 +131,9 @@ impl<'a> Workspace<'a> {
         let mut mounts = Vec::new();
         if bundle.contract.mounts_source() {
             mounts.push(Mount::Overlay {
-                lower: environment.system().autograder().into_iter().chain([environment.autograder()]).collect(),
-                upper: Some((path("autograder"), path("work"))),
+                lower: environment.system().autograder().into_iter().chain([environment.autograder.clone()]).collect(),
+                upper: path("autograder"),
+                work: path("work"),
                 at: "/autograder".into(),
             });
         } else {
@@ -313,16 +321,9 @@ impl<'a> Workspace<'a> {
         if self.has_overrides {
             sandbox.variables.push(("PATH".into(), format!("{OVERRIDES}:{}", self.root.path_variable()).into()));
         }
-        let ended = Program {
-            sandbox: &sandbox,
-            command: step.command,
-            input: step.input,
-            merge_stderr: step.merge_stderr,
-            users: self.root.users(),
-            limits: &limits,
-            scratch_dir: self.scratch.path(),
-        }
-        .run_in_parts(self.runner.machine.bubblewrap(), Parts { current, timeout })?;
+        let program = self.root.program(&sandbox, step.command, &limits, self.scratch.path());
+        let program = Program { input: step.input, merge_stderr: step.merge_stderr, ..program };
+        let ended = program.run_in_parts(self.runner.machine.bubblewrap(), Parts { current, timeout })?;
 
         self.was_starved.set(self.was_starved.get() || ended.was_starved);
         Ok(ended)

@@ -64,11 +64,6 @@ impl Environment {
         if self.has_caches() { &VARIABLES } else { &[] }
     }
 
-    /// Returns the folder that is mounted at `/autograder` during a run.
-    pub(crate) fn autograder(&self) -> PathBuf {
-        self.autograder.clone()
-    }
-
     /// Creates the root file system of one run.
     pub(crate) fn root(&self, state: &StateDir, writes: Layer) -> Result<Root> {
         let folders = LAYERS.iter().map(|name| self.folder.join(name)).filter(|folder| folder.exists());

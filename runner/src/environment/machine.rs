@@ -10,7 +10,7 @@ use crate::environment::root::{Layer, Root};
 use crate::environment::state::StateDir;
 use crate::environment::system::System;
 use crate::sandbox::limits::Limits;
-use crate::sandbox::process::{CHECK_HINT, Program, shell};
+use crate::sandbox::process::{CHECK_HINT, shell};
 use crate::sandbox::{cgroup, user_ids};
 
 /// The oldest bubblewrap version that the runner was tried with.
@@ -78,18 +78,13 @@ pub fn check_requirements(state: &Path, system: &System) -> Vec<Finding> {
         sandbox_result.as_ref().map_or_else(Clone::clone, |()| "a program ran in it, without network".into());
     all.push(Finding { name: "sandbox", is_met: sandbox_result.is_ok(), is_required: true, description, advice });
     let is_root = rustix::process::getuid().is_root();
-    all.push(Finding {
-        name: "packages",
-        is_met: is_root,
-        is_required: false,
-        description: if is_root { "setup.sh can install packages" } else { "setup.sh cannot install packages" }.into(),
-        advice: if is_root {
-            ""
-        } else {
-            "run lectern-runner as root, so that each student's program gets its own user"
-        }
-        .into(),
-    });
+    let (description, advice) = if is_root {
+        ("setup.sh can install packages".into(), String::new())
+    } else {
+        let advice = "run lectern-runner as root, so that each student's program gets its own user";
+        ("setup.sh cannot install packages".into(), advice.into())
+    };
+    all.push(Finding { name: "packages", is_met: is_root, is_required: false, description, advice });
     if let (Ok(()), Ok(machine), Ok(state)) = (&sandbox_result, Machine::find(), StateDir::open(state)) {
         all.push(check_capabilities(&machine, &state, system));
         all.extend(state.users().root_on_host().map(check_user_ids));
@@ -198,16 +193,8 @@ pub(crate) fn try_sandbox(machine: &Machine, state: &StateDir, system: &System) 
 fn try_script(machine: &Machine, state: &StateDir, system: &System, script: &str) -> Result<()> {
     let scratch = state.create_scratch()?;
     let root = Root::new(state, system, &[], Layer::new(scratch.path().join("system")))?;
-    let ended = Program {
-        sandbox: &root.sandbox("/tmp"),
-        command: shell(script),
-        input: Vec::new(),
-        merge_stderr: true,
-        users: root.users(),
-        limits: &Limits::default(),
-        scratch_dir: scratch.path(),
-    }
-    .run(machine.bubblewrap())?;
+    let sandbox = root.sandbox("/tmp");
+    let ended = root.program(&sandbox, shell(script), &Limits::default(), scratch.path()).run(machine.bubblewrap())?;
     if root.open_folder("/tmp")?.read("file", 100).is_ok_and(|text| text.unwrap_or_default() == b"it works\n") {
         Ok(())
     } else {

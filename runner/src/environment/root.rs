@@ -11,7 +11,8 @@ use lectern_frontend::session::{Error, Result};
 use crate::environment::network;
 use crate::environment::state::{self, StateDir};
 use crate::environment::system::{System, SystemParts};
-use crate::sandbox::process::UserMapping;
+use crate::sandbox::limits::Limits;
+use crate::sandbox::process::{Program, UserMapping};
 use crate::sandbox::safe_folder::Folder;
 use crate::sandbox::{Mount, Sandbox, overlay};
 
@@ -110,7 +111,7 @@ impl Root {
         let overlay = |lower: &[PathBuf], part: &Path, at: PathBuf| {
             let layers = self.layers.iter().map(|layer| layer.files(part)).filter(|folder| folder.exists());
             let lower = lower.iter().cloned().chain(layers).collect();
-            Mount::Overlay { lower, upper: Some((self.writes.files(part), self.writes.work())), at }
+            Mount::Overlay { lower, upper: self.writes.files(part), work: self.writes.work(), at }
         };
         let mut mounts = vec![overlay(std::slice::from_ref(&self.parts.base), Path::new(ROOT_PART), "/".into())];
         for folder in &self.parts.folders {
@@ -144,6 +145,17 @@ impl Root {
         Ok(sandbox)
     }
 
+    /// Returns a program that runs as this file system's users, without input, and merges stderr into stdout.
+    pub fn program<'a>(
+        &self,
+        sandbox: &'a Sandbox,
+        command: Vec<OsString>,
+        limits: &'a Limits,
+        scratch_dir: &'a Path,
+    ) -> Program<'a> {
+        Program { sandbox, command, input: Vec::new(), merge_stderr: true, users: self.users, limits, scratch_dir }
+    }
+
     /// Creates a folder in the sandbox, and returns its path on the host. Only use the path while no program runs.
     pub fn create_folder(&self, at: &str) -> Result<PathBuf> {
         let (top, path) = self.locate(at);
@@ -158,14 +170,14 @@ impl Root {
         folder.map_err(|error| Error::io(at, error))
     }
 
-    /// Finishes and returns the layer with this file system's changes, so that later runs can use it as a lower layer.
-    pub fn keep(self) -> Result<Layer> {
+    /// Finishes the layer with this file system's changes, so that later runs can use it as a lower layer.
+    pub fn keep(self) -> Result<()> {
         let io_error = |error| Error::io(&self.writes.0, error);
         drop(state::ScratchDir::adopt(self.writes.work()));
         if self.users == UserMapping::Identity {
             self.state.shift_owners(&self.writes.0).map_err(io_error)?;
         }
-        Ok(self.writes)
+        Ok(())
     }
 
     /// Returns the host folder that receives the writes to `at`, and the path of `at` inside that folder.

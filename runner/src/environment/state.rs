@@ -1,9 +1,7 @@
 //! The runner's state folder, which holds images, cached environments and a scratch folder for each run.
 
-use std::ffi::OsStr;
 use std::fs::{self, DirBuilder, File, Permissions};
 use std::io::{self, Read};
-use std::os::unix::ffi::OsStrExt as _;
 use std::os::unix::fs::{DirBuilderExt as _, MetadataExt as _, PermissionsExt as _, lchown, symlink};
 use std::path::{Path, PathBuf};
 use std::process::Command;
@@ -240,13 +238,13 @@ impl Drop for ScratchDir {
     fn drop(&mut self) {
         // Use `chmod` and `rm`, which handle any nesting depth and don't follow symlinks. Anything that can't be
         // deleted stays until the runner's next start.
-        let run_quietly = |program: &str, arguments: &[&OsStr]| {
+        let run_quietly = |program: &str, arguments: &[&str]| {
             let _ = Command::new(program).args(arguments).arg(&self.0).stderr(std::process::Stdio::null()).status();
         };
         if !rustix::process::getuid().is_root() {
-            run_quietly("chmod", &[OsStr::from_bytes(b"-R"), OsStr::new("u+rwX"), OsStr::new("--")]);
+            run_quietly("chmod", &["-R", "u+rwX", "--"]);
         }
-        run_quietly("rm", &[OsStr::new("-rf"), OsStr::new("--")]);
+        run_quietly("rm", &["-rf", "--"]);
     }
 }
 

@@ -1,5 +1,7 @@
 //! Converts an autograder's formatted output, such as HTML, to plain text. Lectern's programs can only show plain text.
 
+use serde_json::Value;
+
 /// Converts `text` from one of Gradescope's output formats to plain text. Returns `None` if the format is already
 /// readable, as Markdown is.
 pub fn to_plain(text: &str, format: &str) -> Option<String> {
@@ -8,6 +10,15 @@ pub fn to_plain(text: &str, format: &str) -> Option<String> {
         "simple_format" if text.contains(['<', '&']) => Some(lectern_course::questions::html_to_text(text, true)),
         "ansi" => Some(without_escapes(text)),
         _ => None,
+    }
+}
+
+/// Converts a JSON value to a string. Some checkers write numbers in text fields.
+pub fn to_text(value: &Value) -> String {
+    match value {
+        Value::Null => String::new(),
+        Value::String(text) => text.clone(),
+        other => other.to_string(),
     }
 }
 

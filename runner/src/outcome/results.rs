@@ -7,7 +7,7 @@ pub use lectern_frontend::features::checks::visibility::Visibility;
 use lectern_grading::{points as decimal, test_names};
 use serde_json::{Map, Value, json};
 
-use crate::outcome::formats::without_escapes;
+use crate::outcome::formats::{to_text, without_escapes};
 use crate::sandbox::capture::{Captured, MAX_RUN_OUTPUT, truncate_middle};
 use crate::sandbox::limits::LimitReached;
 
@@ -154,7 +154,7 @@ impl Test {
     pub fn matches(&self, pattern: &str) -> bool {
         let tags = self.extra_fields.get("tags").and_then(Value::as_array).into_iter().flatten();
         let labels = tags.chain(self.extra_fields.get("number")).filter(|label| !label.is_null());
-        let labels: Vec<String> = labels.map(|it| it.as_str().map_or_else(|| it.to_string(), str::to_owned)).collect();
+        let labels: Vec<String> = labels.map(to_text).collect();
         test_names::selects(pattern, &self.name, labels.iter().map(String::as_str))
     }
 

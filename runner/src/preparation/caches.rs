@@ -21,7 +21,7 @@ use crate::environment::runner::Runner;
 use crate::sandbox::Mount;
 use crate::sandbox::capture::truncate_middle;
 use crate::sandbox::limits::Limits;
-use crate::sandbox::process::{Program, shell};
+use crate::sandbox::process::shell;
 
 /// How long the tests may run on one sample submission, such as the instructor's solution.
 const TESTS_TIMEOUT: Duration = Duration::from_mins(15);
@@ -55,8 +55,7 @@ pub(super) fn fill(runner: &Runner, bundle: &Bundle, environment: &Environment, 
         command.push(format!("{SHARED_FOLDER}/{index}.tar").into());
         command.push(bundle.downloads().join("\n").into());
         command.extend(bundle.needs.python_packages.iter().map(OsString::from));
-        let ended =
-            workspace.run(Step { command, directory: "/", input: Vec::new(), merge_stderr: true, limits: None })?;
+        let ended = workspace.run(Step::new(command, "/"))?;
         log = truncate_middle(hide_passwords(&ended.output.text()).trim(), 2_000);
         if let Some(failure) = describe_failure(&ended) {
             return Err(Error::environment(format!("the tests' downloads can't be kept. {failure}\n{log}")));
@@ -68,16 +67,8 @@ pub(super) fn fill(runner: &Runner, bundle: &Bundle, environment: &Environment, 
     let root = environment.root(state, Layer::new(scratch.path().join("caches")))?;
     let mut sandbox = root.sandbox("/");
     sandbox.mounts.push(Mount::ReadOnly { from: shared.path().into(), at: SHARED_FOLDER.into() });
-    let ended = Program {
-        sandbox: &sandbox,
-        command: shell(format!("for archive in {SHARED_FOLDER}/*.tar; do tar -xf $archive || exit; done")),
-        input: Vec::new(),
-        merge_stderr: true,
-        users: root.users(),
-        limits: &limits,
-        scratch_dir: scratch.path(),
-    }
-    .run(runner.machine.bubblewrap())?;
+    let unpack = shell(format!("for archive in {SHARED_FOLDER}/*.tar; do tar -xf $archive || exit; done"));
+    let ended = root.program(&sandbox, unpack, &limits, scratch.path()).run(runner.machine.bubblewrap())?;
     if let Some(failure) = describe_failure(&ended) {
         return Err(Error::environment(format!(
             "the tests' downloads can't be kept. {failure}\n{}",

@@ -32,7 +32,7 @@ use crate::environment::system::System;
 use crate::sandbox::Mount;
 use crate::sandbox::capture::truncate_middle;
 use crate::sandbox::limits::Limits;
-use crate::sandbox::process::{Program, UserMapping, shell};
+use crate::sandbox::process::{UserMapping, shell};
 pub use correction::Correction;
 
 /// A script that updates apt's package lists, runs the setup script `$0`, and installs the packages given as arguments.
@@ -152,27 +152,17 @@ impl Environment {
         if root.users() == UserMapping::Identity {
             chown_to_root(&self.autograder).map_err(|error| Error::io(&self.autograder, error))?;
         }
+        let upper = self.autograder.clone();
         let at = "/autograder".into();
         sandbox.mounts.push(match self.system.autograder() {
-            Some(lower) => {
-                Mount::Overlay { lower: vec![lower], upper: Some((self.autograder(), scratch.join("work"))), at }
-            }
-            None => Mount::Writable { from: self.autograder(), at },
+            Some(lower) => Mount::Overlay { lower: vec![lower], upper, work: scratch.join("work"), at },
+            None => Mount::Writable { from: upper, at },
         });
         let mut command = shell(SETUP_COMMAND);
         command.push(if bundle.setup.is_some() { "/autograder/source/setup.sh" } else { "/dev/null" }.into());
         command.extend(packages.iter().map(|package| package.as_str().into()));
         let watch = correction::UseWatch::start(self, bundle)?;
-        let ended = Program {
-            sandbox: &sandbox,
-            command,
-            input: Vec::new(),
-            merge_stderr: true,
-            users: root.users(),
-            limits: &Limits::for_setup(),
-            scratch_dir: scratch,
-        }
-        .run(runner.machine.bubblewrap())?;
+        let ended = root.program(&sandbox, command, &Limits::for_setup(), scratch).run(runner.machine.bubblewrap())?;
         let output = truncate_middle(hide_passwords(&ended.output.text()).trim(), 4_000);
         if let Some(reached) = ended.limit_reached {
             return Err(Error::autograder(format!("setup.sh did not end. {reached}\n{output}")));
@@ -191,7 +181,7 @@ impl Environment {
             return Err(Error::autograder(format!("setup.sh failed with exit code {}:\n{output}{hint}", ended.code)));
         }
         watch.save(self)?;
-        root.keep().map(drop)
+        root.keep()
     }
 }
 

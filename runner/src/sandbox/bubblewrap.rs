@@ -30,9 +30,10 @@ pub enum Mount {
     Overlay {
         /// The read-only layers, lowest first.
         lower: Vec<PathBuf>,
-        /// The folder that receives all writes, and an empty work folder for the kernel. If `None`, the mount is
-        /// read-only.
-        upper: Option<(PathBuf, PathBuf)>,
+        /// The folder that receives all writes.
+        upper: PathBuf,
+        /// An empty work folder for the kernel.
+        work: PathBuf,
         /// The path in the sandbox.
         at: PathBuf,
     },

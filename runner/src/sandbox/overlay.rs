@@ -41,25 +41,21 @@ impl Overlays {
         };
         let (mut script, mut sandbox) = (String::new(), sandbox.clone());
         for (index, mount) in sandbox.mounts.iter_mut().enumerate() {
-            let Mount::Overlay { lower, upper, at } = mount.clone() else { continue };
-            if let ([from], None) = (&lower[..], &upper) {
-                *mount = Mount::ReadOnly { from: from.clone(), at };
-                continue;
-            }
+            let Mount::Overlay { lower, upper, work, at } = mount.clone() else { continue };
             let lower = lower.iter().rev().map(|path| link(path)).collect::<io::Result<Vec<_>>>()?;
             let mut options = format!("userxattr,index=off,lowerdir={}", lower.join(":"));
-            if let Some((upper, work)) = &upper {
-                // Mount with `volatile`, or unmounting would wait until the host's whole disk is synced. A volatile
-                // mount's work folder can't be reused, so create a new one.
-                let work = work.join(format!("{name}-{index}"));
-                DirBuilder::new().mode(0o755).recursive(true).create(&work)?;
-                users.give_to_root(&work)?;
-                let _ = write!(options, ",upperdir={},workdir={},volatile", link(upper)?, link(&work)?);
-            }
+
+            // Mount with `volatile`, or unmounting would wait until the host's whole disk is synced. A volatile mount's
+            // work folder can't be reused, so create a new one.
+            let work = work.join(format!("{name}-{index}"));
+            DirBuilder::new().mode(0o755).recursive(true).create(&work)?;
+            users.give_to_root(&work)?;
+            let _ = write!(options, ",upperdir={},workdir={},volatile", link(&upper)?, link(&work)?);
+
             let from = folder.join(format!("merged{index}"));
             fs::create_dir(&from)?;
             let _ = writeln!(script, "mount --no-mtab -t overlay -o {options} overlay merged{index}");
-            *mount = if upper.is_some() { Mount::Writable { from, at } } else { Mount::ReadOnly { from, at } };
+            *mount = Mount::Writable { from, at };
         }
         Ok(Self { folder, script, sandbox })
     }
@@ -81,7 +77,7 @@ fn create_mount_points(sandbox: &Sandbox, users: UserMapping) -> io::Result<()> 
         if let Some((top, path)) = parent.filter(|_| !at.starts_with("/run")) {
             create_folders(top, if is_file { path.parent().unwrap_or(path) } else { path }, users)?;
         }
-        if let Mount::Writable { from: top, .. } | Mount::Overlay { upper: Some((top, _)), .. } = mount {
+        if let Mount::Writable { from: top, .. } | Mount::Overlay { upper: top, .. } = mount {
             writable.push((top.as_path(), at.as_path()));
             if at == Path::new("/") {
                 for name in ["proc", "dev", "run"] {
@@ -129,7 +125,7 @@ mod tests {
         fs::create_dir(&outside).unwrap();
         symlink(&outside, upper.join("home")).unwrap();
         let mounts = vec![
-            Mount::Overlay { lower: vec!["/a,b".into()], upper: Some((upper.clone(), work)), at: "/".into() },
+            Mount::Overlay { lower: vec!["/a,b".into()], upper: upper.clone(), work, at: "/".into() },
             Mount::Writable { from: outside.clone(), at: "/home/runner/work".into() },
         ];
         let sandbox = Sandbox { mounts, ..Sandbox::default() };

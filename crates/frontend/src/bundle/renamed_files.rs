@@ -3,7 +3,7 @@
 //! The student app warns by these rules, and runners explain a result by them.
 
 use crate::bundle::project::names::stem;
-use crate::bundle::test_files::file_name;
+use crate::bundle::test_files::{extension, file_name};
 
 /// What editors and converters put in the place of a source file's extension.
 const OTHER_EXTENSIONS: [&str; 5] = ["", "txt", "rtf", "ipynb", "py"];
@@ -31,10 +31,6 @@ fn is_renamed(expected: &str, name: &str) -> bool {
         return false;
     }
     found.concat() == wanted.concat() || found.windows(wanted.len()).any(|part| part == wanted)
-}
-
-fn extension(name: &str) -> &str {
-    name.rsplit_once('.').map_or("", |(_, extension)| extension)
 }
 
 /// Splits a name into its runs of letters and its runs of digits.

@@ -4,7 +4,7 @@ use std::cmp::Reverse;
 
 use crate::bundle::plan::TestPlan;
 use crate::bundle::project::{Project, command_line, names};
-use crate::bundle::test_files::{TestFiles, file_name};
+use crate::bundle::test_files::{TestFiles, extension, file_name};
 use crate::text;
 
 /// Names the part of the manual about a course's own scores.
@@ -96,8 +96,7 @@ impl Scorer {
             return None;
         }
 
-        let extension = self.path.rsplit_once('.').map_or("", |(_, extension)| extension);
-        let mut command = match INTERPRETERS.iter().find(|(known, _)| *known == extension) {
+        let mut command = match INTERPRETERS.iter().find(|(known, _)| *known == extension(&self.path)) {
             Some((_, interpreter)) => format!("{interpreter} {path}"),
             None if self.is_executable => format!("./{path}"),
             None => return None,

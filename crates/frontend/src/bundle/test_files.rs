@@ -266,6 +266,11 @@ pub fn file_name(path: &str) -> &str {
     path.rsplit('/').next().unwrap_or(path)
 }
 
+/// Returns what follows the last dot of a name, or an empty string if it has none.
+pub fn extension(name: &str) -> &str {
+    name.rsplit_once('.').map_or("", |(_, extension)| extension)
+}
+
 /// Returns the file of settings that a misspelled or misplaced file was probably meant to be.
 fn intended_settings(path: &str) -> Option<&'static str> {
     let name = file_name(path).to_lowercase();

@@ -156,12 +156,8 @@ fn refusal_names_the_rule_for_c_tests() {
 #[test]
 fn unit_tests_lose_the_solutions_that_they_do_not_use() {
     for (import, left_out) in [("stats", 1), ("solutions.stats", 0)] {
-        let folder = tempfile::tempdir().unwrap();
         let test = format!("# Tests your solutions.\nimport {import}\ndef test_a(): assert 1\n");
-        std::fs::create_dir(folder.path().join("solutions")).unwrap();
-        for (name, text) in [("test_stats.py", test.as_str()), ("stats.py", "pass"), ("solutions/stats.py", "x = 1")] {
-            std::fs::write(folder.path().join(name), text).unwrap();
-        }
+        let folder = folder(&[("test_stats.py", &test), ("stats.py", "pass"), ("solutions/stats.py", "x = 1")]);
 
         let bundle = Bundle::open(folder.path()).unwrap();
         assert_eq!((bundle.left_out().len(), bundle.contents.has("solutions/stats.py")), (left_out, left_out == 0));

@@ -1,6 +1,8 @@
 //! Finds the commands that build and start a solution in Python, C or Java.
 
 use lectern_diagnosis::SourceFile;
+use lectern_frontend::bundle::project::names::stem;
+use lectern_frontend::bundle::test_files::extension;
 use lectern_frontend::session::{Error, Result};
 
 use super::{Example, Invocation};
@@ -33,16 +35,17 @@ impl Recipe {
             )));
         };
         let path = quote(&main.name);
-        Ok(match extension(main) {
+        Ok(match extension(&main.name) {
             "c" => {
                 let sources: Vec<String> =
-                    files.iter().filter(|it| extension(it) == "c").map(|it| quote(&it.name)).collect();
+                    files.iter().filter(|it| extension(&it.name) == "c").map(|it| quote(&it.name)).collect();
                 Self { build: Some(format!("gcc -Wall -o {PROGRAM} {} -lm", sources.join(" "))), run: PROGRAM.into() }
             }
             "java" => {
                 let package =
                     main.text.lines().find_map(|line| line.trim().strip_prefix("package ")?.split(';').next());
-                let class = package.map_or_else(|| stem(main).to_owned(), |it| format!("{}.{}", it.trim(), stem(main)));
+                let name = stem(&main.name);
+                let class = package.map_or_else(|| name.to_owned(), |it| format!("{}.{name}", it.trim()));
                 let root = main.name.strip_suffix(&format!("/{}.java", class.replace('.', "/"))).unwrap_or(".");
                 // With the default class path, javac would use a submitted class file instead of compiling its source.
                 Self {
@@ -72,15 +75,15 @@ impl Recipe {
 }
 
 fn is_program(file: &SourceFile, all: &[SourceFile]) -> bool {
-    let name = stem(file);
-    match extension(file) {
+    let name = stem(&file.name);
+    match extension(&file.name) {
         "c" | "java" => file.text.match_indices("main").any(|(at, word)| {
             let before = &file.text[..at];
             (before.is_empty() || before.ends_with(char::is_whitespace))
                 && file.text[at + word.len()..].trim_start().starts_with('(')
         }),
         "py" => {
-            let others = all.iter().filter(|it| it.name != file.name && !is_python_support(stem(it)));
+            let others = all.iter().filter(|it| it.name != file.name && !is_python_support(stem(&it.name)));
             let mut imports = others.flat_map(|it| it.text.lines()).filter(|line| line.contains("import "));
             !is_python_support(name) && !imports.any(|line| line.split([' ', ',', '.']).any(|word| word == name))
         }
@@ -90,15 +93,6 @@ fn is_program(file: &SourceFile, all: &[SourceFile]) -> bool {
 
 fn is_python_support(stem: &str) -> bool {
     stem.starts_with("test_") || matches!(stem, "__init__" | "conftest" | "setup")
-}
-
-fn extension(file: &SourceFile) -> &str {
-    file.name.rsplit_once('.').map_or("", |(_, extension)| extension)
-}
-
-fn stem(file: &SourceFile) -> &str {
-    let name = file.name.rsplit('/').next().unwrap_or_default();
-    name.rsplit_once('.').map_or(name, |(stem, _)| stem)
 }
 
 fn quote(path: &str) -> String {

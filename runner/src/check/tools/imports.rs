@@ -10,9 +10,8 @@ use std::path::Path;
 use lectern_frontend::bundle::test_files::{Layout, file_name};
 
 use crate::contracts::bundle::Bundle;
-use crate::contracts::read_text;
 use crate::contracts::workspace::Work;
-use crate::sandbox::safe_folder::Folder;
+use crate::contracts::{file_paths, text_of};
 
 /// Returns the modules that the instructor's files import beside the student's code, and that no file supplies. They
 /// include the installed ones.
@@ -50,15 +49,6 @@ pub fn unsupplied(bundle: &Bundle, work: &Work) -> BTreeSet<String> {
 /// Returns true if the instructor has said that students write a module.
 fn is_declared(bundle: &Bundle, module: &str) -> bool {
     bundle.files.is_students(module) || bundle.files.is_students(&format!("{module}.py"))
-}
-
-fn file_paths(folder: &Path) -> Vec<String> {
-    Folder::open(folder).and_then(|folder| folder.file_paths()).unwrap_or_default()
-}
-
-/// Returns a file's text, which is empty if it can't be read.
-fn text_of(folder: &Path, path: &str) -> String {
-    Folder::open(folder).ok().and_then(|folder| read_text(&folder, path).ok()?).unwrap_or_default()
 }
 
 /// Returns the names under which a file may be imported: its own, and those of its folders.

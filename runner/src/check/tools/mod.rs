@@ -126,11 +126,6 @@ impl<'a> Tools<'a> {
         Ok(tools)
     }
 
-    /// Returns true if the checker names a program that the environment lacks.
-    pub(crate) fn lacks(&self, program: &str) -> bool {
-        self.missing.contains(program)
-    }
-
     /// Adds stand-in scripts, which record whether the tests try to use a missing tool. There is one for each missing
     /// program, and one for the interpreter of each missing Python module.
     pub(crate) fn add_stand_ins(&self, stage: &mut Workspace) -> Result<()> {
@@ -210,8 +205,7 @@ impl<'a> Tools<'a> {
         let stage = Workspace::new(self.runner, self.bundle, self.environment, &Work::of(empty.path()), &limits)?;
         let mut command = process::shell(PROBE);
         command.extend(std::iter::once(path.join(":")).chain(names).map(Into::into));
-        let ended =
-            stage.run(Step { command, directory: "/", input: Vec::new(), merge_stderr: false, limits: None })?;
+        let ended = stage.run(Step { merge_stderr: false, ..Step::new(command, "/") })?;
         if ended.code != 0 || ended.limit_reached.is_some() {
             return Err(Error::environment(format!("the tests' programs can't be looked up: {}", ended.errors.text())));
         }

@@ -69,8 +69,7 @@ impl Tools<'_> {
         let mut command = process::shell(RUN_COMMANDS);
         command.push("replay".into());
         command.extend(needs.downloads.iter().map(Into::into));
-        let ended =
-            workspace.run(Step { command, directory: "/", input: Vec::new(), merge_stderr: true, limits: None })?;
+        let ended = workspace.run(Step::new(command, "/"))?;
         Ok(ended.limit_reached.is_none() && !trial::has_network_error(&ended.output.text()))
     }
 

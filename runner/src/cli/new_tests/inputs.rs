@@ -45,11 +45,8 @@ impl Inputs {
             if path.is_dir() {
                 for file in walk_directory(path)?.files {
                     let is_taken = listed.contains_key(&file.name);
-                    insert(
-                        &mut listed,
-                        if is_taken { format!("{name}/{}", file.name) } else { file.name },
-                        &file.path,
-                    )?;
+                    let key = if is_taken { format!("{name}/{}", file.name) } else { file.name };
+                    insert(&mut listed, key, &file.path)?;
                 }
             } else if matches!(path.try_exists(), Ok(false)) {
                 let message = format!("there is no file {}. To give the input itself, use --input", path.display());

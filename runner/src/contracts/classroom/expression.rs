@@ -11,6 +11,7 @@ use serde_json::Value;
 
 use super::WORKSPACE;
 use crate::contracts::Parsed;
+use crate::outcome::formats::to_text;
 
 /// The maximum number of tokens in an expression. This also limits the parser's depth.
 const MAX_TOKENS: usize = 200;
@@ -175,14 +176,6 @@ impl Parser<'_> {
             ("endsWith", [text, part]) => text.ends_with(part.as_str()),
             _ => return None,
         }))
-    }
-}
-
-fn to_text(value: &Value) -> String {
-    match value {
-        Value::Null => String::new(),
-        Value::String(text) => text.clone(),
-        other => other.to_string(),
     }
 }
 

@@ -51,8 +51,7 @@ pub fn fetch(workspace: &Workspace, archive: &str) -> Result<()> {
 
     let mut command = shell(include_str!("prepare.sh"));
     command.extend(["/autograder", archive].map(Into::into));
-    let ended =
-        workspace.run(Step { command, directory: DIRECTORY, input: Vec::new(), merge_stderr: true, limits: None })?;
+    let ended = workspace.run(Step::new(command, DIRECTORY))?;
     if describe_failure(&ended).is_none() {
         return Ok(());
     }

@@ -11,6 +11,7 @@ use std::sync::LazyLock;
 use fancy_regex::Regex;
 use lectern_base::file_kind::Junk;
 use lectern_frontend::bundle::project::Project;
+use lectern_frontend::bundle::test_files::{extension, file_name};
 use rustix::fs::FileType;
 
 use crate::contracts::{Contract, autolab};
@@ -388,14 +389,6 @@ impl Scan<'_> {
             self.needs.programs.insert(name.into());
         }
     }
-}
-
-fn file_name(path: &str) -> &str {
-    path.rsplit('/').next().unwrap_or(path)
-}
-
-fn extension(name: &str) -> &str {
-    name.rsplit_once('.').map_or("", |(_, extension)| extension)
 }
 
 /// Returns true if a word is a file name without variables or patterns.

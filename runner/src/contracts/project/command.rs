@@ -127,8 +127,7 @@ impl Commands<'_> {
         let terminal = terminal.into_iter().filter(|_| self.workspace.bundle.plan.terminal);
         let command = terminal.chain(words).map(OsString::from).collect();
 
-        let step = Step { command, directory: DIRECTORY, input: Vec::new(), merge_stderr: true, limits: Some(limits) };
-        let ended = self.workspace.run(step)?;
+        let ended = self.workspace.run(Step { limits: Some(limits), ..Step::new(command, DIRECTORY) })?;
         Ok(Ended {
             output: self.clean(&ended.output.text()),
             failure: describe_failure(&ended),

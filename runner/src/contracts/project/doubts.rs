@@ -10,10 +10,9 @@ use lectern_frontend::text::languages::is_code;
 use super::command::{Commands, Ended};
 use super::reruns;
 use crate::contracts::c::reports_failure;
-use crate::contracts::read_text;
 use crate::contracts::reports::{Damage, Format, Reading, recorded};
+use crate::contracts::{file_paths, text_of};
 use crate::outcome::results::{Status, Test};
-use crate::sandbox::safe_folder::Folder;
 
 /// Marks the `reading` as damaged if its score would be a guess.
 pub(super) fn weigh(commands: Commands, ended: &Ended, reading: &mut Reading, expected: &ExpectedTests) {
@@ -35,9 +34,8 @@ fn fails_unlisted_test(commands: Commands, reading: &Reading, expected: &Expecte
         return false;
     }
 
-    let Ok(folder) = Folder::open(commands.workspace.bundle.folder()) else { return false };
     let sources = commands.project.restored.iter().filter(|path| is_code(path));
-    let mut codes = sources.filter_map(|path| read_text(&folder, path).ok().flatten());
+    let mut codes = sources.map(|path| text_of(commands.workspace.bundle.folder(), path));
     codes.any(|code| titles.iter().any(|title| code.contains(title)))
 }
 
@@ -79,10 +77,10 @@ fn weigh_exit_code(commands: Commands, ended: &Ended, reading: &mut Reading, exp
 
 /// Returns true if the student's own code has a word such as `FAIL` in a string.
 fn may_print_failure(commands: Commands) -> bool {
-    let Ok(folder) = Folder::open(&commands.workspace.submitted) else { return false };
-    let mut paths = folder.file_paths().unwrap_or_default();
+    let folder = &commands.workspace.submitted;
+    let mut paths = file_paths(folder);
     paths.retain(|path| is_code(path) && !commands.project.restored.contains(path));
 
     let has_word = |line: &str| line.contains(['"', '\'']) && reports_failure(line);
-    paths.iter().filter_map(|path| read_text(&folder, path).ok().flatten()).any(|code| code.lines().any(has_word))
+    paths.iter().any(|path| text_of(folder, path).lines().any(has_word))
 }

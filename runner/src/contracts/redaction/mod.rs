@@ -11,6 +11,7 @@ use lectern_frontend::bundle::discovery::test_name;
 use lectern_frontend::bundle::expected_tests::{ExpectedTest, ExpectedTests};
 use lectern_frontend::bundle::project::Project;
 use lectern_frontend::bundle::project::inline_tests::is_rust;
+use lectern_frontend::bundle::project::names::stem;
 use lectern_frontend::bundle::results::Results;
 use lectern_frontend::bundle::test_files::file_name;
 use lectern_frontend::session::{Error, Result};
@@ -262,11 +263,6 @@ fn is_made_from(path: &str, source: &str) -> bool {
     let is_in_build = path.split('/').any(|part| matches!(part, "build" | "target"));
 
     is_backup || is_compiled || (is_in_build && name.contains(stem(source)))
-}
-
-fn stem(path: &str) -> &str {
-    let name = file_name(path);
-    name.rsplit_once('.').map_or(name, |(stem, _)| stem)
 }
 
 #[cfg(test)]

@@ -106,15 +106,10 @@ impl Reader<'_> {
         let argument = call.child_by_field_name("arguments").and_then(|arguments| arguments.named_child(0));
         let value = argument.map_or("", |it| self.text(it).trim_matches(['"', '\'']));
 
+        marks.is_skipped |= name == "skip";
+        marks.is_fixture |= name == "fixture";
+
         let is_honoured = match name {
-            "skip" => {
-                marks.is_skipped = true;
-                true
-            }
-            "fixture" => {
-                marks.is_fixture = true;
-                true
-            }
             _ if !self.has_gradescope => true,
             "weight" => {
                 let number = value.parse::<f64>().ok().filter(|number| *number >= 0.0);

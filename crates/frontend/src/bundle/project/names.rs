@@ -130,7 +130,8 @@ pub fn is_built_folder(name: &str) -> bool {
     name == "target" || Junk::Packages.is_folder(name)
 }
 
-pub(crate) fn stem(path: &str) -> &str {
+/// Returns a file's name without its folders and its extension.
+pub fn stem(path: &str) -> &str {
     let name = file_name(path);
     name.rsplit_once('.').map_or(name, |(stem, _)| stem)
 }

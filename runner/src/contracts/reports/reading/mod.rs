@@ -14,9 +14,10 @@ use crate::outcome::results::{Status, Test};
 const MAX_EXPLAINED_FILES: usize = 20;
 
 /// Where results were found.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Format {
     /// A file with JUnit XML, TAP or Jest's JSON.
+    #[default]
     Report,
     /// The lines of a `GoogleTest` program, which can also run one test alone.
     GoogleTest,
@@ -48,7 +49,7 @@ pub enum Damage {
 }
 
 /// The results in one format.
-#[derive(Debug)]
+#[derive(Debug, Default)]
 pub struct Reading {
     /// Where the results were found.
     pub format: Format,
@@ -80,15 +81,7 @@ pub struct Run<'a> {
 
 impl Reading {
     pub(crate) fn new(format: Format, tests: Vec<Test>) -> Self {
-        Self {
-            format,
-            tests,
-            unfinished: Vec::new(),
-            skipped: Vec::new(),
-            is_interrupted: false,
-            lacks_file: false,
-            damage: None,
-        }
+        Self { format, tests, ..Self::default() }
     }
 
     /// Reads a run. The format is the one that has most of the `expected` tests, or else the most exact one that has
@@ -219,7 +212,7 @@ fn read_files(files: &[(String, String)]) -> Reading {
             _ if format.is_some() && format != extension => continue,
             Some("xml") => read_xml(text),
             Some("tap") => read_tap(text, Format::Report),
-            _ => jest::read(text).unwrap_or_else(|| Reading::new(Format::Report, Vec::new())),
+            _ => jest::read(text).unwrap_or_default(),
         };
         all.damage = all.damage.or(reading.damage);
         if !reading.is_empty() {

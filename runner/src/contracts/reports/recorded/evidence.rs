@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 
 use lectern_frontend::bundle::expected_tests::ExpectedTests;
 
-use super::masks::{MAX_LINE_BYTES, normalise, without_numbers};
+use super::masks::{split, without_numbers};
 use super::reading::read;
 use super::recording::Recording;
 use super::summaries::{failure_count, test_count};
@@ -47,8 +47,7 @@ pub(crate) fn contradiction(recording: &Recording, solution: &str, starter: &str
 
 /// Returns the lines that say how many tests there are, each with that number.
 fn summaries(output: &str) -> Vec<(String, usize)> {
-    let lines = output.lines().map(normalise).filter(|line| line.len() <= MAX_LINE_BYTES);
-    lines.filter_map(|line| test_count(&line).map(|count| (line, count))).collect()
+    split(output).into_iter().filter_map(|line| test_count(&line).map(|count| (line, count))).collect()
 }
 
 #[cfg(test)]

@@ -3,6 +3,7 @@
 use std::collections::{BTreeSet, HashMap};
 
 /// Texts, each with a value. The first value of a text stays.
+#[derive(Default)]
 pub(super) struct Index<'a, T> {
     values: HashMap<&'a str, T>,
     lengths: BTreeSet<usize>,

@@ -44,6 +44,11 @@ pub(super) fn normalise(line: &str) -> String {
     format!("{start}{}", VALUES.try_replacen(end, 0, VALUE).unwrap_or(end.into()))
 }
 
+/// Returns the normalised lines of `output` that could be a test's.
+pub(super) fn split(output: &str) -> Vec<String> {
+    output.lines().map(normalise).filter(|line| !line.is_empty() && line.len() <= MAX_LINE_BYTES).collect()
+}
+
 /// Returns a line with `#` for each number.
 pub(super) fn without_numbers(line: &str) -> String {
     let mut shape = String::new();

@@ -6,7 +6,7 @@ use lectern_frontend::bundle::expected_tests::{ExpectedTest, ExpectedTests};
 
 use super::index::{Index, is_in_word};
 use super::masks::{MASK, MAX_LINE_BYTES, normalise, strip_ending, without_numbers};
-use super::summaries::{Likeness, counts_failures, counts_tests, likeness};
+use super::summaries::{Likeness, counts_tests, failure_count, likeness};
 use super::words::{Side, Word, ends_with_negation, trim_name, words};
 use crate::contracts::c::reports_failure;
 use crate::contracts::compiler_errors::shows_failed_build;
@@ -40,6 +40,7 @@ struct Running {
 }
 
 /// The recorded lines. Each leads to the index of its group.
+#[derive(Default)]
 struct Recorded<'a> {
     /// The whole lines, and whether each is a pass.
     whole: Index<'a, (usize, bool)>,
@@ -53,6 +54,7 @@ struct Recorded<'a> {
     ignored_shapes: HashSet<String>,
 }
 
+#[derive(Default)]
 struct Reader<'a> {
     recorded: Recorded<'a>,
     groups: Vec<Group<'a>>,
@@ -141,17 +143,7 @@ impl<'a> Reader<'a> {
             ignored: ignored.iter().map(String::as_str).collect(),
             ignored_shapes: ignored.iter().map(|line| without_numbers(line)).collect(),
         };
-        Self {
-            recorded,
-            groups,
-            running: None,
-            last: None,
-            failure_count: 0,
-            other_failures: Vec::new(),
-            has_stray_pass: false,
-            has_failed_summary: false,
-            is_ambiguous: false,
-        }
+        Self { recorded, groups, ..Self::default() }
     }
 
     /// Reads one normalised line. `printed` is the line as students should see it.
@@ -177,7 +169,7 @@ impl<'a> Reader<'a> {
         } else if self.is_summary(end) {
             self.end_running(true);
             self.last = None;
-            self.has_failed_summary |= counts_failures(end);
+            self.has_failed_summary |= failure_count(end) > 0;
         } else if let Some((group, is_sure)) = self.named_failure(end).filter(|it| it.1 || self.running.is_none()) {
             self.add(group, Some(message.to_owned()), is_sure);
         } else if let Some(running) = &mut self.running {
@@ -276,7 +268,7 @@ impl<'a> Reader<'a> {
                 let first = words(line).next().filter(|word| word.says_failed() && word.is_loud());
                 let is_common = test.prints.eq_ignore_ascii_case("ok");
                 self.is_ambiguous |= first.is_some_and(|word| {
-                    (is_common && word.text != "ERROR") || (is_lone(word) && self.failure_count == 0)
+                    (is_common && word.text != "ERROR") || (word.side() == Side::Alone && self.failure_count == 0)
                 });
             }
             _ => self.last = None,
@@ -363,10 +355,6 @@ impl<'a> Reader<'a> {
         let format = if tests.is_empty() { Format::ExitCode } else { Format::Verdicts };
         Reading { damage, is_interrupted: tests.is_empty(), ..Reading::new(format, tests) }
     }
-}
-
-fn is_lone(word: Word) -> bool {
-    word.side() == Side::Alone
 }
 
 /// Returns true if a line has the tests' word for passing, even at the end of another word.

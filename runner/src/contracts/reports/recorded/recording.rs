@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 use lectern_frontend::bundle::expected_tests::ExpectedTest;
 
 use super::index::Index;
-use super::masks::{self, MAX_LINE_BYTES, normalise, without_numbers};
+use super::masks::{self, split, without_numbers};
 use super::summaries::{Likeness, counts_tests, fraction, likeness};
 use super::words::{Side, Word, trim_name, words};
 use crate::contracts::c::reports_failure;
@@ -111,10 +111,6 @@ pub fn record(samples: Samples) -> Result<Recording, ChangedLine> {
     Ok(Recording { tests: to_tests(&counted, passing, &twins), ignored: ignored.cloned().collect(), failed })
 }
 
-fn split(output: &str) -> Vec<String> {
-    output.lines().map(normalise).filter(|line| !line.is_empty() && line.len() <= MAX_LINE_BYTES).collect()
-}
-
 fn has_verdict(line: &str) -> bool {
     reports_failure(line)
         || words(line).any(|word| word.says_passed() && (word.is_clear() || word.side() != Side::Middle))
@@ -122,10 +118,7 @@ fn has_verdict(line: &str) -> bool {
 
 /// Returns the lines with a verdict. A name may have such a word too, so the form that most lines share wins.
 fn candidates<'a>(lines: &'a [String], is_verdict: impl Fn(Word<'a>) -> bool) -> Vec<Candidate<'a>> {
-    let mut counts: HashMap<Form, usize> = HashMap::new();
-    for word in lines.iter().flat_map(|line| words(line)).filter(|word| is_verdict(*word)) {
-        *counts.entry(form(word)).or_default() += 1;
-    }
+    let counts = count(lines.iter().flat_map(|line| words(line)).filter(|word| is_verdict(*word)).map(form));
 
     let to_candidate = |line: &'a String| {
         let verdicts = words(line).filter(|word| is_verdict(*word));

@@ -112,11 +112,6 @@ pub(super) fn counts_tests(line: &str) -> bool {
     likeness(verdict.unwrap_or(whole)) == Likeness::Surely
 }
 
-/// Returns true if a summary has a number of failures that isn't 0.
-pub(super) fn counts_failures(line: &str) -> bool {
-    failure_count(line) > 0
-}
-
 /// Returns the number of failures that a summary states.
 pub(super) fn failure_count(line: &str) -> usize {
     numbers(&FAILURE_COUNT, line).max().unwrap_or(0)

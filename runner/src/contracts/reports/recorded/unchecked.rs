@@ -2,7 +2,7 @@
 
 use std::collections::{HashMap, HashSet, VecDeque};
 
-use super::masks::{MAX_LINE_BYTES, normalise, without_numbers};
+use super::masks::{split, without_numbers};
 use super::summaries::counts_tests;
 use super::words::{Word, words};
 
@@ -34,10 +34,6 @@ pub(crate) fn unchecked_change(solution: &str, starter: &str) -> Option<(String,
         }
     }
     (changes.len() >= MIN_CHANGES).then(|| changes.swap_remove(0))
-}
-
-fn split(output: &str) -> Vec<String> {
-    output.lines().map(normalise).filter(|line| !line.is_empty() && line.len() <= MAX_LINE_BYTES).collect()
 }
 
 fn is_value(line: &str) -> bool {
