@@ -1,9 +1,8 @@
 //! Tests that Gradescope, GitHub Classroom and Autolab bundles run unmodified, and that their results are reported.
 
 use std::fs;
-use std::process::Command;
 
-use crate::common::{Fixture, RunOutput};
+use crate::common::{Fixture, has_program};
 use lectern_runner::{Bundle, Machine, Runner, System};
 use serde_json::json;
 
@@ -102,7 +101,7 @@ fn crash_affects_only_one_test() {
         .submission("add.sh", "read a b; echo $((a + b))")
         .check(&[]);
     assert_eq!((run.score(), &run.outcome["max_score"]), ("4", &json!("6")), "{}", run.last_line);
-    assert!(run.outcome["tests"][0]["output"].as_str().unwrap().contains("crashed (signal 11)"), "{}", run.last_line);
+    assert!(run.output_of(0).contains("crashed (signal 11)"), "{}", run.last_line);
 }
 
 #[test]
@@ -184,9 +183,7 @@ fn runs_python_c_and_java_programs() {
     ];
     let (mut fixture, mut tests) = (Fixture::new(), Vec::new());
     for (tool, file, content, setup, run) in hello {
-        // Only look in `/usr/bin`. The sandbox can't see tools installed in a user's home folder.
-        if !Command::new("test").args(["-x", &format!("/usr/bin/{tool}")]).status().unwrap().success() {
-            crate::skip::skip(&format!("/usr/bin/{tool} is missing"));
+        if !has_program(tool) {
             continue;
         }
         fixture = fixture.submission(file, content);
@@ -195,7 +192,7 @@ fn runs_python_c_and_java_programs() {
         );
     }
     let count = tests.len().to_string();
-    let output: RunOutput = fixture.bundle("autograding.json", &json!({"tests": tests}).to_string()).check(&[]);
+    let output = fixture.bundle("autograding.json", &json!({"tests": tests}).to_string()).check(&[]);
     assert_eq!(output.score(), count, "{}", output.last_line);
 }
 
@@ -258,10 +255,7 @@ fn autolab_lab_and_handin_can_be_tar_files() {
         .bundle("lab/autograde-Makefile", "all:\r\n\t@tar -xOf handin.tar a.txt\r\n\t@echo '{scores: {Sum: 3}}'\r\n")
         .bundle("lab/lab.yml", "general: {handin_filename: handin.tar}\nproblems: [{name: Sum, max_score: 5}]")
         .submission("a.txt", "feedback\n");
-    let (bundle, tar) = (fixture.path("bundle"), fixture.path("lab.tar"));
-    assert!(Command::new("tar").arg("-cf").arg(&tar).arg("-C").arg(&bundle).arg("lab").status().unwrap().success());
-    fs::remove_dir_all(&bundle).unwrap();
-    fs::rename(tar, bundle).unwrap();
+    fixture.shell(".", "tar -cf lab.tar -C bundle lab; rm -r bundle; mv lab.tar bundle");
     let run = fixture.check(&[]);
     assert_eq!((run.score(), &run.run_info["output"]), ("3", &json!("feedback")));
 }

@@ -1,7 +1,5 @@
 //! Tests of doctests, of `requirements.txt`, and of the helpers beside tests in Python.
 
-use std::process::Command;
-
 use serde_json::json;
 
 use crate::common::Fixture;
@@ -47,14 +45,11 @@ fn helper_that_the_solution_leaves_alone_is_restored() {
 
 /// Returns tests whose `requirements.txt` installs the module `tiny` without network.
 fn with_requirements() -> Fixture {
-    let wheel = "tiny-1-py3-none-any.whl";
     let fixture = Fixture::new().solution("tiny.py", "ONE = 1").solution("tiny-1.dist-info/RECORD", "");
     let fixture = fixture.solution("tiny-1.dist-info/METADATA", "Metadata-Version: 2.1\nName: tiny\nVersion: 1\n");
     let fixture = fixture.solution("tiny-1.dist-info/WHEEL", "Wheel-Version: 1.0\nRoot-Is-Purelib: true\n");
     let fixture = fixture.bundle("requirements.txt", "--no-index\n--find-links .\ntiny");
-    let mut zip = Command::new("python3");
-    zip.args(["-m", "zipfile", "-c", &format!("../bundle/{wheel}"), "tiny.py", "tiny-1.dist-info"]);
-    assert!(zip.current_dir(fixture.path("solution")).status().unwrap().success());
+    fixture.shell("solution", "python3 -m zipfile -c ../bundle/tiny-1-py3-none-any.whl tiny.py tiny-1.dist-info");
     fixture
 }
 

@@ -1,6 +1,6 @@
 //! Tests that a project's score rests on results that were seen.
 
-use crate::common::Fixture;
+use crate::common::{Fixture, has_program};
 
 const TEST: &str = r#"for n; do printf "n$n... "; . ./work.sh; [ "$got" = $n ] && echo PASSED || { echo FAILED; code=1; }; done
 exit $code"#;
@@ -64,11 +64,14 @@ fn assertion_beside_comparisons_is_no_editable_test() {
 
 #[test]
 #[ignore = "needs bubblewrap"]
-fn reason_may_follow_a_failure() {
-    let test =
-        r#"for n; do . ./work.sh; [ $got = $n ] && echo "n$n...passed!" || echo "n$n...failed ASSERT got"; done"#;
-    let shown = verify(&shell_project("sh test_n.sh 1 2 3").bundle("test_n.sh", test));
-    assert!(shown.contains("starter code gets 1 of 3") && !shown.contains("Warning"), "{shown}");
+fn failure_may_have_a_reason_or_another_word() {
+    for (passed, failed) in
+        [("n$n...passed!", "n$n...failed ASSERT got"), ("test $n: passed", "test $n: $n.out incorrect")]
+    {
+        let test = format!(r#"for n; do . ./work.sh; [ $got = $n ] && echo "{passed}" || echo "{failed}"; done"#);
+        let shown = verify(&shell_project("sh test_n.sh 1 2 3").bundle("test_n.sh", &test));
+        assert!(shown.contains("starter code gets 1 of 3") && !shown.contains("Warning"), "{shown}");
+    }
 }
 
 #[test]
@@ -76,15 +79,6 @@ fn reason_may_follow_a_failure() {
 fn own_score_gets_a_warning() {
     let shown = verify(&shell_project("sh test_n.sh 1 2\n@echo Total: 10/10"));
     assert!(shown.contains("prints its own score (`Total: 10/10`)"), "{shown}");
-}
-
-#[test]
-#[ignore = "needs bubblewrap"]
-fn incorrect_output_is_a_result() {
-    let test =
-        r#"for n; do . ./work.sh; [ $got = $n ] && echo "test $n: passed" || echo "test $n: $n.out incorrect"; done"#;
-    let shown = verify(&shell_project("sh test_n.sh 1 2 3").bundle("test_n.sh", test));
-    assert!(shown.contains("starter code gets 1 of 3") && !shown.contains("Warning"), "{shown}");
 }
 
 /// With `make -i`, the second line would pass any work.
@@ -171,7 +165,7 @@ fn failure_before_the_first_name_is_a_result() {
 #[test]
 #[ignore = "needs bubblewrap and CMake"]
 fn outdated_tool_is_named() {
-    if !crate::projects::has_program("cmake") {
+    if !has_program("cmake") {
         return;
     }
     let fixture = Fixture::new().bundle("CMakeLists.txt", "cmake_minimum_required(VERSION 99.0)").bundle("f.c", "");

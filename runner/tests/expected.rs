@@ -6,7 +6,7 @@ use lectern_frontend::bundle::plan::PLAN_FILE;
 use lectern_runner::{Bundle, Limits, Machine, Outcome, Runner, System, Work};
 use serde_json::json;
 
-use crate::common::{Fixture, RunOutput};
+use crate::common::Fixture;
 
 /// Builds the submission with a test program, and lets the student's `more.tap` stand for tests of their own.
 const SCRIPT: &str = "gcc -o /tmp/tests source/tests.c submission/square.c || exit
@@ -31,10 +31,6 @@ fn recorded(script: &str) -> Fixture {
         fixture.run(&["--json", "verify", "bundle", "submission", "--record-tests", &format!("bundle/{PLAN_FILE}")]);
     assert!(output.status.success(), "{output:?}");
     fixture
-}
-
-fn output_of(run: &RunOutput, index: usize) -> &str {
-    run.outcome["tests"][index]["output"].as_str().unwrap_or_else(|| panic!("{}", run.last_line))
 }
 
 #[test]
@@ -63,7 +59,7 @@ fn broken_work_loses_only_what_it_prevents() {
         let run = fixture.check(&["--prepare-with", &solution]);
 
         assert_eq!((run.score(), &run.outcome["max_score"]), (score, &json!("3")));
-        assert!(output_of(&run, 2).contains(message), "{}", run.last_line);
+        assert!(run.output_of(2).contains(message), "{}", run.last_line);
     }
 }
 
@@ -110,8 +106,7 @@ fn list_is_not_in_the_sandbox() {
 fn prepared_try_counts_the_solutions_subtests() {
     let fixture = Fixture::new().autograder("cp submission/a.tap results");
     let fixture = fixture.submission("a.tap", "    ok 1 - a\n    not ok 2 - b\nnot ok 1 - all\nok 2 - x\nok 3 - y");
-    fs::create_dir(fixture.path("solution")).unwrap();
-    fs::write(fixture.path("solution/a.tap"), "    ok 1 - a\n    ok 2 - b\nok 1 - all").unwrap();
+    let fixture = fixture.solution("a.tap", "    ok 1 - a\n    ok 2 - b\nok 1 - all");
     let [starter, solution] = ["submission", "solution"].map(|name| fixture.path(name).display().to_string());
 
     let run = fixture.check(&["--prepare-with", &starter, "--prepare-with", &solution]);

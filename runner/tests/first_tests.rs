@@ -1,12 +1,10 @@
 //! Tests of `lectern-runner new`, of plain pytest folders, and of the files that replace a student's.
 
 use std::fs;
-use std::process::Command;
 
 use serde_json::json;
 
-use crate::common::{Fixture, RunOutput};
-use crate::skip::skip;
+use crate::common::{Fixture, RunOutput, has_program, has_pytest};
 
 /// Makes the bundle from the submission and two inputs.
 fn generate(fixture: &Fixture) -> RunOutput {
@@ -15,12 +13,6 @@ fn generate(fixture: &Fixture) -> RunOutput {
         fs::write(fixture.path("inputs").join(name), text).unwrap();
     }
     generate_with(fixture, &["inputs"])
-}
-
-/// Returns true if a command works with the programs that a sandbox has.
-pub fn system_can(line: &str) -> bool {
-    let output = Command::new("/bin/sh").args(["-c", line]).env("PATH", "/usr/local/bin:/usr/bin:/bin").output();
-    output.is_ok_and(|output| output.status.success())
 }
 
 fn assert_generates(name: &str, code: &str) {
@@ -42,8 +34,8 @@ fn makes_tests_for_python_and_c() {
 #[test]
 #[ignore = "needs bubblewrap"]
 fn makes_tests_for_java_within_memory_limit() {
-    if !system_can("command -v javac") {
-        return skip("this machine has no javac");
+    if !has_program("javac") {
+        return;
     }
     let code = "class A { public static void main(String[] a) { int n = new java.util.Scanner(System.in).nextInt();
                 if (Runtime.getRuntime().maxMemory() < 800 << 20) System.out.println(n * n); } }";
@@ -53,8 +45,8 @@ fn makes_tests_for_java_within_memory_limit() {
 #[test]
 #[ignore = "needs bubblewrap"]
 fn submitted_class_file_does_not_replace_its_source() {
-    if !system_can("command -v javac") {
-        return skip("this machine has no javac");
+    if !has_program("javac") {
+        return;
     }
     let main = "class A { public static void main(String[] a) { System.out.println(B.f()); } }";
     let fixture =
@@ -156,8 +148,8 @@ fn generated_answers_are_not_in_the_sandbox() {
 #[test]
 #[ignore = "needs bubblewrap"]
 fn pytest_test_loses_only_its_own_points() {
-    if !system_can("python3 -c 'import pytest'") {
-        return skip("this machine has no pytest");
+    if !has_pytest() {
+        return;
     }
     let tests = "import pytest, a\n@pytest.mark.timeout(1)\ndef test_loop(): a.loop()\ndef test_memory(): a.fill()\n\
                  def test_exit(): a.os._exit(0)\ndef test_skip(): pytest.skip()\n\
@@ -175,7 +167,7 @@ fn pytest_test_loses_only_its_own_points() {
         .check(&["--memory", "160"]);
     assert_eq!((run.score(), &run.outcome["max_score"]), ("1.5", &json!("8")), "{}", run.last_line);
     for (index, reason) in [(0, "Stopped after"), (1, "too much memory"), (2, "exit code 0"), (7, "SyntaxError")] {
-        let output = run.outcome["tests"][index]["output"].as_str().unwrap();
+        let output = run.output_of(index);
         assert!(output.contains(reason) && !output.contains("importlib"), "{output}");
     }
 }
@@ -183,8 +175,8 @@ fn pytest_test_loses_only_its_own_points() {
 #[test]
 #[ignore = "needs bubblewrap"]
 fn pytest_ignores_skipped_tests_and_submitted_plugins() {
-    if !system_can("python3 -c 'import pytest'") {
-        return skip("this machine has no pytest");
+    if !has_pytest() {
+        return;
     }
     let tests = "import unittest\nclass A(unittest.TestCase):\n  def test_a(self): pass\n\
                  \x20 @unittest.skip('optional')\n  def test_b(self): pass\n\

@@ -5,9 +5,7 @@ use std::fs;
 use lectern_runner::{Bundle, Limits, Machine, Runner, System};
 use serde_json::json;
 
-use crate::common::Fixture;
-use crate::first_tests::system_can;
-use crate::skip::skip;
+use crate::common::{Fixture, has_pytest};
 
 #[test]
 #[ignore = "needs bubblewrap"]
@@ -24,7 +22,7 @@ fn c_test_file_loses_only_its_own_points() {
 
     let run = fixture.submission("a.c", "int f(void) { return 1 }").check(&[]);
     assert_eq!((run.score(), &run.outcome["max_score"]), ("0", &json!("2")));
-    assert!(run.outcome["tests"][0]["output"].as_str().unwrap().contains("a.c:1:"), "{}", run.last_line);
+    assert!(run.output_of(0).contains("a.c:1:"), "{}", run.last_line);
 }
 
 #[test]
@@ -45,8 +43,8 @@ fn c_test_gets_its_own_exercises_headers_and_functions() {
 #[test]
 #[ignore = "needs bubblewrap"]
 fn hidden_test_stays_hidden_if_import_fails() {
-    if !system_can("python3 -c 'import pytest'") {
-        return skip("this machine has no pytest");
+    if !has_pytest() {
+        return;
     }
 
     let run = Fixture::new()
@@ -112,8 +110,8 @@ fn unit_tests_ignore_unfinished_c_starter() {
 #[test]
 #[ignore = "needs bubblewrap"]
 fn unit_tests_find_python_file_without_folders() {
-    if !system_can("python3 -c 'import pytest'") {
-        return skip("this machine has no pytest");
+    if !has_pytest() {
+        return;
     }
 
     // The tests import both `circle` and `shapes.circle`, so the student's file must not replace the second.
@@ -149,8 +147,8 @@ fn unit_tests_list_only_the_solutions_failures() {
 #[test]
 #[ignore = "needs bubblewrap"]
 fn pytest_plugin_cannot_rename_tests() {
-    if !system_can("python3 -c 'import pytest'") {
-        return skip("this machine has no pytest");
+    if !has_pytest() {
+        return;
     }
 
     let fixture = Fixture::new()
@@ -207,8 +205,8 @@ fn trial_finds_solution_beside_unit_tests() {
 #[test]
 #[ignore = "needs bubblewrap"]
 fn misnamed_python_file_is_pointed_out() {
-    if !system_can("python3 -c 'import pytest'") {
-        return skip("this machine has no pytest");
+    if !has_pytest() {
+        return;
     }
 
     let fixture = Fixture::new()

@@ -39,7 +39,7 @@ fn values_without_a_verdict_get_a_warning() {
 #[ignore = "needs bubblewrap"]
 fn failure_in_other_words_is_not_called_unrun() {
     let run = project(&(check(3, "Oops, that is no 9") + &check(2, "square 2: FAIL"))).check_with_solution(&RUN);
-    let output = run.outcome["tests"][0]["output"].as_str().unwrap();
+    let output = run.output_of(0);
 
     assert_eq!(run.score(), "1");
     assert!(output.contains("Either it failed"), "{output}");

@@ -2,8 +2,7 @@
 
 use serde_json::json;
 
-use crate::common::Fixture;
-use crate::projects::has_program;
+use crate::common::{Fixture, has_program};
 
 /// The word that only hidden tests contain.
 const MARK: &str = "zebra";
@@ -39,7 +38,7 @@ fn hidden_file_and_its_copies_are_absent() {
     assert_no_leak(&fixture, &[], "ValueError: found");
 
     let run = fixture.check(&[]);
-    assert!(run.outcome["tests"][0]["output"].as_str().unwrap().contains("a.f('zebra')"), "{}", run.last_line);
+    assert!(run.output_of(0).contains("a.f('zebra')"), "{}", run.last_line);
 }
 
 #[test]
@@ -81,7 +80,7 @@ fn later_tests_do_not_show_each_other() {
     let rules = "test_open = 'after_published'\ntest_secret = 'after_due_date'";
     let run = hidden_file().bundle("visibility.toml", rules).check(&[]);
 
-    let output = run.outcome["tests"][1]["output"].as_str().unwrap();
+    let output = run.output_of(1);
     assert!(output.contains("ValueError: found") && !output.contains(MARK), "{}", run.last_line);
 }
 

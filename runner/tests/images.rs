@@ -168,9 +168,7 @@ fn pinned_image_is_unchanged_when_its_tag_moves() {
             "umoci config --image layout:tiny --config.env GREETING={greeting}
             skopeo copy --quiet --dest-tls-verify=false oci:layout:tiny docker://{tag}"
         );
-        assert!(
-            Command::new("sh").args(["-ec", &script]).current_dir(fixture.path("image")).status().unwrap().success()
-        );
+        fixture.shell("image", &script);
     };
     push("first");
     let installed = image(&fixture, &["install", &tag]).unwrap();
@@ -192,7 +190,7 @@ fn zstd_image_keeps_its_autograder_folder() {
         umoci insert --rootless --image layout:tiny extra /autograder
         skopeo copy --quiet --dest-compress --dest-compress-format zstd oci:layout:tiny oci-archive:zstd.tar
         grep -q tar+zstd zstd.tar";
-    assert!(Command::new("sh").args(["-ec", extend]).current_dir(fixture.path("image")).status().unwrap().success());
+    fixture.shell("image", extend);
     let file = fixture.path("image/zstd.tar").display().to_string();
     let run = fixture.bundle("setup.sh", "cat data > copy").check(&["--image", &file, "--allow-setup"]);
     assert_eq!(run.log(), "144\n144\nsubmission/*\nhello\n");

@@ -5,8 +5,7 @@ use proptest::prelude::*;
 use proptest::sample::{select, subsequence};
 use proptest::test_runner::{Config, TestRunner};
 
-use crate::common::Fixture;
-use crate::projects::has_program;
+use crate::common::{Fixture, has_program};
 
 /// A project with three tests, which expect `f(n)` to be `n` for 1, 2 and 3.
 struct Tool {

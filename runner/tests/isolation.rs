@@ -7,7 +7,7 @@ use std::os::unix::fs::symlink;
 use std::os::unix::process::CommandExt as _;
 use std::time::{Duration, Instant};
 
-use crate::common::{Fixture, RunOutput};
+use crate::common::{Fixture, RunOutput, has_program};
 use serde_json::json;
 
 /// An autograder script that runs the student's program, and only writes a result once the program exits.
@@ -20,7 +20,7 @@ fn check(program: &str, options: &[&str]) -> RunOutput {
 /// Asserts that the run was stopped by `limit`, and counts as checked with a score of zero.
 fn assert_stopped(run: &RunOutput, limit: &str) {
     assert_eq!((run.score(), run.code, &run.run_info["limit"]), ("0", 0, &json!(limit)), "{}", run.last_line);
-    assert!(run.outcome["tests"][0]["output"].as_str().unwrap().starts_with("Stopped"), "{}", run.last_line);
+    assert!(run.output_of(0).starts_with("Stopped"), "{}", run.last_line);
 }
 
 #[test]
@@ -257,8 +257,8 @@ fn deeply_nested_folders_stop_the_run() {
 #[test]
 #[ignore = "needs bubblewrap"]
 fn seccomp_denies_calls_but_not_debugging_tools() {
-    if !crate::first_tests::system_can("command -v valgrind") {
-        return crate::skip::skip("this machine has no valgrind");
+    if !has_program("valgrind") {
+        return;
     }
     let code = "#include <stdlib.h>\nint unshare(int);\nint main() { for (int i = 0; i < 9; i++) malloc(9); return -unshare(0); }";
     let script = "cd submission; gcc -w a.c && ./a.out; echo $?; valgrind ./a.out 2>&1 | grep -o 'definitely lost'

@@ -1,12 +1,8 @@
 //! Runs the manual's example of a notebook with Otter. It downloads Otter from the machine's package index.
 
-use std::process::Command;
-
 use serde_json::json;
 
-use crate::common::Fixture;
-use crate::first_tests::system_can;
-use crate::skip::skip;
+use crate::common::{Fixture, system_can};
 
 const MANUAL: &str = include_str!("../../docs/reference/projects.md");
 const SETUP: &str = "python3 -m pip install otter-grader==7.0.0 ipykernel";
@@ -29,7 +25,7 @@ fn question(name: &str, points: u32, example: &str) -> String {
 fn otter_scores_a_notebook() {
     assert!(MANUAL.contains(SETUP) && MANUAL.contains(RUN));
     if !system_can("python3 -m pip index versions otter-grader") {
-        return skip("pip can't reach otter-grader");
+        return;
     }
 
     let fixture = Fixture::new()
@@ -41,7 +37,7 @@ fn otter_scores_a_notebook() {
         .solution("lab.ipynb", &notebook("square = lambda n: n * n\nhalf = lambda n: n // 2"))
         .submission("lab.ipynb", &notebook("square = lambda n: n * n\nhalf = lambda n: n"));
     let pack = "python3 -m zipfile -c autograder.zip otter_config.json tests && rm -r otter_config.json tests";
-    assert!(Command::new("sh").args(["-c", pack]).current_dir(fixture.path("bundle")).status().unwrap().success());
+    fixture.shell("bundle", pack);
 
     let run = fixture.check_with_solution(&["--run", RUN, "--allow-setup"]);
     assert_eq!((run.score(), &run.outcome["max_score"]), ("3", &json!("4")));

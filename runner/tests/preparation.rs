@@ -53,11 +53,10 @@ fn environment_keeps_packages_but_not_solution() {
     let fixture = Fixture::new()
         .bundle("autograding.json", &json!({"tests": [test]}).to_string())
         .submission("requirements.txt", "greeting")
-        .submission("main.sh", student);
+        .submission("main.sh", student)
+        .solution("requirements.txt", "greeting")
+        .solution("main.sh", "touch /root/solved /tmp/solved");
     let solution = fixture.path("solution");
-    fs::create_dir(&solution).unwrap();
-    fs::write(solution.join("requirements.txt"), "greeting").unwrap();
-    fs::write(solution.join("main.sh"), "touch /root/solved /tmp/solved").unwrap();
     let with = ["--prepare-with", solution.to_str().unwrap()];
     let assert_no_grade = |run: RunOutput| {
         assert!(run.outcome["reason"].as_str().unwrap_or_default().contains("download failed"), "{}", run.last_line);

@@ -1,12 +1,10 @@
 //! Tests of projects that bring their own test command.
 
-use std::path::Path;
 use std::process::Command;
 
 use serde_json::json;
 
-use crate::common::Fixture;
-use crate::skip::skip;
+use crate::common::{Fixture, has_program};
 
 const MAKEFILE: &str = "test: check.c square.c\n\tcc -o /tmp/check check.c square.c\n\t/tmp/check\n";
 const CHECK: &str = r#"#include <stdio.h>
@@ -23,16 +21,6 @@ fn square(body: &str) -> String {
 fn make_project() -> Fixture {
     let fixture = Fixture::new().bundle("Makefile", MAKEFILE).bundle("check.c", CHECK).bundle("square.h", HEADER);
     fixture.bundle("square.c", &square("return 0;")).solution("square.c", &square("return n * n;"))
-}
-
-/// Returns true if the sandbox will find a program, or else reports a skip.
-pub fn has_program(name: &str) -> bool {
-    let is_found =
-        ["/usr/bin", "/usr/local/bin", "/usr/local/go/bin"].iter().any(|it| Path::new(it).join(name).exists());
-    if !is_found {
-        skip(&format!("{name} is not installed in /usr"));
-    }
-    is_found
 }
 
 #[test]
@@ -173,9 +161,7 @@ fn dependency_is_compiled_once_and_the_solution_never() {
 
     let fixture = fixture.solution("same/CMakeLists.txt", "add_library(same same.c)");
     let fixture = fixture.solution("same/same.c", "int same(int a, int b) { return a == b; }");
-    let mut tar = Command::new("tar");
-    tar.args(["-cf", "../bundle/tests/same.tar", "same"]).current_dir(fixture.path("solution"));
-    assert!(tar.status().unwrap().success());
+    fixture.shell("solution", "tar -cf ../bundle/tests/same.tar same");
 
     let bundle = fixture.path("bundle").display().to_string();
     let unapproved = fixture.check(&["--run=ctest", "--prepare-with", &bundle]);

@@ -1,13 +1,10 @@
 //! Tests that pytest's files stay apart although they share a sandbox.
 
-use crate::common::{Fixture, RunOutput};
-use crate::first_tests::system_can;
-use crate::skip::skip;
+use crate::common::{Fixture, RunOutput, has_pytest};
 
 /// Runs a file for each of the `bodies`, with one test. Returns `None` if this machine has no pytest.
 fn run(mut fixture: Fixture, bodies: &[&str], options: &[&str]) -> Option<RunOutput> {
-    if !system_can("python3 -c 'import pytest'") {
-        skip("this machine has no pytest");
+    if !has_pytest() {
         return None;
     }
     for (index, body) in bodies.iter().enumerate() {
@@ -51,7 +48,7 @@ fn each_file_gets_the_time_limit() {
     let Some(run) = run(Fixture::new(), &bodies, &["--cpu", "2s"]) else { return };
 
     assert_eq!(run.score(), "3", "{}", run.last_line);
-    assert!(run.outcome["tests"][2]["output"].as_str().unwrap().contains("Stopped after 2 s"), "{}", run.last_line);
+    assert!(run.output_of(2).contains("Stopped after 2 s"), "{}", run.last_line);
 }
 
 #[test]

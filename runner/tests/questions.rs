@@ -1,7 +1,6 @@
 //! Tests the questions that are made from examples.
 
 use std::collections::BTreeSet;
-use std::process::Command;
 
 use serde_json::{Value, json};
 
@@ -17,9 +16,7 @@ fn java_questions(examples: &[&str]) -> Vec<Value> {
 
 fn questions_with(options: &[&str], examples: &[&str]) -> Vec<Value> {
     let fixture = Fixture::new().bundle("examples.json", &json!(examples).to_string());
-    let mut command = Command::new(env!("CARGO_BIN_EXE_lectern-runner"));
-    command.arg("--state").arg(fixture.path("state")).arg("questions").arg(fixture.path("bundle/examples.json"));
-    let ran = command.args(options).output().unwrap();
+    let ran = fixture.run(&[&["questions", "bundle/examples.json"], options].concat());
     assert!(ran.status.success(), "{ran:?}");
     serde_json::from_slice(&ran.stdout).unwrap()
 }

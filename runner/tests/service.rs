@@ -7,18 +7,16 @@ use std::os::unix::net::UnixDatagram;
 use std::process::{Command, Stdio};
 use std::time::Duration;
 
-const RUNNER: &str = env!("CARGO_BIN_EXE_lectern-runner");
+use crate::common::Fixture;
 
-fn open_folder() -> tempfile::TempDir {
-    tempfile::Builder::new().permissions(fs::Permissions::from_mode(0o755)).tempdir().unwrap()
-}
+const RUNNER: &str = env!("CARGO_BIN_EXE_lectern-runner");
 
 #[test]
 #[ignore = "needs bubblewrap"]
 fn sandbox_works_with_strict_umask() {
-    let home = open_folder();
+    let home = Fixture::new();
     let mut check = Command::new("sh");
-    check.args(["-c", r#"umask 077; exec "$0" --state "$1" check"#, RUNNER]).arg(home.path().join("new/state"));
+    check.args(["-c", r#"umask 077; exec "$0" --state "$1" check"#, RUNNER]).arg(home.path("new/state"));
 
     let output = check.output().unwrap();
     assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stdout));
@@ -28,18 +26,18 @@ fn sandbox_works_with_strict_umask() {
 #[test]
 #[ignore = "needs bubblewrap"]
 fn is_ready_while_the_cluster_is_silent() {
-    let home = open_folder();
+    let home = Fixture::new();
     let silent_node = TcpListener::bind("127.0.0.1:0").unwrap();
     let config = format!("nodes = [\"{}\"]\ntoken_file = \"token\"\n", silent_node.local_addr().unwrap());
-    fs::write(home.path().join("runner.toml"), config).unwrap();
-    fs::write(home.path().join("token"), "token\n").unwrap();
-    fs::set_permissions(home.path().join("token"), fs::Permissions::from_mode(0o600)).unwrap();
+    fs::write(home.path("runner.toml"), config).unwrap();
+    fs::write(home.path("token"), "token\n").unwrap();
+    fs::set_permissions(home.path("token"), fs::Permissions::from_mode(0o600)).unwrap();
 
-    let socket = UnixDatagram::bind(home.path().join("notify")).unwrap();
+    let socket = UnixDatagram::bind(home.path("notify")).unwrap();
     socket.set_read_timeout(Some(Duration::from_mins(1))).unwrap();
     let mut serve = Command::new(RUNNER);
-    serve.args(["--state", "state", "serve", "--config", "runner.toml"]).current_dir(home.path());
-    let mut runner = serve.env("NOTIFY_SOCKET", home.path().join("notify")).stdin(Stdio::null()).spawn().unwrap();
+    serve.args(["--state", "state", "serve", "--config", "runner.toml"]).current_dir(home.path("."));
+    let mut runner = serve.env("NOTIFY_SOCKET", home.path("notify")).stdin(Stdio::null()).spawn().unwrap();
 
     let mut message = [0; 256];
     let received = socket.recv(&mut message);

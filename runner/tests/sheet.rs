@@ -2,8 +2,7 @@
 
 use serde_json::json;
 
-use crate::common::Fixture;
-use crate::projects::has_program;
+use crate::common::{Fixture, has_program};
 
 const RIGHT: &str = "def square(n):\n    return n * n\n";
 /// Right for 0 and 2 only.

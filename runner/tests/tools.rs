@@ -1,8 +1,6 @@
 //! Tests that a missing tool or a failed download in the checker never causes a student to get 0 points.
 
-use crate::common::Fixture;
-use crate::first_tests::system_can;
-use crate::skip::skip;
+use crate::common::{Fixture, has_pytest};
 use serde_json::json;
 
 /// A command that writes a Gradescope result with 0 points.
@@ -55,11 +53,7 @@ fn missing_interpreter_is_reported() {
 fn missing_tool_in_autolab_bundle_is_reported() {
     let makefile = "all:\n\t-@no-such-tool hello.c\n\t@echo '{\"scores\": {\"Correctness\": 0}}'\n";
     assert_fails(&Fixture::new().bundle("autograde-Makefile", makefile).submission("hello.c", ""), "no `no-such-tool`");
-}
 
-#[test]
-#[ignore = "needs bubblewrap"]
-fn missing_tool_in_autolab_archive_is_reported() {
     let driver = "[ -s answer ] && no-such-tool answer\necho '{scores: {Sum: 0}}'";
     assert_fails(&Fixture::new().lab("autograde-Makefile", driver).submission("answer", "42"), "no `no-such-tool`");
 }
@@ -153,8 +147,8 @@ fn square(imports: &str) -> Fixture {
 #[test]
 #[ignore = "needs bubblewrap"]
 fn unknown_python_package_withholds_the_score() {
-    if !system_can("python3 -c 'import pytest'") {
-        return skip("this machine has no pytest");
+    if !has_pytest() {
+        return;
     }
     let with_starter = square("import square").bundle("square.py", "import no_such_package");
     for fixture in [
@@ -169,8 +163,8 @@ fn unknown_python_package_withholds_the_score() {
 #[test]
 #[ignore = "needs bubblewrap"]
 fn module_that_students_write_is_not_a_package() {
-    if !system_can("python3 -c 'import pytest'") {
-        return skip("this machine has no pytest");
+    if !has_pytest() {
+        return;
     }
     let cube = "import cube\ndef test_cube(): assert cube.of(2) == 8";
     assert_eq!(square("import square").bundle("test_cube.py", cube).check(&[]).score(), "1");

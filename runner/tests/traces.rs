@@ -8,9 +8,7 @@ use lectern_proto::MAX_TRACE_BYTES;
 use serde::Deserialize;
 use serde_json::{Value, json};
 
-use crate::common::Fixture;
-use crate::first_tests::system_can;
-use crate::skip::skip;
+use crate::common::{Fixture, has_program, has_pytest};
 
 #[derive(Deserialize)]
 struct Bugs {
@@ -86,8 +84,8 @@ fn traces_show_bugs_in_programs() {
 #[test]
 #[ignore = "needs bubblewrap"]
 fn traces_show_bugs_in_functions() {
-    if !system_can("python3 -c 'import pytest'") {
-        return skip("this machine has no pytest");
+    if !has_pytest() {
+        return;
     }
 
     let bugs = bugs();
@@ -180,8 +178,8 @@ fn trace_is_a_separate_run_of_visible_tests() {
 #[test]
 #[ignore = "needs bubblewrap"]
 fn crash_in_pytest_is_traced() {
-    if !system_can("python3 -c 'import pytest'") {
-        return skip("this machine has no pytest");
+    if !has_pytest() {
+        return;
     }
 
     let tests = "import pytest, a\n@pytest.mark.parametrize('n', [1, 0])\ndef test_share(n): assert a.share(n)";
@@ -205,8 +203,8 @@ fn crash_in_pytest_is_traced() {
 #[test]
 #[ignore = "needs bubblewrap"]
 fn trace_follows_earlier_visible_tests() {
-    if !system_can("python3 -c 'import pytest'") {
-        return skip("this machine has no pytest");
+    if !has_pytest() {
+        return;
     }
 
     let tests = "import a
@@ -244,7 +242,7 @@ fn other_work_says_why_it_has_no_trace() {
 #[test]
 #[ignore = "needs bubblewrap and pytest"]
 fn own_pytest_command_gets_traces() {
-    if !crate::projects::has_program("pytest-3") {
+    if !has_program("pytest-3") {
         return;
     }
     let tests = "from f import f\nclass TestF:\n    def test_a(self):\n        assert f(2) == 4\n";

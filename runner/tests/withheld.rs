@@ -1,8 +1,6 @@
 //! Tests that work which the tests never saw gets no score, and that all other work keeps its score.
 
-use crate::common::{Fixture, RunOutput};
-use crate::first_tests::system_can;
-use crate::skip::skip;
+use crate::common::{Fixture, RunOutput, has_pytest};
 
 const CHECK: &str = r#"for n in 0 2; do [ "$(sh square.sh $n)" = $((n * n)) ] && echo "PASS: n$n" || echo "FAIL: n$n"; done
 [ "$(sh half.sh 4)" = 2 ] && echo "PASS: half" || echo "FAIL: half""#;
@@ -59,8 +57,8 @@ fn starter_file_that_stood_in_is_named() {
 #[test]
 #[ignore = "needs bubblewrap"]
 fn wrong_work_in_a_new_file_keeps_its_zero() {
-    if !system_can("python3 -c 'import pytest'") {
-        return skip("this machine has no pytest");
+    if !has_pytest() {
+        return;
     }
 
     let test = "import hw, shapes, reference\ndef test_area(): assert hw.area == 4";
@@ -93,8 +91,8 @@ fn python_results_before_an_endless_loop_count() {
 #[test]
 #[ignore = "needs bubblewrap"]
 fn input_at_import_gets_advice() {
-    if !system_can("python3 -c 'import pytest'") {
-        return skip("this machine has no pytest");
+    if !has_pytest() {
+        return;
     }
 
     let test = "import unittest, hw\nclass T(unittest.TestCase):\n    def test_one(self): self.assertEqual(hw.one, 1)";

@@ -8,6 +8,8 @@ use std::process::{Command, Output};
 use serde_json::Value;
 use tempfile::TempDir;
 
+use crate::skip::skip;
+
 /// A temporary folder containing a bundle, a submission and the runner's state.
 pub struct Fixture(TempDir);
 
@@ -67,9 +69,13 @@ impl Fixture {
     /// Writes an Autolab lab whose `autograde.tar` holds `driver`, with an owner that no sandbox has.
     pub fn lab(self, makefile: &str, driver: &str) -> Self {
         let lab = self.bundle(makefile, "all:\n\t@tar xf autograde.tar\n\t@sh driver.sh\n").bundle("driver.sh", driver);
-        let arguments = ["-cf", "autograde.tar", "--owner=ada:2000000", "--remove-files", "driver.sh"];
-        assert!(Command::new("tar").args(arguments).current_dir(lab.path("bundle")).status().unwrap().success());
+        lab.shell("bundle", "tar -cf autograde.tar --owner=ada:2000000 --remove-files driver.sh");
         lab
+    }
+
+    /// Runs a script in one of the fixture's folders. Each of its commands must succeed.
+    pub fn shell(&self, folder: &str, script: &str) {
+        assert!(Command::new("sh").args(["-ec", script]).current_dir(self.path(folder)).status().unwrap().success());
     }
 
     /// Runs `lectern-runner` in the fixture's folder.
@@ -131,10 +137,35 @@ impl RunOutput {
         outputs.collect::<Vec<_>>().join("\n")
     }
 
+    /// Returns the feedback of the test at `index`.
+    pub fn output_of(&self, index: usize) -> &str {
+        self.outcome["tests"][index]["output"].as_str().unwrap_or_else(|| panic!("{}", self.last_line))
+    }
+
     /// Returns the log of the run.
     pub fn log(&self) -> &str {
         self.run_info["log"].as_str().unwrap_or_else(|| panic!("no log: {} {}", self.last_line, self.stderr))
     }
+}
+
+/// Returns true if a command works with the programs that a sandbox has, or else reports a skip.
+pub fn system_can(line: &str) -> bool {
+    let output = Command::new("/bin/sh").args(["-c", line]).env("PATH", "/usr/local/bin:/usr/bin:/bin").output();
+    let works = output.is_ok_and(|output| output.status.success());
+    if !works {
+        skip(&format!("`{line}` fails on this machine"));
+    }
+    works
+}
+
+/// Returns true if the sandbox's Python has pytest, or else reports a skip.
+pub fn has_pytest() -> bool {
+    system_can("python3 -c 'import pytest'")
+}
+
+/// Returns true if the sandbox will find a program, or else reports a skip.
+pub fn has_program(name: &str) -> bool {
+    system_can(&format!("PATH=$PATH:/usr/local/go/bin; command -v {name}"))
 }
 
 fn write(path: &Path, content: &str) {
