@@ -15,6 +15,9 @@ use crate::sis::translations;
 /// A column may name another student than the rest of its row once for every so many rows in which it names the same.
 const AGREEMENTS_PER_MISTAKE: usize = 4;
 
+/// The number of leading rows that are searched for the header, since title rows may precede it.
+const HEADER_SEARCH_ROWS: usize = 30;
+
 /// The starts of words with which a header names somebody else than the row's own student.
 #[rustfmt::skip]
 const OTHER_PEOPLE: [&str; 16] = [
@@ -70,8 +73,15 @@ pub(crate) fn holds_addresses(rows: &[Line], at: usize) -> bool {
     2 * filled(rows, at).filter(|cell| is_address(cell)).count() > filled(rows, at).count()
 }
 
+/// Returns the index of the header. `rank` returns how many columns a row names in any language, and how many in English.
+pub(crate) fn header_row(lines: &[Line], rank: impl Fn(&Line) -> (usize, usize)) -> usize {
+    let rows = lines.iter().take(HEADER_SEARCH_ROWS).map(rank).enumerate();
+    let best = rows.reduce(|best, row| if row.1 > best.1 { row } else { best });
+    best.filter(|(_, (known, _))| *known > 0).map_or_else(|| first_full_row(lines), |(at, _)| at)
+}
+
 /// Returns the index of the first row in which most cells are filled. It is the header if no title is known.
-pub(crate) fn first_full_row(lines: &[Line]) -> usize {
+fn first_full_row(lines: &[Line]) -> usize {
     let widest = lines.iter().map(|line| line.cells.len()).max().unwrap_or(0);
     let is_full = |line: &Line| 2 * line.cells.iter().filter(|cell| !cell.is_empty()).count() > widest;
     lines.iter().position(is_full).unwrap_or(0)

@@ -8,10 +8,6 @@ use crate::spreadsheet::{Line, fold, is_truncated_id, strip_float_suffix};
 use crate::sis::by_cells::{self, is_address};
 use crate::sis::files::{FileError, Notes};
 use crate::sis::translations;
-use crate::sis::unread::{describe_unread, unread_columns};
-
-/// The number of leading rows that are searched for the header, since title rows may precede it.
-const HEADER_SEARCH_ROWS: usize = 30;
 
 /// The meaning of a column in a file of people, courses or sections.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -132,10 +128,7 @@ impl Columns {
         lines: &mut Vec<Line>,
         repeatable: &[Column],
     ) -> Result<Self, FileError> {
-        let rows = lines.iter().take(HEADER_SEARCH_ROWS).map(Self::header_rank).enumerate();
-        let best = rows.reduce(|best, row| if row.1 > best.1 { row } else { best });
-        let header =
-            best.filter(|(_, (known, _))| *known > 0).map_or_else(|| by_cells::first_full_row(lines), |(at, _)| at);
+        let header = by_cells::header_row(lines, Self::header_rank);
         let columns = lines.get(header).map_or_default(Self::from_header);
         for (column, _) in NAMES.iter().filter(|(column, _)| !repeatable.contains(column)) {
             let Some(position) = columns.positions.get(column) else { continue };
@@ -297,27 +290,22 @@ impl Columns {
         IDENTITY.iter().chain(read).any(|column| self.position(*column) == Some(at))
     }
 
-    /// Adds a note that names the filled columns other than those in `read` and [`IDENTITY`].
-    pub(crate) fn note_unread(&self, read: &[Column], lines: &[Line], notes: &mut Notes<'_>) {
-        let is_read = |at| self.is_read(read, at);
-        if let Some(message) = describe_unread(&unread_columns(&self.titles, lines, is_read)) {
-            notes.add_once(0, &message);
-        }
-    }
-
     /// Returns an error message if a row has more cells than the header, or contains an id that a spreadsheet
     /// truncated.
     pub(crate) fn row_error(&self, line: &Line) -> Option<String> {
-        let (width, cells) =
-            (self.header.len(), line.cells.iter().rposition(|cell| !cell.is_empty()).map_or(0, |at| at + 1));
-        if cells > width {
-            return Some(format!(
-                "has {cells} cells, but the header has {width}; quote cells that contain a separator"
-            ));
+        if let Some(problem) = extra_cells_error(line, self.header.len()) {
+            return Some(problem);
         }
         let shortened = IDS.iter().map(|column| self.cell(line, *column)).find(|cell| is_truncated_id(cell))?;
         Some(format!(
             "`{shortened}` is an id that a spreadsheet shortened; format its column as text, and save the file again"
         ))
     }
+}
+
+/// Returns an error message if a row has more cells than the header's `width`.
+pub(crate) fn extra_cells_error(line: &Line, width: usize) -> Option<String> {
+    let cells = line.cells.iter().rposition(|cell| !cell.is_empty()).map_or(0, |at| at + 1);
+    (cells > width)
+        .then(|| format!("has {cells} cells, but the header has {width}; quote cells that contain a separator"))
 }

@@ -3,10 +3,11 @@
 use std::collections::BTreeSet;
 use std::io::{Cursor, Read as _};
 
-use crate::spreadsheet::{EncodingWarning, Line, Lines, Source, Table, TableError, check_size, is_workbook};
+use crate::spreadsheet::{EncodingWarning, Line, Lines, Table, TableError, check_size, is_workbook};
 use zip::ZipArchive;
 
 use crate::sis::columns::Columns;
+use crate::sis::unread::{describe_unread, unread_columns};
 
 /// The limit on the total unpacked size of the tables in one zip file.
 const MAX_UNPACKED_BYTES: u64 = 64 << 20;
@@ -83,6 +84,13 @@ impl<'a> Notes<'a> {
             self.add(line, "", message.into(), false);
         }
     }
+
+    /// Names the filled columns for which `is_read` is false.
+    pub(crate) fn add_unread(&mut self, titles: &[String], lines: &[Line], is_read: impl Fn(usize) -> bool) {
+        if let Some(message) = describe_unread(&unread_columns(titles, lines, is_read)) {
+            self.add_once(0, &message);
+        }
+    }
 }
 
 /// A parsed CSV file, or a sheet of a workbook.
@@ -118,14 +126,7 @@ impl Sheet {
             _ => sheets.iter().position(is_usable).unwrap_or(0),
         };
         let sheet = sheets.remove(index);
-        Ok(Self { other_sheets: sheets.iter().map(|other| other.sheet_name().to_owned()).collect(), ..sheet })
-    }
-
-    fn sheet_name(&self) -> &str {
-        match self.table.source() {
-            Source::Sheet { name } => name,
-            Source::Csv { .. } => "",
-        }
+        Ok(Self { other_sheets: sheets.iter().map(|other| other.table.sheet_name.clone()).collect(), ..sheet })
     }
 
     /// Creates the list of notes for this file. The list starts with a warning if the file's characters may have been
@@ -136,7 +137,7 @@ impl Sheet {
             notes.add_once(*line as u64, message);
         }
         if !self.other_sheets.is_empty() {
-            let (read, others) = (self.sheet_name(), self.other_sheets.join("`, `"));
+            let (read, others) = (&self.table.sheet_name, self.other_sheets.join("`, `"));
             notes.add_once(0, &format!("only the sheet `{read}` was read, not `{others}`"));
         }
         notes
@@ -173,10 +174,8 @@ pub(crate) fn expand_zips(files: &[File]) -> Result<Vec<File>, FileError> {
             continue;
         };
         if members.iter().map(|member| member.bytes.len() as u64).sum::<u64>() > MAX_UNPACKED_BYTES {
-            return Err(refused(format!(
-                "unpacks to more than {} MiB; split it into smaller files",
-                MAX_UNPACKED_BYTES >> 20
-            )));
+            let mib = MAX_UNPACKED_BYTES >> 20;
+            return Err(refused(format!("unpacks to more than {mib} MiB; split it into smaller files")));
         }
         check_size(members.iter().map(|member| &*member.bytes)).map_err(|problem| refused(problem.to_string()))?;
         // Each workbook has its own size limits, so their number must be limited too.

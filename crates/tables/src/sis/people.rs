@@ -90,10 +90,8 @@ impl People {
     /// Returns the people that match `filter` as CSV for the server.
     pub fn to_csv(&self, filter: impl Fn(&Person) -> bool) -> Vec<u8> {
         let row = |it: &Person| {
-            (
-                it.line,
-                [&it.user_id, &it.login, &it.name, &it.email, &it.status, &it.sortable_name].map(Clone::clone).to_vec(),
-            )
+            let cells = [&it.user_id, &it.login, &it.name, &it.email, &it.status, &it.sortable_name];
+            (it.line, cells.map(Clone::clone).to_vec())
         };
         to_csv_preserving_lines(&HEADER, self.people.iter().filter(|it| filter(it)).map(row))
     }
@@ -121,7 +119,7 @@ impl People {
             self.people.push(Person { line: line_offset + line.line, status, ..person });
         }
         columns.note_guess(&mut notes);
-        columns.note_unread(&[Column::Status, Column::Password], &lines, &mut notes);
+        notes.add_unread(&columns.titles, &lines, |at| columns.is_read(&[Column::Status, Column::Password], at));
         note_line_offset(&mut notes, line_offset);
         self.notes.extend(notes.notes);
         Ok(())

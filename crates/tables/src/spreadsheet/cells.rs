@@ -12,7 +12,7 @@ pub(crate) const FORMULA_PREFIXES: [char; 4] = ['=', '+', '-', '@'];
 pub fn clean(cell: &str) -> String {
     let is_blank = |c: char| c.is_whitespace() || matches!(c, '\0' | '\u{feff}' | '\u{200b}'..='\u{200f}');
     let cell = cell.trim_matches(is_blank);
-    let cell = cell.strip_prefix("=\"").and_then(|text| text.strip_suffix('"')).unwrap_or(cell);
+    let cell = cell.strip_circumfix("=\"", '"').unwrap_or(cell);
     cell.nfc().map(|c| if matches!(c, '\u{a0}' | '\u{202f}') { ' ' } else { c }).collect()
 }
 

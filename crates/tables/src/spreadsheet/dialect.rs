@@ -16,9 +16,8 @@ pub(crate) fn detect_delimiter(text: &str) -> u8 {
     let mut best = (0, b',');
     for delimiter in DELIMITERS {
         let mut widths: BTreeMap<usize, usize> = BTreeMap::new();
-        for line in
-            split(text, delimiter).flatten().filter(|line| line.cells.len() > 1 && !line.is_empty()).take(SAMPLE_ROWS)
-        {
+        let rows = split(text, delimiter).flatten().filter(|line| line.cells.len() > 1 && !line.is_empty());
+        for line in rows.take(SAMPLE_ROWS) {
             *widths.entry(line.cells.len()).or_default() += 1;
         }
         let rows = widths.into_values().max().unwrap_or(0);

@@ -23,7 +23,7 @@ pub use cells::{clean, fold, is_truncated_id, normalize_width, strip_float_suffi
 pub use lectern_base::encoding::EncodingWarning;
 pub use numbers::{Number, NumberError, NumberFormat};
 pub use size::check_size;
-pub use split::{Line, Lines, Split, line_at, split};
+pub use split::{Line, Lines, line_at, split};
 pub use workbook::is_workbook;
 pub use write::{to_csv, to_csv_preserving_lines};
 pub use write_xlsx::to_xlsx;
@@ -61,27 +61,15 @@ pub enum TableError {
 }
 
 /// A CSV file, or one sheet of a workbook.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Table {
-    source: Source,
+    /// `None` for a workbook.
+    delimiter: Option<u8>,
+    /// Empty for a CSV file.
+    pub(crate) sheet_name: String,
     lines: Lines,
     encoding_warning: Option<EncodingWarning>,
     text_numbers: BTreeSet<String>,
-}
-
-/// The kind of file that a table was read from.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Source {
-    /// A CSV file.
-    Csv {
-        /// The byte that separates cells.
-        delimiter: u8,
-    },
-    /// A sheet of a workbook.
-    Sheet {
-        /// The sheet's name.
-        name: String,
-    },
 }
 
 impl Table {
@@ -118,20 +106,12 @@ impl Table {
         let delimiter = declared.unwrap_or_else(|| dialect::detect_delimiter(&text));
         let text = dialect::trim_before_quotes(&text, delimiter)?;
         let lines = split(&text, delimiter).flatten().filter(|line| !line.is_empty()).collect();
-        Ok(vec![Self { source: Source::Csv { delimiter }, lines, encoding_warning, text_numbers: BTreeSet::new() }])
-    }
-
-    /// Returns the kind of file that the table was read from.
-    pub fn source(&self) -> &Source {
-        &self.source
+        Ok(vec![Self { delimiter: Some(delimiter), lines, encoding_warning, ..Self::default() }])
     }
 
     /// Returns the byte that separates cells, or `None` for a workbook.
     pub fn delimiter(&self) -> Option<u8> {
-        match self.source {
-            Source::Csv { delimiter } => Some(delimiter),
-            Source::Sheet { .. } => None,
-        }
+        self.delimiter
     }
 
     /// Returns the numbers such as `1.500` that a workbook holds as text, and never in a numeric cell.

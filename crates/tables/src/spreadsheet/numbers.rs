@@ -125,8 +125,7 @@ impl NumberFormat {
                 _ => NumberError::Text,
             });
         };
-        let (by_point, by_comma) = (digits.read('.'), digits.read(','));
-        let (point, comma) = match (by_point, by_comma) {
+        let (point, comma) = match (digits.read('.'), digits.read(',')) {
             (Some(number), None) | (None, Some(number)) => return Ok(number),
             (None, None) => return Err(NumberError::Text),
             (Some(point), Some(comma)) if point.value == comma.value => return Ok(point),

@@ -1,6 +1,6 @@
 //! Splits CSV text into rows and tracks their line numbers.
 
-use csv::{ReaderBuilder, StringRecordsIntoIter};
+use csv::ReaderBuilder;
 
 /// One CSV row, with any number of cells.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -26,32 +26,17 @@ impl Line {
 /// Rows in file order.
 pub type Lines = Vec<Line>;
 
-/// An iterator over the rows of CSV text.
-pub struct Split<'a> {
-    records: StringRecordsIntoIter<&'a [u8]>,
-    line_counter: LineCounter<'a>,
-}
-
 /// Splits CSV text into rows, using `delimiter` to separate cells.
-pub fn split(text: &str, delimiter: u8) -> Split<'_> {
+pub fn split(text: &str, delimiter: u8) -> impl Iterator<Item = csv::Result<Line>> {
+    let mut line_counter = LineCounter { text: text.as_bytes(), at: 0, line: 1 };
     let mut reader = ReaderBuilder::new();
     reader.has_headers(false).flexible(true).delimiter(delimiter);
-    let records = reader.from_reader(text.as_bytes()).into_records();
-    Split { records, line_counter: LineCounter { text: text.as_bytes(), at: 0, line: 1 } }
-}
-
-impl Iterator for Split<'_> {
-    type Item = csv::Result<Line>;
-
-    fn next(&mut self) -> Option<Self::Item> {
-        let record = match self.records.next()? {
-            Ok(record) => record,
-            Err(problem) => return Some(Err(problem)),
-        };
+    reader.from_reader(text.as_bytes()).into_records().map(move |record| {
+        let record = record?;
         let start = record.position().map_or(0, csv::Position::byte);
-        let line = self.line_counter.line_of(usize::try_from(start).unwrap_or(usize::MAX));
-        Some(Ok(Line { line, cells: record.iter().map(str::to_owned).collect() }))
-    }
+        let line = line_counter.line_of(usize::try_from(start).unwrap_or(usize::MAX));
+        Ok(Line { line, cells: record.iter().map(str::to_owned).collect() })
+    })
 }
 
 /// Converts byte offsets to line numbers, counted as in a text editor. Offsets must not decrease between calls.

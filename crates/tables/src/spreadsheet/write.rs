@@ -37,7 +37,7 @@ pub fn to_csv_preserving_lines(header: &[&str], rows: impl IntoIterator<Item = (
     for (line, cells) in rows {
         let skipped = usize::try_from(line.saturating_sub(next)).unwrap_or(usize::MAX);
         written.extend(std::iter::repeat_n(b'\n', skipped));
-        let on_one_line = |cell: String| cell.split(['\r', '\n']).collect::<Vec<_>>().join(" ");
+        let on_one_line = |cell: String| cell.replace(['\r', '\n'], " ");
         written.extend(to_csv(b',', &[cells.into_iter().map(on_one_line).collect::<Vec<_>>()]));
         next = line.max(next) + 1;
     }

@@ -10,8 +10,6 @@ use crate::sis::files::FileError;
 use crate::sis::translations;
 use crate::sis::unread::{describe_unread, unread_columns};
 
-/// The number of leading rows that are searched for the header, since title rows may precede it.
-const HEADER_SEARCH_ROWS: usize = 30;
 /// Headers of id columns, [folded](fold). Each cell is looked up among all of the students' ids.
 const IDS: [&str; 22] = [
     "sis user id",
@@ -186,10 +184,7 @@ impl Reader<'_> {
             let names: Vec<String> = line.cells.iter().map(|cell| fold(cell)).collect();
             (english + translations::find(&names).len(), english)
         };
-        let rows = lines.iter().take(HEADER_SEARCH_ROWS).map(rank).enumerate();
-        let best = rows.reduce(|best, row| if row.1 > best.1 { row } else { best });
-        let at =
-            best.filter(|(_, (known, _))| *known > 0).map_or_else(|| by_cells::first_full_row(&lines), |(at, _)| at);
+        let at = by_cells::header_row(&lines, rank);
         let rows = lines.split_off((at + 1).min(lines.len()));
         let mut header = lines.pop().unwrap_or_default();
         header.cells.iter_mut().for_each(|name| *name = normalize_width(name));
@@ -302,11 +297,10 @@ impl Reader<'_> {
                     columns.scores.push((at, *assignment));
                 }
                 [_] => self.notes.add_skipped(header.line, head, REPEATED_COLUMN),
-                _ => self.notes.add_skipped(
-                    header.line,
-                    head,
-                    "is the title of several assignments; use the short name of one",
-                ),
+                _ => {
+                    let message = "is the title of several assignments; use the short name of one";
+                    self.notes.add_skipped(header.line, head, message);
+                }
             }
         }
     }
@@ -343,11 +337,8 @@ impl Reader<'_> {
         }
         if columns.scores.is_empty() && !columns.criteria.is_empty() {
             for head in unmatched {
-                self.notes.add_skipped(
-                    header.line,
-                    head,
-                    "matches no criterion of the rubric, or one that has a column already",
-                );
+                let message = "matches no criterion of the rubric, or one that has a column already";
+                self.notes.add_skipped(header.line, head, message);
             }
         }
     }
@@ -385,7 +376,7 @@ impl Reader<'_> {
         let is_score_metadata = lower.ends_with("_feedback")
             || MOODLE_SUFFIXES.iter().chain(&GRADESCOPE_SUFFIXES).any(|suffix| lower.ends_with(suffix));
         let has_numbers = rows.iter().any(|row| row.cell(at).contains(|c: char| c.is_ascii_digit()));
-        if has_numbers && !self.single_assignment && !is_known && !is_read_only && !is_score_metadata {
+        if has_numbers && !is_known && !is_read_only && !is_score_metadata {
             let message = format!(
                 "is not a published assignment of {}; to import the column, name it with the short name of one",
                 self.course.slug

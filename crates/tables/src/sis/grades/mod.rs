@@ -11,6 +11,8 @@ mod identity;
 mod people;
 mod rows;
 
+use std::collections::BTreeSet;
+
 use crate::spreadsheet::{NumberFormat, Table, fold, to_csv_preserving_lines};
 
 use crate::sis::files::{File, FileError, Note, Notes, Sheet};
@@ -201,18 +203,14 @@ impl<'a> Reader<'a> {
             let scores = if count == 1 { "1 score was".into() } else { format!("{count} scores were") };
             self.notes.add_once(line, &format!("{scores} rounded to four decimals"));
         }
-        let mut used: Vec<usize> = found.iter().flat_map(|found| found.scores.keys().copied()).collect();
-        used.sort_unstable();
-        used.dedup();
+        let used: BTreeSet<usize> = found.iter().flat_map(|found| found.scores.keys().copied()).collect();
         let slugs = used.iter().map(|at| &*self.assignments[*at].slug);
         let header: Vec<&str> =
             ["student"].into_iter().chain(slugs).chain(before_deductions.then_some(DEDUCTION_COLUMN)).collect();
         let rows = found.into_iter().filter(|found| !found.scores.is_empty()).map(|found| {
             let scores = used.iter().map(|at| found.scores.get(at).map_or_default(ToString::to_string));
-            (
-                found.line,
-                [found.student_id].into_iter().chain(scores).chain(before_deductions.then(String::new)).collect(),
-            )
+            let cells = [found.student_id].into_iter().chain(scores).chain(before_deductions.then(String::new));
+            (found.line, cells.collect())
         });
         let csv = if used.is_empty() { Vec::new() } else { to_csv_preserving_lines(&header, rows) };
         Grades {

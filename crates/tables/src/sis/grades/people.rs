@@ -108,11 +108,10 @@ impl<'a> StudentIndex<'a> {
         let ids = columns.ids.iter().filter(|at| Some(**at) != columns.canvas_id);
         let found = self.by_ids(ids.map(|at| (row.cell(*at), columns.id_kinds.get(at).copied())))?;
         // Canvas's `ID` column normally holds Canvas's internal ids, but Lectern's own export puts account ids there.
-        let by_account_id = columns.canvas_id.and_then(|at| self.ids.get(&row.cell(at).to_lowercase()));
-        let matches_account_id = |person: &&usize| {
-            row.cell(columns.canvas_id.unwrap_or(0)).eq_ignore_ascii_case(&self.course.students[**person].user_id)
-        };
-        let by_account_id = by_account_id.and_then(|people| people.iter().find(matches_account_id));
+        let by_account_id = columns.canvas_id.map(|at| row.cell(at)).and_then(|id| {
+            let mut people = self.ids.get(&id.to_lowercase())?.iter();
+            people.find(|person| id.eq_ignore_ascii_case(&self.course.students[**person].user_id))
+        });
         match (found, by_account_id) {
             (Some((person, id)), Some(by_account_id)) if person != *by_account_id => {
                 Err(format!("`{id}` and `{}` are two different people", self.course.students[*by_account_id].user_id))

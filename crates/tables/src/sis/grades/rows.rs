@@ -7,6 +7,7 @@ use crate::spreadsheet::{Line, Lines, Number, fold, unescape_formula};
 use super::columns::Columns;
 use super::people::{label, name};
 use super::{Assignment, CellName, Eligibility, Excuse, Reader};
+use crate::sis::columns::extra_cells_error;
 
 /// The prefix of the numbers that replace students' names in anonymous grading.
 const ANONYMOUS_PREFIX: &str = "anon~";
@@ -33,17 +34,14 @@ impl Reader<'_> {
             if !has_scores || (found.is_empty() && self.is_extra_header_row(columns, &row)) {
                 continue;
             }
-            if let Some(problem) = Self::extra_cells_error(columns, &row) {
+            if let Some(problem) = extra_cells_error(&row, columns.width) {
                 self.notes.add_skipped(row.line, &label(columns, &row), problem);
                 continue;
             }
             let Some(student_id) = self.resolve_student(columns, &row) else { continue };
             if let Some(first) = seen.get(&student_id) {
-                self.notes.add_skipped(
-                    row.line,
-                    &label(columns, &row),
-                    format!("is on line {first} already, which counts"),
-                );
+                let message = format!("is on line {first} already, which counts");
+                self.notes.add_skipped(row.line, &label(columns, &row), message);
                 continue;
             }
             seen.insert(student_id.clone(), row.line);
@@ -70,10 +68,8 @@ impl Reader<'_> {
         let score_at = columns.scores.first().map_or(0, |(at, _)| *at);
         let possible_at = columns.possible.first().map(|(at, _)| *at);
         self.numbers = self.table.number_format(rows.iter().map(|row| row.cell(score_at)));
-        let mut names: Vec<&str> =
+        let names: BTreeSet<&str> =
             rows.iter().map(|row| row.cell(assignment_column)).filter(|name| !name.is_empty()).collect();
-        names.sort_unstable();
-        names.dedup();
         let (mut found, mut others): (BTreeMap<String, StudentScores>, BTreeSet<&str>) = Default::default();
         for row in rows {
             let name = row.cell(assignment_column);
@@ -94,10 +90,8 @@ impl Reader<'_> {
             let was_submitted = columns.timestamp.is_none_or(|at| !row.cell(at).is_empty());
             let is_zero = self.numbers.read(row.cell(score_at), None).is_ok_and(|score| score.value == 0);
             if !was_submitted && is_zero {
-                self.notes.add_once(
-                    row.line,
-                    "a 0 without a timestamp is nbgrader's sign for missing work, so it is not imported",
-                );
+                let message = "a 0 without a timestamp is nbgrader's sign for missing work, so it is not imported";
+                self.notes.add_once(row.line, message);
                 continue;
             }
             if is_blank_score(row.cell(score_at)) {
@@ -106,11 +100,8 @@ impl Reader<'_> {
             let Some(student_id) = self.resolve_student(columns, row) else { continue };
             let possible = possible_at.map(|at| row.cell(at));
             if let Some(score) = self.score(row, row.cell(score_at), assignment, possible, &student_id, columns) {
-                let entry = found.entry(student_id.clone()).or_insert(StudentScores {
-                    line: row.line,
-                    student_id,
-                    scores: BTreeMap::new(),
-                });
+                let first = StudentScores { line: row.line, student_id: student_id.clone(), scores: BTreeMap::new() };
+                let entry = found.entry(student_id).or_insert(first);
                 if let Some(earlier) = entry.scores.insert(assignment, score) {
                     let message = format!("replaces the score {earlier} that an earlier row has for {name}");
                     self.notes.add_remark(row.line, &label(columns, row), message);
@@ -148,13 +139,6 @@ impl Reader<'_> {
         }
     }
 
-    fn extra_cells_error(columns: &Columns, row: &Line) -> Option<String> {
-        let cells = row.cells.iter().rposition(|cell| !cell.is_empty()).map_or(0, |at| at + 1);
-        let width = columns.width;
-        (cells > width)
-            .then(|| format!("has {cells} cells, but the header has {width}; quote cells that contain a separator"))
-    }
-
     /// Returns the account id or anonymous number of a row's student. Adds a note and returns `None` if the row matches
     /// no student who can receive grades.
     fn resolve_student(&mut self, columns: &Columns, row: &Line) -> Option<String> {
@@ -170,27 +154,22 @@ impl Reader<'_> {
             && columns.assignment_name.is_none()
             && only.is_some_and(|only| self.assignments[only].anonymous)
         {
-            let number = columns
-                .ids
-                .iter()
-                .map(|at| unescape_formula(row.cell(*at)))
-                .find(|cell| cell.starts_with(ANONYMOUS_PREFIX));
+            let mut ids = columns.ids.iter().map(|at| unescape_formula(row.cell(*at)));
+            let number = ids.find(|cell| cell.starts_with(ANONYMOUS_PREFIX));
             if number.is_none() {
                 let message = "is not a number such as anon~4821; names are hidden until the grades are posted";
                 self.notes.add_skipped(row.line, &label(columns, row), message);
             }
             return number.map(str::to_owned);
         }
-        let subject = label(columns, row);
-        match self.people.find(columns, row) {
+        let problem = match self.people.find(columns, row) {
             Ok(student) => match &student.eligibility {
                 Eligibility::Graded => return Some(student.user_id.clone()),
-                Eligibility::Ineligible(why) => {
-                    self.notes.add_skipped(row.line, &subject, format!("{why} in {}", self.course.slug));
-                }
+                Eligibility::Ineligible(why) => format!("{why} in {}", self.course.slug),
             },
-            Err(why) => self.notes.add_skipped(row.line, &subject, why),
-        }
+            Err(why) => why,
+        };
+        self.notes.add_skipped(row.line, &label(columns, row), problem);
         None
     }
 
@@ -216,63 +195,42 @@ impl Reader<'_> {
             }
         }
 
-        let subject = format!("{} {}", label(columns, row), target.slug);
-        if target.anonymous && !is_excuse(cell) && (columns.scores.len() > 1 || columns.assignment_name.is_some()) {
-            self.notes.add_skipped(
-                row.line,
-                &subject,
-                "is graded anonymously; import it in a file of its own, with numbers instead of names",
-            );
+        let problem = if is_excuse(cell) && student_id.starts_with(ANONYMOUS_PREFIX) {
+            "is excused in the file, but names are hidden; excuse the student with `extend set --excused true`".into()
+        } else if is_excuse(cell) {
+            let username = self.people.by_user_id(student_id).map_or_default(|student| student.username.clone());
+            let slug = target.slug.clone();
+            self.excuses.push(Excuse { line: row.line, user_id: student_id.into(), username, slug });
             return None;
-        }
-        if is_excuse(cell) {
-            if student_id.starts_with(ANONYMOUS_PREFIX) {
-                self.notes.add_skipped(
-                    row.line,
-                    &subject,
-                    "is excused in the file, but names are hidden; excuse the student with `extend set --excused \
-                     true`",
-                );
-            } else {
-                let username = self.people.by_user_id(student_id);
-                let username = username.map_or_default(|student| student.username.clone());
-                self.excuses.push(Excuse {
-                    line: row.line,
-                    user_id: student_id.into(),
-                    username,
-                    slug: target.slug.clone(),
-                });
+        } else if target.anonymous && (columns.scores.len() > 1 || columns.assignment_name.is_some()) {
+            "is graded anonymously; import it in a file of its own, with numbers instead of names".into()
+        } else {
+            match self.points(row.line, cell, target, possible) {
+                Ok(score) => return Some(score),
+                Err(problem) => problem,
             }
-            return None;
-        }
+        };
+        self.notes.add_skipped(row.line, &format!("{} {}", label(columns, row), target.slug), problem);
+        None
+    }
+
+    /// Parses a number of points, or says what is wrong with it. `possible` is the row's cell with the points possible.
+    fn points(&mut self, line: u64, cell: &str, target: &Assignment, possible: Option<&str>) -> Result<Number, String> {
         // The server assumes a typo if a score is more than twice the assignment's maximum points.
-        let max_score = target.possible.saturating_mul(2);
-        match self.numbers.read(cell, Some(max_score).filter(|max_score| *max_score > 0)) {
-            Ok(score) if max_score > 0 && score.value > max_score => {
-                let possible = Number { value: target.possible, rounded: false };
-                self.notes.add_skipped(
-                    row.line,
-                    &subject,
-                    format!("{score} is more than twice the {possible} points of the assignment"),
-                );
-                None
-            }
-            Ok(score) => {
-                if let Some(Ok(possible)) =
-                    possible.filter(|cell| !cell.is_empty()).map(|cell| self.numbers.read(cell, None))
-                {
-                    self.compare_possible(row.line, target, possible);
-                }
-                if score.rounded {
-                    self.rounded = Some(self.rounded.map_or((row.line, 1), |(line, count)| (line, count + 1)));
-                }
-                Some(score)
-            }
-            Err(why) => {
-                self.notes.add_skipped(row.line, &subject, format!("`{cell}` {why}"));
-                None
-            }
+        let max_score = Some(target.possible.saturating_mul(2)).filter(|max_score| *max_score > 0);
+        let score = self.numbers.read(cell, max_score).map_err(|why| format!("`{cell}` {why}"))?;
+        if max_score.is_some_and(|max_score| score.value > max_score) {
+            let possible = Number { value: target.possible, rounded: false };
+            return Err(format!("{score} is more than twice the {possible} points of the assignment"));
         }
+
+        if let Some(Ok(possible)) = possible.map(|cell| self.numbers.read(cell, None)) {
+            self.compare_possible(line, target, possible);
+        }
+        if score.rounded {
+            self.rounded.get_or_insert((line, 0)).1 += 1;
+        }
+        Ok(score)
     }
 }
 

@@ -180,11 +180,9 @@ pub fn read_roster_with_sections(
         }
     }
     if !sheets.iter().any(|(kind, _)| *kind == FileKind::Enrollments) {
-        let file = enrollments.first().map_or_else(String::new, |file| file.name.clone());
-        return Err(FileError {
-            file,
-            problem: "has no table of enrollments with the columns user_id and role".into(),
-        });
+        let file = enrollments.first().map_or_default(|file| file.name.clone());
+        let problem = "has no table of enrollments with the columns user_id and role";
+        return Err(FileError { file, problem: problem.into() });
     }
     // Read courses and sections first, because enrollments refer to their ids.
     sheets.sort_by_key(|(kind, _)| *kind);
@@ -291,7 +289,7 @@ impl Roster {
             }
             self.enrollments.push(row);
         }
-        columns.note_unread(&ENROLLMENT_COLUMNS, &lines, &mut notes);
+        notes.add_unread(&columns.titles, &lines, |at| columns.is_read(&ENROLLMENT_COLUMNS, at));
         note_line_offset(&mut notes, line_offset);
         self.notes.extend(notes.notes);
         Ok(())
@@ -350,8 +348,7 @@ impl Roster {
     #[expect(clippy::option_option, reason = "distinguishes a file without roles from an invalid role")]
     fn parse_role(columns: &Columns, line: &Line, identifier: &str, notes: &mut Notes<'_>) -> Option<Option<Role>> {
         let cells = [columns.cell(line, Column::Role), columns.cell(line, Column::BaseRole)];
-        let role_name = cells.iter().find(|cell| !cell.is_empty());
-        let Some(role_name) = role_name else {
+        let Some(role_name) = cells.iter().find(|cell| !cell.is_empty()) else {
             if columns.has(Column::Role) {
                 notes.add_skipped(line.line, identifier, "the role is empty; write student, ta or teacher");
                 return None;

@@ -60,9 +60,7 @@ fn suggest_groups(columns: &Columns, lines: &[Line], notes: &mut Notes<'_>) {
         && lines.iter().any(|line| !groups::is_nothing(line.cell(at)))
     {
         let title = &columns.titles[at];
-        notes.add_once(
-            0,
-            &format!("to make sections of the groups, name the section column (--section-column {title})"),
-        );
+        let message = format!("to make sections of the groups, name the section column (--section-column {title})");
+        notes.add_once(0, &message);
     }
 }

@@ -48,13 +48,9 @@ impl Layout {
         let own: Vec<usize> = member.iter().map(|(at, _)| *at).collect();
         let taken: BTreeSet<usize> = own.iter().copied().chain([team]).collect();
         let candidates = (0..columns.titles.len()).filter(|at| !taken.contains(at));
-        let recognized = by_cells::id_columns(&columns.titles, lines, candidates, &own, &known, students).map_err(
-            |contradiction| {
-                refused(format!(
-                    "{contradiction}; name the columns of a team's members `member 1`, `member 2` and so on"
-                ))
-            },
-        )?;
+        let advice = "name the columns of a team's members `member 1`, `member 2` and so on";
+        let recognized = by_cells::id_columns(&columns.titles, lines, candidates, &own, &known, students)
+            .map_err(|contradiction| refused(format!("{contradiction}; {advice}")))?;
 
         let disputed = take_disputed(lines, &recognized, &known, students);
         member.extend(recognized.keys().map(|at| (*at, Content::Person)));

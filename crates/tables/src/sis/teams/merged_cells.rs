@@ -7,7 +7,7 @@ use std::collections::BTreeSet;
 use crate::spreadsheet::Line;
 
 use super::MAX_TEAM_BYTES;
-use crate::sis::columns::{Column, Columns};
+use super::layout::Layout;
 use crate::sis::files::Notes;
 
 /// A longer run of rows is more likely the rest of the class than a team.
@@ -23,14 +23,14 @@ pub enum EmptyTeam {
 }
 
 /// Fills the empty team cells if they continue a team. Otherwise, adds a note if they seem to.
-pub(super) fn resolve(columns: &Columns, lines: &mut [Line], empty: EmptyTeam, notes: &mut Notes<'_>) {
-    let Some(at) = columns.position(Column::Team) else { return };
+pub(super) fn resolve(layout: &Layout, lines: &mut [Line], empty: EmptyTeam, notes: &mut Notes<'_>) {
+    let columns = &layout.columns;
     let is_export =
         columns.has_named("canvas user id") || columns.has_named("timestamp") || columns.group_lists().is_some();
 
     if empty == EmptyTeam::SameAsAbove {
-        fill_down(lines, at);
-    } else if !is_export && names_teams_once(lines, at) {
+        fill_down(lines, layout.team);
+    } else if !is_export && names_teams_once(lines, layout.team) {
         notes.add_remark(0, "", "if an empty cell continues the team above it, import with fill down (--fill-down)");
     }
 }

@@ -10,13 +10,11 @@ mod tests;
 use crate::spreadsheet::{Line, to_csv_preserving_lines};
 
 use self::layout::Layout;
-use self::member_columns::Member;
 pub use self::merged_cells::EmptyTeam;
 use crate::sis::columns::Column;
 use crate::sis::files::{File, FileError, Note, Notes, Sheet};
 use crate::sis::grades::{Course, Student, StudentIndex};
 use crate::sis::groups;
-use crate::sis::unread::{describe_unread, unread_columns};
 
 const HEADER: [&str; 3] = ["team", "user_id", "login_id"];
 /// The longest name of a team that the server accepts.
@@ -57,11 +55,10 @@ pub fn read_teams(file: &File, course: &Course, empty: EmptyTeam, group_prefix: 
     let sheet = Sheet::open_where(file, |sheet| Layout::take(sheet, &mut sheet.lines.clone(), &students).is_ok())?;
     let mut lines = sheet.lines.clone();
     let layout = Layout::take(&sheet, &mut lines, &students)?;
-    let Layout { columns, ids, members, .. } = &layout;
 
     let mut notes = sheet.notes();
     layout.note_guess(&mut notes);
-    merged_cells::resolve(columns, &mut lines, empty, &mut notes);
+    merged_cells::resolve(&layout, &mut lines, empty, &mut notes);
 
     let has_teams = lines.iter().any(|line| !line.cell(layout.team).is_empty());
     lines.retain_mut(|line| match settle_team(&layout, line, group_prefix) {
@@ -72,11 +69,11 @@ pub fn read_teams(file: &File, course: &Course, empty: EmptyTeam, group_prefix: 
         }
     });
 
-    let is_by_id = !ids.is_empty() && !lines.iter().any(|line| is_sign_up(line, ids, members, &students));
+    let is_by_id = !layout.ids.is_empty() && !lines.iter().any(|line| is_sign_up(&layout, line, &students));
     let memberships = if is_by_id {
         read_by_id(&layout, &lines, &students, &mut notes)
     } else {
-        sign_up::read(columns, members, ids, &lines, &students, &mut notes)
+        sign_up::read(&layout, &lines, &students, &mut notes)
     };
 
     // Canvas exports a list of ids even before there are any groups.
@@ -92,7 +89,8 @@ pub fn read_teams(file: &File, course: &Course, empty: EmptyTeam, group_prefix: 
 }
 
 /// Returns true if looking up a row's ids is not enough, because it names a partner or has only an email address in them.
-fn is_sign_up(line: &Line, ids: &[usize], members: &[Member], students: &StudentIndex<'_>) -> bool {
+fn is_sign_up(layout: &Layout, line: &Line, students: &StudentIndex<'_>) -> bool {
+    let Layout { ids, members, .. } = layout;
     let is_address = |cell: &str| {
         let is_id = |student: &Student| student.username.eq_ignore_ascii_case(cell) || student.sis_id == cell;
         cell.contains('@') && students.with_id_or_name(cell).is_ok_and(|student| !is_id(student))
@@ -128,10 +126,7 @@ fn settle_team(layout: &Layout, line: &mut Line, group_prefix: &str) -> Result<(
 /// Reads one member from each row. The server looks them up.
 fn read_by_id(layout: &Layout, lines: &[Line], students: &StudentIndex<'_>, notes: &mut Notes<'_>) -> Vec<Membership> {
     let Layout { columns, ids, recognized, .. } = layout;
-    let is_read = |at| columns.is_read(&[Column::Team], at) || recognized.contains_key(&at);
-    if let Some(message) = describe_unread(&unread_columns(&columns.titles, lines, is_read)) {
-        notes.add_once(0, &message);
-    }
+    notes.add_unread(&columns.titles, lines, |at| columns.is_read(&[Column::Team], at) || recognized.contains_key(&at));
 
     let others: Vec<usize> = columns.position(Column::Email).into_iter().chain(recognized.keys().copied()).collect();
     let mut memberships = Vec::new();

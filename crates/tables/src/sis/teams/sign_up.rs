@@ -6,12 +6,11 @@ use std::collections::{BTreeMap, BTreeSet};
 use crate::spreadsheet::{Line, unescape_formula};
 
 use super::Membership;
+use super::layout::Layout;
 use super::member_columns::{Content, Member};
-use crate::sis::columns::{Column, Columns};
 use crate::sis::files::Notes;
 use crate::sis::grades::{Student, StudentIndex};
 use crate::sis::groups::is_nothing;
-use crate::sis::unread::{describe_unread, unread_columns};
 
 /// What separates the people in one cell.
 const SEPARATORS: [char; 5] = [',', ';', '\n', '&', '/'];
@@ -21,23 +20,22 @@ type TeamsByUsername<'a> = BTreeMap<&'a str, BTreeSet<String>>;
 
 /// Reads the members that each row lists. Adds a note for each entry that names no student, or one who has a team already.
 ///
-/// A row with a student's id in the columns `ids` decides their team, even if another row names them as a partner.
+/// A row with a student's id in the columns `layout.ids` decides their team, even if another row names them as a partner.
 pub(super) fn read(
-    columns: &Columns,
-    members: &[Member],
-    ids: &[usize],
+    layout: &Layout,
     lines: &[Line],
     students: &StudentIndex<'_>,
     notes: &mut Notes<'_>,
 ) -> Vec<Membership> {
-    let own_rows = own_rows(columns, members, ids, lines, students);
-    let identified = identified_students(columns, members, lines, students);
+    let own_rows = own_rows(layout, lines, students);
+    let identified = identified_students(layout, lines, students);
     let mut memberships: Vec<Membership> = Vec::new();
     let mut by_username: BTreeMap<&str, usize> = BTreeMap::new();
     for line in lines {
-        let team = columns.cell(line, Column::Team);
+        let team = line.cell(layout.team);
         let team_key = team.to_lowercase();
-        let found: Vec<_> = members
+        let found: Vec<_> = layout
+            .members
             .iter()
             .flat_map(|member| match_or_note(member, line, &team_key, students, &identified, notes))
             .collect();
@@ -65,11 +63,8 @@ pub(super) fn read(
         }
     }
 
-    let about_members: BTreeSet<usize> = members.iter().flatten().map(|(at, _)| *at).collect();
-    let is_read = |at| columns.position(Column::Team) == Some(at) || about_members.contains(&at);
-    if let Some(message) = describe_unread(&unread_columns(&columns.titles, lines, is_read)) {
-        notes.add_once(0, &message);
-    }
+    let about_members: BTreeSet<usize> = layout.members.iter().flatten().map(|(at, _)| *at).collect();
+    notes.add_unread(&layout.columns.titles, lines, |at| at == layout.team || about_members.contains(&at));
     memberships
 }
 
@@ -80,21 +75,15 @@ struct OwnRows {
     teams: BTreeSet<String>,
 }
 
-/// Returns, by username, the rows that name a student in the columns `ids`.
-fn own_rows<'a>(
-    columns: &Columns,
-    members: &[Member],
-    ids: &[usize],
-    lines: &[Line],
-    students: &StudentIndex<'a>,
-) -> BTreeMap<&'a str, OwnRows> {
+/// Returns, by username, the rows that name a student in the columns `layout.ids`.
+fn own_rows<'a>(layout: &Layout, lines: &[Line], students: &StudentIndex<'a>) -> BTreeMap<&'a str, OwnRows> {
     let mut rows: BTreeMap<&str, OwnRows> = BTreeMap::new();
-    for member in members.iter().filter(|member| member.iter().any(|(at, _)| ids.contains(at))) {
+    for member in layout.members.iter().filter(|member| member.iter().any(|(at, _)| layout.ids.contains(at))) {
         for line in lines {
             for student in named_students(member, line, students) {
                 let own =
                     rows.entry(&student.username).or_insert(OwnRows { first_line: line.line, teams: BTreeSet::new() });
-                own.teams.insert(columns.cell(line, Column::Team).to_lowercase());
+                own.teams.insert(line.cell(layout.team).to_lowercase());
             }
         }
     }
@@ -115,17 +104,12 @@ pub(super) fn named_students<'a>(member: &Member, line: &Line, students: &Studen
 }
 
 /// Returns, by username, the teams in which the sheet names a student by an address, id or username.
-fn identified_students<'a>(
-    columns: &Columns,
-    members: &[Member],
-    lines: &[Line],
-    students: &StudentIndex<'a>,
-) -> TeamsByUsername<'a> {
+fn identified_students<'a>(layout: &Layout, lines: &[Line], students: &StudentIndex<'a>) -> TeamsByUsername<'a> {
     let mut teams = TeamsByUsername::new();
     for line in lines {
-        let entries = members.iter().flat_map(|member| identify(member, line, students));
+        let entries = layout.members.iter().flat_map(|member| identify(member, line, students));
         for student in entries.filter(|(entry, _)| students.has(entry)).filter_map(|(_, found)| found.ok()) {
-            teams.entry(&student.username).or_default().insert(columns.cell(line, Column::Team).to_lowercase());
+            teams.entry(&student.username).or_default().insert(line.cell(layout.team).to_lowercase());
         }
     }
     teams
@@ -169,11 +153,8 @@ fn match_or_note<'a>(
             (Ok(student), _) => matched.push((entry, student)),
             // Students spell their names in many ways, so one match among the member's cells is enough.
             (Err(_), Some(student)) if is_one_person => {
-                notes.add_remark(
-                    line.line,
-                    &entry,
-                    format!("was not recognised, and is taken to mean {}", student.username),
-                );
+                let remark = format!("was not recognised, and is taken to mean {}", student.username);
+                notes.add_remark(line.line, &entry, remark);
             }
             (Err(problem), _) => notes.add_skipped(line.line, &entry, problem),
         }

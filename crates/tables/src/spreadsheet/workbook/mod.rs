@@ -17,7 +17,7 @@ use zip::ZipArchive;
 
 use crate::spreadsheet::numbers::has_ambiguous_point;
 use crate::spreadsheet::size::{MAX_CELLS, MAX_ROWS, MAX_UNPACKED_BYTES, check_area};
-use crate::spreadsheet::{Line, Lines, Source, Table, TableError};
+use crate::spreadsheet::{Line, Lines, Table, TableError};
 
 /// The number of columns that spreadsheets support.
 const MAX_COLUMNS: usize = 16_384;
@@ -163,8 +163,7 @@ impl Sheets {
         }
         let text_numbers = &std::mem::take(&mut self.text_numbers) - &std::mem::take(&mut self.real_numbers);
         if !lines.is_empty() {
-            let source = Source::Sheet { name: name.to_owned() };
-            self.finished.push(Table { source, lines, encoding_warning: None, text_numbers });
+            self.finished.push(Table { sheet_name: name.to_owned(), lines, text_numbers, ..Table::default() });
         }
         Ok(())
     }
