@@ -2,3 +2,5 @@
 
 pub mod sis;
 pub mod spreadsheet;
+#[cfg(test)]
+mod testing;

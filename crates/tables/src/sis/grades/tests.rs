@@ -2,6 +2,7 @@ use crate::spreadsheet::Number;
 use proptest::prelude::*;
 
 use super::*;
+use crate::testing::file;
 
 pub(super) const POINT: i64 = 10_000;
 
@@ -42,8 +43,7 @@ pub(super) fn course() -> Course {
 
 fn try_read(text: &str, only: Option<usize>) -> Result<Grades, FileError> {
     let course = course();
-    let file = File { name: "grades.csv".into(), bytes: text.into() };
-    read_grades(&file, &course, only.map(|at| &course.assignments[at]))
+    read_grades(&file("grades.csv", text), &course, only.map(|at| &course.assignments[at]))
 }
 
 /// Reads a grades file. Returns the generated CSV rows with their line numbers, and the full result.
@@ -64,6 +64,7 @@ fn skipped(grades: &Grades) -> Vec<(u64, &str)> {
 
 #[test]
 fn reads_row_with_blank_first_score() {
+    assert_eq!(rows("student,hw1,hw2\nada,,8\n", None), ["student,hw2", "id-ada,8"]);
     assert_eq!(rows("student,hw1,hw2\nada,1,2\nzoe,,3\n", None), ["student,hw1,hw2", "id-ada,1,2", "id-zoe,,3"]);
 }
 
@@ -117,6 +118,8 @@ fn reads_moodle_gradescope_and_nbgrader_exports() {
     let moodle = "First name,Last name,ID number,Email address,Assignment: Minutes (Real),Assignment: Minutes (Percentage),Course total (Real),Last downloaded from this course\n\
                   Ada,Lovelace,s1,ada@example.org,8.5,85.00 %,8.5,1766\nZoë,Adelwart,,zoe@example.org,-,-,-,1766\n";
     assert_eq!(rows(moodle, None), ["student,hw1", "id-ada,8.5"]);
+    let without_spaces = "ID number,Assignment:Minutes (Real),Quiz:Loops: a proof (Real)\ns1,7,8\n";
+    assert_eq!(rows(without_spaces, None), ["student,hw1,hw2", "id-ada,7,8"]);
     let gradescope = "First Name,Last Name,SID,Email,Minutes,Minutes - Max Points,Minutes - Submission Time,Minutes - Lateness (H:M:S),Total Lateness (H:M:S)\n\
                       Ada,Lovelace,s1,ada@example.org,8.5,12.0,2026-10-01 12:00:00 +0200,00:00:00,00:00:00\n";
     let (found, grades) = read(gradescope, None);
@@ -138,6 +141,8 @@ fn reads_handmade_spreadsheets() {
     assert_eq!(rows("Kennung;Punkte;hw1\nADA;1;7\ns2;1;9\n", None), ["student,hw1", "id-ada,7", "id-zoe,9"]);
     assert_eq!(rows("SID,Minutes（731）\n1004.0,7\n", None), ["student,hw1", "id-dan,7"]);
     assert_eq!(rows("student,Essay final score,hw1\nada,18,9\n", None), ["student,hw1,essay", "id-ada,9,18"]);
+    assert_eq!(rows("First name,Last name,hw1\nAda,Lovelace,8\n", None), ["student,hw1", "id-ada,8"]);
+    assert_eq!(rows("Username,Grades\nada,7\n", Some(0)), ["student,hw1", "id-ada,7"]);
     let (_, grades) = read("name,hw1\nAda Second,3\nAda Lovelace,4\nTotal,7\n", None);
     assert_eq!(skipped(&grades), [(2, "Ada Second"), (4, "Total")]);
     assert!(grades.notes[0].message.contains("several people"));
@@ -148,11 +153,8 @@ fn reads_handmade_spreadsheets() {
 #[test]
 fn parses_decimal_commas_and_reports_invalid_scores() {
     let text = "student;hw1;essay;Attendance\nada;8,333333333;1.234,5;3\nzoe;nine;1.234;4\nada2;25;7;\n";
-    let (rows, grades) = read(text, None);
-    assert_eq!(
-        rows.into_iter().map(|(_, row)| row).collect::<Vec<_>>(),
-        ["student,hw1,essay", "id-ada,8.3333,1234.5", "id-zoe,,1234", "id-ada2,,7"]
-    );
+    assert_eq!(rows(text, None), ["student,hw1,essay", "id-ada,8.3333,1234.5", "id-zoe,,1234", "id-ada2,,7"]);
+    let (_, grades) = read(text, None);
     assert_eq!(skipped(&grades), [(1, "Attendance"), (3, "zoe hw1"), (4, "ada2 hw1")]);
     assert!(grades.notes.iter().any(|note| note.message == "1 score was rounded to four decimals"));
     let (_, grades) = read("student;essay\nada;1.234\n", None);
@@ -208,21 +210,11 @@ proptest! {
     }
 }
 
-#[test]
-fn matches_first_and_last_names() {
-    assert_eq!(rows("First name,Last name,hw1\nAda,Lovelace,8\n", None), ["student,hw1", "id-ada,8"]);
-}
-
-#[test]
-fn reads_scores_after_empty_cell() {
-    assert_eq!(rows("student,hw1,hw2\nada,,8\n", None), ["student,hw2", "id-ada,8"]);
-}
-
 fn read_by_criterion(text: &str) -> Grades {
     let criterion = |key: &str, title: &str| Criterion { key: key.into(), title: title.into(), possible: 10 * POINT };
     let criteria = vec![criterion("q1", "Herons"), criterion("q2", "Otters")];
     let exam = Assignment { criteria, ..course().assignments.remove(1) };
-    read_grades(&File { name: "exam.csv".into(), bytes: text.into() }, &course(), Some(&exam)).unwrap()
+    read_grades(&file("exam.csv", text), &course(), Some(&exam)).unwrap()
 }
 
 #[test]
@@ -273,17 +265,6 @@ fn passes_on_that_scores_are_before_deductions() {
 }
 
 #[test]
-fn reads_moodle_header_without_a_space() {
-    let text = "ID number,Assignment:Minutes (Real),Quiz:Loops: a proof (Real)\ns1,7,8\n";
-    assert_eq!(rows(text, None), ["student,hw1,hw2", "id-ada,7,8"]);
-}
-
-#[test]
-fn reads_score_column_named_in_plural() {
-    assert_eq!(rows("Username,Grades\nada,7\n", Some(0)), ["student,hw1", "id-ada,7"]);
-}
-
-#[test]
 fn reports_row_that_replaces_a_score() {
     let (_, grades) = read("assignment,student_id,score,max_score\nhw1,ada,7,10\nhw1,ada,8,10\n", None);
     assert_eq!(grades.notes[0].message, "replaces the score 7 that an earlier row has for hw1");
@@ -330,16 +311,12 @@ fn columns_about_other_people_identify_nobody() {
 
 #[test]
 fn unknown_students_scores_do_not_go_to_their_reviewers() {
-    for text in ["SID,Reviewer,hw1\n9991,dan,1\n", "Name,Partner,hw1\nZoe A.,dan,1\n"] {
-        let (rows, grades) = read(text, None);
-        assert!(rows.iter().all(|(_, row)| !row.contains("id-dan")), "{text}");
-        assert_eq!(skipped(&grades).len(), 1, "{text}");
-    }
-}
-
-#[test]
-fn guessed_column_must_fit_an_unknown_name_or_id() {
-    for text in ["username,Peer,hw1\ngone,dan,1\n", "Name,Korrektur,hw1\nGone Away,dan@example.org,1\n"] {
+    for text in [
+        "SID,Reviewer,hw1\n9991,dan,1\n",
+        "Name,Partner,hw1\nZoe A.,dan,1\n",
+        "username,Peer,hw1\ngone,dan,1\n",
+        "Name,Korrektur,hw1\nGone Away,dan@example.org,1\n",
+    ] {
         let (rows, grades) = read(text, None);
         assert!(rows.iter().all(|(_, row)| !row.contains("id-dan")), "{text}");
         assert_eq!(skipped(&grades).len(), 1, "{text}");
@@ -373,7 +350,7 @@ fn name_counts_if_the_account_has_no_address() {
     course.students[0].email.clear();
     let read = |rows: &str| {
         let text = format!("Vorname,Nachname,E-Mail-Adresse,hw1\nZoë,Adelwart,zoe@example.org,2\n{rows}");
-        read_grades(&File { name: "grades.csv".into(), bytes: text.into() }, &course, None).unwrap()
+        read_grades(&file("grades.csv", text), &course, None).unwrap()
     };
 
     assert_eq!(read("Ada,Lovelace,a@example.org,1\n").csv, b"student,hw1\nid-zoe,2\nid-ada,1\n");
@@ -386,7 +363,7 @@ fn header_decides_between_an_id_and_a_username() {
     let mut course = course();
     course.students[1].sis_id = "ada".into();
     let read = |header: &str| {
-        let file = File { name: "grades.csv".into(), bytes: format!("{header},hw1\nada,1\n").into() };
+        let file = file("grades.csv", format!("{header},hw1\nada,1\n"));
         String::from_utf8(read_grades(&file, &course, None).unwrap().csv).unwrap()
     };
     assert_eq!(

@@ -1,17 +1,10 @@
-use std::io::{Cursor, Write as _};
-
 use proptest::prelude::*;
-use zip::ZipWriter;
-use zip::write::SimpleFileOptions;
 
 use super::*;
 use crate::sis::read_people;
+use crate::testing::{file, ods, zip};
 
 const NOW: &str = "2026-10-01T12:00:00Z";
-
-fn file(name: &str, text: impl Into<Vec<u8>>) -> File {
-    File { name: name.into(), bytes: text.into() }
-}
 
 fn read(enrollments: &str) -> Roster {
     read_roster(&[file("enrollments.csv", enrollments)], &[], NOW.parse().unwrap()).unwrap()
@@ -64,8 +57,7 @@ fn end_date_applies_only_with_start_date() {
 /// The files in the archive are recognized by their columns, so their names don't matter.
 #[test]
 fn resolves_course_and_section_names_from_zip() {
-    let mut zip = ZipWriter::new(Cursor::new(Vec::new()));
-    for (name, text) in [
+    let packed = zip(&[
         ("sis/a.csv", "section_id,course_id,name,status\nS001,E41,Lab A,active\n"),
         ("sis/b.csv", "course_id,short_name,long_name,account_id,term_id,status\nE41,CS 101,Computing,,,active\n"),
         (
@@ -75,11 +67,7 @@ fn resolves_course_and_section_names_from_zip() {
         ("sis/d.csv", "course_id,user_id,role,section_id,status\n,s1,student,S001,active\n"),
         ("sis/terms.csv", "term_id,name,status\nT1,Autumn,active\n"),
         ("__MACOSX/sis/._d.csv", "\0\0\0"),
-    ] {
-        zip.start_file(name, SimpleFileOptions::default()).unwrap();
-        zip.write_all(text.as_bytes()).unwrap();
-    }
-    let packed = zip.finish().unwrap().into_inner();
+    ]);
     let roster = read_roster(&[file("sis.zip", packed)], &[], NOW.parse().unwrap()).unwrap();
     let row = &roster.enrollments[0];
     assert_eq!((&*row.section_name, &*row.course_id), ("Lab A", "E41"));
@@ -93,7 +81,7 @@ fn resolves_course_and_section_names_from_zip() {
 fn reads_class_list_with_title_row() {
     let text = "Class list;CS 101;Autumn 2026\n\nStudent ID;Name;E-mail address;Section;Registration status\n\
                 s1;Lovelace, Ada;ada@example.org;1;Registered\ns2;King, Martin, Jr.;m@example.org;1;Withdrawn\n\nTotal;2\n";
-    let roster = read_roster(&[file("list.csv", text)], &[], NOW.parse().unwrap()).unwrap();
+    let roster = read(text);
     assert_eq!(rows(&roster)[..2], [("s1", "1", None, "active"), ("s2", "1", None, "deleted")]);
     assert_eq!(roster.people.people[0].sortable_name, "Lovelace, Ada");
     let people: Vec<_> = roster.people.people.iter().map(|it| (it.line, &*it.name, &*it.login)).collect();
@@ -105,7 +93,7 @@ fn reads_class_list_with_title_row() {
 fn reads_gradescope_export_as_class_list() {
     let text = "First Name,Last Name,SID,Email,Total Score,Status\nGreta,Sand,901,g@example.org,88.0,Graded\n\
                 Hugo,Stein,902,h@example.org,,Missing\nIda,Berg,903,i@example.org,,Ungraded\n";
-    let roster = read_roster(&[file("scores.csv", text)], &[], NOW.parse().unwrap()).unwrap();
+    let roster = read(text);
     assert_eq!(rows(&roster), ["901", "902", "903"].map(|id| (id, "", None, "active")));
 }
 
@@ -165,12 +153,8 @@ proptest! {
 #[test]
 fn error_says_which_zip_limit_was_exceeded() {
     let refusal = |count: usize, content: &str| {
-        let mut writer = ZipWriter::new(Cursor::new(Vec::new()));
-        for number in 0..count {
-            writer.start_file(format!("{number}.csv"), SimpleFileOptions::default()).unwrap();
-            writer.write_all(content.as_bytes()).unwrap();
-        }
-        read_people(&[file("sis.zip", writer.finish().unwrap().into_inner())]).unwrap_err().to_string()
+        let files: Vec<_> = (0..count).map(|number| (format!("{number}.csv"), content)).collect();
+        read_people(&[file("sis.zip", zip(&files))]).unwrap_err().to_string()
     };
     assert!(refusal(1_001, "login_id").starts_with("sis.zip has more than 1000 files"));
     assert!(refusal(3, &"a\n".repeat(200_000)).starts_with("sis.zip has more than 500000 rows"));
@@ -216,12 +200,7 @@ fn picks_sheet_with_people() {
         format!("<table:table table:name=\"{name}\">{}</table:table>", rows.concat())
     };
     let content = sheet("Help", ["Read", "this"]) + &sheet("Class", ["username", "ada"]);
-    let mut zip = ZipWriter::new(Cursor::new(Vec::new()));
-    for (name, text) in [("mimetype", "application/vnd.oasis.opendocument.spreadsheet"), ("content.xml", &content)] {
-        zip.start_file(name, SimpleFileOptions::default()).unwrap();
-        zip.write_all(text.as_bytes()).unwrap();
-    }
-    let workbook = file("class.ods", zip.finish().unwrap().into_inner());
+    let workbook = file("class.ods", ods(&content));
     let roster = read_roster(&[workbook], &[], NOW.parse().unwrap()).unwrap();
     assert_eq!(rows(&roster), [("ada", "", None, "active")]);
     assert_eq!(roster.notes[0].message, "only the sheet `Class` was read, not `Help`");

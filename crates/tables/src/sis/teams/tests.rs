@@ -1,4 +1,5 @@
 use super::*;
+use crate::testing::file;
 
 fn course() -> Course {
     let student = |(username, name): (&str, &str)| Student {
@@ -14,7 +15,7 @@ fn course() -> Course {
 }
 
 fn read(text: &str) -> Teams {
-    read_teams(&File { name: "teams.csv".into(), bytes: text.into() }, &course(), EmptyTeam::NoTeam, "").unwrap()
+    read_teams(&file("teams.csv", text), &course(), EmptyTeam::NoTeam, "").unwrap()
 }
 
 fn rows(teams: &Teams) -> Vec<&str> {
@@ -103,26 +104,9 @@ fn given_name_is_not_taken_for_a_username() {
 }
 
 #[test]
-fn sheet_of_another_course_is_refused() {
-    let file = File { name: "teams.csv".into(), bytes: "Group,Email\nOwls,eve@example.org\n".into() };
-    let error = read_teams(&file, &course(), EmptyTeam::NoTeam, "").unwrap_err();
-    assert_eq!(
-        error.problem,
-        "has nobody to put into a team; on line 2, eve@example.org matches no student of cs101; check the spelling"
-    );
-}
-
-#[test]
 fn rows_lead_back_to_their_lines() {
     let teams = read("Team,Member 1,Member 2\nOwls,ada,bob\nFoxes,cy,jo1\n");
     assert_eq!([2, 3, 4, 5].map(|line| teams.file_line(line)), [2, 2, 3, 3]);
-}
-
-#[test]
-fn sheet_without_members_is_refused() {
-    let file = File { name: "teams.csv".into(), bytes: "Team,Topic\nOwls,Sorting\n".into() };
-    let error = read_teams(&file, &course(), EmptyTeam::NoTeam, "").unwrap_err();
-    assert!(error.problem.contains("columns for its members"), "{error}");
 }
 
 #[test]
@@ -151,8 +135,7 @@ fn empty_team_is_filled_only_on_request() {
     assert_eq!(rows(&teams), ["Owls,,ada", "Foxes,,cy"]);
     assert!(notes(&teams)[0].contains("--fill-down"));
 
-    let file = File { name: "teams.csv".into(), bytes: list.into() };
-    let filled = read_teams(&file, &course(), EmptyTeam::SameAsAbove, "").unwrap();
+    let filled = read_teams(&file("teams.csv", list), &course(), EmptyTeam::SameAsAbove, "").unwrap();
     assert_eq!(rows(&filled), ["Owls,,ada", "Owls,,bob", "Foxes,,cy"]);
 }
 
@@ -197,8 +180,7 @@ fn student_in_several_groups_needs_a_prefix() {
     assert_eq!(rows(&teams), ["Team 1,,bob", "Lab A,,cy"]);
     assert!(notes(&teams)[0].starts_with("2 ada: is in several groups (Lab A, Team 1)"));
 
-    let file = File { name: "participants.csv".into(), bytes: list.into() };
-    let teams = read_teams(&file, &course(), EmptyTeam::NoTeam, "team").unwrap();
+    let teams = read_teams(&file("participants.csv", list), &course(), EmptyTeam::NoTeam, "team").unwrap();
     assert_eq!(rows(&teams), ["Team 1,,ada", "Team 1,,bob"]);
     assert_eq!(notes(&teams), ["4 cy: has no group that starts with `team`"]);
 }
@@ -238,26 +220,26 @@ fn unknown_member_is_not_replaced_from_another_column() {
 }
 
 #[test]
-fn unknown_headers_of_several_people_are_refused() {
-    let file = File { name: "teams.csv".into(), bytes: "Gruppe,Kennung,Gutachter\nOwls,ada,bob\n".into() };
-    let error = read_teams(&file, &course(), EmptyTeam::NoTeam, "").unwrap_err();
-    assert!(error.problem.contains("`Kennung` and `Gutachter`"), "{error}");
-}
-
-#[test]
 fn long_name_is_not_filled_down() {
     let list = format!("Team,Username\n{},ada\n,bob\nOwls,cy\n", "x".repeat(100_000));
-    let file = File { name: "teams.csv".into(), bytes: list.into() };
-    let teams = read_teams(&file, &course(), EmptyTeam::SameAsAbove, "").unwrap();
+    let teams = read_teams(&file("teams.csv", list), &course(), EmptyTeam::SameAsAbove, "").unwrap();
     assert_eq!(rows(&teams), ["Owls,,cy"]);
     assert_eq!(notes(&teams)[1], "3 bob: has a team whose name is longer than 200 bytes");
 }
 
 #[test]
-fn list_without_a_usable_team_is_refused() {
-    let file = File { name: "teams.csv".into(), bytes: "Username,Groups\nada,\"Lab A, Team 1\"\n".into() };
-    let error = read_teams(&file, &course(), EmptyTeam::NoTeam, "").unwrap_err();
-    assert!(error.problem.starts_with("has nobody to put into a team; on line 2, ada is in several groups"), "{error}");
+fn unusable_sheets_are_refused() {
+    let refusal = |text| read_teams(&file("teams.csv", text), &course(), EmptyTeam::NoTeam, "").unwrap_err().problem;
+
+    assert_eq!(
+        refusal("Group,Email\nOwls,eve@example.org\n"),
+        "has nobody to put into a team; on line 2, eve@example.org matches no student of cs101; check the spelling"
+    );
+    assert!(refusal("Team,Topic\nOwls,Sorting\n").contains("columns for its members"));
+    assert!(refusal("Gruppe,Kennung,Gutachter\nOwls,ada,bob\n").contains("`Kennung` and `Gutachter`"));
+
+    let several = refusal("Username,Groups\nada,\"Lab A, Team 1\"\n");
+    assert!(several.starts_with("has nobody to put into a team; on line 2, ada is in several groups"), "{several}");
     assert!(rows(&read("Username,Group\nada,\n")).is_empty());
 }
 
@@ -280,8 +262,7 @@ fn accents_only_decide_between_students() {
 
     let sheet =
         "Team,Member 1,Member 2\nOwls,Ipek Balcioglu,\"Raevdal, Lucja\"\nFoxes,Zoé Kay,Rene Roy\nCats,Renè Roy,\n";
-    let file = File { name: "teams.csv".into(), bytes: sheet.into() };
-    let teams = read_teams(&file, &course, EmptyTeam::NoTeam, "").unwrap();
+    let teams = read_teams(&file("teams.csv", sheet), &course, EmptyTeam::NoTeam, "").unwrap();
 
     assert_eq!(rows(&teams), ["Owls,,ada", "Owls,,bob", "Foxes,,cy", "Foxes,,jo2"]);
     assert_eq!(notes(&teams), ["4 Renè Roy: is the name of several people in cs101; give an email address"]);

@@ -1,29 +1,13 @@
-use std::io::Write as _;
-
 use rust_xlsxwriter::{ExcelDateTime, Format as Style, Formula, Workbook};
-use zip::ZipWriter;
-use zip::write::SimpleFileOptions;
 
 use super::*;
 use crate::spreadsheet::{NumberFormat, is_truncated_id};
+use crate::testing::{ods, zip};
 
 /// Parses a workbook, and formats each row as its row number followed by its cells, such as `3 a|b`.
 fn rows(bytes: &[u8]) -> Vec<String> {
     let lines = Table::open(bytes).unwrap().lines();
     lines.iter().map(|line| format!("{} {}", line.line, line.cells.join("|"))).collect()
-}
-
-fn zip(files: &[(&str, &str)]) -> Vec<u8> {
-    let mut zip = ZipWriter::new(Cursor::new(Vec::new()));
-    for (name, content) in files {
-        zip.start_file(*name, SimpleFileOptions::default()).unwrap();
-        zip.write_all(content.as_bytes()).unwrap();
-    }
-    zip.finish().unwrap().into_inner()
-}
-
-fn ods(content: &str) -> Vec<u8> {
-    zip(&[("mimetype", "application/vnd.oasis.opendocument.spreadsheet"), ("content.xml", content)])
 }
 
 fn repeated_cell(rows: u64, columns: u64, text: &str) -> Vec<u8> {

@@ -166,12 +166,8 @@ fn appends_columns_for_canvas() {
 
     let saved = String::from_utf8(crate::spreadsheet::to_csv(b',', &filled.rows)).unwrap();
     assert_eq!(try_fill(&saved, &course(), None, &scores, ADD_COLUMNS).unwrap().rows, filled.rows);
-    assert!(
-        try_fill(MOODLE, &course(), None, &scores, ADD_COLUMNS)
-            .unwrap_err()
-            .problem
-            .contains("not a gradebook of Canvas")
-    );
+    let refusal = try_fill(MOODLE, &course(), None, &scores, ADD_COLUMNS).unwrap_err();
+    assert!(refusal.problem.contains("not a gradebook of Canvas"));
 }
 
 #[test]
