@@ -56,19 +56,12 @@ impl Override {
 impl Item {
     /// Converts a question from its API message.
     pub fn new(item: &v1::Item) -> Result<Self, String> {
-        let mut file = parse_toml(&crate::questions::write_items(&[item.content.clone().unwrap_or_default()]))?;
-        let written = match file.remove("item") {
-            Some(toml::Value::Array(mut items)) => items.pop(),
-            _ => None,
-        };
-        match written {
-            Some(toml::Value::Table(written)) => {
-                // The API sets `archived` on unapproved drafts too. Export those drafts with only `drafted` set.
-                let archived = item.archived && !item.drafted;
-                Ok(Self { key: String::new(), archived, drafted: item.drafted, practice: item.practice, item: written })
-            }
-            _ => Err(format!("question {} can't be written", item.number)),
-        }
+        let file = parse_toml(&crate::questions::write_items(&[item.content.clone().unwrap_or_default()]))?;
+        let written = file.get("item").and_then(|items| items.get(0)?.as_table()).cloned();
+        let written = written.ok_or_else(|| format!("question {} can't be written", item.number))?;
+        // The API sets `archived` on unapproved drafts too. Export those drafts with only `drafted` set.
+        let archived = item.archived && !item.drafted;
+        Ok(Self { key: String::new(), archived, drafted: item.drafted, practice: item.practice, item: written })
     }
 
     /// Returns the index of a variant's original among the course's questions.

@@ -24,10 +24,7 @@ pub fn slugify(text: &str) -> String {
 
 pub(crate) fn shortened_slug(text: &str, max_chars: usize) -> String {
     let plain: String = text.nfkd().filter(|c| !is_combining_mark(*c)).collect();
-    let plain = plain.to_lowercase().replace('ß', "ss");
-    let words: Vec<&str> = plain.split(|c: char| !c.is_ascii_alphanumeric()).filter(|word| !word.is_empty()).collect();
-    let slug: String = words.join("-").chars().take(max_chars).collect();
-    slug.trim_end_matches('-').into()
+    crate::questions::ascii_words(&plain.to_lowercase().replace('ß', "ss"), max_chars)
 }
 
 /// Returns the key of an assignment or announcement that is named after its file. The key is never empty.

@@ -1,14 +1,18 @@
-//! A course for tests, which sets every setting that a folder can hold.
+//! A course for tests, which sets every setting that a folder can hold, and other shared fixtures.
+
+use std::io::{Cursor, Write as _};
 
 use lectern_grading::late_text;
-use lectern_proto::v1::LateRule;
+use lectern_proto::v1::{ItemContent, LateRule};
+use zip::ZipWriter;
+use zip::write::SimpleFileOptions;
 
 use crate::course::Course;
 use crate::kinds::{
     About, Announcement, Assignment, Checker, Column, Comment, Group, Item, Level, Material, Module, Moved, Override,
     Policy, Quiz, Rubric, Section, StoredFile, TeamSet, Units,
 };
-use crate::{NEVER, NEW_ACCESS_CODE, normalize};
+use crate::{Base, Ids, NEVER, NEW_ACCESS_CODE, Parts, normalize};
 
 /// 2026-10-12 23:59:59 in Berlin.
 const DUE: i64 = 1_791_842_399_000;
@@ -21,6 +25,28 @@ pub(crate) fn file(name: &str) -> StoredFile {
 
 pub(crate) fn content(file: &StoredFile) -> Vec<u8> {
     format!("content of {}\n", file.name).into_bytes()
+}
+
+pub(crate) fn zipped(files: &[(&str, impl AsRef<[u8]>)]) -> Cursor<Vec<u8>> {
+    let mut zip = ZipWriter::new(Cursor::new(Vec::new()));
+    for (path, content) in files {
+        zip.start_file(*path, SimpleFileOptions::default()).unwrap();
+        zip.write_all(content.as_ref()).unwrap();
+    }
+    zip.finish().unwrap()
+}
+
+/// Returns the merge base that results from applying a course.
+pub(crate) fn applied(course: &Course) -> Base {
+    let parts = Parts::of(course).unwrap();
+    let mut base = Base::default();
+    base.record(&parts, Some(&parts), &parts, &Ids::new());
+    base
+}
+
+/// Formats a question's options, prefixing right ones with `=` and wrong ones with `~`.
+pub(crate) fn marked(item: &ItemContent) -> Vec<String> {
+    item.options.iter().map(|it| format!("{}{}", if it.right { '=' } else { '~' }, it.text)).collect()
 }
 
 fn texts(texts: &[&str]) -> Vec<String> {

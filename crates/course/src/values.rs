@@ -10,13 +10,8 @@ pub mod time {
     use serde::{Deserialize, Deserializer, Serializer, de::Error as _};
 
     pub fn serialize<S: Serializer>(ms: &Option<i64>, serializer: S) -> Result<S::Ok, S::Error> {
-        match ms {
-            None => serializer.serialize_none(),
-            Some(ms) => {
-                let time = Timestamp::from_millisecond(*ms).map_err(serde::ser::Error::custom)?;
-                serializer.serialize_str(&time.to_string())
-            }
-        }
+        let Some(ms) = ms else { return serializer.serialize_none() };
+        serializer.collect_str(&Timestamp::from_millisecond(*ms).map_err(serde::ser::Error::custom)?)
     }
 
     pub fn deserialize<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<i64>, D::Error> {

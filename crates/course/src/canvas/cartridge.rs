@@ -4,11 +4,11 @@
 use std::collections::{BTreeMap, HashMap};
 use std::io::{Read, Seek};
 
-use crate::questions::Element;
+use crate::questions::{Element, percent_decode};
 use lectern_proto::MAX_FILE_BYTES;
 use zip::ZipArchive;
 
-use super::values::percent_decode;
+use crate::folder::file_name;
 use crate::{Problem, Result};
 
 pub(super) const MANIFEST: &str = "imsmanifest.xml";
@@ -72,11 +72,6 @@ impl Resource {
         let resources = self.dependencies.iter().take(10).filter_map(|id| by_id.get(id.as_str()).copied());
         resources.flat_map(|resource| resource.files.iter().take(10)).collect()
     }
-}
-
-/// Returns the last part of a path.
-pub(super) fn file_name(path: &str) -> &str {
-    path.rsplit('/').next().unwrap_or_default()
 }
 
 impl<R: Read + Seek> Cartridge<R> {

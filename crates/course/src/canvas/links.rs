@@ -5,12 +5,12 @@
 use std::collections::HashMap;
 use std::io::{Read, Seek};
 
-use crate::questions::Page;
+use crate::questions::{Page, percent_decode};
 
 use super::Converter;
-use super::cartridge::file_name;
 use super::materials::{Body, Document};
-use super::values::{self, percent_decode};
+use super::values;
+use crate::folder::file_name;
 
 /// The maximum size of a syllabus or a description.
 const MAX_BODY_BYTES: usize = 64 * 1024;

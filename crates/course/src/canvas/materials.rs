@@ -3,13 +3,14 @@
 use std::collections::HashMap;
 use std::io::{Read, Seek};
 
-use crate::questions::{Element, Head};
+use crate::questions::{Element, Head, percent_decode};
 
 use super::Converter;
 use super::assignments::{Task, TaskKind};
-use super::cartridge::{Resource, file_name};
+use super::cartridge::Resource;
 use super::links::{Source, Target};
 use super::values::{self, flag};
+use crate::folder::file_name;
 use crate::{NEVER, StoredFile};
 
 /// Canvas's numbers for the tabs that list all pages, discussions and files (`Course::TAB_*`).
@@ -43,11 +44,11 @@ pub(super) enum Body {
 
 impl Document {
     pub(super) fn new(title: &str, body: Body) -> Self {
-        let (slug, file_name) = (String::new(), String::new());
+        let title = values::title(title, "Untitled");
         Self {
-            title: values::title(title, "Untitled"),
-            slug,
-            file_name,
+            title,
+            slug: String::new(),
+            file_name: String::new(),
             body,
             earliest: 0,
             is_listed: true,
@@ -257,7 +258,7 @@ pub(super) fn with_attachments(element: &Element) -> String {
     let mut html = if is_plain { escape_html(text).replace('\n', "<br>") } else { text.to_owned() };
     for attachment in element.descendants("attachment").into_iter().filter(|it| it.attribute("role") != "Instructor") {
         let address = attachment.attribute("href");
-        html.extend(["<p>Attachment: ", &*anchor(address, &values::percent_decode(file_name(address))), "</p>"]);
+        html.extend(["<p>Attachment: ", &*anchor(address, &percent_decode(file_name(address))), "</p>"]);
     }
     html
 }

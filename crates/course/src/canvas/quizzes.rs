@@ -13,10 +13,11 @@ use lectern_proto::v1::{self, ItemContent, ItemKind, ItemPool, KeepScore, QuizEn
 
 use super::Converter;
 use super::assignments::{Task, TaskKind};
-use super::cartridge::{Resource, file_name};
+use super::cartridge::Resource;
 use super::links::Source;
-use super::values::{self, MAX_TITLE_BYTES, flag};
-use crate::{Assignment, Item, NEW_ACCESS_CODE, Problem, Quiz, Result};
+use super::values::{self, flag};
+use crate::folder::file_name;
+use crate::{Assignment, Item, MAX_TITLE_BYTES, NEW_ACCESS_CODE, Problem, Quiz, Result};
 
 /// The suffix of question files in Canvas's own QTI dialect, which supports more question types than Common Cartridge.
 const CANVAS_SUFFIX: &str = ".xml.qti";
@@ -191,15 +192,13 @@ impl<R: Read + Seek> Converter<R> {
         if !access_code.is_empty() {
             self.notes.changed(subject, "it gets a new access code");
         }
+        let hides_again = flag(meta, "one_time_results") || !meta.value("hide_correct_answers_at").is_empty();
         for (is_used, feature) in [
             (!meta.value("ip_filter").is_empty(), "the limit to certain IP addresses"),
             (flag(meta, "require_lockdown_browser"), "the lockdown browser"),
             (flag(meta, "cant_go_back"), "the rule that students can't go back to a question"),
             (flag(meta, "anonymous_submissions"), "anonymity: staff see who gave each answer"),
-            (
-                flag(meta, "one_time_results") || !meta.value("hide_correct_answers_at").is_empty(),
-                "hiding results again",
-            ),
+            (hides_again, "hiding results again"),
         ] {
             if is_used {
                 self.notes.left_out(subject, feature);

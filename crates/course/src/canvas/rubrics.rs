@@ -7,8 +7,8 @@ use lectern_grading::points;
 use lectern_proto::v1::{Criterion, RatingLevel, Scoring};
 
 use super::Converter;
-use super::values::{self, MAX_TITLE_BYTES, Names, flag};
-use crate::{Assignment, Problem, Result, Rubric};
+use super::values::{self, Names, flag};
+use crate::{Assignment, MAX_TITLE_BYTES, Problem, Result, Rubric};
 
 const MAX_CRITERIA: usize = 50;
 const MAX_LEVELS: usize = 20;

@@ -11,7 +11,7 @@ use serde_json::Value;
 use super::links::Target;
 use super::values::{self, flag};
 use super::{Converter, zones};
-use crate::{Group, LatePolicy, Level};
+use crate::{Group, LatePolicy, Level, MAX_TITLE_BYTES};
 
 const SUBJECT: &str = "course.toml";
 /// The grading scheme that Canvas uses if a course enables letter grades but doesn't choose a scheme
@@ -121,7 +121,7 @@ fn parse_scheme(data: &str) -> Result<Vec<Level>, String> {
     let rows: Vec<(String, serde_json::Number)> = serde_json::from_str(data).map_err(|error| error.to_string())?;
     // `values::points` parses 0.94 as 9400 ten-thousandths. `Percent` stores 94 % as 9400 too, so no scaling is needed.
     let level = |(name, from): &(String, serde_json::Number)| scheme::Level {
-        name: values::line(name, values::MAX_TITLE_BYTES),
+        name: values::line(name, MAX_TITLE_BYTES),
         from: Percent(values::points(&from.to_string())),
     };
     let mut levels: Vec<scheme::Level> = rows.iter().map(level).collect();

@@ -1,12 +1,10 @@
-use std::io::{Cursor, Write as _};
+use std::io::Cursor;
 
 use lectern_proto::POINT;
 use lectern_proto::v1::ResultsWhen;
-use zip::ZipWriter;
-use zip::write::SimpleFileOptions;
 
 use super::*;
-use crate::{Assignment, Material, NEVER, folder};
+use crate::{Assignment, Material, NEVER, folder, testing};
 
 /// A small Canvas export, written as one text. Blank lines separate its files, and each file starts with a line that
 /// gives its path.
@@ -15,12 +13,8 @@ const SAMPLE: &str = include_str!("../../../../tests/fuzz/seeds/canvas/course.tx
 type Converted = Conversion<Cursor<Vec<u8>>>;
 
 fn zipped(files: &str) -> Cursor<Vec<u8>> {
-    let mut zip = ZipWriter::new(Cursor::new(Vec::new()));
-    for (path, content) in files.split("\n\n").filter_map(|file| file.split_once('\n')) {
-        zip.start_file(path, SimpleFileOptions::default()).unwrap();
-        zip.write_all(content.as_bytes()).unwrap();
-    }
-    zip.finish().unwrap()
+    let files: Vec<_> = files.split("\n\n").filter_map(|file| file.split_once('\n')).collect();
+    testing::zipped(&files)
 }
 
 /// Converts the `SAMPLE` export after applying each (from, to) text replacement in `edits`.
@@ -199,10 +193,8 @@ fn file_renamed_by_unzipping_on_windows_is_found() {
 fn link_to_empty_syllabus_is_removed() {
     let link = ("$WIKI_REFERENCE$/pages/key", "$CANVAS_COURSE_REFERENCE$/assignments/syllabus");
     assert!(text(&mut sample(&[link]), "welcome.md").contains("[Key](../syllabus.md)"));
-    assert!(
-        !text(&mut sample(&[link, ("<p>See <a", "<p hidden style='display:none'>See <a")]), "welcome.md")
-            .contains("[Key]")
-    );
+    let hidden = ("<p>See <a", "<p hidden style='display:none'>See <a");
+    assert!(!text(&mut sample(&[link, hidden]), "welcome.md").contains("[Key]"));
 }
 
 #[test]

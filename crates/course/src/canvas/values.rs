@@ -7,12 +7,11 @@ use jiff::Timestamp;
 use jiff::civil::DateTime;
 use jiff::tz::TimeZone;
 use lectern_proto::POINT;
-use percent_encoding::percent_decode_str;
 use unicode_normalization::UnicodeNormalization as _;
 
-/// The maximum size of a title.
-pub(super) const MAX_TITLE_BYTES: usize = 200;
-const MAX_SLUG_BYTES: usize = 40;
+use crate::check::is_unsafe_char;
+use crate::{MAX_SLUG_CHARS, MAX_TITLE_BYTES};
+
 const MAX_STEM_BYTES: usize = 100;
 pub(super) const MAX_POINTS: i64 = 1_000_000 * POINT;
 
@@ -27,7 +26,7 @@ pub(super) struct Names {
 impl Names {
     /// Returns a new slug for a title. Uses `fallback` if the title has no Latin letters or digits.
     pub(super) fn slug(&mut self, title: &str, fallback: &str) -> String {
-        self.unique(&slug(title, fallback), "", MAX_SLUG_BYTES)
+        self.unique(&slug(title, fallback), "", MAX_SLUG_CHARS)
     }
 
     /// Returns a new file name that is close to `name`, and needs no escaping in a link.
@@ -60,7 +59,7 @@ pub(super) fn slug(title: &str, fallback: &str) -> String {
     for word in title.split([' ', '-', '_']).map(crate::slugify).filter(|word| !word.is_empty()) {
         if slug.is_empty() {
             slug = word;
-        } else if slug.len() + 1 + word.len() <= MAX_SLUG_BYTES {
+        } else if slug.len() + 1 + word.len() <= MAX_SLUG_CHARS {
             slug.extend(["-", &*word]);
         } else {
             break;
@@ -75,10 +74,7 @@ fn truncate(text: &str, max_bytes: usize) -> &str {
 
 /// Removes the characters that the cluster refuses, and cuts the text to `max_bytes`.
 pub(super) fn body(text: &str, max_bytes: usize) -> String {
-    let is_refused = |c: char| {
-        (c.is_control() && !matches!(c, '\n' | '\t')) || matches!(c, '\u{202a}'..='\u{202e}' | '\u{2066}'..='\u{2069}')
-    };
-    let text = text.replace(is_refused, "");
+    let text = text.replace(|c: char| is_unsafe_char(c) && !matches!(c, '\n' | '\t'), "");
     let text = text.trim_end().trim_start_matches([' ', '\n', '\t']);
     if text.len() <= max_bytes {
         return text.to_owned();
@@ -101,10 +97,6 @@ pub(super) fn title(text: &str, fallback: &str) -> String {
 /// Formats a title in quotation marks, for use in a message to the user.
 pub(super) fn quoted(text: &str) -> String {
     format!("“{}”", title(text, "Untitled"))
-}
-
-pub(super) fn percent_decode(text: &str) -> String {
-    percent_decode_str(text).decode_utf8_lossy().into_owned()
 }
 
 /// Returns true if the child element called `name` contains the text `true`.

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use serde_json::{Value, json};
-use toml_edit::{Array, ArrayOfTables, DocumentMut, InlineTable, Item, Table, TableLike};
+use toml_edit::{Array, ArrayOfTables, DocumentMut, Item, Table, TableLike};
 
 use crate::parts::Fields;
 
@@ -229,19 +229,13 @@ fn to_item(name: &str, value: &Value) -> Item {
 }
 
 fn to_table(fields: &Fields) -> Table {
-    let mut table = Table::new();
-    for (name, value) in fields {
-        table.insert(name, to_item(name, value));
-    }
-    table
+    fields.iter().map(|(name, value)| (name, to_item(name, value))).collect()
 }
 
 /// Converts a JSON value to an inline TOML value, such as `{ a = 1 }`.
 pub(super) fn to_value(value: &Value) -> toml_edit::Value {
     if let Some(text) = as_date(value) {
-        return text
-            .parse::<toml_edit::Datetime>()
-            .map_or_else(|_| toml_edit::Value::from(text), toml_edit::Value::from);
+        return text.parse::<toml_edit::Datetime>().map_or_else(|_| text.into(), Into::into);
     }
     match value {
         Value::Null => toml_edit::Value::from("none"),
@@ -252,11 +246,7 @@ pub(super) fn to_value(value: &Value) -> toml_edit::Value {
             None => toml_edit::Value::from(number.as_f64().unwrap_or_default()),
         },
         Value::Object(fields) => {
-            let mut table = InlineTable::new();
-            for (name, value) in fields {
-                table.insert(name.as_str(), to_value(value));
-            }
-            toml_edit::Value::InlineTable(table)
+            toml_edit::Value::InlineTable(fields.iter().map(|(name, value)| (name, to_value(value))).collect())
         }
         Value::Array(values) => {
             let mut array: Array = values.iter().map(to_value).collect();

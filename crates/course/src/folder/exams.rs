@@ -33,7 +33,7 @@ impl Folder {
             let Some(directory) = self.layout.paths.get(&id) else { continue };
             let Some(stored) = live.assignments.iter().find(|it| it.slug == assignment.slug) else { continue };
 
-            let is_stated = self.layout.states_attempts(&format!("{directory}{TASK}"));
+            let is_stated = self.layout.is_stated(&format!("{directory}{TASK}"), SETTING);
             let was_unlimited = base.get(&id).is_none_or(|entry| recorded(entry, FIELD).is_none());
             // If the server has one attempt by now, it agrees with the folder.
             if !is_stated && was_unlimited && stored.allowed_attempts != 1 && was_exam(&assignment.slug, live, base) {
@@ -51,10 +51,6 @@ fn was_exam(slug: &str, live: &Course, base: &Base) -> bool {
 }
 
 impl Layout {
-    fn states_attempts(&self, task: &str) -> bool {
-        self.originals.get(task).is_some_and(|original| original.stated.contains(SETTING))
-    }
-
     /// Corrects the `settings` that will be written to the file `task`, if its `quiz` is an exam.
     pub(super) fn write_attempts(&self, task: &str, quiz: &Part, settings: &mut Fields) {
         if !is_exam(quiz) {
@@ -63,7 +59,7 @@ impl Layout {
 
         if !settings.contains_key(SETTING) {
             settings.insert(SETTING.into(), 0.into());
-        } else if settings[SETTING] == 1 && !self.states_attempts(task) {
+        } else if settings[SETTING] == 1 && !self.is_stated(task, SETTING) {
             settings.shift_remove(SETTING);
         }
     }

@@ -67,14 +67,13 @@ pub(super) fn picture_warnings(course: &Course) -> Vec<String> {
 
 #[cfg(test)]
 mod tests {
-    use super::*;
-    use crate::folder::{Today, read};
+    use crate::folder::tests::{memory, open};
 
     #[test]
     fn names_what_the_server_cannot_hide() {
         let course = "format = 2\nslug = 'cs1'\ntitle = 'One'\ntime_zone = 'UTC'\n\
                       [[material]]\nfile = 'materials/b/tree.png'\nkey = 'solved'\npath = 'a/tree.png'\n";
-        let mut files: BTreeMap<String, Vec<u8>> = [
+        let folder = open(&memory(&[
             ("course.toml", course),
             ("materials/a/tree.png", "a"),
             ("materials/b/tree.png", "b"),
@@ -84,10 +83,7 @@ mod tests {
             ("assignments/a/starter/README.md", "<!-- 42 -->"),
             ("assignments/a/starter/index.html", "<!-- your code -->"),
             ("questions/a.toml", "[[item]]\nkey = 'why'\nkind = 'essay'\nprompt = 'Why? <!-- 42 -->'\n"),
-        ]
-        .map(|(path, text)| (path.into(), text.into()))
-        .into();
-        let folder = read(&mut files, &Today::default()).unwrap();
+        ]));
         let note = folder.comments_note.unwrap();
         assert!(note.ends_with("in materials/lab.Rmd, assignments/a/starter/README.md, question why"), "{note}");
         assert!(folder.warnings[0].starts_with("the pictures solved, tree share"), "{:?}", folder.warnings);

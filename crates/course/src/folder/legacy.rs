@@ -109,14 +109,14 @@ pub(super) fn read(source: &mut dyn Source, today: &Today) -> Result<Folder> {
     // The legacy format has only relative dates, which take effect only when a module, material or assignment is
     // created. Mark omitted dates as relative too, so that applying the folder doesn't clear a date that was set on the
     // server.
-    let (course, mut relative) = (&folder.course, Vec::new());
-    relative.extend(course.modules.iter().map(|it| (PartId::new(Kind::Module, &it.key), "release_at")));
-    relative.extend(course.materials.iter().map(|it| (PartId::new(Kind::Material, &it.slug), "release_at")));
+    let course = &folder.course;
+    let relative = &mut folder.relative_dates;
+    relative.extend(course.modules.iter().map(|it| (PartId::new(Kind::Module, &it.key), "release_at".into())));
+    relative.extend(course.materials.iter().map(|it| (PartId::new(Kind::Material, &it.slug), "release_at".into())));
     for it in &course.assignments {
-        relative
-            .extend(["unlock_at", "due_at", "lock_at"].map(|field| (PartId::new(Kind::Assignment, &it.slug), field)));
+        let id = PartId::new(Kind::Assignment, &it.slug);
+        relative.extend(["unlock_at", "due_at", "lock_at"].map(|field| (id.clone(), field.into())));
     }
-    folder.relative_dates = relative.into_iter().map(|(part, field)| (part, field.to_owned())).collect();
     Ok(folder)
 }
 

@@ -259,6 +259,11 @@ impl Layout {
         keys
     }
 
+    /// Returns true if the author wrote this top-level setting in a file.
+    fn is_stated(&self, path: &str, name: &str) -> bool {
+        self.originals.get(path).is_some_and(|original| original.stated.contains(name))
+    }
+
     /// Returns the key of the module that a file is in if no list names it. The key is empty for no module, and `None`
     /// for a new directory.
     fn default_module(&self, path: &str) -> Option<&str> {
@@ -318,7 +323,7 @@ fn material_path(path: &str) -> &str {
     path.strip_prefix(MATERIALS).unwrap_or(path)
 }
 
-fn file_name(path: &str) -> &str {
+pub(crate) fn file_name(path: &str) -> &str {
     path.rsplit('/').next().unwrap_or(path)
 }
 

@@ -2,7 +2,7 @@ use super::*;
 use crate::base::Ids;
 use crate::course::Course;
 use crate::kinds::Module;
-use crate::testing::{course, file};
+use crate::testing::{self, course, file};
 
 type Edit = fn(&mut Course, u32);
 
@@ -37,9 +37,7 @@ fn original() -> Parts {
 
 /// Returns the merge base that results from applying the unedited test course.
 fn applied() -> Base {
-    let (mut base, parts) = (Base::default(), original());
-    base.record(&parts, Some(&parts), &parts, &Ids::new());
-    base
+    testing::applied(&course())
 }
 
 fn differences(folder: &Parts, live: &Parts, base: &Base) -> Vec<Difference> {
@@ -48,6 +46,13 @@ fn differences(folder: &Parts, live: &Parts, base: &Base) -> Vec<Difference> {
 
 fn sides(folder: &Parts, live: &Parts, base: &Base) -> Vec<(Kind, Side)> {
     differences(folder, live, base).iter().map(|it| (it.part.kind, it.side)).collect()
+}
+
+/// Returns the side that made the first difference, if the folder has last pulled the course `pulled`.
+fn side_after_pull(pulled: &Parts, folder: &Parts, live: &Parts) -> Side {
+    let base = applied();
+    let history = History { base: &base, pulled: &fingerprints(pulled, &base), initial: &BTreeSet::new() };
+    compare(folder, live, history)[0].side
 }
 
 /// Returns the course with both the folder's and the server's changes.
@@ -136,21 +141,17 @@ fn reapplying_folder_keeps_change_made_on_server() {
 #[test]
 fn editing_pulled_value_does_not_conflict() {
     let [live, folder] = [1, 2].map(|number| edited(|it| it.groups[0].weight = number));
-    let (base, initial) = (applied(), BTreeSet::new());
-    let history = History { base: &base, pulled: &fingerprints(&live, &base), initial: &initial };
-    assert_eq!(compare(&folder, &live, history)[0].side, Side::Folder);
+    assert_eq!(side_after_pull(&live, &folder, &live), Side::Folder);
     // A checkout that still has the value from before the pull must not overwrite the server's value.
-    assert_eq!(compare(&original(), &live, history)[0].side, Side::Server);
+    assert_eq!(side_after_pull(&live, &original(), &live), Side::Server);
 }
 
 /// After a pull, somebody may change the value on the server again, or revert it. Both count as server changes.
 #[test]
 fn pulled_value_is_not_a_local_edit() {
     let [folder, live] = [1, 2].map(|number| edited(|it| it.groups[0].weight = number));
-    let (base, initial) = (applied(), BTreeSet::new());
-    let history = History { base: &base, pulled: &fingerprints(&folder, &base), initial: &initial };
-    assert_eq!(compare(&folder, &live, history)[0].side, Side::Server);
-    assert_eq!(compare(&folder, &original(), history)[0].side, Side::Server);
+    assert_eq!(side_after_pull(&folder, &folder, &live), Side::Server);
+    assert_eq!(side_after_pull(&folder, &folder, &original()), Side::Server);
 }
 
 #[test]
@@ -176,19 +177,15 @@ fn folder_can_only_delete_previously_applied_content() {
 #[test]
 fn pulled_material_order_is_not_a_local_edit() {
     let (swapped, other) = (edited(|it| it.materials.swap(2, 3)), edited(|it| it.materials.swap(3, 4)));
-    let (base, initial) = (applied(), BTreeSet::new());
-    let history = History { base: &base, pulled: &fingerprints(&swapped, &base), initial: &initial };
-    assert_eq!(compare(&swapped, &original(), history)[0].side, Side::Server);
-    assert_eq!(compare(&swapped, &other, history)[0].side, Side::Server);
-    assert_eq!(compare(&other, &swapped, history)[0].side, Side::Folder);
+    assert_eq!(side_after_pull(&swapped, &swapped, &original()), Side::Server);
+    assert_eq!(side_after_pull(&swapped, &swapped, &other), Side::Server);
+    assert_eq!(side_after_pull(&swapped, &other, &swapped), Side::Folder);
 }
 
 #[test]
 fn deleting_pulled_announcement_on_server_does_not_conflict() {
     let folder = edited(|it| it.announcements[0].title = "Changed".into());
-    let (base, initial) = (applied(), BTreeSet::new());
-    let history = History { base: &base, pulled: &fingerprints(&folder, &base), initial: &initial };
-    assert_eq!(compare(&folder, &edited(|it| it.announcements.clear()), history)[0].side, Side::Server);
+    assert_eq!(side_after_pull(&folder, &folder, &edited(|it| it.announcements.clear())), Side::Server);
 }
 
 #[test]

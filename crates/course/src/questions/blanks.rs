@@ -5,13 +5,14 @@
 
 use std::ops::Range;
 
+use lectern_grading::quiz::FULL_WEIGHT;
 use lectern_proto::POINT;
 use lectern_proto::v1::{ItemContent, ItemKind, ItemOption};
 
 use crate::questions::gift::{find_unescaped, parse_weight, unescape, unescaped_chars};
 use crate::questions::html::{Format, Missing, to_markdown};
 use crate::questions::imported::quote;
-use crate::questions::moodle::{Draft, FULL_WEIGHT, WeightedAnswer, percent};
+use crate::questions::moodle::{Draft, WeightedAnswer, percent};
 use crate::questions::parts::{self, OTHER_BLANK, split_points};
 use crate::questions::{BLANK, numbers};
 
@@ -170,6 +171,7 @@ fn check_blank_count(text: &str, count: usize) -> Result<(), String> {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::testing::marked;
 
     fn prompts_and_points(drafts: &[Draft]) -> Vec<(&str, i64)> {
         drafts.iter().map(|draft| (&*draft.item.prompt, draft.item.points)).collect()
@@ -208,10 +210,7 @@ mod tests {
             prompts_and_points(&drafts),
             [("The […] sat on the _____.", POINT / 2), ("The _____ sat on the […].", POINT / 2)]
         );
-        let options = |at: usize| drafts[at].item.options.iter().map(|it| (&*it.text, it.right)).collect::<Vec<_>>();
-        assert_eq!(
-            (options(0), options(1)),
-            (vec![("hat", false), ("mat", true)], vec![("cat", true), ("dog", false)])
-        );
+        assert_eq!(marked(&drafts[0].item), ["~hat", "=mat"]);
+        assert_eq!(marked(&drafts[1].item), ["=cat", "~dog"]);
     }
 }

@@ -31,17 +31,11 @@ use serde::{Deserialize, Serialize};
 
 use crate::questions::{Problem, names, toml_number, toml_problem};
 
-#[derive(Deserialize)]
+#[derive(Deserialize, Serialize)]
 #[serde(deny_unknown_fields)]
-struct InputFile {
-    #[serde(default, rename = "item")]
-    items: Vec<toml::Spanned<Item>>,
-}
-
-#[derive(Serialize)]
-struct OutputFile {
-    #[serde(rename = "item")]
-    items: Vec<Item>,
+struct File<I> {
+    #[serde(default = "Vec::new", rename = "item")]
+    items: Vec<I>,
 }
 
 #[derive(Deserialize, Serialize)]
@@ -136,7 +130,7 @@ fn easiest() -> u32 {
 
 /// Parses questions from TOML. Fails if the file contains no questions.
 pub fn read(text: &str) -> Result<Vec<ItemContent>, Problem> {
-    let file: InputFile = toml::from_str(text).map_err(|error| toml_problem(text, &error))?;
+    let file: File<toml::Spanned<Item>> = toml::from_str(text).map_err(|error| toml_problem(text, &error))?;
     if file.items.is_empty() {
         return Err(Problem::new(1, "the file contains no [[item]]"));
     }
@@ -221,7 +215,7 @@ pub fn write(items: &[ItemContent]) -> String {
         options: it.options.iter().map(option).collect(),
         numbers: it.numbers.iter().map(number).collect(),
     };
-    let file = OutputFile { items: items.iter().map(item).collect() };
+    let file = File { items: items.iter().map(item).collect() };
     toml::to_string_pretty(&file).expect("the items serialize to TOML")
 }
 

@@ -1,7 +1,7 @@
 //! Derives keys from titles.
 
-/// The maximum key length that the server accepts.
-const MAX_KEY_CHARS: usize = 40;
+use crate::MAX_SLUG_CHARS;
+
 /// Leaves room for a checksum and a number.
 const MAX_STEM_CHARS: usize = 24;
 
@@ -10,7 +10,7 @@ const MAX_STEM_CHARS: usize = 24;
 /// If that key is empty or taken, it gets a checksum of the title, as in `part-3f2a` with the `fallback` `part`. A
 /// running number would move to another title when a file is reordered, and take the scores along.
 pub fn key_from(title: &str, fallback: &str, is_taken: impl Fn(&str) -> bool) -> String {
-    let plain = ascii_words(title, MAX_KEY_CHARS);
+    let plain = ascii_words(title, MAX_SLUG_CHARS);
     if !plain.is_empty() && !is_taken(&plain) {
         return plain;
     }
@@ -24,7 +24,7 @@ pub fn key_from(title: &str, fallback: &str, is_taken: impl Fn(&str) -> bool) ->
     std::iter::once(marked.clone()).chain(numbered).find(|key| !is_taken(key)).unwrap_or_default()
 }
 
-fn ascii_words(text: &str, max_chars: usize) -> String {
+pub(crate) fn ascii_words(text: &str, max_chars: usize) -> String {
     let lower = text.to_lowercase();
     let words: Vec<&str> = lower.split(|c: char| !c.is_ascii_alphanumeric()).filter(|word| !word.is_empty()).collect();
     let key: String = words.join("-").chars().take(max_chars).collect();

@@ -31,9 +31,11 @@ mod xml;
 use std::io::{Cursor, Read, Seek, SeekFrom};
 
 pub use html::page::{Head, Page, Resolver, escape as escape_markdown};
+pub(crate) use html::percent_decode;
 pub use html::text::to_text as html_to_text;
 pub use imported::{Imported, Location, Note, Question};
 pub use item_file::{read as read_items, write as write_items};
+pub(crate) use keys::ascii_words;
 pub use keys::key_from;
 pub use names::{keep_name, kind_name, scoring_name, when_name};
 pub use numbers::points as parse_rounded_points;

@@ -3,6 +3,7 @@
 use std::collections::HashSet;
 
 use lectern_grading::decimal::Decimal;
+use lectern_grading::quiz::FULL_WEIGHT;
 use lectern_proto::POINT;
 use lectern_proto::v1::{ItemContent, ItemKind, ItemOption, NumericAnswer};
 
@@ -11,8 +12,6 @@ use crate::questions::imported::{Imported, Location, Note, Passage, Question, mi
 use crate::questions::limits::Budget;
 use crate::questions::{Problem, parts};
 
-/// The weight of an option that earns all points. Weights are percentages with four decimals, like points.
-pub(crate) const FULL_WEIGHT: i64 = 100 * POINT;
 /// How far the sum of the weights may exceed 100 % because of rounding, as with six weights of 16.6667 %.
 const ROUNDING: i64 = 50;
 /// The most topics that the question bank accepts for one question.
@@ -113,14 +112,6 @@ impl Draft {
         items.into_iter().map(draft).collect()
     }
 
-    fn note_lost_partial_credit(&mut self, answer: &WeightedAnswer) {
-        self.remarks.push(format!(
-            "{} gave {} % of the points; here it gives none",
-            quote(&answer.text),
-            answer.percent
-        ));
-    }
-
     pub(crate) fn set_numeric(
         &mut self,
         answers: Vec<WeightedAnswer>,
@@ -157,7 +148,8 @@ impl Draft {
         let (full, others): (Vec<_>, Vec<_>) = answers.into_iter().partition(WeightedAnswer::is_full_credit);
         for answer in others {
             if answer.earns_points() {
-                self.note_lost_partial_credit(&answer);
+                let text = quote(&answer.text);
+                self.remarks.push(format!("{text} gave {} % of the points; here it gives none", answer.percent));
             } else if answer.text == "*" {
                 self.item.wrong_feedback = answer.feedback;
             } else if !answer.feedback.is_empty() {

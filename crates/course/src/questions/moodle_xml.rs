@@ -73,7 +73,7 @@ fn parse_question(element: &Element, kind: &str, prompt: String, missing: Vec<Mi
         answers.iter().map(|answer| parse_answer(answer, is_typed, &mut draft.missing)).collect();
     match kind {
         "multichoice" => {
-            let multiple = element.child("single").is_some_and(|single| matches!(single.text.trim(), "false" | "0"));
+            let multiple = matches!(element.value("single"), "false" | "0");
             draft.set_choices(weighted, multiple)?;
         }
         "truefalse" => {
@@ -89,15 +89,13 @@ fn parse_question(element: &Element, kind: &str, prompt: String, missing: Vec<Mi
         }
         "shortanswer" => {
             // Moodle's `import_shortanswer` reads `usecase`, which is 0 by default.
-            draft.item.case_sensitive =
-                element.child("usecase").is_some_and(|it| matches!(it.text.trim(), "1" | "true"));
+            draft.item.case_sensitive = matches!(element.value("usecase"), "1" | "true");
             draft.set_short_text(weighted)?;
         }
         "numerical" => {
-            let tolerances: Vec<&str> =
-                answers.iter().map(|it| it.child("tolerance").map_or("", |it| it.text.trim())).collect();
-            let tolerance =
-                |value: &str| weighted.iter().position(|it| it.text == value).map_or("", |at| tolerances[at]);
+            let tolerance = |value: &str| {
+                weighted.iter().position(|it| it.text == value).map_or("", |at| answers[at].value("tolerance"))
+            };
             let number = |value: &str| {
                 let not_a_number = || format!("a question was left out: {} is not a number", quote(value));
                 numbers::with_tolerance(value, tolerance(value)).ok_or_else(not_a_number)
@@ -136,8 +134,8 @@ fn parse_question(element: &Element, kind: &str, prompt: String, missing: Vec<Mi
         }
         "gapselect" | "ddwtos" => {
             let words = element.children.iter().filter(|it| matches!(&*it.name, "selectoption" | "dragbox"));
-            let word = |it| (text(it).to_owned(), group(it));
-            let words: Vec<(String, &str)> = words.map(word).collect();
+            // A word's group determines the blanks that it can fill.
+            let words: Vec<(String, &str)> = words.map(|it| (text(it).to_owned(), it.value("group"))).collect();
             return blanks::numbered(draft, &words);
         }
         "calculated" | "calculatedsimple" | "calculatedmulti" => {
@@ -156,11 +154,6 @@ fn parse_question(element: &Element, kind: &str, prompt: String, missing: Vec<Mi
     Ok(vec![draft])
 }
 
-/// Returns a word's group, which determines the blanks that the word can fill.
-fn group(word: &Element) -> &str {
-    word.child("group").map_or("", |group| group.text.trim())
-}
-
 fn parse_answer(answer: &Element, is_typed: bool, missing: &mut Vec<Missing>) -> WeightedAnswer {
     let fraction = numbers::parse_rounded(answer.attribute("fraction"));
     WeightedAnswer {
@@ -175,6 +168,7 @@ mod tests {
     use lectern_proto::v1::ItemContent;
 
     use super::*;
+    use crate::testing::marked;
 
     fn question_xml(kind: &str, rest: &str) -> String {
         format!(
@@ -207,21 +201,17 @@ mod tests {
         .concat();
         let imported = read(file.as_bytes()).unwrap();
         let items: Vec<&ItemContent> = imported.questions.iter().map(|question| &question.content).collect();
-        let marked = |at: usize| items[at].options.iter().map(|it| (it.text.as_str(), it.right)).collect::<Vec<_>>();
-        assert_eq!(
-            (&*items[0].prompt, items[0].points, &*items[0].wrong_feedback),
-            ("A **multichoice**", 20_000, "No.")
-        );
-        assert_eq!(marked(0), [("a", true), ("b", false), ("c", false)]);
-        assert_eq!(marked(1), [("a", true), ("b", true), ("c", false)]);
-        assert_eq!((marked(2), &*items[2].options[0].feedback), (vec![("True", false), ("False", true)], "It is not."));
+        assert_eq!((&*items[0].prompt, items[0].points), ("A **multichoice**", 20_000));
+        assert_eq!(items[0].wrong_feedback, "No.");
+        assert_eq!(marked(items[0]), ["=a", "~b", "~c"]);
+        assert_eq!(marked(items[1]), ["=a", "=b", "~c"]);
+        assert_eq!(marked(items[2]), ["~True", "=False"]);
+        assert_eq!(items[2].options[0].feedback, "It is not.");
         assert_eq!((&*items[3].accepted[0], items[3].wildcards, &*items[3].right_feedback), ("*Ada*", true, "Her."));
         assert_eq!((&*items[4].numbers[0].value, &*items[4].numbers[0].tolerance), ("3.14", "0.01"));
-        assert_eq!(marked(5), [("first", false), ("second", false)]);
-        assert_eq!(
-            (&*items[6].prompt, &*items[6].topics),
-            ("A **description**\n\nA **shortanswer**", &["loops".to_owned(), "names".into()][..])
-        );
+        assert_eq!(marked(items[5]), ["~first", "~second"]);
+        assert_eq!(items[6].prompt, "A **description**\n\nA **shortanswer**");
+        assert_eq!(items[6].topics, ["loops", "names"]);
         assert_eq!((items[7].kind(), items.len(), imported.left_out()), (ItemKind::Essay, 8, 0));
         assert!(items[0].options.iter().any(|option| option.weight > 0));
         let lines: Vec<usize> = imported.notes.iter().map(|note| note.location.line).collect();
@@ -252,9 +242,8 @@ mod tests {
                 "A _____ **gapselect**",
             ]
         );
-        let options: Vec<(&str, bool)> =
-            imported.questions[0].content.options.iter().map(|it| (&*it.text, it.right)).collect();
-        assert_eq!((options, imported.left_out()), (vec![("1", false), ("2", true), ("3", false)], 0));
+        assert_eq!(marked(&imported.questions[0].content), ["~1", "=2", "~3"]);
+        assert_eq!(imported.left_out(), 0);
     }
 
     #[test]

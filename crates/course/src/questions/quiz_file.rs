@@ -103,10 +103,7 @@ pub fn read(text: &str) -> Result<QuizSettings, Problem> {
 }
 
 fn entry(entry: Entry) -> Result<QuizEntry, String> {
-    let points = match &entry.points {
-        Some(text) => points::parse(text).map_err(|error| format!("points: {error}"))?,
-        None => 0,
-    };
+    let points = entry.points.as_deref().map_or(Ok(0), points::parse).map_err(|error| format!("points: {error}"))?;
     if points < 0 {
         return Err("points can't be negative".into());
     }

@@ -2,10 +2,10 @@
 
 use std::collections::HashMap;
 
+use lectern_grading::quiz::FULL_WEIGHT;
 use lectern_proto::v1::{ItemContent, ItemKind, ItemOption};
 
 use crate::questions::imported::{Imported, Note, quote};
-use crate::questions::moodle::FULL_WEIGHT;
 
 /// Drops each question's repeated options where that is safe, and adds a note for each such question.
 pub(crate) fn drop_repeats(mut imported: Imported) -> Imported {

@@ -46,7 +46,7 @@ struct TomlCriterion<L> {
     points: String,
     #[serde(default = "one")]
     scoring: String,
-    #[serde(default, skip_serializing_if = "is_false")]
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     extra: bool,
     #[serde(default = "Vec::new", rename = "level")]
     levels: Vec<L>,
@@ -66,11 +66,6 @@ struct TomlLevel {
 
 fn one() -> String {
     "one".into()
-}
-
-#[expect(clippy::trivially_copy_pass_by_ref, reason = "serde passes the field by reference")]
-fn is_false(value: &bool) -> bool {
-    !value
 }
 
 /// Parses a rubric's criteria from TOML.

@@ -132,20 +132,16 @@ pub(crate) fn parse(text: &str) -> Result<Element, Problem> {
             Event::CData(content) => top.text += &content.xml_content(XmlVersion::Implicit1_0),
             Event::GeneralRef(name) => top.text += &resolve(&name),
             Event::DocType(declared) if declared.contains("<!ENTITY") => {
-                return Err(Problem::new(
-                    line,
-                    "the file declares its own entities, which can't be read; remove <!DOCTYPE …>",
-                ));
+                let message = "the file declares its own entities, which can't be read; remove <!DOCTYPE …>";
+                return Err(Problem::new(line, message));
             }
             Event::Comment(_) | Event::Decl(_) | Event::PI(_) | Event::DocType(_) => {}
             Event::Eof => break,
         }
         if open.len() > MAX_DEPTH || elements > MAX_ELEMENTS {
             let limits = format!("at most {MAX_DEPTH} levels and {MAX_ELEMENTS} elements");
-            return Err(Problem::new(
-                line,
-                format!("the file is nested too deeply, or has too many elements ({limits})"),
-            ));
+            let message = format!("the file is nested too deeply, or has too many elements ({limits})");
+            return Err(Problem::new(line, message));
         }
     }
     let line = lines.line;

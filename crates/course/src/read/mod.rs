@@ -55,10 +55,8 @@ impl<R: Read + Seek> Archive<R> {
         let (version, entries) = check_manifest(manifest)?;
         let names: Vec<String> = file_names(&zip)?;
         if let Some(unlisted) = names.iter().find(|name| *name != MANIFEST && !entries.contains_key(&**name)) {
-            return Err(Problem::new(
-                escape_name(unlisted),
-                "the manifest does not name this file, so the archive was changed; export the course again",
-            ));
+            let message = "the manifest does not name this file, so the archive was changed; export the course again";
+            return Err(Problem::new(escape_name(unlisted), message));
         }
         let total = entries.values().map(|entry| entry.size).sum();
         let (mut done, mut texts) = (0, BTreeMap::new());
@@ -230,11 +228,9 @@ fn record_kind(path: &str) -> Option<String> {
 }
 
 fn file_names<R: Read + Seek>(zip: &ZipArchive<R>) -> Result<Vec<String>> {
-    let name = |raw: &[u8]| {
-        let lossy_name = String::from_utf8_lossy(raw);
-        std::str::from_utf8(raw)
-            .map(str::to_owned)
-            .map_err(|_| Problem::new(escape_name(&lossy_name), "its name is not UTF-8"))
+    let name = |raw: &[u8]| match str::from_utf8(raw) {
+        Ok(name) => Ok(name.to_owned()),
+        Err(_) => Err(Problem::new(escape_name(&String::from_utf8_lossy(raw)), "its name is not UTF-8")),
     };
     zip.file_names_raw().map(name).collect()
 }

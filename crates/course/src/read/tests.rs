@@ -1,11 +1,10 @@
 use std::io::Cursor;
 
-use zip::ZipWriter;
-use zip::write::SimpleFileOptions;
-
 use super::*;
-use crate::testing::{content, course};
+use crate::testing::{content, course, zipped};
 use crate::write::Writer;
+
+const ABOUT: (&str, &[u8]) = ("course.json", br#"{"slug":"a","code":"A","title":"A"}"#);
 
 fn write_archive(course: &Course) -> Vec<u8> {
     let mut writer = Writer::new(Cursor::new(Vec::new()), course).unwrap();
@@ -25,16 +24,7 @@ fn archive_with(files: &[(&str, &[u8])]) -> Vec<u8> {
     let entry = |(path, bytes): &(&str, &[u8])| serde_json::json!({"path": path, "size": bytes.len(), "digest": blake3::hash(bytes).to_hex().to_string()});
     let entries: Vec<serde_json::Value> = files.iter().map(entry).collect();
     let manifest = serde_json::json!({"format": FORMAT, "version": 1, "entries": entries}).to_string();
-    zipped(files.iter().copied().chain([(MANIFEST, manifest.as_bytes())]))
-}
-
-fn zipped<'a>(files: impl Iterator<Item = (&'a str, &'a [u8])>) -> Vec<u8> {
-    let mut zip = ZipWriter::new(Cursor::new(Vec::new()));
-    for (path, bytes) in files {
-        zip.start_file(path, SimpleFileOptions::default()).unwrap();
-        zip.write_all(bytes).unwrap();
-    }
-    zip.finish().unwrap().into_inner()
+    zipped(&[files, &[(MANIFEST, manifest.as_bytes())]].concat()).into_inner()
 }
 
 #[test]
@@ -78,7 +68,7 @@ fn reads_version_1() {
         serde_json::json!([{"slug": "notes", "title": "Notes", "module": 1, "file": file}]).to_string(),
     );
     let files: [(&str, &[u8]); 5] = [
-        ("course.json", br#"{"slug":"a","code":"A","title":"A"}"#),
+        ABOUT,
         ("policy.json", br#"{"late":{"deduct":"10.00","every":"day"}}"#),
         ("modules.json", br#"[{"name":"Week 1"}]"#),
         ("materials.json", materials.as_bytes()),
@@ -97,8 +87,7 @@ fn reads_version_1() {
 
 #[test]
 fn accepts_anonymous_alias_in_record_path() {
-    let about: &[u8] = br#"{"slug":"a","code":"A","title":"A"}"#;
-    let bytes = archive_with(&[("course.json", about), ("record/work/hw1/anon~4821.json", b"{}")]);
+    let bytes = archive_with(&[ABOUT, ("record/work/hw1/anon~4821.json", b"{}")]);
     assert!(open(&bytes).unwrap().records().contains("work"));
 }
 
@@ -124,8 +113,7 @@ fn corruption_is_detected_or_harmless() {
 
 #[test]
 fn rejects_unsafe_or_unknown_files() {
-    let about: &[u8] = br#"{"slug":"a","code":"A","title":"A"}"#;
-    assert!(open(&archive_with(&[("course.json", about)])).is_ok());
+    assert!(open(&archive_with(&[ABOUT])).is_ok());
     for path in [
         "../evil",
         "/etc/passwd",
@@ -138,78 +126,60 @@ fn rejects_unsafe_or_unknown_files() {
         "a\u{202e}b",
         "",
     ] {
-        let refused = open(&archive_with(&[("course.json", about), (path, b"x")])).err();
+        let refused = open(&archive_with(&[ABOUT, (path, b"x")])).err();
         assert!(refused.as_ref().is_some_and(|message| message.contains("update Lectern")), "{path}: {refused:?}");
     }
     let misnamed = format!("files/{}", blake3::hash(b"y").to_hex());
-    let refused = open(&archive_with(&[("course.json", about), (&misnamed, b"x")])).err().unwrap();
+    let refused = open(&archive_with(&[ABOUT, (&misnamed, b"x")])).err().unwrap();
     assert!(refused.contains("the digest in its name"), "{refused}");
-    let unlisted =
-        zipped([("x", &b"x"[..]), (MANIFEST, br#"{"format":"lectern-course","version":1,"entries":[]}"#)].into_iter());
-    assert!(open(&unlisted).err().unwrap().contains("does not name this file"));
-    let newer = zipped([(MANIFEST, &br#"{"format":"lectern-course","version":3,"entries":[]}"#[..])].into_iter());
-    assert!(open(&newer).err().unwrap().contains("version 3"));
-    assert!(open(b"PK").is_err() && open(&zipped([].into_iter())).is_err());
+    let unlisted = zipped(&[("x", "x"), (MANIFEST, r#"{"format":"lectern-course","version":1,"entries":[]}"#)]);
+    assert!(open(unlisted.get_ref()).err().unwrap().contains("does not name this file"));
+    let newer = zipped(&[(MANIFEST, r#"{"format":"lectern-course","version":3,"entries":[]}"#)]);
+    assert!(open(newer.get_ref()).err().unwrap().contains("version 3"));
+    assert!(open(b"PK").is_err() && open(zipped(&[("", ""); 0]).get_ref()).is_err());
 }
 
 #[test]
 #[ignore = "slow"]
 fn rejects_zip_bomb() {
-    let zeros = vec![0; 1 << 20];
-    let mut zip = ZipWriter::new(Cursor::new(Vec::new()));
-    let options = SimpleFileOptions::default().compression_method(zip::CompressionMethod::Deflated);
-    zip.start_file("course.json", options).unwrap();
-    (0..80).for_each(|_| zip.write_all(&zeros).unwrap());
-    let manifest_with_size = |size: u64| {
-        format!(
-            r#"{{"format":"lectern-course","version":1,"entries":[{{"path":"course.json","size":{size},"digest":""}}]}}"#
-        )
-    };
-    zip.start_file(MANIFEST, options).unwrap();
-    zip.write_all(manifest_with_size(80 << 20).as_bytes()).unwrap();
-    let bomb = zip.finish().unwrap().into_inner();
-    assert!(bomb.len() < 1 << 20);
-    assert!(open(&bomb).err().unwrap().contains("larger than the limit"));
-    let mut understated = ZipWriter::new(Cursor::new(Vec::new()));
-    understated.start_file("course.json", options).unwrap();
-    (0..80).for_each(|_| understated.write_all(&zeros).unwrap());
-    understated.start_file(MANIFEST, options).unwrap();
-    understated.write_all(manifest_with_size(10).as_bytes()).unwrap();
-    assert!(open(&understated.finish().unwrap().into_inner()).err().unwrap().contains("not match the manifest"));
+    let zeros = vec![0; 80 << 20];
+    for (declared_size, expected) in [(80 << 20, "larger than the limit"), (10, "not match the manifest")] {
+        let entry = serde_json::json!({"path": "course.json", "size": declared_size, "digest": ""});
+        let manifest = serde_json::json!({"format": FORMAT, "version": 1, "entries": [entry]}).to_string();
+        let bomb = zipped(&[("course.json", &zeros[..]), (MANIFEST, manifest.as_bytes())]).into_inner();
+        assert!(bomb.len() < 1 << 20);
+        assert!(open(&bomb).err().unwrap().contains(expected));
+    }
 }
 
 #[test]
 fn rejects_invalid_course_with_specific_error() {
-    let change = |change: &dyn Fn(&mut Course)| {
-        let mut course = course();
-        change(&mut course);
-        let faults = check::course(&course).into_iter().map(|fault| Problem::from(fault).to_string());
-        faults.collect::<Vec<_>>().join("\n")
-    };
-    #[allow(clippy::type_complexity, reason = "the type is only used for this table of test cases")]
-    let cases: [(&dyn Fn(&mut Course), &str); 19] = [
-        (&|course| course.about.slug = "CS 101".into(), "not a short name"),
-        (&|course| course.about.title = "evil\u{202e}txt".into(), "`title` contains an invisible character"),
-        (&|course| course.announcements[0].body = "\u{1b}]0;x\u{7}".into(), "announcement welcome"),
-        (&|course| course.materials[0].file.name = "../../.profile".into(), "an invalid file name"),
-        (&|course| course.materials[0].module = Some(9), "no such module"),
-        (&|course| course.policy.columns[0].formula = "hw9 + 1".into(), "in the column"),
-        (&|course| course.policy.allowances.clear(), "no allowance `tokens`"),
-        (&|course| course.policy.levels.truncate(1), "must start at 0"),
-        (&|course| course.checkers[0].tests.clear(), "no files in tests/"),
-        (&|course| course.assignments[0].group = Some("exams".into()), "no group `exams`"),
-        (&|course| course.team_sets.clear(), "no set of teams `labs`"),
-        (&|course| course.rubrics[0].assignment = "hw9".into(), "no assignment `hw9`"),
-        (&|course| course.assignments[1].slug = "hw1".into(), "occurs twice"),
-        (&|course| course.overrides[0].section = "Friday".into(), "no section `Friday`"),
-        (&|course| course.sections[0].name = "Default".into(), "occurs twice"),
-        (&|course| course.assignments[0].lock_at = Some(0), "before it closes"),
-        (&|course| course.assignments[0].submission_types = vec!["telepathy".into()], "not a kind of submission"),
-        (&|course| course.items.clear(), "has no question 2"),
-        (&|course| course.quizzes[0].assignment = "hw1".into(), "no such quiz"),
+    type Edit = fn(&mut Course);
+    let cases: [(Edit, &str); 19] = [
+        (|course| course.about.slug = "CS 101".into(), "not a short name"),
+        (|course| course.about.title = "evil\u{202e}txt".into(), "`title` contains an invisible character"),
+        (|course| course.announcements[0].body = "\u{1b}]0;x\u{7}".into(), "announcement welcome"),
+        (|course| course.materials[0].file.name = "../../.profile".into(), "an invalid file name"),
+        (|course| course.materials[0].module = Some(9), "no such module"),
+        (|course| course.policy.columns[0].formula = "hw9 + 1".into(), "in the column"),
+        (|course| course.policy.allowances.clear(), "no allowance `tokens`"),
+        (|course| course.policy.levels.truncate(1), "must start at 0"),
+        (|course| course.checkers[0].tests.clear(), "no files in tests/"),
+        (|course| course.assignments[0].group = Some("exams".into()), "no group `exams`"),
+        (|course| course.team_sets.clear(), "no set of teams `labs`"),
+        (|course| course.rubrics[0].assignment = "hw9".into(), "no assignment `hw9`"),
+        (|course| course.assignments[1].slug = "hw1".into(), "occurs twice"),
+        (|course| course.overrides[0].section = "Friday".into(), "no section `Friday`"),
+        (|course| course.sections[0].name = "Default".into(), "occurs twice"),
+        (|course| course.assignments[0].lock_at = Some(0), "before it closes"),
+        (|course| course.assignments[0].submission_types = vec!["telepathy".into()], "not a kind of submission"),
+        (|course| course.items.clear(), "has no question 2"),
+        (|course| course.quizzes[0].assignment = "hw1".into(), "no such quiz"),
     ];
-    for (index, (mutate, expected)) in cases.into_iter().enumerate() {
-        let refused = change(mutate);
-        assert!(refused.contains(expected), "{index}: {refused}");
+    for (index, (edit, expected)) in cases.into_iter().enumerate() {
+        let mut course = course();
+        edit(&mut course);
+        let faults: Vec<_> = check::course(&course).into_iter().map(|fault| Problem::from(fault).to_string()).collect();
+        assert!(faults.iter().any(|fault| fault.contains(expected)), "{index}: {faults:?}");
     }
 }

@@ -120,11 +120,8 @@ impl Rules<'_> {
         for (index, entry) in quiz.entries.iter().enumerate() {
             let field = format!("entry/{index}");
             self.points(&field, entry.points);
-            self.require(
-                entry.pool.is_some() || singles.insert(entry.item),
-                &field,
-                "the quiz has this question twice",
-            );
+            let is_repeated = entry.pool.is_none() && !singles.insert(entry.item);
+            self.require(!is_repeated, &field, "the quiz has this question twice");
         }
 
         // Pools can share questions. In the worst case, the earlier pools draw the shared ones.

@@ -158,24 +158,18 @@ impl Policy {
             every: if late.interval() == LateInterval::Hour { "hour" } else { "day" }.into(),
             floor: late.floor,
         };
+        let columns = policy.columns.iter().map(|it| Column { name: it.name.clone(), formula: it.formula.clone() });
+        let allowances = policy.allowances.iter().map(|it| Units { allowance: it.name.clone(), units: it.units });
         Self {
             levels: policy.levels.iter().map(level).collect(),
-            columns: policy
-                .columns
-                .iter()
-                .map(|it| Column { name: it.name.clone(), formula: it.formula.clone() })
-                .collect(),
+            columns: columns.collect(),
             results: policy.results.iter().map(results::format_row).collect(),
             show_points: policy.show_points,
             late: policy.late.as_ref().filter(|late| late.deduct > 0).map(late),
             missing: policy.missing_percent,
             late_days: policy.late_days,
             late_rule: policy.late_rule.clone(),
-            allowances: policy
-                .allowances
-                .iter()
-                .map(|it| Units { allowance: it.name.clone(), units: it.units })
-                .collect(),
+            allowances: allowances.collect(),
             weekend: policy.days_off.clone().unwrap_or_default().weekend,
             holidays: policy.days_off.clone().unwrap_or_default().holidays,
         }
@@ -193,28 +187,20 @@ impl Policy {
             None => self.late.as_ref().map(late),
         };
         let simple_rule = late_rule::of_course(&v1::GradingPolicy { late, ..Default::default() });
+        let levels = self.levels.iter().map(|it| v1::GradingLevel { name: it.name.clone(), from: it.from.into() });
+        let columns =
+            self.columns.iter().map(|it| v1::CalculatedColumn { name: it.name.clone(), formula: it.formula.clone() });
+        let allowances = self.allowances.iter().map(|it| v1::Allowance { name: it.allowance.clone(), units: it.units });
         v1::GradingPolicy {
-            levels: self
-                .levels
-                .iter()
-                .map(|level| v1::GradingLevel { name: level.name.clone(), from: level.from.into() })
-                .collect(),
+            levels: levels.collect(),
             late,
-            columns: self
-                .columns
-                .iter()
-                .map(|it| v1::CalculatedColumn { name: it.name.clone(), formula: it.formula.clone() })
-                .collect(),
+            columns: columns.collect(),
             results: self.results.iter().map(|row| results::parse_row(row)).collect(),
             show_points: self.show_points,
             missing_percent: self.missing,
             late_days: self.late_days,
             late_rule: self.late_rule.clone().filter(|rule| *rule != simple_rule),
-            allowances: self
-                .allowances
-                .iter()
-                .map(|it| v1::Allowance { name: it.allowance.clone(), units: it.units })
-                .collect(),
+            allowances: allowances.collect(),
             days_off: Some(v1::DaysOff { weekend: self.weekend.clone(), holidays: self.holidays.clone() })
                 .filter(|days| *days != v1::DaysOff::default()),
         }

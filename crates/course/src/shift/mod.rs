@@ -20,13 +20,8 @@ pub struct Shift {
 
 /// Returns the day of the course's earliest date, or `None` if it has no dates.
 pub fn first_date(course: &Course, zone: &TimeZone) -> Option<Date> {
-    let (mut course, mut first) = (course.clone(), None);
-    let walked = map_dates(&mut course, &mut |date| {
-        first = Some(first.map_or(date, |first: i64| first.min(date)));
-        Ok(date)
-    });
-    walked.ok()?;
-    Some(Timestamp::from_millisecond(first?).ok()?.to_zoned_datetime(zone.clone()).date())
+    let first = dates_mut(&mut course.clone()).map(|date| *date).min()?;
+    Some(Timestamp::from_millisecond(first).ok()?.to_zoned_datetime(zone.clone()).date())
 }
 
 impl Shift {
@@ -48,12 +43,15 @@ impl Shift {
 
     /// Shifts all scheduled dates of a course.
     pub fn course(&self, course: &mut Course) -> Result<()> {
-        map_dates(course, &mut |date| self.date(date))
+        for date in dates_mut(course) {
+            *date = self.date(*date)?;
+        }
+        Ok(())
     }
 }
 
-/// Replaces each scheduled date in a course with the result of `change`. Announcements keep their posting times.
-fn map_dates(course: &mut Course, change: &mut dyn FnMut(i64) -> Result<i64>) -> Result<()> {
+/// Returns each scheduled date in a course. Announcements' posting times aren't among them.
+fn dates_mut(course: &mut Course) -> impl Iterator<Item = &mut i64> {
     let modules = course.modules.iter_mut().map(|module| &mut module.release_at);
     let materials = course.materials.iter_mut().map(|material| &mut material.release_at);
     let assignments = course
@@ -62,12 +60,7 @@ fn map_dates(course: &mut Course, change: &mut dyn FnMut(i64) -> Result<i64>) ->
         .flat_map(|it| [&mut it.unlock_at, &mut it.due_at, &mut it.lock_at, &mut it.regrades_until]);
     let moved = course.overrides.iter_mut().flat_map(|it| [&mut it.unlock, &mut it.due, &mut it.lock]);
     let moved = moved.flatten().map(|moved| &mut moved.at);
-    for date in modules.chain(materials).chain(assignments).chain(moved).flatten() {
-        if *date != NEVER {
-            *date = change(*date)?;
-        }
-    }
-    Ok(())
+    modules.chain(materials).chain(assignments).chain(moved).flatten().filter(|date| **date != NEVER)
 }
 
 #[cfg(test)]

@@ -1,7 +1,8 @@
 use super::*;
+use crate::Parts;
 use crate::folder::tests::{HEADER, Memory, memory, open, problems};
 use crate::folder::{COURSE_FILE, update};
-use crate::{Base, Ids, Parts};
+use crate::testing::applied;
 
 /// 2027-01-15.
 const NOW_MS: i64 = 1_800_000_000_000;
@@ -29,13 +30,6 @@ fn visible(files: &[(&str, &str)]) -> Vec<String> {
 
 fn releases(folder: &Folder) -> Vec<Option<i64>> {
     folder.course.materials.iter().map(|it| it.release_at).collect()
-}
-
-fn applied(course: &Course) -> Base {
-    let parts = Parts::of(course).unwrap();
-    let mut base = Base::default();
-    base.record(&parts, Some(&parts), &parts, &Ids::new());
-    base
 }
 
 #[test]

@@ -5,12 +5,12 @@ use std::collections::BTreeSet;
 use lectern_grading::points;
 use serde_json::{Value, json};
 
-use super::{Reader, Table, assignment_rank, sort_parts, store};
+use super::{Reader, Table, assignment_rank, sort_parts};
 use crate::course::Course;
 use crate::folder::sources::{self, Declaration, Withhold};
 use crate::folder::{ASSIGNMENTS, PUBLIC_TESTS, QUIZ, RUBRIC, STARTER, TASK, TESTS, file_name, schema};
 use crate::keys::key_of_name;
-use crate::kinds::{Rubric, StoredFile};
+use crate::kinds::Rubric;
 use crate::parts::{Fault, Fields, Kind, NEW_ACCESS_CODE, Part, PartId, Parts};
 use crate::{Problem, Result};
 
@@ -155,12 +155,10 @@ impl Reader<'_> {
     /// Adds the tests of a source, unless its `task.md` has `checker = false`.
     fn source_checker(&mut self, key: &str, task: &Table) -> Result<()> {
         if task.fields.get("checker") == Some(&Value::Bool(false)) {
-            return match ["run", "build"].into_iter().find(|name| task.fields.contains_key(*name)) {
-                Some(name) => {
-                    Err(self.problem(task, name, format!("`{name}` is for tests; remove it or `checker = false`")))
-                }
-                None => Ok(()),
-            };
+            if let Some(name) = ["run", "build"].into_iter().find(|name| task.fields.contains_key(*name)) {
+                return Err(self.problem(task, name, format!("`{name}` is for tests; remove it or `checker = false`")));
+            }
+            return Ok(());
         }
 
         let table = self.table(task, "checker")?;
@@ -185,11 +183,11 @@ impl Reader<'_> {
         let mut files = Vec::new();
         for path in self.paths_in(directory) {
             let bytes = self.content(&path, false)?;
-            let file = store(&mut self.folder, &path, &path[directory.len()..], &bytes, 0);
+            let file = self.store_file(&path, &path[directory.len()..], &bytes);
             if withhold.hands_out(&file.name) {
                 self.folder.named.insert(file.digest.clone());
             }
-            files.push(StoredFile { executable: self.source.is_executable(&path), ..file });
+            files.push(file);
         }
         Ok(json!(files))
     }

@@ -44,11 +44,8 @@ impl Reader<'_> {
                 return Err(self.problem(&table, "file", format!("`{path}` belongs to an assignment's `source`")));
             }
             if !(selected.contains(&path) || (path.starts_with(MATERIALS) && self.paths.contains(&path))) {
-                return Err(self.problem(
-                    &table,
-                    "file",
-                    format!("there is no file `{path}` in {MATERIALS} or `content`"),
-                ));
+                let message = format!("there is no file `{path}` in {MATERIALS} or `content`");
+                return Err(self.problem(&table, "file", message));
             }
             unlisted.remove(&path);
             files.push((path, Some(table)));

@@ -158,11 +158,8 @@ impl Reader<'_> {
         let mut names: Vec<&str> = paths.keys().map(String::as_str).collect();
         names.extend(declaration.readme.as_deref().map(file_name));
         if let Some(entry) = declaration.withhold.unused_entry(&names) {
-            return Err(self.problem(
-                task,
-                "withhold",
-                format!("`{entry}` in `withhold` matches no file in {directory}"),
-            ));
+            let message = format!("`{entry}` in `withhold` matches no file in {directory}");
+            return Err(self.problem(task, "withhold", message));
         }
 
         let people = [&self.folder.people.users, &self.folder.people.enrollments];
@@ -263,7 +260,7 @@ impl Reader<'_> {
         Ok(())
     }
 
-    fn store_file(&mut self, path: &str, name: &str, bytes: &[u8]) -> StoredFile {
+    pub(super) fn store_file(&mut self, path: &str, name: &str, bytes: &[u8]) -> StoredFile {
         let file = store(&mut self.folder, path, name, bytes, 0);
         StoredFile { executable: self.source.is_executable(path), ..file }
     }
@@ -312,11 +309,8 @@ impl Reader<'_> {
         for SolutionPath { path, name } in &declaration.solution {
             let files = self.private_files(path, "solution", task)?;
             if name.is_some() && files.len() > 1 {
-                return Err(self.problem(
-                    task,
-                    "solution",
-                    format!("`{path}` is a directory, but a table names files"),
-                ));
+                let message = format!("`{path}` is a directory, but a table names files");
+                return Err(self.problem(task, "solution", message));
             }
 
             for file in files.into_iter().filter(|file| !READMES.contains(&file.name.to_lowercase().as_str())) {

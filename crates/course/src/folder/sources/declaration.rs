@@ -90,12 +90,10 @@ impl Declaration {
     /// Returns `None` for an assignment without a source.
     pub fn parse(settings: &Fields) -> Result<Option<Self>, Mistake> {
         let Some(path) = text(settings, "source")? else {
-            return match SETTINGS.into_iter().find(|name| *name != "withhold" && settings.contains_key(*name)) {
-                Some(name) => {
-                    Err(Mistake::new(name, "this needs a `source`, the directory with the assignment's files"))
-                }
-                None => Ok(None),
-            };
+            if let Some(name) = SETTINGS.into_iter().find(|name| *name != "withhold" && settings.contains_key(*name)) {
+                return Err(Mistake::new(name, "this needs a `source`, the directory with the assignment's files"));
+            }
+            return Ok(None);
         };
 
         Ok(Some(Self {

@@ -82,7 +82,7 @@ fn stamp_named(name: &str) -> StoredFile {
 
 /// Returns the [stamp](AssignmentSource::stamp) of uploaded tests, if the name of their zip file is one.
 pub fn parse_stamp(name: &str) -> Option<StoredFile> {
-    let digits = name.strip_prefix(STAMP_PREFIX)?.strip_suffix(STAMP_SUFFIX)?;
+    let digits = name.strip_circumfix(STAMP_PREFIX, STAMP_SUFFIX)?;
     let is_digest = digits.len() == STAMP_DIGITS && digits.bytes().all(|byte| byte.is_ascii_hexdigit());
     is_digest.then(|| stamp_named(name))
 }

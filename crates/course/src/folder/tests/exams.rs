@@ -1,7 +1,6 @@
 use super::{Memory, memory, open, pull, written};
 use crate::course::Course;
-use crate::parts::Parts;
-use crate::{Base, Ids};
+use crate::testing;
 
 fn quiz_folder(attempts: Option<u32>, is_exam: bool) -> Memory {
     let attempts = attempts.map_or_default(|number| format!("attempts = {number}\n"));
@@ -38,12 +37,8 @@ fn pull_keeps_the_attempts_on_the_server() {
 #[test]
 fn stored_exam_keeps_unlimited_attempts() {
     let attempts = |stated: Option<u32>, applied: &Course, live: &Course| {
-        let parts = Parts::of(applied).unwrap();
-        let mut base = Base::default();
-        base.record(&parts, Some(&parts), &parts, &Ids::new());
-
         let mut folder = open(&quiz_folder(stated, true));
-        folder.follow(live, &base);
+        folder.follow(live, &testing::applied(applied));
         folder.course.assignments[0].allowed_attempts
     };
     let unlimited = quiz_course(Some(0), true);

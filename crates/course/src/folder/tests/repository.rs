@@ -5,8 +5,8 @@ use proptest::test_runner::RngSeed;
 
 use super::{HEADER, Memory, memory, open, problems, pull, text, *};
 use crate::kinds::Material;
-use crate::testing::file;
-use crate::{Base, Ids, NEVER, Parts};
+use crate::testing::{applied, file};
+use crate::{Base, NEVER};
 
 fn repository(settings: &str, paths: &[&str]) -> Memory {
     let mut files = memory(&[(COURSE_FILE, &format!("{HEADER}{settings}\n"))]);
@@ -18,13 +18,6 @@ fn repository(settings: &str, paths: &[&str]) -> Memory {
 fn outline(course: &Course) -> String {
     let module = |it: &Material| it.module.map_or("", |number| &course.modules[number - 1].key);
     course.materials.iter().map(|it| format!("{}/{}", module(it), it.slug)).collect::<Vec<_>>().join(" ")
-}
-
-fn applied(course: &Course) -> Base {
-    let parts = Parts::of(course).unwrap();
-    let mut base = Base::default();
-    base.record(&parts, Some(&parts), &parts, &Ids::new());
-    base
 }
 
 fn followed(files: &Memory, live: &Course, base: &Base) -> Course {
@@ -105,20 +98,22 @@ fn pull_writes_only_what_paths_do_not_say() {
     );
 }
 
+fn suggested(paths: &[&str]) -> Vec<String> {
+    suggest(&paths.iter().map(ToString::to_string).collect::<Vec<_>>()).content
+}
+
 #[test]
 fn suggestion_leaves_out_answers_and_machinery() {
     let paths =
         ["README.md", "n/a/x.md", "n/b/examples.md", "n/b/hw1_sol.py", "Solutions/a.md", "_site/a.md", "w1/a.pdf"];
-    assert_eq!(
-        suggest(&paths.map(String::from)).content,
-        ["*.md", "n/*", "w1", "!solution*", "!*{[!e],[!r]e,[a-z]re}solution*", "!hw[0-9]*_sol.py"]
-    );
+    let expected = ["*.md", "n/*", "w1", "!solution*", "!*{[!e],[!r]e,[a-z]re}solution*", "!hw[0-9]*_sol.py"];
+    assert_eq!(suggested(&paths), expected);
 }
 
 #[test]
 fn suggestion_leaves_out_later_solutions() {
     let first = ["w/examples.md", "w/resolution.md", "w/exam1.md", "w/solution1.py"];
-    let content = suggest(&first.map(String::from)).content;
+    let content = suggested(&first);
     let later = [first, ["w/exam12.md", "w/solution2.py", "w/hw3_Solution.pdf", "w/solutions/a.md"]].concat();
     let folder = open(&repository(&format!("content = {content:?}"), &later));
     assert_eq!(outline(&folder.course), "w/examples w/resolution");
@@ -126,7 +121,7 @@ fn suggestion_leaves_out_later_solutions() {
 
 #[test]
 fn later_resolution_is_no_solution() {
-    let content = suggest(&["w/a.md".to_owned()]).content;
+    let content = suggested(&["w/a.md"]);
     let later = ["w/dns-resolution.md", "w/resolution.md", "w/SquareSolution.java", "w/samplesolution.py"];
     let folder = open(&repository(&format!("content = {content:?}"), &later));
     assert_eq!(outline(&folder.course), "w/dns-resolution w/resolution");
@@ -221,19 +216,13 @@ fn task_has_its_own_warning_about_a_link() {
 #[test]
 fn suggestion_includes_jekyll_collections() {
     let paths = ["_config.yml", "_includes/a.md", "_lectures/a.md"];
-    assert_eq!(
-        suggest(&paths.map(String::from)).content,
-        ["_lectures", "!solution*", "!*{[!e],[!r]e,[a-z]re}solution*"]
-    );
+    assert_eq!(suggested(&paths), ["_lectures", "!solution*", "!*{[!e],[!r]e,[a-z]re}solution*"]);
 }
 
 #[test]
 fn suggestion_splits_a_term_but_not_a_week() {
     let paths = ["2025-spring/labs/a.md", "2025-spring/notes/a.md", "week1/labs/a.md", "week1/notes/a.md"];
-    assert_eq!(
-        suggest(&paths.map(String::from)).content,
-        ["2025-spring/*", "week1", "!solution*", "!*{[!e],[!r]e,[a-z]re}solution*"]
-    );
+    assert_eq!(suggested(&paths), ["2025-spring/*", "week1", "!solution*", "!*{[!e],[!r]e,[a-z]re}solution*"]);
 }
 
 proptest! {

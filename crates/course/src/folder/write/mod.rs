@@ -174,11 +174,6 @@ impl<'a> Renderer<'a> {
         self.by_id.get(&PartId::new(kind, key)).copied()
     }
 
-    /// Returns true if the author wrote this top-level setting in a file.
-    fn is_stated(&self, path: &str, name: &str) -> bool {
-        self.layout.originals.get(path).is_some_and(|original| original.stated.contains(name))
-    }
-
     /// Returns a part's TOML settings. Omits the `key` setting if it equals `implied_key`, the key that the part gets
     /// anyway, for example from its file name.
     fn settings(&self, part: &Part, implied_key: &str, variant: bool) -> Fields {
@@ -223,10 +218,10 @@ impl<'a> Renderer<'a> {
         // A new folder needs one if the order isn't by due date.
         let is_new = self.layout.originals.is_empty();
         let is_by_due_date = parts.of_kind(Kind::Assignment).map(assignment_rank).is_sorted();
-        if self.is_stated(COURSE_FILE, "assignments") || (is_new && !is_by_due_date) {
+        if self.layout.is_stated(COURSE_FILE, "assignments") || (is_new && !is_by_due_date) {
             root.insert("assignments".into(), parts.keys(Kind::Assignment).into());
         }
-        if self.is_stated(COURSE_FILE, "materials") || !self.is_implied("") {
+        if self.layout.is_stated(COURSE_FILE, "materials") || !self.is_implied("") {
             root.insert("materials".into(), self.material_list(""));
         }
         root.insert("comments".into(), parts.of_kind(Kind::Comment).map(|part| part.text("text")).collect());
@@ -267,7 +262,7 @@ impl<'a> Renderer<'a> {
         let (quiz, rubric) = (self.find(Kind::Quiz, key), self.find(Kind::Rubric, key));
         let implied_key = key_of_name(file_name(directory.trim_end_matches('/')), Kind::Assignment);
         let mut settings = self.settings(part, &implied_key, quiz.is_some());
-        if quiz.or(rubric).is_some() && !self.is_stated(&task, "points") {
+        if quiz.or(rubric).is_some() && !self.layout.is_stated(&task, "points") {
             settings.shift_remove("points");
         }
         if let Some(quiz) = quiz {

@@ -2,6 +2,8 @@ use lectern_proto::v1::{ItemContent, ItemKind};
 use proptest::prelude::*;
 
 use super::*;
+use crate::questions::{read_items, write_items};
+use crate::testing::marked;
 
 fn read(bytes: &[u8]) -> Imported {
     super::read(bytes).unwrap()
@@ -19,11 +21,6 @@ fn single_item(text: &str) -> ItemContent {
 
 fn notes(text: &str) -> Vec<(usize, String, usize)> {
     read(text.as_bytes()).notes.into_iter().map(|note| (note.location.line, note.message, note.left_out)).collect()
-}
-
-/// Formats an item's options, prefixed with `=` if correct and `~` otherwise.
-fn options(item: &ItemContent) -> Vec<String> {
-    item.options.iter().map(|it| format!("{}{}", if it.right { '=' } else { '~' }, it.text)).collect()
 }
 
 const FILE: &str = r"// The first lecture.
@@ -69,25 +66,21 @@ fn imports_every_question_kind() {
     let lines: Vec<usize> = questions.iter().map(|question| question.location.line).collect();
     assert_eq!(lines, [4, 11, 13, 15, 17, 19, 21, 23, 27, 29, 29]);
     assert_eq!(items[0].prompt, r"What is 2 \+ 3: in all?");
-    assert_eq!(options(items[0]), ["~6", "=5", "~1"]);
+    assert_eq!(marked(items[0]), ["~6", "=5", "~1"]);
     assert_eq!((&*items[0].options[0].feedback, &*items[0].feedback), ("Too much.", "Add them."));
     assert_eq!(items[0].topics, ["numbers", "basics/numbers"]);
-    assert_eq!(
-        (&*items[1].prompt, options(items[1])),
-        ("Which are *even*?", vec!["=2".into(), "~3".into(), "=4".into()])
-    );
+    assert_eq!(items[1].prompt, "Which are *even*?");
+    assert_eq!(marked(items[1]), ["=2", "~3", "=4"]);
     assert_eq!(items[2].prompt, "The sun rises in the _____, by the way.");
     let number = |at: usize| (items[at].numbers[0].value.as_str(), items[at].numbers[0].tolerance.as_str());
     assert_eq!((number(3), number(4)), (("3.14", "0.01"), ("1.5", "0.5")));
     assert_eq!(items[5].numbers.len(), 2);
     assert_eq!(items[6].accepted, ["Ada Lovelace", "Lovelace"]);
-    assert_eq!(
-        (options(items[7]), &*items[7].options[0].feedback),
-        (vec!["~True".into(), "=False".into()], "It is not.")
-    );
+    assert_eq!(marked(items[7]), ["~True", "=False"]);
+    assert_eq!(items[7].options[0].feedback, "It is not.");
     let left_out: Vec<usize> = notes.iter().filter(|note| note.left_out > 0).map(|note| note.location.line).collect();
     assert_eq!(left_out, [31], "{notes:?}");
-    assert_eq!((&*items[10].prompt, options(items[10])), ("Match.\n\nc", vec!["~b".into(), "=d".into()]));
+    assert_eq!((&*items[10].prompt, marked(items[10])), ("Match.\n\nc", vec!["~b".into(), "=d".into()]));
 }
 
 #[test]
@@ -144,7 +137,7 @@ fn accepts_unescaped_code_when_unambiguous() {
         ("What does f() { return 0; } give? {=0 ~1}", &["=0", "~1"]),
         ("Which tag? {=<br> ~<lb>}", &["=<br>", "~<lb>"]),
     ] {
-        assert_eq!(options(&single_item(text)), expected, "{text}");
+        assert_eq!(marked(&single_item(text)), expected, "{text}");
     }
     assert_eq!(single_item("Which field? {=p->next}").accepted, ["p->next"]);
     let reported = notes("How? {\n=sorted(a, reverse=True)\n~sorted(a)\n}");
@@ -171,11 +164,7 @@ fn keeps_option_weights() {
         let item = single_item(text);
         assert_eq!(item.options.iter().map(|option| option.weight).collect::<Vec<_>>(), weights, "{text}");
         assert!(notes(text).is_empty(), "{text}");
-        assert_eq!(
-            crate::questions::item_file::read(&crate::questions::item_file::write(std::slice::from_ref(&item)))
-                .unwrap(),
-            [item]
-        );
+        assert_eq!(read_items(&write_items(std::slice::from_ref(&item))).unwrap(), [item]);
     }
 }
 
@@ -207,7 +196,7 @@ fn topics_come_from_category_and_tags() {
     let exported = "$CATEGORY: a\n\n// question: 7  name: Loops\n// [id:x1] [tag:For loops] [tag:a\\]b]\n::Loops::[html]<p>What repeats?</p>{\n\t=<p>A <em>loop</em></p>#<p>Yes.</p>\n\t~[plain]2 < 3\n\t####<p>Read on.</p>\n}";
     let item = single_item(exported);
     assert_eq!(item.topics, ["a", "for loops", "a]b"]);
-    assert_eq!((options(&item), &*item.options[0].feedback), (vec!["=A *loop*".into(), "~2 < 3".into()], "Yes."));
+    assert_eq!((marked(&item), &*item.options[0].feedback), (vec!["=A *loop*".into(), "~2 < 3".into()], "Yes."));
     assert_eq!((&*item.prompt, &*item.feedback), ("What repeats?", "Read on."));
 }
 

@@ -1,6 +1,7 @@
 //! Converts `MathML` to a line of text. Uses the TeX annotation if there is one, and plain notation such as `(a + b)/2`
 //! or `√(x)` otherwise.
 
+use super::page::single_line;
 use super::scripts::{self, Script};
 use super::tree::{Element, Node};
 
@@ -9,8 +10,7 @@ pub(super) fn to_text(math: &Element) -> String {
     if let Some(tex) = tex(math) {
         return format!("${tex}$");
     }
-    let text = render_children(math);
-    text.split_whitespace().collect::<Vec<_>>().join(" ")
+    single_line(&math.elements().map(render_element).collect::<String>())
 }
 
 fn tex(element: &Element) -> Option<String> {
@@ -27,10 +27,6 @@ fn text_content(element: &Element) -> String {
         Node::Element(_) => None,
     });
     text.collect::<String>().trim().to_owned()
-}
-
-fn render_children(element: &Element) -> String {
-    element.elements().map(render_element).collect()
 }
 
 fn render_element(element: &Element) -> String {

@@ -435,7 +435,7 @@ fn formula(image: &Element) -> Option<String> {
     Some(described.unwrap_or_else(|| percent_decode(&percent_decode(address))))
 }
 
-fn percent_decode(text: &str) -> String {
+pub(crate) fn percent_decode(text: &str) -> String {
     percent_decode_str(text).decode_utf8_lossy().into_owned()
 }
 

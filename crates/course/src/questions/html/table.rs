@@ -3,6 +3,7 @@
 use unicode_width::UnicodeWidthStr as _;
 
 use super::Writer;
+use super::page::single_line;
 use super::tree::Element;
 
 /// The maximum number of columns that a cell can span.
@@ -75,8 +76,8 @@ fn collect_rows<'a>(element: &'a Element, found: &mut Vec<&'a Element>) {
 }
 
 fn grid(cells: &[Vec<String>], columns: usize) -> String {
-    let single_line = |cell: &String| cell.split_whitespace().collect::<Vec<_>>().join(" ").replace('|', "\\|");
-    let rows: Vec<Vec<String>> = cells.iter().map(|row| row.iter().map(single_line).collect()).collect();
+    let escaped = |cell: &String| single_line(cell).replace('|', "\\|");
+    let rows: Vec<Vec<String>> = cells.iter().map(|row| row.iter().map(escaped).collect()).collect();
     let cell = |row: &[String], at: usize| row.get(at).cloned().unwrap_or_default();
     let mut widths = vec![3; columns];
     for row in &rows {

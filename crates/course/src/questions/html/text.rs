@@ -31,7 +31,7 @@ fn write(nodes: &[Node], keeps_lines: bool, text: &mut String) {
             Node::Element(element) => element,
         };
         let name = element.name.as_str();
-        let has_own_line = !matches!(name, "td" | "th") && (matches!(name, "tr" | "li") || is_block(name));
+        let has_own_line = !matches!(name, "td" | "th") && is_block(name);
         if has_own_line {
             end_line(text);
         }

@@ -132,7 +132,7 @@ impl OpenElements {
     }
 
     fn end(&mut self, name: &str) {
-        let found = self.0.iter().rposition(|open| open.name == name || (open.name == "table" && name != "table"));
+        let found = self.0.iter().rposition(|open| open.name == name || open.name == "table");
         if let Some(at) = found.filter(|at| self.0[*at].name == name) {
             self.end_down_to(at);
         }

@@ -23,8 +23,6 @@ pub struct Assessments {
 /// The questions of one quiz.
 #[derive(Debug, Default)]
 pub struct Assessment {
-    /// The quiz's title.
-    pub title: String,
     /// The questions and pools, in order.
     pub entries: Vec<AssessmentEntry>,
     /// The paths of the question banks that the quiz draws from.
@@ -129,7 +127,7 @@ impl<'a> Layout<'a> {
             return None;
         }
         let assessment = root.child("assessment").unwrap_or(root);
-        let mut quiz = Assessment { title: assessment.attribute("title").into(), ..Assessment::default() };
+        let mut quiz = Assessment::default();
         self.section(&document.name, assessment, &mut quiz);
         Some(quiz)
     }

@@ -54,12 +54,9 @@ pub(super) fn response_name(response: &Element) -> &str {
 
 /// Returns the value of the item's metadata field with the given label.
 pub(super) fn metadata<'a>(item: &'a Element, label: &str) -> Option<&'a str> {
-    let fields = item
-        .children
-        .iter()
-        .filter(|child| child.name.ends_with("metadata"))
-        .flat_map(|it| it.descendants("qtimetadatafield"));
-    let mut found = fields.filter(|field| field.child("fieldlabel").is_some_and(|it| it.text.trim() == label));
+    let sections = item.children.iter().filter(|child| child.name.ends_with("metadata"));
+    let fields = sections.flat_map(|it| it.descendants("qtimetadatafield"));
+    let mut found = fields.filter(|field| field.value("fieldlabel") == label);
     found.find_map(|field| field.child("fieldentry")).map(|entry| entry.text.trim())
 }
 

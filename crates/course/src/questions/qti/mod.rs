@@ -76,12 +76,11 @@ pub(crate) fn read_file(bytes: &[u8]) -> Result<Imported, Problem> {
 /// Returns a note that quotes the quiz's description, if it has one. The questions may depend on that text.
 fn description_note(file: String, meta: &Element) -> Option<Note> {
     let description = to_markdown(&meta.child("description")?.text, Format::Html, &mut Vec::new());
-    let title = meta.child("title").map_or("", |title| title.text.trim());
     (!description.is_empty()).then(|| Note {
         message: format!(
             "the quiz {} begins with {}, which its questions may need; copy it into them, or into the description of \
              your quiz",
-            quote(title),
+            quote(meta.value("title")),
             quote_long(&description)
         ),
         location: Location { file, line: meta.child("description").map_or(1, |it| it.line) },
@@ -234,8 +233,7 @@ impl<F: Fn(&str) -> Option<String>> Importer<F> {
     /// Handles a group that has no questions of its own and draws them from a bank instead.
     fn check_bank_selection(&mut self, selection: &Element, scope: Scope<'_>) {
         if let Some(bank) = selection.descendants("sourcebank_ref").first() {
-            let count =
-                selection.child("selection_number").and_then(|count| count.text.trim().parse().ok()).unwrap_or(1);
+            let count = selection.value("selection_number").parse().unwrap_or(1);
             self.bank(bank.text.trim(), count, selection.line, scope);
         }
     }

@@ -45,11 +45,7 @@ pub(super) fn comparisons<'a>(condition: &'a Element, name: &str) -> Vec<&'a Ele
 
 /// Returns the identifier of the feedback specific to `answer`, if a condition links to such feedback.
 pub(super) fn linked_feedback<'a>(item: &'a Element, answer: &str) -> Option<&'a str> {
-    let shows = |respcondition: &&Element| {
-        let condition = respcondition.child("conditionvar");
-        let answers = condition.map_or_default(|condition| comparisons(condition, "varequal"));
-        matches!(&*answers, [only] if only.text.trim() == answer)
-    };
+    let shows = |it: &&Element| answers(it) == [answer];
     let links =
         item.descendants("respcondition").into_iter().filter(shows).flat_map(|it| it.descendants("displayfeedback"));
     links.map(|link| link.attribute("linkrefid")).find(|link| !is_general_feedback(link))
@@ -60,12 +56,16 @@ pub(super) fn linked_feedback<'a>(item: &'a Element, answer: &str) -> Option<&'a
 pub(super) fn is_right_answer_feedback(item: &Element, ident: &str, accepted: &[String]) -> bool {
     let shows =
         |it: &&Element| it.descendants("displayfeedback").iter().any(|link| link.attribute("linkrefid") == ident);
-    item.descendants("respcondition").into_iter().filter(shows).any(|respcondition| {
-        let condition = respcondition.child("conditionvar");
-        let answers = condition.map_or_default(|condition| comparisons(condition, "varequal"));
-        respcondition.child("setvar").is_some()
-            || answers.iter().any(|it| accepted.iter().any(|text| text == it.text.trim()))
-    })
+    item.descendants("respcondition")
+        .into_iter()
+        .filter(shows)
+        .any(|it| it.child("setvar").is_some() || accepted.iter().any(|text| answers(it).contains(&text.as_str())))
+}
+
+/// Returns the answers that a `respcondition` element compares a response with.
+fn answers(respcondition: &Element) -> Vec<&str> {
+    let compared = respcondition.child("conditionvar").map_or_default(|condition| comparisons(condition, "varequal"));
+    compared.into_iter().map(|it| it.text.trim()).collect()
 }
 
 /// Returns true if the feedback `ident` is one of the three general kinds: for every answer, for every right answer, or

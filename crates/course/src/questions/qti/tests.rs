@@ -1,10 +1,10 @@
-use std::io::{Cursor, Write as _};
+use std::io::Cursor;
 
 use lectern_proto::v1::ItemKind;
 use proptest::prelude::*;
-use zip::write::SimpleFileOptions;
 
 use super::*;
+use crate::testing::{marked, zipped};
 
 const MANIFEST_XML: &str = r#"<?xml version="1.0"?>
 <manifest><resources>
@@ -12,27 +12,15 @@ const MANIFEST_XML: &str = r#"<?xml version="1.0"?>
 <resource identifier="m" type="associatedcontent/imscc_xmlv1p1/learning-application-resource"><file href="q/assessment_meta.xml"/></resource>
 </resources></manifest>"#;
 
-fn archive(files: &[(&str, &str)]) -> Cursor<Vec<u8>> {
-    let mut writer = zip::ZipWriter::new(Cursor::new(Vec::new()));
-    for (name, content) in files {
-        writer.start_file(*name, SimpleFileOptions::default()).unwrap();
-        writer.write_all(content.as_bytes()).unwrap();
-    }
-    writer.finish().unwrap()
-}
-
 fn quiz(items: &str) -> String {
     format!(
         "<questestinterop><assessment ident='q' title='Seas'><section ident='root_section'>\n{items}\n</section></assessment></questestinterop>"
     )
 }
 
-/// Builds a Canvas-style archive and imports it. The archive contains a quiz made of `items`, and the extra files in
-/// `others`.
-fn import_quiz(items: &str, others: &[(&str, &str)]) -> Imported {
-    let quiz = quiz(items);
-    let files = [&[("imsmanifest.xml", MANIFEST_XML), ("q/q.xml", &*quiz)], others].concat();
-    read_archive(archive(&files)).unwrap()
+/// Imports a Canvas-style archive with a quiz made of `items`.
+fn import_quiz(items: &[String]) -> Imported {
+    read_archive(zipped(&[("imsmanifest.xml", MANIFEST_XML), ("q/q.xml", &quiz(&items.concat()))])).unwrap()
 }
 
 fn items(imported: &Imported) -> Vec<&ItemContent> {
@@ -94,9 +82,10 @@ fn score_rule(points: &str, condition: &str) -> String {
     )
 }
 
-/// Formats a question's options, prefixing right ones with `=` and wrong ones with `~`.
-fn marked(item: &ItemContent) -> Vec<String> {
-    item.options.iter().map(|it| format!("{}{}", if it.right { '=' } else { '~' }, it.text)).collect()
+/// Builds a true/false question with further metadata `fields`.
+fn true_false(fields: &str, prompt: &str) -> String {
+    let fields = field("question_type", "true_false_question") + fields;
+    item(&fields, prompt, &options(&["True", "False"]), &score_rule("100", &equal("a")), "")
 }
 
 #[test]
@@ -108,20 +97,16 @@ fn imports_canvas_question_types() {
     let range =
         score_rule("100", "<or><varequal>3.14</varequal><and><vargte>3.13</vargte><varlte>3.15</varlte></and></or>");
     let three = options(&["one", "two", "three"]);
-    let imported = import_quiz(
-        &[
-            question("multiple_choice_question", &three, &(feedback_only.to_owned() + &score_rule("100", &equal("b")))),
-            question("multiple_answers_question", &three, &several),
-            question("numerical_question", TEXT_RESPONSE, &range),
-            question("numerical_question", TEXT_RESPONSE, &score_rule("100", &equal("7"))),
-            question("short_answer_question", TEXT_RESPONSE, &score_rule("100", &(equal("Ada") + &equal("Lovelace")))),
-            question("ordering_question", &three, &score_rule("100", &(equal("c") + &equal("a") + &equal("b")))),
-            question("essay_question", TEXT_RESPONSE, ""),
-            question("matching_question", &three, ""),
-        ]
-        .concat(),
-        &[],
-    );
+    let imported = import_quiz(&[
+        question("multiple_choice_question", &three, &(feedback_only.to_owned() + &score_rule("100", &equal("b")))),
+        question("multiple_answers_question", &three, &several),
+        question("numerical_question", TEXT_RESPONSE, &range),
+        question("numerical_question", TEXT_RESPONSE, &score_rule("100", &equal("7"))),
+        question("short_answer_question", TEXT_RESPONSE, &score_rule("100", &(equal("Ada") + &equal("Lovelace")))),
+        question("ordering_question", &three, &score_rule("100", &(equal("c") + &equal("a") + &equal("b")))),
+        question("essay_question", TEXT_RESPONSE, ""),
+        question("matching_question", &three, ""),
+    ]);
     let found = items(&imported);
     let kinds: Vec<ItemKind> = found.iter().map(|item| item.kind()).collect();
     assert_eq!(kinds, [Choice, Choices, Numeric, Numeric, ShortText, Ordering, Essay]);
@@ -147,18 +132,14 @@ fn infers_question_type_from_response_field() {
     let number = TEXT_RESPONSE.replace("<render_fib>", "<render_fib fibtype='Decimal'>");
     let several = two.replace("Single", "Multiple");
     let profile = field("cc_profile", "cc.multiple_choice.v0p1");
-    let imported = import_quiz(
-        &[
-            item("", "a", &two, &score_rule("SCORE.max", &equal("b")), ""),
-            item("", "b", &several, &score_rule("50", &equal("a")), ""),
-            item("", "c", &number, &score_rule("1", &equal("7")), ""),
-            item("", "d", TEXT_RESPONSE, &score_rule("1", &equal("Ada")), ""),
-            item(&profile, "e", &two, &score_rule("1", &equal("a")), ""),
-            item("", "f", TEXT_RESPONSE, "", ""),
-        ]
-        .concat(),
-        &[],
-    );
+    let imported = import_quiz(&[
+        item("", "a", &two, &score_rule("SCORE.max", &equal("b")), ""),
+        item("", "b", &several, &score_rule("50", &equal("a")), ""),
+        item("", "c", &number, &score_rule("1", &equal("7")), ""),
+        item("", "d", TEXT_RESPONSE, &score_rule("1", &equal("Ada")), ""),
+        item(&profile, "e", &two, &score_rule("1", &equal("a")), ""),
+        item("", "f", TEXT_RESPONSE, "", ""),
+    ]);
     let kinds: Vec<ItemKind> = items(&imported).iter().map(|item| item.kind()).collect();
     assert_eq!((kinds, imported.left_out()), (vec![Choice, Choices, Numeric, ShortText, Choice, Essay], 0));
 }
@@ -174,24 +155,15 @@ fn single_blank_becomes_choice_or_text_question() {
     };
     let one = |kind: &str, algorithm: &str| {
         let fields = field("question_type", "fill_in_multiple_blanks_question");
-        item(
-            &fields,
-            "Roses are [x1].",
-            &blank("x1", kind, algorithm, &["red", "blue"]),
-            &score_rule("100", &equal("a")),
-            "",
-        )
+        let answers = blank("x1", kind, algorithm, &["red", "blue"]);
+        item(&fields, "Roses are [x1].", &answers, &score_rule("100", &equal("a")), "")
     };
-    let imported = import_quiz(
-        &[
-            one("openEntry", "TextInChoices"),
-            one("dropdown", "Equivalence"),
-            one("openEntry", "TextContainsAnswer"),
-            one("openEntry", "TextRegex"),
-        ]
-        .concat(),
-        &[],
-    );
+    let imported = import_quiz(&[
+        one("openEntry", "TextInChoices"),
+        one("dropdown", "Equivalence"),
+        one("openEntry", "TextContainsAnswer"),
+        one("openEntry", "TextRegex"),
+    ]);
     let found = items(&imported);
     assert_eq!((&*found[0].prompt, &*found[0].accepted), ("Roses are _____.", &["red".to_owned(), "blue".into()][..]));
     assert_eq!(marked(found[1]), ["=red", "~blue"]);
@@ -222,16 +194,12 @@ fn splits_multi_part_questions() {
     let sorted = field_score_rule("even", "b") + &field_score_rule("even", "c") + &field_score_rule("odd", "a");
     let blanks = response_field("x", "x", &["red", "crimson"]) + &response_field("y", "y", &["blue"]);
     let filled = field_score_rule("x", "a") + &field_score_rule("y", "a");
-    let imported = import_quiz(
-        &[
-            item(&fields("matching_question"), "Which river?", &responses, &right, &feedback_xml),
-            item(&fields("categorization_question"), "Sort.", &both, &sorted, ""),
-            item(&fields("fill_in_multiple_blanks_question"), "Roses are [x], violets [y].", &blanks, &filled, ""),
-            item("", "Unnamed", &responses, &right, ""),
-        ]
-        .concat(),
-        &[],
-    );
+    let imported = import_quiz(&[
+        item(&fields("matching_question"), "Which river?", &responses, &right, &feedback_xml),
+        item(&fields("categorization_question"), "Sort.", &both, &sorted, ""),
+        item(&fields("fill_in_multiple_blanks_question"), "Roses are [x], violets [y].", &blanks, &filled, ""),
+        item("", "Unnamed", &responses, &right, ""),
+    ]);
     let found = items(&imported);
     let prompts: Vec<&str> = found.iter().map(|item| &*item.prompt).collect();
     assert_eq!(prompts[..3], ["Which river?\n\nNorth Sea", "Which river?\n\nBlack Sea", "Which river?\n\nCaspian Sea"]);
@@ -243,14 +211,10 @@ fn splits_multi_part_questions() {
     assert_eq!(marked(found[0]), ["~Danube", "=Rhine", "~Volga"]);
     assert_eq!((&*found[1].options[1].feedback, &*found[1].options[0].feedback), ("Look east.", ""));
     assert_eq!(found[2].feedback, "Rivers.");
-    assert_eq!(
-        (marked(found[3]), marked(found[4])),
-        (vec!["~1".into(), "=2".into(), "=4".into()], vec!["=1".into(), "~2".into(), "~4".into()])
-    );
-    assert_eq!(
-        (&*found[5].accepted, &*found[6].accepted),
-        (&["red".to_owned(), "crimson".into()][..], &["blue".to_owned()][..])
-    );
+    assert_eq!(marked(found[3]), ["~1", "=2", "=4"]);
+    assert_eq!(marked(found[4]), ["=1", "~2", "~4"]);
+    assert_eq!(found[5].accepted, ["red", "crimson"]);
+    assert_eq!(found[6].accepted, ["blue"]);
     assert_eq!((found.len(), imported.left_out()), (10, 0));
     assert!(imported.notes[0].message.starts_with("its 3 pairs became 3 questions"), "{:?}", imported.notes);
     assert_eq!(imported.notes.len(), 4, "{:?}", imported.notes);
@@ -258,18 +222,21 @@ fn splits_multi_part_questions() {
 
 #[test]
 fn reports_content_that_was_not_imported() {
-    let right = score_rule("100", &equal("a"));
     let picture = "<p>Colour?</p><img src=\"$IMS-CC-FILEBASE$/Uploaded%20Media/IMG%20(2).png\" alt=\"IMG (2).png\">";
-    let fields = field("question_type", "true_false_question");
     let quiz_items = [
-        item(&fields, picture, &options(&["True", "False"]), &right, ""),
+        true_false("", picture),
         "<section ident='g' title='Group'><selection_ordering><selection><sourcebank_ref>b77</sourcebank_ref>\
          <selection_number>4</selection_number></selection></selection_ordering></section>"
             .into(),
     ];
     let meta = "<quiz><title>Seas</title>\n<description>&lt;p&gt;K = { 3, 4 }&lt;/p&gt;</description></quiz>";
-    let others = [("q/assessment_meta.xml", meta), ("web_resources/Uploaded Media/IMG (2).png", "")];
-    let imported = import_quiz(&quiz_items.concat(), &others);
+    let files = [
+        ("imsmanifest.xml", MANIFEST_XML),
+        ("q/q.xml", &quiz(&quiz_items.concat())),
+        ("q/assessment_meta.xml", meta),
+        ("web_resources/Uploaded Media/IMG (2).png", ""),
+    ];
+    let imported = read_archive(zipped(&files)).unwrap();
     let notes: Vec<String> = imported.notes.iter().map(ToString::to_string).collect();
     assert_eq!(items(&imported)[0].prompt, "Colour?\n\n[picture: IMG (2).png]");
     assert!(
@@ -283,27 +250,19 @@ fn reports_content_that_was_not_imported() {
 
 #[test]
 fn prepends_passage_to_its_questions() {
-    let fields =
-        |parent: &str| field("question_type", "true_false_question") + &field("parent_stimulus_item_ident", parent);
+    let in_passage = field("parent_stimulus_item_ident", "s1");
     let text = |ident: &str, prompt: &str| {
         item(&field("question_type", "text_only_question"), prompt, "", "", "")
             .replace("ident=''", &format!("ident='{ident}'"))
     };
-    let question_xml = |fields: &str, prompt: &str| {
-        item(fields, prompt, &options(&["True", "False"]), &score_rule("100", &equal("a")), "")
-    };
-    let imported = import_quiz(
-        &[
-            text("s1", "The harbour froze."),
-            question_xml(&field("question_type", "true_false_question"), "Any?"),
-            question_xml(&fields("s1"), "Why?"),
-            text("s2", "All that follow:"),
-            question_xml(&field("question_type", "true_false_question"), "One?"),
-            question_xml(&fields("s1"), "When?"),
-        ]
-        .concat(),
-        &[],
-    );
+    let imported = import_quiz(&[
+        text("s1", "The harbour froze."),
+        true_false("", "Any?"),
+        true_false(&in_passage, "Why?"),
+        text("s2", "All that follow:"),
+        true_false("", "One?"),
+        true_false(&in_passage, "When?"),
+    ]);
     let prompts: Vec<&str> = items(&imported).iter().map(|item| &*item.prompt).collect();
     assert_eq!(
         prompts,
@@ -333,7 +292,7 @@ fn imports_course_export_without_duplicates() {
         ("non_cc_assessments/q1.xml.qti", &detailed),
         ("non_cc_assessments/bank.xml.qti", &bank),
     ];
-    let imported = read_archive(archive(&files)).unwrap();
+    let imported = read_archive(zipped(&files)).unwrap();
     let mut found: Vec<(&str, &[String])> =
         items(&imported).iter().map(|item| (&*item.prompt, &*item.topics)).collect();
     found.sort_unstable();
@@ -347,7 +306,7 @@ fn imports_course_export_without_duplicates() {
         ("course/q/q.xml", &detailed),
         ("__MACOSX/course/._imsmanifest.xml", "x"),
     ];
-    assert_eq!(read_archive(archive(&nested)).unwrap().questions.len(), 2);
+    assert_eq!(read_archive(zipped(&nested)).unwrap().questions.len(), 2);
 }
 
 #[test]
@@ -359,16 +318,12 @@ fn converts_inline_and_escaped_html() {
             "<item><presentation><material>{material}</material>{two}</presentation><resprocessing>{processing}</resprocessing></item>"
         )
     };
-    let imported = import_quiz(
-        &[
-            question_xml("<mattext texttype='text/html'>2<sup>10</sup> &lt; <b>what</b>?</mattext>"),
-            question_xml("<mattext texttype='text/html'><![CDATA[<p>It doesn&rsquo;t</p>]]></mattext>"),
-            question_xml("<mattext texttype='text/plain'>&lt;b&gt; is a tag</mattext>"),
-            question_xml("<mattext>&lt;i&gt;one&lt;/i&gt;&nbsp;two</mattext>"),
-        ]
-        .concat(),
-        &[],
-    );
+    let imported = import_quiz(&[
+        question_xml("<mattext texttype='text/html'>2<sup>10</sup> &lt; <b>what</b>?</mattext>"),
+        question_xml("<mattext texttype='text/html'><![CDATA[<p>It doesn&rsquo;t</p>]]></mattext>"),
+        question_xml("<mattext texttype='text/plain'>&lt;b&gt; is a tag</mattext>"),
+        question_xml("<mattext>&lt;i&gt;one&lt;/i&gt;&nbsp;two</mattext>"),
+    ]);
     let found = items(&imported);
     let prompts: Vec<&str> = found.iter().map(|item| &*item.prompt).collect();
     assert_eq!(prompts, ["2¹⁰ < **what**?", "It doesn’t", "<b> is a tag", "*one* two"]);
@@ -380,35 +335,18 @@ fn reports_lost_partial_credit() {
     let two = options(&["a", "b", "c"]);
     let partly = score_rule("10.0", &equal("a")) + &score_rule("5.0", &equal("b")) + &score_rule("-5", &equal("c"));
     let points = field("question_type", "multiple_choice_question") + &field("points_possible", "0.33333333");
-    let imported = import_quiz(&item(&points, "Which?", &two, &partly, ""), &[]);
-    assert_eq!(
-        (marked(items(&imported)[0]), items(&imported)[0].points),
-        (vec!["=a".into(), "~b".into(), "~c".into()], 3_333)
-    );
+    let imported = import_quiz(&[item(&points, "Which?", &two, &partly, "")]);
+    assert_eq!(marked(items(&imported)[0]), ["=a", "~b", "~c"]);
+    assert_eq!(items(&imported)[0].points, 3_333);
     assert!(matches!(&*imported.notes, [note] if note.message.contains("“b” gave some")), "{:?}", imported.notes);
 }
 
 #[test]
 fn skips_only_broken_questions_in_xml_file() {
-    let question_xml = |prompt: &str| {
-        item(
-            &field("question_type", "true_false_question"),
-            prompt,
-            &options(&["True", "False"]),
-            &score_rule("100", &equal("a")),
-            "",
-        )
-    };
-    let whole = quiz(&(question_xml("One?") + &question_xml("Two?")));
+    let whole = quiz(&(true_false("", "One?") + &true_false("", "Two?")));
     assert_eq!(read_file(whole.as_bytes()).unwrap().questions.len(), 2);
-    let latin: Vec<u8> = [
-        "<?xml version='1.0' encoding='ISO-8859-1'?>".as_bytes(),
-        quiz(&question_xml("Caf?")).replace("Caf?", "Caf~?").as_bytes(),
-    ]
-    .concat()
-    .into_iter()
-    .map(|byte| if byte == b'~' { 0xe9 } else { byte })
-    .collect();
+    let latin = format!("<?xml version='1.0' encoding='ISO-8859-1'?>{}", quiz(&true_false("", "Café?")));
+    let latin: Vec<u8> = latin.chars().map(|c| u8::try_from(c).unwrap()).collect();
     assert_eq!(read_file(&latin).unwrap().questions[0].content.prompt, "Café?");
     let read = read_file(whole.replace("One?", "One? <br>").as_bytes()).unwrap();
     assert_eq!((read.questions.len(), &*read.questions[0].content.prompt, read.left_out()), (1, "Two?", 1));
@@ -426,7 +364,7 @@ fn reports_invalid_archives() {
         (vec![("word/document.xml", "<a/>")], "Word"),
         (vec![("imsmanifest.xml", "<manifest><resource type='imsqti_item_xmlv2p1'/></manifest>")], "QTI 1.2"),
     ] {
-        let problem = read_archive(archive(&files)).unwrap_err();
+        let problem = read_archive(zipped(&files)).unwrap_err();
         assert!(problem.message.contains(expected), "{problem}");
     }
     for (files, expected) in [
@@ -434,7 +372,7 @@ fn reports_invalid_archives() {
         (vec![("imsmanifest.xml", &*elsewhere)], "missing"),
         (vec![("imsmanifest.xml", MANIFEST_XML), ("q/q.xml", entities)], "its own entities"),
     ] {
-        let read = read_archive(archive(&files)).unwrap();
+        let read = read_archive(zipped(&files)).unwrap();
         assert!(read.questions.is_empty() && read.notes[0].message.contains(expected), "{:?}", read.notes);
     }
     assert!(read_archive(Cursor::new(b"PK")).unwrap_err().message.contains("not a zip file"));
@@ -445,7 +383,7 @@ fn repeatedly_listed_file_is_read_once() {
     let resource = "<resource type='imsqti_xmlv1p2'><file href='q.xml'/></resource>";
     let manifest = format!("<manifest>{}</manifest>", resource.repeat(1_000));
     let large = format!("<a>{}</a>", " ".repeat(17 << 20));
-    let read = read_archive(archive(&[("imsmanifest.xml", &manifest), ("q.xml", &large)])).unwrap();
+    let read = read_archive(zipped(&[("imsmanifest.xml", &manifest), ("q.xml", &large)])).unwrap();
     assert!(matches!(&*read.notes, [note] if note.message.contains("unpacks to more")), "{:?}", read.notes);
 }
 
@@ -477,7 +415,7 @@ proptest! {
         let right = right % texts.len();
         let ident = ('a'..).nth(right).unwrap().to_string();
         let answers = options(&shown.iter().map(|text| &**text).collect::<Vec<_>>());
-        let imported = import_quiz(&item(&field("question_type", "multiple_choice_question"), &escaped(&prompt), &answers, &score_rule("100", &equal(&ident)), ""), &[]);
+        let imported = import_quiz(&[item(&field("question_type", "multiple_choice_question"), &escaped(&prompt), &answers, &score_rule("100", &equal(&ident)), "")]);
         let found = items(&imported);
         let normalize = |text: &str| text.split_whitespace().collect::<Vec<_>>().join(" ");
         prop_assert_eq!(&*found[0].prompt, normalize(&prompt));
