@@ -27,11 +27,8 @@ pub fn get_check(view: &View<'_>, request: &v1::GetCheckRequest) -> Result<v1::G
         attempt => attempt,
     };
     let empty = v1::GetCheckResponse::default();
-    let Some(checker_record) =
-        checker::of(view.store, &assignment)?.filter(|checker_record| access.is_staff() || !checker_record.stopped)
-    else {
-        return Ok(empty);
-    };
+    let checker_record = checker::of(view.store, &assignment)?.filter(|it| access.is_staff() || !it.stopped);
+    let Some(checker_record) = checker_record else { return Ok(empty) };
     let Some(row) = of_attempt(view.store, assignment.id(), &user_id, attempt)? else { return Ok(empty) };
     let Some(record) = check(view.store, &row.check_id)? else { return Ok(empty) };
     view.record_read(&access, assignment.id(), &user_id);

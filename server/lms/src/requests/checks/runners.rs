@@ -2,7 +2,7 @@
 
 use lectern_proto::internal::v1::command::Body;
 use lectern_proto::internal::v1::{
-    CheckRecord, CheckRunnerRecord, CheckTryRecord, FileRecord, FileUse, RunnerPauseRecord, RunnerProcessRecord,
+    CheckRecord, CheckTryRecord, FileRecord, FileUse, RunnerPauseRecord, RunnerProcessRecord,
 };
 use lectern_proto::v1::{self, CheckLease};
 
@@ -162,9 +162,8 @@ fn should_leave_to_others(check: &CheckRecord, process: &str, alive: &[String]) 
 
 /// Returns the runner processes that have asked for work since `after_ms` and are not paused.
 fn processes_seen_since(store: &dyn Store, after_ms: i64) -> StoreResult<Vec<String>> {
-    let runners: Vec<(_, CheckRunnerRecord)> =
-        store.records(tables::CheckRunners, (), None, Order::Ascending, MAX_RUNNERS)?;
-    let processes = runners.into_iter().flat_map(|(_, runner)| runner.processes);
+    let runners = store.scan(tables::CheckRunners, (), MAX_RUNNERS)?;
+    let processes = runners.into_iter().flat_map(|runner| runner.processes);
     Ok(processes.filter(|it| it.seen_at_ms > after_ms && it.pause.is_none()).map(|it| it.process).collect())
 }
 
@@ -176,10 +175,9 @@ pub(crate) fn active_process_count(view: &View<'_>) -> StoreResult<u32> {
 
 /// Returns the paused runner processes that have been seen recently.
 pub(crate) fn paused(view: &View<'_>) -> StoreResult<Vec<v1::PausedRunner>> {
-    let runners: Vec<(_, CheckRunnerRecord)> =
-        view.store.records(tables::CheckRunners, (), None, Order::Ascending, MAX_RUNNERS)?;
+    let runners = view.store.scan(tables::CheckRunners, (), MAX_RUNNERS)?;
     let mut paused = Vec::new();
-    for process in runners.into_iter().flat_map(|(_, runner)| runner.processes) {
+    for process in runners.into_iter().flat_map(|runner| runner.processes) {
         let is_present = process.seen_at_ms + leases::PROCESS_TIMEOUT_MS > view.now_ms;
         let Some(pause) = process.pause.filter(|_| is_present) else { continue };
         paused.push(v1::PausedRunner {

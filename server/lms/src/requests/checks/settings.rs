@@ -17,7 +17,7 @@ use crate::requests::coursework::uploads;
 use crate::rules::checks::leases::MAX_CHECK_SECONDS;
 use crate::rules::checks::{approval, bundle, rerun, storage, totals, trials, walk};
 use crate::rules::{audit, help_queue, stored_files, unknown_fields};
-use crate::store::phrases::{Value, audit_messages};
+use crate::store::phrases::audit_messages;
 use crate::store::prelude::*;
 use crate::store::refusal::check_revision;
 use crate::store::{lookup, paging, validate};
@@ -67,7 +67,15 @@ pub(crate) fn set_checker(tx: &mut Tx<'_, '_>, request: &v1::SetCheckerRequest) 
     tx.put(tables::Checkers, assignment.id(), &checker);
     let assignment = set_checker_flag(tx, assignment);
     let former = audit_messages::version(&current);
-    write_audit(tx, &access, &assignment, (if current == 0 { &"" } else { &former }, &change), &reason);
+    let entry = audit::Entry {
+        course_id: access.course.id(),
+        action: "checker.set",
+        subject: &format!("{}/{}", access.course.slug, assignment.slug),
+        before: if current == 0 { &"" } else { &former },
+        after: &change,
+        reason: &reason,
+    };
+    audit::write(tx, entry);
     for version in [current, checker.version] {
         let bundle = checker::version(&*tx.store, assignment.id(), version)?.bundle;
         bundle::delete_unused(tx, assignment.id(), bundle)?;
@@ -112,24 +120,6 @@ fn set_checker_flag(tx: &mut Tx<'_, '_>, assignment: AssignmentRecord) -> Assign
     let assignment = AssignmentRecord { checker: true, ..assignment };
     tx.put(tables::Assignments, (assignment.course_id(), assignment.id()), &assignment);
     assignment
-}
-
-fn write_audit(
-    tx: &mut Tx<'_, '_>,
-    access: &CourseAccess,
-    assignment: &AssignmentRecord,
-    (before, after): (&dyn Value, &dyn Value),
-    reason: &str,
-) {
-    let entry = audit::Entry {
-        course_id: access.course.id(),
-        action: "checker.set",
-        subject: &format!("{}/{}", access.course.slug, assignment.slug),
-        before,
-        after,
-        reason: &reason,
-    };
-    audit::write(tx, entry);
 }
 
 /// Stores the settings as a new checker version, or updates the newest version if only the setup approval changes.
@@ -264,11 +254,8 @@ fn validate_settings(
 ) -> Result<CheckerSettings> {
     let slug = &assignment.slug;
     let checkable_types = [SubmissionType::Text, SubmissionType::Files, SubmissionType::Directory];
-    if !assignment
-        .settings
-        .as_ref()
-        .is_some_and(|settings| checkable_types.into_iter().any(|kind| accepts_type(settings, kind)))
-    {
+    let accepts = |kind| assignment.settings.as_ref().is_some_and(|settings| accepts_type(settings, kind));
+    if !checkable_types.into_iter().any(accepts) {
         return refuse(because::nothing_to_check(&slug));
     }
     if wanted.limits.is_some_and(|limits| limits.wall_seconds > MAX_CHECK_SECONDS) {

@@ -3,7 +3,6 @@
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
-use lectern_proto::internal::v1::EnrollmentRecord;
 use lectern_proto::v1::{self, CheckState};
 use prost::Message as _;
 
@@ -28,29 +27,23 @@ pub fn get_activity(view: &View<'_>, request: &v1::GetActivityRequest) -> Result
     let mut response = v1::GetActivityResponse::default();
     // Count the students for each check id. Identical submissions are only checked once, so they have the same id.
     let mut students_by_check: BTreeMap<String, u32> = BTreeMap::new();
-    paging::each(
-        view.store,
-        tables::Enrollments,
-        access.course.id(),
-        limits::STUDENTS_COUNTED,
-        |member: EnrollmentRecord| {
-            if !enrollment::is_graded_student(&member) || !access.sees(&member) {
-                return Ok(());
-            }
-            let Some(submission) = effective_attempt::of(view.store, id, member.user_id())?.submission else {
-                return Ok(());
-            };
-            response.submitted_at_ms.push(submission.submitted_at_ms);
-            response.late += u32::from(earn_back::is_work_late(view.store, Some(&submission))?);
-            if assignment.checker
-                && let Some(checked) = checks::of_attempt(view.store, id, member.user_id(), submission.attempt)?
-                && !checked.check_id.is_empty()
-            {
-                *students_by_check.entry(checked.check_id).or_default() += 1;
-            }
-            Ok(())
-        },
-    )?;
+    paging::each(view.store, tables::Enrollments, access.course.id(), limits::STUDENTS_COUNTED, |member| {
+        if !enrollment::is_graded_student(&member) || !access.sees(&member) {
+            return Ok(());
+        }
+        let Some(submission) = effective_attempt::of(view.store, id, member.user_id())?.submission else {
+            return Ok(());
+        };
+        response.submitted_at_ms.push(submission.submitted_at_ms);
+        response.late += u32::from(earn_back::is_work_late(view.store, Some(&submission))?);
+        if assignment.checker
+            && let Some(checked) = checks::of_attempt(view.store, id, member.user_id(), submission.attempt)?
+            && !checked.check_id.is_empty()
+        {
+            *students_by_check.entry(checked.check_id).or_default() += 1;
+        }
+        Ok(())
+    })?;
     response.submitted_at_ms.sort_unstable();
     let min_checks = if anonymous::is_active(&assignment) { 2 } else { 1 };
     (response.tested, response.failed_tests) = count_failures(view.store, &students_by_check, min_checks)?;

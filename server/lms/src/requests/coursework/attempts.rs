@@ -13,7 +13,7 @@ use crate::requests::grading::rubrics;
 use crate::rules::{anonymity, audit, earlier_attempts, late_cost, what_counts};
 use crate::store::paging::{self, PageRequest};
 use crate::store::prelude::*;
-use crate::store::{decode, lookup, validate};
+use crate::store::{lookup, validate};
 
 /// Returns a single attempt. Students can get their own attempts, and staff can get any student's.
 pub fn get_submission(view: &View<'_>, request: &v1::GetSubmissionRequest) -> Result<v1::GetSubmissionResponse> {
@@ -26,12 +26,9 @@ pub fn get_submission(view: &View<'_>, request: &v1::GetSubmissionRequest) -> Re
         0 => submission,
         attempt => view.store.get(tables::Submissions, (assignment.id(), &user_id, attempt))?,
     };
-    let submission = found.ok_or_else(|| {
-        let slug = &assignment.slug;
-        match (attempts, request.attempt) {
-            (0, _) => because::nothing_submitted(&slug),
-            (_, attempt) => because::no_such_attempt(&attempt, &slug, &attempts),
-        }
+    let submission = found.ok_or_else(|| match attempts {
+        0 => because::nothing_submitted(&assignment.slug),
+        _ => because::no_such_attempt(&request.attempt, &assignment.slug, &attempts),
     })?;
     let marking = rubrics::marking(view, &access, &assignment, &user_id, submission.attempt)?;
     let submission = Some(submission::to_proto(view, &access, &assignment, submission)?);
@@ -46,20 +43,14 @@ pub fn list_attempts(view: &View<'_>, request: &v1::ListAttemptsRequest) -> Resu
     let assignment = assignment::open(view.store, &access, &request.assignment)?;
     let user_id = submission::resolve_user_for_assignment(view, &access, &assignment, &request.user)?;
     let page = PageRequest::new(request.page_size, &request.page_token)?;
-    let prefix = (assignment.id(), &*user_id);
-    let (attempts, next_page_token) =
-        paging::collect(view.store, tables::Submissions, prefix, Order::Ascending, &page, |_, bytes| {
-            let record = decode(Table::Submissions, bytes)?;
-            Ok(Some(submission::to_proto(view, &access, &assignment, record)?))
-        })?;
+    let rows = (tables::Submissions, (assignment.id(), &*user_id), Order::Ascending);
+    let (attempts, next_page_token) = paging::scan(view.store, rows, &page, |record| {
+        Ok(Some(submission::to_proto(view, &access, &assignment, record)?))
+    })?;
     let mut pledges = Vec::new();
     for pledge in submission::open_pledges(view, assignment.id(), &user_id)? {
-        pledges.push(anonymous::pledge(
-            view,
-            &assignment,
-            &user_id,
-            submission::pledge_to_proto(view.store, &pledge)?,
-        )?);
+        let pledge = submission::pledge_to_proto(view.store, &pledge)?;
+        pledges.push(anonymous::pledge(view, &assignment, &user_id, pledge)?);
     }
     let counted = effective_attempt::visible(view, &access, &assignment, &user_id)?.counted;
     let counted = attempt_lock::mark(view.store, &access.course, &assignment, &user_id, view.now_ms, counted)?;
@@ -81,15 +72,13 @@ pub fn list_submissions(view: &View<'_>, request: &v1::ListSubmissionsRequest) -
         (false, name) => {
             let assignment = assignment::open(view.store, &access, name)?;
             if anonymous::is_active(&assignment) {
-                let (submissions, next_page_token) = anonymous::submissions(view, &access, &assignment, false, &page)?;
-                return Ok(v1::ListSubmissionsResponse { submissions, next_page_token });
+                anonymous::submissions(view, &access, &assignment, false, &page)?
+            } else {
+                let rows = (tables::Enrollments, access.course.id(), Order::Ascending);
+                paging::scan(view.store, rows, &page, |member| {
+                    submission::summary(view, &access, &assignment, &member)
+                })?
             }
-            paging::scan(
-                view.store,
-                (tables::Enrollments, access.course.id(), Order::Ascending),
-                &page,
-                |enrollment| submission::summary(view, &access, &assignment, &enrollment),
-            )?
         }
     };
     Ok(v1::ListSubmissionsResponse { submissions, next_page_token })

@@ -78,7 +78,6 @@ pub(crate) fn preview_rows(rows: &[ImportedRow]) -> Vec<ImportRow> {
 /// Also accepts semicolons as the delimiter, because spreadsheets use them in locales with a decimal comma. The number
 /// of columns is limited, so that callers can report on each column.
 pub(crate) fn lines(file: &dyn Value, bytes: &[u8]) -> Result<Vec<Line>> {
-    check_cell_limit(file, bytes)?;
     let lines = parse_lines(file, bytes, true)?;
     check_row_limit(file, &lines)?;
     let (columns, max) = (lines[0].cells.len(), limits::IMPORT_COLUMNS);
@@ -101,6 +100,7 @@ fn check_row_limit(file: &dyn Value, lines: &[Line]) -> Result<()> {
 /// Parses a file's non-blank lines. Stops one row past the row limit, which is enough to detect that the file has too
 /// many rows.
 fn parse_lines(file: &dyn Value, bytes: &[u8], allow_semicolons: bool) -> Result<Vec<Line>> {
+    check_cell_limit(file, bytes)?;
     if bytes.len() > limits::IMPORT_BYTES {
         return Err(too_large(file, "bytes", bytes.len(), limits::IMPORT_BYTES).into());
     }
@@ -128,7 +128,6 @@ fn parse_lines(file: &dyn Value, bytes: &[u8], allow_semicolons: bool) -> Result
 
 /// Parses a file into rows with one cell for each of `columns`. `file` is the name to show in messages.
 pub(crate) fn import(file: &dyn Value, bytes: &[u8], columns: &[Column]) -> Result<Sheet> {
-    check_cell_limit(file, bytes)?;
     let lines = parse_lines(file, bytes, false)?;
     let (header, mut sheet) = (&lines[0].cells, Sheet::default());
     let (positions, width) = (find_columns(file, header, columns, &mut sheet)?, header.len());

@@ -1,5 +1,7 @@
 //! Validates and normalizes a question's content.
 
+use std::collections::BTreeSet;
+
 use lectern_grading::scientific;
 use lectern_proto::v1::{ItemContent, ItemKind, NumericAnswer};
 
@@ -155,8 +157,7 @@ fn check_numbers(numbers: &mut [NumericAnswer]) -> Result<()> {
     }
     for number in numbers {
         let Some(value) = scientific::normalize(&number.value) else {
-            let value = &number.value;
-            return refuse(because::bad_number(&value));
+            return refuse(because::bad_number(&number.value));
         };
         number.value = value;
         if number.tolerance.trim().is_empty() {
@@ -164,8 +165,7 @@ fn check_numbers(numbers: &mut [NumericAnswer]) -> Result<()> {
             continue;
         }
         let Some(tolerance) = scientific::normalize(&number.tolerance).filter(|it| !it.starts_with('-')) else {
-            let tolerance = &number.tolerance;
-            return refuse(because::bad_tolerance(&tolerance));
+            return refuse(because::bad_tolerance(&number.tolerance));
         };
         number.tolerance = tolerance;
     }
@@ -179,14 +179,7 @@ fn check_accepted(content: &mut ItemContent) -> Result<()> {
     for text in &mut content.accepted {
         *text = validate::line(&names::an_accepted_answer(), text)?;
     }
-    let mut seen: Vec<String> = Vec::new();
-    content.accepted.retain(|text| {
-        let folded = score::normalize_text(text, content.case_sensitive);
-        let is_new = !seen.contains(&folded);
-        if is_new {
-            seen.push(folded);
-        }
-        is_new
-    });
+    let mut seen = BTreeSet::new();
+    content.accepted.retain(|text| seen.insert(score::normalize_text(text, content.case_sensitive)));
     Ok(())
 }

@@ -105,11 +105,8 @@ pub(crate) fn create(tx: &mut Tx<'_, '_>, user: User, reason: &dyn Value) -> Use
     tx.put_raw(tables::UsersByName, &user.username, user.user_id.clone().into_bytes());
     index_sis_id(tx, "", &user);
     let after = phrases::joined(", ", [names::state_invited()].into_iter().chain(right_names(user.rights)).collect());
-    let subject = user.username.clone();
-    audit::write(
-        tx,
-        Entry { action: "account.create", subject: &subject, after: &after, reason: &reason, ..Entry::default() },
-    );
+    let subject = &user.username;
+    audit::write(tx, Entry { action: "account.create", subject, after: &after, reason, ..Entry::default() });
     let record = UserRecord { user: Some(user), ..UserRecord::default() };
     save(tx, &record);
     record
@@ -156,14 +153,16 @@ pub(crate) fn update_user(tx: &mut Tx<'_, '_>, request: &UpdateUserRequest) -> R
         user.sortable_name = validate::optional_line("sortable_name", name)?;
     }
     let rights = unknown_fields::keep_optional(tx, request.rights.as_ref(), user.rights.as_ref())?;
-    user.rights = Some(rights.or(user.rights).unwrap_or_default());
-    if user.rights.unwrap_or_default().tutor != before.rights.unwrap_or_default().tutor {
+    let old_rights = before.rights.unwrap_or_default();
+    let rights = rights.unwrap_or(old_rights);
+    user.rights = Some(rights);
+    if rights.tutor != old_rights.tutor {
         return refuse(because::tutor_from_the_start());
     }
-    if user.rights.unwrap_or_default().runner != before.rights.unwrap_or_default().runner {
+    if rights.runner != old_rights.runner {
         return refuse(because::runner_from_the_start());
     }
-    check_service_account_rights(user.rights.unwrap_or_default())?;
+    check_service_account_rights(rights)?;
     if request.state.is_some() {
         user.set_state(next_state(&record, request.state())?);
     }
@@ -178,20 +177,17 @@ pub(crate) fn update_user(tx: &mut Tx<'_, '_>, request: &UpdateUserRequest) -> R
     if user.rights != before.rights && !record.ever_activated {
         // Revoke the pending one-time code, which was issued under the old rights. Otherwise, an instructor could use a
         // code issued earlier to take over an admin account.
-        record.code_hash.clear();
-        record.code_expires_at_ms = 0;
+        identities::clear_code(&mut record);
     }
     record.user = Some(user.clone());
-    let is_promoted = user.rights.unwrap_or_default().admin && !before.rights.unwrap_or_default().admin;
-    if is_promoted && record.ever_activated {
+    if rights.admin && !old_rights.admin && record.ever_activated {
         record.was_promoted = true;
         if link::has_old(&record) {
             identities::secure(tx, &mut record, &audit_messages::became_administrator())?;
         }
     }
     if request.state.is_some() && matches!(state, UserState::Suspended | UserState::Deleted) {
-        record.code_hash.clear();
-        record.code_expires_at_ms = 0;
+        identities::clear_code(&mut record);
         auth::revoke_all(tx, user.id(), None)?;
     }
     if state == UserState::Deleted {
@@ -278,10 +274,9 @@ pub(crate) fn write_audit(tx: &mut Tx<'_, '_>, before: &User, after: &User, reas
         ("account.sis-id", before.sis_user_id.to_words(), after.sis_user_id.to_words()),
         ("account.sortable-name", before.sortable_name.to_words(), after.sortable_name.to_words()),
     ];
-    for (action, before_text, after_text) in changes.into_iter().filter(|(_, before, after)| before != after) {
-        let subject = before.username.clone();
-        let (before, after) = (&before_text, &after_text);
-        audit::write(tx, Entry { course_id: CourseId::EMPTY, action, subject: &subject, before, after, reason });
+    let subject = &before.username;
+    for (action, before, after) in changes.iter().filter(|(_, before, after)| before != after) {
+        audit::write(tx, Entry { course_id: CourseId::EMPTY, action, subject, before, after, reason });
     }
 }
 
@@ -324,13 +319,12 @@ pub fn get_user(view: &View<'_>, request: &GetUserRequest) -> Result<GetUserResp
         return Err(not_found().into());
     }
     let admin = view.actor.rights().admin;
-    let code_expires_at_ms = record.code_expires_at_ms;
     let mut links = link::list(&record);
     links.retain(|link| admin || (user.user_id == me.user_id && link.state() != LinkState::Blocked));
     Ok(GetUserResponse {
         links,
         enrollments: visible_enrollments(view, user.id())?,
-        code_expires_at_ms: (admin && !record.code_hash.is_empty()).then_some(code_expires_at_ms),
+        code_expires_at_ms: (admin && !record.code_hash.is_empty()).then_some(record.code_expires_at_ms),
         user: Some(user),
     })
 }

@@ -21,14 +21,13 @@ use lectern_proto::v1::{
 use crate::access::actor::Actor;
 use crate::access::context::{Tx, View};
 use crate::records::account::{self, state_label};
-use crate::requests::admin::{accounts, gates, ssh_keys};
+use crate::requests::admin::{accounts, gates, identities, ssh_keys};
 use crate::requests::people::enrollments;
 use crate::rules::audit::{self, Entry};
 use crate::rules::schedule;
 use crate::store::hex::{from_hex, to_hex};
 use crate::store::paging::{self, PageRequest};
 use crate::store::prelude::*;
-use crate::store::refusal::Refusal;
 use crate::store::tables::Key;
 use crate::store::{limits, lookup, validate};
 
@@ -48,10 +47,10 @@ pub(crate) fn issue_token(tx: &mut Tx<'_, '_>, request: &IssueToken) -> Result<S
     let sign_in = request.password_version > 0;
     let user = if sign_in {
         let record = tx.store.get(tables::Users, UserId::new(&request.user_id))?;
-        let record = record.ok_or_else(bad_credentials)?;
+        let record = record.ok_or_else(because::bad_credentials)?;
         let user = record.user.clone().unwrap_or_default();
         if record.password_version != request.password_version {
-            return Err(bad_credentials().into());
+            return refuse(because::bad_credentials());
         }
         if user.state() != UserState::Active {
             return refuse(because::this_account_is(&state_label(user.state())));
@@ -62,10 +61,6 @@ pub(crate) fn issue_token(tx: &mut Tx<'_, '_>, request: &IssueToken) -> Result<S
     };
     let token = add_token(tx, user.id(), (&request.new_token_id, &request.name), request.lifetime_ms, sign_in)?;
     Ok(sign_in_response(&token, user))
-}
-
-fn bad_credentials() -> Refusal {
-    because::bad_credentials()
 }
 
 pub(crate) fn sign_in_response(token: &TokenRecord, user: User) -> SignInResponse {
@@ -204,8 +199,7 @@ pub(crate) fn activate_account(tx: &mut Tx<'_, '_>, request: &ActivateAccount) -
     record.user = Some(user.clone());
     record.password_hash.clone_from(&request.password_hash);
     record.password_version += 1;
-    record.code_hash.clear();
-    record.code_expires_at_ms = 0;
+    identities::clear_code(&mut record);
     record.ever_activated = true;
     accounts::save(tx, &record);
     if is_first {
@@ -217,11 +211,9 @@ pub(crate) fn activate_account(tx: &mut Tx<'_, '_>, request: &ActivateAccount) -
 }
 
 fn verify_code(tx: &Tx<'_, '_>, user_id: &UserId, code_hash: &[u8]) -> Result<UserRecord> {
-    let bad_code = because::bad_code;
-    let record = tx.store.get(tables::Users, user_id)?;
-    let record = record.ok_or_else(bad_code)?;
+    let record = tx.store.get(tables::Users, user_id)?.ok_or_else(because::bad_code)?;
     if record.code_hash.is_empty() || record.code_hash != code_hash {
-        return Err(bad_code().into());
+        return refuse(because::bad_code());
     }
     let state = record.user.as_ref().map_or_default(User::state);
     // Suspending an account clears its code. So if a suspended account has a code, an operator issued the code after
@@ -243,9 +235,8 @@ pub(crate) fn sign_out(tx: &mut Tx<'_, '_>, _request: &SignOutRequest) -> Result
 }
 
 fn own_token(store: &dyn Store, actor: &Actor) -> Result<TokenRecord> {
-    let missing = because::not_signed_in;
-    let Actor::Person { token_id, .. } = actor else { return Err(missing().into()) };
-    Ok(store.get(tables::Tokens, token_id)?.ok_or_else(missing)?)
+    let Actor::Person { token_id, .. } = actor else { return refuse(because::not_signed_in()) };
+    Ok(store.get(tables::Tokens, token_id)?.ok_or_else(because::not_signed_in)?)
 }
 
 /// Changes the caller's password. The API layer has verified the old password, and that password must still be current.
@@ -261,8 +252,7 @@ pub(crate) fn set_password(tx: &mut Tx<'_, '_>, request: &SetPassword) -> Result
     }
     record.password_hash.clone_from(&request.password_hash);
     record.password_version += 1;
-    record.code_hash.clear();
-    record.code_expires_at_ms = 0;
+    identities::clear_code(&mut record);
     accounts::save(tx, &record);
     revoke_all(tx, current.user_id(), Some(&current.token_id))?;
     Ok(ChangePasswordResponse {})
@@ -271,16 +261,14 @@ pub(crate) fn set_password(tx: &mut Tx<'_, '_>, request: &SetPassword) -> Result
 /// Revokes a token. Users can revoke their own tokens, and admins can revoke anyone's.
 pub(crate) fn revoke_token(tx: &mut Tx<'_, '_>, request: &RevokeTokenRequest) -> Result<RevokeTokenResponse> {
     let me = tx.actor.user()?.user_id.clone();
-    let not_found = because::no_token;
-    let token_id = from_hex(&request.token_id).ok_or_else(not_found)?;
-    let token: TokenRecord = tx.store.get(tables::Tokens, &token_id)?.ok_or_else(not_found)?;
+    let token_id = from_hex(&request.token_id).ok_or_else(because::no_token)?;
+    let token: TokenRecord = tx.store.get(tables::Tokens, &token_id)?.ok_or_else(because::no_token)?;
     if token.user_id != me && !tx.actor.rights().admin {
-        return Err(not_found().into());
+        return refuse(because::no_token());
     }
     if token.user_id != me {
         let subject = lookup::person(tx.store, token.user_id())?.username;
-        let before = token.name.clone();
-        audit::write(tx, Entry { action: "token.revoke", subject: &subject, before: &before, ..Entry::default() });
+        audit::write(tx, Entry { action: "token.revoke", subject: &subject, before: &token.name, ..Entry::default() });
     }
     drop_token(tx, &token);
     Ok(RevokeTokenResponse {})

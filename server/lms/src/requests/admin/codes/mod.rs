@@ -53,9 +53,7 @@ pub(crate) fn set_admin_code(tx: &mut Tx<'_, '_>, request: &SetAdminCode) -> Res
     let record = match account::by_username(tx.store, &username)? {
         Some(record) if is_admin(&record) => record,
         None if create => accounts::create_admin(tx, username, &""),
-        _ => {
-            return refuse(because::no_administrator(&username));
-        }
+        _ => return refuse(because::no_administrator(&username)),
     };
     let code = set_code(tx, record, &request.code_hash, request.lifetime_ms, CourseId::EMPTY)?;
     Ok(IssueAdminCodeResponse { code: Some(code) })

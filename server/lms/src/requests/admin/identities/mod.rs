@@ -57,15 +57,9 @@ pub(crate) fn sign_in_with_claims(tx: &mut Tx<'_, '_>, claims: &SignInWithClaims
     accounts::write_audit(tx, &old_user, &user, &audit_messages::from_provider(&claims.provider));
     let is_first = !record.ever_activated;
     if is_first {
-        let (subject, before) = (user.username.clone(), state_label(user.state()));
-        let entry = Entry {
-            action: "account.activate",
-            subject: &subject,
-            before: &before,
-            after: &"active",
-            ..Entry::default()
-        };
-        audit::write(tx, entry);
+        let subject = &user.username;
+        let before = &state_label(user.state());
+        audit::write(tx, Entry { action: "account.activate", subject, before, after: &"active", ..Entry::default() });
         user.set_state(UserState::Active);
         record.ever_activated = true;
         clear_code(&mut record);

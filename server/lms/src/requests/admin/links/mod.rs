@@ -196,17 +196,9 @@ fn relink(tx: &mut Tx<'_, '_>, record: &mut UserRecord, from: &str, to: &str, re
         after
     };
     let subject = &record.user.clone().unwrap_or_default().username;
-    audit::write(
-        tx,
-        Entry {
-            course_id: CourseId::EMPTY,
-            action: "account.link",
-            subject,
-            before: &before,
-            after: &after,
-            reason: &reason,
-        },
-    );
+    let entry =
+        Entry { action: "account.link", subject, before: &before, after: &after, reason: &reason, ..Entry::default() };
+    audit::write(tx, entry);
     Ok(true)
 }
 

@@ -25,9 +25,7 @@ pub(crate) fn set_retention(
     if request.course.is_empty() {
         return set_rule(tx, request);
     }
-    let access = CourseAccess::open(&*tx.store, &tx.actor, &request.course)?;
-    access.require_instructor()?;
-    let mut course = access.course;
+    let mut course = tx.view().course(&request.course, Role::Instructor)?.course;
     if retention::is_deleted(&course) {
         return refuse(because::work_is_deleted(&course.slug));
     }
@@ -45,14 +43,12 @@ pub(crate) fn set_retention(
         tx.put(tables::Courses, course.id(), &course);
         watching::schedule_deletion(tx, &course)?;
         tx.event(EventKind::Course, course.id(), &course.course_id, Audience::Staff);
-        let (before, after) = (describe_months(before.months), describe_months(request.months));
-        let (course_id, subject) = (course.id(), course.slug.clone());
         let entry = Entry {
-            course_id,
+            course_id: course.id(),
             action: "course.retention",
-            subject: &subject,
-            before: &before,
-            after: &after,
+            subject: &course.slug,
+            before: &describe_months(before.months),
+            after: &describe_months(request.months),
             reason: &"",
         };
         audit::write(tx, entry);
@@ -115,8 +111,7 @@ pub fn get_retention(view: &View<'_>, request: &v1::GetRetentionRequest) -> Resu
         view.actor.user()?;
         CourseRecord::default()
     } else {
-        let access = view.course(&request.course, Role::Staff)?;
-        access.course
+        view.course(&request.course, Role::Staff)?.course
     };
     Ok(v1::GetRetentionResponse { retention: Some(to_proto(view.store, &course)?) })
 }
@@ -141,8 +136,7 @@ pub fn preview_deletion(view: &View<'_>, request: &v1::PreviewDeletionRequest) -
         let user = account::existing(view.store, &request.user)?.user.unwrap_or_default();
         return preview_for_user(view.store, user.id());
     }
-    let access = view.course(&request.course, Role::Instructor)?;
-    let mut course = access.course;
+    let mut course = view.course(&request.course, Role::Instructor)?.course;
     if request.months.is_some() {
         let course_setting = course.retention.unwrap_or_default();
         check_months(request.months, retention::rule(view.store)?.least_months)?;

@@ -6,10 +6,7 @@
 //! early stays ended.
 
 use lectern_proto::internal::v1::schedule_record::What;
-use lectern_proto::internal::v1::{
-    AssignmentRecord, CorrectTime, CourseRecord, MaterialRecord, ModuleRecord, ScheduleRecord, ScheduledTimeMark,
-    SubmissionRecord,
-};
+use lectern_proto::internal::v1::{AssignmentRecord, CorrectTime, ScheduleRecord, ScheduledTimeMark, SubmissionRecord};
 
 use crate::access::context::Tx;
 use crate::records::{assignment, dates, submission};
@@ -104,8 +101,7 @@ fn correct_submissions(tx: &mut Tx<'_, '_>, entry: &ScheduledTimeMark) -> Result
 
 /// For one batch of courses, reschedules the jobs for release dates and due dates that are still in the future.
 fn reschedule_courses(tx: &mut Tx<'_, '_>, entry: &ScheduledTimeMark) -> Result<usize> {
-    let rows: Vec<(Vec<u8>, CourseRecord)> =
-        tx.store.records(tables::Courses, (), resume_key(entry), Order::Ascending, COURSES_PER_BATCH)?;
+    let rows = tx.store.records(tables::Courses, (), resume_key(entry), Order::Ascending, COURSES_PER_BATCH)?;
     let mut count = 0;
     for (_, course) in &rows {
         let assignments = assignment::published_assignments(&*tx.store, course.id())?;
@@ -133,15 +129,12 @@ fn reschedule_assignment(tx: &mut Tx<'_, '_>, assignment: &AssignmentRecord) -> 
 }
 
 fn reschedule_releases(tx: &mut Tx<'_, '_>, course_id: &CourseId) -> StoreResult<usize> {
-    let prefix = course_id;
-    let modules: Vec<(_, ModuleRecord)> =
-        tx.store.records(tables::Modules, prefix, None, Order::Ascending, limits::MODULES_PER_COURSE)?;
-    let materials: Vec<(_, MaterialRecord)> =
-        tx.store.records(tables::Materials, prefix, None, Order::Ascending, limits::MATERIALS_PER_COURSE)?;
-    for module in modules.iter().filter_map(|(_, record)| record.module.as_ref()) {
+    let modules = tx.store.scan(tables::Modules, course_id, limits::MODULES_PER_COURSE)?;
+    let materials = tx.store.scan(tables::Materials, course_id, limits::MATERIALS_PER_COURSE)?;
+    for module in modules.iter().filter_map(|record| record.module.as_ref()) {
         schedule::release(tx, module.release_at_ms, course_id, &module.module_id);
     }
-    for (_, material) in &materials {
+    for material in &materials {
         schedule::release(tx, material.release_at_ms, course_id, &material.material_id);
     }
     Ok(modules.len() + materials.len())

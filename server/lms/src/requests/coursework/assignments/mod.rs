@@ -40,11 +40,10 @@ use crate::rules::{
     starter_versions, stored_files, unknown_fields,
 };
 use crate::store::paging::{self, PageRequest};
-use crate::store::phrases::{Value, audit_messages, because};
+use crate::store::phrases::{Value, audit_messages};
 use crate::store::prelude::*;
-use crate::store::refusal::{Result, check_revision, refuse};
-use crate::store::tables::{self, Table};
-use crate::store::{Order, Store, StoreExt, StoreResult, decode, limits, validate};
+use crate::store::refusal::check_revision;
+use crate::store::{limits, validate};
 
 /// Creates an assignment, which can be published or unpublished.
 pub(crate) fn create_assignment(
@@ -58,8 +57,7 @@ pub(crate) fn create_assignment(
     settings.group = group::resolve_id(&*tx.store, course_id, &settings.group)?;
     let slug_key = (course_id, &*request.slug);
     if tx.store.contains(tables::AssignmentsBySlug, slug_key)? {
-        let (course, slug) = (&access.course.slug, &request.slug);
-        return refuse(because::assignment_exists(&course, &slug));
+        return refuse(because::assignment_exists(&access.course.slug, &request.slug));
     }
     let limit = limits::ASSIGNMENTS_PER_COURSE;
     if tx.store.prefix(tables::Assignments, course_id, None, Order::Ascending, limit)?.len() >= limit {
@@ -145,8 +143,7 @@ fn edit(
     rubric::check_assignment(&before, &settings)?;
     formulas::check_prerequisite(&*tx.store, &access, &before.slug, Some(&before), &mut settings)?;
     if assignment::is_published(&before) && !settings.published && assignment::has_work(&*tx.store, &before)? {
-        let slug = &before.slug;
-        return refuse(because::cannot_unpublish(&slug));
+        return refuse(because::cannot_unpublish(&before.slug));
     }
     if before.settings.as_ref().is_some_and(|old| old.post_manually != settings.post_manually) {
         // Only instructors can post grades, so only they can change the posting policy.
@@ -284,8 +281,7 @@ pub(crate) fn delete_assignment(
     let mut assignment = assignment::open(&*tx.store, &access, &request.assignment)?;
     validate::optional_line("reason", &request.reason)?;
     if assignment::has_work(&*tx.store, &assignment)? {
-        let slug = &assignment.slug;
-        return refuse(because::cannot_delete_assignment(&slug));
+        return refuse(because::cannot_delete_assignment(&assignment.slug));
     }
     formulas::check_deletion(&*tx.store, assignment.course_id(), &assignment.assignment_id)?;
     for file_id in std::mem::take(&mut assignment.attachment_file_ids) {
@@ -295,17 +291,15 @@ pub(crate) fn delete_assignment(
     checks::bundle::delete_checker(tx, &assignment)?;
     tx.delete(tables::AssignmentsBySlug, (assignment.course_id(), &assignment.slug));
     assignment.deleted = true;
-    audit::write(
-        tx,
-        audit::Entry {
-            course_id: access.course.id(),
-            action: "assignment.delete",
-            subject: &format!("{}/{}", access.course.slug, assignment.slug),
-            before: &assignment.settings.as_ref().map_or_default(|settings| settings.title.clone()),
-            after: &"",
-            reason: &request.reason,
-        },
-    );
+    let entry = audit::Entry {
+        course_id: access.course.id(),
+        action: "assignment.delete",
+        subject: &format!("{}/{}", access.course.slug, assignment.slug),
+        before: &assignment.settings.as_ref().map_or_default(|settings| settings.title.clone()),
+        after: &"",
+        reason: &request.reason,
+    };
+    audit::write(tx, entry);
     put(tx, &assignment, assignment::is_published(&assignment))?;
     settle::refunds_changed(tx, &assignment, None)?;
     Ok(v1::DeleteAssignmentResponse {})
@@ -332,20 +326,19 @@ pub fn list_assignments(view: &View<'_>, request: &v1::ListAssignmentsRequest) -
     let former = FormerStudents::for_caller(view.store, &access)?;
     let terms = Terms::of_caller(view, &access)?;
     let mut headcount = Headcount::default();
-    let (assignments, next_page_token) =
-        paging::collect(view.store, tables::Assignments, access.course.id(), Order::Ascending, &page, |_, bytes| {
-            let assignment: AssignmentRecord = decode(Table::Assignments, bytes)?;
-            if !assignment::is_visible(view.store, &access, &assignment)? {
-                return Ok(None);
-            }
-            let mut found =
-                to_proto_with(view, &access, assignment.clone(), section_view.as_ref(), &former, &mut headcount)?;
-            crate::requests::checks::summary::add_to(view, &assignment, &mut found)?;
-            if let Some(terms) = &terms {
-                terms.add_to_assignment(view, &access, &assignment, &mut found)?;
-            }
-            Ok(Some(found))
-        })?;
+    let rows = (tables::Assignments, access.course.id(), Order::Ascending);
+    let (assignments, next_page_token) = paging::scan(view.store, rows, &page, |assignment: AssignmentRecord| {
+        if !assignment::is_visible(view.store, &access, &assignment)? {
+            return Ok(None);
+        }
+        let mut found =
+            to_proto_with(view, &access, assignment.clone(), section_view.as_ref(), &former, &mut headcount)?;
+        crate::requests::checks::summary::add_to(view, &assignment, &mut found)?;
+        if let Some(terms) = &terms {
+            terms.add_to_assignment(view, &access, &assignment, &mut found)?;
+        }
+        Ok(Some(found))
+    })?;
     Ok(v1::ListAssignmentsResponse { assignments, next_page_token, now_ms: view.now_ms })
 }
 
@@ -476,8 +469,7 @@ fn check_quiz(store: &dyn Store, before: Option<&AssignmentRecord>, settings: &v
         && old_quiz.is_some() != will_be_quiz
         && assignment::has_work(store, before)?
     {
-        let slug = &before.slug;
-        return refuse(because::kind_is_fixed(&slug));
+        return refuse(because::kind_is_fixed(&before.slug));
     }
     let possible = old_quiz.map_or(0, assignment::points_possible);
     if will_be_quiz && settings.points_possible != possible {
@@ -536,7 +528,8 @@ fn audit_changes(
     after: &AssignmentRecord,
     reason: &str,
 ) {
-    let subject = format!("{}/{}", access.course.slug, after.slug);
+    let course_id = access.course.id();
+    let subject = &format!("{}/{}", access.course.slug, after.slug);
     let old = before.settings.clone().unwrap_or_default();
     let new = after.settings.clone().unwrap_or_default();
     for (action, before, after) in [
@@ -559,11 +552,8 @@ fn audit_changes(
         ("assignment.anonymous", describe_anonymity(&old), describe_anonymity(&new)),
     ] {
         if before != after {
-            let (course_id, subject) = (access.course.id(), subject.clone());
-            audit::write(
-                tx,
-                audit::Entry { course_id, action, subject: &subject, before: &before, after: &after, reason: &reason },
-            );
+            let entry = audit::Entry { course_id, action, subject, before: &before, after: &after, reason: &reason };
+            audit::write(tx, entry);
         }
     }
 }
@@ -644,15 +634,12 @@ fn to_proto_with(
         if !access.is_staff() || view.actor.is_delegated() {
             settings.access_code.clear();
         }
-    }
-    if starter_held && !access.is_staff() {
-        attachments.clear();
-    }
-    if content_hidden {
-        attachments.clear();
-        if let Some(settings) = &mut settings {
+        if content_hidden {
             settings.description.clear();
         }
+    }
+    if content_hidden || (starter_held && !access.is_staff()) {
+        attachments.clear();
     }
     let team_set = settings.as_ref().map_or("", |settings| &settings.team_set);
     let team = if team_set.is_empty() {

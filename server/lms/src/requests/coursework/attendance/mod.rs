@@ -228,8 +228,8 @@ fn record(
 fn clear(tx: &mut Tx<'_, '_>, access: &CourseAccess, assignment: &AssignmentRecord, user_id: &UserId) -> Result<()> {
     let before = grade::grade(&*tx.store, assignment.id(), user_id)?;
     let Some(before) = before.filter(|grade| grade.check_in.is_some()) else { return Ok(()) };
+    let username = lookup::person(&*tx.store, user_id)?.username;
     if !before.feedback.is_empty() || !before.feedback_file_ids.is_empty() {
-        let username = lookup::person(&*tx.store, user_id)?.username;
         return refuse(because::grade_is_not_attendance(&username, &assignment.slug));
     }
     settle::remove_grade(tx, assignment, user_id, Some(&before), Cause::Grader)?;
@@ -238,12 +238,7 @@ fn clear(tx: &mut Tx<'_, '_>, access: &CourseAccess, assignment: &AssignmentReco
     let entry = audit::Entry {
         course_id: assignment.course_id(),
         action: "grade.attendance",
-        subject: &format!(
-            "{}/{} {}",
-            access.course.slug,
-            assignment.slug,
-            lookup::person(&*tx.store, user_id)?.username
-        ),
+        subject: &format!("{}/{} {username}", access.course.slug, assignment.slug),
         before: &grade::describe(&before),
         after: &audit_messages::no_grade(),
         ..audit::Entry::default()

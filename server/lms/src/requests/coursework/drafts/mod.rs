@@ -18,7 +18,7 @@ use crate::rules::{team_work, usage};
 use crate::store::paging::{self, PageRequest};
 use crate::store::phrases::names;
 use crate::store::prelude::*;
-use crate::store::{decode, limits, lookup, validate};
+use crate::store::{limits, lookup, validate};
 
 /// Saves a revision of the caller's draft.
 pub(crate) fn save_draft(tx: &mut Tx<'_, '_>, request: &v1::SaveDraftRequest) -> Result<v1::SaveDraftResponse> {
@@ -52,8 +52,7 @@ pub(crate) fn save_draft(tx: &mut Tx<'_, '_>, request: &v1::SaveDraftRequest) ->
     };
     for number in pruned {
         let key = (&*assignment_id, &*owner, number);
-        let old = tx.store.get(tables::DraftRevisions, key)?;
-        let old = old.unwrap_or_default();
+        let old = tx.store.get(tables::DraftRevisions, key)?.unwrap_or_default();
         let writer = if old.writer_user_id.is_empty() { &*user_id } else { old.writer_user_id() };
         usage::free_text(tx, access.course.id(), Some(writer), old.text.len())?;
         tx.delete(tables::DraftRevisions, key);
@@ -131,11 +130,9 @@ pub fn list_draft_revisions(
     let assignment_id = find_assignment(view.store, &access, &request.assignment)?;
     let page = PageRequest::new(request.page_size, &request.page_token)?;
     let owner = readable_draft_owner(view, &access, &assignment_id)?;
-    let prefix = (&*assignment_id, &*owner);
+    let rows = (tables::DraftRevisions, (&*assignment_id, &*owner), Order::Descending);
     let (revisions, next_page_token) =
-        paging::collect(view.store, tables::DraftRevisions, prefix, Order::Descending, &page, |_, bytes| {
-            Ok(Some(to_proto(view.store, decode(Table::DraftRevisions, bytes)?, false)?))
-        })?;
+        paging::scan(view.store, rows, &page, |record| Ok(Some(to_proto(view.store, record, false)?)))?;
     Ok(v1::ListDraftRevisionsResponse { revisions, next_page_token })
 }
 

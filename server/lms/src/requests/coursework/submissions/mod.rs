@@ -174,10 +174,7 @@ pub(crate) fn withdraw_pledge(
     request: &v1::WithdrawPledgeRequest,
 ) -> Result<v1::WithdrawPledgeResponse> {
     tx.actor.user()?;
-    let pledge = own_pledge(tx, &request.pledge_id)?.ok_or_else(|| {
-        let id = &request.pledge_id;
-        because::no_open_pledge(&id)
-    })?;
+    let pledge = own_pledge(tx, &request.pledge_id)?.ok_or_else(|| because::no_open_pledge(&request.pledge_id))?;
     delete_pledge(tx, &pledge.pledge_id)?;
     if let Some(session) = tx.store.get(tables::Uploads, &pledge.upload_id)? {
         uploads::drop_session(tx, &session)?;
@@ -188,8 +185,7 @@ pub(crate) fn withdraw_pledge(
 /// Deletes a pledge that has been submitted or withdrawn, or has expired. The caller must clean up the pledge's upload
 /// session.
 pub(crate) fn delete_pledge(tx: &mut Tx<'_, '_>, pledge_id: &str) -> StoreResult<()> {
-    let by_id = pledge_id;
-    let Some(key) = tx.store.get_raw(tables::PledgesById, by_id)? else {
+    let Some(key) = tx.store.get_raw(tables::PledgesById, pledge_id)? else {
         return Ok(());
     };
     if let Some(pledge) = tx.store.get(tables::Pledges, tables::Pledges.parts(&key))? {
@@ -197,7 +193,7 @@ pub(crate) fn delete_pledge(tx: &mut Tx<'_, '_>, pledge_id: &str) -> StoreResult
         tx.event(EventKind::Pledge, pledge.course_id(), &pledge.assignment_id, audience);
     }
     tx.delete_row(tables::Pledges, key);
-    tx.delete(tables::PledgesById, by_id);
+    tx.delete(tables::PledgesById, pledge_id);
     Ok(())
 }
 
@@ -208,13 +204,9 @@ pub(crate) fn store_files(
     file_use: FileUse,
     used_by_id: &str,
 ) -> Result<Vec<String>> {
-    match &work.session {
-        None => Ok(Vec::new()),
-        Some(session) => {
-            let files = stored_files::finish_upload(tx, session, file_use, used_by_id)?;
-            Ok(files.into_iter().map(|file| file.file_id).collect())
-        }
-    }
+    let Some(session) = &work.session else { return Ok(Vec::new()) };
+    let files = stored_files::finish_upload(tx, session, file_use, used_by_id)?;
+    Ok(files.into_iter().map(|file| file.file_id).collect())
 }
 
 fn load_target(tx: &mut Tx<'_, '_>, course: &str, assignment: &str) -> Result<SubmissionTarget> {

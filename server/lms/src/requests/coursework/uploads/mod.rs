@@ -221,8 +221,7 @@ fn check_declarations(files: &[FileDeclaration], directory: bool) -> Result<Vec<
         return refuse(because::no_files());
     }
     if files.len() > limits::FILES_PER_UPLOAD {
-        let (count, limit) = (files.len(), limits::FILES_PER_UPLOAD);
-        return refuse(because::too_many_files(&count, &limit));
+        return refuse(because::too_many_files(&files.len(), &limits::FILES_PER_UPLOAD));
     }
     let names = file_names::check(files.iter().map(|file| &*file.name), directory)?;
     for file in files {

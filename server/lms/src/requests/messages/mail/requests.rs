@@ -29,11 +29,8 @@ fn extension_emails(ctx: &TaskContext<'_>, assignment: &AssignmentRecord) -> Res
     let mut latest_ms = None;
     for key in ctx.store.keys(tables::PendingTimeRequests, prefix, limit)? {
         if key.ends_with(id.as_bytes()) {
-            latest_ms = latest_ms.max(
-                ctx.store
-                    .get(tables::TimeRequests, tables::PendingTimeRequests.parts(&key))?
-                    .map(|it| it.requested_at_ms),
-            );
+            let request = ctx.store.get(tables::TimeRequests, tables::PendingTimeRequests.parts(&key))?;
+            latest_ms = latest_ms.max(request.map(|it| it.requested_at_ms));
         }
     }
     ctx.for_members(|member| {

@@ -7,6 +7,7 @@ use super::emails::{Batch, Content, Email, Request, TaskContext, Topic};
 use crate::access::{cases, enrollment};
 use crate::requests::course::search::{self, DocumentId};
 use crate::requests::grading::regrades;
+use crate::requests::messages::threads::read_mark;
 use crate::store::prelude::*;
 
 /// How many of a thread's latest messages are searched for a question or answer to send an email about.
@@ -48,7 +49,7 @@ fn answer_email(
     if cases::may_read(ctx.store, thread, asker, false)? == Some(false) || !is_member(ctx, asker)? {
         return Ok(None);
     }
-    let last_read = last_read(ctx, thread, asker)?;
+    let last_read = read_mark(ctx.store, thread, asker)?;
     let is_answer = |message: &&ThreadMessageRecord| {
         let is_visible_reply = !message.held && message.hidden_by_user_id.is_empty() && message.author_user_id != asker;
         is_visible_reply
@@ -75,7 +76,7 @@ fn decision_emails(ctx: &TaskContext<'_>, thread: &ThreadRecord, regrade: &Regra
     let content = Content { slug_or_number: thread.number.to_string(), ..content };
     let mut emails = Vec::new();
     for student in regrades::affected_students(thread) {
-        if is_member(ctx, student)? && last_read(ctx, thread, student)? < thread.message_count {
+        if is_member(ctx, student)? && read_mark(ctx.store, thread, student)? < thread.message_count {
             emails.extend(ctx.email_once(student, content.clone())?);
         }
     }
@@ -114,7 +115,7 @@ fn staff_emails(ctx: &TaskContext<'_>, thread: &ThreadRecord, messages: &[Thread
             || member.state() != EnrollmentState::Active
             || !access.oversees(ctx.store, asker)?
             || cases::may_read(ctx.store, thread, user_id, false)? == Some(false)
-            || last_read(ctx, thread, user_id)? >= question.number
+            || read_mark(ctx.store, thread, user_id)? >= question.number
         {
             return Ok(None);
         }
@@ -124,10 +125,4 @@ fn staff_emails(ctx: &TaskContext<'_>, thread: &ThreadRecord, messages: &[Thread
 
 fn is_member(ctx: &TaskContext<'_>, user_id: &UserId) -> StoreResult<bool> {
     Ok(enrollment::find(ctx.store, ctx.course.id(), user_id)?.as_ref().is_some_and(enrollment::grants_access))
-}
-
-/// Returns the number of the last message that a user has read, or 0.
-fn last_read(ctx: &TaskContext<'_>, thread: &ThreadRecord, user_id: &UserId) -> StoreResult<u32> {
-    let bytes = ctx.store.get_raw(tables::ThreadReads, (user_id, &thread.thread_id))?.unwrap_or_default();
-    Ok(<[u8; 4]>::try_from(bytes).map_or(0, u32::from_be_bytes))
 }

@@ -6,7 +6,7 @@ use crate::access::actor::CourseAccess;
 use crate::access::context::View;
 use crate::records::assignment;
 use crate::records::checks::{checker, pending};
-use crate::requests::messages::notifications::{assignment_notification, id_prefix};
+use crate::requests::messages::notifications::about;
 use crate::store::prelude::*;
 
 /// Returns a notification for each checker that has failed checks, results that don't fit its total, or lower scores
@@ -18,13 +18,7 @@ pub(super) fn problems(view: &View<'_>, access: &CourseAccess) -> Result<Vec<Not
     }
     for assignment in assignment::published_assignments(view.store, access.course.id())? {
         let Some(checker) = checker::of(view.store, &assignment)?.filter(|checker| !checker.removed) else { continue };
-        let notification = |kind: NotificationKind, at_ms: i64, count: u32| Notification {
-            id: format!("{}-{}", id_prefix(kind), assignment.assignment_id),
-            kind: kind.into(),
-            at_ms,
-            count,
-            ..assignment_notification(access, &assignment)
-        };
+        let notification = |kind, at_ms, count| Notification { count, ..about(access, &assignment, kind, at_ms) };
         let failed = checker.counts.unwrap_or_default().failed;
         if let Some(at_ms) = checker.failed_at_ms.filter(|_| failed > 0) {
             found.push(notification(NotificationKind::CheckFailed, at_ms, failed));

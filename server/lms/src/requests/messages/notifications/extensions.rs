@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use lectern_proto::internal::v1::AssignmentRecord;
 use lectern_proto::v1::{Notification, NotificationKind, TimeRequestState};
 
-use super::{assignment_notification, id_prefix};
+use super::about;
 use crate::access::actor::CourseAccess;
 use crate::access::context::View;
 use crate::requests::deadlines::extension_requests;
@@ -49,9 +49,4 @@ pub(super) fn declined(
         Some(about(access, assignment, NotificationKind::TimeDeclined, request.decided_at_ms?))
     });
     Ok(notifications.collect())
-}
-
-fn about(access: &CourseAccess, assignment: &AssignmentRecord, kind: NotificationKind, at_ms: i64) -> Notification {
-    let id = format!("{}-{}", id_prefix(kind), assignment.assignment_id);
-    Notification { id, kind: kind.into(), at_ms, ..assignment_notification(access, assignment) }
 }

@@ -11,8 +11,6 @@ pub(crate) mod fresh;
 mod outages;
 mod restores;
 
-use std::collections::BTreeMap;
-
 use lectern_proto::internal::v1::AssignmentRecord;
 use lectern_proto::v1::{self, EventKind, ExtensionState, Notification, NotificationKind};
 
@@ -189,12 +187,7 @@ fn student_notifications(
     let (user_id, since_ms) = (view.actor.user_id(), view.now_ms - MAX_AGE_MS);
     let mut found = Vec::new();
     for assignment in assignments {
-        let notification = |kind: NotificationKind, at_ms: i64| Notification {
-            id: format!("{}-{}", id_prefix(kind), assignment.assignment_id),
-            kind: kind.into(),
-            at_ms,
-            ..assignment_notification(access, assignment)
-        };
+        let notification = |kind, at_ms| about(access, assignment, kind, at_ms);
         let grade = grade::grade(view.store, assignment.id(), user_id)?.filter(|grade| grade.posted);
         if let Some(grade) = grade {
             let at_ms = grade.graded_at_ms.max(grade.posted_at_ms.unwrap_or(0));
@@ -235,13 +228,8 @@ fn staff_notifications(view: &View<'_>, access: &CourseAccess) -> Result<Vec<Not
     let (course_id, mut found) = (access.course.id(), Vec::new());
     for share in graders::assigned_students(view.store, course_id, view.actor.user_id())? {
         let Some(assignment) = lookup::assignment(view.store, course_id, &share.assignment_id)? else { continue };
-        found.push(Notification {
-            id: format!("{}-{}", id_prefix(NotificationKind::Grading), share.assignment_id),
-            kind: NotificationKind::Grading.into(),
-            at_ms: share.at_ms,
-            count: share.students,
-            ..assignment_notification(access, &assignment)
-        });
+        let notification = about(access, &assignment, NotificationKind::Grading, share.at_ms);
+        found.push(Notification { count: share.students, ..notification });
     }
     found.extend(retention::deletion_notice(view, access)?);
     found.extend(corrected_grades(view, access)?);
@@ -270,9 +258,8 @@ fn corrected_grades(view: &View<'_>, access: &CourseAccess) -> StoreResult<Optio
 fn recent_with_read_state(view: &View<'_>, mut found: Vec<Notification>) -> Result<Vec<Notification>> {
     let since_ms = view.now_ms - MAX_AGE_MS;
     found.retain(|it| it.at_ms >= since_ms);
-    let read = read_times(view, &found)?;
     for it in &mut found {
-        it.unread = read.get(&it.id).is_none_or(|read_ms| *read_ms < it.at_ms);
+        it.unread = read_at_ms(view, &it.id)?.is_none_or(|read_ms| read_ms < it.at_ms);
     }
     Ok(found)
 }
@@ -296,18 +283,20 @@ fn late_work_decisions(
         {
             found.push(Notification {
                 id: format!("{}-{}", id_prefix(NotificationKind::Extension), record.request_id),
-                kind: NotificationKind::Extension.into(),
-                at_ms,
                 accepted: record.state() == ExtensionState::Accepted,
-                ..assignment_notification(access, assignment)
+                ..about(access, assignment, NotificationKind::Extension, at_ms)
             });
         }
     }
     Ok(found)
 }
 
-fn assignment_notification(access: &CourseAccess, assignment: &AssignmentRecord) -> Notification {
+/// Returns a notification about an assignment. Its id is the same for all events of this kind.
+fn about(access: &CourseAccess, assignment: &AssignmentRecord, kind: NotificationKind, at_ms: i64) -> Notification {
     Notification {
+        id: format!("{}-{}", id_prefix(kind), assignment.assignment_id),
+        kind: kind.into(),
+        at_ms,
         course_slug: access.course.slug.clone(),
         title: assignment::title(assignment).into(),
         assignment_slug: assignment.slug.clone(),
@@ -316,16 +305,11 @@ fn assignment_notification(access: &CourseAccess, assignment: &AssignmentRecord)
     }
 }
 
-/// Returns when the caller last read each notification, by id. Notifications that were never read are omitted.
-fn read_times(view: &View<'_>, found: &[Notification]) -> StoreResult<BTreeMap<String, i64>> {
-    let mut marks = BTreeMap::new();
-    for it in found {
-        let mark = view.store.get_raw(tables::NotificationReads, (view.actor.user_id(), &it.id))?;
-        if let Some(bytes) = mark.and_then(|bytes| <[u8; 8]>::try_from(bytes).ok()) {
-            marks.insert(it.id.clone(), i64::try_from(u64::from_be_bytes(bytes)).unwrap_or(i64::MAX));
-        }
-    }
-    Ok(marks)
+/// Returns when the caller last read a notification.
+fn read_at_ms(view: &View<'_>, id: &str) -> StoreResult<Option<i64>> {
+    let mark = view.store.get_raw(tables::NotificationReads, (view.actor.user_id(), id))?;
+    let bytes = mark.and_then(|bytes| <[u8; 8]>::try_from(bytes).ok());
+    Ok(bytes.map(|bytes| i64::try_from(u64::from_be_bytes(bytes)).unwrap_or(i64::MAX)))
 }
 
 /// Returns the prefix of notification ids of this kind.

@@ -4,7 +4,7 @@ use lectern_proto::internal::v1::AssignmentRecord;
 use lectern_proto::outage::RESTORE_CREDIT_MS;
 use lectern_proto::v1::{Notification, NotificationKind};
 
-use super::{MAX_AGE_MS, assignment_notification, fresh, id_prefix};
+use super::{MAX_AGE_MS, about, fresh, id_prefix};
 use crate::access::actor::CourseAccess;
 use crate::access::context::View;
 use crate::records::dates::{self, OUTAGE_CREDIT_MS};
@@ -27,12 +27,10 @@ fn notification(access: &CourseAccess, touched: &TouchedDates) -> Notification {
     let cause = if outage.disks_full { "Full disks" } else { "Outage" };
     Notification {
         id: format!("{}-{}-{}", id_prefix(NotificationKind::Outage), access.course.course_id, outage.started_at_ms),
-        kind: NotificationKind::Outage.into(),
         title: format!("{cause}: {}", assignment::title(&touched.first)),
-        at_ms: outage.ended_at_ms,
         count: touched.count,
         outage: Some(outage),
-        ..assignment_notification(access, &touched.first)
+        ..about(access, &touched.first, NotificationKind::Outage, outage.ended_at_ms)
     }
 }
 
@@ -62,11 +60,8 @@ pub(super) fn for_student(
         return Ok(None);
     }
     Ok(Some(Notification {
-        id: format!("{}-{}", id_prefix(NotificationKind::Dates), assignment.assignment_id),
-        kind: NotificationKind::Dates.into(),
-        at_ms: ended_at_ms,
         due_at_ms: moved.due_at_ms,
         moved_by_outage: true,
-        ..assignment_notification(access, assignment)
+        ..about(access, assignment, NotificationKind::Dates, ended_at_ms)
     }))
 }

@@ -1,12 +1,13 @@
 //! Tells everybody that the cluster was restored from a backup, and which quizzes and deadlines lay in the gap.
 
-use lectern_proto::internal::v1::{AssignmentRecord, OutageRecord};
+use lectern_proto::internal::v1::OutageRecord;
 use lectern_proto::outage::{RESTORE_CREDIT_MS, moved_deadline};
-use lectern_proto::v1::{Notification, NotificationKind, OverrideSettings, RestoreNotice, SubmissionType};
+use lectern_proto::v1::{Notification, NotificationKind, OverrideSettings, RestoreNotice};
 
 use super::{fresh, id_prefix};
 use crate::access::actor::CourseAccess;
 use crate::access::context::View;
+use crate::records::quizzes::quiz::is_quiz;
 use crate::records::{assignment, dates, extension};
 use crate::store::memo;
 use crate::store::prelude::*;
@@ -83,8 +84,4 @@ fn notice(view: &View<'_>, access: &CourseAccess, gap: &OutageRecord) -> Result<
         }
     }
     Ok(notice)
-}
-
-fn is_quiz(assignment: &AssignmentRecord) -> bool {
-    assignment.settings.iter().flat_map(|it| it.submission_types()).any(|kind| kind == SubmissionType::Quiz)
 }

@@ -24,7 +24,6 @@ pub(crate) fn message_students(
     request: &v1::MessageStudentsRequest,
 ) -> Result<v1::MessageStudentsResponse> {
     let mut access = tx.course(&request.course, Role::Staff)?;
-    access.require_open()?;
     let title = validate::line("title", &request.title)?;
     check_message(&request.body)?;
 

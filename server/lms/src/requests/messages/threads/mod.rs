@@ -99,14 +99,9 @@ pub(crate) fn create_thread(
         author_user_id: tx.actor.user_id().into(),
         created_at_ms: tx.now_ms(),
         updated_at_ms: tx.now_ms(),
-        message_count: 0,
         asked_of: request.asked_of,
-        regrade: None,
-        held_answers: 0,
-        hidden_messages: Vec::new(),
         published: is_published,
-        is_ticket: false,
-        from_staff: false,
+        ..ThreadRecord::default()
     };
     let mut thread = start_thread(tx, &access, thread, &request.body)?;
     if is_published {
@@ -176,12 +171,10 @@ pub(crate) fn set_thread_state(
     }
     if thread.regrade.is_some() {
         regrades::withdraw(tx, &mut thread, request.state())?;
-        thread.updated_at_ms = tx.now_ms();
-        put(tx, &thread);
+        put_updated(tx, &mut thread);
     } else if thread.state() != request.state() {
         thread.set_state(request.state());
-        thread.updated_at_ms = tx.now_ms();
-        put(tx, &thread);
+        put_updated(tx, &mut thread);
     }
     Ok(v1::SetThreadStateResponse { thread: Some(to_proto(&tx.view(), &access, &thread)?) })
 }
@@ -331,6 +324,12 @@ pub(crate) fn put(tx: &mut Tx<'_, '_>, thread: &ThreadRecord) {
     notify_watchers(tx, thread);
 }
 
+/// Like [`put`], but first sets the thread's time of change to now.
+fn put_updated(tx: &mut Tx<'_, '_>, thread: &mut ThreadRecord) {
+    thread.updated_at_ms = tx.now_ms();
+    put(tx, thread);
+}
+
 fn notify_watchers(tx: &mut Tx<'_, '_>, thread: &ThreadRecord) {
     let audience = match thread.visibility() {
         ThreadVisibility::Course => Audience::Course,
@@ -353,7 +352,10 @@ fn set_read(tx: &mut Tx<'_, '_>, thread: &ThreadRecord, through: u32) {
 
 /// Returns the number of the last message that counts as read by the caller.
 fn last_read(view: &View<'_>, thread: &ThreadRecord) -> Result<u32> {
-    if is_only_for_asker(view, thread) { Ok(thread.message_count) } else { read_mark(view, thread) }
+    if is_only_for_asker(view, thread) {
+        return Ok(thread.message_count);
+    }
+    Ok(read_mark(view.store, thread, view.actor.user_id())?)
 }
 
 /// Returns true for a thread that concerns only its student so far, and counts as read for the others. That is a chat
@@ -364,8 +366,9 @@ fn is_only_for_asker(view: &View<'_>, thread: &ThreadRecord) -> bool {
     (is_chat || is_unanswered_message) && !is_asker(thread, view.actor.user_id())
 }
 
-fn read_mark(view: &View<'_>, thread: &ThreadRecord) -> Result<u32> {
-    let mark = view.store.get_raw(tables::ThreadReads, (view.actor.user_id(), &thread.thread_id))?;
+/// Returns the number of the last message that a user has read, or 0.
+pub(super) fn read_mark(store: &dyn Store, thread: &ThreadRecord, user_id: &UserId) -> StoreResult<u32> {
+    let mark = store.get_raw(tables::ThreadReads, (user_id, &thread.thread_id))?;
     Ok(mark.as_deref().map_or(0, decode_mark))
 }
 

@@ -11,7 +11,7 @@ use lectern_proto::v1::{self, AskedOf, EventKind, ThreadState, ThreadVisibility}
 
 use crate::access::actor::{CourseAccess, Role};
 use crate::access::context::{Audience, Tx, View};
-use crate::requests::messages::threads::{put, to_proto, tutor, visible_thread};
+use crate::requests::messages::threads::{put_updated, to_proto, tutor, visible_thread};
 use crate::rules::audit;
 use crate::store::phrases::audit_messages;
 use crate::store::prelude::*;
@@ -23,16 +23,14 @@ pub(crate) fn hide_message(tx: &mut Tx<'_, '_>, request: &v1::HideMessageRequest
     let reason = validate::optional_line("reason", &request.reason)?;
     let mut thread = visible_thread(&tx.view(), &access, request.number)?;
     let Some(message) = readable_message(&tx.view(), &access, &thread, request.message)? else {
-        let (course, number) = (&access.course.slug, request.message);
-        return refuse(because::no_message(&course, &thread.number, &number));
+        return refuse(because::no_message(&access.course.slug, &thread.number, &request.message));
     };
     if message.hidden_by_user_id.is_empty() != request.withdraw {
         let hidden_by_user_id = if request.withdraw { String::new() } else { tx.actor.user_id().into() };
         update_hidden_state(&mut thread, &message, !request.withdraw);
-        thread.updated_at_ms = tx.now_ms();
         let key = (&*thread.thread_id, message.number);
         tx.put(tables::ThreadMessages, key, &ThreadMessageRecord { hidden_by_user_id, ..message });
-        put(tx, &thread);
+        put_updated(tx, &mut thread);
         let (hidden, shown) = (audit_messages::message_hidden(), audit_messages::message_shown());
         let (before, after) = if request.withdraw { (hidden, shown) } else { (shown, hidden) };
         let entry = audit::Entry {

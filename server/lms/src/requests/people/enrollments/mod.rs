@@ -30,7 +30,7 @@ use crate::rules::{counts, deadline_sweep, settle, unknown_fields};
 use crate::store::paging::{self, PageRequest};
 use crate::store::phrases::{Value, audit_messages};
 use crate::store::prelude::*;
-use crate::store::{StoreError, decode, limits, lookup, validate};
+use crate::store::{StoreError, limits, lookup, validate};
 
 /// Enrols a user in a course, or re-enrols a user who has left it.
 pub(crate) fn enroll(tx: &mut Tx<'_, '_>, request: &EnrollRequest) -> Result<EnrollResponse> {
@@ -81,9 +81,7 @@ pub(crate) fn update_enrollment(
     }
     if request.state.is_some() {
         after.set_state(match request.state() {
-            EnrollmentState::Unspecified => {
-                return refuse(because::no_enrollment_state());
-            }
+            EnrollmentState::Unspecified => return refuse(because::no_enrollment_state()),
             EnrollmentState::Active | EnrollmentState::Invited => account::enrollment_state(&record)?,
             other => other,
         });
@@ -105,8 +103,7 @@ pub(crate) fn update_enrollment(
     }
     if let Some(percent) = request.extra_time_percent {
         if percent > limits::EXTRA_TIME_PERCENT {
-            let max_percent = limits::EXTRA_TIME_PERCENT;
-            return refuse(because::too_much_extra_time(&max_percent));
+            return refuse(because::too_much_extra_time(&limits::EXTRA_TIME_PERCENT));
         }
         after.extra_time_percent = percent;
     }
@@ -304,13 +301,9 @@ fn write_audit(
         ("enrollment.section", section_before.to_words(), moved_from.map_or("", |_| &*section_after).to_words()),
         ("enrollment.sections-seen", limit_before.to_words(), limit_after.to_words()),
     ];
-    for (action, before, after) in changes.into_iter().filter(|(_, before, after)| before != after) {
-        let subject = format!("{} {username}", course.slug);
-        let course_id = course.id();
-        audit::write(
-            tx,
-            Entry { course_id, action, subject: &subject, before: &before, after: &after, reason: &reason },
-        );
+    let subject = &format!("{} {username}", course.slug);
+    for (action, before, after) in changes.iter().filter(|(_, before, after)| before != after) {
+        audit::write(tx, Entry { course_id: course.id(), action, subject, before, after, reason });
     }
     Ok(())
 }
@@ -391,8 +384,8 @@ pub fn list_enrollments(view: &View<'_>, request: &ListEnrollmentsRequest) -> Re
     let page = PageRequest::new(request.page_size, &request.page_token)?;
     let (staff, wanted) = (access.is_staff(), request.r#type());
     let contains = request.contains.to_lowercase();
-    let pick = |_: &[u8], bytes: &[u8]| {
-        let enrollment: EnrollmentRecord = decode(Table::Enrollments, bytes)?;
+    let rows = (tables::Enrollments, access.course.id(), Order::Ascending);
+    let (enrollments, next_page_token) = paging::scan(view.store, rows, &page, |enrollment: EnrollmentRecord| {
         let visible = match enrollment.state() {
             EnrollmentState::Deleted => request.removed,
             _ if request.removed => false,
@@ -407,9 +400,7 @@ pub fn list_enrollments(view: &View<'_>, request: &ListEnrollmentsRequest) -> Re
         let person = shown.person.clone().unwrap_or_default();
         let matches_filter = person.username.contains(&contains) || person.name.to_lowercase().contains(&contains);
         Ok(matches_filter.then_some(shown))
-    };
-    let (enrollments, next_page_token) =
-        paging::collect(view.store, tables::Enrollments, access.course.id(), Order::Ascending, &page, pick)?;
+    })?;
     Ok(ListEnrollmentsResponse { enrollments, next_page_token })
 }
 

@@ -8,7 +8,7 @@
 use lectern_proto::internal::v1::{CourseRecord, EnrollmentRecord, JoinByCode, JoinCodeRecord, SetJoinCode, Words};
 use lectern_proto::v1::{self, CourseState, EnrollmentState, EnrollmentType, EventKind};
 
-use crate::access::actor::{CourseAccess, Role};
+use crate::access::actor::Role;
 use crate::access::context::{Audience, Tx, View};
 use crate::access::{enrollment, sections};
 use crate::records::{account, dates};
@@ -25,9 +25,7 @@ use crate::store::{limits, lookup, validate};
 /// knows the code.
 pub(crate) fn set_join_code(tx: &mut Tx<'_, '_>, request: &SetJoinCode) -> Result<v1::CreateJoinCodeResponse> {
     let params = request.request.clone().unwrap_or_default();
-    let mut access = CourseAccess::open(tx.store, &tx.actor, &params.course)?;
-    access.require_instructor()?;
-    access.require_open()?;
+    let mut access = tx.course(&params.course, Role::Instructor)?;
     let label = validate::optional_line("label", &params.label)?;
     dates::check_time("expires_at_ms", Some(params.expires_at_ms))?;
     if params.expires_at_ms <= tx.now_ms() {
@@ -37,8 +35,7 @@ pub(crate) fn set_join_code(tx: &mut Tx<'_, '_>, request: &SetJoinCode) -> Resul
         return refuse(because::bad_code_hash());
     }
     if access.course.last_join_code_number >= limits::JOIN_CODES_PER_COURSE {
-        let max = limits::JOIN_CODES_PER_COURSE;
-        return refuse(because::too_many_join_codes(&access.course.slug, &max));
+        return refuse(because::too_many_join_codes(&access.course.slug, &limits::JOIN_CODES_PER_COURSE));
     }
     let section_id = enrollments::find_or_create_section(tx, &access.course, &params.section)?;
     access.course.last_join_code_number += 1;
@@ -68,14 +65,10 @@ pub(crate) fn revoke_join_code(
     tx: &mut Tx<'_, '_>,
     request: &v1::RevokeJoinCodeRequest,
 ) -> Result<v1::RevokeJoinCodeResponse> {
-    let access = CourseAccess::open(tx.store, &tx.actor, &request.course)?;
-    access.require_instructor()?;
+    let access = tx.view().course(&request.course, Role::Instructor)?;
     let key = (access.course.id(), request.number);
     let record = tx.store.get(tables::JoinCodes, key)?;
-    let mut record = record.ok_or_else(|| {
-        let (number, course) = (request.number, &access.course.slug);
-        because::no_join_code(&number, &course)
-    })?;
+    let mut record = record.ok_or_else(|| because::no_join_code(&request.number, &access.course.slug))?;
     if record.revoked_at_ms.is_none() {
         record.revoked_at_ms = Some(tx.now_ms());
         put(tx, &record);
@@ -91,11 +84,8 @@ fn put(tx: &mut Tx<'_, '_>, record: &JoinCodeRecord) {
 }
 
 fn write_audit(tx: &mut Tx<'_, '_>, course: &CourseRecord, action: &str, record: &JoinCodeRecord, after: &Words) {
-    let subject = audit_messages::join_code(&course.slug, &record.number);
-    audit::write(
-        tx,
-        audit::Entry { course_id: course.id(), action, subject: &subject, after, ..audit::Entry::default() },
-    );
+    let subject = &audit_messages::join_code(&course.slug, &record.number);
+    audit::write(tx, audit::Entry { course_id: course.id(), action, subject, after, ..audit::Entry::default() });
 }
 
 /// Returns a course's join codes, newest first, without the secret codes themselves. Only instructors can list them.

@@ -49,12 +49,11 @@ pub(crate) fn create_section(
     let access = tx.course(&request.course, Role::Instructor)?;
     let name = validate::line("name", &request.name)?;
     if enrollment::sections(&*tx.store, &access.course)?.contains_key(&name) {
-        let course = &access.course.slug;
-        return refuse(because::section_exists(&course, &name));
+        return refuse(because::section_exists(&access.course.slug, &name));
     }
     let section_id = enrollments::find_or_create_section(tx, &access.course, &name)?;
     let created = tx.store.get(tables::Sections, (access.course.id(), &section_id))?;
-    audit_and_notify(tx, &access, "section.create", String::new(), name);
+    audit_and_notify(tx, &access, "section.create", "", &name);
     Ok(v1::CreateSectionResponse { section: Some(to_proto(&access, created.unwrap_or_default(), 0)) })
 }
 
@@ -74,7 +73,7 @@ pub(crate) fn delete_section(
         return refuse(refusal);
     }
     tx.delete(tables::Sections, (section.course_id(), &section.section_id));
-    audit_and_notify(tx, &access, "section.delete", section.name, String::new());
+    audit_and_notify(tx, &access, "section.delete", &section.name, "");
     Ok(v1::DeleteSectionResponse {})
 }
 
@@ -118,12 +117,10 @@ fn deletion_blocker(store: &dyn Store, access: &CourseAccess, section: &SectionR
     Ok(refusal)
 }
 
-fn audit_and_notify(tx: &mut Tx<'_, '_>, access: &CourseAccess, action: &str, before: String, after: String) {
-    let (course_id, subject) = (access.course.id(), access.course.slug.clone());
-    audit::write(
-        tx,
-        audit::Entry { course_id, action, subject: &subject, before: &before, after: &after, reason: &"" },
-    );
+fn audit_and_notify(tx: &mut Tx<'_, '_>, access: &CourseAccess, action: &str, before: &str, after: &str) {
+    let course_id = access.course.id();
+    let subject = &access.course.slug;
+    audit::write(tx, audit::Entry { course_id, action, subject, before: &before, after: &after, reason: &"" });
     tx.event(EventKind::Course, course_id, course_id, Audience::Staff);
 }
 

@@ -6,14 +6,16 @@ use std::collections::{BTreeMap, BTreeSet};
 use lectern_proto::internal::v1::{ImportedRow, TeamSetRecord};
 use lectern_proto::v1::{self, ImportAction};
 
-use crate::access::actor::{Actor, CourseAccess};
+use crate::access::actor::CourseAccess;
 use crate::access::context::{Tx, View};
 use crate::access::enrollment;
 use crate::records::account;
 use crate::records::team::{find_set, team_in_set};
 use crate::requests::people::sis::{self, Column};
 use crate::requests::people::sis_users::is_login_of_another;
-use crate::requests::people::teams::sets::{get_or_create_team, move_members, saturating_u32, write_audit};
+use crate::requests::people::teams::sets::{
+    get_or_create_team, move_members, open_for_change, saturating_u32, write_audit,
+};
 use crate::store::phrases::{audit_messages, names, rows};
 use crate::store::prelude::*;
 use crate::store::refusal::{Failure, bad_row};
@@ -35,7 +37,7 @@ struct Plan {
 
 /// Assigns students to the teams given in the file. Students who aren't listed keep their teams.
 pub(crate) fn import_teams(tx: &mut Tx<'_, '_>, request: &v1::ImportTeamsRequest) -> Result<v1::ImportTeamsResponse> {
-    let plan = plan(tx.store, &tx.actor, request)?;
+    let plan = plan(&tx.view(), request)?;
     // The outcome holds the rows, and the node that answers renders them.
     tx.rows = plan.rows;
     let response = plan.response;
@@ -53,17 +55,13 @@ pub(crate) fn import_teams(tx: &mut Tx<'_, '_>, request: &v1::ImportTeamsRequest
 
 /// Returns the response that `import_teams` would give, without changing anything.
 pub fn preview_teams(view: &View<'_>, request: &v1::ImportTeamsRequest) -> Result<v1::ImportTeamsResponse> {
-    let plan = plan(view.store, view.actor, request)?;
+    let plan = plan(view, request)?;
     Ok(v1::ImportTeamsResponse { rows: sis::preview_rows(&plan.rows), ..plan.response })
 }
 
-fn plan(store: &dyn Store, actor: &Actor, request: &v1::ImportTeamsRequest) -> Result<Plan> {
-    let access = CourseAccess::open(store, actor, &request.course)?;
-    access.require_staff()?;
-    access.require_open()?;
-    if access.is_limited() {
-        return refuse(because::teams_need_all_sections());
-    }
+fn plan(view: &View<'_>, request: &v1::ImportTeamsRequest) -> Result<Plan> {
+    let store = view.store;
+    let access = open_for_change(view, &request.course)?;
     let set = find_set(store, &access.course, &request.team_set)?;
     let sheet = sis::import(&names::the_file(), &request.csv, COLUMNS)?;
     let id_column = if sheet.missing.contains(&"login_id") { "user_id" } else { "login_id" };

@@ -26,7 +26,7 @@ pub(crate) fn create_team_set(
     tx: &mut Tx<'_, '_>,
     request: &v1::CreateTeamSetRequest,
 ) -> Result<v1::CreateTeamSetResponse> {
-    let access = open_for_change(tx, &request.course)?;
+    let access = open_for_change(&tx.view(), &request.course)?;
     validate::slug("name", &request.name)?;
     let sets = team::sets(tx.store, access.course.id())?;
     if sets.iter().any(|set| set.name == request.name) {
@@ -53,7 +53,7 @@ pub(crate) fn update_team_set(
     tx: &mut Tx<'_, '_>,
     request: &v1::UpdateTeamSetRequest,
 ) -> Result<v1::UpdateTeamSetResponse> {
-    let access = open_for_change(tx, &request.course)?;
+    let access = open_for_change(&tx.view(), &request.course)?;
     let before = find_set(tx.store, &access.course, &request.team_set)?;
     let mut set = before.clone();
     if let Some(size) = request.max_size {
@@ -72,17 +72,12 @@ pub(crate) fn delete_team_set(
     tx: &mut Tx<'_, '_>,
     request: &v1::DeleteTeamSetRequest,
 ) -> Result<v1::DeleteTeamSetResponse> {
-    let access = open_for_change(tx, &request.course)?;
+    let access = open_for_change(&tx.view(), &request.course)?;
     let set = find_set(tx.store, &access.course, &request.team_set)?;
     let course_id = access.course.id();
-    let mut used_by: Option<String> = None;
-    paging::each(&*tx.store, tables::Assignments, course_id, usize::MAX, |assignment| {
-        used_by =
-            used_by.take().or((uses_team_set(&assignment, &set) && !assignment.deleted).then_some(assignment.slug));
-        Ok(())
-    })?;
-    if let Some(slug) = used_by {
-        return refuse(because::team_set_in_use(&slug, &set.name));
+    let assignments = tx.store.scan(tables::Assignments, course_id, usize::MAX)?;
+    if let Some(assignment) = assignments.iter().find(|it| uses_team_set(it, &set) && !it.deleted) {
+        return refuse(because::team_set_in_use(&assignment.slug, &set.name));
     }
     tx.delete_prefix(tables::Teams, &*set.set_id)?;
     tx.delete_prefix(tables::TeamsByName, &*set.set_id)?;
@@ -121,7 +116,7 @@ pub fn list_teams(view: &View<'_>, request: &v1::ListTeamsRequest) -> Result<v1:
 
 /// Replaces a team's members, creating the team if it doesn't exist.
 pub(crate) fn set_team(tx: &mut Tx<'_, '_>, request: &v1::SetTeamRequest) -> Result<v1::SetTeamResponse> {
-    let access = open_for_change(tx, &request.course)?;
+    let access = open_for_change(&tx.view(), &request.course)?;
     let set = find_set(tx.store, &access.course, &request.team_set)?;
     if request.members.len() > limits::TEAM_SIZE as usize {
         return refuse(because::too_many_team_members(&limits::TEAM_SIZE));
@@ -165,7 +160,7 @@ fn require_revision(store: &dyn Store, team: &TeamRecord, base_revision: Option<
 
 /// Deletes a team. Refuses if the team has started working.
 pub(crate) fn delete_team(tx: &mut Tx<'_, '_>, request: &v1::DeleteTeamRequest) -> Result<v1::DeleteTeamResponse> {
-    let access = open_for_change(tx, &request.course)?;
+    let access = open_for_change(&tx.view(), &request.course)?;
     let set = find_set(tx.store, &access.course, &request.team_set)?;
     let team = require_team(tx.store, &set, &request.team)?;
     if team.began {
@@ -182,7 +177,7 @@ pub(crate) fn delete_team(tx: &mut Tx<'_, '_>, request: &v1::DeleteTeamRequest) 
 
 /// Randomly assigns all students who have no team to new teams.
 pub(crate) fn draw_teams(tx: &mut Tx<'_, '_>, request: &v1::DrawTeamsRequest) -> Result<v1::DrawTeamsResponse> {
-    let access = open_for_change(tx, &request.course)?;
+    let access = open_for_change(&tx.view(), &request.course)?;
     let set = find_set(tx.store, &access.course, &request.team_set)?;
     if !(1..=limits::TEAM_SIZE).contains(&request.size) {
         return refuse(because::bad_team_size(&limits::TEAM_SIZE));
@@ -275,8 +270,9 @@ fn require_not_started(team: &TeamRecord) -> Result<()> {
 }
 
 /// Checks that the caller may change the course's teams. This requires a staff member who can see all sections.
-fn open_for_change(tx: &Tx<'_, '_>, course: &str) -> Result<CourseAccess> {
-    let access = tx.course(course, Role::Staff)?;
+pub(super) fn open_for_change(view: &View<'_>, course: &str) -> Result<CourseAccess> {
+    let access = view.course(course, Role::Staff)?;
+    access.require_open()?;
     if access.is_limited() {
         return refuse(because::teams_need_all_sections());
     }
@@ -340,12 +336,8 @@ pub(crate) fn move_members(
     let has_extensions = |it: &AssignmentRecord| it.overrides > 0 && uses_team_set(it, set);
     let mut former_members = BTreeSet::new();
     for user_id in moves.keys() {
-        former_members.extend(
-            team_in_set(tx.store, &set.set_id, UserId::new(user_id))?
-                .unwrap_or_default()
-                .member_user_ids()
-                .map(UserId::to_owned),
-        );
+        let former_team = team_in_set(tx.store, &set.set_id, UserId::new(user_id))?.unwrap_or_default();
+        former_members.extend(former_team.member_user_ids().map(UserId::to_owned));
     }
     let open_work = OpenWork::read(tx, &access.course, &former_members, has_extensions)?;
     let mut changed: BTreeMap<String, TeamRecord> = BTreeMap::new();

@@ -212,8 +212,7 @@ fn put_version(tx: &mut Tx<'_, '_>, mut item: ItemRecord, content: ItemContent) 
 }
 
 fn to_proto(store: &dyn Store, item: &ItemRecord, version: u32) -> StoreResult<v1::Item> {
-    let record = store.get(tables::ItemVersions, (&item.item_id, version))?;
-    let record = record.unwrap_or_default();
+    let record = store.get(tables::ItemVersions, (&item.item_id, version))?.unwrap_or_default();
     Ok(v1::Item {
         item_id: item.item_id.clone(),
         number: item.number,

@@ -20,9 +20,8 @@ pub(crate) fn release_items(
     if request.items.is_empty() {
         return refuse(because::no_questions_to_release());
     }
-    let most = limits::ITEMS_PER_COURSE;
-    if request.items.len() > most {
-        return refuse(because::too_many_to_release(&most));
+    if request.items.len() > limits::ITEMS_PER_COURSE {
+        return refuse(because::too_many_to_release(&limits::ITEMS_PER_COURSE));
     }
     let held = ReservedItems::read(&tx.view(), &access.course)?;
     let mut held_back = Vec::new();

@@ -414,10 +414,8 @@ fn write_audit(
         _ => format!("{}/{}", access.course.slug, quiz.slug),
     };
     let course_id = quiz.course_id();
-    audit::write(
-        tx,
-        audit::Entry { course_id, action, subject: &subject, before: &"", after: change, reason: &reason },
-    );
+    let entry = audit::Entry { course_id, action, subject: &subject, before: &"", after: change, reason: &reason };
+    audit::write(tx, entry);
 }
 
 #[cfg(test)]

@@ -255,22 +255,21 @@ fn validate_regrade(tx: &Tx<'_, '_>, course: &CourseRecord, regrade: ItemRegrade
         return Err(because::no_question_to_regrade(&course.slug, &regrade.item).into());
     };
     let rule = regrade.rule();
-    if rule == RegradeRule::NewKey && regrade.options.is_empty() && regrade.text.is_empty() {
-        let version = if regrade.version > 0 { regrade.version } else { item.version };
+    let version = if regrade.version > 0 { regrade.version } else { item.version };
+    let has_no_answers = regrade.options.is_empty() && regrade.text.is_empty();
+    if rule == RegradeRule::NewKey && has_no_answers {
         if !(2..=item.version).contains(&version) {
             return refuse(because::no_new_key(&regrade.item));
         }
         return Ok(ItemRegrade { version, ..regrade });
     }
     if rule != RegradeRule::AlsoRight {
-        let has_no_answers = regrade.options.is_empty() && regrade.text.is_empty();
         return match rule {
             RegradeRule::Unspecified => refuse(because::no_regrade_rule()),
             _ if has_no_answers => Ok(ItemRegrade { version: item.version, ..regrade }),
             _ => refuse(because::answers_without_also_right()),
         };
     }
-    let version = if regrade.version > 0 { regrade.version } else { item.version };
     let content = bank::version(&*tx.store, &item.item_id, version)?;
     let options_exist =
         regrade.options.iter().all(|position| (1..=content.options.len()).contains(&(*position as usize)));

@@ -44,7 +44,7 @@ pub(crate) fn set_quiz(tx: &mut Tx<'_, '_>, request: &v1::SetQuizRequest) -> Res
         course_id: access.course.id(),
         action: "quiz.set",
         subject: &format!("{}/{}", access.course.slug, assignment.slug),
-        before: &before.as_ref().and_then(|before| before.settings.as_ref()).map_or_default(audit_text),
+        before: &stored.map_or_default(audit_text),
         after: &audit_text(&settings),
         reason: &reason,
     };
@@ -152,9 +152,7 @@ fn validate_settings(store: &dyn Store, access: &CourseAccess, mut settings: Qui
     for entry in &mut settings.entries {
         match &mut entry.pool {
             None => check_single(store, access, entry, &mut singles)?,
-            Some(_) if entry.item != 0 => {
-                return refuse(because::question_or_pool());
-            }
+            Some(_) if entry.item != 0 => return refuse(because::question_or_pool()),
             Some(pool) => check_pool(pool, entry.points)?,
         }
     }

@@ -1,17 +1,16 @@
 //! Submissions that the staff make for a student, such as work that arrived by mail.
 
 use lectern_proto::internal::v1::{FileUse, StaffSubmissionRecord, SubmissionRecord};
-use lectern_proto::v1::{self, SubmissionType};
+use lectern_proto::v1;
 
-use super::{SubmissionTarget, check_files, require_files, require_type};
+use super::{SubmissionTarget, check_files, check_texts, require_files};
 use crate::access::actor::Role;
 use crate::access::context::Tx;
 use crate::access::enrollment;
-use crate::records::assignment_settings::max_text_bytes;
 use crate::records::{anonymous, dates, grade, submission};
 use crate::requests::coursework::uploads;
 use crate::rules::{anonymity, audit, stored_files, team_work, usage};
-use crate::store::phrases::{audit_messages, names};
+use crate::store::phrases::audit_messages;
 use crate::store::prelude::*;
 use crate::store::validate;
 
@@ -46,10 +45,7 @@ pub(crate) fn submit_for_student(
     if request.text.is_empty() && request.upload_id.is_empty() {
         return refuse(because::nothing_to_submit());
     }
-    if !request.text.is_empty() {
-        require_type(&target, SubmissionType::Text)?;
-        validate::body(&names::the_text(), &request.text, max_text_bytes(target.settings()))?;
-    }
+    check_texts(&target, &request.text, "")?;
     let (file_ids, directory) = store_upload(tx, &target, request, student.user_id())?;
     let SubmissionTarget { access, assignment, .. } = &target;
     usage::add_text(tx, assignment.course_id(), Some(student.user_id()), request.text.len())?;

@@ -107,13 +107,7 @@ pub(crate) fn answers_for_tutor(view: &View<'_>, access: &CourseAccess) -> Resul
 }
 
 /// Refuses a tutor answer that claims to reuse a published answer but doesn't contain the published text.
-pub(super) fn check_reuse(
-    tx: &Tx<'_, '_>,
-    course: &CourseRecord,
-    answer: &mut v1::TutorAnswer,
-    body: &str,
-) -> Result<()> {
-    let number = answer.published_thread;
+pub(super) fn check_reuse(tx: &Tx<'_, '_>, course: &CourseRecord, number: u64, body: &str) -> Result<()> {
     if number == 0 {
         return Ok(());
     }

@@ -17,7 +17,8 @@ use crate::access::actor::{CourseAccess, Role};
 use crate::access::context::Tx;
 use crate::requests::messages::threads::moderation::readable_message;
 use crate::requests::messages::threads::{
-    MAX_MESSAGES, check_message, last_read, message_to_proto, notify_watchers, published, to_proto, visible_thread,
+    MAX_MESSAGES, check_message, last_read, message_to_proto, published, put_updated, read_mark, to_proto,
+    visible_thread,
 };
 use crate::rules::quizzes::exams;
 use crate::rules::usage;
@@ -80,7 +81,7 @@ pub(crate) fn ask_instructor(
     }
     thread.set_asked_of(AskedOf::Instructor);
     thread.set_state(ThreadState::Open);
-    put(tx, &mut thread);
+    put_updated(tx, &mut thread);
     Ok(v1::AskInstructorResponse { thread: Some(to_proto(&tx.view(), &access, &thread)?) })
 }
 
@@ -141,7 +142,7 @@ pub(crate) fn endorse_answer(
         release(tx, &mut thread, &mut message)?;
     }
     tx.put(tables::ThreadMessages, (&thread.thread_id, message.number), &message);
-    put(tx, &mut thread);
+    put_updated(tx, &mut thread);
     let view = tx.view();
     let read = last_read(&view, &thread)?;
     Ok(v1::EndorseAnswerResponse { message: Some(message_to_proto(&view, &access, &thread, message, read)?) })
@@ -165,9 +166,7 @@ fn release(tx: &mut Tx<'_, '_>, thread: &mut ThreadRecord, message: &mut ThreadM
         thread.set_state(ThreadState::Answered);
     }
     let key = (thread.author_user_id(), &*thread.thread_id);
-    let read =
-        tx.store.get_raw(tables::ThreadReads, key)?.and_then(|bytes| bytes.try_into().ok()).map(u32::from_be_bytes);
-    if read.is_some_and(|read| read >= message.number) {
+    if read_mark(&*tx.store, thread, thread.author_user_id())? >= message.number {
         tx.put_raw(tables::ThreadReads, key, (message.number - 1).to_be_bytes().to_vec());
     }
     Ok(())
@@ -186,8 +185,8 @@ pub(crate) fn answer_as_tutor(
     // Don't answer during an exam, even if the question was asked before the exam began.
     exams::require_no_running_exam(tx.store, thread.author_user_id())?;
     check_message(&request.body)?;
-    let mut answer = validate_metadata(request.answer.clone())?;
-    published::check_reuse(tx, &course, &mut answer, &request.body)?;
+    let answer = validate_metadata(request.answer.clone())?;
+    published::check_reuse(tx, &course, answer.published_thread, &request.body)?;
     // Only model output needs approval. Verbatim quotes from the course material don't.
     let is_model_output = !matches!(answer.end(), TutorEnd::NothingFound | TutorEnd::Quoted);
     let held = course.tutor_mode() == TutorMode::Review && is_model_output;
@@ -217,7 +216,7 @@ pub(crate) fn answer_as_tutor(
         ..ThreadMessageRecord::default()
     };
     tx.put(tables::ThreadMessages, (&thread.thread_id, message.number), &message);
-    put(tx, &mut thread);
+    put_updated(tx, &mut thread);
     Ok(v1::AnswerAsTutorResponse { message: message.number, held })
 }
 
@@ -253,12 +252,6 @@ fn validate_metadata(answer: Option<TutorAnswer>) -> Result<TutorAnswer> {
         return refuse(because::too_many_sources());
     }
     Ok(answer)
-}
-
-fn put(tx: &mut Tx<'_, '_>, thread: &mut ThreadRecord) {
-    thread.updated_at_ms = tx.now_ms();
-    tx.put(tables::Threads, (thread.course_id(), thread.number), thread);
-    notify_watchers(tx, thread);
 }
 
 #[cfg(test)]
