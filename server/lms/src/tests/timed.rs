@@ -417,7 +417,7 @@ fn hidden_tests_wait_for_the_last_student() {
     hall.start("cy");
     hall.submit("ada");
 
-    let mut checks = CheckFixture { class: hall.class, assignment_id: String::new() };
+    let mut checks = CheckFixture { class: hall.class };
     let lease = checks.lease("robin", 1).remove(0);
     let report = report_of(vec![test("later", 0, TestVisibility::AfterDueDate)]);
     checks.report("robin", &lease, v1::CheckReport { output: "syntax error".into(), ..report });
@@ -443,7 +443,7 @@ fn posting_shows_no_hidden_test_before_the_last_sitting() {
     hall.at(10, 20).start("ada");
     hall.submit("ada");
 
-    let mut checks = CheckFixture { class: hall.class, assignment_id: String::new() };
+    let mut checks = CheckFixture { class: hall.class };
     let lease = checks.lease("robin", 1).remove(0);
     checks.report("robin", &lease, report_of(vec![test("later", 5, TestVisibility::AfterPublished)]));
     checks.class.by("ines").post_grades(EXAM).unwrap();

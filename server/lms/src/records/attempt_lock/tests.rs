@@ -49,7 +49,7 @@ fn resubmit(checked: &mut CheckFixture, text: &str) -> Option<(i64, u32)> {
 
 #[test]
 fn student_cannot_choose_attempt_after_closing() {
-    let CheckFixture { mut class, .. } = two_attempts(graded());
+    let CheckFixture { mut class } = two_attempts(graded());
     close_in(&mut class, HOUR_MS);
     class.advance(HOUR_MS);
     assert!(!choose(&mut class, "ada", "", 1).unwrap().locked);
@@ -161,7 +161,7 @@ fn better_result_does_not_change_posted_grade() {
 /// attempt's files, even under other names, must not count. Otherwise the student could use that to choose an attempt.
 #[test]
 fn resubmitting_earlier_files_after_posting_does_not_count() {
-    let CheckFixture { mut class, .. } = CheckFixture::without_checker();
+    let CheckFixture { mut class } = CheckFixture::without_checker();
     class.change_settings("hw1", |settings| settings.post_manually = true);
     let submit = |class: &mut Class, name: &str, content: &[u8]| {
         class.submit_files("ada", "hw1", &[(name, content)]).unwrap().counted.unwrap().attempt

@@ -208,8 +208,7 @@ mod tests {
 
     #[test]
     fn lists_latest_address_until_tutor_leaves() {
-        let mut class = Class::new();
-        class.world.person("owl", AccountRights { tutor: true, ..AccountRights::default() });
+        let mut class = Class::with_tutor();
         register(&mut class, "owl", "127.0.0.1:7650").unwrap();
         register(&mut class, "owl", "tutor.example.org:7650").unwrap();
         assert_eq!(tutor_addresses(&class, "ada"), ["tutor.example.org:7650"]);
@@ -219,8 +218,7 @@ mod tests {
 
     #[test]
     fn old_process_cannot_unregister_its_replacement() {
-        let mut class = Class::new();
-        class.world.person("owl", AccountRights { tutor: true, ..AccountRights::default() });
+        let mut class = Class::with_tutor();
         // Both processes use the same address.
         let register_process = |class: &mut Class, process: &str| {
             let request =
@@ -294,8 +292,7 @@ mod tests {
 
     #[test]
     fn registration_requires_tutor_account_and_valid_address() {
-        let mut class = Class::new();
-        class.world.person("owl", AccountRights { tutor: true, ..AccountRights::default() });
+        let mut class = Class::with_tutor();
         for who in ["ada", "ines", "root"] {
             assert_eq!(register(&mut class, who, "127.0.0.1:7650").unwrap_err(), "WRONG_ROLE", "{who}");
         }

@@ -106,7 +106,7 @@ fn worker_status(store: &dyn Store, record: UserRecord, now_ms: i64) -> Result<O
 
 #[cfg(test)]
 mod tests {
-    use lectern_proto::v1::{LeaseChecksRequest, UpdateUserRequest};
+    use lectern_proto::v1::LeaseChecksRequest;
 
     use super::*;
     use crate::Actor;
@@ -155,9 +155,7 @@ mod tests {
     fn suspended_worker_cannot_rejoin() {
         let mut class = Class::new();
         admit(&mut class, WorkerKind::Tutor, "first").unwrap();
-        let state = Some(UserState::Suspended.into());
-        let suspend = UpdateUserRequest { user: "tutor-r1".into(), state, ..Default::default() };
-        class.send("root", suspend).unwrap();
+        class.world.suspend("tutor-r1");
         assert_eq!(admit(&mut class, WorkerKind::Tutor, "first").unwrap_err(), "WRONG_STATE");
         assert!(statuses(&class).is_empty());
     }

@@ -4,14 +4,13 @@ use crate::fixture::{Class, RunResult, on};
 use lectern_proto::POINT;
 use lectern_proto::internal::v1::GradeRecord;
 use lectern_proto::v1::{
-    self, AccountRights, CheckLease, CheckReport, CheckScores, CheckerSettings, RerunAction, SubmissionType,
-    TestResult, TestVisibility,
+    self, AccountRights, CheckLease, CheckReport, CheckScores, CheckerSettings, ReportCheckRequest, RerunAction,
+    SubmissionType, TestResult, TestVisibility,
 };
 
 /// A class with a checker for `hw1`. The assignment is worth 10 points, and its grades are posted immediately.
 pub(crate) struct CheckFixture {
     pub(crate) class: Class,
-    pub(crate) assignment_id: String,
 }
 
 /// Returns checker settings that calculate the grade from the share of test points earned.
@@ -45,6 +44,11 @@ pub(crate) fn report_of(tests: Vec<TestResult>) -> CheckReport {
     }
 }
 
+/// Returns the outcome of a check that has no result.
+pub(crate) fn failure(reason: &str) -> ReportCheckRequest {
+    ReportCheckRequest { failure: reason.into(), ..Default::default() }
+}
+
 impl CheckFixture {
     pub(crate) fn new(settings: CheckerSettings) -> Self {
         let mut checked = Self::without_checker();
@@ -54,14 +58,14 @@ impl CheckFixture {
 
     pub(crate) fn without_checker() -> Self {
         let mut class = Class::new();
-        let assignment_id = class.assignment("hw1", 10, |settings| {
+        class.assignment("hw1", 10, |settings| {
             settings.post_manually = false;
             settings.submission_types = vec![SubmissionType::Text.into(), SubmissionType::Files.into()];
         });
         for runner in ["robin", "rita"] {
             class.world.person(runner, AccountRights { runner: true, ..AccountRights::default() });
         }
-        Self { class, assignment_id }
+        Self { class }
     }
 
     /// Uploads new test files and sets the checker, as the instructor Ines.
@@ -116,29 +120,40 @@ impl CheckFixture {
         self.class.send(runner, request).unwrap().leases
     }
 
+    /// Leases the next check or trial run to Robin.
+    pub(crate) fn lease_with_trials(&mut self) -> Option<CheckLease> {
+        let request = v1::LeaseChecksRequest { process: "new".into(), most: 1, prepares: true, ..Default::default() };
+        self.class.send("robin", request).unwrap().leases.pop()
+    }
+
+    /// Sends `outcome` for a lease as the runner, and runs no jobs. Returns true if it was accepted.
+    pub(crate) fn send_outcome(&mut self, runner: &str, lease: &CheckLease, outcome: ReportCheckRequest) -> bool {
+        let request = ReportCheckRequest { check_id: lease.check_id.clone(), lease: lease.lease.clone(), ..outcome };
+        self.class.send(runner, request).unwrap().accepted
+    }
+
     /// Reports a check result as the runner. Returns true if the report was accepted.
     pub(crate) fn report(&mut self, runner: &str, lease: &CheckLease, report: CheckReport) -> bool {
-        let request = v1::ReportCheckRequest {
-            check_id: lease.check_id.clone(),
-            lease: lease.lease.clone(),
-            report: Some(report),
-            ..Default::default()
-        };
-        let accepted = self.class.send(runner, request).unwrap();
+        let outcome = ReportCheckRequest { report: Some(report), ..Default::default() };
+        let accepted = self.send_outcome(runner, lease, outcome);
         self.class.advance(0);
-        accepted.accepted
+        accepted
+    }
+
+    /// Lets Robin lease the next check and report its result.
+    pub(crate) fn report_next(&mut self, report: CheckReport) {
+        let lease = self.lease("robin", 1).remove(0);
+        assert!(self.report("robin", &lease, report));
+    }
+
+    pub(crate) fn report_trial(&mut self, lease: &CheckLease, trial: v1::Trial) {
+        assert!(self.send_outcome("robin", lease, ReportCheckRequest { trial: Some(trial), ..Default::default() }));
     }
 
     pub(crate) fn fail(&mut self, runner: &str, lease: &CheckLease) -> bool {
-        let request = v1::ReportCheckRequest {
-            check_id: lease.check_id.clone(),
-            lease: lease.lease.clone(),
-            failure: "no disk".into(),
-            ..Default::default()
-        };
-        let accepted = self.class.send(runner, request).unwrap();
+        let accepted = self.send_outcome(runner, lease, failure("no disk"));
         self.class.advance(0);
-        accepted.accepted
+        accepted
     }
 
     /// Completes all waiting checks, using each submission's text as its score.

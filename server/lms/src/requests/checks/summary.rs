@@ -100,8 +100,7 @@ mod tests {
         let result = |score, visibility| TestResult { passed: score == 10, ..test("t", score, visibility) };
         let visible = TestVisibility::Visible;
         let tests = vec![result(10, visible), result(0, visible), result(0, TestVisibility::Hidden)];
-        let lease = checked.lease("robin", 1).remove(0);
-        checked.report("robin", &lease, report_of(tests));
+        checked.report_next(report_of(tests));
         let expected =
             v1::TestSummary { passed: 1, failed: 1, score: 10 * POINT, max_score: 20 * POINT, ..Default::default() };
         assert_eq!(summary(&checked), Some(expected));

@@ -339,8 +339,7 @@ mod tests {
             let (title, body) = (Some(title.into()), Some(body.into()));
             let announcement_id = announcement_id.clone();
             let request = v1::UpdateAnnouncementRequest { announcement_id, title, body, base_revision, ..cs101() };
-            let changed: RunResult<v1::UpdateAnnouncementResponse> = class.send(who, request);
-            changed.map(|response| response.announcement.unwrap())
+            class.send(who, request).map(|response| response.announcement.unwrap())
         };
         class.send("ada", v1::MarkReadRequest { announcement_id: announcement_id.clone(), ..cs101() }).unwrap();
         assert_eq!(update(&mut class, "ada", "Room", "Mine.", None).unwrap_err(), "WRONG_ROLE");
@@ -357,10 +356,8 @@ mod tests {
         assert_eq!(update(&mut class, "tom", "Room", "Room 7.", Some(0)).unwrap_err(), "STALE_REVISION");
         update(&mut class, "tom", "Room", "Room 7.", Some(1)).unwrap();
         let now_ms = class.world.now_ms;
-        let announcement_for = |who: &str| {
-            let listed = class.ask(who, &v1::ListAnnouncementsRequest { ..cs101() }).unwrap();
-            listed.announcements.into_iter().next().unwrap()
-        };
+        let announcement_for =
+            |who| class.ask(who, &v1::ListAnnouncementsRequest { ..cs101() }).unwrap().announcements.remove(0);
         let (ada, ines) = (announcement_for("ada"), announcement_for("ines"));
         assert_eq!((ada.title.as_str(), ada.body.as_str(), ada.unread), ("Room", "Room 7.", false));
         assert_eq!((ada.edited_by.unwrap().username.as_str(), ada.edited_at_ms), ("tom", Some(now_ms)));

@@ -2,12 +2,9 @@ use lectern_proto::internal::v1::command::Body;
 use lectern_proto::v1::{EnrollmentType, ListAuditRequest};
 
 use super::*;
-use crate::fixture::RunResult;
+use crate::fixture::{ADMIN, RunResult};
 use crate::records::account::{by_sis_id, by_username};
 use crate::testing::World;
-
-const ADMIN: AccountRights =
-    AccountRights { admin: true, course_creator: false, operator: false, tutor: false, runner: false };
 
 fn world() -> World {
     let mut world = World::new();
@@ -220,12 +217,9 @@ fn changes_to_rights_and_state_are_audited() {
 fn account_is_visible_to_its_owner_and_to_admins_and_staff() {
     let mut world = world();
     let course_id = world.course("cs101");
-    for (username, kind) in
-        [("ta", EnrollmentType::Ta), ("bob", EnrollmentType::Student), ("eve", EnrollmentType::Student)]
-    {
-        let user_id = world.person(username, AccountRights::default());
-        world.enroll(&course_id, &user_id, kind);
-    }
+    world.member(&course_id, "ta", EnrollmentType::Ta);
+    world.member(&course_id, "bob", EnrollmentType::Student);
+    world.member(&course_id, "eve", EnrollmentType::Student);
     let sees = |by: &str, user: &str| world.ask(by, &GetUserRequest { user: user.into() }).is_ok();
     assert!(sees("bob", "bob") && sees("root", "bob") && sees("ta", "bob"));
     assert!(!sees("eve", "bob") && !sees("ta", "ada") && !sees("bob", "ta") && !sees("bob", "nobody"));

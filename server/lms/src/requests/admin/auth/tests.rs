@@ -1,14 +1,10 @@
 use lectern_proto::internal::v1::{SetAdminCode, SetCodes, TouchToken as Touch, UserCode};
-use lectern_proto::v1::{AccountRights, CreateUserRequest, EnrollmentType, IssueAdminCodeRequest, UpdateUserRequest};
+use lectern_proto::v1::{AccountRights, IssueAdminCodeRequest};
 
 use super::*;
 use crate::access::enrollment;
-use crate::fixture::{RunResult, cs101, sample};
+use crate::fixture::{ADMIN, DAY_MS, RunResult, sample};
 use crate::testing::{World, token};
-
-const ADMIN: AccountRights =
-    AccountRights { admin: true, course_creator: false, operator: false, tutor: false, runner: false };
-const DAY_MS: i64 = 24 * 60 * 60 * 1000;
 
 fn world() -> World {
     let mut world = World::new();
@@ -17,13 +13,9 @@ fn world() -> World {
     world
 }
 
-fn id(world: &World, username: &str) -> String {
-    world.user_record(username).user.unwrap().user_id
-}
-
 fn issue(world: &mut World, by: &str, username: &str, version: u64, token_id: Vec<u8>) -> RunResult<SignInResponse> {
     let request = IssueToken {
-        user_id: id(world, username),
+        user_id: world.user_id(username).into(),
         password_version: version,
         new_token_id: token_id,
         name: "laptop".into(),
@@ -33,13 +25,13 @@ fn issue(world: &mut World, by: &str, username: &str, version: u64, token_id: Ve
 }
 
 fn set_code(world: &mut World, username: &str, code_hash: Vec<u8>) {
-    let codes = vec![UserCode { user_id: id(world, username), code_hash }];
+    let codes = vec![UserCode { user_id: world.user_id(username).into(), code_hash }];
     world.send("root", SetCodes { codes, course: String::new(), lifetime_ms: DAY_MS, only_missing: false }).unwrap();
 }
 
 fn activate(world: &mut World, username: &str, code_hash: Vec<u8>, token_id: Vec<u8>) -> RunResult<SignInResponse> {
     let request = ActivateAccount {
-        user_id: id(world, username),
+        user_id: world.user_id(username).into(),
         code_hash,
         password_hash: "$argon2id$new".into(),
         new_token_id: token_id,
@@ -47,11 +39,6 @@ fn activate(world: &mut World, username: &str, code_hash: Vec<u8>, token_id: Vec
         token_lifetime_ms: DAY_MS,
     };
     world.send("", request)
-}
-
-fn suspend(world: &mut World, username: &str) {
-    let state = Some(UserState::Suspended.into());
-    world.send("root", UpdateUserRequest { user: username.into(), state, ..Default::default() }).unwrap();
 }
 
 fn own_tokens(world: &World, username: &str) -> Vec<Token> {
@@ -72,7 +59,7 @@ fn sign_in_response_omits_token_secret() {
 fn rejects_stale_password_or_suspended_account() {
     let mut world = world();
     assert_eq!(issue(&mut world, "", "ada", 2, vec![1; 32]), Err("BAD_CREDENTIALS".into()));
-    suspend(&mut world, "ada");
+    world.suspend("ada");
     assert_eq!(issue(&mut world, "", "ada", 1, vec![1; 32]), Err("ACCOUNT_INACTIVE".into()));
 }
 
@@ -81,7 +68,7 @@ fn rejects_stale_password_or_suspended_account() {
 fn code_from_operator_reactivates_suspended_admin() {
     let mut world = world();
     world.person("boss", ADMIN);
-    suspend(&mut world, "boss");
+    world.suspend("boss");
     let issue_admin_code = |world: &mut World| {
         let request = Some(IssueAdminCodeRequest { username: "boss".into(), create: false });
         let code = SetAdminCode { operator: "grace".into(), request, code_hash: vec![8; 32], lifetime_ms: DAY_MS };
@@ -93,7 +80,7 @@ fn code_from_operator_reactivates_suspended_admin() {
         Err("ACCOUNT_INACTIVE".into()),
         "the old password can't be used to sign in"
     );
-    suspend(&mut world, "boss");
+    world.suspend("boss");
     assert_eq!(activate(&mut world, "boss", vec![8; 32], vec![1; 32]), Err("BAD_CREDENTIALS".into()));
     issue_admin_code(&mut world);
     activate(&mut world, "boss", vec![8; 32], vec![1; 32]).unwrap();
@@ -147,18 +134,15 @@ fn rejects_named_tokens_over_limit() {
 fn activation_consumes_code_and_activates_enrollments() {
     let mut world = world();
     let course_id = world.course("cs101");
-    world.send("root", CreateUserRequest { username: "bob".into(), name: "Bob".into(), ..Default::default() }).unwrap();
-    let enroll =
-        lectern_proto::v1::EnrollRequest { user: "bob".into(), r#type: EnrollmentType::Student.into(), ..cs101() };
-    world.send("root", enroll).unwrap();
+    world.send("root", sample::user("bob", "Bob")).unwrap();
+    world.send("root", sample::student("bob")).unwrap();
     set_code(&mut world, "bob", vec![9; 32]);
     assert_eq!(activate(&mut world, "bob", vec![8; 32], vec![1; 32]), Err("BAD_CREDENTIALS".into()));
     let response = activate(&mut world, "bob", vec![9; 32], vec![1; 32]).unwrap();
     assert_eq!(response.user.unwrap().state(), UserState::Active);
     let bob = world.user_record("bob");
     assert!(bob.ever_activated && bob.password_version == 1 && bob.password_hash == "$argon2id$new");
-    let enrollment =
-        enrollment::find(&world.store, CourseId::new(&course_id), UserId::new(&id(&world, "bob"))).unwrap().unwrap();
+    let enrollment = enrollment::find(&world.store, CourseId::new(&course_id), &world.user_id("bob")).unwrap().unwrap();
     assert_eq!(enrollment.state(), lectern_proto::v1::EnrollmentState::Active);
     assert_eq!(lookup::course(&world.store, "cs101").unwrap().unwrap().student_count, 1);
     assert_eq!(activate(&mut world, "bob", vec![9; 32], vec![2; 32]), Err("BAD_CREDENTIALS".into()), "used already");
@@ -197,8 +181,7 @@ fn password_reset_leaves_invitations_pending() {
     world.send("root", invite).unwrap();
     set_code(&mut world, "ada", vec![9; 32]);
     activate(&mut world, "ada", vec![9; 32], vec![1; 32]).unwrap();
-    let enrollment =
-        enrollment::find(&world.store, CourseId::new(&course_id), UserId::new(&id(&world, "ada"))).unwrap().unwrap();
+    let enrollment = enrollment::find(&world.store, CourseId::new(&course_id), &world.user_id("ada")).unwrap().unwrap();
     assert_eq!(enrollment.state(), lectern_proto::v1::EnrollmentState::Invited);
 }
 

@@ -6,12 +6,8 @@ use lectern_proto::v1::{
 
 use super::*;
 use crate::access::context::Audience;
-use crate::fixture::{RunResult, cs101};
+use crate::fixture::{ADMIN, DAY_MS, RunResult, cs101, sample};
 use crate::testing::World;
-
-const ADMIN: AccountRights =
-    AccountRights { admin: true, course_creator: false, operator: false, tutor: false, runner: false };
-const DAY_MS: i64 = 24 * 60 * 60 * 1000;
 
 /// Creates an admin (root) and the course cs101, with an instructor (ines), an active student (ada) and a student
 /// invited by the roster (bob).
@@ -19,10 +15,8 @@ fn world() -> World {
     let mut world = World::new();
     world.person("root", ADMIN);
     let course_id = world.course("cs101");
-    for (username, kind) in [("ines", EnrollmentType::Instructor), ("ada", EnrollmentType::Student)] {
-        let user_id = world.person(username, AccountRights::default());
-        world.enroll(&course_id, &user_id, kind);
-    }
+    world.member(&course_id, "ines", EnrollmentType::Instructor);
+    world.member(&course_id, "ada", EnrollmentType::Student);
     let roster = ImportRosterRequest {
         users_csv: "user_id,login_id,full_name\nsis-bob,bob,Bob\n".into(),
         enrollments_csv: "user_id,role\nsis-bob,student\n".into(),
@@ -33,13 +27,8 @@ fn world() -> World {
 }
 
 fn invite(world: &mut World, username: &str, rights: AccountRights) {
-    let request = CreateUserRequest {
-        username: username.into(),
-        name: username.into(),
-        sis_user_id: format!("sis-{username}"),
-        rights: Some(rights),
-        ..Default::default()
-    };
+    let sis_user_id = format!("sis-{username}");
+    let request = CreateUserRequest { sis_user_id, rights: Some(rights), ..sample::user(username, username) };
     world.send("root", request).unwrap();
 }
 
@@ -128,12 +117,7 @@ fn admin_issues_codes_unless_user_is_suspended() {
     let mut world = world();
     assert_eq!(issue(&mut world, "root", "", &["ada", "bob"]).unwrap().codes.len(), 2);
     assert_eq!(issue(&mut world, "root", "", &["nobody"]), Err("NOT_FOUND".into()));
-    let suspend = lectern_proto::v1::UpdateUserRequest {
-        user: "ada".into(),
-        state: Some(UserState::Suspended.into()),
-        ..Default::default()
-    };
-    world.send("root", suspend).unwrap();
+    world.suspend("ada");
     assert_eq!(issue(&mut world, "root", "", &["ada"]), Err("ACCOUNT_INACTIVE".into()));
 }
 

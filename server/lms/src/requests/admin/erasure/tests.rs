@@ -1,9 +1,7 @@
 use lectern_proto::POINT;
-use lectern_proto::internal::v1::DraftRevisionRecord;
-use lectern_proto::v1::AccountRights;
 
 use super::*;
-use crate::fixture::{Class, RunResult, on};
+use crate::fixture::{ADMIN, Class, RunResult, on, sample};
 use crate::store::lookup;
 
 fn erase(class: &mut Class, who: &str, user: &str) -> RunResult<v1::User> {
@@ -23,9 +21,7 @@ fn replaces_names_only_as_whole_words() {
 
 #[test]
 fn erasure_removes_names_but_keeps_grades() {
-    let mut class = Class::new();
-    let hw1 = class.assignment("hw1", 10, |_| {});
-    let ada = class.ada.clone();
+    let mut class = Class::with_hw1();
     class.submission("hw1", "ada", 1, false);
     class.by("ada").save_draft("hw1", "private thoughts").unwrap();
     for number in 0..i64::try_from(BATCH_SIZE).unwrap() + 50 {
@@ -62,11 +58,8 @@ fn erasure_removes_names_but_keeps_grades() {
     }
     assert!(audit_log.iter().any(|entry| entry.subject == format!("cs101/hw1 {}", erased.username)));
     assert_eq!(lookup::user(&class.world.store, "ada").unwrap(), None, "the name is free again");
-    let drafts =
-        class.world.store.records::<DraftRevisionRecord, _>(Table::DraftRevisions, &[], None, Order::Ascending, 9);
-    assert!(drafts.unwrap().is_empty());
-    let record =
-        crate::records::grade::grade(&class.world.store, AssignmentId::new(&hw1), UserId::new(&ada)).unwrap().unwrap();
+    assert_eq!(class.world.store.len(Table::DraftRevisions), 0);
+    let record = class.stored_grade("hw1", &class.ada).unwrap();
     assert_eq!(record.revision, u64::try_from(BATCH_SIZE + 50).unwrap(), "the grade stays");
 }
 
@@ -79,9 +72,7 @@ fn erasure_deletes_conflicting_draft_revisions() {
     }
     erase(&mut class, "root", "ada").unwrap();
     class.advance(1_000);
-    let drafts =
-        class.world.store.records::<DraftRevisionRecord, _>(Table::DraftRevisions, &[], None, Order::Ascending, 9);
-    assert!(drafts.unwrap().is_empty());
+    assert_eq!(class.world.store.len(Table::DraftRevisions), 0);
 }
 
 #[test]
@@ -98,10 +89,8 @@ fn erasing_numeric_username_keeps_logged_scores() {
 #[test]
 fn erasing_user_named_admin_keeps_logged_rights() {
     let mut class = Class::new();
-    let rights = AccountRights { admin: true, ..AccountRights::default() };
-    class.world.person("admin", rights);
-    let (username, name, rights) = ("carl".into(), "Carl".into(), Some(rights));
-    class.send("root", v1::CreateUserRequest { username, name, rights, ..Default::default() }).unwrap();
+    class.world.person("admin", ADMIN);
+    class.send("root", v1::CreateUserRequest { rights: Some(ADMIN), ..sample::user("carl", "Carl") }).unwrap();
     erase(&mut class, "root", "admin").unwrap();
     class.advance(1_000);
     let audit_log = class.world.audit_records();

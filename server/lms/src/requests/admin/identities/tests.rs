@@ -5,26 +5,17 @@ use lectern_proto::v1::{
 
 use super::*;
 use crate::access::enrollment;
-use crate::fixture::{RunResult, sample};
+use crate::fixture::{ADMIN, DAY_MS, RunResult, sample};
+use crate::store::encode;
 use crate::testing::World;
-
-const DAY_MS: i64 = 24 * 60 * 60 * 1000;
-
-fn admin() -> AccountRights {
-    AccountRights { admin: true, ..AccountRights::default() }
-}
 
 /// Creates a world with the administrator root and two invited accounts, ada and bob.
 fn world() -> World {
     let mut world = World::new();
-    world.person("root", admin());
+    world.person("root", ADMIN);
     for (username, sis_user_id) in [("ada", "4711"), ("bob", "")] {
-        let request = CreateUserRequest {
-            username: username.into(),
-            sis_user_id: sis_user_id.into(),
-            name: format!("Name of {username}"),
-            ..Default::default()
-        };
+        let user = sample::user(username, &format!("Name of {username}"));
+        let request = CreateUserRequest { sis_user_id: sis_user_id.into(), ..user };
         world.send("root", request).unwrap();
     }
     world
@@ -53,8 +44,7 @@ fn sign_in(world: &mut World, claims: SignInWithClaims) -> RunResult<User> {
 fn change(world: &mut World, username: &str, change: impl FnOnce(&mut UserRecord)) {
     let mut changed = world.user_record(username);
     change(&mut changed);
-    let key = tables::Users.key(changed.user.as_ref().unwrap().id());
-    world.store.commit(vec![crate::Change { table: Table::Users, key, value: Some(crate::store::encode(&changed)) }]);
+    world.put(tables::Users, changed.user.as_ref().unwrap().id(), encode(&changed));
 }
 
 #[test]
@@ -65,9 +55,7 @@ fn first_sign_in_activates_account_and_enrollment() {
     world.enroll(&course_id, &ada, EnrollmentType::Student);
     let mut enrollment = enrollment::find(&world.store, CourseId::new(&course_id), UserId::new(&ada)).unwrap().unwrap();
     enrollment.set_state(EnrollmentState::Invited);
-    let key = tables::Enrollments.key((CourseId::new(&course_id), UserId::new(&ada)));
-    let value = Some(crate::store::encode(&enrollment));
-    world.store.commit(vec![crate::Change { table: Table::Enrollments, key, value }]);
+    world.put(tables::Enrollments, (CourseId::new(&course_id), UserId::new(&ada)), encode(&enrollment));
     let codes = vec![UserCode { user_id: ada.clone(), code_hash: vec![7; 32] }];
     world.send("root", SetCodes { codes, course: String::new(), lifetime_ms: DAY_MS, only_missing: false }).unwrap();
 
@@ -162,7 +150,7 @@ fn sis_id_matches_without_leading_zeros() {
 #[test]
 fn only_last_admin_keeps_local_password() {
     let mut world = world();
-    world.person("boss", admin());
+    world.person("boss", ADMIN);
     for username in ["root", "boss", "bob"] {
         change(&mut world, username, |record| record.password_hash = "$argon2id$".into());
     }
@@ -178,9 +166,7 @@ fn only_last_admin_keeps_local_password() {
 fn rejects_suspended_and_erased_users() {
     let mut world = world();
     sign_in(&mut world, claims("uuid-2", "bob", "")).unwrap();
-    let state = Some(UserState::Suspended.into());
-    let suspend = UpdateUserRequest { user: "bob".into(), state, ..Default::default() };
-    world.send("root", suspend).unwrap();
+    world.suspend("bob");
     assert_eq!(sign_in(&mut world, claims("uuid-2", "bob", "")), Err("ACCOUNT_INACTIVE".into()));
     let erase = EraseUserRequest { user: "bob".into(), reason: "asked for it".into(), with_work: false };
     let erased = world.send("root", erase).unwrap().user.unwrap();

@@ -1,5 +1,5 @@
 use super::*;
-use crate::fixture::{RunResult, cs101, sample};
+use crate::fixture::{ADMIN, DAY_MS, RunResult, cs101, sample};
 use crate::requests::admin::ssh_keys;
 use crate::store::encode;
 use crate::testing::{World, token};
@@ -9,12 +9,9 @@ use lectern_proto::internal::v1::{
 };
 use lectern_proto::v1::{AccountRights, EnrollmentType, LinkState, User};
 
-const DAY_MS: i64 = 24 * 60 * 60 * 1000;
 /// Everybody has this name unless a test changes it, so that wrong links can happen.
 const NAME: &str = "Alex Smith";
 const KEY: &str = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIPmS5+fRlSpabjp17G0poCFQobnOAsfFfZSW9hrCAR0+";
-const ADMIN: AccountRights =
-    AccountRights { admin: true, course_creator: false, operator: false, tutor: false, runner: false };
 
 /// A fixture with three users: the administrator root, the instructor ines, and alma (SIS id 4711). Alma was invited by
 /// the roster of ines's course.
@@ -26,11 +23,11 @@ impl Campus {
     fn new() -> Self {
         let mut world = World::new();
         world.person("root", ADMIN);
-        let (ines, course) = (world.person("ines", AccountRights::default()), world.course("cs101"));
-        world.enroll(&course, &ines, EnrollmentType::Instructor);
+        let course = world.course("cs101");
+        world.member(&course, "ines", EnrollmentType::Instructor);
         let mut campus = Self { world };
         campus.create("alma", "4711");
-        let mut alma = campus.record("alma");
+        let mut alma = campus.world.user_record("alma");
         alma.made_by_course_id.clone_from(&course);
         let alma_id = campus.user("alma").user_id;
         campus.world.put(tables::Users, UserId::new(&alma_id), encode(&alma));
@@ -47,12 +44,8 @@ impl Campus {
         self.world.send("root", v1::UpdateUserRequest { user: user.into(), ..request }).unwrap();
     }
 
-    fn record(&self, username: &str) -> UserRecord {
-        account::existing(&self.world.store, username).unwrap()
-    }
-
     fn user(&self, username: &str) -> User {
-        self.record(username).user.unwrap()
+        self.world.user_record(username).user.unwrap()
     }
 
     fn issue_code(&mut self, issuer: &str, username: &str) -> RunResult<()> {
@@ -259,7 +252,7 @@ fn provider_sign_in_removes_password_of_promoted_admin() {
     campus.take_over("nora");
     campus.update("nora", promote());
     campus.sign_in(person("nora", "7001")).unwrap();
-    assert!(campus.record("nora").password_hash.is_empty());
+    assert!(campus.world.user_record("nora").password_hash.is_empty());
     assert_eq!(campus.access("holder"), [false; 3]);
 }
 
@@ -334,7 +327,7 @@ fn names_of_blocked_person_are_not_stored() {
     campus.sign_in(person("otto", "4711")).unwrap();
     campus.unlink("alma").unwrap();
     assert_eq!(campus.states(), [LinkState::Blocked]);
-    assert!(!format!("{:?}", campus.record("alma")).contains("otto"));
+    assert!(!format!("{:?}", campus.world.user_record("alma")).contains("otto"));
 }
 
 #[test]

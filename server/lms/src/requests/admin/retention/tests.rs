@@ -2,13 +2,12 @@ use lectern_proto::internal::v1::Advance;
 use lectern_proto::v1::{CourseState, ItemKind, SubmissionType, ThreadVisibility};
 
 use super::*;
-use crate::fixture::{Class, RunResult, cs101};
+use crate::fixture::{Class, DAY_MS, RunResult, cs101};
 use crate::requests::quizzes::fixture::{Exam, add_items, chosen, item};
 use crate::restore::{RestoreParams, start_new_cluster};
 use crate::rules::usage;
 use crate::store::overlay::Overlay;
 
-const DAY_MS: i64 = 24 * 60 * 60 * 1000;
 /// The tables that hold only students' work and activity.
 const WORK_TABLES: [Table; 18] = [
     Table::Submissions,
@@ -43,11 +42,6 @@ fn set_state(class: &mut Class, who: &str, state: CourseState, with_work: bool) 
     class.send(who, v1::UpdateCourseRequest { state: Some(state.into()), with_work, ..cs101() }).map(drop)
 }
 
-fn create_thread(class: &mut Class, who: &str, body: &str) {
-    let (title, visibility) = ("Why?".into(), ThreadVisibility::Course.into());
-    class.send(who, v1::CreateThreadRequest { title, body: body.into(), visibility, ..cs101() }).unwrap();
-}
-
 fn grade(class: &mut Class, user: &str, attempt: u32) {
     let request =
         v1::SetGradeRequest { feedback: "Well argued.".into(), ..class.grade_request("hw1", user, attempt, 8) };
@@ -68,9 +62,9 @@ fn class() -> Class {
     class.submit("ada", "hw1", "my better words", "").unwrap();
     grade(&mut class, "ada", 2);
     class.by("bob").save_draft("hw1", "private").unwrap();
-    create_thread(&mut class, "ada", "I do not see it.");
+    class.by("ada").create_thread("Why?", "I do not see it.", ThreadVisibility::Course).unwrap();
     class.by("ines").reply(1, "Look again.").unwrap();
-    create_thread(&mut class, "bob", "Nor do I.");
+    class.by("bob").create_thread("Why?", "Nor do I.", ThreadVisibility::Course).unwrap();
     class.by("ada").reply(2, "My own words.").unwrap();
     add_items(&mut class, vec![item(ItemKind::Choice)]).unwrap();
     class.send("tom", v1::ReleaseItemsRequest { items: vec![6], withdraw: false, ..cs101() }).unwrap();
@@ -140,8 +134,7 @@ fn deletes_expired_work_but_keeps_grades() {
     while crate::jobs::next_due(&class.world.store).unwrap().is_some_and(|due| due <= class.world.now_ms) {
         class.send("", Advance::default()).unwrap();
         assert_eq!(grades_of_ada(&class), grades, "grades stay readable while work is deleted");
-        let listed = class.ask("ines", &v1::ListThreadsRequest { ..cs101() });
-        assert!(listed.is_ok());
+        assert!(class.view_of("ines").threads().is_ok());
     }
     assert_eq!(work_row_counts(&class), []);
     let kept = class.world.records(tables::Grades);
@@ -188,9 +181,7 @@ fn changed_rule_respects_minimum_and_notice_period() {
     assert_eq!(set_retention_as(&mut class, "root", keep_for_months("", 3)), Err("INVALID_ARGUMENT".into()));
     assert_eq!(set_retention_as(&mut class, "ines", keep_for_months("cs101", 3)), Err("INVALID_ARGUMENT".into()));
     assert_eq!(set_retention_as(&mut class, "tom", keep_for_months("cs101", 6)), Err("WRONG_ROLE".into()));
-    assert_eq!(set_retention_as(&mut class, "ines", v1::SetRetentionRequest { ..cs101() }), {
-        Err("INVALID_ARGUMENT".into())
-    });
+    assert_eq!(set_retention_as(&mut class, "ines", cs101()), Err("INVALID_ARGUMENT".into()));
     class.advance(retention::NOTICE_MS - 1);
     assert!(!work_row_counts(&class).is_empty());
     assert_eq!(set_retention_as(&mut class, "ines", keep_for_months("cs101", 0)).unwrap().deletes_at_ms, None);
@@ -213,8 +204,7 @@ fn erasing_user_deletes_only_their_work() {
     let previewed = preview(&class, "root", "", "ada").unwrap();
     assert_eq!((previewed.submissions, previewed.threads, previewed.people), (4, 1, 1));
     assert_eq!(preview(&class, "ines", "", "ada").unwrap_err(), "WRONG_ROLE");
-    let erase = v1::EraseUserRequest { user: "ada".into(), reason: "asked for it".into(), with_work: true };
-    class.send("root", erase).unwrap();
+    class.erase_with_work("ada");
     class.advance(1_000);
     let store = &class.world.store;
     let submissions = store.prefix(tables::Submissions, (), None, Order::Ascending, 9).unwrap();

@@ -1,6 +1,6 @@
 use super::*;
 use crate::fixture::{Class, HOUR_MS, on};
-use lectern_proto::internal::v1::{Advance, GradeRecord};
+use lectern_proto::internal::v1::Advance;
 use lectern_proto::v1::{GetSubmissionRequest, GradingPolicy, ListAuditRequest, Submission};
 
 /// Returns Ada's attempt at `hw1` with the given number. If the number is 0, returns the attempt that counts.
@@ -68,11 +68,9 @@ fn correction_rewinds_time_and_marks_future_submissions() {
 fn correction_clears_wrong_late_and_missing_status() {
     let mut class = Class::new();
     let hw1 = class.assignment("hw1", 10, |_| {});
-    let (real_ms, bob) = (class.world.now_ms, class.bob.clone());
+    let real_ms = class.world.now_ms;
     class.set_policy(GradingPolicy { missing_percent: Some(0), ..GradingPolicy::default() }).unwrap();
-    let score = |class: &Class| -> Option<GradeRecord> {
-        class.world.store.get(tables::Grades, (AssignmentId::new(&hw1), UserId::new(&bob))).unwrap()
-    };
+    let score = |class: &Class| class.stored_grade("hw1", "bob");
     class.world.now_ms = real_ms + 2 * HOUR_MS;
     class.by("ada").submit("hw1", "work").unwrap();
     class.advance(0);

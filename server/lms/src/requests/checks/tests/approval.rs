@@ -1,11 +1,10 @@
 //! Tests of checker approval by administrators, custom container images, and trial runs of new checkers.
 
-use lectern_proto::v1::{self, CheckLease, CheckState, CheckerSettings, Trial};
+use lectern_proto::v1::{self, CheckState, CheckerSettings, Trial};
 
 use crate::fixture::files::declare;
 use crate::fixture::{cs101, on};
 use crate::requests::checks::fixture::{CheckFixture, graded};
-use crate::requests::coursework::files;
 use crate::store::tables::Table;
 
 /// Uploads tests with a setup script. Returns true if they are approved.
@@ -18,17 +17,6 @@ fn upload(checked: &mut CheckFixture, who: &str, tests: &[u8], setup_digest: &[u
         ..on("hw1")
     };
     checked.class.send(who, request).unwrap().checker.unwrap().settings.unwrap().setup_approved
-}
-
-fn lease(checked: &mut CheckFixture) -> Option<CheckLease> {
-    let request = v1::LeaseChecksRequest { process: "new".into(), most: 1, prepares: true, ..Default::default() };
-    checked.class.send("robin", request).unwrap().leases.pop()
-}
-
-fn report(checked: &mut CheckFixture, lease: CheckLease, trial: Trial) {
-    let CheckLease { check_id, lease, .. } = lease;
-    let request = v1::ReportCheckRequest { check_id, lease, trial: Some(trial), ..Default::default() };
-    assert!(checked.class.send("robin", request).unwrap().accepted);
 }
 
 fn waiting(checked: &CheckFixture) -> usize {
@@ -57,23 +45,21 @@ fn runner_may_read_the_files_of_an_inherited_approval() {
     upload(&mut checked, "root", b"first", b"setup");
     upload(&mut checked, "ines", b"second", b"setup");
     checked.submit("ada", "7");
-    assert!(lease(&mut checked).unwrap().trial);
-    let tests = lease(&mut checked).unwrap().checker.unwrap();
-    assert!(
-        checked.class.world.query("robin", |view| files::open_file(view, &tests.approved_files[0].file_id)).is_ok()
-    );
+    assert!(checked.lease_with_trials().unwrap().trial);
+    let tests = checked.lease_with_trials().unwrap().checker.unwrap();
+    assert!(checked.class.can_open("robin", &tests.approved_files[0].file_id));
 }
 
 #[test]
 fn checks_wait_if_trial_run_asks_for_approval() {
     let mut checked = CheckFixture::new(graded());
-    let trial = lease(&mut checked).unwrap();
-    assert!(lease(&mut checked).is_none());
-    report(&mut checked, trial, Trial { needs_approval: true, problems: vec!["npm".into()], ..Trial::default() });
+    let trial = checked.lease_with_trials().unwrap();
+    assert!(checked.lease_with_trials().is_none());
+    checked.report_trial(&trial, Trial { needs_approval: true, problems: vec!["npm".into()], ..Trial::default() });
     assert_eq!(checked.checker("ines").trial.unwrap().state(), CheckState::Failed);
     assert_eq!(checked.checker("ada").trial, None);
     checked.submit("ada", "7");
-    assert!(lease(&mut checked).is_none());
+    assert!(checked.lease_with_trials().is_none());
     assert_eq!(waiting(&checked), 1);
 }
 
@@ -81,8 +67,8 @@ fn checks_wait_if_trial_run_asks_for_approval() {
 #[test]
 fn trials_take_their_courses_turn() {
     let mut checked = CheckFixture::new(graded());
-    let first_trial = lease(&mut checked).unwrap();
-    report(&mut checked, first_trial, Trial::default());
+    let first_trial = checked.lease_with_trials().unwrap();
+    checked.report_trial(&first_trial, Trial::default());
 
     let class = &mut checked.class;
     let cs101_id = std::mem::replace(&mut class.course_id, class.other_course_id.clone());
@@ -98,7 +84,7 @@ fn trials_take_their_courses_turn() {
     checked.submit("ada", "7");
     checked.submit("bob", "8");
 
-    let are_trials: Vec<bool> = std::iter::from_fn(|| lease(&mut checked)).map(|it| it.trial).collect();
+    let are_trials: Vec<bool> = std::iter::from_fn(|| checked.lease_with_trials()).map(|it| it.trial).collect();
     assert_eq!(are_trials, [true, false, true, false, true]);
 }
 
@@ -106,10 +92,10 @@ fn trials_take_their_courses_turn() {
 fn container_image_is_approved_then_pinned_to_digest() {
     let settings = |image: &str, setup_approved| CheckerSettings { image: image.into(), setup_approved, ..graded() };
     let mut checked = CheckFixture::new(settings("grader:1", false));
-    assert!(lease(&mut checked).is_none());
+    assert!(checked.lease_with_trials().is_none());
     checked.change("root", settings("grader:1", true)).unwrap();
-    let trial = lease(&mut checked).unwrap();
-    report(&mut checked, trial, Trial { pinned_image: "grader@sha256:1".into(), ..Trial::default() });
+    let trial = checked.lease_with_trials().unwrap();
+    checked.report_trial(&trial, Trial { pinned_image: "grader@sha256:1".into(), ..Trial::default() });
     assert_eq!(checked.change("ines", settings("grader:1", true)).unwrap().pinned_image, "grader@sha256:1");
     let other = checked.change("ines", settings("grader:2", true)).unwrap();
     assert!(other.pinned_image.is_empty() && !other.settings.unwrap().setup_approved);

@@ -6,7 +6,7 @@ use lectern_proto::v1::{self, CheckerSettings, LateInterval, NotificationKind, O
 use crate::fixture::{HOUR_MS, RunResult, cs101, on};
 use crate::records::grade;
 use crate::requests::checks::fixture::{CheckFixture, graded, report};
-use crate::store::{Order, StoreExt, tables};
+use crate::store::tables;
 
 impl CheckFixture {
     /// Ada has 5 points, and Bob has 8.
@@ -144,8 +144,8 @@ fn teammates_share_one_new_result() {
         assert_eq!(leases.len(), 1);
         checked.report("robin", &leases[0], report(score));
 
-        let grades = checked.class.world.store.records(tables::Grades, (), None, Order::Ascending, 9).unwrap();
-        assert_eq!(grades.iter().map(|(_, it)| grade::score(it) / POINT).collect::<Vec<_>>(), [score; 2]);
+        let grades = checked.class.world.records(tables::Grades);
+        assert_eq!(grades.iter().map(|it| grade::score(it) / POINT).collect::<Vec<_>>(), [score; 2]);
     };
     set_tests(&mut checked, 0);
     checked.class.submit("bob", "lab", "work", "").unwrap();

@@ -19,14 +19,11 @@ fn edit(checked: &mut CheckFixture, starter: Option<&[u8]>, starter_passes: bool
 
 /// Runs the waiting trial, and returns the id of the starter file that the runner got.
 fn try_starter(checked: &mut CheckFixture, starter_passes: Option<bool>) -> String {
-    let request = v1::LeaseChecksRequest { process: "new".into(), most: 1, prepares: true, ..Default::default() };
-    let mut lease = checked.class.send("robin", request).unwrap().leases.remove(0);
+    let mut lease = checked.lease_with_trials().unwrap();
     let file_id = lease.files.remove(0).file_id;
     assert!(checked.class.can_open("robin", &file_id) && !checked.class.can_open("rita", &file_id));
 
-    let trial = Some(Trial { starter_passes, ..Trial::default() });
-    let report = v1::ReportCheckRequest { check_id: lease.check_id, lease: lease.lease, trial, ..Default::default() };
-    checked.class.send("robin", report).unwrap();
+    checked.report_trial(&lease, Trial { starter_passes, ..Trial::default() });
     file_id
 }
 

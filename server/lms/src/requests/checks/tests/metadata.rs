@@ -1,8 +1,9 @@
 //! Tests of the submission metadata that runners receive (e.g. submitter and due date), and of long time limits.
 
 use lectern_proto::POINT;
-use lectern_proto::v1::{CheckLimits, CheckerSettings, OverriddenDate, OverrideSettings, RerunAction};
+use lectern_proto::v1::{CheckLimits, CheckerSettings, RerunAction};
 
+use crate::fixture::DAY_MS;
 use crate::requests::checks::fixture::{CheckFixture, graded, report};
 
 fn with_metadata() -> CheckFixture {
@@ -35,8 +36,7 @@ fn metadata_lists_earlier_attempts() {
     let mut fixture = with_metadata();
     for score in [3, 7] {
         fixture.submit("mia", "same");
-        let lease = fixture.lease("robin", 1).remove(0);
-        assert!(fixture.report("robin", &lease, report(score)));
+        fixture.report_next(report(score));
     }
     fixture.submit("mia", "same");
     let earlier = fixture.lease("robin", 1).remove(0).metadata.unwrap().earlier;
@@ -61,9 +61,7 @@ fn time_limit_is_at_most_40_minutes() {
 #[test]
 fn anonymous_student_gets_pseudonym() {
     let mut fixture = with_metadata();
-    fixture
-        .class
-        .change_settings("hw1", |settings| (settings.post_manually, settings.anonymous_grading) = (true, true));
+    fixture.class.change_settings("hw1", |it| (it.post_manually, it.anonymous_grading) = (true, true));
     let mut submitter = || {
         fixture.submit("mia", "work");
         fixture.lease("robin", 1).remove(0).metadata.unwrap().submitters.remove(0)
@@ -78,12 +76,8 @@ fn rerun_after_extension_uses_new_due_date() {
     fixture.submit("mia", "work");
     let lease = fixture.lease("robin", 1).remove(0);
     assert!(fixture.report("robin", &lease, report(3)));
-    let due_at_ms = Some(lease.ends_at_ms + 86_400_000);
-    fixture.class.set_override(
-        "hw1",
-        "mia",
-        OverrideSettings { due: Some(OverriddenDate { at_ms: due_at_ms }), ..OverrideSettings::default() },
-    );
+    let due_at_ms = lease.ends_at_ms + DAY_MS;
+    fixture.class.extend("hw1", "mia", due_at_ms);
     fixture.rerun(RerunAction::Start).unwrap();
-    assert_eq!(fixture.lease("robin", 1).remove(0).metadata.unwrap().due_at_ms, due_at_ms);
+    assert_eq!(fixture.lease("robin", 1).remove(0).metadata.unwrap().due_at_ms, Some(due_at_ms));
 }

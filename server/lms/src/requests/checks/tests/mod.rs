@@ -97,11 +97,11 @@ fn first_result_is_kept_when_report_is_repeated() {
 fn retried_lease_request_returns_same_leases() {
     let mut checked = CheckFixture::new(graded());
     checked.submit("ada", "my text");
-    let request = || Body::LeaseChecks(v1::LeaseChecksRequest { process: "one".into(), most: 1, ..Default::default() });
+    let asked = v1::LeaseChecksRequest { process: "one".into(), most: 1, ..Default::default() };
+    let request = || Body::LeaseChecks(asked.clone());
     let first = checked.class.world.run_with_key("robin", "key", request());
     let again = checked.class.world.run_with_key("robin", "key", request());
     assert_eq!(first, again);
-    let asked = v1::LeaseChecksRequest { process: "one".into(), most: 1, ..Default::default() };
     let needs_write =
         |key: &str| checked.class.world.query("robin", |view| checks::lease_needs_write(view, &asked, key));
     assert_eq!((needs_write("key"), needs_write("other")), (Ok(true), Ok(false)));
@@ -151,14 +151,12 @@ fn visibility_of_each_test_is_respected_in_results() {
     };
     checked.class.set_override("hw1", "bob", longer);
     checked.submit("ada", "7");
-    let lease = checked.lease("robin", 1).remove(0);
-    let tests = vec![
+    checked.report_next(report_of(vec![
         test("open", 5, TestVisibility::Visible),
         test("due", 5, TestVisibility::AfterDueDate),
         test("graded", 5, TestVisibility::AfterPublished),
         test("hidden", 5, TestVisibility::Hidden),
-    ];
-    checked.report("robin", &lease, report_of(tests));
+    ]));
     let names = |checked: &CheckFixture, who: &str, user: &str| {
         let report = checked.check(who, user).unwrap().report.unwrap();
         report.tests.into_iter().map(|test| test.name).collect::<Vec<_>>()
@@ -212,27 +210,16 @@ fn results_over_daily_limit_are_delayed() {
 #[test]
 fn checker_does_not_overwrite_manual_grade() {
     let mut checked = CheckFixture::new(graded());
-    let bob = checked.class.bob.clone();
     for text in ["7", "5"] {
         checked.submit("ada", text);
         checked.submit_and_check("bob", text);
     }
     assert_eq!(checked.score("ada"), Some((5, 2)));
-    let grade = v1::SetGradeRequest {
-        user: "bob".into(),
-        score: 9 * POINT,
-        attempt: 2,
-        base_revision: checked.grade("bob").unwrap().revision,
-        ..on("hw1")
-    };
+    let grade = checked.class.grade_request("hw1", "bob", 2, 9);
     checked.class.send("tom", grade).unwrap();
     checked.submit_and_check("bob", "1");
     assert_eq!(checked.score("bob"), Some((9, 2)));
-    let needs_grading_key = (AssignmentId::new(&checked.assignment_id), UserId::new(&bob));
-    assert!(
-        checked.class.world.store.contains(tables::NeedsGrading, needs_grading_key).unwrap(),
-        "the new attempt needs manual grading"
-    );
+    assert!(checked.class.needs_grading("hw1", "bob"), "the new attempt needs manual grading");
     checked.class.send("tom", v1::ChooseAttemptRequest { attempt: 1, user: "ada".into(), ..on("hw1") }).unwrap();
     checked.class.advance(0);
     assert_eq!(checked.score("ada"), Some((7, 1)));
@@ -259,8 +246,7 @@ fn checker_does_not_score_manually_scored_criteria() {
         report_of(vec![test("one", one, TestVisibility::Visible), two, test("other", 0, TestVisibility::Visible)])
     };
     checked.submit("ada", "first");
-    let lease = checked.lease("robin", 1).remove(0);
-    checked.report("robin", &lease, tests(5));
+    checked.report_next(tests(5));
     assert_eq!(checked.score("ada"), None, "the style is not marked");
     let points = v1::MarkChange { points: Some(4 * POINT), ..mark("style", 0, &[]) };
     let marks = |attempt: u32, change: v1::MarkChange| v1::SetMarksRequest {
@@ -274,8 +260,7 @@ fn checker_does_not_score_manually_scored_criteria() {
     checked.submit("ada", "second");
     let by_hand = v1::MarkChange { points: Some(POINT), ..mark("tests", 0, &[]) };
     checked.class.send("tom", marks(2, by_hand)).unwrap();
-    let lease = checked.lease("robin", 1).remove(0);
-    checked.report("robin", &lease, tests(10));
+    checked.report_next(tests(10));
     let marked = checked.class.send("tom", marks(2, points)).unwrap();
     assert_eq!(marked.grade.unwrap().score, 5 * POINT, "tom's own mark stays");
 }
@@ -441,8 +426,7 @@ fn runner_can_only_read_leased_files() {
     assert_eq!(world.run::<v1::SubmitResponse>("robin", submit_body("hw1", "1", "")).unwrap_err(), "WRONG_ROLE");
     let ask = v1::LeaseChecksRequest { process: "p".into(), most: 1, ..Default::default() };
     assert_eq!(world.send("ines", ask).unwrap_err(), "WRONG_ROLE");
-    let enroll = v1::EnrollRequest { user: "robin".into(), r#type: v1::EnrollmentType::Student.into(), ..cs101() };
-    assert_eq!(world.send("ines", enroll).unwrap_err(), "INVALID_ARGUMENT");
+    assert_eq!(world.send("ines", sample::student("robin")).unwrap_err(), "INVALID_ARGUMENT");
     let rights = |runner, admin| Some(AccountRights { runner, admin, ..AccountRights::default() });
     let create = v1::CreateUserRequest { rights: rights(true, true), ..sample::user("both", "Both") };
     assert_eq!(world.send("root", create).unwrap_err(), "INVALID_ARGUMENT");

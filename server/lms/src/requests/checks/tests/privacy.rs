@@ -4,7 +4,7 @@ use lectern_proto::POINT;
 use lectern_proto::v1::{self, CheckReport, CheckerSettings, TestResult, TestVisibility};
 
 use crate::fixture::on;
-use crate::requests::checks::fixture::{CheckFixture, report_of, test};
+use crate::requests::checks::fixture::{CheckFixture, failure, report_of, test};
 use crate::requests::checks::shorten;
 use crate::store::limits::TESTS_PER_REPORT;
 
@@ -13,9 +13,7 @@ const TRACEBACK: &str = "File \"/autograder/submission/Ada_hw1.py\"";
 /// Returns a class in which Ada has submitted work for anonymous grading.
 fn anonymous() -> CheckFixture {
     let mut checked = CheckFixture::new(CheckerSettings::default());
-    checked
-        .class
-        .change_settings("hw1", |settings| (settings.post_manually, settings.anonymous_grading) = (true, true));
+    checked.class.change_settings("hw1", |it| (it.post_manually, it.anonymous_grading) = (true, true));
     checked.class.submit_files("ada", "hw1", &[("Ada_hw1.py", b"1 / 0")]).unwrap();
     checked
 }
@@ -34,8 +32,7 @@ fn report_omits_name_of_anonymous_student() {
     let text = || TRACEBACK.to_owned();
     let visible = test("", 0, TestVisibility::Visible);
     let tests = vec![TestResult { name: text(), number: text(), tags: vec![text()], output: text(), ..visible }];
-    let lease = checked.lease("robin", 1).remove(0);
-    checked.report("robin", &lease, CheckReport { output: text(), log: text(), limit: text(), ..report_of(tests) });
+    checked.report_next(CheckReport { output: text(), log: text(), limit: text(), ..report_of(tests) });
 
     let seen = seen_by_staff(&checked);
     assert!(!format!("{seen:?}").contains("Ada"), "{seen:?}");
@@ -49,8 +46,7 @@ fn only_file_names_are_anonymized_in_test_labels() {
     let mut checked = anonymous();
     let labels = ["test_ada_syntax", "test_ada_hw1", "test_ada_syntax[Ada_hw1.py]"];
     let tests = labels.iter().map(|label| test(label, 0, TestVisibility::Visible)).collect();
-    let lease = checked.lease("robin", 1).remove(0);
-    checked.report("robin", &lease, report_of(tests));
+    checked.report_next(report_of(tests));
 
     let [_, single] = seen_by_staff(&checked);
     let seen: Vec<String> = single.report.unwrap().tests.into_iter().map(|result| result.name).collect();
@@ -61,9 +57,8 @@ fn only_file_names_are_anonymized_in_test_labels() {
 fn failure_message_omits_name_of_anonymous_student() {
     let mut checked = anonymous();
     for _ in 0..3 {
-        let v1::CheckLease { check_id, lease, .. } = checked.lease("robin", 1).remove(0);
-        let request = v1::ReportCheckRequest { check_id, lease, failure: TRACEBACK.into(), ..Default::default() };
-        checked.class.send("robin", request).unwrap();
+        let lease = checked.lease("robin", 1).remove(0);
+        checked.send_outcome("robin", &lease, failure(TRACEBACK));
     }
     for check in seen_by_staff(&checked) {
         assert_eq!(check.failure, TRACEBACK.replace("Ada", "x"));
@@ -82,8 +77,7 @@ fn hidden_tests_stay_hidden_when_report_exceeds_test_limit() {
     for (report, hidden_tests) in [(request.report.unwrap(), 1), (cut_by_old_release, 0)] {
         let mut checked = CheckFixture::new(CheckerSettings::default());
         checked.submit("ada", "work");
-        let lease = checked.lease("robin", 1).remove(0);
-        checked.report("robin", &lease, report);
+        checked.report_next(report);
         let seen = checked.check("ada", "").unwrap();
         assert_eq!((seen.report.unwrap().score, seen.hidden_tests), (1_000 * POINT, hidden_tests));
         assert_eq!(checked.check("tom", "ada").unwrap().report.unwrap().score, 1_007 * POINT);

@@ -5,7 +5,6 @@ use lectern_proto::v1::{self, CheckerSettings};
 
 use crate::fixture::HOUR_MS;
 use crate::requests::checks::fixture::{CheckFixture, graded};
-use crate::requests::coursework::files;
 
 fn names(files: &[v1::FileRef]) -> Vec<&str> {
     files.iter().map(|file| &*file.name).collect()
@@ -18,9 +17,8 @@ fn students_can_only_read_public_tests() {
     let mut checked = CheckFixture::without_checker();
     let upload_id = checked.class.upload_directory("ines", &[("tests.zip", b"all"), (PUBLIC_TESTS, b"some")]);
     let set = checked.change("ines", CheckerSettings { upload_id, ..graded() }).unwrap();
-    let readable = |checked: &CheckFixture| -> Vec<String> {
-        let read = |file: &v1::FileRef| checked.class.world.query("ada", |view| files::open_file(view, &file.file_id));
-        set.files.iter().filter_map(|file| read(file).ok()).map(|file| file.name).collect()
+    let readable = |checked: &CheckFixture| -> Vec<&str> {
+        set.files.iter().filter(|file| checked.class.can_open("ada", &file.file_id)).map(|file| &*file.name).collect()
     };
     assert_eq!(names(&checked.checker("ada").checker.unwrap().files), [PUBLIC_TESTS]);
     assert_eq!(readable(&checked), [PUBLIC_TESTS]);

@@ -5,13 +5,11 @@ use lectern_proto::internal::v1::command::Body;
 use lectern_proto::v1::{self, CheckState, CheckerSettings, TestVisibility};
 
 use crate::fixture::files::declare;
-use crate::fixture::{HOUR_MS, RunResult, on};
+use crate::fixture::{HOUR_MS, MINUTE_MS, RunResult, on};
 use crate::requests::checks::fixture::{CheckFixture, graded, report, report_of, test};
-use crate::requests::coursework::files;
 use crate::store::tables::{self, Table};
 
 const WORK: &[(&str, &[u8])] = &[("src/main.py", b"work")];
-const MINUTE_MS: i64 = 60_000;
 
 /// Returns a class with public tests and an idle runner.
 fn fixture(runs_per_day: Option<u32>) -> CheckFixture {
@@ -54,7 +52,7 @@ fn public_run_gives_result_but_no_grade() {
     let before = rows(&checked);
     queue(&mut checked, "ada");
     let lease = checked.lease("robin", 1).remove(0);
-    let opens = |who: &str, id: &str| checked.class.world.query(who, |view| files::open_file(view, id)).is_ok();
+    let opens = |who: &str, id: &str| checked.class.can_open(who, id);
     let tests = checked.checker("ines").checker.unwrap().files;
     let readable: Vec<&str> = tests.iter().filter(|it| opens("robin", &it.file_id)).map(|it| &*it.name).collect();
     assert_eq!(readable, [PUBLIC_TESTS]);
@@ -216,8 +214,7 @@ fn erasing_user_deletes_their_public_runs() {
     queue(&mut checked, "ada");
     begin(&mut checked, "bob").unwrap();
     for user in ["ada", "bob"] {
-        let request = v1::EraseUserRequest { user: user.into(), reason: "asked".into(), with_work: true };
-        checked.class.send("root", request).unwrap();
+        checked.class.erase_with_work(user);
     }
     checked.class.advance(0);
     assert_eq!(rows(&checked), before);

@@ -1,9 +1,8 @@
 //! Tests which runner retries a check after a failed try.
 
-use lectern_proto::internal::v1::command::Body;
 use lectern_proto::v1;
 
-use crate::requests::checks::fixture::{CheckFixture, graded, report};
+use crate::requests::checks::fixture::{CheckFixture, failure, graded, report};
 use crate::rules::checks::leases::{PROCESS_TIMEOUT_MS, REASSIGN_AFTER_MS};
 
 #[test]
@@ -60,18 +59,11 @@ fn leases_of_ended_process_are_released_immediately() {
     assert_eq!(checked.checker("ines").runners, 2);
 }
 
-fn pause_request(runner: &str) -> Body {
-    let pause = Some(v1::RunnerPause { reason: "no sandbox".into(), remaining_ms: 600_000, has_other_format: false });
-    Body::LeaseChecks(v1::LeaseChecksRequest {
-        process: format!("process of {runner}"),
-        most: 1,
-        pause,
-        ..Default::default()
-    })
-}
-
 fn pause(checked: &mut CheckFixture, runner: &str) -> v1::LeaseChecksResponse {
-    checked.class.world.run(runner, pause_request(runner)).unwrap()
+    let pause = Some(v1::RunnerPause { reason: "no sandbox".into(), remaining_ms: 600_000, has_other_format: false });
+    let request =
+        v1::LeaseChecksRequest { process: format!("process of {runner}"), most: 1, pause, ..Default::default() };
+    checked.class.send(runner, request).unwrap()
 }
 
 #[test]
@@ -108,13 +100,7 @@ fn faulty_runner_uses_no_try() {
 
     for _ in 0..10 {
         let [lease] = &checked.lease("robin", 1)[..] else { panic!("the work no longer waits") };
-        let request = v1::ReportCheckRequest {
-            check_id: lease.check_id.clone(),
-            lease: lease.lease.clone(),
-            failure: "the disk is full".into(),
-            runner_is_faulty: true,
-            ..Default::default()
-        };
-        assert!(checked.class.send("robin", request).unwrap().accepted);
+        let outcome = v1::ReportCheckRequest { runner_is_faulty: true, ..failure("the disk is full") };
+        assert!(checked.send_outcome("robin", lease, outcome));
     }
 }

@@ -1,7 +1,7 @@
 //! Tests a checker's total (the test score that earns full points), and the notifications that instructors get.
 
 use crate::fixture::{RunResult, on};
-use crate::requests::checks::fixture::{CheckFixture, graded, report_of, test};
+use crate::requests::checks::fixture::{CheckFixture, failure, graded, report_of, test};
 use crate::requests::grading::rubrics::fixture::criterion;
 use lectern_proto::POINT;
 use lectern_proto::v1::{
@@ -37,8 +37,7 @@ impl CheckFixture {
     /// Submits new work for Ada, reports `tests` as the result of its check, and returns the grade of that attempt.
     fn grade_for(&mut self, tests: Vec<TestResult>) -> Option<i64> {
         self.submit("ada", &self.class.world.now_ms.to_string());
-        let lease = self.lease("robin", 1).remove(0);
-        self.report("robin", &lease, report_of(tests));
+        self.report_next(report_of(tests));
         let attempt = self.check("ada", "").unwrap().attempt;
         self.score("ada").filter(|(_, graded)| *graded == attempt).map(|(score, _)| score)
     }
@@ -84,8 +83,7 @@ fn smaller_maximum_gives_no_grade_until_instructor_sets_total() {
 
     checked.set_total(graded(), Some(4), None).unwrap();
     checked.class.advance(0);
-    let lease = checked.lease("robin", 1).remove(0);
-    checked.report("robin", &lease, report_of(vec![scored("all", 4, 4)]));
+    checked.report_next(report_of(vec![scored("all", 4, 4)]));
     assert_eq!(checked.score("ada"), Some((10, 1)));
 }
 
@@ -155,8 +153,7 @@ fn oversized_score_is_withheld_until_instructor_sets_total() {
     checked.set_total(graded(), Some(100), None).unwrap();
     assert!(!checked.is_notified("ines", NotificationKind::CheckerTotal));
     checked.rerun(RerunAction::Start).unwrap();
-    let lease = checked.lease("robin", 1).remove(0);
-    checked.report("robin", &lease, report_of(vec![scored("all", 50, 100)]));
+    checked.report_next(report_of(vec![scored("all", 50, 100)]));
     checked.rerun(RerunAction::Apply).unwrap();
     assert_eq!(checked.score("ada"), Some((5, 1)));
 }
@@ -220,9 +217,9 @@ fn student_sees_only_compiler_errors() {
     let mut checked = CheckFixture::new(graded());
     checked.submit("ada", "7");
 
-    let v1::CheckLease { check_id, lease, .. } = checked.lease("robin", 1).remove(0);
-    let failed = v1::ReportCheckRequest { check_id, lease, failure: "secret".into(), ..Default::default() };
-    checked.class.send("robin", v1::ReportCheckRequest { compiler_errors: "a.c:1: error".into(), ..failed }).unwrap();
+    let lease = checked.lease("robin", 1).remove(0);
+    let outcome = v1::ReportCheckRequest { compiler_errors: "a.c:1: error".into(), ..failure("secret") };
+    checked.send_outcome("robin", &lease, outcome);
     checked.class.advance(0);
 
     let seen = checked.check("ada", "").unwrap();
@@ -235,9 +232,9 @@ fn unreadable_result_goes_to_staff_at_once() {
     let mut checked = CheckFixture::new(graded());
     checked.submit("ada", "7");
 
-    let v1::CheckLease { check_id, lease, .. } = checked.lease("robin", 1).remove(0);
-    let failed = v1::ReportCheckRequest { check_id, lease, failure: "Cut off.\nsecret".into(), ..Default::default() };
-    checked.class.send("robin", v1::ReportCheckRequest { unreadable: true, ..failed }).unwrap();
+    let lease = checked.lease("robin", 1).remove(0);
+    let outcome = v1::ReportCheckRequest { unreadable: true, ..failure("Cut off.\nsecret") };
+    checked.send_outcome("robin", &lease, outcome);
     checked.class.advance(0);
 
     let seen = checked.check("ada", "").unwrap();

@@ -1,16 +1,15 @@
 //! Tests what becomes of work whose score a runner withholds, and which files students are told to submit.
 
-use lectern_proto::v1::{self, CheckLease, CheckerSettings, RerunAction, Trial};
+use lectern_proto::v1::{self, CheckerSettings, RerunAction, Trial};
 
 use crate::fixture::on;
-use crate::requests::checks::fixture::{CheckFixture, graded};
+use crate::requests::checks::fixture::{CheckFixture, failure, graded, report};
 
 fn submit_untestable(checked: &mut CheckFixture, who: &str) {
     checked.submit(who, "renamed");
-    for CheckLease { check_id, lease, .. } in checked.lease("robin", 1) {
-        let failure = "The tests use a.py.\nsecret".into();
-        let request = v1::ReportCheckRequest { check_id, lease, failure, unreadable: true, ..Default::default() };
-        checked.class.send("robin", request).unwrap();
+    for lease in checked.lease("robin", 1) {
+        let outcome = v1::ReportCheckRequest { unreadable: true, ..failure("The tests use a.py.\nsecret") };
+        checked.send_outcome("robin", &lease, outcome);
     }
     checked.class.advance(0);
 }
@@ -84,8 +83,7 @@ fn rerun_scores_withheld_work() {
 
     checked.set(graded()).unwrap();
     checked.rerun(RerunAction::Start).unwrap();
-    let lease = checked.lease("robin", 1).remove(0);
-    checked.report("robin", &lease, crate::requests::checks::fixture::report(8));
+    checked.report_next(report(8));
     checked.rerun(RerunAction::Apply).unwrap();
     assert_eq!(checked.score("ada"), Some((8, 1)));
     assert_eq!(waiting(&checked), (vec![], 0));
@@ -101,11 +99,9 @@ fn student_learns_only_file_names_that_the_task_has() {
     let task = "Write hours.py. Don't use my_secret.py.<!-- secret.py -->";
     checked.class.by("ines").update_assignment("hw1", |it| it.description = task.into()).unwrap();
 
-    let ask = v1::LeaseChecksRequest { process: "new".into(), most: 1, prepares: true, ..Default::default() };
-    let CheckLease { check_id, lease, .. } = checked.class.send("robin", ask).unwrap().leases.remove(0);
+    let lease = checked.lease_with_trials().unwrap();
     let trial = Trial { student_files: vec!["src/hours.py".into(), "secret.py".into()], ..Trial::default() };
-    let request = v1::ReportCheckRequest { check_id, lease, trial: Some(trial), ..Default::default() };
-    checked.class.send("robin", request).unwrap();
+    checked.report_trial(&lease, trial);
 
     assert_eq!(checked.class.view_of("ada").assignment("hw1").unwrap().expected_files, ["hours.py"]);
 }
@@ -113,11 +109,9 @@ fn student_learns_only_file_names_that_the_task_has() {
 #[test]
 fn student_learns_the_only_file_once_the_task_opens() {
     let mut checked = CheckFixture::new(graded());
-    let ask = v1::LeaseChecksRequest { process: "new".into(), most: 1, prepares: true, ..Default::default() };
-    let CheckLease { check_id, lease, .. } = checked.class.send("robin", ask).unwrap().leases.remove(0);
+    let lease = checked.lease_with_trials().unwrap();
     let trial = Trial { student_files: vec!["hours.py".into()], ..Trial::default() };
-    let request = v1::ReportCheckRequest { check_id, lease, trial: Some(trial), ..Default::default() };
-    checked.class.send("robin", request).unwrap();
+    checked.report_trial(&lease, trial);
     assert_eq!(checked.class.view_of("ada").assignment("hw1").unwrap().expected_files, ["hours.py"]);
 
     let next_year = checked.class.world.now_ms + 365 * 86_400_000;

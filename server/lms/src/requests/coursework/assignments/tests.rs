@@ -36,10 +36,6 @@ fn update(
     Ok(class.send("ines", request)?.assignment.unwrap())
 }
 
-fn delete(class: &mut Class, who: &str) -> RunResult<()> {
-    class.send(who, v1::DeleteAssignmentRequest { ..on("hw1") }).map(|_| ())
-}
-
 #[test]
 fn rejects_invalid_settings() {
     let mut class = Class::new();
@@ -110,24 +106,22 @@ fn changes_to_dates_and_points_are_audited() {
         ("assignment.points", "10", "12.5"),
     ];
     assert_eq!(entries, expected.map(|(action, before, after)| (action.into(), before.into(), after.into())));
-    assert_eq!(
-        (&*class.world.audit_records()[0].subject, &*class.world.audit_records()[0].reason),
-        ("cs101/hw1", "snow")
-    );
+    let first = class.world.audit_records().remove(0);
+    assert_eq!((&*first.subject, &*first.reason), ("cs101/hw1", "snow"));
 }
 
 #[test]
 fn assignment_with_work_cannot_be_deleted_or_unpublished() {
     let mut class = Class::new();
     create(&mut class, "ines", "hw1", settings()).unwrap();
-    assert_eq!(delete(&mut class, "ada").unwrap_err(), "WRONG_ROLE");
-    delete(&mut class, "ines").unwrap();
+    assert_eq!(class.delete_work("ada", "hw1").unwrap_err(), "WRONG_ROLE");
+    class.delete_work("ines", "hw1").unwrap();
     assert_eq!(class.view_of("ines").assignment("hw1").unwrap_err(), "NOT_FOUND");
     assert_eq!(class.world.audit_records()[0].action, "assignment.delete");
     let locked = AssignmentSettings { lock_at_ms: Some(class.world.now_ms - 1), ..settings() };
     create(&mut class, "ines", "hw1", locked.clone()).expect("the slug is free again");
     assert!(class.submit("ada", "hw1", "offered late", "").unwrap().extension_request.is_some());
-    assert_eq!(delete(&mut class, "ines").unwrap_err(), "WRONG_STATE");
+    assert_eq!(class.delete_work("ines", "hw1").unwrap_err(), "WRONG_STATE");
     let hidden = AssignmentSettings { published: false, ..locked };
     assert_eq!(update(&mut class, 1, hidden, None).unwrap_err(), "WRONG_STATE");
 }
@@ -144,11 +138,8 @@ fn attachments_are_visible_only_if_assignment_is_visible() {
         |class: &Class, who: &str| class.world.query(who, |view| files::open_file(view, &attachments[0].file_id));
     assert_eq!(read(&class, "ada").unwrap_err(), "NOT_FOUND");
     assert!(read(&class, "tom").is_ok());
-    assert_eq!(
-        update(&mut class, 2, settings(), None).unwrap().attachments.len(),
-        2,
-        "attachments are kept if the update omits them"
-    );
+    let kept = update(&mut class, 2, settings(), None).unwrap().attachments;
+    assert_eq!(kept.len(), 2, "attachments are kept if the update omits them");
     assert!(read(&class, "ada").is_ok());
     assert_eq!(read(&class, "eve").unwrap_err(), "NOT_FOUND");
     class.send("ada", v1::MarkStarterFetchedRequest { ..on("hw1") }).unwrap();
@@ -315,8 +306,7 @@ fn assignment_is_over_after_due_date() {
     class.world.now_ms = in_time_until_ms + 1;
     class.submit("bob", "hw1", "late", "").unwrap();
     assert_eq!(is_over(&class), [true, true]);
-    let due = Some(v1::OverriddenDate { at_ms: Some(now_ms + 3 * HOUR_MS) });
-    class.set_override("hw1", "ada", v1::OverrideSettings { due, ..Default::default() });
+    class.extend("hw1", "ada", now_ms + 3 * HOUR_MS);
     assert_eq!(is_over(&class), [false, true], "ada has an extension");
 }
 
@@ -339,12 +329,8 @@ fn counts_leave_out_former_students() {
     class.submit("ada", "hw1", "text", "").unwrap();
     class.submit("bob", "hw1", "text", "").unwrap();
     class.change_grades("hw1", v1::change_grades_request::What::Csv(b"student,score\nada,5\n".to_vec()));
-    let set_state = |class: &mut Class, state: v1::EnrollmentState| {
-        let (user, state) = ("ada".into(), Some(state.into()));
-        class.send("ines", v1::UpdateEnrollmentRequest { user, state, ..cs101() }).unwrap();
-    };
     for (state, expected) in [(v1::EnrollmentState::Inactive, (1, 1, 0)), (v1::EnrollmentState::Active, (2, 2, 1))] {
-        set_state(&mut class, state);
+        class.by("ines").set_enrollment_state("ada", state).unwrap();
         let counts = class.view_of("ines").assignment("hw1").unwrap().counts.unwrap();
         assert_eq!((counts.students, counts.submitted, counts.graded), expected);
     }

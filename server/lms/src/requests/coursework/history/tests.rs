@@ -5,7 +5,6 @@ use crate::fixture::files::{bytes, declare};
 use crate::fixture::{Class, HOUR_MS, RunResult, cs101, on};
 use crate::requests::checks::fixture::{CheckFixture, graded};
 use crate::rules::usage;
-use crate::store::lookup;
 
 const WORK: (&str, &[u8]) = ("a.py", b"print(1)");
 
@@ -33,7 +32,7 @@ fn update(
     change: impl FnOnce(&mut v1::UpdateAssignmentRequest),
 ) -> RunResult<()> {
     class.world.now_ms += 1_000;
-    let before = lookup::assignment(&class.world.store, class.course_id(), "hw1").unwrap().unwrap();
+    let before = class.assignment_record("hw1");
     let mut request = v1::UpdateAssignmentRequest {
         settings: before.settings,
         attachments_upload_id: starter.map(|content| class.upload("ines", &[("walk.py", content.as_bytes())])),
@@ -42,6 +41,10 @@ fn update(
     };
     change(&mut request);
     class.send("ines", request).map(drop)
+}
+
+fn publish(class: &mut Class, starter: Option<&str>, published: bool) {
+    update(class, starter, |request| request.settings.as_mut().unwrap().published = published).unwrap();
 }
 
 fn history_before(class: &Class, who: &str, user: &str, before: u32) -> RunResult<v1::GetHistoryResponse> {
@@ -63,12 +66,12 @@ fn starter_sizes(class: &Class, who: &str) -> Vec<u64> {
 
 /// Publishes `hw1` with a starter file of three bytes as its only version.
 fn publish_starter(class: &mut Class) {
-    update(class, None, |request| request.settings.as_mut().unwrap().published = false).unwrap();
-    let publish = |request: &mut v1::UpdateAssignmentRequest| {
+    publish(class, None, false);
+    let forget = |request: &mut v1::UpdateAssignmentRequest| {
         request.settings.as_mut().unwrap().published = true;
         request.forget_starters = true;
     };
-    update(class, Some("one"), publish).unwrap();
+    update(class, Some("one"), forget).unwrap();
 }
 
 /// Returns the file ids of the git packs in the latest attempt of `who`.
@@ -227,11 +230,9 @@ fn anonymous_grading_hides_history_from_staff() {
     let mut class = class();
     update(&mut class, None, |request| request.settings.as_mut().unwrap().anonymous_grading = true).unwrap();
     push(&mut class, "ada", 1);
-    let (pack, assignment) =
-        (&packs(&class, "ada")[0], lookup::assignment(&class.world.store, class.course_id(), "hw1"));
-    let number =
-        anonymous::number(&class.world.store, assignment.unwrap().unwrap().assignment_id(), UserId::new(&class.ada))
-            .unwrap();
+    let pack = &packs(&class, "ada")[0];
+    let assignment = class.assignment_record("hw1");
+    let number = anonymous::number(&class.world.store, assignment.id(), UserId::new(&class.ada)).unwrap();
     let student = anonymous::by_number(number).username;
     assert_eq!(history_before(&class, "ines", &student, 0).unwrap_err(), "WRONG_ROLE");
     assert_eq!(["ada", "ines", "tom", "root"].map(|who| class.can_open(who, pack)), [true, false, false, false]);
@@ -304,8 +305,7 @@ fn erasing_user_deletes_only_their_own_git_packs() {
     push(&mut class, "carl", 1);
     push(&mut class, "ada", 2);
     for user in ["carl", "ada"] {
-        let erase = v1::EraseUserRequest { user: user.into(), reason: "asked for it".into(), with_work: true };
-        class.send("root", erase).unwrap();
+        class.erase_with_work(user);
         class.advance(1_000);
     }
     assert_eq!(class.world.store.len(Table::Files), 2, "the team's file and pack stay");
@@ -336,7 +336,7 @@ fn correcting_starter_files_keeps_earlier_version() {
     let mut class = class();
     class.change_settings("hw1", |settings| settings.published = false);
     update(&mut class, Some("draft with the solution"), |_| {}).unwrap();
-    update(&mut class, Some("one"), |request| request.settings.as_mut().unwrap().published = true).unwrap();
+    publish(&mut class, Some("one"), true);
     update(&mut class, Some("one"), |_| {}).unwrap();
     assert_eq!((history(&class, "ada").starters.len(), is_notified(&class, "ada")), (1, false));
 
@@ -406,7 +406,7 @@ fn restored_starter_keeps_its_fetches() {
     let mut class = class();
     publish_starter(&mut class);
     for (starter, published) in [("draft", false), ("one", true)] {
-        update(&mut class, Some(starter), |request| request.settings.as_mut().unwrap().published = published).unwrap();
+        publish(&mut class, Some(starter), published);
     }
     fetch(&mut class, "ada");
     update(&mut class, Some("second"), |_| {}).unwrap();
@@ -417,21 +417,17 @@ fn restored_starter_keeps_its_fetches() {
 #[test]
 fn unpublishing_keeps_starter_files_that_students_saw() {
     let mut class = class();
-    let publish = |class: &mut Class, starter: Option<&str>, published: bool| {
-        update(class, starter, |request| request.settings.as_mut().unwrap().published = published).unwrap();
-    };
-    let sizes = |class: &Class| history(class, "ada").starters.iter().map(|it| it.files[0].size).collect::<Vec<_>>();
     class.change_settings("hw1", |settings| settings.published = false);
     publish(&mut class, Some("one"), true);
     fetch(&mut class, "ada");
     publish(&mut class, None, false);
     publish(&mut class, None, true);
-    assert_eq!(sizes(&class), [3]);
+    assert_eq!(starter_sizes(&class, "ada"), [3]);
 
     publish(&mut class, None, false);
     publish(&mut class, Some("draft with the solution"), false);
     publish(&mut class, Some("second"), true);
-    assert_eq!(sizes(&class), [3, 6]);
+    assert_eq!(starter_sizes(&class, "ada"), [3, 6]);
     assert_eq!(class.world.store.len(Table::Files), 2);
 }
 
@@ -441,7 +437,7 @@ fn unpublishing_keeps_starter_files_that_students_saw() {
 fn starter_file_versions_include_assignment_settings() {
     let mut class = class();
     class.change_settings("hw1", |settings| settings.published = false);
-    update(&mut class, Some("one"), |request| request.settings.as_mut().unwrap().published = true).unwrap();
+    publish(&mut class, Some("one"), true);
     fetch(&mut class, "ada");
     update(&mut class, None, |request| request.settings.as_mut().unwrap().allowed_extensions = vec!["py".into()])
         .unwrap();

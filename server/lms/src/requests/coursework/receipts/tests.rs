@@ -90,9 +90,8 @@ fn receipt_requires_signing_key_and_permission() {
 
 #[test]
 fn receipt_is_unchanged_when_due_date_moves() {
-    let mut class = Class::new();
+    let mut class = Class::with_hw1();
     let due_ms = class.world.now_ms + HOUR_MS;
-    class.assignment("hw1", 10, |_| {});
     set(&mut class, "", 1).unwrap();
     class.world.now_ms += 2 * HOUR_MS;
     class.submit("ada", "hw1", "an hour late", "").unwrap();

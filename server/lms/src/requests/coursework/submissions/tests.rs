@@ -5,7 +5,7 @@ use lectern_proto::{
 };
 use prost::Message;
 
-use crate::fixture::files::{bytes, chunk, submit_body};
+use crate::fixture::files::{bytes, chunk, declare, submit_body};
 use crate::fixture::{Class, HOUR_MS, RunResult, on};
 use crate::requests::coursework::files::open_file;
 
@@ -112,14 +112,12 @@ fn slow_upload_is_still_on_time() {
 #[test]
 fn rejects_expired_pledge() {
     let mut class = class();
-    let files: &[(&str, &[u8])] = &[("a", b"bytes")];
-    let pledge = class.pledge("ada", "hw1", files).unwrap();
-    class.send_chunks("ada", pledge.upload.as_ref().unwrap(), files);
+    let pledge_id = class.pledge_and_send("ada", "hw1");
     class.world.now_ms += limits::UPLOAD_WINDOW_MS + 1;
     assert!(attempts_of(&class, "ada").pledges.is_empty());
-    assert_eq!(class.submit("ada", "hw1", "", &pledge.pledge_id), Err("UPLOAD_EXPIRED".into()));
+    assert_eq!(class.submit("ada", "hw1", "", &pledge_id), Err("UPLOAD_EXPIRED".into()));
     class.advance(0);
-    assert_eq!(class.submit("ada", "hw1", "", &pledge.pledge_id), Err("UPLOAD_EXPIRED".into()));
+    assert_eq!(class.submit("ada", "hw1", "", &pledge_id), Err("UPLOAD_EXPIRED".into()));
 }
 
 #[test]
@@ -168,12 +166,11 @@ fn rejects_submission_before_assignment_opens() {
 #[test]
 fn enforces_attempt_limit() {
     let mut class = class_with(|settings| settings.allowed_attempts = 2);
-    let pledge = class.pledge("ada", "hw1", &[("a", b"x")]).unwrap();
-    class.send_chunks("ada", pledge.upload.as_ref().unwrap(), &[("a", b"x")]);
+    let pledge_id = class.pledge_and_send("ada", "hw1");
     submitted(class.submit("ada", "hw1", "one", ""));
     submitted(class.submit("ada", "hw1", "two", ""));
     assert_eq!(class.submit("ada", "hw1", "three", ""), Err("NO_ATTEMPTS_LEFT".into()));
-    assert_eq!(class.submit("ada", "hw1", "", &pledge.pledge_id), Err("NO_ATTEMPTS_LEFT".into()));
+    assert_eq!(class.submit("ada", "hw1", "", &pledge_id), Err("NO_ATTEMPTS_LEFT".into()));
     assert_eq!(class.pledge("ada", "hw1", &[("b", b"x")]).unwrap_err(), "NO_ATTEMPTS_LEFT");
     submitted(class.submit("bob", "hw1", "one", ""));
 }
@@ -191,11 +188,7 @@ fn enforces_submission_type_and_file_limits() {
     }
     assert_eq!(class.pledge("ada", "hw1", &[("a.pdf", &[0; 11])]).unwrap_err(), "TOO_LARGE");
     assert!(class.pledge("ada", "hw1", &[("a.PDF", &[0; 10]), ("b.tar.gz", b"x")]).is_ok());
-    let directory = v1::PledgeRequest {
-        files: vec![crate::fixture::files::declare("src/a.pdf", b"x")],
-        directory: true,
-        ..on("hw1")
-    };
+    let directory = v1::PledgeRequest { files: vec![declare("src/a.pdf", b"x")], directory: true, ..on("hw1") };
     assert!(class.send("bob", directory).is_ok());
 }
 
@@ -204,7 +197,7 @@ fn file_paths_are_kept_when_directory_is_submitted() {
     let mut class = class_with(|settings| settings.submission_types = vec![SubmissionType::Directory.into()]);
     let files: &[(&str, &[u8])] = &[("src/a.c", b"x"), ("src/b.c", b"y")];
     let request = v1::PledgeRequest {
-        files: files.iter().map(|(name, data)| crate::fixture::files::declare(name, data)).collect(),
+        files: files.iter().map(|(name, data)| declare(name, data)).collect(),
         directory: true,
         ..on("hw1")
     };
@@ -304,11 +297,7 @@ fn student_reads_only_own_attempts() {
 #[test]
 fn rejects_text_changed_after_pledge() {
     let mut class = class();
-    let pledge = |text_digest: Vec<u8>| v1::PledgeRequest {
-        files: vec![crate::fixture::files::declare("a", b"x")],
-        text_digest,
-        ..on("hw1")
-    };
+    let pledge = |text_digest: Vec<u8>| v1::PledgeRequest { files: vec![declare("a", b"x")], text_digest, ..on("hw1") };
     let digest = blake3::hash(b"written in time").as_bytes().to_vec();
     assert_eq!(class.send("ada", pledge(vec![1])).unwrap_err(), "INVALID_ARGUMENT");
     let pledged = class.send("ada", pledge(digest)).unwrap().pledge.unwrap();
@@ -324,11 +313,7 @@ fn rejects_comment_changed_after_pledge() {
     let mut class = class();
     let mut pledge_and_submit = |pledged: &str, comment: &str| {
         let digest = if pledged.is_empty() { Vec::new() } else { blake3::hash(pledged.as_bytes()).as_bytes().to_vec() };
-        let request = v1::PledgeRequest {
-            files: vec![crate::fixture::files::declare("a", b"x")],
-            comment_digest: digest,
-            ..on("hw1")
-        };
+        let request = v1::PledgeRequest { files: vec![declare("a", b"x")], comment_digest: digest, ..on("hw1") };
         let pledge = class.send("ada", request).unwrap().pledge.unwrap();
         class.send_chunks("ada", pledge.upload.as_ref().unwrap(), &[("a", b"x")]);
         class.world.now_ms += 1_000;

@@ -1,11 +1,11 @@
-use lectern_proto::internal::v1::{EnrollmentRecord, UsageRecord};
+use lectern_proto::internal::v1::UsageRecord;
 use lectern_proto::{
     CHUNK_BYTES,
     v1::{EnrollmentState, SubmissionType},
 };
 
 use crate::fixture::files::{bytes, chunk, declare};
-use crate::fixture::{Class, HOUR_MS, RunResult, cs101};
+use crate::fixture::{Class, HOUR_MS, RunResult, cs101, sample};
 use crate::store::keys::NO_ID;
 
 use super::*;
@@ -227,8 +227,7 @@ fn shared_chunk_is_deleted_with_last_file_that_uses_it() {
     let twice = [&*same, &*same].concat();
     let mut create = |slug: &str, files: &[(&str, &[u8])]| {
         let upload_id = class.upload("ines", files);
-        let request = v1::CreateMaterialRequest { slug: slug.into(), title: slug.into(), upload_id, ..cs101() };
-        class.send("ines", request).unwrap();
+        class.send("ines", sample::material(slug, slug, upload_id)).unwrap();
     };
     create("one", &[("one.txt", &same)]);
     create("two", &[("two.txt", &twice)]);
@@ -267,11 +266,7 @@ fn submit_rejects_wrong_file_digest() {
 fn inactive_user_cannot_continue_upload() {
     let mut class = class();
     let upload = class.begin_upload("tom", &[("a", b"x")]).unwrap();
-    let tom = class.world.user_id("tom");
-    let key = (class.course_id(), UserId::new(&tom));
-    let mut enrollment: EnrollmentRecord = class.world.store.get(tables::Enrollments, key).unwrap().unwrap();
-    enrollment.set_state(EnrollmentState::Inactive);
-    class.put(Table::Enrollments, tables::Enrollments.key(key), &enrollment);
+    class.by("ines").set_enrollment_state("tom", EnrollmentState::Inactive).unwrap();
     assert_eq!(class.put_chunk("tom", chunk(&upload.upload_id, 0, 0, b"x")), Err("NOT_FOUND".into()));
 }
 

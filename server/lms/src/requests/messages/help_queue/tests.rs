@@ -7,11 +7,10 @@ use lectern_proto::{PUBLIC_TESTS, hint};
 use crate::access::context::Event;
 use crate::access::watch;
 use crate::fixture::files::declare;
-use crate::fixture::{Class, HOUR_MS, RunResult, cs101, on};
+use crate::fixture::{Class, HOUR_MS, MINUTE_MS, RunResult, cs101, on};
 use crate::requests::checks::fixture::{CheckFixture, report_of, test};
 use crate::store::prelude::*;
 
-const MINUTE_MS: i64 = 60_000;
 const WORK: &[(&str, &[u8])] = &[("minutes.py", b"work")];
 
 impl Class {
@@ -102,8 +101,7 @@ fn class_with_tests(settings: CheckerSettings) -> CheckFixture {
 fn report_failure(checked: &mut CheckFixture, failing: &str) {
     let visible = |name: &str| TestResult { passed: name != failing, ..test(name, 0, TestVisibility::Visible) };
     let report = report_of(vec![test("secret", 0, TestVisibility::Hidden), visible("hour"), visible("day")]);
-    let lease = checked.lease("robin", 1).remove(0);
-    assert!(checked.report("robin", &lease, report));
+    checked.report_next(report);
 }
 
 fn submit_failing(checked: &mut CheckFixture, who: &str, failing: &str) {
@@ -459,7 +457,7 @@ fn erasure_deletes_shared_working_files() {
     let run_id = upload_working_files(class, "ada").unwrap();
     class.join_with("ada", v1::JoinHelpQueueRequest { run_id, ..on("hw1") }).unwrap();
 
-    class.send("root", v1::EraseUserRequest { user: "ada".into(), reason: "asked".into(), with_work: true }).unwrap();
+    class.erase_with_work("ada");
     class.advance(0);
 
     let rows = [Table::Files, Table::PublicRuns, Table::LiveTickets].map(|table| class.world.store.len(table));
@@ -571,8 +569,7 @@ fn answer_goes_when_its_test_is_hidden() {
     assert_eq!(routes(&checked), [false; 5], "old results prove nothing");
 
     checked.submit("bob", "tested with the new files");
-    let lease = checked.lease("robin", 1).remove(0);
-    assert!(checked.report("robin", &lease, report_of(vec![test("day", 0, TestVisibility::Hidden)])));
+    checked.report_next(report_of(vec![test("day", 0, TestVisibility::Hidden)]));
     assert_eq!(routes(&checked), [false; 5]);
 }
 

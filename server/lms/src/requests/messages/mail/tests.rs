@@ -2,7 +2,7 @@ use super::*;
 use crate::fixture::{Class, HOUR_MS, RunResult, cs101, on};
 use lectern_proto::POINT;
 use lectern_proto::internal::v1::DoneMailMark;
-use lectern_proto::v1::{OverrideSettings, ThreadVisibility};
+use lectern_proto::v1::ThreadVisibility;
 
 /// Creates a class on a cluster that has started sending mail.
 fn class() -> Class {
@@ -11,12 +11,23 @@ fn class() -> Class {
     class
 }
 
-/// Returns the recipient, kind and topic of each email that is waiting to be sent.
-fn pending_emails(class: &Class) -> Vec<(String, MailKind, String)> {
+/// Returns the emails that are waiting to be sent, including reminders.
+fn all_emails(class: &Class) -> Vec<Email> {
     let (store, now_ms) = (&class.world.store, class.world.now_ms);
     let tasks = [tasks(store, now_ms, None).unwrap(), reminders(store, now_ms, CourseId::EMPTY).unwrap().0].concat();
-    let pending = tasks.iter().flat_map(|task| emails(store, now_ms, task, UserId::EMPTY).unwrap().0);
-    pending.map(|it| (it.user.username, it.topic.kind(), it.slug_or_number)).collect()
+    tasks.iter().flat_map(|task| emails(store, now_ms, task, UserId::EMPTY).unwrap().0).collect()
+}
+
+/// Returns the marks that finish the waiting tasks.
+fn done_marks(class: &Class) -> Vec<DoneMailMark> {
+    let mark =
+        |MailTask { course_id, subject, last_index }| DoneMailMark { course_id: course_id.into(), subject, last_index };
+    tasks(&class.world.store, class.world.now_ms, None).unwrap().into_iter().map(mark).collect()
+}
+
+/// Returns the recipient, kind and topic of each email that is waiting to be sent.
+fn pending_emails(class: &Class) -> Vec<(String, MailKind, String)> {
+    all_emails(class).into_iter().map(|it| (it.user.username, it.topic.kind(), it.slug_or_number)).collect()
 }
 
 /// Returns the recipient and topic of each email that is waiting to be sent, sorted.
@@ -31,24 +42,14 @@ fn topics(class: &Class) -> Vec<String> {
 
 /// Records all pending emails as sent, as the leader would.
 fn send(class: &mut Class) {
-    let (store, now_ms) = (&class.world.store, class.world.now_ms);
-    let marks = tasks(store, now_ms, None).unwrap();
-    let tasks = [marks.clone(), reminders(store, now_ms, CourseId::EMPTY).unwrap().0].concat();
-    let pending = tasks.iter().flat_map(|task| emails(store, now_ms, task, UserId::EMPTY).unwrap().0);
-    let sent = pending.map(|it| SentMail {
+    let sent = all_emails(class).into_iter().map(|it| SentMail {
         user_id: it.user.user_id,
         mail_id: it.mail_id,
         at_ms: it.at_ms,
         ..SentMail::default()
     });
-    let sent = sent.collect();
-    let done = marks.into_iter().map(|MailTask { course_id, subject, last_index }| DoneMailMark {
-        course_id: course_id.into(),
-        subject,
-        last_index,
-    });
-    let done = done.collect();
-    class.send("", NoteMail { begins: false, sent, done }).unwrap();
+    let done = done_marks(class);
+    class.send("", NoteMail { begins: false, sent: sent.collect(), done }).unwrap();
 }
 
 fn grade(class: &mut Class, user: &str, base_revision: u64) {
@@ -67,10 +68,8 @@ fn grade_email_is_sent_once() {
     class.assignment("hw1", 10, |it| (it.post_manually, it.due_at_ms) = (false, None));
     grade(&mut class, "ada", 0);
     assert_eq!(pending_emails(&class), [expected_email("ada", MailKind::Grade, "hw1")]);
-    let before = tasks(&class.world.store, class.world.now_ms, None).unwrap().remove(0);
+    let done = done_marks(&class);
     grade(&mut class, "bob", 0);
-    let MailTask { course_id, subject, last_index } = before;
-    let done = vec![DoneMailMark { course_id: course_id.into(), subject, last_index }];
     class.send("", NoteMail { done, ..NoteMail::default() }).unwrap();
     assert_eq!(pending_emails(&class).len(), 2, "a newer grade keeps the mail task pending");
     send(&mut class);
@@ -93,15 +92,12 @@ fn grade_email_waits_for_posting() {
     let mut class = Class::new();
     class.assignment("hw1", 10, |it| it.due_at_ms = None);
     grade(&mut class, "ada", 0);
-    let post = |class: &mut Class, user: &str| {
-        class.send("ines", v1::PostGradesRequest { users: vec![user.into()], hide: false, ..on("hw1") }).unwrap();
-    };
-    post(&mut class, "ada");
+    class.by("ines").post_grades_of("hw1", &["ada"]).unwrap();
     class.world.now_ms += 1;
     class.send("", NoteMail { begins: true, ..NoteMail::default() }).unwrap();
     grade(&mut class, "bob", 0);
     assert_eq!(pending_emails(&class), []);
-    post(&mut class, "bob");
+    class.by("ines").post_grades_of("hw1", &["bob"]).unwrap();
     assert_eq!(pending_emails(&class), [expected_email("bob", MailKind::Grade, "hw1")]);
 }
 
@@ -155,8 +151,7 @@ fn reminder_is_sent_one_day_before_due() {
     assert_eq!(pending_emails(&class), [expected_email("bob", MailKind::Due, "hw1")]);
     send(&mut class);
     assert_eq!(pending_emails(&class), []);
-    let due = Some(v1::OverriddenDate { at_ms: Some(due_at_ms + 48 * HOUR_MS) });
-    class.set_override("hw1", "bob", OverrideSettings { due, ..OverrideSettings::default() });
+    class.extend("hw1", "bob", due_at_ms + 48 * HOUR_MS);
     send(&mut class);
     class.advance(48 * HOUR_MS);
     assert_eq!(
@@ -240,8 +235,7 @@ fn moved_date_is_mailed_with_own_due_date() {
     assert_eq!(topics(&class), [expected("ada", due_at_ms + HOUR_MS), expected("bob", due_at_ms + HOUR_MS)]);
     send(&mut class);
     class.world.now_ms += 1;
-    let due = Some(v1::OverriddenDate { at_ms: Some(due_at_ms + 9 * HOUR_MS) });
-    class.set_override("hw1", "bob", OverrideSettings { due, ..OverrideSettings::default() });
+    class.extend("hw1", "bob", due_at_ms + 9 * HOUR_MS);
     assert_eq!(topics(&class), [expected("bob", due_at_ms + 9 * HOUR_MS)]);
 }
 

@@ -1,7 +1,5 @@
-use lectern_proto::{
-    POINT,
-    v1::{MarkReadRequest, OverriddenDate, OverrideSettings},
-};
+use lectern_proto::POINT;
+use lectern_proto::v1::MarkReadRequest;
 
 use crate::fixture::{Class, HOUR_MS, cs101, on, sample};
 
@@ -63,8 +61,7 @@ fn only_affected_students_are_notified_of_date_change() {
         class.send(who, everything()).unwrap();
     }
     class.world.now_ms += 1;
-    let later = Some(OverriddenDate { at_ms: Some(due + HOUR_MS) });
-    class.set_override("hw1", "ada", OverrideSettings { due: later, ..OverrideSettings::default() });
+    class.extend("hw1", "ada", due + HOUR_MS);
     assert_eq!(listed(&class, "ada", true)[0].due_at_ms, Some(due + HOUR_MS));
     assert_eq!(list_unread(&class, "bob"), []);
 }
@@ -76,13 +73,8 @@ fn marking_all_as_read_clears_every_kind_of_notification() {
     class.assignment("hw1", 10, |it| (it.due_at_ms, it.lock_at_ms) = (Some(past), Some(past)));
     let submitted = class.by("ada").submit("hw1", "sorry").unwrap();
     assert_eq!(list_unread(&class, "ada"), []);
-    let decision = v1::DecideExtensionRequestRequest {
-        request_id: submitted.extension_request.unwrap().request_id,
-        accept: true,
-        ..cs101()
-    };
     class.world.now_ms += 1;
-    class.send("ines", decision).unwrap();
+    class.by("ines").accept_late_work(submitted.extension_request.unwrap().request_id).unwrap();
     let question = v1::CreateThreadRequest { title: "Why?".into(), body: "I wonder.".into(), ..cs101() };
     class.send("ada", question).unwrap();
     class.world.now_ms += 1;
@@ -192,10 +184,7 @@ fn preexisting_content_causes_no_notification() {
 #[test]
 fn changed_grade_is_first_on_home() {
     let mut class = Class::new();
-    let latest = |class: &Class| {
-        let home = class.view_of("ada").home();
-        home.unwrap().grades.remove(0).assignment_slug
-    };
+    let latest = |class: &Class| class.view_of("ada").home().unwrap().grades.remove(0).assignment_slug;
     for assignment in ["hw1", "hw2"] {
         class.assignment(assignment, 10, |_| {});
         class.send("tom", v1::SetGradeRequest { user: "ada".into(), ..on(assignment) }).unwrap();

@@ -152,7 +152,7 @@ fn failed_tests(
 
 #[cfg(test)]
 mod tests {
-    use lectern_proto::v1::{AccountRights, CheckerSettings, TestVisibility};
+    use lectern_proto::v1::{CheckerSettings, TestVisibility};
 
     use super::*;
     use crate::fixture::{Class, cs101};
@@ -167,16 +167,14 @@ mod tests {
         let question = v1::CreateThreadRequest { title: text.into(), body: text.into(), asked_of, ..cs101() };
         let number = class.send(who, question).unwrap().thread.unwrap().number;
         let answer = Some(v1::TutorAnswer { end: end.into(), topic: "loops".into(), ..Default::default() });
-        class
-            .send("owl", v1::AnswerAsTutorRequest { number, answers: 1, body: "So.".into(), answer, ..cs101() })
-            .unwrap();
+        let reply = v1::AnswerAsTutorRequest { number, answers: 1, body: "So.".into(), answer, ..cs101() };
+        class.send("owl", reply).unwrap();
         number
     }
 
     #[test]
     fn counts_students_and_lists_unanswered_questions() {
-        let mut class = Class::new();
-        class.world.person("owl", AccountRights { tutor: true, ..AccountRights::default() });
+        let mut class = Class::with_tutor();
         chat(&mut class, "ada", "What is a loop?", TutorEnd::Quoted);
         chat(&mut class, "bob", "What is a loop?", TutorEnd::Quoted);
         let number = chat(&mut class, "ada", "What is an event loop?", TutorEnd::NothingFound);
@@ -197,9 +195,8 @@ mod tests {
         let mut checked = CheckFixture::new(CheckerSettings::default());
         for (who, text, passed) in [("ada", "1", false), ("bob", "2", false), ("ada", "3", true)] {
             checked.submit(who, text);
-            let lease = checked.lease("robin", 1).remove(0);
             let result = v1::TestResult { passed, ..test("empty list", 0, TestVisibility::Visible) };
-            checked.report("robin", &lease, report_of(vec![result]));
+            checked.report_next(report_of(vec![result]));
         }
         let expected =
             v1::DifficultTest { assignment_slug: "hw1".into(), name: "empty list".into(), failing: 1, tested: 2 };

@@ -122,25 +122,13 @@ mod tests {
     #[test]
     fn student_does_not_learn_the_name_of_a_draft() {
         let mut class = Class::new();
-        let settings = Some(v1::AssignmentSettings {
-            title: "Surprise".into(),
-            submission_types: vec![v1::SubmissionType::Text.into()],
-            ..Default::default()
-        });
-        class.send("ines", v1::CreateAssignmentRequest { slug: "surprise".into(), settings, ..cs101() }).unwrap();
+        class.assignment("surprise", 10, |it| it.published = false);
         let (students, assignment) = (vec!["ada".into()], "surprise".into());
         let request =
             v1::MessageStudentsRequest { students, assignment, title: "Hi".into(), body: "Hi.".into(), ..cs101() };
         class.send("ines", request).unwrap();
 
-        let listed = |who| {
-            class
-                .ask(who, &v1::ListThreadsRequest { open_only: false, ..cs101() })
-                .unwrap()
-                .threads
-                .remove(0)
-                .assignment_slug
-        };
+        let listed = |who| class.view_of(who).threads().unwrap().remove(0).assignment_slug;
         assert_eq!([listed("ines"), listed("ada")], ["surprise", ""]);
     }
 

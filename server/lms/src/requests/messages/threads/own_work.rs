@@ -86,9 +86,8 @@ mod tests {
     fn tutor_gets_only_visible_tests_and_posted_feedback() {
         let mut checked = CheckFixture::new(CheckerSettings::default());
         checked.submit("ada", "my own code");
-        let lease = checked.lease("robin", 1).remove(0);
         let tests = vec![test("quokka", 0, TestVisibility::Visible), test("axolotl", 0, TestVisibility::Hidden)];
-        checked.report("robin", &lease, report_of(tests));
+        checked.report_next(report_of(tests));
         let grade = v1::SetGradeRequest { user: "ada".into(), attempt: 1, feedback: "okapi".into(), ..on("hw1") };
         checked.class.change_settings("hw1", |settings| settings.post_manually = true);
         checked.class.send("ines", grade).unwrap();

@@ -13,12 +13,9 @@ fn world() -> World {
     world.person("root", AccountRights { admin: true, ..AccountRights::default() });
     world.person("bob", AccountRights::default());
     let course_id = world.course("cs101");
-    for (username, kind) in
-        [("ines", EnrollmentType::Instructor), ("tom", EnrollmentType::Ta), ("ada", EnrollmentType::Student)]
-    {
-        let user_id = world.person(username, AccountRights::default());
-        world.enroll(&course_id, &user_id, kind);
-    }
+    world.member(&course_id, "ines", EnrollmentType::Instructor);
+    world.member(&course_id, "tom", EnrollmentType::Ta);
+    world.member(&course_id, "ada", EnrollmentType::Student);
     world
 }
 
@@ -184,8 +181,7 @@ fn students_see_only_names_and_roles() {
 fn page_token_does_not_leak_other_course() {
     let mut world = world();
     let other = world.course("hist1");
-    let eve = world.person("eve", AccountRights::default());
-    world.enroll(&other, &eve, EnrollmentType::Student);
+    world.member(&other, "eve", EnrollmentType::Student);
     for token in [crate::to_hex(b""), crate::to_hex(b"0"), crate::to_hex(other.as_bytes()), "zz".into()] {
         let answer = world.ask("ines", &ListEnrollmentsRequest { page_token: token, ..cs101() });
         assert!(answer.is_err() || answer.is_ok_and(|it| it.enrollments.len() == 3));

@@ -14,12 +14,9 @@ fn world() -> World {
     let mut world = World::new();
     world.person("root", AccountRights { admin: true, ..AccountRights::default() });
     let course_id = world.course("cs101");
-    for (username, kind) in
-        [("ines", EnrollmentType::Instructor), ("tom", EnrollmentType::Ta), ("ada", EnrollmentType::Student)]
-    {
-        let user_id = world.person(username, AccountRights::default());
-        world.enroll(&course_id, &user_id, kind);
-    }
+    world.member(&course_id, "ines", EnrollmentType::Instructor);
+    world.member(&course_id, "tom", EnrollmentType::Ta);
+    world.member(&course_id, "ada", EnrollmentType::Student);
     // The first command always stores the time. Run one now, so that tests can assert that a refused command changes no
     // table.
     world.send("", Advance::default()).unwrap();
@@ -78,13 +75,13 @@ fn roster_import_matches_its_preview() {
     assert!(response.rows[1].message.contains("password in the file is not used"));
     assert!(response.rows[2].message.contains("keeps its own name"));
     assert_eq!(lookup::user(&world.store, "unused").unwrap(), None, "a user without an enrolment is not invited");
-    let eve = lookup::user(&world.store, "eve").unwrap().unwrap().user.unwrap();
+    let eve = world.user_record("eve").user.unwrap();
     assert_eq!(
         (eve.name.as_str(), eve.state()),
         ("=HYPERLINK(1) @SUM", UserState::Invited),
         "formulas are stored as plain text"
     );
-    assert_eq!(lookup::user(&world.store, "ada").unwrap().unwrap().user.unwrap().name, "Name of ada");
+    assert_eq!(world.user_record("ada").user.unwrap().name, "Name of ada");
     let course = lookup::course(&world.store, "cs101").unwrap().unwrap();
     assert_eq!(course.student_count, 2);
     let enrollment = enrollment::find(&world.store, course.id(), eve.user_id()).unwrap().unwrap();
@@ -107,9 +104,7 @@ fn importing_again_changes_nothing() {
 #[test]
 fn suspended_account_does_not_block_import() {
     let mut world = world();
-    let state = Some(UserState::Suspended.into());
-    let suspend = UpdateUserRequest { user: "ada".into(), state, ..Default::default() };
-    world.send("root", suspend).unwrap();
+    world.suspend("ada");
     let request = roster(ROSTER, USERS);
     let response = import(&mut world, &request).unwrap();
     assert_eq!((response.enrolled, response.unchanged), (2, 1), "ada's enrolment is unchanged");
@@ -308,7 +303,7 @@ fn row_results(response: &ImportRosterResponse) -> Vec<(u64, ImportAction, &str)
 /// Returns the names of the user's sections.
 fn sections_of_member(world: &World, username: &str) -> Vec<String> {
     let course = lookup::course(&world.store, "cs101").unwrap().unwrap();
-    let user = lookup::user(&world.store, username).unwrap().unwrap().user.unwrap();
+    let user = world.user_record(username).user.unwrap();
     let enrollment = enrollment::find(&world.store, course.id(), user.id()).unwrap().unwrap();
     sections::ids(&enrollment).map(|id| sections::name(&world.store, course.id(), id).unwrap()).collect()
 }
@@ -326,7 +321,7 @@ fn partial_import_skips_and_reports_bad_rows() {
         response.rows.iter().filter(|row| row.action() == ImportAction::Refused).map(|row| row.line).collect();
     assert_eq!(refused, [3, 3, 4, 6, 7], "{:?}", row_results(&response));
     assert_eq!((response.invited, response.enrolled), (2, 2));
-    assert_eq!(lookup::user(&world.store, "carl").unwrap().unwrap().user.unwrap().sis_user_id, "");
+    assert_eq!(world.user_record("carl").user.unwrap().sis_user_id, "");
 }
 
 #[test]
@@ -413,8 +408,7 @@ fn outcome_stores_rows_beside_the_response() {
 #[test]
 fn skipped_row_does_not_replace_last_instructor() {
     let rows = "user_id,role,status\nines,teacher,deleted\ntom,ta,active\ntom,teacher,active\n";
-    let mut world = world();
-    let response = import(&mut world, &ImportRosterRequest { partial: true, ..roster(rows, "") }).unwrap();
+    let response = import(&mut world(), &partial_roster(rows, "")).unwrap();
     assert_eq!(response.rows[0].action(), ImportAction::Refused);
 }
 
@@ -429,9 +423,8 @@ fn refuses_row_that_matches_somebody_else() {
     ] {
         let users = format!("user_id,login_id,full_name,email\n{person}\n");
         let enrollments = format!("user_id,login_id,role\n{enrollment},student\n");
-        let request = ImportRosterRequest { partial: true, ..roster(&enrollments, &users) };
-        let mut world = world();
-        let rows = import(&mut world, &request).unwrap().rows;
+        let request = partial_roster(&enrollments, &users);
+        let rows = import(&mut world(), &request).unwrap().rows;
         assert_eq!(rows.last().unwrap().action(), ImportAction::Refused, "{person}");
     }
 }
@@ -469,7 +462,7 @@ fn id_can_be_a_classmates_username() {
     let users = "user_id,login_id,full_name\n,21,Ida Sample\n21,31,Jon Other\n";
     let enrollments = "user_id,user_login_id,role\n,21,student\n21,31,student\nada,kim,ta\n";
 
-    let response = import(&mut world, &ImportRosterRequest { partial: true, ..roster(enrollments, users) }).unwrap();
+    let response = import(&mut world, &partial_roster(enrollments, users)).unwrap();
 
     let created = response.rows.iter().filter(|row| row.action() == ImportAction::Create);
     assert_eq!(created.map(|row| &*row.subject).collect::<Vec<_>>(), ["21", "31", "21 cs101", "31 cs101"]);

@@ -14,16 +14,6 @@ fn listed(class: &Class, who: &str) -> RunResult<Vec<(String, u32)>> {
     Ok(sections.into_iter().map(|section| (section.name, section.students)).collect())
 }
 
-fn join(class: &mut Class, user: &str, section: &str, only: Option<&str>) {
-    let request = v1::UpdateEnrollmentRequest {
-        user: user.into(),
-        section: Some(section.into()),
-        only_sections: only.map(|name| v1::SectionLimit { sections: vec![name.into()] }),
-        ..cs101()
-    };
-    class.send("ines", request).unwrap();
-}
-
 #[test]
 fn students_can_join_a_section_created_in_advance() {
     let mut class = Class::new();
@@ -31,10 +21,11 @@ fn students_can_join_a_section_created_in_advance() {
     create(&mut class, "ines", "A").unwrap();
     assert_eq!(create(&mut class, "ines", "B").unwrap_err(), "DUPLICATE_NAME");
     assert_eq!(create(&mut class, "tom", "C").unwrap_err(), "WRONG_ROLE");
-    join(&mut class, "ada", "B", None);
+    class.move_to("ada", "B");
     assert_eq!(listed(&class, "tom").unwrap(), [("A".to_owned(), 0), ("B".to_owned(), 1)]);
     assert_eq!(listed(&class, "ada").unwrap_err(), "WRONG_ROLE");
-    join(&mut class, "tom", "A", Some("A"));
+    class.move_to("tom", "A");
+    class.limit_to("tom", &["A"]);
     assert_eq!(listed(&class, "tom").unwrap(), [("A".to_owned(), 0)], "tom sees only his own section");
 }
 
@@ -44,9 +35,9 @@ fn only_unused_section_can_be_deleted() {
     for name in ["A", "B"] {
         create(&mut class, "ines", name).unwrap();
     }
-    join(&mut class, "ada", "B", None);
+    class.move_to("ada", "B");
     assert_eq!(delete(&mut class, "B").unwrap_err(), "WRONG_STATE", "the section still has a member");
-    join(&mut class, "ada", "A", None);
+    class.move_to("ada", "A");
     let due = v1::OverriddenDate { at_ms: Some(class.world.now_ms + 2 * HOUR_MS) };
     let mut dates = v1::SetOverrideRequest {
         section: "B".into(),

@@ -50,6 +50,24 @@ fn set_team_at_revision(
     Ok(class.send(who, request)?.team.unwrap())
 }
 
+fn allow_sign_up(class: &mut Class, max_size: Option<u32>) {
+    let request = v1::UpdateTeamSetRequest { team_set: "labs".into(), max_size, self_sign_up: Some(true), ..cs101() };
+    class.send("ines", request).unwrap();
+}
+
+fn join(class: &mut Class, who: &str, team: &str) -> RunResult<v1::Team> {
+    Ok(class.send(who, v1::JoinTeamRequest { team_set: "labs".into(), team: team.into(), ..cs101() })?.team.unwrap())
+}
+
+fn leave(class: &mut Class, who: &str) -> RunResult<v1::LeaveTeamResponse> {
+    class.send(who, v1::LeaveTeamRequest { team_set: "labs".into(), ..cs101() })
+}
+
+/// Returns the text of the attempt that counts for each student.
+fn texts<const N: usize>(class: &Class, students: [&str; N]) -> [String; N] {
+    students.map(|who| get_submission(class, who, "").unwrap().submission.unwrap().text)
+}
+
 fn submit(class: &mut Class, who: &str, text: &str) -> RunResult<v1::Submission> {
     Ok(class.submit(who, "hw1", text, "")?.submission.unwrap())
 }
@@ -84,7 +102,7 @@ fn submission_is_shared_with_all_members() {
         let members: Vec<_> = submission.team.unwrap().members.into_iter().map(|it| it.username).collect();
         assert_eq!(members, ["ada", "bob"]);
         let file = &submitted.files[0].file_id;
-        assert!(class.world.query(who, |view| files::open_file(view, file)).is_ok(), "{who} reads the files");
+        assert!(class.can_open(who, file), "{who} reads the files");
     }
     assert_eq!(get_submission(&class, "carl", "").unwrap_err(), "NOT_FOUND");
     let file = &submitted.files[0].file_id;
@@ -208,8 +226,7 @@ fn chosen_attempt_counts_for_all_members() {
 
 /// Gives `user` an extension that makes `hw1` due one hour from now.
 fn extend(class: &mut Class, user: &str) {
-    let due = Some(OverriddenDate { at_ms: Some(class.world.now_ms + HOUR_MS) });
-    class.set_override("hw1", user, OverrideSettings { due, ..Default::default() });
+    class.extend("hw1", user, class.world.now_ms + HOUR_MS);
 }
 
 #[test]
@@ -253,19 +270,19 @@ fn team_extension_excludes_earlier_solo_work() {
     assert_eq!(["ada", "bob", "carl"].map(is_late), [false, false, true]);
 }
 
-fn due_at_ms(class: &Class, who: &str) -> Option<i64> {
-    class.view_of(who).assignment("hw1").unwrap().mine.unwrap().due_at_ms
+fn status(class: &Class, who: &str) -> v1::MySubmissionState {
+    class.view_of(who).assignment("hw1").unwrap().mine.unwrap()
 }
 
 #[test]
 fn running_extension_survives_change_of_teams() {
     let mut class = class();
-    let class_due = due_at_ms(&class, "bob");
+    let class_due = status(&class, "bob").due_at_ms;
     class.world.now_ms += 3 * HOUR_MS;
     extend(&mut class, "ada");
-    let extended = due_at_ms(&class, "bob");
+    let extended = status(&class, "bob").due_at_ms;
     set_team(&mut class, "ines", "Alpha", &["bob"]).unwrap();
-    assert_eq!(["ada", "bob", "carl"].map(|who| due_at_ms(&class, who)), [extended, extended, class_due]);
+    assert_eq!(["ada", "bob", "carl"].map(|who| status(&class, who).due_at_ms), [extended, extended, class_due]);
     assert!(!submit(&mut class, "bob", "on time").unwrap().late);
 }
 
@@ -273,38 +290,33 @@ fn running_extension_survives_change_of_teams() {
 #[test]
 fn finished_student_keeps_no_extension() {
     let mut class = class();
-    let class_due = due_at_ms(&class, "carl");
+    let class_due = status(&class, "carl").due_at_ms;
     class.world.now_ms += 3 * HOUR_MS;
     submit(&mut class, "carl", "alone, and late").unwrap();
     extend(&mut class, "ada");
     set_team(&mut class, "ines", "Alpha", &["ada", "carl"]).unwrap();
     set_team(&mut class, "ines", "Alpha", &["ada"]).unwrap();
-    assert_eq!(due_at_ms(&class, "carl"), class_due);
+    assert_eq!(status(&class, "carl").due_at_ms, class_due);
     assert!(get_submission(&class, "carl", "").unwrap().submission.unwrap().late);
 }
 
 #[test]
 fn overdue_visitor_keeps_no_extension() {
     let mut class = class();
-    let class_due = due_at_ms(&class, "carl");
+    let class_due = status(&class, "carl").due_at_ms;
     class.world.now_ms += 3 * HOUR_MS;
     extend(&mut class, "ada");
-    let extended = due_at_ms(&class, "ada");
+    let extended = status(&class, "ada").due_at_ms;
     set_team(&mut class, "tom", "Alpha", &["ada", "bob", "carl"]).unwrap();
-    assert_eq!(due_at_ms(&class, "carl"), extended);
+    assert_eq!(status(&class, "carl").due_at_ms, extended);
     set_team(&mut class, "tom", "Alpha", &["ada"]).unwrap();
-    assert_eq!(["bob", "carl"].map(|who| due_at_ms(&class, who)), [extended, class_due]);
+    assert_eq!(["bob", "carl"].map(|who| status(&class, who).due_at_ms), [extended, class_due]);
 }
 
 #[test]
 fn students_cannot_leave_during_shared_extension() {
     let mut class = class();
-    let sign_up =
-        v1::UpdateTeamSetRequest { team_set: "labs".into(), max_size: None, self_sign_up: Some(true), ..cs101() };
-    class.send("ines", sign_up).unwrap();
-    let leave = |class: &mut Class, who: &str| {
-        class.send(who, v1::LeaveTeamRequest { team_set: "labs".into(), ..cs101() }).map(|_| ())
-    };
+    allow_sign_up(&mut class, None);
     class.world.now_ms += 3 * HOUR_MS;
     extend(&mut class, "ada");
     for who in ["ada", "bob"] {
@@ -322,8 +334,7 @@ fn partner_who_joined_in_time_submits_for_everybody() {
     class.world.now_ms += 3 * HOUR_MS;
     extend(&mut class, "carl");
     submit(&mut class, "carl", "final").unwrap();
-    let texts = ["ada", "bob", "carl"].map(|who| get_submission(&class, who, "").unwrap().submission.unwrap().text);
-    assert_eq!(texts, ["final"; 3]);
+    assert_eq!(texts(&class, ["ada", "bob", "carl"]), ["final"; 3]);
 }
 
 #[test]
@@ -344,8 +355,7 @@ fn new_partner_replaces_no_finished_work() {
     set_team(&mut class, "ines", "Alpha", &["ada", "carl"]).unwrap();
     extend(&mut class, "carl");
     submit(&mut class, "carl", "my own").unwrap();
-    let texts = ["ada", "bob", "carl"].map(|who| get_submission(&class, who, "").unwrap().submission.unwrap().text);
-    assert_eq!(texts, ["with Bob", "with Bob", "my own"]);
+    assert_eq!(texts(&class, ["ada", "bob", "carl"]), ["with Bob", "with Bob", "my own"]);
 }
 
 /// After the due date, an assignment is over for the whole team as soon as any member has submitted. However, it isn't
@@ -353,11 +363,7 @@ fn new_partner_replaces_no_finished_work() {
 #[test]
 fn late_submission_ends_assignment_for_whole_team() {
     let mut class = class();
-    let is_over = |class: &Class| {
-        let request = v1::GetAssignmentRequest { ..on("hw1") };
-        let get = |who: &str| class.ask(who, &request).unwrap();
-        ["ada", "bob", "carl"].map(|who| get(who).assignment.unwrap().mine.unwrap().over)
-    };
+    let is_over = |class: &Class| ["ada", "bob", "carl"].map(|who| status(class, who).over);
     class.world.now_ms += 2 * HOUR_MS;
     assert_eq!(is_over(&class), [false; 3]);
     submit(&mut class, "ada", "late").unwrap();
@@ -390,8 +396,7 @@ fn late_work_belongs_to_members_as_of_the_request() {
     for request_id in request_ids {
         class.by("ines").accept_late_work(request_id).unwrap();
     }
-    let texts = ["ada", "bob", "carl"].map(|who| get_submission(&class, who, "").unwrap().submission.unwrap().text);
-    assert_eq!(texts, ["by ada", "by ada", "by carl"]);
+    assert_eq!(texts(&class, ["ada", "bob", "carl"]), ["by ada", "by ada", "by carl"]);
 }
 
 #[test]
@@ -416,8 +421,7 @@ fn former_member_keeps_newer_solo_submission() {
     for request_id in [alone, ours] {
         class.by("ines").accept_late_work(request_id).unwrap();
     }
-    let texts = ["ada", "bob"].map(|who| get_submission(&class, who, "").unwrap().submission.unwrap().text);
-    assert_eq!(texts, ["by ada", "by bob"]);
+    assert_eq!(texts(&class, ["ada", "bob"]), ["by ada", "by bob"]);
 }
 
 #[test]
@@ -471,17 +475,8 @@ fn team_draft_is_shared_with_members_only() {
 #[test]
 fn self_sign_up_ends_when_work_starts() {
     let mut class = class();
-    let join = |class: &mut Class, who: &str, team: &str| {
-        let request = v1::JoinTeamRequest { team_set: "labs".into(), team: team.into(), ..cs101() };
-        Ok::<_, String>(class.send(who, request)?.team.unwrap())
-    };
-    let leave = |class: &mut Class, who: &str| {
-        class.send(who, v1::LeaveTeamRequest { team_set: "labs".into(), ..cs101() }).map(|_| ())
-    };
     assert_eq!(join(&mut class, "carl", "Alpha").unwrap_err(), "WRONG_STATE", "only staff can assign these teams");
-    let request =
-        v1::UpdateTeamSetRequest { team_set: "labs".into(), max_size: Some(2), self_sign_up: Some(true), ..cs101() };
-    class.send("ines", request).unwrap();
+    allow_sign_up(&mut class, Some(2));
     assert_eq!(join(&mut class, "carl", "alpha").unwrap_err(), "TOO_MANY");
     assert_eq!(join(&mut class, "carl", "Beta").unwrap().members.len(), 1);
     leave(&mut class, "bob").unwrap();
@@ -495,35 +490,23 @@ fn self_sign_up_ends_when_work_starts() {
 #[test]
 fn draft_allows_joining_but_not_leaving() {
     let mut class = class();
-    let (max_size, self_sign_up) = (Some(4), Some(true));
-    let sign_up = v1::UpdateTeamSetRequest { team_set: "labs".into(), max_size, self_sign_up, ..cs101() };
-    class.send("ines", sign_up).unwrap();
-    let join = |class: &mut Class| {
-        class.send("carl", v1::JoinTeamRequest { team_set: "labs".into(), team: "Alpha".into(), ..cs101() }).map(|_| ())
-    };
+    allow_sign_up(&mut class, Some(4));
     save_draft(&mut class, "ada", "We think");
-    join(&mut class).unwrap();
-    let leave = v1::LeaveTeamRequest { team_set: "labs".into(), ..cs101() };
-    assert_eq!(class.send("carl", leave).unwrap_err(), "WRONG_STATE");
+    join(&mut class, "carl", "Alpha").unwrap();
+    assert_eq!(leave(&mut class, "carl").unwrap_err(), "WRONG_STATE");
     set_team(&mut class, "ines", "Alpha", &["ada", "bob"]).unwrap();
     submit(&mut class, "ada", "our words").unwrap();
     save_draft(&mut class, "ada", "We still think");
-    assert_eq!(join(&mut class).unwrap_err(), "WRONG_STATE");
+    assert_eq!(join(&mut class, "carl", "Alpha").unwrap_err(), "WRONG_STATE");
 }
 
 #[test]
 fn team_size_limit_ignores_inactive_students() {
     let mut class = class();
-    let (max_size, self_sign_up) = (Some(2), Some(true));
-    let sign_up = v1::UpdateTeamSetRequest { team_set: "labs".into(), max_size, self_sign_up, ..cs101() };
-    class.send("ines", sign_up).unwrap();
-    let request = v1::JoinTeamRequest { team_set: "labs".into(), team: "Alpha".into(), ..cs101() };
-    let join = |class: &mut Class| class.send("carl", request.clone()).map(|_| ());
-    assert_eq!(join(&mut class), Err("TOO_MANY".into()));
-    let state = Some(v1::EnrollmentState::Inactive.into());
-    let leave = v1::UpdateEnrollmentRequest { user: "bob".into(), state, ..cs101() };
-    class.send("ines", leave).unwrap();
-    assert_eq!(join(&mut class), Ok(()));
+    allow_sign_up(&mut class, Some(2));
+    assert_eq!(join(&mut class, "carl", "Alpha").unwrap_err(), "TOO_MANY");
+    class.by("ines").set_enrollment_state("bob", v1::EnrollmentState::Inactive).unwrap();
+    join(&mut class, "carl", "Alpha").unwrap();
 
     // An inactive student can stay in his team when staff edit the team. He can't be added to another team.
     let changed = set_team(&mut class, "ines", "Alpha", &["bob", "carl"]).unwrap();
@@ -535,9 +518,7 @@ fn team_size_limit_ignores_inactive_students() {
 fn inactive_student_cannot_read_team_draft() {
     let mut class = class();
     save_draft(&mut class, "bob", "We think");
-    let state = Some(v1::EnrollmentState::Inactive.into());
-    let leave = v1::UpdateEnrollmentRequest { user: "bob".into(), state, ..cs101() };
-    class.send("ines", leave).unwrap();
+    class.by("ines").set_enrollment_state("bob", v1::EnrollmentState::Inactive).unwrap();
     save_draft(&mut class, "ada", "I think otherwise");
     let latest = v1::GetDraftRequest { ..on("hw1") };
     assert_eq!(class.ask("bob", &latest).unwrap_err(), "NOT_FOUND");
@@ -550,12 +531,9 @@ fn inactive_student_cannot_read_team_draft() {
 #[test]
 fn set_team_rejects_stale_revision() {
     let mut class = class();
-    let request =
-        v1::UpdateTeamSetRequest { team_set: "labs".into(), max_size: None, self_sign_up: Some(true), ..cs101() };
-    class.send("ines", request).unwrap();
+    allow_sign_up(&mut class, None);
     let old_revision = set_team(&mut class, "ines", "Alpha", &["ada", "bob"]).unwrap().revision;
-    let join = v1::JoinTeamRequest { team_set: "labs".into(), team: "Alpha".into(), ..cs101() };
-    let joined = class.send("carl", join).unwrap().team.unwrap();
+    let joined = join(&mut class, "carl", "Alpha").unwrap();
     for revision in [0, old_revision] {
         let refused = set_team_at_revision(&mut class, "ines", "Alpha", &["ada"], Some(revision));
         assert_eq!(refused.unwrap_err(), "STALE_REVISION");
@@ -625,14 +603,8 @@ fn imported_username_can_be_a_classmates_id() {
 fn limited_ta_grades_whole_team_but_sees_only_own_members() {
     let mut class = class();
     submit(&mut class, "ada", "our words").unwrap();
-    let change = |user: &str, section: Option<&str>, only: Option<&str>| v1::UpdateEnrollmentRequest {
-        user: user.into(),
-        section: section.map(str::to_owned),
-        only_sections: only.map(|name| v1::SectionLimit { sections: vec![name.into()] }),
-        ..cs101()
-    };
-    class.send("ines", change("ada", Some("A"), None)).unwrap();
-    class.send("ines", change("tom", None, Some("A"))).unwrap();
+    class.move_to("ada", "A");
+    class.limit_to("tom", &["A"]);
     assert_eq!(set_team(&mut class, "tom", "Alpha", &["ada"]).unwrap_err(), "WRONG_ROLE");
     let submission = get_submission(&class, "tom", "ada").unwrap().submission.unwrap();
     assert_eq!(submission.team.unwrap().members.len(), 1, "bob is no longer listed as a member");
@@ -651,10 +623,7 @@ fn rejects_unsafe_team_set_changes() {
     let refused = class.send("ines", delete.clone());
     assert_eq!(refused.unwrap_err(), "WRONG_STATE");
     let change = |class: &mut Class, team_set: &str| {
-        let current = class.view_of("ines").assignment("hw1").unwrap();
-        let settings = v1::AssignmentSettings { team_set: team_set.into(), ..current.settings.unwrap() };
-        let request = v1::UpdateAssignmentRequest { settings: Some(settings), revision: current.revision, ..on("hw1") };
-        class.send("ines", request).map(|_| ())
+        class.by("ines").update_assignment("hw1", |it| it.team_set = team_set.into())
     };
     change(&mut class, "").unwrap();
     submit(&mut class, "ada", "alone").unwrap();

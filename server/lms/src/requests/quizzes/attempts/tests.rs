@@ -96,8 +96,7 @@ fn questions_from_pool_are_random_and_distinct() {
     let mut draws = BTreeSet::new();
     for who in ["ada", "bob"] {
         exam.start(who).unwrap();
-        let user_id = if who == "ada" { exam.class.ada.clone() } else { exam.class.bob.clone() };
-        let stored = exam.stored(&user_id, 1);
+        let stored = exam.stored(who, 1);
         let items: BTreeSet<u32> = stored.questions.iter().map(|question| question.item).collect();
         assert_eq!((items.len(), items.contains(&1)), (7, true));
         assert_eq!(stored.points_possible, 8 * POINT);

@@ -1,10 +1,8 @@
-use crate::fixture::{HOUR_MS, RunResult, cs101, on};
-use crate::requests::quizzes::fixture::{Exam, LIMIT_MS, settings, single};
+use crate::fixture::{HOUR_MS, MINUTE_MS, RunResult, cs101, on};
+use crate::requests::quizzes::fixture::{Exam, LIMIT_MS, chosen, settings, single};
 use crate::store::prelude::*;
 use lectern_proto::POINT;
-use lectern_proto::v1::{self, Answer, ExamineeSelection, ExamineeState, KeepScore, QuizSettings};
-
-const MINUTE_MS: i64 = 60_000;
+use lectern_proto::v1::{self, ExamineeSelection, ExamineeState, KeepScore, QuizSettings};
 
 fn named(user: &str) -> ExamineeSelection {
     ExamineeSelection { users: vec![user.into()], ..ExamineeSelection::default() }
@@ -12,11 +10,6 @@ fn named(user: &str) -> ExamineeSelection {
 
 fn everyone() -> ExamineeSelection {
     ExamineeSelection { everyone: true, ..ExamineeSelection::default() }
-}
-
-/// Returns an answer to the first question. Option 2 is correct.
-fn option(number: u32) -> Answer {
-    Answer { chosen: vec![number], ..Answer::default() }
 }
 
 fn add_time(exam: &mut Exam, who: &str, selection: ExamineeSelection, minutes: u32) -> RunResult<Vec<v1::Examinee>> {
@@ -52,7 +45,7 @@ fn is_late(exam: &Exam, attempt: u32) -> bool {
 fn staff_can_list_who_has_started_quiz() {
     let mut exam = Exam::new();
     let ends_at_ms = exam.start("ada").unwrap().ends_at_ms;
-    exam.save("ada", (1, 1), option(2), 0).unwrap();
+    exam.save("ada", (1, 1), chosen(&[2]), 0).unwrap();
     let rows: Vec<_> =
         list(&exam, "tom").unwrap().iter().map(|it| (it.state(), it.ends_at_ms, it.questions_answered)).collect();
     assert_eq!(rows, [(ExamineeState::InProgress, ends_at_ms, 1), (ExamineeState::NotStarted, None, 0)]);
@@ -67,7 +60,7 @@ fn added_time_extends_attempt_past_closing_date() {
     assert_eq!(add_time(&mut exam, "tom", everyone(), 5).unwrap().len(), 1);
     assert_eq!(add_time(&mut exam, "tom", named("ada"), 5).unwrap()[0].added_seconds, 600);
     exam.class.advance_time(19 * MINUTE_MS);
-    exam.save("ada", (1, 1), option(2), 0).unwrap();
+    exam.save("ada", (1, 1), chosen(&[2]), 0).unwrap();
     exam.class.advance_time(2 * MINUTE_MS);
     assert!(exam.stored("ada", 1).timed_out && !is_late(&exam, 1));
 }
@@ -98,12 +91,12 @@ fn section_ta_adds_time_only_for_own_students() {
 fn ended_attempt_is_scored_and_takes_no_more_answers() {
     let mut exam = Exam::new();
     exam.start("ada").unwrap();
-    exam.save("ada", (1, 1), option(2), 0).unwrap();
+    exam.save("ada", (1, 1), chosen(&[2]), 0).unwrap();
 
     assert_eq!(end(&mut exam, "tom", &["ada"]).unwrap()[0].state(), ExamineeState::Submitted);
 
     assert_eq!(exam.grade("ada").unwrap().entered_score, 2 * POINT);
-    assert_eq!(exam.save("ada", (1, 1), option(1), 1).unwrap_err(), "ATTEMPT_OVER");
+    assert_eq!(exam.save("ada", (1, 1), chosen(&[1]), 1).unwrap_err(), "ATTEMPT_OVER");
     let entry = exam.class.ask("ines", &v1::ListAuditRequest { ..cs101() }).unwrap().entries.remove(0);
     assert_eq!([&*entry.action, &*entry.subject, &*entry.after], ["quiz.end", "cs101/q1 ada", "ended for ada"]);
 }
@@ -136,13 +129,13 @@ fn section_ta_ends_only_own_students() {
 fn reopened_attempt_keeps_answers_after_closing() {
     let mut exam = Exam::new();
     exam.start("ada").unwrap();
-    exam.save("ada", (1, 1), option(2), 0).unwrap();
+    exam.save("ada", (1, 1), chosen(&[2]), 0).unwrap();
     exam.class.advance_time(2 * HOUR_MS);
     assert_eq!(reopen(&mut exam, named("ada"), 0).unwrap_err(), "INVALID_ARGUMENT");
     let now_ms = exam.class.world.now_ms;
     assert_eq!(reopen(&mut exam, everyone(), 20).unwrap()[0].ends_at_ms, Some(now_ms + 20 * MINUTE_MS));
     assert!(exam.start("ada").unwrap().resumed);
-    assert_eq!(exam.attempt("ada", "", 2).unwrap().questions[0].answer, Some(option(2)));
+    assert_eq!(exam.attempt("ada", "", 2).unwrap().questions[0].answer, Some(chosen(&[2])));
     exam.class.advance_time(21 * MINUTE_MS);
     assert!(exam.stored("ada", 2).timed_out && !is_late(&exam, 2));
     assert_eq!(exam.grade("ada").unwrap().entered_score, 2 * POINT);
@@ -194,9 +187,9 @@ fn score_after_reopening_replaces_earlier_score() {
     for keep in [KeepScore::Highest, KeepScore::Average, KeepScore::Latest] {
         let mut exam = Exam::new();
         exam.set(QuizSettings { keep: keep.into(), ..settings((1..=5).map(single).collect()) }).unwrap();
-        exam.take("ada", &[option(2)]);
+        exam.take("ada", &[chosen(&[2])]);
         reopen(&mut exam, named("ada"), 5).unwrap();
-        exam.save("ada", (2, 1), option(1), 1).unwrap();
+        exam.save("ada", (2, 1), chosen(&[1]), 1).unwrap();
         exam.finish("ada", 2).unwrap();
         let grade = exam.grade("ada").unwrap();
         assert_eq!((grade.entered_score, grade.attempt), (0, 2), "{keep:?}");
@@ -216,7 +209,7 @@ fn reopening_does_not_count_towards_attempt_limit() {
 #[test]
 fn reopening_hides_correct_answers() {
     let mut exam = Exam::new();
-    exam.take("ada", &[option(1)]);
+    exam.take("ada", &[chosen(&[1])]);
     assert!(!exam.attempt("ada", "", 1).unwrap().questions.is_empty());
     reopen(&mut exam, named("ada"), 5).unwrap();
     assert!(exam.attempt("ada", "", 1).unwrap().questions.is_empty());
@@ -266,7 +259,7 @@ fn bar_holds_until_reopening() {
 #[test]
 fn ended_attempt_can_be_barred() {
     let mut exam = Exam::new();
-    exam.take("ada", &[option(2)]);
+    exam.take("ada", &[chosen(&[2])]);
     let grade = exam.grade("ada");
 
     for _ in 0..2 {

@@ -19,13 +19,8 @@ fn regrade(
     options: &[u32],
 ) -> RunResult<v1::RegradeItemResponse> {
     let regrade = ItemRegrade { item, rule: rule.into(), options: options.to_vec(), ..ItemRegrade::default() };
-    let request = v1::RegradeItemRequest {
-        regrade: Some(regrade),
-        reason: "the question could be read in two ways".into(),
-        lower: true,
-        ..on("q1")
-    };
-    exam.class.send(who, request)
+    let reason = "the question could be read in two ways".into();
+    exam.class.send(who, v1::RegradeItemRequest { regrade: Some(regrade), reason, lower: true, ..on("q1") })
 }
 
 /// Returns an exam with two submitted attempts. On question 1, Ada chose option 1 (wrong) and Bob chose option 2
@@ -254,17 +249,13 @@ fn large_regrade_continues_in_scheduled_batches() {
     let mut exam = Exam::new();
     exam.take("ada", &[chosen(&[1])]);
     let taken = exam.stored("ada", 1);
-    let (course_id, id) = (exam.class.course_id.clone(), exam.id.clone());
+    let id = exam.id.clone();
     let mut last = String::new();
     for number in 0..BATCH_SIZE {
-        last = exam.class.world.person(&format!("s{number}"), v1::AccountRights::default());
-        exam.class.world.enroll(&course_id, &last, v1::EnrollmentType::Student);
+        last = exam.class.add_student(&format!("s{number}"));
         let attempt = QuizAttemptRecord { user_id: last.clone(), ..taken.clone() };
-        exam.class.put(
-            Table::QuizAttempts,
-            tables::QuizAttempts.key((AssignmentId::new(&id), UserId::new(&last), 1)),
-            &attempt,
-        );
+        let key = tables::QuizAttempts.key((AssignmentId::new(&id), UserId::new(&last), 1));
+        exam.class.put(Table::QuizAttempts, key, &attempt);
         exam.class.submission(&id, &last, 1, false);
     }
     assert!(regrade(&mut exam, "ines", 1, RegradeRule::AlsoRight, &[1]).unwrap().more);

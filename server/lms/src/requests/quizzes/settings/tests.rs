@@ -86,18 +86,13 @@ fn quiz_includes_attempt_limit_of_caller() {
 #[test]
 fn assignment_update_cannot_change_points_or_type() {
     let mut exam = Exam::new();
-    let current = exam.class.view_of("ines").assignment("q1").unwrap();
-    let update = |change: &dyn Fn(&mut v1::AssignmentSettings)| {
-        let mut settings = current.settings.clone().unwrap();
-        change(&mut settings);
-        v1::UpdateAssignmentRequest { settings: Some(settings), revision: current.revision, ..on("q1") }
-    };
-    let more = exam.class.send("ines", update(&|it| it.points_possible += 1));
+    let more = exam.class.by("ines").update_assignment("q1", |it| it.points_possible += 1);
     assert_eq!(more, Err("INVALID_ARGUMENT".into()));
     exam.start("ada").unwrap();
-    let text = exam.class.send("ines", update(&|it| it.submission_types = vec![SubmissionType::Text.into()]));
+    let text =
+        exam.class.by("ines").update_assignment("q1", |it| it.submission_types = vec![SubmissionType::Text.into()]);
     assert_eq!(text, Err("WRONG_STATE".into()), "ada's attempt is in progress");
-    let title = exam.class.send("ines", update(&|it| it.title = "Another".into()));
+    let title = exam.class.by("ines").update_assignment("q1", |it| it.title = "Another".into());
     assert!(title.is_ok());
 }
 

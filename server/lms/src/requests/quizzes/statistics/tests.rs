@@ -70,10 +70,7 @@ fn statistics_leave_out_former_students() {
     let mut exam = Exam::new();
     exam.take("ada", &[chosen(&[2])]);
     exam.take("bob", &[chosen(&[1])]);
-    let state = Some(v1::EnrollmentState::Deleted.into());
-    let request = v1::UpdateEnrollmentRequest { user: "ada".into(), state, ..cs101() };
-    let remove = lectern_proto::internal::v1::command::Body::UpdateEnrollment(request);
-    exam.class.world.run::<v1::UpdateEnrollmentResponse>("ines", remove).unwrap();
+    exam.class.by("ines").set_enrollment_state("ada", v1::EnrollmentState::Deleted).unwrap();
     assert_eq!((statistics(&exam).attempts, statistics(&exam).items[0].right), (1, 0));
     let topics = exam.class.ask("ines", &v1::GetTopicMapRequest { ..cs101() }).unwrap().topics;
     assert!(topics.iter().all(|topic| topic.right == 0), "{topics:?}");

@@ -1,6 +1,7 @@
 //! Tests manual grading of essay answers, from the attempt to the grade.
 
 use crate::fixture::{RunResult, on, sample};
+use crate::records::effective_attempt;
 use crate::requests::quizzes::fixture::{Exam, add_items, chosen, item, settings, single, typed};
 use crate::store::prelude::*;
 use lectern_proto::POINT;
@@ -95,18 +96,11 @@ fn blank_or_regraded_essay_needs_no_grading() {
 fn work_stays_queued_until_all_relevant_attempts_are_scored() {
     for (keep, first, score) in [(KeepScore::Highest, 1, 4), (KeepScore::Latest, 2, 2), (KeepScore::Average, 1, 3)] {
         let mut exam = exam(keep);
-        let ada = exam.class.ada.clone();
         exam.take("ada", &[chosen(&[2]), typed("Because it does.")]);
         exam.take("ada", &[chosen(&[1]), typed("It does.")]);
-        let counted = |exam: &Exam| {
-            crate::records::effective_attempt::attempt(
-                &exam.class.world.store,
-                AssignmentId::new(&exam.id),
-                UserId::new(&ada),
-            )
-            .unwrap()
-        };
-        assert_eq!(counted(&exam), first, "{keep:?}");
+        let ada = UserId::new(&exam.class.ada);
+        let counted = effective_attempt::attempt(&exam.class.world.store, AssignmentId::new(&exam.id), ada).unwrap();
+        assert_eq!(counted, first, "{keep:?}");
         for attempt in first..=2 {
             let so_far = exam.grade("ada").map(|grade| grade.entered_score);
             assert_eq!(

@@ -1,4 +1,4 @@
-use lectern_proto::v1::{AccountRights, AskedOf, TutorEnd};
+use lectern_proto::v1::{AskedOf, TutorEnd};
 
 use super::*;
 use crate::fixture::{Class, RunResult, cs101};
@@ -7,8 +7,7 @@ const ANSWER_TEXT: &str = "When its condition is false.";
 
 /// Returns a class in which Ada's question to the tutor is thread 1.
 fn class() -> Class {
-    let mut class = Class::new();
-    class.world.person("owl", AccountRights { tutor: true, ..AccountRights::default() });
+    let mut class = Class::with_tutor();
     let question = v1::CreateThreadRequest { answer: String::new(), asked_of: AskedOf::Tutor.into(), ..request() };
     create(&mut class, "ada", question).unwrap();
     class

@@ -4,22 +4,32 @@ use super::*;
 use crate::access::context::Audience;
 use crate::fixture::{Class, RunResult, cs101, sample};
 
-/// Returns a class with a tutor account named `owl`.
-fn class() -> Class {
-    let mut class = Class::new();
-    class.world.person("owl", AccountRights { tutor: true, ..AccountRights::default() });
+/// Returns a class in which Ada has asked the tutor `owl`.
+fn asked() -> Class {
+    let mut class = Class::with_tutor();
+    ask(&mut class, "ada", ThreadVisibility::Private).unwrap();
+    class
+}
+
+/// Like [`asked`], but the tutor has answered.
+fn answered() -> Class {
+    let mut class = asked();
+    answer(&mut class, "owl", request(1, TutorEnd::Answered)).unwrap();
+    class
+}
+
+/// Like [`answered`], but the answer waits for the staff's approval.
+fn held_for_review() -> Class {
+    let mut class = Class::with_tutor();
+    set_tutor_mode(&mut class, TutorMode::Review);
+    ask(&mut class, "ada", ThreadVisibility::Private).unwrap();
+    answer(&mut class, "owl", request(1, TutorEnd::Answered)).unwrap();
     class
 }
 
 fn ask(class: &mut Class, who: &str, visibility: ThreadVisibility) -> RunResult<v1::Thread> {
-    let request = v1::CreateThreadRequest {
-        title: "When does it end?".into(),
-        body: "When does a while loop end?".into(),
-        visibility: visibility.into(),
-        asked_of: AskedOf::Tutor.into(),
-        ..cs101()
-    };
-    class.send(who, request).map(|it| it.thread.unwrap())
+    let question = sample::question("When does it end?", "When does a while loop end?", visibility);
+    Ok(class.send(who, v1::CreateThreadRequest { asked_of: AskedOf::Tutor.into(), ..question })?.thread.unwrap())
 }
 
 fn request(answers: u32, end: TutorEnd) -> v1::AnswerAsTutorRequest {
@@ -62,7 +72,7 @@ fn open_thread_count(class: &Class, who: &str) -> usize {
 /// The question also doesn't appear in the staff's list of open threads.
 #[test]
 fn question_to_tutor_is_private() {
-    let mut class = class();
+    let mut class = Class::with_tutor();
     assert_eq!(ask(&mut class, "ada", ThreadVisibility::Course).unwrap_err(), "INVALID_ARGUMENT");
     assert_eq!(ask(&mut class, "tom", ThreadVisibility::Private).unwrap_err(), "WRONG_ROLE");
     let thread = ask(&mut class, "ada", ThreadVisibility::Unspecified).unwrap();
@@ -75,8 +85,7 @@ fn question_to_tutor_is_private() {
 /// Also checks that no other account can answer as the tutor.
 #[test]
 fn tutor_can_answer_last_message_only_once() {
-    let mut class = class();
-    ask(&mut class, "ada", ThreadVisibility::Private).unwrap();
+    let mut class = asked();
     for who in ["ada", "bob", "tom", "ines", "root"] {
         assert_eq!(answer(&mut class, who, request(1, TutorEnd::Answered)).unwrap_err(), "WRONG_ROLE", "{who}");
     }
@@ -99,8 +108,7 @@ fn tutor_can_answer_last_message_only_once() {
 /// The question only goes to the staff when the asker hands it over.
 #[test]
 fn question_stays_open_if_tutor_finds_nothing() {
-    let mut class = class();
-    ask(&mut class, "ada", ThreadVisibility::Private).unwrap();
+    let mut class = asked();
     answer(&mut class, "owl", request(1, TutorEnd::NothingFound)).unwrap();
     assert_eq!(get(&class, "ada").unwrap().thread.unwrap().state(), ThreadState::Open);
     assert_eq!(hand_over(&mut class, "bob").unwrap_err(), "NOT_FOUND");
@@ -114,9 +122,7 @@ fn question_stays_open_if_tutor_finds_nothing() {
 
 #[test]
 fn staff_take_over_thread_from_tutor_by_replying() {
-    let mut class = class();
-    ask(&mut class, "ada", ThreadVisibility::Private).unwrap();
-    answer(&mut class, "owl", request(1, TutorEnd::Answered)).unwrap();
+    let mut class = answered();
     let thread = reply(&mut class, "tom", "Not quite: look at break.").unwrap();
     assert_eq!((thread.state(), thread.asked_of()), (ThreadState::Answered, AskedOf::Instructor));
     reply(&mut class, "ada", "Oh.").unwrap();
@@ -126,9 +132,7 @@ fn staff_take_over_thread_from_tutor_by_replying() {
 
 #[test]
 fn staff_can_endorse_tutor_answer() {
-    let mut class = class();
-    ask(&mut class, "ada", ThreadVisibility::Private).unwrap();
-    answer(&mut class, "owl", request(1, TutorEnd::Answered)).unwrap();
+    let mut class = answered();
     assert_eq!(endorse(&mut class, "ada", 2, false).unwrap_err(), "WRONG_ROLE");
     assert_eq!(endorse(&mut class, "tom", 1, false).unwrap_err(), "NOT_FOUND");
     assert_eq!(endorse(&mut class, "tom", 2, false), Ok(Some("tom".into())));
@@ -140,8 +144,7 @@ fn staff_can_endorse_tutor_answer() {
 /// A tutor account can't be enrolled or be an administrator, and an enrolled user can't become a tutor.
 #[test]
 fn tutor_account_has_no_course_access() {
-    let mut class = class();
-    ask(&mut class, "ada", ThreadVisibility::Private).unwrap();
+    let mut class = asked();
     assert_eq!(get(&class, "owl").unwrap_err(), "NOT_FOUND");
     assert_eq!(reply(&mut class, "owl", "Hello").unwrap_err(), "NOT_FOUND");
     let refused = class.by("ines").enroll("owl", v1::EnrollmentType::Student);
@@ -157,8 +160,7 @@ fn tutor_account_has_no_course_access() {
 
 #[test]
 fn rejects_oversized_tutor_answer() {
-    let mut class = class();
-    ask(&mut class, "ada", ThreadVisibility::Private).unwrap();
+    let mut class = asked();
     let mut many = request(1, TutorEnd::Answered);
     many.answer.as_mut().unwrap().citations = vec![Citation::default(); MAX_CITATIONS + 1];
     assert_eq!(answer(&mut class, "owl", many).unwrap_err(), "TOO_LONG");
@@ -192,10 +194,7 @@ fn correct_at_revision(
 
 #[test]
 fn review_mode_holds_answer_until_endorsed() {
-    let mut class = class();
-    set_tutor_mode(&mut class, TutorMode::Review);
-    ask(&mut class, "ada", ThreadVisibility::Private).unwrap();
-    answer(&mut class, "owl", request(1, TutorEnd::Answered)).unwrap();
+    let mut class = held_for_review();
     class.by("ada").mark_thread_read(1).unwrap();
     let got = get(&class, "ada").unwrap();
     let message = &got.messages[1];
@@ -212,9 +211,7 @@ fn review_mode_holds_answer_until_endorsed() {
 /// The student sees the corrected text. Only staff can see the tutor's original text.
 #[test]
 fn staff_correction_replaces_tutor_answer() {
-    let mut class = class();
-    ask(&mut class, "ada", ThreadVisibility::Private).unwrap();
-    answer(&mut class, "owl", request(1, TutorEnd::Answered)).unwrap();
+    let mut class = answered();
     assert_eq!(correct(&mut class, "ada", 2, "No.").unwrap_err(), "WRONG_ROLE");
     hand_over(&mut class, "ada").unwrap();
     correct(&mut class, "tom", 2, "Or at `break`.").unwrap();
@@ -228,9 +225,7 @@ fn staff_correction_replaces_tutor_answer() {
 
 #[test]
 fn correction_rejects_stale_revision() {
-    let mut class = class();
-    ask(&mut class, "ada", ThreadVisibility::Private).unwrap();
-    answer(&mut class, "owl", request(1, TutorEnd::Answered)).unwrap();
+    let mut class = answered();
     assert_eq!(correct_at_revision(&mut class, "tom", 2, "Or at `break`.", Some(0)).unwrap().revision, 1);
     let late = correct_at_revision(&mut class, "ines", 2, "Or never.", Some(0));
     assert_eq!(late.unwrap_err(), "STALE_REVISION");
@@ -241,10 +236,7 @@ fn correction_rejects_stale_revision() {
 
 #[test]
 fn pending_approval_is_cleared_when_staff_reply() {
-    let mut class = class();
-    set_tutor_mode(&mut class, TutorMode::Review);
-    ask(&mut class, "ada", ThreadVisibility::Private).unwrap();
-    answer(&mut class, "owl", request(1, TutorEnd::Answered)).unwrap();
+    let mut class = held_for_review();
     reply(&mut class, "tom", "Look at page 3.").unwrap();
     assert_eq!(open_thread_count(&class, "ines"), 0);
     assert!(get(&class, "ada").unwrap().messages[1].body.is_empty(), "the unapproved answer stays hidden");
@@ -252,8 +244,7 @@ fn pending_approval_is_cleared_when_staff_reply() {
 
 #[test]
 fn disabled_tutor_rejects_questions_and_answers() {
-    let mut class = class();
-    ask(&mut class, "ada", ThreadVisibility::Private).unwrap();
+    let mut class = asked();
     set_tutor_mode(&mut class, TutorMode::Off);
     assert_eq!(ask(&mut class, "ada", ThreadVisibility::Private).unwrap_err(), "TUTOR_OFF");
     assert_eq!(answer(&mut class, "owl", request(1, TutorEnd::Answered)).unwrap_err(), "TUTOR_OFF");
@@ -266,10 +257,7 @@ fn hide_answer(class: &mut Class, withdraw: bool) -> v1::Thread {
 
 #[test]
 fn hidden_answer_needs_no_approval_until_unhidden() {
-    let mut class = class();
-    set_tutor_mode(&mut class, TutorMode::Review);
-    ask(&mut class, "ada", ThreadVisibility::Private).unwrap();
-    answer(&mut class, "owl", request(1, TutorEnd::Answered)).unwrap();
+    let mut class = held_for_review();
     hand_over(&mut class, "ada").unwrap();
     hide_answer(&mut class, false);
     let resolve = v1::SetThreadStateRequest { number: 1, state: ThreadState::Resolved.into(), ..cs101() };
@@ -281,9 +269,7 @@ fn hidden_answer_needs_no_approval_until_unhidden() {
 
 #[test]
 fn hiding_tutor_answer_reopens_question_for_staff() {
-    let mut class = class();
-    ask(&mut class, "ada", ThreadVisibility::Private).unwrap();
-    answer(&mut class, "owl", request(1, TutorEnd::Answered)).unwrap();
+    let mut class = answered();
     let thread = hide_answer(&mut class, false);
     assert_eq!((thread.state(), thread.asked_of()), (ThreadState::Open, AskedOf::Instructor));
     assert_eq!(open_thread_count(&class, "ines"), 1);
@@ -294,9 +280,7 @@ fn hiding_tutor_answer_reopens_question_for_staff() {
 
 #[test]
 fn chat_is_unread_for_staff_only_after_hand_over() {
-    let mut class = class();
-    ask(&mut class, "ada", ThreadVisibility::Private).unwrap();
-    answer(&mut class, "owl", request(1, TutorEnd::Answered)).unwrap();
+    let mut class = answered();
     let unread =
         |class: &Class| ["ada", "tom", "ines"].map(|who| get(class, who).unwrap().thread.unwrap().unread_count);
     assert_eq!(unread(&class), [1, 0, 0]);

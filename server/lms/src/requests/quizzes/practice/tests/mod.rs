@@ -3,10 +3,10 @@ mod variants;
 
 use crate::fixture::{Class, HOUR_MS, RunResult, cs101, on};
 use crate::requests::checks::fixture::{CheckFixture, report_of, test};
-use crate::requests::quizzes::fixture::{Exam, add_items, chosen, item, settings, single, typed};
+use crate::requests::quizzes::fixture::{Exam, add_items, chosen, draw, item, settings, single, typed};
 use crate::store::prelude::*;
 use lectern_proto::internal::v1::{LessonRecord, QuizAttemptRecord, TopicRecord};
-use lectern_proto::v1::{self, Answer, ItemContent, ItemKind, ItemPool, QuizEntry, ResultsWhen, TopicMastery};
+use lectern_proto::v1::{self, Answer, ItemContent, ItemKind, ResultsWhen, TopicMastery};
 
 /// Returns `count` choice questions on one topic. Option 2 is correct in each.
 fn items(count: usize, topic: &str) -> Vec<ItemContent> {
@@ -20,10 +20,20 @@ fn items(count: usize, topic: &str) -> Vec<ItemContent> {
 
 /// Returns course `cs101` with no quiz, and with ten questions on loops released for practice.
 fn class() -> Class {
+    class_releasing(items(10, "loops"))
+}
+
+fn class_releasing(items: Vec<ItemContent>) -> Class {
     let mut class = Class::new();
-    add_items(&mut class, items(10, "loops")).unwrap();
-    release(&mut class, "tom", &(1..=10).collect::<Vec<_>>()).unwrap();
+    add_released(&mut class, items);
     class
+}
+
+/// Adds questions to the bank, and releases them all for practice.
+fn add_released(class: &mut Class, items: Vec<ItemContent>) {
+    let added = add_items(class, items).unwrap();
+    let numbers: Vec<u32> = (added.first_number..added.first_number + added.count).collect();
+    release(class, "tom", &numbers).unwrap();
 }
 
 fn release(class: &mut Class, who: &str, items: &[u32]) -> RunResult<v1::ReleaseItemsResponse> {
@@ -81,9 +91,7 @@ fn mastery_is_shown_after_five_answers() {
 
 #[test]
 fn previously_seen_question_does_not_affect_mastery() {
-    let mut class = Class::new();
-    add_items(&mut class, items(2, "loops")).unwrap();
-    release(&mut class, "tom", &[1, 2]).unwrap();
+    let mut class = class_releasing(items(2, "loops"));
     let first = next(&mut class, "ada", "").unwrap();
     assert!(!first.seen_before);
     let shown = answer(&mut class, "ada", first.number, None).unwrap();
@@ -110,10 +118,8 @@ fn pending_question_can_be_answered_only_once() {
 #[test]
 fn topic_with_its_parent_counts_once_for_mastery() {
     let mastery = |topics: &[&str]| {
-        let mut class = Class::new();
         let topics = topics.iter().map(|topic| (*topic).to_owned()).collect();
-        add_items(&mut class, vec![ItemContent { topics, ..item(ItemKind::Choice) }; 5]).unwrap();
-        release(&mut class, "tom", &[1, 2, 3, 4, 5]).unwrap();
+        let mut class = class_releasing(vec![ItemContent { topics, ..item(ItemKind::Choice) }; 5]);
         for _ in 0..5 {
             practise(&mut class, "ada", true);
         }
@@ -127,9 +133,7 @@ fn topic_with_its_parent_counts_once_for_mastery() {
 
 #[test]
 fn practice_can_be_case_sensitive() {
-    let mut class = Class::new();
-    add_items(&mut class, vec![ItemContent { case_sensitive: true, ..item(ItemKind::ShortText) }]).unwrap();
-    release(&mut class, "tom", &[1]).unwrap();
+    let mut class = class_releasing(vec![ItemContent { case_sensitive: true, ..item(ItemKind::ShortText) }]);
 
     for (who, text, right) in [("ada", "Ada Lovelace", true), ("bob", "ada lovelace", false)] {
         let asked = next(&mut class, who, "").unwrap();
@@ -187,9 +191,7 @@ fn pool_questions_are_withheld_from_practice() {
     let mut exam = Exam::new();
     add_items(&mut exam.class, items(4, "lists")).unwrap();
     add_items(&mut exam.class, items(1, "trees")).unwrap();
-    let pool = ItemPool { draw: 1, topic: "lists".into(), ..ItemPool::default() };
-    exam.set(settings(vec![QuizEntry { pool: Some(pool), points: 2 * lectern_proto::POINT, ..QuizEntry::default() }]))
-        .unwrap();
+    exam.set(settings(vec![draw(1, "lists")])).unwrap();
     release(&mut exam.class, "tom", &[6, 7, 8, 9, 10]).unwrap();
     assert_eq!(next(&mut exam.class, "ada", "").unwrap().topics, ["trees"]);
 }
@@ -215,8 +217,7 @@ fn mastery_is_not_updated_until_scores_are_visible() {
     .unwrap();
     exam.take("ada", &[chosen(&[2])]);
     assert_eq!(mastery(&exam.class, "ada", "").unwrap(), []);
-    add_items(&mut exam.class, items(1, "trees")).unwrap();
-    release(&mut exam.class, "tom", &[6]).unwrap();
+    add_released(&mut exam.class, items(1, "trees"));
     next(&mut exam.class, "ada", "").unwrap();
     assert_eq!(mastery(&exam.class, "ada", "").unwrap(), [], "the quiz is still open");
     exam.class.advance_time(2 * HOUR_MS);
@@ -250,19 +251,15 @@ fn permanently_hidden_scores_do_not_block_mastery() {
     let ada = exam.class.ada.clone();
     let never = exam.class.assignment("never", 0, |_| {});
     let attempt = QuizAttemptRecord { assignment_id: never.clone(), ..exam.stored("ada", 1) };
-    exam.class.put(
-        Table::QuizAttempts,
-        tables::QuizAttempts.key((AssignmentId::new(&never), UserId::new(&ada), 1)),
-        &attempt,
-    );
+    let key = tables::QuizAttempts.key((AssignmentId::new(&never), UserId::new(&ada), 1));
+    exam.class.put(Table::QuizAttempts, key, &attempt);
     for before in 0..25_u32 {
         let (course_id, assignment_id) = (attempt.course_id.clone(), never.clone());
         let lesson = LessonRecord { course_id, assignment_id, attempt: 1, questions: vec![1] };
         exam.class.put(Table::Lessons, tables::Lessons.key((UserId::new(&ada), AssignmentId::NONE, before)), &lesson);
     }
     exam.change_assignment(|it| it.post_manually = false);
-    add_items(&mut exam.class, items(1, "trees")).unwrap();
-    release(&mut exam.class, "tom", &[6]).unwrap();
+    add_released(&mut exam.class, items(1, "trees"));
     next(&mut exam.class, "ada", "").unwrap();
     assert_eq!(mastery(&exam.class, "ada", "").unwrap().len(), 1);
 }
@@ -337,16 +334,13 @@ fn essays_are_excluded_from_practice() {
 /// Releases two questions on loops for each difficulty.
 fn release_all_difficulties(class: &mut Class) {
     let graded = items(10, "loops").into_iter().zip((1..=5).cycle());
-    add_items(class, graded.map(|(item, difficulty)| ItemContent { difficulty, ..item }).collect()).unwrap();
-    release(class, "tom", &(1..=10).collect::<Vec<_>>()).unwrap();
+    add_released(class, graded.map(|(item, difficulty)| ItemContent { difficulty, ..item }).collect());
 }
 
 #[test]
 fn practice_falls_back_to_easiest_harder_question() {
-    let mut class = Class::new();
     let graded = [items(1, "loops"), items(2, "trees")].concat().into_iter().zip([1, 5, 3]);
-    add_items(&mut class, graded.map(|(item, difficulty)| ItemContent { difficulty, ..item }).collect()).unwrap();
-    release(&mut class, "tom", &[1, 2, 3]).unwrap();
+    let mut class = class_releasing(graded.map(|(item, difficulty)| ItemContent { difficulty, ..item }).collect());
     let first = next(&mut class, "ada", "loops").unwrap();
     answer(&mut class, "ada", first.number, None).unwrap();
     let second = next(&mut class, "ada", "trees").unwrap();
@@ -415,10 +409,9 @@ fn only_visible_test_results_count() {
     checked.class.change_settings("hw1", |settings| settings.topics = vec!["loops".into()]);
     for (text, score) in [("first", 2), ("second", 9)] {
         checked.submit("ada", text);
-        let lease = checked.lease("robin", 1).remove(0);
         let tests =
             vec![test("open", score, v1::TestVisibility::Visible), test("secret", 10, v1::TestVisibility::Hidden)];
-        assert!(checked.report("robin", &lease, report_of(tests)));
+        checked.report_next(report_of(tests));
     }
     // The daily limit still hides the second result.
     let expected = [v1::Coursework { assignment_slug: "hw1".into(), percent: 20, from_tests: true }];
@@ -444,8 +437,7 @@ fn practice_keeps_chosen_explanation_style() {
 fn three_wrong_answers_outweigh_good_homework() {
     use v1::ExplanationStyle::{Hints, WorkedExample};
     let mut class = graded_class();
-    add_items(&mut class, items(10, "loops")).unwrap();
-    release(&mut class, "tom", &(1..=10).collect::<Vec<_>>()).unwrap();
+    add_released(&mut class, items(10, "loops"));
 
     // A missed question comes back, but its second answer doesn't count.
     let style_after = |right| {
@@ -458,9 +450,7 @@ fn three_wrong_answers_outweigh_good_homework() {
 
 #[test]
 fn wrong_answers_add_up_across_topics() {
-    let mut class = Class::new();
-    add_items(&mut class, ["loops", "lists", "sets"].into_iter().flat_map(|topic| items(1, topic)).collect()).unwrap();
-    release(&mut class, "tom", &[1, 2, 3]).unwrap();
+    let mut class = class_releasing(["loops", "lists", "sets"].into_iter().flat_map(|topic| items(1, topic)).collect());
     for _ in 0..3 {
         practise(&mut class, "ada", false);
     }
@@ -483,11 +473,10 @@ fn practice_drafts_are_approved_and_released_together() {
     let items = vec![draft, item(ItemKind::Choice)];
     class.send("tom", v1::CreateItemsRequest { items, drafted: true, ..cs101() }).unwrap();
     let approve = |items| v1::ReleaseItemsRequest { items, approve: true, ..cs101() };
-    let next = || v1::PractiseRequest { topic: String::new(), ..cs101() };
 
     // The second draft is for quizzes, so nothing is approved.
     assert!(class.send("tom", approve(vec![1, 2])).is_err());
-    assert!(class.send("ada", next()).is_err());
+    assert!(next(&mut class, "ada", "").is_err());
     assert!(first_page(&class, "ada", 1).no_practice);
 
     assert_eq!(class.send("tom", approve(vec![1])).unwrap().available, Some(1));
@@ -495,10 +484,8 @@ fn practice_drafts_are_approved_and_released_together() {
     for (text, is_right) in
         [("[1,2]3 45", true), ("[ 1 , 2 ] 3  45", true), ("[1, 2] 34 5", false), ("[1, 2] 345", false)]
     {
-        let number = class.send("ada", next()).unwrap().question.unwrap().number;
-        let answer = Some(v1::Answer { text: text.into(), ..Default::default() });
-        let result =
-            class.send("ada", v1::AnswerPracticeRequest { number, answer, ..cs101() }).unwrap().result.unwrap();
+        let number = next(&mut class, "ada", "").unwrap().number;
+        let result = answer(&mut class, "ada", number, Some(typed(text))).unwrap().result.unwrap();
         assert_eq!((result.right, &result.source), (is_right, &source), "{text}");
     }
 }

@@ -1,16 +1,11 @@
 use lectern_proto::v1::PracticeRetry;
 
 use super::*;
-
-const DAY_MS: i64 = 24 * HOUR_MS;
+use crate::fixture::DAY_MS;
 
 /// Returns a class that has released the given number of questions in each topic.
 fn class_with(topics: &[(&str, usize)]) -> Class {
-    let mut class = Class::new();
-    let all = topics.iter().flat_map(|(topic, count)| items(*count, topic)).collect();
-    let added = add_items(&mut class, all).unwrap();
-    release(&mut class, "tom", &(1..=added.count).collect::<Vec<_>>()).unwrap();
-    class
+    class_releasing(topics.iter().flat_map(|(topic, count)| items(*count, topic)).collect())
 }
 
 pub(super) struct Turn {
@@ -140,11 +135,9 @@ fn summary_has_the_right_answers() {
 
 #[test]
 fn beginner_gets_the_easiest_questions_left() {
-    let mut class = Class::new();
     let with_difficulty = |(item, difficulty)| ItemContent { difficulty, ..item };
     let all = items(20, "loops").into_iter().zip((1..=5).cycle()).map(with_difficulty).collect();
-    add_items(&mut class, all).unwrap();
-    release(&mut class, "tom", &(1..=20).collect::<Vec<_>>()).unwrap();
+    let mut class = class_releasing(all);
 
     let turns = play(&mut class, "loops", &[false, false, false, true].repeat(5));
 
@@ -187,8 +180,7 @@ fn secure_topic_returns_after_growing_gaps() {
 #[test]
 fn poor_grade_moves_its_topic_ahead() {
     let mut class = graded_class();
-    add_items(&mut class, [items(1, "values"), items(1, "loops")].concat()).unwrap();
-    release(&mut class, "tom", &[1, 2]).unwrap();
+    add_released(&mut class, [items(1, "values"), items(1, "loops")].concat());
 
     assert_eq!(next(&mut class, "ada", "").unwrap().topics, ["loops"]);
     assert_eq!(next(&mut class, "bob", "").unwrap().topics, ["values"]);
@@ -214,10 +206,8 @@ fn topic_is_found_by_a_word() {
 
 #[test]
 fn questions_without_a_topic_come_last() {
-    let mut class = Class::new();
     let plain = ItemContent { topics: Vec::new(), ..item(ItemKind::Choice) };
-    add_items(&mut class, vec![plain, item(ItemKind::Choice)]).unwrap();
-    release(&mut class, "tom", &[1, 2]).unwrap();
+    let mut class = class_releasing(vec![plain, item(ItemKind::Choice)]);
 
     let topics: Vec<_> = play(&mut class, "", &[true; 3]).into_iter().map(|turn| turn.asked.topics.concat()).collect();
 

@@ -1,4 +1,4 @@
-use lectern_proto::v1::{ItemPools, PracticeRetry};
+use lectern_proto::v1::{ItemPool, ItemPools, PracticeRetry, QuizEntry};
 
 use super::rounds::play;
 use super::*;
