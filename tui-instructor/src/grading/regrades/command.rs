@@ -6,7 +6,7 @@ use lectern_frontend::session::{Change as _, Result, Session};
 use lectern_proto::v1;
 
 use super::args::RegradeCommand;
-use super::{Decide, Decision, reassign};
+use super::reassign;
 use crate::grading::grades::args::MarkArg;
 use crate::grading::grades::mark;
 use crate::grading::score_notes;
@@ -17,11 +17,19 @@ pub async fn run(command: RegradeCommand, session: &Session) -> Result<()> {
             regrade::list(&course, open, mine, regrade::INSTRUCTORS, &section, session).await
         }
         RegradeCommand::Grant { request, given, score, marks, keep_curve: _, body } => {
-            let decision = Decision { grant: true, body: body.read()?, entered_score: given, score, marks: Vec::new() };
+            let decision = v1::DecideRegradeRequest {
+                grant: true,
+                body: body.read()?,
+                entered_score: given,
+                keep_curve: given.is_some(),
+                score,
+                ..Default::default()
+            };
             decide(&request, decision, marks, session).await
         }
         RegradeCommand::Deny { request, body } => {
-            decide(&request, Decision { body: body.read()?, ..Decision::default() }, Vec::new(), session).await
+            let decision = v1::DecideRegradeRequest { body: body.read()?, ..Default::default() };
+            decide(&request, decision, Vec::new(), session).await
         }
         RegradeCommand::Route { request, to } => {
             let user = if to == "instructors" { String::new() } else { to };
@@ -34,7 +42,12 @@ pub async fn run(command: RegradeCommand, session: &Session) -> Result<()> {
     }
 }
 
-async fn decide(request: &NumberedArg, mut decision: Decision, marks: Vec<MarkArg>, session: &Session) -> Result<()> {
+async fn decide(
+    request: &NumberedArg,
+    mut decision: v1::DecideRegradeRequest,
+    marks: Vec<MarkArg>,
+    session: &Session,
+) -> Result<()> {
     let (course, number) = (request.course.clone(), request.number);
     let get = v1::GetThreadRequest { course: course.clone(), number, ..Default::default() };
     let asked = session.call(get).await?.thread.unwrap_or_default();
@@ -44,10 +57,10 @@ async fn decide(request: &NumberedArg, mut decision: Decision, marks: Vec<MarkAr
         decision.marks = mark::of_graded_attempt(&hw, &student, marks, session).await?;
     }
 
-    let current = asked.regrade.unwrap_or_default();
+    let grade_revision = asked.regrade.unwrap_or_default().grade_revision;
     let grant = decision.grant;
-    let thread = Decide { course, number, current, decision }.apply(session).await?;
-    regrade::show(&thread, regrade::INSTRUCTORS, session)?;
+    let decided = session.call(v1::DecideRegradeRequest { course, number, grade_revision, ..decision }).await?;
+    regrade::show(&decided.thread.unwrap_or_default(), regrade::INSTRUCTORS, session)?;
 
     if grant {
         score_notes::warn_after_grading(&hw, &student, session).await;

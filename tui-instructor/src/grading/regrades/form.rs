@@ -8,7 +8,7 @@ use lectern_tui_kit::form_screen::FieldError;
 use lectern_tui_kit::screen::Tone;
 use lectern_tui_kit::widgets::form::{Field, Form, Kind};
 
-use super::{Decide, Decision, RegradeRequests, open_regrade, reassign};
+use super::{RegradeRequests, open_regrade, reassign};
 use crate::app::model::AssignmentRef;
 use crate::app::{FormScreen, Job};
 use crate::grading::score_notes::{self, WithNote};
@@ -22,7 +22,7 @@ pub(super) fn decision_form(thread: &v1::Thread, regrade: &v1::Regrade, grant: b
         fields.push(Field::points("score", "New score").required().hint(score_hint(regrade)));
     }
     fields.push(Field::body("body", "Reply").required().hint("for the student").rows(2));
-    let (course, number, current) = (thread.course_slug.clone(), thread.number, regrade.clone());
+    let (course, number, grade_revision) = (thread.course_slug.clone(), thread.number, regrade.grade_revision);
     let hw = AssignmentRef::new(&course, &thread.assignment_slug);
     let user = thread.author.as_ref().map(|author| author.username.clone());
     let verb = if grant { "Grant" } else { "Decline" };
@@ -36,9 +36,18 @@ pub(super) fn decision_form(thread: &v1::Thread, regrade: &v1::Regrade, grant: b
             } else {
                 None
             };
-            let decision = Decision { grant, body: form.text("body"), entered_score: score, ..Decision::default() };
-            let change = Decide { course: course.clone(), number, current: current.clone(), decision };
-            Ok(Job::change(WithNote { change, hw: hw.clone(), user: user.clone() }, |(thread, note), cx| {
+            let change = v1::DecideRegradeRequest {
+                course: course.clone(),
+                number,
+                grant,
+                body: form.text("body"),
+                entered_score: score,
+                keep_curve: score.is_some(),
+                grade_revision,
+                ..Default::default()
+            };
+            Ok(Job::change(WithNote { change, hw: hw.clone(), user: user.clone() }, |(decided, note), cx| {
+                let thread = decided.thread.unwrap_or_default();
                 let regrade = thread.regrade.unwrap_or_default();
                 cx.toast(
                     Tone::Good,

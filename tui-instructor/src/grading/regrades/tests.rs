@@ -1,18 +1,19 @@
 use lectern_frontend::features::messages::threads::{Conversation, ThreadMessages};
 use lectern_proto::{POINT, v1};
-use lectern_tui_kit::remote::Failure;
 
-use super::{Decide, RegradeRequests};
+use super::RegradeRequests;
 use crate::grading::score_notes::WithNote;
 use crate::requests::Requests;
 use crate::requests::tests::listed;
-use crate::tests::fake::data::regrades;
+use crate::tests::fake::data::{regrades, stale};
 use crate::tests::fake::{Call, Fake};
 use crate::tests::{keys, start_and_press};
 
+type Decide = WithNote<v1::DecideRegradeRequest>;
+
 pub fn answer(call: &mut Call<'_>, fake: &mut Fake) {
     call.query(|_: &RegradeRequests| fake.if_busy(regrades));
-    call.change(|_: &WithNote<Decide>| (regrades().pop().unwrap_or_default(), None));
+    call.change(|_: &Decide| (v1::DecideRegradeResponse { thread: regrades().pop() }, None));
     call.change(|_: &v1::RouteRegradeRequest| v1::RouteRegradeResponse { thread: regrades().pop() });
 }
 
@@ -21,19 +22,16 @@ fn comment_on_regrade_is_kept_after_a_grade_conflict() {
     let (mut program, mut fake) = start_and_press("R y 8 tab");
     program.type_text("You are right.");
     program.keys("ctrl-s");
-    program.answer_change::<WithNote<Decide>>(Err(Failure {
-        reason: "STALE_REVISION".into(),
-        ..Failure::local("somebody else changed it")
-    }));
+    program.answer_change::<Decide>(Err(stale()));
     let mut threads = regrades();
     for regrade in threads.iter_mut().filter_map(|it| it.regrade.as_mut()) {
         regrade.grade_revision = 5;
     }
     program.answer_query::<RegradeRequests>(Ok(threads));
     keys(&mut program, &mut fake, "ctrl-s");
-    let Decide { decision, current, .. } = program.last::<WithNote<Decide>>().change;
+    let decision = program.last::<Decide>().change;
     assert_eq!(
-        (&*decision.body, decision.entered_score, current.grade_revision),
+        (&*decision.body, decision.entered_score, decision.grade_revision),
         ("You are right.", Some(8 * POINT), 5)
     );
 }
@@ -57,8 +55,8 @@ fn request_is_decided_beside_reason_and_work() {
             program.assert_shows(text);
         }
         keys(&mut program, &mut fake, "ctrl-s");
-        let Decide { number, decision, .. } = program.last::<WithNote<Decide>>().change;
-        assert_eq!((number, decision.grant, decision.entered_score), (14, true, Some(8 * POINT)));
+        let decision = program.last::<Decide>().change;
+        assert_eq!((decision.number, decision.grant, decision.entered_score), (14, true, Some(8 * POINT)));
         program.assert_hides("Zero is allowed.");
     }
 }
@@ -68,7 +66,7 @@ fn reading_requests_changes_no_grade() {
     let (mut program, mut fake) = start_and_press("R enter 5 x esc n");
     program.assert_shows("About: Proof");
     keys(&mut program, &mut fake, "5 esc");
-    assert!(fake.grades.is_empty() && program.sent::<WithNote<Decide>>().is_empty());
+    assert!(fake.grades.is_empty() && program.sent::<Decide>().is_empty());
 }
 
 #[test]
@@ -85,6 +83,6 @@ fn grant_shows_the_raw_score() {
     program.assert_shows("raw score 6, curve +1");
 
     program.keys("tab O K ctrl-s");
-    let decision = program.last::<WithNote<Decide>>().change.decision;
+    let decision = program.last::<Decide>().change;
     assert_eq!(decision.entered_score, Some(8 * POINT));
 }

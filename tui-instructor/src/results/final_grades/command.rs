@@ -12,7 +12,7 @@ use lectern_proto::v1;
 use serde_json::{Value, json};
 
 use super::report::{exams_to_post, tested_to_post};
-use super::{FinalGrades, PostAll, Report, SetFinalGrade, Student, Total, list_assignments};
+use super::{FinalGrades, PostAll, Report, Student, Total, list_assignments};
 use crate::grading::grades::command::may_post;
 use crate::grading::grades::posting_warnings;
 use crate::results::policy;
@@ -109,7 +109,7 @@ pub async fn set(course: &CourseArg, request: v1::SetFinalGradeRequest, session:
     let before = Total { course: course.to_string(), user: user.clone(), page_token: None }.run(session).await?;
     let base_revision = before.unwrap_or_default().override_revision;
     let request = v1::SetFinalGradeRequest { course: course.to_string(), base_revision, ..request };
-    let total = SetFinalGrade(request).apply(session).await?;
+    let total = session.call(request).await?.total.unwrap_or_default();
     session.show(json!({ "total": json::total(Some(&total)) }), || {
         let grade = final_grade(&total);
         if contract::is_set_by_hand(&total) {

@@ -8,7 +8,7 @@ use lectern_tui_kit::form_screen::FieldError;
 use lectern_tui_kit::screen::Tone;
 use lectern_tui_kit::widgets::form::{Field, Form};
 
-use super::{SetFinalGrade, Total};
+use super::Total;
 use crate::app::{FormScreen, Job};
 use crate::results::policy::{format_levels, parse_levels};
 use crate::ui::fields::reason;
@@ -39,8 +39,8 @@ pub fn form(course: &str, student: v1::PersonRef, total: &v1::CourseTotal, page_
     let course = course.to_owned();
     let latest = Total { course: course.clone(), user: student.user_id.clone(), page_token: page_token.clone() };
     FormScreen::new(format!("Final grade of {}", student.name), "this", form, move |form| {
-        Ok(Job::change(SetFinalGrade(read_grade(form, request.clone())?), |total, cx| {
-            cx.toast(Tone::Good, format!("Final grade saved: {}", final_grade(&total)));
+        Ok(Job::change(read_grade(form, request.clone())?, |saved, cx| {
+            cx.toast(Tone::Good, format!("Final grade saved: {}", final_grade(&saved.total.unwrap_or_default())));
         }))
     })
     .on_conflict(latest, move |total, _, _| Some(self::form(&course, student.clone(), &total?, page_token.clone())))

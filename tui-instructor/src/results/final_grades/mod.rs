@@ -132,18 +132,6 @@ impl Query for Total {
     }
 }
 
-/// Sets or removes a student's final grade.
-#[derive(Clone, Debug, PartialEq)]
-pub struct SetFinalGrade(pub v1::SetFinalGradeRequest);
-
-impl Change for SetFinalGrade {
-    type Output = v1::CourseTotal;
-
-    async fn apply(self, session: &Session) -> Result<Self::Output> {
-        Ok(session.call(self.0).await?.total.unwrap_or_default())
-    }
-}
-
 /// Posts the hidden grades of all published assignments. Applying it again after a failure posts the rest.
 #[derive(Clone, Debug, PartialEq)]
 pub struct PostAll {

@@ -8,10 +8,10 @@ use lectern_tui_kit::remote::Failure;
 
 use super::registrar_file::{Completed, Exported};
 use super::report::exams_to_post;
-use super::{Complete, FinalGrades, PostAll, Posted, Report, SetFinalGrade, Sources, Total};
+use super::{Complete, FinalGrades, PostAll, Posted, Report, Sources, Total};
 use crate::app::Instructor;
 use crate::grading::grades::running_exams::StillWorking;
-use crate::tests::fake::data::{assignments, course, gradebook, home};
+use crate::tests::fake::data::{assignments, course, gradebook, home, stale};
 use crate::tests::fake::{Call, Fake};
 use crate::tests::{keys, start_and_press};
 
@@ -22,11 +22,16 @@ pub fn answer(call: &mut Call<'_>, fake: &mut Fake) {
         (exported, report(fake).summary(" "))
     });
     call.change(|_: &PostAll| Posted { changed: 3, ..Posted::default() });
-    call.accept::<SetFinalGrade>();
+    call.accept::<v1::SetFinalGradeRequest>();
     call.change(|Complete(request): &Complete| v1::UpdateCourseResponse {
         course: Some(v1::Course { state: request.state().into(), ..course() }),
         ..Default::default()
     });
+}
+
+/// Returns sources that consist of a gradebook only.
+fn sources(book: &v1::GetGradebookResponse) -> Sources<'_> {
+    Sources { book, assignments: &[], home: None, time_requests: 0, notes: &[], team_work: &[] }
 }
 
 fn report(fake: &Fake) -> Report {
@@ -34,15 +39,7 @@ fn report(fake: &Fake) -> Report {
     for row in &mut book.rows {
         row.sis_user_id = "s1".into();
     }
-    Sources {
-        book: &book,
-        assignments: &assignments(),
-        home: home(true).courses.first(),
-        time_requests: 0,
-        notes: &[],
-        team_work: &[],
-    }
-    .report()
+    Sources { assignments: &assignments(), home: home(true).courses.first(), ..sources(&book) }.report()
 }
 
 #[test]
@@ -83,7 +80,7 @@ fn posting_all_grades_warns_of_running_exams() {
 #[test]
 fn final_grade_can_be_set_to_incomplete() {
     let (program, _) = start_and_press("enter 6 T A tab I tab tab i l l ctrl-s");
-    let [SetFinalGrade(request)] = &*program.sent() else { panic!("{:?}", program.operations()) };
+    let [request] = &*program.sent::<v1::SetFinalGradeRequest>() else { panic!("{:?}", program.operations()) };
     assert_eq!((&*request.label, request.percent, &*request.reason), ("I", None, "ill"));
 }
 
@@ -91,7 +88,7 @@ fn final_grade_can_be_set_to_incomplete() {
 fn form_rejects_percentage_combined_with_letter() {
     let (program, _) = start_and_press("enter 6 T A 9 0 tab I tab tab i l l ctrl-s");
     program.assert_shows("Fill in only one");
-    assert_eq!(program.sent::<SetFinalGrade>(), []);
+    assert_eq!(program.sent::<v1::SetFinalGradeRequest>(), []);
 }
 
 #[test]
@@ -135,10 +132,7 @@ fn save_with_conflict(theirs: v1::CourseTotal) -> (Harness<Instructor>, Fake) {
     let (mut program, fake) = start_and_press("enter 6 A shift-tab");
     program.type_text("an appeal");
     program.keys("ctrl-s");
-    program.answer_change::<SetFinalGrade>(Err(Failure {
-        reason: "STALE_REVISION".into(),
-        ..Failure::local("somebody else changed it")
-    }));
+    program.answer_change::<v1::SetFinalGradeRequest>(Err(stale()));
     program.answer_query::<Total>(Ok(Some(theirs)));
     (program, fake)
 }
@@ -147,7 +141,7 @@ fn save_with_conflict(theirs: v1::CourseTotal) -> (Harness<Instructor>, Fake) {
 fn edits_are_merged_after_conflict() {
     let (mut program, mut fake) = save_with_conflict(v1::CourseTotal { override_revision: 5, ..Default::default() });
     keys(&mut program, &mut fake, "ctrl-s");
-    let SetFinalGrade(request) = program.last();
+    let request = program.last::<v1::SetFinalGradeRequest>();
     assert_eq!((&*request.reason, request.base_revision), ("an appeal", 5));
 }
 

@@ -1,5 +1,6 @@
 use lectern_proto::v1::{self, GradebookCell as Cell};
 
+use super::sources;
 use crate::results::final_grades::{Report, Sources};
 
 fn posted() -> Cell {
@@ -23,7 +24,7 @@ fn book(cell: Cell) -> v1::GetGradebookResponse {
 }
 
 fn report(book: &v1::GetGradebookResponse) -> Report {
-    Sources { book, assignments: &[], home: None, time_requests: 0, notes: &[], team_work: &[] }.report()
+    sources(book).report()
 }
 
 fn summary(book: &v1::GetGradebookResponse) -> String {
@@ -120,15 +121,7 @@ fn report_covers_unpublished_work_and_open_requests() {
     let home = v1::HomeCourse { open_regrades: 2, pending_extension_requests: 1, ..Default::default() };
     let book = book(Cell { hidden: true, ..Cell::default() });
     let assignments = [assignment("a1", true), assignment("a2", false)];
-    let report = Sources {
-        book: &book,
-        assignments: &assignments,
-        home: Some(&home),
-        time_requests: 1,
-        notes: &[],
-        team_work: &[],
-    }
-    .report();
+    let report = Sources { assignments: &assignments, home: Some(&home), time_requests: 1, ..sources(&book) }.report();
     let expected = "Not counted in the grade: old (not published). \
                     Not decided yet: 2 regrade requests, 1 late-work request, 1 request for an extension.";
     assert_eq!((report.summary(" ").as_deref(), report.hidden), (Some(expected), 2));
@@ -183,8 +176,7 @@ fn lists_typed_scores_below_calculated_ones() {
     };
     let notes = [vec![note("ada", 60_000), note("bob", 90_000)]];
 
-    let report =
-        Sources { notes: &notes, team_work: &[], book: &book, assignments: &[], home: None, time_requests: 0 }.report();
+    let report = Sources { notes: &notes, ..sources(&book) }.report();
     assert_eq!(
         report.warnings[0].message,
         "Typed below what the autograder, quiz or rubric gives: ada (quiz, 6 instead of 8)."
@@ -206,7 +198,6 @@ fn withdrawn_student_gets_no_warning() {
         ..Default::default()
     };
 
-    let sources = Sources { notes: &[], team_work: &[], book: &book, assignments: &[], home: None, time_requests: 0 };
     let expected = "Not enrolled at the time, and counted as 0: bob (quiz), cy (quiz).";
-    assert_eq!(sources.report().warnings[0].message, expected);
+    assert_eq!(report(&book).warnings[0].message, expected);
 }
