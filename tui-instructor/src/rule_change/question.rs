@@ -51,14 +51,12 @@ impl Question {
     }
 
     /// Asks whether to save a write that replaces, hides or lowers scores. Several warnings get a table.
-    /// `remarks` are sentences that come first.
     pub fn scores(warnings: &[v1::ScoreWarning]) -> Self {
         if let [warning] = warnings {
             return Self { text: wording::describe(warning), yes: "save", no: None, impact: None };
         }
 
-        let impact = Impact { warnings: warnings.to_vec(), ..Impact::default() };
-        Self { text: "Save this change?".into(), yes: "save", no: None, impact: Some(impact) }
+        Self::save(Impact { warnings: warnings.to_vec(), ..Impact::default() })
     }
 
     /// Asks whether to lower `count` grades that students can already see, or to keep them at their current scores.

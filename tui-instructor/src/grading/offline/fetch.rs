@@ -4,16 +4,16 @@ use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
 use futures_util::future::try_join;
+use futures_util::{StreamExt as _, TryStreamExt as _, stream};
 use jiff::Timestamp;
 use lectern_client::Destination;
 use lectern_frontend::features::courses::mirror_dir::{Content, MirrorDir, MirrorFile, SyncOutcome};
 use lectern_frontend::features::courses::section::SectionArg;
 use lectern_frontend::files::safe_filename;
 use lectern_frontend::session::args::{AssignmentRef, ForceArg};
-use lectern_frontend::session::{Change, Error, Result, Session};
+use lectern_frontend::session::{Change, Result, Session};
 use lectern_frontend::text;
 use lectern_proto::v1;
-use tokio::task::JoinSet;
 
 use super::sheet::{Baseline, Sheet};
 use super::{FetchedState, GRADES, Layout, TIMESTAMP};
@@ -98,27 +98,18 @@ pub async fn fetch_submissions(
     session: &Session,
 ) -> Result<Vec<v1::Submission>> {
     session.require_token()?;
-    let submitted: Vec<&v1::SubmissionSummary> = rows.iter().filter(|row| row.attempts > 0).collect();
-    let mut remaining = submitted.into_iter().enumerate();
-    let (mut in_flight, mut submissions) = (JoinSet::new(), Vec::new());
-    loop {
-        while in_flight.len() < MAX_CONCURRENT_REQUESTS
-            && let Some((index, row)) = remaining.next()
-        {
-            let request = v1::GetSubmissionRequest {
-                user: row.submitter.as_ref().map_or_default(|person| person.user_id.clone()),
-                attempt: row.counted.map_or(0, |counted| counted.attempt),
-                ..assignment.request()
-            };
-            let client = session.client().clone();
-            in_flight.spawn(async move { client.call(request).await.map(|response| (index, response.submission)) });
-        }
-        let Some(response) = in_flight.join_next().await else { break };
-        let response = response.map_err(|error| Error::io("a submission", std::io::Error::other(error)))?;
-        submissions.push(response?);
+    let client = session.client();
+    let mut calls = Vec::new();
+    for row in rows.iter().filter(|row| row.attempts > 0) {
+        calls.push(client.call(v1::GetSubmissionRequest {
+            user: row.submitter.as_ref().map_or_default(|person| person.user_id.clone()),
+            attempt: row.counted.map_or(0, |counted| counted.attempt),
+            ..assignment.request()
+        }));
     }
-    submissions.sort_by_key(|(index, _)| *index);
-    Ok(submissions.into_iter().filter_map(|(_, work)| work).collect())
+
+    let responses: Vec<_> = stream::iter(calls).buffered(MAX_CONCURRENT_REQUESTS).try_collect().await?;
+    Ok(responses.into_iter().filter_map(|response| response.submission).collect())
 }
 
 /// Returns the files to write for a submission: its uploaded files, its text and comment, and nbgrader's timestamp if

@@ -12,9 +12,9 @@ use lectern_grading::results;
 use lectern_proto::v1;
 use serde_json::json;
 
-use super::{Admissions, add_hurdle, is_admitted, parse_rows, rename_column, save, set_column};
+use super::{Admissions, add_hurdle, is_admitted, parse_rows, rename_column, set_column};
 use crate::results::formulas::args::{AdmissionCommand, ColumnCommand, FormulaChangeArgs, ResultCommand};
-use crate::results::policy::{Policy, column_lines, result_lines};
+use crate::results::policy::{self, Policy, column_lines, result_lines};
 use crate::rule_change;
 
 pub async fn column(command: ColumnCommand, session: &Session) -> Result<()> {
@@ -123,7 +123,7 @@ async fn update(
     let current = Policy::of(&change.course).run(session).await?;
     let mut policy = current.policy.unwrap_or_default();
     edit(&mut policy)?;
-    let request = save(&change.course, current.revision, policy, change.reason.reason);
+    let request = policy::update(&change.course, policy, current.revision, change.reason.reason);
     if rule_change::apply(request, change.consent, session).await?.is_none() {
         return Ok(());
     }

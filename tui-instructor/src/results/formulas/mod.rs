@@ -40,11 +40,6 @@ fn is_admitted(row: &v1::StudentAdmission) -> bool {
     row.admission.as_ref().is_some_and(|admission| admission.admitted)
 }
 
-/// Saves a policy whose formulas were edited.
-fn save(course: &str, revision: u64, policy: v1::GradingPolicy, reason: String) -> v1::UpdateGradingPolicyRequest {
-    v1::UpdateGradingPolicyRequest { course: course.into(), policy: Some(policy), revision, reason, lower: false }
-}
-
 /// Replaces a column's formula, or adds the column at the end.
 pub fn set_column(policy: &mut v1::GradingPolicy, name: &str, formula: String) {
     match policy.columns.iter_mut().find(|column| column.name == name) {

@@ -20,9 +20,9 @@ use ratatui::layout::Rect;
 use ratatui::text::Line;
 
 use super::keys::{BEST_OF, CAP, FORMULAS_SCOPE, HURDLE, RESULT_TABLE};
-use super::{add_hurdle, parse_rows, rename_column, save, set_column};
+use super::{add_hurdle, parse_rows, rename_column, set_column};
 use crate::app::{Cx, FormScreen, Instructor, Job, Rows};
-use crate::results::policy::Policy;
+use crate::results::policy::{self, Policy};
 use crate::ui::fields::reason;
 use crate::ui::keys::{ADD, DELETE, EDIT};
 
@@ -231,7 +231,7 @@ fn form(course: &str, response: &v1::GetGradingPolicyResponse, edit: Edit) -> Fo
     FormScreen::new(title, "the formula", Form::new(fields), move |form| {
         let mut policy = policy.clone();
         first_edit.apply(form, &mut policy)?;
-        Ok(Job::save(save(&slug, revision, policy, form.text("reason"))).saying("Formulas saved."))
+        Ok(Job::save(policy::update(&slug, policy, revision, form.text("reason"))).saying("Formulas saved."))
     })
     .on_conflict(Policy::of(&course), move |latest, _, _| Some(form(&course, &latest, edit.clone())))
     .note(note)
@@ -245,5 +245,6 @@ fn delete(course: &str, response: &v1::GetGradingPolicyResponse, name: &str) -> 
         consequence: "This works only if no other formula uses it.".into(),
         yes: "delete".into(),
     };
-    Job::save(save(course, response.revision, policy, String::new())).confirm(question).saying("Column deleted.")
+    let request = policy::update(course, policy, response.revision, String::new());
+    Job::save(request).confirm(question).saying("Column deleted.")
 }

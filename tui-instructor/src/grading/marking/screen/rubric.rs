@@ -138,7 +138,7 @@ fn total_line(rubric: &v1::Rubric, sheet: &Sheet, ctx: &RenderContext) -> Line<'
     Line::from(spans)
 }
 
-fn pointer(is_selected: bool, ctx: &RenderContext) -> Span<'static> {
+pub(super) fn pointer(is_selected: bool, ctx: &RenderContext) -> Span<'static> {
     Span::raw(if is_selected { text::pad(ctx.glyphs.pointer, 2, "") } else { "  ".into() })
 }
 

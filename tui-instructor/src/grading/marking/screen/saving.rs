@@ -83,13 +83,9 @@ impl GradingScreen {
     /// Returns a warning if the rubric's total is above the maximum. Such a score may be extra credit, but it may also be a
     /// typo.
     fn over_maximum_warning(&self, effect: &Effect, model: &Model) -> Option<String> {
-        let (score, possible) = match effect {
-            Effect::Marks { work_ref, .. } => {
-                let rubric = self.rubric(model)?;
-                (model.grading.sheet(work_ref)?.total(rubric).0, rubric.points_possible)
-            }
-            _ => return None,
-        };
+        let Effect::Marks { work_ref, .. } = effect else { return None };
+        let rubric = self.rubric(model)?;
+        let (score, possible) = (model.grading.sheet(work_ref)?.total(rubric).0, rubric.points_possible);
         let warning =
             || format!("{}: {} of {} is above the maximum.", self.student_name(), points(score), points(possible));
         (score > possible).then(warning)

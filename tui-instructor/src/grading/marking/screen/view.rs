@@ -13,6 +13,7 @@ use ratatui::text::{Line, Span};
 
 use super::parts::{self, Part};
 use super::pointer::Target;
+use super::rubric::pointer;
 use super::sections::{Sections, Source};
 use super::students::{self, grade_status, status_counts_line, status_style, status_symbol};
 use super::work_scroll::{Parts as _, Spot};
@@ -361,11 +362,7 @@ impl GradingScreen {
             let score = students::score_label(&model.grading, &work_ref);
             // Leave room for the pointer, the status symbol and one column of padding before the border.
             let width = usize::from(row.width.min(MAX_STUDENT_ROW_WIDTH)).saturating_sub(6);
-            let mut spans = vec![Span::raw(if at == self.student_index {
-                text::pad(canvas.ctx.glyphs.pointer, 2, "")
-            } else {
-                "  ".into()
-            })];
+            let mut spans = vec![pointer(at == self.student_index, canvas.ctx)];
             let symbol = status_symbol(status, canvas.ctx);
             spans.push(Span::styled(text::pad(&symbol.to_string(), 3, ""), symbol.style));
             let name_width = width.saturating_sub(text::width(&score) + 1);
