@@ -388,3 +388,13 @@ fn unsaved_form_is_kept_when_jumping_with_palette() {
     keys(&mut program, &mut fake, "enter esc");
     program.assert_shows("Half a title");
 }
+
+#[test]
+fn changing_time_zone_keeps_local_times() {
+    let (mut program, mut fake) = start_and_press("enter S tab tab tab tab");
+    program.keys(&["backspace"; 6].join(" "));
+    program.type_text("Lisbon");
+    keys(&mut program, &mut fake, "ctrl-s");
+    let request = program.last::<v1::UpdateCourseRequest>();
+    assert_eq!((request.time_zone.as_deref(), request.keep_times), (Some("Europe/Lisbon"), true));
+}

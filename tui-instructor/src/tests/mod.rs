@@ -2,7 +2,6 @@
 //! resulting effects and rendered screens.
 
 mod changes;
-mod checks;
 mod classroom;
 mod consent;
 mod daily;
@@ -47,9 +46,14 @@ pub fn settled(fake: &mut Fake) -> Harness<Instructor> {
 /// Starts the program against a fake cluster with sample data, and presses the given keys.
 pub fn start_and_press(pressed: &str) -> (Harness<Instructor>, Fake) {
     let mut fake = Fake::new(Scenario::Busy);
-    let mut program = settled(&mut fake);
-    keys(&mut program, &mut fake, pressed);
-    (program, fake)
+    (start_with(&mut fake, pressed), fake)
+}
+
+/// Starts the program against `fake`, and presses the given keys.
+pub fn start_with(fake: &mut Fake, pressed: &str) -> Harness<Instructor> {
+    let mut program = settled(fake);
+    keys(&mut program, fake, pressed);
+    program
 }
 
 /// Presses each of the space-separated keys, answering all pending requests after each one.

@@ -5,7 +5,7 @@ use lectern_tui_kit::previews::REST_MS;
 use lectern_tui_kit::remote::Failure;
 
 use super::fake::{Fake, Scenario, event};
-use super::{keys, settled, start_and_press};
+use super::{start_and_press, start_with};
 use crate::app::course_screen::Section;
 use crate::people::student::{StudentGrades, StudentReport};
 
@@ -23,8 +23,7 @@ fn every_course_tab_has_a_preview() {
             Section::Audit => "What ",
         };
         let mut fake = Fake { students: 8, ..Fake::new(Scenario::Busy) };
-        let mut program = settled(&mut fake);
-        keys(&mut program, &mut fake, &format!("enter {number}"));
+        let mut program = start_with(&mut fake, &format!("enter {number}"));
         program.check_preview(&mut fake, expected);
     }
 }
@@ -40,8 +39,7 @@ fn lists_of_one_kind_share_their_preview() {
     ];
     for (path, expected) in lists {
         let mut fake = Fake { students: 8, ..Fake::new(Scenario::Busy) };
-        let mut program = settled(&mut fake);
-        keys(&mut program, &mut fake, path);
+        let mut program = start_with(&mut fake, path);
         program.check_preview(&mut fake, expected);
     }
 }

@@ -4,7 +4,7 @@ use lectern_proto::{POINT, v1};
 use lectern_test_kit::screens::Harness;
 
 use super::fake::{Fake, Scenario, rubric};
-use super::{keys, settled, start_and_press};
+use super::{keys, start_and_press, start_with};
 use crate::app::program::Instructor;
 use crate::grading::submissions::Submissions;
 use crate::ui::records::GradebookPage;
@@ -35,8 +35,7 @@ fn with_duplicate_names(pressed: &str) -> Harness<Instructor> {
 fn open_rubric_grading(late: bool) -> (Harness<Instructor>, Fake) {
     let mut fake = Fake { late, ..Fake::new(Scenario::Busy) };
     fake.rubric.rubric = rubric();
-    let mut program = settled(&mut fake);
-    keys(&mut program, &mut fake, "enter enter enter");
+    let program = start_with(&mut fake, "enter enter enter");
     (program, fake)
 }
 
@@ -105,8 +104,7 @@ fn shows_late_deduction_while_grading() {
     program.assert_hides("late penalty");
 
     let mut fake = Fake { late: true, ..Fake::new(Scenario::Busy) };
-    let mut program = settled(&mut fake);
-    keys(&mut program, &mut fake, "enter enter enter 8");
+    let program = start_with(&mut fake, "enter enter enter 8");
     program.assert_shows("Grade 7, late penalty 1");
 }
 

@@ -3,15 +3,14 @@
 use lectern_proto::{POINT, v1};
 
 use super::fake::{Fake, Scenario, person};
-use super::{keys, settled, start_and_press};
+use super::{keys, start_and_press, start_with};
 
 #[test]
 fn toggles_between_team_and_individual_score() {
     let mut fake = Fake::new(Scenario::Busy);
     let members = vec![person(0), person(5)];
     fake.team = Some(v1::Team { name: "Team 1".into(), members, ..Default::default() });
-    let mut program = settled(&mut fake);
-    keys(&mut program, &mut fake, "enter enter enter 9 ctrl-s");
+    let mut program = start_with(&mut fake, "enter enter enter 9 ctrl-s");
     program.assert_shows("Team score");
     keys(&mut program, &mut fake, "t");
     program.assert_shows("Individual score");

@@ -10,6 +10,7 @@ use lectern_tui_kit::screen::{Issued, KitWork, Screen, Work};
 use lectern_tui_kit::shared;
 use lectern_tui_kit::shared::discussion::{self, Conversation, Role, ThreadScreen};
 
+use super::fake::data::stale;
 use super::fake::{Fake, NOW, Scenario, event};
 use super::{signed_in, start_and_press};
 use crate::app::effects::{Effect, Message};
@@ -50,13 +51,16 @@ fn conflicting_quiz_edit_needs_second_save() {
     program.answer_query::<crate::quizzes::quiz::Results>(Ok(newer));
     program.finish_kit(&editor, KitAnswer::Edited(Ok(text.replace("30m", "45m"))));
     assert_eq!(program.last::<SaveRules>().request.base_revision, 3);
-    let stale = Failure { reason: "STALE_REVISION".into(), ..Failure::local("somebody else changed it") };
-    program.answer_change::<SaveRules>(Err(stale));
+    program.answer_change::<SaveRules>(Err(stale()));
     program.assert_shows("somebody else changed it");
     let (editor, text) = open_editor(&mut program);
     assert!(text.contains("45m"), "{text}");
     program.finish_kit(&editor, KitAnswer::Edited(Ok(text)));
     assert_eq!(program.last::<SaveRules>().request.base_revision, 4);
+}
+
+fn open_thread() -> Harness<Instructor> {
+    Harness::new(signed_in(), ThreadScreen::new(v1::Thread::default(), Role::Staff), NOW)
 }
 
 /// Loads a thread with one tutor answer. `revision` is the number of staff corrections to that answer.
@@ -72,14 +76,13 @@ fn is_thread_change(effect: &Effect) -> bool {
 
 /// Returns a `STALE_REVISION` refusal for a change to a thread or announcement.
 fn stale_refusal(message: &str) -> Vec<Message> {
-    let stale = Failure { reason: "STALE_REVISION".into(), ..Failure::local(message) };
-    vec![Message::Shared(shared::Message::Discussion(discussion::Message::Changed(Err(stale))))]
+    let refusal = Failure { reason: "STALE_REVISION".into(), ..Failure::local(message) };
+    vec![Message::Shared(shared::Message::Discussion(discussion::Message::Changed(Err(refusal))))]
 }
 
 #[test]
 fn conflicting_tutor_correction_needs_second_save() {
-    let mut program: Harness<Instructor> =
-        Harness::new(signed_in(), ThreadScreen::new(v1::Thread::default(), Role::Staff), NOW);
+    let mut program = open_thread();
     serve_tutor_thread(&mut program, 0);
     let correct = |program: &mut Harness<Instructor>, text: &str| {
         program.keys("w");
@@ -107,8 +110,7 @@ fn conflicting_tutor_correction_needs_second_save() {
 
 #[test]
 fn unsent_correction_of_tutor_answer_is_kept_until_discarded() {
-    let mut program: Harness<Instructor> =
-        Harness::new(signed_in(), ThreadScreen::new(v1::Thread::default(), Role::Staff), NOW);
+    let mut program = open_thread();
     serve_tutor_thread(&mut program, 0);
     let is_correction_recall = |effect: &Effect| {
         let Effect::Shared(shared::Effect::Discussion(discussion::Effect::LoadDraft { about, .. })) = effect else {
@@ -201,8 +203,7 @@ fn unanswered_question_opens_at_its_beginning() {
     for (count, is_at_beginning) in [(1, true), (2, false)] {
         let message = v1::ThreadMessage { body: "A line.\n".repeat(100), ..Default::default() };
         let conversation = Conversation { messages: vec![message; count], ..Conversation::default() };
-        let mut program: Harness<Instructor> =
-            Harness::new(signed_in(), ThreadScreen::new(v1::Thread::default(), Role::Staff), NOW);
+        let mut program = open_thread();
         program.answer_query::<ThreadMessages>(Ok(conversation));
         assert_eq!(program.screen().contains("This thread is"), is_at_beginning);
     }

@@ -8,7 +8,7 @@ use crate::app::Instructor;
 use crate::app::course_screen::CourseScreen;
 use crate::tests::fake::data::{gradebook, person, statistics};
 use crate::tests::fake::{Call, Fake, NOW, PAGE_SIZE, Scenario, event};
-use crate::tests::{keys, settled, signed_in, start_and_press};
+use crate::tests::{keys, signed_in, start_and_press, start_with};
 use crate::ui::private_files::SaveFile;
 use crate::ui::records::GradebookPage;
 
@@ -197,8 +197,7 @@ fn export_form_offers_the_options_of_the_command() {
 #[test]
 fn gradebook_loads_and_refreshes_by_page() {
     let mut fake = Fake { students: 3 * PAGE_SIZE, ..Fake::new(Scenario::Busy) };
-    let mut program = settled(&mut fake);
-    keys(&mut program, &mut fake, "enter");
+    let mut program = start_with(&mut fake, "enter");
     program.keys("6");
     program.answer_query::<GradebookPage>(Ok(gradebook(fake.students, "")));
     program.assert_shows("Ada Lovelace");

@@ -201,7 +201,7 @@ impl Fake {
         }
         match self.scenario {
             Scenario::Silent => None,
-            Scenario::Down => Some(vec![failure_message(effect, &unreachable_failure())]),
+            Scenario::Down => Some(vec![failure_message(effect, unreachable_failure())]),
             Scenario::Empty | Scenario::Busy => Some(self.success_messages(effect)),
         }
     }
@@ -224,7 +224,7 @@ impl Fake {
             Effect::Hold(place) => effects::Message::Holds(place.hw, Ok(self.rubric.holds.clone())).into(),
             Effect::Pause | Effect::Cooldown | Effect::Poll => Message::Paused,
             Effect::Follow | Effect::LoadDrafts { .. } | Effect::SaveDrafts { .. } => return Vec::new(),
-            Effect::Shared(effect) => Message::Shared(shared::message(&effect)),
+            Effect::Shared(effect) => Message::Shared(shared::outcome(&effect, Ok(()))),
         };
         vec![message]
     }
@@ -272,8 +272,7 @@ impl Fake {
 }
 
 /// Returns the message that reports an effect's failure.
-fn failure_message(effect: &Effect, failure: &Failure) -> Message {
-    let failure = failure.clone();
+fn failure_message(effect: &Effect, failure: Failure) -> Message {
     match effect {
         Effect::Follow | Effect::LoadDrafts { .. } | Effect::SaveDrafts { .. } => {
             unreachable!("{effect:?} never fails")
@@ -281,14 +280,13 @@ fn failure_message(effect: &Effect, failure: &Failure) -> Message {
         Effect::Grade { key, work_ref, .. } | Effect::Marks { key, work_ref, .. } => {
             Message::Marking(effects::Message::Retrying { work_ref: work_ref.clone(), key: key.clone(), failure })
         }
-        Effect::LineComment { key, line_ref, .. } => Message::Marking(effects::Message::LineCommentSaved {
-            line_ref: line_ref.clone(),
-            key: key.clone(),
-            result: Err(failure),
-        }),
+        Effect::LineComment { key, line_ref, .. } => {
+            effects::Message::LineCommentSaved { line_ref: line_ref.clone(), key: key.clone(), result: Err(failure) }
+                .into()
+        }
         Effect::Hold(place) => Message::Marking(effects::Message::Holds(place.hw.clone(), Err(failure))),
         Effect::Pause | Effect::Cooldown | Effect::Poll => Message::Paused,
-        Effect::Shared(effect) => Message::Shared(shared::failure_message(effect, failure)),
+        Effect::Shared(effect) => Message::Shared(shared::outcome(effect, Err(failure))),
     }
 }
 

@@ -37,13 +37,17 @@ pub fn progress() -> v1::GetGradingProgressResponse {
     v1::GetGradingProgressResponse { graders, unassigned: 1 }
 }
 
+fn grace() -> v1::PersonRef {
+    v1::PersonRef { username: "grace".into(), name: "Grace Hopper".into(), ..Default::default() }
+}
+
 /// Returns two saved comments, one private and one shared.
 pub fn comments() -> Vec<v1::SavedComment> {
     let comment = |id: &str, text: &str, shared| v1::SavedComment {
         comment_id: id.into(),
         text: text.into(),
         shared,
-        author: Some(v1::PersonRef { username: "grace".into(), name: "Grace Hopper".into(), ..Default::default() }),
+        author: Some(grace()),
         saved_at_ms: NOW,
     };
     vec![comment("k1", "Say why it is so.", false), comment("k2", "See page 12 of the notes.", true)]
@@ -61,7 +65,7 @@ pub fn checker() -> v1::GetCheckerResponse {
         total_source: v1::TotalSource::Assignment.into(),
         files: vec![file],
         set_at_ms: NOW,
-        set_by: Some(v1::PersonRef { username: "grace".into(), name: "Grace Hopper".into(), ..Default::default() }),
+        set_by: Some(grace()),
         ..Default::default()
     };
     let counts = v1::CheckCounts { waiting: 3, running: 1, checked: 14, failed: 0 };
@@ -138,7 +142,7 @@ impl Rubrics {
             cell: request.cell,
             line: request.line,
             text: request.text.clone(),
-            author: Some(v1::PersonRef { username: "grace".into(), name: "Grace Hopper".into(), ..Default::default() }),
+            author: Some(grace()),
             written_at_ms: NOW,
         };
         if request.text.is_empty() { Vec::new() } else { vec![comment] }
@@ -166,11 +170,7 @@ impl Rubrics {
                 points: change.points.or(level_points).unwrap_or(0),
                 by_hand: change.points.is_some(),
                 comment: change.comment.clone(),
-                grader: Some(v1::PersonRef {
-                    name: "Grace Hopper".into(),
-                    username: "grace".into(),
-                    ..Default::default()
-                }),
+                grader: Some(grace()),
                 marked_at_ms: NOW,
                 revision: revision + 1,
                 cleared: change.clear,

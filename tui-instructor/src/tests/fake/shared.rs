@@ -46,17 +46,8 @@ fn question() -> v1::ThreadMessage {
     }
 }
 
-/// Returns the message that reports an effect's success.
-pub fn message(effect: &shared::Effect) -> shared::Message {
-    outcome(effect, Ok(()))
-}
-
-/// Returns the message that reports an effect's failure.
-pub fn failure_message(effect: &shared::Effect, failure: Failure) -> shared::Message {
-    outcome(effect, Err(failure))
-}
-
-fn outcome(effect: &shared::Effect, result: Result<(), Failure>) -> shared::Message {
+/// Returns the message that reports an effect's success or failure.
+pub fn outcome(effect: &shared::Effect, result: Result<(), Failure>) -> shared::Message {
     match effect {
         shared::Effect::Material(_) => {
             shared::Message::Material(material::Message::Saved(result.map(|()| "/tmp/notes.pdf".into())))

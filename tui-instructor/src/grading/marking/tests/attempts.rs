@@ -8,7 +8,7 @@ use crate::grading::marking::grading_session::GradingSession;
 use crate::grading::marking::sheet::Sheet;
 use crate::grading::marking::work::{Attempt, FileContent, FileText, Work};
 use crate::tests::fake::{Fake, Scenario, event, rubric, unreachable_failure};
-use crate::tests::{keys, settled, start_and_press};
+use crate::tests::{keys, start_and_press, start_with};
 
 /// After a grade is deleted, the student's next grade is sent with base revision 0, as if the student had never been
 /// graded.
@@ -68,8 +68,7 @@ fn grade_applies_to_counted_attempt_while_viewing_earlier_one() {
     program.assert_shows("There are no other attempts.");
 
     fake.attempts = 3;
-    let mut program = settled(&mut fake);
-    keys(&mut program, &mut fake, "enter enter enter <");
+    let mut program = start_with(&mut fake, "enter enter enter <");
     program.assert_shows("attempt 2 of 3");
     program.assert_shows("This attempt does not count.");
     keys(&mut program, &mut fake, "v");
@@ -92,8 +91,7 @@ fn late_deduction_is_toggled_by_waive_key() {
     program.assert_shows("This submission is not late");
 
     let mut fake = Fake { late: true, ..Fake::new(Scenario::Busy) };
-    let mut program = settled(&mut fake);
-    keys(&mut program, &mut fake, "enter enter enter L");
+    let mut program = start_with(&mut fake, "enter enter enter L");
     program.assert_shows("Give a score first.");
     keys(&mut program, &mut fake, "9 L ctrl-s");
     program.assert_shows("penalty waived");
@@ -179,8 +177,7 @@ fn shows_changes_between_attempts() {
     program.assert_shows("There are no other attempts.");
 
     fake.attempts = 3;
-    let mut program = settled(&mut fake);
-    keys(&mut program, &mut fake, "enter enter enter d");
+    let mut program = start_with(&mut fake, "enter enter enter d");
     program.assert_shows("Attempt 2 to attempt 3: 1 file, 1 line added, 1 removed");
     program.assert_shows("-    return 0");
     keys(&mut program, &mut fake, "<");

@@ -11,14 +11,13 @@ use crate::app::effects::{Effect, Message};
 use crate::app::program::Instructor;
 use crate::grading::marking::effects;
 use crate::tests::fake::{Fake, NOW, Scenario, event, person, rubric};
-use crate::tests::{keys, settled, start_and_press};
+use crate::tests::{keys, settled, start_and_press, start_with};
 
 /// Opens the grading screen on the first of twenty students, for an assignment with a rubric.
 fn open_rubric_grading() -> (Harness<Instructor>, Fake) {
     let mut fake = Fake::new(Scenario::Busy);
     fake.rubric.rubric = rubric();
-    let mut program = settled(&mut fake);
-    keys(&mut program, &mut fake, "enter enter enter");
+    let program = start_with(&mut fake, "enter enter enter");
     program.assert_shows("3 unscored");
     (program, fake)
 }
@@ -68,8 +67,7 @@ fn unsaved_rubric_scores_survive_restart() {
     program.keys("esc q");
     program.assert_shows("Leave with 1 grade not saved?");
 
-    let mut program = settled(&mut fake);
-    keys(&mut program, &mut fake, "enter enter enter");
+    let mut program = start_with(&mut fake, "enter enter enter");
     program.assert_shows("1 unscored");
     assert!(fake.rubric.mark_requests.is_empty());
     keys(&mut program, &mut fake, "n");
@@ -85,8 +83,7 @@ fn restored_scores_must_be_saved_explicitly_after_a_conflict() {
     let (mut program, mut fake) = open_rubric_grading();
     keys(&mut program, &mut fake, "1");
     marked_by_another(&mut fake, "ada", "none");
-    let mut program = settled(&mut fake);
-    keys(&mut program, &mut fake, "enter enter enter");
+    let mut program = start_with(&mut fake, "enter enter enter");
     program.assert_shows("0 by Grace Hopper");
     keys(&mut program, &mut fake, "n");
     program.assert_shows("ada: grade NOT saved");
@@ -105,8 +102,7 @@ fn saved_scores_are_not_resent_after_crash() {
     let drafts = fake.drafts.clone();
     keys(&mut program, &mut fake, "ctrl-s");
     fake.drafts = drafts;
-    let mut program = settled(&mut fake);
-    keys(&mut program, &mut fake, "enter enter enter ctrl-s");
+    start_with(&mut fake, "enter enter enter ctrl-s");
     assert_eq!((fake.rubric.mark_requests.len(), fake.drafts.len()), (1, 0));
 }
 
@@ -158,8 +154,7 @@ fn new_attempt_warning_fits_small_terminal() {
 fn late_waiver_is_sent_only_if_changed() {
     let mut fake = Fake { late: true, ..Fake::new(Scenario::Busy) };
     fake.rubric.rubric = rubric();
-    let mut program = settled(&mut fake);
-    keys(&mut program, &mut fake, "enter enter enter L L ctrl-s");
+    let mut program = start_with(&mut fake, "enter enter enter L L ctrl-s");
     assert!(fake.rubric.mark_requests.is_empty());
     keys(&mut program, &mut fake, "L ctrl-s");
     let overall = fake.rubric.mark_requests.last().and_then(|request| request.overall.clone());
@@ -334,8 +329,7 @@ fn comment_in_notebook_is_attached_to_cell_and_line() {
     let cells = br##"{"cells": [{"cell_type": "markdown", "source": ["# Tides"]},
         {"cell_type": "code", "source": ["h = [3, 1]\n", "max(h)"]}]}"##;
     fake.notebook = Notebook::read(cells).ok();
-    let mut program = settled(&mut fake);
-    keys(&mut program, &mut fake, "enter enter enter v");
+    let mut program = start_with(&mut fake, "enter enter enter v");
     program.assert_shows(" 2  max(h)");
     program.keys("i j j j j j m");
     program.type_text("Why max?");

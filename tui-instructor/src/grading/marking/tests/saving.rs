@@ -24,7 +24,7 @@ use crate::grading::rubrics::Rubric;
 use crate::grading::submissions::Submissions;
 use crate::tests::fake::data::stale;
 use crate::tests::fake::{Fake, NOW, Scenario, event, grade_from_request, person, rubric, unreachable_failure};
-use crate::tests::{keys, settled, signed_in, start_and_press};
+use crate::tests::{keys, signed_in, start_and_press, start_with};
 
 /// Opens the grading screen on the first of twenty students. One student already has a grade, and one submitted
 /// nothing.
@@ -355,8 +355,7 @@ fn feedback_editor_never_overwrites_concurrent_edit() {
 fn typing_replaces_restored_score() {
     let (mut program, mut fake) = open_grading();
     keys(&mut program, &mut fake, "7");
-    let mut program = settled(&mut fake);
-    keys(&mut program, &mut fake, "enter enter enter 8 . 5 ctrl-s");
+    start_with(&mut fake, "enter enter enter 8 . 5 ctrl-s");
     assert_eq!(fake.grades.last().map(|(_, request)| request.score), Some(8 * POINT + POINT / 2));
 }
 
@@ -398,8 +397,7 @@ fn feedback_draft_and_revision_survive_restart() {
     program.type_text("Well begun");
     program.serve(&mut fake);
 
-    let mut program = settled(&mut fake);
-    keys(&mut program, &mut fake, "enter enter enter");
+    let mut program = start_with(&mut fake, "enter enter enter");
     program.assert_shows("Well begun");
     assert_eq!((program.app().model().grading.typed_count(), fake.grades.len()), (1, 0));
     program.change(event(v1::EventKind::Grade));
@@ -429,8 +427,7 @@ fn ignores_draft_for_unlisted_student() {
     let mut fake = Fake::new(Scenario::Busy);
     let typed = GradeInput { feedback: Some("Well begun".into()), ..GradeInput::default() };
     fake.drafts.insert("anon~4821".into(), StoredDraft::Whole(typed));
-    let mut program = settled(&mut fake);
-    keys(&mut program, &mut fake, "enter enter enter");
+    let program = start_with(&mut fake, "enter enter enter");
     program.assert_shows("Ada Lovelace");
     assert_eq!(program.app().model().grading.typed_count(), 0);
 }

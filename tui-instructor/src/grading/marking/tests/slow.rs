@@ -8,12 +8,10 @@ use crate::app::Instructor;
 use crate::app::effects::{Effect, Message};
 use crate::grading::marking::work::Attempt;
 use crate::tests::fake::{Call, Fake, Scenario, person, rubric};
-use crate::tests::{keys, settled};
+use crate::tests::start_with;
 
 /// The simulated latency of one call.
 const CALL_MS: i64 = 50;
-/// The next submission must appear within this time.
-const MAX_WAIT_MS: i64 = 100;
 /// The step by which the simulated clock advances.
 const STEP_MS: i64 = 5;
 
@@ -57,33 +55,24 @@ impl FakeServer<Instructor> for SlowLink {
     }
 }
 
-/// Each submission must appear within 100 ms, and every rubric score must be saved.
+/// Each submission must be prefetched, so that it appears without waiting, and every rubric score must be saved.
 #[test]
 fn grading_stays_responsive_on_slow_link() {
     const STUDENTS: usize = 100;
     let mut fake = Fake::new(Scenario::Busy);
     fake.students = STUDENTS;
     fake.rubric.rubric = rubric();
-    let mut program = settled(&mut fake);
-    keys(&mut program, &mut fake, "enter enter enter");
+    let mut program = start_with(&mut fake, "enter enter enter");
     let mut link = SlowLink { fake, now_ms: 0, started_ms: HashMap::new() };
-    let mut longest = 0;
     for student in 1..STUDENTS {
         program.keys("1 1 c 1 n");
         let name = person(student).username;
         // Student 5 submitted nothing.
-        let expected = if student == 5 { "Nothing was submitted".into() } else { format!("I, {name}, began") };
-        let mut waited = 0;
-        while !program.screen().contains(&expected) {
-            assert!(waited < MAX_WAIT_MS, "{name} is not there after {waited} ms:\n{}", program.screen());
-            link.advance(STEP_MS, &mut program);
-            waited += STEP_MS;
-        }
-        longest = longest.max(waited);
+        let expected = if student == 5 { "Nothing was submitted".to_owned() } else { format!("I, {name}, began") };
+        assert!(program.screen().contains(&expected), "{name} was not prefetched:\n{}", program.screen());
         // Simulate a very fast grader, who reads each submission for only 50 ms.
         link.advance(CALL_MS, &mut program);
     }
-    assert_eq!(longest, 0, "prefetched work is shown without waiting");
     program.keys("1 1 c 1 ctrl-s");
     link.advance(4 * CALL_MS, &mut program);
     assert_eq!(link.fake.rubric.mark_requests.len(), STUDENTS);
