@@ -21,7 +21,7 @@ use lectern_tables::sis::{
 };
 use lectern_tables::spreadsheet::{Table, to_csv};
 
-use crate::grading::rubrics::Rubric;
+use crate::grading::rubrics::{self, Rubric};
 use crate::rule_change::{self, ScoreReview};
 use crate::ui::records::summaries;
 use crate::ui::table_file::escape_cell;
@@ -115,11 +115,10 @@ async fn rubric(name: &AssignmentRef, session: &Session) -> Result<Vec<Criterion
 
 /// Fetches a student's rubric scores, for the attempt that counts towards their grade.
 async fn marking(course: &str, assignment: &str, user: &str, session: &Session) -> Result<v1::Marking> {
-    let request =
-        v1::GetMarkingRequest { course: course.into(), assignment: assignment.into(), user: user.into(), attempt: 0 };
+    let response = rubrics::marking(&AssignmentRef::new(course, assignment), user, 0, session).await?;
     // The server returns no `marking` for a quiz attempt that has no written answers to grade.
     let no_answers = v1::Marking { of_answers: true, ..v1::Marking::default() };
-    Ok(session.call(request).await?.marking.unwrap_or(no_answers))
+    Ok(response.marking.unwrap_or(no_answers))
 }
 
 fn points_of(marking: &v1::Marking, key: &str) -> Option<i64> {

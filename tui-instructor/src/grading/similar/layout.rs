@@ -41,11 +41,10 @@ pub fn folders(rows: &[v1::SubmissionSummary], without_names: bool) -> Vec<(Stri
     if without_names {
         rows.sort_by_key(|row| (row.submitted_at_ms, username(row)));
     }
-    let name = |(number, row): (usize, &v1::SubmissionSummary)| {
+    let name = |number: usize, row: &v1::SubmissionSummary| {
         if without_names { format!("student-{number}") } else { safe_filename::component(username(row)) }
     };
-    let names = (1..).zip(rows.iter().copied()).map(name).collect::<Vec<_>>();
-    names.into_iter().zip(rows).collect()
+    (1..).zip(rows).map(|(number, row)| (name(number, row), row)).collect()
 }
 
 /// Returns the submitter's username, or the anonymous number that replaces it while names are hidden.

@@ -6,8 +6,9 @@ use std::time::Duration;
 use lectern_proto::{POINT, v1};
 use lectern_test_kit::screens::Harness;
 use lectern_tui_kit::app::Input;
-use lectern_tui_kit::program::KitAnswer;
+use lectern_tui_kit::program::{Incoming, KitAnswer};
 use lectern_tui_kit::remote::Failure;
+use lectern_tui_kit::screen::{self, Issued};
 use proptest::prelude::*;
 
 use super::{serve_effects, serve_rows, serve_work};
@@ -68,12 +69,12 @@ fn grades_are_saved_once_on_flaky_cluster() {
     for issued in waiting.iter().rev() {
         let Some(Effect::Grade { key, work_ref, .. }) = effect_of(issued) else { panic!("no grade: {issued:?}") };
         for _ in 0..2 {
-            let retrying = Message::Marking(effects::Message::Retrying {
+            let message = Message::Marking(effects::Message::Retrying {
                 work_ref: work_ref.clone(),
                 key: key.clone(),
                 failure: unreachable_failure(),
             });
-            program.input(reply_to(issued, retrying));
+            program.input(Input::Incoming(Incoming::Message { to: issued.to, request: issued.request, message }));
         }
         assert_eq!(program.app().model().grading.grade_state(work_ref), GradeState::Waiting);
     }
@@ -115,19 +116,11 @@ fn refuse_save(program: &mut Harness<Instructor>, failure: Failure) {
     program.finish(&issued, vec![effects::Message::GradeSaved { work_ref, key, result: Err(failure) }.into()]);
 }
 
-fn effect_of(issued: &lectern_tui_kit::screen::Issued<Instructor>) -> Option<&Effect> {
+fn effect_of(issued: &Issued<Instructor>) -> Option<&Effect> {
     match &issued.work {
-        lectern_tui_kit::screen::Work::Program(effect) => Some(effect),
+        screen::Work::Program(effect) => Some(effect),
         _ => None,
     }
-}
-
-fn reply_to(
-    issued: &lectern_tui_kit::screen::Issued<Instructor>,
-    message: Message,
-) -> lectern_tui_kit::app::Input<Instructor> {
-    use lectern_tui_kit::program::Incoming;
-    lectern_tui_kit::app::Input::Incoming(Incoming::Message { to: issued.to, request: issued.request, message })
 }
 
 /// A score that is typed while the submission is loading is kept. The score can only be saved after the grader has seen

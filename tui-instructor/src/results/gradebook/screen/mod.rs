@@ -48,6 +48,7 @@ use crate::ui::{labels, names};
 const EXTRA_ROWS: usize = 2;
 
 /// The course tab that shows the gradebook.
+#[derive(Default)]
 pub struct GradebookSection {
     course: String,
     columns: Vec<v1::GradebookColumn>,
@@ -73,21 +74,7 @@ pub struct GradebookSection {
 impl GradebookSection {
     /// Creates an empty gradebook for a course. Pages are loaded once the gradebook is opened.
     pub fn new(course: &str) -> Self {
-        Self {
-            course: course.to_owned(),
-            columns: Vec::new(),
-            summary_count: 0,
-            grid: Grid::default(),
-            pages: Pages::default(),
-            requested_page: 0,
-            page: Live::default(),
-            exporting: Ticket::default(),
-            recalculation: Ticket::default(),
-            uncounted: Vec::new(),
-            is_seeking_lowest: false,
-            typing: Typing::default(),
-            previews: Previews::default(),
-        }
+        Self { course: course.to_owned(), ..Self::default() }
     }
 
     /// Sets whether the gradebook opens sorted by the current grade, on the student with the lowest.
