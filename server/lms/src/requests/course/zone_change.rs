@@ -152,7 +152,6 @@ fn move_overrides(tx: &mut Tx<'_, '_>, assignment: &AssignmentRecord, mover: &mu
 
 #[cfg(test)]
 mod tests {
-    use lectern_proto::internal::v1::command::Body;
     use prost_reflect::{DescriptorPool, DynamicMessage, Value};
 
     use super::*;
@@ -162,23 +161,16 @@ mod tests {
     const WINTER_MS: i64 = 1_926_633_599_000;
     const SUMMER_MS: i64 = 1_942_271_999_000;
 
-    fn request(zone: &str, keep_times: bool) -> Body {
-        Body::UpdateCourse(v1::UpdateCourseRequest { time_zone: Some(zone.to_owned()), keep_times, ..cs101() })
-    }
-
     fn change_zone(class: &mut Class, zone: &str, keep_times: bool) -> u32 {
-        let response: v1::UpdateCourseResponse = class.world.run("ines", request(zone, keep_times)).unwrap();
-        response.moved_dates
+        let request = v1::UpdateCourseRequest { time_zone: Some(zone.to_owned()), keep_times, ..cs101() };
+        class.send("ines", request).unwrap().moved_dates
     }
 
     fn class() -> Class {
         let mut class = Class::new();
         change_zone(&mut class, "UTC", false);
-        class.assignment("hw1", 10, |settings| {
-            (settings.unlock_at_ms, settings.due_at_ms, settings.lock_at_ms) = (None, Some(WINTER_MS), None);
-        });
-        let due = Some(v1::OverriddenDate { at_ms: Some(SUMMER_MS) });
-        class.set_override("hw1", "ada", v1::OverrideSettings { due, ..Default::default() });
+        class.assignment("hw1", 10, |settings| settings.due_at_ms = Some(WINTER_MS));
+        class.extend("hw1", "ada", SUMMER_MS);
         let module = v1::CreateModuleRequest { name: "A".into(), release_at_ms: Some(WINTER_MS), ..cs101() };
         class.send("ines", module).unwrap();
         class
@@ -186,11 +178,9 @@ mod tests {
 
     /// Returns the due date, the extension's due date and the module's release date.
     fn dates(class: &Class) -> [Option<i64>; 3] {
-        let (store, prefix) = (&class.world.store, class.course_id());
-        let (_, hw1) = store.records(tables::Assignments, prefix, None, Order::Ascending, 1).unwrap().remove(0);
-        let extensions = store.records(tables::Overrides, hw1.assignment_id(), None, Order::Ascending, 1);
-        let (_, extension) = extensions.unwrap().remove(0);
-        let (_, module) = store.records(tables::Modules, prefix, None, Order::Ascending, 1).unwrap().remove(0);
+        let hw1 = class.assignment_record("hw1");
+        let extension = class.world.records(tables::Overrides).remove(0);
+        let module = class.world.records(tables::Modules).remove(0);
         let extended = extension.settings.unwrap().due.unwrap().at_ms;
         [hw1.settings.unwrap().due_at_ms, extended, module.module.unwrap().release_at_ms]
     }
@@ -227,12 +217,11 @@ mod tests {
             message.transcode_to().unwrap()
         };
         let mut class = Class::new();
-        let id = class.assignment("hw1", 10, |settings| *settings = with_all_dates(settings, WINTER_MS));
+        class.assignment("hw1", 10, |settings| *settings = with_all_dates(settings, WINTER_MS));
 
         change_zone(&mut class, "Europe/Berlin", true);
 
-        let record = class.world.store.get(tables::Assignments, (class.course_id(), AssignmentId::new(&id)));
-        let moved = record.unwrap().unwrap().settings.unwrap();
+        let moved = class.assignment_record("hw1").settings.unwrap();
         assert_eq!(moved, with_all_dates(&moved, WINTER_MS - HOUR_MS));
     }
 }

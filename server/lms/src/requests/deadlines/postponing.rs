@@ -10,10 +10,7 @@ use crate::access::actor::{CourseAccess, Role};
 use crate::access::context::Tx;
 use crate::records::{assignment, dates, extension, late_rules, late_settings, policy};
 use crate::requests::deadlines::extensions::{self, Target};
-use crate::store::phrases::because;
 use crate::store::prelude::*;
-use crate::store::refusal::{Result, refuse};
-use crate::store::{StoreExt, tables};
 
 /// The maximum number of assignments that one command postpones.
 const MAX_ASSIGNMENTS: usize = 50;

@@ -11,7 +11,7 @@ use crate::access::context::View;
 use crate::access::enrollment;
 use crate::records::dates::{self, EffectiveDates};
 use crate::records::{assignment, audience, submission};
-use crate::store::hex::to_hex;
+use crate::requests::course::materials::paginate;
 use crate::store::keys::Parts as _;
 use crate::store::paging::{self, PageRequest};
 use crate::store::prelude::*;
@@ -30,21 +30,14 @@ pub fn list_dates(view: &View<'_>, request: &v1::ListDatesRequest) -> Result<v1:
             continue;
         }
         for date in course_dates(view, &access, request)? {
-            let key = (date.at_ms, &*date.assignment_id, date.kind.unsigned_abs()).encode();
-            if date.at_ms >= from_ms && page.after.as_ref().is_none_or(|after| key > *after) {
+            if date.at_ms >= from_ms {
+                let key = (date.at_ms, &*date.assignment_id, date.kind.unsigned_abs()).encode();
                 rows.push((key, date));
             }
         }
     }
-    rows.sort_by(|(a, _), (b, _)| a.cmp(b));
-    let more = rows.len() > page.rows;
-    rows.truncate(page.rows);
-    let last = rows.last().map(|(key, _)| to_hex(key));
-    Ok(v1::ListDatesResponse {
-        next_page_token: last.filter(|_| more).unwrap_or_default(),
-        dates: rows.into_iter().map(|(_, date)| date).collect(),
-        now_ms: view.now_ms,
-    })
+    let (dates, next_page_token) = paginate(rows, &page);
+    Ok(v1::ListDatesResponse { dates, next_page_token, now_ms: view.now_ms })
 }
 
 fn course_dates(view: &View<'_>, access: &CourseAccess, request: &v1::ListDatesRequest) -> Result<Vec<CalendarDate>> {

@@ -121,8 +121,7 @@ fn reload_course(view: &View<'_>, course_id: &CourseId) -> Result<Course> {
 
 /// Updates a course's details, state, grace period and quotas.
 pub(crate) fn update_course(tx: &mut Tx<'_, '_>, request: &UpdateCourseRequest) -> Result<UpdateCourseResponse> {
-    let access = CourseAccess::open(tx.store, &tx.actor, &request.course)?;
-    access.require_instructor()?;
+    let access = tx.view().course(&request.course, Role::Instructor)?;
     let before = access.course.clone();
     let revision = before.revision;
     check_revision(request.base_revision, revision, || Ok(because::course_changed(&before.slug, &revision)))?;
@@ -288,9 +287,8 @@ fn write_audit(tx: &mut Tx<'_, '_>, before: &CourseRecord, after: &CourseRecord)
         ("course.tutor", tutor_mode_label(before), tutor_mode_label(after)),
     ];
     for (action, from, to) in changes.into_iter().filter(|(_, from, to)| from != to) {
-        let subject = after.slug.clone();
         let course_id = after.id();
-        audit::write(tx, Entry { course_id, action, subject: &subject, before: &from, after: &to, reason: &"" });
+        audit::write(tx, Entry { course_id, action, subject: &after.slug, before: &from, after: &to, reason: &"" });
     }
 }
 

@@ -15,7 +15,6 @@ use crate::records::{attempt_lock, submission};
 use crate::requests::checks::summary;
 use crate::requests::coursework::drafts;
 use crate::store::prelude::*;
-use crate::store::refusal::Result;
 
 /// The maximum number of due items to show.
 const MAX_DUE: usize = 20;

@@ -21,8 +21,7 @@ use crate::requests::grading::regrades;
 use crate::requests::messages::{announcements, help_queue, notifications, threads};
 use crate::requests::people::invitations;
 use crate::store::prelude::*;
-use crate::store::refusal::{Failure, Result};
-use crate::store::{Store, StoreExt, tables};
+use crate::store::refusal::Failure;
 
 /// The maximum number of courses to show. The most recent ones are kept.
 const MAX_COURSES: usize = 100;

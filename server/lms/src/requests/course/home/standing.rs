@@ -17,11 +17,9 @@ use crate::records::course_totals::{self, Ledger};
 use crate::records::{grade, late_work};
 use crate::requests::messages::announcements;
 use crate::requests::messages::notifications::{self, fresh};
-use crate::store::Store;
 use crate::store::keys::Parts as _;
 use crate::store::memo::{self, Memo};
 use crate::store::prelude::*;
-use crate::store::refusal::Result;
 
 /// The newest unread items of one kind, and how many there are in all.
 pub(super) struct Unread {

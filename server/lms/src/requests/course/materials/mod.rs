@@ -64,8 +64,7 @@ pub(crate) fn update_module(
 ) -> Result<v1::UpdateModuleResponse> {
     let access = tx.course(&request.course, Role::Staff)?;
     let course_id = access.course.id();
-    let mut module =
-        find_module(&*tx.store, course_id, &request.module_id)?.ok_or_else(|| no_module(&request.module_id))?;
+    let mut module = open_module(tx, course_id, &request.module_id)?;
     module.revision = next_revision(request.base_revision, module.revision, &module.name)?;
     if let Some(name) = &request.name {
         module.name = validate::line("name", name)?;
@@ -87,11 +86,9 @@ pub(crate) fn delete_module(
 ) -> Result<v1::DeleteModuleResponse> {
     let access = tx.course(&request.course, Role::Staff)?;
     let course_id = access.course.id();
-    let module =
-        find_module(&*tx.store, course_id, &request.module_id)?.ok_or_else(|| no_module(&request.module_id))?;
-    let limit = limits::MATERIALS_PER_COURSE;
-    let materials = tx.store.records(tables::Materials, course_id, None, Order::Ascending, limit)?;
-    if let Some((_, inside)) = materials.iter().find(|(_, material)| material.module_id == module.module_id) {
+    let module = open_module(tx, course_id, &request.module_id)?;
+    let materials = tx.store.scan(tables::Materials, course_id, limits::MATERIALS_PER_COURSE)?;
+    if let Some(inside) = materials.iter().find(|material| material.module_id == module.module_id) {
         return refuse(because::module_in_use(&inside.slug, &module.name));
     }
     tx.delete(tables::Modules, (course_id, &module.module_id));
@@ -124,8 +121,7 @@ pub(crate) fn create_material(
     require_capacity(tx, &access, tables::Materials, limits::MATERIALS_PER_COURSE)?;
     let slug_key = (&*course_id, &*request.slug);
     if tx.store.contains(tables::MaterialsBySlug, slug_key)? {
-        let (course, slug) = (&access.course.slug, &request.slug);
-        return refuse(because::material_exists(&course, &slug));
+        return refuse(because::material_exists(&access.course.slug, &request.slug));
     }
     let material_id = tx.ids.next_id();
     let file = take_upload(tx, &course_id, &request.upload_id, &material_id)?;
@@ -219,17 +215,15 @@ pub fn list_materials(view: &View<'_>, request: &v1::ListMaterialsRequest) -> Re
     let access = CourseAccess::open(view.store, view.actor, &request.course)?;
     let page = PageRequest::new(request.page_size, &request.page_token)?;
     let modules = modules(view.store, &access.course)?;
-    let course_prefix = access.course.id();
-    let limit = limits::MATERIALS_PER_COURSE;
-    let all = view.store.records(tables::Materials, course_prefix, None, Order::Ascending, limit)?;
+    let all = view.store.scan(tables::Materials, access.course.id(), limits::MATERIALS_PER_COURSE)?;
     let mut picture_keys = BTreeMap::new();
-    for (_, material) in &all {
+    for material in &all {
         picture_keys.extend(pictures::key_of(view.store, material)?.map(|key| (material.material_id.clone(), key)));
     }
     let uses =
         if picture_keys.is_empty() { PictureUses::default() } else { PictureUses::read(view, &access, view.store)? };
     let mut sorted = Vec::new();
-    for (_, material) in all {
+    for material in all {
         let module = modules.iter().find(|module| module.module_id == material.module_id);
         let released = is_released(view, material.release_at_ms)
             && is_released(view, module.and_then(|it| it.release_at_ms))
@@ -275,8 +269,7 @@ pub(crate) fn release_times(view: &View<'_>, access: &CourseAccess) -> StoreResu
     let modules = modules(view.store, &access.course)?;
     let module_times: BTreeMap<&str, i64> =
         modules.iter().filter_map(|module| Some((&*module.module_id, module.release_at_ms?))).collect();
-    let limit = limits::MATERIALS_PER_COURSE;
-    let all = view.store.scan(tables::Materials, access.course.id(), limit)?;
+    let all = view.store.scan(tables::Materials, access.course.id(), limits::MATERIALS_PER_COURSE)?;
     let dated = all.into_iter().map(|material| {
         let release_at_ms = material.release_at_ms.max(module_times.get(&*material.module_id).copied());
         let at_ms = material.created_at_ms.max(release_at_ms.unwrap_or(0));
@@ -398,11 +391,12 @@ fn take_upload(tx: &mut Tx<'_, '_>, course_id: &CourseId, upload_id: &str, mater
     }
 }
 
+fn open_module(tx: &Tx<'_, '_>, course_id: &CourseId, module_id: &str) -> Result<v1::Module> {
+    find_module(&*tx.store, course_id, module_id)?.ok_or_else(|| because::no_module(&module_id).into())
+}
+
 fn require_module(tx: &Tx<'_, '_>, course_id: &CourseId, module_id: &str) -> Result<()> {
-    if module_id.is_empty() || find_module(&*tx.store, course_id, module_id)?.is_some() {
-        return Ok(());
-    }
-    Err(no_module(module_id))
+    if module_id.is_empty() { Ok(()) } else { open_module(tx, course_id, module_id).map(drop) }
 }
 
 /// Refuses if the course already has `limit` rows in `table`.
@@ -413,8 +407,7 @@ where
     if tx.store.keys(table, access.course.id(), limit)?.len() < limit {
         return Ok(());
     }
-    let course = &access.course.slug;
-    refuse(because::too_many_materials(&course, &limit))
+    refuse(because::too_many_materials(&access.course.slug, &limit))
 }
 
 /// Checks the revision that an update of a module or material is based on. Returns the revision after the update.
@@ -489,7 +482,7 @@ fn to_proto_with(
 }
 
 /// Sorts `rows` by their keys, and returns the requested page along with the next page's token.
-fn paginate<T>(mut rows: Vec<(Vec<u8>, T)>, page: &PageRequest) -> (Vec<T>, String) {
+pub(super) fn paginate<T>(mut rows: Vec<(Vec<u8>, T)>, page: &PageRequest) -> (Vec<T>, String) {
     rows.sort_by(|(a, _), (b, _)| a.cmp(b));
     let after = page.after.as_deref();
     let mut rest = rows.into_iter().filter(|(key, _)| after.is_none_or(|after| &**key > after));
@@ -503,10 +496,6 @@ fn paginate<T>(mut rows: Vec<(Vec<u8>, T)>, page: &PageRequest) -> (Vec<T>, Stri
 
 fn no_material(name: &str) -> Failure {
     because::no_material(&name).into()
-}
-
-fn no_module(module_id: &str) -> Failure {
-    because::no_module(&module_id).into()
 }
 
 #[cfg(test)]

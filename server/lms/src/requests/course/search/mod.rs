@@ -354,23 +354,22 @@ pub fn documents(store: &dyn Store, course_id: &CourseId) -> Result<Vec<Document
     if is_deleted(store, course_id)? {
         return Ok(documents);
     }
-    let prefix = course_id;
     let all = usize::MAX;
-    paging::each(store, tables::Materials, prefix, all, |it| {
+    paging::each(store, tables::Materials, course_id, all, |it| {
         documents.push(DocumentId::Material(it.material_id));
         Ok(())
     })?;
-    paging::each(store, tables::Assignments, prefix, all, |it| {
+    paging::each(store, tables::Assignments, course_id, all, |it| {
         if !it.deleted {
             documents.push(DocumentId::Assignment(it.assignment_id));
         }
         Ok(())
     })?;
-    paging::each(store, tables::Threads, prefix, all, |it| {
+    paging::each(store, tables::Threads, course_id, all, |it| {
         documents.push(DocumentId::Thread(it.number));
         Ok(())
     })?;
-    paging::each(store, tables::Announcements, prefix, all, |it| {
+    paging::each(store, tables::Announcements, course_id, all, |it| {
         documents.push(DocumentId::Announcement(it.announcement_id));
         Ok(())
     })?;
@@ -465,8 +464,7 @@ pub fn text(store: &dyn Store, course_id: &CourseId, document: &DocumentId) -> R
     };
     Ok(match document {
         DocumentId::Material(id) => {
-            let record = store.get(tables::Materials, (course_id, id))?;
-            let Some(record) = record else { return Ok(None) };
+            let Some(record) = store.get(tables::Materials, (course_id, id))? else { return Ok(None) };
             let file = store.get(tables::Files, &record.file_id)?;
             file.map(|file| Text::File(record.kind(), file))
         }

@@ -12,10 +12,8 @@ use crate::records::late_settings::{self, MAX_UNITS};
 use crate::records::policy;
 use crate::rules::{audit, settle};
 use crate::store::paging::{self, PageRequest};
-use crate::store::phrases::because;
 use crate::store::prelude::*;
-use crate::store::refusal::{Result, refuse};
-use crate::store::{Order, Store, StoreResult, lookup, tables, validate};
+use crate::store::{lookup, validate};
 
 /// Lists the allowances of the students whom the caller can see.
 pub fn list_allowances(view: &View<'_>, request: &v1::ListAllowancesRequest) -> Result<v1::ListAllowancesResponse> {

@@ -21,11 +21,9 @@ use crate::records::{
 use crate::requests::deadlines::postponing;
 use crate::rules::{audit, settle};
 use crate::store::paging::{self, PageRequest};
-use crate::store::phrases::because;
 use crate::store::prelude::*;
-use crate::store::refusal::{Result, refuse};
-use crate::store::tables::{self, Key, Table};
-use crate::store::{Order, Store, StoreExt, StoreResult, lookup, validate};
+use crate::store::tables::Key;
+use crate::store::{lookup, validate};
 
 /// The maximum size of a student's reason or an instructor's answer.
 const MAX_TEXT_BYTES: usize = 2_000;

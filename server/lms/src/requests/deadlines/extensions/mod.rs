@@ -22,11 +22,10 @@ use crate::records::{anonymous, assignment, attempt_lock, dates, extension};
 use crate::rules::quizzes::closing;
 use crate::rules::{audit, deadline_sweep, gradebook_cells, missing, schedule, settle, timed, unknown_fields};
 use crate::store::paging::{self, PageRequest};
-use crate::store::phrases::{Value, audit_messages, because, names};
+use crate::store::phrases::{Value, audit_messages, names};
 use crate::store::prelude::*;
-use crate::store::refusal::{Result, check_revision, refuse};
-use crate::store::tables;
-use crate::store::{Order, Store, StoreExt, StoreResult, lookup, phrases, validate};
+use crate::store::refusal::check_revision;
+use crate::store::{lookup, phrases, validate};
 
 /// The maximum number of attempts that an override may add.
 const MAX_EXTRA_ATTEMPTS: u32 = 1_000;
@@ -51,7 +50,8 @@ pub(crate) fn save_override(
     let target = Target::from_request(&*tx.store, access, request)?;
     let key = (assignment.id(), target.id());
     let before = tx.store.get(tables::Overrides, key)?;
-    require_revision(request.base_revision, before.as_ref())?;
+    let revision = before.as_ref().map_or(0, |before| before.revision);
+    check_revision(request.base_revision, revision, || Ok(because::extension_changed(&revision)))?;
     let stored = before.as_ref().and_then(|before| before.settings.as_ref());
     let settings = unknown_fields::keep(tx, &request.settings.unwrap_or_default(), stored)?;
     validate_settings(&assignment, &settings)?;
@@ -154,8 +154,8 @@ fn write(
         course_id: access.course.id(),
         action: "override.set",
         subject: &format!("{}/{} {}", access.course.slug, assignment.slug, target.name()),
-        before: &audit_text(before.as_ref().and_then(|before| before.settings)),
-        after: &audit_text(Some(settings)),
+        before: &audit_text(old),
+        after: &audit_text(settings),
         reason,
     };
     audit::write(tx, entry);
@@ -173,8 +173,7 @@ fn write(
 
 /// Returns an assignment's overrides. Staff only.
 pub fn list_overrides(view: &View<'_>, request: &v1::ListOverridesRequest) -> Result<v1::ListOverridesResponse> {
-    let access = CourseAccess::open(view.store, view.actor, &request.course)?;
-    access.require_staff()?;
+    let access = view.course(&request.course, Role::Staff)?;
     let assignment = assignment::open(view.store, &access, &request.assignment)?;
     if anonymous::is_active(&assignment) {
         // Overrides could identify students during anonymous grading. For example, a submission that arrived a day
@@ -248,11 +247,6 @@ impl Target {
     }
 }
 
-fn require_revision(base_revision: u64, current: Option<&OverrideRecord>) -> Result<()> {
-    let revision = current.map_or(0, |current| current.revision);
-    check_revision(base_revision, revision, || Ok(because::extension_changed(&revision)))
-}
-
 fn validate_settings(assignment: &AssignmentRecord, settings: &OverrideSettings) -> Result<()> {
     let own = assignment.settings.clone().unwrap_or_default();
     if settings.extra_attempts > MAX_EXTRA_ATTEMPTS {
@@ -277,8 +271,7 @@ fn validate_settings(assignment: &AssignmentRecord, settings: &OverrideSettings)
     }
     let effective = named_dates.map(|(name, changed, own)| (name, changed.map_or(own, |changed| changed.at_ms)));
     let set: Vec<(Words, i64)> = effective.into_iter().filter_map(|(name, date)| Some((name, date?))).collect();
-    for pair in set.windows(2) {
-        let [(earlier, first), (later, second)] = pair else { continue };
+    for [(earlier, first), (later, second)] in set.array_windows() {
         if first > second {
             return refuse(because::extended_dates_out_of_order(&earlier, &later));
         }
@@ -292,8 +285,7 @@ fn overridden_at_ms(changed: Option<&OverriddenDate>) -> Option<i64> {
 
 /// Describes an override for the audit log, e.g. `due 2026-09-08T21:59:59Z, 1 more attempt`, or `none` if there is no
 /// override.
-fn audit_text(settings: Option<OverrideSettings>) -> Words {
-    let settings = settings.unwrap_or_default();
+fn audit_text(settings: OverrideSettings) -> Words {
     let date = |changed: OverriddenDate| {
         changed.at_ms.map_or_else(audit_messages::no_extended_date, |date| dates::rfc3339(date).to_words())
     };

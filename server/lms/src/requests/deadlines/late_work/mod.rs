@@ -11,11 +11,9 @@ use crate::requests::coursework::submissions;
 use crate::rules::new_attempt::Work;
 use crate::rules::{anonymity, audit, counts, pushes, stored_files, team_work, usage};
 use crate::store::paging::{self, PageRequest};
-use crate::store::phrases::{because, names};
+use crate::store::phrases::names;
 use crate::store::prelude::*;
-use crate::store::refusal::{Result, refuse};
-use crate::store::tables::{self, Table};
-use crate::store::{Order, Store, StoreExt, StoreResult, decode, limits, lookup, validate};
+use crate::store::{decode, limits, lookup, validate};
 
 /// Creates a pending late-work request for work that was sent after the assignment closed.
 pub(crate) fn create_request(
@@ -69,14 +67,11 @@ pub(crate) fn decide_extension_request(
     let reason = validate::optional_line("reason", &request.reason)?;
     let course_id = access.course.id();
     let key = (course_id, &*request.request_id);
-    let found = tx.store.get(tables::ExtensionRequests, key)?;
-    let Some(mut record) = found else {
-        let (id, course) = (&request.request_id, &access.course.slug);
-        return refuse(because::no_late_work_request(&id, &course));
+    let Some(mut record) = tx.store.get(tables::ExtensionRequests, key)? else {
+        return refuse(because::no_late_work_request(&request.request_id, &access.course.slug));
     };
     if record.state() != ExtensionState::Pending {
-        let state = state_label(record.state());
-        return refuse(because::late_work_decided(&state));
+        return refuse(because::late_work_decided(&state_label(record.state())));
     }
     let assignment = assignment::open(&*tx.store, &access, &record.assignment_id)?;
     record.set_state(if request.accept { ExtensionState::Accepted } else { ExtensionState::Declined });

@@ -9,9 +9,8 @@ use lectern_proto::internal::v1::{AssignmentRecord, OutageExtensionRecord, Outag
 
 use super::{Dates, MAX_HISTORY, MAX_OVERRIDES, is_still_applicable};
 use crate::records::assignment;
+use crate::store::paging;
 use crate::store::prelude::*;
-use crate::store::refusal::Result;
-use crate::store::{Order, Store, StoreExt, paging, tables};
 
 /// A restart or an election is shorter than this. On an idle server, an outage is dated up to a minute too early.
 pub(super) const BRIEF_MS: i64 = 120_000;

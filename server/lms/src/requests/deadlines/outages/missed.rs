@@ -10,7 +10,6 @@ use crate::access::enrollment;
 use crate::records::{anonymous, assignment, dates, effective_attempt, extension, late_work, lateness};
 use crate::store::lookup;
 use crate::store::prelude::*;
-use crate::store::refusal::Result;
 
 /// The maximum number of students to list.
 const MAX_MISSED: usize = 10_000;

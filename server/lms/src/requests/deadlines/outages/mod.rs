@@ -21,7 +21,7 @@ use lectern_proto::internal::v1::{
 use lectern_proto::v1::{self, MovedDates, OutageExtension, OverriddenDate};
 use prost::Message as _;
 
-use crate::access::actor::CourseAccess;
+use crate::access::actor::{CourseAccess, Role};
 use crate::access::context::{Tx, View};
 use crate::access::enrollment;
 use crate::records::assignment;
@@ -31,11 +31,9 @@ use crate::rules::audit;
 use crate::store::hex::to_hex;
 use crate::store::keys::NO_ID;
 use crate::store::paging::{self, PageRequest};
-use crate::store::phrases::{audit_messages, because};
+use crate::store::phrases::audit_messages;
 use crate::store::prelude::*;
-use crate::store::refusal::{Result, refuse};
-use crate::store::tables;
-use crate::store::{Order, Store, StoreExt, StoreResult, lookup, validate};
+use crate::store::{lookup, validate};
 use period::Period;
 
 /// The maximum extra time for one outage (four weeks).
@@ -68,7 +66,7 @@ pub fn plan_outage_extension(
     request: &v1::PlanOutageExtensionRequest,
 ) -> Result<v1::PlanOutageExtensionResponse> {
     let mut extension = request.extension.clone().unwrap_or_default();
-    let access = open_as_instructor(view, &extension.course)?;
+    let access = view.course(&extension.course, Role::Instructor)?;
     if request.skip_brief && extension.ended_at_ms.is_none() {
         let reach_ms = i64::from(extension.reach_seconds) * 1000;
         extension.started_at_ms =
@@ -90,8 +88,7 @@ pub(crate) fn extend_for_outage(
     request: &v1::ExtendForOutageRequest,
 ) -> Result<v1::ExtendForOutageResponse> {
     let extension = request.extension.clone().unwrap_or_default();
-    let access = open_as_instructor(&tx.view(), &extension.course)?;
-    access.require_open()?;
+    let access = tx.course(&extension.course, Role::Instructor)?;
     let reason = validate::optional_line("reason", &request.reason)?;
     let plan = Plan::build(&tx.view(), &access, &extension)?;
     if !request.digest.is_empty() && request.digest != plan.digest() {
@@ -115,12 +112,6 @@ pub(crate) fn extend_for_outage(
         audit::write(tx, entry);
     }
     Ok(v1::ExtendForOutageResponse { moved: plan.moves.into_iter().map(|it| it.summary).collect() })
-}
-
-fn open_as_instructor(view: &View<'_>, course: &str) -> Result<CourseAccess> {
-    let access = CourseAccess::open(view.store, view.actor, course)?;
-    access.require_instructor()?;
-    Ok(access)
 }
 
 /// The date changes that one outage extension makes.
@@ -227,8 +218,7 @@ impl Plan {
             if settings.excused || !is_still_applicable(store, &it)? {
                 return Ok(());
             }
-            let target_id = if it.user_id.is_empty() { &it.section_id } else { &it.user_id };
-            let history = self.load_history(store, assignment, target_id)?;
+            let history = self.load_history(store, assignment, target_id(&it))?;
             let date = |date: Option<OverriddenDate>| date.and_then(|date| date.at_ms);
             let dates = Dates { due: date(settings.due), lock: date(settings.lock) };
             let in_effect = Dates {
@@ -343,11 +333,7 @@ fn original_date(date_ms: Option<i64>, from: Option<i64>, to: Option<i64>) -> Op
 
 impl DateChange {
     fn target_id(&self) -> &str {
-        match &self.override_record {
-            None => NO_ID,
-            Some(it) if it.user_id.is_empty() => &it.section_id,
-            Some(it) => &it.user_id,
-        }
+        self.override_record.as_ref().map_or(NO_ID, target_id)
     }
 
     /// Updates the assignment or override through the normal request handlers, so that the change gets the same
@@ -387,6 +373,11 @@ impl DateChange {
     }
 }
 
+/// Returns the id of the student or section that an override is for.
+fn target_id(it: &OverrideRecord) -> &str {
+    if it.user_id.is_empty() { &it.section_id } else { &it.user_id }
+}
+
 /// Returns true if the override is for a section, or for a student who is still graded in the course.
 fn is_still_applicable(store: &dyn Store, it: &OverrideRecord) -> StoreResult<bool> {
     if it.user_id.is_empty() {
@@ -415,7 +406,7 @@ fn with_target(store: &dyn Store, summary: MovedDates, it: &OverrideRecord) -> S
 }
 
 /// Returns the last few outages, newest first.
-pub fn latest(store: &dyn Store) -> crate::store::StoreResult<Vec<OutageRecord>> {
+pub fn latest(store: &dyn Store) -> StoreResult<Vec<OutageRecord>> {
     const COUNT: usize = 4;
     let rows = store.records(tables::Outages, (), None, Order::Descending, COUNT)?;
     Ok(rows.into_iter().map(|(_, outage)| outage).collect())

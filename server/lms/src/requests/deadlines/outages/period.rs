@@ -8,10 +8,8 @@ use lectern_proto::v1::OutageExtension;
 use super::MAX_HISTORY;
 use crate::access::context::View;
 use crate::records::dates::{self, OUTAGE_CREDIT_MS};
-use crate::store::phrases::{audit_messages, because};
+use crate::store::phrases::audit_messages;
 use crate::store::prelude::*;
-use crate::store::refusal::{Result, refuse};
-use crate::store::{Order, Store, StoreExt, StoreResult, tables};
 
 /// The longest period that an instructor can state (four weeks).
 const MAX_STATED_MS: i64 = 28 * 24 * 60 * 60 * 1000;

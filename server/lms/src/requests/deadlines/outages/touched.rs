@@ -13,8 +13,6 @@ use super::period::Period;
 use super::{MAX_OVERRIDES, full_disks_to_proto, to_proto};
 use crate::records::{assignment, full_disks};
 use crate::store::prelude::*;
-use crate::store::refusal::Result;
-use crate::store::{Order, Store, StoreExt, StoreResult, tables};
 
 /// The maximum number of recent periods of each kind to examine.
 const MAX_PERIODS: usize = 1_000;

@@ -98,6 +98,11 @@ impl Plan {
         }
     }
 
+    /// Lists a student's grade as left unchanged. `assignment` is an index into `assignments`.
+    pub(super) fn skip(&mut self, student: PersonRef, assignment: usize, grade: Option<&GradeRecord>, reason: Words) {
+        self.skipped.push(SkippedGrade { student, assignment, score: grade.map(grade::score), reason });
+    }
+
     /// Returns true if the caller must not see this change. A team's score can reach a member outside their sections.
     pub(super) fn hides(&self, store: &dyn Store, change: &Change) -> Result<bool> {
         Ok(!self.access.sees_user(store, &change.user_id)?)

@@ -121,8 +121,7 @@ fn students(
     }
 
     if named.len() > limits::MAX_PAGE_ROWS {
-        let max = limits::MAX_PAGE_ROWS;
-        return refuse(because::too_many_named_for_rule(&max));
+        return refuse(because::too_many_named_for_rule(&limits::MAX_PAGE_ROWS));
     }
 
     for name in named {
@@ -154,10 +153,8 @@ fn curve(view: &View<'_>, plan: &mut Plan, students: &[Student], how: Rule, rule
 /// Returns true if the late rule can change the score, because its attempt was late or is a resubmission.
 fn depends_on_late_rule(view: &View<'_>, grade: &GradeRecord) -> Result<bool> {
     let key = (grade.assignment_id(), grade.user_id(), grade.attempt);
-    Ok(view
-        .store
-        .get(tables::Submissions, key)?
-        .is_some_and(|submission| submission.late || submission.resubmission.is_some()))
+    let graded = view.store.get(tables::Submissions, key)?;
+    Ok(graded.is_some_and(|submission| submission.late || submission.resubmission.is_some()))
 }
 
 /// Rescales manually typed scores from the `former` maximum to the assignment's current maximum points.

@@ -13,7 +13,7 @@ use crate::access::context::{Tx, View};
 use crate::records::assignment::points_possible;
 use crate::records::origin::Origin;
 use crate::records::{anonymous, grade, marking, team};
-use crate::requests::grading::bulk::{Change, MAX_CHANGES, NewGrade, Plan, SkippedGrade, clear, curves, excuses};
+use crate::requests::grading::bulk::{Change, MAX_CHANGES, NewGrade, Plan, clear, curves, excuses};
 use crate::rules::rubrics::typed_scores;
 use crate::rules::settle::Cause;
 use crate::rules::{calculated_score, saved_grades, settle};
@@ -23,8 +23,7 @@ use crate::store::{decode, lookup};
 
 pub(crate) fn plan(view: &View<'_>, access: CourseAccess, change_id: &str) -> Result<Plan> {
     let course_id = access.course.id().to_owned();
-    let record = view.store.get(tables::BulkChanges, (&course_id, change_id))?;
-    let Some(record) = record else {
+    let Some(record) = view.store.get(tables::BulkChanges, (&course_id, change_id))? else {
         return refuse(because::no_grade_change_to_undo(&change_id, &access.course.slug));
     };
     if record.actor_user_id != view.actor.user_id() {
@@ -117,13 +116,7 @@ fn plan_restore(
         && saved.before.as_ref().is_some_and(|before| grade::is_typed(assignment, before) && has_other_points(before))
     {
         if is_visible {
-            let score = current.as_ref().map(grade::score);
-            plan.skipped.push(SkippedGrade {
-                student,
-                assignment: assignment_index,
-                score,
-                reason: rows::points_changed_since(),
-            });
+            plan.skip(student, assignment_index, current.as_ref(), rows::points_changed_since());
         }
         return Ok(());
     }
@@ -131,13 +124,12 @@ fn plan_restore(
     let loses_feedback = saved.before.is_none()
         && current.as_ref().is_some_and(|now| !now.feedback.is_empty() || !now.feedback_file_ids.is_empty());
     if loses_feedback || !is_untouched {
-        let score = current.as_ref().map(grade::score);
         let reason = match current.as_ref().map(grade::changed_by) {
             None | Some("") => rows::changed_since(),
             Some(grader) => rows::changed_since_by(&lookup::person(view.store, UserId::new(grader))?.username),
         };
         if is_visible {
-            plan.skipped.push(SkippedGrade { student, assignment: assignment_index, score, reason });
+            plan.skip(student, assignment_index, current.as_ref(), reason);
         }
         return Ok(());
     }

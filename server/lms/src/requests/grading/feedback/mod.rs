@@ -138,10 +138,7 @@ impl Batch<'_> {
         let current_files = before.as_ref().map_or_default(|grade| &grade.feedback_files[..]);
         let feedback = row.feedback.as_deref().unwrap_or(current_feedback);
 
-        let keeps_score = match stored {
-            Some(stored) => repeats_score(row, stored, self.keep_curve),
-            None => false,
-        };
+        let keeps_score = stored.is_some_and(|stored| repeats_score(row, stored, self.keep_curve));
         let keeps_feedback = stored.is_some_and(|stored| stored.feedback == feedback);
         let keeps_files = !row.replace_files || files::are_same(&row.files, current_files);
         if keeps_score && keeps_feedback && keeps_files {

@@ -133,8 +133,7 @@ fn regrade_to_decide(view: &View<'_>, access: &CourseAccess, thread: &ThreadReco
         return refuse(because::not_a_regrade(&access.course.slug, &thread.number));
     };
     if !is_active(regrade) {
-        let outcome = outcome_label(regrade.outcome());
-        return refuse(because::regrade_already(&outcome));
+        return refuse(because::regrade_already(&outcome_label(regrade.outcome())));
     }
 
     if !assignee::is_caller(view, access, regrade.routed_to_user_id(), affected_students(thread))? {

@@ -49,19 +49,13 @@ pub(crate) fn request_regrade(
         assignment_id: assignment.assignment_id.clone(),
         title: title(&assignment.slug, &regrade.criterion),
         visibility: ThreadVisibility::Private.into(),
-        anonymous: false,
         state: ThreadState::Open.into(),
         author_user_id: user_id.to_string(),
         created_at_ms: tx.now_ms(),
         updated_at_ms: tx.now_ms(),
-        message_count: 0,
         asked_of: AskedOf::Instructor.into(),
-        held_answers: 0,
-        hidden_messages: Vec::new(),
-        published: false,
-        is_ticket: false,
-        from_staff: false,
         regrade: Some(regrade),
+        ..ThreadRecord::default()
     };
 
     put_open(tx, &thread);

@@ -34,10 +34,8 @@ pub(crate) fn set_final_grade(
     let grade = validate_grade(request)?;
     let course_id = access.course.id();
     let before = final_grade::read(&*tx.store, course_id, student.user_id())?.unwrap_or_default();
-    check_revision(request.base_revision, before.revision, || {
-        let (name, revision) = (&student.username, before.revision);
-        Ok(because::final_grade_changed(&name, &revision))
-    })?;
+    let revision = before.revision;
+    check_revision(request.base_revision, revision, || Ok(because::final_grade_changed(&student.username, &revision)))?;
     let after = FinalGradeRecord { revision: before.revision + 1, stored: before.stored.clone(), ..grade };
     tx.put(tables::FinalGrades, (course_id, student.user_id()), &after);
     let entry = audit::Entry {

@@ -67,10 +67,6 @@ mod tests {
         class.view_of("ines").gradebook().unwrap().rows.try_into().unwrap()
     }
 
-    fn date(at_ms: Option<i64>) -> OverriddenDate {
-        OverriddenDate { at_ms }
-    }
-
     #[test]
     fn course_grade_is_final_once_nothing_is_due() {
         let mut class = Class::new();
@@ -95,8 +91,8 @@ mod tests {
         let mut class = Class::new();
         let (past, ahead) = (class.world.now_ms - 2 * HOUR_MS, class.world.now_ms + HOUR_MS);
         class.assignment("hw1", 10, |settings| (settings.due_at_ms, settings.lock_at_ms) = (Some(past), Some(past)));
-        let settings =
-            |due, lock| OverrideSettings { due: Some(date(due)), lock: Some(date(lock)), ..Default::default() };
+        let date = |at_ms| Some(OverriddenDate { at_ms });
+        let settings = |due, lock| OverrideSettings { due: date(due), lock: date(lock), ..Default::default() };
         for (extension, expected) in [
             (settings(Some(ahead), Some(ahead + 1)), Some(Some(ahead))),
             (settings(Some(past), Some(ahead)), Some(Some(ahead))),

@@ -71,23 +71,16 @@ pub(crate) fn update_grading_policy(
         settle::late_rules_changed(tx, course_id, None)?;
     }
     let has_new_formulas = (&old.columns, &old.results) != (&policy.columns, &policy.results);
-    let after = GradingPolicyRecord { policy: Some(policy), revision: before.revision + 1, ..before.clone() };
-    let subject = access.course.slug.clone();
-    let (before, after_text) = (
-        describe_for_audit(&before.policy.unwrap_or_default()),
-        describe_for_audit(after.policy.as_ref().expect("the policy was set above")),
-    );
-    audit::write(
-        tx,
-        audit::Entry {
-            course_id,
-            action: "policy.update",
-            subject: &subject,
-            before: &before,
-            after: &after_text,
-            reason: &reason,
-        },
-    );
+    let entry = audit::Entry {
+        course_id,
+        action: "policy.update",
+        subject: &access.course.slug,
+        before: &describe_for_audit(&old),
+        after: &describe_for_audit(&policy),
+        reason: &reason,
+    };
+    audit::write(tx, entry);
+    let after = GradingPolicyRecord { policy: Some(policy), revision: before.revision + 1, ..before };
     tx.put(tables::GradingPolicies, course_id, &after);
     if has_new_formulas {
         formulas::bind(tx, course_id, Occasion::Saved)?;

@@ -30,12 +30,10 @@ pub(crate) fn create_assignment_group(
     let settings = validate_settings(&*tx.store, course_id, request.settings.as_ref())?;
     let existing = group::list(&*tx.store, course_id)?;
     if existing.iter().any(|group| group.slug == request.slug) {
-        let (course, slug) = (&access.course.slug, &request.slug);
-        return refuse(because::group_exists(&course, &slug));
+        return refuse(because::group_exists(&access.course.slug, &request.slug));
     }
     if existing.len() >= limits::GROUPS_PER_COURSE {
-        let limit = limits::GROUPS_PER_COURSE;
-        return refuse(because::too_many_groups(&access.course.slug, &limit));
+        return refuse(because::too_many_groups(&access.course.slug, &limits::GROUPS_PER_COURSE));
     }
     let group = AssignmentGroup {
         group_id: tx.ids.next_id(),
@@ -95,8 +93,7 @@ pub(crate) fn delete_assignment_group(
         Ok(())
     })?;
     if !members.is_empty() {
-        let (slug, members) = (&group.slug, members.join(", "));
-        return refuse(because::group_in_use(&slug, &members));
+        return refuse(because::group_in_use(&group.slug, &members.join(", ")));
     }
     formulas::check_deletion(&*tx.store, course_id, &group.group_id)?;
     write_audit(tx, &access, "group.delete", &reason, Some(&group), None);

@@ -4,7 +4,7 @@
 use lectern_grading::contract;
 use lectern_proto::v1::{self, GradebookRow};
 
-use crate::access::actor::{CourseAccess, Role};
+use crate::access::actor::Role;
 use crate::access::context::View;
 use crate::records::recalculation;
 use crate::requests::results::gradebook::{Gradebook, final_cells, section_names, text_cell, to_csv};
@@ -34,9 +34,14 @@ pub fn settled_final_grades(
 /// Fails if anonymous grading hides any scores from the caller. Also fails if a student has no SIS id, unless
 /// `without_others` is set. With that option, such students are left out. Also fails if a grade cannot be calculated.
 pub fn get_final_grades(view: &View<'_>, request: &v1::GetFinalGradesRequest) -> Result<v1::GetFinalGradesResponse> {
-    CourseAccess::open(view.store, view.actor, &request.course)?.require_instructor()?;
+    view.course(&request.course, Role::Instructor)?;
     let mut sheet = Gradebook::open(view, &request.course)?;
-    sheet.require_no_anonymous_scores()?;
+    let hidden = sheet.anonymous_slugs()?;
+    if !hidden.is_empty() {
+        // The totals would be wrong without these scores.
+        return refuse(because::anonymous_totals(&hidden.join(", ")));
+    }
+
     let mut rows = vec![HEADER.map(String::from).to_vec()];
     let (mut missing_sis_id, mut not_calculable, mut after) = (Vec::new(), Vec::new(), None);
     loop {
@@ -56,7 +61,8 @@ pub fn get_final_grades(view: &View<'_>, request: &v1::GetFinalGradesRequest) ->
         }
     }
     if !missing_sis_id.is_empty() && !request.without_others {
-        return refuse_missing_sis_ids(&missing_sis_id);
+        let refusal = because::students_without_sis_id(&missing_sis_id.len(), &list_usernames(&missing_sis_id));
+        return refuse(refusal.with("students", missing_sis_id.len()));
     }
     if !not_calculable.is_empty() {
         return refuse(because::grades_not_calculable(&list_usernames(&not_calculable)));
@@ -75,29 +81,12 @@ fn list_usernames(usernames: &[String]) -> String {
     format!("{named}{more}")
 }
 
-fn refuse_missing_sis_ids(usernames: &[String]) -> Result<v1::GetFinalGradesResponse> {
-    let refusal = because::students_without_sis_id(&usernames.len(), &list_usernames(usernames));
-    Err(refusal.with("students", usernames.len()).into())
-}
-
 fn to_row(row: GradebookRow) -> Vec<String> {
     let student = row.student.clone().unwrap_or_default();
     let mut cells: Vec<String> =
         [&row.sis_user_id, &student.username, &student.name, &section_names(&row)].map(|cell| text_cell(cell)).into();
     cells.extend(final_cells(&row.total.unwrap_or_default()));
     cells
-}
-
-impl Gradebook<'_> {
-    /// Fails if anonymous grading hides any scores, because the totals would be wrong without them.
-    fn require_no_anonymous_scores(&self) -> Result<()> {
-        let hidden = self.anonymous_slugs()?;
-        if hidden.is_empty() {
-            return Ok(());
-        }
-        let hidden = hidden.join(", ");
-        refuse(because::anonymous_totals(&hidden))
-    }
 }
 
 #[cfg(test)]

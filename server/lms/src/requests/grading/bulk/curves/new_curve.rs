@@ -4,7 +4,7 @@
 //! everybody's score. A section's curve is for that day's members, so later moves don't matter.
 
 use lectern_grading::curve::{CENT, Curve, Effect, FixedCurve, Rule};
-use lectern_proto::internal::v1::{AssignmentRecord, CurveRecord, GradeRecord};
+use lectern_proto::internal::v1::{AssignmentRecord, CurveRecord};
 use lectern_proto::v1::GradeRule;
 
 use crate::access::context::View;
@@ -12,8 +12,8 @@ use crate::access::sections;
 use crate::records::assignment::points_possible;
 use crate::records::origin::Origin;
 use crate::records::{anonymous, audience, curves, grade};
+use crate::requests::grading::bulk::Plan;
 use crate::requests::grading::bulk::rule::Student;
-use crate::requests::grading::bulk::{Plan, SkippedGrade};
 use crate::store::phrases::rows;
 use crate::store::prelude::*;
 
@@ -47,7 +47,8 @@ pub(in crate::requests::grading::bulk) fn plan(
         let Some(grade) = &student.grade else { continue };
         let is_skipped_zero = rule.skip_zeros && grade::score(grade) == 0;
         if !curves::is_for(&curve, &student.user_id) || Origin::of(grade) == Origin::Missing || is_skipped_zero {
-            leave_out(view, plan, grade)?;
+            let person = anonymous::person(view, &assignment, grade.user_id())?;
+            plan.skip(person, 0, Some(grade), rows::left_out_of_curve());
             continue;
         }
 
@@ -150,14 +151,6 @@ fn measure(assignment: &AssignmentRecord, how: Rule, rule: &GradeRule, scores: &
         }
     }
     Ok(FixedCurve { max_score: fixed.max_score.min(grade::max_score(assignment)), ..fixed })
-}
-
-/// Lists a grade in the plan as left out.
-fn leave_out(view: &View<'_>, plan: &mut Plan, grade: &GradeRecord) -> Result<()> {
-    let student = anonymous::person(view, &plan.assignments[0], grade.user_id())?;
-    let score = Some(grade::score(grade));
-    plan.skipped.push(SkippedGrade { student, assignment: 0, score, reason: rows::left_out_of_curve() });
-    Ok(())
 }
 
 /// Returns the mean, rounded to a hundredth of a point.

@@ -133,12 +133,10 @@ impl Reader<'_> {
         user_id: &UserId,
         before: Option<&GradeRecord>,
     ) -> Result<u32> {
-        let attempt = match before {
+        Ok(match before {
             Some(before) if before.attempt > 0 && self.score_kind.may_be_final() => before.attempt,
             _ => effective_attempt::attempt(self.view.store, assignment.id(), user_id)?,
-        };
-
-        Ok(attempt)
+        })
     }
 
     /// Applies the late penalty and the curves to `on_time`, which holds the file's score. Returns `None` if the penalty must be waived.

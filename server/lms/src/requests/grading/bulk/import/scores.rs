@@ -6,7 +6,7 @@ use super::cells::{ScoreCell, read_score};
 use super::new_grade::is_waived_by_import;
 use super::{Columns, Reader, ScoreKind, Student, anonymous_assignment};
 use crate::records::{anonymous, audience, curves, grade};
-use crate::requests::grading::bulk::{Change, NewGrade, Plan, SkippedGrade};
+use crate::requests::grading::bulk::{Change, NewGrade, Plan};
 use crate::requests::people::sis::Line;
 use crate::requests::people::sis_users::ok_or_record;
 use crate::rules::typed_score::TypedScore;
@@ -80,26 +80,12 @@ impl Reader<'_> {
             {
                 plan.unchanged += 1;
                 if let Some(reason) = self.reason_to_list(stored, score) {
-                    plan.skipped.push(SkippedGrade {
-                        student: student.person.clone(),
-                        assignment: column.assignment,
-                        score: Some(grade::score(stored)),
-                        reason,
-                    });
+                    plan.skip(student.person.clone(), column.assignment, Some(stored), reason);
                 }
                 continue;
             }
-            if let Some(stored) = &before
-                && is_outdated(stored, score)
-            {
-                let student = student.person.clone();
-                let score = Some(grade::score(stored));
-                plan.skipped.push(SkippedGrade {
-                    student,
-                    assignment: column.assignment,
-                    score,
-                    reason: rows::imported_before(),
-                });
+            if before.as_ref().is_some_and(|stored| is_outdated(stored, score)) {
+                plan.skip(student.person.clone(), column.assignment, before.as_ref(), rows::imported_before());
                 continue;
             }
             if ok_or_record(grade::check_score(&assignment, score), errors)?.is_none() {
@@ -107,16 +93,13 @@ impl Reader<'_> {
             }
 
             let grade = self.new_grade(plan, &assignment, user_id, before.as_ref(), score)?;
-            let user_id = user_id.to_owned();
-            let student = student.person.clone();
-            let after = NewGrade::Grade(Box::new(grade));
             plan.changes.push(Change {
                 line: row.line,
-                user_id,
-                student,
+                user_id: user_id.to_owned(),
+                student: student.person.clone(),
                 assignment: column.assignment,
                 before,
-                after,
+                after: NewGrade::Grade(Box::new(grade)),
             });
         }
         Ok(())
