@@ -3,11 +3,10 @@
 use lectern_proto::v1::{self, AssignmentSettings, OverriddenDate, OverrideSettings, SubmissionType, TestVisibility};
 use lectern_proto::{POINT, PUBLIC_TESTS, contract};
 
-use crate::fixture::{Class, HOUR_MS, RunResult, cs101, on};
+use crate::fixture::late::daily;
+use crate::fixture::{Class, HOUR_MS, MINUTE_MS, RunResult, cs101, on};
 use crate::requests::checks::fixture::{CheckFixture, graded, report_of, test};
-use crate::requests::coursework::files::open_file;
 
-const MINUTE_MS: i64 = 60_000;
 const EXAM: &str = "hw1";
 const CODE: &str = "barn owl";
 
@@ -23,10 +22,7 @@ impl Hall {
         class.add_student("cy");
         let accommodation = v1::UpdateEnrollmentRequest { user: "cy".into(), extra_time_percent: Some(50), ..cs101() };
         class.send("ines", accommodation).unwrap();
-        let late = v1::LatePolicy { deduct: 1000, interval: v1::LateInterval::Day.into(), floor: 0 };
-        class
-            .set_policy(v1::GradingPolicy { late: Some(late), missing_percent: Some(0), ..Default::default() })
-            .unwrap();
+        class.set_policy(v1::GradingPolicy { missing_percent: Some(0), ..daily(10, 0) }).unwrap();
 
         let mut hall = Self { midnight_ms: class.world.now_ms - 9 * HOUR_MS, class };
         let attachments_upload_id = hall.class.upload("ines", &[("secret.py", b"pass")]);
@@ -81,6 +77,11 @@ impl Hall {
         self.start_with(who, CODE).unwrap();
     }
 
+    fn reopen(&mut self, user: &str, seconds: u32) {
+        let request = v1::ReopenQuizAttemptsRequest { selection: Some(only(user)), seconds, ..on(EXAM) };
+        self.class.send("tom", request).unwrap();
+    }
+
     fn submit(&mut self, who: &str) -> v1::SubmitResponse {
         let content = self.class.world.now_ms.to_string();
         self.class.submit_files(who, EXAM, &[("main.py", content.as_bytes())]).unwrap()
@@ -127,7 +128,7 @@ impl Hall {
         let starter = class.view_of("ines").assignment(EXAM).unwrap().attachments.remove(0);
         let tests_of = |user| class.ask(user, &v1::GetCheckerRequest { ..on(EXAM) }).unwrap().checker.unwrap().files;
         let public = tests_of("ines").into_iter().find(|file| file.name == PUBLIC_TESTS).unwrap();
-        let can_open = |file: &v1::FileRef| class.world.query(who, |view| open_file(view, &file.file_id)).is_ok();
+        let can_open = |file: &v1::FileRef| class.can_open(who, &file.file_id);
         let has_content =
             |it: v1::Assignment| !it.attachments.is_empty() || !it.settings.unwrap().description.is_empty();
         [
@@ -222,10 +223,8 @@ fn upload_counts_from_its_declaration() {
 fn added_time_moves_the_end() {
     let mut hall = Hall::new();
     hall.at(10, 5).start("ada");
-    hall.at(11, 4)
-        .class
-        .send("tom", v1::AddQuizTimeRequest { selection: Some(only("ada")), seconds: 600, ..on(EXAM) })
-        .unwrap();
+    let add_time = v1::AddQuizTimeRequest { selection: Some(only("ada")), seconds: 600, ..on(EXAM) };
+    hall.at(11, 4).class.send("tom", add_time).unwrap();
 
     hall.at(11, 10).assert_end("ada", 11, 15);
     assert!(hall.mine("ada").under_way && hall.cell("ada").score.is_none());
@@ -248,10 +247,7 @@ fn finishing_closes_and_reopening_continues() {
     assert!(!hall.mine("ada").over, "the tutor must not explain the solution while others work");
     assert_eq!(hall.start_with("ada", CODE).unwrap_err(), "ATTEMPT_OVER");
 
-    hall.at(12, 0)
-        .class
-        .send("tom", v1::ReopenQuizAttemptsRequest { selection: Some(only("ada")), seconds: 1200, ..on(EXAM) })
-        .unwrap();
+    hall.at(12, 0).reopen("ada", 1200);
     hall.at(12, 10).assert_end("ada", 12, 20);
     assert_eq!(hall.cell("ada").score, None);
     assert!(hall.submits_on_time("ada") && !hall.can_ask_tutor("ada"));
@@ -269,8 +265,7 @@ fn proctor_ends_an_exam_and_can_undo_it() {
     assert!(!hall.at(10, 31).submits_on_time("ada"));
     assert_eq!(hall.mine("ada").attempts_used, 1);
 
-    let reopen = v1::ReopenQuizAttemptsRequest { selection: Some(only("ada")), ..on(EXAM) };
-    hall.at(10, 40).class.send("tom", reopen).unwrap();
+    hall.at(10, 40).reopen("ada", 0);
     hall.assert_end("ada", 11, 15);
 }
 
@@ -284,8 +279,7 @@ fn exam_can_be_ended_for_good_twice() {
         hall.at(10, minute).class.send("tom", end.clone()).unwrap();
     }
 
-    let reopen = v1::ReopenQuizAttemptsRequest { selection: Some(only("ada")), ..on(EXAM) };
-    hall.at(10, 40).class.send("tom", reopen).unwrap();
+    hall.at(10, 40).reopen("ada", 0);
     hall.assert_end("ada", 11, 15);
 }
 
@@ -360,8 +354,7 @@ fn reopening_one_student_begins_no_sitting() {
     hall.at(10, 0).start("ada");
     hall.start("bob");
 
-    let reopen = v1::ReopenQuizAttemptsRequest { selection: Some(only("ada")), seconds: 600, ..on(EXAM) };
-    hall.at(11, 2).class.send("tom", reopen).unwrap();
+    hall.at(11, 2).reopen("ada", 600);
 
     assert_eq!(reopen_room(hall.at(11, 3), true).unwrap(), ["bob", "", ""]);
 }

@@ -1,7 +1,7 @@
-use lectern_proto::v1::{self, CheckerSettings, ChosenBy, OverriddenDate, OverrideSettings, TestVisibility};
+use lectern_proto::v1::{self, CheckerSettings, ChosenBy, OverrideSettings, TestVisibility};
 
 use super::*;
-use crate::fixture::{Class, HOUR_MS, RunResult, on};
+use crate::fixture::{Class, HOUR_MS, RunResult, on, sample};
 use crate::requests::checks::fixture::{CheckFixture, graded, report_of, test};
 
 /// Chooses an attempt of `hw1` as `who`. If `who` is staff, `user` is the student to choose for.
@@ -27,8 +27,7 @@ fn close_in(class: &mut Class, ms: i64) {
 }
 
 fn extend(class: &mut Class, user: &str) {
-    let date = Some(OverriddenDate { at_ms: Some(class.world.now_ms + 9 * HOUR_MS) });
-    class.set_override("hw1", user, OverrideSettings { due: date, lock: date, ..Default::default() });
+    class.set_override("hw1", user, sample::due_and_closed_at(class.world.now_ms + 9 * HOUR_MS));
 }
 
 /// Ada has two attempts, worth 10 and 4 points. Grades are posted by hand.
@@ -118,8 +117,7 @@ fn shortening_an_extension_does_not_make_resubmission_count() {
     let mut checked = two_attempts(graded());
     extend(&mut checked.class, "ada");
     post(&mut checked.class, &[], false);
-    let date = Some(OverriddenDate { at_ms: Some(checked.class.world.now_ms + 2 * HOUR_MS) });
-    checked.class.set_override("hw1", "ada", OverrideSettings { due: date, lock: date, ..Default::default() });
+    checked.class.set_override("hw1", "ada", sample::due_and_closed_at(checked.class.world.now_ms + 2 * HOUR_MS));
     assert_eq!(resubmit(&mut checked, "10"), Some((4, 2)));
 }
 
@@ -142,11 +140,8 @@ fn only_removed_or_later_future_deadline_is_postponement() {
         (Some(5), Some(20), true),
         (Some(20), None, true),
     ] {
-        assert_eq!(
-            is_postponed((None, lock_before), (None, lock_after), 10),
-            expected,
-            "{lock_before:?} {lock_after:?}"
-        );
+        let found = is_postponed((None, lock_before), (None, lock_after), 10);
+        assert_eq!(found, expected, "{lock_before:?} {lock_after:?}");
     }
 }
 

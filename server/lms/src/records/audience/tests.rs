@@ -150,8 +150,7 @@ fn submission_list_names_an_excused_section() {
     assign(&mut class, "ines", &[]).unwrap();
     excuse(&mut class, "A").unwrap();
 
-    let request = v1::ListSubmissionsRequest { assignment: "lab".into(), ..cs101() };
-    let rows = class.ask("ines", &request).unwrap().submissions;
+    let rows = class.view_of("ines").submissions("lab").unwrap();
     let excused = rows.into_iter().filter(|row| row.excused).map(|row| row.submitter.unwrap().username);
     assert_eq!(excused.collect::<Vec<_>>(), ["ada"]);
 }

@@ -1,11 +1,9 @@
 use super::*;
-use crate::fixture::{Class, HOUR_MS, RunResult, cs101, on};
-use crate::records::gradebook_rows;
+use crate::fixture::late::daily;
+use crate::fixture::{Class, DAY_MS, HOUR_MS, RunResult, cs101, on};
 use lectern_proto::POINT;
-use lectern_proto::v1::{self, GradingPolicy, LateInterval, LatePolicy};
+use lectern_proto::v1;
 use proptest::prelude::*;
-
-const DAY_MS: i64 = 24 * HOUR_MS;
 
 fn submit(class: &mut Class) -> Counted {
     class.by("ada").submit("hw1", "my work").unwrap().counted.unwrap()
@@ -95,8 +93,7 @@ fn only_on_time_resubmission_needs_regrading() {
     submit(&mut class);
     assert!(!cell(&class).needs_grading);
     assert!(grader_view(&class).submission.unwrap().grade.unwrap().grade_matches_current_submission);
-    let mut timely = Class::new();
-    timely.assignment("hw1", 10, |_| {});
+    let mut timely = Class::with_hw1();
     submit(&mut timely);
     grade(&mut timely, 1, 8, 0);
     assert_eq!(submit(&mut timely).attempt, 2);
@@ -143,18 +140,10 @@ fn student_can_only_choose_own_existing_attempt() {
 #[test]
 fn only_counted_attempt_spends_late_days() {
     let mut class = class_past_due_date();
-    let policy = GradingPolicy {
-        late: Some(LatePolicy { deduct: 1_000, interval: LateInterval::Day.into(), floor: 0 }),
-        late_days: 3,
-        ..GradingPolicy::default()
-    };
-    class.set_policy(policy).unwrap();
+    class.set_policy(daily(10, 3)).unwrap();
     class.world.now_ms += DAY_MS;
     submit(&mut class);
-    let spent = |class: &Class| {
-        let row = gradebook_rows::Row::read(&class.world.store, class.course_id(), UserId::new(&class.ada)).unwrap();
-        row.cell(1).late_days
-    };
+    let spent = |class: &Class| class.stored_row("ada").cell(1).late_days;
     assert_eq!(spent(&class), 0);
     choose(&mut class, "ada", 2).unwrap();
     assert_eq!(spent(&class), 2);
@@ -166,8 +155,7 @@ fn only_counted_attempt_spends_late_days() {
 #[test]
 fn switching_attempts_cannot_spend_late_days_twice() {
     let mut class = class_past_due_date();
-    let late = Some(LatePolicy { deduct: 1_000, interval: LateInterval::Day.into(), floor: 0 });
-    class.set_policy(GradingPolicy { late, late_days: 2, ..GradingPolicy::default() }).unwrap();
+    class.set_policy(daily(10, 2)).unwrap();
     class.world.now_ms += DAY_MS;
     submit(&mut class);
     choose(&mut class, "ada", 2).unwrap();
@@ -179,7 +167,7 @@ fn switching_attempts_cannot_spend_late_days_twice() {
     choose(&mut class, "ada", 2).unwrap();
     let again = grader_view(&class).submission.unwrap().grade.unwrap();
     assert_eq!((again.attempt, again.points_deducted), (2, 0), "the earlier submission gets the late days");
-    let row = gradebook_rows::Row::read(&class.world.store, class.course_id(), UserId::new(&class.ada)).unwrap();
+    let row = class.stored_row("ada");
     assert_eq!([1, 2].map(|number| row.cell(number).late_days), [2, 0]);
 }
 
@@ -269,7 +257,7 @@ proptest! {
         class.send("ines", v1::RecalculateGradesRequest { ..cs101() }).unwrap();
         let effective = of(&class.world.store, AssignmentId::new(&id), UserId::new(&class.ada)).unwrap();
         prop_assert_eq!(effective.counted.attempt, reference_attempt(&acts));
-        let row = gradebook_rows::Row::read(&class.world.store, class.course_id(), UserId::new(&class.ada)).unwrap();
+        let row = class.stored_row("ada");
         prop_assert_eq!(row.cell(1).late, effective.submission.is_some_and(|submission| submission.late));
     }
 }

@@ -1,8 +1,8 @@
-use lectern_proto::{POINT, v1};
+use lectern_proto::v1;
 use proptest::prelude::*;
 
 use super::*;
-use crate::fixture::{Class, HOUR_MS, RunResult, cs101};
+use crate::fixture::{Class, HOUR_MS, on, sample};
 use crate::records::effective_attempt;
 
 #[test]
@@ -50,35 +50,22 @@ fn expected_cell(store: &dyn Store, assignment_id: &str, user_id: &str) -> Cell 
 
 /// Runs one command that can change a cell. Refusals are ignored, since they change nothing.
 fn act(class: &mut Class, action: u8, assignment: &str, user: &str, score: i64) {
-    let (assignment, user) = (assignment.to_owned(), user.to_owned());
-    let id = if user == "ada" { class.ada.clone() } else { class.bob.clone() };
-    let row = Row::read(&class.world.store, class.course_id(), UserId::new(&id)).unwrap();
-    let cell = row.cell(if assignment == "hw1" { 1 } else { 2 });
+    let cell = class.stored_row(user).cell(if assignment == "hw1" { 1 } else { 2 });
     class.world.now_ms += 600_000;
-    let _: RunResult<v1::SubmitResponse> = match action {
-        0 | 1 => class.send(&user, v1::SubmitRequest { assignment, text: "work".into(), ..cs101() }),
-        6 => {
-            let due_at_ms = class.world.now_ms + (score - 5) * HOUR_MS;
-            class.postpone(&assignment, due_at_ms);
-            Ok(v1::SubmitResponse::default())
-        }
+    match action {
+        0 | 1 => drop(class.by(user).submit(assignment, "work")),
+        6 => class.postpone(assignment, class.world.now_ms + (score - 5) * HOUR_MS),
         2 | 3 => {
+            let attempt = cell.attempts.saturating_sub(u32::from(action == 3));
             let request = v1::SetGradeRequest {
-                assignment,
-                user,
-                score: score * POINT,
-                attempt: cell.attempts.saturating_sub(u32::from(action == 3)),
                 base_revision: cell.grade_revision,
                 waive_late: score > 5,
-                ..cs101()
+                ..sample::score(assignment, user, attempt, score)
             };
-            class.send("tom", request).map(|_| v1::SubmitResponse::default())
+            drop(class.send("tom", request));
         }
-        _ => {
-            let request = v1::PostGradesRequest { assignment, hide: action == 5, ..cs101() };
-            class.send("ines", request).map(|_| v1::SubmitResponse::default())
-        }
-    };
+        _ => drop(class.send("ines", v1::PostGradesRequest { hide: action == 5, ..on(assignment) })),
+    }
 }
 
 proptest! {

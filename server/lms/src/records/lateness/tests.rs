@@ -68,12 +68,18 @@ fn submission_spends_only_available_late_days() {
     assert_eq!(grade(&mut class, "hw2", 1, false).points_deducted, 3 * POINT, "four days late, minus one late day");
 }
 
-#[test]
-fn excused_work_spends_no_late_days() {
+/// Returns a class with two late days, in which `hw1` and `hw2` are each two days overdue.
+fn two_days_late() -> Class {
     let mut class = Class::with_hw1();
     class.assignment("hw2", 10, |_| {});
     class.set_policy(daily_policy(2)).unwrap();
     class.world.now_ms += 27 * HOUR_MS;
+    class
+}
+
+#[test]
+fn excused_work_spends_no_late_days() {
+    let mut class = two_days_late();
     assert_eq!(submit(&mut class, "hw1"), 2);
     class.set_override("hw1", "ada", v1::OverrideSettings { excused: true, ..v1::OverrideSettings::default() });
     assert_eq!(submit(&mut class, "hw2"), 2, "excusing hw1 refunds its late days");
@@ -81,10 +87,7 @@ fn excused_work_spends_no_late_days() {
 
 #[test]
 fn late_days_are_refunded_when_deduction_is_waived() {
-    let mut class = Class::with_hw1();
-    class.assignment("hw2", 10, |_| {});
-    class.set_policy(daily_policy(2)).unwrap();
-    class.world.now_ms += 27 * HOUR_MS;
+    let mut class = two_days_late();
     assert_eq!(submit(&mut class, "hw1"), 2);
     grade(&mut class, "hw1", 1, true);
     assert_eq!(submit(&mut class, "hw2"), 2);
@@ -92,10 +95,7 @@ fn late_days_are_refunded_when_deduction_is_waived() {
 
 #[test]
 fn waiver_applies_only_to_graded_attempt() {
-    let mut class = Class::with_hw1();
-    class.assignment("hw2", 10, |_| {});
-    class.set_policy(daily_policy(2)).unwrap();
-    class.world.now_ms += 27 * HOUR_MS;
+    let mut class = two_days_late();
     submit(&mut class, "hw1");
     grade(&mut class, "hw1", 1, true);
     assert_eq!(submit(&mut class, "hw1"), 2, "the waiver doesn't cover a new attempt");

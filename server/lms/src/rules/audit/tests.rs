@@ -1,6 +1,7 @@
-use lectern_proto::v1::{AccountRights, CreateUserRequest, EnrollmentType, ListAuditRequest, ListAuditResponse};
+use lectern_proto::v1::{EnrollmentType, ListAuditRequest, ListAuditResponse};
 
 use super::*;
+use crate::fixture::{ADMIN, DAY_MS, all_pages, sample};
 use crate::store::encode;
 use crate::store::overlay::Change;
 use crate::testing::World;
@@ -8,15 +9,13 @@ use crate::testing::World;
 #[test]
 fn entries_are_listed_newest_first_for_authorized_users() {
     let mut world = World::new();
-    world.person("root", AccountRights { admin: true, ..AccountRights::default() });
+    world.person("root", ADMIN);
     let course_id = world.course("cs101");
     for (username, kind) in [("ines", EnrollmentType::Instructor), ("tom", EnrollmentType::Ta)] {
-        let user_id = world.person(username, AccountRights::default());
-        world.enroll(&course_id, &user_id, kind);
+        world.member(&course_id, username, kind);
     }
     for username in ["a", "b", "c"] {
-        let request = CreateUserRequest { username: username.into(), name: "N".into(), ..Default::default() };
-        world.send("root", request).unwrap();
+        world.send("root", sample::user(username, "N")).unwrap();
     }
     let ask = |by: &str, course: &str, page_token: &str| {
         let request = ListAuditRequest {
@@ -45,13 +44,12 @@ fn entries_are_listed_newest_first_for_authorized_users() {
 fn entries_are_filtered_by_actor_or_action_or_text_or_time() {
     let mut world = World::new();
     for admin in ["root", "rita"] {
-        world.person(admin, AccountRights { admin: true, ..AccountRights::default() });
+        world.person(admin, ADMIN);
     }
     let begin = world.now_ms;
     for (who, username) in [("root", "ada"), ("rita", "bob"), ("root", "adam")] {
-        let request = CreateUserRequest { username: username.into(), name: "N".into(), ..Default::default() };
-        world.send(who, request).unwrap();
-        world.now_ms += 24 * 3_600_000;
+        world.send(who, sample::user(username, "N")).unwrap();
+        world.now_ms += DAY_MS;
     }
     let found = |request: ListAuditRequest| -> Vec<String> {
         let listed = world.ask("root", &request).unwrap();
@@ -62,19 +60,18 @@ fn entries_are_filtered_by_actor_or_action_or_text_or_time() {
     assert_eq!(found(ListAuditRequest { contains: "ADA".into(), ..Default::default() }), ["adam", "ada"]);
     assert_eq!(found(ListAuditRequest { action: "account".into(), ..Default::default() }).len(), 3);
     assert!(found(ListAuditRequest { action: "grade".into(), ..Default::default() }).is_empty());
-    let day = 24 * 3_600_000;
     let between = |since: i64, until: i64| {
         found(ListAuditRequest { since_ms: Some(begin + since), until_ms: Some(begin + until), ..Default::default() })
     };
-    assert_eq!(between(0, day - 1), ["ada"]);
-    assert_eq!(between(1, day), ["bob"]);
-    assert_eq!(between(day, 9 * day), ["adam", "bob"]);
+    assert_eq!(between(0, DAY_MS - 1), ["ada"]);
+    assert_eq!(between(1, DAY_MS), ["bob"]);
+    assert_eq!(between(DAY_MS, 9 * DAY_MS), ["adam", "bob"]);
 }
 
 #[test]
 fn time_filter_finds_out_of_order_entries() {
     let mut world = World::new();
-    world.person("root", AccountRights { admin: true, ..AccountRights::default() });
+    world.person("root", ADMIN);
     let begin = world.now_ms;
     // Entries are listed by descending id. An id is assigned when a request is made, but the timestamp is assigned when
     // the request is applied. So the id order can differ from the time order.
@@ -84,15 +81,10 @@ fn time_filter_finds_out_of_order_entries() {
         let (table, key) = (Table::Audit, tables::Audit.key((CourseId::NONE, &audit_id)));
         world.store.commit(vec![Change { table, key, value: Some(encode(&record)) }]);
     }
-    let mut request = ListAuditRequest { since_ms: Some(begin), page_size: 2, ..Default::default() };
-    let mut found = Vec::new();
-    loop {
+    let found = all_pages(|page_token| {
+        let request = ListAuditRequest { since_ms: Some(begin), page_size: 2, page_token, ..Default::default() };
         let page = world.ask("root", &request).unwrap();
-        found.extend(page.entries.into_iter().map(|entry| entry.subject));
-        if page.next_page_token.is_empty() {
-            break;
-        }
-        request.page_token = page.next_page_token;
-    }
+        (page.entries.into_iter().map(|entry| entry.subject).collect::<Vec<_>>(), page.next_page_token)
+    });
     assert_eq!(found, ["first", "second", "slow"]);
 }

@@ -1,21 +1,21 @@
 use lectern_proto::internal::v1::command::Body;
 use lectern_proto::internal::v1::{Advance, outcome};
-use lectern_proto::v1::{AccountRights, CreateUserRequest, UpdateUserRequest, UserState};
+use lectern_proto::v1::UpdateUserRequest;
 
 use super::*;
+use crate::fixture::{ADMIN, sample};
 use crate::testing::World;
 
 fn world() -> World {
     let mut world = World::new();
     for username in ["root", "boss"] {
-        world.person(username, AccountRights { admin: true, ..AccountRights::default() });
+        world.person(username, ADMIN);
     }
     world
 }
 
 fn create(username: &str) -> Body {
-    let request = CreateUserRequest { username: username.into(), name: "Name".into(), ..Default::default() };
-    Body::CreateUser(request)
+    Body::CreateUser(sample::user(username, "Name"))
 }
 
 fn reason(outcome: &Outcome) -> &str {
@@ -64,9 +64,7 @@ fn refusals_are_recorded_too() {
 fn refuses_retry_by_suspended_user() {
     let mut world = world();
     world.run_with_key("boss", "k", create("ada"));
-    let suspend =
-        UpdateUserRequest { user: "boss".into(), state: Some(UserState::Suspended.into()), ..Default::default() };
-    world.run_with_key("root", "", Body::UpdateUser(suspend));
+    world.suspend("boss");
     assert_eq!(reason(&world.run_with_key("boss", "k", create("ada"))), "NOT_SIGNED_IN");
 }
 

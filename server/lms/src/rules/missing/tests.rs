@@ -1,14 +1,11 @@
 use super::*;
-use crate::fixture::{Class, HOUR_MS, RunResult, cs101, on, sample};
+use crate::fixture::{Class, HOUR_MS, cs101, on, sample};
 use crate::jobs;
 use crate::records::assignment_counts;
-use crate::records::gradebook_rows::Row;
-use crate::requests::grading::audit;
 use crate::rules::deadline_sweep::BATCH;
 use lectern_proto::POINT;
 use lectern_proto::internal::v1::Advance;
 use lectern_proto::internal::v1::command::Body;
-use lectern_proto::v1::change_grades_request::What;
 use lectern_proto::v1::grade_rule::How;
 use lectern_proto::v1::{self, EnrollmentType, GradingPolicy};
 
@@ -27,8 +24,7 @@ fn scores_missing_work_when_grace_period_ends() {
     let given = class.stored_grade("hw1", "ada").unwrap();
     assert_eq!((given.entered_score, given.automatic, given.posted), (25_000, true, false));
     assert_eq!(class.stored_grade("hw1", "bob"), None, "bob has submitted");
-    let audited = |view: &crate::View<'_>| audit::list_audit(view, &v1::ListAuditRequest { ..cs101() });
-    let entry = class.world.query("ines", audited).unwrap().entries.remove(0);
+    let entry = class.view_of("ines").audit().unwrap().remove(0);
     assert_eq!((entry.action.as_str(), entry.after.as_str(), entry.actor), ("grade.missing", "2.5: ada", None));
 }
 
@@ -37,8 +33,7 @@ fn skips_students_who_are_excused_or_have_extension() {
     let mut class = Class::new();
     class.assignment("hw1", 10, |settings| settings.post_manually = false);
     set_missing_policy(&mut class, Some(0));
-    let due = v1::OverriddenDate { at_ms: Some(class.world.now_ms + 5 * HOUR_MS) };
-    class.set_override("hw1", "ada", v1::OverrideSettings { due: Some(due), ..v1::OverrideSettings::default() });
+    class.extend("hw1", "ada", class.world.now_ms + 5 * HOUR_MS);
     class.advance_time(2 * HOUR_MS);
     assert_eq!(class.stored_grade("hw1", "ada"), None);
     assert!(class.stored_grade("hw1", "bob").unwrap().posted);
@@ -73,8 +68,7 @@ fn late_work_replaces_automatic_score() {
     class.by("ada").submit("hw1", "late").unwrap();
     let request = |base_revision| v1::SetGradeRequest { base_revision, ..sample::score("hw1", "ada", 1, 6) };
     // The submission has removed the score.
-    let stale: RunResult<v1::SetGradeResponse> = class.send("tom", request(1));
-    assert_eq!(stale.unwrap_err(), "STALE_REVISION");
+    assert_eq!(class.send("tom", request(1)).unwrap_err(), "STALE_REVISION");
     let grade = class.send("tom", request(0)).unwrap().grade.unwrap();
     assert_eq!((grade.score, grade.automatic), (6 * POINT, false));
 }
@@ -91,10 +85,8 @@ fn each_student_in_large_course_is_scored_once() {
     let given =
         class.world.store.prefix(tables::Grades, AssignmentId::new(&hw1), None, Order::Ascending, 10_000).unwrap();
     assert_eq!(given.len(), 2 * BATCH + 2);
-    assert_eq!(
-        assignment_counts::of(&class.world.store, AssignmentId::new(&hw1)).unwrap().graded as usize,
-        given.len()
-    );
+    let counts = assignment_counts::of(&class.world.store, AssignmentId::new(&hw1)).unwrap();
+    assert_eq!(counts.graded as usize, given.len());
 }
 
 #[test]
@@ -103,11 +95,8 @@ fn sweeps_once_a_minute_during_quiz() {
     let hw1 = class.assignment("hw1", 10, |_| {});
     for at in 0..2 * BATCH {
         let user_id = class.add_student(&format!("student{at}"));
-        class.put_raw(
-            Table::OpenQuizAttempts,
-            tables::OpenQuizAttempts.key((AssignmentId::new(&hw1), UserId::new(&user_id))),
-            1_u32.to_be_bytes().into(),
-        );
+        let key = tables::OpenQuizAttempts.key((AssignmentId::new(&hw1), UserId::new(&user_id)));
+        class.put_raw(Table::OpenQuizAttempts, key, 1_u32.to_be_bytes().into());
     }
     set_missing_policy(&mut class, Some(0));
     class.advance_time(0);
@@ -128,63 +117,52 @@ fn last_audit_entry(class: &Class) -> [String; 3] {
     [entry.before, entry.after, entry.reason]
 }
 
-/// Creates a class in which Ada and Bob missed `hw1` an hour ago and got 0 points. Also returns the assignment id.
-fn class_with_missing_work() -> (Class, String) {
+/// Creates a class in which Ada and Bob missed `hw1` an hour ago and got 0 points.
+fn class_with_missing_work() -> Class {
     let mut class = Class::new();
-    let hw1 = class.assignment("hw1", 10, |settings| settings.post_manually = false);
+    class.assignment("hw1", 10, |settings| settings.post_manually = false);
     set_missing_policy(&mut class, Some(0));
     class.advance_time(2 * HOUR_MS);
-    for user_id in [class.ada.clone(), class.bob.clone()] {
-        assert_eq!(class.stored_grade("hw1", &user_id).unwrap().entered_score, 0);
-    }
-    (class, hw1)
-}
-
-fn due_in(class: &Class, ms: i64) -> v1::OverrideSettings {
-    let due = v1::OverriddenDate { at_ms: Some(class.world.now_ms + ms) };
-    v1::OverrideSettings { due: Some(due), ..v1::OverrideSettings::default() }
+    assert_eq!(["ada", "bob"].map(|user| class.stored_grade("hw1", user).unwrap().entered_score), [0, 0]);
+    class
 }
 
 #[test]
 fn extension_removes_score_until_new_due_date() {
-    let (mut class, hw1) = class_with_missing_work();
-    let (ada, later) = (class.ada.clone(), due_in(&class, HOUR_MS));
-    class.set_override("hw1", "ada", later);
+    let mut class = class_with_missing_work();
+    class.extend("hw1", "ada", class.world.now_ms + HOUR_MS);
     class.advance_time(0);
-    assert_eq!(class.stored_grade(&hw1, "ada"), None);
-    assert_eq!(Row::read(&class.world.store, class.course_id(), UserId::new(&ada)).unwrap().cell(1).score, None);
-    assert_eq!(assignment_counts::of(&class.world.store, AssignmentId::new(&hw1)).unwrap().posted, 1);
-    assert!(class.stored_grade(&hw1, "bob").is_some(), "bob has no extension");
+    assert_eq!(class.stored_grade("hw1", "ada"), None);
+    assert_eq!(class.stored_row("ada").cell(1).score, None);
+    assert_eq!(assignment_counts::of(&class.world.store, class.assignment_record("hw1").id()).unwrap().posted, 1);
+    assert!(class.stored_grade("hw1", "bob").is_some(), "bob has no extension");
     let [before, after, why] = last_audit_entry(&class);
     assert_eq!((&*before, &*after), ("for missing work: ada", "no grade"));
     assert_eq!(why, "by the current dates it was not missing");
     class.advance_time(2 * HOUR_MS);
-    let again = class.stored_grade(&hw1, "ada").unwrap();
+    let again = class.stored_grade("hw1", "ada").unwrap();
     assert_eq!((again.entered_score, again.revision), (0, 3), "the removed grade's revision is not reused");
 }
 
 #[test]
 fn excusing_or_postponing_removes_score() {
-    let (mut class, hw1) = class_with_missing_work();
+    let mut class = class_with_missing_work();
     class.set_override("hw1", "ada", v1::OverrideSettings { excused: true, ..v1::OverrideSettings::default() });
     class.advance_time(0);
-    assert_eq!(class.stored_grade(&hw1, "ada"), None);
-    assert!(class.stored_grade(&hw1, "bob").is_some(), "bob is not excused");
-    let due_at_ms = class.world.now_ms + HOUR_MS;
-    class.postpone("hw1", due_at_ms);
-    assert_eq!(class.stored_grade(&hw1, "bob"), None);
+    assert_eq!(class.stored_grade("hw1", "ada"), None);
+    assert!(class.stored_grade("hw1", "bob").is_some(), "bob is not excused");
+    class.postpone("hw1", class.world.now_ms + HOUR_MS);
+    assert_eq!(class.stored_grade("hw1", "bob"), None);
 }
 
 #[test]
 fn extension_removes_score_set_by_bulk_rule() {
     let mut class = Class::with_hw1();
     class.advance_time(2 * HOUR_MS);
-    class
-        .change_grades("hw1", What::Rule(v1::GradeRule { how: Some(How::Missing(POINT)), ..v1::GradeRule::default() }));
+    class.change_grades("hw1", sample::rule(How::Missing(POINT)));
     assert_eq!(class.stored_grade("hw1", "ada").unwrap().entered_score, POINT);
 
-    let later = due_in(&class, HOUR_MS);
-    class.set_override("hw1", "ada", later);
+    class.extend("hw1", "ada", class.world.now_ms + HOUR_MS);
     class.advance_time(0);
     assert_eq!(class.stored_grade("hw1", "ada"), None);
     assert!(class.stored_grade("hw1", "bob").is_some());
@@ -193,18 +171,17 @@ fn extension_removes_score_set_by_bulk_rule() {
 /// Covers two ways to join a section that has a later due date: being moved there, and re-enrolling there.
 #[test]
 fn score_is_removed_on_joining_section_with_later_due_date() {
-    let (mut class, hw1) = class_with_missing_work();
-    let later = due_in(&class, HOUR_MS);
-    class.add_section("B", "hw1", later);
+    let mut class = class_with_missing_work();
+    class.add_section("B", "hw1", sample::due_at(class.world.now_ms + HOUR_MS));
     class.move_to("ada", "B");
     class.advance_time(0);
-    assert_eq!(class.stored_grade(&hw1, "ada"), None);
-    assert!(class.stored_grade(&hw1, "bob").is_some(), "bob's section is unchanged");
+    assert_eq!(class.stored_grade("hw1", "ada"), None);
+    assert!(class.stored_grade("hw1", "bob").is_some(), "bob's section is unchanged");
     class.by("ines").set_enrollment_state("bob", v1::EnrollmentState::Deleted).unwrap();
     let reenroll = v1::EnrollRequest { section: "B".into(), ..sample::student("bob") };
     class.send("ines", reenroll).unwrap();
     class.advance_time(0);
-    assert_eq!(class.stored_grade(&hw1, "bob"), None);
+    assert_eq!(class.stored_grade("hw1", "bob"), None);
 }
 
 /// Students who rejoin are skipped too, even when the whole course is swept again.
@@ -215,24 +192,21 @@ fn skips_students_enrolled_after_due_date() {
     class.by("ines").set_enrollment_state("bob", v1::EnrollmentState::Inactive).unwrap();
     class.advance_time(2 * HOUR_MS);
     class.by("ines").set_enrollment_state("bob", v1::EnrollmentState::Active).unwrap();
-    let eve = class.world.query("eve", |view| Ok(view.actor.user_id().to_string())).unwrap();
     class.by("ines").enroll("eve", EnrollmentType::Student).unwrap();
-    let later = due_in(&class, HOUR_MS);
-    class.set_override("hw1", "ada", later);
+    class.extend("hw1", "ada", class.world.now_ms + HOUR_MS);
     class.advance_time(2 * HOUR_MS);
-    let (ada, bob) = (class.ada.clone(), class.bob.clone());
-    let scores = [&ada, &bob, &eve].map(|user_id| class.stored_grade("hw1", user_id).map(|grade| grade.entered_score));
+    let scores = ["ada", "bob", "eve"].map(|user| class.stored_grade("hw1", user).map(|grade| grade.entered_score));
     assert_eq!(scores, [Some(0), None, None]);
 
     // Bob and Eve are still skipped if the due date moves to another time before they joined.
     let (past, future) = (class.world.now_ms - 5 * HOUR_MS / 2, class.world.now_ms + HOUR_MS);
     class.postpone("hw1", past);
-    assert_eq!([&bob, &eve].map(|user_id| class.stored_grade("hw1", user_id)), [None, None]);
+    assert_eq!(["bob", "eve"].map(|user| class.stored_grade("hw1", user)), [None, None]);
 
     // Moving the date into the future by mistake, and back again, costs them nothing.
     class.postpone("hw1", future);
     class.postpone("hw1", past);
-    assert_eq!([&bob, &eve].map(|user_id| class.stored_grade("hw1", user_id)), [None, None]);
+    assert_eq!(["bob", "eve"].map(|user| class.stored_grade("hw1", user)), [None, None]);
 }
 
 #[test]
@@ -240,38 +214,33 @@ fn skips_ta_who_became_student_later() {
     let mut class = Class::with_hw1();
     set_missing_policy(&mut class, Some(0));
     class.advance_time(2 * HOUR_MS);
-    let (user, r#type) = ("tom".into(), Some(EnrollmentType::Student.into()));
-    let make_student = v1::UpdateEnrollmentRequest { user, r#type, ..cs101() };
-    class.send("ines", make_student).unwrap();
-    let later = due_in(&class, HOUR_MS);
-    class.set_override("hw1", "ada", later);
+    let r#type = Some(EnrollmentType::Student.into());
+    class.send("ines", v1::UpdateEnrollmentRequest { user: "tom".into(), r#type, ..cs101() }).unwrap();
+    class.extend("hw1", "ada", class.world.now_ms + HOUR_MS);
     class.advance_time(2 * HOUR_MS);
-    let tom = class.world.query("tom", |view| Ok(view.actor.user_id().to_string())).unwrap();
-    assert_eq!((class.stored_grade("hw1", &tom), class.stored_grade("hw1", "ada").is_some()), (None, true));
+    assert_eq!((class.stored_grade("hw1", "tom"), class.stored_grade("hw1", "ada").is_some()), (None, true));
 }
 
 /// An extension doesn't remove a grade that a person has set.
 #[test]
 fn keeps_manual_grades() {
-    let (mut class, hw1) = class_with_missing_work();
+    let mut class = class_with_missing_work();
     class.send("tom", v1::SetGradeRequest { user: "ada".into(), score: 0, base_revision: 1, ..on("hw1") }).unwrap();
-    let later = due_in(&class, HOUR_MS);
-    class.set_override("hw1", "ada", later);
+    class.extend("hw1", "ada", class.world.now_ms + HOUR_MS);
     class.advance_time(0);
-    assert!(!class.stored_grade(&hw1, "ada").unwrap().automatic);
-    assert!(class.stored_grade(&hw1, "bob").unwrap().automatic);
+    assert!(!class.stored_grade("hw1", "ada").unwrap().automatic);
+    assert!(class.stored_grade("hw1", "bob").unwrap().automatic);
 }
 
 #[test]
 fn accepted_late_work_request_removes_score() {
     let mut class = Class::new();
     let now_ms = class.world.now_ms;
-    let hw1 = class.assignment("hw1", 10, |settings| settings.lock_at_ms = Some(now_ms + HOUR_MS));
-    let ada = class.ada.clone();
+    class.assignment("hw1", 10, |settings| settings.lock_at_ms = Some(now_ms + HOUR_MS));
     set_missing_policy(&mut class, Some(0));
     class.advance_time(2 * HOUR_MS);
     let request = class.submit("ada", "hw1", "was ill", "").unwrap().extension_request.unwrap();
     class.by("ines").accept_late_work(request.request_id).unwrap();
     assert_eq!(class.stored_grade("hw1", "ada"), None);
-    assert!(class.world.store.contains(tables::NeedsGrading, (AssignmentId::new(&hw1), UserId::new(&ada))).unwrap());
+    assert!(class.needs_grading("hw1", "ada"));
 }

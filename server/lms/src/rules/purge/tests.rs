@@ -3,7 +3,7 @@ use lectern_proto::v1::{self, AssignmentSettings, CourseState, SubmissionType};
 
 use super::*;
 use crate::fixture::files::{bytes, declare};
-use crate::fixture::{Class, cs101};
+use crate::fixture::{Class, cs101, sample};
 use crate::rules::usage;
 
 /// Uploads a file to `course` as root. Returns the upload id.
@@ -15,14 +15,8 @@ fn upload(class: &mut Class, course: &str, name: &str, data: &[u8]) -> String {
 }
 
 fn add_material(class: &mut Class, course: &str, name: &str, data: &[u8]) {
-    let request = v1::CreateMaterialRequest {
-        course: course.into(),
-        slug: name.into(),
-        title: name.into(),
-        upload_id: upload(class, course, name, data),
-        ..Default::default()
-    };
-    class.send("root", request).unwrap();
+    let material = sample::material(name, name, upload(class, course, name, data));
+    class.send("root", v1::CreateMaterialRequest { course: course.into(), ..material }).unwrap();
 }
 
 fn add_assignment(class: &mut Class, attachment: &str, data: &[u8]) {

@@ -14,10 +14,6 @@ fn class() -> Class {
     class
 }
 
-fn is_refused(class: &mut Class, who: &str, body: Body) -> bool {
-    class.world.run::<()>(who, body).is_err()
-}
-
 /// Runs a handler that checks nothing and grades bob, under the rules of `body`.
 fn grade_bob(class: &Class, who: &str, body: &Body, assignment_id: &str) -> bool {
     let handle = |tx: &mut Tx<'_, '_>| {
@@ -60,36 +56,29 @@ fn only_meetings_of_the_guest_admit_guests() {
     let mut class = class();
     class.create_work("ines", "exam", |_| {}).unwrap();
     for (slug, sections) in [("lab", vec![]), ("lab-a", vec!["A".to_owned()])] {
-        class
-            .create_work("ines", slug, |it| {
-                (it.submission_types, it.sections) = (vec![SubmissionType::None.into()], sections);
-            })
-            .unwrap();
+        let types = vec![SubmissionType::None.into()];
+        class.create_work("ines", slug, |it| (it.submission_types, it.sections) = (types, sections)).unwrap();
     }
     for (slug, points, refused) in [("exam", 100, true), ("lab-a", 100, true), ("lab", 200, true), ("lab", 100, false)]
     {
         let score = Some(points * POINT);
         let code = class.send("tom", v1::OpenRoomCodeRequest { score, ..on(slug) }).unwrap().code.unwrap().code;
-        assert_eq!(
-            is_refused(&mut class, "bob", Body::CheckIn(v1::CheckInRequest { course: String::new(), code })),
-            refused,
-            "{slug}"
-        );
+        let check_in = v1::CheckInRequest { course: String::new(), code };
+        assert_eq!(class.send("bob", check_in).is_err(), refused, "{slug}");
         let mark = v1::MarkAttendanceRequest {
             users: vec!["bob".into()],
             presence: v1::Presence::Present.into(),
             score,
             ..on(slug)
         };
-        assert_eq!(is_refused(&mut class, "tom", Body::MarkAttendance(mark)), refused, "{slug}");
+        assert_eq!(class.send("tom", mark).is_err(), refused, "{slug}");
     }
 }
 
 #[test]
 fn hidden_score_shows_neither_an_assignment_nor_a_retake() {
     let mut class = class();
-    let allowances = vec![v1::Allowance { name: "retakes".into(), units: 1 }];
-    class.set_policy(v1::GradingPolicy { allowances, ..Default::default() }).unwrap();
+    class.set_allowance("retakes", 1).unwrap();
     class.create_work("ines", "exam-b", |it| (it.sections, it.post_manually) = (vec!["B".into()], true)).unwrap();
     let retake = Some(v1::Retake { allowance: "retakes".into(), units: 1 });
     class.create_work("ines", "resit", |it| (it.retake, it.post_manually) = (retake, true)).unwrap();
@@ -123,12 +112,9 @@ fn teammate_does_not_read_the_reason() {
     };
     class.send("ines", request).unwrap();
     let store = &class.world.store;
-    let id = lookup::assignment(store, class.course_id(), "hw").unwrap().unwrap().assignment_id;
+    let hw = class.assignment_record("hw");
     let read = |user_id: &String| {
-        team::with_text(
-            store,
-            submission::latest(store, AssignmentId::new(&id), UserId::new(user_id)).unwrap().unwrap(),
-        )
+        team::with_text(store, submission::latest(store, hw.id(), UserId::new(user_id)).unwrap().unwrap())
     };
     assert_eq!([&class.ada, &class.bob].map(|it| read(it).unwrap().by_staff.unwrap().reason), ["", "in hospital"]);
 }
@@ -138,9 +124,7 @@ fn removed_student_sees_no_later_work() {
     let mut class = class();
     class.create_work("ines", "hw1", |_| {}).unwrap();
     class.give_points("hw1", "ada", 80);
-    let state = Some(v1::EnrollmentState::Deleted.into());
-    let remove = v1::UpdateEnrollmentRequest { user: "ada".into(), state, ..cs101() };
-    class.send("ines", remove).unwrap();
+    class.by("ines").set_enrollment_state("ada", v1::EnrollmentState::Deleted).unwrap();
     class.advance(1);
     class.create_work("ines", "hw2", |_| {}).unwrap();
     let list = class.view_of("ada").my_grades().unwrap();

@@ -8,21 +8,13 @@ use crate::store::Rows;
 use crate::store::prelude::*;
 use lectern_proto::POINT;
 use lectern_proto::internal::v1::command::Body;
-use lectern_proto::internal::v1::{AssignmentRecord, GradeRecord, outcome};
+use lectern_proto::internal::v1::{AssignmentRecord, outcome};
 use lectern_proto::v1::rule_change::Request;
 use lectern_proto::v1::{self, AssignmentSettings, GradingPolicy, OverrideSettings};
 
-pub(super) fn assignment(class: &Class, slug: &str) -> AssignmentRecord {
-    class.assignment_record(slug)
-}
-
-pub(super) fn stored(class: &Class, slug: &str, user: &str) -> Option<GradeRecord> {
-    class.stored_grade(slug, user)
-}
-
 /// Returns a score in whole points, and whether it is frozen.
 pub(super) fn score(class: &Class, slug: &str, user: &str) -> Option<(i64, bool)> {
-    stored(class, slug, user).map(|grade| (grade::score(&grade) / POINT, grade.is_frozen))
+    class.stored_grade(slug, user).map(|grade| (grade::score(&grade) / POINT, grade.is_frozen))
 }
 
 pub(super) fn set_grade(class: &mut Class, slug: &str, user: &str, attempt: u32, points: i64, waive_late: bool) {
@@ -31,7 +23,7 @@ pub(super) fn set_grade(class: &mut Class, slug: &str, user: &str, attempt: u32,
 
 /// Sends feedback together with the stored score, as the grading screen does.
 pub(super) fn comment(class: &mut Class, slug: &str, user: &str, feedback: &str) {
-    let grade = stored(class, slug, user).unwrap();
+    let grade = class.stored_grade(slug, user).unwrap();
     let request = v1::SetGradeRequest {
         user: user.into(),
         score: grade.entered_score,
@@ -46,7 +38,7 @@ pub(super) fn comment(class: &mut Class, slug: &str, user: &str, feedback: &str)
 
 /// Scores one criterion or written answer of Ada's first attempt.
 pub(super) fn mark(class: &mut Class, slug: &str, criterion: &str, points: i64, comment: &str) {
-    let marking = marking::read(&class.world.store, &assignment(class, slug), UserId::new(&class.ada), 1)
+    let marking = marking::read(&class.world.store, &class.assignment_record(slug), UserId::new(&class.ada), 1)
         .unwrap()
         .unwrap_or_default();
     let change = v1::MarkChange {
@@ -62,7 +54,7 @@ pub(super) fn mark(class: &mut Class, slug: &str, criterion: &str, points: i64, 
 
 /// Builds a request that replaces the rubric of `hw1`, without consent.
 pub(super) fn new_rubric(class: &Class, criteria: Vec<v1::Criterion>) -> Request {
-    let base_revision = rubric::record(&class.world.store, &assignment(class, "hw1")).unwrap().revision;
+    let base_revision = rubric::record(&class.world.store, &class.assignment_record("hw1")).unwrap().revision;
     Request::SetRubric(v1::SetRubricRequest { criteria, base_revision, ..on("hw1") })
 }
 
@@ -89,14 +81,14 @@ pub(super) fn new_policy(class: &Class, policy: GradingPolicy, lower: bool) -> R
 }
 
 pub(super) fn update(class: &Class, slug: &str, lower: bool, change: impl FnOnce(&mut AssignmentSettings)) -> Request {
-    let AssignmentRecord { mut settings, revision, .. } = assignment(class, slug);
+    let AssignmentRecord { mut settings, revision, .. } = class.assignment_record(slug);
     change(settings.as_mut().unwrap());
     Request::UpdateAssignment(v1::UpdateAssignmentRequest { settings, revision, lower, ..on(slug) })
 }
 
 /// Builds a request that changes Ada's extension. It includes an extra attempt, so that its settings are never empty.
 pub(super) fn extend(class: &Class, slug: &str, lower: bool, change: impl FnOnce(&mut OverrideSettings)) -> Request {
-    let assignment = assignment(class, slug);
+    let assignment = class.assignment_record(slug);
     let key = (assignment.id(), &*class.ada);
     let before = class.world.store.get(tables::Overrides, key).unwrap().unwrap_or_default();
     let mut settings = OverrideSettings { extra_attempts: 1, ..before.settings.unwrap_or_default() };
@@ -165,7 +157,7 @@ pub(super) fn apply(class: &mut Class, request: impl FnOnce(&Class) -> Request) 
     };
     let points = |class: &Class, key: &[u8]| {
         let id = std::str::from_utf8(&key[..key.len() / 2]).unwrap();
-        assignment(class, id).settings.unwrap().points_possible
+        class.assignment_record(id).settings.unwrap().points_possible
     };
     let request = request(class);
     let (previewed, mut expected) = (preview(class, std::slice::from_ref(&request)), scores(class));
@@ -180,7 +172,7 @@ pub(super) fn apply(class: &mut Class, request: impl FnOnce(&Class) -> Request) 
     }
     for change in &previewed.scores {
         let key = tables::Grades
-            .key((assignment(class, &change.assignment_slug).id(), change.student.as_ref().unwrap().user_id()));
+            .key((class.assignment_record(&change.assignment_slug).id(), change.student.as_ref().unwrap().user_id()));
         expected.remove(&key);
         expected.extend(change.after.map(|after| (key, after)));
     }

@@ -4,7 +4,6 @@ use crate::records::quizzes::bank;
 use crate::requests::checks::fixture::{CheckFixture, graded};
 use crate::requests::grading::rubrics::fixture::criterion;
 use crate::requests::quizzes::fixture::{Exam, add_items, item};
-use crate::store::lookup;
 use lectern_proto::v1::{self, Criterion, ItemContent, ItemKind, ItemOption, RatingLevel, Scoring};
 use lectern_proto::{POINT, contract};
 use prost_reflect::MessageDescriptor;
@@ -219,7 +218,7 @@ fn handlers_keep_all_fields() {
     forget_all(&mut class, "UpdateAssignmentGroupRequest.settings", &mut tested);
     assert_eq!(update_group(&mut class, Default::default()), before);
 
-    let before = lookup::assignment(&class.world.store, class.course_id(), "hw1").unwrap().unwrap();
+    let before = class.assignment_record("hw1");
     forget_all(&mut class, "UpdateAssignmentRequest.settings", &mut tested);
     let request =
         v1::UpdateAssignmentRequest { settings: Some(Default::default()), revision: before.revision, ..on("hw1") };

@@ -9,7 +9,7 @@ use lectern_proto::internal::v1::Advance;
 use lectern_proto::{POINT, v1};
 
 use crate::fixture::send::Command;
-use crate::fixture::{Class, on};
+use crate::fixture::{Class, on, sample};
 use crate::jobs;
 use crate::store::test_probe::Cost;
 
@@ -40,6 +40,5 @@ fn add_students(class: &mut Class, count: usize) -> Vec<String> {
 
 /// Returns a request that adds a point to the scores of `hw1`.
 fn curve() -> v1::ChangeGradesRequest {
-    let rule = v1::GradeRule { how: Some(v1::grade_rule::How::Add(POINT)), ..Default::default() };
-    v1::ChangeGradesRequest { what: Some(v1::change_grades_request::What::Rule(rule)), ..on("hw1") }
+    v1::ChangeGradesRequest { what: Some(sample::rule(v1::grade_rule::How::Add(POINT))), ..on("hw1") }
 }

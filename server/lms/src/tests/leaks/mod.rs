@@ -1,6 +1,16 @@
 //! Tests for information leaks. Each user runs every query, and no response may contain a secret that the user isn't
 //! allowed to see.
 
+mod blind;
+mod checks;
+mod events;
+mod exams;
+mod gate;
+mod help_queue;
+mod personal_data;
+mod questions;
+mod scene;
+
 use lectern_proto::v1;
 
 use crate::fixture::{HOUR_MS, cs101, on};
@@ -137,15 +147,9 @@ fn released_content_reaches_only_its_audience() {
 
 /// Limits the TA tom to section A, whose only student is ada.
 fn limit_tom(scene: &mut Scene) {
-    let change = |user: &str, section: Option<&str>, only: Option<&str>| v1::UpdateEnrollmentRequest {
-        user: user.into(),
-        section: section.map(str::to_owned),
-        only_sections: only.map(|name| v1::SectionLimit { sections: vec![name.into()] }),
-        ..cs101()
-    };
-    for (user, section, only) in [("ada", Some("A"), None), ("tom", None, Some("A"))] {
-        scene.send("ines", change(user, section, only));
-    }
+    scene.send("ines", v1::UpdateEnrollmentRequest { user: "ada".into(), section: Some("A".into()), ..cs101() });
+    let only_sections = Some(v1::SectionLimit { sections: vec!["A".into()] });
+    scene.send("ines", v1::UpdateEnrollmentRequest { user: "tom".into(), only_sections, ..cs101() });
 }
 
 #[test]
@@ -168,29 +172,8 @@ fn limited_ta_cannot_see_other_students() {
     // Skip the thread queries: bob asked a public question under his own name, so the whole course can see his name
     // there.
     let without_threads = scene.questions().into_iter().filter(|(name, _)| !name.contains("Thread"));
-    let bob_identifiers = [scene.class.bob.as_bytes(), b"Name of bob"];
     for (name, question) in without_threads {
         let answer = scene.class.world.query("tom", &*question).unwrap_or_default();
-        for secret in bob_identifiers {
-            assert!(!answer.windows(secret.len()).any(|window| window == secret), "{name} names bob");
-        }
+        assert!(!contains(&answer, &scene.class.bob) && !contains(&answer, "Name of bob"), "{name} names bob");
     }
 }
-
-mod blind;
-
-mod checks;
-
-mod events;
-
-mod exams;
-
-mod gate;
-
-mod help_queue;
-
-mod personal_data;
-
-mod questions;
-
-mod scene;

@@ -5,7 +5,6 @@
 use crate::fixture::files::{declare, submit_body};
 use crate::fixture::{Class, HOUR_MS, cs101, on};
 use crate::requests::admin::own_records;
-use crate::requests::coursework::files;
 use crate::rules::disk_purge;
 use crate::store::tables::ALL_TABLES;
 use crate::store::{Order, StoreExt};
@@ -151,12 +150,11 @@ fn export(class: &Class, who: &str) -> (Vec<v1::OwnRecord>, usize) {
     unreachable!()
 }
 
-/// Returns a class  in which Ada first submitted alone, and then submitted again in a team with Bob.
+/// Returns a class in which Ada first submitted alone, and then submitted again in a team with Bob.
 fn class_with_late_team() -> Class {
     let mut class = Class::new();
     class.send("ines", v1::CreateTeamSetRequest { name: "labs".into(), ..cs101() }).unwrap();
-    let sets = class.world.store.records(crate::store::tables::TeamSets, (), None, Order::Ascending, 1).unwrap();
-    let set_id = sets[0].1.set_id.clone();
+    let set_id = class.world.records(crate::store::tables::TeamSets).remove(0).set_id;
     let lab = class.assignment("lab", 10, |settings| {
         settings.team_set.clone_from(&set_id);
         settings.submission_types.push(v1::SubmissionType::Files.into());
@@ -164,9 +162,7 @@ fn class_with_late_team() -> Class {
     class.put_raw(TeamAssignments, lab.clone().into_bytes(), set_id.into_bytes());
     class.by("ada").save_draft("lab", "draft-of-ada-alone").unwrap();
     class.submit("ada", "lab", "words-of-ada-alone", "").unwrap();
-    let (team_set, members) = ("labs".into(), vec!["ada".into(), "bob".into()]);
-    let team = v1::SetTeamRequest { team_set, team: "Alpha".into(), members, base_revision: None, ..cs101() };
-    class.send("ines", team).unwrap();
+    class.by("ines").set_team("labs", "Alpha", &["ada", "bob"]).unwrap();
     class.by("ada").save_draft("lab", "draft-of-the-team").unwrap();
     class.submit("ada", "lab", "words-of-the-team", "").unwrap();
     class
@@ -232,9 +228,7 @@ fn erasure_deletes_attempts_made_before_joining_team() {
 #[test]
 fn erasing_only_team_member_deletes_team_draft() {
     let mut class = class_with_late_team();
-    let (team_set, members) = ("labs".into(), vec!["ada".into()]);
-    let team = v1::SetTeamRequest { team_set, team: "Alpha".into(), members, base_revision: None, ..cs101() };
-    class.send("ines", team).unwrap();
+    class.by("ines").set_team("labs", "Alpha", &["ada"]).unwrap();
     erase(&mut class, "ada", true);
     class.advance(0);
     assert_gone(&class, &["draft-of-the-team"]);
@@ -320,7 +314,7 @@ fn disk_purge_is_requested_an_hour_after_erasure() {
 #[test]
 fn deletion_on_full_disks_purges_at_once() {
     let mut class = Class::new();
-    class.send("", Advance { disks_full: Some(true), ..Advance::default() }).unwrap();
+    class.set_disks_full(true);
     erase(&mut class, "bob", false);
     class.advance(1);
 
@@ -346,9 +340,7 @@ fn hidden_courses_are_included_in_export() {
     let mut scene = Scene::new();
     let class = &mut scene.class;
     class.world.run::<v1::CreateThreadResponse>("ada", ask("title-of-ada")).unwrap();
-    let (user, state) = ("bob".into(), Some(EnrollmentState::Deleted.into()));
-    let leave = v1::UpdateEnrollmentRequest { user, state, ..cs101() };
-    class.send("ines", leave).unwrap();
+    class.by("ines").set_enrollment_state("bob", EnrollmentState::Deleted).unwrap();
     let check = class.ask("bob", &v1::GetCheckRequest { ..on("checked") });
     assert!(format!("{check:?}").contains("output-of-bobs-check"));
     class.set_course_state(CourseState::Unpublished);
@@ -363,8 +355,7 @@ fn hidden_courses_are_included_in_export() {
         assert!(!text.contains(secret), "`{secret}` is exported");
     }
     let file = records.iter().flat_map(|record| &record.files).next().unwrap();
-    assert!(class.world.query("bob", |view| files::open_file(view, &file.file_id)).is_ok());
-    assert!(class.world.query("ada", |view| files::open_file(view, &file.file_id)).is_err());
+    assert!(class.can_open("bob", &file.file_id) && !class.can_open("ada", &file.file_id));
 }
 
 #[test]
@@ -476,9 +467,7 @@ fn several_erasures_share_one_scan_of_idempotency_records() {
 fn erasure_keeps_draft_of_former_teammate() {
     let mut class = class_with_late_team();
     class.by("bob").save_draft("lab", "draft-of-bob").unwrap();
-    let (team_set, members) = ("labs".into(), vec!["ada".into()]);
-    let team = v1::SetTeamRequest { team_set, team: "Alpha".into(), members, base_revision: None, ..cs101() };
-    class.send("ines", team).unwrap();
+    class.by("ines").set_team("labs", "Alpha", &["ada"]).unwrap();
     erase(&mut class, "ada", true);
     class.advance(0);
     assert_eq!(tables_with(&class, "draft-of-bob"), [DraftRevisions].into());
@@ -492,8 +481,7 @@ fn feedback_file_is_downloadable_from_hidden_course() {
     let (records, _) = export(&class, "ada");
     let mut listed = records.iter().flat_map(|record| &record.files);
     let file = listed.find(|file| file.name == "file-of-hidden-feedback.txt").unwrap();
-    let opens = |who: &str| class.world.query(who, |view| files::open_file(view, &file.file_id)).is_ok();
-    assert_eq!(["ada", "bob", "eve"].map(opens), [true, false, false]);
+    assert_eq!(["ada", "bob", "eve"].map(|who| class.can_open(who, &file.file_id)), [true, false, false]);
 }
 
 #[test]

@@ -7,7 +7,9 @@ use crate::access::context::View;
 use crate::fixture::HOUR_MS;
 use crate::requests::admin::{accounts, auth, codes, gates, links, own_records, retention, ssh_keys, terms, tutors};
 use crate::requests::course::{calendar, course_base, courses, home, materials, search};
-use crate::requests::coursework::{assignments, attempts, attendance, drafts, files, receipts, uploads};
+use crate::requests::coursework::{
+    activity, assignments, attempts, attendance, drafts, files, history, receipts, uploads,
+};
 use crate::requests::deadlines::{allowances, extension_requests, extensions, late_work, outages};
 use crate::requests::grading::{
     accesses, audit, bulk, comments, feedback, graders, grades, recalculation, regrades, rubrics,
@@ -46,13 +48,10 @@ const EXEMPT_METHODS: [&str; 10] = [
 impl Scene {
     /// Runs every query as `who` and returns the concatenated responses.
     pub(crate) fn all_responses(&self, who: &str) -> Vec<u8> {
-        let ask = |answers: &mut Vec<u8>, question: &dyn Fn(&View<'_>) -> refusal::Result<Vec<u8>>| {
-            answers.extend(self.class.world.query(who, question).unwrap_or_default());
-        };
         let mut answers = Vec::new();
         let about = ["", "ada", "bob"].into_iter().flat_map(Self::questions_about);
         for (_, question) in self.questions().into_iter().chain(about) {
-            ask(&mut answers, &*question);
+            answers.extend(self.class.world.query(who, &*question).unwrap_or_default());
         }
         answers
     }
@@ -174,10 +173,7 @@ impl Scene {
             ask!(attendance::list_attendance, ListAttendanceRequest { course: course(), assignment: named() });
             ask!(proctoring::list_examinees, ListExamineesRequest { course: course(), assignment: named() });
             ask!(statistics::get_statistics, GetStatisticsRequest { course: course(), assignment: named() });
-            ask!(
-                crate::requests::coursework::activity::get_activity,
-                GetActivityRequest { course: course(), assignment: named() }
-            );
+            ask!(activity::get_activity, GetActivityRequest { course: course(), assignment: named() });
             ask!(course_grade::list_admissions, ListAdmissionsRequest { course: course(), assignment: named() });
             ask!(drafts::get_draft, GetDraftRequest { course: course(), assignment: named() });
             ask!(drafts::list_draft_revisions, ListDraftRevisionsRequest { course: course(), assignment: named() });
@@ -259,8 +255,7 @@ impl Scene {
             }
             ask!(attempts::get_submission, GetSubmissionRequest, |it: v1::GetSubmissionResponse| it.encode_to_vec());
             ask!(attempts::list_attempts, ListAttemptsRequest, |it: v1::ListAttemptsResponse| it.encode_to_vec());
-            ask!(crate::requests::coursework::history::get_history, GetHistoryRequest, |it: v1::GetHistoryResponse| it
-                .encode_to_vec());
+            ask!(history::get_history, GetHistoryRequest, |it: v1::GetHistoryResponse| it.encode_to_vec());
             ask!(quizzes::get_quiz_attempt, GetQuizAttemptRequest, |it: v1::GetQuizAttemptResponse| it.encode_to_vec());
             ask!(recalculation::explain_scores, ExplainScoresRequest, |it: v1::ExplainScoresResponse| it
                 .encode_to_vec());

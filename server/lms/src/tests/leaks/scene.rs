@@ -207,8 +207,7 @@ impl Scene {
     pub(crate) fn moderate(&mut self) {
         self.send("bob", v1::ReplyThreadRequest { number: 2, body: "solution-that-was-taken-down".into(), ..cs101() });
         self.send("tom", v1::HideMessageRequest { number: 2, message: 2, ..cs101() });
-        let make_private = v1::MakeThreadPrivateRequest { number: 4, ..cs101() };
-        self.send("tom", make_private);
+        self.send("tom", v1::MakeThreadPrivateRequest { number: 4, ..cs101() });
     }
 
     /// Adds a question from bob to the tutor, with an answer that the staff haven't reviewed yet.
@@ -246,8 +245,7 @@ impl Scene {
             ..v1::ItemContent::default()
         };
         let items = vec![item("prompt-of-the-quiz"), item("prompt-of-an-item-nobody-was-asked")];
-        let add = v1::CreateItemsRequest { items, drafted: false, ..cs101() };
-        self.send("ines", add);
+        self.send("ines", v1::CreateItemsRequest { items, ..cs101() });
         let settings = v1::AssignmentSettings {
             title: "The exam".into(),
             submission_types: vec![SubmissionType::Quiz.into()],

@@ -1,7 +1,7 @@
-use lectern_proto::v1::{ListDatesRequest, OverriddenDate};
+use lectern_proto::v1::ListDatesRequest;
 
 use super::*;
-use crate::fixture::{Class, HOUR_MS, cs101, on};
+use crate::fixture::{Class, HOUR_MS, all_pages, cs101, on, sample};
 
 /// Returns the calendar as (assignment slug, date kind, hours from now) tuples.
 fn dates(class: &Class, who: &str, request: &ListDatesRequest) -> Vec<(String, DateKind, i64)> {
@@ -46,8 +46,7 @@ fn lists_upcoming_dates_in_order() {
 #[test]
 fn calendar_reflects_extensions_and_deletions() {
     let mut class = class();
-    let due = Some(OverriddenDate { at_ms: Some(class.world.now_ms + 9 * HOUR_MS) });
-    class.set_override("soon", "ada", OverrideSettings { due, lock: due, ..OverrideSettings::default() });
+    class.set_override("soon", "ada", sample::due_and_closed_at(class.world.now_ms + 9 * HOUR_MS));
     let own = ("soon".to_owned(), DateKind::Due, 9);
     assert_eq!(dates(&class, "ada", &ListDatesRequest::default()).last(), Some(&own));
     assert_eq!(dates(&class, "bob", &ListDatesRequest::default())[0].2, 2);
@@ -75,14 +74,9 @@ fn pagination_returns_every_date() {
         class.assignment(&format!("hw{number}"), 1, |_| {});
     }
     let whole = dates(&class, "ada", &ListDatesRequest::default());
-    let (mut paged, mut page_token) = (Vec::new(), String::new());
-    loop {
+    let paged = all_pages(|page_token| {
         let request = ListDatesRequest { page_size: 4, page_token, ..Default::default() };
-        paged.extend(dates(&class, "ada", &request));
-        page_token = class.ask("ada", &request).unwrap().next_page_token;
-        if page_token.is_empty() {
-            break;
-        }
-    }
+        (dates(&class, "ada", &request), class.ask("ada", &request).unwrap().next_page_token)
+    });
     assert_eq!((paged.len(), paged), (9, whole));
 }

@@ -3,7 +3,7 @@ use crate::fixture::{Class, RunResult, cs101};
 use crate::store::keys::ID_BYTES;
 use crate::testing::World;
 use lectern_proto::internal::v1::command::Body;
-use lectern_proto::v1::{AccountRights, EnrollmentState, UpdateEnrollmentRequest, UpdateEnrollmentResponse};
+use lectern_proto::v1::{AccountRights, EnrollmentState, UpdateEnrollmentRequest};
 
 /// Creates three accounts: an admin (root), a course creator (ines) and a user without rights (ada).
 fn world() -> World {
@@ -22,23 +22,17 @@ fn create_as(world: &mut World, by: &str, request: CreateCourseRequest) -> RunRe
     Ok(world.send(by, request)?.course.unwrap())
 }
 
-fn update_request(slug: &str) -> UpdateCourseRequest {
-    UpdateCourseRequest { course: slug.into(), ..Default::default() }
-}
-
 fn update_as(world: &mut World, by: &str, request: UpdateCourseRequest) -> RunResult<Course> {
     Ok(world.send(by, request)?.course.unwrap())
 }
 
 fn move_to(world: &mut World, by: &str, state: CourseState) -> RunResult<CourseState> {
-    update_as(world, by, UpdateCourseRequest { state: Some(state.into()), ..update_request("cs101") })
-        .map(|course| course.state())
+    update_as(world, by, UpdateCourseRequest { state: Some(state.into()), ..cs101() }).map(|course| course.state())
 }
 
 fn add_student(world: &mut World, username: &str) {
     let course_id = lookup::course(&world.store, "cs101").unwrap().unwrap().course_id;
-    let user_id = lookup::user(&world.store, username).unwrap().unwrap().user.unwrap().user_id;
-    world.enroll(&course_id, &user_id, EnrollmentType::Student);
+    world.enroll(&course_id, &world.user_id(username), EnrollmentType::Student);
 }
 
 fn slugs(world: &World, by: &str, all: bool) -> RunResult<Vec<String>> {
@@ -101,18 +95,11 @@ fn only_current_instructors_update_course() {
     move_to(&mut world, "ines", CourseState::Available).unwrap();
     add_student(&mut world, "ada");
     assert_eq!(move_to(&mut world, "ada", CourseState::Completed), Err("WRONG_ROLE".into()));
-    let role = |user: &str, kind: EnrollmentType, state: EnrollmentState| {
-        Body::UpdateEnrollment(UpdateEnrollmentRequest {
-            user: user.into(),
-            r#type: Some(kind.into()),
-            state: Some(state.into()),
-            ..cs101()
-        })
-    };
-    let promote = role("ada", EnrollmentType::Instructor, EnrollmentState::Active);
-    world.run::<UpdateEnrollmentResponse>("ines", promote).unwrap();
-    let remove = role("ines", EnrollmentType::Instructor, EnrollmentState::Inactive);
-    world.run::<UpdateEnrollmentResponse>("ada", remove).unwrap();
+    for (by, user, state) in [("ines", "ada", EnrollmentState::Active), ("ada", "ines", EnrollmentState::Inactive)] {
+        let r#type = Some(EnrollmentType::Instructor.into());
+        let request = UpdateEnrollmentRequest { user: user.into(), r#type, state: Some(state.into()), ..cs101() };
+        world.send(by, request).unwrap();
+    }
     assert_eq!(move_to(&mut world, "ines", CourseState::Completed), Err("NOT_FOUND".into()));
 }
 
@@ -125,7 +112,7 @@ fn course_state_moves_one_step_at_a_time() {
         assert_eq!(move_to(&mut world, "ines", state), Ok(state));
     }
     assert_eq!(move_to(&mut world, "ines", CourseState::Unpublished), Err("WRONG_STATE".into()));
-    let title = UpdateCourseRequest { title: Some("Other".into()), ..update_request("cs101") };
+    let title = UpdateCourseRequest { title: Some("Other".into()), ..cs101() };
     assert_eq!(update_as(&mut world, "ines", title.clone()), Err("WRONG_STATE".into()));
     let reopen = UpdateCourseRequest { state: Some(CourseState::Available.into()), ..title };
     assert_eq!(update_as(&mut world, "ines", reopen).unwrap().title, "Other");
@@ -136,7 +123,7 @@ fn update_rejects_stale_revision() {
     let mut world = world();
     let initial_revision = create_as(&mut world, "ines", create_request("cs101")).unwrap().revision;
     let write = |world: &mut World, syllabus: &str, base_revision: Option<u64>| {
-        let request = UpdateCourseRequest { syllabus: Some(syllabus.into()), base_revision, ..update_request("cs101") };
+        let request = UpdateCourseRequest { syllabus: Some(syllabus.into()), base_revision, ..cs101() };
         update_as(world, "ines", request).map(|course| course.revision)
     };
     assert_eq!(write(&mut world, "Loops.", Some(initial_revision)), Ok(1));
@@ -156,11 +143,7 @@ fn only_admins_delete_published_course() {
     move_to(&mut world, "ines", CourseState::Available).unwrap();
     assert_eq!(move_to(&mut world, "ines", CourseState::Deleted), Err("WRONG_ROLE".into()));
     move_to(&mut world, "ines", CourseState::Unpublished).unwrap();
-    assert_eq!(
-        move_to(&mut world, "ines", CourseState::Deleted),
-        Err("WRONG_ROLE".into()),
-        "the course was published before"
-    );
+    assert_eq!(move_to(&mut world, "ines", CourseState::Deleted), Err("WRONG_ROLE".into()), "published before");
     move_to(&mut world, "root", CourseState::Deleted).unwrap();
     assert_eq!(move_to(&mut world, "root", CourseState::Available), Err("NOT_FOUND".into()));
     assert_eq!((slugs(&world, "ines", false), slugs(&world, "root", true)), (Ok(vec![]), Ok(vec![])));
@@ -180,14 +163,14 @@ fn course_with_student_work_cannot_be_deleted() {
 fn only_admins_raise_quota_above_default() {
     let mut world = world();
     create_as(&mut world, "ines", create_request("cs101")).unwrap();
-    let course = |bytes| UpdateCourseRequest { course_quota_bytes: Some(bytes), ..update_request("cs101") };
-    let student = |bytes| UpdateCourseRequest { student_quota_bytes: Some(bytes), ..update_request("cs101") };
+    let course = |bytes| UpdateCourseRequest { course_quota_bytes: Some(bytes), ..cs101() };
+    let student = |bytes| UpdateCourseRequest { student_quota_bytes: Some(bytes), ..cs101() };
     let more = limits::COURSE_QUOTA + 1;
     assert_eq!(update_as(&mut world, "ines", course(more)), Err("WRONG_ROLE".into()));
     assert_eq!(update_as(&mut world, "root", course(more)).unwrap().course_quota_bytes, more);
     assert_eq!(update_as(&mut world, "ines", student(more + 1)), Err("INVALID_ARGUMENT".into()));
     assert_eq!(update_as(&mut world, "ines", student(1000)).unwrap().student_quota_bytes, 1000);
-    let grace = UpdateCourseRequest { grace_seconds: Some(MAX_GRACE_SECONDS + 1), ..update_request("cs101") };
+    let grace = UpdateCourseRequest { grace_seconds: Some(MAX_GRACE_SECONDS + 1), ..cs101() };
     assert_eq!(update_as(&mut world, "ines", grace), Err("INVALID_ARGUMENT".into()));
 }
 

@@ -1,5 +1,5 @@
 use super::*;
-use crate::fixture::{Class, HOUR_MS, cs101, on};
+use crate::fixture::{Class, HOUR_MS, cs101};
 use lectern_proto::v1::{OverriddenDate, OverrideSettings};
 
 /// Returns the hits that the user would get if every document in the course matched. Each hit is (kind, title, whether
@@ -29,6 +29,12 @@ fn candidates(class: &Class) -> Vec<Candidate> {
     both.collect()
 }
 
+/// Returns the pages of the candidates that ada gets as hits.
+fn pages_found(class: &Class, candidates: &[Candidate]) -> Vec<u32> {
+    let hits = class.world.query("ada", |view| check_candidates(view, candidates.to_vec())).unwrap();
+    hits.iter().map(|hit| hit.page).collect()
+}
+
 #[test]
 fn hits_are_filtered_by_current_visibility() {
     let mut class = Class::new();
@@ -53,21 +59,8 @@ fn drops_hits_in_text_edited_since_indexing() {
     let mut class = Class::new();
     class.assignment("hw1", 1, |it| it.description = "the model solution, by mistake".into());
     let before = candidates(&class);
-    let request = v1::UpdateAssignmentRequest {
-        settings: Some(v1::AssignmentSettings {
-            title: "Title of hw1".into(),
-            points_possible: 1,
-            submission_types: vec![v1::SubmissionType::Text.into()],
-            post_manually: true,
-            published: true,
-            ..v1::AssignmentSettings::default()
-        }),
-        revision: 1,
-        ..on("hw1")
-    };
-    class.send("ines", request).unwrap();
-    let hits = class.world.query("ada", |view| check_candidates(view, before.clone())).unwrap();
-    assert_eq!(hits.iter().map(|hit| hit.page).collect::<Vec<_>>(), [0], "only the unchanged title still matches");
+    class.by("ines").update_assignment("hw1", |it| it.description.clear()).unwrap();
+    assert_eq!(pages_found(&class, &before), [0], "only the unchanged title still matches");
 }
 
 /// Also checks that an extension can make an assignment's text searchable earlier for one student.
@@ -82,12 +75,9 @@ fn user_can_search_only_own_courses() {
     assert_eq!(scope(&class, "eve", "cs101").unwrap_err(), "NOT_FOUND");
     let (now_ms, later) = (class.world.now_ms, class.world.now_ms + HOUR_MS);
     let id = class.assignment("hw1", 1, |it| (it.unlock_at_ms, it.due_at_ms) = (Some(later), Some(later)));
-    let opens = |class: &Class| {
-        document_meta(&class.world.store, class.course_id(), &DocumentId::Assignment(id.clone()))
-            .unwrap()
-            .unwrap()
-            .text_from_ms
-    };
+    let hw1 = DocumentId::Assignment(id);
+    let opens =
+        |class: &Class| document_meta(&class.world.store, class.course_id(), &hw1).unwrap().unwrap().text_from_ms;
     assert_eq!(opens(&class), later);
     let unlock = Some(OverriddenDate { at_ms: Some(now_ms) });
     class.set_override("hw1", "ada", OverrideSettings { unlock, ..OverrideSettings::default() });
@@ -138,19 +128,14 @@ fn hidden_messages_are_not_searchable() {
     let mut class = Class::new();
     class.by("bob").create_thread("Ours", "Why?", ThreadVisibility::Course).unwrap();
     let before = candidates(&class);
-    let hit_pages = |class: &Class| -> Vec<u32> {
-        let hits = class.world.query("ada", |view| check_candidates(view, before.clone())).unwrap();
-        hits.iter().map(|hit| hit.page).collect()
-    };
-    assert_eq!(hit_pages(&class), [0, 1]);
+    assert_eq!(pages_found(&class, &before), [0, 1]);
     // The clock hasn't advanced, so the stamp must change without a new timestamp.
     class.send("tom", v1::HideMessageRequest { number: 1, message: 1, ..cs101() }).unwrap();
-    assert_eq!(hit_pages(&class), [0], "the thread matches but the hidden message doesn't");
+    assert_eq!(pages_found(&class, &before), [0], "the thread matches but the hidden message doesn't");
     let thread = DocumentId::Thread(1);
     assert_eq!(text(&class.world.store, class.course_id(), &thread).unwrap(), Some(Text::Pages(Vec::new())));
-    let make_private = v1::MakeThreadPrivateRequest { number: 1, ..cs101() };
-    class.send("tom", make_private).unwrap();
-    assert_eq!((hit_pages(&class), found(&class, "ada")), (vec![], vec![]));
+    class.send("tom", v1::MakeThreadPrivateRequest { number: 1, ..cs101() }).unwrap();
+    assert_eq!((pages_found(&class, &before), found(&class, "ada")), (vec![], vec![]));
 }
 
 #[test]
@@ -165,8 +150,7 @@ fn drops_stale_hits_in_edited_announcement() {
         ..cs101()
     };
     class.send("tom", update).unwrap();
-    let hits = class.world.query("ada", |view| check_candidates(view, before)).unwrap();
-    assert_eq!(hits.iter().map(|hit| hit.page).collect::<Vec<_>>(), [0], "the unchanged title still matches");
+    assert_eq!(pages_found(&class, &before), [0], "the unchanged title still matches");
 }
 
 #[test]

@@ -5,7 +5,7 @@ use lectern_proto::internal::v1::command::Body;
 
 use super::*;
 use crate::fixture::late::rule;
-use crate::fixture::{Class, HOUR_MS, RunResult, cs101, on};
+use crate::fixture::{Class, HOUR_MS, RunResult, cs101};
 use crate::records::late_terms;
 use crate::requests::quizzes::fixture::Exam;
 
@@ -118,11 +118,11 @@ fn retake_is_refused_when_allowance_is_used_up() {
 fn importing_grades_cannot_exceed_retake_allowance() {
     let mut class = Class::new();
     class.set_allowance("retakes", 1).unwrap();
-    let ids = ["paper1", "paper2"].map(|slug| {
+    let papers = ["paper1", "paper2"].map(|slug| {
         let submission_types = vec![v1::SubmissionType::OnPaper.into()];
-        class.assignment(slug, 10, |it| (it.retake, it.submission_types) = (Some(retake()), submission_types))
+        class.assignment(slug, 10, |it| (it.retake, it.submission_types) = (Some(retake()), submission_types));
+        class.assignment_record(slug)
     });
-    let papers = ids.map(|id| lookup::assignment(&class.world.store, class.course_id(), &id).unwrap().unwrap());
     let is_paid = |count: usize| {
         let grades = papers[..count].iter().map(|paper| (paper, UserId::new(&class.ada)));
         late_terms::require_graded_retakes_paid(&class.world.store, class.course_id(), grades).is_ok()
@@ -185,14 +185,10 @@ fn changing_simple_policy_updates_late_rule() {
 
 #[test]
 fn only_instructors_can_set_late_rules() {
-    let mut class = Class::new();
-    class.assignment("hw1", 10, |_| {});
-    let settings =
-        v1::AssignmentSettings { late_rule: Some(rule(&[])), ..class.seen_by("tom", "hw1").settings.unwrap() };
-    let settings = Some(settings);
-    let update = Body::UpdateAssignment(v1::UpdateAssignmentRequest { settings, revision: 1, ..on("hw1") });
-    assert!(class.world.run::<v1::UpdateAssignmentResponse>("tom", update.clone()).is_err());
-    class.world.run::<v1::UpdateAssignmentResponse>("ines", update).unwrap();
+    let mut class = Class::with_hw1();
+    let mut set_rule = |who: &str| class.by(who).update_assignment("hw1", |it| it.late_rule = Some(rule(&[])));
+    assert!(set_rule("tom").is_err());
+    set_rule("ines").unwrap();
 }
 
 /// Each student has four late days. They may spend at most two on any one assignment, and none on the assignment

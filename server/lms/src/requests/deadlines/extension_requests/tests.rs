@@ -103,7 +103,7 @@ fn erasing_user_deletes_their_extension_requests() {
     for who in ["ada", "bob"] {
         ask(&mut class, who, "hw1", 48, "flu").unwrap();
     }
-    class.send("root", v1::EraseUserRequest { user: "ada".into(), reason: "asked".into(), with_work: true }).unwrap();
+    class.erase_with_work("ada");
     class.advance(0);
     assert_eq!([Table::TimeRequests, Table::PendingTimeRequests].map(|table| class.world.store.len(table)), [1, 1]);
 }

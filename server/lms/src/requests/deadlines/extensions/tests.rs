@@ -1,5 +1,5 @@
 use super::*;
-use crate::fixture::{Class, HOUR_MS, RunResult, cs101, on};
+use crate::fixture::{Class, HOUR_MS, RunResult, cs101, on, sample};
 use crate::store::tables::Table;
 
 fn at(ms: i64) -> OverriddenDate {
@@ -30,8 +30,7 @@ fn excuse(class: &mut Class, revision: u64, excused: bool) -> v1::Override {
 fn class() -> Class {
     let mut class = Class::new();
     class.assignment("hw1", 10, |settings| settings.allowed_attempts = 1);
-    let course: lectern_proto::internal::v1::CourseRecord =
-        class.world.store.get(tables::Courses, class.course_id()).unwrap().unwrap();
+    let course = class.world.store.get(tables::Courses, class.course_id()).unwrap().unwrap();
     let section = SectionRecord {
         section_id: course.default_section_id.clone(),
         course_id: course.course_id.clone(),
@@ -54,7 +53,7 @@ fn cell(class: &Class, row: usize) -> v1::GradebookCell {
 fn override_for_student_wins_over_override_for_section_per_date() {
     let mut class = class();
     let now_ms = class.world.now_ms;
-    let later = OverrideSettings { due: Some(at(now_ms + 5 * HOUR_MS)), ..OverrideSettings::default() };
+    let later = sample::due_at(now_ms + 5 * HOUR_MS);
     set(&mut class, "ines", request("", "Monday", 0, later)).unwrap();
     let own = OverrideSettings {
         lock: Some(at(now_ms + 9 * HOUR_MS)),
@@ -78,7 +77,7 @@ fn override_for_student_wins_over_override_for_section_per_date() {
 #[test]
 fn missing_status_uses_overridden_due_date() {
     let mut class = class();
-    let later = OverrideSettings { due: Some(at(class.world.now_ms + 5 * HOUR_MS)), ..OverrideSettings::default() };
+    let later = sample::due_at(class.world.now_ms + 5 * HOUR_MS);
     set(&mut class, "ines", request("ada", "", 0, later)).unwrap();
     class.world.now_ms += 2 * HOUR_MS;
     assert_eq!([cell(&class, 0).missing, cell(&class, 1).missing], [false, true], "ada has an extension");
@@ -144,14 +143,14 @@ fn rejects_invalid_override_dates() {
     let mut class = class();
     let settings = OverrideSettings { lock: Some(at(class.world.now_ms)), ..OverrideSettings::default() };
     assert_eq!(set(&mut class, "ines", request("ada", "", 0, settings)).unwrap_err(), "INVALID_ARGUMENT");
-    let settings = OverrideSettings { due: Some(at(-1)), ..OverrideSettings::default() };
+    let settings = sample::due_at(-1);
     assert_eq!(set(&mut class, "ines", request("ada", "", 0, settings)).unwrap_err(), "INVALID_ARGUMENT");
 }
 
 #[test]
 fn submission_within_extension_is_not_late() {
     let mut class = class();
-    let later = OverrideSettings { due: Some(at(class.world.now_ms + 5 * HOUR_MS)), ..OverrideSettings::default() };
+    let later = sample::due_at(class.world.now_ms + 5 * HOUR_MS);
     set(&mut class, "ines", request("ada", "", 0, later)).unwrap();
     class.world.now_ms += 2 * HOUR_MS;
     for (who, late) in [("ada", false), ("bob", true)] {
@@ -178,15 +177,11 @@ fn latest_section_due_date_wins() {
     class.send("ines", both).unwrap();
     assert_eq!(state(&class, "ada").due_at_ms, Some(now_ms + HOUR_MS));
     for (section, hours) in [("Lab A", 4), ("Lab B", 3)] {
-        let due = OverrideSettings { due: Some(at(now_ms + hours * HOUR_MS)), ..OverrideSettings::default() };
+        let due = sample::due_at(now_ms + hours * HOUR_MS);
         set(&mut class, "ines", request("", section, 0, due)).unwrap();
     }
     assert_eq!(state(&class, "ada").due_at_ms, Some(now_ms + 4 * HOUR_MS));
-    let own = OverrideSettings { due: Some(at(now_ms + 2 * HOUR_MS)), ..OverrideSettings::default() };
+    let own = sample::due_at(now_ms + 2 * HOUR_MS);
     set(&mut class, "ines", request("ada", "", 0, own)).unwrap();
-    assert_eq!(
-        state(&class, "ada").due_at_ms,
-        Some(now_ms + 2 * HOUR_MS),
-        "a student's override beats both sections' dates"
-    );
+    assert_eq!(state(&class, "ada").due_at_ms, Some(now_ms + 2 * HOUR_MS), "her own date beats both sections' dates");
 }

@@ -2,7 +2,6 @@ use lectern_proto::v1::SubmissionType;
 
 use super::*;
 use crate::fixture::{Class, HOUR_MS, RunResult, cs101, on};
-use crate::requests::coursework::files;
 
 /// Creates a class in which `hw1` was due two hours ago and closed one hour ago. Ada has since sent a file. Returns the
 /// class and her late-work request.
@@ -83,8 +82,7 @@ fn declining_is_final_but_keeps_files() {
     assert_eq!(list(&class, "ada", false)[0].state(), ExtensionState::Declined);
     assert_eq!(list(&class, "tom", true), []);
     assert_eq!(class.world.store.len(Table::Submissions), 0);
-    let read = class.world.query("ada", |view| files::open_file(view, &pending.files[0].file_id));
-    assert!(read.is_ok(), "the work is not thrown away");
+    assert!(class.can_open("ada", &pending.files[0].file_id), "the work is not thrown away");
 }
 
 #[test]

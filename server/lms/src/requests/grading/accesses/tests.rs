@@ -31,20 +31,16 @@ fn reading_of_student_work_by_staff_is_recorded() {
     let one = v1::GetSubmissionRequest { user: "ada".into(), ..on("hw1") };
     let all = v1::ListAttemptsRequest { user: "ada".into(), ..on("hw1") };
     let list = v1::ListSubmissionsRequest { ..on("hw1") };
-    let tom = crate::records::account::existing(&class.world.store, "tom").unwrap().user.unwrap().user_id;
+    let tom = class.world.user_id("tom").to_string();
     let expected = vec![(tom, class.ada.clone())];
     assert_eq!(recorded_reads(&class, "tom", |view| drop(attempts::get_submission(view, &one).unwrap())), expected);
     assert_eq!(recorded_reads(&class, "tom", |view| drop(attempts::list_attempts(view, &all).unwrap())), expected);
     let file_id = submission.files[0].file_id.clone();
     assert_eq!(recorded_reads(&class, "tom", |view| drop(files::open_file(view, &file_id).unwrap())), expected);
-    assert!(
-        recorded_reads(&class, "ada", |view| drop(attempts::get_submission(view, &one).unwrap())).is_empty(),
-        "her own"
-    );
-    assert!(
-        recorded_reads(&class, "tom", |view| drop(attempts::list_submissions(view, &list).unwrap())).is_empty(),
-        "no work"
-    );
+
+    // Neither her own read nor a list without the work is recorded.
+    assert_eq!(recorded_reads(&class, "ada", |view| drop(attempts::get_submission(view, &one).unwrap())), []);
+    assert_eq!(recorded_reads(&class, "tom", |view| drop(attempts::list_submissions(view, &list).unwrap())), []);
 }
 
 /// Only the course's instructors can read the access log.
@@ -53,7 +49,7 @@ fn reads_in_access_log_are_grouped_by_day() {
     let mut class = Class::new();
     let hw1 = class.assignment("hw1", 10, |_| {});
     let (ada, bob) = (class.ada.clone(), class.bob.clone());
-    let tom = crate::records::account::existing(&class.world.store, "tom").unwrap().user.unwrap().user_id;
+    let tom = class.world.user_id("tom").to_string();
     let list = |class: &Class, who: &str, student: &str| {
         let listed = class.ask(who, &v1::ListAccessesRequest { student: student.into(), ..cs101() })?;
         let line = |it: v1::Access| (it.student.unwrap().username, it.assignment_slug, it.last_at_ms - it.first_at_ms);

@@ -8,8 +8,8 @@ use lectern_proto::{
 use crate::access::context::Audience;
 use crate::fixture::{Class, HOUR_MS, RunResult, cs101, on, sample};
 use crate::records::anonymous;
+use crate::store::limits;
 use crate::store::refusal::Reason;
-use crate::store::{limits, lookup};
 
 use super::*;
 
@@ -28,21 +28,17 @@ fn csv(text: &str) -> ChangeGradesRequest {
 }
 
 fn rule(how: How) -> ChangeGradesRequest {
-    request("hw1", What::Rule(GradeRule { how: Some(how), ..GradeRule::default() }))
+    request("hw1", sample::rule(how))
 }
 
 fn preview(class: &Class, who: &str, request: &ChangeGradesRequest) -> RunResult<ChangeGradesResponse> {
     class.world.query(who, |view| preview_grades(view, request))
 }
 
-fn change(class: &mut Class, who: &str, request: ChangeGradesRequest) -> RunResult<ChangeGradesResponse> {
-    class.send(who, request)
-}
-
 /// Previews and applies a change, then asserts that the result and the gradebook match the preview.
 fn change_as_previewed(class: &mut Class, who: &str, request: ChangeGradesRequest) -> ChangeGradesResponse {
     let previewed = preview(class, who, &request).unwrap();
-    let applied = change(class, who, ChangeGradesRequest { plan: previewed.plan.clone(), ..request }).unwrap();
+    let applied = class.send(who, ChangeGradesRequest { plan: previewed.plan.clone(), ..request }).unwrap();
     assert_eq!((applied.changed, applied.unchanged), (previewed.changed, previewed.unchanged));
     for row in &previewed.changes {
         let (user, slug) = (&row.student.as_ref().unwrap().username, &*row.assignment_slug);
@@ -62,6 +58,14 @@ fn grade(class: &mut Class, who: &str, user: &str, points: i64, base_revision: u
     let request =
         v1::SetGradeRequest { base_revision, feedback: "Well done.".into(), ..sample::score("hw1", user, 0, points) };
     Ok(class.send(who, request)?.grade.unwrap().revision)
+}
+
+/// Returns a class in which Tom has given Ada and Bob these points for `hw1`.
+fn graded_class(ada: i64, bob: i64) -> Class {
+    let mut class = class();
+    grade(&mut class, "tom", "ada", ada, 0).unwrap();
+    grade(&mut class, "tom", "bob", bob, 0).unwrap();
+    class
 }
 
 /// Returns the bad rows reported by a preview, formatted as `line subject: message`.
@@ -128,16 +132,9 @@ fn all_bad_rows_are_reported_when_import_fails() {
     for (problem, expected) in problems.iter().zip(expected) {
         assert!(problem.starts_with(expected), "{problem}");
     }
-    assert_eq!(change(&mut class, "ines", bad).unwrap_err(), "BAD_ROWS");
-    assert!(
-        class
-            .view_of("ines")
-            .gradebook()
-            .unwrap()
-            .rows
-            .iter()
-            .all(|row| row.cells.iter().all(|cell| cell.score.is_none()))
-    );
+    assert_eq!(class.send("ines", bad).unwrap_err(), "BAD_ROWS");
+    let rows = class.view_of("ines").gradebook().unwrap().rows;
+    assert!(rows.iter().flat_map(|row| &row.cells).all(|cell| cell.score.is_none()));
 }
 
 #[test]
@@ -182,11 +179,8 @@ fn import_stops_early_at_change_limit() {
         lines.push(format!("{username}{}", ",1".repeat(slugs.len())));
     }
     lines.push("nobody,1".into());
-    assert_eq!(
-        preview(&class, "ines", &csv(&lines.join("\n"))).unwrap_err(),
-        "TOO_MANY",
-        "the bad line is not reached"
-    );
+    let import = csv(&lines.join("\n"));
+    assert_eq!(preview(&class, "ines", &import).unwrap_err(), "TOO_MANY", "the bad line is not reached");
 }
 
 /// Also checks that a Canvas export, which names assignments by title, can be imported.
@@ -215,12 +209,9 @@ fn anonymous_class() -> (Class, [String; 2]) {
     for who in ["ada", "bob"] {
         class.submit(who, "blind", "my work", "").unwrap();
     }
+    let blind = class.assignment_record("blind");
     let number = |user_id: &str| {
-        let shown = class.world.query("tom", |view| {
-            let blind = lookup::assignment(view.store, class.course_id(), "blind")?.unwrap();
-            Ok(anonymous::person(view, &blind, UserId::new(user_id))?.username)
-        });
-        shown.unwrap()
+        class.world.query("tom", |view| Ok(anonymous::person(view, &blind, UserId::new(user_id))?.username)).unwrap()
     };
     let numbers = [number(&class.ada), number(&class.bob)];
     (class, numbers)
@@ -279,8 +270,8 @@ fn undo_sorts_skipped_grades_by_anonymous_number() {
         let rows: Vec<String> = numbers.iter().map(|number| format!("{number},{score}\n")).collect();
         request("blind", What::Csv(format!("student,score\n{}", rows.concat()).into_bytes()))
     };
-    let first = change(&mut class, "tom", scores(5)).unwrap();
-    change(&mut class, "tom", scores(6)).unwrap();
+    let first = class.send("tom", scores(5)).unwrap();
+    class.send("tom", scores(6)).unwrap();
     let previewed = preview(&class, "tom", &request("", What::Undo(first.change_id))).unwrap();
     let skipped: Vec<String> = previewed.changes.into_iter().map(|row| row.student.unwrap().username).collect();
     assert_eq!(skipped, numbers);
@@ -292,10 +283,8 @@ fn imports_anonymous_grades_by_number() {
     let import = request("blind", What::Csv(format!("student,score\n{ada},5\n").into_bytes()));
     let previewed = preview(&class, "tom", &import).unwrap();
     assert_eq!(previewed.changes[0].student.as_ref().unwrap().user_id, ada);
-    change(&mut class, "tom", import).unwrap();
-    let blind = lookup::assignment(&class.world.store, class.course_id(), "blind").unwrap().unwrap();
-    let grade = grade::grade(&class.world.store, blind.assignment_id(), UserId::new(&class.ada)).unwrap();
-    assert_eq!(grade.unwrap().entered_score, 5 * POINT);
+    class.send("tom", import).unwrap();
+    assert_eq!(class.stored_grade("blind", "ada").unwrap().entered_score, 5 * POINT);
 }
 
 #[test]
@@ -305,7 +294,7 @@ fn rejects_import_with_stale_preview() {
     let previewed = preview(&class, "ines", &import).unwrap();
     grade(&mut class, "tom", "ada", 7, 0).unwrap();
     let stale = ChangeGradesRequest { plan: previewed.plan, ..import.clone() };
-    assert_eq!(change(&mut class, "ines", stale).unwrap_err(), "STALE_REVISION");
+    assert_eq!(class.send("ines", stale).unwrap_err(), "STALE_REVISION");
     assert_eq!(score(&class, "ada", "hw1"), Some(7 * POINT));
     change_as_previewed(&mut class, "ines", import);
 }
@@ -318,7 +307,7 @@ fn import_does_not_grade_newer_submissions() {
     let previewed = preview(&class, "ines", &import).unwrap();
     class.submit("ada", "hw1", "first", "").unwrap();
     let stale = ChangeGradesRequest { plan: previewed.plan, ..import.clone() };
-    assert_eq!(change(&mut class, "ines", stale).unwrap_err(), "STALE_REVISION");
+    assert_eq!(class.send("ines", stale).unwrap_err(), "STALE_REVISION");
     change_as_previewed(&mut class, "ines", import);
     assert_eq!(queue_len(&class), 0);
     class.submit("ada", "hw1", "second", "").unwrap();
@@ -332,9 +321,7 @@ fn import_does_not_grade_newer_submissions() {
 
 #[test]
 fn curve_is_audited_and_can_be_undone() {
-    let mut class = class();
-    grade(&mut class, "tom", "ada", 4, 0).unwrap();
-    grade(&mut class, "tom", "bob", 8, 0).unwrap();
+    let mut class = graded_class(4, 8);
     let before = class.view_of("ines").gradebook().unwrap();
     let scaled = change_as_previewed(&mut class, "ines", rule(How::Highest(10 * POINT)));
     assert_eq!((score(&class, "ada", "hw1"), score(&class, "bob", "hw1")), (Some(5 * POINT), Some(10 * POINT)));
@@ -346,26 +333,20 @@ fn curve_is_audited_and_can_be_undone() {
     assert_eq!((&*adjusted[0].before, &*adjusted[0].reason), ("8, hidden, feedback of 10 bytes", "why"));
 
     let undo = |id: &str| request("", What::Undo(id.into()));
-    assert_eq!(
-        change(&mut class, "tom", undo(&scaled.change_id)).unwrap_err(),
-        "WRONG_ROLE",
-        "tom can't undo another user's change"
-    );
+    assert_eq!(class.send("tom", undo(&scaled.change_id)).unwrap_err(), "WRONG_ROLE", "it is another user's change");
     let undone = change_as_previewed(&mut class, "ines", undo(&scaled.change_id));
     let scores = |book: &v1::GetGradebookResponse| -> Vec<Option<i64>> {
         book.rows.iter().flat_map(|row| row.cells.iter().map(|cell| cell.score)).collect()
     };
     assert_eq!(scores(&class.view_of("ines").gradebook().unwrap()), scores(&before));
-    assert_eq!(change(&mut class, "ines", undo(&scaled.change_id)).unwrap_err(), "WRONG_STATE");
+    assert_eq!(class.send("ines", undo(&scaled.change_id)).unwrap_err(), "WRONG_STATE");
     change_as_previewed(&mut class, "ines", undo(&undone.change_id));
     assert_eq!(score(&class, "ada", "hw1"), Some(5 * POINT), "done again");
 }
 
 #[test]
 fn actual_mean_of_curve_is_shown_in_history() {
-    let mut class = class();
-    grade(&mut class, "tom", "ada", 3, 0).unwrap();
-    grade(&mut class, "tom", "bob", 9, 0).unwrap();
+    let mut class = graded_class(3, 9);
     let scaled = GradeRule { how: Some(How::Mean(8 * POINT)), within_possible: true, ..GradeRule::default() };
     change_as_previewed(&mut class, "ines", request("hw1", What::Rule(scaled)));
     assert_eq!((score(&class, "ada", "hw1"), score(&class, "bob", "hw1")), (Some(4 * POINT), Some(10 * POINT)));
@@ -378,7 +359,7 @@ fn student_is_notified_when_imported_grade_is_posted() {
     let mut class = class();
     grade(&mut class, "tom", "ada", 7, 0).unwrap();
     class.change_settings("hw1", |settings| settings.post_manually = false);
-    change(&mut class, "ines", csv("student,hw1\nada,8\n")).unwrap();
+    class.send("ines", csv("student,hw1\nada,8\n")).unwrap();
     let audience = Audience::User(class.ada.clone());
     assert!(class.world.events.iter().any(|event| event.audience == audience), "{:?}", class.world.events);
 }
@@ -392,7 +373,7 @@ fn undo_skips_grades_changed_later() {
     let previewed = preview(&class, "ines", &undo).unwrap();
     let skip_reasons: Vec<&str> = previewed.changes.iter().map(|change| &*change.kept).collect();
     assert_eq!(skip_reasons, ["", "changed since then by tom"]);
-    change(&mut class, "ines", undo).unwrap();
+    class.send("ines", undo).unwrap();
     assert_eq!((score(&class, "ada", "hw1"), score(&class, "bob", "hw1")), (None, Some(9 * POINT)));
     assert_eq!(grade(&mut class, "tom", "ada", 3, 1).unwrap_err(), "STALE_REVISION");
     assert_eq!(grade(&mut class, "tom", "ada", 3, 0).unwrap(), 3, "the undone grade's revision is not reused");
@@ -415,8 +396,7 @@ fn undoes_several_changes_in_reverse_order() {
 #[test]
 fn rule_for_missing_work_leaves_other_work_alone() {
     let mut class = class();
-    let hw1 = lookup::assignment(&class.world.store, class.course_id(), "hw1").unwrap().unwrap().assignment_id;
-    class.submission(&hw1, "ada", 1, false);
+    class.submission("hw1", "ada", 1, false);
     assert_eq!(preview(&class, "ines", &rule(How::Missing(POINT))).unwrap().changed, 0, "it is not due yet");
     class.world.now_ms += 2 * HOUR_MS;
     change_as_previewed(&mut class, "ines", rule(How::Missing(POINT)));
@@ -427,11 +407,11 @@ fn rule_for_missing_work_leaves_other_work_alone() {
 fn rejects_unauthorized_or_invalid_rules() {
     let mut class = class();
     for (who, refused) in [("tom", "WRONG_ROLE"), ("ada", "WRONG_ROLE"), ("eve", "NOT_FOUND")] {
-        assert_eq!(change(&mut class, who, rule(How::Add(POINT))).unwrap_err(), refused);
+        assert_eq!(class.send(who, rule(How::Add(POINT))).unwrap_err(), refused);
         assert_eq!(preview(&class, who, &rule(How::Add(POINT))).unwrap_err(), refused);
     }
     for who in ["ada", "eve"] {
-        assert!(change(&mut class, who, csv("student,hw1\nada,9\n")).is_err());
+        assert!(class.send(who, csv("student,hw1\nada,9\n")).is_err());
     }
     let out_of_range = [How::Add(2_000_000 * POINT), How::Highest(21 * POINT), How::Mean(0), How::Missing(-1)];
     for how in out_of_range {
@@ -442,9 +422,7 @@ fn rejects_unauthorized_or_invalid_rules() {
 
 #[test]
 fn excused_score_is_curved_but_not_measured() {
-    let mut class = class();
-    grade(&mut class, "tom", "ada", 4, 0).unwrap();
-    grade(&mut class, "tom", "bob", 8, 0).unwrap();
+    let mut class = graded_class(4, 8);
     class.set_override("hw1", "bob", v1::OverrideSettings { excused: true, ..Default::default() });
     change_as_previewed(&mut class, "ines", rule(How::Mean(6 * POINT)));
     assert_eq!((score(&class, "ada", "hw1"), score(&class, "bob", "hw1")), (Some(6 * POINT), Some(12 * POINT)));
@@ -452,9 +430,7 @@ fn excused_score_is_curved_but_not_measured() {
 
 #[test]
 fn rule_only_affects_named_students() {
-    let mut class = class();
-    grade(&mut class, "tom", "ada", 4, 0).unwrap();
-    grade(&mut class, "tom", "bob", 8, 0).unwrap();
+    let mut class = graded_class(4, 8);
     let only = GradeRule { how: Some(How::Add(POINT)), users: vec!["ada".into()], ..GradeRule::default() };
     change_as_previewed(&mut class, "ines", request("hw1", What::Rule(only)));
     assert_eq!((score(&class, "ada", "hw1"), score(&class, "bob", "hw1")), (Some(5 * POINT), Some(8 * POINT)));
@@ -465,11 +441,12 @@ fn undo_history_is_capped() {
     let mut class = class();
     grade(&mut class, "tom", "ada", 0, 0).unwrap();
     for round in 0..UNDO_HISTORY_LEN + 3 {
-        change(&mut class, "ines", csv(&format!("student,hw1\nada,1.{round:02}\n"))).unwrap();
+        class.send("ines", csv(&format!("student,hw1\nada,1.{round:02}\n"))).unwrap();
     }
-    for (table, rows) in [(Table::BulkChanges, UNDO_HISTORY_LEN), (Table::BulkGrades, UNDO_HISTORY_LEN)] {
-        assert_eq!(class.world.store.range(table, &[], None, Order::Ascending, usize::MAX).unwrap().len(), rows);
-    }
+    assert_eq!(
+        [Table::BulkChanges, Table::BulkGrades].map(|table| class.world.store.len(table)),
+        [UNDO_HISTORY_LEN; 2]
+    );
 }
 
 /// Returns the preview's skipped grades, formatted as `username: reason`.
@@ -480,17 +457,13 @@ fn skipped_grades(previewed: &ChangeGradesResponse) -> Vec<String> {
 
 /// Acting as Tom, grades a team's `lab` submission. The grade applies to all members who have no individual grade.
 fn grade_team(class: &mut Class, user: &str, points: i64, base_revision: u64) {
-    let request =
-        v1::SetGradeRequest { user: user.into(), score: points * POINT, attempt: 1, base_revision, ..on("lab") };
-    class.send("tom", request).unwrap();
+    class.send("tom", v1::SetGradeRequest { base_revision, ..sample::score("lab", user, 1, points) }).unwrap();
 }
 
 /// The preview lists the teammates that the file leaves out.
 #[test]
 fn imported_row_affects_only_one_team_member() {
-    let mut class = class();
-    class.team_up();
-    class.submit_as_team("lab");
+    let mut class = Class::with_team_work("lab");
     let scores = |class: &Class| ["ada", "bob"].map(|who| score(class, who, "lab").map(|score| score / POINT));
     let together = change_as_previewed(&mut class, "ines", csv("student,lab\nada,7\nbob,7\n"));
     assert_eq!((together.changed, scores(&class)), (2, [Some(7); 2]));
@@ -510,9 +483,7 @@ fn imported_row_affects_only_one_team_member() {
 
 #[test]
 fn course_wide_curve_keeps_team_grade_shared() {
-    let mut class = class();
-    class.team_up();
-    class.submit_as_team("lab");
+    let mut class = Class::with_team_work("lab");
     grade_team(&mut class, "ada", 5, 0);
     let add = |users: Vec<String>| {
         let rule = GradeRule { how: Some(How::Add(POINT)), users, ..GradeRule::default() };
@@ -528,13 +499,10 @@ fn course_wide_curve_keeps_team_grade_shared() {
 
 #[test]
 fn curve_keeps_team_grade_despite_excused_member() {
-    let mut class = class();
-    class.team_up();
-    class.submit_as_team("lab");
+    let mut class = Class::with_team_work("lab");
     grade_team(&mut class, "ada", 5, 0);
     class.set_override("lab", "bob", v1::OverrideSettings { excused: true, ..Default::default() });
-    let rule = GradeRule { how: Some(How::Add(POINT)), ..GradeRule::default() };
-    change_as_previewed(&mut class, "ines", request("lab", What::Rule(rule)));
+    change_as_previewed(&mut class, "ines", request("lab", sample::rule(How::Add(POINT))));
     assert_eq!((score(&class, "ada", "lab"), score(&class, "bob", "lab")), (Some(6 * POINT), Some(6 * POINT)));
     grade_team(&mut class, "bob", 8, 1);
     assert_eq!(score(&class, "ada", "lab"), Some(8 * POINT), "ada still receives the team grade");
@@ -569,13 +537,13 @@ mod any_rule {
             let mut class = class();
             for (user, score) in ["ada", "bob"].into_iter().zip(scores) {
                 let score = points::format(score);
-                change(&mut class, "ines", csv(&format!("student,hw1\n{user},{score}\n"))).unwrap();
+                class.send("ines", csv(&format!("student,hw1\n{user},{score}\n"))).unwrap();
             }
             let rule = request("hw1", What::Rule(GradeRule { how: Some(how), within_possible, round_to, ..Default::default() }));
             let Ok(previewed) = preview(&class, "ines", &rule) else {
                 // The preview fails if a score would exceed twice the maximum points, or if there is nothing to scale.
                 // In those cases, applying the change must fail too.
-                prop_assert!(change(&mut class, "ines", rule).is_err());
+                prop_assert!(class.send("ines", rule).is_err());
                 return Ok(());
             };
             let applied = change_as_previewed(&mut class, "ines", rule);

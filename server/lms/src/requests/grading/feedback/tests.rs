@@ -4,8 +4,8 @@ use lectern_proto::{
 };
 
 use crate::fixture::files::declare;
+use crate::fixture::late::daily;
 use crate::fixture::{Class, HOUR_MS, RunResult, on};
-use crate::requests::coursework::files;
 
 use super::*;
 
@@ -71,11 +71,8 @@ fn request_with_bad_row_is_rejected_entirely() {
     assert_eq!(class.world.records(tables::Grades), []);
     let without_score =
         StudentFeedback { user: "bob".into(), feedback: Some("Fine.".into()), ..StudentFeedback::default() };
-    assert_eq!(
-        class.send("tom", feedback_request(vec![without_score])).unwrap_err(),
-        "BAD_ROWS",
-        "a first grade needs a score"
-    );
+    let refused = class.send("tom", feedback_request(vec![without_score]));
+    assert_eq!(refused.unwrap_err(), "BAD_ROWS", "a first grade needs a score");
     assert_eq!(class.send("ada", feedback_request(vec![row("bob", 5)])).unwrap_err(), "WRONG_ROLE");
     assert_eq!(preview(&class, "ada", &feedback_request(vec![row("bob", 5)])).unwrap_err(), "WRONG_ROLE");
 }
@@ -86,17 +83,14 @@ fn rejects_stale_grade_revision() {
     class.send("tom", feedback_request(vec![row("bob", 5)])).unwrap();
     assert_eq!(class.send("ines", feedback_request(vec![row("bob", 6)])).unwrap_err(), "BAD_ROWS");
     let up_to_date = StudentFeedback { base_revision: 1, ..row("bob", 6) };
-    assert_eq!(
-        class.send("ines", feedback_request(vec![up_to_date])).unwrap().changes[0].after.as_ref().unwrap().revision,
-        2
-    );
+    let saved = class.send("ines", feedback_request(vec![up_to_date])).unwrap();
+    assert_eq!(saved.changes[0].after.as_ref().unwrap().revision, 2);
 }
 
 #[test]
 fn late_waiver_applies_to_one_attempt() {
     let mut class = Class::with_hw1();
-    let late = Some(v1::LatePolicy { deduct: 1_000, interval: v1::LateInterval::Day.into(), floor: 0 });
-    class.set_policy(v1::GradingPolicy { late, ..v1::GradingPolicy::default() }).unwrap();
+    class.set_policy(daily(10, 0)).unwrap();
     class.world.now_ms += 2 * HOUR_MS;
     class.submit("ada", "hw1", "first", "").unwrap();
     // Importing a score from a CSV file waives the late deduction.
@@ -118,15 +112,12 @@ fn student_can_open_files_after_posting() {
     let given = StudentFeedback { attempt: 1, replace_files: true, files: declared, upload_id, ..row("ada", 9) };
     let saved = class.send("tom", feedback_request(vec![given])).unwrap();
     let file_id = saved.changes[0].after.as_ref().unwrap().feedback_files[0].file_id.clone();
-    let open = |class: &Class, who: &str| class.world.query(who, |view| files::open_file(view, &file_id)).is_ok();
-    let may_open = |class: &Class| ["ada", "bob", "eve", "tom"].map(|who| open(class, who));
+    let may_open = |class: &Class| ["ada", "bob", "eve", "tom"].map(|who| class.can_open(who, &file_id));
     assert_eq!(may_open(&class), [false, false, false, true]);
     class.by("ines").post_grades("hw1").unwrap();
     assert_eq!(may_open(&class), [true, false, false, true]);
 
-    let change =
-        v1::SetGradeRequest { user: "ada".into(), score: 8 * POINT, attempt: 1, base_revision: 1, ..on("hw1") };
-    class.send("tom", change).unwrap();
+    class.send("tom", class.grade_request("hw1", "ada", 1, 8)).unwrap();
     let seen = class.view_of("ada").my_submission("hw1").unwrap();
     let grade = seen.submission.unwrap().grade.unwrap();
     assert_eq!(

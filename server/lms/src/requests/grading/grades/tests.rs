@@ -1,10 +1,10 @@
 use super::*;
 use crate::access::actor::CourseAccess;
 use crate::access::context::Audience;
-use crate::fixture::{Class, HOUR_MS, RunResult, cs101, on};
+use crate::fixture::{Class, HOUR_MS, RunResult, all_pages, cs101, on, sample};
 use crate::records::assignment_counts;
 use crate::records::grade::visible_grade;
-use crate::store::{limits, lookup};
+use crate::store::limits;
 use lectern_proto::POINT;
 use lectern_proto::internal::v1::command::Body;
 use lectern_proto::internal::v1::{EnrollmentRecord, OutageRecord};
@@ -16,12 +16,10 @@ fn set(class: &mut Class, who: &str, request: v1::SetGradeRequest) -> RunResult<
 
 fn grade_request(user: &str, score: i64, base_revision: u64) -> v1::SetGradeRequest {
     v1::SetGradeRequest {
-        user: user.into(),
-        score: score * POINT,
         feedback: "Well argued.".into(),
         base_revision,
         reason: "first reading".into(),
-        ..on("hw1")
+        ..sample::score("hw1", user, 0, score)
     }
 }
 
@@ -30,21 +28,26 @@ fn post(class: &mut Class, who: &str, users: &[&str], hide: bool) -> RunResult<u
     class.send(who, request).map(|response| response.changed)
 }
 
-fn seen_by(class: &Class, who: &str, student_id: &str) -> Option<Grade> {
-    class
-        .world
-        .query(who, |view| {
-            let access = CourseAccess::open(view.store, view.actor, "cs101")?;
-            let assignment = lookup::assignment(view.store, class.course_id(), "hw1")?.unwrap();
-            visible_grade(view, &access, &assignment, UserId::new(student_id))
-        })
-        .unwrap()
+fn seen_by(class: &Class, who: &str, student: &str) -> Option<Grade> {
+    let seen = class.world.query(who, |view| {
+        let access = CourseAccess::open(view.store, view.actor, "cs101")?;
+        visible_grade(view, &access, &class.assignment_record("hw1"), &class.world.user_id(student))
+    });
+    seen.unwrap()
+}
+
+/// Sets the state of a student's enrolment directly in the table.
+fn set_state(class: &mut Class, user: &str, state: EnrollmentState) {
+    let user_id = class.world.user_id(user);
+    let key = (class.course_id(), &*user_id);
+    let mut enrollment: EnrollmentRecord = class.world.store.get(tables::Enrollments, key).unwrap().unwrap();
+    enrollment.set_state(state);
+    class.put(Table::Enrollments, tables::Enrollments.key(key), &enrollment);
 }
 
 #[test]
 fn student_sees_grade_only_while_posted() {
     let mut class = Class::with_hw1();
-    let (ada, bob) = (class.ada.clone(), class.bob.clone());
     class.submission("hw1", "ada", 1, true);
     let first = v1::SetGradeRequest { attempt: 1, ..grade_request("ada", 9, 0) };
     let grade = set(&mut class, "tom", first).unwrap();
@@ -54,8 +57,8 @@ fn student_sees_grade_only_while_posted() {
         class.world.events.iter().all(|event| matches!(event.audience, Audience::Staff | Audience::StaffOf(_))),
         "a student is not told of a hidden grade"
     );
-    assert_eq!(seen_by(&class, "ada", &ada), None);
-    assert_eq!(seen_by(&class, "ines", &ada), Some(grade));
+    assert_eq!(seen_by(&class, "ada", "ada"), None);
+    assert_eq!(seen_by(&class, "ines", "ada"), Some(grade));
     let mine = class.view_of("ada").my_grades().unwrap();
     assert_eq!((mine.current_score, mine.current_possible), (0, 0));
     assert_eq!((&mine.grades[0].grade, mine.grades[0].state()), (&None, WorkflowState::Submitted));
@@ -63,17 +66,17 @@ fn student_sees_grade_only_while_posted() {
 
     assert_eq!(post(&mut class, "ines", &[], false), Ok(1));
     let events: Vec<_> = class.world.events.iter().filter(|event| event.kind == EventKind::Grade).collect();
-    assert_eq!(events[0].audience, Audience::User(ada.clone()));
+    assert_eq!(events[0].audience, Audience::User(class.ada.clone()));
     assert_eq!(post(&mut class, "ines", &[], false), Ok(0), "posted already");
-    assert_eq!(seen_by(&class, "ada", &ada).unwrap().feedback, "Well argued.");
-    assert_eq!(seen_by(&class, "bob", &ada), None, "other students can't see the grade");
-    assert_eq!(seen_by(&class, "bob", &bob), None);
+    assert_eq!(seen_by(&class, "ada", "ada").unwrap().feedback, "Well argued.");
+    assert_eq!(seen_by(&class, "bob", "ada"), None, "other students can't see the grade");
+    assert_eq!(seen_by(&class, "bob", "bob"), None);
     let mine = class.view_of("ada").my_grades().unwrap();
     assert_eq!((mine.current_score, mine.current_possible), (9 * POINT, 10 * POINT));
     assert_eq!(mine.grades[0].state(), WorkflowState::Graded);
 
     assert_eq!(post(&mut class, "ines", &["ada"], true), Ok(1));
-    assert_eq!(seen_by(&class, "ada", &ada), None);
+    assert_eq!(seen_by(&class, "ada", "ada"), None);
     assert_eq!(class.view_of("ada").my_grades().unwrap().current_possible, 0);
 }
 
@@ -110,7 +113,6 @@ fn changes_are_audited_without_feedback_text() {
 #[test]
 fn latest_attempt_leaves_queue_when_it_is_graded() {
     let mut class = Class::with_hw1();
-    let ada = class.ada.clone();
     class.submission("hw1", "ada", 1, false);
     class.submission("hw1", "ada", 2, false);
     let old = set(&mut class, "tom", v1::SetGradeRequest { attempt: 1, ..grade_request("ada", 9, 0) }).unwrap();
@@ -120,7 +122,7 @@ fn latest_attempt_leaves_queue_when_it_is_graded() {
     assert!(new.grade_matches_current_submission && new.attempt == 2);
     assert_eq!(class.world.store.len(Table::NeedsGrading), 0);
     class.submission("hw1", "ada", 3, false);
-    assert!(!seen_by(&class, "tom", &ada).unwrap().grade_matches_current_submission);
+    assert!(!seen_by(&class, "tom", "ada").unwrap().grade_matches_current_submission);
     let missing_attempt = v1::SetGradeRequest { attempt: 4, ..grade_request("ada", 9, 2) };
     assert_eq!(set(&mut class, "tom", missing_attempt), Err("NOT_FOUND".into()));
 }
@@ -155,13 +157,12 @@ fn grading_a_submission_requires_attempt_number() {
 fn grade_is_posted_automatically_unless_manually_hidden() {
     let mut class = Class::new();
     class.assignment("hw1", 10, |settings| settings.post_manually = false);
-    let ada = class.ada.clone();
     assert!(set(&mut class, "tom", grade_request("ada", 9, 0)).unwrap().posted);
-    assert!(class.world.events.iter().any(|event| event.audience == Audience::UserAndStaff(ada.clone())));
+    assert!(class.world.events.iter().any(|event| event.audience == Audience::UserAndStaff(class.ada.clone())));
     post(&mut class, "ines", &["ada"], true).unwrap();
     let regraded = set(&mut class, "tom", grade_request("ada", 8, 1)).unwrap();
     assert_eq!((regraded.posted, regraded.posted_at_ms), (false, None));
-    assert_eq!(seen_by(&class, "ada", &ada), None);
+    assert_eq!(seen_by(&class, "ada", "ada"), None);
 }
 
 #[test]
@@ -207,14 +208,9 @@ fn rejects_invalid_grading_requests() {
     let everyone = vec!["ada"; limits::MAX_PAGE_ROWS + 1];
     assert_eq!(post(&mut class, "ines", &everyone, false), Err("TOO_MANY".into()));
 
-    let (bob, course_id) = (class.bob.clone(), class.course_id.clone());
-    let mut enrollment: EnrollmentRecord =
-        class.world.store.get(tables::Enrollments, (CourseId::new(&course_id), UserId::new(&bob))).unwrap().unwrap();
-    enrollment.set_state(EnrollmentState::Completed);
-    class.put(Table::Enrollments, tables::Enrollments.key((CourseId::new(&course_id), UserId::new(&bob))), &enrollment);
+    set_state(&mut class, "bob", EnrollmentState::Completed);
     set(&mut class, "tom", grade_request("bob", 9, 0)).unwrap();
-    enrollment.set_state(EnrollmentState::Inactive);
-    class.put(Table::Enrollments, tables::Enrollments.key((CourseId::new(&course_id), UserId::new(&bob))), &enrollment);
+    set_state(&mut class, "bob", EnrollmentState::Inactive);
     assert_eq!(set(&mut class, "tom", grade_request("bob", 8, 1)), Err("NOT_FOUND".into()));
 
     class.set_course_state(CourseState::Completed);
@@ -227,7 +223,7 @@ fn posting_several_grades_is_atomic() {
     let mut class = Class::with_hw1();
     set(&mut class, "tom", grade_request("ada", 9, 0)).unwrap();
     assert_eq!(post(&mut class, "ines", &["ada", "bob"], false), Err("NOT_FOUND".into()));
-    assert_eq!(seen_by(&class, "ada", &class.ada.clone()), None);
+    assert_eq!(seen_by(&class, "ada", "ada"), None);
 }
 
 /// Also checks that missing work is flagged and that unpublished assignments are left out.
@@ -246,18 +242,13 @@ fn my_grades_are_paged() {
     class.world.now_ms += HOUR_MS + 60_000;
     assert!(!class.view_of("ada").my_grades().unwrap().grades[1].missing, "within the grace period");
     class.world.now_ms += 1;
-    let (mut token, mut listed) = (String::new(), Vec::new());
-    loop {
-        let page = class.ask("ada", &v1::ListMyGradesRequest { page_size: 2, page_token: token, ..cs101() }).unwrap();
+    let listed = all_pages(|page_token| {
+        let page = class.ask("ada", &v1::ListMyGradesRequest { page_size: 2, page_token, ..cs101() }).unwrap();
         assert_eq!((page.current_score, page.current_possible), (9 * POINT, 10 * POINT));
-        listed.extend(page.grades.into_iter().map(|grade| (grade.assignment_slug, grade.missing)));
-        token = page.next_page_token;
-        if token.is_empty() {
-            break;
-        }
-    }
-    let expected = [("hw1", true), ("hw2", true), ("hw3", true), ("essay-on-paper", false)];
-    assert_eq!(listed, expected.map(|(slug, missing)| (slug.to_owned(), missing)));
+        (page.grades, page.next_page_token)
+    });
+    let listed: Vec<_> = listed.iter().map(|grade| (&*grade.assignment_slug, grade.missing)).collect();
+    assert_eq!(listed, [("hw1", true), ("hw2", true), ("hw3", true), ("essay-on-paper", false)]);
 }
 
 #[test]
@@ -294,18 +285,10 @@ fn work_is_not_missing_right_after_outage() {
 #[test]
 fn invited_student_can_be_graded() {
     let mut class = Class::new();
-    let course_id = class.course_id.clone();
-    let (old, hw1) = (class.world.person("old", v1::AccountRights::default()), class.assignment("hw1", 10, |_| {}));
-    let new = class.world.person("new", v1::AccountRights::default());
-    for (user_id, state) in [(&new, EnrollmentState::Invited), (&old, EnrollmentState::Inactive)] {
-        class.world.enroll(&course_id, user_id, v1::EnrollmentType::Student);
-        let key = (CourseId::new(&course_id), UserId::new(user_id));
-        let before: EnrollmentRecord = class.world.store.get(tables::Enrollments, key).unwrap().unwrap();
-        class.put(
-            Table::Enrollments,
-            tables::Enrollments.key(key),
-            &EnrollmentRecord { state: state.into(), ..before },
-        );
+    let hw1 = class.assignment("hw1", 10, |_| {});
+    for (user, state) in [("old", EnrollmentState::Inactive), ("new", EnrollmentState::Invited)] {
+        class.add_student(user);
+        set_state(&mut class, user, state);
     }
     assert_eq!(set(&mut class, "tom", grade_request("new", 5, 0)).unwrap().attempt, 0, "submitted on paper");
     assert_eq!(set(&mut class, "tom", grade_request("old", 5, 0)).unwrap_err(), "NOT_FOUND");

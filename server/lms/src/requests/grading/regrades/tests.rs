@@ -102,14 +102,13 @@ fn every_reply_and_decision_causes_a_notification() {
     let mut class = class();
     ask_for_regrade(&mut class, "ada", "").unwrap();
     assert_eq!((unread(&class, "ada"), unread(&class, "tom"), unread(&class, "ines")), (0, 1, 1));
-    let reply = |body: &str| v1::ReplyThreadRequest { number: 1, body: body.into(), ..cs101() };
-    class.send("tom", reply("Which line?")).unwrap();
+    class.by("tom").reply(1, "Which line?").unwrap();
     assert_eq!(unread(&class, "ada"), 1);
-    class.send("ada", reply("The third.")).unwrap();
+    class.by("ada").reply(1, "The third.").unwrap();
     assert_eq!(unread(&class, "tom"), 1);
     decide(&mut class, "tom", None).unwrap();
     assert_eq!(unread(&class, "ada"), 1, "ada is notified of the decision");
-    class.send("ada", reply("Thank you.")).unwrap();
+    class.by("ada").reply(1, "Thank you.").unwrap();
     assert_eq!(unread(&class, "tom"), 1, "replies still notify after the decision");
     assert_eq!(regrade_seen_by(&class, "ada").outcome(), RegradeOutcome::Denied, "which stands");
 }
@@ -151,11 +150,7 @@ fn only_assignee_or_instructor_can_reassign() {
 fn rejects_request_if_duplicate_or_late_or_grade_is_unposted() {
     let mut class = class();
     ask_for_regrade(&mut class, "ada", "").unwrap();
-    assert_eq!(
-        ask_for_regrade(&mut class, "ada", "").unwrap_err(),
-        "WRONG_STATE",
-        "only one request can be open at a time"
-    );
+    assert_eq!(ask_for_regrade(&mut class, "ada", "").unwrap_err(), "WRONG_STATE", "one request is open already");
     ask_for_regrade(&mut class, "ada", "Proof").unwrap();
     post(&mut class, true);
     assert_eq!(ask_for_regrade(&mut class, "bob", "").unwrap_err(), "WRONG_STATE", "bob has no posted grade");
@@ -223,11 +218,7 @@ fn student_can_withdraw_own_request() {
     assert_eq!(listed(&class, "bob"), v1::ListRegradesResponse::default());
     let resolve = |state: ThreadState| v1::SetThreadStateRequest { number: 1, state: state.into(), ..cs101() };
     let set = |class: &mut Class, who: &str, state| class.send(who, resolve(state)).map(|_| ());
-    assert_eq!(
-        set(&mut class, "tom", ThreadState::Resolved).unwrap_err(),
-        "WRONG_ROLE",
-        "a grader can't resolve without a decision"
-    );
+    assert_eq!(set(&mut class, "tom", ThreadState::Resolved).unwrap_err(), "WRONG_ROLE", "a grader must decide");
     set(&mut class, "ada", ThreadState::Resolved).unwrap();
     assert_eq!(regrade_seen_by(&class, "ada").outcome(), RegradeOutcome::Withdrawn);
     assert_eq!(open_counts(&class, "tom"), (0, 0));
@@ -247,10 +238,8 @@ fn scores_in_request_are_hidden_when_grade_is_hidden() {
 
 /// Returns a class in which ada and bob submitted as a team and got 7 points from tom. Carl isn't on the team.
 fn class_with_team() -> Class {
-    let mut class = Class::new();
+    let mut class = Class::with_team_work("hw1");
     class.add_student("carl");
-    class.team_up();
-    class.submit_as_team("hw1");
     class.by("tom").grade_attempt("hw1", "ada", 1, 7).unwrap();
     class
 }
@@ -272,10 +261,10 @@ fn regrade_applies_to_whole_team() {
     let withdrawn = class.send("ada", withdraw);
     assert_eq!(withdrawn.unwrap_err(), "WRONG_ROLE", "only the requester can withdraw");
     decide(&mut class, "tom", Some(9)).unwrap();
-    for (who, user_id) in [("ada", class.ada.clone()), ("bob", class.bob.clone())] {
+    for who in ["ada", "bob"] {
         let regrade = regrade_seen_by(&class, who);
         assert_eq!((regrade.score_before, regrade.score_after), (Some(7 * POINT), Some(9 * POINT)), "{who}");
-        assert_eq!(points_of(&class, &user_id), 9, "{who}");
+        assert_eq!(points_of(&class, who), 9, "{who}");
     }
 }
 

@@ -2,6 +2,7 @@ use lectern_proto::POINT;
 use lectern_proto::v1::{GradingPolicy, OverrideSettings, SubmissionType};
 
 use super::*;
+use crate::fixture::late::daily;
 use crate::fixture::{Class, HOUR_MS, RunResult, cs101, on};
 use crate::requests::results::gradebook;
 
@@ -26,9 +27,7 @@ fn explain(class: &Class, who: &str, user: &str, posted_only: bool) -> RunResult
 }
 
 fn set_prerequisite(class: &mut Class, who: &str, formula: &str) -> RunResult<v1::UpdateAssignmentResponse> {
-    let current = class.view_of(who).assignment("final")?;
-    let settings = Some(v1::AssignmentSettings { prerequisite: formula.into(), ..current.settings.unwrap() });
-    class.send(who, v1::UpdateAssignmentRequest { settings, revision: current.revision, ..on("final") })
+    class.by(who).update_assignment("final", |settings| settings.prerequisite = formula.into())
 }
 
 #[test]
@@ -267,10 +266,8 @@ fn pass_fail_follows_the_result_table() {
 #[test]
 fn forecasts_come_true_for_late_work() {
     let mut class = Class::new();
-    let late = Some(v1::LatePolicy { deduct: 2_500, interval: v1::LateInterval::Day.into(), floor: 0 });
-    class
-        .set_policy(GradingPolicy { late, late_days: 1, ..policy(&[], &["A: total >= 90", "B: total >= 60", "F"]) })
-        .unwrap();
+    let results = policy(&[], &["A: total >= 90", "B: total >= 60", "F"]).results;
+    class.set_policy(GradingPolicy { results, ..daily(25, 1) }).unwrap();
     for slug in ["hw1", "hw2"] {
         class.assignment(slug, 100, |it| it.post_manually = false);
     }

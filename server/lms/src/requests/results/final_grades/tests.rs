@@ -6,8 +6,7 @@ use crate::fixture::{Class, RunResult, cs101};
 fn set(class: &mut Class, who: &str, percent: Option<i64>, base_revision: u64) -> RunResult<v1::CourseTotal> {
     let request =
         v1::SetFinalGradeRequest { user: "ada".into(), percent, base_revision, reason: "oral exam".into(), ..cs101() };
-    let response = class.send(who, request);
-    response.map(|response| response.total.unwrap())
+    Ok(class.send(who, request)?.total.unwrap())
 }
 
 fn student_total(class: &Class) -> v1::CourseTotal {

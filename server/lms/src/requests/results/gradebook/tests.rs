@@ -1,5 +1,5 @@
 use super::*;
-use crate::fixture::{Class, HOUR_MS, RunResult, cs101, on};
+use crate::fixture::{Class, HOUR_MS, RunResult, all_pages, cs101, on};
 use lectern_proto::POINT;
 use lectern_proto::internal::v1::UserRecord;
 
@@ -74,15 +74,11 @@ fn paging_lists_each_student_once() {
     for number in 0..7 {
         class.add_student(&format!("student{number}"));
     }
-    let (mut token, mut names) = (String::new(), Vec::new());
-    loop {
+    let rows = all_pages(|token| {
         let book = page(&class, "tom", 4, &token).unwrap();
-        names.extend(book.rows.into_iter().map(|row| row.student.unwrap().username));
-        token = book.next_page_token;
-        if token.is_empty() {
-            break;
-        }
-    }
+        (book.rows, book.next_page_token)
+    });
+    let mut names: Vec<_> = rows.into_iter().map(|row| row.student.unwrap().username).collect();
     names.sort();
     let mut expected: Vec<String> = (0..7).map(|number| format!("student{number}")).collect();
     expected.splice(0..0, ["ada".to_owned(), "bob".to_owned()]);
@@ -123,9 +119,8 @@ fn excused_work_is_written_as_ex_in_csv() {
         grade(&mut class, assignment, user, score);
     }
     class.set_override("hw1", "bob", OverrideSettings { excused: true, ..OverrideSettings::default() });
-    let page = class.world.query("ines", |view| csv_page(view, "cs101", &csv_header(view, "cs101")?, None));
-    let rows = String::from_utf8(page.unwrap().0).unwrap();
-    let rows: Vec<&str> = rows.lines().collect();
+    let csv = class.world.gradebook_csv();
+    let rows: Vec<&str> = csv.lines().skip(2).collect();
     assert!(rows[0].ends_with(",8,4,80.00,60.00,,,60.00") && rows[1].ends_with(",EX,,,0.00,,,"), "{rows:?}");
 }
 

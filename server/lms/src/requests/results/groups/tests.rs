@@ -5,8 +5,18 @@ use lectern_proto::POINT;
 
 fn create(class: &mut Class, who: &str, slug: &str, settings: AssignmentGroupSettings) -> RunResult<AssignmentGroup> {
     let request = v1::CreateAssignmentGroupRequest { slug: slug.into(), settings: Some(settings), ..cs101() };
-    let response = class.send(who, request);
-    response.map(|response| response.group.unwrap())
+    Ok(class.send(who, request)?.group.unwrap())
+}
+
+fn update(
+    class: &mut Class,
+    slug: &str,
+    revision: u64,
+    settings: AssignmentGroupSettings,
+) -> RunResult<AssignmentGroup> {
+    let request =
+        v1::UpdateAssignmentGroupRequest { group: slug.into(), settings: Some(settings), revision, ..cs101() };
+    Ok(class.send("ines", request)?.group.unwrap())
 }
 
 fn named(name: &str) -> AssignmentGroupSettings {
@@ -26,23 +36,18 @@ fn only_instructors_manage_groups() {
     let group = create(&mut class, "ines", "homework", named(" Homework ")).unwrap();
     assert_eq!((group.settings.as_ref().unwrap().name.as_str(), group.revision), ("Homework", 1));
     assert_eq!(create(&mut class, "ines", "homework", named("Again")).unwrap_err(), "DUPLICATE_NAME");
-    let update = |revision, weight| v1::UpdateAssignmentGroupRequest {
+    let reweigh = |revision, weight| v1::UpdateAssignmentGroupRequest {
         group: "homework".into(),
         settings: Some(AssignmentGroupSettings { weight, ..named("Home work") }),
         revision,
         reason: "the syllabus says so".into(),
         ..cs101()
     };
-    let run = |class: &mut Class, who: &str, request| -> RunResult<v1::UpdateAssignmentGroupResponse> {
-        class.send(who, request)
-    };
-    assert_eq!(run(&mut class, "ines", update(0, 4_000)).unwrap_err(), "STALE_REVISION");
-    assert_eq!(run(&mut class, "ines", update(1, 10_001)).unwrap_err(), "INVALID_ARGUMENT");
-    assert_eq!(run(&mut class, "tom", update(1, 4_000)).unwrap_err(), "WRONG_ROLE");
-    assert_eq!(run(&mut class, "ines", update(1, 4_000)).unwrap().group.unwrap().revision, 2);
-    let audited =
-        |view: &crate::View<'_>| crate::requests::grading::audit::list_audit(view, &v1::ListAuditRequest { ..cs101() });
-    let entry = class.world.query("ines", audited).unwrap().entries.remove(0);
+    assert_eq!(class.send("ines", reweigh(0, 4_000)).unwrap_err(), "STALE_REVISION");
+    assert_eq!(class.send("ines", reweigh(1, 10_001)).unwrap_err(), "INVALID_ARGUMENT");
+    assert_eq!(class.send("tom", reweigh(1, 4_000)).unwrap_err(), "WRONG_ROLE");
+    assert_eq!(class.send("ines", reweigh(1, 4_000)).unwrap().group.unwrap().revision, 2);
+    let entry = class.view_of("ines").audit().unwrap().remove(0);
     assert_eq!((entry.action.as_str(), entry.reason.as_str()), ("group.update", "the syllabus says so"));
     assert!(entry.after.contains("weight 40.00 %"), "{}", entry.after);
 }
@@ -65,31 +70,13 @@ fn only_empty_group_can_be_deleted() {
 fn assignment_cannot_use_unknown_group() {
     let mut class = Class::new();
     let group = create(&mut class, "ines", "homework", named("Homework")).unwrap();
-    let request = |group: &str| v1::CreateAssignmentRequest {
-        slug: "hw1".into(),
-        settings: Some(v1::AssignmentSettings {
-            title: "First".into(),
-            submission_types: vec![v1::SubmissionType::Text.into()],
-            group: group.into(),
-            ..v1::AssignmentSettings::default()
-        }),
-        ..cs101()
-    };
-    let mut run =
-        |who: &str, group: &str| -> RunResult<v1::CreateAssignmentResponse> { class.send(who, request(group)) };
-    assert_eq!(run("ines", "exams").unwrap_err(), "NOT_FOUND");
-    let created = run("ines", "homework").unwrap().assignment.unwrap();
-    let settings = created.settings.unwrap();
-    assert_eq!(settings.group, group.group_id);
-    let moved = v1::UpdateAssignmentRequest {
-        settings: Some(v1::AssignmentSettings { group: String::new(), ..settings }),
-        revision: 1,
-        ..on("hw1")
-    };
-    let run =
-        |class: &mut Class, who: &str| -> RunResult<v1::UpdateAssignmentResponse> { class.send(who, moved.clone()) };
-    assert_eq!(run(&mut class, "tom").unwrap_err(), "WRONG_ROLE", "only instructors can set group weights");
-    run(&mut class, "ines").unwrap();
+    assert_eq!(class.create_work("ines", "hw1", |it| it.group = "exams".into()).unwrap_err(), "NOT_FOUND");
+    class.create_work("ines", "hw1", |it| it.group = "homework".into()).unwrap();
+    assert_eq!(class.seen_by("ines", "hw1").settings.unwrap().group, group.group_id);
+
+    let mut ungroup = |who: &str| class.edit_work(who, "hw1", |it| it.group.clear());
+    assert_eq!(ungroup("tom").unwrap_err(), "WRONG_ROLE", "only instructors can set group weights");
+    ungroup("ines").unwrap();
 }
 
 /// Creates a class where homework weighs 60 % and exams weigh 40 %. The lowest homework score is dropped, but `hw1` is
@@ -103,18 +90,9 @@ fn weighted_class() -> Class {
         class.assignment(slug, 10, |settings| settings.group = homework.group_id.clone());
     }
     class.assignment("exam", 50, |settings| settings.group = exams.group_id.clone());
-    let request = v1::UpdateAssignmentGroupRequest {
-        group: "homework".into(),
-        settings: Some(AssignmentGroupSettings {
-            weight: 6_000,
-            drop_lowest: 1,
-            never_drop: vec!["hw1".into()],
-            ..named("Homework")
-        }),
-        revision: 1,
-        ..cs101()
-    };
-    class.send("ines", request).unwrap();
+    let settings =
+        AssignmentGroupSettings { weight: 6_000, drop_lowest: 1, never_drop: vec!["hw1".into()], ..named("Homework") };
+    update(&mut class, "homework", 1, settings).unwrap();
     class
 }
 
@@ -125,18 +103,12 @@ fn update_ignores_deleted_assignment_in_never_drop_list() {
     let group = list(&class.world.store, class.course_id()).unwrap().remove(0);
     let settings = group.settings.unwrap();
     assert_eq!(settings.never_drop.len(), 1);
-    let mut update = |never_drop: &[String]| {
-        let request = v1::UpdateAssignmentGroupRequest {
-            group: "homework".into(),
-            settings: Some(AssignmentGroupSettings { never_drop: never_drop.to_vec(), ..settings.clone() }),
-            revision: group.revision,
-            ..cs101()
-        };
-        let response = class.send("ines", request);
-        response.map(|response| response.group.unwrap().settings.unwrap().never_drop)
+    let mut keep = |never_drop: &[String]| {
+        let settings = AssignmentGroupSettings { never_drop: never_drop.to_vec(), ..settings.clone() };
+        update(&mut class, "homework", group.revision, settings).map(|group| group.settings.unwrap().never_drop)
     };
-    assert_eq!(update(&["hw9".into()]).unwrap_err(), "NOT_FOUND", "hw9 doesn't exist");
-    assert!(update(&settings.never_drop).unwrap().is_empty());
+    assert_eq!(keep(&["hw9".into()]).unwrap_err(), "NOT_FOUND", "hw9 doesn't exist");
+    assert!(keep(&settings.never_drop).unwrap().is_empty());
 }
 
 #[test]
@@ -182,13 +154,8 @@ fn staff_totals_include_unposted_grades() {
 fn students_cannot_see_unpublished_assignments_in_never_drop_list() {
     let mut class = weighted_class();
     let secret = class.assignment("secret", 10, |settings| settings.published = false);
-    let request = v1::UpdateAssignmentGroupRequest {
-        group: "exams".into(),
-        settings: Some(AssignmentGroupSettings { never_drop: vec!["secret".into(), "exam".into()], ..named("Exams") }),
-        revision: 1,
-        ..cs101()
-    };
-    class.send("ines", request).unwrap();
+    let settings = AssignmentGroupSettings { never_drop: vec!["secret".into(), "exam".into()], ..named("Exams") };
+    update(&mut class, "exams", 1, settings).unwrap();
     let request = v1::GetGradingPolicyRequest { ..cs101() };
     let never_drop = |groups: Vec<AssignmentGroup>| groups[1].settings.clone().unwrap().never_drop;
     let read = |who: &str| never_drop(class.ask(who, &request).unwrap().groups);

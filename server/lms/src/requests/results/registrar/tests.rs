@@ -1,6 +1,5 @@
 use super::*;
-use crate::fixture::{Class, RunResult, cs101, on};
-use lectern_proto::POINT;
+use crate::fixture::{Class, RunResult, cs101};
 use lectern_proto::internal::v1::UserRecord;
 
 fn export(class: &Class, username: &str, without_others: bool) -> RunResult<(String, u32)> {
@@ -37,13 +36,8 @@ fn export_is_refused_while_anonymous_grades_are_unposted() {
     class.submit("ada", "blind", "my work", "").unwrap();
     assert!(export(&class, "ines", false).is_ok(), "the submission is treated as ungraded work");
     let listed = class.view_of("tom").submissions("blind").unwrap();
-    let grade = v1::SetGradeRequest {
-        user: listed[0].submitter.clone().unwrap().username,
-        score: 9 * POINT,
-        attempt: 1,
-        ..on("blind")
-    };
-    class.send("tom", grade).unwrap();
+    let number = listed[0].submitter.clone().unwrap().username;
+    class.by("tom").grade_attempt("blind", &number, 1, 9).unwrap();
     assert_eq!(export(&class, "ines", false).unwrap_err(), "WRONG_STATE");
 }
 

@@ -3,7 +3,7 @@ use lectern_proto::internal::v1::Advance;
 use lectern_proto::v1::{self, KeepScore, OverriddenDate, OverrideSettings};
 
 use crate::access::context::Audience;
-use crate::fixture::{RunResult, cs101};
+use crate::fixture::{MINUTE_MS, RunResult, cs101, sample};
 use crate::jobs::ENTRIES_PER_ADVANCE;
 use crate::records::effective_attempt;
 use crate::requests::quizzes::fixture::{Exam, LIMIT_MS, chosen};
@@ -73,10 +73,8 @@ fn extra_time_extends_running_attempt() {
     exam.class.advance_time(LIMIT_MS + LIMIT_MS / 2);
     let begun = exam.start("ada").unwrap();
     let extra = LIMIT_MS / 2;
-    exam.set_override(
-        "ada",
-        OverrideSettings { extra_seconds: u32::try_from(extra / 1000).unwrap(), ..Default::default() },
-    );
+    let extra_seconds = u32::try_from(extra / 1000).unwrap();
+    exam.set_override("ada", OverrideSettings { extra_seconds, ..Default::default() });
     exam.class.advance_time(LIMIT_MS / 2 + 1);
     assert_eq!(exam.attempt("ada", "", 1).unwrap().ends_at_ms, Some(begun.now_ms + LIMIT_MS / 2 + extra));
     assert_eq!(exam.quiz("ada").time_limit_seconds, u32::try_from((LIMIT_MS + extra) / 1000).unwrap());
@@ -111,7 +109,6 @@ fn time_limit_is_scaled_by_percentage_of_extra_time() {
 
 #[test]
 fn extra_minutes_are_added_to_accommodation() {
-    const MINUTE_MS: i64 = 60_000;
     let minutes = |count: u32| OverrideSettings { extra_seconds: count * 60, ..Default::default() };
     let mut exam = Exam::new();
     set_extra_time_percent(&mut exam, 50).unwrap();
@@ -144,15 +141,14 @@ fn set_time_limit(exam: &mut Exam, limit_ms: i64) -> Option<i64> {
 
 #[test]
 fn time_limit_of_running_attempt_can_only_grow() {
-    const MORE_MS: i64 = 60_000;
     let mut exam = Exam::new();
     let begun = exam.start("ada").unwrap();
     assert_eq!(set_time_limit(&mut exam, LIMIT_MS / 2), begun.ends_at_ms);
-    assert_eq!(set_time_limit(&mut exam, LIMIT_MS + MORE_MS), begun.ends_at_ms.map(|ends| ends + MORE_MS));
+    assert_eq!(set_time_limit(&mut exam, LIMIT_MS + MINUTE_MS), begun.ends_at_ms.map(|ends| ends + MINUTE_MS));
     assert_eq!(set_time_limit(&mut exam, 0), exam.quiz("ada").lock_at_ms);
     exam.class.advance_time(LIMIT_MS + 1);
-    let ends = set_time_limit(&mut exam, LIMIT_MS + MORE_MS);
-    exam.class.advance_time(MORE_MS);
+    let ends = set_time_limit(&mut exam, LIMIT_MS + MINUTE_MS);
+    exam.class.advance_time(MINUTE_MS);
     assert_eq!(exam.attempt("ada", "", 1).unwrap().completed_at_ms, ends);
 }
 
@@ -160,15 +156,17 @@ fn time_limit_of_running_attempt_can_only_grow() {
 fn running_attempt_is_ended_by_earlier_closing_date() {
     let mut exam = Exam::new();
     let begun = exam.start("ada").unwrap();
-    let at_ms = Some(begun.now_ms + 60_000);
-    let earlier = OverrideSettings {
-        due: Some(OverriddenDate { at_ms }),
-        lock: Some(OverriddenDate { at_ms }),
-        ..Default::default()
-    };
-    exam.set_override("ada", earlier);
+    let closes_ms = begun.now_ms + 60_000;
+    exam.set_override("ada", sample::due_and_closed_at(closes_ms));
     exam.class.advance_time(60_001);
-    assert_eq!(exam.attempt("ada", "", 1).unwrap().completed_at_ms, at_ms);
+    assert_eq!(exam.attempt("ada", "", 1).unwrap().completed_at_ms, Some(closes_ms));
+}
+
+/// Returns true if Ada's counted attempt is late.
+fn is_late(exam: &Exam) -> bool {
+    let counted =
+        effective_attempt::of(&exam.class.world.store, AssignmentId::new(&exam.id), UserId::new(&exam.class.ada));
+    counted.unwrap().submission.unwrap().late
 }
 
 fn simulate_outage(exam: &mut Exam, since_ms: i64, until_ms: i64) {
@@ -191,12 +189,7 @@ fn outage_does_not_consume_time_limit() {
     assert!(exam.save("ada", (1, 1), chosen(&[2]), 0).is_ok(), "an answer exactly at the deadline is accepted");
     exam.class.advance_time(1);
     assert_eq!(exam.attempt("ada", "", 1).unwrap().completed_at_ms, Some(ends + lost));
-    let submission =
-        effective_attempt::of(&exam.class.world.store, AssignmentId::new(&exam.id), UserId::new(&exam.class.ada))
-            .unwrap()
-            .submission
-            .unwrap();
-    assert!(!submission.late, "an outage doesn't make the attempt late");
+    assert!(!is_late(&exam), "an outage doesn't make the attempt late");
 }
 
 #[test]
@@ -257,12 +250,7 @@ fn course_completion_submits_open_attempt() {
     let done = exam.attempt("ada", "", 1).unwrap();
     assert_eq!((done.completed_at_ms, done.score), (Some(answered), Some(2 * POINT)));
     assert_eq!(exam.grade("ada").unwrap().entered_score, 2 * POINT);
-    let submission =
-        effective_attempt::of(&exam.class.world.store, AssignmentId::new(&exam.id), UserId::new(&exam.class.ada))
-            .unwrap()
-            .submission
-            .unwrap();
-    assert!(!submission.late, "it was answered before it was due");
+    assert!(!is_late(&exam), "it was answered before it was due");
 }
 
 #[test]
@@ -286,11 +274,8 @@ fn course_completion_closes_attempts_in_batches() {
     }
     let scheduled = exam.class.world.store.len(Table::Schedule);
     exam.class.by("ines").set_course_state(v1::CourseState::Completed).unwrap();
-    assert_eq!(
-        exam.class.world.store.len(Table::Schedule),
-        scheduled + 2,
-        "one job ends attempts, and one stores grades"
-    );
+    let added = exam.class.world.store.len(Table::Schedule) - scheduled;
+    assert_eq!(added, 2, "one job ends attempts, and one stores grades");
     exam.class.advance_time(1);
     assert_eq!(exam.class.world.store.len(Table::OpenQuizAttempts), 0);
 }

@@ -1,6 +1,6 @@
 use super::*;
-use crate::fixture::{cs101, on};
-use crate::records::gradebook_rows::Row;
+use crate::fixture::late::daily;
+use crate::fixture::{cs101, sample};
 use crate::requests::quizzes::fixture::{Exam, LIMIT_MS, chosen, settings, single, typed};
 use lectern_proto::POINT;
 use lectern_proto::v1::{self, CountsBecause, QuizSettings, ResultsWhen};
@@ -43,12 +43,10 @@ fn keeps_highest_latest_or_average_score() {
         [(KeepScore::Highest, 2 * POINT, 1), (KeepScore::Latest, 0, 2), (KeepScore::Average, POINT, 2)]
     {
         let exam = right_then_wrong(keep);
-        let ada = exam.class.ada.clone();
         let grade = exam.grade("ada").unwrap();
         assert_eq!((grade.entered_score, grade.attempt), (score, attempt), "{keep:?}");
-        let counted = effective_attempt::of(&exam.class.world.store, AssignmentId::new(&exam.id), UserId::new(&ada))
-            .unwrap()
-            .counted;
+        let ada = UserId::new(&exam.class.ada);
+        let counted = effective_attempt::of(&exam.class.world.store, AssignmentId::new(&exam.id), ada).unwrap().counted;
         let reason = if attempt == 1 { CountsBecause::Kept } else { CountsBecause::Latest };
         assert_eq!((counted.attempt, counted.because()), (attempt, reason), "{keep:?}");
         assert!(!cell(&exam).needs_grading);
@@ -78,9 +76,7 @@ fn best_attempt_is_not_revealed_while_scores_are_hidden() {
 fn new_attempt_does_not_replace_manual_grade() {
     let mut exam = Exam::new();
     exam.take("ada", &[chosen(&[1])]);
-    let manual_grade =
-        v1::SetGradeRequest { user: "ada".into(), score: 9 * POINT, attempt: 1, base_revision: 1, ..on("q1") };
-    exam.class.send("tom", manual_grade).unwrap();
+    exam.class.send("tom", v1::SetGradeRequest { base_revision: 1, ..sample::score("q1", "ada", 1, 9) }).unwrap();
     exam.take("ada", &[chosen(&[2])]);
     let graded_cell = cell(&exam);
     assert_eq!((graded_cell.score, graded_cell.needs_grading, graded_cell.attempts), (Some(9 * POINT), true, 2));
@@ -98,7 +94,7 @@ fn revision_of_removed_grade_is_not_reused() {
 
 /// Sets up a quiz where Ada scores 4 of 10 points on time, then 8 points two hours late.
 ///
-/// `deduct` is the daily late deduction, in hundredths of a percent of the possible points.
+/// `deduct` is the daily late deduction, in percent of the possible points.
 fn with_better_late_attempt(deduct: u32, late_days: u32) -> Exam {
     let better = [chosen(&[2]), chosen(&[1, 3]), typed("3.14"), typed("ada lovelace")];
     with_late_attempt((deduct, late_days), &better)
@@ -108,12 +104,7 @@ fn with_better_late_attempt(deduct: u32, late_days: u32) -> Exam {
 fn with_late_attempt((deduct, late_days): (u32, u32), answers: &[v1::Answer]) -> Exam {
     let mut exam = Exam::new();
     exam.change_assignment(|it| it.lock_at_ms = None);
-    let policy = v1::GradingPolicy {
-        late: Some(v1::LatePolicy { deduct, interval: v1::LateInterval::Day.into(), floor: 0 }),
-        late_days,
-        ..v1::GradingPolicy::default()
-    };
-    exam.class.set_policy(policy).unwrap();
+    exam.class.set_policy(daily(deduct, late_days)).unwrap();
     exam.take("ada", &[chosen(&[2]), chosen(&[1, 3])]);
     exam.class.advance_time(3 * 3_600_000);
     exam.take("ada", answers);
@@ -122,7 +113,7 @@ fn with_late_attempt((deduct, late_days): (u32, u32), answers: &[v1::Answer]) ->
 
 #[test]
 fn keeps_best_attempt_after_late_deduction() {
-    let exam = with_better_late_attempt(5_000, 0);
+    let exam = with_better_late_attempt(50, 0);
     let grade = exam.grade("ada").unwrap();
     assert_eq!((grade.entered_score, grade.points_deducted, grade.attempt), (4 * POINT, 0, 1));
     assert!(!cell(&exam).late, "the counted attempt was on time");
@@ -130,7 +121,7 @@ fn keeps_best_attempt_after_late_deduction() {
 
 #[test]
 fn late_days_cancel_late_deduction() {
-    let exam = with_better_late_attempt(1_000, 1);
+    let exam = with_better_late_attempt(10, 1);
     let grade = exam.grade("ada").unwrap();
     assert_eq!((grade.entered_score, grade.points_deducted, grade.attempt), (8 * POINT, 0, 2));
 }
@@ -139,21 +130,19 @@ fn late_days_cancel_late_deduction() {
 fn spends_late_day_only_on_better_attempt() {
     let better = [chosen(&[2]), chosen(&[1, 3]), typed("3.14")];
     for (answers, score, counted_attempt, spent) in [(&better[..], 6, 2, 1), (&better[..2], 4, 1, 0)] {
-        let exam = with_late_attempt((5_000, 1), answers);
+        let exam = with_late_attempt((50, 1), answers);
         let grade = exam.grade("ada").unwrap();
         assert_eq!((grade.entered_score, grade.points_deducted, grade.attempt), (score * POINT, 0, counted_attempt));
-        let row = Row::read(&exam.class.world.store, exam.class.course_id(), UserId::new(&exam.class.ada)).unwrap();
-        assert_eq!(row.cell(1).late_days, spent);
+        assert_eq!(exam.class.stored_row("ada").cell(1).late_days, spent);
     }
 }
 
 /// A stricter policy has made the first attempt the better one, and has frozen the second one's score.
 #[test]
 fn undoing_curve_restores_original_late_deduction() {
-    let mut exam = with_better_late_attempt(1_000, 0);
+    let mut exam = with_better_late_attempt(10, 0);
     let curve = exam.class.curve("q1", 1);
-    let late = Some(v1::LatePolicy { deduct: 5_000, interval: v1::LateInterval::Day.into(), floor: 0 });
-    exam.class.set_policy(v1::GradingPolicy { late, ..v1::GradingPolicy::default() }).unwrap();
+    exam.class.set_policy(daily(50, 0)).unwrap();
     exam.class.change_grades("q1", v1::change_grades_request::What::Undo(curve));
     let grade = exam.grade("ada").unwrap();
     assert_eq!((grade.entered_score, grade.points_deducted, grade.attempt), (8 * POINT, POINT, 1));
@@ -190,9 +179,8 @@ fn extra_time_still_applies_after_outage() {
 
 #[test]
 fn better_attempt_is_counted_after_due_date_is_postponed() {
-    let mut exam = with_better_late_attempt(5_000, 0);
-    let due_ms = exam.class.world.now_ms + 60_000;
-    exam.class.postpone("q1", due_ms);
+    let mut exam = with_better_late_attempt(50, 0);
+    exam.class.postpone("q1", exam.class.world.now_ms + 60_000);
     let grade = exam.grade("ada").unwrap();
     assert_eq!((grade.entered_score, grade.points_deducted, grade.attempt), (8 * POINT, 0, 2));
     assert_eq!((cell(&exam).late, cell(&exam).needs_grading), (false, false));
@@ -224,9 +212,7 @@ fn score_stays_hidden_after_curve_or_manual_grading() {
     exam.take("ada", &[chosen(&[1])]);
     exam.class.curve("q1", 1);
     assert_eq!((cell(&exam).score, cell(&exam).posted), (Some(POINT), false));
-    let manual_grade =
-        v1::SetGradeRequest { user: "ada".into(), score: 2 * POINT, attempt: 1, base_revision: 2, ..on("q1") };
-    exam.class.send("tom", manual_grade).unwrap();
+    exam.class.send("tom", v1::SetGradeRequest { base_revision: 2, ..sample::score("q1", "ada", 1, 2) }).unwrap();
     assert_eq!((cell(&exam).score, cell(&exam).posted), (Some(2 * POINT), false));
 }
 

@@ -83,9 +83,8 @@ fn rewording_rubric_keeps_curve_and_late_deduction() {
     deduct(&mut fixture, 1_000);
     fixture.class.world.now_ms += 73 * HOUR_MS;
     fixture.class.submit("carl", "hw1", "three days late", "").unwrap();
-    fixture
-        .mark("tom", "carl", &[mark("right", 0, &["l3"]), mark("tests", 0, &["l1"]), mark("style", 0, &[])])
-        .unwrap();
+    let marks = [mark("right", 0, &["l3"]), mark("tests", 0, &["l1"]), mark("style", 0, &[])];
+    fixture.mark("tom", "carl", &marks).unwrap();
     fixture.class.curve("hw1", 2);
     let final_score = |fixture: &RubricFixture| grade::score(&fixture.grade(&carl).unwrap()) / POINT;
     assert_eq!(final_score(&fixture), 7, "6 points, minus 1 for lateness, plus 2 from the curve");
@@ -143,15 +142,12 @@ fn removing_last_unscored_criterion_sets_grade() {
 #[test]
 fn completed_marking_replaces_outdated_grade() {
     let mut fixture = RubricFixture::new();
-    let (ada, bob) = (fixture.class.ada.clone(), fixture.class.bob.clone());
+    let bob = fixture.class.bob.clone();
     fixture.mark_all("ada");
     fixture.class.submission(&fixture.assignment_id, "ada", 2, false);
     let missing = GradeRecord { user_id: bob.clone(), automatic: true, revision: 1, ..GradeRecord::default() };
-    fixture.class.put(
-        Table::Grades,
-        tables::Grades.key((AssignmentId::new(&fixture.assignment_id), UserId::new(&bob))),
-        &missing,
-    );
+    let key = tables::Grades.key((AssignmentId::new(&fixture.assignment_id), UserId::new(&bob)));
+    fixture.class.put(Table::Grades, key, &missing);
     let marks = [mark("right", 0, &["l3"]), mark("tests", 0, &["l1"])];
     let second = v1::SetMarksRequest { attempt: 2, ..RubricFixture::request("ada", &marks) };
     fixture.class.send("tom", second).unwrap();
@@ -159,10 +155,10 @@ fn completed_marking_replaces_outdated_grade() {
     fixture.class.world.now_ms += 1;
     fixture.class.curve("hw1", 1);
     fixture.set("ines", criteria()[..2].to_vec(), 1).unwrap();
-    for (user_id, attempt) in [(&ada, 2), (&bob, 1)] {
-        let grade = fixture.grade(user_id).unwrap();
+    for (user, attempt) in [("ada", 2), ("bob", 1)] {
+        let grade = fixture.grade(user).unwrap();
         let raw_score = crate::records::curves::shown_raw_score(&grade);
-        assert_eq!((raw_score, grade.attempt, fixture.needs_grading(user_id)), (4 * POINT, attempt, false));
+        assert_eq!((raw_score, grade.attempt, fixture.needs_grading(user)), (4 * POINT, attempt, false));
     }
 }
 
@@ -197,16 +193,22 @@ fn rewording_rubric_keeps_grade_for_earlier_attempt() {
     assert_eq!((fixture.score("ada"), fixture.grade("ada").unwrap().attempt), (Some(9), 1));
 }
 
+/// Adds students whose work has full marks, and returns their usernames.
+fn add_marked_students(fixture: &mut RubricFixture, count: usize) -> Vec<String> {
+    let names: Vec<_> = (0..count).map(|at| format!("s{at}")).collect();
+    for name in &names {
+        fixture.class.add_student(name);
+        fixture.class.submission("hw1", name, 1, false);
+        fixture.mark_all(name);
+    }
+    names
+}
+
 /// Audit entries in roster order would reveal which student each entry is about.
 #[test]
 fn anonymous_rescoring_shuffles_audit_entries() {
     let mut fixture = RubricFixture::new();
-    for at in 0..12 {
-        let name = format!("s{at}");
-        let user_id = fixture.class.add_student(&name);
-        fixture.class.submission(&fixture.assignment_id, &user_id, 1, false);
-        fixture.mark_all(&name);
-    }
+    add_marked_students(&mut fixture, 12);
     fixture.class.change_settings("hw1", |settings| settings.anonymous_grading = true);
     fixture.set("ines", criteria()[..2].to_vec(), 1).unwrap();
     let user_ids: Vec<String> = fixture.audit("grade.rubric").into_iter().map(|entry| entry.hidden_user_id).collect();
@@ -216,14 +218,7 @@ fn anonymous_rescoring_shuffles_audit_entries() {
 #[test]
 fn pending_batches_finish_before_rubric_changes_again() {
     let mut fixture = RubricFixture::new();
-    let mut students = Vec::new();
-    for at in 0..BATCH + 20 {
-        let name = format!("s{at}");
-        let user_id = fixture.class.add_student(&name);
-        fixture.class.submission(&fixture.assignment_id.clone(), &user_id, 1, false);
-        fixture.mark_all(&name);
-        students.push(user_id);
-    }
+    let students = add_marked_students(&mut fixture, BATCH + 20);
     let criteria_worth = |points: i64| {
         let mut changed = criteria();
         changed[0].levels[0].points = points * POINT;

@@ -6,7 +6,7 @@ use lectern_proto::v1::rule_change::Request;
 use lectern_proto::v1::{self, EnrollmentState, GradingPolicy};
 
 use super::{both, late_class, rule};
-use crate::fixture::{Class, HOUR_MS, cs101};
+use crate::fixture::{Class, HOUR_MS, cs101, sample};
 use crate::requests::checks::fixture::{CheckFixture, graded};
 use crate::rules::settle::fixture::{apply, daily, new_policy, rerun, score, send, set_grade, update};
 
@@ -14,11 +14,6 @@ use crate::rules::settle::fixture::{apply, daily, new_policy, rerun, score, send
 fn set_state(class: &mut Class, state: EnrollmentState) {
     let request = v1::UpdateEnrollmentRequest { user: "ada".into(), state: Some(state.into()), ..cs101() };
     apply(class, |_| Request::UpdateEnrollment(request));
-}
-
-fn due_in(class: &Class, hours: i64) -> v1::OverrideSettings {
-    let due = Some(v1::OverriddenDate { at_ms: Some(class.world.now_ms + hours * HOUR_MS) });
-    v1::OverrideSettings { due, ..Default::default() }
 }
 
 #[test]
@@ -86,8 +81,8 @@ fn moving_after_deadline_keeps_its_dates() {
     for other_hours in [1, 50, 500] {
         let mut class = Class::with_hw1();
         class.set_policy(daily(10, 0)).unwrap();
-        class.add_section("A", "hw1", due_in(&class, 30));
-        class.add_section("B", "hw1", due_in(&class, other_hours));
+        class.add_section("A", "hw1", sample::due_at(class.world.now_ms + 30 * HOUR_MS));
+        class.add_section("B", "hw1", sample::due_at(class.world.now_ms + other_hours * HOUR_MS));
         class.move_to("ada", "A");
         class.move_to("bob", "A");
         class.advance(60 * HOUR_MS);
@@ -111,6 +106,6 @@ fn extension_covers_all_authors_after_team_splits() {
     set_grade(&mut class, "hw1", "ada", 2, 10, false);
     class.by("ines").set_team("labs", "Alpha", &["bob"]).unwrap();
     assert_eq!(both(&class), [(8, false); 2]);
-    class.set_override("hw1", "bob", due_in(&class, 1));
+    class.extend("hw1", "bob", class.world.now_ms + HOUR_MS);
     assert_eq!(both(&class), [(10, false); 2]);
 }

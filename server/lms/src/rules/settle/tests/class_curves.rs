@@ -8,7 +8,7 @@ use lectern_proto::v1::{self, GradeRule, ScoreNoteKind};
 use super::clearing::{notes, points};
 use crate::fixture::{Class, HOUR_MS, cs101, on};
 use crate::records::grade;
-use crate::rules::settle::fixture::{set_grade, stored};
+use crate::rules::settle::fixture::set_grade;
 
 pub(super) fn exam() -> Class {
     let mut class = Class::new();
@@ -20,9 +20,8 @@ pub(super) fn exam() -> Class {
 /// Gives raw scores, as the apps do.
 fn give(class: &mut Class, scores: &[(&str, i64)]) {
     for &(user, score) in scores {
-        class
-            .send("ines", v1::SetGradeRequest { keep_curve: true, ..class.grade_request("hw1", user, 0, score) })
-            .unwrap();
+        let request = v1::SetGradeRequest { keep_curve: true, ..class.grade_request("hw1", user, 0, score) };
+        class.send("ines", request).unwrap();
     }
 }
 
@@ -82,7 +81,7 @@ fn missing_work_is_neither_measured_nor_curved() {
 #[test]
 fn repeated_curve_changes_nothing_unless_asked() {
     let all = [How::Add(5 * POINT), How::Add(-3 * POINT), How::Highest(95 * POINT), How::Mean(80 * POINT)];
-    let exact = |class: &Class| grade::score(&stored(class, "hw1", "bob").unwrap());
+    let exact = |class: &Class| grade::score(&class.stored_grade("hw1", "bob").unwrap());
     for how in all {
         let mut class = exam();
         give(&mut class, &[("ada", 70), ("bob", 60)]);

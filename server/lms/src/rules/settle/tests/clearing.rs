@@ -10,7 +10,7 @@ use crate::requests::checks::fixture::{CheckFixture, graded};
 use crate::requests::grading::rubrics::fixture::{RubricFixture, criterion};
 use crate::requests::quizzes::fixture::{Exam, chosen, settings, single};
 use crate::rules::settle::fixture::{
-    apply, comment, daily, mark, new_policy, new_rubric, rerun, score, send, set_grade, stored,
+    apply, comment, daily, mark, new_policy, new_rubric, rerun, score, send, set_grade,
 };
 
 pub(super) fn clear(user: &str) -> What {
@@ -41,7 +41,7 @@ fn undo_restores_score_and_feedback() {
 
         class.change_grades("hw1", What::Undo(change_id));
         assert_eq!(points(&class, "ada"), Some(7));
-        assert_eq!(stored(&class, "hw1", "ada").unwrap().feedback, "Good.");
+        assert_eq!(class.stored_grade("hw1", "ada").unwrap().feedback, "Good.");
     }
 }
 

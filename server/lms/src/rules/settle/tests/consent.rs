@@ -1,18 +1,19 @@
 //! A posted score falls only with consent, by a lower score for that student, or by their own new attempt.
 
+use super::clearing::clear;
 use super::{both, large_class, late_class, rule};
-use crate::fixture::{Class, HOUR_MS, cs101, on, sample};
+use crate::fixture::{Class, HOUR_MS, on, sample};
 use crate::records::grade;
 use crate::requests::checks::fixture::{CheckFixture, graded};
 use crate::requests::grading::rubrics::fixture::{RubricFixture, criteria, criterion};
 use crate::rules::preview;
 use crate::rules::settle::fixture::{
-    apply, assignment, comment, daily, mark, new_policy, new_rubric, post, recalculate, rerun, score, send, set_grade,
-    stored, update,
+    apply, comment, daily, mark, new_policy, new_rubric, post, recalculate, rerun, score, send, set_grade, update,
 };
 use crate::rules::settle::{Cause, put_grade, remove_grade};
 use crate::store::prelude::*;
-use lectern_proto::internal::v1::GradeRecord;
+use lectern_proto::internal::v1::{AssignmentRecord, GradeRecord};
+use lectern_proto::v1::change_grades_request::What;
 use lectern_proto::v1::grade_rule::How;
 use lectern_proto::{POINT, v1};
 
@@ -26,8 +27,8 @@ fn frozen_class() -> Class {
 #[test]
 fn only_a_person_replaces_a_typed_score() {
     let class = late_class();
-    let hw1 = assignment(&class, "hw1");
-    let before = stored(&class, "hw1", "ada").unwrap();
+    let hw1 = class.assignment_record("hw1");
+    let before = class.stored_grade("hw1", "ada").unwrap();
     let automatic = GradeRecord { entered_score: 100 * POINT, automatic: true, ..before.clone() };
     for (after, cause, expected) in [
         (Some(&automatic), Cause::Consent, Some((70, false))),
@@ -70,7 +71,7 @@ fn curve_reaches_frozen_grade_in_either_order() {
     curved_first.set_policy(daily(50, 0)).unwrap();
     assert_eq!([both(&curved_last), both(&curved_first)], [[(75, true), (45, false)]; 2]);
 
-    curved_last.change_grades("hw1", v1::change_grades_request::What::Undo(curve));
+    curved_last.change_grades("hw1", What::Undo(curve));
     assert_eq!(both(&curved_last), [(70, true), (40, false)]);
 }
 
@@ -88,8 +89,7 @@ fn frozen_grade_follows_the_rules_once_they_catch_up() {
 fn waiver_outlasts_a_cleared_score() {
     let mut class = late_class();
     set_grade(&mut class, "hw1", "ada", 1, 90, true);
-    let clear = v1::ClearScores { users: vec!["ada".into()], ..Default::default() };
-    class.change_grades("hw1", v1::change_grades_request::What::Clear(clear));
+    class.change_grades("hw1", clear("ada"));
 
     set_grade(&mut class, "hw1", "ada", 1, 60, false);
     assert_eq!(both(&class)[0], (60, false));
@@ -107,11 +107,10 @@ fn typo_that_leaves_nothing_keeps_the_old_penalty() {
 #[test]
 fn cleared_score_returns_frozen_under_a_stricter_rule() {
     let mut class = late_class();
-    let clear = v1::ClearScores { users: vec!["ada".into()], ..Default::default() };
-    let change_id = class.change_grades("hw1", v1::change_grades_request::What::Clear(clear)).change_id;
+    let change_id = class.change_grades("hw1", clear("ada")).change_id;
     class.set_policy(daily(50, 0)).unwrap();
 
-    class.change_grades("hw1", v1::change_grades_request::What::Undo(change_id));
+    class.change_grades("hw1", What::Undo(change_id));
     assert_eq!(both(&class)[0], (70, true));
 }
 
@@ -151,15 +150,8 @@ fn regrade_keeps_its_points_when_a_criterion_is_added() {
     let mut class = marked_class();
     class.set_policy(daily(0, 0)).unwrap();
     class.send("ada", v1::RequestRegradeRequest { body: "Why?".into(), ..on("hw1") }).unwrap();
-    let grant = v1::DecideRegradeRequest {
-        number: 1,
-        grant: true,
-        body: "Yes.".into(),
-        entered_score: Some(9 * POINT),
-        grade_revision: stored(&class, "hw1", "ada").unwrap().revision,
-        ..cs101()
-    };
-    class.send("ines", grant).unwrap();
+    let grant = sample::grant(class.stored_grade("hw1", "ada").unwrap().revision);
+    class.send("ines", v1::DecideRegradeRequest { entered_score: Some(9 * POINT), ..grant }).unwrap();
 
     add_criterion(&mut class);
     mark(&mut class, "hw1", "style", 0, "");
@@ -171,9 +163,8 @@ fn curved_work_cannot_lose_its_points() {
     let mut class = late_class();
     class.curve("hw1", 5);
 
-    let mut settings = assignment(&class, "hw1").settings;
+    let AssignmentRecord { mut settings, revision, .. } = class.assignment_record("hw1");
     settings.as_mut().unwrap().points_possible = 0;
-    let revision = assignment(&class, "hw1").revision;
     let request = v1::UpdateAssignmentRequest { settings, revision, lower: true, ..on("hw1") };
     assert_eq!(class.send("ines", request).unwrap_err(), "WRONG_STATE");
 }
@@ -181,11 +172,10 @@ fn curved_work_cannot_lose_its_points() {
 #[test]
 fn regrade_of_frozen_grade_gives_the_granted_score() {
     let mut class = frozen_class();
-    let ask = v1::RequestRegradeRequest { body: "Why?".into(), ..on("hw1") };
-    class.send("ada", ask).unwrap();
+    class.send("ada", v1::RequestRegradeRequest { body: "Why?".into(), ..on("hw1") }).unwrap();
     let decide = v1::DecideRegradeRequest { score: Some(75 * POINT), ..sample::grant(1) };
     class.send("ines", decide).unwrap();
-    assert_eq!((both(&class)[0], stored(&class, "hw1", "ada").unwrap().entered_score), ((75, true), 95 * POINT));
+    assert_eq!((both(&class)[0], class.stored_grade("hw1", "ada").unwrap().entered_score), ((75, true), 95 * POINT));
 }
 
 #[test]
@@ -270,7 +260,7 @@ fn smaller_rubric_reaches_late_work_in_every_batch() {
     for at in 0..210 {
         let request = RubricFixture::request(&format!("s{at}"), &full);
         class.send("ines", request).unwrap();
-        class.change_grades("hw1", super::clearing::clear(&format!("s{at}")));
+        class.change_grades("hw1", clear(&format!("s{at}")));
     }
     apply(&mut class, |class| new_rubric(class, rubric(10)));
     assert_eq!(["s0", "s209"].map(|user| score(&class, "hw1", user)), [Some((8, false)); 2]);

@@ -7,12 +7,12 @@ use lectern_proto::v1::{self, ScoreNoteKind};
 
 use super::clearing::{clear, notes, points};
 use super::{both, late_class, rubric_by_tests, rule};
-use crate::fixture::{Class, HOUR_MS};
+use crate::fixture::{Class, HOUR_MS, sample};
 use crate::records::grade;
 use crate::requests::checks::fixture::{CheckFixture, graded};
 use crate::requests::grading::rubrics::fixture::criterion;
 use crate::rules::settle::fixture::{
-    apply, daily, mark, new_policy, new_rubric, post, rerun, score, send, set_grade, stored, update,
+    apply, daily, mark, new_policy, new_rubric, post, rerun, score, send, set_grade, update,
 };
 
 fn tested(result: &str) -> CheckFixture {
@@ -112,14 +112,14 @@ fn restoring_points_restores_curved_late_score() {
             let mut class = late_class();
             send(&mut class, rule(how));
             apply(&mut class, |class| new_policy(class, daily(later_percent, 0), false));
-            let before = grade::score(&stored(&class, "hw1", "ada").unwrap());
+            let before = grade::score(&class.stored_grade("hw1", "ada").unwrap());
 
             for possible in [10, 100] {
                 let request = update(&class, "hw1", false, |it| it.points_possible = possible * POINT);
                 send(&mut class, request);
             }
 
-            let after = grade::score(&stored(&class, "hw1", "ada").unwrap());
+            let after = grade::score(&class.stored_grade("hw1", "ada").unwrap());
             assert_eq!(after, before, "{how:?} {later_percent}");
         }
     }
@@ -129,8 +129,7 @@ fn restoring_points_restores_curved_late_score() {
 fn undo_restores_freeze_that_curve_ended() {
     let mut class = late_class();
     apply(&mut class, |class| new_policy(class, daily(50, 0), false));
-    let floor = What::Rule(v1::GradeRule { how: Some(How::AtLeast(80 * POINT)), ..Default::default() });
-    let change_id = class.change_grades("hw1", floor).change_id;
+    let change_id = class.change_grades("hw1", sample::rule(How::AtLeast(80 * POINT))).change_id;
 
     class.change_grades("hw1", What::Undo(change_id));
     assert_eq!(both(&class), [(70, true), (40, false)]);

@@ -1,10 +1,10 @@
 //! Tests earning back points, together with the other features that change a score.
 
 use lectern_grading::calendar::DAY_MS;
-use lectern_proto::v1::{EarnBackObstacle, OverriddenDate, OverrideSettings, TestVisibility};
+use lectern_proto::v1::{EarnBackObstacle, TestVisibility};
 
 use super::*;
-use crate::fixture::late;
+use crate::fixture::{late, sample};
 use crate::requests::checks::fixture::{report_of, test};
 use crate::requests::grading::rubrics::fixture::mark;
 
@@ -63,15 +63,8 @@ fn resubmit_for(class: &mut Class, user: &str, raw_score: i64) -> i64 {
 }
 
 fn grade_as_assistant(class: &mut Class, user: &str, attempt: u32, points: i64, is_final: bool) {
-    let request = v1::SetGradeRequest {
-        user: user.into(),
-        score: points * POINT,
-        attempt,
-        is_final,
-        keep_curve: !is_final,
-        base_revision: stored(class, "hw1", user).unwrap().revision,
-        ..on("hw1")
-    };
+    let request =
+        v1::SetGradeRequest { is_final, keep_curve: !is_final, ..class.grade_request("hw1", user, attempt, points) };
     class.send("tom", request).unwrap();
 }
 
@@ -141,8 +134,7 @@ fn home_lists_the_offer_until_it_is_taken_or_ends() {
 #[test]
 fn kept_feedback_names_its_attempt() {
     let comment = |class: &mut Class, user: &str, attempt, feedback: &str| {
-        let base_revision = stored(class, "hw1", user).unwrap().revision;
-        let request = v1::SetGradeRequest { user: user.into(), score: 95 * POINT, attempt, base_revision, ..on("hw1") };
+        let request = class.grade_request("hw1", user, attempt, 95);
         let saved = class.send("tom", v1::SetGradeRequest { feedback: feedback.into(), ..request }).unwrap();
         saved.grade.unwrap().feedback_attempt
     };
@@ -257,8 +249,7 @@ fn late_work_keeps_its_penalty_or_its_waiver() {
 fn week_begins_at_the_students_own_deadline() {
     let mut class = graded_class(&[]);
     let due_ms = class.world.now_ms + 3 * DAY_MS;
-    let date = Some(OverriddenDate { at_ms: Some(due_ms) });
-    let dates = OverrideSettings { due: date, lock: date, ..Default::default() };
+    let dates = sample::due_and_closed_at(due_ms);
     class.set_override("hw1", "ada", dates);
     class.add_section("Evening", "hw1", dates);
     class.move_to("bob", "Evening");
@@ -313,7 +304,7 @@ fn frozen_score_survives_a_resubmission() {
     class.set_policy(policy(&[("earn-back", "50%")])).unwrap();
 
     assert_eq!(resubmit_for(&mut class, "ada", 60), 98);
-    assert_eq!(stored(&class, "hw1", "ada").unwrap().entered_score, 60 * POINT);
+    assert_eq!(class.stored_grade("hw1", "ada").unwrap().entered_score, 60 * POINT);
 }
 
 #[test]
@@ -367,9 +358,7 @@ fn team_earns_back_together_and_each_member_pays() {
 #[test]
 fn team_cannot_lift_a_members_individual_score() {
     let mut class = graded_team();
-    let base_revision = stored(&class, "hw1", "bob").unwrap().revision;
-    let zero =
-        v1::SetGradeRequest { user: "bob".into(), attempt: 1, only_this_student: true, base_revision, ..on("hw1") };
+    let zero = v1::SetGradeRequest { only_this_student: true, ..class.grade_request("hw1", "bob", 1, 0) };
     class.send("ines", zero).unwrap();
 
     resubmit_for(&mut class, "ada", 10);
@@ -403,13 +392,11 @@ fn tests_score_resubmissions() {
     for best_counts in [false, true] {
         let mut checked = CheckFixture::new(v1::CheckerSettings { best_counts, ..graded() });
         checked.class.set_policy(policy(&[])).unwrap();
-        checked.submit("ada", "5");
-        checked.check_all();
+        checked.submit_and_check("ada", "5");
         checked.class.advance(DAY_MS);
 
         for (text, expected) in [("2", 5), ("10", 9), ("7", 9)] {
-            checked.submit("ada", text);
-            checked.check_all();
+            checked.submit_and_check("ada", text);
             assert_eq!(score(&checked.class, "hw1", "ada"), Some((expected, false)), "{text}, {best_counts}");
         }
     }

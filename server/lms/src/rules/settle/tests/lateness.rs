@@ -1,11 +1,10 @@
 use crate::fixture::late::daily;
-use crate::fixture::{Class, HOUR_MS, RunResult, on};
+use crate::fixture::{Class, DAY_MS, HOUR_MS, RunResult, on};
+use crate::rules::settle::fixture::{apply, post};
 use lectern_proto::POINT;
+use lectern_proto::v1;
 use lectern_proto::v1::change_grades_request::What;
-use lectern_proto::v1::{self};
 use proptest::prelude::*;
-
-const DAY_MS: i64 = 24 * HOUR_MS;
 
 /// Creates a class with `hw1`, worth 10 points and due in an hour. Each late day beyond the free `late_days` costs a
 /// point.
@@ -75,10 +74,7 @@ fn outage_extension_clears_lateness() {
         ended_at_ms: None,
     };
     let request = v1::ExtendForOutageRequest { extension: Some(extension), ..Default::default() };
-    assert_eq!(
-        crate::rules::settle::fixture::apply(&mut class, |_| v1::rule_change::Request::ExtendForOutage(request)).up,
-        1
-    );
+    assert_eq!(apply(&mut class, |_| v1::rule_change::Request::ExtendForOutage(request)).up, 1);
     assert_eq!((cell(&class).late, cell(&class).late_days, cell(&class).score), (false, 0, Some(9 * POINT)));
     assert!(!submission(&class, "ada", 0).submission.unwrap().late);
     let counts = "attempt 1 counts: the latest";
@@ -109,8 +105,7 @@ fn recalculation_keeps_grade_hidden() {
     let mut class = class(0);
     submit_late_and_grade(&mut class, 30);
     class.change_settings("hw1", |settings| settings.post_manually = false);
-    let due_ms = class.world.now_ms;
-    class.postpone("hw1", due_ms);
+    class.postpone("hw1", class.world.now_ms);
     assert_eq!((grade_of_ada(&class).points_deducted, grade_of_ada(&class).posted), (0, false));
 }
 
@@ -118,10 +113,9 @@ fn recalculation_keeps_grade_hidden() {
 fn stricter_policy_never_increases_posted_deduction() {
     let mut class = class(0);
     submit_late_and_grade(&mut class, 72);
-    crate::rules::settle::fixture::post(&mut class, "hw1");
+    post(&mut class, "hw1");
     class.set_policy(daily(50, 0)).unwrap();
-    let due_ms = class.world.now_ms - 2 * DAY_MS;
-    class.postpone("hw1", due_ms);
+    class.postpone("hw1", class.world.now_ms - 2 * DAY_MS);
     assert_eq!(grade_of_ada(&class).points_deducted, 3 * POINT);
 }
 
@@ -134,16 +128,11 @@ fn attempt_counts_once_it_is_no_longer_late() {
         grade(&mut class, 1);
         class.world.now_ms += 3 * HOUR_MS;
         class.submit("ada", "hw1", "second", "").unwrap();
-        assert_eq!(
-            submission(&class, "ada", 0).counted.unwrap().attempt,
-            1,
-            "a late attempt doesn't replace an on-time one"
-        );
+        assert_eq!(submission(&class, "ada", 0).counted.unwrap().attempt, 1, "the on-time attempt still counts");
         if chosen {
             choose(&mut class, 1);
         }
-        let due_ms = class.world.now_ms + HOUR_MS;
-        class.postpone("hw1", due_ms);
+        class.postpone("hw1", class.world.now_ms + HOUR_MS);
         let counted = submission(&class, "ada", 0).counted.unwrap().attempt;
         assert_eq!((counted, cell(&class).needs_grading), if chosen { (1, false) } else { (2, true) });
     }
@@ -169,13 +158,9 @@ fn extension_does_not_revive_replaced_attempt() {
 fn reactivated_student_gets_new_due_date() {
     let mut class = class(0);
     submit_late_and_grade(&mut class, 30);
-    let due_ms = class.world.now_ms;
-    for state in [v1::EnrollmentState::Inactive, v1::EnrollmentState::Active] {
-        class.by("ines").set_enrollment_state("ada", state).unwrap();
-        if state == v1::EnrollmentState::Inactive {
-            class.postpone("hw1", due_ms);
-        }
-    }
+    class.by("ines").set_enrollment_state("ada", v1::EnrollmentState::Inactive).unwrap();
+    class.postpone("hw1", class.world.now_ms);
+    class.by("ines").set_enrollment_state("ada", v1::EnrollmentState::Active).unwrap();
     class.advance(0);
     assert_eq!((cell(&class).late, grade_of_ada(&class).points_deducted), (false, 0));
 }
@@ -185,8 +170,7 @@ fn undoing_import_does_not_reapply_refunded_deduction() {
     let mut class = class(0);
     submit_late_and_grade(&mut class, 30);
     let imported = class.change_grades("hw1", What::Csv(b"student,hw1\nada,5\n".to_vec())).change_id;
-    let due_ms = class.world.now_ms;
-    class.postpone("hw1", due_ms);
+    class.postpone("hw1", class.world.now_ms);
     assert_eq!(grade_of_ada(&class).score, 5 * POINT, "an imported score has no deduction to refund");
     class.change_grades("hw1", What::Undo(imported));
     assert_eq!(grade_of_ada(&class).score, 9 * POINT);
@@ -198,8 +182,7 @@ fn can_undo_curve_after_lateness_is_reduced() {
     submit_late_and_grade(&mut class, 30);
     let curved = class.curve("hw1", 1);
     assert_eq!(grade_of_ada(&class).score, 8 * POINT);
-    let due_ms = class.world.now_ms;
-    class.postpone("hw1", due_ms);
+    class.postpone("hw1", class.world.now_ms);
     assert_eq!(grade_of_ada(&class).score, 10 * POINT);
     class.change_grades("hw1", What::Undo(curved));
     assert_eq!(grade_of_ada(&class).score, 9 * POINT);
@@ -235,8 +218,7 @@ fn recalculation_does_not_cause_revision_conflict() {
     let mut class = class(0);
     submit_late_and_grade(&mut class, 30);
     let seen = grade_of_ada(&class).revision;
-    let due_ms = class.world.now_ms;
-    class.postpone("hw1", due_ms);
+    class.postpone("hw1", class.world.now_ms);
     assert!(grade_of_ada(&class).revision > seen);
     save_grade(&mut class, 1, seen).unwrap();
     assert_eq!(save_grade(&mut class, 1, seen).unwrap_err(), "STALE_REVISION");

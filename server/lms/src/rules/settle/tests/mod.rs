@@ -21,10 +21,8 @@ use lectern_proto::v1::grade_rule::How;
 use lectern_proto::v1::rule_change::Request;
 use lectern_proto::v1::{self, GradingPolicy, ItemKind, RerunAction, ScoreStepKind};
 
-use super::fixture::{
-    apply, assignment, caches, daily, new_policy, post, preview, recalculate, score, send, set_grade, stored, update,
-};
-use crate::fixture::{Class, HOUR_MS, RunResult, cs101, on};
+use super::fixture::{apply, caches, daily, new_policy, post, preview, recalculate, score, send, set_grade, update};
+use crate::fixture::{Class, HOUR_MS, RunResult, cs101, on, sample};
 use crate::records::{dates, recalculation};
 use crate::requests::checks::fixture::{CheckFixture, graded, report};
 use crate::requests::grading::rubrics::fixture::{RubricFixture, criteria, criterion};
@@ -53,10 +51,7 @@ pub(super) fn both(class: &Class) -> [(i64, bool); 2] {
 }
 
 pub(super) fn rule(how: How) -> Request {
-    Request::ChangeGrades(v1::ChangeGradesRequest {
-        what: Some(What::Rule(v1::GradeRule { how: Some(how), ..Default::default() })),
-        ..on("hw1")
-    })
+    Request::ChangeGrades(v1::ChangeGradesRequest { what: Some(sample::rule(how)), ..on("hw1") })
 }
 
 fn steps(class: &Class, who: &str, user: &str) -> RunResult<Vec<(ScoreStepKind, i64)>> {
@@ -73,7 +68,7 @@ fn milder_late_policy_raises_existing_grades() {
     let preview = apply(&mut class, |class| new_policy(class, GradingPolicy { levels, ..daily(5, 0) }, false));
     assert_eq!((preview.up, preview.down, preview.letters), (2, 0, 2));
     assert_eq!(both(&class), [(85, false); 2]);
-    assert!(!stored(&class, "hw1", "bob").unwrap().posted);
+    assert!(!class.stored_grade("hw1", "bob").unwrap().posted);
 }
 
 #[test]
@@ -139,8 +134,7 @@ fn manually_entered_scores_can_be_scaled() {
 
     send(&mut class, points);
     let unscaled = both(&class);
-    let scale = v1::GradeRule { how: Some(How::ScaleFrom(100 * POINT)), ..Default::default() };
-    let change_id = class.change_grades("hw1", What::Rule(scale)).change_id;
+    let change_id = class.change_grades("hw1", sample::rule(How::ScaleFrom(100 * POINT))).change_id;
     assert_eq!(both(&class), [(700, false); 2]);
     class.change_grades("hw1", What::Undo(change_id));
     assert_eq!(both(&class), unscaled);
@@ -294,8 +288,7 @@ fn granting_late_day_raises_grade_as_previewed() {
 #[test]
 fn importing_section_change_raises_grade_as_previewed() {
     let mut class = late_class();
-    let due = Some(v1::OverriddenDate { at_ms: Some(class.world.now_ms + HOUR_MS) });
-    class.add_section("Evening", "hw1", v1::OverrideSettings { due, ..Default::default() });
+    class.add_section("Evening", "hw1", sample::due_at(class.world.now_ms + HOUR_MS));
     let enrollments_csv = b"course_id,user_id,role,section_id,status\ncs101,sis-ada,student,Evening,active\n".to_vec();
     let request = v1::ImportRosterRequest { enrollments_csv, ..cs101() };
     assert_eq!(apply(&mut class, |_| Request::ImportRoster(request)).up, 1);
@@ -369,27 +362,18 @@ fn regrade_accepts_score_before_or_after_deduction() {
         set_grade(&mut class, "hw1", "ada", 2, 8, false);
         assert_eq!(both(&class), [(6, false), (8, false)]);
 
-        let body = || "See part 2.".to_owned();
-        let ask = v1::RequestRegradeRequest { body: body(), ..on("hw1") };
-        class.send("ada", ask).unwrap();
+        class.send("ada", v1::RequestRegradeRequest { body: "See part 2.".into(), ..on("hw1") }).unwrap();
         let [score, entered_score] = [score, entered_score].map(|points: Option<i64>| points.map(|it| it * POINT));
-        let decide = v1::DecideRegradeRequest {
-            number: 1,
-            grant: true,
-            body: body(),
-            score,
-            entered_score,
-            grade_revision: 1,
-            ..cs101()
-        };
-        class.send("ines", decide).unwrap();
+        class.send("ines", v1::DecideRegradeRequest { score, entered_score, ..sample::grant(1) }).unwrap();
         assert_eq!(both(&class).map(|(points, _)| points), expected);
     }
 }
 
 fn due_of_ada(class: &Class) -> Option<i64> {
     let course = lookup::course(&class.world.store, "cs101").unwrap().unwrap();
-    dates::effective(&class.world.store, &course, &assignment(class, "hw1"), UserId::new(&class.ada)).unwrap().due_at_ms
+    dates::effective(&class.world.store, &course, &class.assignment_record("hw1"), UserId::new(&class.ada))
+        .unwrap()
+        .due_at_ms
 }
 
 #[test]
@@ -398,8 +382,7 @@ fn later_class_due_date_supersedes_extension() {
     for (own_hours, expected_hours) in [(2, 5), (9, 9), (0, 0)] {
         let mut class = Class::with_hw1();
         let now_ms = class.world.now_ms;
-        let due = Some(v1::OverriddenDate { at_ms: Some(now_ms + own_hours * HOUR_MS) });
-        class.set_override("hw1", "ada", v1::OverrideSettings { due, ..Default::default() });
+        class.extend("hw1", "ada", now_ms + own_hours * HOUR_MS);
         class.postpone("hw1", now_ms + 5 * HOUR_MS);
         assert_eq!(due_of_ada(&class), Some(now_ms + expected_hours * HOUR_MS));
     }
@@ -410,8 +393,7 @@ fn changing_section_does_not_make_work_overdue() {
     let mut class = Class::with_hw1();
     class.set_policy(GradingPolicy { missing_percent: Some(0), ..Default::default() }).unwrap();
     let now_ms = class.world.now_ms;
-    let due = Some(v1::OverriddenDate { at_ms: Some(now_ms - HOUR_MS) });
-    class.add_section("Early", "hw1", v1::OverrideSettings { due, ..Default::default() });
+    class.add_section("Early", "hw1", sample::due_at(now_ms - HOUR_MS));
     class.move_to("ada", "Early");
     class.advance(0);
     assert_eq!((due_of_ada(&class), score(&class, "hw1", "ada")), (Some(now_ms + HOUR_MS), None));

@@ -8,13 +8,13 @@ use crate::fixture::{Class, HOUR_MS, on};
 use crate::requests::checks::fixture::{CheckFixture, graded};
 use crate::requests::grading::rubrics::fixture::criterion;
 use crate::requests::quizzes::fixture::{Exam, add_items, chosen, item, settings, single, typed};
-use crate::rules::settle::fixture::{apply, comment, daily, mark, new_rubric, rerun, score, set_grade, stored};
+use crate::rules::settle::fixture::{apply, comment, daily, mark, new_rubric, rerun, score, set_grade};
 
 fn upload(class: &mut Class, users: &[&str], points: Option<i64>) {
     let row = |user: &&str| v1::StudentFeedback {
         user: (*user).into(),
         attempt: 1,
-        base_revision: stored(class, "hw1", user).map_or(0, |grade| grade.revision),
+        base_revision: class.stored_grade("hw1", user).map_or(0, |grade| grade.revision),
         score: points.map(|points| points * POINT),
         feedback: Some("Count again.".into()),
         ..Default::default()
@@ -23,7 +23,7 @@ fn upload(class: &mut Class, users: &[&str], points: Option<i64>) {
 }
 
 fn points_and_feedback(class: &Class, slug: &str) -> (i64, String) {
-    let grade = stored(class, slug, "ada").unwrap();
+    let grade = class.stored_grade(slug, "ada").unwrap();
     (grade.entered_score / POINT, grade.feedback)
 }
 
@@ -107,7 +107,7 @@ fn each_attempt_of_averaged_quiz_pays_for_itself() {
     exam.take("ada", &[chosen(&[2])]);
     exam.class.advance_time(3 * HOUR_MS);
     exam.take("ada", &[chosen(&[2])]);
-    let grade = stored(&exam.class, "q1", "ada").unwrap();
+    let grade = exam.class.stored_grade("q1", "ada").unwrap();
     assert_eq!(grade.entered_score - grade.points_deducted, 3 * POINT / 2);
 }
 
@@ -141,7 +141,7 @@ fn feedback_or_raise_lowers_no_teammate() {
     let rule = v1::GradeRule { how, users: vec!["bob".into()], ..Default::default() };
     class.change_grades("hw1", v1::change_grades_request::What::Rule(rule));
     comment(&mut class, "hw1", "ada", "Good teamwork.");
-    assert_eq!(stored(&class, "hw1", "bob").unwrap().feedback, "Good teamwork.");
+    assert_eq!(class.stored_grade("hw1", "bob").unwrap().feedback, "Good teamwork.");
     for (given, bob) in [(7, 9), (5, 5)] {
         set_grade(&mut class, "hw1", "ada", 1, given, false);
         assert_eq!(both(&class), [(given, false), (bob, false)]);

@@ -5,10 +5,10 @@ use lectern_proto::v1;
 use lectern_proto::v1::change_grades_request::What;
 
 use super::clearing::{clear, points};
-use crate::fixture::{Class, HOUR_MS, RunResult, cs101, on};
+use crate::fixture::{Class, HOUR_MS, RunResult, cs101, on, sample};
 use crate::requests::checks::fixture::{CheckFixture, graded};
 use crate::requests::grading::rubrics::fixture::criterion;
-use crate::rules::settle::fixture::{comment, daily, mark, new_rubric, post, rerun, send, set_grade, stored};
+use crate::rules::settle::fixture::{comment, daily, mark, new_rubric, post, rerun, send, set_grade};
 
 /// Returns a class in which Ada has submitted work that a rubric with one criterion of 100 points scores.
 fn with_rubric() -> Class {
@@ -21,25 +21,17 @@ fn with_rubric() -> Class {
 }
 
 fn type_raw_score(class: &mut Class, score: i64) {
-    class
-        .send("ines", v1::SetGradeRequest { keep_curve: true, ..class.grade_request("hw1", "ada", 1, score) })
-        .unwrap();
+    let request = v1::SetGradeRequest { keep_curve: true, ..class.grade_request("hw1", "ada", 1, score) };
+    class.send("ines", request).unwrap();
 }
 
 fn regrade(class: &mut Class, score: i64) {
     post(class, "hw1");
     class.send("ada", v1::RequestRegradeRequest { body: "See part 2.".into(), ..on("hw1") }).unwrap();
 
-    let grant = v1::DecideRegradeRequest {
-        number: 1,
-        grant: true,
-        body: "Agreed.".into(),
-        grade_revision: stored(class, "hw1", "ada").unwrap().revision,
-        entered_score: Some(score * POINT),
-        keep_curve: true,
-        ..cs101()
-    };
-    class.send("ines", grant).unwrap();
+    let grant = sample::grant(class.stored_grade("hw1", "ada").unwrap().revision);
+    let entered_score = Some(score * POINT);
+    class.send("ines", v1::DecideRegradeRequest { entered_score, keep_curve: true, ..grant }).unwrap();
 }
 
 #[test]
@@ -192,7 +184,7 @@ fn regrade_of_one_criterion_is_refused_beneath_a_typed_total() {
 fn choose(class: &mut Class, attempt: u32) -> (Option<i64>, String) {
     let request = v1::ChooseAttemptRequest { user: "ada".into(), attempt, reason: "wrong file".into(), ..on("hw1") };
     class.send("ines", request).unwrap();
-    (points(class, "ada"), stored(class, "hw1", "ada").unwrap().feedback)
+    (points(class, "ada"), class.stored_grade("hw1", "ada").unwrap().feedback)
 }
 
 #[test]

@@ -81,8 +81,7 @@ fn refunding_late_day_also_raises_teammates_grade() {
 fn erasing_student_leaves_teammates_grade_unchanged() {
     for (late_days, expected) in [(1, 8), (2, 10)] {
         let mut class = late_team(policy("all", LATE_DAYS, late_days));
-        let request = v1::EraseUserRequest { user: "ada".into(), reason: "asked for it".into(), with_work: true };
-        class.send("root", request).unwrap();
+        class.erase_with_work("ada");
         class.advance(1_000);
         apply(&mut class, |_| recalculate(true));
         assert_eq!(score(&class, "lab", "bob"), Some((expected, false)));
@@ -102,10 +101,7 @@ fn team_resubmission_reuses_spent_late_days() {
 fn granting_late_day_affects_teammates_later_teams() {
     let mut class = late_team(policy("all", LATE_DAYS, 1));
     class.add_student("cy");
-    let (team_set, team) = ("labs".into(), "Alpha".into());
-    class
-        .send("ines", v1::SetTeamRequest { team_set, team, members: vec!["bob".into(), "cy".into()], ..cs101() })
-        .unwrap();
+    class.by("ines").set_team("labs", "Alpha", &["bob", "cy"]).unwrap();
     class.submit_as_team("lab2");
     class.change_settings("lab2", |settings| settings.post_manually = true);
     submit_late(&mut class, "cy", "lab2", 1);

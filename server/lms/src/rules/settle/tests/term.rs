@@ -5,27 +5,18 @@ use lectern_proto::internal::v1::command::Body;
 use lectern_proto::v1::change_grades_request::What;
 use lectern_proto::v1::{self, EnrollmentState, GradingPolicy};
 
-use crate::fixture::{Class, HOUR_MS};
+use crate::fixture::send::Command;
+use crate::fixture::{Class, HOUR_MS, cs101, on, sample};
 use crate::requests::quizzes::fixture::{Exam, chosen};
-use crate::rules::settle::fixture::{daily, score, set_grade, stored};
+use crate::rules::settle::fixture::{daily, score, set_grade};
 
-/// Builds a request about `cs101`.
-macro_rules! request {
-    ($name:ident { $($field:ident: $value:expr),* $(,)? }) => {{
-        let mut request = v1::$name::default();
-        request.course = "cs101".into();
-        $(request.$field = $value.into();)*
-        request
-    }};
-}
-
-fn run(class: &mut Class, body: Body) {
-    class.world.run::<()>("ines", body).unwrap();
+fn run(class: &mut Class, command: impl Command) {
+    class.send("ines", command).unwrap();
     class.advance(1);
 }
 
 fn page(class: &Class, who: &str, user: &str) -> v1::GetStudentResponse {
-    class.ask(who, &request!(GetStudentRequest { user: user })).unwrap()
+    class.ask(who, &v1::GetStudentRequest { user: user.into(), ..cs101() }).unwrap()
 }
 
 fn row(class: &Class, user: &str) -> v1::GradebookRow {
@@ -33,11 +24,7 @@ fn row(class: &Class, user: &str) -> v1::GradebookRow {
 }
 
 fn set_state(class: &mut Class, user: &str, state: EnrollmentState) {
-    run(class, Body::UpdateEnrollment(request!(UpdateEnrollmentRequest { user: user, state: state as i32 })));
-}
-
-fn due_at(at_ms: i64) -> v1::OverrideSettings {
-    v1::OverrideSettings { due: Some(v1::OverriddenDate { at_ms: Some(at_ms) }), ..Default::default() }
+    run(class, v1::UpdateEnrollmentRequest { user: user.into(), state: Some(state.into()), ..cs101() });
 }
 
 fn csv(rows: &str) -> What {
@@ -48,10 +35,10 @@ fn csv(rows: &str) -> What {
 fn undo_ends_imported_excuse_and_keeps_extension() {
     for what in [None, Some(csv("bob,7")), Some(csv("ada,7"))] {
         let mut class = Class::with_hw1();
-        let extension = due_at(class.world.now_ms + 9 * HOUR_MS);
+        let extension = sample::due_at(class.world.now_ms + 9 * HOUR_MS);
         class.set_override("hw1", "ada", extension);
-        let excuses = [v1::ExcusedWork { assignment: "hw1".into(), user: "ada".into() }];
-        let import = request!(ChangeGradesRequest { assignment: "hw1", what: what, excuses: excuses });
+        let excuses = vec![v1::ExcusedWork { assignment: "hw1".into(), user: "ada".into() }];
+        let import = v1::ChangeGradesRequest { what, excuses, ..on("hw1") };
         assert_eq!(class.send("tom", import.clone()).unwrap_err(), "WRONG_ROLE");
         let imported = class.send("ines", import).unwrap();
         assert!(row(&class, "ada").cells[0].excused);
@@ -68,11 +55,9 @@ fn score_says_that_student_is_excused() {
     let mut class = Class::with_hw1();
     class.set_override("hw1", "ada", v1::OverrideSettings { excused: true, ..Default::default() });
     for (user, excused) in [("ada", true), ("bob", false)] {
-        let import =
-            request!(ChangeGradesRequest { assignment: "hw1", what: csv(&format!("{user},5")), preview: true });
+        let import = v1::ChangeGradesRequest { what: Some(csv(&format!("{user},5"))), preview: true, ..on("hw1") };
         let preview = class.send("tom", import).unwrap();
-        let typed = request!(SetGradeRequest { assignment: "hw1", user: user, score: POINT });
-        let saved = class.send("tom", typed).unwrap();
+        let saved = class.by("tom").grade("hw1", user, 1).unwrap();
         assert_eq!([preview.changes[0].excused, saved.grade.unwrap().excused], [excused; 2]);
     }
 }
@@ -81,7 +66,7 @@ fn score_says_that_student_is_excused() {
 fn away_follows_section_dates_and_returns() {
     let mut class = Class::with_hw1();
     class.assignment("hw2", 10, |_| {});
-    class.add_section("A", "hw2", due_at(class.world.now_ms + 9 * HOUR_MS));
+    class.add_section("A", "hw2", sample::due_at(class.world.now_ms + 9 * HOUR_MS));
     class.move_to("ada", "A");
     set_state(&mut class, "ada", EnrollmentState::Inactive);
     class.advance(3 * HOUR_MS);
@@ -97,17 +82,19 @@ fn move_between_midterms_is_reported_until_decided() {
         class.move_to("ada", "B");
         let now_ms = class.world.now_ms;
         for (slug, section, hours) in [("mid-a", "A", 1), ("mid-b", "B", 9)] {
+            let due_at_ms = Some(now_ms + hours * HOUR_MS);
             class
-                .create_work("ines", slug, |it| {
-                    it.sections = vec![section.into()];
-                    it.due_at_ms = Some(now_ms + hours * HOUR_MS);
-                })
+                .create_work("ines", slug, |it| (it.sections, it.due_at_ms) = (vec![section.into()], due_at_ms))
                 .unwrap();
         }
         class.advance(3 * HOUR_MS);
         class.move_to("ada", "A");
         assert_eq!(row(&class, "ada").skipped_by_move, ["mid-b"]);
-        class.set_override("mid-b", "ada", v1::OverrideSettings { excused: excuses, ..due_at(now_ms + 9 * HOUR_MS) });
+        class.set_override(
+            "mid-b",
+            "ada",
+            v1::OverrideSettings { excused: excuses, ..sample::due_at(now_ms + 9 * HOUR_MS) },
+        );
         assert!(row(&class, "ada").skipped_by_move.is_empty());
     }
 }
@@ -115,7 +102,7 @@ fn move_between_midterms_is_reported_until_decided() {
 #[test]
 fn file_splits_team_only_while_scores_differ() {
     let mut class = Class::with_team_work("lab");
-    let is_own = |class: &Class| stored(class, "lab", "ada").unwrap().own;
+    let is_own = |class: &Class| class.stored_grade("lab", "ada").unwrap().own;
     class.change_grades("lab", csv("ada,9"));
     assert!(!is_own(&class));
     class.change_grades("lab", csv("bob,7"));
@@ -124,7 +111,7 @@ fn file_splits_team_only_while_scores_differ() {
     assert!(!is_own(&class));
     class.change_grades("", What::Undo(equal.change_id));
     assert!(is_own(&class));
-    let base_revision = stored(&class, "lab", "bob").unwrap().revision;
+    let base_revision = class.stored_grade("lab", "bob").unwrap().revision;
     let upload = v1::StudentFeedback {
         user: "bob".into(),
         attempt: 1,
@@ -132,7 +119,7 @@ fn file_splits_team_only_while_scores_differ() {
         base_revision,
         ..Default::default()
     };
-    run(&mut class, Body::GiveFeedback(request!(GiveFeedbackRequest { assignment: "lab", students: [upload] })));
+    run(&mut class, v1::GiveFeedbackRequest { students: vec![upload], ..on("lab") });
     set_grade(&mut class, "lab", "bob", 1, 10, false);
     assert_eq!(score(&class, "lab", "ada"), Some((10, false)));
 }
@@ -147,8 +134,7 @@ fn work_that_team_submitted_during_absence_gets_no_zero() {
     set_state(&mut class, "bob", EnrollmentState::Active);
     class.set_policy(GradingPolicy { missing_percent: Some(0), ..Default::default() }).unwrap();
     class.advance(3 * HOUR_MS);
-    let how = Some(v1::grade_rule::How::Missing(0));
-    class.change_grades("lab", What::Rule(v1::GradeRule { how, ..Default::default() }));
+    class.change_grades("lab", sample::rule(v1::grade_rule::How::Missing(0)));
     let cell = row(&class, "bob").cells[0];
     assert_eq!((cell.score, cell.away), (None, true));
 }
@@ -163,15 +149,11 @@ fn only_students_who_could_attend_are_marked_absent() {
         if event == "returns" {
             set_state(&mut class, "bob", EnrollmentState::Inactive);
         }
-        let mark = request!(MarkAttendanceRequest {
-            assignment: "week1",
-            users: ["ada".to_owned()],
-            presence: v1::Presence::Present
-        });
-        run(&mut class, Body::MarkAttendance(mark));
+        let presence = v1::Presence::Present.into();
+        run(&mut class, v1::MarkAttendanceRequest { users: vec!["ada".into()], presence, ..on("week1") });
         set_state(&mut class, "bob", EnrollmentState::Active);
         class.move_to("bob", "A");
-        run(&mut class, Body::CloseRoomCode(request!(CloseRoomCodeRequest { assignment: "week1", mark_absent: true })));
+        run(&mut class, v1::CloseRoomCodeRequest { mark_absent: true, ..on("week1") });
         assert_eq!(score(&class, "week1", "bob").is_some(), event == "stays", "{event}");
     }
 }
@@ -187,12 +169,11 @@ fn extension_covers_reopened_attempt() {
     for attempt in [2, 3] {
         exam.class.advance_time(50 * HOUR_MS);
         let selection = v1::ExamineeSelection { users: vec!["ada".into()], ..Default::default() };
-        let reopen = request!(ReopenQuizAttemptsRequest { assignment: "q1", selection: selection, seconds: 600_u32 });
-        run(&mut exam.class, Body::ReopenQuizAttempts(reopen));
+        run(&mut exam.class, v1::ReopenQuizAttemptsRequest { selection: Some(selection), seconds: 600, ..on("q1") });
         exam.finish("ada", attempt).unwrap();
     }
     for (due_ms, expected) in [(ended_ms - HOUR_MS, 1), (ended_ms, 2)] {
-        exam.set_override("ada", due_at(due_ms));
+        exam.set_override("ada", sample::due_at(due_ms));
         assert_eq!(score(&exam.class, "q1", "ada"), Some((expected, false)));
     }
 }
@@ -208,12 +189,10 @@ fn assistant_sees_no_late_days_during_anonymous_grading() {
         class.submit("ada", slug, "late", "").unwrap();
     }
     assert_eq!(["tom", "ines"].map(|who| page(&class, who, "ada").dates[0].late_days), [0, 1]);
-    let list = request!(ListSubmissionsRequest { assignment: "blind" });
-    let rows = class.ask("tom", &list).unwrap().submissions;
+    let rows = class.view_of("tom").submissions("blind").unwrap();
     let number = rows.into_iter().find(|it| it.attempts > 0).unwrap().submitter.unwrap().username;
     for (who, user, expected) in [("tom", &*number, 0), ("ada", "", 1)] {
-        let get = request!(GetSubmissionRequest { assignment: "blind", user: user });
-        let work = class.ask(who, &get).unwrap();
+        let work = class.view_of(who).submission_of("blind", user).unwrap();
         assert_eq!(work.submission.unwrap().late_days, expected);
     }
 }
@@ -222,8 +201,8 @@ fn assistant_sees_no_late_days_during_anonymous_grading() {
 fn assistants_new_assignment_is_audited() {
     let mut class = Class::new();
     class.create_work("tom", "extra", |_| {}).unwrap();
-    let trail = class.ask("ines", &request!(ListAuditRequest {})).unwrap();
-    assert!(trail.entries.iter().any(|it| it.action == "assignment.create" && it.after == "100"));
+    let trail = class.view_of("ines").audit().unwrap();
+    assert!(trail.iter().any(|it| it.action == "assignment.create" && it.after == "100"));
 }
 
 /// The original's formula was saved before a group took the assignment's name.
@@ -242,28 +221,40 @@ fn copy_keeps_meaning_of_formulas() {
                 published: true,
                 ..Default::default()
             };
-            Body::CreateAssignment(request!(CreateAssignmentRequest { course: course, slug: slug, settings: settings }))
+            Body::CreateAssignment(v1::CreateAssignmentRequest {
+                course: course.into(),
+                slug: slug.into(),
+                settings: Some(settings),
+                ..cs101()
+            })
         };
         let group = v1::AssignmentGroupSettings { name: "Final".into(), ..Default::default() };
         let steps = [
             work("final", ""),
-            Body::CreateAssignmentGroup(request!(CreateAssignmentGroupRequest {
-                course: course,
-                slug: "final",
-                settings: group
-            })),
+            Body::CreateAssignmentGroup(v1::CreateAssignmentGroupRequest {
+                course: course.into(),
+                slug: "final".into(),
+                settings: Some(group),
+            }),
             work("talk", "final"),
-            Body::UpdateGradingPolicy(request!(UpdateGradingPolicyRequest { course: course, policy: policy.clone() })),
+            Body::UpdateGradingPolicy(v1::UpdateGradingPolicyRequest {
+                course: course.into(),
+                policy: Some(policy.clone()),
+                ..cs101()
+            }),
         ];
         for step in order {
             class.world.run::<()>("root", steps[step].clone()).unwrap();
         }
     }
-    let get = request!(GetGradingPolicyRequest { course: "hist1" });
+    let get = v1::GetGradingPolicyRequest { course: "hist1".into() };
     let meanings = |class: &Class| class.ask("root", &get).unwrap().meanings;
     assert_eq!(meanings(&class), ["final is a group: talk."]);
-    let bind =
-        |course: &str, original: &str| request!(UpdateCourseRequest { course: course, bind_formulas_like: original });
+    let bind = |course: &str, original: &str| v1::UpdateCourseRequest {
+        course: course.into(),
+        bind_formulas_like: original.into(),
+        ..cs101()
+    };
     assert!(class.send("ines", bind("cs101", "hist1")).is_err(), "she doesn't teach hist1");
     class.send("root", bind("hist1", "cs101")).unwrap();
     assert_eq!(meanings(&class), ["final is an assignment."]);

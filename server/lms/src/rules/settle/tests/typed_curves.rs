@@ -11,7 +11,7 @@ use crate::fixture::{Class, cs101, on, sample};
 use crate::records::origin::Origin;
 use crate::requests::checks::fixture::{CheckFixture, graded};
 use crate::requests::grading::bulk::preview_grades;
-use crate::rules::settle::fixture::{send, set_grade, stored, update};
+use crate::rules::settle::fixture::{send, set_grade, update};
 
 #[derive(Clone, Copy, Debug, PartialEq)]
 enum Route {
@@ -85,11 +85,8 @@ fn unedited_export_is_not_curved_twice() {
         let mut class = curved_class();
         give(&mut class, route, 78, true);
 
-        assert_eq!(
-            points(&class, "ada"),
-            Some(if matches!(route, Route::Set | Route::Upload) { 86 } else { 78 }),
-            "{route:?}"
-        );
+        let expected = if matches!(route, Route::Set | Route::Upload) { 86 } else { 78 };
+        assert_eq!(points(&class, "ada"), Some(expected), "{route:?}");
     }
 }
 
@@ -102,8 +99,7 @@ fn only_scaling_the_scores_scales_a_curve() {
     assert_eq!(points(&class, "ada"), Some(79));
 
     give(&mut class, Route::Set, 72, false);
-    let scale = v1::GradeRule { how: Some(How::ScaleFrom(100 * POINT)), ..Default::default() };
-    let scaling = class.change_grades("hw1", What::Rule(scale)).change_id;
+    let scaling = class.change_grades("hw1", sample::rule(How::ScaleFrom(100 * POINT))).change_id;
     give(&mut class, Route::Set, 36, true);
     assert_eq!(points(&class, "ada"), Some(40), "the skipped curve was scaled too");
 
@@ -199,7 +195,7 @@ fn feedback_with_raw_score_leaves_it_automatic() {
     let grade = class.send("ines", request).unwrap().grade.unwrap();
 
     assert_eq!((grade.score, grade.raw_score), (6 * POINT, Some(5 * POINT)));
-    assert_eq!(Origin::of(&stored(class, "hw1", "ada").unwrap()), Origin::Tests);
+    assert_eq!(Origin::of(&class.stored_grade("hw1", "ada").unwrap()), Origin::Tests);
 }
 
 #[test]
@@ -260,7 +256,7 @@ fn feedback_with_flag_curves_no_teammate_twice() {
     class.send("ines", request).unwrap();
 
     assert_eq!(both(&class), [(9, false); 2]);
-    assert_eq!(stored(&class, "hw1", "bob").unwrap().feedback, "Good.");
+    assert_eq!(class.stored_grade("hw1", "bob").unwrap().feedback, "Good.");
 }
 
 /// Lets Ada request a regrade of her curved score, and returns the class with a grant that has no score yet.

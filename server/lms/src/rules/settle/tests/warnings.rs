@@ -2,7 +2,6 @@
 
 use lectern_proto::POINT;
 use lectern_proto::v1::change_grades_request::What;
-use lectern_proto::v1::grade_rule::How;
 use lectern_proto::v1::score_write::Request;
 use lectern_proto::v1::{self, ScoreWarningKind as Kind};
 
@@ -14,8 +13,7 @@ use crate::rules::settle::fixture::{mark, post, set_grade};
 
 /// Previews a 4 for Ada. Returns each warning's kind, and whether it is about her.
 fn preview(class: &Class, who: &str) -> RunResult<Vec<(Kind, bool)>> {
-    let request =
-        v1::SetGradeRequest { user: "ada".into(), score: 4 * POINT, attempt: 1, base_revision: 1, ..on("hw1") };
+    let request = v1::SetGradeRequest { base_revision: 1, ..sample::score("hw1", "ada", 1, 4) };
     let write = Some(v1::ScoreWrite { request: Some(Request::SetGrade(request)) });
 
     let warnings = class.ask(who, &v1::PreviewScoreWriteRequest { course: "cs101".into(), write })?.warnings;
@@ -52,9 +50,7 @@ fn mark_beneath_a_typed_score_warns() {
             ..Default::default()
         };
         let request = v1::SetMarksRequest { user: "ada".into(), attempt: 1, marks: vec![change], ..on("hw1") };
-        let write = Some(v1::ScoreWrite { request: Some(Request::SetMarks(request)) });
-        let preview = v1::PreviewScoreWriteRequest { course: "cs101".into(), write };
-        let warnings = class.ask("ines", &preview).unwrap().warnings;
+        let warnings = review(class, Request::SetMarks(request)).warnings;
 
         let kinds: Vec<Kind> = warnings.iter().map(v1::ScoreWarning::kind).collect();
         assert_eq!(kinds, [Kind::MarksUnused], "{typed}");
@@ -79,10 +75,7 @@ fn correction_is_expected_unless_a_posted_score_falls() {
     set_grade(&mut class, "hw1", "ada", 1, 6, false);
 
     let expected = |class: &Class, points: i64| {
-        let base_revision = super::stored(class, "hw1", "ada").unwrap().revision;
-        let request =
-            v1::SetGradeRequest { user: "ada".into(), score: points * POINT, attempt: 1, base_revision, ..on("hw1") };
-        let warnings = review(class, Request::SetGrade(request)).warnings;
+        let warnings = review(class, Request::SetGrade(class.grade_request("hw1", "ada", 1, points))).warnings;
         assert!(warnings.iter().all(|it| !it.team.is_empty()));
         warnings.iter().map(|it| it.is_expected).collect::<Vec<_>>()
     };
@@ -117,7 +110,7 @@ fn lost_regrade_is_named_beneath_a_curve() {
     class.send("ines", grant).unwrap();
 
     class.advance(1);
-    class.change_grades("hw1", What::Rule(v1::GradeRule { how: Some(How::Add(10 * POINT)), ..Default::default() }));
+    class.curve("hw1", 10);
     assert_eq!(notes(&class, "hw1", ""), []);
 
     let warnings = review(&class, Request::ChangeGrades(import("ada,60"))).warnings;
@@ -131,19 +124,12 @@ fn lost_regrade_is_named_beneath_a_curve() {
 fn outdated_curved_score_loses_the_regrade() {
     let mut class = exam();
     set_grade(&mut class, "hw1", "ada", 0, 60, false);
-    class.change_grades("hw1", What::Rule(v1::GradeRule { how: Some(How::Add(5 * POINT)), ..Default::default() }));
+    class.curve("hw1", 5);
     class.send("ada", v1::RequestRegradeRequest { body: "See part 2.".into(), ..on("hw1") }).unwrap();
-    let grant = v1::DecideRegradeRequest {
-        course: "cs101".into(),
-        number: 1,
-        grant: true,
-        body: "You are right.".into(),
-        entered_score: Some(63 * POINT),
-        keep_curve: true,
-        grade_revision: super::stored(&class, "hw1", "ada").unwrap().revision,
-        ..Default::default()
-    };
-    class.send("ines", grant).unwrap();
+    let grant = sample::grant(class.stored_grade("hw1", "ada").unwrap().revision);
+    class
+        .send("ines", v1::DecideRegradeRequest { entered_score: Some(63 * POINT), keep_curve: true, ..grant })
+        .unwrap();
     class.advance(1);
 
     let outdated = v1::ChangeGradesRequest { keep_curve: false, ..import("ada,65") };

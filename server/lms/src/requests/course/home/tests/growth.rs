@@ -2,7 +2,7 @@
 
 use lectern_proto::v1::{self, CourseState};
 
-use crate::fixture::{Class, HOUR_MS, cs101};
+use crate::fixture::{Class, HOUR_MS, cs101, sample};
 use crate::requests::messages::notifications::MAX_AGE_MS;
 
 /// Returns ada's home, after comparing it with that of a node that remembers nothing.
@@ -81,14 +81,8 @@ fn home_follows_time_without_writes() {
         settings.due_at_ms = Some(start_ms + 2 * HOUR_MS);
         settings.lock_at_ms = Some(start_ms + 4 * HOUR_MS);
     });
-    let material = v1::CreateMaterialRequest {
-        slug: "notes".into(),
-        title: "Notes".into(),
-        upload_id: class.upload("ines", &[("notes.md", b"Notes")]),
-        release_at_ms: Some(start_ms + HOUR_MS),
-        ..cs101()
-    };
-    class.send("ines", material).unwrap();
+    let notes = sample::material("notes", "Notes", class.upload("ines", &[("notes.md", b"Notes")]));
+    class.send("ines", v1::CreateMaterialRequest { release_at_ms: Some(start_ms + HOUR_MS), ..notes }).unwrap();
     let mut after = |elapsed_ms: i64| {
         class.world.now_ms = start_ms + elapsed_ms;
         let home = home(&mut class);

@@ -32,18 +32,17 @@ fn set_grade(class: &mut Class, assignment: &str, user: &str, post: bool) {
 fn due_work_is_sorted_soonest_first() {
     let mut class = Class::new();
     let now_ms = class.world.now_ms;
-    let ada = class.ada.clone();
     let at = |hours: i64| Some(now_ms + hours * HOUR_MS);
     class.assignment("undated", 5, |settings| settings.due_at_ms = None);
     class.assignment("closing", 5, |settings| (settings.due_at_ms, settings.lock_at_ms) = (None, at(3)));
     class.assignment("later", 5, |settings| (settings.due_at_ms, settings.unlock_at_ms) = (at(48), at(24)));
-    let soon = class.assignment("soon", 5, |_| {});
+    class.assignment("soon", 5, |_| {});
     class.assignment("missed", 5, |settings| settings.due_at_ms = at(-2));
     class.assignment("locked", 5, |settings| (settings.due_at_ms, settings.lock_at_ms) = (at(-2), at(-1)));
     class.assignment("unpublished", 5, |settings| settings.published = false);
-    let done = class.assignment("done", 5, |settings| settings.due_at_ms = at(-3));
-    class.submission(&done, &ada, 1, false);
-    class.submission(&soon, &ada, 1, false);
+    class.assignment("done", 5, |settings| settings.due_at_ms = at(-3));
+    class.submission("done", "ada", 1, false);
+    class.submission("soon", "ada", 1, false);
     let expected = [
         ("missed", false, true),
         ("soon", true, false),
@@ -115,8 +114,7 @@ fn old_announcement_stays_among_unread_items() {
 
 #[test]
 fn home_omits_unposted_grades() {
-    let mut class = Class::new();
-    class.assignment("hw1", 10, |_| {});
+    let mut class = Class::with_hw1();
     set_grade(&mut class, "hw1", "ada", false);
     assert_eq!(home(&class, "ada").grades, []);
     assert_eq!(home(&class, "ada").courses[0].current_possible, 0);
@@ -130,11 +128,9 @@ fn home_omits_unposted_grades() {
 
 #[test]
 fn pending_work_and_unread_items_are_counted() {
-    let mut class = Class::new();
-    let hw1 = class.assignment("hw1", 10, |_| {});
-    let (ada, bob) = (class.ada.clone(), class.bob.clone());
-    class.submission(&hw1, &ada, 1, false);
-    class.submission(&hw1, &bob, 1, false);
+    let mut class = Class::with_hw1();
+    class.submission("hw1", "ada", 1, false);
+    class.submission("hw1", "bob", 1, false);
     for state in [ExtensionState::Pending, ExtensionState::Pending, ExtensionState::Declined] {
         let id = class.world.id();
         let request = ExtensionRequestRecord { state: state.into(), ..ExtensionRequestRecord::default() };

@@ -56,7 +56,6 @@ fn only_students_with_something_to_read_get_a_row() {
     assert_eq!(has_row(&class), [true, false, false, false, false]);
 
     // The event was queued while the thread was public.
-    let request = v1::MakeThreadPrivateRequest { course: "cs101".into(), number: 1, ..Default::default() };
-    class.send("ines", request).unwrap();
+    class.send("ines", v1::MakeThreadPrivateRequest { number: 1, ..cs101() }).unwrap();
     assert_eq!(has_row(&class), [false; 5]);
 }

@@ -1,7 +1,7 @@
 mod hidden;
 
 use super::*;
-use crate::fixture::{Class, HOUR_MS, RunResult, cs101};
+use crate::fixture::{Class, HOUR_MS, RunResult, cs101, sample};
 use crate::store::tables::Table;
 use lectern_proto::internal::v1::Advance;
 use lectern_proto::v1::CourseState;
@@ -16,18 +16,19 @@ fn create(
     change: impl FnOnce(&mut v1::CreateMaterialRequest),
 ) -> RunResult<v1::Material> {
     let upload_id = class.upload("tom", &[(file, b"content")]);
-    let mut request = v1::CreateMaterialRequest {
-        slug: file.split('.').next().unwrap().into(),
-        title: format!("Title of {file}"),
-        upload_id,
-        ..cs101()
-    };
+    let mut request = sample::material(file.split('.').next().unwrap(), &format!("Title of {file}"), upload_id);
     change(&mut request);
     Ok(class.send("tom", request)?.material.unwrap())
 }
 
-fn update(class: &mut Class, request: v1::UpdateMaterialRequest) -> RunResult<v1::Material> {
-    Ok(class.send("tom", v1::UpdateMaterialRequest { course: "cs101".into(), ..request })?.material.unwrap())
+fn update(
+    class: &mut Class,
+    slug: &str,
+    change: impl FnOnce(&mut v1::UpdateMaterialRequest),
+) -> RunResult<v1::Material> {
+    let mut request = v1::UpdateMaterialRequest { material: slug.into(), ..cs101() };
+    change(&mut request);
+    Ok(class.send("tom", request)?.material.unwrap())
 }
 
 fn visible_slugs(class: &Class, who: &str) -> Vec<String> {
@@ -60,7 +61,7 @@ fn student_sees_only_released_materials() {
 
     class.world.now_ms += HOUR_MS;
     assert_eq!(visible_slugs(&class, "ada"), ["open", "dated", "inside"]);
-    assert!(class.world.query("ada", |view| files::open_file(view, &file_id)).is_ok());
+    assert!(class.can_open("ada", &file_id));
     assert_eq!(class.world.query("ada", |view| material_file(view, &pages)).unwrap().1.name, "inside.txt");
     assert_eq!(class.world.query("eve", |view| files::open_file(view, &file_id)).unwrap_err(), "NOT_FOUND");
     class.set_course_state(CourseState::Unpublished);
@@ -75,9 +76,7 @@ fn watchers_are_notified_at_release_time() {
     let creation_event = class.world.events.iter().find(|event| event.kind == EventKind::Material).unwrap();
     assert_eq!(creation_event.audience, Audience::Staff);
     // Postponing the release leaves a stale entry in the schedule. No event may be sent when that entry comes due.
-    let moved = Some(soon + HOUR_MS);
-    update(&mut class, v1::UpdateMaterialRequest { material: "a".into(), release_at_ms: moved, ..Default::default() })
-        .unwrap();
+    update(&mut class, "a", |request| request.release_at_ms = Some(soon + HOUR_MS)).unwrap();
     let was_notified = |class: &Class| class.world.events.iter().any(|event| event.id == material.material_id);
     class.world.now_ms = soon;
     class.send("", Advance::default()).unwrap();
@@ -97,8 +96,7 @@ fn lists_materials_by_module_and_position() {
     }
     create(&mut class, "d", |_| {}).unwrap();
     assert_eq!(visible_slugs(&class, "ada"), ["d", "b", "c", "a"]);
-    let first = v1::UpdateMaterialRequest { material: "c".into(), position: Some(0), ..Default::default() };
-    update(&mut class, first).unwrap();
+    update(&mut class, "c", |request| request.position = Some(0)).unwrap();
     assert_eq!(visible_slugs(&class, "ada"), ["d", "c", "b", "a"]);
     let mut request = v1::ListMaterialsRequest { page_size: 3, ..cs101() };
     let page = class.ask("ada", &request).unwrap();
@@ -146,8 +144,7 @@ fn replacing_or_deleting_material_removes_file() {
     let mut class = Class::new();
     let before = create(&mut class, "a.pdf", |_| {}).unwrap().file.unwrap();
     let upload_id = Some(class.upload("tom", &[("new.md", b"other content")]));
-    let request = v1::UpdateMaterialRequest { material: "a".into(), upload_id, ..Default::default() };
-    let after = update(&mut class, request).unwrap();
+    let after = update(&mut class, "a", |request| request.upload_id = upload_id).unwrap();
     assert_eq!((after.kind(), &*after.file.as_ref().unwrap().name), (MaterialKind::Markdown, "new.md"));
     assert_eq!(class.world.query("tom", |view| files::open_file(view, &before.file_id)).unwrap_err(), "NOT_FOUND");
     class.send("tom", v1::DeleteMaterialRequest { material: "a".into(), ..cs101() }).unwrap();
@@ -167,9 +164,7 @@ fn only_empty_module_can_be_deleted() {
         class.send(who, v1::DeleteModuleRequest { module_id: week1.clone(), ..cs101() }).map(|_| ())
     };
     assert_eq!(delete(&mut class, "tom"), Err("WRONG_STATE".into()));
-    let remove_from_module =
-        v1::UpdateMaterialRequest { material: "a".into(), module_id: Some(String::new()), ..Default::default() };
-    update(&mut class, remove_from_module).unwrap();
+    update(&mut class, "a", |request| request.module_id = Some(String::new())).unwrap();
     assert_eq!(delete(&mut class, "ada"), Err("WRONG_ROLE".into()));
     assert_eq!(delete(&mut class, "tom"), Ok(()));
     assert_eq!(class.world.store.len(Table::Modules), 0);
@@ -217,9 +212,9 @@ fn staff_see_when_students_first_opened_material() {
 fn refuses_update_of_stale_revision() {
     let mut class = Class::new();
     create(&mut class, "a.md", |_| {}).unwrap();
-    let request = v1::UpdateMaterialRequest { material: "a".into(), base_revision: Some(0), ..Default::default() };
-    assert_eq!(update(&mut class, request.clone()).unwrap().revision, 1);
-    assert_eq!(update(&mut class, request).unwrap_err(), "STALE_REVISION");
+    let mut update_first_revision = || update(&mut class, "a", |request| request.base_revision = Some(0));
+    assert_eq!(update_first_revision().unwrap().revision, 1);
+    assert_eq!(update_first_revision().unwrap_err(), "STALE_REVISION");
 
     let module_id = create_module(&mut class, "Week 1", None).module_id;
     let request = v1::UpdateModuleRequest { module_id, base_revision: Some(0), ..cs101() };

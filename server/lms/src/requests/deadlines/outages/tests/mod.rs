@@ -3,7 +3,7 @@ mod notices;
 mod restores;
 
 use super::*;
-use crate::fixture::{Class, HOUR_MS, RunResult, cs101};
+use crate::fixture::{Class, HOUR_MS, RunResult, cs101, sample};
 use crate::store::tables::Table;
 use lectern_proto::internal::v1::Advance;
 use lectern_proto::v1::{ExtendForOutageRequest, OverrideSettings, PlanOutageExtensionRequest};
@@ -19,8 +19,7 @@ fn class() -> (Class, i64) {
     class.assignment("hw1", 10, |it| (it.due_at_ms, it.lock_at_ms) = (at(1), at(3)));
     class.assignment("hw2", 10, |it| (it.due_at_ms, it.lock_at_ms) = (at(3), at(3)));
     class.assignment("hw3", 10, |it| it.due_at_ms = at(48));
-    class.world.now_ms = noon + 2 * HOUR_MS;
-    class.send("", Advance { leaderless_since_ms: Some(noon), ..Advance::default() }).unwrap();
+    fail(&mut class, noon, 7_200);
     (class, noon)
 }
 
@@ -66,12 +65,8 @@ fn assignment_change(slug: &str, due: i64, lock: i64) -> (String, String, Option
 #[test]
 fn any_user_can_list_outages_newest_first() {
     let (mut class, noon) = class();
-    let (started_at_ms, ended_at_ms) = (noon - 9 * HOUR_MS, noon - 8 * HOUR_MS);
-    class.put(
-        Table::Outages,
-        tables::Outages.key(started_at_ms),
-        &OutageRecord { started_at_ms, ended_at_ms, restored: false },
-    );
+    let earlier = OutageRecord { started_at_ms: noon - 9 * HOUR_MS, ended_at_ms: noon - 8 * HOUR_MS, restored: false };
+    class.put(Table::Outages, tables::Outages.key(earlier.started_at_ms), &earlier);
     let listed = class.ask("eve", &v1::ListOutagesRequest::default()).unwrap();
     let listed: Vec<i64> = listed.outages.iter().map(|outage| (outage.started_at_ms - noon) / HOUR_MS).collect();
     assert_eq!(listed, [0, -9]);
@@ -94,8 +89,8 @@ fn extension_matches_plan_and_is_idempotent() {
     // A longer extension counts from the original date, so the two extensions don't add up.
     let more = extend(&mut class, "ines", extension(noon, 24, 3), "").unwrap();
     assert_eq!(moved(&more, noon), [assignment_change("hw1", 301, 360), assignment_change("hw2", 360, 360)]);
-    let audit = class.ask("ines", &v1::ListAuditRequest { ..cs101() });
-    let actions: Vec<String> = audit.unwrap().entries.into_iter().map(|entry| entry.action).take(3).collect();
+    let audit = class.view_of("ines").audit().unwrap();
+    let actions: Vec<String> = audit.into_iter().map(|entry| entry.action).take(3).collect();
     assert_eq!(actions, ["outage.extend", "assignment.dates", "assignment.dates"]);
 }
 
@@ -112,10 +107,10 @@ fn extension_skips_manually_edited_date() {
 #[test]
 fn dates_of_overrides_are_moved_by_extension() {
     let (mut class, noon) = class();
-    let at = |minutes: i64| Some(OverriddenDate { at_ms: Some(noon + minutes * 60_000) });
+    let own_date = sample::due_at(noon + 150 * 60_000);
     // Ada has her own due date and inherits the assignment's closing date. Bob is excused.
-    class.set_override("hw2", "ada", OverrideSettings { due: at(150), ..OverrideSettings::default() });
-    class.set_override("hw2", "bob", OverrideSettings { excused: true, due: at(150), ..OverrideSettings::default() });
+    class.set_override("hw2", "ada", own_date);
+    class.set_override("hw2", "bob", OverrideSettings { excused: true, ..own_date });
     let done = extend(&mut class, "ines", extension(noon, 1, 4), "").unwrap();
     let ada_change = ("hw2".to_owned(), "ada".to_owned(), Some(390), None);
     assert_eq!(
@@ -129,8 +124,7 @@ fn dates_of_overrides_are_moved_by_extension() {
 #[test]
 fn closing_date_follows_extended_due_date() {
     let (mut class, noon) = class();
-    let due = Some(OverriddenDate { at_ms: Some(noon + HOUR_MS) });
-    class.set_override("hw3", "ada", OverrideSettings { due, ..OverrideSettings::default() });
+    class.extend("hw3", "ada", noon + HOUR_MS);
     class.change_settings("hw3", |settings| settings.lock_at_ms = Some(noon + 49 * HOUR_MS));
     let done = extend(&mut class, "ines", extension(noon, 0, 100), "").unwrap();
     let ada_change = moved(&done, noon).into_iter().find(|(slug, ..)| slug == "hw3").unwrap();
@@ -199,8 +193,7 @@ fn restart_is_skipped_only_for_an_outage_with_a_date() {
     let restart = fail(&mut class, noon + 61 * HOUR_MS, 1);
     assert_eq!(chosen(&class, 24), restart);
 
-    let due = Some(OverriddenDate { at_ms: Some(outage + 1_000) });
-    class.set_override("hw3", "ada", OverrideSettings { due, ..OverrideSettings::default() });
+    class.extend("hw3", "ada", outage + 1_000);
     assert_eq!(chosen(&class, 24), outage);
 }
 

@@ -3,8 +3,7 @@
 use lectern_proto::v1::{MissedDateKind, Notification, NotificationKind};
 
 use super::*;
-
-const MINUTE_MS: i64 = 60_000;
+use crate::fixture::MINUTE_MS;
 
 /// Returns the notifications behind the caller's "Needs you".
 pub(super) fn needs(class: &Class, who: &str) -> Vec<Notification> {
@@ -68,8 +67,7 @@ fn only_students_whose_date_moved_are_told() {
     let mut class = Class::new();
     let noon = class.world.now_ms;
     class.assignment("hw1", 10, |it| it.due_at_ms = Some(noon + 48 * HOUR_MS));
-    let due = Some(OverriddenDate { at_ms: Some(noon + 72 * HOUR_MS) });
-    class.set_override("hw1", "ada", OverrideSettings { due, ..OverrideSettings::default() });
+    class.extend("hw1", "ada", noon + 72 * HOUR_MS);
 
     fail(&mut class, noon + 72 * HOUR_MS - 1_000, 2);
     assert!(matches!(moved_dates(&class, "ada")[..], [(_, _, true)]));

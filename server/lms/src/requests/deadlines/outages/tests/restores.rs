@@ -3,12 +3,10 @@
 use lectern_proto::v1::{NotificationKind, RestoreNotice, SubmissionType};
 
 use super::*;
+use crate::fixture::DAY_MS;
 use crate::records::dates;
 use crate::restore::{RestoreParams, start_new_cluster};
-use crate::store::lookup;
 use crate::store::overlay::Overlay;
-
-const DAY_MS: i64 = 24 * HOUR_MS;
 
 /// Returns a class and the time of its backup, which was restored ten hours later.
 fn restored_class() -> (Class, i64) {
@@ -17,12 +15,7 @@ fn restored_class() -> (Class, i64) {
     for (slug, minutes) in [("past", 30), ("gap", 300), ("soon", 11 * 60 + 5), ("later", 13 * 60)] {
         class.assignment(slug, 10, |it| it.due_at_ms = Some(start_ms + minutes * 60_000));
     }
-    class.assignment("quiz", 10, |it| it.due_at_ms = None);
-    let course = lookup::course(&class.world.store, "cs101").unwrap().unwrap();
-    let mut quiz = lookup::assignment(&class.world.store, course.id(), "quiz").unwrap().unwrap();
-    let key = tables::Assignments.key((quiz.course_id(), quiz.id()));
-    quiz.settings.get_or_insert_default().submission_types = vec![SubmissionType::Quiz.into()];
-    class.put(Table::Assignments, key, &quiz);
+    class.assignment("quiz", 10, |it| (it.due_at_ms, it.submission_types) = (None, vec![SubmissionType::Quiz.into()]));
 
     let backup_ms = start_ms + HOUR_MS;
     class.world.now_ms = backup_ms;
@@ -38,7 +31,7 @@ fn restored_class() -> (Class, i64) {
     class.world.store.commit(changes);
 
     class.world.now_ms = backup_ms + 10 * HOUR_MS;
-    class.send("", Advance { leaderless_since_ms: Some(backup_ms), ..Advance::default() }).unwrap();
+    class.end_outage(10 * HOUR_MS);
     (class, backup_ms)
 }
 
@@ -52,8 +45,7 @@ fn deadlines_get_a_day_but_leases_a_minute() {
     let restored_ms = backup_ms + 10 * HOUR_MS;
 
     // A later election is no restore.
-    class.world.now_ms = restored_ms + 3 * HOUR_MS;
-    class.send("", Advance { leaderless_since_ms: Some(restored_ms + 2 * HOUR_MS), ..Advance::default() }).unwrap();
+    fail(&mut class, restored_ms + 2 * HOUR_MS, 3_600);
 
     let store = &class.world.store;
     for (date_ms, moved_ms) in [

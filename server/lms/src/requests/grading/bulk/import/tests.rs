@@ -1,8 +1,8 @@
 use lectern_proto::POINT;
 use lectern_proto::v1::change_grades_request::What;
-use lectern_proto::v1::grade_rule::How;
 use lectern_proto::v1::{self, ChangeGradesRequest, GradeChange};
 
+use crate::fixture::late::daily;
 use crate::fixture::{Class, HOUR_MS, cs101, on};
 use crate::requests::grading::bulk::preview_grades;
 
@@ -25,8 +25,7 @@ fn scores(class: &Class) -> [Option<i64>; 2] {
 fn late_class() -> Class {
     let mut class = Class::new();
     class.assignment("hw1", 100, |_| {});
-    let late = v1::LatePolicy { deduct: 2_000, interval: v1::LateInterval::Day.into(), floor: 0 };
-    class.set_policy(v1::GradingPolicy { late: Some(late), ..Default::default() }).unwrap();
+    class.set_policy(daily(20, 0)).unwrap();
 
     class.submit("bob", "hw1", "on time", "").unwrap();
     class.advance(3 * HOUR_MS);
@@ -45,7 +44,7 @@ fn preview_marks_late_and_high_scores() {
 fn preview_marks_curved_scores() {
     let mut class = late_class();
     class.send("ines", import("hw1", "bob,70")).unwrap();
-    class.change_grades("hw1", What::Rule(v1::GradeRule { how: Some(How::Add(8 * POINT)), ..Default::default() }));
+    class.curve("hw1", 8);
 
     let rows = preview(&class, &import("hw1", "bob,73"));
     assert_eq!((rows[0].after, rows[0].curve_points), (Some(81 * POINT), 8 * POINT));

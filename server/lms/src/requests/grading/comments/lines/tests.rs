@@ -3,10 +3,8 @@ use crate::fixture::{Class, RunResult, on};
 
 /// Creates a class in which Ada has submitted a two-line text that isn't graded yet.
 fn class() -> Class {
-    let mut class = Class::new();
-    let hw1 = class.assignment("hw1", 10, |_| {});
+    let mut class = Class::with_hw1();
     class.by("ada").submit("hw1", "one\ntwo\n").unwrap();
-    assert!(!hw1.is_empty());
     class
 }
 

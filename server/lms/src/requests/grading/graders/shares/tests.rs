@@ -1,5 +1,5 @@
 use super::*;
-use crate::fixture::{Class, RunResult, cs101, on, sample};
+use crate::fixture::{Class, RunResult, on, sample};
 
 /// Creates a class with seven students: ada, bob and five more. The staff are tom and ines.
 fn class() -> Class {
@@ -41,15 +41,10 @@ fn students_are_distributed_evenly() {
     assert_eq!(assign(&mut class, "ines", none).unwrap(), (8, Vec::new()));
 }
 
-fn set_state(class: &mut Class, who: &str, state: v1::EnrollmentState) {
-    let (user, state) = (who.into(), Some(state.into()));
-    class.send("ines", v1::UpdateEnrollmentRequest { user, state, ..cs101() }).unwrap();
-}
-
 #[test]
 fn students_who_completed_the_course_get_a_grader() {
     let mut class = class();
-    set_state(&mut class, "ada", v1::EnrollmentState::Completed);
+    class.by("ines").set_enrollment_state("ada", v1::EnrollmentState::Completed).unwrap();
     assert_eq!(assign(&mut class, "ines", request(&["tom"])).unwrap(), (7, vec![("tom".into(), 7)]));
 }
 
@@ -57,7 +52,7 @@ fn students_who_completed_the_course_get_a_grader() {
 fn students_of_former_grader_become_unassigned() {
     let mut class = class();
     assign(&mut class, "ines", request(&["tom", "ines"])).unwrap();
-    set_state(&mut class, "tom", v1::EnrollmentState::Inactive);
+    class.by("ines").set_enrollment_state("tom", v1::EnrollmentState::Inactive).unwrap();
     let progress = class.ask("ines", &v1::GetGradingProgressRequest { ..on("hw1") }).unwrap();
     assert_eq!((progress.unassigned, progress.graders[0].students), (4, 3));
     let listed = class.view_of("ines").submissions("hw1").unwrap();
@@ -86,8 +81,7 @@ fn anonymous_grading_shuffles_students() {
     let graders_alternate = |class: &mut Class, slug: &str| {
         assign(class, "ines", v1::AssignGradersRequest { assignment: slug.into(), ..request(&["tom", "ines"]) })
             .unwrap();
-        let assignment = lookup::assignment(&class.world.store, class.course_id(), slug).unwrap().unwrap();
-        let graders: Vec<_> = load(&class.world.store, &assignment).unwrap().into_values().collect();
+        let graders: Vec<_> = load(&class.world.store, &class.assignment_record(slug)).unwrap().into_values().collect();
         graders.windows(2).all(|two| two[0] != two[1])
     };
     assert!(graders_alternate(&mut class, "hw1"));
@@ -105,9 +99,8 @@ fn only_instructors_assign_staff_as_graders() {
 #[test]
 fn progress_includes_graded_and_waiting_work() {
     let mut class = class();
-    let hw1 = lookup::assignment(&class.world.store, class.course_id(), "hw1").unwrap().unwrap().assignment_id;
-    class.submission(&hw1, "ada", 1, false);
-    class.submission(&hw1, "bob", 1, false);
+    class.submission("hw1", "ada", 1, false);
+    class.submission("hw1", "bob", 1, false);
     assign(&mut class, "ines", request(&["tom"])).unwrap();
     for (user, attempt, score) in [("ada", 1, 7), ("s1", 0, 4)] {
         class.by("ines").grade_attempt("hw1", user, attempt, score).unwrap();
@@ -139,8 +132,7 @@ fn grader_is_notified_of_new_students() {
     assert!(class.world.events.iter().any(is_for_tom), "tom receives an event");
     let home = class.view_of("tom").home().unwrap();
     assert_eq!(home.courses[0].unread_notifications, 1);
-    let everything = v1::MarkReadRequest { everything: true, ..Default::default() };
-    class.send("tom", everything).unwrap();
+    class.send("tom", v1::MarkReadRequest { everything: true, ..Default::default() }).unwrap();
     class.world.now_ms += 1;
     let mut ada = v1::AssignGradersRequest { users: vec!["ada".into()], ..request(&["ines"]) };
     assign(&mut class, "ines", ada.clone()).unwrap();

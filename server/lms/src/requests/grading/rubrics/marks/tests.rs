@@ -94,9 +94,8 @@ fn typed_score_shows_its_marks_once_they_are_complete() {
 #[test]
 fn each_attempt_has_its_own_marks() {
     let mut fixture = RubricFixture::new();
-    let ada = fixture.class.ada.clone();
     fixture.mark_all("ada");
-    fixture.class.submission(&fixture.assignment_id.clone(), &ada, 2, false);
+    fixture.class.submission("hw1", "ada", 2, false);
     let second = v1::SetMarksRequest { attempt: 2, ..RubricFixture::request("ada", &[mark("right", 0, &["l0"])]) };
     fixture.class.send("tom", second).unwrap();
     assert_eq!(fixture.grade("ada").unwrap().attempt, 1, "attempt 1 keeps the grade until attempt 2 is marked");
@@ -110,9 +109,8 @@ fn each_attempt_has_its_own_marks() {
 #[test]
 fn marking_earlier_attempt_keeps_current_grade() {
     let mut fixture = RubricFixture::new();
-    let ada = fixture.class.ada.clone();
     fixture.mark("ines", "ada", &[mark("right", 0, &["l0"]), mark("tests", 0, &[])]).unwrap();
-    fixture.class.submission(&fixture.assignment_id.clone(), &ada, 2, false);
+    fixture.class.submission("hw1", "ada", 2, false);
     let all = [mark("right", 0, &["l5"]), mark("tests", 0, &["l1", "l2"]), mark("style", 0, &[])];
     let second = v1::SetMarksRequest { attempt: 2, ..RubricFixture::request("ada", &all) };
     fixture.class.send("tom", second).unwrap();
@@ -180,8 +178,7 @@ fn marks_are_preserved_by_bulk_changes() {
     let mut fixture = RubricFixture::new();
     fixture.mark_all("ada");
     fixture.mark("tom", "bob", &[mark("right", 0, &["l3"])]).unwrap();
-    let how = Some(v1::grade_rule::How::Add(-2 * POINT));
-    let curved = fixture.class.change_grades("hw1", What::Rule(v1::GradeRule { how, ..v1::GradeRule::default() }));
+    let curved = fixture.class.change_grades("hw1", sample::rule(v1::grade_rule::How::Add(-2 * POINT)));
     assert_eq!((curved.changed, grade_summary(&fixture, "ada")), (1, (8, 0, 3)));
     fixture.class.change_grades("hw1", What::Undo(curved.change_id));
     assert_eq!(grade_summary(&fixture, "ada"), (10, 0, 3));
@@ -212,23 +209,10 @@ fn regrade_request_is_sent_to_grader_of_criterion() {
     let asked = fixture.class.send("ada", ask("title of STYLE")).unwrap();
     let thread = asked.thread.unwrap();
     assert_eq!(thread.title, "Regrade of hw1: Title of style");
-    assert_eq!(
-        fixture.class.send("ada", ask("style")).unwrap_err(),
-        "WRONG_STATE",
-        "the criterion already has an open request"
-    );
+    assert_eq!(fixture.class.send("ada", ask("style")).unwrap_err(), "WRONG_STATE", "it has an open request");
     let mine = v1::ListRegradesRequest { mine: true, ..cs101() };
     let listed = |who| fixture.class.ask(who, &mine).unwrap().mine;
     assert_eq!((listed("ines"), listed("tom")), (1, 0));
-    let decide = v1::DecideRegradeRequest {
-        number: thread.number,
-        grant: true,
-        body: "You are right.".into(),
-        score: Some(8 * POINT),
-        grade_revision: 3,
-        entered_score: None,
-        ..cs101()
-    };
-    fixture.class.send("ines", decide).unwrap();
+    fixture.class.send("ines", v1::DecideRegradeRequest { score: Some(8 * POINT), ..sample::grant(3) }).unwrap();
     assert_eq!(grade_summary(&fixture, "ada"), (8, 1, 3));
 }

@@ -29,8 +29,7 @@ fn rubric_determines_points_possible() {
     more.push(criterion("proof", 4, Scoring::One, &[]));
     more.push(Criterion { extra: true, ..criterion("beauty", 1, Scoring::One, &[]) });
     assert_eq!(fixture.set("tom", more, 1).unwrap().rubric.unwrap().points_possible, 14 * POINT);
-    let key = (fixture.class.course_id(), AssignmentId::new(&fixture.assignment_id));
-    let assignment: AssignmentRecord = fixture.class.world.store.get(tables::Assignments, key).unwrap().unwrap();
+    let assignment = fixture.class.assignment_record("hw1");
     let mut settings = assignment.settings.clone().unwrap();
     assert_eq!(settings.points_possible, 14 * POINT);
     settings.points_possible = 20 * POINT;

@@ -1,7 +1,7 @@
-use lectern_proto::v1::{self, OverriddenDate, OverrideSettings, Scoring, SubmissionType};
+use lectern_proto::v1::{self, OverrideSettings, Scoring, SubmissionType};
 
 use super::*;
-use crate::fixture::{Class, HOUR_MS, cs101, on};
+use crate::fixture::{Class, HOUR_MS, cs101, on, sample};
 use crate::requests::grading::rubrics::fixture::{criterion, mark};
 
 /// Returns what is unfinished for a student, such as `Ungraded hw1`.
@@ -44,8 +44,7 @@ fn extension_reopens_a_zero() {
     class.assignment("hw1", 10, |settings| settings.due_at_ms = Some(past));
     class.by("ines").grade("hw1", "ada", 0).unwrap();
 
-    let date = Some(OverriddenDate { at_ms: Some(past + 48 * HOUR_MS) });
-    class.set_override("hw1", "ada", OverrideSettings { due: date, lock: date, ..Default::default() });
+    class.set_override("hw1", "ada", sample::due_and_closed_at(past + 48 * HOUR_MS));
     assert_eq!(unfinished(&class, "ada"), ["NotDue hw1"]);
     assert!(unfinished(&class, "bob").is_empty());
 }
